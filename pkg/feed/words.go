@@ -171,6 +171,9 @@ func Lines(lang string, e *feedv1.Entry) (lines []string) {
 	if words := RuleInWords(lang, e.Rule); words != "" {
 		lines = append(lines, l.text("feed/rule", "rule", words))
 	}
+	if len(e.Asked) > 0 {
+		lines = append(lines, l.text("feed/asked", "who", l.constituencies(e.Asked)))
+	}
 	for _, r := range e.Roles {
 		lines = append(
 			lines,

@@ -3,7 +3,8 @@ package minutes
 import "strconv"
 
 // Checks for contradictions within a file: unknown ids, duplicates, replies to later contributions, and times in the
-// wrong order. Decisions have their own files (check_decision.go, check_rule.go, check_tally.go, check_act.go).
+// wrong order. Decisions have their own files (check_decision.go, check_rule.go, check_tally.go, check_act.go),
+// and so have sources (check_sources.go).
 //
 // The checks skip parts that could not be decoded. They are already refused, and further problems in them would
 // mislead.
@@ -150,6 +151,7 @@ func (c *checker) checkItems(n, refused *node) {
 			items.check(c, item.ID, id, "minutes/duplicate-item")
 		}
 		c.checkItemWords(item, at)
+		c.checkSources(item, at)
 		c.checkContributions(item.Contributions, at.get("contributions"))
 		for j, d := range decisionNodes(at) {
 			if j >= len(item.Decisions) {

@@ -14,6 +14,7 @@ var decisionObject = object[Decision]{
 	fields: []field[Decision]{
 		idField("id", func(d *Decision) *string { return &d.ID }).asRequired(),
 		textField("question", func(d *Decision) *string { return &d.Question }),
+		countedSourcesField,
 		listField("options", &optionObject, func(d *Decision) *[]Option { return &d.Options }),
 		listField("amendments", &amendmentObject, func(d *Decision) *[]Amendment { return &d.Amendments }),
 		objectField("charter", &charterObject, func(d *Decision) **Charter { return &d.Charter }),

@@ -187,6 +187,7 @@ func refusedWords() []field[Item] {
 var itemObject = object[Item]{
 	name: "item",
 	fields: append(slices.Clone(itemWords), []field[Item]{
+		listField("sources", &sourceObject, func(i *Item) *[]Source { return &i.Sources }),
 		listField("contributions", &contributionObject, func(i *Item) *[]Contribution { return &i.Contributions }),
 		{
 			key: "decision", child: &decisionObject,

@@ -125,11 +125,32 @@ func (h HeadCount) MarshalJSON() ([]byte, error) {
 	if only, alone := h[""]; alone && len(h) == 1 {
 		return json.Marshal(only)
 	}
+	return json.Marshal(h.named())
+}
+
+// named returns the numbers with the keys of a file.
+func (h HeadCount) named() map[Constituency]int64 {
 	named := map[Constituency]int64{}
 	for code, n := range h {
 		named[cmp.Or(code, undeclared)] = n
 	}
-	return json.Marshal(named)
+	return named
+}
+
+// of returns the number of one constituency. h may be nil.
+func (h *HeadCount) of(code Constituency) int64 {
+	if h == nil {
+		return 0
+	}
+	return (*h)[code]
+}
+
+// sum returns the number of all people. h may be nil.
+func (h *HeadCount) sum() (people int64) {
+	for _, n := range heads(h) {
+		people += int64(n)
+	}
+	return people
 }
 
 // Department is the workspace that owns the initiative. Its id is globally unique.
@@ -202,6 +223,7 @@ type Item struct {
 	// AdmittedBecause is the reason for admitting it to the agenda.
 	AdmittedBecause string         `json:"admitted_because,omitempty"`
 	Documents       []Document     `json:"documents,omitempty"`
+	Sources         []Source       `json:"sources,omitempty"`
 	Contributions   []Contribution `json:"contributions,omitempty"`
 	// Decisions has the content of `decision` (one) or `decisions` (a list); see DecisionPath.
 	Decisions []Decision `json:"decisions,omitempty"`
@@ -222,6 +244,8 @@ type Contribution struct {
 type Decision struct {
 	ID       string `json:"id"` // unique within the session
 	Question string `json:"question,omitempty"`
+	// Sources are the ids of the item's sources that were closed before voting opened; nil = all.
+	Sources *[]string `json:"sources,omitempty"`
 	// Options are the alternatives that people could choose; empty for a yes/no question.
 	Options []Option `json:"options,omitempty"`
 	// Amendments are the texts of the proposal, oldest first; people voted on the last one. Without any, the

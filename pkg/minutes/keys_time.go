@@ -150,36 +150,8 @@ const undeclared = "undeclared"
 // headCountField is a number of people, or numbers by constituency.
 func headCountField[T any](key string, at func(*T) **HeadCount) field[T] {
 	return field[T]{
-		key: key,
-		read: func(r *reader, n *node, into *T) {
-			count, all := HeadCount{}, int64(0)
-			add := func(code Constituency, from *node) {
-				if v, ok := r.wholeNumber(from, 0); ok && v > 0 {
-					count[code] = v
-					all += v
-				}
-			}
-			if n.kind == objectNode {
-				for _, entry := range n.children {
-					code := Constituency("")
-					if entry.key != undeclared {
-						if code = Constituency(r.constituency(entry, entry.key)); code == "" {
-							continue
-						}
-					}
-					add(code, entry)
-				}
-			} else {
-				add("", n)
-			}
-			if all > MaxUnnamed {
-				r.decodeProblem(n, "minutes/number-too-large", "found", numberOf(all).value, "most", numberOf(MaxUnnamed).value)
-				return
-			}
-			if all > 0 {
-				*at(into) = &count
-			}
-		},
+		key:  key,
+		read: func(r *reader, n *node, into *T) { *at(into) = r.headCount(n) },
 		write: func(from *T) *node {
 			if *at(from) == nil || len(**at(from)) == 0 {
 				return nil
@@ -188,13 +160,50 @@ func headCountField[T any](key string, at func(*T) **HeadCount) field[T] {
 			if only, alone := count[""]; alone && len(count) == 1 {
 				return numberOf(only)
 			}
-			n := &node{kind: objectNode, inline: true}
-			for _, code := range slices.Sorted(maps.Keys(count)) {
-				child := numberOf(count[code])
-				child.key = cmp.Or(string(code), undeclared)
-				n.children = append(n.children, child)
-			}
-			return n
+			return count.node()
 		},
 	}
+}
+
+// headCount reads a number of people, or numbers by constituency. It returns nil if there are no people.
+func (r *reader) headCount(n *node) *HeadCount {
+	count, all := HeadCount{}, int64(0)
+	add := func(code Constituency, from *node) {
+		if v, ok := r.wholeNumber(from, 0); ok && v > 0 {
+			count[code] = v
+			all += v
+		}
+	}
+	if n.kind == objectNode {
+		for _, entry := range n.children {
+			code := Constituency("")
+			if entry.key != undeclared {
+				if code = Constituency(r.constituency(entry, entry.key)); code == "" {
+					continue
+				}
+			}
+			add(code, entry)
+		}
+	} else {
+		add("", n)
+	}
+	if all > MaxUnnamed {
+		r.decodeProblem(n, "minutes/number-too-large", "found", numberOf(all).value, "most", numberOf(MaxUnnamed).value)
+		return nil
+	}
+	if all == 0 {
+		return nil
+	}
+	return &count
+}
+
+// node writes the numbers by constituency.
+func (h HeadCount) node() *node {
+	n := &node{kind: objectNode, inline: true}
+	for _, code := range slices.Sorted(maps.Keys(h)) {
+		child := numberOf(h[code])
+		child.key = cmp.Or(string(code), undeclared)
+		n.children = append(n.children, child)
+	}
+	return n
 }

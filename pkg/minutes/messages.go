@@ -63,6 +63,55 @@ var sentences = map[string]translation{
 	"minutes/tie-of-method": {
 		`Con il metodo "$method" un pareggio non si risolve con "$tie": tra più opzioni scrivere "defer", "runoff" o "lot", altrimenti "status_quo", "chair", "defer" o "lot".`,
 		`With the method "$method" a tie is not settled by "$tie": write "defer", "runoff" or "lot" among several options, and "status_quo", "chair", "defer" or "lot" otherwise.`},
+	// Sources.
+	"minutes/duplicate-source": {
+		`La fonte "$id" c'è già alla riga $first_line: darle un altro id.`,
+		`The source "$id" is there already in line $first_line: give it another id.`},
+	"minutes/unknown-source": {
+		`Il punto non ha una fonte "$id": scrivere uno degli id che stanno in "sources" del punto.`,
+		`The item has no source "$id": write one of the ids in the item's "sources".`},
+	"minutes/source-after-session": {
+		`Questa fonte si è chiusa dopo l'incontro: correggere il giorno, o scriverla nel verbale di un incontro successivo.`,
+		`This source closed after the session: correct the day, or write it in the minutes of a later session.`},
+	"minutes/source-same-day": {
+		`La fonte "$id" si è chiusa il giorno dell'incontro, e conta solo se era chiusa prima del voto: scrivere nella decisione "sources: [$id]" se lo era, altrimenti "sources: []".`,
+		`The source "$id" closed on the day of the session, and counts only if it was closed before the vote: write "sources: [$id]" in the decision if it was, and "sources: []" if not.`},
+	"minutes/list-too-long": {
+		`Questo elenco ha $found voci e il massimo è $most: lasciare quelle che contano per il punto.`,
+		`This list has $found entries, and $most is the most: keep those that matter for the item.`},
+	"minutes/more-than-all": {
+		`Qui le persone sono $found, ma in "$whole" sono solo $most: correggere uno dei due numeri.`,
+		`This counts $found people, but "$whole" has only $most: correct one of the two numbers.`},
+	"minutes/at-least-without-total": {
+		`"answered" dice già la componente di chi ha risposto: togliere "answered_at_least", o scrivere in "answered" solo il totale.`,
+		`"answered" already has the constituencies of the respondents: remove "answered_at_least", or write only the total in "answered".`},
+	"minutes/needs-constituencies": {
+		`Con "$key" serve la componente di ogni persona che ha risposto: scrivere per esempio "answered: {user: 2, family: 1}", o togliere "$key".`,
+		`"$key" needs the constituency of every respondent: write "answered: {user: 2, family: 1}", for example, or remove "$key".`},
+	"minutes/employed-answered-missing": {
+		`Non è scritto quanti utenti che lavorano per il dipartimento hanno risposto: aggiungere qui "answered". Se non si sa, scrivere nella fonte solo il totale in "answered", e le componenti in "answered_at_least".`,
+		`It is not written how many of the users whom the department employs answered: add "answered" here. If that is unknown, write only the total in the source's "answered", and the constituencies in "answered_at_least".`},
+	"minutes/question-form": {
+		`Una domanda ha da 2 a $most "options", oppure cinque "ratings", oppure nessuno dei due. "several" vuole "options", e "none_of_these" vuole "several: true": correggere la domanda.`,
+		`A question has 2 to $most "options", or five "ratings", or neither. "several" needs "options", and "none_of_these" needs "several: true": correct the question.`},
+	"minutes/expects-count": {
+		`Qui serve il numero delle persone, in cifre e non in percentuale: per esempio 7. Vanno bene anche "almost_all" e "few_or_none".`,
+		`The number of people belongs here, in digits and not as a percentage: 7, for example. "almost_all" and "few_or_none" are valid too.`},
+	"minutes/words-among-counts": {
+		`"almost_all" e "few_or_none" sostituiscono i numeri solo con 5-9 risposte; se si sceglie una sola opzione, una è "almost_all" e le altre "few_or_none". Scrivere i numeri: Tavolo nasconde da sé quelli che farebbero riconoscere qualcuno.`,
+		`"almost_all" and "few_or_none" replace numbers only for 5 to 9 answers; if people chose one option, one is "almost_all" and the others are "few_or_none". Write the numbers: Tavolo itself hides those that would expose a person.`},
+	"minutes/counts-differ": {
+		`I numeri fanno $found, ma alla domanda hanno risposto in $answered: correggere i numeri, o "answered" della domanda. Se si potevano scegliere più opzioni, scrivere "several: true".`,
+		`The counts add up to $found, but $answered people answered the question: correct the counts, or the question's "answered". If people could choose several options, write "several: true".`},
+	"minutes/counts-over-total": {
+		`I numeri fanno $found, ma hanno risposto solo $most persone: correggere i numeri. Se si potevano scegliere più opzioni, scrivere "several: true".`,
+		`The counts add up to $found, but only $most people answered: correct the counts. If people could choose several options, write "several: true".`},
+	"minutes/counts-not-recorded": {
+		`A questa domanda hanno risposto meno di 5 persone. Tavolo registra la domanda senza i numeri, perché farebbero riconoscere qualcuno.`,
+		`Fewer than 5 people answered this question. Tavolo records it without the counts, because they could expose a person.`},
+	"minutes/source-without-constituencies": {
+		`La fonte "$id" non dice a quali componenti si è chiesto, e così non cambia nessun ruolo. Se si sa, scrivere per esempio "asked: {user: 3, professional: 9}".`,
+		`The source "$id" does not say which constituencies were asked, so it changes no role. If you know, write "asked: {user: 3, professional: 9}", for example.`},
 	// The file as a whole.
 	"minutes/empty": {
 		`Il file è vuoto: scrivere un verbale che comincia con "format: tavolo-minutes/1".`,

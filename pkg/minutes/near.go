@@ -14,6 +14,7 @@ var italian = map[string]string{
 	"ente": "institution", "families": "family", "favorevole": "for", "contrario": "against", "contraria": "against",
 	"astenuto": "abstain", "astenuta": "abstain", "yes": "for", "no": "against", "sì": "for", "si": "for",
 	"maggioranza": "majority", "unanimità": "unanimity", "consenso": "consensus",
+	"questionario": "questionnaire", "sondaggio": "questionnaire", "survey": "questionnaire", "fonti": "sources",
 }
 
 // nearest returns the known word that a wrong one probably stands for, or "". It ignores case, - and _, and a plural

@@ -32,6 +32,8 @@ type Record struct {
 	Items []ItemRecord
 	// Decisions are the session's decisions with their full ids.
 	Decisions []DecisionRecord
+	// Sources are the closed sources that were held in Tavolo, by the full id of their item.
+	Sources map[string][]SourceRecord
 	// Decided are the full ids of all decisions of the initiative.
 	Decided []string
 	// KnownAs maps pseudonyms to the short ids that a file uses, for people whose recorded short id was erased.
@@ -82,6 +84,12 @@ func (r *Record) Recorded(open Open) *Recorded {
 		out.Session = r.file(open, true, func(string, string) bool { return false })
 	}
 	for _, x := range r.Items {
+		if ids := r.fixedSources(x, out.Session); len(ids) > 0 {
+			if out.FixedSources == nil {
+				out.FixedSources = map[string][]string{}
+			}
+			out.FixedSources[ownID(x.ID)] = ids
+		}
 		for i, c := range x.In(r.InitiativeID + ":" + r.SessionID) {
 			if c.Withdrawn || c.Hidden || r.Initiative.Refuses(c.By, initiative.WordsInMinutes) {
 				if out.Unsaid == nil {
@@ -102,6 +110,9 @@ func (r *Record) Recorded(open Open) *Recorded {
 			frozen[refs[e.Participant]] = Member{Participant: e.Participant, Constituency: Constituency(e.Constituency), EmployedByDepartment: e.EmployedByDepartment, SpeaksFor: constituenciesOf(e.SpeaksFor)}
 		}
 		out.Frozen[ownID(d.ID)] = frozen
+		if d.HeldHere() {
+			out.HeldHere = append(out.HeldHere, ownID(d.ID))
+		}
 		if d.Phase == decision.Posed || d.Phase == decision.Open || d.Phase == decision.Cancelled {
 			out.Unfinished = append(out.Unfinished, ownID(d.ID))
 		}
@@ -263,6 +274,7 @@ func (r *Record) file(open Open, whole bool, refused func(participant, consent s
 			x.Decisions = append(x.Decisions, line)
 		}
 		f.Items = append(f.Items, x)
+		r.addSources(f, r.Items[at], decisions, refs, open)
 	}
 	for _, x := range r.refusedItems() {
 		f.Refused = append(f.Refused, itemOf(x, refs, open))
@@ -531,11 +543,15 @@ type recordedWire struct {
 
 	StandingRules []json.RawMessage `json:",omitempty"`
 	Decided       []string          `json:",omitempty"`
+
+	FixedSources map[string][]string `json:",omitempty"`
+	HeldHere     []string            `json:",omitempty"`
 }
 
 // MarshalJSON encodes the content that an import compares a file with.
 func (r *Recorded) MarshalJSON() ([]byte, error) {
 	w := recordedWire{Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen, Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided}
+	w.FixedSources, w.HeldHere = r.FixedSources, r.HeldHere
 	if r.Session != nil {
 		var b bytes.Buffer
 		if err := Write(&b, r.Session, "json"); err != nil {
@@ -553,6 +569,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		return err
 	}
 	*r = Recorded{Department: w.Department, Initiative: w.Initiative, Members: w.Members, Items: w.Items, Frozen: w.Frozen, Unfinished: w.Unfinished, Unsaid: w.Unsaid, Mended: w.Mended, StandingRules: w.StandingRules, Decided: w.Decided}
+	r.FixedSources, r.HeldHere = w.FixedSources, w.HeldHere
 	if len(w.Session) == 0 {
 		return nil
 	}

@@ -53,6 +53,11 @@ type Recorded struct {
 	// Mended are contributions, as indexes by item, whose words were corrected in the record later. Older files
 	// still have the previous words.
 	Mended map[string][]int
+	// FixedSources are sources, as ids by item, that were held in Tavolo or that other minutes state. Importing a file
+	// does not change them.
+	FixedSources map[string][]string
+	// HeldHere are the own ids of the decisions whose vote was held in Tavolo.
+	HeldHere []string
 }
 
 // Member is a person's entry on the roll.
@@ -294,6 +299,7 @@ func (p *stepPlan) newSession() {
 	p.recordRefusedItems()
 	for n := range f.Items {
 		p.recordItem(n)
+		p.stateSources(f.Items[n], Item{}, sourcesPath(n))
 		if said := p.contributions(&f.Items[n]); len(said) > 0 {
 			p.add("items["+strconv.Itoa(n)+"].contributions", p.opened, &commandv1.Command{Of: &commandv1.Command_RecordContributions{RecordContributions: &commandv1.RecordContributions{Workspace: ws, Item: p.item(f.Items[n].ID), Session: id, Contributions: said}}})
 		}
@@ -358,16 +364,18 @@ func (p *stepPlan) corrections(before *File) {
 		p.add("session", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectSession{CorrectSession: c}})
 	}
 	old, struck := map[string]Item{}, map[string]bool{}
-	oldDecision := map[string]Decision{}
+	oldDecision, oldSources := map[string]Decision{}, map[string]*eventv1.SourcesConsulted{}
 	for _, x := range before.Items {
 		old[x.ID] = x
 		for _, d := range x.Decisions {
 			oldDecision[d.ID], struck[d.ID] = d, !slices.Contains(p.recorded.Unfinished, d.ID)
+			oldSources[d.ID] = p.consulted(&x, &d)
 		}
 	}
 	p.recordRefusedItems()
 	for n, x := range f.Items {
 		p.recordItem(n)
+		p.stateSources(x, old[x.ID], sourcesPath(n))
 		x.Contributions, _ = p.recorded.withRecordedWords(x, old[x.ID].Contributions)
 		f.Items[n].Contributions = x.Contributions
 		if !equalJSON(x.Contributions, old[x.ID].Contributions) {
@@ -376,7 +384,9 @@ func (p *stepPlan) corrections(before *File) {
 		delete(old, x.ID)
 		for d, decision := range x.Decisions {
 			was, known := oldDecision[decision.ID]
+			sources := p.correctedSources(&x, &decision, oldSources[decision.ID])
 			decision = withRecordedOrigins(decision, was)
+			decision.Sources = was.Sources   // compared above
 			decision.Disputes = was.Disputes // importing a file never changes recorded disputes
 			because := decision.CorrectedBecause
 			because, decision.CorrectedBecause = because[min(len(was.CorrectedBecause), len(because)):], was.CorrectedBecause
@@ -384,17 +394,21 @@ func (p *stepPlan) corrections(before *File) {
 			switch {
 			case !known:
 				p.newDecision(n, d)
-			case !equalJSON(was, decision) || !p.sameCapacities(decision):
+			case !equalJSON(was, decision) || !p.sameCapacities(decision) || sources != nil:
 				if len(because) == 0 {
 					because = []string{""}
 				}
-				p.correct(n, d, p.decision(n, d), because)
+				p.correct(n, d, withSources(p.decision(n, d), sources), because)
 			}
 		}
 		p.refuseNewItem(x, "items["+strconv.Itoa(n)+"]")
 	}
 	for _, x := range before.Items { // in the order of the record
-		if _, gone := old[x.ID]; gone && len(x.Contributions) > 0 {
+		_, gone := old[x.ID]
+		if gone {
+			p.stateSources(Item{ID: x.ID}, x, "items")
+		}
+		if gone && len(x.Contributions) > 0 {
 			p.add("items", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectContributions{CorrectContributions: &commandv1.CorrectContributions{Workspace: ws, Item: p.item(x.ID), Session: id}}})
 		}
 		for _, d := range x.Decisions {

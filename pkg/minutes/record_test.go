@@ -84,6 +84,15 @@ func (h *held) record() *minutes.Record {
 			r.Items = append(r.Items, minutes.ItemRecord{ID: id, State: i})
 		}
 	}
+	if len(r.Items) > 0 {
+		closed, _ := aggregate.ClosedSources(r.Items[0].State, r.Initiative, h.load, opening)
+		r.Sources = map[string][]minutes.SourceRecord{}
+		for _, s := range closed {
+			r.Sources["csm:i1"] = append(r.Sources["csm:i1"], minutes.SourceRecord{
+				People: s.People, Title: s.Title(), ClosedAt: s.ClosedAt, Result: s.Questionnaire,
+			})
+		}
+	}
 	r.Decisions = []minutes.DecisionRecord{{ID: "csm:s1:d1", State: get(aggregate.Decision, "csm:s1:d1").Decision}}
 	return r
 }

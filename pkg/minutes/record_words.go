@@ -65,8 +65,9 @@ func (p *stepPlan) refuseNewItem(x Item, path string) {
 // newDecision records a new decision with the reasons of its corrections and its disputes. The file does not have
 // the versions before the corrections, so for these only the question is recorded.
 func (p *stepPlan) newDecision(n, d int) {
-	steps := p.decision(n, d)
-	if because := p.file.Items[n].Decisions[d].CorrectedBecause; len(because) > 0 {
+	x := &p.file.Items[n]
+	steps := withSources(p.decision(n, d), p.consulted(x, &x.Decisions[d]))
+	if because := x.Decisions[d].CorrectedBecause; len(because) > 0 {
 		p.steps = append(p.steps, steps[0])
 		p.correct(n, d, steps, because)
 	} else {

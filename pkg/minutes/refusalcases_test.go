@@ -237,6 +237,91 @@ var refusals = []refusal{
 	{"dots without a number", "dots: 5, most: 3", "tie: lot", "dots-missing", "items[3].decisions[1].charter.rule", "rule: {method: dots, tie"},
 	{"a chair among options", "tie: runoff", "tie: status_quo", "tie-of-method", "items[3].decisions[0].charter.rule.tie", "tie: status_quo"},
 	{"consent of a side that does not vote", "requires: [user]", "requires: [family]", "constituency-without-voters", "items[3].decisions[0].charter.rule.requires[0]", "family], min"},
+	// Sources.
+	{
+		"a source twice", "- id: f1\n", "- id: q1 # again\n",
+		"duplicate-source", "items[4].sources[1].id", "id: q1 # again",
+	},
+	{
+		"unknown source of a decision", "sources: [q1]", "sources: [q9]",
+		"unknown-source", "items[4].decision.sources[0]", "q9]",
+	},
+	{
+		"a source in Italian", "kind: questionnaire", "kind: questionario",
+		"unknown-word", "items[4].sources[0].kind", "kind: questionario",
+	},
+	{
+		"a source after the session", "closed_on: 2026-02-27", "closed_on: 2026-03-06",
+		"source-after-session", "items[4].sources[0].closed_on", "closed_on",
+	},
+	{
+		"a source on the day of the session", "    decision: {id: d13, sources: [q1],", "      - {id: q2, kind: questionnaire, closed_on: 2026-03-05, answered: {user: 5}}\n    decision: {id: d13,",
+		"source-same-day", "items[4].decision", "decision: {id: d13",
+	},
+	{
+		"more answers than people asked", "answered: 17", "answered: 21",
+		"more-than-all", "items[4].sources[0].answered", "answered: 21",
+	},
+	{
+		"more users answer than were asked", "answered_at_least: {user: 11}", "answered_at_least: {user: 15}",
+		"more-than-all", "items[4].sources[0].answered_at_least.user", "user: 15",
+	},
+	{
+		"more employed users than users", "{asked: 1, answered: 1}", "{asked: 5, answered: 1}",
+		"more-than-all", "items[4].sources[1].employed_users.asked", "asked: 5",
+	},
+	{
+		"more answers to a question than respondents", "answered: 16", "answered: 18",
+		"more-than-all", "items[4].sources[0].questions[0].answered", "answered: 18",
+	},
+	{
+		"an option chosen by more than all", "answered: 8\n            options: [{title: Verdura, people: almost_all}, {title: Frutta, people: 4}]\n            none_of_these: few_or_none", "answered: 8\n            options: [{title: Verdura, people: 9}, {title: Frutta}]",
+		"more-than-all", "items[4].sources[0].questions[1].options", "options: [{title: Verdura",
+	},
+	{
+		"some constituencies beside all", "answered: 17", "answered: {user: 12, professional: 5}",
+		"at-least-without-total", "items[4].sources[0].answered_at_least", "answered_at_least",
+	},
+	{
+		"respondents beside a total", "answered: 17", "answered: 17\n        respondents: [u2]",
+		"needs-constituencies", "items[4].sources[0].respondents", "respondents: [u2]",
+	},
+	{
+		"an unknown respondent", "respondents: [u3]", "respondents: [u9]",
+		"unknown-participant", "items[4].sources[1].respondents[0]", "u9]",
+	},
+	{
+		"employed users without their answers", "{asked: 1, answered: 1}", "{asked: 1}",
+		"employed-answered-missing", "items[4].sources[1].employed_users", "employed_users",
+	},
+	{
+		"four ratings", "[1, 2, 2, 7, 4]", "[1, 2, 2, 7]",
+		"question-form", "items[4].sources[0].questions[2]", "{text: Il tempo",
+	},
+	{
+		"a percentage", "people: 5}", "people: 31%}",
+		"expects-count", "items[4].sources[0].questions[0].options[0].people", "people: 31%",
+	},
+	{
+		"a word among many answers", "answered: 8", "answered: 12",
+		"words-among-counts", "items[4].sources[0].questions[1]", "text: Che cosa manca",
+	},
+	{
+		"counts that are not the answers", "people: 5}", "people: 4}",
+		"counts-differ", "items[4].sources[0].questions[0]", "{text: A che ora",
+	},
+	{
+		"counts beyond the respondents", "[1, 2, 2, 7, 4]", "[1, 2, 2, 7, 9]",
+		"counts-over-total", "items[4].sources[0].questions[2]", "{text: Il tempo",
+	},
+	{
+		"a question without words", "text: Il tempo basta", "text: \" \"",
+		"nothing-written", "items[4].sources[0].questions[2].text", "text: \" \"",
+	},
+	{
+		"too many questions", "        questions:\n", "        questions:\n" + strings.Repeat("          - {text: x}\n", 58),
+		"list-too-long", "items[4].sources[0].questions", "questions:",
+	},
 	// YAML.
 	{"anchor", "name: DSM-DP Bologna", "name: &a DSM", "yaml-reference", "department.name", "name: &a"},
 	{"alias of nothing", "name: DSM-DP Bologna", "name: *a", "yaml-reference", "", "*a"},

@@ -140,6 +140,10 @@ func (s schema) faults(rule map[string]any, v any, path string) (faults []string
 			if isList && len(list) < int(arg.(float64)) {
 				wrong("has too few entries")
 			}
+		case "maxItems":
+			if isList && len(list) > int(arg.(float64)) {
+				wrong("has too many entries")
+			}
 		case "uniqueItems":
 			for i := range list {
 				if slices.ContainsFunc(list[:i], func(e any) bool { return reflect.DeepEqual(e, list[i]) }) {

@@ -99,6 +99,11 @@ var remarks = []struct{ text, code, path, says string }{
 	{small("Estate", "2026-07-09T16:00:00+01:00"), "other-offset", "session.opened_at", "+02:00"},
 	{strings.Replace(small("Città", "2026-03-05T16:00:00+01:00"), "à", "\xe0", 1), "read-as-windows", "", "accentate"},
 	{strings.Replace(small("L’idea", "2026-03-05T16:00:00+01:00"), "’", "\x92", 1), "read-as-windows", "", "accentate"},
+	{withSource("asked: 12, answered: 10"), "source-without-constituencies", "items[0].sources[0]", "nessun ruolo"},
+	{
+		withSource("answered: {user: 3}, questions: [{text: x, ratings: [0, 0, 0, 1, 2]}]"),
+		"counts-not-recorded", "items[0].sources[0].questions[0]", "senza i numeri",
+	},
 }
 
 func TestRemarks_PointOutProbableMistakes(t *testing.T) {

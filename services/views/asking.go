@@ -8,7 +8,6 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -196,33 +195,6 @@ func (v *Views) questionnaireRows(
 	return out, v.words(q.Workspace).forGroup().twice(ctx, func(open func(decider.Words) string) {
 		out.Rows = open(a.Questionnaire.Rows)
 	})
-}
-
-// sourcesOf returns the questionnaires and focus groups that prepared an agenda item of a session: not those that began
-// after its end.
-func sourcesOf(
-	item *aggregate.Aggregate, in *session.State, all, sessions []*aggregate.Aggregate, open opener, now time.Time,
-) (sources []*apiv1.ItemSource) {
-	linked := func(questionnaire, session string) bool {
-		return slices.ContainsFunc(item.Item.Sources, func(s *eventv1.SourceLinked) bool {
-			return s.Questionnaire == questionnaire && s.Session == session
-		})
-	}
-	for _, a := range sessions {
-		later := !in.ClosedAt.IsZero() && a.Session.OpenedAt.After(in.ClosedAt)
-		if linked("", a.ID) && !later {
-			sources = append(sources, &apiv1.ItemSource{Session: a.ID, Title: open(a.Session.Title), Open: !a.Session.Over()})
-		}
-	}
-	for _, a := range all {
-		s := a.Questionnaire
-		later := !in.ClosedAt.IsZero() && s.OpenedAt.After(in.ClosedAt)
-		if (s.Item == item.ID || linked(a.ID, "")) && s.Phase != questionnaire.Cancelled && !later {
-			source := &apiv1.ItemSource{Questionnaire: a.ID, Title: open(s.Title), Open: !s.Over(now)}
-			sources = append(sources, source)
-		}
-	}
-	return sources
 }
 
 // askedInSession returns the questionnaires for the people at a meeting, with the number of answers so far. Closed ones

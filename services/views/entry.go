@@ -107,7 +107,7 @@ func (v *Views) stateAfter(ctx context.Context, ws string, l entryRow) (*recordS
 func (m *recordState) fillIn(e *feedv1.Entry, first bool, asOf time.Time, open opener) {
 	d := m.d
 	e.Question, e.Outcome, e.OutcomeReason = open(d.Question), d.Final(), d.OutcomeReason
-	e.Undecided = d.Undecided()
+	e.Undecided, e.Asked = d.Undecided(), d.AskedBefore(d.SmallCells.Current())
 	e.ClosedAt, e.Contested = timestamp(d.ClosedAt), d.Disputed
 	if e.Rule = m.rule(); e.Rule != nil {
 		e.RuleInWords = map[string]string{}

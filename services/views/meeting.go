@@ -91,7 +91,7 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 			for _, p := range agenda {
 				one := itemOf(p.item, open)
 				one.EarlierContributions = p.earlier
-				one.Sources = sourcesOf(p.item, s.Session, r.questionnaires, r.focusGroups, open, now)
+				one.Sources = sourcesOf(p.item, s, r.questionnaires, r.focusGroups, open, now)
 				if at, reached := s.Session.ReachedAt(one.Id); reached {
 					one.ReachedAt = timestamp(at)
 				}

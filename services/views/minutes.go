@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"tavolo/pkg/decider"
@@ -38,9 +39,7 @@ func (v *Views) exportMinutes(ctx context.Context, q *apiv1.ExportMinutesRequest
 		return nil, err
 	}
 	if q.WithoutCapacities {
-		for i := range f.Participants {
-			f.Participants[i].Constituency, f.Participants[i].EmployedByDepartment = "", false
-		}
+		f.RemoveCapacities()
 	}
 	var out bytes.Buffer
 	if err := minutes.Write(&out, f, "json"); err != nil {
@@ -103,8 +102,21 @@ func (v *Views) minutesRecord(ctx context.Context, ws, initiative, own string) (
 	if err != nil {
 		return nil, err
 	}
+	r.Sources = map[string][]minutes.SourceRecord{}
 	for _, a := range items {
 		r.Items = append(r.Items, minutes.ItemRecord{ID: a.ID, State: a.Item})
+		if r.Session == nil || !slices.Contains(r.Session.Items, a.ID) {
+			continue
+		}
+		closed, err := aggregate.ClosedSources(a.Item, home.Initiative, v.loader(ctx, ws), v.clock())
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range closed {
+			r.Sources[a.ID] = append(r.Sources[a.ID], minutes.SourceRecord{
+				People: s.People, Title: s.Title(), ClosedAt: s.ClosedAt, Result: s.Questionnaire,
+			})
+		}
 	}
 	decisions, err := v.folds(ctx, ws, aggregate.Decision, full+":")
 	if err != nil {

@@ -84,7 +84,8 @@ func (s *batchChanges) note(id int64, a *aggregate.Aggregate, seq uint64, c *eve
 	case aggregate.Item:
 		for _, e := range c.Events {
 			switch said := e.Fact.(type) {
-			case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused, *eventv1.Event_ItemWithdrawn:
+			case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused, *eventv1.Event_ItemWithdrawn,
+				*eventv1.Event_SourcesStated:
 				add("")
 			case *eventv1.Event_ContributionRecorded:
 				add(said.ContributionRecorded.Session)

@@ -333,11 +333,15 @@ func (v *Views) getDecision(ctx context.Context, q *apiv1.GetDecisionRequest) (*
 	if err != nil {
 		return nil, err
 	}
+	sources, err := v.consultedSources(ctx, q.Workspace, d)
+	if err != nil {
+		return nil, err
+	}
 	var view *apiv1.DecisionView
 	err = v.words(q.Workspace).withConsents(home).forGroup().atMost(openedBytes).twice(ctx,
 		func(open func(decider.Words) string) {
 			view = decisionView(d, open, upTo, count)
-			view.Proposal = votedText(documents, d.Decision, home, open)
+			view.Proposal, view.Sources = votedText(documents, d.Decision, home, open), consultedViews(sources, open)
 			view.StandingRule = standingRuleOf(restsOn(d.Decision, home), open)
 		})
 	v.boxes(ctx, q.Workspace, view)

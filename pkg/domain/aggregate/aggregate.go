@@ -317,6 +317,9 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 	if err := checkReferences(a, cmd, load); err != nil {
 		return nil, err
 	}
+	if err := checkStatedSources(home, cmd); err != nil {
+		return nil, err
+	}
 	if home.Initiative.AnyForgotten() && hasTextsOf(cmd.ProtoReflect(), home.Initiative.Forgot) {
 		return nil, decider.Refuse("initiative/forgotten")
 	}

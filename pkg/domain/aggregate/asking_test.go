@@ -124,3 +124,48 @@ func TestPeopleWhoLeftBeforeTheQuestionsAreNotAsked(t *testing.T) {
 		t.Errorf("%v are asked", got)
 	}
 }
+
+func paperSource(change func(*eventv1.ConsultedSource)) *commandv1.StateSources {
+	people := &eventv1.ConsultedSource{
+		Questionnaire: "csm:paper", FromMinutes: true, Answered: 7, Asked: []*eventv1.ConstituencyCount{{Constituency: "user", People: 9}},
+	}
+	change(people)
+	return &commandv1.StateSources{Workspace: "dsm", Item: "csm:i1", Session: s1, Sources: []*commandv1.NewSource{{People: people}}}
+}
+
+// A source that minutes state counts for a later vote in Tavolo, and keeps counting if the minutes are corrected.
+func TestStatedSourcesCountForLaterVotes(t *testing.T) {
+	t.Parallel()
+	x := meetingWith(t)
+	x.when(t, paperSource(func(*eventv1.ConsultedSource) {})).Accepted()
+	x.when(t, openVoting).Accepted()
+	x.when(t, &commandv1.StateSources{Workspace: "dsm", Item: "csm:i1", Session: s1}).Accepted()
+	if sources := x.decision().Sources; len(sources) != 1 || sources[0].Answered != 7 {
+		t.Errorf("the sources are %v", sources)
+	}
+}
+
+// The log stores the ids, codes and pseudonyms of a source in clear.
+func TestStatedSourcesContainNoTextInClear(t *testing.T) {
+	t.Parallel()
+	x := meetingWith(t)
+	for _, change := range []func(*eventv1.ConsultedSource){
+		func(s *eventv1.ConsultedSource) { s.Questionnaire = "csm:Ada Rossi" },
+		func(s *eventv1.ConsultedSource) { s.Questionnaire = "another:q1" },
+		func(s *eventv1.ConsultedSource) { s.Session = "Ada Rossi" },
+		func(s *eventv1.ConsultedSource) { s.Asked[0].Constituency = "Ada Rossi" },
+		func(s *eventv1.ConsultedSource) { s.Asked[0].Employed = 10 },
+		func(s *eventv1.ConsultedSource) { s.Respondents = []string{"Ada Rossi"} },
+		func(s *eventv1.ConsultedSource) { s.FromMinutes = false },
+	} {
+		stated := paperSource(change)
+		x.when(t, stated).Refused("command/malformed")
+		x.when(t, &commandv1.OpenVoting{
+			Workspace: "dsm", Decision: openVoting.Decision,
+			Sources: &eventv1.SourcesConsulted{Sources: []*eventv1.ConsultedSource{stated.Sources[0].People}},
+		}).Refused("command/malformed")
+	}
+	x.when(t, &commandv1.StateSources{
+		Workspace: "dsm", Item: "csm:i1", Session: s1, Sources: []*commandv1.NewSource{{}},
+	}).Refused("command/malformed")
+}

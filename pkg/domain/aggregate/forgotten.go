@@ -50,7 +50,7 @@ var owners = map[protoreflect.FullName]owner{
 	"QuestionnaireCreated.title": ofGroup, "Question.text": ofGroup, "AnswerOption.title": ofGroup,
 	"QuestionnaireOpened.link": ofGroup,
 	"NamedAnswer.text":         ofBy, "ReleasedText.text": ofGroup, "QuestionnaireCancelled.reason": ofActor,
-	"ReplyPublished.text": ofGroup, "Theme.text": ofGroup,
+	"ReplyPublished.text": ofGroup, "Theme.text": ofGroup, "StatedSource.title": ofGroup,
 	"JointDocumentCreated.title": ofGroup, "JointDocumentCreated.source": ofGroup, "PassageWritten.text": ofBy,
 	"PassageWritten.stated_in": ofGroup, "PassageTabled.objection": ofBy,
 	"Organisation.name": ofGroup, "QuestionnaireClosed.rows": ofGroup,

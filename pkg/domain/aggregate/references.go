@@ -110,6 +110,8 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 		return checkDepartments(c.AddRecipients.Recipients)
 	case *commandv1.Command_LinkSource:
 		return checkSource(c.LinkSource, has, load)
+	case *commandv1.Command_StateSources:
+		return has(Key{Session, c.StateSources.Session})
 	case *commandv1.Command_WritePassage:
 		if c.WritePassage.Item != "" {
 			return has(Key{Item, c.WritePassage.Item})

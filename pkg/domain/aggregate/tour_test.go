@@ -163,6 +163,9 @@ var tour = []proto.Message{
 	&commandv1.GiveAnswerCodes{Workspace: "dsm", Questionnaire: "csm:q3", Respondents: []string{"#1"}},
 	&commandv1.MoveClosingTime{Workspace: "dsm", Questionnaire: "csm:q3", ClosesAt: after},
 	&commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Questionnaire: "csm:q3"},
+	&commandv1.StateSources{Workspace: "dsm", Item: "csm:i1", Session: s1, Sources: []*commandv1.NewSource{
+		{People: &eventv1.ConsultedSource{Questionnaire: "csm:paper", FromMinutes: true, Answered: 7}, Title: reason},
+	}},
 	askByLink,
 	secretAnswers,
 	&commandv1.CancelQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q2", Reason: reason},

@@ -64,7 +64,7 @@ var lifeCycle = map[string]string{
 // Only an item under discussion has speakers and raised hands; any item can have documents.
 const (
 	underDiscussion = "hand_raised hand_lowered floor_given floor_returned "
-	attached        = "attachment_linked attachment_removed source_linked"
+	attached        = "attachment_linked attachment_removed source_linked sources_stated"
 	// Pictures may be added before, during and after a meeting.
 	documents = "document_added document_withdrawn document_hidden document_forgotten"
 	// A dispute survives the correction of the decision, in any resulting phase.
@@ -183,6 +183,8 @@ func randomValue(t *rapid.T, f protoreflect.FieldDescriptor) protoreflect.Value 
 		return protoreflect.ValueOfUint32(rapid.SampledFrom([]uint32{0, 0, 0, 0, 1, 1, 2, 3, 1 << 31}).Draw(t, "n"))
 	case protoreflect.Uint64Kind:
 		return protoreflect.ValueOfUint64(rapid.SampledFrom([]uint64{0, 0, 1, 1, 1, 2, 3, 1 << 32, 1 << 63}).Draw(t, "n"))
+	case protoreflect.DoubleKind:
+		return protoreflect.ValueOfFloat64(2.5)
 	case protoreflect.BytesKind:
 		return protoreflect.ValueOfBytes([]byte("words"))
 	default:

@@ -56,6 +56,9 @@ func correct(s *State, c *commandv1.CorrectDecision, actor *eventv1.Actor, in Ro
 			step.GetMakeInquiry() != nil || step.GetAnswerInquiry() != nil {
 			return nil, decider.Refuse("decision/not-its-command")
 		}
+		if s.heldHere && step.GetOpenVoting().GetSources() != nil {
+			return nil, decider.Refuse("decision/sources-fixed")
+		}
 		more, err := DecideIn(trial, step, Room{Roll: in.Roll, StandingRule: in.StandingRule, Chair: in.Chair}, now)
 		if err != nil {
 			return nil, err

@@ -72,6 +72,9 @@ func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *even
 		}
 		opened.Box = box
 	}
+	if c.Sources != nil && !isLive(actor) { // a live vote gets them from its item
+		events = append(events, eventv1.NewEvent(at, c.Sources))
+	}
 	return events, nil
 }
 

@@ -366,6 +366,28 @@ func OfQuestionnaire(a *aggregate.Aggregate) Part {
 	}}}}
 }
 
+// repliesMissing returns the same findings for the questionnaires that minutes state for an item, or nil. Without a
+// closing day, the time counts from the session.
+func repliesMissing(a *aggregate.Aggregate) *initiativePart {
+	home, _ := a.InitiativeKey()
+	var found []Finding
+	for _, x := range a.Item.StatedSources("") {
+		replied := slices.ContainsFunc(a.Item.Stated, func(y questionnaire.Stated) bool {
+			return y.People.Questionnaire == x.People.Questionnaire && y.Result.Reply != nil
+		})
+		if x.People.Questionnaire != "" && x.People.Answered > 0 && !replied {
+			found = append(found, Finding{
+				Code: ReplyMissing, Initiative: home.ID, Item: a.ID, At: cmp.Or(x.Result.ClosesAt, x.At),
+				Evidence: []uint64{x.Result.ClosedSeq},
+			})
+		}
+	}
+	if found == nil {
+		return nil
+	}
+	return &initiativePart{id: home.ID, reports: found}
+}
+
 // adviceFindings returns one finding for all unanswered advice on an item in a session.
 func (r *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
 	type place struct{ item, session string }

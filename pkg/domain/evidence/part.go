@@ -148,7 +148,7 @@ func OfSession(a *aggregate.Aggregate) Part {
 // OfItem returns the part of an item, without its contributions.
 func OfItem(a *aggregate.Aggregate) Part {
 	i := a.Item
-	return Part{item: &itemFacts{
+	return Part{initiative: repliesMissing(a), item: &itemFacts{
 		id: a.ID, by: i.ProposedBy, at: i.ProposedAt, admitted: i.AdmittedAt, refused: i.Phase == item.Refused,
 	}}
 }

@@ -92,6 +92,9 @@ func Assemble(parts []Part) *Reading {
 			sat[p.session.id] = p.session
 		case p.item != nil:
 			out.items = append(out.items, *p.item)
+			if p.initiative != nil {
+				out.reports = append(out.reports, p.initiative.reports...)
+			}
 		case p.talk != nil:
 			talks = append(talks, p.talk)
 		case p.initiative != nil:

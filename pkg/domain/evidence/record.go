@@ -151,10 +151,13 @@ const (
 )
 
 // AskedUsers reports whether a questionnaire that was closed before voting opened had asked users about the item. It
-// returns 0 if not.
+// returns 0 if not. A focus group that minutes state counts in both views, like one that has its own session.
 func AskedUsers(d *decision.State) (asked int) {
 	for _, source := range d.Sources {
-		for _, c := range source.Asked {
+		if source.FromMinutes && source.Session != "" {
+			return AskedStrict
+		}
+		for _, c := range decision.AskedIn(source) {
 			switch {
 			case source.Questionnaire == "" || c.People == 0:
 			case c.Constituency == role.User && c.People > c.Employed:

@@ -195,8 +195,11 @@ func (m *Member) Capacity() decision.Capacity {
 // validCode is the form of codes that a department can add, for constituencies and consents.
 var validCode = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
+// IsConstituency reports whether a code has the form of a constituency. The empty code means that none is stated.
+func IsConstituency(code string) bool { return code == "" || validCode.MatchString(code) }
+
 func checkConstituency(code string) error {
-	if code != "" && !validCode.MatchString(code) {
+	if !IsConstituency(code) {
 		return decider.Refuse("initiative/constituency-malformed")
 	}
 	return nil

@@ -23,6 +23,7 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/questionnaire"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -63,6 +64,8 @@ type State struct {
 	Attachments    []Attachment
 	// Sources are the questionnaires and focus groups that prepared the item, in the order in which they were linked.
 	Sources []*eventv1.SourceLinked
+	// Stated are the sources that minutes state, of all sessions.
+	Stated []questionnaire.Stated
 	// lastAttachment is the last number given to an attachment. Numbers of removed ones are not reused.
 	lastAttachment uint32
 	Contributions  []Contribution
@@ -166,6 +169,12 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 			return nil, nil
 		}
 		return event(link), nil
+	case *commandv1.Command_StateSources:
+		fact, err := stateSources(c.StateSources)
+		if err != nil {
+			return nil, err
+		}
+		return event(fact), nil
 	case *commandv1.Command_RemoveAttachment:
 		number := c.RemoveAttachment.Number
 		if s.attachment(number) < 0 {
@@ -256,6 +265,8 @@ func Evolve(s *State, f decider.Fact) {
 		s.Attachments = append(s.Attachments, Attachment{l.Number, f.Words("title", l.Title), f.Words("url", l.Url), l.By})
 	case *eventv1.Event_SourceLinked:
 		s.Sources = append(s.Sources, e.SourceLinked)
+	case *eventv1.Event_SourcesStated:
+		s.foldStated(f)
 	case *eventv1.Event_AttachmentRemoved:
 		if i := s.attachment(e.AttachmentRemoved.Number); i >= 0 {
 			s.Attachments = slices.Delete(s.Attachments, i, i+1)

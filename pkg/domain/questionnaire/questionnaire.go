@@ -381,12 +381,7 @@ func Evolve(s *State, f decider.Fact) {
 		c := e.QuestionnaireCreated
 		s.Title, s.Item, s.Session, s.Repeats = f.Words("title", c.Title), c.Item, c.Session, c.Repeats
 	case *eventv1.Event_QuestionsSet:
-		s.Questions = nil
-		for _, q := range e.QuestionsSet.Questions {
-			s.Questions = append(s.Questions, Question{
-				q.Code, q.Kind, f.Words("text", q.Text), optionsOf(f, q), q.AskedIf, q.AnyOf, q.SameAs,
-			})
-		}
+		s.Questions = questionsOf(f, e.QuestionsSet.Questions)
 	case *eventv1.Event_QuestionnaireOpened:
 		s.Phase, s.Terms, s.OpenedAt, s.ClosesAt = Open, e.QuestionnaireOpened, at, e.QuestionnaireOpened.ClosesAt.AsTime()
 		s.Link, s.ClosedSeq = f.Words("link", e.QuestionnaireOpened.Link), f.Seq
@@ -444,6 +439,13 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ReplyPublished:
 		s.Reply, s.ReplyText, s.RepliedAt = e.ReplyPublished, f.Words("text", e.ReplyPublished.Text), at
 	}
+}
+
+func questionsOf(f decider.Fact, questions []*eventv1.Question) (all []Question) {
+	for _, q := range questions {
+		all = append(all, Question{q.Code, q.Kind, f.Words("text", q.Text), optionsOf(f, q), q.AskedIf, q.AnyOf, q.SameAs})
+	}
+	return all
 }
 
 // optionsOf returns the options of a question, with those that its kind always has.

@@ -3,6 +3,7 @@ package role
 import (
 	"slices"
 
+	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -37,11 +38,9 @@ func (f *facts) answeredSource(source *eventv1.ConsultedSource) answered {
 		all += c.People
 	}
 	switch {
-	case asked == 0 || source.Answered == 0:
-		return answeredNo
 	case f.certainlyAnswered(source):
 		return answeredYes
-	case len(source.Respondents) > 0: // everyone who answered is known
+	case asked == 0, source.Answered == 0, decision.IsComplete(source):
 		return answeredNo
 	case source.Answered > all-asked: // the others alone are too few
 		return answeredYes
@@ -70,7 +69,7 @@ func (f *facts) certainlyAnswered(source *eventv1.ConsultedSource) bool {
 			return false
 		}
 		employed := c.Employed
-		if len(source.Respondents) == 0 {
+		if !decision.IsComplete(source) {
 			for _, asked := range source.Asked {
 				if asked.Constituency == c.Constituency {
 					employed = asked.Employed

@@ -167,6 +167,32 @@ items:
           - {participant: u2, standing: binding_vote, cast: true}
           - {participant: p1, standing: binding_vote, cast: true}
         stated_outcome: adopted
+  - id: i6
+    title: Il pranzo
+    sources:
+      - id: q1
+        kind: questionnaire
+        title: Domande sul pranzo
+        closed_on: 2026-02-27
+        asked: {user: 14, professional: 6}
+        answered: 17
+        answered_at_least: {user: 11}
+        questions:
+          - {text: A che ora, answered: 16, options: [{title: Alle 12, people: 5}, {title: Alle 13, people: 11}]}
+          - text: Che cosa manca
+            several: true
+            answered: 8
+            options: [{title: Verdura, people: almost_all}, {title: Frutta, people: 4}]
+            none_of_these: few_or_none
+          - {text: Il tempo basta, ratings: [1, 2, 2, 7, 4]}
+        reply: {outcome: accepted, text: Da maggio, due: 2026-05-04, given_on: 2026-03-02}
+      - id: f1
+        kind: focus_group
+        asked: {user: 4, family: 2}
+        answered: {user: 3}
+        employed_users: {asked: 1, answered: 1}
+        respondents: [u3]
+    decision: {id: d13, sources: [q1], stated_outcome: adopted}
 refused_items:
   - id: i5
     title: Un cinema in giardino

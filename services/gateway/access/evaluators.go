@@ -51,6 +51,7 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 		"SessionView":  "current_item approved_by", "FloorView": "speaking hands suggested", "TalkTime": "who",
 		"LeadView": "participant", "LeadAsk": "participant among agreed", "LeadChange": "participant",
 		"OptionView": "id title", "CircleView": "next", "FormView": "kind item",
+		"ItemSource": "questionnaire title", // not the session, whose minutes are the group's
 	} {
 		for _, name := range strings.Fields(names) {
 			fields[protoreflect.FullName(APIPackage+"."+of+"."+name)] = true

@@ -5,9 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
-
-	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -191,73 +188,6 @@ func QuestionnaireList(
 		page.List = append(page.List, line)
 	}
 	return page
-}
-
-// sources returns the questionnaires that prepared an agenda item, with their results and replies. Minutes are passed
-// on, so they contain fewer numbers than the page of the questionnaire. What came after the end of the session is not
-// in its minutes.
-func (m sessionPage) sources(item string) (all []Block) {
-	end := m.in.Session.GetSession().GetClosedAt()
-	later := func(at *timestamppb.Timestamp) bool { return end != nil && at.AsTime().After(end.AsTime()) }
-	for _, q := range m.in.Sources {
-		if q.Item != item || q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || later(q.ClosesAt) {
-			continue
-		}
-		line := append(
-			plain(m.say("page/ask-source")+" "),
-			Piece{Text: q.Title, Said: true, Href: QuestionnaireAddress(m.in.Workspace, q.Id)},
-		)
-		state := m.say("page/ask-answered", "n", n(q.Answered))
-		if end == nil {
-			state = strings.Join(m.questionnaireState(q), " ")
-		}
-		all = append(all, para(append(line, Piece{Text: " – " + state})))
-		if q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
-			continue
-		}
-		var results []Line
-		for _, x := range q.Questions {
-			results = append(results, append(ownWords(x.Text), m.mostChosen(x)...))
-		}
-		all = append(all, bullets(results))
-		if r := q.Reply; r != nil && !later(r.At) {
-			reply := plain(m.say("page/ask-reply") + ": " + m.label(r.Reply) + " ")
-			all = append(all, para(append(reply, Piece{Text: r.Text, Said: true})))
-		}
-	}
-	return all
-}
-
-// mostChosen says in one sentence what most people answered. It has a number only if that exposes no respondent
-// outside the group either.
-func (l locale) mostChosen(x *apiv1.QuestionView) Line {
-	if x.Answered < disclosure.People { // 0 if the result is not released
-		return plain(" – " + l.say("page/ask-too-few"))
-	}
-	most, chosen := uint32(0), Line(nil)
-	for _, o := range x.Options {
-		people := o.People
-		if o.AlmostAll || o.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
-			people = x.Answered
-		}
-		switch {
-		case people == 0 || people < most:
-			continue
-		case people > most:
-			most, chosen = people, nil
-		default:
-			chosen = append(chosen, Piece{Text: ", "})
-		}
-		chosen = append(chosen, Piece{Text: l.optionText(x.Kind, o), Said: true})
-	}
-	if len(chosen) == 0 { // texts, or no option that several people chose
-		return plain(" – " + l.say("page/ask-answered", "n", n(x.Answered)))
-	}
-	says := append(plain(" – "+l.say("page/ask-most-chosen")+" "), chosen...)
-	if most >= disclosure.People && x.Answered >= disclosure.People+most {
-		says = append(says, Piece{Text: " (" + l.say("page/ask-people", "n", n(most), "all", n(x.Answered)) + ")"})
-	}
-	return says
 }
 
 // QuestionnaireAddress returns the address of a questionnaire for its group.

@@ -65,4 +65,9 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 	if said := markdown(t, pages.Minutes("it", in)); strings.Contains(said, "Domande sugli orari") {
 		t.Error("the questions appear on another item")
 	}
+	item.Sources = []*apiv1.ItemSource{{Questionnaire: source.Id}, {Session: "csm:f1", FocusGroup: true, Title: "I familiari"}}
+	said = markdown(t, pages.Minutes("it", in))
+	if !strings.Contains(said, "Domande sugli orari") || !strings.Contains(said, "I familiari") {
+		t.Errorf("the minutes lack sources that were linked to the item:\n%s", said)
+	}
 }

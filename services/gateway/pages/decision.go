@@ -66,8 +66,8 @@ func Decision(lang string, in DecisionInput) Doc {
 			))}, c.askedAgain()...)...),
 		)
 	}
-	doc.Blocks = append(doc.Blocks,
-		section("outcome", plain(l.say("page/outcome")), c.outcome()...),
+	doc.Blocks = append(doc.Blocks, section("outcome", plain(l.say("page/outcome")), c.outcome()...))
+	doc.Blocks = append(append(doc.Blocks, c.sources(in.Workspace)...),
 		section("charter", plain(l.say("page/charter")), c.charter()),
 		section("electorate", plain(l.say("page/electorate")), c.electorate()...),
 		section("roles", plain(l.say("page/roles")), c.groupRoles(in.Me)...),

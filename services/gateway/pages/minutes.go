@@ -252,7 +252,7 @@ func (m sessionPage) agenda() []Block {
 
 // item returns the contributions and decisions on an agenda item.
 func (m sessionPage) item(i *apiv1.ItemView) (all []Block) {
-	all = m.sources(i.Id)
+	all = m.sources(i)
 	for _, a := range i.Attachments {
 		all = append(all, para(append(plain(m.say("page/attachment")+" "), Piece{Text: a.Title, Said: true}, Piece{Text: " – "}, Piece{Text: a.Url, Said: true})))
 	}

@@ -3504,10 +3504,16 @@ type ItemSource struct {
 	Title string `protobuf:"bytes,2,opt,name=title,proto3" json:"title,omitempty"`
 	// People can still answer; the result comes later.
 	Open bool `protobuf:"varint,3,opt,name=open,proto3" json:"open,omitempty"`
-	// Full id of the session, if the source is a focus group.
+	// Full id of the session of a focus group, or of the session whose minutes state the source.
 	Session string `protobuf:"bytes,4,opt,name=session,proto3" json:"session,omitempty"`
-	// Only in SessionView.questionnaires: number of people who have answered so far.
-	Answered      uint32 `protobuf:"varint,5,opt,name=answered,proto3" json:"answered,omitempty"`
+	// Number of people who answered: so far in SessionView.questionnaires, and before the vote in DecisionView.sources.
+	Answered uint32 `protobuf:"varint,5,opt,name=answered,proto3" json:"answered,omitempty"`
+	// The source is a focus group, not a questionnaire.
+	FocusGroup bool `protobuf:"varint,6,opt,name=focus_group,json=focusGroup,proto3" json:"focus_group,omitempty"`
+	// What minutes state about a source that was not held in Tavolo. Only in ItemView.sources.
+	Stated *QuestionnaireView `protobuf:"bytes,7,opt,name=stated,proto3" json:"stated,omitempty"`
+	// Only in DecisionView.sources: number of people asked. 0: unknown.
+	Asked         uint32 `protobuf:"varint,8,opt,name=asked,proto3" json:"asked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3573,6 +3579,27 @@ func (x *ItemSource) GetSession() string {
 func (x *ItemSource) GetAnswered() uint32 {
 	if x != nil {
 		return x.Answered
+	}
+	return 0
+}
+
+func (x *ItemSource) GetFocusGroup() bool {
+	if x != nil {
+		return x.FocusGroup
+	}
+	return false
+}
+
+func (x *ItemSource) GetStated() *QuestionnaireView {
+	if x != nil {
+		return x.Stated
+	}
+	return nil
+}
+
+func (x *ItemSource) GetAsked() uint32 {
+	if x != nil {
+		return x.Asked
 	}
 	return 0
 }
@@ -4172,7 +4199,9 @@ type DecisionView struct {
 	// Corrections of the record after voting had closed, oldest first.
 	RecordCorrections []*CorrectionView `protobuf:"bytes,421,rep,name=record_corrections,json=recordCorrections,proto3" json:"record_corrections,omitempty"`
 	// Thresholds for small counts, in ascending order; the last one applies to this vote. Empty: 5.
-	SmallCells    []uint32 `protobuf:"varint,280,rep,packed,name=small_cells,json=smallCells,proto3" json:"small_cells,omitempty"`
+	SmallCells []uint32 `protobuf:"varint,280,rep,packed,name=small_cells,json=smallCells,proto3" json:"small_cells,omitempty"`
+	// Only in GetDecision: the sources of the item that were closed before voting opened.
+	Sources       []*ItemSource `protobuf:"bytes,393,rep,name=sources,proto3" json:"sources,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4588,6 +4617,13 @@ func (x *DecisionView) GetRecordCorrections() []*CorrectionView {
 func (x *DecisionView) GetSmallCells() []uint32 {
 	if x != nil {
 		return x.SmallCells
+	}
+	return nil
+}
+
+func (x *DecisionView) GetSources() []*ItemSource {
+	if x != nil {
+		return x.Sources
 	}
 	return nil
 }
@@ -8879,7 +8915,7 @@ var File_tavolo_api_v1_record_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa8\x01\n" +
+	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa8\x01\n" +
 	"\x15ListWorkspacesRequest\x12'\n" +
 	"\x0fwith_partitions\x18\x01 \x01(\bR\x0ewithPartitions\x125\n" +
 	"\bknown_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12/\n" +
@@ -9163,14 +9199,18 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\vanswered_at\x18\xbf\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"answeredAt\x127\n" +
 	"\areplies\x18\xc0\x01 \x03(\v2\x1c.tavolo.api.v1.ReceivedReplyR\areplies\x124\n" +
-	"\asources\x18\xc1\x01 \x03(\v2\x19.tavolo.api.v1.ItemSourceR\asources\"\x92\x01\n" +
+	"\asources\x18\xc1\x01 \x03(\v2\x19.tavolo.api.v1.ItemSourceR\asources\"\x83\x02\n" +
 	"\n" +
 	"ItemSource\x12$\n" +
 	"\rquestionnaire\x18\x01 \x01(\tR\rquestionnaire\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x12\n" +
 	"\x04open\x18\x03 \x01(\bR\x04open\x12\x18\n" +
 	"\asession\x18\x04 \x01(\tR\asession\x12\x1a\n" +
-	"\banswered\x18\x05 \x01(\rR\banswered\"]\n" +
+	"\banswered\x18\x05 \x01(\rR\banswered\x12\x1f\n" +
+	"\vfocus_group\x18\x06 \x01(\bR\n" +
+	"focusGroup\x128\n" +
+	"\x06stated\x18\a \x01(\v2 .tavolo.api.v1.QuestionnaireViewR\x06stated\x12\x14\n" +
+	"\x05asked\x18\b \x01(\rR\x05asked\"]\n" +
 	"\rReceivedReply\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xe4\x04\n" +
@@ -9210,7 +9250,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xdc\x14\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x92\x15\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -9275,7 +9315,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tinquiries\x18\xa4\x03 \x03(\v2\x1a.tavolo.api.v1.InquiryViewR\tinquiries\x12M\n" +
 	"\x12record_corrections\x18\xa5\x03 \x03(\v2\x1d.tavolo.api.v1.CorrectionViewR\x11recordCorrections\x12 \n" +
 	"\vsmall_cells\x18\x98\x02 \x03(\rR\n" +
-	"smallCells\x1a:\n" +
+	"smallCells\x124\n" +
+	"\asources\x18\x89\x03 \x03(\v2\x19.tavolo.api.v1.ItemSourceR\asources\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -9804,25 +9845,26 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*ThemesView)(nil),                // 107: tavolo.api.v1.ThemesView
 	(v1.DocumentKind)(0),              // 108: tavolo.event.v1.DocumentKind
 	(v1.ItemPurpose)(0),               // 109: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),          // 110: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                     // 111: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),                // 112: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),                // 113: tavolo.event.v1.Elector
-	(*v1.BallotCast)(nil),             // 114: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),            // 115: tavolo.event.v1.AdviceGiven
-	(v1.Outcome)(0),                   // 116: tavolo.event.v1.Outcome
-	(v1.OutcomeReason)(0),             // 117: tavolo.event.v1.OutcomeReason
-	(*v1.Tally)(nil),                  // 118: tavolo.event.v1.Tally
-	(v1.Round)(0),                     // 119: tavolo.event.v1.Round
-	(v1.Capacity)(0),                  // 120: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 121: tavolo.event.v1.Ratification
-	(v1.Telling)(0),                   // 122: tavolo.event.v1.Telling
-	(v1.Choice)(0),                    // 123: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 124: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 125: tavolo.event.v1.DisputeEnd
-	(*v1.ActRecorded)(nil),            // 126: tavolo.event.v1.ActRecorded
-	(v1.CircleForm)(0),                // 127: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 128: tavolo.event.v1.BallotOrigin
+	(*QuestionnaireView)(nil),         // 110: tavolo.api.v1.QuestionnaireView
+	(v1.ContributionKind)(0),          // 111: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                     // 112: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),                // 113: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),                // 114: tavolo.event.v1.Elector
+	(*v1.BallotCast)(nil),             // 115: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),            // 116: tavolo.event.v1.AdviceGiven
+	(v1.Outcome)(0),                   // 117: tavolo.event.v1.Outcome
+	(v1.OutcomeReason)(0),             // 118: tavolo.event.v1.OutcomeReason
+	(*v1.Tally)(nil),                  // 119: tavolo.event.v1.Tally
+	(v1.Round)(0),                     // 120: tavolo.event.v1.Round
+	(v1.Capacity)(0),                  // 121: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 122: tavolo.event.v1.Ratification
+	(v1.Telling)(0),                   // 123: tavolo.event.v1.Telling
+	(v1.Choice)(0),                    // 124: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 125: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 126: tavolo.event.v1.DisputeEnd
+	(*v1.ActRecorded)(nil),            // 127: tavolo.event.v1.ActRecorded
+	(v1.CircleForm)(0),                // 128: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 129: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	98,  // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
@@ -9908,121 +9950,123 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	98,  // 80: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
 	38,  // 81: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
 	37,  // 82: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
-	98,  // 83: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	110, // 84: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	111, // 85: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	98,  // 86: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	98,  // 87: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
-	3,   // 88: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
-	39,  // 89: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	98,  // 90: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,   // 91: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	112, // 92: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	113, // 93: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	114, // 94: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	115, // 95: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	116, // 96: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	117, // 97: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	118, // 98: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	98,  // 99: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	98,  // 100: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	98,  // 101: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	57,  // 102: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	113, // 103: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	119, // 104: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	84,  // 105: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	85,  // 106: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	56,  // 107: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	53,  // 108: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	98,  // 109: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
-	19,  // 110: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
-	18,  // 111: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	116, // 112: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	96,  // 113: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	52,  // 114: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	50,  // 115: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	51,  // 116: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	49,  // 117: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	87,  // 118: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
-	48,  // 119: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	55,  // 120: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	46,  // 121: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	44,  // 122: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	45,  // 123: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	98,  // 124: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	98,  // 125: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	98,  // 126: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	120, // 127: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	116, // 128: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	116, // 129: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	118, // 130: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	118, // 131: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	103, // 132: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	103, // 133: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	121, // 134: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	121, // 135: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	47,  // 136: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	98,  // 137: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	122, // 138: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	98,  // 139: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	98,  // 140: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	98,  // 141: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	54,  // 142: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	123, // 143: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	124, // 144: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	123, // 145: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	124, // 146: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	116, // 147: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	123, // 148: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	124, // 149: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	123, // 150: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	124, // 151: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	116, // 152: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	116, // 153: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	118, // 154: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	118, // 155: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	98,  // 156: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	98,  // 157: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	125, // 158: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	126, // 159: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	98,  // 160: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	108, // 161: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	23,  // 162: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	26,  // 163: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	69,  // 164: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	98,  // 165: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	70,  // 166: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	97,  // 167: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 168: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	116, // 169: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	98,  // 170: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	98,  // 171: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 172: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	98,  // 173: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	98,  // 174: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	78,  // 175: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	98,  // 176: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	98,  // 177: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	127, // 178: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	98,  // 179: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	98,  // 180: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	86,  // 181: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	88,  // 182: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	94,  // 183: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	93,  // 184: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	113, // 185: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	114, // 186: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	115, // 187: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	123, // 188: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	128, // 189: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	124, // 190: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	123, // 191: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	124, // 192: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	193, // [193:193] is the sub-list for method output_type
-	193, // [193:193] is the sub-list for method input_type
-	193, // [193:193] is the sub-list for extension type_name
-	193, // [193:193] is the sub-list for extension extendee
-	0,   // [0:193] is the sub-list for field type_name
+	110, // 83: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	98,  // 84: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	111, // 85: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	112, // 86: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	98,  // 87: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	98,  // 88: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	3,   // 89: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
+	39,  // 90: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
+	98,  // 91: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,   // 92: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
+	113, // 93: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	114, // 94: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	115, // 95: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	116, // 96: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	117, // 97: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	118, // 98: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	119, // 99: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	98,  // 100: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	98,  // 101: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	98,  // 102: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	57,  // 103: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	114, // 104: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	120, // 105: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	84,  // 106: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	85,  // 107: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	56,  // 108: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	53,  // 109: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	98,  // 110: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	19,  // 111: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
+	18,  // 112: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	117, // 113: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	96,  // 114: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	52,  // 115: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	50,  // 116: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	51,  // 117: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	49,  // 118: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	87,  // 119: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	48,  // 120: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
+	55,  // 121: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	46,  // 122: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	44,  // 123: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	45,  // 124: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	37,  // 125: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	98,  // 126: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	98,  // 127: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	98,  // 128: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	121, // 129: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	117, // 130: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	117, // 131: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	119, // 132: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	119, // 133: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	103, // 134: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	103, // 135: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	122, // 136: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	122, // 137: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	47,  // 138: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	98,  // 139: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	123, // 140: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	98,  // 141: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	98,  // 142: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	98,  // 143: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	54,  // 144: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	124, // 145: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	125, // 146: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	124, // 147: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	125, // 148: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	117, // 149: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	124, // 150: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	125, // 151: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	124, // 152: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	125, // 153: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	117, // 154: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	117, // 155: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	119, // 156: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	119, // 157: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	98,  // 158: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	98,  // 159: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	126, // 160: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	127, // 161: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	98,  // 162: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	108, // 163: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	23,  // 164: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	26,  // 165: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	69,  // 166: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	98,  // 167: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	70,  // 168: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	97,  // 169: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 170: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	117, // 171: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	98,  // 172: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	98,  // 173: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 174: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	98,  // 175: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	98,  // 176: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	78,  // 177: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	98,  // 178: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	98,  // 179: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	128, // 180: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	98,  // 181: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	98,  // 182: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	86,  // 183: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	88,  // 184: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	94,  // 185: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	93,  // 186: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	114, // 187: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	115, // 188: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	116, // 189: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	124, // 190: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	129, // 191: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	125, // 192: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	124, // 193: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	125, // 194: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	195, // [195:195] is the sub-list for method output_type
+	195, // [195:195] is the sub-list for method input_type
+	195, // [195:195] is the sub-list for extension type_name
+	195, // [195:195] is the sub-list for extension extendee
+	0,   // [0:195] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
@@ -10030,6 +10074,7 @@ func file_tavolo_api_v1_record_proto_init() {
 	if File_tavolo_api_v1_record_proto != nil {
 		return
 	}
+	file_tavolo_api_v1_asking_proto_init()
 	file_tavolo_api_v1_themes_proto_init()
 	file_tavolo_api_v1_record_proto_msgTypes[17].OneofWrappers = []any{}
 	file_tavolo_api_v1_record_proto_msgTypes[81].OneofWrappers = []any{}

@@ -213,7 +213,7 @@ var File_tavolo_api_v1_services_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\"~\n" +
+	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a\x1etavolo/command/v1/source.proto\"~\n" +
 	"\x18ListWorkingGroupsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -293,7 +293,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"ChooseDate\x12\x1d.tavolo.command.v1.ChooseDate\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12K\n" +
 	"\bEndDates\x12\x1b.tavolo.command.v1.EndDates\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
 	"\n" +
-	"GetSession\x12 .tavolo.api.v1.GetSessionRequest\x1a\x1a.tavolo.api.v1.SessionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xac\r\n" +
+	"GetSession\x12 .tavolo.api.v1.GetSessionRequest\x1a\x1a.tavolo.api.v1.SessionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\x81\x0e\n" +
 	"\vItemService\x12Q\n" +
 	"\vProposeItem\x12\x1e.tavolo.command.v1.ProposeItem\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12M\n" +
 	"\tAdmitItem\x12\x1c.tavolo.command.v1.AdmitItem\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12O\n" +
@@ -302,6 +302,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\fWithdrawItem\x12\x1f.tavolo.command.v1.WithdrawItem\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12O\n" +
 	"\n" +
 	"LinkSource\x12\x1d.tavolo.command.v1.LinkSource\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
+	"\fStateSources\x12\x1f.tavolo.command.v1.StateSources\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
 	"\fDescribeItem\x12\x1f.tavolo.command.v1.DescribeItem\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12a\n" +
 	"\x13RecordContributions\x12&.tavolo.command.v1.RecordContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12q\n" +
 	"\x11ListContributions\x12'.tavolo.api.v1.ListContributionsRequest\x1a(.tavolo.api.v1.ListContributionsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12W\n" +
@@ -440,69 +441,70 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*v1.RefuseItem)(nil),             // 66: tavolo.command.v1.RefuseItem
 	(*v1.WithdrawItem)(nil),           // 67: tavolo.command.v1.WithdrawItem
 	(*v1.LinkSource)(nil),             // 68: tavolo.command.v1.LinkSource
-	(*v1.DescribeItem)(nil),           // 69: tavolo.command.v1.DescribeItem
-	(*v1.RecordContributions)(nil),    // 70: tavolo.command.v1.RecordContributions
-	(*ListContributionsRequest)(nil),  // 71: tavolo.api.v1.ListContributionsRequest
-	(*v1.LinkAttachment)(nil),         // 72: tavolo.command.v1.LinkAttachment
-	(*v1.RemoveAttachment)(nil),       // 73: tavolo.command.v1.RemoveAttachment
-	(*v1.RaiseHand)(nil),              // 74: tavolo.command.v1.RaiseHand
-	(*v1.LowerHand)(nil),              // 75: tavolo.command.v1.LowerHand
-	(*v1.GiveFloor)(nil),              // 76: tavolo.command.v1.GiveFloor
-	(*v1.ReturnFloor)(nil),            // 77: tavolo.command.v1.ReturnFloor
-	(*v1.WordContribution)(nil),       // 78: tavolo.command.v1.WordContribution
-	(*v1.WithdrawContribution)(nil),   // 79: tavolo.command.v1.WithdrawContribution
-	(*v1.HideContribution)(nil),       // 80: tavolo.command.v1.HideContribution
-	(*v1.ForgetContribution)(nil),     // 81: tavolo.command.v1.ForgetContribution
-	(*v1.CorrectContributions)(nil),   // 82: tavolo.command.v1.CorrectContributions
-	(*v1.PoseDecision)(nil),           // 83: tavolo.command.v1.PoseDecision
-	(*v1.WriteCharter)(nil),           // 84: tavolo.command.v1.WriteCharter
-	(*v1.OpenVoting)(nil),             // 85: tavolo.command.v1.OpenVoting
-	(*v1.NotePresence)(nil),           // 86: tavolo.command.v1.NotePresence
-	(*v1.CastBallots)(nil),            // 87: tavolo.command.v1.CastBallots
-	(*v1.CastSecretBallot)(nil),       // 88: tavolo.command.v1.CastSecretBallot
-	(*v1.GiveProxy)(nil),              // 89: tavolo.command.v1.GiveProxy
-	(*v1.TakeBackProxy)(nil),          // 90: tavolo.command.v1.TakeBackProxy
-	(*v1.GiveAdvice)(nil),             // 91: tavolo.command.v1.GiveAdvice
-	(*v1.ReportTally)(nil),            // 92: tavolo.command.v1.ReportTally
-	(*v1.ClaimConsensus)(nil),         // 93: tavolo.command.v1.ClaimConsensus
-	(*v1.CloseVoting)(nil),            // 94: tavolo.command.v1.CloseVoting
-	(*v1.CancelVoting)(nil),           // 95: tavolo.command.v1.CancelVoting
-	(*v1.RecordAct)(nil),              // 96: tavolo.command.v1.RecordAct
-	(*v1.MakeInquiry)(nil),            // 97: tavolo.command.v1.MakeInquiry
-	(*v1.AnswerInquiry)(nil),          // 98: tavolo.command.v1.AnswerInquiry
-	(*v1.CorrectDecision)(nil),        // 99: tavolo.command.v1.CorrectDecision
-	(*v1.StrikeDecision)(nil),         // 100: tavolo.command.v1.StrikeDecision
-	(*v1.ContestMinutes)(nil),         // 101: tavolo.command.v1.ContestMinutes
-	(*v1.AnswerBallotClaim)(nil),      // 102: tavolo.command.v1.AnswerBallotClaim
-	(*v1.SettleDispute)(nil),          // 103: tavolo.command.v1.SettleDispute
-	(*v1.AnswerSettlement)(nil),       // 104: tavolo.command.v1.AnswerSettlement
-	(*v1.WithdrawDispute)(nil),        // 105: tavolo.command.v1.WithdrawDispute
-	(*v1.BeginRound)(nil),             // 106: tavolo.command.v1.BeginRound
-	(*v1.AmendProposal)(nil),          // 107: tavolo.command.v1.AmendProposal
-	(*GetOwnBallotsRequest)(nil),      // 108: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetDecisionRequest)(nil),        // 109: tavolo.api.v1.GetDecisionRequest
-	(*ListRolesRequest)(nil),          // 110: tavolo.api.v1.ListRolesRequest
-	(*WhyRequest)(nil),                // 111: tavolo.api.v1.WhyRequest
-	(*PowerRequest)(nil),              // 112: tavolo.api.v1.PowerRequest
-	(*SummariseRolesRequest)(nil),     // 113: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 114: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 115: tavolo.api.v1.ReadDocumentRequest
-	(*ExportMinutesRequest)(nil),      // 116: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 117: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 118: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 119: tavolo.api.v1.ListWorkspacesResponse
-	(*GetTutoringResponse)(nil),       // 120: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 121: tavolo.api.v1.InitiativeView
-	(*SessionView)(nil),               // 122: tavolo.api.v1.SessionView
-	(*ListContributionsResponse)(nil), // 123: tavolo.api.v1.ListContributionsResponse
-	(*GetOwnBallotsResponse)(nil),     // 124: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 125: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 126: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 127: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 128: tavolo.api.v1.PowerResponse
-	(*SummariseRolesResponse)(nil),    // 129: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 130: tavolo.api.v1.ReadDocumentResponse
-	(*ExportMinutesResponse)(nil),     // 131: tavolo.api.v1.ExportMinutesResponse
+	(*v1.StateSources)(nil),           // 69: tavolo.command.v1.StateSources
+	(*v1.DescribeItem)(nil),           // 70: tavolo.command.v1.DescribeItem
+	(*v1.RecordContributions)(nil),    // 71: tavolo.command.v1.RecordContributions
+	(*ListContributionsRequest)(nil),  // 72: tavolo.api.v1.ListContributionsRequest
+	(*v1.LinkAttachment)(nil),         // 73: tavolo.command.v1.LinkAttachment
+	(*v1.RemoveAttachment)(nil),       // 74: tavolo.command.v1.RemoveAttachment
+	(*v1.RaiseHand)(nil),              // 75: tavolo.command.v1.RaiseHand
+	(*v1.LowerHand)(nil),              // 76: tavolo.command.v1.LowerHand
+	(*v1.GiveFloor)(nil),              // 77: tavolo.command.v1.GiveFloor
+	(*v1.ReturnFloor)(nil),            // 78: tavolo.command.v1.ReturnFloor
+	(*v1.WordContribution)(nil),       // 79: tavolo.command.v1.WordContribution
+	(*v1.WithdrawContribution)(nil),   // 80: tavolo.command.v1.WithdrawContribution
+	(*v1.HideContribution)(nil),       // 81: tavolo.command.v1.HideContribution
+	(*v1.ForgetContribution)(nil),     // 82: tavolo.command.v1.ForgetContribution
+	(*v1.CorrectContributions)(nil),   // 83: tavolo.command.v1.CorrectContributions
+	(*v1.PoseDecision)(nil),           // 84: tavolo.command.v1.PoseDecision
+	(*v1.WriteCharter)(nil),           // 85: tavolo.command.v1.WriteCharter
+	(*v1.OpenVoting)(nil),             // 86: tavolo.command.v1.OpenVoting
+	(*v1.NotePresence)(nil),           // 87: tavolo.command.v1.NotePresence
+	(*v1.CastBallots)(nil),            // 88: tavolo.command.v1.CastBallots
+	(*v1.CastSecretBallot)(nil),       // 89: tavolo.command.v1.CastSecretBallot
+	(*v1.GiveProxy)(nil),              // 90: tavolo.command.v1.GiveProxy
+	(*v1.TakeBackProxy)(nil),          // 91: tavolo.command.v1.TakeBackProxy
+	(*v1.GiveAdvice)(nil),             // 92: tavolo.command.v1.GiveAdvice
+	(*v1.ReportTally)(nil),            // 93: tavolo.command.v1.ReportTally
+	(*v1.ClaimConsensus)(nil),         // 94: tavolo.command.v1.ClaimConsensus
+	(*v1.CloseVoting)(nil),            // 95: tavolo.command.v1.CloseVoting
+	(*v1.CancelVoting)(nil),           // 96: tavolo.command.v1.CancelVoting
+	(*v1.RecordAct)(nil),              // 97: tavolo.command.v1.RecordAct
+	(*v1.MakeInquiry)(nil),            // 98: tavolo.command.v1.MakeInquiry
+	(*v1.AnswerInquiry)(nil),          // 99: tavolo.command.v1.AnswerInquiry
+	(*v1.CorrectDecision)(nil),        // 100: tavolo.command.v1.CorrectDecision
+	(*v1.StrikeDecision)(nil),         // 101: tavolo.command.v1.StrikeDecision
+	(*v1.ContestMinutes)(nil),         // 102: tavolo.command.v1.ContestMinutes
+	(*v1.AnswerBallotClaim)(nil),      // 103: tavolo.command.v1.AnswerBallotClaim
+	(*v1.SettleDispute)(nil),          // 104: tavolo.command.v1.SettleDispute
+	(*v1.AnswerSettlement)(nil),       // 105: tavolo.command.v1.AnswerSettlement
+	(*v1.WithdrawDispute)(nil),        // 106: tavolo.command.v1.WithdrawDispute
+	(*v1.BeginRound)(nil),             // 107: tavolo.command.v1.BeginRound
+	(*v1.AmendProposal)(nil),          // 108: tavolo.command.v1.AmendProposal
+	(*GetOwnBallotsRequest)(nil),      // 109: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetDecisionRequest)(nil),        // 110: tavolo.api.v1.GetDecisionRequest
+	(*ListRolesRequest)(nil),          // 111: tavolo.api.v1.ListRolesRequest
+	(*WhyRequest)(nil),                // 112: tavolo.api.v1.WhyRequest
+	(*PowerRequest)(nil),              // 113: tavolo.api.v1.PowerRequest
+	(*SummariseRolesRequest)(nil),     // 114: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 115: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 116: tavolo.api.v1.ReadDocumentRequest
+	(*ExportMinutesRequest)(nil),      // 117: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 118: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 119: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 120: tavolo.api.v1.ListWorkspacesResponse
+	(*GetTutoringResponse)(nil),       // 121: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 122: tavolo.api.v1.InitiativeView
+	(*SessionView)(nil),               // 123: tavolo.api.v1.SessionView
+	(*ListContributionsResponse)(nil), // 124: tavolo.api.v1.ListContributionsResponse
+	(*GetOwnBallotsResponse)(nil),     // 125: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 126: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 127: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 128: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 129: tavolo.api.v1.PowerResponse
+	(*SummariseRolesResponse)(nil),    // 130: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 131: tavolo.api.v1.ReadDocumentResponse
+	(*ExportMinutesResponse)(nil),     // 132: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -573,170 +575,172 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	66,  // 65: tavolo.api.v1.ItemService.RefuseItem:input_type -> tavolo.command.v1.RefuseItem
 	67,  // 66: tavolo.api.v1.ItemService.WithdrawItem:input_type -> tavolo.command.v1.WithdrawItem
 	68,  // 67: tavolo.api.v1.ItemService.LinkSource:input_type -> tavolo.command.v1.LinkSource
-	69,  // 68: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
-	70,  // 69: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
-	71,  // 70: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
-	72,  // 71: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
-	73,  // 72: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
-	74,  // 73: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
-	75,  // 74: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
-	76,  // 75: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
-	77,  // 76: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
-	78,  // 77: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
-	79,  // 78: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
-	80,  // 79: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
-	81,  // 80: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
-	82,  // 81: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
-	83,  // 82: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
-	84,  // 83: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
-	85,  // 84: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
-	86,  // 85: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
-	87,  // 86: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
-	88,  // 87: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
-	89,  // 88: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
-	90,  // 89: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
-	91,  // 90: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
-	92,  // 91: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
-	93,  // 92: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
-	94,  // 93: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
-	95,  // 94: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
-	96,  // 95: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
-	97,  // 96: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
-	98,  // 97: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
-	99,  // 98: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
-	100, // 99: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
-	101, // 100: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
-	102, // 101: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
-	103, // 102: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
-	104, // 103: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
-	105, // 104: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
-	106, // 105: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
-	107, // 106: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
-	108, // 107: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
-	109, // 108: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
-	110, // 109: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
-	111, // 110: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
-	112, // 111: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	113, // 112: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	114, // 113: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	115, // 114: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	116, // 115: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	117, // 116: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	117, // 117: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	117, // 118: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	117, // 119: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	117, // 120: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	118, // 121: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	119, // 122: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	117, // 123: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	117, // 124: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	117, // 125: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	117, // 126: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	117, // 127: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	117, // 128: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	117, // 129: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	117, // 130: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	117, // 131: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	117, // 132: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	117, // 133: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	117, // 134: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	117, // 135: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	120, // 136: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	121, // 137: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	117, // 138: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	117, // 139: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	117, // 140: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	117, // 141: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	117, // 142: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	117, // 143: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	117, // 144: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 145: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	117, // 146: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	117, // 147: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	117, // 148: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	117, // 149: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	117, // 150: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	117, // 151: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	117, // 152: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	117, // 153: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	117, // 154: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	117, // 155: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	117, // 156: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	117, // 157: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	117, // 158: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	117, // 159: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	117, // 160: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	117, // 161: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	117, // 162: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	117, // 163: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	117, // 164: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	117, // 165: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	117, // 166: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	117, // 167: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	117, // 168: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	117, // 169: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	117, // 170: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	117, // 171: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	117, // 172: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	117, // 173: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	117, // 174: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	117, // 175: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	122, // 176: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	117, // 177: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	117, // 178: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	117, // 179: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	117, // 180: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	117, // 181: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	117, // 182: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	117, // 183: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	123, // 184: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	117, // 185: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	117, // 186: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	117, // 187: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	117, // 188: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	117, // 189: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	117, // 190: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	117, // 191: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	117, // 192: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	117, // 193: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	117, // 194: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	117, // 195: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	117, // 196: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	117, // 197: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	117, // 198: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	117, // 199: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	117, // 200: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	117, // 201: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	117, // 202: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	117, // 203: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	117, // 204: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	117, // 205: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	117, // 206: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	117, // 207: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	117, // 208: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	117, // 209: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	117, // 210: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	117, // 211: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	117, // 212: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	117, // 213: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	117, // 214: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	117, // 215: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	117, // 216: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	117, // 217: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	117, // 218: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	117, // 219: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	117, // 220: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	124, // 221: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	125, // 222: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	126, // 223: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	127, // 224: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	128, // 225: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	129, // 226: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	117, // 227: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	130, // 228: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	131, // 229: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	116, // [116:230] is the sub-list for method output_type
-	2,   // [2:116] is the sub-list for method input_type
+	69,  // 68: tavolo.api.v1.ItemService.StateSources:input_type -> tavolo.command.v1.StateSources
+	70,  // 69: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
+	71,  // 70: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
+	72,  // 71: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
+	73,  // 72: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
+	74,  // 73: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
+	75,  // 74: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
+	76,  // 75: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
+	77,  // 76: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
+	78,  // 77: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
+	79,  // 78: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
+	80,  // 79: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
+	81,  // 80: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
+	82,  // 81: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
+	83,  // 82: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
+	84,  // 83: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
+	85,  // 84: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
+	86,  // 85: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
+	87,  // 86: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
+	88,  // 87: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
+	89,  // 88: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
+	90,  // 89: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
+	91,  // 90: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
+	92,  // 91: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
+	93,  // 92: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
+	94,  // 93: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
+	95,  // 94: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
+	96,  // 95: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
+	97,  // 96: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
+	98,  // 97: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
+	99,  // 98: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
+	100, // 99: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
+	101, // 100: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
+	102, // 101: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
+	103, // 102: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
+	104, // 103: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
+	105, // 104: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
+	106, // 105: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
+	107, // 106: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
+	108, // 107: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
+	109, // 108: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
+	110, // 109: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
+	111, // 110: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
+	112, // 111: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
+	113, // 112: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
+	114, // 113: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	115, // 114: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	116, // 115: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	117, // 116: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	118, // 117: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	118, // 118: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	118, // 119: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	118, // 120: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	118, // 121: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	119, // 122: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	120, // 123: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	118, // 124: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	118, // 125: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	118, // 126: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	118, // 127: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	118, // 128: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	118, // 129: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	118, // 130: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	118, // 131: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	118, // 132: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	118, // 133: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	118, // 134: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	118, // 135: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	118, // 136: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	121, // 137: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	122, // 138: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	118, // 139: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	118, // 140: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	118, // 141: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	118, // 142: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	118, // 143: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	118, // 144: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	118, // 145: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 146: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	118, // 147: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	118, // 148: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	118, // 149: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	118, // 150: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	118, // 151: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	118, // 152: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	118, // 153: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	118, // 154: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	118, // 155: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	118, // 156: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	118, // 157: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	118, // 158: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	118, // 159: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	118, // 160: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	118, // 161: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	118, // 162: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	118, // 163: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	118, // 164: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	118, // 165: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	118, // 166: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	118, // 167: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	118, // 168: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	118, // 169: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	118, // 170: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	118, // 171: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	118, // 172: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	118, // 173: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	118, // 174: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	118, // 175: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	118, // 176: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	123, // 177: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	118, // 178: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	118, // 179: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	118, // 180: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	118, // 181: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	118, // 182: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	118, // 183: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	118, // 184: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	118, // 185: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	124, // 186: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	118, // 187: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	118, // 188: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	118, // 189: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	118, // 190: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	118, // 191: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	118, // 192: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	118, // 193: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	118, // 194: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	118, // 195: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	118, // 196: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	118, // 197: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	118, // 198: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	118, // 199: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	118, // 200: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	118, // 201: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	118, // 202: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	118, // 203: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	118, // 204: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	118, // 205: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	118, // 206: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	118, // 207: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	118, // 208: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	118, // 209: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	118, // 210: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	118, // 211: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	118, // 212: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	118, // 213: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	118, // 214: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	118, // 215: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	118, // 216: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	118, // 217: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	118, // 218: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	118, // 219: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	118, // 220: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	118, // 221: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	118, // 222: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	125, // 223: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	126, // 224: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	127, // 225: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	128, // 226: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	129, // 227: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	130, // 228: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	118, // 229: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	131, // 230: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	132, // 231: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	117, // [117:232] is the sub-list for method output_type
+	2,   // [2:117] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name

@@ -167,6 +167,7 @@ type Command struct {
 	//	*Command_RecordThemes
 	//	*Command_RecordGroupThemes
 	//	*Command_ReplaceAnswerBox
+	//	*Command_StateSources
 	//	*Command_CreateJointDocument
 	//	*Command_WritePassage
 	//	*Command_RemovePassage
@@ -1342,6 +1343,15 @@ func (x *Command) GetReplaceAnswerBox() *ReplaceAnswerBox {
 	return nil
 }
 
+func (x *Command) GetStateSources() *StateSources {
+	if x != nil {
+		if x, ok := x.Of.(*Command_StateSources); ok {
+			return x.StateSources
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetCreateJointDocument() *CreateJointDocument {
 	if x != nil {
 		if x, ok := x.Of.(*Command_CreateJointDocument); ok {
@@ -2045,6 +2055,11 @@ type Command_ReplaceAnswerBox struct {
 	ReplaceAnswerBox *ReplaceAnswerBox `protobuf:"bytes,392,opt,name=replace_answer_box,json=replaceAnswerBox,proto3,oneof"`
 }
 
+type Command_StateSources struct {
+	// See StateSources.
+	StateSources *StateSources `protobuf:"bytes,393,opt,name=state_sources,json=stateSources,proto3,oneof"`
+}
+
 type Command_CreateJointDocument struct {
 	// See CreateJointDocument.
 	CreateJointDocument *CreateJointDocument `protobuf:"bytes,400,opt,name=create_joint_document,json=createJointDocument,proto3,oneof"`
@@ -2339,6 +2354,8 @@ func (*Command_RecordThemes) isCommand_Of() {}
 func (*Command_RecordGroupThemes) isCommand_Of() {}
 
 func (*Command_ReplaceAnswerBox) isCommand_Of() {}
+
+func (*Command_StateSources) isCommand_Of() {}
 
 func (*Command_CreateJointDocument) isCommand_Of() {}
 
@@ -6844,7 +6861,10 @@ type OpenVoting struct {
 	ClosesAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=closes_at,json=closesAt,proto3" json:"closes_at,omitempty"`
 	// Only for imported minutes with totals instead of ballots: number of voters who are not named, by constituency
 	// code.
-	Unnamed       map[string]uint32 `protobuf:"bytes,5,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	Unnamed map[string]uint32 `protobuf:"bytes,5,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// Only for imported minutes: the sources that were closed before voting opened. Unset in a correction: the recorded
+	// ones stay.
+	Sources       *v1.SourcesConsulted `protobuf:"bytes,20,opt,name=sources,proto3" json:"sources,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6910,6 +6930,13 @@ func (x *OpenVoting) GetClosesAt() *timestamppb.Timestamp {
 func (x *OpenVoting) GetUnnamed() map[string]uint32 {
 	if x != nil {
 		return x.Unnamed
+	}
+	return nil
+}
+
+func (x *OpenVoting) GetSources() *v1.SourcesConsulted {
+	if x != nil {
+		return x.Sources
 	}
 	return nil
 }
@@ -11310,7 +11337,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xcbP\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\x94Q\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -11458,7 +11485,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x10submit_influence\x18\xf4\x02 \x01(\v2\".tavolo.command.v1.SubmitInfluenceH\x00R\x0fsubmitInfluence\x12G\n" +
 	"\rrecord_themes\x18\x86\x03 \x01(\v2\x1f.tavolo.command.v1.RecordThemesH\x00R\frecordThemes\x12W\n" +
 	"\x13record_group_themes\x18\x87\x03 \x01(\v2$.tavolo.command.v1.RecordGroupThemesH\x00R\x11recordGroupThemes\x12T\n" +
-	"\x12replace_answer_box\x18\x88\x03 \x01(\v2#.tavolo.command.v1.ReplaceAnswerBoxH\x00R\x10replaceAnswerBox\x12]\n" +
+	"\x12replace_answer_box\x18\x88\x03 \x01(\v2#.tavolo.command.v1.ReplaceAnswerBoxH\x00R\x10replaceAnswerBox\x12G\n" +
+	"\rstate_sources\x18\x89\x03 \x01(\v2\x1f.tavolo.command.v1.StateSourcesH\x00R\fstateSources\x12]\n" +
 	"\x15create_joint_document\x18\x90\x03 \x01(\v2&.tavolo.command.v1.CreateJointDocumentH\x00R\x13createJointDocument\x12G\n" +
 	"\rwrite_passage\x18\x91\x03 \x01(\v2\x1f.tavolo.command.v1.WritePassageH\x00R\fwritePassage\x12J\n" +
 	"\x0eremove_passage\x18\x92\x03 \x01(\v2 .tavolo.command.v1.RemovePassageH\x00R\rremovePassage\x12G\n" +
@@ -11830,14 +11858,15 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x05drawn\x18\x04 \x03(\tR\x05drawn\"G\n" +
 	"\x06Option\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12-\n" +
-	"\x05title\x18\x02 \x01(\v2\x17.tavolo.command.v1.TextR\x05title\"\xb7\x02\n" +
+	"\x05title\x18\x02 \x01(\v2\x17.tavolo.command.v1.TextR\x05title\"\xf4\x02\n" +
 	"\n" +
 	"OpenVoting\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x124\n" +
 	"\belectors\x18\x03 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x127\n" +
 	"\tcloses_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bclosesAt\x12D\n" +
-	"\aunnamed\x18\x05 \x03(\v2*.tavolo.command.v1.OpenVoting.UnnamedEntryR\aunnamed\x1a:\n" +
+	"\aunnamed\x18\x05 \x03(\v2*.tavolo.command.v1.OpenVoting.UnnamedEntryR\aunnamed\x12;\n" +
+	"\asources\x18\x14 \x01(\v2!.tavolo.event.v1.SourcesConsultedR\asources\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xa3\x01\n" +
@@ -12324,42 +12353,44 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*RecordThemes)(nil),           // 136: tavolo.command.v1.RecordThemes
 	(*RecordGroupThemes)(nil),      // 137: tavolo.command.v1.RecordGroupThemes
 	(*ReplaceAnswerBox)(nil),       // 138: tavolo.command.v1.ReplaceAnswerBox
-	(*CreateJointDocument)(nil),    // 139: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 140: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 141: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 142: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 143: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 144: tavolo.command.v1.StateEndorsement
-	(*v1.Box)(nil),                 // 145: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 146: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 147: tavolo.command.v1.DrawnInfluence
-	(v1.Choice)(0),                 // 148: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 149: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 150: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 151: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 152: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 153: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 154: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 155: tavolo.event.v1.Stage
-	(*v1.Rule)(nil),                // 156: tavolo.event.v1.Rule
-	(v1.SessionKind)(0),            // 157: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 158: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 159: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 160: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 161: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 162: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 163: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 164: tavolo.event.v1.Elector
-	(*v1.BallotCast)(nil),          // 165: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 166: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 167: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 168: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 169: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 170: tavolo.event.v1.BallotClaim
-	(*v1.ConsentStated)(nil),       // 171: tavolo.event.v1.ConsentStated
-	(v1.TaskEnd)(0),                // 172: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 173: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 174: tavolo.event.v1.Round
+	(*StateSources)(nil),           // 139: tavolo.command.v1.StateSources
+	(*CreateJointDocument)(nil),    // 140: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 141: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 142: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 143: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 144: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 145: tavolo.command.v1.StateEndorsement
+	(*v1.Box)(nil),                 // 146: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 147: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 148: tavolo.command.v1.DrawnInfluence
+	(v1.Choice)(0),                 // 149: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 150: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 151: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 152: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 153: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 154: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 155: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 156: tavolo.event.v1.Stage
+	(*v1.Rule)(nil),                // 157: tavolo.event.v1.Rule
+	(v1.SessionKind)(0),            // 158: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 159: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 160: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 161: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 162: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 163: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 164: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 165: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 166: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 167: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 168: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 169: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 170: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 171: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 172: tavolo.event.v1.BallotClaim
+	(*v1.ConsentStated)(nil),       // 173: tavolo.event.v1.ConsentStated
+	(v1.TaskEnd)(0),                // 174: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 175: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 176: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	122, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -12485,138 +12516,140 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	136, // 120: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
 	137, // 121: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
 	138, // 122: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	139, // 123: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	140, // 124: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	141, // 125: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	142, // 126: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	143, // 127: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	144, // 128: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	19,  // 129: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	72,  // 130: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	73,  // 131: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	22,  // 132: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	23,  // 133: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 134: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	145, // 135: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	4,   // 136: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	146, // 137: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	147, // 138: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	5,   // 139: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	148, // 140: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	149, // 141: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	150, // 142: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	150, // 143: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	123, // 144: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	151, // 145: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	152, // 146: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	150, // 147: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	152, // 148: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	150, // 149: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	153, // 150: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	154, // 151: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	155, // 152: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	150, // 153: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	153, // 154: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	154, // 155: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	155, // 156: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	16,  // 157: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	150, // 158: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	150, // 159: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	150, // 160: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	156, // 161: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	150, // 162: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	123, // 163: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	150, // 164: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	157, // 165: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 166: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	150, // 167: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	119, // 168: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	158, // 169: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	123, // 170: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	150, // 171: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	150, // 172: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	157, // 173: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 174: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	123, // 175: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	158, // 176: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	120, // 177: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	150, // 178: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	159, // 179: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	150, // 180: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	160, // 181: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	150, // 182: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	150, // 183: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	150, // 184: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	160, // 185: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	55,  // 186: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	55,  // 187: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	161, // 188: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	150, // 189: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	162, // 190: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	150, // 191: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	163, // 192: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	164, // 193: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	150, // 194: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	59,  // 195: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	150, // 196: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	150, // 197: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	164, // 198: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	123, // 199: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	121, // 200: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	165, // 201: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	148, // 202: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	149, // 203: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	166, // 204: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	167, // 205: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	168, // 206: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	168, // 207: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	169, // 208: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	150, // 209: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	150, // 210: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	150, // 211: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	150, // 212: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 213: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	150, // 214: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	150, // 215: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	150, // 216: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	170, // 217: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	150, // 218: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	150, // 219: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	150, // 220: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	171, // 221: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	150, // 222: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	150, // 223: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	172, // 224: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	150, // 225: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	157, // 226: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 227: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	150, // 228: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	150, // 229: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	173, // 230: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	150, // 231: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	150, // 232: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	123, // 233: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	150, // 234: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	150, // 235: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	123, // 236: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	123, // 237: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	150, // 238: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	150, // 239: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	161, // 240: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	150, // 241: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	150, // 242: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	161, // 243: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	150, // 244: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	174, // 245: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	150, // 246: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	150, // 247: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	150, // 248: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	150, // 249: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	250, // [250:250] is the sub-list for method output_type
-	250, // [250:250] is the sub-list for method input_type
-	250, // [250:250] is the sub-list for extension type_name
-	250, // [250:250] is the sub-list for extension extendee
-	0,   // [0:250] is the sub-list for field type_name
+	139, // 123: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	140, // 124: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	141, // 125: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	142, // 126: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	143, // 127: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	144, // 128: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	145, // 129: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	19,  // 130: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	72,  // 131: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	73,  // 132: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	22,  // 133: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	23,  // 134: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 135: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	146, // 136: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	4,   // 137: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	147, // 138: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	148, // 139: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	5,   // 140: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	149, // 141: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	150, // 142: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	151, // 143: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	151, // 144: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	123, // 145: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	152, // 146: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	153, // 147: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	151, // 148: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	153, // 149: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	151, // 150: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	154, // 151: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	155, // 152: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	156, // 153: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	151, // 154: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	154, // 155: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	155, // 156: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	156, // 157: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	16,  // 158: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	151, // 159: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	151, // 160: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	151, // 161: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	157, // 162: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	151, // 163: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	123, // 164: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	151, // 165: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	158, // 166: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 167: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	151, // 168: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	119, // 169: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	159, // 170: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	123, // 171: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	151, // 172: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	151, // 173: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	158, // 174: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 175: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	123, // 176: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	159, // 177: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	120, // 178: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	151, // 179: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	160, // 180: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	151, // 181: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	161, // 182: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	151, // 183: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	151, // 184: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	151, // 185: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	161, // 186: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	55,  // 187: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	55,  // 188: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	162, // 189: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	151, // 190: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	163, // 191: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	151, // 192: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	164, // 193: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	165, // 194: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	151, // 195: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	59,  // 196: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	151, // 197: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	151, // 198: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	165, // 199: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	123, // 200: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	121, // 201: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	166, // 202: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	167, // 203: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	149, // 204: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	150, // 205: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	168, // 206: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	169, // 207: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	170, // 208: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	170, // 209: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	171, // 210: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	151, // 211: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	151, // 212: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	151, // 213: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	151, // 214: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 215: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	151, // 216: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	151, // 217: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	151, // 218: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	172, // 219: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	151, // 220: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	151, // 221: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	151, // 222: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	173, // 223: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	151, // 224: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	151, // 225: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	174, // 226: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	151, // 227: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	158, // 228: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 229: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	151, // 230: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	151, // 231: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	175, // 232: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	151, // 233: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	151, // 234: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	123, // 235: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	151, // 236: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	151, // 237: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	123, // 238: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	123, // 239: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	151, // 240: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	151, // 241: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	162, // 242: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	151, // 243: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	151, // 244: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	162, // 245: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	151, // 246: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	176, // 247: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	151, // 248: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	151, // 249: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	151, // 250: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	151, // 251: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	252, // [252:252] is the sub-list for method output_type
+	252, // [252:252] is the sub-list for method input_type
+	252, // [252:252] is the sub-list for extension type_name
+	252, // [252:252] is the sub-list for extension extendee
+	0,   // [0:252] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -12627,6 +12660,7 @@ func file_tavolo_command_v1_command_proto_init() {
 	file_tavolo_command_v1_influence_proto_init()
 	file_tavolo_command_v1_jointdocument_proto_init()
 	file_tavolo_command_v1_questionnaire_proto_init()
+	file_tavolo_command_v1_source_proto_init()
 	file_tavolo_command_v1_text_proto_init()
 	file_tavolo_command_v1_command_proto_msgTypes[0].OneofWrappers = []any{
 		(*Command_FoundWorkspace)(nil),
@@ -12749,6 +12783,7 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_RecordThemes)(nil),
 		(*Command_RecordGroupThemes)(nil),
 		(*Command_ReplaceAnswerBox)(nil),
+		(*Command_StateSources)(nil),
 		(*Command_CreateJointDocument)(nil),
 		(*Command_WritePassage)(nil),
 		(*Command_RemovePassage)(nil),

@@ -417,6 +417,7 @@ type Event struct {
 	//	*Event_InfluencePeriodClosed
 	//	*Event_ThemesRecorded
 	//	*Event_AnswerBoxReplaced
+	//	*Event_SourcesStated
 	//	*Event_JointDocumentCreated
 	//	*Event_PassageWritten
 	//	*Event_PassageRemoved
@@ -1619,6 +1620,15 @@ func (x *Event) GetAnswerBoxReplaced() *AnswerBoxReplaced {
 	return nil
 }
 
+func (x *Event) GetSourcesStated() *SourcesStated {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_SourcesStated); ok {
+			return x.SourcesStated
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetJointDocumentCreated() *JointDocumentCreated {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_JointDocumentCreated); ok {
@@ -2349,6 +2359,11 @@ type Event_AnswerBoxReplaced struct {
 	AnswerBoxReplaced *AnswerBoxReplaced `protobuf:"bytes,391,opt,name=answer_box_replaced,json=answerBoxReplaced,proto3,oneof"`
 }
 
+type Event_SourcesStated struct {
+	// See SourcesStated.
+	SourcesStated *SourcesStated `protobuf:"bytes,393,opt,name=sources_stated,json=sourcesStated,proto3,oneof"`
+}
+
 type Event_JointDocumentCreated struct {
 	// See JointDocumentCreated.
 	JointDocumentCreated *JointDocumentCreated `protobuf:"bytes,400,opt,name=joint_document_created,json=jointDocumentCreated,proto3,oneof"`
@@ -2653,6 +2668,8 @@ func (*Event_ThemesRecorded) isEvent_Fact() {}
 
 func (*Event_AnswerBoxReplaced) isEvent_Fact() {}
 
+func (*Event_SourcesStated) isEvent_Fact() {}
+
 func (*Event_JointDocumentCreated) isEvent_Fact() {}
 
 func (*Event_PassageWritten) isEvent_Fact() {}
@@ -2677,7 +2694,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -2694,7 +2711,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x05Actor\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
-	"\x05token\x18\x03 \x01(\tR\x05token\"\x95T\n" +
+	"\x05token\x18\x03 \x01(\tR\x05token\"\xdfT\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12P\n" +
@@ -2841,7 +2858,8 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x17influence_period_opened\x18\xf5\x02 \x01(\v2&.tavolo.event.v1.InfluencePeriodOpenedH\x00R\x15influencePeriodOpened\x12a\n" +
 	"\x17influence_period_closed\x18\xf6\x02 \x01(\v2&.tavolo.event.v1.InfluencePeriodClosedH\x00R\x15influencePeriodClosed\x12K\n" +
 	"\x0fthemes_recorded\x18\x86\x03 \x01(\v2\x1f.tavolo.event.v1.ThemesRecordedH\x00R\x0ethemesRecorded\x12U\n" +
-	"\x13answer_box_replaced\x18\x87\x03 \x01(\v2\".tavolo.event.v1.AnswerBoxReplacedH\x00R\x11answerBoxReplaced\x12^\n" +
+	"\x13answer_box_replaced\x18\x87\x03 \x01(\v2\".tavolo.event.v1.AnswerBoxReplacedH\x00R\x11answerBoxReplaced\x12H\n" +
+	"\x0esources_stated\x18\x89\x03 \x01(\v2\x1e.tavolo.event.v1.SourcesStatedH\x00R\rsourcesStated\x12^\n" +
 	"\x16joint_document_created\x18\x90\x03 \x01(\v2%.tavolo.event.v1.JointDocumentCreatedH\x00R\x14jointDocumentCreated\x12K\n" +
 	"\x0fpassage_written\x18\x91\x03 \x01(\v2\x1f.tavolo.event.v1.PassageWrittenH\x00R\x0epassageWritten\x12K\n" +
 	"\x0fpassage_removed\x18\x92\x03 \x01(\v2\x1f.tavolo.event.v1.PassageRemovedH\x00R\x0epassageRemoved\x12H\n" +
@@ -3008,16 +3026,17 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*InfluencePeriodClosed)(nil),    // 129: tavolo.event.v1.InfluencePeriodClosed
 	(*ThemesRecorded)(nil),           // 130: tavolo.event.v1.ThemesRecorded
 	(*AnswerBoxReplaced)(nil),        // 131: tavolo.event.v1.AnswerBoxReplaced
-	(*JointDocumentCreated)(nil),     // 132: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 133: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 134: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 135: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 136: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 137: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 138: tavolo.event.v1.DelegationSet
-	(*InquiryMade)(nil),              // 139: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 140: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 141: tavolo.event.v1.WorkingGroupsAssigned
+	(*SourcesStated)(nil),            // 132: tavolo.event.v1.SourcesStated
+	(*JointDocumentCreated)(nil),     // 133: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 134: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 135: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 136: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 137: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 138: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 139: tavolo.event.v1.DelegationSet
+	(*InquiryMade)(nil),              // 140: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 141: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 142: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -3152,21 +3171,22 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	129, // 129: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
 	130, // 130: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
 	131, // 131: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	132, // 132: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	133, // 133: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	134, // 134: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	135, // 135: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	136, // 136: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	137, // 137: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	138, // 138: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	139, // 139: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	140, // 140: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	141, // 141: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	142, // [142:142] is the sub-list for method output_type
-	142, // [142:142] is the sub-list for method input_type
-	142, // [142:142] is the sub-list for extension type_name
-	142, // [142:142] is the sub-list for extension extendee
-	0,   // [0:142] is the sub-list for field type_name
+	132, // 132: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	133, // 133: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	134, // 134: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	135, // 135: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	136, // 136: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	137, // 137: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	138, // 138: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	139, // 139: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	140, // 140: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	141, // 141: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	142, // 142: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	143, // [143:143] is the sub-list for method output_type
+	143, // [143:143] is the sub-list for method input_type
+	143, // [143:143] is the sub-list for extension type_name
+	143, // [143:143] is the sub-list for extension extendee
+	0,   // [0:143] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -3181,6 +3201,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	file_tavolo_event_v1_jointdocument_proto_init()
 	file_tavolo_event_v1_questionnaire_proto_init()
 	file_tavolo_event_v1_session_proto_init()
+	file_tavolo_event_v1_source_proto_init()
 	file_tavolo_event_v1_workspace_proto_init()
 	file_tavolo_event_v1_commit_proto_msgTypes[2].OneofWrappers = []any{
 		(*Event_WorkspaceFounded)(nil),
@@ -3310,6 +3331,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_InfluencePeriodClosed)(nil),
 		(*Event_ThemesRecorded)(nil),
 		(*Event_AnswerBoxReplaced)(nil),
+		(*Event_SourcesStated)(nil),
 		(*Event_JointDocumentCreated)(nil),
 		(*Event_PassageWritten)(nil),
 		(*Event_PassageRemoved)(nil),

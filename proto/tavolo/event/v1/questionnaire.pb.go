@@ -1974,7 +1974,12 @@ type ConsultedSource struct {
 	// People who answered, by constituency. Only where the record shows it.
 	AnsweredBy []*ConstituencyCount `protobuf:"bytes,5,rep,name=answered_by,json=answeredBy,proto3" json:"answered_by,omitempty"`
 	// Pseudonyms of the people who answered. Only where the record names them.
-	Respondents   []string `protobuf:"bytes,6,rep,name=respondents,proto3" json:"respondents,omitempty"`
+	Respondents []string `protobuf:"bytes,6,rep,name=respondents,proto3" json:"respondents,omitempty"`
+	// `answered_by` counts every person who answered, and how many of them the department employs. This also holds if
+	// `respondents` is not empty.
+	Complete bool `protobuf:"varint,7,opt,name=complete,proto3" json:"complete,omitempty"`
+	// Minutes state the source. Its id is then not that of a questionnaire or session of this record.
+	FromMinutes   bool `protobuf:"varint,8,opt,name=from_minutes,json=fromMinutes,proto3" json:"from_minutes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2049,6 +2054,20 @@ func (x *ConsultedSource) GetRespondents() []string {
 		return x.Respondents
 	}
 	return nil
+}
+
+func (x *ConsultedSource) GetComplete() bool {
+	if x != nil {
+		return x.Complete
+	}
+	return false
+}
+
+func (x *ConsultedSource) GetFromMinutes() bool {
+	if x != nil {
+		return x.FromMinutes
+	}
+	return false
 }
 
 // ThemesRecorded records the themes that two people found in texts: the answers to a question, or the contributions to a
@@ -2414,7 +2433,7 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\x12\x10\n" +
 	"\x03due\x18\x03 \x01(\tR\x03due\"N\n" +
 	"\x10SourcesConsulted\x12:\n" +
-	"\asources\x18\x01 \x03(\v2 .tavolo.event.v1.ConsultedSourceR\asources\"\x8e\x02\n" +
+	"\asources\x18\x01 \x03(\v2 .tavolo.event.v1.ConsultedSourceR\asources\"\xcd\x02\n" +
 	"\x0fConsultedSource\x12$\n" +
 	"\rquestionnaire\x18\x01 \x01(\tR\rquestionnaire\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x128\n" +
@@ -2422,7 +2441,9 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\banswered\x18\x04 \x01(\rR\banswered\x12C\n" +
 	"\vanswered_by\x18\x05 \x03(\v2\".tavolo.event.v1.ConstituencyCountR\n" +
 	"answeredBy\x12 \n" +
-	"\vrespondents\x18\x06 \x03(\tR\vrespondents\"\x9b\x01\n" +
+	"\vrespondents\x18\x06 \x03(\tR\vrespondents\x12\x1a\n" +
+	"\bcomplete\x18\a \x01(\bR\bcomplete\x12!\n" +
+	"\ffrom_minutes\x18\b \x01(\bR\vfromMinutes\"\x9b\x01\n" +
 	"\x0eThemesRecorded\x12\x1a\n" +
 	"\bquestion\x18\x01 \x01(\tR\bquestion\x12.\n" +
 	"\x06themes\x18\x02 \x03(\v2\x16.tavolo.event.v1.ThemeR\x06themes\x12=\n" +

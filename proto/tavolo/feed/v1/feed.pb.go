@@ -163,7 +163,10 @@ type Entry struct {
 	// Title of the initiative. Empty: it has none.
 	Group string `protobuf:"bytes,31,opt,name=group,proto3" json:"group,omitempty"`
 	// Why there is no decision, as a stable code. See DecisionView.undecided. Empty: there is one.
-	Undecided     string `protobuf:"bytes,181,opt,name=undecided,proto3" json:"undecided,omitempty"`
+	Undecided string `protobuf:"bytes,181,opt,name=undecided,proto3" json:"undecided,omitempty"`
+	// Codes of the constituencies that a questionnaire or a focus group had asked before voting opened, sorted. A
+	// constituency is left out if fewer people of it were asked than the threshold for small counts.
+	Asked         []string `protobuf:"bytes,32,rep,name=asked,proto3" json:"asked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -406,6 +409,13 @@ func (x *Entry) GetUndecided() string {
 		return x.Undecided
 	}
 	return ""
+}
+
+func (x *Entry) GetAsked() []string {
+	if x != nil {
+		return x.Asked
+	}
+	return nil
 }
 
 // DecisionRule is a charter without people: where the charter names a participant, this message has the code of their
@@ -914,7 +924,7 @@ var File_tavolo_feed_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\"\xe3\t\n" +
+	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\"\xf9\t\n" +
 	"\x05Entry\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05about\x18\x02 \x01(\tR\x05about\x12-\n" +
@@ -953,7 +963,8 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"department\x18\x1e \x01(\tR\n" +
 	"department\x12\x14\n" +
 	"\x05group\x18\x1f \x01(\tR\x05group\x12\x1d\n" +
-	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x1a>\n" +
+	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x12\x14\n" +
+	"\x05asked\x18  \x03(\tR\x05asked\x1a>\n" +
 	"\x10RuleInWordsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xda\x05\n" +

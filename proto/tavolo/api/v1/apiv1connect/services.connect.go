@@ -242,6 +242,9 @@ const (
 	ItemServiceWithdrawItemProcedure = "/tavolo.api.v1.ItemService/WithdrawItem"
 	// ItemServiceLinkSourceProcedure is the fully-qualified name of the ItemService's LinkSource RPC.
 	ItemServiceLinkSourceProcedure = "/tavolo.api.v1.ItemService/LinkSource"
+	// ItemServiceStateSourcesProcedure is the fully-qualified name of the ItemService's StateSources
+	// RPC.
+	ItemServiceStateSourcesProcedure = "/tavolo.api.v1.ItemService/StateSources"
 	// ItemServiceDescribeItemProcedure is the fully-qualified name of the ItemService's DescribeItem
 	// RPC.
 	ItemServiceDescribeItemProcedure = "/tavolo.api.v1.ItemService/DescribeItem"
@@ -2493,6 +2496,8 @@ type ItemServiceClient interface {
 	WithdrawItem(context.Context, *v1.WithdrawItem) (*v1.Receipt, error)
 	// LinkSource names a questionnaire or a focus group that prepared the item.
 	LinkSource(context.Context, *v1.LinkSource) (*v1.Receipt, error)
+	// StateSources records the questionnaires on paper and the focus groups that minutes name as sources of the item.
+	StateSources(context.Context, *v1.StateSources) (*v1.Receipt, error)
 	// DescribeItem corrects the wording of an item.
 	DescribeItem(context.Context, *v1.DescribeItem) (*v1.Receipt, error)
 	// RecordContributions records what participants said to an item.
@@ -2562,6 +2567,12 @@ func NewItemServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			httpClient,
 			baseURL+ItemServiceLinkSourceProcedure,
 			connect.WithSchema(itemServiceMethods.ByName("LinkSource")),
+			connect.WithClientOptions(opts...),
+		),
+		stateSources: connect.NewClient[v1.StateSources, v1.Receipt](
+			httpClient,
+			baseURL+ItemServiceStateSourcesProcedure,
+			connect.WithSchema(itemServiceMethods.ByName("StateSources")),
 			connect.WithClientOptions(opts...),
 		),
 		describeItem: connect.NewClient[v1.DescribeItem, v1.Receipt](
@@ -2659,6 +2670,7 @@ type itemServiceClient struct {
 	refuseItem           *connect.Client[v1.RefuseItem, v1.Receipt]
 	withdrawItem         *connect.Client[v1.WithdrawItem, v1.Receipt]
 	linkSource           *connect.Client[v1.LinkSource, v1.Receipt]
+	stateSources         *connect.Client[v1.StateSources, v1.Receipt]
 	describeItem         *connect.Client[v1.DescribeItem, v1.Receipt]
 	recordContributions  *connect.Client[v1.RecordContributions, v1.Receipt]
 	listContributions    *connect.Client[v11.ListContributionsRequest, v11.ListContributionsResponse]
@@ -2714,6 +2726,15 @@ func (c *itemServiceClient) WithdrawItem(ctx context.Context, req *v1.WithdrawIt
 // LinkSource calls tavolo.api.v1.ItemService.LinkSource.
 func (c *itemServiceClient) LinkSource(ctx context.Context, req *v1.LinkSource) (*v1.Receipt, error) {
 	response, err := c.linkSource.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// StateSources calls tavolo.api.v1.ItemService.StateSources.
+func (c *itemServiceClient) StateSources(ctx context.Context, req *v1.StateSources) (*v1.Receipt, error) {
+	response, err := c.stateSources.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -2858,6 +2879,8 @@ type ItemServiceHandler interface {
 	WithdrawItem(context.Context, *v1.WithdrawItem) (*v1.Receipt, error)
 	// LinkSource names a questionnaire or a focus group that prepared the item.
 	LinkSource(context.Context, *v1.LinkSource) (*v1.Receipt, error)
+	// StateSources records the questionnaires on paper and the focus groups that minutes name as sources of the item.
+	StateSources(context.Context, *v1.StateSources) (*v1.Receipt, error)
 	// DescribeItem corrects the wording of an item.
 	DescribeItem(context.Context, *v1.DescribeItem) (*v1.Receipt, error)
 	// RecordContributions records what participants said to an item.
@@ -2923,6 +2946,12 @@ func NewItemServiceHandler(svc ItemServiceHandler, opts ...connect.HandlerOption
 		ItemServiceLinkSourceProcedure,
 		svc.LinkSource,
 		connect.WithSchema(itemServiceMethods.ByName("LinkSource")),
+		connect.WithHandlerOptions(opts...),
+	)
+	itemServiceStateSourcesHandler := connect.NewUnaryHandlerSimple(
+		ItemServiceStateSourcesProcedure,
+		svc.StateSources,
+		connect.WithSchema(itemServiceMethods.ByName("StateSources")),
 		connect.WithHandlerOptions(opts...),
 	)
 	itemServiceDescribeItemHandler := connect.NewUnaryHandlerSimple(
@@ -3022,6 +3051,8 @@ func NewItemServiceHandler(svc ItemServiceHandler, opts ...connect.HandlerOption
 			itemServiceWithdrawItemHandler.ServeHTTP(w, r)
 		case ItemServiceLinkSourceProcedure:
 			itemServiceLinkSourceHandler.ServeHTTP(w, r)
+		case ItemServiceStateSourcesProcedure:
+			itemServiceStateSourcesHandler.ServeHTTP(w, r)
 		case ItemServiceDescribeItemProcedure:
 			itemServiceDescribeItemHandler.ServeHTTP(w, r)
 		case ItemServiceRecordContributionsProcedure:
@@ -3077,6 +3108,10 @@ func (UnimplementedItemServiceHandler) WithdrawItem(context.Context, *v1.Withdra
 
 func (UnimplementedItemServiceHandler) LinkSource(context.Context, *v1.LinkSource) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.ItemService.LinkSource is not implemented"))
+}
+
+func (UnimplementedItemServiceHandler) StateSources(context.Context, *v1.StateSources) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.ItemService.StateSources is not implemented"))
 }
 
 func (UnimplementedItemServiceHandler) DescribeItem(context.Context, *v1.DescribeItem) (*v1.Receipt, error) {

@@ -5,9 +5,10 @@ import { ItemPhase } from "../parts/badges";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
 import { Empty } from "../parts/screen";
+import { SourceLinks } from "../parts/sourcelinks";
 import { Fold } from "../preparing/fold";
 import { own } from "../typed";
-import { label, t, withWords } from "../words";
+import { t, withWords } from "../words";
 import { Contributions } from "./contributions";
 import type { Here } from "./here";
 import { TurnTo } from "./lead";
@@ -53,16 +54,7 @@ function Item({ here, item }: { here: Here; item: ItemViewJson }) {
           {now ? <span class="state on">{t("web/room-now")}</span> : <ItemPhase phase={item.phase} />}
         </h3>
         {facts.length > 0 && <p class="under">{facts.join(" · ")}</p>}
-        {(item.sources ?? []).map((s) => (
-          <p key={s.questionnaire || s.session}>
-            {s.session ? label("session_kind", "SESSION_KIND_FOCUS_GROUP") : t("web/questionnaires")}:{" "}
-            <a
-              href={`/w/${encodeURIComponent(here.workspace)}/${s.session ? `s/${encodeURIComponent(s.session)}/minutes` : `q/${encodeURIComponent(s.questionnaire ?? "")}`}`}
-            >
-              {own(s.title ?? "")}
-            </a>
-          </p>
-        ))}
+        <SourceLinks workspace={here.workspace} of={item.sources} />
         {!now && !here.prepared && (
           <>
             {(here.closed || (item.contributions ?? []).length > 0) && (

@@ -10,6 +10,7 @@ import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotOriginJson
 import type { CircleFormJson, DocumentKindJson, OfficeJson, SessionKindJson } from "../../event/v1/session_pb";
 import type { ThemesViewJson } from "./themes_pb";
 import type { ContributionKindJson, ItemPurposeJson, ReplyJson } from "../../event/v1/item_pb";
+import type { QuestionnaireViewJson } from "./asking_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
 
 /**
@@ -1765,18 +1766,39 @@ export declare type ItemSourceJson = {
   open?: boolean;
 
   /**
-   * Full id of the session, if the source is a focus group.
+   * Full id of the session of a focus group, or of the session whose minutes state the source.
    *
    * @generated from field: string session = 4;
    */
   session?: string;
 
   /**
-   * Only in SessionView.questionnaires: number of people who have answered so far.
+   * Number of people who answered: so far in SessionView.questionnaires, and before the vote in DecisionView.sources.
    *
    * @generated from field: uint32 answered = 5;
    */
   answered?: number;
+
+  /**
+   * The source is a focus group, not a questionnaire.
+   *
+   * @generated from field: bool focus_group = 6;
+   */
+  focusGroup?: boolean;
+
+  /**
+   * What minutes state about a source that was not held in Tavolo. Only in ItemView.sources.
+   *
+   * @generated from field: tavolo.api.v1.QuestionnaireView stated = 7;
+   */
+  stated?: QuestionnaireViewJson;
+
+  /**
+   * Only in DecisionView.sources: number of people asked. 0: unknown.
+   *
+   * @generated from field: uint32 asked = 8;
+   */
+  asked?: number;
 };
 
 /**
@@ -2438,6 +2460,13 @@ export declare type DecisionViewJson = {
    * @generated from field: repeated uint32 small_cells = 280;
    */
   smallCells?: number[];
+
+  /**
+   * Only in GetDecision: the sources of the item that were closed before voting opened.
+   *
+   * @generated from field: repeated tavolo.api.v1.ItemSource sources = 393;
+   */
+  sources?: ItemSourceJson[];
 };
 
 /**

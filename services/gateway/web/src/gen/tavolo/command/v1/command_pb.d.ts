@@ -9,6 +9,7 @@ import type { ActorJson } from "../../event/v1/commit_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, DrawnAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
 import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJson, SubmitInfluenceJson } from "./influence_pb";
+import type { StateSourcesJson } from "./source_pb";
 import type { CreateJointDocumentJson, PublishVersionJson, RemovePassageJson, StateEndorsementJson, TablePassageJson, WritePassageJson } from "./jointdocument_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimJson, BoxJson, CharterJson, ChoiceJson, ElectorJson, OutcomeJson, RoundJson, RuleJson, SelectionJson, TallyReportedJson } from "../../event/v1/decision_pb";
 import type { TextJson } from "./text_pb";
@@ -16,6 +17,7 @@ import type { PersonalDataJson, RestoreExplanationJson } from "../../event/v1/wo
 import type { AreaJson, ConsentStatedJson, ScopeJson, StageJson, TaskEndJson } from "../../event/v1/initiative_pb";
 import type { CircleFormJson, DocumentKindJson, ParticipantSeatedJson, SessionKindJson } from "../../event/v1/session_pb";
 import type { ContributionKindJson, ItemPurposeJson, ReplyJson } from "../../event/v1/item_pb";
+import type { SourcesConsultedJson } from "../../event/v1/questionnaire_pb";
 
 /**
  * Command is the envelope of every request to the ledger.
@@ -906,6 +908,13 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.ReplaceAnswerBox replace_answer_box = 392;
    */
   replaceAnswerBox?: ReplaceAnswerBoxJson;
+
+  /**
+   * See StateSources.
+   *
+   * @generated from field: tavolo.command.v1.StateSources state_sources = 393;
+   */
+  stateSources?: StateSourcesJson;
 
   /**
    * See CreateJointDocument.
@@ -3225,6 +3234,14 @@ export declare type OpenVotingJson = {
    * @generated from field: map<string, uint32> unnamed = 5;
    */
   unnamed?: { [key: string]: number };
+
+  /**
+   * Only for imported minutes: the sources that were closed before voting opened. Unset in a correction: the recorded
+   * ones stay.
+   *
+   * @generated from field: tavolo.event.v1.SourcesConsulted sources = 20;
+   */
+  sources?: SourcesConsultedJson;
 };
 
 /**

@@ -13,6 +13,7 @@ import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgotten
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
 import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersSubmittedJson, AnswersWithdrawnJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson } from "./questionnaire_pb";
 import type { InfluencePeriodClosedJson, InfluencePeriodOpenedJson } from "./influence_pb";
+import type { SourcesStatedJson } from "./source_pb";
 import type { EndorsementStatedJson, JointDocumentCreatedJson, PassageRemovedJson, PassageTabledJson, PassageWrittenJson, VersionPublishedJson } from "./jointdocument_pb";
 
 /**
@@ -1022,6 +1023,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.AnswerBoxReplaced answer_box_replaced = 391;
    */
   answerBoxReplaced?: AnswerBoxReplacedJson;
+
+  /**
+   * See SourcesStated.
+   *
+   * @generated from field: tavolo.event.v1.SourcesStated sources_stated = 393;
+   */
+  sourcesStated?: SourcesStatedJson;
 
   /**
    * See JointDocumentCreated.

@@ -766,6 +766,21 @@ export declare type ConsultedSourceJson = {
    * @generated from field: repeated string respondents = 6;
    */
   respondents?: string[];
+
+  /**
+   * `answered_by` counts every person who answered, and how many of them the department employs. This also holds if
+   * `respondents` is not empty.
+   *
+   * @generated from field: bool complete = 7;
+   */
+  complete?: boolean;
+
+  /**
+   * Minutes state the source. Its id is then not that of a questionnaire or session of this record.
+   *
+   * @generated from field: bool from_minutes = 8;
+   */
+  fromMinutes?: boolean;
 };
 
 /**

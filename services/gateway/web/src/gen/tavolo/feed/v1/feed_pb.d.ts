@@ -226,6 +226,14 @@ export declare type EntryJson = {
    * @generated from field: string undecided = 181;
    */
   undecided?: string;
+
+  /**
+   * Codes of the constituencies that a questionnaire or a focus group had asked before voting opened, sorted. A
+   * constituency is left out if fewer people of it were asked than the threshold for small counts.
+   *
+   * @generated from field: repeated string asked = 32;
+   */
+  asked?: string[];
 };
 
 /**

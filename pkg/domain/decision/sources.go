@@ -1,0 +1,56 @@
+package decision
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// SourceID returns the full id of a source.
+func SourceID(source *eventv1.ConsultedSource) string {
+	return cmp.Or(source.GetQuestionnaire(), source.GetSession())
+}
+
+// AskedIn returns how many people of each constituency a source asked at least. Respondents count as asked, because
+// people can join a group after the opening, and minutes may not say who was asked.
+func AskedIn(source *eventv1.ConsultedSource) (all []*eventv1.ConstituencyCount) {
+	for _, c := range slices.Concat(source.Asked, source.AnsweredBy) {
+		at := slices.IndexFunc(all, func(a *eventv1.ConstituencyCount) bool { return a.Constituency == c.Constituency })
+		switch {
+		case at < 0:
+			all = append(all, proto.CloneOf(c))
+		case IsComplete(source):
+			others := max(all[at].People-all[at].Employed, c.People-c.Employed)
+			all[at].Employed = max(all[at].Employed, c.Employed)
+			all[at].People = others + all[at].Employed
+		default:
+			all[at].People = max(all[at].People, c.People)
+		}
+	}
+	return all
+}
+
+// IsComplete reports whether a source has the constituency and the employment of every person who answered.
+func IsComplete(source *eventv1.ConsultedSource) bool {
+	return source.Complete || len(source.Respondents) > 0
+}
+
+// HeldHere reports whether the vote was held in Tavolo, not imported. Corrections do not change that.
+func (s *State) HeldHere() bool { return s.heldHere }
+
+// AskedBefore returns the sorted constituencies of which one source had asked at least fewest people before voting
+// opened. Sources are not added up, because they may have asked the same people.
+func (s *State) AskedBefore(fewest int) (codes []string) {
+	for _, source := range s.Sources {
+		for _, c := range AskedIn(source) {
+			if c.Constituency != "" && int(c.People) >= fewest {
+				codes = append(codes, c.Constituency)
+			}
+		}
+	}
+	slices.Sort(codes)
+	return slices.Compact(codes)
+}

@@ -1,0 +1,49 @@
+package decision_test
+
+import (
+	"slices"
+	"testing"
+
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decision"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Only imported minutes state the sources of a vote. A live vote has those of its item, and keeps them.
+func TestOnlyImportsStateTheSourcesOfAVote(t *testing.T) {
+	t.Parallel()
+	opening := openWith(who("u1"))
+	opening.Sources = &eventv1.SourcesConsulted{Sources: []*eventv1.ConsultedSource{{Questionnaire: "a:q", FromMinutes: true}}}
+	for capacity, want := range map[eventv1.Capacity]bool{
+		eventv1.Capacity_CAPACITY_IMPORT: true, eventv1.Capacity_CAPACITY_FACILITATOR: false,
+	} {
+		s := &decision.State{}
+		decision.Evolve(s, fact(decidertest.At(decidertest.Now, posed)))
+		events, err := decision.Decide(s, decidertest.Asked(&eventv1.Actor{Capacity: capacity}, opening), roll, decidertest.Now)
+		stated := slices.ContainsFunc(events, func(e *eventv1.Event) bool { return e.GetSourcesConsulted() != nil })
+		if err != nil || stated != want {
+			t.Errorf("%v opens a vote with %v, %v", capacity, events, err)
+		}
+	}
+	given(t, decidertest.By(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, open(all("u1")...))).
+		When(&commandv1.CorrectDecision{Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Command(opening)}}).
+		Refused("decision/sources-fixed")
+}
+
+func TestAskedBefore_OmitsSmallConstituencies(t *testing.T) {
+	t.Parallel()
+	count := func(code string, people uint32) *eventv1.ConstituencyCount {
+		return &eventv1.ConstituencyCount{Constituency: code, People: people}
+	}
+	s := &decision.State{Sources: []*eventv1.ConsultedSource{
+		{Asked: []*eventv1.ConstituencyCount{count("user", 5), count("family", 4), count("", 30)}},
+		{Asked: []*eventv1.ConstituencyCount{count("user", 9), count("family", 4)}}, // perhaps the same four
+		{AnsweredBy: []*eventv1.ConstituencyCount{count("citizen", 6)}},
+	}}
+	for threshold, want := range map[int][]string{5: {"citizen", "user"}, 7: {"user"}, 10: nil} {
+		if got := s.AskedBefore(threshold); !slices.Equal(got, want) {
+			t.Errorf("from %d people on: %v, want %v", threshold, got, want)
+		}
+	}
+}

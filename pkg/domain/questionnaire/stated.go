@@ -1,0 +1,121 @@
+package questionnaire
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Sources that Tavolo did not hold: questionnaires on paper and focus groups, as minutes state them.
+
+// MostSources limits the sources that the minutes of one session state for an item.
+const MostSources = 100
+
+// Stated is a source that minutes state.
+type Stated struct {
+	// In is the full id of the session whose minutes state the source, and At the time of that session.
+	In string
+	At time.Time
+	// People has the id of the source, who was asked and who answered.
+	People *eventv1.ConsultedSource
+	// Result has the source in the form of a closed questionnaire without names. Its ClosesAt and RepliedAt are zero if
+	// the minutes do not state them.
+	Result *State
+}
+
+// NewStated checks a source and returns what the record may contain of it.
+func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
+	source := &eventv1.StatedSource{People: c.People, Title: c.Title.GetSealed(), ClosedAt: c.ClosedAt}
+	if len(c.Questions) > 0 {
+		set, err := questionsSet(c.Questions)
+		if err != nil {
+			return nil, err
+		}
+		source.Questions = set.Questions
+	}
+	for _, q := range source.Questions {
+		at := slices.IndexFunc(c.Results, func(r *eventv1.QuestionResult) bool { return r.Question == q.Code })
+		if at < 0 {
+			continue
+		}
+		question := &Question{Code: q.Code, Kind: q.Kind, Options: optionsOf(decider.Fact{}, q)}
+		if released := question.ReleaseTotal(c.Results[at]); released != nil {
+			source.Results = append(source.Results, released)
+		}
+	}
+	if r := c.Reply; r != nil {
+		if _, err := time.Parse(time.DateOnly, r.Due); r.Due != "" && err != nil ||
+			r.Reply == eventv1.AnswerReply_ANSWER_REPLY_UNSPECIFIED {
+			return nil, decider.Refuse("command/malformed")
+		}
+		source.Reply, source.RepliedAt = &eventv1.ReplyPublished{Reply: r.Reply, Text: r.Text.GetSealed(), Due: r.Due}, r.At
+	}
+	return source, nil
+}
+
+// FoldStated returns the sources of a SourcesStated event.
+func FoldStated(f decider.Fact) (all []Stated) {
+	e := f.Event.GetSourcesStated()
+	for _, source := range e.Sources {
+		s := &State{
+			Phase: Closed, Title: f.Words("title", source.Title), Questions: questionsOf(f, source.Questions), ClosedSeq: f.Seq,
+			Terms:   &eventv1.QuestionnaireOpened{Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Asked: source.People.Asked},
+			Closing: &eventv1.QuestionnaireClosed{Answered: source.People.Answered, Results: source.Results},
+			Reply:   source.Reply, ReplyText: f.Words("text", source.Reply.GetText()),
+		}
+		if source.ClosedAt != nil {
+			s.ClosesAt = source.ClosedAt.AsTime()
+		}
+		if source.RepliedAt != nil {
+			s.RepliedAt = source.RepliedAt.AsTime()
+		}
+		all = append(all, Stated{e.Session, f.Event.OccurredAt.AsTime(), source.People, s})
+	}
+	return all
+}
+
+// ReleaseTotal applies the rules of Release to a total that was counted elsewhere. It returns nil for fewer than five
+// answers. A released total stays as it is. Of a number, only how many people answered is left.
+func (q *Question) ReleaseTotal(total *eventv1.QuestionResult) *eventv1.QuestionResult {
+	t := tally{people: total.GetAnswered(), chose: map[string]uint32{total.GetAlmostAll(): total.GetAnswered()}}
+	if t.people < fewestToRelease {
+		return nil
+	}
+	for _, c := range total.Counts {
+		if t.chose[c.Option] = min(c.People, t.people); c.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
+			t.chose[c.Option] = t.people
+		}
+	}
+	return q.release(t, fewestToRelease)
+}
+
+// Total returns the total of a question of a closed questionnaire as ReleaseTotal does, also if answers have names.
+func (s *State) Total(q *Question) *eventv1.QuestionResult {
+	if !s.Named() {
+		results := s.Closing.GetResults()
+		if at := slices.IndexFunc(results, func(r *eventv1.QuestionResult) bool { return r.Question == q.Code }); at >= 0 {
+			return q.ReleaseTotal(results[at])
+		}
+		return nil
+	}
+	var answers []*commandv1.SecretAnswer
+	for _, of := range s.Answers {
+		for _, a := range of {
+			answers = append(answers, &commandv1.SecretAnswer{Question: a.Question, Options: a.Options})
+		}
+	}
+	return q.ReleaseTotal(q.release(q.tally(answers), 1))
+}
+
+// Outline returns a question without its wording. index is its position, and options the number of its own options.
+func Outline(index int, kind eventv1.QuestionKind, options int) *Question {
+	q := &eventv1.Question{Kind: kind}
+	for i := range options {
+		q.Options = append(q.Options, &eventv1.AnswerOption{Code: strconv.Itoa(i + 1)})
+	}
+	return &Question{Code: "q" + strconv.Itoa(index+1), Kind: kind, Options: optionsOf(decider.Fact{}, q)}
+}

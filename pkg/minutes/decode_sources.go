@@ -1,0 +1,156 @@
+package minutes
+
+import "strings"
+
+// Key tables for the sources of an item.
+
+var sourceObject = object[Source]{
+	name: "source",
+	fields: []field[Source]{
+		idField("id", func(s *Source) *string { return &s.ID }).asRequired(),
+		wordField("kind", sourceKinds, "", func(s *Source) *SourceKind { return &s.Kind }).asRequired(),
+		textField("title", func(s *Source) *string { return &s.Title }),
+		dayField("closed_on", func(s *Source) *Day { return &s.ClosedOn }),
+		headCountField("asked", func(s *Source) **HeadCount { return &s.Asked }),
+		{
+			key: "answered", required: true,
+			read: func(r *reader, n *node, into *Source) {
+				count := r.headCount(n)
+				if into.Answered.Total = count.sum(); count != nil && n.kind == objectNode {
+					into.Answered.By = *count
+				}
+			},
+			write: func(from *Source) *node {
+				if from.Answered.By == nil {
+					return numberOf(from.Answered.Total)
+				}
+				return from.Answered.By.node()
+			},
+		},
+		headCountField("answered_at_least", func(s *Source) **HeadCount { return &s.AnsweredAtLeast }),
+		objectField("employed_users", &employedUsersObject, func(s *Source) **EmployedUsers { return &s.EmployedUsers }),
+		codesField("respondents", nil, readID, func(s *Source) *[]string { return &s.Respondents }),
+		listField("questions", &sourceQuestionObject, func(s *Source) *[]SourceQuestion { return &s.Questions }),
+		objectField("reply", &sourceReplyObject, func(s *Source) **SourceReply { return &s.Reply }),
+	},
+}
+
+var employedUsersObject = object[EmployedUsers]{
+	name: "employed_users", inline: true,
+	fields: []field[EmployedUsers]{
+		numberField("asked", 0, 0, func(e *EmployedUsers) *int64 { return &e.Asked }),
+		{
+			key: "answered",
+			read: func(r *reader, n *node, into *EmployedUsers) {
+				people, _ := r.wholeNumber(n, 0)
+				into.Answered = &people
+			},
+			write: func(from *EmployedUsers) *node {
+				if from.Answered == nil {
+					return nil
+				}
+				return numberOf(*from.Answered)
+			},
+		},
+	},
+}
+
+var sourceQuestionObject = object[SourceQuestion]{
+	name: "source_question",
+	fields: []field[SourceQuestion]{
+		wordingField("text", func(q *SourceQuestion) *string { return &q.Text }),
+		flagField("several", false, func(q *SourceQuestion) *bool { return &q.Several }),
+		numberField("answered", 0, 0, func(q *SourceQuestion) *int64 { return &q.Answered }),
+		listField("options", &sourceOptionObject, func(q *SourceQuestion) *[]SourceOption { return &q.Options }),
+		countField("none_of_these", func(q *SourceQuestion) *Count { return &q.NoneOfThese }),
+		{
+			key:   "ratings",
+			read:  func(r *reader, n *node, into *SourceQuestion) { into.Ratings = listOf(r, n, readCount) },
+			write: func(from *SourceQuestion) *node { return listNodeOf(from.Ratings, true, countNode) },
+		},
+	},
+}
+
+var sourceOptionObject = object[SourceOption]{
+	name: "source_option", inline: true,
+	fields: []field[SourceOption]{
+		wordingField("title", func(o *SourceOption) *string { return &o.Title }),
+		countField("people", func(o *SourceOption) *Count { return &o.People }),
+	},
+}
+
+var sourceReplyObject = object[SourceReply]{
+	name: "source_reply", inline: true,
+	fields: []field[SourceReply]{
+		wordField("outcome", replies, "", func(r *SourceReply) *Reply { return &r.Outcome }).asRequired(),
+		textField("text", func(r *SourceReply) *string { return &r.Text }),
+		dayField("due", func(r *SourceReply) *Day { return &r.Due }),
+		dayField("given_on", func(r *SourceReply) *Day { return &r.GivenOn }),
+	},
+}
+
+// countedSourcesField lists sources by their ids. An empty list differs from an omitted one.
+var countedSourcesField = func() field[Decision] {
+	ids := codesField("sources", nil, readID, func(list *[]string) *[]string { return list }).writeEmpty()
+	return field[Decision]{
+		key: ids.key,
+		read: func(r *reader, n *node, into *Decision) {
+			list := []string{}
+			ids.read(r, n, &list)
+			list = append([]string{}, list...)
+			into.Sources = &list
+		},
+		write: func(from *Decision) *node {
+			if from.Sources == nil {
+				return nil
+			}
+			return ids.write(from.Sources)
+		},
+	}
+}()
+
+// wordingField is a required text that must not be empty.
+func wordingField[T any](key string, at func(*T) *string) field[T] {
+	f := textField(key, at).asRequired()
+	read := f.read
+	f.read = func(r *reader, n *node, into *T) {
+		if read(r, n, into); n.kind == textNode && strings.TrimSpace(n.value) == "" {
+			r.decodeProblem(n, "minutes/nothing-written", "key", key)
+		}
+	}
+	return f
+}
+
+func countField[T any](key string, at func(*T) *Count) field[T] {
+	return field[T]{
+		key:  key,
+		read: func(r *reader, n *node, into *T) { *at(into) = readCount(r, n) },
+		write: func(from *T) *node {
+			if *at(from) == 0 {
+				return nil
+			}
+			return countNode(at(from))
+		},
+	}
+}
+
+func readCount(r *reader, n *node) Count {
+	if n.kind == numberNode {
+		people, _ := r.wholeNumber(n, 0)
+		return Count(people)
+	}
+	for count, word := range countWords {
+		if n.kind == textNode && n.value == word {
+			return count
+		}
+	}
+	r.refuseType(n, "minutes/expects-count")
+	return 0
+}
+
+func countNode(c *Count) *node {
+	if *c < 0 {
+		return textOf(countWords[*c])
+	}
+	return numberOf(int64(*c))
+}
