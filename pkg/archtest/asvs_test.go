@@ -177,7 +177,9 @@ func TestProgramUsesNoWeakCryptography(t *testing.T) {
 	t.Parallel()
 	for _, p := range packages(t) {
 		for _, weak := range weakCryptography {
-			if slices.Contains(p.Imports, weak) {
+			// RFC 9474 is defined for RSA only. The service uses it with PSS and 3,072 bits, and never to encrypt.
+			blindSignatures := weak == "crypto/rsa" && p.ImportPath == "tavolo/services/ballots"
+			if slices.Contains(p.Imports, weak) && !blindSignatures {
 				t.Errorf("%s imports %s", p.ImportPath, weak)
 			}
 		}

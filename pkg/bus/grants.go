@@ -115,7 +115,10 @@ var grants = map[string]Grant{
 	Gateway: {
 		account: servicesAccount,
 		Publish: slices.Concat(
-			[]string{"cmd.*", "ballots.do", "ballots.code", "query.*", "feeds.*", "people.seal", "people.open", "people.enrol"},
+			[]string{
+				"cmd.*", "ballots.do", "ballots.code", "ballots.paper", "query.*", "feeds.*", "people.seal", "people.open",
+				"people.enrol",
+			},
 			accountSubjects,
 		),
 		Subscribe: []string{"changed.>", "left.*", "fed", inbox(Gateway)},

@@ -13,7 +13,8 @@ import (
 // of a questionnaire, go through the service ballots instead.
 func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	receipt := &commandv1.Receipt{}
-	if cmd.GetCastSecretBallot() == nil && cmd.GetSubmitSecretAnswers() == nil && cmd.GetSubmitInfluence() == nil {
+	if cmd.GetCastSecretBallot() == nil && cmd.GetSubmitSecretAnswers() == nil && cmd.GetSubmitInfluence() == nil &&
+		cmd.GetTakeBallotPaper() == nil {
 		err := Request(ctx, nc, "cmd."+workspace, &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}, receipt)
 		if code := decider.CodeOf(err); code != codeBoxMissing && code != codeBoxClosed {
 			return receipt, err

@@ -12,8 +12,8 @@
 // a ballot (INV-15), and all ballots of a vote have the same length (INV-17). Every step is idempotent: a restart
 // completes interrupted ones. A vote whose key is lost is annulled, never counted in part.
 //
-// Who may vote, the count, and what the result reveals are in pkg/domain/decision (secret.go). DESIGN.md gives the
-// reasons.
+// Who may vote, the count, and what the result reveals are in pkg/domain/decision (secret.go). blind.go has the
+// votes in which this service does not learn whose ballot it stores. DESIGN.md gives the reasons.
 package ballots
 
 import (
@@ -75,6 +75,8 @@ type Options struct {
 	Logger  *slog.Logger
 	// Replicas is the number of servers of a cluster that store the encrypted ballots. 0 means 1.
 	Replicas int
+	// Blind allows opening blind votes. Those that are open go on without it.
+	Blind bool
 }
 
 type Service struct {
@@ -85,6 +87,7 @@ type Service struct {
 	folds  folds
 	clock  func() time.Time
 	logger *slog.Logger
+	blind  bool
 
 	mu    sync.Mutex // guards boxes
 	boxes map[string]*box
@@ -106,7 +109,7 @@ var crashPoint = func(string) {}
 func Start(ctx context.Context, o Options) (*Service, error) {
 	s := &Service{
 		conn: o.Conn, clock: o.Clock, logger: o.Logger, boxes: map[string]*box{}, wakeup: make(chan struct{}, 1),
-		done: make(chan struct{}), answers: answerFiles{o.AnswersDir, o.KEK, o.Mirror, &sync.RWMutex{}},
+		done: make(chan struct{}), answers: answerFiles{o.AnswersDir, o.KEK, o.Mirror, &sync.RWMutex{}}, blind: o.Blind,
 	}
 	if s.clock == nil {
 		s.clock = time.Now
@@ -137,7 +140,7 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 	unreadable := decider.Refuse("command/unreadable")
 	s.stop, err = bus.Serve(o.Conn, bus.Ballots, o.Version, map[string]bus.Handler{
 		"ballots.do": bus.Typed(s.do, unreadable), "ballots.turnout": bus.Typed(s.turnout, unreadable),
-		"ballots.code": bus.Typed(s.lookUpCode, unreadable),
+		"ballots.code": bus.Typed(s.lookUpCode, unreadable), "ballots.paper": bus.Typed(s.castPaper, unreadable),
 	})
 	if err != nil {
 		return nil, err
@@ -193,6 +196,8 @@ func (s *Service) do(ctx context.Context, cmd *commandv1.Command) (*commandv1.Re
 		return s.open(ctx, ws, key, cmd)
 	case cmd.GetCastSecretBallot() != nil:
 		return s.cast(ctx, ws, key, cmd)
+	case cmd.GetTakeBallotPaper() != nil:
+		return s.issuePaper(ctx, ws, key, cmd)
 	case cmd.GetCloseVoting() != nil:
 		return s.close(ctx, ws, key, cmd)
 	case cmd.GetGivePaperCodes() != nil, cmd.GetGiveAnswerCodes() != nil:
@@ -219,12 +224,21 @@ func (s *Service) record(ctx context.Context, ws string, cmd *commandv1.Command)
 // open stores the key of a vote on disk and then records the opening. If the ledger refuses, open destroys the key.
 // If the outcome is unknown, the key stays until settle decides.
 func (s *Service) open(ctx context.Context, ws string, of aggregate.Key, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+	blind := cmd.GetOpenVoting().GetBlind()
+	if blind && !s.blind {
+		return nil, errBlindOff
+	}
 	v, err := s.keys.make(ctx, ws, of.ID, s.clock())
 	if err != nil {
 		return nil, err
 	}
 	crashPoint("key")
 	cmd.Box = &commandv1.BoxWork{Box: &eventv1.Box{Id: v.box, Key: v.secret.public()}}
+	if blind {
+		if cmd.Box.Box.PaperKey, err = v.secret.newPaperKey(); err != nil {
+			return nil, err
+		}
+	}
 	receipt, err := s.record(ctx, ws, cmd)
 	if nothingRecorded(err) {
 		if err := s.keys.destroy(ctx, v.box); err != nil {
@@ -269,7 +283,11 @@ func (s *Service) vote(ctx context.Context, ws string, of aggregate.Key) (*decis
 
 // box returns the open box of a vote, or nil if its key is missing.
 func (s *Service) box(ctx context.Context, d *decision.State) (*box, error) {
-	return s.boxOf(ctx, d.Box.Id, paddedSize(d.OptionIDs()))
+	size := paddedSize(d.OptionIDs())
+	if d.Blind() {
+		size += paperBytes
+	}
+	return s.boxOf(ctx, d.Box.Id, size)
 }
 
 // boxOf returns an open box by its id, or nil if its key is missing. size is the padded length of its ballots.
@@ -319,7 +337,7 @@ func (s *Service) cast(ctx context.Context, ws string, of aggregate.Key, cmd *co
 	receipt := ballotReceipt(d.Box.GetId(), cmd.Id)
 	answer := &commandv1.Receipt{Ballot: proto.String(hex.EncodeToString(receipt))}
 	if b == nil {
-		if slices.ContainsFunc(d.Opened.GetReceipts(), func(r []byte) bool { return string(r) == string(receipt) }) {
+		if wasCounted(d, receipt) {
 			return answer, nil
 		}
 		_, err := s.folds.decide(ctx, ws, of, cmd, s.clock())
@@ -351,6 +369,11 @@ func (s *Service) cast(ctx context.Context, ws string, of aggregate.Key, cmd *co
 	}
 	s.announceBallot(ws, of)
 	return answer, nil
+}
+
+// wasCounted reports whether the closed vote lists this receipt.
+func wasCounted(d *decision.State, receipt []byte) bool {
+	return slices.ContainsFunc(d.Opened.GetReceipts(), func(r []byte) bool { return string(r) == string(receipt) })
 }
 
 func firstError(errs ...error) error {
@@ -407,7 +430,10 @@ func (s *Service) finish(ctx context.Context, ws string, of aggregate.Key, b *bo
 	if d.Phase == decision.Open && d.Box.GetId() == b.vote.box {
 		drawn := make([]decision.SecretBallot, len(papers))
 		for i, p := range papers {
-			drawn[i] = decision.SecretBallot{Participant: p.Participant, Choice: p.Choice, Selection: p.Selection, InPerson: p.InPerson, Receipt: p.Receipt}
+			drawn[i] = decision.SecretBallot{
+				Participant: p.Participant, Choice: p.Choice, Selection: p.Selection, InPerson: p.InPerson, Receipt: p.Receipt,
+				Paper: p.BallotPaper,
+			}
 		}
 		closing.Box = &commandv1.BoxWork{Drawn: d.Draw(drawn)}
 	}

@@ -25,7 +25,12 @@ const (
 	childAsks, wholeAnswers = "BALLOTS_TEST_ASKS", "whole"
 	// childInfluence runs a period of perceived influence, and counts only the steps of its close.
 	childInfluence = "BALLOTS_TEST_INFLUENCE"
+	// childBlind runs a blind vote, and counts only the first occurrence of each of blindSteps.
+	childBlind = "BALLOTS_TEST_BLIND"
 )
+
+// blindSteps are few, because each child generates an RSA key.
+var blindSteps = []string{"paper taken", "ballot"}
 
 // closingSteps are the points where a crash can interrupt a close.
 var closingSteps = []string{"marker", "next key", "recorded", "key destroyed", "purged"}
@@ -43,6 +48,12 @@ func TestMain(m *testing.M) {
 					os.Exit(0)
 				}
 			}
+			if os.Getenv(childBlind) != "" {
+				if len(blindSteps) == 0 || step != blindSteps[0] {
+					return
+				}
+				blindSteps = blindSteps[1:]
+			}
 			if at--; at == 0 {
 				_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 				select {}
@@ -55,6 +66,8 @@ func TestMain(m *testing.M) {
 				run = (*world).runWholeAnswers
 			case os.Getenv(childAsks) != "":
 				run = (*world).runQuestionnaire
+			case os.Getenv(childBlind) != "":
+				run = (*world).runBlindVote
 			case os.Getenv(childInfluence) != "":
 				run = (*world).runInfluence
 			}

@@ -62,6 +62,10 @@ func openWorld(dir string, services int) (w *world, err error) {
 }
 
 func openWorldWith(dir string, services int, kek *vault.KEK) (w *world, err error) {
+	return openWorldOn(dir, services, kek, true)
+}
+
+func openWorldOn(dir string, services int, kek *vault.KEK, blind bool) (w *world, err error) {
 	w = &world{dir: dir}
 	if w.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
@@ -87,7 +91,7 @@ func openWorldWith(dir string, services int, kek *vault.KEK) (w *world, err erro
 		}
 		var s *ballots.Service
 		s, err = ballots.Start(context.Background(), ballots.Options{Conn: connect(bus.Ballots), Box: connect(bus.Box), Dir: filepath.Join(dir, "ballots"), AnswersDir: filepath.Join(dir, "answers"), KEK: kek, Version: "0.0.1",
-			Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))})
+			Blind: blind, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))})
 		w.ballots = append(w.ballots, s)
 	}
 	return w, err

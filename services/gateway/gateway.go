@@ -3,6 +3,7 @@
 // POST /tavolo.api.v1.<Service>/<Method>     every method of the API, JSON or binary (Connect); queries also with GET
 // GET  /v1/…                                 the same queries under short addresses (rpc/alias.go)
 // GET  /v1/live                              a WebSocket with documents as they change (live/messages.go)
+// POST /v1/ballot-box                        ballots of a blind vote, without a cookie (rpc/ballotbox.go)
 // GET  /v1/feeds/…                           decisions of public initiatives, for associations (files/feeds.go)
 // GET  /openapi.json /asyncapi.json /docs    the API reference, generated from the descriptors (pkg/apidoc)
 // GET  /livez /readyz /version               for the operator; /status and /metrics need a permission (upkeep.go)
@@ -98,6 +99,8 @@ type Options struct {
 	// allows reading /metrics only; if empty, no token does.
 	Upkeep       func() upkeep.State
 	MetricsToken string
+	// BlindVotes tells the web client to offer blind votes.
+	BlindVotes bool
 	// MaxPages limits the pages that are open at once, each with a WebSocket. 0 means DefaultMaxPages.
 	MaxPages int
 	// Documents stores the pictures and PDFs of sessions. If nil, none can be added.
@@ -212,7 +215,7 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	g.guard.Identified = g.edge.NoteDevice
 	g.api = rpc.New(rpc.Config{Conn: o.Conn, Logger: o.Logger, Limits: l.Limits, Replies: g.replies, Guard: g.guard,
 		Edge: g.edge, Methods: g.methods,
-		Version: o.Version, Import: o.Import, Read: o.Read, Recorded: g.recorded})
+		Version: o.Version, Import: o.Import, Read: o.Read, Recorded: g.recorded, BlindVotes: o.BlindVotes})
 	if g.hub, err = live.New(live.Config{
 		Conn: o.Conn, Logger: o.Logger, Limits: l.topics, Replies: g.replies, Guard: g.guard, Methods: g.methods,
 		Public: g.public, Read: g.api.ReadViews,
@@ -319,6 +322,7 @@ func (g *Gateway) handler() (http.Handler, error) {
 		mux.Handle("GET "+path, g.edge.Limited(h))
 	}
 	mux.Handle("GET /v1/live", g.guard.Authenticated(http.HandlerFunc(g.hub.ServeHTTP)))
+	mux.Handle("POST /v1/ballot-box", g.edge.Limited(http.HandlerFunc(g.api.BallotBox))) // never authenticated
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 	})

@@ -343,6 +343,7 @@ func (h *testServer) questions() map[string]bus.Handler {
 		"power":              {&apiv1.PowerRequest{}, &apiv1.PowerResponse{}},
 		"summarise_roles":    {&apiv1.SummariseRolesRequest{}, &apiv1.SummariseRolesResponse{}},
 		"export_minutes":     {&apiv1.ExportMinutesRequest{}, &apiv1.ExportMinutesResponse{}},
+		"get_ballot_papers":  {&apiv1.GetBallotPapersRequest{}, &apiv1.GetBallotPapersResponse{}},
 		"get_own_ballots":    {&apiv1.GetOwnBallotsRequest{}, &apiv1.GetOwnBallotsResponse{}},
 
 		"list_questionnaires":   {&apiv1.ListQuestionnairesRequest{}, &apiv1.ListQuestionnairesResponse{}},

@@ -48,6 +48,7 @@ var clearText = map[string]string{
 	"ItemService/WithdrawContribution":         `{"workspace":"dsm","item":"orari:i","session":"orari:s","number":1,"by":"%s"}`,
 	"DecisionService/CastBallots":              `{"workspace":"dsm","decision":"orari:s:d","ballots":[{"participant":"%s","choice":"CHOICE_FOR","enteredBy":"forged"}]}`,
 	"DecisionService/CastSecretBallot":         `{"workspace":"dsm","decision":"orari:s:d","participant":"%s","choice":"CHOICE_FOR"}`,
+	"DecisionService/TakeBallotPaper":          `{"workspace":"dsm","decision":"orari:s:d","participant":"%s"}`,
 	"DecisionService/GiveProxy":                `{"workspace":"dsm","decision":"orari:s:d","participant":"%s","to":"else"}`,
 	"DecisionService/TakeBackProxy":            `{"workspace":"dsm","decision":"orari:s:d","participant":"%s"}`,
 	"DecisionService/AnswerBallotClaim":        `{"workspace":"dsm","decision":"orari:s:d","by":"%s","claimedBy":"else"}`,
@@ -80,7 +81,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 		if !slices.ContainsFunc(keys(clearText), func(m string) bool {
 			return strings.HasSuffix(m, "/"+name)
 		}) &&
-			!slices.Contains([]string{"ListQuestionnaires", "GetMeetingInfluence", "ListJointDocuments", "ListWorkingGroups", "PauseSession", "AskClarity", "WriteNote", "CallTutor", "WithdrawItem", "EndTask", "WithdrawDocument", "GetOwnBallots", "GetSignals", "GetTutoring", "ChooseTutor", "AskToLead", "AgreeToLead", "AnswerSettlement", "WithdrawDispute"}, name) {
+			!slices.Contains([]string{"ListQuestionnaires", "GetMeetingInfluence", "ListJointDocuments", "ListWorkingGroups", "PauseSession", "AskClarity", "WriteNote", "CallTutor", "WithdrawItem", "EndTask", "WithdrawDocument", "GetOwnBallots", "GetBallotPapers", "GetSignals", "GetTutoring", "ChooseTutor", "AskToLead", "AgreeToLead", "AnswerSettlement", "WithdrawDispute"}, name) {
 			t.Errorf("%s is not tried", name)
 		}
 	}
@@ -115,7 +116,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 				c.code = "decision/claim-not-yours-to-answer" // not even a leader answers for a member
 			}
 			if slices.Contains([]string{"DecisionService/CastSecretBallot", "DecisionService/GiveProxy",
-				"DecisionService/TakeBackProxy",
+				"DecisionService/TakeBackProxy", "DecisionService/TakeBallotPaper",
 				"QuestionnaireService/SubmitAnswers", "QuestionnaireService/SubmitSecretAnswers",
 				"QuestionnaireService/SubmitInfluence",
 				"JointDocumentService/StateEndorsement"}, method) && c.name == "giulia for another" {
@@ -142,8 +143,9 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 		}
 		times[c.Commands[0].Actor.Participant]++
 	}
-	// Except withdrawals, secret ballots, proxies, answers to a claim, answers to questions, perceived influence and endorsements.
-	if times["me"] != len(clearText) || times["giulia"] != 2*len(clearText)-9 {
+	// Except withdrawals, secret ballots, ballot papers, proxies, answers to a claim, answers to questions,
+	// perceived influence and endorsements.
+	if times["me"] != len(clearText) || times["giulia"] != 2*len(clearText)-10 {
 		t.Errorf("commands by actor: %v of %d methods", times, len(clearText))
 	}
 }

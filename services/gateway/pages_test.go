@@ -407,3 +407,32 @@ func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 		}
 	}
 }
+
+func TestBlindVoteShowsAFormOnlyWithoutAPaper(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		unlocked, paper bool
+		says            string
+	}{
+		{false, false, "The box is still locked"},
+		{true, true, "Vote on the device that took it"},
+		{true, false, "whoever controls the server could look"},
+	} {
+		h := openPages(t)
+		h.respond("get_decision", func(proto.Message) (proto.Message, error) {
+			return &apiv1.DecisionView{
+				Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true},
+				Box: &apiv1.BoxView{Blind: &apiv1.BlindView{Unlocked: c.unlocked}},
+			}, nil
+		})
+		h.respond("get_own_ballots", func(proto.Message) (proto.Message, error) {
+			return &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{
+				{Decision: "orari:s:d", Participant: "p-ada", Open: true, PaperTaken: c.paper},
+			}}, nil
+		})
+		r := h.do(http.MethodGet, ballotPage+"?lang=en", "", ada...)
+		if !strings.Contains(r.body, c.says) || commandField.MatchString(r.body) != (c.unlocked && !c.paper) {
+			t.Errorf("%+v: %s", c, r.body)
+		}
+	}
+}

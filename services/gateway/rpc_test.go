@@ -167,6 +167,7 @@ func (h *testServer) callMethod(t *testing.T, m protoreflect.MethodDescriptor) {
 			"GetOwnBallots", "GetSignals", "GetTutoring", "ChooseTutor", "CallTutor", "AskToLead",
 			"AgreeToLead", "AnswerSettlement", "WithdrawDispute", "CastSecretBallot", "GiveProxy", "TakeBackProxy",
 			"AnswerBallotClaim", "SubmitAnswers", "SubmitSecretAnswers", "SubmitInfluence", "StateEndorsement",
+			"TakeBallotPaper",
 		},
 		m.Name(),
 	) {

@@ -248,7 +248,7 @@ func voteNotices(
 			openly := b.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || b.Selection != nil
 			// with unknown receipts, wait for the next check instead of reminding a person who has voted
 			if b.Decision == d.Id && b.Participant == participant && b.Open && !openly && !answer.ReceiptsUnknown {
-				t.quiet = b.Receipt != ""
+				t.quiet = b.Receipt != "" || b.PaperTaken
 				all = append(all, t)
 			}
 		}

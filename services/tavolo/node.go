@@ -95,6 +95,8 @@ type nodeOptions struct {
 	Loopback bool
 	// Receivers are the addresses in the internal network to which webhooks may go.
 	Receivers []netip.AddrPort
+	// BlindVotes allows opening blind votes.
+	BlindVotes bool
 	// MaxPages limits the pages that are open at once. 0: the default.
 	MaxPages int
 	// CheckpointInterval is how often the record is signed and the manifest written while Tavolo runs: for tests. 0:
@@ -279,7 +281,7 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 		s, err := ballots.Start(ctx, ballots.Options{
 			Conn: nc, Box: box, Dir: filepath.Join(p.Dir, datadir.BallotsFolder),
 			AnswersDir: filepath.Join(p.Dir, datadir.AnswersFolder), KEK: kek, Clock: p.Clock, Version: version,
-			Logger: p.Logger, Replicas: p.replicas(), Mirror: mirror,
+			Logger: p.Logger, Replicas: p.replicas(), Mirror: mirror, Blind: p.BlindVotes,
 		})
 		if err != nil {
 			return err
@@ -340,7 +342,7 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 		o := gateway.Options{
 			Documents: documents.Open(filepath.Join(p.Dir, datadir.FilesFolder), enough),
 			Conn:      nc, Listen: p.Listen, PublicURL: p.PublicURL, TrustedProxies: p.Proxies, TLSCert: p.TLSCert,
-			TLSKey: p.TLSKey, OperatorToken: token,
+			TLSKey: p.TLSKey, OperatorToken: token, BlindVotes: p.BlindVotes,
 			Version: version, Sentence: sentence, Logger: p.Logger, Import: importer{nc: nc}.record, Read: readDocument,
 			Releases: remembered, Web: web.Handler(), Style: web.Style(), Client: web.Script(), ReadersURL: readers,
 			Upkeep: h.upkeep(p), MetricsToken: metrics, MaxPages: p.MaxPages,

@@ -55,6 +55,7 @@ type serveCmd struct {
 	KeepEvery   time.Duration          `name:"keep-every" hidden:"" help:"Sign and note so often what is recorded: for tests."`
 	AtOnce      bool                   `name:"webhooks-again-at-once" hidden:"" help:"Try what a webhook refused again at once: for tests."`
 	MaxPages    int                    `name:"max-pages" help:"How many pages can be open at once, on all devices together." default:"4096"`
+	BlindVotes  bool                   `name:"blind-votes" help:"Offer blind votes: secret votes in which the server does not learn whose ballot it stores. Not yet reviewed from outside; read SECURITY.md first."`
 	Standby     standbyOptions         `embed:"" group:"With a standby on a second machine:"`
 	Login       loginOptions           `embed:"" group:"With the department's own login (docs/operations.md):"`
 	Accept      datadir.AcceptedLosses `embed:"" prefix:"accept-" group:"When something is missing and stays so (docs/operations.md):"`
@@ -72,7 +73,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 		PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey, FeedsNATS: c.FeedsNATS,
 		FeedsNATSURL: c.FeedsURL, Loopback: c.Loopback, RetryImmediately: c.AtOnce, NewsInterval: c.NewsEvery,
 		CheckpointInterval: c.KeepEvery, Forgotten: c.Forgotten, Accept: c.Accept, InMemory: c.Memory, MaxPages: c.MaxPages,
-		AlertTo: c.AlertTo,
+		AlertTo: c.AlertTo, BlindVotes: c.BlindVotes,
 	}
 	if c.AlertTo != "" && c.SMTP == "" {
 		return refuse("tavolo: --alert-to sends e-mail and needs a mail server. Add --smtp URL and --smtp-from ADDRESS.")
@@ -136,6 +137,9 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 	p.Logger = slog.New(slog.NewTextHandler(t.err, options))
 	if c.LogFormat == "json" {
 		p.Logger = slog.New(slog.NewJSONHandler(t.err, options))
+	}
+	if c.BlindVotes {
+		p.Logger.Warn("serve: blind votes are on; no outside expert has reviewed them yet, and SECURITY.md lists their risks")
 	}
 	if err := c.Standby.check(p); err != nil {
 		return err

@@ -370,7 +370,7 @@ func (v *Views) getOwnBallots(ctx context.Context, q *apiv1.GetOwnBallotsRequest
 				line.WasMerged = own && d.Box != nil && slices.ContainsFunc(d.Merged, func(m decision.Merged) bool {
 					return m.Into == e.Participant
 				})
-				line.CastAs = b.As
+				line.CastAs, line.PaperTaken = b.As, d.HasPaper(e.Participant)
 				line.Selection = b.Selection
 				line.Choice, line.EnteredBy, line.Origin, line.Open = b.Choice, b.EnteredBy, b.Origin, d.MayVote(e.Participant, now)
 			}

@@ -21,6 +21,7 @@ func boxView(d *decision.State) *apiv1.BoxView {
 		return nil
 	}
 	view := &apiv1.BoxView{Ballots: uint32(len(d.Opened.GetReceipts())), Telling: d.Opened.GetTelling(), TookPart: d.Opened.GetTookPart()}
+	view.Blind = blindView(d)
 	for _, r := range d.Opened.GetReceipts() {
 		view.Receipts = append(view.Receipts, hex.EncodeToString(r))
 	}

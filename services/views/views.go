@@ -523,6 +523,7 @@ func (v *Views) handlers() map[string]bus.Handler {
 		"query.get_session":        queryHandler(v.getSession),
 		"query.get_decision":       queryHandler(withKnownAt(v, (*Views).getDecision)),
 		"query.list_contributions": queryHandler(v.listContributions),
+		"query.get_ballot_papers":  queryHandler(v.getBallotPapers),
 		"query.get_own_ballots":    queryHandler(v.getOwnBallots),
 		"query.export_minutes":     queryHandler(v.exportMinutes),
 		"query.recorded":           queryHandler(v.recorded),

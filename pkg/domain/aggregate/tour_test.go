@@ -215,6 +215,16 @@ var tour = []proto.Message{
 	&commandv1.CancelVoting{Workspace: "dsm", Decision: d1, Reason: reason},
 	&commandv1.StrikeDecision{Workspace: "dsm", Decision: d1, Reason: reason},
 	pose,
+	&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{
+		Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+	}},
+	withBox(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Blind: true, Electors: []*eventv1.Elector{
+		voter("u1"), voter("u2"), voter("u3"), voter("u4"), voter("p1"),
+	}}, &commandv1.BoxWork{Box: &eventv1.Box{Id: "b3", PaperKey: &eventv1.PaperKey{Modulus: []byte("zz")}}}),
+	takePaper("u1"), takePaper("u2"), takePaper("u3"), takePaper("u4"), takePaper("p1"),
+	&commandv1.UnlockBox{Workspace: "dsm", Decision: d1},
+	&commandv1.StrikeDecision{Workspace: "dsm", Decision: d1, Reason: reason},
+	pose,
 	openVoting,
 	closeVoting,
 	&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"},
@@ -236,4 +246,9 @@ var tour = []proto.Message{
 		Workspace: "dsm", Initiative: "csm", Participant: "u4", From: "u3", Sessions: []string{"csm:s1"},
 	},
 	&commandv1.ForgetParticipant{Workspace: "dsm", Initiative: "csm", Participant: "u4", Keys: [][]byte{[]byte("key")}},
+}
+
+func takePaper(who string) *commandv1.Command {
+	return decidertest.Asked(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT},
+		&commandv1.TakeBallotPaper{Workspace: "dsm", Decision: d1, Participant: who, Blinded: []byte(who)})
 }

@@ -121,6 +121,10 @@ type State struct {
 	Opened *eventv1.BoxOpened
 	// PaperCodes are the codes for secret voting given to people without a device, oldest first. See paper.go.
 	PaperCodes []PaperCode
+	// Papers are the ballot papers taken in a blind vote, oldest first. Unlocked is true once its box accepts ballots.
+	// See blind.go.
+	Papers   []TakenPaper
+	Unlocked bool
 	// Sources are the closed questionnaires and focus groups that had prepared the item when voting opened.
 	Sources []*eventv1.ConsultedSource
 	// StatedOutcome is the outcome that imported minutes state.
@@ -303,6 +307,10 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 		return drawLot(s, c.DrawLot, at)
 	case *commandv1.Command_CastSecretBallot:
 		return nil, castSecretBallot(s, c.CastSecretBallot, cmd.Actor, at)
+	case *commandv1.Command_TakeBallotPaper:
+		return takeBallotPaper(s, c.TakeBallotPaper, cmd.Actor, at)
+	case *commandv1.Command_UnlockBox:
+		return unlockBox(s, at)
 	case *commandv1.Command_GiveProxy:
 		return giveProxy(s, c.GiveProxy, cmd.Actor, in, at)
 	case *commandv1.Command_TakeBackProxy:
@@ -458,6 +466,10 @@ func Evolve(s *State, f decider.Fact) {
 		s.foldPaperCode(e.PaperCodeGiven.Participant, at, f)
 	case *eventv1.Event_PaperCodeTakenBack:
 		s.endPaperCode(e.PaperCodeTakenBack.Participant)
+	case *eventv1.Event_BallotPaperTaken:
+		s.foldPaperTaken(e.BallotPaperTaken, f)
+	case *eventv1.Event_BoxUnlocked:
+		s.Unlocked = true
 	case *eventv1.Event_LotDrawn:
 		s.foldLot(e.LotDrawn, f.Seq)
 	case *eventv1.Event_VotingStopped:

@@ -320,7 +320,8 @@ func (s *State) Note(participant string, capacity Capacity) *eventv1.CapacityNot
 		e.EmployedByDepartment == capacity.EmployedByDepartment {
 		return nil
 	}
-	if _, voted := s.Ballots[participant]; voted || slices.Contains(s.Secret.GetTookPart(), participant) {
+	if _, voted := s.Ballots[participant]; voted || s.HasPaper(participant) ||
+		slices.Contains(s.Secret.GetTookPart(), participant) {
 		return nil
 	}
 	standing := e.Standing

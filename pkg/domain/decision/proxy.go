@@ -96,7 +96,8 @@ func withoutAbsentHolders(lines []*eventv1.Elector, in *Room) []*eventv1.Elector
 //
 // Refusals: decision/not-open, decision/too-late, decision/not-your-ballot, decision/not-in-electorate,
 // decision/no-vote, decision/recused, decision/proxy-while-here, decision/own-ballot, decision/proxy-ended,
-// decision/proxy-to-oneself, decision/not-enrolled, decision/proxy-to-absent, decision/proxy-chain.
+// decision/proxy-to-oneself, decision/not-enrolled, decision/proxy-to-absent, decision/proxy-chain,
+// decision/paper-taken.
 func giveProxy(
 	s *State, c *commandv1.GiveProxy, actor *eventv1.Actor, in Room, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -133,6 +134,8 @@ func giveProxy(
 		return nil, decider.Refuse("decision/proxy-while-here")
 	case s.Ballots[c.Participant].Signed && s.Ballots[c.Participant].Origin != byProxy:
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.Participant)
+	case s.HasPaper(c.Participant):
+		return nil, decider.Refuse("decision/paper-taken")
 	case s.Box != nil && (line.Proxy != nil || s.proxiesEnded[c.Participant]): // the first holder's ballot is in the box
 		return nil, decider.Refuse("decision/proxy-ended", "participant", c.Participant)
 	case c.To == c.Participant:
@@ -200,6 +203,9 @@ func takeBackProxy(
 		return e.Participant == c.Participant && e.Proxy != nil
 	}) {
 		return nil, nil
+	}
+	if s.HasPaper(c.Participant) { // no one can tell which ballot the holder cast with it
+		return nil, decider.Refuse("decision/paper-taken")
 	}
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProxyTakenBack{
 		Participant: c.Participant, WithoutVote: true,

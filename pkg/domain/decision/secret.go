@@ -102,6 +102,9 @@ func castSecretBallot(s *State, c *commandv1.CastSecretBallot, actor *eventv1.Ac
 	case !inLiveMeeting(actor) || !s.mayCastFor(who, c.Participant):
 		return decider.Refuse("decision/not-your-ballot")
 	}
+	if err := s.checkNamedBallot(c.Participant); err != nil {
+		return err
+	}
 	selection := c.Selection
 	if err := s.checkChoice(c.Participant, c.Choice, &selection); err != nil {
 		return err
@@ -117,6 +120,8 @@ type SecretBallot struct {
 	// InPerson is true if the voter cast it, not the holder of their proxy.
 	InPerson bool
 	Receipt  []byte
+	// Paper is the ballot paper in a blind vote. Participant then names no person.
+	Paper *eventv1.BallotPaper
 }
 
 // SelectionKept returns the selection in the form in which it is counted, or refuses it.
@@ -132,7 +137,7 @@ func (s *State) SelectionKept(given *eventv1.Selection) (*eventv1.Selection, err
 // ended.
 func (s *State) Draw(ballots []SecretBallot) *commandv1.Drawn {
 	d := &commandv1.Drawn{Box: s.Box.GetId()}
-	for _, b := range s.dropSecondBallots(ballots) {
+	for _, b := range s.dropSecondBallots(s.drawPapers(d, ballots)) {
 		e := s.Standing(b.Participant)
 		if e == nil || !Binding(e.Standing) || e.Recused || !b.InPerson && s.proxiesEnded[b.Participant] {
 			continue
@@ -162,7 +167,7 @@ func (s *State) countBox(
 	d *commandv1.Drawn, at *timestamppb.Timestamp,
 ) (before []*eventv1.Event, r Result, told *eventv1.BoxOpened) {
 	c := s.Clone()
-	told = &eventv1.BoxOpened{Receipts: d.Receipts, Telling: eventv1.Telling_TELLING_OUTCOME}
+	told = &eventv1.BoxOpened{Receipts: d.Receipts, Papers: d.Papers, Telling: eventv1.Telling_TELLING_OUTCOME}
 	if len(d.Ballots) >= FewestInSecret {
 		told.TookPart = d.TookPart
 		for _, who := range d.CameForward {

@@ -63,11 +63,16 @@ func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *even
 	); rests != nil {
 		events, rule = append([]*eventv1.Event{eventv1.NewEvent(at, rests)}, events...), rests.Rule
 	}
+	if c.Blind {
+		if err := checkBlind(s.Charter, rule); err != nil {
+			return nil, err
+		}
+	}
 	if s.Charter.GetBoxed() {
 		if err := checkBoxedElectors(s.Charter, rule, electors); err != nil {
 			return nil, err
 		}
-		if box == nil {
+		if box == nil || c.Blind != (box.PaperKey != nil) {
 			return nil, decider.Refuse("decision/box-missing")
 		}
 		opened.Box = box
@@ -292,6 +297,9 @@ func closeVoting(s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, act
 		return nil, decider.Refuse("decision/amended-since-asked")
 	}
 	if s.Box != nil && drawn.GetBox() != s.Box.Id {
+		if err := s.checkBlindClose(actor); err != nil {
+			return nil, err
+		}
 		return nil, decider.Refuse("decision/box-closed")
 	}
 	stated := eventv1.Outcome_OUTCOME_UNSPECIFIED

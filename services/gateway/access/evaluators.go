@@ -122,6 +122,9 @@ func (r Reader) hidePerson(p *apiv1.ParticipantView) {
 // "What evaluators read"). That they voted or advised stays.
 func (r Reader) hideVotes(d *apiv1.DecisionView) {
 	WithholdCounts(d)
+	if d.Box != nil {
+		d.Box.Blind = nil // evaluators cannot read the papers
+	}
 	for _, b := range d.Ballots {
 		b.Choice, b.Selection, b.EnteredBy = eventv1.Choice_CHOICE_UNSPECIFIED, nil, ""
 	}

@@ -33,7 +33,7 @@ var leaderMethods = map[protoreflect.Name]bool{
 	"WordContribution": true, "PoseDecision": true, "WriteCharter": true, "OpenVoting": true, "NotePresence": true,
 	"CastBallots": true, "GiveAdvice": true,
 	"ClaimConsensus": true, "CloseVoting": true, "CancelVoting": true, "TakeBackOpening": true, "RecordAct": true,
-	"BeginRound": true, "AmendProposal": true, "ConfirmReturn": true,
+	"BeginRound": true, "AmendProposal": true, "ConfirmReturn": true, "UnlockBox": true,
 }
 
 // leaderMayCall reports whether a temporary leader may send a request. StrikeDecision without a reason removes a

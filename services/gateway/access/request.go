@@ -91,6 +91,12 @@ func (g *Guard) NewRequestContext(r *http.Request) *RequestContext {
 	return v
 }
 
+// NamesSender reports whether a request has a device's cookie, a token or the id of an account, valid or not.
+func NamesSender(r *http.Request) bool {
+	return FromContext(r.Context()).UnverifiedToken != "" || r.Header.Get("Authorization") != "" ||
+		r.Header.Get(headerPerson) != ""
+}
+
 // Authenticated authenticates the caller before next runs.
 func (g *Guard) Authenticated(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -79,6 +79,8 @@ var SpeakerRules = map[protoreflect.Name]speakerRule{
 	"CastBallots": {speakerFields: []string{"ballots.participant"}, alsoFor: (*Guard).proxyGivers},
 	// No one else may enter a secret ballot.
 	"CastSecretBallot": {speakerFields: []string{"participant"}, alsoFor: (*Guard).proxyGivers, inPerson: true},
+	"TakeBallotPaper":  {speakerFields: []string{"participant"}, alsoFor: (*Guard).proxyGivers, inPerson: true},
+	"GetBallotPapers":  {},
 	"GiveProxy":        {speakerFields: []string{"participant"}, inPerson: true},
 	"TakeBackProxy":    {speakerFields: []string{"participant"}, inPerson: true},
 	"GiveAdvice":       {speakerFields: []string{"advice.participant"}},

@@ -151,8 +151,12 @@ func newSlip(p people, in BallotInput, own *apiv1.OwnBallot) Slip {
 		who := p.name(own.Participant)
 		s.Of, s.Button = p.say("page/proxy-ballot", "who", who), p.say("page/vote-for", "who", who)
 	}
-	recorded := hasBallot(own)
+	recorded, blind := hasBallot(own), d.GetBox().GetBlind()
 	switch {
+	case own.PaperTaken:
+		s.Open, s.Now = false, p.say("page/paper-taken")
+	case s.Open && blind != nil && !blind.Unlocked:
+		s.Open, s.Now = false, p.say("page/box-locked")
 	case d.Reworded: // the recorded ballot is about the earlier text
 		s.Now = p.say("page/reworded")
 	case own.Receipt != "": // a secret ballot is never shown

@@ -67,7 +67,7 @@ func (c jsonCodec) Marshal(message any) ([]byte, error) {
 // onlyPosition reports whether a receipt contains only its position in the log. Most receipts do, and a whole meeting
 // gets them at once, so Marshal writes them without protojson.
 func onlyPosition(r *commandv1.Receipt) bool {
-	return r.Correction == nil && r.WordsKept == nil && r.AwaitsAnswer == nil && r.Ballot == nil
+	return r.Correction == nil && r.WordsKept == nil && r.AwaitsAnswer == nil && r.Ballot == nil && r.BlindSignature == nil
 }
 
 // Unmarshal parses JSON strictly and stores an error in the envelope.

@@ -29,6 +29,7 @@ func (api *API) loadMe(ctx context.Context, device string, unpaid func(error) er
 			}
 		}
 	}
+	answer.Me.BlindVotes = api.BlindVotes
 	if answer.Me.Administers {
 		return answer.Me, api.addWorkspaces(ctx, answer.Me)
 	}

@@ -34,6 +34,8 @@ type Config struct {
 	// Import records a minutes file, and Read extracts a past session from a document; nil refuses either.
 	Import func(ctx context.Context, req *apiv1.ImportMinutesRequest, permit ImportPermit) (*commandv1.Receipt, error)
 	Read   func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
+	// BlindVotes tells the web client to offer blind votes.
+	BlindVotes bool
 	// Recorded is called after each command.
 	Recorded func(ctx context.Context, workspace string, req proto.Message)
 }

@@ -161,7 +161,9 @@ type MeView struct {
 	// of Tavolo cancels it.
 	ForgottenUnused bool `protobuf:"varint,200,opt,name=forgotten_unused,json=forgottenUnused,proto3" json:"forgotten_unused,omitempty"`
 	// The department's own login. Absent: there is none.
-	Login         *LoginView `protobuf:"bytes,210,opt,name=login,proto3" json:"login,omitempty"`
+	Login *LoginView `protobuf:"bytes,210,opt,name=login,proto3" json:"login,omitempty"`
+	// This server offers blind votes.
+	BlindVotes    bool `protobuf:"varint,220,opt,name=blind_votes,json=blindVotes,proto3" json:"blind_votes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -299,6 +301,13 @@ func (x *MeView) GetLogin() *LoginView {
 		return x.Login
 	}
 	return nil
+}
+
+func (x *MeView) GetBlindVotes() bool {
+	if x != nil {
+		return x.BlindVotes
+	}
+	return false
 }
 
 // AskedBack is a request to be recognised by the facilitator.
@@ -3394,7 +3403,7 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
 	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
-	"\fGetMeRequest\"\x95\x05\n" +
+	"\fGetMeRequest\"\xb7\x05\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12;\n" +
@@ -3413,7 +3422,9 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\fforgotten_at\x18\xa0\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vforgottenAt\x12,\n" +
 	"\x11forgotten_because\x18\xa1\x01 \x01(\tR\x10forgottenBecause\x12*\n" +
 	"\x10forgotten_unused\x18\xc8\x01 \x01(\bR\x0fforgottenUnused\x12/\n" +
-	"\x05login\x18\xd2\x01 \x01(\v2\x18.tavolo.api.v1.LoginViewR\x05login\"c\n" +
+	"\x05login\x18\xd2\x01 \x01(\v2\x18.tavolo.api.v1.LoginViewR\x05login\x12 \n" +
+	"\vblind_votes\x18\xdc\x01 \x01(\bR\n" +
+	"blindVotes\"c\n" +
 	"\tAskedBack\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

@@ -5297,7 +5297,9 @@ type BoxView struct {
 	// Pseudonyms of the participants who voted. Empty until the count, and if only the outcome is published.
 	TookPart []string `protobuf:"bytes,3,rep,name=took_part,json=tookPart,proto3" json:"took_part,omitempty"`
 	// Receipts of the counted ballots, sorted.
-	Receipts      []string `protobuf:"bytes,4,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	Receipts []string `protobuf:"bytes,4,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	// The progress of a blind vote. Absent: the vote is not blind.
+	Blind         *BlindView `protobuf:"bytes,5,opt,name=blind,proto3" json:"blind,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5356,6 +5358,13 @@ func (x *BoxView) GetTookPart() []string {
 func (x *BoxView) GetReceipts() []string {
 	if x != nil {
 		return x.Receipts
+	}
+	return nil
+}
+
+func (x *BoxView) GetBlind() *BlindView {
+	if x != nil {
+		return x.Blind
 	}
 	return nil
 }
@@ -8792,7 +8801,9 @@ type OwnBallot struct {
 	WasMerged bool `protobuf:"varint,142,opt,name=was_merged,json=wasMerged,proto3" json:"was_merged,omitempty"`
 	// Pseudonym of the participant as whom the caller cast this ballot, before the two were merged. Empty:
 	// `participant`.
-	CastAs        string `protobuf:"bytes,143,opt,name=cast_as,json=castAs,proto3" json:"cast_as,omitempty"`
+	CastAs string `protobuf:"bytes,143,opt,name=cast_as,json=castAs,proto3" json:"cast_as,omitempty"`
+	// Only in a blind vote: the ballot paper of this voter was taken. Tavolo does not know whether it was cast.
+	PaperTaken    bool `protobuf:"varint,144,opt,name=paper_taken,json=paperTaken,proto3" json:"paper_taken,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8911,11 +8922,18 @@ func (x *OwnBallot) GetCastAs() string {
 	return ""
 }
 
+func (x *OwnBallot) GetPaperTaken() bool {
+	if x != nil {
+		return x.PaperTaken
+	}
+	return false
+}
+
 var File_tavolo_api_v1_record_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa8\x01\n" +
+	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa8\x01\n" +
 	"\x15ListWorkspacesRequest\x12'\n" +
 	"\x0fwith_partitions\x18\x01 \x01(\bR\x0ewithPartitions\x125\n" +
 	"\bknown_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12/\n" +
@@ -9378,12 +9396,13 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x04hash\x18\x01 \x01(\tR\x04hash\x12\x12\n" +
 	"\x04seed\x18\x02 \x01(\tR\x04seed\x12\x14\n" +
 	"\x05among\x18\x03 \x03(\tR\x05among\x12\x18\n" +
-	"\aawaited\x18\x04 \x01(\bR\aawaited\"\x90\x01\n" +
+	"\aawaited\x18\x04 \x01(\bR\aawaited\"\xc0\x01\n" +
 	"\aBoxView\x12\x18\n" +
 	"\aballots\x18\x01 \x01(\rR\aballots\x122\n" +
 	"\atelling\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.TellingR\atelling\x12\x1b\n" +
 	"\ttook_part\x18\x03 \x03(\tR\btookPart\x12\x1a\n" +
-	"\breceipts\x18\x04 \x03(\tR\breceipts\"\x8c\x01\n" +
+	"\breceipts\x18\x04 \x03(\tR\breceipts\x12.\n" +
+	"\x05blind\x18\x05 \x01(\v2\x18.tavolo.api.v1.BlindViewR\x05blind\"\x8c\x01\n" +
 	"\n" +
 	"OptionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
@@ -9661,7 +9680,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x124\n" +
 	"\belectors\x18\x02 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x125\n" +
 	"\aballots\x18\x03 \x03(\v2\x1b.tavolo.event.v1.BallotCastR\aballots\x124\n" +
-	"\x06advice\x18\x04 \x03(\v2\x1c.tavolo.event.v1.AdviceGivenR\x06advice\"\xf5\x03\n" +
+	"\x06advice\x18\x04 \x03(\v2\x1c.tavolo.event.v1.AdviceGivenR\x06advice\"\x97\x04\n" +
 	"\tOwnBallot\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12/\n" +
@@ -9676,7 +9695,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x0fother_selection\x18\x8d\x01 \x01(\v2\x1a.tavolo.event.v1.SelectionR\x0eotherSelection\x12\x1e\n" +
 	"\n" +
 	"was_merged\x18\x8e\x01 \x01(\bR\twasMerged\x12\x18\n" +
-	"\acast_as\x18\x8f\x01 \x01(\tR\x06castAs*\x99\x01\n" +
+	"\acast_as\x18\x8f\x01 \x01(\tR\x06castAs\x12 \n" +
+	"\vpaper_taken\x18\x90\x01 \x01(\bR\n" +
+	"paperTaken*\x99\x01\n" +
 	"\fSessionPhase\x12\x1d\n" +
 	"\x19SESSION_PHASE_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16SESSION_PHASE_PREPARED\x10\x01\x12\x16\n" +
@@ -9859,12 +9880,13 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(v1.Capacity)(0),                  // 121: tavolo.event.v1.Capacity
 	(v1.Ratification)(0),              // 122: tavolo.event.v1.Ratification
 	(v1.Telling)(0),                   // 123: tavolo.event.v1.Telling
-	(v1.Choice)(0),                    // 124: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 125: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 126: tavolo.event.v1.DisputeEnd
-	(*v1.ActRecorded)(nil),            // 127: tavolo.event.v1.ActRecorded
-	(v1.CircleForm)(0),                // 128: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 129: tavolo.event.v1.BallotOrigin
+	(*BlindView)(nil),                 // 124: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 125: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 126: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 127: tavolo.event.v1.DisputeEnd
+	(*v1.ActRecorded)(nil),            // 128: tavolo.event.v1.ActRecorded
+	(v1.CircleForm)(0),                // 129: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 130: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	98,  // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
@@ -10008,65 +10030,66 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	47,  // 138: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
 	98,  // 139: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
 	123, // 140: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	98,  // 141: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	98,  // 142: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	98,  // 143: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	54,  // 144: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	124, // 145: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	125, // 146: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	124, // 147: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	125, // 148: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	117, // 149: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	124, // 150: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	125, // 151: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	124, // 152: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	125, // 153: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	117, // 154: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	117, // 155: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	119, // 156: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	119, // 157: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	98,  // 158: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	98,  // 159: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	126, // 160: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	127, // 161: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	98,  // 162: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	108, // 163: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	23,  // 164: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	26,  // 165: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	69,  // 166: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	98,  // 167: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	70,  // 168: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	97,  // 169: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 170: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	117, // 171: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	98,  // 172: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	98,  // 173: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 174: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	98,  // 175: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	98,  // 176: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	78,  // 177: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	98,  // 178: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	98,  // 179: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	128, // 180: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	98,  // 181: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	98,  // 182: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	86,  // 183: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	88,  // 184: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	94,  // 185: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	93,  // 186: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	114, // 187: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	115, // 188: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	116, // 189: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	124, // 190: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	129, // 191: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	125, // 192: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	124, // 193: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	125, // 194: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	195, // [195:195] is the sub-list for method output_type
-	195, // [195:195] is the sub-list for method input_type
-	195, // [195:195] is the sub-list for extension type_name
-	195, // [195:195] is the sub-list for extension extendee
-	0,   // [0:195] is the sub-list for field type_name
+	124, // 141: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	98,  // 142: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	98,  // 143: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	98,  // 144: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	54,  // 145: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	125, // 146: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	126, // 147: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	125, // 148: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	126, // 149: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	117, // 150: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	125, // 151: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	126, // 152: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	125, // 153: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	126, // 154: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	117, // 155: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	117, // 156: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	119, // 157: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	119, // 158: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	98,  // 159: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	98,  // 160: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	127, // 161: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	128, // 162: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	98,  // 163: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	108, // 164: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	23,  // 165: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	26,  // 166: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	69,  // 167: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	98,  // 168: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	70,  // 169: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	97,  // 170: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 171: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	117, // 172: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	98,  // 173: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	98,  // 174: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 175: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	98,  // 176: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	98,  // 177: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	78,  // 178: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	98,  // 179: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	98,  // 180: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	129, // 181: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	98,  // 182: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	98,  // 183: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	86,  // 184: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	88,  // 185: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	94,  // 186: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	93,  // 187: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	114, // 188: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	115, // 189: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	116, // 190: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	125, // 191: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	130, // 192: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	126, // 193: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	125, // 194: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	126, // 195: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	196, // [196:196] is the sub-list for method output_type
+	196, // [196:196] is the sub-list for method input_type
+	196, // [196:196] is the sub-list for extension type_name
+	196, // [196:196] is the sub-list for extension extendee
+	0,   // [0:196] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
@@ -10075,6 +10098,7 @@ func file_tavolo_api_v1_record_proto_init() {
 		return
 	}
 	file_tavolo_api_v1_asking_proto_init()
+	file_tavolo_api_v1_blind_proto_init()
 	file_tavolo_api_v1_themes_proto_init()
 	file_tavolo_api_v1_record_proto_msgTypes[17].OneofWrappers = []any{}
 	file_tavolo_api_v1_record_proto_msgTypes[81].OneofWrappers = []any{}

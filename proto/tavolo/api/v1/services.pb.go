@@ -213,7 +213,7 @@ var File_tavolo_api_v1_services_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a\x1etavolo/command/v1/source.proto\"~\n" +
+	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a\x1ftavolo/command/v1/command.proto\x1a\x1etavolo/command/v1/source.proto\"~\n" +
 	"\x18ListWorkingGroupsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -316,7 +316,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\x14WithdrawContribution\x12'.tavolo.command.v1.WithdrawContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12[\n" +
 	"\x10HideContribution\x12#.tavolo.command.v1.HideContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12_\n" +
 	"\x12ForgetContribution\x12%.tavolo.command.v1.ForgetContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12c\n" +
-	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xb9\x12\n" +
+	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xd0\x14\n" +
 	"\x0fDecisionService\x12S\n" +
 	"\fPoseDecision\x12\x1f.tavolo.command.v1.PoseDecision\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
 	"\fWriteCharter\x12\x1f.tavolo.command.v1.WriteCharter\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12O\n" +
@@ -324,7 +324,10 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"OpenVoting\x12\x1d.tavolo.command.v1.OpenVoting\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
 	"\fNotePresence\x12\x1f.tavolo.command.v1.NotePresence\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Q\n" +
 	"\vCastBallots\x12\x1e.tavolo.command.v1.CastBallots\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12[\n" +
-	"\x10CastSecretBallot\x12#.tavolo.command.v1.CastSecretBallot\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12M\n" +
+	"\x10CastSecretBallot\x12#.tavolo.command.v1.CastSecretBallot\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12Y\n" +
+	"\x0fTakeBallotPaper\x12\".tavolo.command.v1.TakeBallotPaper\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12M\n" +
+	"\tUnlockBox\x12\x1c.tavolo.command.v1.UnlockBox\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12k\n" +
+	"\x0fGetBallotPapers\x12%.tavolo.api.v1.GetBallotPapersRequest\x1a&.tavolo.api.v1.GetBallotPapersResponse\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01\x12M\n" +
 	"\tGiveProxy\x12\x1c.tavolo.command.v1.GiveProxy\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12U\n" +
 	"\rTakeBackProxy\x12 .tavolo.command.v1.TakeBackProxy\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12O\n" +
 	"\n" +
@@ -462,49 +465,53 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*v1.NotePresence)(nil),           // 87: tavolo.command.v1.NotePresence
 	(*v1.CastBallots)(nil),            // 88: tavolo.command.v1.CastBallots
 	(*v1.CastSecretBallot)(nil),       // 89: tavolo.command.v1.CastSecretBallot
-	(*v1.GiveProxy)(nil),              // 90: tavolo.command.v1.GiveProxy
-	(*v1.TakeBackProxy)(nil),          // 91: tavolo.command.v1.TakeBackProxy
-	(*v1.GiveAdvice)(nil),             // 92: tavolo.command.v1.GiveAdvice
-	(*v1.ReportTally)(nil),            // 93: tavolo.command.v1.ReportTally
-	(*v1.ClaimConsensus)(nil),         // 94: tavolo.command.v1.ClaimConsensus
-	(*v1.CloseVoting)(nil),            // 95: tavolo.command.v1.CloseVoting
-	(*v1.CancelVoting)(nil),           // 96: tavolo.command.v1.CancelVoting
-	(*v1.RecordAct)(nil),              // 97: tavolo.command.v1.RecordAct
-	(*v1.MakeInquiry)(nil),            // 98: tavolo.command.v1.MakeInquiry
-	(*v1.AnswerInquiry)(nil),          // 99: tavolo.command.v1.AnswerInquiry
-	(*v1.CorrectDecision)(nil),        // 100: tavolo.command.v1.CorrectDecision
-	(*v1.StrikeDecision)(nil),         // 101: tavolo.command.v1.StrikeDecision
-	(*v1.ContestMinutes)(nil),         // 102: tavolo.command.v1.ContestMinutes
-	(*v1.AnswerBallotClaim)(nil),      // 103: tavolo.command.v1.AnswerBallotClaim
-	(*v1.SettleDispute)(nil),          // 104: tavolo.command.v1.SettleDispute
-	(*v1.AnswerSettlement)(nil),       // 105: tavolo.command.v1.AnswerSettlement
-	(*v1.WithdrawDispute)(nil),        // 106: tavolo.command.v1.WithdrawDispute
-	(*v1.BeginRound)(nil),             // 107: tavolo.command.v1.BeginRound
-	(*v1.AmendProposal)(nil),          // 108: tavolo.command.v1.AmendProposal
-	(*GetOwnBallotsRequest)(nil),      // 109: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetDecisionRequest)(nil),        // 110: tavolo.api.v1.GetDecisionRequest
-	(*ListRolesRequest)(nil),          // 111: tavolo.api.v1.ListRolesRequest
-	(*WhyRequest)(nil),                // 112: tavolo.api.v1.WhyRequest
-	(*PowerRequest)(nil),              // 113: tavolo.api.v1.PowerRequest
-	(*SummariseRolesRequest)(nil),     // 114: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 115: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 116: tavolo.api.v1.ReadDocumentRequest
-	(*ExportMinutesRequest)(nil),      // 117: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 118: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 119: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 120: tavolo.api.v1.ListWorkspacesResponse
-	(*GetTutoringResponse)(nil),       // 121: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 122: tavolo.api.v1.InitiativeView
-	(*SessionView)(nil),               // 123: tavolo.api.v1.SessionView
-	(*ListContributionsResponse)(nil), // 124: tavolo.api.v1.ListContributionsResponse
-	(*GetOwnBallotsResponse)(nil),     // 125: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 126: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 127: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 128: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 129: tavolo.api.v1.PowerResponse
-	(*SummariseRolesResponse)(nil),    // 130: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 131: tavolo.api.v1.ReadDocumentResponse
-	(*ExportMinutesResponse)(nil),     // 132: tavolo.api.v1.ExportMinutesResponse
+	(*v1.TakeBallotPaper)(nil),        // 90: tavolo.command.v1.TakeBallotPaper
+	(*v1.UnlockBox)(nil),              // 91: tavolo.command.v1.UnlockBox
+	(*GetBallotPapersRequest)(nil),    // 92: tavolo.api.v1.GetBallotPapersRequest
+	(*v1.GiveProxy)(nil),              // 93: tavolo.command.v1.GiveProxy
+	(*v1.TakeBackProxy)(nil),          // 94: tavolo.command.v1.TakeBackProxy
+	(*v1.GiveAdvice)(nil),             // 95: tavolo.command.v1.GiveAdvice
+	(*v1.ReportTally)(nil),            // 96: tavolo.command.v1.ReportTally
+	(*v1.ClaimConsensus)(nil),         // 97: tavolo.command.v1.ClaimConsensus
+	(*v1.CloseVoting)(nil),            // 98: tavolo.command.v1.CloseVoting
+	(*v1.CancelVoting)(nil),           // 99: tavolo.command.v1.CancelVoting
+	(*v1.RecordAct)(nil),              // 100: tavolo.command.v1.RecordAct
+	(*v1.MakeInquiry)(nil),            // 101: tavolo.command.v1.MakeInquiry
+	(*v1.AnswerInquiry)(nil),          // 102: tavolo.command.v1.AnswerInquiry
+	(*v1.CorrectDecision)(nil),        // 103: tavolo.command.v1.CorrectDecision
+	(*v1.StrikeDecision)(nil),         // 104: tavolo.command.v1.StrikeDecision
+	(*v1.ContestMinutes)(nil),         // 105: tavolo.command.v1.ContestMinutes
+	(*v1.AnswerBallotClaim)(nil),      // 106: tavolo.command.v1.AnswerBallotClaim
+	(*v1.SettleDispute)(nil),          // 107: tavolo.command.v1.SettleDispute
+	(*v1.AnswerSettlement)(nil),       // 108: tavolo.command.v1.AnswerSettlement
+	(*v1.WithdrawDispute)(nil),        // 109: tavolo.command.v1.WithdrawDispute
+	(*v1.BeginRound)(nil),             // 110: tavolo.command.v1.BeginRound
+	(*v1.AmendProposal)(nil),          // 111: tavolo.command.v1.AmendProposal
+	(*GetOwnBallotsRequest)(nil),      // 112: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetDecisionRequest)(nil),        // 113: tavolo.api.v1.GetDecisionRequest
+	(*ListRolesRequest)(nil),          // 114: tavolo.api.v1.ListRolesRequest
+	(*WhyRequest)(nil),                // 115: tavolo.api.v1.WhyRequest
+	(*PowerRequest)(nil),              // 116: tavolo.api.v1.PowerRequest
+	(*SummariseRolesRequest)(nil),     // 117: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 118: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 119: tavolo.api.v1.ReadDocumentRequest
+	(*ExportMinutesRequest)(nil),      // 120: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 121: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 122: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 123: tavolo.api.v1.ListWorkspacesResponse
+	(*GetTutoringResponse)(nil),       // 124: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 125: tavolo.api.v1.InitiativeView
+	(*SessionView)(nil),               // 126: tavolo.api.v1.SessionView
+	(*ListContributionsResponse)(nil), // 127: tavolo.api.v1.ListContributionsResponse
+	(*GetBallotPapersResponse)(nil),   // 128: tavolo.api.v1.GetBallotPapersResponse
+	(*GetOwnBallotsResponse)(nil),     // 129: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 130: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 131: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 132: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 133: tavolo.api.v1.PowerResponse
+	(*SummariseRolesResponse)(nil),    // 134: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 135: tavolo.api.v1.ReadDocumentResponse
+	(*ExportMinutesResponse)(nil),     // 136: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -596,151 +603,157 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	87,  // 86: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
 	88,  // 87: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
 	89,  // 88: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
-	90,  // 89: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
-	91,  // 90: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
-	92,  // 91: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
-	93,  // 92: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
-	94,  // 93: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
-	95,  // 94: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
-	96,  // 95: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
-	97,  // 96: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
-	98,  // 97: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
-	99,  // 98: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
-	100, // 99: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
-	101, // 100: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
-	102, // 101: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
-	103, // 102: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
-	104, // 103: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
-	105, // 104: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
-	106, // 105: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
-	107, // 106: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
-	108, // 107: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
-	109, // 108: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
-	110, // 109: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
-	111, // 110: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
-	112, // 111: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
-	113, // 112: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	114, // 113: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	115, // 114: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	116, // 115: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	117, // 116: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	118, // 117: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	118, // 118: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	118, // 119: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	118, // 120: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	118, // 121: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	119, // 122: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	120, // 123: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	118, // 124: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	118, // 125: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	118, // 126: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	118, // 127: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	118, // 128: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	118, // 129: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	118, // 130: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	118, // 131: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	118, // 132: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	118, // 133: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	118, // 134: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	118, // 135: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	118, // 136: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	121, // 137: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	122, // 138: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	118, // 139: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	118, // 140: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	118, // 141: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	118, // 142: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	118, // 143: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	118, // 144: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	118, // 145: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 146: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	118, // 147: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	118, // 148: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	118, // 149: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	118, // 150: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	118, // 151: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	118, // 152: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	118, // 153: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	118, // 154: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	118, // 155: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	118, // 156: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	118, // 157: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	118, // 158: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	118, // 159: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	118, // 160: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	118, // 161: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	118, // 162: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	118, // 163: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	118, // 164: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	118, // 165: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	118, // 166: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	118, // 167: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	118, // 168: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	118, // 169: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	118, // 170: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	118, // 171: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	118, // 172: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	118, // 173: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	118, // 174: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	118, // 175: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	118, // 176: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	123, // 177: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	118, // 178: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	118, // 179: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	118, // 180: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	118, // 181: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	118, // 182: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	118, // 183: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
-	118, // 184: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	118, // 185: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	124, // 186: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	118, // 187: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	118, // 188: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	118, // 189: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	118, // 190: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	118, // 191: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	118, // 192: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	118, // 193: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	118, // 194: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	118, // 195: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	118, // 196: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	118, // 197: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	118, // 198: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	118, // 199: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	118, // 200: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	118, // 201: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	118, // 202: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	118, // 203: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	118, // 204: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	118, // 205: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	118, // 206: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	118, // 207: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	118, // 208: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	118, // 209: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	118, // 210: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	118, // 211: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	118, // 212: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	118, // 213: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	118, // 214: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	118, // 215: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	118, // 216: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	118, // 217: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	118, // 218: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	118, // 219: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	118, // 220: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	118, // 221: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	118, // 222: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	125, // 223: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	126, // 224: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	127, // 225: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	128, // 226: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	129, // 227: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	130, // 228: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	118, // 229: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	131, // 230: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	132, // 231: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	117, // [117:232] is the sub-list for method output_type
-	2,   // [2:117] is the sub-list for method input_type
+	90,  // 89: tavolo.api.v1.DecisionService.TakeBallotPaper:input_type -> tavolo.command.v1.TakeBallotPaper
+	91,  // 90: tavolo.api.v1.DecisionService.UnlockBox:input_type -> tavolo.command.v1.UnlockBox
+	92,  // 91: tavolo.api.v1.DecisionService.GetBallotPapers:input_type -> tavolo.api.v1.GetBallotPapersRequest
+	93,  // 92: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
+	94,  // 93: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
+	95,  // 94: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
+	96,  // 95: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
+	97,  // 96: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
+	98,  // 97: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
+	99,  // 98: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
+	100, // 99: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
+	101, // 100: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
+	102, // 101: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
+	103, // 102: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
+	104, // 103: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
+	105, // 104: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
+	106, // 105: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
+	107, // 106: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
+	108, // 107: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
+	109, // 108: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
+	110, // 109: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
+	111, // 110: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
+	112, // 111: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
+	113, // 112: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
+	114, // 113: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
+	115, // 114: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
+	116, // 115: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
+	117, // 116: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	118, // 117: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	119, // 118: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	120, // 119: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	121, // 120: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	121, // 121: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	121, // 122: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	121, // 123: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	121, // 124: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	122, // 125: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	123, // 126: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	121, // 127: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	121, // 128: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	121, // 129: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	121, // 130: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	121, // 131: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	121, // 132: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	121, // 133: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	121, // 134: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	121, // 135: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	121, // 136: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	121, // 137: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	121, // 138: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	121, // 139: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	124, // 140: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	125, // 141: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	121, // 142: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	121, // 143: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	121, // 144: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	121, // 145: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	121, // 146: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	121, // 147: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	121, // 148: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 149: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	121, // 150: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	121, // 151: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	121, // 152: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	121, // 153: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	121, // 154: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	121, // 155: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	121, // 156: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	121, // 157: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	121, // 158: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	121, // 159: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	121, // 160: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	121, // 161: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	121, // 162: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	121, // 163: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	121, // 164: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	121, // 165: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	121, // 166: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	121, // 167: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	121, // 168: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	121, // 169: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	121, // 170: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	121, // 171: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	121, // 172: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	121, // 173: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	121, // 174: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	121, // 175: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	121, // 176: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	121, // 177: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	121, // 178: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	121, // 179: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	126, // 180: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	121, // 181: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	121, // 182: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	121, // 183: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	121, // 184: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	121, // 185: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	121, // 186: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	121, // 187: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	121, // 188: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	127, // 189: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	121, // 190: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	121, // 191: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	121, // 192: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	121, // 193: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	121, // 194: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	121, // 195: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	121, // 196: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	121, // 197: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	121, // 198: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	121, // 199: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	121, // 200: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	121, // 201: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	121, // 202: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	121, // 203: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	121, // 204: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	121, // 205: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	121, // 206: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	121, // 207: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
+	121, // 208: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
+	128, // 209: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
+	121, // 210: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	121, // 211: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	121, // 212: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	121, // 213: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	121, // 214: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	121, // 215: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	121, // 216: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	121, // 217: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	121, // 218: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	121, // 219: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	121, // 220: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	121, // 221: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	121, // 222: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	121, // 223: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	121, // 224: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	121, // 225: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	121, // 226: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	121, // 227: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	121, // 228: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	129, // 229: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	130, // 230: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	131, // 231: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	132, // 232: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	133, // 233: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	134, // 234: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	121, // 235: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	135, // 236: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	136, // 237: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	120, // [120:238] is the sub-list for method output_type
+	2,   // [2:120] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name
@@ -752,6 +765,7 @@ func file_tavolo_api_v1_services_proto_init() {
 		return
 	}
 	file_tavolo_api_v1_access_proto_init()
+	file_tavolo_api_v1_blind_proto_init()
 	file_tavolo_api_v1_draft_proto_init()
 	file_tavolo_api_v1_record_proto_init()
 	file_tavolo_api_v1_retention_proto_init()

@@ -288,7 +288,9 @@ type Paper struct {
 	// Answers to a questionnaire; `choice` is then unset. Empty: the respondent withdrew them.
 	Answers []*v11.SecretAnswer `protobuf:"bytes,8,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Answers about a meeting (perceived influence); `choice` is then unset.
-	Influence     *v11.SubmitInfluence `protobuf:"bytes,9,opt,name=influence,proto3" json:"influence,omitempty"`
+	Influence *v11.SubmitInfluence `protobuf:"bytes,9,opt,name=influence,proto3" json:"influence,omitempty"`
+	// The ballot paper in a blind vote. `participant` then names no person, but the paper.
+	BallotPaper   *v1.BallotPaper `protobuf:"bytes,10,opt,name=ballot_paper,json=ballotPaper,proto3" json:"ballot_paper,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -386,6 +388,13 @@ func (x *Paper) GetInfluence() *v11.SubmitInfluence {
 	return nil
 }
 
+func (x *Paper) GetBallotPaper() *v1.BallotPaper {
+	if x != nil {
+		return x.BallotPaper
+	}
+	return nil
+}
+
 // StoredAnswers is the plaintext of a file in the folder answers/: the answers of one respondent to a questionnaire
 // without names. Nothing in it says who that is.
 type StoredAnswers struct {
@@ -455,7 +464,7 @@ var File_tavolo_ballots_v1_ballots_proto protoreflect.FileDescriptor
 
 const file_tavolo_ballots_v1_ballots_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/ballots/v1/ballots.proto\x12\x11tavolo.ballots.v1\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1etavolo/event/v1/decision.proto\"n\n" +
+	"\x1ftavolo/ballots/v1/ballots.proto\x12\x11tavolo.ballots.v1\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1etavolo/event/v1/decision.proto\"n\n" +
 	"\x0eTurnoutRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\"\n" +
@@ -469,7 +478,7 @@ const file_tavolo_ballots_v1_ballots_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x12\n" +
-	"\x04used\x18\x04 \x01(\bR\x04used\"\xf8\x02\n" +
+	"\x04used\x18\x04 \x01(\bR\x04used\"\xb9\x03\n" +
 	"\x05Paper\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12/\n" +
 	"\x06choice\x18\x02 \x01(\x0e2\x17.tavolo.event.v1.ChoiceR\x06choice\x128\n" +
@@ -479,7 +488,9 @@ const file_tavolo_ballots_v1_ballots_proto_rawDesc = "" +
 	"\breplaced\x18\x06 \x03(\fR\breplaced\x12\x12\n" +
 	"\x04code\x18\a \x01(\fR\x04code\x129\n" +
 	"\aanswers\x18\b \x03(\v2\x1f.tavolo.command.v1.SecretAnswerR\aanswers\x12@\n" +
-	"\tinfluence\x18\t \x01(\v2\".tavolo.command.v1.SubmitInfluenceR\tinfluence\"\x8b\x01\n" +
+	"\tinfluence\x18\t \x01(\v2\".tavolo.command.v1.SubmitInfluenceR\tinfluence\x12?\n" +
+	"\fballot_paper\x18\n" +
+	" \x01(\v2\x1c.tavolo.event.v1.BallotPaperR\vballotPaper\"\x8b\x01\n" +
 	"\rStoredAnswers\x129\n" +
 	"\aanswers\x18\x01 \x03(\v2\x1f.tavolo.command.v1.SecretAnswerR\aanswers\x12\"\n" +
 	"\fconstituency\x18\x02 \x01(\tR\fconstituency\x12\x1b\n" +
@@ -509,18 +520,20 @@ var file_tavolo_ballots_v1_ballots_proto_goTypes = []any{
 	(*v1.Selection)(nil),        // 7: tavolo.event.v1.Selection
 	(*v11.SecretAnswer)(nil),    // 8: tavolo.command.v1.SecretAnswer
 	(*v11.SubmitInfluence)(nil), // 9: tavolo.command.v1.SubmitInfluence
+	(*v1.BallotPaper)(nil),      // 10: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_ballots_v1_ballots_proto_depIdxs = []int32{
-	6, // 0: tavolo.ballots.v1.Paper.choice:type_name -> tavolo.event.v1.Choice
-	7, // 1: tavolo.ballots.v1.Paper.selection:type_name -> tavolo.event.v1.Selection
-	8, // 2: tavolo.ballots.v1.Paper.answers:type_name -> tavolo.command.v1.SecretAnswer
-	9, // 3: tavolo.ballots.v1.Paper.influence:type_name -> tavolo.command.v1.SubmitInfluence
-	8, // 4: tavolo.ballots.v1.StoredAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	6,  // 0: tavolo.ballots.v1.Paper.choice:type_name -> tavolo.event.v1.Choice
+	7,  // 1: tavolo.ballots.v1.Paper.selection:type_name -> tavolo.event.v1.Selection
+	8,  // 2: tavolo.ballots.v1.Paper.answers:type_name -> tavolo.command.v1.SecretAnswer
+	9,  // 3: tavolo.ballots.v1.Paper.influence:type_name -> tavolo.command.v1.SubmitInfluence
+	10, // 4: tavolo.ballots.v1.Paper.ballot_paper:type_name -> tavolo.event.v1.BallotPaper
+	8,  // 5: tavolo.ballots.v1.StoredAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
+	6,  // [6:6] is the sub-list for method output_type
+	6,  // [6:6] is the sub-list for method input_type
+	6,  // [6:6] is the sub-list for extension type_name
+	6,  // [6:6] is the sub-list for extension extendee
+	0,  // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_ballots_v1_ballots_proto_init() }

@@ -148,6 +148,8 @@ type Command struct {
 	//	*Command_ExplainRestore
 	//	*Command_GivePaperCodes
 	//	*Command_TakeBackPaperCodes
+	//	*Command_TakeBallotPaper
+	//	*Command_UnlockBox
 	//	*Command_MergeSeats
 	//	*Command_SplitSeats
 	//	*Command_MergeDatesAnswers
@@ -1172,6 +1174,24 @@ func (x *Command) GetTakeBackPaperCodes() *TakeBackPaperCodes {
 	return nil
 }
 
+func (x *Command) GetTakeBallotPaper() *TakeBallotPaper {
+	if x != nil {
+		if x, ok := x.Of.(*Command_TakeBallotPaper); ok {
+			return x.TakeBallotPaper
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetUnlockBox() *UnlockBox {
+	if x != nil {
+		if x, ok := x.Of.(*Command_UnlockBox); ok {
+			return x.UnlockBox
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetMergeSeats() *MergeSeats {
 	if x != nil {
 		if x, ok := x.Of.(*Command_MergeSeats); ok {
@@ -1960,6 +1980,16 @@ type Command_TakeBackPaperCodes struct {
 	TakeBackPaperCodes *TakeBackPaperCodes `protobuf:"bytes,131,opt,name=take_back_paper_codes,json=takeBackPaperCodes,proto3,oneof"`
 }
 
+type Command_TakeBallotPaper struct {
+	// See TakeBallotPaper.
+	TakeBallotPaper *TakeBallotPaper `protobuf:"bytes,520,opt,name=take_ballot_paper,json=takeBallotPaper,proto3,oneof"`
+}
+
+type Command_UnlockBox struct {
+	// See UnlockBox.
+	UnlockBox *UnlockBox `protobuf:"bytes,521,opt,name=unlock_box,json=unlockBox,proto3,oneof"`
+}
+
 type Command_MergeSeats struct {
 	// See MergeSeats.
 	MergeSeats *MergeSeats `protobuf:"bytes,140,opt,name=merge_seats,json=mergeSeats,proto3,oneof"`
@@ -2317,6 +2347,10 @@ func (*Command_GivePaperCodes) isCommand_Of() {}
 
 func (*Command_TakeBackPaperCodes) isCommand_Of() {}
 
+func (*Command_TakeBallotPaper) isCommand_Of() {}
+
+func (*Command_UnlockBox) isCommand_Of() {}
+
 func (*Command_MergeSeats) isCommand_Of() {}
 
 func (*Command_SplitSeats) isCommand_Of() {}
@@ -2452,9 +2486,11 @@ type Receipt struct {
 	AwaitsAnswer *bool `protobuf:"varint,5,opt,name=awaits_answer,json=awaitsAnswer,proto3,oneof" json:"awaits_answer,omitempty"`
 	// Only for CastSecretBallot: receipt of the ballot. After the count, the list of counted ballots contains it. It
 	// does not reveal the choice.
-	Ballot        *string `protobuf:"bytes,6,opt,name=ballot,proto3,oneof" json:"ballot,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Ballot *string `protobuf:"bytes,6,opt,name=ballot,proto3,oneof" json:"ballot,omitempty"`
+	// Only for TakeBallotPaper: the signature of the blinded paper.
+	BlindSignature []byte `protobuf:"bytes,7,opt,name=blind_signature,json=blindSignature,proto3,oneof" json:"blind_signature,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Receipt) Reset() {
@@ -2527,6 +2563,13 @@ func (x *Receipt) GetBallot() string {
 		return *x.Ballot
 	}
 	return ""
+}
+
+func (x *Receipt) GetBlindSignature() []byte {
+	if x != nil {
+		return x.BlindSignature
+	}
+	return nil
 }
 
 // BoxWork is what the gateway and the ballots service add to a command about a secret vote held in Tavolo.
@@ -2644,7 +2687,9 @@ type Drawn struct {
 	// Receipts of the ballots, sorted.
 	Receipts [][]byte `protobuf:"bytes,4,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// Id of the ballot box.
-	Box           string `protobuf:"bytes,5,opt,name=box,proto3" json:"box,omitempty"`
+	Box string `protobuf:"bytes,5,opt,name=box,proto3" json:"box,omitempty"`
+	// The ballot papers of a blind vote, sorted by serial.
+	Papers        []*v1.BallotPaper `protobuf:"bytes,6,rep,name=papers,proto3" json:"papers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2712,6 +2757,13 @@ func (x *Drawn) GetBox() string {
 		return x.Box
 	}
 	return ""
+}
+
+func (x *Drawn) GetPapers() []*v1.BallotPaper {
+	if x != nil {
+		return x.Papers
+	}
+	return nil
 }
 
 // DrawnBallot is one decrypted ballot, without its voter.
@@ -6864,7 +6916,9 @@ type OpenVoting struct {
 	Unnamed map[string]uint32 `protobuf:"bytes,5,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Only for imported minutes: the sources that were closed before voting opened. Unset in a correction: the recorded
 	// ones stay.
-	Sources       *v1.SourcesConsulted `protobuf:"bytes,20,opt,name=sources,proto3" json:"sources,omitempty"`
+	Sources *v1.SourcesConsulted `protobuf:"bytes,20,opt,name=sources,proto3" json:"sources,omitempty"`
+	// Only for a secret vote held in Tavolo: it is a blind vote. The server must run with --blind-votes.
+	Blind         bool `protobuf:"varint,6,opt,name=blind,proto3" json:"blind,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6939,6 +6993,13 @@ func (x *OpenVoting) GetSources() *v1.SourcesConsulted {
 		return x.Sources
 	}
 	return nil
+}
+
+func (x *OpenVoting) GetBlind() bool {
+	if x != nil {
+		return x.Blind
+	}
+	return false
 }
 
 // CastBallots records open ballots: the sender's own, or several that the facilitator enters after a show of hands.
@@ -11337,7 +11398,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\x94Q\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xa7R\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -11463,7 +11524,10 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0fset_small_cells\x18\xcd\x01 \x01(\v2 .tavolo.command.v1.SetSmallCellsH\x00R\rsetSmallCells\x12M\n" +
 	"\x0fexplain_restore\x18\xce\x01 \x01(\v2!.tavolo.command.v1.ExplainRestoreH\x00R\x0eexplainRestore\x12N\n" +
 	"\x10give_paper_codes\x18\x82\x01 \x01(\v2!.tavolo.command.v1.GivePaperCodesH\x00R\x0egivePaperCodes\x12[\n" +
-	"\x15take_back_paper_codes\x18\x83\x01 \x01(\v2%.tavolo.command.v1.TakeBackPaperCodesH\x00R\x12takeBackPaperCodes\x12A\n" +
+	"\x15take_back_paper_codes\x18\x83\x01 \x01(\v2%.tavolo.command.v1.TakeBackPaperCodesH\x00R\x12takeBackPaperCodes\x12Q\n" +
+	"\x11take_ballot_paper\x18\x88\x04 \x01(\v2\".tavolo.command.v1.TakeBallotPaperH\x00R\x0ftakeBallotPaper\x12>\n" +
+	"\n" +
+	"unlock_box\x18\x89\x04 \x01(\v2\x1c.tavolo.command.v1.UnlockBoxH\x00R\tunlockBox\x12A\n" +
 	"\vmerge_seats\x18\x8c\x01 \x01(\v2\x1d.tavolo.command.v1.MergeSeatsH\x00R\n" +
 	"mergeSeats\x12A\n" +
 	"\vsplit_seats\x18\x8d\x01 \x01(\v2\x1d.tavolo.command.v1.SplitSeatsH\x00R\n" +
@@ -11501,7 +11565,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x02of\"\\\n" +
 	"\fCommandBatch\x126\n" +
 	"\bcommands\x18\x01 \x03(\v2\x1a.tavolo.command.v1.CommandR\bcommands\x12\x14\n" +
-	"\x05trial\x18\x02 \x01(\bR\x05trial\"\x8a\x02\n" +
+	"\x05trial\x18\x02 \x01(\bR\x05trial\"\xcc\x02\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x18\n" +
 	"\acommits\x18\x02 \x01(\rR\acommits\x12#\n" +
@@ -11511,11 +11575,13 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
 	"words_kept\x18\x04 \x01(\rH\x01R\twordsKept\x88\x01\x01\x12(\n" +
 	"\rawaits_answer\x18\x05 \x01(\bH\x02R\fawaitsAnswer\x88\x01\x01\x12\x1b\n" +
-	"\x06ballot\x18\x06 \x01(\tH\x03R\x06ballot\x88\x01\x01B\r\n" +
+	"\x06ballot\x18\x06 \x01(\tH\x03R\x06ballot\x88\x01\x01\x12,\n" +
+	"\x0fblind_signature\x18\a \x01(\fH\x04R\x0eblindSignature\x88\x01\x01B\r\n" +
 	"\v_correctionB\r\n" +
 	"\v_words_keptB\x10\n" +
 	"\x0e_awaits_answerB\t\n" +
-	"\a_ballot\"\xa2\x02\n" +
+	"\a_ballotB\x12\n" +
+	"\x10_blind_signature\"\xa2\x02\n" +
 	"\aBoxWork\x12&\n" +
 	"\x03box\x18\x01 \x01(\v2\x14.tavolo.event.v1.BoxR\x03box\x12.\n" +
 	"\x05drawn\x18\x02 \x01(\v2\x18.tavolo.command.v1.DrawnR\x05drawn\x12\x19\n" +
@@ -11523,13 +11589,14 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x05codes\x18\x04 \x03(\fR\x05codes\x12\x12\n" +
 	"\x04code\x18\x05 \x01(\fR\x04code\x129\n" +
 	"\aanswers\x18\x06 \x01(\v2\x1f.tavolo.command.v1.DrawnAnswersR\aanswers\x12?\n" +
-	"\tinfluence\x18\a \x01(\v2!.tavolo.command.v1.DrawnInfluenceR\tinfluence\"\xaf\x01\n" +
+	"\tinfluence\x18\a \x01(\v2!.tavolo.command.v1.DrawnInfluenceR\tinfluence\"\xe5\x01\n" +
 	"\x05Drawn\x128\n" +
 	"\aballots\x18\x01 \x03(\v2\x1e.tavolo.command.v1.DrawnBallotR\aballots\x12\x1b\n" +
 	"\ttook_part\x18\x02 \x03(\tR\btookPart\x12!\n" +
 	"\fcame_forward\x18\x03 \x03(\tR\vcameForward\x12\x1a\n" +
 	"\breceipts\x18\x04 \x03(\fR\breceipts\x12\x10\n" +
-	"\x03box\x18\x05 \x01(\tR\x03box\"\x9c\x01\n" +
+	"\x03box\x18\x05 \x01(\tR\x03box\x124\n" +
+	"\x06papers\x18\x06 \x03(\v2\x1c.tavolo.event.v1.BallotPaperR\x06papers\"\x9c\x01\n" +
 	"\vDrawnBallot\x12\"\n" +
 	"\fconstituency\x18\x01 \x01(\tR\fconstituency\x12/\n" +
 	"\x06choice\x18\x02 \x01(\x0e2\x17.tavolo.event.v1.ChoiceR\x06choice\x128\n" +
@@ -11858,7 +11925,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x05drawn\x18\x04 \x03(\tR\x05drawn\"G\n" +
 	"\x06Option\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12-\n" +
-	"\x05title\x18\x02 \x01(\v2\x17.tavolo.command.v1.TextR\x05title\"\xf4\x02\n" +
+	"\x05title\x18\x02 \x01(\v2\x17.tavolo.command.v1.TextR\x05title\"\x8a\x03\n" +
 	"\n" +
 	"OpenVoting\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
@@ -11866,7 +11933,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\belectors\x18\x03 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x127\n" +
 	"\tcloses_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bclosesAt\x12D\n" +
 	"\aunnamed\x18\x05 \x03(\v2*.tavolo.command.v1.OpenVoting.UnnamedEntryR\aunnamed\x12;\n" +
-	"\asources\x18\x14 \x01(\v2!.tavolo.event.v1.SourcesConsultedR\asources\x1a:\n" +
+	"\asources\x18\x14 \x01(\v2!.tavolo.event.v1.SourcesConsultedR\asources\x12\x14\n" +
+	"\x05blind\x18\x06 \x01(\bR\x05blind\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xa3\x01\n" +
@@ -12338,59 +12406,62 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	nil,                            // 121: tavolo.command.v1.OpenVoting.UnnamedEntry
 	(*v1.Actor)(nil),               // 122: tavolo.event.v1.Actor
 	(*timestamppb.Timestamp)(nil),  // 123: google.protobuf.Timestamp
-	(*OpenQuestionnaire)(nil),      // 124: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 125: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 126: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 127: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 128: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 129: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 130: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 131: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 132: tavolo.command.v1.MoveClosingTime
-	(*OpenInfluencePeriod)(nil),    // 133: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 134: tavolo.command.v1.CloseInfluencePeriod
-	(*SubmitInfluence)(nil),        // 135: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 136: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 137: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 138: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 139: tavolo.command.v1.StateSources
-	(*CreateJointDocument)(nil),    // 140: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 141: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 142: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 143: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 144: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 145: tavolo.command.v1.StateEndorsement
-	(*v1.Box)(nil),                 // 146: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 147: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 148: tavolo.command.v1.DrawnInfluence
-	(v1.Choice)(0),                 // 149: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 150: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 151: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 152: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 153: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 154: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 155: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 156: tavolo.event.v1.Stage
-	(*v1.Rule)(nil),                // 157: tavolo.event.v1.Rule
-	(v1.SessionKind)(0),            // 158: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 159: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 160: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 161: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 162: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 163: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 164: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 165: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 166: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 167: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 168: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 169: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 170: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 171: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 172: tavolo.event.v1.BallotClaim
-	(*v1.ConsentStated)(nil),       // 173: tavolo.event.v1.ConsentStated
-	(v1.TaskEnd)(0),                // 174: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 175: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 176: tavolo.event.v1.Round
+	(*TakeBallotPaper)(nil),        // 124: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 125: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 126: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 127: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 128: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 129: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 130: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 131: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 132: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 133: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 134: tavolo.command.v1.MoveClosingTime
+	(*OpenInfluencePeriod)(nil),    // 135: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 136: tavolo.command.v1.CloseInfluencePeriod
+	(*SubmitInfluence)(nil),        // 137: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 138: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 139: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 140: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 141: tavolo.command.v1.StateSources
+	(*CreateJointDocument)(nil),    // 142: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 143: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 144: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 145: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 146: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 147: tavolo.command.v1.StateEndorsement
+	(*v1.Box)(nil),                 // 148: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 149: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 150: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 151: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 152: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 153: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 154: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 155: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 156: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 157: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 158: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 159: tavolo.event.v1.Stage
+	(*v1.Rule)(nil),                // 160: tavolo.event.v1.Rule
+	(v1.SessionKind)(0),            // 161: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 162: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 163: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 164: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 165: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 166: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 167: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 168: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 169: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 170: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 171: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 172: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 173: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 174: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 175: tavolo.event.v1.BallotClaim
+	(*v1.ConsentStated)(nil),       // 176: tavolo.event.v1.ConsentStated
+	(v1.TaskEnd)(0),                // 177: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 178: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 179: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	122, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -12497,159 +12568,162 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	9,   // 101: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
 	65,  // 102: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
 	66,  // 103: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	26,  // 104: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	27,  // 105: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	101, // 106: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	124, // 107: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	125, // 108: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	126, // 109: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	127, // 110: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	128, // 111: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	129, // 112: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	130, // 113: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	131, // 114: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	132, // 115: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	105, // 116: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	133, // 117: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	134, // 118: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	135, // 119: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	136, // 120: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	137, // 121: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	138, // 122: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	139, // 123: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	140, // 124: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	141, // 125: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	142, // 126: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	143, // 127: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	144, // 128: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	145, // 129: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	19,  // 130: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	72,  // 131: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	73,  // 132: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	22,  // 133: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	23,  // 134: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 135: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	146, // 136: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	4,   // 137: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	147, // 138: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	148, // 139: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	5,   // 140: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	149, // 141: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	150, // 142: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	151, // 143: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	151, // 144: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	123, // 145: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	152, // 146: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	153, // 147: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	151, // 148: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	153, // 149: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	151, // 150: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	154, // 151: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	155, // 152: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	156, // 153: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	151, // 154: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	154, // 155: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	155, // 156: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	156, // 157: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	16,  // 158: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	151, // 159: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	151, // 160: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	151, // 161: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	157, // 162: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	151, // 163: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	123, // 164: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	151, // 165: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	158, // 166: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 167: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	151, // 168: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	119, // 169: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	159, // 170: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	123, // 171: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	151, // 172: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	151, // 173: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	158, // 174: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 175: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	123, // 176: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	159, // 177: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	120, // 178: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	151, // 179: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	160, // 180: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	151, // 181: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	161, // 182: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	151, // 183: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	151, // 184: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	151, // 185: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	161, // 186: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	55,  // 187: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	55,  // 188: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	162, // 189: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	151, // 190: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	163, // 191: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	151, // 192: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	164, // 193: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	165, // 194: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	151, // 195: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	59,  // 196: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	151, // 197: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	151, // 198: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	165, // 199: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	123, // 200: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	121, // 201: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	166, // 202: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	167, // 203: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	149, // 204: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	150, // 205: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	168, // 206: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	169, // 207: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	170, // 208: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	170, // 209: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	171, // 210: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	151, // 211: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	151, // 212: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	151, // 213: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	151, // 214: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 215: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	151, // 216: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	151, // 217: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	151, // 218: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	172, // 219: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	151, // 220: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	151, // 221: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	151, // 222: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	173, // 223: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	151, // 224: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	151, // 225: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	174, // 226: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	151, // 227: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	158, // 228: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 229: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	151, // 230: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	151, // 231: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	175, // 232: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	151, // 233: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	151, // 234: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	123, // 235: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	151, // 236: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	151, // 237: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	123, // 238: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	123, // 239: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	151, // 240: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	151, // 241: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	162, // 242: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	151, // 243: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	151, // 244: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	162, // 245: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	151, // 246: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	176, // 247: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	151, // 248: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	151, // 249: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	151, // 250: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	151, // 251: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	252, // [252:252] is the sub-list for method output_type
-	252, // [252:252] is the sub-list for method input_type
-	252, // [252:252] is the sub-list for extension type_name
-	252, // [252:252] is the sub-list for extension extendee
-	0,   // [0:252] is the sub-list for field type_name
+	124, // 104: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	125, // 105: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	26,  // 106: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	27,  // 107: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	101, // 108: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	126, // 109: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	127, // 110: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	128, // 111: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	129, // 112: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	130, // 113: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	131, // 114: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	132, // 115: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	133, // 116: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	134, // 117: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	105, // 118: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	135, // 119: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	136, // 120: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	137, // 121: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	138, // 122: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	139, // 123: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	140, // 124: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	141, // 125: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	142, // 126: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	143, // 127: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	144, // 128: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	145, // 129: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	146, // 130: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	147, // 131: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	19,  // 132: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	72,  // 133: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	73,  // 134: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	22,  // 135: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	23,  // 136: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 137: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	148, // 138: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	4,   // 139: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	149, // 140: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	150, // 141: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	5,   // 142: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	151, // 143: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	152, // 144: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	153, // 145: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	154, // 146: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	154, // 147: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	123, // 148: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	155, // 149: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	156, // 150: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	154, // 151: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	156, // 152: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	154, // 153: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	157, // 154: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	158, // 155: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	159, // 156: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	154, // 157: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	157, // 158: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	158, // 159: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	159, // 160: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	16,  // 161: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	154, // 162: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	154, // 163: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	154, // 164: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	160, // 165: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	154, // 166: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	123, // 167: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	154, // 168: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	161, // 169: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 170: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	154, // 171: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	119, // 172: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	162, // 173: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	123, // 174: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	154, // 175: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	154, // 176: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	161, // 177: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 178: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	123, // 179: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	162, // 180: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	120, // 181: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	154, // 182: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	163, // 183: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	154, // 184: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	164, // 185: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	154, // 186: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	154, // 187: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	154, // 188: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	164, // 189: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	55,  // 190: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	55,  // 191: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	165, // 192: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	154, // 193: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	166, // 194: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	154, // 195: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	167, // 196: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	168, // 197: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	154, // 198: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	59,  // 199: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	154, // 200: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	154, // 201: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	168, // 202: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	123, // 203: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	121, // 204: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	169, // 205: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	170, // 206: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	152, // 207: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	153, // 208: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	171, // 209: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	172, // 210: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	173, // 211: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	173, // 212: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	174, // 213: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	154, // 214: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	154, // 215: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	154, // 216: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	154, // 217: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 218: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	154, // 219: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	154, // 220: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	154, // 221: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	175, // 222: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	154, // 223: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	154, // 224: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	154, // 225: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	176, // 226: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	154, // 227: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	154, // 228: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	177, // 229: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	154, // 230: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	161, // 231: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 232: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	154, // 233: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	154, // 234: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	178, // 235: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	154, // 236: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	154, // 237: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	123, // 238: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	154, // 239: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	154, // 240: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	123, // 241: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	123, // 242: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	154, // 243: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	154, // 244: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	165, // 245: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	154, // 246: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	154, // 247: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	165, // 248: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	154, // 249: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	179, // 250: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	154, // 251: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	154, // 252: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	154, // 253: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	154, // 254: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	255, // [255:255] is the sub-list for method output_type
+	255, // [255:255] is the sub-list for method input_type
+	255, // [255:255] is the sub-list for extension type_name
+	255, // [255:255] is the sub-list for extension extendee
+	0,   // [0:255] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -12657,6 +12731,7 @@ func file_tavolo_command_v1_command_proto_init() {
 	if File_tavolo_command_v1_command_proto != nil {
 		return
 	}
+	file_tavolo_command_v1_blind_proto_init()
 	file_tavolo_command_v1_influence_proto_init()
 	file_tavolo_command_v1_jointdocument_proto_init()
 	file_tavolo_command_v1_questionnaire_proto_init()
@@ -12764,6 +12839,8 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_ExplainRestore)(nil),
 		(*Command_GivePaperCodes)(nil),
 		(*Command_TakeBackPaperCodes)(nil),
+		(*Command_TakeBallotPaper)(nil),
+		(*Command_UnlockBox)(nil),
 		(*Command_MergeSeats)(nil),
 		(*Command_SplitSeats)(nil),
 		(*Command_MergeDatesAnswers)(nil),

@@ -393,6 +393,8 @@ type Event struct {
 	//	*Event_SmallCellsSet
 	//	*Event_PaperCodeGiven
 	//	*Event_PaperCodeTakenBack
+	//	*Event_BallotPaperTaken
+	//	*Event_BoxUnlocked
 	//	*Event_BallotClaimAnswered
 	//	*Event_BallotCorrected
 	//	*Event_SeatsMerged
@@ -1404,6 +1406,24 @@ func (x *Event) GetPaperCodeTakenBack() *PaperCodeTakenBack {
 	return nil
 }
 
+func (x *Event) GetBallotPaperTaken() *BallotPaperTaken {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_BallotPaperTaken); ok {
+			return x.BallotPaperTaken
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetBoxUnlocked() *BoxUnlocked {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_BoxUnlocked); ok {
+			return x.BoxUnlocked
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetBallotClaimAnswered() *BallotClaimAnswered {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_BallotClaimAnswered); ok {
@@ -2239,6 +2259,16 @@ type Event_PaperCodeTakenBack struct {
 	PaperCodeTakenBack *PaperCodeTakenBack `protobuf:"bytes,131,opt,name=paper_code_taken_back,json=paperCodeTakenBack,proto3,oneof"`
 }
 
+type Event_BallotPaperTaken struct {
+	// See BallotPaperTaken.
+	BallotPaperTaken *BallotPaperTaken `protobuf:"bytes,520,opt,name=ballot_paper_taken,json=ballotPaperTaken,proto3,oneof"`
+}
+
+type Event_BoxUnlocked struct {
+	// See BoxUnlocked.
+	BoxUnlocked *BoxUnlocked `protobuf:"bytes,521,opt,name=box_unlocked,json=boxUnlocked,proto3,oneof"`
+}
+
 type Event_BallotClaimAnswered struct {
 	// See BallotClaimAnswered.
 	BallotClaimAnswered *BallotClaimAnswered `protobuf:"bytes,235,opt,name=ballot_claim_answered,json=ballotClaimAnswered,proto3,oneof"`
@@ -2620,6 +2650,10 @@ func (*Event_PaperCodeGiven) isEvent_Fact() {}
 
 func (*Event_PaperCodeTakenBack) isEvent_Fact() {}
 
+func (*Event_BallotPaperTaken) isEvent_Fact() {}
+
+func (*Event_BoxUnlocked) isEvent_Fact() {}
+
 func (*Event_BallotClaimAnswered) isEvent_Fact() {}
 
 func (*Event_BallotCorrected) isEvent_Fact() {}
@@ -2694,7 +2728,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -2711,7 +2745,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x05Actor\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
-	"\x05token\x18\x03 \x01(\tR\x05token\"\xdfT\n" +
+	"\x05token\x18\x03 \x01(\tR\x05token\"\xf7U\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12P\n" +
@@ -2833,7 +2867,9 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x12retention_reported\x18\xc9\x01 \x01(\v2\".tavolo.event.v1.RetentionReportedH\x00R\x11retentionReported\x12I\n" +
 	"\x0fsmall_cells_set\x18\xcd\x01 \x01(\v2\x1e.tavolo.event.v1.SmallCellsSetH\x00R\rsmallCellsSet\x12L\n" +
 	"\x10paper_code_given\x18\x82\x01 \x01(\v2\x1f.tavolo.event.v1.PaperCodeGivenH\x00R\x0epaperCodeGiven\x12Y\n" +
-	"\x15paper_code_taken_back\x18\x83\x01 \x01(\v2#.tavolo.event.v1.PaperCodeTakenBackH\x00R\x12paperCodeTakenBack\x12[\n" +
+	"\x15paper_code_taken_back\x18\x83\x01 \x01(\v2#.tavolo.event.v1.PaperCodeTakenBackH\x00R\x12paperCodeTakenBack\x12R\n" +
+	"\x12ballot_paper_taken\x18\x88\x04 \x01(\v2!.tavolo.event.v1.BallotPaperTakenH\x00R\x10ballotPaperTaken\x12B\n" +
+	"\fbox_unlocked\x18\x89\x04 \x01(\v2\x1c.tavolo.event.v1.BoxUnlockedH\x00R\vboxUnlocked\x12[\n" +
 	"\x15ballot_claim_answered\x18\xeb\x01 \x01(\v2$.tavolo.event.v1.BallotClaimAnsweredH\x00R\x13ballotClaimAnswered\x12N\n" +
 	"\x10ballot_corrected\x18\xec\x01 \x01(\v2 .tavolo.event.v1.BallotCorrectedH\x00R\x0fballotCorrected\x12B\n" +
 	"\fseats_merged\x18\x8c\x01 \x01(\v2\x1c.tavolo.event.v1.SeatsMergedH\x00R\vseatsMerged\x12?\n" +
@@ -3002,41 +3038,43 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*SmallCellsSet)(nil),            // 105: tavolo.event.v1.SmallCellsSet
 	(*PaperCodeGiven)(nil),           // 106: tavolo.event.v1.PaperCodeGiven
 	(*PaperCodeTakenBack)(nil),       // 107: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotClaimAnswered)(nil),      // 108: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 109: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 110: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 111: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 112: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 113: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 114: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 115: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 116: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 117: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 118: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 119: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 120: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 121: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 122: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 123: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 124: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 125: tavolo.event.v1.ClosingTimeMoved
-	(*SourceLinked)(nil),             // 126: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 127: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 128: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 129: tavolo.event.v1.InfluencePeriodClosed
-	(*ThemesRecorded)(nil),           // 130: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 131: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 132: tavolo.event.v1.SourcesStated
-	(*JointDocumentCreated)(nil),     // 133: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 134: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 135: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 136: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 137: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 138: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 139: tavolo.event.v1.DelegationSet
-	(*InquiryMade)(nil),              // 140: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 141: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 142: tavolo.event.v1.WorkingGroupsAssigned
+	(*BallotPaperTaken)(nil),         // 108: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 109: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 110: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 111: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 112: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 113: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 114: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 115: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 116: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 117: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 118: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 119: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 120: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 121: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 122: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 123: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 124: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 125: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 126: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 127: tavolo.event.v1.ClosingTimeMoved
+	(*SourceLinked)(nil),             // 128: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 129: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 130: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 131: tavolo.event.v1.InfluencePeriodClosed
+	(*ThemesRecorded)(nil),           // 132: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 133: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 134: tavolo.event.v1.SourcesStated
+	(*JointDocumentCreated)(nil),     // 135: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 136: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 137: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 138: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 139: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 140: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 141: tavolo.event.v1.DelegationSet
+	(*InquiryMade)(nil),              // 142: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 143: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 144: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -3147,46 +3185,48 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	105, // 105: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
 	106, // 106: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
 	107, // 107: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	108, // 108: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	109, // 109: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	110, // 110: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	111, // 111: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	112, // 112: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	113, // 113: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	114, // 114: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	115, // 115: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	116, // 116: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	117, // 117: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	118, // 118: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	119, // 119: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	120, // 120: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	121, // 121: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	122, // 122: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	123, // 123: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	124, // 124: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	125, // 125: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	126, // 126: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	127, // 127: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	128, // 128: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	129, // 129: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	130, // 130: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	131, // 131: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	132, // 132: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	133, // 133: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	134, // 134: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	135, // 135: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	136, // 136: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	137, // 137: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	138, // 138: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	139, // 139: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	140, // 140: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	141, // 141: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	142, // 142: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	143, // [143:143] is the sub-list for method output_type
-	143, // [143:143] is the sub-list for method input_type
-	143, // [143:143] is the sub-list for extension type_name
-	143, // [143:143] is the sub-list for extension extendee
-	0,   // [0:143] is the sub-list for field type_name
+	108, // 108: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	109, // 109: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	110, // 110: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	111, // 111: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	112, // 112: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	113, // 113: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	114, // 114: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	115, // 115: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	116, // 116: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	117, // 117: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	118, // 118: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	119, // 119: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	120, // 120: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	121, // 121: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	122, // 122: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	123, // 123: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	124, // 124: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	125, // 125: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	126, // 126: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	127, // 127: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	128, // 128: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	129, // 129: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	130, // 130: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	131, // 131: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	132, // 132: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	133, // 133: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	134, // 134: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	135, // 135: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	136, // 136: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	137, // 137: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	138, // 138: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	139, // 139: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	140, // 140: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	141, // 141: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	142, // 142: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	143, // 143: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	144, // 144: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	145, // [145:145] is the sub-list for method output_type
+	145, // [145:145] is the sub-list for method input_type
+	145, // [145:145] is the sub-list for extension type_name
+	145, // [145:145] is the sub-list for extension extendee
+	0,   // [0:145] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -3194,6 +3234,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	if File_tavolo_event_v1_commit_proto != nil {
 		return
 	}
+	file_tavolo_event_v1_blind_proto_init()
 	file_tavolo_event_v1_decision_proto_init()
 	file_tavolo_event_v1_influence_proto_init()
 	file_tavolo_event_v1_initiative_proto_init()
@@ -3307,6 +3348,8 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_SmallCellsSet)(nil),
 		(*Event_PaperCodeGiven)(nil),
 		(*Event_PaperCodeTakenBack)(nil),
+		(*Event_BallotPaperTaken)(nil),
+		(*Event_BoxUnlocked)(nil),
 		(*Event_BallotClaimAnswered)(nil),
 		(*Event_BallotCorrected)(nil),
 		(*Event_SeatsMerged)(nil),

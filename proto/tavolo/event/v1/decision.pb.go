@@ -1603,7 +1603,9 @@ type Box struct {
 	// Random id.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Public key that encrypts the ballots (HPKE, ML-KEM-768 with X25519).
-	Key           []byte `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	Key []byte `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	// The key that signs the ballot papers of a blind vote. Absent: the vote is not blind.
+	PaperKey      *PaperKey `protobuf:"bytes,3,opt,name=paper_key,json=paperKey,proto3" json:"paper_key,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1652,6 +1654,13 @@ func (x *Box) GetKey() []byte {
 	return nil
 }
 
+func (x *Box) GetPaperKey() *PaperKey {
+	if x != nil {
+		return x.PaperKey
+	}
+	return nil
+}
+
 // BoxOpened is what Tavolo publishes of a secret vote after the count. No commit says how a participant voted, or has
 // figures of a small group that would reveal it.
 type BoxOpened struct {
@@ -1666,7 +1675,9 @@ type BoxOpened struct {
 	// Totals by constituency. Only set if each has at least five voters and none voted unanimously.
 	ByConstituency map[string]*Tally `protobuf:"bytes,4,rep,name=by_constituency,json=byConstituency,proto3" json:"by_constituency,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Result of each option, "none of these" last. Only set in a vote on several options.
-	Options       []*OptionFigure `protobuf:"bytes,5,rep,name=options,proto3" json:"options,omitempty"`
+	Options []*OptionFigure `protobuf:"bytes,5,rep,name=options,proto3" json:"options,omitempty"`
+	// The ballot papers that were cast in a blind vote, sorted by serial, without their choices.
+	Papers        []*BallotPaper `protobuf:"bytes,6,rep,name=papers,proto3" json:"papers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1732,6 +1743,13 @@ func (x *BoxOpened) GetByConstituency() map[string]*Tally {
 func (x *BoxOpened) GetOptions() []*OptionFigure {
 	if x != nil {
 		return x.Options
+	}
+	return nil
+}
+
+func (x *BoxOpened) GetPapers() []*BallotPaper {
+	if x != nil {
+		return x.Papers
 	}
 	return nil
 }
@@ -4726,7 +4744,7 @@ var File_tavolo_event_v1_decision_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\n" +
-	"\x1etavolo/event/v1/decision.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/event/v1/sealed.proto\"r\n" +
+	"\x1etavolo/event/v1/decision.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/sealed.proto\"r\n" +
 	"\rDecisionPosed\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x123\n" +
 	"\bquestion\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\bquestion\x12\x18\n" +
@@ -4765,16 +4783,18 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"smallCells\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"'\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"_\n" +
 	"\x03Box\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x10\n" +
-	"\x03key\x18\x02 \x01(\fR\x03key\"\xe5\x02\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x126\n" +
+	"\tpaper_key\x18\x03 \x01(\v2\x19.tavolo.event.v1.PaperKeyR\bpaperKey\"\x9b\x03\n" +
 	"\tBoxOpened\x122\n" +
 	"\atelling\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.TellingR\atelling\x12\x1b\n" +
 	"\ttook_part\x18\x02 \x03(\tR\btookPart\x12\x1a\n" +
 	"\breceipts\x18\x03 \x03(\fR\breceipts\x12W\n" +
 	"\x0fby_constituency\x18\x04 \x03(\v2..tavolo.event.v1.BoxOpened.ByConstituencyEntryR\x0ebyConstituency\x127\n" +
-	"\aoptions\x18\x05 \x03(\v2\x1d.tavolo.event.v1.OptionFigureR\aoptions\x1aY\n" +
+	"\aoptions\x18\x05 \x03(\v2\x1d.tavolo.event.v1.OptionFigureR\aoptions\x124\n" +
+	"\x06papers\x18\x06 \x03(\v2\x1c.tavolo.event.v1.BallotPaperR\x06papers\x1aY\n" +
 	"\x13ByConstituencyEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12,\n" +
 	"\x05value\x18\x02 \x01(\v2\x16.tavolo.event.v1.TallyR\x05value:\x028\x01\"<\n" +
@@ -5212,6 +5232,8 @@ var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	nil,                           // 71: tavolo.event.v1.Quorum.ConstituenciesEntry
 	(*Sealed)(nil),                // 72: tavolo.event.v1.Sealed
 	(*timestamppb.Timestamp)(nil), // 73: google.protobuf.Timestamp
+	(*PaperKey)(nil),              // 74: tavolo.event.v1.PaperKey
+	(*BallotPaper)(nil),           // 75: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
 	72, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
@@ -5228,80 +5250,82 @@ var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
 	73, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
 	68, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
 	24, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
-	0,  // 14: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
-	69, // 15: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	26, // 16: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
-	11, // 17: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
-	10, // 18: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
-	19, // 19: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
-	11, // 20: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
-	19, // 21: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
-	67, // 22: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
-	70, // 23: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
-	26, // 24: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
-	12, // 25: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
-	12, // 26: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
-	13, // 27: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
-	67, // 28: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
-	12, // 29: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
-	25, // 30: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
-	34, // 31: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
-	14, // 32: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
-	72, // 33: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
-	72, // 34: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
-	72, // 35: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
-	72, // 36: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
-	72, // 37: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
-	72, // 38: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	72, // 39: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
-	44, // 40: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
-	11, // 41: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
-	19, // 42: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
-	11, // 43: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
-	19, // 44: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
-	31, // 45: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
-	73, // 46: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
-	72, // 47: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
-	72, // 48: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
-	72, // 49: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
-	1,  // 50: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
-	65, // 51: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
-	65, // 52: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
-	65, // 53: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
-	59, // 54: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
-	73, // 55: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
-	59, // 56: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
-	7,  // 57: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
-	3,  // 58: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
-	3,  // 59: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
-	58, // 60: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
-	9,  // 61: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
-	8,  // 62: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
-	4,  // 63: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
-	61, // 64: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
-	5,  // 65: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
-	6,  // 66: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
-	63, // 67: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
-	64, // 68: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	62, // 69: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
-	2,  // 70: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
-	60, // 71: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
-	63, // 72: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
-	62, // 73: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
-	62, // 74: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
-	71, // 75: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
-	61, // 76: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
-	5,  // 77: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
-	8,  // 78: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
-	66, // 79: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
-	73, // 80: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
-	67, // 81: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	67, // 82: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	83, // [83:83] is the sub-list for method output_type
-	83, // [83:83] is the sub-list for method input_type
-	83, // [83:83] is the sub-list for extension type_name
-	83, // [83:83] is the sub-list for extension extendee
-	0,  // [0:83] is the sub-list for field type_name
+	74, // 14: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
+	0,  // 15: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
+	69, // 16: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	26, // 17: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
+	75, // 18: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
+	11, // 19: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
+	10, // 20: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
+	19, // 21: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
+	11, // 22: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
+	19, // 23: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
+	67, // 24: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
+	70, // 25: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
+	26, // 26: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
+	12, // 27: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
+	12, // 28: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
+	13, // 29: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
+	67, // 30: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
+	12, // 31: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
+	25, // 32: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
+	34, // 33: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
+	14, // 34: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
+	72, // 35: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
+	72, // 36: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
+	72, // 37: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
+	72, // 38: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
+	72, // 39: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
+	72, // 40: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	72, // 41: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
+	44, // 42: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
+	11, // 43: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
+	19, // 44: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
+	11, // 45: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
+	19, // 46: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
+	31, // 47: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
+	73, // 48: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
+	72, // 49: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
+	72, // 50: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
+	72, // 51: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
+	1,  // 52: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
+	65, // 53: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
+	65, // 54: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
+	65, // 55: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
+	59, // 56: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
+	73, // 57: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
+	59, // 58: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
+	7,  // 59: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
+	3,  // 60: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
+	3,  // 61: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
+	58, // 62: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
+	9,  // 63: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
+	8,  // 64: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
+	4,  // 65: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
+	61, // 66: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
+	5,  // 67: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
+	6,  // 68: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
+	63, // 69: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
+	64, // 70: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	62, // 71: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
+	2,  // 72: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
+	60, // 73: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
+	63, // 74: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
+	62, // 75: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
+	62, // 76: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
+	71, // 77: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
+	61, // 78: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
+	5,  // 79: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
+	8,  // 80: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
+	66, // 81: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
+	73, // 82: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
+	67, // 83: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	67, // 84: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	85, // [85:85] is the sub-list for method output_type
+	85, // [85:85] is the sub-list for method input_type
+	85, // [85:85] is the sub-list for extension type_name
+	85, // [85:85] is the sub-list for extension extendee
+	0,  // [0:85] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_decision_proto_init() }
@@ -5309,6 +5333,7 @@ func file_tavolo_event_v1_decision_proto_init() {
 	if File_tavolo_event_v1_decision_proto != nil {
 		return
 	}
+	file_tavolo_event_v1_blind_proto_init()
 	file_tavolo_event_v1_sealed_proto_init()
 	file_tavolo_event_v1_decision_proto_msgTypes[45].OneofWrappers = []any{
 		(*Threshold_Majority)(nil),

@@ -301,6 +301,15 @@ const (
 	// DecisionServiceCastSecretBallotProcedure is the fully-qualified name of the DecisionService's
 	// CastSecretBallot RPC.
 	DecisionServiceCastSecretBallotProcedure = "/tavolo.api.v1.DecisionService/CastSecretBallot"
+	// DecisionServiceTakeBallotPaperProcedure is the fully-qualified name of the DecisionService's
+	// TakeBallotPaper RPC.
+	DecisionServiceTakeBallotPaperProcedure = "/tavolo.api.v1.DecisionService/TakeBallotPaper"
+	// DecisionServiceUnlockBoxProcedure is the fully-qualified name of the DecisionService's UnlockBox
+	// RPC.
+	DecisionServiceUnlockBoxProcedure = "/tavolo.api.v1.DecisionService/UnlockBox"
+	// DecisionServiceGetBallotPapersProcedure is the fully-qualified name of the DecisionService's
+	// GetBallotPapers RPC.
+	DecisionServiceGetBallotPapersProcedure = "/tavolo.api.v1.DecisionService/GetBallotPapers"
 	// DecisionServiceGiveProxyProcedure is the fully-qualified name of the DecisionService's GiveProxy
 	// RPC.
 	DecisionServiceGiveProxyProcedure = "/tavolo.api.v1.DecisionService/GiveProxy"
@@ -3184,6 +3193,14 @@ type DecisionServiceClient interface {
 	CastBallots(context.Context, *v1.CastBallots) (*v1.Receipt, error)
 	// CastSecretBallot casts a ballot in a secret vote held in Tavolo.
 	CastSecretBallot(context.Context, *v1.CastSecretBallot) (*v1.Receipt, error)
+	// TakeBallotPaper has the ballot paper of a voter in a blind vote signed. The voter casts it at POST /v1/ballot-box,
+	// without signing in (CastBallotPaperRequest).
+	TakeBallotPaper(context.Context, *v1.TakeBallotPaper) (*v1.Receipt, error)
+	// UnlockBox ends the handing out of ballot papers in a blind vote, so that people can vote.
+	UnlockBox(context.Context, *v1.UnlockBox) (*v1.Receipt, error)
+	// GetBallotPapers returns the key of a blind vote, who has a ballot paper, and after the count the papers that were
+	// cast.
+	GetBallotPapers(context.Context, *v11.GetBallotPapersRequest) (*v11.GetBallotPapersResponse, error)
 	// GiveProxy has another person vote for a member who is away.
 	GiveProxy(context.Context, *v1.GiveProxy) (*v1.Receipt, error)
 	// TakeBackProxy ends the caller's proxy.
@@ -3274,6 +3291,25 @@ func NewDecisionServiceClient(httpClient connect.HTTPClient, baseURL string, opt
 			httpClient,
 			baseURL+DecisionServiceCastSecretBallotProcedure,
 			connect.WithSchema(decisionServiceMethods.ByName("CastSecretBallot")),
+			connect.WithClientOptions(opts...),
+		),
+		takeBallotPaper: connect.NewClient[v1.TakeBallotPaper, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceTakeBallotPaperProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("TakeBallotPaper")),
+			connect.WithClientOptions(opts...),
+		),
+		unlockBox: connect.NewClient[v1.UnlockBox, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceUnlockBoxProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("UnlockBox")),
+			connect.WithClientOptions(opts...),
+		),
+		getBallotPapers: connect.NewClient[v11.GetBallotPapersRequest, v11.GetBallotPapersResponse](
+			httpClient,
+			baseURL+DecisionServiceGetBallotPapersProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("GetBallotPapers")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 			connect.WithClientOptions(opts...),
 		),
 		giveProxy: connect.NewClient[v1.GiveProxy, v1.Receipt](
@@ -3415,6 +3451,9 @@ type decisionServiceClient struct {
 	notePresence      *connect.Client[v1.NotePresence, v1.Receipt]
 	castBallots       *connect.Client[v1.CastBallots, v1.Receipt]
 	castSecretBallot  *connect.Client[v1.CastSecretBallot, v1.Receipt]
+	takeBallotPaper   *connect.Client[v1.TakeBallotPaper, v1.Receipt]
+	unlockBox         *connect.Client[v1.UnlockBox, v1.Receipt]
+	getBallotPapers   *connect.Client[v11.GetBallotPapersRequest, v11.GetBallotPapersResponse]
 	giveProxy         *connect.Client[v1.GiveProxy, v1.Receipt]
 	takeBackProxy     *connect.Client[v1.TakeBackProxy, v1.Receipt]
 	giveAdvice        *connect.Client[v1.GiveAdvice, v1.Receipt]
@@ -3486,6 +3525,33 @@ func (c *decisionServiceClient) CastBallots(ctx context.Context, req *v1.CastBal
 // CastSecretBallot calls tavolo.api.v1.DecisionService.CastSecretBallot.
 func (c *decisionServiceClient) CastSecretBallot(ctx context.Context, req *v1.CastSecretBallot) (*v1.Receipt, error) {
 	response, err := c.castSecretBallot.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// TakeBallotPaper calls tavolo.api.v1.DecisionService.TakeBallotPaper.
+func (c *decisionServiceClient) TakeBallotPaper(ctx context.Context, req *v1.TakeBallotPaper) (*v1.Receipt, error) {
+	response, err := c.takeBallotPaper.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// UnlockBox calls tavolo.api.v1.DecisionService.UnlockBox.
+func (c *decisionServiceClient) UnlockBox(ctx context.Context, req *v1.UnlockBox) (*v1.Receipt, error) {
+	response, err := c.unlockBox.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// GetBallotPapers calls tavolo.api.v1.DecisionService.GetBallotPapers.
+func (c *decisionServiceClient) GetBallotPapers(ctx context.Context, req *v11.GetBallotPapersRequest) (*v11.GetBallotPapersResponse, error) {
+	response, err := c.getBallotPapers.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -3695,6 +3761,14 @@ type DecisionServiceHandler interface {
 	CastBallots(context.Context, *v1.CastBallots) (*v1.Receipt, error)
 	// CastSecretBallot casts a ballot in a secret vote held in Tavolo.
 	CastSecretBallot(context.Context, *v1.CastSecretBallot) (*v1.Receipt, error)
+	// TakeBallotPaper has the ballot paper of a voter in a blind vote signed. The voter casts it at POST /v1/ballot-box,
+	// without signing in (CastBallotPaperRequest).
+	TakeBallotPaper(context.Context, *v1.TakeBallotPaper) (*v1.Receipt, error)
+	// UnlockBox ends the handing out of ballot papers in a blind vote, so that people can vote.
+	UnlockBox(context.Context, *v1.UnlockBox) (*v1.Receipt, error)
+	// GetBallotPapers returns the key of a blind vote, who has a ballot paper, and after the count the papers that were
+	// cast.
+	GetBallotPapers(context.Context, *v11.GetBallotPapersRequest) (*v11.GetBallotPapersResponse, error)
 	// GiveProxy has another person vote for a member who is away.
 	GiveProxy(context.Context, *v1.GiveProxy) (*v1.Receipt, error)
 	// TakeBackProxy ends the caller's proxy.
@@ -3781,6 +3855,25 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 		DecisionServiceCastSecretBallotProcedure,
 		svc.CastSecretBallot,
 		connect.WithSchema(decisionServiceMethods.ByName("CastSecretBallot")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceTakeBallotPaperHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceTakeBallotPaperProcedure,
+		svc.TakeBallotPaper,
+		connect.WithSchema(decisionServiceMethods.ByName("TakeBallotPaper")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceUnlockBoxHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceUnlockBoxProcedure,
+		svc.UnlockBox,
+		connect.WithSchema(decisionServiceMethods.ByName("UnlockBox")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceGetBallotPapersHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceGetBallotPapersProcedure,
+		svc.GetBallotPapers,
+		connect.WithSchema(decisionServiceMethods.ByName("GetBallotPapers")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
 	decisionServiceGiveProxyHandler := connect.NewUnaryHandlerSimple(
@@ -3925,6 +4018,12 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 			decisionServiceCastBallotsHandler.ServeHTTP(w, r)
 		case DecisionServiceCastSecretBallotProcedure:
 			decisionServiceCastSecretBallotHandler.ServeHTTP(w, r)
+		case DecisionServiceTakeBallotPaperProcedure:
+			decisionServiceTakeBallotPaperHandler.ServeHTTP(w, r)
+		case DecisionServiceUnlockBoxProcedure:
+			decisionServiceUnlockBoxHandler.ServeHTTP(w, r)
+		case DecisionServiceGetBallotPapersProcedure:
+			decisionServiceGetBallotPapersHandler.ServeHTTP(w, r)
 		case DecisionServiceGiveProxyProcedure:
 			decisionServiceGiveProxyHandler.ServeHTTP(w, r)
 		case DecisionServiceTakeBackProxyProcedure:
@@ -3998,6 +4097,18 @@ func (UnimplementedDecisionServiceHandler) CastBallots(context.Context, *v1.Cast
 
 func (UnimplementedDecisionServiceHandler) CastSecretBallot(context.Context, *v1.CastSecretBallot) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.CastSecretBallot is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) TakeBallotPaper(context.Context, *v1.TakeBallotPaper) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.TakeBallotPaper is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) UnlockBox(context.Context, *v1.UnlockBox) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.UnlockBox is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) GetBallotPapers(context.Context, *v11.GetBallotPapersRequest) (*v11.GetBallotPapersResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.GetBallotPapers is not implemented"))
 }
 
 func (UnimplementedDecisionServiceHandler) GiveProxy(context.Context, *v1.GiveProxy) (*v1.Receipt, error) {

@@ -129,6 +129,13 @@ export declare type MeViewJson = {
    * @generated from field: tavolo.api.v1.LoginView login = 210;
    */
   login?: LoginViewJson;
+
+  /**
+   * This server offers blind votes.
+   *
+   * @generated from field: bool blind_votes = 220;
+   */
+  blindVotes?: boolean;
 };
 
 /**

@@ -12,6 +12,7 @@ import type { ThemesViewJson } from "./themes_pb";
 import type { ContributionKindJson, ItemPurposeJson, ReplyJson } from "../../event/v1/item_pb";
 import type { QuestionnaireViewJson } from "./asking_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
+import type { BlindViewJson } from "./blind_pb";
 
 /**
  * ListWorkspacesRequest asks for the workspaces that the caller may read.
@@ -2863,6 +2864,13 @@ export declare type BoxViewJson = {
    * @generated from field: repeated string receipts = 4;
    */
   receipts?: string[];
+
+  /**
+   * The progress of a blind vote. Absent: the vote is not blind.
+   *
+   * @generated from field: tavolo.api.v1.BlindView blind = 5;
+   */
+  blind?: BlindViewJson;
 };
 
 /**
@@ -4694,6 +4702,13 @@ export declare type OwnBallotJson = {
    * @generated from field: string cast_as = 143;
    */
   castAs?: string;
+
+  /**
+   * Only in a blind vote: the ballot paper of this voter was taken. Tavolo does not know whether it was cast.
+   *
+   * @generated from field: bool paper_taken = 144;
+   */
+  paperTaken?: boolean;
 };
 
 /**

@@ -7,11 +7,13 @@
 
 import type { ActorJson } from "../../event/v1/commit_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
+import type { TakeBallotPaperJson, UnlockBoxJson } from "./blind_pb";
 import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, DrawnAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
 import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJson, SubmitInfluenceJson } from "./influence_pb";
 import type { StateSourcesJson } from "./source_pb";
 import type { CreateJointDocumentJson, PublishVersionJson, RemovePassageJson, StateEndorsementJson, TablePassageJson, WritePassageJson } from "./jointdocument_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimJson, BoxJson, CharterJson, ChoiceJson, ElectorJson, OutcomeJson, RoundJson, RuleJson, SelectionJson, TallyReportedJson } from "../../event/v1/decision_pb";
+import type { BallotPaperJson } from "../../event/v1/blind_pb";
 import type { TextJson } from "./text_pb";
 import type { PersonalDataJson, RestoreExplanationJson } from "../../event/v1/workspace_pb";
 import type { AreaJson, ConsentStatedJson, ScopeJson, StageJson, TaskEndJson } from "../../event/v1/initiative_pb";
@@ -777,6 +779,20 @@ export declare type CommandJson = {
   takeBackPaperCodes?: TakeBackPaperCodesJson;
 
   /**
+   * See TakeBallotPaper.
+   *
+   * @generated from field: tavolo.command.v1.TakeBallotPaper take_ballot_paper = 520;
+   */
+  takeBallotPaper?: TakeBallotPaperJson;
+
+  /**
+   * See UnlockBox.
+   *
+   * @generated from field: tavolo.command.v1.UnlockBox unlock_box = 521;
+   */
+  unlockBox?: UnlockBoxJson;
+
+  /**
    * See MergeSeats.
    *
    * @generated from field: tavolo.command.v1.MergeSeats merge_seats = 140;
@@ -1066,6 +1082,13 @@ export declare type ReceiptJson = {
    * @generated from field: optional string ballot = 6;
    */
   ballot?: string;
+
+  /**
+   * Only for TakeBallotPaper: the signature of the blinded paper.
+   *
+   * @generated from field: optional bytes blind_signature = 7;
+   */
+  blindSignature?: string;
 };
 
 /**
@@ -1167,6 +1190,13 @@ export declare type DrawnJson = {
    * @generated from field: string box = 5;
    */
   box?: string;
+
+  /**
+   * The ballot papers of a blind vote, sorted by serial.
+   *
+   * @generated from field: repeated tavolo.event.v1.BallotPaper papers = 6;
+   */
+  papers?: BallotPaperJson[];
 };
 
 /**
@@ -3242,6 +3272,13 @@ export declare type OpenVotingJson = {
    * @generated from field: tavolo.event.v1.SourcesConsulted sources = 20;
    */
   sources?: SourcesConsultedJson;
+
+  /**
+   * Only for a secret vote held in Tavolo: it is a blind vote. The server must run with --blind-votes.
+   *
+   * @generated from field: bool blind = 6;
+   */
+  blind?: boolean;
 };
 
 /**

@@ -11,6 +11,7 @@ import type { CapacityDeclaredJson, CapacityNotedJson, ConsentStatedJson, Delega
 import type { AgendaSetJson, CircleAnsweredJson, CircleBegunJson, ClarityAskedJson, ClarityGivenJson, CurrentItemSetJson, DateChosenJson, DatesAnsweredJson, DatesAnswerMergedJson, DatesAnswerTakenBackJson, DatesAskedJson, DatesEndedJson, DocumentAddedJson, DocumentForgottenJson, DocumentHiddenJson, DocumentWithdrawnJson, LeadAgreedJson, LeadAskedJson, LeadGivenJson, MinutesApprovedJson, NoteWrittenJson, OpeningTakenBackJson, ParticipantLeftJson, ParticipantSeatedJson, SessionCalledOffJson, SessionClosedJson, SessionCorrectedJson, SessionDescribedJson, SessionOpenedJson, SessionPausedJson, SessionPreparedJson, SessionReopenedJson, SessionResumedJson, TemperatureTakenJson, TutorCalledJson, VoteBegunJson, WorkingGroupsAssignedJson, WritingBegunJson, WritingEndedJson } from "./session_pb";
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
+import type { BallotPaperTakenJson, BoxUnlockedJson } from "./blind_pb";
 import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersSubmittedJson, AnswersWithdrawnJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson } from "./questionnaire_pb";
 import type { InfluencePeriodClosedJson, InfluencePeriodOpenedJson } from "./influence_pb";
 import type { SourcesStatedJson } from "./source_pb";
@@ -855,6 +856,20 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.PaperCodeTakenBack paper_code_taken_back = 131;
    */
   paperCodeTakenBack?: PaperCodeTakenBackJson;
+
+  /**
+   * See BallotPaperTaken.
+   *
+   * @generated from field: tavolo.event.v1.BallotPaperTaken ballot_paper_taken = 520;
+   */
+  ballotPaperTaken?: BallotPaperTakenJson;
+
+  /**
+   * See BoxUnlocked.
+   *
+   * @generated from field: tavolo.event.v1.BoxUnlocked box_unlocked = 521;
+   */
+  boxUnlocked?: BoxUnlockedJson;
 
   /**
    * See BallotClaimAnswered.

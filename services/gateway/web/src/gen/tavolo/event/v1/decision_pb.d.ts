@@ -6,6 +6,7 @@
 
 import type { SealedJson } from "./sealed_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
+import type { BallotPaperJson, PaperKeyJson } from "./blind_pb";
 
 /**
  * DecisionPosed puts a question to the group, on an agenda item.
@@ -267,6 +268,13 @@ export declare type BoxJson = {
    * @generated from field: bytes key = 2;
    */
   key?: string;
+
+  /**
+   * The key that signs the ballot papers of a blind vote. Absent: the vote is not blind.
+   *
+   * @generated from field: tavolo.event.v1.PaperKey paper_key = 3;
+   */
+  paperKey?: PaperKeyJson;
 };
 
 /**
@@ -311,6 +319,13 @@ export declare type BoxOpenedJson = {
    * @generated from field: repeated tavolo.event.v1.OptionFigure options = 5;
    */
   options?: OptionFigureJson[];
+
+  /**
+   * The ballot papers that were cast in a blind vote, sorted by serial, without their choices.
+   *
+   * @generated from field: repeated tavolo.event.v1.BallotPaper papers = 6;
+   */
+  papers?: BallotPaperJson[];
 };
 
 /**
