@@ -26,7 +26,8 @@ func TestClientPackages_AreThoseThatBrowsersGet(t *testing.T) {
 	for _, c := range all {
 		names = append(names, c.Name)
 	}
-	if want := []string{"@preact/signals", "@preact/signals-core", stylesPackage, "preact"}; !slices.Equal(names, want) {
+	want := []string{"@cloudflare/blindrsa-ts", "@preact/signals", "@preact/signals-core", stylesPackage, "preact", "sjcl"}
+	if !slices.Equal(names, want) {
 		t.Errorf("%v, want %v", names, want)
 	}
 	if _, err := clientPackages([]byte(`{"packages":{"node_modules/a":{"version":"1"}}}`)); err == nil {

@@ -46,7 +46,8 @@ const bundle = (plugins, write) => esbuild.build({
   entryPoints: { app: "src/main.tsx" },
   outdir: assets, entryNames: "[name]-[hash]", chunkNames: "[name]-[hash]",
   bundle: true, splitting: true, format: "esm", minify: true, target: "es2022", legalComments: "none", metafile: true, write,
-  jsx: "automatic", jsxImportSource: "preact", define: { wordsVersion: JSON.stringify(wordsVersion) }, plugins,
+  // The library of ballot papers mentions require, for Node.js. Without this, every screen would load a stand-in for it.
+  jsx: "automatic", jsxImportSource: "preact", define: { wordsVersion: JSON.stringify(wordsVersion), require: "undefined" }, plugins,
 });
 
 // First to see which files are shared by which, then in earnest: the start and what every screen may need in one file, what screens with decisions need in

@@ -8,6 +8,8 @@ import type {
   SwitchPersonRequestJson, MergeSeatsRequestJson, MergeSeatsResponseJson, SplitSeatsRequestJson, KnowSeatRequestJson, GetNewsRequestJson, AskForNewsRequestJson, StopNewsRequestJson, NewsViewJson,
 } from "./gen/tavolo/api/v1/account_pb";
 import type { AskPasskeyRequestJson, ListPasskeysRequestJson, ListPasskeysResponseJson, PasskeyChallengeJson, RemovePasskeyRequestJson, RequirePasskeysRequestJson, UsePasskeyRequestJson } from "./gen/tavolo/api/v1/passkey_pb";
+import type { GetBallotPapersRequestJson, GetBallotPapersResponseJson } from "./gen/tavolo/api/v1/blind_pb";
+import type { TakeBallotPaperJson, UnlockBoxJson } from "./gen/tavolo/command/v1/blind_pb";
 import type { AskLoginRequestJson, AskLoginResponseJson, RemoveLoginRequestJson, UseLoginRequestJson } from "./gen/tavolo/api/v1/login_pb";
 import type { ReadDocumentRequestJson, ReadDocumentResponseJson } from "./gen/tavolo/api/v1/draft_pb";
 import type {
@@ -80,6 +82,7 @@ interface Questions {
   "AccountService/ListGrants": [ListGrantsRequestJson, ListGrantsResponseJson];
   "AccountService/SetGrant": [SetGrantRequestJson, ListGrantsResponseJson];
   "DecisionService/GetOwnBallots": [GetOwnBallotsRequestJson, GetOwnBallotsResponseJson];
+  "DecisionService/GetBallotPapers": [GetBallotPapersRequestJson, GetBallotPapersResponseJson];
   "MinutesService/ReadDocument": [ReadDocumentRequestJson, ReadDocumentResponseJson];
   "RoleService/Power": [PowerRequestJson, PowerResponseJson];
   "WorkspaceService/ListWorkspaces": [ListWorkspacesRequestJson, ListWorkspacesResponseJson];
@@ -189,6 +192,8 @@ export interface Commands {
   "DecisionService/NotePresence": command.NotePresenceJson;
   "DecisionService/CastBallots": command.CastBallotsJson;
   "DecisionService/CastSecretBallot": command.CastSecretBallotJson;
+  "DecisionService/TakeBallotPaper": TakeBallotPaperJson;
+  "DecisionService/UnlockBox": UnlockBoxJson;
   "DecisionService/GiveProxy": command.GiveProxyJson;
   "DecisionService/TakeBackProxy": command.TakeBackProxyJson;
   "DecisionService/GiveAdvice": command.GiveAdviceJson;

@@ -6,6 +6,7 @@ import { signal } from "@preact/signals";
 import { own } from "./typed";
 import type auditing from "./words/it/auditing.json";
 import type behind from "./words/it/behind.json";
+import type blind from "./words/it/blind.json";
 import type charter from "./words/it/charter.json";
 import type choosing from "./words/it/choosing.json";
 import type comparing from "./words/it/comparing.json";
@@ -31,7 +32,7 @@ import type catalogue from "../../../../pkg/catalogue/it.json";
 export type Language = "it" | "en" | "it-x-facile";
 export const languages: readonly Language[] = ["it", "en", "it-x-facile"];
 
-export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof entering | keyof typeof forgetting | keyof typeof preparing | keyof typeof meeting | keyof typeof behind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof auditing | keyof typeof events | keyof typeof findings | keyof typeof inquiring | keyof typeof following | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof catalogue;
+export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof entering | keyof typeof forgetting | keyof typeof preparing | keyof typeof meeting | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof auditing | keyof typeof events | keyof typeof findings | keyof typeof inquiring | keyof typeof following | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof catalogue;
 export type Arguments = Record<string, string | number>;
 export type Text = string | { one?: string; other: string };
 export type Texts = Record<string, Text>;
@@ -47,7 +48,7 @@ export const spoken = signal<{ language: Language; texts: Texts }>({ language: "
 
 // Parts of the words that come with the screens that say them. The others every screen may need.
 export type Part =
-  | "auditing" | "behind" | "charter" | "choosing" | "comparing" | "documents" | "entering" | "events" | "findings" | "following" | "forgetting" | "inquiring" | "leading"
+  | "auditing" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "documents" | "entering" | "events" | "findings" | "following" | "forgetting" | "inquiring" | "leading"
   | "passkeys" | "past" | "preparing" | "refusals" | "tasks";
 
 // The build sets wordsVersion, a hash of all words. With it the client can name their files itself: a list of them would weigh more than half a KB.

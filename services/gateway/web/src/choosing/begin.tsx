@@ -10,6 +10,7 @@ import { Heading } from "../parts/heading";
 import { newId } from "../uuid";
 import { t } from "../words";
 import { none, titleOf } from "./marks";
+import { Blindly } from "../blind/later";
 import { Secretly } from "./secretly";
 
 export interface BeginProps {
@@ -40,6 +41,7 @@ export function Begin({ workspace, session, item, users, voters, again, posed, c
     [consent, setConsent] = useState((was?.requires ?? []).includes("user")),
     [tie, setTie] = useState<string>(String(was?.tie ?? "TIE_RUNOFF")),
     [secret, setSecret] = useState((posed ?? again)?.charter?.boxed === true),
+    [blind, setBlind] = useState(false),
     may = voters >= 5;
   const id = useRef(posed?.id ?? `${session}:${newId("d")}`),
     there = useRef(posed !== undefined),
@@ -80,7 +82,7 @@ export function Begin({ workspace, session, item, users, voters, again, posed, c
       electors: posed?.plannedElectors ?? [],
       options: options.map((clear, i) => ({ id: `o${i + 1}`, title: { clear } })),
     });
-    if (!posed) await tell("DecisionService/OpenVoting", of);
+    if (!posed) await tell("DecisionService/OpenVoting", { ...of, ...(secret && may && blind && { blind }) });
     close();
   };
   const change = (at: number, to: string) => setTitles(titles.map((title, i) => (i === at ? to : title)));
@@ -132,7 +134,9 @@ export function Begin({ workspace, session, item, users, voters, again, posed, c
             { value: "TIE_LOT", label: t("web/tie-lot"), hint: t("web/tie-lot-what") },
           ]}
         />
-        <Secretly id="choose-secret" may={may} value={secret} set={setSecret} />
+        <Secretly id="choose-secret" may={may} value={secret} set={setSecret}>
+          {!posed && <Blindly id="choose-blind" value={blind} set={setBlind} />}
+        </Secretly>
         <p class="note d-block">{t("web/choose-who")}</p>
       </Form>
     </section>

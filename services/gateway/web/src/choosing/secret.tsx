@@ -1,5 +1,6 @@
 // The ballot of a secret vote, for the person here and for those who gave them a proxy. After it is cast no screen
 // shows its content, not even this one. It can be replaced until the close.
+import type { ComponentChildren } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { aboutBallot, castBy, type Given } from "../deciding/ballots";
 import { ballotsOf, noteInBox } from "../deciding/box";
@@ -15,11 +16,15 @@ import { focusOn } from "../parts/form";
 import { Heading } from "../parts/heading";
 import { useInPlace } from "../deciding/inplace";
 import { named } from "../parts/people";
-import { say, t } from "../words";
+import { Loaded } from "../parts/loaded";
+import { say, t, withWords } from "../words";
 import { several } from "./later";
 import { type Marks, selectionOf, shuffled } from "./marks";
 import { Papers } from "./papers";
 import { Picker } from "./picker";
+
+const blindBallot = () => withWords(import("../blind/ballot"), "blind"),
+  blindCheck = () => withWords(import("../blind/check"), "blind");
 
 // at is the person whose ballot opens at once, because the button for it was pressed elsewhere.
 export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
@@ -28,18 +33,34 @@ export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
     asked = useOwn(desk, casts);
   return (
     <>
-      {casts.map((e) => (
-        <Slip
-          key={e.participant}
-          desk={desk}
-          e={e}
-          now={e.participant === at}
-          own={asked.ballots?.ballots?.find((b) => b.decision === desk.id && b.participant === e.participant)}
-        />
-      ))}
+      {casts.map((e) => {
+        const who = e.participant ?? "",
+          now = who === at;
+        return desk.d.box?.blind ? (
+          <Loaded key={who} file={blindBallot}>
+            {(m) => (
+              <m.BlindBallot desk={desk} who={who} now={now}>
+                <SlipWithoutPaper desk={desk} e={e} now={now} />
+              </m.BlindBallot>
+            )}
+          </Loaded>
+        ) : (
+          <Slip key={who} desk={desk} e={e} now={now} own={ownOf(asked, desk, e)} />
+        );
+      })}
       <Papers desk={desk} />
     </>
   );
+}
+
+const ownOf = (asked: ReturnType<typeof useOwn>, desk: Desk, e: ElectorJson) =>
+  asked.ballots?.ballots?.find((b) => b.decision === desk.id && b.participant === e.participant);
+
+// SlipWithoutPaper is the ballot of a person who has no paper in a blind vote. The server knows whose it is, so it asks
+// for its receipt as in any secret vote.
+function SlipWithoutPaper({ desk, e, now }: Omit<SlipProps, "own">) {
+  const asked = useOwn({ ...desk, d: { ...desk.d, box: {} } }, [e]);
+  return <Slip desk={desk} e={e} now={now} own={ownOf(asked, desk, e)} />;
 }
 
 // codeOf returns the first 16 characters of a receipt in groups of four, so that people can compare it by eye.
@@ -55,17 +76,20 @@ interface SlipProps {
 // Receipts lists the receipts of all counted ballots, so that voters can find their own.
 export function Receipts({ d }: { d: DecisionViewJson }) {
   return (
-    <details class="fold">
-      <summary>{t("web/receipts")}</summary>
-      <p>{t("web/receipts-what")}</p>
-      <ul class="lines">
-        {(d.box?.receipts ?? []).map((r) => (
-          <li key={r}>
-            <code>{codeOf(r)}</code>
-          </li>
-        ))}
-      </ul>
-    </details>
+    <>
+      <details class="fold">
+        <summary>{t("web/receipts")}</summary>
+        <p>{t("web/receipts-what")}</p>
+        <ul class="lines">
+          {(d.box?.receipts ?? []).map((r) => (
+            <li key={r}>
+              <code>{codeOf(r)}</code>
+            </li>
+          ))}
+        </ul>
+      </details>
+      {d.box?.blind && <Loaded file={blindCheck}>{(m) => <m.CheckPapers d={d} />}</Loaded>}
+    </>
   );
 }
 
@@ -133,6 +157,7 @@ function Slip({ desk, e, now, own }: SlipProps) {
           who={who}
           voted={there || waiting !== undefined}
           busy={doing.busy}
+          limit={t("web/secret-limit")}
           cast={cast}
           leave={() => {
             forgetChoice(desk.id);
@@ -145,16 +170,20 @@ function Slip({ desk, e, now, own }: SlipProps) {
         </Act>
       )}
       <Trouble of={doing} all={desk.all} />
-      {own?.receipt && !changing && (
-        <details class="fold">
-          <summary>{t("web/secret-receipt")}</summary>
-          <p>
-            <code>{codeOf(own.receipt)}</code>
-          </p>
-          <p>{t("web/secret-receipt-what")}</p>
-        </details>
-      )}
+      {own?.receipt && !changing && <OwnReceipt receipt={own.receipt} />}
     </article>
+  );
+}
+
+export function OwnReceipt({ receipt }: { receipt: string }) {
+  return (
+    <details class="fold">
+      <summary>{t("web/secret-receipt")}</summary>
+      <p>
+        <code>{codeOf(receipt)}</code>
+      </p>
+      <p>{t("web/secret-receipt-what")}</p>
+    </details>
   );
 }
 
@@ -165,11 +194,15 @@ interface ChooseProps {
   who: string;
   voted: boolean;
   busy: boolean;
+  // Who could still learn the choice.
+  limit: string;
+  // Why the ballot could not be sent, shown above the button that sends it again.
+  trouble?: ComponentChildren;
   cast: (said: object) => Promise<void>;
   leave: () => void;
 }
 
-function Choose({ desk, who, voted, busy, cast, leave }: ChooseProps) {
+export function Choose({ desk, who, voted, busy, limit, trouble, cast, leave }: ChooseProps) {
   const { d } = desk,
     among = several(d),
     [choice, choose] = useState<Given | undefined>(undefined),
@@ -248,6 +281,7 @@ function Choose({ desk, who, voted, busy, cast, leave }: ChooseProps) {
           ))
         )}
       </fieldset>
+      {trouble}
       <div class="acts">
         <Act look="main" class="wide" submit busy={busy}>
           {t("web/secret-put")}
@@ -257,7 +291,7 @@ function Choose({ desk, who, voted, busy, cast, leave }: ChooseProps) {
         </Act>
       </div>
       {(d.comparable ?? []).length > 0 && <p class="note d-block">{t("web/secret-comparable")}</p>}
-      <p class="note d-block">{t("web/secret-limit")}</p>
+      <p class="note d-block">{limit}</p>
     </form>
   );
 }

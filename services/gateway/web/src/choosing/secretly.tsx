@@ -1,4 +1,5 @@
 // The option to make a vote secret, inside a fold, because most votes are open.
+import type { ComponentChildren } from "preact";
 import { Check } from "../parts/form";
 import { t } from "../words";
 
@@ -8,9 +9,11 @@ interface Props {
   may: boolean;
   value: boolean;
   set: (value: boolean) => void;
+  // Further options, shown while the vote is secret.
+  children: ComponentChildren;
 }
 
-export function Secretly({ id, may, value, set }: Props) {
+export function Secretly({ id, may, value, set, children }: Props) {
   return (
     <details class="fold">
       <summary>{t("web/decide-other")}</summary>
@@ -19,6 +22,7 @@ export function Secretly({ id, may, value, set }: Props) {
       ) : (
         <p>{t("web/secret-cannot")}</p>
       )}
+      {may && value && children}
     </details>
   );
 }

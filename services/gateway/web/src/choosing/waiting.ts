@@ -28,7 +28,14 @@ export async function waiting(ask: typeof Ask, seats: Seat[]): Promise<string[]>
     answers = await Promise.all(meetings.map((s) => ask("DecisionService/GetOwnBallots", s).catch(() => undefined)));
   return answers.flatMap((own, i) =>
     (own?.receiptsUnknown ? [] : (own?.ballots ?? []))
-      .filter((b) => b.participant === meetings[i]?.participant && b.open && !b.receipt && (!openly(b) || byProxy(b)))
+      .filter(
+        (b) =>
+          b.participant === meetings[i]?.participant &&
+          b.open &&
+          !b.receipt &&
+          !b.paperTaken &&
+          (!openly(b) || byProxy(b)),
+      )
       .map((b) => b.decision ?? ""),
   );
 }

@@ -2,6 +2,7 @@
 // sentence, and what each constituency can do. The guide, one tap away, has all other options.
 import { useRef, useState } from "preact/hooks";
 import { ask, tell, useAsked } from "../api";
+import { Blindly } from "../blind/later";
 import { now } from "../clock";
 import type { ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
@@ -40,6 +41,7 @@ export function Decide({ workspace, view, item, more, close }: Props) {
     [decision] = useState(() => `${session}:${newId("d")}`),
     [figures, show] = useState(false),
     [secret, setSecret] = useState(false),
+    [blind, setBlind] = useState(false),
     [shared, share] = useState<RuleJson>(), // a proposed rule, chosen instead of the standing rule
     posed = useRef(false);
   // The standing rule that holds today. Without one, a simple majority of the people present decides.
@@ -81,7 +83,7 @@ export function Decide({ workspace, view, item, more, close }: Props) {
       charter: { ...charterOf(plan, electors), ...(secret && may ? { boxed: true } : {}) },
       electors: linesOf(plan, roll),
     });
-    await tell("DecisionService/OpenVoting", of);
+    await tell("DecisionService/OpenVoting", { ...of, ...(secret && may && blind && { blind }) });
     announce({ key: "web/decide-opened" });
     close();
   };
@@ -110,7 +112,9 @@ export function Decide({ workspace, view, item, more, close }: Props) {
             </Button>
           </Notice>
         )}
-        <Secretly id="decide-secret" may={may} value={secret} set={setSecret} />
+        <Secretly id="decide-secret" may={may} value={secret} set={setSecret}>
+          <Blindly id="decide-blind" value={blind} set={setBlind} />
+        </Secretly>
       </Form>
       <div class="acts">
         <Button look="small" onClick={more}>

@@ -1,4 +1,5 @@
 // What whoever facilitates does with a decision: open and close the vote, write down a show of hands, lead the rounds of consent, settle objections.
+import { Blindly } from "../blind/later";
 import { HandsAmong, Papers, several } from "../choosing/later";
 import { useId, useRef, useState } from "preact/hooks";
 import { now } from "../clock";
@@ -47,7 +48,7 @@ function OpenVote({ desk }: { desk: Desk }) {
 }
 
 function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk; closes: [string, (at: string) => void]; notYet: () => void }) {
-  const doing = useDoing(), [wrong, setWrong] = useState(false), id = useId(), inPlace = useInPlace();
+  const doing = useDoing(), [wrong, setWrong] = useState(false), [blind, setBlind] = useState(false), id = useId(), inPlace = useInPlace();
   const here = desk.d.charter?.electorate?.rule === "ELECTORATE_RULE_HERE";
   const electors = openingOf(desk.d.plannedElectors ?? [], desk.seats).filter((e) => !here || e.present || e.proxy), there = electors.filter((e) => votes(e) && (e.present || e.proxy));
   const open = () => {
@@ -58,7 +59,7 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
       // Whoever votes from outside the room has a place in the minutes too.
       const away = electors.filter((e) => !desk.seats.some((s) => s.participant === e.participant)).map((e) => ({ participant: e.participant ?? "", absent: true }));
       if (away.length > 0 && !await doing.tell("SessionService/SeatParticipants", { workspace: desk.workspace, session: desk.session, seats: away })) return;
-      await doing.tell("DecisionService/OpenVoting", { ...of(desk), ...(followsRoom(desk.d.charter) ? {} : { electors }), ...(at ? { closesAt: at } : {}) });
+      await doing.tell("DecisionService/OpenVoting", { ...of(desk), ...(followsRoom(desk.d.charter) ? {} : { electors }), ...(at ? { closesAt: at } : {}), ...(blind && { blind }) });
     })();
   };
   return (
@@ -71,6 +72,7 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
         {wrong && <p class="wrong" id={`${id}-wrong`}>{t("web/open-closes-wrong")}</p>}
         <input id={`${id}-at`} type="datetime-local" class="form-control" value={closes} aria-invalid={wrong || undefined} aria-describedby={`${wrong ? `${id}-wrong ` : ""}${id}-hint`} onInput={(e) => setCloses(e.currentTarget.value)} />
       </div>
+      {boxed(desk.d) && <Blindly id={`${id}-blind`} value={blind} set={setBlind} />}
       <Trouble of={doing} all={desk.all} />
       <div class="acts" ref={inPlace}><Act look="main" busy={doing.busy} onClick={open}>{t("web/open-yes")}</Act><Act look="small" onClick={notYet}>{t("web/not-yet")}</Act></div>
     </div>

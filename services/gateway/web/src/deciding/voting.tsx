@@ -61,9 +61,9 @@ export function whoLeads(desk: Pick<Desk, "seats" | "all">): string {
 }
 
 // useOwn asks for one's ballots, and anew when the screen shows that something happened to them, or slowly: nobody sees that a ballot became another one. It
-// counts the answers.
+// counts the answers. In a blind vote it sends nothing: a request with a cookie would tell the server who is about to vote.
 export function useOwn(desk: Desk, cast: ElectorJson[]): { ballots: GetOwnBallotsResponseJson | undefined; answers: number } {
-  const { workspace, session, mine = "", sequence, d } = desk, count = useRef(0), wanted = cast.length > 0, whose = cast.map((e) => e.participant), slow = useSlowly(sequence);
+  const { workspace, session, mine = "", sequence, d } = desk, count = useRef(0), wanted = cast[0] && !d.box?.blind, whose = cast.map((e) => e.participant), slow = useSlowly(sequence);
   const leaving = boxed(d) ? outbox().unsent.value.filter((u) => u.about.startsWith(`ballot:${desk.id}:`)).length : 0; // once it has left, it is in the box
   const asked = useAsked(wanted ? JSON.stringify([session, mine, leaving, slow, me.value?.mergedSeats, d.consentRound, cast, ballotsOf(d).filter((b) => whose.includes(b.participant))]) : "", async (signal) => {
     if (!wanted) return undefined;
