@@ -2,6 +2,7 @@ package bus_test
 
 import (
 	"bytes"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -31,7 +32,8 @@ func misplace(t *testing.T, url string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = dial(t, url, bus.Herald).Subscribe("$SYS.REQ.USER.AUTH", func(m *nats.Msg) {
+	herald := dial(t, url, bus.Herald)
+	_, err = herald.Subscribe("$SYS.REQ.USER.AUTH", func(m *nats.Msg) {
 		q, err := jwt.DecodeAuthorizationRequestClaims(string(m.Data))
 		if err != nil {
 			t.Error(err)
@@ -49,7 +51,8 @@ func misplace(t *testing.T, url string) {
 			t.Error("no answer", err)
 		}
 	})
-	if err != nil {
+	// A client that connects before the server has registered the subscription would get no response.
+	if err := errors.Join(err, herald.Flush()); err != nil {
 		t.Fatal(err)
 	}
 }
