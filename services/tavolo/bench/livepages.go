@@ -1,0 +1,73 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gorilla/websocket"
+)
+
+// livePages are the pages on which the people of a VotingRoom follow their meeting. Like the web client, each one
+// subscribes to changed lines and accepts compression.
+type livePages struct {
+	screens []*screen
+	shown   []atomic.Uint64 // by page: the sequence of its last message
+	reading sync.WaitGroup
+}
+
+// open opens a page for each person, and returns when all of them show the room.
+func (p *livePages) open(ctx context.Context, h *VotingRoom) error {
+	dialer := websocket.Dialer{EnableCompression: true}
+	subscription := fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":"room:%s","lines":true}}`, HallWorkspace, hallSession)
+	p.shown = make([]atomic.Uint64, len(h.people))
+	for i, d := range h.people {
+		conn, response, err := dialer.DialContext(ctx, "ws://"+h.Address+"/v1/live", http.Header{
+			"Cookie": {d.cookie}, "Origin": {"http://" + h.Address},
+		})
+		if err != nil {
+			return fmt.Errorf("page %d of %d: %w", i+1, len(h.people), err)
+		}
+		_ = response.Body.Close()
+		page := &screen{conn: conn}
+		p.screens = append(p.screens, page)
+		if err := conn.WriteMessage(websocket.TextMessage, subscription); err != nil {
+			return err
+		}
+		p.reading.Go(func() {
+			for { // after an error the page stays behind, which waitFor reports
+				sequence, _, err := page.read(benchTimeout)
+				if err != nil {
+					return
+				}
+				p.shown[i].Store(sequence)
+			}
+		})
+	}
+	return p.waitFor(1)
+}
+
+// waitFor waits until every page shows the record up to a sequence.
+func (p *livePages) waitFor(sequence uint64) error {
+	end := time.Now().Add(benchTimeout)
+	for i := range p.shown {
+		for p.shown[i].Load() < sequence {
+			if time.Now().After(end) {
+				return fmt.Errorf("page %d shows commit %d and not %d after %s", i+1, p.shown[i].Load(), sequence, benchTimeout)
+			}
+			time.Sleep(time.Millisecond)
+		}
+	}
+	return nil
+}
+
+// close closes all pages. It may be called more than once.
+func (p *livePages) close() {
+	for _, page := range p.screens {
+		page.close()
+	}
+	p.reading.Wait()
+}
