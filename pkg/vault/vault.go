@@ -136,7 +136,11 @@ func (p Place) context(id KeyID) []byte {
 // bind joins parts, each preceded by its length in four bytes (big endian), so that different lists never give the
 // same bytes.
 func bind(parts ...string) []byte {
-	var b []byte
+	size := 0
+	for _, p := range parts {
+		size += 4 + len(p)
+	}
+	b := make([]byte, 0, size)
 	for _, p := range parts {
 		b = binary.BigEndian.AppendUint32(b, uint32(len(p)))
 		b = append(b, p...)

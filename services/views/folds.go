@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"math"
 	"strings"
 
 	"tavolo/pkg/decider"
@@ -145,25 +146,33 @@ func (v *Views) cachedFold(
 	v.mu.RLock()
 	kept := v.stores[ws].folds
 	v.mu.RUnlock()
-	a, ok := kept.Get(id)
-	if !ok {
-		a, ok = v.largeFolds.Get(largeFoldKey{ws, id})
+	cached, large := v.largeFolds.Get(largeFoldKey{ws, id})
+	if !large {
+		cached, _ = kept.Get(id)
 	}
-	if ok && int64(a.Seq) == last {
-		return a, nil
+	a := aggregate.ToRead(key)
+	switch {
+	case cached == nil:
+	case int64(cached.Seq) == last:
+		return cached, nil
+	case int64(cached.Seq) < last && key.Kind == aggregate.Decision: // during a vote only the new ballots are folded
+		a = cached.Clone()
 	}
-	a, err := foldRecord(ctx, v.rows(ctx, ws), id, key, nil)
-	if err != nil {
+	if err := applyRecord(ctx, v.rows(ctx, ws), id, a, math.MaxInt64, nil); err != nil {
 		return nil, err
 	}
-	var size int64
-	if err := v.rows(ctx, ws).QueryRowContext(ctx, `SELECT coalesce(sum(length(body)), 0) FROM record WHERE aggregate = ?`, id).Scan(&size); err != nil {
-		return nil, err
+	if !large {
+		var size int64
+		if err := v.rows(ctx, ws).QueryRowContext(ctx, `SELECT coalesce(sum(length(body)), 0) FROM record WHERE aggregate = ?`, id).Scan(&size); err != nil {
+			return nil, err
+		}
+		large = size > maxFoldBytes
 	}
-	if size <= maxFoldBytes {
-		kept.Add(id, a)
-	} else {
+	if large {
+		kept.Remove(id)
 		v.largeFolds.Add(largeFoldKey{ws, id}, a)
+	} else {
+		kept.Add(id, a)
 	}
 	return a, nil
 }

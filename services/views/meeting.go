@@ -419,9 +419,9 @@ func (v *Views) listContributions(ctx context.Context, q *apiv1.ListContribution
 
 // participantViews returns the people who are or were in the room, with the constituency and offices of their seat.
 func participantViews(s *session.State, home *initiative.State, open opener) []*apiv1.ParticipantView {
-	members, number := map[string]initiative.Member{}, map[string]int{}
-	for n, m := range home.Members {
-		members[m.Participant], number[m.Participant] = m, n+1
+	number := make(map[string]int, len(home.Members))
+	for n := range home.Members {
+		number[home.Members[n].Participant] = n + 1
 	}
 	var out []*apiv1.ParticipantView
 	seated := make(map[string]bool, len(s.Seats))
@@ -433,7 +433,11 @@ func participantViews(s *session.State, home *initiative.State, open opener) []*
 		if seat.MergedInto != "" { // the person's first participant has the seat
 			continue
 		}
-		p := participantOf(members[seat.Participant], open)
+		var member initiative.Member
+		if n := number[seat.Participant]; n > 0 {
+			member = home.Members[n-1]
+		}
+		p := participantOf(member, open)
 		p.Participant, p.Constituency, p.EmployedByDepartment, p.SpeaksFor = seat.Participant, seat.Constituency, seat.EmployedByDepartment, seat.Sides()
 		p.Offices, p.Present, p.Absent, p.Namesake = seat.Offices, !seat.Left, seat.Absent, alike[seat.Participant]
 		p.Number, p.MergedInto = uint32(number[seat.Participant]), mergedInto(home, seat.Participant)

@@ -272,22 +272,32 @@ func foldRecord(ctx context.Context, q querier, id int64, key aggregate.Key, kee
 // foldUpTo is foldRecord for the commits up to a sequence.
 func foldUpTo(ctx context.Context, q querier, id int64, key aggregate.Key, seq int64, keep keeping) (*aggregate.Aggregate, error) {
 	a := aggregate.ToRead(key)
-	rows, err := q.QueryContext(ctx, `SELECT seq, body FROM record WHERE aggregate = ? AND seq <= ? ORDER BY seq`, id, seq)
-	if err != nil {
+	if err := applyRecord(ctx, q, id, a, seq, keep); err != nil {
 		return nil, err
+	}
+	return a, nil
+}
+
+// applyRecord applies the stored commits that follow an aggregate's last one, up to a sequence.
+func applyRecord(ctx context.Context, q querier, id int64, a *aggregate.Aggregate, upTo int64, keep keeping) error {
+	rows, err := q.QueryContext(
+		ctx, `SELECT seq, body FROM record WHERE aggregate = ? AND seq > ? AND seq <= ? ORDER BY seq`, id, int64(a.Seq), upTo,
+	)
+	if err != nil {
+		return err
 	}
 	defer func() { _ = rows.Close() }()
 	for rows.Next() {
 		var seq int64
 		var body []byte
 		if err := rows.Scan(&seq, &body); err != nil {
-			return nil, err
+			return err
 		}
 		if _, err := applyStored(a, uint64(seq), body, keep); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return a, rows.Err()
+	return rows.Err()
 }
 
 // applyStored applies a stored commit to an aggregate, and returns the commit with the selected events.

@@ -29,7 +29,7 @@ const (
 type decrypter struct {
 	v         *Views
 	ws        string
-	positions map[string]int // by commit, field and key, because a sealed text can only be decrypted in its own place
+	positions map[textKey]int
 	wanted    []*peoplev1.SealedWords
 	opened    []string
 	home      *initiative.State // the members' consents
@@ -40,7 +40,7 @@ type decrypter struct {
 }
 
 func (v *Views) words(ws string) *decrypter {
-	return &decrypter{v: v, ws: ws, positions: map[string]int{}}
+	return &decrypter{v: v, ws: ws, positions: map[textKey]int{}}
 }
 
 // withConsents sets the initiative whose current consents apply, whichever past state is read.
@@ -87,16 +87,22 @@ func (w *decrypter) request(texts ...decider.Words) {
 		if t.Sealed == nil || w.withheld(t) {
 			continue
 		}
-		key := textKey(t)
-		if _, asked := w.positions[key]; asked {
+		if _, asked := w.position(t); asked {
 			continue
 		}
-		w.positions[key] = len(w.wanted)
+		w.positions[textKey{t.Commit, t.Field, string(t.Sealed.KeyId)}] = len(w.wanted)
 		w.wanted = append(w.wanted, &peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 	}
 }
 
-func textKey(t decider.Words) string { return t.Commit + "/" + t.Field + "/" + string(t.Sealed.KeyId) }
+// textKey identifies a sealed text, which can only be decrypted in its own place.
+type textKey struct{ commit, field, keyID string }
+
+// position returns the index of a text in wanted.
+func (w *decrypter) position(t decider.Words) (at int, asked bool) {
+	at, asked = w.positions[textKey{t.Commit, t.Field, string(t.Sealed.KeyId)}]
+	return at, asked
+}
 
 // open decrypts the texts added since the last call.
 func (w *decrypter) open(ctx context.Context) error {
@@ -145,7 +151,7 @@ func (w *decrypter) get(t decider.Words) string {
 	if t.Sealed == nil || w.withheld(t) {
 		return ""
 	}
-	if at, asked := w.positions[textKey(t)]; asked && at < len(w.opened) {
+	if at, asked := w.position(t); asked && at < len(w.opened) {
 		return w.opened[at]
 	}
 	return ""

@@ -88,5 +88,5 @@ func (s *State) endPaperCode(participant string) {
 
 func (s *State) foldPaperCode(participant string, at time.Time, f decider.Fact) {
 	s.endPaperCode(participant)
-	s.PaperCodes = append(s.PaperCodes, PaperCode{Participant: participant, GivenBy: f.Actor.GetParticipant(), At: at, Seq: f.Seq})
+	s.PaperCodes = append(slices.Clip(s.PaperCodes), PaperCode{Participant: participant, GivenBy: f.Actor.GetParticipant(), At: at, Seq: f.Seq})
 }
