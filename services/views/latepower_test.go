@@ -2,6 +2,7 @@ package views
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -44,7 +45,7 @@ func TestExpensivePowerIsDeliveredLater(t *testing.T) {
 	}
 	t.Cleanup(gateway.Close)
 	changed, err := gateway.SubscribeSync("changed.dsm.csm")
-	if err != nil {
+	if err := errors.Join(err, gateway.Flush()); err != nil {
 		t.Fatal(err)
 	}
 	h.do(&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"}, charter,

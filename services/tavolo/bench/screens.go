@@ -350,6 +350,9 @@ func OpenRoom(ctx context.Context, h Node) (*Room, error) {
 	}); err != nil {
 		return nil, err
 	}
+	if err := listener.Flush(); err != nil { // the server has the subscription before the first announcement
+		return nil, err
+	}
 	view := &apiv1.InitiativeView{}
 	if err := bus.Request(
 		ctx, r.Ledger, "query.get_initiative", &apiv1.GetInitiativeRequest{Workspace: r.Workspace, Initiative: "csm-orari"},
