@@ -285,13 +285,8 @@ func (e *Edge) Body(m *access.Method, limit int, next http.Handler) http.Handler
 
 // Read reads a body within limits of size and time. Refusals: gateway/too-large, gateway/too-slow.
 func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, within time.Duration) ([]byte, error) {
-	size := max(r.ContentLength, limit+1) // a chunked body has no length
-	tooLarge := decider.Refuse(
-		"gateway/too-large", "bytes", fmt.Sprint(limit), "most", fmt.Sprint(limit>>10), "size",
-		fmt.Sprint((size+1<<10-1)>>10),
-	)
 	if r.ContentLength > limit {
-		return nil, tooLarge
+		return nil, tooLarge(r.ContentLength, limit)
 	}
 	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(within)); err != nil {
 		return nil, err
@@ -300,11 +295,19 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, within 
 	var beyond *http.MaxBytesError
 	switch {
 	case errors.As(err, &beyond):
-		return nil, tooLarge
+		return nil, tooLarge(limit+1, limit) // a chunked body has no length
 	case err != nil: // too slow, cut off or malformed
 		return nil, decider.Refuse("gateway/too-slow")
 	}
 	return data, nil // net/http removes the deadline at the end of the body
+}
+
+// tooLarge refuses a body of size bytes.
+func tooLarge(size, limit int64) error {
+	return decider.Refuse(
+		"gateway/too-large", "bytes", fmt.Sprint(limit), "most", fmt.Sprint(limit>>10), "size",
+		fmt.Sprint((size+1<<10-1)>>10),
+	)
 }
 
 // acceptedType reports whether the API accepts a content type. Connect also supports gRPC, which Tavolo does not serve.
