@@ -129,6 +129,7 @@ func watchTopicIn(t *testing.T, b *browser, workspace, topic string) *liveConnec
 	}
 	conn, answer, err := dial()
 	for err != nil && answer != nil && answer.StatusCode == http.StatusTooManyRequests {
+		time.Sleep(pollPause)
 		conn, answer, err = dial()
 	}
 	if err != nil {

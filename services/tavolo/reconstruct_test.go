@@ -26,6 +26,7 @@ import (
 // that an evaluator can read is the same for each department, so no ballot can be attributed. Each voter chose
 // differently in at least one department.
 func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
+	t.Parallel()
 	now := time.Now().UTC().Truncate(time.Second)
 	f := &feedTestServer{t: t, plan: nodeOptions{Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0",
 		Clock: func() time.Time {
@@ -353,6 +354,7 @@ func (e *reconstruction) page(path string) string {
 	e.t.Helper()
 	body, _, status := e.evaluator.page(path, nil)
 	for status == http.StatusTooManyRequests {
+		time.Sleep(pollPause)
 		body, _, status = e.evaluator.page(path, nil)
 	}
 	return fmt.Sprint(status, " ", body)
