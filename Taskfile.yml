@@ -60,7 +60,8 @@ tasks:
       EVENTS: {sh: mktemp}
     cmds:
       - defer: rm -f {{.EVENTS}}
-      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --rerun-fails=1 --rerun-fails-max-failures=3 --packages=./... -- -vet=off -p=3 -timeout 20m {{.CLI_ARGS}}
+      # The longest package starts first, so that it does not run alone at the end.
+      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --rerun-fails=1 --rerun-fails-max-failures=3 --packages="./services/tavolo ./..." -- -vet=off -p=3 -parallel=3 -timeout 20m {{.CLI_ARGS}}
       - go tool -modfile=deploy/tools.mod gotestsum tool slowest --num=12 --jsonfile {{.EVENTS}}
 
   e2e:
