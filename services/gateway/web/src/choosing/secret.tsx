@@ -1,6 +1,6 @@
 // The ballot of a secret vote, for the person here and for those who gave them a proxy. After it is cast no screen
 // shows its content, not even this one. It can be replaced until the close.
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, Fragment } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { aboutBallot, castBy, type Given } from "../deciding/ballots";
 import { ballotsOf, noteInBox } from "../deciding/box";
@@ -31,21 +31,32 @@ export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
   const electors = desk.d.electors ?? [],
     casts = castBy(desk.mine ?? "", electors),
     asked = useOwn(desk, casts);
+  // The sheet of the room hides the headings of ballots, but the holder of a proxy must see which is whose.
+  const labelled = at !== undefined && casts.some((e) => e.participant !== desk.mine);
   return (
     <>
       {casts.map((e) => {
         const who = e.participant ?? "",
           now = who === at;
-        return desk.d.box?.blind ? (
-          <Loaded key={who} file={blindBallot}>
-            {(m) => (
-              <m.BlindBallot desk={desk} who={who} now={now}>
-                <SlipWithoutPaper desk={desk} e={e} now={now} />
-              </m.BlindBallot>
+        return (
+          <Fragment key={who}>
+            {labelled && (
+              <p class="asks">
+                {t(who === desk.mine ? "web/vote-yours" : "web/vote-for-other", { who: named(desk.all, who) })}
+              </p>
             )}
-          </Loaded>
-        ) : (
-          <Slip key={who} desk={desk} e={e} now={now} own={ownOf(asked, desk, e)} />
+            {desk.d.box?.blind ? (
+              <Loaded file={blindBallot}>
+                {(m) => (
+                  <m.BlindBallot desk={desk} who={who} now={now}>
+                    <SlipWithoutPaper desk={desk} e={e} now={now} />
+                  </m.BlindBallot>
+                )}
+              </Loaded>
+            ) : (
+              <Slip desk={desk} e={e} now={now} own={ownOf(asked, desk, e)} />
+            )}
+          </Fragment>
         );
       })}
       <Papers desk={desk} />
