@@ -120,7 +120,7 @@ func (api *API) query(
 	}
 	h := access.Target(req)
 	if _, names := req.(*apiv1.ExportMinutesRequest); names {
-		if err := api.checkNamesExport(ctx, c, h.Workspace); err != nil {
+		if err := api.CheckNamesExport(ctx, c, h.Workspace); err != nil {
 			return nil, err
 		}
 	}

@@ -19,9 +19,9 @@ func (api *API) checkPasskey(ctx context.Context, c access.Caller, workspace str
 	}, &peoplev1.CheckPasskeyResponse{})
 }
 
-// checkNamesExport does the same for minutes with names. It concerns people who can export those of every group of a
+// CheckNamesExport does the same for minutes with names. It concerns people who can export those of every group of a
 // workspace that requires passkeys.
-func (api *API) checkNamesExport(ctx context.Context, c access.Caller, workspace string) error {
+func (api *API) CheckNamesExport(ctx context.Context, c access.Caller, workspace string) error {
 	if c.Account == "" || c.GrantIn(access.InitiativeRef{Workspace: workspace}) <= apiv1.Grant_GRANT_TAKE_PART {
 		return nil
 	}

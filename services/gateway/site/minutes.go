@@ -139,6 +139,10 @@ func (st *Site) MinutesDownload(end string) func(http.ResponseWriter, *http.Requ
 		if err != nil {
 			return err
 		}
+		if err := st.API.CheckNamesExport(r.Context(), access.CallerFrom(r.Context()), in.Workspace); err != nil {
+			st.RefusePage(w, r, err) // only people in browsers are asked for a passkey
+			return nil
+		}
 		form, lang := MinutesFormats[end], access.PageLanguage(w, r)
 		var b bytes.Buffer
 		if err := form.write(&b, lang, pages.Minutes(lang, in)); err != nil {

@@ -1,8 +1,8 @@
-// Passkeys in a browser with a virtual authenticator: an administrator who has none is asked for one, signs in on a second device with it, and a copied
-// cookie opens nothing that concerns many people.
+// Passkeys in a browser with a virtual authenticator: an administrator who has none is asked for one, signs in on a
+// second device with it and loses the first. A copied cookie opens nothing that concerns many people.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspectInEachLanguage } from "./screens.mjs";
+import { inspectInEachLanguage, photograph } from "./screens.mjs";
 import { enterAs, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const viewport = { width: 360, height: 740 },
@@ -80,38 +80,53 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
   // His second phone knows the passkey, as phones of one person do.
   const second = await phone(keys),
     there = await open(second.context, base, "/enter", "it");
-  await second.withKeys(there);
+  const secondKeys = await second.withKeys(there);
   await there.getByText("Sei già stato qui?").click();
   await button(there, "Torna con la passkey").click();
   await there.getByText("Ciao Bruno, sei di nuovo al tuo posto.").waitFor();
 
-  // A thief has a copy of his cookie, and no authenticator. Ten minutes after the last use it opens nothing that needs the passkey; a device that never
-  // used one, not even before.
-  const { secret } = await tavolo.call("AccountService/Invite", { workspace, grant: "GRANT_ADMINISTER" });
-  const carla = await phone();
-  await enterAs(carla.context, base, secret, "Carla");
-  const thief = await browser.newContext({ storageState: await carla.context.storageState(), viewport });
-  const post = (method, data) =>
-    thief.request.post(`${base}/tavolo.api.v1.${method}`, { headers: { Origin: base }, data: { workspace, ...data } });
-  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative: "csm-orari" });
-  for (const [method, data] of Object.entries({
-    "AccountService/ForgetPerson": {
-      initiative: "csm-orari",
-      participant: participants[0].participant,
-      reason: "Prova",
-    },
-    "AccountService/Invite": { grant: "GRANT_READ" },
-    "AccountService/CreateToken": {
-      name: "x",
-      right: "TOKEN_RIGHT_FIGURES",
-      expiresAt: new Date(Date.now() + 1e9).toISOString(),
-    },
-    "MinutesService/ExportMinutes": {
-      session: (await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative: "csm-orari" }))
-        .sessions[0].id,
-    },
-  })) {
-    const r = await post(method, data);
-    assert.equal(r.headers()["tavolo-code"], "account/passkey-missing", `${method}: ${await r.text()}`);
+  // He loses the first phone, and signs it out from the second.
+  const post = (context, method, data = {}) =>
+    context.request.post(`${base}/tavolo.api.v1.${method}`, { headers: { Origin: base }, data });
+  const refusal = async (response) => (await response).headers()["tavolo-code"];
+  await there.goto(`${base}/me`);
+  await there.getByRole("button", { name: /^Fai uscire/ }).click();
+  await there.getByText("Fatto: quel dispositivo è fuori.").first().waitFor();
+  assert.equal(await refusal(post(bruno.context, "AccountService/ListDevices")), "account/signed-out");
+
+  // He signs a laptop in with his recovery words, so it has not used the passkey. Carla has no passkey at all. A copy
+  // of either cookie opens nothing that concerns many people.
+  const { words } = await (await post(second.context, "AccountService/MakeWayBack")).json(),
+    laptop = await phone(await secondKeys());
+  await post(laptop.context, "AccountService/ComeBack", { words: words.map((w) => w.it).join(" ") });
+  const initiative = "csm-orari",
+    { participants, sessions } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative }),
+    minutes = `${base}/v1/workspaces/${workspace}/sessions/${sessions[0].id}/minutes`;
+  for (const [code, owner] of [
+    ["account/passkey-needed", laptop],
+    ["account/passkey-missing", await administrator("Carla")],
+  ]) {
+    const copy = await browser.newContext({ storageState: await owner.context.storageState() });
+    for (const [method, data] of Object.entries({
+      "AccountService/ForgetPerson": { initiative, participant: participants[0].participant, reason: "Prova" },
+      "AccountService/Invite": { grant: "GRANT_READ" },
+      "AccountService/CreateToken": {
+        name: "x",
+        right: "TOKEN_RIGHT_FIGURES",
+        expiresAt: new Date(Date.now() + 1e9).toISOString(),
+      },
+      "MinutesService/ExportMinutes": { session: sessions[0].id },
+    }))
+      assert.equal(await refusal(post(copy, method, { workspace, ...data })), code, method);
+    for (const format of ["json", "docx", "odt", "md"])
+      assert.equal(await refusal(copy.request.get(`${minutes}.${format}`)), code, format);
   }
+
+  // A download cannot ask for the passkey, so he uses it on his own page first.
+  const own = await open(laptop.context, base, "/me", "it");
+  await laptop.withKeys(own);
+  await button(own, "Usa la passkey").click();
+  await own.getByText("Per dieci minuti").first().waitFor();
+  await photograph(own, "passkey-used");
+  assert.equal((await laptop.context.request.get(`${minutes}.docx`)).status(), 200);
 });

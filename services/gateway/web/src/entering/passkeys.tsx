@@ -5,6 +5,7 @@ import { Refusal, ask, useAsked } from "../api";
 import type { MeViewJson } from "../gen/tavolo/api/v1/account_pb";
 import type { PasskeyUseJson } from "../gen/tavolo/api/v1/passkey_pb";
 import { me } from "../me";
+import { announce } from "../parts/announce";
 import { Button, Check, Refused, useSending } from "../parts/form";
 import { Problem, Section } from "../parts/screen";
 import { dayAndTime, t } from "../words";
@@ -64,6 +65,11 @@ export function Passkeys() {
       await what();
       next(turn + 1);
     });
+  // For downloads and pages without JavaScript, which cannot ask for the passkey themselves.
+  const confirm = async () => {
+    await passkey("PASSKEY_USE_CONFIRM");
+    announce({ key: "web/passkey-confirmed" });
+  };
   const all = asked.data?.passkeys ?? [];
   return (
     <Section id="passkeys" title={t("web/passkeys")}>
@@ -87,6 +93,11 @@ export function Passkeys() {
         ))}
       </ul>
       <p class="buttons">
+        {all.length > 0 && (
+          <Button look="plain" busy={sending.busy} onClick={() => change(confirm)}>
+            {t("web/passkey-confirm")}
+          </Button>
+        )}
         <Button look="plain" busy={sending.busy} onClick={() => change(() => passkey("PASSKEY_USE_CREATE"))}>
           {t(all.length > 0 ? "web/passkey-add" : "web/passkey-create")}
         </Button>
