@@ -85,10 +85,11 @@ func (h *house) everything(electors []*eventv1.Elector) map[string]proto.Message
 	period := &apiv1.EvidencePeriod{Departments: []string{"dsm"}, AsOf: timestamppb.New(h.now.AddDate(1, 0, 0))}
 	answers := map[string]proto.Message{}
 	for subject, handler := range h.views.handlers() {
-		// The others respond with file keys, a seed or key ids, or need a retention period, an open questionnaire or a period of influence.
+		// The others respond with file keys, a seed or key ids, or need a retention period, an open questionnaire,
+		// a period of influence or a blind vote.
 		if subject == "query.get_tutoring" || subject == "query.document" || subject == "query.lot" ||
 			subject == "query.words_of" || subject == "query.questionnaire_rows" || strings.HasSuffix(subject, "_answers") ||
-			strings.HasSuffix(subject, "_influence") || subject == "query.overdue" {
+			strings.HasSuffix(subject, "_influence") || subject == "query.overdue" || subject == "query.get_ballot_papers" {
 			continue
 		}
 		x, ok := map[string]struct{ q, a proto.Message }{
