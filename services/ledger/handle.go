@@ -166,10 +166,10 @@ func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv
 			continue
 		}
 		events, err := aggregate.Decide(a, cmd, load, now)
+		if len(events) == 0 && hopeful && len(batch.Commands) == 1 && l.evictStaleFolds(ctx, ws, seen) {
+			return nil, errConflict
+		}
 		if err != nil {
-			if hopeful && len(batch.Commands) == 1 && l.evictStaleFolds(ctx, ws, seen) {
-				return nil, errConflict
-			}
 			return nil, withCommandIndex(err, i)
 		}
 		if len(events) == 0 {
@@ -249,8 +249,9 @@ func commitAwaitsAnswer(a *aggregate.Aggregate, seq uint64) *bool {
 	return nil
 }
 
-// evictStaleFolds evicts folds to which another ledger has appended meanwhile, and reports whether there were any. A
-// refusal based on such a fold may be wrong, and the log cannot detect that because nothing is appended.
+// evictStaleFolds evicts folds to which another ledger has appended meanwhile, and reports whether there were any. On
+// such a fold a command may be refused wrongly, or seem to change nothing. The log cannot detect that, because nothing is
+// appended.
 func (l *Ledger) evictStaleFolds(ctx context.Context, ws string, seen map[aggregate.Key]uint64) (any bool) {
 	for k, seq := range seen {
 		if newer, err := l.log.Load(ctx, ws, string(k.Kind), k.ID, seq); err == nil && len(newer) > 0 {

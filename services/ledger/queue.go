@@ -189,7 +189,9 @@ func (l *Ledger) serveTogether(at aggregateRef, all []*queuedCommand) {
 			return
 		}
 		pause(ctx, try)
-		l.cache.evict(at.workspace, []aggregate.Key{at.Key})
+		if l.catchUp(ctx, at) { // no server lags: longer pauses would only let the other ledger win again
+			try = 1
+		}
 		all = rest
 	}
 }
@@ -210,8 +212,8 @@ func latestDeadline(all []*queuedCommand) (context.Context, context.CancelFunc) 
 }
 
 // decideRound decides commands in order, appends their commits and replies. It returns the commands left without a reply,
-// and the error that prevented it; after a conflict the caller decides them again. With first set, a refusal is
-// final only if no other ledger has written meanwhile.
+// and the error that prevented it; after a conflict the caller decides them again. With first set, a command
+// without a commit is final only if no other ledger has written meanwhile.
 func (l *Ledger) decideRound(
 	ctx context.Context, at aggregateRef, all []*queuedCommand, first bool,
 ) (rest []*queuedCommand, err error) {
@@ -237,7 +239,7 @@ func (l *Ledger) decideRound(
 	}
 	var pending []eventlog.Pending
 	made := map[string]*queuedCommand{} // by command id: the command that made a commit in this round
-	refused := false
+	unrecorded := false                 // a command was refused or changes nothing
 	for _, a := range all {
 		a.receipt, a.err, a.commitsNeeded = &commandv1.Receipt{Sequence: known.Seq}, nil, len(pending)
 		if seq, already := known.Holds(a.cmd.Id); already {
@@ -251,10 +253,11 @@ func (l *Ledger) decideRound(
 		}
 		events, err := aggregate.Decide(trial, a.cmd, load, now)
 		if err != nil {
-			a.err, refused = withCommandIndex(err, 0), true
+			a.err, unrecorded = withCommandIndex(err, 0), true
 			continue
 		}
 		if len(events) == 0 {
+			unrecorded = true
 			continue
 		}
 		commit := commitOf(trial, a.cmd, a.cmd.Id, a.cmd.Causation, events)
@@ -265,7 +268,7 @@ func (l *Ledger) decideRound(
 		}
 		a.receipt.Commits, a.receipt.AwaitsAnswer, a.commitsNeeded, made[a.cmd.Id] = 1, awaitsAnswer(events), len(pending), a
 	}
-	if refused && first && l.evictStaleFolds(ctx, at.workspace, seen) {
+	if unrecorded && first && l.evictStaleFolds(ctx, at.workspace, seen) {
 		return all, errConflict
 	}
 	stored, err := l.log.AppendEach(ctx, at.workspace, pending)
