@@ -6,11 +6,20 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"tavolo/pkg/decider"
 )
 
-// repeatAfter is how long a request waits before it is sent again. An instance that was paused or disconnected keeps its
-// share of the requests until the server gives it up; the repetition reaches another one.
-const repeatAfter = 3 * time.Second
+const (
+	// repeatAfter is how long a request waits before it is sent again. An instance that was paused or disconnected keeps
+	// its share of the requests until the server gives it up; the repetition reaches another one.
+	repeatAfter = 3 * time.Second
+	// repeatSoonAfter replaces it in a cluster for the services people and ballots, whose requests are short. A standby
+	// can take over before the server has given up the former leader.
+	repeatSoonAfter = time.Second
+	// retryPause is the pause after a request found no service or no leader.
+	retryPause = 100 * time.Millisecond
+)
 
 // repeatable reports whether a service may get the same request twice. Commands have an id and are recorded once; all
 // queries, and the requests of the people service below, change nothing that a second one would change again.
@@ -22,36 +31,71 @@ func repeatable(subject string) bool {
 		return verb == "do" || verb == "turnout"
 	case "people":
 		switch verb {
-		case "identify", "open", "seal", "enrol", "me":
+		case "identify", "open", "seal", "enrol", "me", "destroy", "returns":
 			return true
 		}
 	}
 	return false
 }
 
-// requestRepeatedly sends a request again every repeatAfter until the first response arrives.
+// requestRepeatedly sends a request again until the first response arrives. In a cluster it also waits
+// for a service that is unavailable, because another machine is about to take it over.
 func requestRepeatedly(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
-	ctx, cancel := context.WithCancel(ctx)
+	passing := func(err error) bool { return decider.CodeOf(err) == CodeUnavailable && InCluster(nc) && !nc.IsClosed() }
+	patience := repeatAfter
+	if service := serviceOf(m.Subject); (service == People || service == Ballots) && InCluster(nc) {
+		patience = repeatSoonAfter
+	}
+	return repeat(ctx, patience, passing, func(ctx context.Context) (*nats.Msg, error) {
+		return requestOnce(ctx, nc, &nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data}) // the client sets Reply
+	})
+}
+
+// repeat returns the first result of attempt that is not a passing error. It starts another attempt retryPause after a
+// passing error, and after each patience without a result. Earlier attempts go on, so a slow response still counts.
+//
+// attempt must return when its context ends. When ctx ends, repeat returns the error of an attempt that was still
+// waiting, or else the last passing error.
+func repeat[T any](
+	ctx context.Context, patience time.Duration, passing func(error) bool, attempt func(context.Context) (T, error),
+) (T, error) {
+	attempts, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type result struct {
-		answer *nats.Msg
-		err    error
+		value T
+		err   error
 	}
-	results := make(chan result, 1+AnswerWithin/repeatAfter)
-	send := func() {
-		copied := nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data} // the client sets Reply
-		answer, err := nc.RequestMsgWithContext(ctx, &copied)
-		results <- result{answer, err}
-	}
-	go send()
-	tick := time.NewTicker(repeatAfter)
-	defer tick.Stop()
-	for {
+	results, returned := make(chan result), make(chan struct{})
+	defer close(returned)
+	start := func() {
+		value, err := attempt(attempts)
 		select {
-		case r := <-results:
-			return r.answer, r.err
-		case <-tick.C:
-			go send()
+		case results <- result{value, err}:
+		case <-returned:
 		}
 	}
+	go start()
+	next := time.NewTimer(patience)
+	defer next.Stop()
+	var last result
+	for running, ended := 1, ctx.Done(); running > 0 || ended != nil; {
+		select {
+		case last = <-results:
+			if last.err == nil || !passing(last.err) {
+				return last.value, last.err
+			}
+			running--
+			next.Reset(retryPause)
+		case <-next.C:
+			// An attempt that starts at the deadline would turn a certain failure into an unknown outcome.
+			if deadline, limited := ctx.Deadline(); ctx.Err() == nil && (!limited || time.Until(deadline) > retryPause) {
+				running++
+				go start()
+				next.Reset(patience)
+			}
+		case <-ended:
+			ended = nil
+		}
+	}
+	return last.value, last.err
 }

@@ -85,21 +85,31 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	if id := Correlation(ctx); id != "" {
 		m.Header.Set(headerCorrelation, id)
 	}
-	request := nc.RequestMsgWithContext
+	request := requestOnce
 	if repeatable(subject) {
-		request = func(ctx context.Context, m *nats.Msg) (*nats.Msg, error) { return requestRepeatedly(ctx, nc, m) }
+		request = requestRepeatedly
 	}
-	answer, err := request(ctx, m)
-	if errors.Is(err, nats.ErrMaxPayload) {
-		return fmt.Errorf("%w: %w", decider.Refuse(CodeTooLarge, "service", serviceOf(subject), "size", strconv.Itoa((m.Size()+1<<10-1)>>10), "most", strconv.Itoa(MaxPayload>>10)), err)
-	}
+	answer, err := request(ctx, nc, m)
 	if err != nil {
-		return requestError(subject, err)
-	}
-	if code := answer.Header.Get(micro.ErrorCodeHeader); code != "" {
-		return refusalOf(code, answer.Header)
+		return err
 	}
 	return read(subject, answer.Data, resp)
+}
+
+// requestOnce sends a request and returns its response, or the refusal of the service or of the bus.
+func requestOnce(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
+	answer, err := nc.RequestMsgWithContext(ctx, m)
+	if errors.Is(err, nats.ErrMaxPayload) {
+		return nil, fmt.Errorf("%w: %w", decider.Refuse(CodeTooLarge, "service", serviceOf(m.Subject),
+			"size", strconv.Itoa((m.Size()+1<<10-1)>>10), "most", strconv.Itoa(MaxPayload>>10)), err)
+	}
+	if err != nil {
+		return nil, requestError(m.Subject, err)
+	}
+	if code := answer.Header.Get(micro.ErrorCodeHeader); code != "" {
+		return nil, refusalOf(code, answer.Header)
+	}
+	return answer, nil
 }
 
 func read(subject string, answer []byte, resp proto.Message) error {

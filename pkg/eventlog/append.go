@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -233,7 +234,9 @@ func (t *appendAttempt) wait(ctx context.Context) bool {
 		return false
 	case <-time.After(t.pause):
 	}
-	t.pause = min(2*t.pause, longestPause)
+	if t.pause = min(2*t.pause, longestPause); bus.InCluster(t.log.nc) {
+		t.pause = min(t.pause, longestClusterPause)
+	}
 	return true
 }
 

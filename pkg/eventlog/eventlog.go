@@ -99,6 +99,11 @@ const (
 	// firstPause and longestPause limit the pause between attempts, which doubles each time.
 	firstPause   = 20 * time.Millisecond
 	longestPause = time.Second
+	// longestClusterPause replaces longestPause in a cluster, where the pause adds to the time of an election.
+	longestClusterPause = 100 * time.Millisecond
+	// firstReadWait is how long a reader waits for the first message before it asks again in a cluster, because the
+	// request may have gone to a server that has failed. It doubles each time.
+	firstReadWait = 250 * time.Millisecond
 	// readWait limits how long a reader waits for the server's next message.
 	readWait = 10 * time.Second
 )
@@ -242,14 +247,16 @@ func (l *Log) SingleCopy(ctx context.Context) (bool, error) {
 
 // Workspaces returns the names of the workspaces that have a log, sorted.
 func (l *Log) Workspaces(ctx context.Context) ([]string, error) {
-	lister := l.js.StreamNames(ctx, jetstream.WithStreamListSubject("log.>"))
-	var names []string
-	for name := range lister.Name() {
-		if workspace, ok := strings.CutPrefix(name, streamPrefix); ok {
-			names = append(names, workspace)
+	names, err := bus.AwaitLeader(ctx, l.nc, func(ctx context.Context) (names []string, err error) {
+		lister := l.js.StreamNames(ctx, jetstream.WithStreamListSubject("log.>"))
+		for name := range lister.Name() {
+			if workspace, ok := strings.CutPrefix(name, streamPrefix); ok {
+				names = append(names, workspace)
+			}
 		}
-	}
-	if err := lister.Err(); err != nil {
+		return names, lister.Err()
+	})
+	if err != nil {
 		return nil, l.refusalOf("", err)
 	}
 	slices.Sort(names)
@@ -280,7 +287,7 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 	}
 	lasts := map[string]uint64{}
 	for _, workspace := range workspaces {
-		stream, err := l.js.Stream(ctx, Stream(workspace))
+		stream, err := l.stream(ctx, workspace)
 		if err != nil {
 			return nil, l.refusalOf(workspace, err)
 		}
@@ -313,7 +320,7 @@ func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
 	if !isName(workspace, maxWorkspace, "") {
 		return 0, malformed("workspace")
 	}
-	stream, err := l.js.Stream(ctx, Stream(workspace))
+	stream, err := l.stream(ctx, workspace)
 	if err != nil {
 		return 0, l.refusalOf(workspace, err)
 	}
@@ -325,6 +332,21 @@ func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
 		return 0, hole(workspace, state.Msgs, state.LastSeq)
 	}
 	return state.LastSeq, nil
+}
+
+// stream asks the leader of a workspace's stream for its state.
+func (l *Log) stream(ctx context.Context, workspace string) (jetstream.Stream, error) {
+	return bus.AwaitLeader(ctx, l.nc, func(ctx context.Context) (jetstream.Stream, error) {
+		stream, err := l.js.Stream(ctx, Stream(workspace))
+		if err != nil {
+			return nil, err
+		}
+		// During an election every server responds, with a state that may lack the last commits.
+		if info := stream.CachedInfo(); info.Config.Replicas > 1 && info.Cluster != nil && info.Cluster.Leader == "" {
+			return nil, &jetstream.APIError{Code: 503, ErrorCode: errNotAvailable, Description: "the stream has no leader"}
+		}
+		return stream, nil
+	})
 }
 
 // refusalOf converts an API error into a refusal.

@@ -120,6 +120,30 @@ func (l *Log) Read(ctx context.Context, workspace string, from, upTo uint64) ite
 	}
 }
 
+// After returns up to most commits that directly follow a sequence, with one request that needs no leader in a cluster. A
+// lagging server may omit the latest ones. It refuses a gap (CodeHole) and an unknown record (CodeUnknownEvent).
+func (l *Log) After(ctx context.Context, workspace string, after uint64, most int) (found []Recorded, err error) {
+	if !isName(workspace, maxWorkspace, "") {
+		return nil, malformed("workspace")
+	}
+	q := directGet{Seq: after + 1, Batch: most, MaxBytes: readBytes}
+	_, err = l.directGet(ctx, workspace, q, func(seq uint64, subject string, data []byte) error {
+		if next := q.Seq + uint64(len(found)); seq != next {
+			return hole(workspace, next, seq)
+		}
+		c, err := Decode(subject, data)
+		if err != nil {
+			return withSequence(seq, err)
+		}
+		found = append(found, Recorded{seq, c, data})
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return found, nil
+}
+
 // errStop means that the caller ended the iteration.
 var errStop = errors.New("eventlog: stop")
 
@@ -197,18 +221,14 @@ func (l *Log) directGetMessages(
 	if err != nil {
 		return false, fmt.Errorf("eventlog: %w", err)
 	}
-	answers, err := l.nc.SubscribeSync(l.nc.NewRespInbox())
-	if err != nil {
-		return false, l.refusalOf(workspace, err)
-	}
-	defer func() { _ = answers.Unsubscribe() }() // discards messages that are still on their way
-	if err := l.nc.PublishRequest(bus.LogAPI+".DIRECT.GET."+Stream(workspace), answers.Subject, question); err != nil {
-		return false, l.refusalOf(workspace, err)
-	}
 	ctx, cancel := context.WithTimeoutCause(ctx, readWait, errReadWait)
 	defer cancel()
-	for {
-		m, err := answers.NextMsgWithContext(ctx)
+	answers, m, err := l.beginRead(ctx, workspace, question)
+	if err != nil {
+		return false, err
+	}
+	defer func() { _ = answers.Unsubscribe() }() // discards messages that are still on their way
+	for ; ; m, err = answers.NextMsgWithContext(ctx) {
 		if err != nil {
 			return false, l.readError(ctx, workspace, err)
 		}
@@ -231,13 +251,41 @@ func (l *Log) directGetMessages(
 	}
 }
 
+// beginRead sends a direct get and returns its first response, with the subscription for the others. The caller
+// unsubscribes.
+func (l *Log) beginRead(ctx context.Context, workspace string, question []byte) (*nats.Subscription, *nats.Msg, error) {
+	for wait := firstReadWait; ; wait *= 2 {
+		answers, err := l.nc.SubscribeSync(l.nc.NewRespInbox())
+		if err != nil {
+			return nil, nil, l.refusalOf(workspace, err)
+		}
+		if err := l.nc.PublishRequest(bus.LogAPI+".DIRECT.GET."+Stream(workspace), answers.Subject, question); err != nil {
+			_ = answers.Unsubscribe()
+			return nil, nil, l.refusalOf(workspace, err)
+		}
+		attempt, cancel := ctx, func() {}
+		if bus.InCluster(l.nc) {
+			attempt, cancel = context.WithTimeout(ctx, wait)
+		}
+		first, err := answers.NextMsgWithContext(attempt)
+		cancel()
+		if err == nil {
+			return answers, first, nil
+		}
+		_ = answers.Unsubscribe()
+		if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
+			return nil, nil, l.readError(ctx, workspace, err)
+		}
+	}
+}
+
 var errReadWait = errors.New("the server fell silent")
 
 // readError returns the reason why a read ended early. "No responders" means that the stream does not exist or the
 // server is not ready.
 func (l *Log) readError(ctx context.Context, workspace string, err error) error {
 	if errors.Is(err, nats.ErrNoResponders) {
-		if _, e := l.js.Stream(ctx, Stream(workspace)); errors.Is(e, jetstream.ErrStreamNotFound) {
+		if _, e := l.stream(ctx, workspace); errors.Is(e, jetstream.ErrStreamNotFound) {
 			return decider.Refuse(CodeNoWorkspace, "workspace", workspace)
 		}
 	}
@@ -302,22 +350,25 @@ func (l *Log) getMessage(ctx context.Context, workspace string, question any) (*
 	}
 	ctx, cancel := context.WithTimeout(ctx, ackWait)
 	defer cancel()
-	r, err := l.nc.RequestWithContext(ctx, bus.LogAPI+".STREAM.MSG.GET."+Stream(workspace), q)
+	message, err := bus.AwaitLeader(ctx, l.nc, func(ctx context.Context) (*stored, error) {
+		r, err := l.nc.RequestWithContext(ctx, bus.LogAPI+".STREAM.MSG.GET."+Stream(workspace), q)
+		if err != nil {
+			return nil, err
+		}
+		var answer struct {
+			Error   *jetstream.APIError `json:"error"`
+			Message *stored             `json:"message"`
+		}
+		if err := json.Unmarshal(r.Data, &answer); err != nil {
+			return nil, err
+		}
+		if answer.Error != nil && answer.Error.ErrorCode != errNoMessage {
+			return nil, answer.Error
+		}
+		return answer.Message, nil
+	})
 	if err != nil {
 		return nil, l.refusalOf(workspace, err)
 	}
-	var answer struct {
-		Error   *jetstream.APIError `json:"error"`
-		Message *stored             `json:"message"`
-	}
-	if err := json.Unmarshal(r.Data, &answer); err != nil {
-		return nil, fmt.Errorf("eventlog: %w", err)
-	}
-	switch {
-	case answer.Error != nil && answer.Error.ErrorCode == errNoMessage:
-		return nil, nil
-	case answer.Error != nil:
-		return nil, l.refusalOf(workspace, answer.Error)
-	}
-	return answer.Message, nil
+	return message, nil
 }

@@ -342,3 +342,19 @@ func TestRead_StopsWhenContextIsCancelled(t *testing.T) {
 		t.Errorf("load: %v", err)
 	}
 }
+
+func TestAfter_ReturnsNextCommitsAndRefusesGap(t *testing.T) {
+	t.Parallel()
+	_, stream, log := damaged(t)
+	for after, want := range map[uint64]int{0: 4, 8: 2, 10: 0} {
+		found, err := log.After(t.Context(), "w", after, 4)
+		if err != nil || len(found) != want || want > 0 && found[0].Seq != after+1 {
+			t.Errorf("after %d: %d commits, %v, want %d", after, len(found), err, want)
+		}
+	}
+	if err := stream.DeleteMsg(t.Context(), 3); err != nil {
+		t.Fatal(err)
+	}
+	_, err := log.After(t.Context(), "w", 0, 4)
+	wantCode(t, err, eventlog.CodeHole)
+}

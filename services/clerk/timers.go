@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 )
 
@@ -135,7 +136,9 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 	t := &timers{js: js}
 	config := timersConfig
 	config.Replicas = max(1, replicas)
-	t.stream, err = js.CreateStream(ctx, config)
+	t.stream, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Stream, error) {
+		return js.CreateStream(ctx, config)
+	})
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) { // the stream exists with other settings
 		if t.stream, err = js.Stream(ctx, streamTimers); err == nil {
 			err = checkTimersConfig(t.stream.CachedInfo().Config)
@@ -144,13 +147,16 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 	if err != nil {
 		return nil, timersError(err)
 	}
-	t.due, err = t.stream.CreateOrUpdateConsumer(ctx, jetstream.ConsumerConfig{
+	due := jetstream.ConsumerConfig{
 		Durable:       consumerDue,
 		FilterSubject: subjectDue + ">",
 		AckPolicy:     jetstream.AckExplicitPolicy,
 		AckWait:       ackWait,
 		MaxDeliver:    -1,
 		MaxAckPending: maxAckPending,
+	}
+	t.due, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Consumer, error) {
+		return t.stream.CreateOrUpdateConsumer(ctx, due)
 	})
 	if err != nil {
 		return nil, timersError(err)
