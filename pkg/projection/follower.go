@@ -59,7 +59,8 @@ type follower struct {
 	in          *intake
 	consumer    jetstream.Consumer
 	reading     jetstream.ConsumeContext
-	fullBatches int // number of full batches in a row
+	fullBatches int  // number of full batches in a row
+	bypassed    bool // the last batch was read without the consumer
 }
 
 // open starts reading a workspace's log at the view's position.
@@ -80,7 +81,7 @@ func (f *follower) begin(ctx context.Context) error {
 	f.progress.advance(seq)
 	in := newIntake(f.ws, f.view.Batch, seq, commit)
 	f.in, f.consumer, f.reading = in, nil, nil
-	last, err := f.log.Last(ctx, f.ws)
+	last, err := f.last(ctx, seq)
 	switch {
 	case decider.CodeOf(err) == eventlog.CodeHole: // the server itself counts a gap
 		in.fail(err)
@@ -98,8 +99,9 @@ func (f *follower) begin(ctx context.Context) error {
 	if err != nil {
 		return unavailable(f.ws, err)
 	}
-	f.reading, err = f.consumer.Consume(in.receive, jetstream.PullMaxMessagesWithBytesLimit(ahead, aheadBytes),
-		jetstream.ConsumeErrHandler(func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(in, err) }))
+	f.reading, err = f.consumer.Consume(in.receive, append(f.clusterOptions(),
+		jetstream.PullMaxMessagesWithBytesLimit(ahead, aheadBytes),
+		jetstream.ConsumeErrHandler(func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(in, err) }))...)
 	if err != nil {
 		return unavailable(f.ws, err)
 	}
@@ -141,7 +143,7 @@ func (f *follower) Close() error { return nil }
 // run delivers batches until ctx ends or an error stops the view.
 func (f *follower) run(ctx context.Context, out chan<- *message.Message) error {
 	for {
-		commits, err := f.in.take(ctx)
+		commits, err := f.take(ctx)
 		f.adjustCache(len(commits) == f.view.Batch)
 		if err != nil {
 			if err = f.resume(ctx, err); err != nil {
