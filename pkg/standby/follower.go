@@ -50,7 +50,9 @@ func ID(root string) (id string, created bool, err error) {
 }
 
 // SaveID stores a new id.
-func SaveID(root, id string) error { return writeFile(filepath.Join(root, idFile), []byte(id+"\n")) }
+func SaveID(root, id string) error {
+	return writeFile(filepath.Join(root, idFile), []byte(id+"\n"), 0)
+}
 
 // Follower stores what the leader sends.
 type Follower struct {
@@ -221,7 +223,7 @@ func (r *receiver) store(m message) error {
 	case empty:
 		return r.settle(path)
 	case whole:
-		return writeFile(path, m.Data)
+		return writeFile(path, m.Data, m.At)
 	case gone:
 		return remove(path)
 	}
@@ -331,8 +333,9 @@ func remove(path string) error {
 	return nil
 }
 
-// writeFile replaces a small file. It is on disk when writeFile returns.
-func writeFile(path string, data []byte) error {
+// writeFile replaces a small file and gives it the time modified, in seconds since 1970. It is on disk when writeFile
+// returns.
+func writeFile(path string, data []byte, modified int64) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
@@ -344,8 +347,7 @@ func writeFile(path string, data []byte) error {
 		return err
 	}
 	_, err = f.Write(data)
-	// The time could reveal who answered.
-	err = errors.Join(err, os.Chtimes(f.Name(), time.Unix(0, 0), time.Unix(0, 0)))
+	err = errors.Join(err, os.Chtimes(f.Name(), time.Unix(0, 0), time.Unix(modified, 0)))
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
 	}

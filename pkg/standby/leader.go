@@ -102,7 +102,15 @@ func (l *Leader) File(path string) error {
 	if err != nil {
 		return fmt.Errorf("standby: %w", err)
 	}
-	return l.confirm(message{Kind: whole, File: l.relative(path), Data: data})
+	m := message{Kind: whole, File: l.relative(path), Data: data}
+	if m.File == kekFile { // its time says when it must be replaced; that of other files could reveal who answered
+		info, err := os.Stat(path)
+		if err != nil {
+			return fmt.Errorf("standby: %w", err)
+		}
+		m.At = info.ModTime().Unix()
+	}
+	return l.confirm(m)
 }
 
 func (l *Leader) relative(path string) string {

@@ -21,6 +21,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"tavolo/pkg/bus"
 )
 
 const (
@@ -36,14 +38,11 @@ const (
 	// hears from it.
 	renewalGrace = 3 * time.Second
 	// renewalRetry is the pause after a failed renewal.
-	renewalRetry = 200 * time.Millisecond
-	// pollInterval is how often the standby reads the lease. If it misses the last renewal before an election, it has to
-	// wait for another takeoverAfter.
+	renewalRetry = 100 * time.Millisecond
+	// pollInterval is how often the standby reads the lease.
 	pollInterval = 100 * time.Millisecond
 	// requestTimeout limits one request to JetStream. During an election there is no response.
 	requestTimeout = 900 * time.Millisecond
-	// readTimeout is shorter, so that the standby soon notices the end of an election.
-	readTimeout = 500 * time.Millisecond
 )
 
 // ErrLost means that another machine leads, or that this one can no longer prove that it does.
@@ -58,6 +57,29 @@ type state struct {
 	Copy string `json:"copy,omitempty"`
 	// Released: the leader has stopped.
 	Released bool `json:"released,omitempty"`
+	// Begun is the uptime of the leader's process when it began this write. Earlier versions leave it out.
+	Begun time.Duration `json:"begun,omitempty"`
+}
+
+// sighting is a lease that the standby has read.
+type sighting struct {
+	state
+	seq uint64
+	at  time.Time // of the first read; the write had begun by then
+}
+
+// begunBy returns the latest time at which the write of s can have begun, given the sighting before it.
+//
+// A renewal just before the leader's machine failed often becomes readable only after an election. The leader's own
+// interval between the two writes shows that it is older, so that the election and the expiry of the lease overlap.
+func (s sighting) begunBy(before sighting) time.Time {
+	if s.Term != before.Term || s.seq != before.seq+1 || before.Begun == 0 {
+		return s.at
+	}
+	if earlier := before.at.Add(s.Begun - before.Begun); earlier.Before(s.at) {
+		return earlier
+	}
+	return s.at
 }
 
 // Lease is held by the machine that leads.
@@ -69,6 +91,8 @@ type Lease struct {
 	mu    sync.Mutex // guards the fields below; held during a write
 	state state
 	seq   uint64
+
+	inherited bool
 
 	until atomic.Int64 // how long the lease is valid, as uptime
 	lost  chan struct{}
@@ -122,10 +146,9 @@ type Candidate struct {
 // Acquire waits until this machine may lead.
 func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 	l := &Lease{logger: c.Logger, lost: make(chan struct{})}
-	var seen state
-	var seq uint64
-	var since time.Time
-	begun, known, reported, interrupted := false, false, false, false
+	var seen sighting
+	var since time.Time // the write of the lease had begun by then
+	begun, reported, interrupted := false, false, false
 	for ; ; sleep(ctx, pollInterval) {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
@@ -139,30 +162,36 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			}
 		}
 		now := time.Now() // the lease may be renewed after the response
-		last, at, err := read(ctx, l.stream)
+		last, seq, err := l.read(ctx)
 		if err != nil {
 			c.Logger.Debug("standby: the lease cannot be read", "error", err)
 			interrupted = true
 			continue
 		}
 		if !begun {
-			if err := c.Begin(at > 0 && last.Leader != c.ID); err != nil {
+			if err := c.Begin(seq > 0 && last.Leader != c.ID); err != nil {
 				return nil, err
 			}
 			begun = true
 		}
-		if !known || at != seq {
-			known, seen, seq, since = true, last, at, time.Now() // the renewal had begun by now
+		if seen.at.IsZero() || seq != seen.seq {
+			before := seen
+			seen = sighting{last, seq, time.Now()}
+			if since = seen.at; interrupted && c.Silent() {
+				since = seen.begunBy(before)
+			}
 		}
 		if earliest := now.Add(renewalGrace - takeoverAfter); interrupted && since.Before(earliest) && !c.Silent() {
 			since = earliest
 		}
 		interrupted = false
 		old := now.Sub(since) >= takeoverAfter
+		inherited := false
 		switch {
 		case seq == 0, seen.Leader == c.ID: // the lock of the folder keeps a second process of this machine out
 		case c.TakeOver:
 		case seen.Copy == c.ID && (seen.Released || old):
+			inherited = true
 		default:
 			if old && !reported {
 				reported = true
@@ -171,11 +200,10 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			continue
 		}
 		c.Prepare()
-		next := state{Leader: c.ID, Term: rand.Text()}
-		published := uptime()
+		next := state{Leader: c.ID, Term: rand.Text(), Begun: uptime()}
 		if l.seq, err = l.publish(ctx, next, seq); err == nil {
-			l.state = next
-			l.until.Store(int64(published + leaseTTL))
+			l.state, l.inherited = next, inherited
+			l.until.Store(int64(next.Begun + leaseTTL))
 			running, stop := context.WithCancel(context.Background())
 			l.stop = stop
 			go l.renew(running)
@@ -183,7 +211,6 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			return l, nil
 		}
 		c.Logger.Debug("standby: the lease was not acquired", "error", err)
-		known = false
 		c.Resume()
 	}
 }
@@ -196,10 +223,12 @@ func sleep(ctx context.Context, d time.Duration) {
 }
 
 // read returns the lease and its sequence, 0 if there is none yet.
-func read(ctx context.Context, s jetstream.Stream) (last state, seq uint64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+func (l *Lease) read(ctx context.Context) (last state, seq uint64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	m, err := s.GetLastMsgForSubject(ctx, subject)
+	m, err := bus.AwaitLeader(ctx, l.js.Conn(), func(ctx context.Context) (*jetstream.RawStreamMsg, error) {
+		return l.stream.GetLastMsgForSubject(ctx, subject)
+	})
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return last, 0, nil
 	}
@@ -217,7 +246,7 @@ func (l *Lease) publish(ctx context.Context, next state, seq uint64) (uint64, er
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	ack, err := l.js.Publish(ctx, subject, data, jetstream.WithExpectLastSequencePerSubject(seq))
+	ack, err := l.js.Publish(ctx, subject, data, jetstream.WithExpectLastSequencePerSubject(seq), jetstream.WithRetryAttempts(0))
 	if err != nil {
 		return 0, err
 	}
@@ -229,13 +258,13 @@ func (l *Lease) publish(ctx context.Context, next state, seq uint64) (uint64, er
 func (l *Lease) write(ctx context.Context, change func(*state)) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	begun := uptime()
 	next := l.state
+	next.Begun = uptime()
 	change(&next)
 	seq, err := l.publish(ctx, next, l.seq)
 	var refused *jetstream.APIError
 	if errors.As(err, &refused) && refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence {
-		last, at, readErr := read(ctx, l.stream)
+		last, at, readErr := l.read(ctx)
 		if readErr != nil {
 			return readErr
 		}
@@ -246,14 +275,14 @@ func (l *Lease) write(ctx context.Context, change func(*state)) error {
 		l.state, l.seq = last, at // an earlier write succeeded without a response
 		next = last
 		change(&next)
-		begun = uptime()
+		next.Begun = uptime()
 		seq, err = l.publish(ctx, next, l.seq)
 	}
 	if err != nil {
 		return err
 	}
 	l.state, l.seq = next, seq
-	l.until.Store(int64(begun + leaseTTL))
+	l.until.Store(int64(next.Begun + leaseTTL))
 	return nil
 }
 
@@ -285,6 +314,9 @@ func (l *Lease) Valid() error {
 	}
 	return nil
 }
+
+// Inherited reports whether this machine took over from the other one, with a complete copy.
+func (l *Lease) Inherited() bool { return l.inherited }
 
 // setCopy records which machine has a complete copy. It returns an error unless the lease certainly says so.
 func (l *Lease) setCopy(ctx context.Context, id string) error {

@@ -39,6 +39,7 @@ type message struct {
 	Kind kind
 	// File is relative to the data folder.
 	File string
+	// At is the offset of a logPart, and the time of a whole file in seconds since 1970.
 	At   int64
 	Data []byte
 }

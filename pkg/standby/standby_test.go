@@ -235,6 +235,10 @@ func TestStandby_DestroysDeletedKeys(t *testing.T) {
 	if !contains(t, b.root, "secret-of-march") || contains(t, b.root, "secret-of-january") {
 		t.Error("the standby does not have the same KEKs")
 	}
+	// With an older time the standby would replace the KEK at each takeover.
+	if info, err := os.Stat(filepath.Join(b.root, "keys", "kek")); err != nil || time.Since(info.ModTime()) > time.Hour {
+		t.Errorf("the copy of the KEK has lost its time: %v", err)
+	}
 	write(t, kek, "the next one")
 	if err := errors.Join(os.Remove(retired), a.leader.File(kek), a.leader.File(retired)); err != nil {
 		t.Fatal(err)

@@ -77,6 +77,8 @@ type Options struct {
 	Replicas int
 	// Blind allows opening blind votes. Those that are open go on without it.
 	Blind bool
+	// TakenOver says that the service ran on another machine until now. Start then waits only for the stream of ballots.
+	TakenOver bool
 }
 
 type Service struct {
@@ -122,13 +124,15 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 		return nil, err
 	}
 	s.folds.log = s.log
-	if s.urn, err = openBallotStream(ctx, o.Box, o.Replicas); err != nil {
+	if s.urn, err = openBallotStream(ctx, o); err != nil {
 		return nil, err
 	}
 	if s.keys, err = openKeys(o.Dir, o.KEK, o.Mirror); err != nil {
 		return nil, err
 	}
-	if err := s.reconcileAll(ctx); err != nil {
+	if o.TakenOver { // one department whose log has no leader yet would delay all others
+		s.wake()
+	} else if err := s.reconcileAll(ctx); err != nil {
 		s.logger.Warn("ballots: a vote that was being closed waits for the log; it is tried again", "error", err)
 	}
 	if err := s.sweep(ctx); err != nil {

@@ -12,10 +12,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -36,6 +36,12 @@ const (
 	errCodeNewerMessage = jetstream.JSErrCodeStreamWrongLastSequence
 	// attempts is how often a ballot is written when other writers win the race.
 	attempts = 20
+	// errCodeInProgress is a cluster's error code while an earlier write to the box is not yet stored.
+	errCodeInProgress = 10164
+	// clusterAckWait is how long a write waits for its acknowledgement in a cluster, whose leader may have failed.
+	clusterAckWait = 2 * time.Second
+	// clusterRetryPause is the pause before a write that a cluster did not acknowledge is repeated.
+	clusterRetryPause = 100 * time.Millisecond
 )
 
 type ballotStream struct {
@@ -43,14 +49,22 @@ type ballotStream struct {
 	stream jetstream.Stream
 }
 
-func openBallotStream(ctx context.Context, nc *nats.Conn, replicas int) (*ballotStream, error) {
-	js, err := jetstream.New(nc)
+func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
+	js, err := jetstream.New(o.Box)
 	if err != nil {
 		return nil, fmt.Errorf("ballots: %w", err)
 	}
+	if o.TakenOver { // the other machine has checked the settings, which would need the leader of the whole cluster
+		s, err := bus.AwaitLeader(ctx, o.Box, func(ctx context.Context) (jetstream.Stream, error) {
+			return js.Stream(ctx, stream)
+		})
+		if err == nil {
+			return &ballotStream{js, s}, nil
+		}
+	}
 	// Direct get is off: on a cluster, another replica may not have the last ballot yet.
 	config := jetstream.StreamConfig{
-		Name: stream, Subjects: []string{"box.>"}, Storage: jetstream.FileStorage, Replicas: max(1, replicas),
+		Name: stream, Subjects: []string{"box.>"}, Storage: jetstream.FileStorage, Replicas: max(1, o.Replicas),
 		MaxMsgsPerSubject: 1, Discard: jetstream.DiscardOld, DenyDelete: true,
 	}
 	s, err := js.CreateStream(ctx, config)
@@ -67,6 +81,38 @@ func openBallotStream(ctx context.Context, nc *nats.Conn, replicas int) (*ballot
 	return &ballotStream{js, s}, nil
 }
 
+// next returns the first message of the subjects from a sequence on.
+func (u *ballotStream) next(ctx context.Context, from uint64, subjects string) (*jetstream.RawStreamMsg, error) {
+	return bus.AwaitLeader(ctx, u.js.Conn(), func(ctx context.Context) (*jetstream.RawStreamMsg, error) {
+		return u.stream.GetMsg(ctx, from, jetstream.WithGetMsgSubject(subjects))
+	})
+}
+
+// publish writes a message with a guard. In a cluster it repeats the write until a leader acknowledges or rejects it. If
+// an earlier attempt was stored without an acknowledgement, the guard makes the result a conflict.
+func (u *ballotStream) publish(
+	ctx context.Context, subject string, data []byte, guard jetstream.PublishOpt,
+) (*jetstream.PubAck, error) {
+	if !bus.InCluster(u.js.Conn()) {
+		return u.js.Publish(ctx, subject, data, guard)
+	}
+	for {
+		attempt, cancel := context.WithTimeout(ctx, clusterAckWait)
+		ack, err := u.js.Publish(attempt, subject, data, guard, jetstream.WithRetryAttempts(0))
+		cancel()
+		var api *jetstream.APIError
+		inProgress := errors.As(err, &api) && api.ErrorCode == errCodeInProgress
+		if !inProgress && !bus.Leaderless(err) && !errors.Is(err, context.DeadlineExceeded) {
+			return ack, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(clusterRetryPause):
+		}
+	}
+}
+
 // purge deletes the ballots of a finished vote but never deletes the close marker. Without the marker, a process
 // that has missed the end would see an empty box and accept a ballot that is never counted.
 func (u *ballotStream) purge(ctx context.Context, box string) error {
@@ -78,7 +124,7 @@ func (u *ballotStream) purge(ctx context.Context, box string) error {
 
 // mark writes the close marker unless there is one already.
 func (u *ballotStream) mark(ctx context.Context, box string, closing []byte) error {
-	_, err := u.js.Publish(ctx, "box."+box+".close", closing, jetstream.WithExpectLastSequencePerSubject(0))
+	_, err := u.publish(ctx, "box."+box+".close", closing, jetstream.WithExpectLastSequencePerSubject(0))
 	if err != nil && !isConflict(err) {
 		return fmt.Errorf("ballots: %w", err)
 	}
@@ -87,7 +133,9 @@ func (u *ballotStream) mark(ctx context.Context, box string, closing []byte) err
 
 // boxes returns the ids of all boxes that contain ballots.
 func (u *ballotStream) boxes(ctx context.Context) (ids []string, err error) {
-	info, err := u.stream.Info(ctx, jetstream.WithSubjectFilter("box.*.b.*"))
+	info, err := bus.AwaitLeader(ctx, u.js.Conn(), func(ctx context.Context) (*jetstream.StreamInfo, error) {
+		return u.stream.Info(ctx, jetstream.WithSubjectFilter("box.*.b.*"))
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -120,16 +168,28 @@ type box struct {
 	closing *commandv1.Command // nil while the box accepts ballots
 }
 
-func newBox(u *ballotStream, v *voteKey, size int) *box { return &box{urn: u, vote: v, size: size} }
+func newBox(u *ballotStream, v *voteKey, size int) *box {
+	return &box{urn: u, vote: v, size: size, papers: map[string]*ballotsv1.Paper{}}
+}
 
 func (b *box) allSubjects() string  { return "box." + b.vote.box + ".>" }
 func (b *box) closeSubject() string { return "box." + b.vote.box + ".close" }
 
 // read reads all messages and passes each decrypted ballot to each. The caller must hold b.mu.
 func (b *box) read(ctx context.Context, each func(*ballotsv1.Paper)) error {
+	b.reset()
+	return b.readNewer(ctx, each)
+}
+
+// reset forgets what was read. The caller must hold b.mu.
+func (b *box) reset() {
 	b.loaded, b.last, b.papers, b.closing = false, 0, map[string]*ballotsv1.Paper{}, nil
-	for next := uint64(1); ; next = b.last + 1 {
-		m, err := b.urn.stream.GetMsg(ctx, next, jetstream.WithGetMsgSubject(b.allSubjects()))
+}
+
+// readNewer continues after the last message that was read. The caller must hold b.mu.
+func (b *box) readNewer(ctx context.Context, each func(*ballotsv1.Paper)) error {
+	for {
+		m, err := b.urn.next(ctx, b.last+1, b.allSubjects())
 		if errors.Is(err, jetstream.ErrMsgNotFound) {
 			b.loaded = true
 			return nil
@@ -137,12 +197,12 @@ func (b *box) read(ctx context.Context, each func(*ballotsv1.Paper)) error {
 		if err != nil {
 			return fmt.Errorf("ballots: %w", err)
 		}
-		b.last = m.Sequence
 		if m.Subject == b.closeSubject() {
-			b.closing = &commandv1.Command{}
-			if err := proto.Unmarshal(m.Data, b.closing); err != nil {
+			closing := &commandv1.Command{}
+			if err := proto.Unmarshal(m.Data, closing); err != nil {
 				return fmt.Errorf("ballots: %w", err)
 			}
+			b.last, b.closing = m.Sequence, closing
 			continue
 		}
 		p, err := b.vote.secret.open(m.Data)
@@ -150,7 +210,7 @@ func (b *box) read(ctx context.Context, each func(*ballotsv1.Paper)) error {
 			return fmt.Errorf("ballots: %w", err)
 		}
 		each(p)
-		b.papers[p.Participant] = withoutChoice(p)
+		b.last, b.papers[p.Participant] = m.Sequence, withoutChoice(p)
 	}
 }
 
@@ -159,12 +219,13 @@ func withoutChoice(p *ballotsv1.Paper) *ballotsv1.Paper {
 	return &ballotsv1.Paper{Participant: p.Participant, InPerson: p.InPerson, Receipt: p.Receipt, Replaced: p.Replaced, Code: p.Code}
 }
 
-// load reads the box unless its state is current. The caller must hold b.mu.
+// load reads the box unless its state is current. It continues an interrupted read: after a takeover many requests wait
+// for the box, and each may have too little time left to read all of it. The caller must hold b.mu.
 func (b *box) load(ctx context.Context) error {
 	if b.loaded {
 		return nil
 	}
-	return b.read(ctx, func(*ballotsv1.Paper) {})
+	return b.readNewer(ctx, func(*ballotsv1.Paper) {})
 }
 
 // holds reports whether the participant's current or an earlier ballot has this receipt. The caller must hold b.mu.
@@ -234,7 +295,7 @@ func (b *box) put(ctx context.Context, p *ballotsv1.Paper) error {
 		if err != nil {
 			return err
 		}
-		ack, err := b.urn.js.Publish(
+		ack, err := b.urn.publish(
 			ctx, "box."+b.vote.box+".b."+b.vote.secret.ballotKey(p.Participant), sealed,
 			jetstream.WithExpectLastSequenceForSubject(b.last, b.allSubjects()),
 		)
@@ -247,6 +308,7 @@ func (b *box) put(ctx context.Context, p *ballotsv1.Paper) error {
 		if !isConflict(err) {
 			return fmt.Errorf("ballots: %w", err)
 		}
+		b.reset() // the stream may also have lost messages
 	}
 	return decider.Refuse("eventlog/conflict")
 }

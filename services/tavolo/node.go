@@ -169,17 +169,24 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 		h.stop(func() error { h.server.Shutdown(); return nil })
 		h.connect, h.issuer = h.server.Connect, h.server.Password(bus.Issuer)
 	}
-	for _, service := range []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway} {
+	order := []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway}
+	checkAfter := bus.People // the keys are open, and nothing writes the log yet
+	if p.takenOver() {
+		// The lease proves that the keys are complete. The check waits for the log of every department, and a vote must not.
+		order, checkAfter = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds}, bus.Views
+	}
+	for _, service := range order {
 		if slices.Contains(p.Services, service) {
 			if service == bus.Ballots && p.NATS != "" && p.Secrets[bus.Box] == "" {
 				p.Logger.Info("serve: secret votes cannot be held: the outside server was set up before there were any; tavolo nats-config makes what it needs")
-				continue
-			}
-			if err := h.start(ctx, service, p); err != nil {
+			} else if err := h.start(ctx, service, p); err != nil {
 				return h, fmt.Errorf("%s: %w", service, err)
 			}
 		}
-		if service == bus.People && !p.Temporary { // the keys are open, and nothing writes the log yet
+		if service == checkAfter && !p.Temporary {
+			if p.leadership != nil {
+				p.leadership.awaitStreams(ctx, p.Logger)
+			}
 			if err := h.checkLogAndKeys(ctx, p); err != nil {
 				return h, err
 			}
@@ -281,7 +288,7 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 		s, err := ballots.Start(ctx, ballots.Options{
 			Conn: nc, Box: box, Dir: filepath.Join(p.Dir, datadir.BallotsFolder),
 			AnswersDir: filepath.Join(p.Dir, datadir.AnswersFolder), KEK: kek, Clock: p.Clock, Version: version,
-			Logger: p.Logger, Replicas: p.replicas(), Mirror: mirror, Blind: p.BlindVotes,
+			Logger: p.Logger, Replicas: p.replicas(), Mirror: mirror, Blind: p.BlindVotes, TakenOver: p.takenOver(),
 		})
 		if err != nil {
 			return err
@@ -396,7 +403,8 @@ func (h *node) checkLogAndKeys(ctx context.Context, p nodeOptions) error {
 	if p.NATS != "" {
 		path = filepath.Join(h.dir, datadir.OutsideFile)
 		h.previousManifest = datadir.ReadManifest(path)
-		if err := checkOutsideLog(ctx, lasts, h.previousManifest, p.Accept); err != nil {
+		// A cluster leaves a log out of its list while it elects a leader for it.
+		if err := checkOutsideLog(ctx, log.LastsByName, h.previousManifest, p.Accept); err != nil {
 			return err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -58,6 +59,19 @@ func (l *leadership) connect(p nodeOptions) func(service string) (*nats.Conn, er
 	}
 }
 
+// takenOver reports whether the services ran on the other machine until now, and this one has a complete copy.
+func (p nodeOptions) takenOver() bool { return p.leadership != nil && p.leadership.lease.Inherited() }
+
+// awaitStreams waits for the elections that the services which have not started yet depend on.
+func (l *leadership) awaitStreams(ctx context.Context, logger *slog.Logger) {
+	if l.lease.Inherited() {
+		logger.Info("serve: voting goes on; deadlines and feeds follow when every department's log has a leader")
+	}
+	standby.AwaitStreams(ctx, l.dialed[bus.Reader], map[string]*nats.Conn{
+		"BOX": l.dialed[bus.Box], "TIMERS": l.dialed[bus.Clerk],
+	})
+}
+
 func (o standbyOptions) check(p nodeOptions) error {
 	if o.Peer == "" {
 		return nil
@@ -88,9 +102,6 @@ func (c *serveCmd) serveWithStandby(ctx context.Context, t *terminal, p nodeOpti
 		return err
 	}
 	p.leadership = led
-	standby.AwaitStreams(ctx, led.dialed[bus.Reader], map[string]*nats.Conn{
-		"BOX": led.dialed[bus.Box], "TIMERS": led.dialed[bus.Clerk],
-	})
 	h, err := startNode(ctx, p)
 	switch {
 	case err == nil:
