@@ -131,13 +131,7 @@ func checkState(answer []byte) (servers, offline int, err error) {
 			Config struct {
 				SyncAlways bool `json:"sync_always"`
 			} `json:"config"`
-			Meta struct {
-				Size     int `json:"cluster_size"`
-				Replicas []struct {
-					Offline bool          `json:"offline"`
-					Active  time.Duration `json:"active"` // since the leader last heard from it
-				} `json:"replicas"`
-			} `json:"meta_cluster"`
+			Meta clusterState `json:"meta_cluster"`
 		} `json:"data"`
 	}
 	if err := json.Unmarshal(answer, &state); err != nil {
@@ -151,7 +145,7 @@ func checkState(answer []byte) (servers, offline int, err error) {
 			decider.Refuse("bus/sync-off"))
 	}
 	for _, r := range state.Data.Meta.Replicas {
-		if r.Offline || r.Active > awayAfter {
+		if r.away() {
 			offline++
 		}
 	}

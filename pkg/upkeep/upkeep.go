@@ -44,6 +44,8 @@ type State struct {
 	Pages float64
 	// SingleCopy reports that a cluster stores a part of the record on only one of its servers.
 	SingleCopy bool
+	// ServerAway reports that a server of the cluster does not respond or is behind, so that no other one may fail.
+	ServerAway bool
 	Standby    Standby
 }
 
@@ -152,6 +154,9 @@ func (s State) Matters() []Matter {
 	}
 	if s.SingleCopy {
 		all = append(all, Matter{"copies", true, decider.Refuse("upkeep/single-copy")})
+	}
+	if s.ServerAway {
+		all = append(all, Matter{"copies", true, decider.Refuse("upkeep/server-away")})
 	}
 	if s.Standby.Complete {
 		all = append(all, fine("standby", "upkeep/standby"))

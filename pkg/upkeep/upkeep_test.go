@@ -63,12 +63,13 @@ func TestTodo_ReportsProblems(t *testing.T) {
 		"a department that is silent": {func(s *upkeep.State) {
 			s.Witness = upkeep.Witness{Kept: 3, Oldest: now.Add(-90 * day)}
 		}, []string{"upkeep/witness-silent"}},
-		"records that go on":      {func(s *upkeep.State) { s.Witness = upkeep.Witness{Kept: 3, Oldest: now} }, nil},
-		"many open pages":         {func(s *upkeep.State) { s.Pages = 0.85 }, []string{"upkeep/pages-many"}},
-		"a cluster with one copy": {func(s *upkeep.State) { s.SingleCopy = true }, []string{"upkeep/single-copy"}},
-		"a standby that is away":  {func(s *upkeep.State) { s.Standby.Set = true }, []string{"upkeep/standby-away"}},
-		"a complete standby":      {func(s *upkeep.State) { s.Standby = upkeep.Standby{Set: true, Complete: true} }, nil},
-		"no certificate":          {func(s *upkeep.State) { s.Certificate = time.Time{} }, nil},
+		"records that go on":              {func(s *upkeep.State) { s.Witness = upkeep.Witness{Kept: 3, Oldest: now} }, nil},
+		"many open pages":                 {func(s *upkeep.State) { s.Pages = 0.85 }, []string{"upkeep/pages-many"}},
+		"a server of the cluster is away": {func(s *upkeep.State) { s.ServerAway = true }, []string{"upkeep/server-away"}},
+		"a cluster with one copy":         {func(s *upkeep.State) { s.SingleCopy = true }, []string{"upkeep/single-copy"}},
+		"a standby that is away":          {func(s *upkeep.State) { s.Standby.Set = true }, []string{"upkeep/standby-away"}},
+		"a complete standby":              {func(s *upkeep.State) { s.Standby = upkeep.Standby{Set: true, Complete: true} }, nil},
+		"no certificate":                  {func(s *upkeep.State) { s.Certificate = time.Time{} }, nil},
 	} {
 		s := well()
 		c.change(&s)

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/eventlog"
@@ -34,8 +36,8 @@ const (
 	freeSpaceInterval = time.Hour
 	// copiesInterval is how often the program checks on how many servers of a cluster the record is.
 	copiesInterval = time.Minute
-	// standbyStateTimeout limits how long a page of the operator waits for the state of the standby.
-	standbyStateTimeout = time.Second
+	// machinesTimeout limits how long a page of the operator waits for the state of the standby, and of the cluster.
+	machinesTimeout = time.Second
 )
 
 // writeTimeNote records when a backup or a drill succeeded. A note by root gets the owner of the folder, so that Tavolo
@@ -78,9 +80,9 @@ func (h *node) upkeep(p nodeOptions) func() upkeep.State {
 		h.runPeriodically(freeSpaceInterval, h.noteFreeSpace)
 	}
 	var singleCopy atomic.Bool
-	standby := func() upkeep.Standby { return upkeep.Standby{} }
+	var operator *nats.Conn // nil: no other machines to ask
 	if p.NATS != "" {
-		standby = h.standbyState()
+		operator, _ = h.dial(bus.Operator)
 		h.runPeriodically(copiesInterval, func() { singleCopy.Store(h.hasSingleCopy()) })
 	}
 	ends := certificateEnds(p.TLSCert)
@@ -88,7 +90,9 @@ func (h *node) upkeep(p nodeOptions) func() upkeep.State {
 		s := upkeep.State{
 			At: time.Now(), Backup: readTimeNote(h.dir, backupNote), Drill: readTimeNote(h.dir, drillNote),
 			BackupFailed: readTimeNote(h.dir, backupFailedNote), Certificate: ends, SingleCopy: singleCopy.Load(),
-			Standby: standby(),
+		}
+		if operator != nil {
+			s.Standby, s.ServerAway = standbyState(operator), serverAway(operator)
 		}
 		// Written once, at the first start.
 		if info, err := os.Stat(filepath.Join(h.dir, datadir.KeysFolder, "kek")); err == nil {
@@ -116,22 +120,22 @@ func (h *node) upkeep(p nodeOptions) func() upkeep.State {
 	return state
 }
 
-// standbyState returns a function that asks the services that run once whether their standby has everything. Without a
-// standby, or while they are unavailable, they do not respond.
-func (h *node) standbyState() func() upkeep.Standby {
-	nc, err := h.dial(bus.Operator)
-	if err != nil {
-		return func() upkeep.Standby { return upkeep.Standby{} }
+// standbyState asks the services that run once whether their standby has everything. Without a standby, or while they are
+// unavailable, they do not respond.
+func standbyState(nc *nats.Conn) upkeep.Standby {
+	ctx, cancel := context.WithTimeout(context.Background(), machinesTimeout)
+	defer cancel()
+	var state peoplev1.StandbyResponse
+	if err := bus.Request(ctx, nc, "people.standby", &peoplev1.StandbyRequest{}, &state); err != nil {
+		return upkeep.Standby{}
 	}
-	return func() upkeep.Standby {
-		ctx, cancel := context.WithTimeout(context.Background(), standbyStateTimeout)
-		defer cancel()
-		var state peoplev1.StandbyResponse
-		if err := bus.Request(ctx, nc, "people.standby", &peoplev1.StandbyRequest{}, &state); err != nil {
-			return upkeep.Standby{}
-		}
-		return upkeep.Standby{Set: true, Complete: state.Complete}
-	}
+	return upkeep.Standby{Set: true, Complete: state.Complete}
+}
+
+func serverAway(nc *nats.Conn) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), machinesTimeout)
+	defer cancel()
+	return !bus.ClusterComplete(ctx, nc)
 }
 
 // hasSingleCopy reports whether a cluster has the record on one server only. An error counts as no: the ledger reports

@@ -1,0 +1,73 @@
+package bus
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats.go"
+)
+
+// clusterState is what the leader of a cluster knows about the other servers.
+type clusterState struct {
+	Size     int           `json:"cluster_size"`
+	Leader   string        `json:"leader"`
+	Replicas []serverTrack `json:"replicas"`
+}
+
+// serverTrack is what the leader of a cluster knows about one server.
+type serverTrack struct {
+	Current bool          `json:"current"`
+	Offline bool          `json:"offline"`
+	Active  time.Duration `json:"active"` // since the leader last heard from it
+}
+
+func (s serverTrack) away() bool { return s.Offline || s.Active > awayAfter }
+
+var errIncomplete = errors.New("bus: a server of the cluster is away or behind")
+
+// ClusterComplete reports whether a cluster can bear the failure of a server: it has a leader, and all other servers
+// follow it. It asks until that holds or ctx ends, so ctx needs a deadline. A single server counts as complete. The
+// query needs the grant of the ledger or the operator.
+func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
+	if !InCluster(nc) {
+		return true
+	}
+	_, err := repeat(ctx, leaderPatience, func(error) bool { return true }, func(ctx context.Context) (struct{}, error) {
+		state, err := askClusterLeader(ctx, nc)
+		if err == nil && slices.ContainsFunc(state.Replicas, func(s serverTrack) bool { return s.away() || !s.Current }) {
+			err = errIncomplete
+		}
+		return struct{}{}, err
+	})
+	return err == nil
+}
+
+// askClusterLeader asks all servers for their state and returns that of the leader.
+func askClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error) {
+	sub, err := nc.SubscribeSync(nc.NewRespInbox())
+	if err != nil {
+		return clusterState{}, err
+	}
+	defer func() { _ = sub.Unsubscribe() }()
+	if err := nc.PublishRequest(serverState, sub.Subject, nil); err != nil {
+		return clusterState{}, err
+	}
+	for {
+		m, err := sub.NextMsgWithContext(ctx)
+		if err != nil {
+			return clusterState{}, err
+		}
+		var response struct {
+			Server struct{ Name string }
+			Data   struct {
+				Meta clusterState `json:"meta_cluster"`
+			}
+		}
+		if err := json.Unmarshal(m.Data, &response); err != nil || response.Data.Meta.Leader == response.Server.Name {
+			return response.Data.Meta, err
+		}
+	}
+}
