@@ -174,7 +174,7 @@ function keeper(): Kept {
   }
 }
 
-const prefix = "tavolo-outbox:", retryEvery = 5_000; // milliseconds between tries while something waits, on average
+const prefix = "tavolo-outbox:", retryEvery = 2_000; // milliseconds between tries while something waits, on average
 const boxes = new Map<string, Outbox>();
 
 // outbox gives the box of the person who is at this device.
