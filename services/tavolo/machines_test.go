@@ -261,7 +261,8 @@ type site struct {
 	t        *testing.T
 	dir      string
 	machines []*machine
-	address  *wire // what phones connect to
+	address  *wire  // what phones connect to
+	nats     string // address of one NATS server
 	ended    chan struct{}
 }
 
@@ -319,6 +320,7 @@ func startSite(t *testing.T) *site {
 		a.wires, b.wires = append(a.wires, w), append(b.wires, w)
 		return w
 	}
+	s.nats = "tls://" + fixed(0)
 	standbys := []string{fixed(3), fixed(4)}
 	s.address = newWire(t, "")
 	for i, m := range s.machines {
@@ -503,14 +505,19 @@ func (s *site) untilComplete() {
 			return status == http.StatusOK
 		})
 	}
-	s.until("the standby has a complete copy", time.Minute, func() bool {
-		for _, m := range s.machines[:2] {
-			if body, status := get(s.operator(m), s.url()+"/status"); status == http.StatusOK && strings.Contains(body, "can take over") {
-				return true
-			}
-		}
-		return false
+	s.until("the standby has a complete copy, and all servers follow", 2*time.Minute, func() bool {
+		page := s.status(s.machines[0])
+		return strings.Contains(page, "can take over") && !strings.Contains(page, serverAwayText)
 	})
+}
+
+// serverAwayText is how /status begins to report a NATS server that is away.
+const serverAwayText = "A NATS server of the cluster does not respond"
+
+// status returns the page /status of a machine's gateway.
+func (s *site) status(m *machine) string {
+	page, _ := get(s.operator(m), s.url()+"/status")
+	return page
 }
 
 func (s *site) showLogs() {
@@ -542,7 +549,7 @@ func (s *site) takeover(fault time.Time) string {
 	return strings.Join(all, "\n")
 }
 
-var leaderLine = regexp.MustCompile(`(new stream leader|this machine|another machine|did not start|other machine|trying again).*`)
+var leaderLine = regexp.MustCompile(`(new metadata leader|new stream leader for '(BOX|LOG > LOG_dsm-esempio)|this machine|another machine|did not start|voting goes on).*`)
 
 // logTime returns the time of a line of nats-server or tavolo.
 func logTime(line string) time.Time {

@@ -1,22 +1,24 @@
 package main
 
 import (
-	"cmp"
+	"errors"
 	"flag"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"runtime"
-	"slices"
+	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"go.yaml.in/yaml/v3"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/bus"
+	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -29,39 +31,30 @@ var (
 )
 
 const (
-	phonesMost = 12
-	// resumeLimit is how long voting may be interrupted. busyAllowance is added in the usual tests, which run beside others.
-	resumeLimit   = 10 * time.Second
-	busyAllowance = 4 * time.Second
-	// secretPause is the average pause between two changes of a secret ballot, of which forty are allowed.
-	secretPause = 8 * time.Second
+	// phonesUsual vote in the usual tests. phonesMeasured vote with -machines, beside otherDepartments, whose logs have
+	// elections of their own.
+	phonesUsual, phonesMeasured, otherDepartments = 12, 50, 20
+	// resumeLimit is how long voting may be interrupted. In the usual tests, which run beside others, a cluster may have to
+	// repeat an election.
+	resumeLimit, busyResumeLimit = 10 * time.Second, 25 * time.Second
+	// faultDuration is how long a machine stays away with -machines, and returnDuration how long its return is observed.
+	faultDuration, returnDuration = 15 * time.Second, 5 * time.Second
+	// openInterval is the average time between two open ballots of all phones together, screenPause that between two
+	// reads of the meeting. Each phone changes its secret ballot after secretPause, at most secretChanges times.
+	openInterval, screenPause, secretPause = 25 * time.Millisecond, 300 * time.Millisecond, 8 * time.Second
+	secretChanges                          = 40
+	// outboxPause is the average pause of the client's outbox between two attempts (outbox.ts).
+	outboxPause = 2 * time.Second
 )
 
 // voter is a person with a phone, who keeps changing an open and a secret ballot, and their name.
 type voter struct {
-	s      *site
 	me     string
 	client *http.Client
 	name   string
 
-	mu       sync.Mutex // guards the fields below
-	open     eventv1.Choice
-	secret   eventv1.Choice
-	ids      []string // commands of open ballots that were confirmed
-	failures []failedAttempt
-	waits    []wait
-	confirms int
+	open, secret eventv1.Choice
 }
-
-// failedAttempt is an attempt that was not confirmed.
-type failedAttempt struct {
-	begun time.Time
-	took  time.Duration
-	code  string
-}
-
-// wait is how long a ballot took from the first attempt to its confirmation.
-type wait struct{ begun, confirmed time.Time }
 
 // vote is the two decisions that are open during the faults.
 type vote struct {
@@ -70,29 +63,26 @@ type vote struct {
 	voters         []*voter
 	running        sync.WaitGroup
 	end            chan struct{}
+
+	openBallots, secretBallots, screen requests
+	recorded                           atomic.Uint64 // sequence of a recent open ballot
 }
 
-// send repeats a command with the same id until it is confirmed, as the client's outbox does, only sooner.
-func (v *voter) send(method string, request proto.Message) {
-	id, first := newID(), time.Now()
+// send repeats a request with the same id until it is confirmed, as the client's outbox does.
+func (v *vote) send(p *voter, kind *requests, method string, request, response proto.Message) {
+	id, r := newID(), kind.begin()
 	for {
-		begun := time.Now()
-		code, ok := call(v.client, v.s.url(), method, request, &commandv1.Receipt{}, "Tavolo-Command-Id", id)
-		v.mu.Lock()
+		code, ok := call(p.client, v.s.url(), method, request, response, "Tavolo-Command-Id", id)
 		if ok {
-			v.confirms++
-			v.waits = append(v.waits, wait{first, time.Now()})
-			if method == "DecisionService/CastBallots" {
-				v.ids = append(v.ids, id)
-			}
-		} else {
-			v.failures = append(v.failures, failedAttempt{begun, time.Since(begun), code})
-		}
-		v.mu.Unlock()
-		if ok {
+			kind.confirm(r)
 			return
 		}
-		time.Sleep(250*time.Millisecond + rand.N(500*time.Millisecond))
+		kind.refuse(r, code)
+		select {
+		case <-v.s.ended:
+			return
+		case <-time.After(outboxPause/2 + rand.N(outboxPause)):
+		}
 	}
 }
 
@@ -141,7 +131,7 @@ func (s *site) openVote(phones int) *vote {
 	for i := range phones {
 		made, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
 		s.must(operator, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made)
-		p := &voter{s: s, client: newPhone(), name: fmt.Sprint("Persona ", i)}
+		p := &voter{client: newPhone(), name: fmt.Sprint("Persona ", i)}
 		s.must(p.client, "AccountService/Enter", &apiv1.EnterRequest{
 			Secret: made.Secret, Name: p.name, Constituency: "user", Id: newID(),
 		}, me)
@@ -170,21 +160,31 @@ func (s *site) openVote(phones int) *vote {
 // run lets everyone vote until stop.
 func (v *vote) run() {
 	for _, p := range v.voters {
-		v.loop(300*time.Millisecond, func() {
-			choice := randomChoice()
-			p.send("DecisionService/CastBallots", &commandv1.CastBallots{
+		v.loop(openInterval*time.Duration(len(v.voters)), func() {
+			choice, receipt := randomChoice(), &commandv1.Receipt{}
+			v.send(p, &v.openBallots, "DecisionService/CastBallots", &commandv1.CastBallots{
 				Workspace: dsm, Decision: v.openID, Ballots: []*eventv1.BallotCast{{Participant: p.me, Choice: choice}},
-			})
+			}, receipt)
 			p.open = choice
+			v.recorded.Store(receipt.Sequence)
 		})
+		changes := 0
 		v.loop(secretPause, func() {
+			if changes++; changes > secretChanges {
+				return
+			}
 			choice := randomChoice()
-			p.send("DecisionService/CastSecretBallot", &commandv1.CastSecretBallot{
+			v.send(p, &v.secretBallots, "DecisionService/CastSecretBallot", &commandv1.CastSecretBallot{
 				Workspace: dsm, Decision: v.secret, Participant: p.me, Choice: choice,
-			})
+			}, &commandv1.Receipt{})
 			p.secret = choice
 		})
 	}
+	v.loop(screenPause, func() {
+		v.send(v.voters[0], &v.screen, "SessionService/GetSession", &apiv1.GetSessionRequest{
+			Workspace: dsm, Session: lifeSession, AtLeastSequence: v.recorded.Load(),
+		}, &apiv1.SessionView{})
+	})
 	renamed := 0
 	v.loop(time.Second, func() {
 		p := v.voters[renamed%len(v.voters)]
@@ -212,86 +212,6 @@ func (v *vote) loop(pause time.Duration, act func()) {
 	})
 }
 
-// interrupted returns how long after a fault the last attempt began that was not confirmed.
-func (v *vote) interrupted(fault time.Time) (longest time.Duration, codes []string) {
-	for _, p := range v.voters {
-		p.mu.Lock()
-		for _, f := range p.failures {
-			if f.begun.Add(f.took).After(fault) {
-				longest = max(longest, f.begun.Sub(fault))
-				codes = append(codes, f.code)
-			}
-		}
-		p.mu.Unlock()
-	}
-	slices.Sort(codes)
-	return longest, slices.Compact(codes)
-}
-
-// longestWait returns how long a phone waited at most for the confirmation of a ballot after a fault.
-func (v *vote) longestWait(fault time.Time) (longest time.Duration) {
-	for _, p := range v.voters {
-		p.mu.Lock()
-		for _, w := range p.waits {
-			if w.confirmed.After(fault) {
-				longest = max(longest, w.confirmed.Sub(w.begun))
-			}
-		}
-		p.mu.Unlock()
-	}
-	return longest
-}
-
-// timeline lists the attempts after a fault that were not confirmed: begin, duration and code.
-func (v *vote) timeline(fault time.Time) string {
-	counts, longest := map[string]int{}, map[string]time.Duration{}
-	for _, p := range v.voters {
-		p.mu.Lock()
-		for _, f := range p.failures {
-			if f.begun.Add(f.took).After(fault) {
-				at := fmt.Sprintf("%02.0f s: %s", f.begun.Sub(fault).Seconds(), cmp.Or(f.code, "no response"))
-				counts[at]++
-				longest[at] = max(longest[at], f.took)
-			}
-		}
-		p.mu.Unlock()
-	}
-	var all []string
-	for _, at := range slices.Sorted(maps.Keys(counts)) {
-		all = append(all, fmt.Sprintf("%s × %d, up to %.1f s", at, counts[at], longest[at].Seconds()))
-	}
-	return strings.Join(all, "\n")
-}
-
-const machinesBegin, machinesEnd = "<!-- machines: task machines writes them -->\n", "<!-- end of machines -->\n"
-
-// writeMachines replaces the table of machines in a document.
-func writeMachines(path string, rows []string, ballots int) error {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	before, rest, found := strings.Cut(string(text), machinesBegin)
-	_, after, ends := strings.Cut(rest, machinesEnd)
-	if !found || !ends {
-		return fmt.Errorf("%s has no place for machines", path)
-	}
-	table := fmt.Sprintf("%s, %d processors for all three machines, %d phones, %d confirmed ballots:\n\n",
-		time.Now().Format(time.DateOnly), runtime.NumCPU(), phonesMost, ballots) +
-		"| machine | fault | the last refused attempt began after | longest wait of a phone | ballots in the 15 s after the fault |\n" +
-		"|---|---|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
-	return os.WriteFile(path, []byte(before+machinesBegin+table+machinesEnd+after), 0o644)
-}
-
-func (v *vote) confirmed() (n int) {
-	for _, p := range v.voters {
-		p.mu.Lock()
-		n += p.confirms
-		p.mu.Unlock()
-	}
-	return n
-}
-
 // check ends the votes and compares the results with what the phones know.
 func (v *vote) check() {
 	s := v.s
@@ -299,8 +219,12 @@ func (v *vote) check() {
 	close(v.end)
 	v.running.Wait()
 	operator := s.operator(s.machines[0])
+	closed := &commandv1.Receipt{}
 	for _, decision := range []string{v.openID, v.secret} {
-		s.must(operator, "DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: decision}, &commandv1.Receipt{})
+		s.must(operator, "DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: decision}, closed)
+	}
+	if got, want := s.ballotsInLog(v.openID), v.openBallots.confirmed(); got != want {
+		s.t.Errorf("the log has %d open ballots, and %d were confirmed", got, want)
 	}
 	open, secret := map[eventv1.Choice]uint64{}, map[eventv1.Choice]uint64{}
 	for _, p := range v.voters {
@@ -313,7 +237,9 @@ func (v *vote) check() {
 		}
 	}
 	last := &apiv1.SessionView{}
-	s.must(operator, "SessionService/GetSession", &apiv1.GetSessionRequest{Workspace: dsm, Session: lifeSession}, last)
+	s.must(operator, "SessionService/GetSession", &apiv1.GetSessionRequest{
+		Workspace: dsm, Session: lifeSession, AtLeastSequence: closed.Sequence,
+	}, last)
 	for _, d := range last.Items[0].Decisions {
 		want := open
 		if d.Id == v.secret {
@@ -326,61 +252,140 @@ func (v *vote) check() {
 	}
 }
 
-// Each of three machines fails during a vote. Nothing confirmed is lost, every ballot counts once, and voting goes on
-// within ten seconds.
+// ballotsInLog counts the ballots of a decision in the log, including replaced ones.
+func (s *site) ballotsInLog(decision string) (n int) {
+	s.t.Helper()
+	secrets := map[string]string{}
+	data, err := os.ReadFile(filepath.Join(s.dir, "secrets.yaml"))
+	if err := errors.Join(err, yaml.Unmarshal(data, &secrets)); err != nil {
+		s.t.Fatal(err)
+	}
+	nc, err := bus.DialCluster(s.nats, bus.Operator, secrets[bus.Operator], secrets[bus.CA])
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer nc.Close()
+	log, err := eventlog.New(nc)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	for r, err := range log.Read(s.t.Context(), dsm, 1, 0) {
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		for _, e := range r.Commit.Events {
+			if r.Commit.AggregateId == decision && e.GetBallotCast() != nil {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// foundDepartments creates departments in which nothing happens.
+func (s *site) foundDepartments(n int) {
+	s.t.Helper()
+	for i := range n {
+		s.must(s.operator(s.machines[0]), "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{
+			Workspace: fmt.Sprint("dsm-", i), Name: clear(fmt.Sprint("Dipartimento ", i)),
+		}, &commandv1.Receipt{})
+	}
+}
+
+// fault is a way in which a machine fails, and returns.
+type fault struct {
+	name       string
+	begin, end func(*machine)
+}
+
+var machineFaults = []fault{
+	{"killed", (*machine).kill, (*machine).start},
+	{"paused", (*machine).pause, (*machine).resume},
+	{"disconnected", (*machine).disconnect, (*machine).reconnect},
+}
+
+// awaitResumed waits until all requests that began before now, and a later one of each kind, are confirmed.
+func (v *vote) awaitResumed() {
+	v.s.t.Helper()
+	now := time.Now()
+	for !v.openBallots.resumed(now) || !v.secretBallots.resumed(now) || !v.screen.resumed(now) {
+		if time.Since(now) > 2*busyResumeLimit {
+			v.s.t.Fatalf("voting does not resume; open ballots wait after %v, secret ones after %v, the screen after %v",
+				v.openBallots.waiting(), v.secretBallots.waiting(), v.screen.waiting())
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// suffer lets a machine fail and return, and measures what the phones notice. It observes the fault and the return for
+// at least the given times.
+func (v *vote) suffer(m *machine, f fault, away, back time.Duration) outage {
+	s := v.s
+	s.t.Helper()
+	o := outage{machine: m.n, led: s.leader() == m, fault: f.name}
+	failed := time.Now()
+	f.begin(m)
+	v.awaitResumed()
+	time.Sleep(time.Until(failed.Add(away)))
+	v.awaitResumed()
+	o.open, o.secret = v.openBallots.delayedUntil(failed), v.secretBallots.delayedUntil(failed)
+	o.screen = v.screen.delayedUntil(failed)
+	s.until("/status reports the server that is away", time.Minute, func() bool {
+		return strings.Contains(s.status(s.machines[m.n%2]), serverAwayText)
+	})
+	returned := time.Now()
+	f.end(m)
+	s.untilComplete()
+	time.Sleep(back)
+	v.awaitResumed()
+	o.afterReturn = max(v.openBallots.longestWait(returned), v.secretBallots.longestWait(returned))
+	s.t.Log(o.row())
+	if testing.Verbose() {
+		s.t.Logf("open ballots: %s\nsecret ballots: %s\nscreen: %s\n%s",
+			v.openBallots.delays(failed), v.secretBallots.delays(failed), v.screen.delays(failed), s.takeover(failed))
+	}
+	return o
+}
+
+// A machine fails during a vote. Nothing confirmed is lost, every ballot counts once, and voting goes on. With -machines
+// each of the three fails in each way, and every waiting ballot must be confirmed within ten seconds.
 func TestVoteSurvivesLossOfMachine(t *testing.T) {
 	t.Parallel()
 	s := startSite(t)
-	v := s.openVote(phonesMost)
-	v.run()
-	type fault struct {
-		name       string
-		begin, end func(*machine)
-	}
-	faults := []fault{{"killed", (*machine).kill, (*machine).start}}
-	victims, limit := []func() *machine{s.leader}, resumeLimit+busyAllowance
 	if *machinesAll {
-		faults = append(faults, fault{"paused", (*machine).pause, (*machine).resume},
-			fault{"disconnected", (*machine).disconnect, (*machine).reconnect})
-		victims, limit = nil, resumeLimit
-		for _, m := range s.machines {
-			victims = append(victims, func() *machine { return m })
-		}
+		measureMachines(s)
+		return
 	}
-	var rows []string
-	for _, f := range faults {
+	v := s.openVote(phonesUsual)
+	v.run()
+	if o := v.suffer(s.leader(), machineFaults[0], 0, 0); o.longest() > busyResumeLimit {
+		t.Errorf("voting was interrupted for %v", o.longest())
+	}
+	v.check()
+}
+
+func measureMachines(s *site) {
+	v := s.openVote(phonesMeasured)
+	s.foundDepartments(otherDepartments)
+	v.run()
+	var all []outage
+	for _, f := range machineFaults {
 		if !strings.Contains(*machinesFaults, f.name) {
 			continue
 		}
-		for _, victim := range victims {
-			m := victim()
-			before, led := v.confirmed(), s.leader() == m
-			at := time.Now()
-			f.begin(m)
-			time.Sleep(resumeLimit + 5*time.Second)
-			took, codes := v.interrupted(at)
-			during, longest := v.confirmed()-before, v.longestWait(at)
-			f.end(m)
-			s.untilComplete()
-			again, _ := v.interrupted(at)
-			if testing.Verbose() {
-				t.Log(v.timeline(at))
-				t.Log(s.takeover(at))
+		for _, m := range s.machines {
+			o := v.suffer(m, f, faultDuration, returnDuration)
+			if all = append(all, o); max(o.open, o.secret) > resumeLimit || o.longest() > busyResumeLimit {
+				s.t.Errorf("voting was interrupted for too long: %s", o.row())
 			}
-			t.Logf("machine %d %s (led: %v): interrupted for %v (%v), longest wait %v, %d ballots meanwhile; until it was back %v",
-				m.n, f.name, led, took.Round(100*time.Millisecond), codes, longest.Round(100*time.Millisecond), during, again.Round(100*time.Millisecond))
-			if took > limit || during == 0 {
-				t.Errorf("voting was interrupted for %v", took)
-			}
-			rows = append(rows, fmt.Sprintf("| %d%s | %s | %.1f s | %.1f s | %d |",
-				m.n, map[bool]string{true: ", which led"}[led], f.name, took.Seconds(), longest.Seconds(), during))
 		}
 	}
 	v.check()
-	t.Logf("%d ballots confirmed", v.confirmed())
+	ballots := v.openBallots.confirmed() + v.secretBallots.confirmed()
+	s.t.Logf("%d ballots confirmed", ballots)
 	if *machinesReport != "" {
-		if err := writeMachines(*machinesReport, rows, v.confirmed()); err != nil {
-			t.Error(err)
+		if err := writeMachines(*machinesReport, all, ballots); err != nil {
+			s.t.Error(err)
 		}
 	}
 }

@@ -1,0 +1,171 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+)
+
+// What phones notice of a machine that fails, and the table of docs/reliability.md.
+
+// slowRequest is the wait from which a request counts as delayed although it was never refused.
+const slowRequest = time.Second
+
+// requests notes when the phones began the requests of one kind, and when each was confirmed.
+type requests struct {
+	mu  sync.Mutex // guards all, and the fields of its elements
+	all []*repeatedRequest
+}
+
+// repeatedRequest is one request with all its attempts.
+type repeatedRequest struct {
+	begun, confirmed time.Time
+	refusals         []string // code of each attempt that failed
+}
+
+func (k *requests) begin() *repeatedRequest {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	r := &repeatedRequest{begun: time.Now()}
+	k.all = append(k.all, r)
+	return r
+}
+
+func (k *requests) confirm(r *repeatedRequest) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	r.confirmed = time.Now()
+}
+
+func (k *requests) refuse(r *repeatedRequest, code string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	r.refusals = append(r.refusals, cmp.Or(code, "no response"))
+}
+
+// confirmedAfter returns the requests that were confirmed after a time.
+func (k *requests) confirmedAfter(at time.Time) (found []repeatedRequest) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, r := range k.all {
+		if r.confirmed.After(at) {
+			found = append(found, *r)
+		}
+	}
+	return found
+}
+
+func (k *requests) confirmed() int { return len(k.confirmedAfter(time.Time{})) }
+
+// resumed reports whether all requests that began before a time, and a later one, are confirmed.
+func (k *requests) resumed(at time.Time) (later bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, r := range k.all {
+		if r.begun.Before(at) && r.confirmed.IsZero() {
+			return false
+		}
+		later = later || r.begun.After(at) && !r.confirmed.IsZero()
+	}
+	return later
+}
+
+// waiting returns the failed attempts of each request that is not confirmed.
+func (k *requests) waiting() (refusals [][]string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, r := range k.all {
+		if r.confirmed.IsZero() {
+			refusals = append(refusals, r.refusals)
+		}
+	}
+	return refusals
+}
+
+// delayedUntil returns how long after a fault the last request was confirmed that was refused or slow.
+func (k *requests) delayedUntil(fault time.Time) (last time.Duration) {
+	for _, r := range k.confirmedAfter(fault) {
+		if len(r.refusals) > 0 || r.confirmed.Sub(r.begun) > slowRequest {
+			last = max(last, r.confirmed.Sub(fault))
+		}
+	}
+	return last
+}
+
+// longestWait returns the longest time from a first attempt to a confirmation after at.
+func (k *requests) longestWait(at time.Time) (longest time.Duration) {
+	for _, r := range k.confirmedAfter(at) {
+		longest = max(longest, r.confirmed.Sub(r.begun))
+	}
+	return longest
+}
+
+// delays counts the failed attempts since a fault by their codes, and the slow requests by the second of their
+// confirmation.
+func (k *requests) delays(fault time.Time) string {
+	counts, slow := map[string]int{}, map[int]int{}
+	for _, r := range k.confirmedAfter(fault) {
+		for _, code := range r.refusals {
+			counts[code]++
+		}
+		if r.confirmed.Sub(r.begun) > slowRequest {
+			slow[int(r.confirmed.Sub(fault).Seconds())]++
+		}
+	}
+	return fmt.Sprint("refused ", counts, ", slow ", slow)
+}
+
+// outage is what the phones noticed of one fault.
+type outage struct {
+	machine int
+	led     bool
+	fault   string
+	// open, secret and screen are the times from the fault to the last delayed confirmation.
+	open, secret, screen time.Duration
+	// afterReturn is the longest wait for a ballot while the machine returned.
+	afterReturn time.Duration
+}
+
+// longest returns the longest interruption of voting.
+func (o outage) longest() time.Duration { return max(o.open, o.secret, o.afterReturn) }
+
+func (o outage) row() string {
+	machine := fmt.Sprint(o.machine)
+	if o.led {
+		machine += ", which led"
+	}
+	cells := []string{machine, o.fault}
+	for _, d := range []time.Duration{o.open, o.secret, o.screen, o.afterReturn} {
+		cells = append(cells, fmt.Sprintf("%.1f s", d.Seconds()))
+	}
+	return "| " + strings.Join(cells, " | ") + " |"
+}
+
+const machinesBegin, machinesEnd = "<!-- machines: task machines writes them -->\n", "<!-- end of machines -->\n"
+
+// writeMachines replaces the table of machines in a document.
+func writeMachines(path string, outages []outage, ballots int) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	before, rest, found := strings.Cut(string(text), machinesBegin)
+	_, after, ends := strings.Cut(rest, machinesEnd)
+	if !found || !ends {
+		return fmt.Errorf("%s has no place for machines", path)
+	}
+	lines := []string{
+		fmt.Sprintf("%s, %d processors for all three machines, %d departments, %d phones, %d confirmed ballots:\n",
+			time.Now().Format(time.DateOnly), runtime.NumCPU(), 1+otherDepartments, phonesMeasured, ballots),
+		"| machine | fault | open ballots | secret ballots | screen | longest wait during its return |",
+		"|---|---|---|---|---|---|",
+	}
+	for _, o := range outages {
+		lines = append(lines, o.row())
+	}
+	return os.WriteFile(path, []byte(before+machinesBegin+strings.Join(lines, "\n")+"\n"+machinesEnd+after), 0o644)
+}
