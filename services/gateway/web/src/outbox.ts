@@ -208,9 +208,9 @@ export const unsent = (about = ""): Unsent[] => outbox().unsent.value.filter((u)
 // startOutbox sends what waits whenever the line may be back. The page calls it once.
 export function startOutbox(): void {
   const flush = () => { if (me.value?.account) void outbox().flush(); };
-  effect(() => { if (me.value?.account && state.value === "live") flush(); });
+  effect(() => { if (state.value === "live") flush(); });
   addEventListener("online", flush);
-  addEventListener("storage", (event) => { if (event.key?.startsWith(prefix)) outbox().read(); });
+  addEventListener("storage", () => outbox().read()); // read notices itself whether this box has changed
   const again = () => { // after a restart a whole room has something waiting: not everybody tries in the same moment
     setTimeout(() => {
       if (outbox().unsent.value.some((u) => u.failed && !u.refused)) flush();
