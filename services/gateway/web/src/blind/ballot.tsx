@@ -3,7 +3,8 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { useAsked } from "../api";
-import { Choose, OwnReceipt } from "../choosing/secret";
+import { OwnReceipt } from "../choosing/receipt";
+import { Choose } from "../choosing/secretchoice";
 import { noteInBox } from "../deciding/box";
 import type { Desk } from "../deciding/desk";
 import { forgetChoice } from "../deciding/unconfirmed";

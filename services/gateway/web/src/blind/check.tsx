@@ -1,7 +1,7 @@
 // After the close of a blind vote, this device checks the published papers.
 import { useState } from "preact/hooks";
 import { ask, useAsked } from "../api";
-import { codeOf } from "../choosing/secret";
+import { codeOf } from "../choosing/receipt";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Loading, Problem } from "../parts/screen";
 import { route } from "../route";

@@ -1,27 +1,23 @@
 // The ballot of a secret vote, for the person here and for those who gave them a proxy. After it is cast no screen
 // shows its content, not even this one. It can be replaced until the close.
-import { type ComponentChildren, Fragment } from "preact";
+import { Fragment } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
-import { aboutBallot, castBy, type Given } from "../deciding/ballots";
+import { aboutBallot, castBy } from "../deciding/ballots";
 import { ballotsOf, noteInBox } from "../deciding/box";
 import { type Desk, of } from "../deciding/desk";
-import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
-import { choiceName, useOwn } from "../deciding/voting";
+import { forgetChoice } from "../deciding/unconfirmed";
+import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { outbox, send, whyWaiting } from "../outbox";
-import { closes } from "../parts/closes";
-import { focusOn } from "../parts/form";
 import { Heading } from "../parts/heading";
-import { useInPlace } from "../deciding/inplace";
 import { named } from "../parts/people";
 import { Loaded } from "../parts/loaded";
 import { say, t, withWords } from "../words";
-import { several } from "./later";
-import { type Marks, selectionOf, shuffled } from "./marks";
 import { Papers } from "./papers";
-import { Picker } from "./picker";
+import { codeOf, OwnReceipt } from "./receipt";
+import { Choose } from "./secretchoice";
 
 const blindBallot = () => withWords(import("../blind/ballot"), "blind"),
   blindCheck = () => withWords(import("../blind/check"), "blind");
@@ -73,9 +69,6 @@ function SlipWithoutPaper({ desk, e, now }: Omit<SlipProps, "own">) {
   const asked = useOwn({ ...desk, d: { ...desk.d, box: {} } }, [e]);
   return <Slip desk={desk} e={e} now={now} own={ownOf(asked, desk, e)} />;
 }
-
-// codeOf returns the first 16 characters of a receipt in groups of four, so that people can compare it by eye.
-export const codeOf = (receipt: string): string => (receipt.slice(0, 16).match(/.{4}/g) ?? []).join(" ");
 
 interface SlipProps {
   desk: Desk;
@@ -183,126 +176,5 @@ function Slip({ desk, e, now, own }: SlipProps) {
       <Trouble of={doing} all={desk.all} />
       {own?.receipt && !changing && <OwnReceipt receipt={own.receipt} />}
     </article>
-  );
-}
-
-export function OwnReceipt({ receipt }: { receipt: string }) {
-  return (
-    <details class="fold">
-      <summary>{t("web/secret-receipt")}</summary>
-      <p>
-        <code>{codeOf(receipt)}</code>
-      </p>
-      <p>{t("web/secret-receipt-what")}</p>
-    </details>
-  );
-}
-
-const choices: Given[] = ["CHOICE_FOR", "CHOICE_AGAINST", "CHOICE_ABSTAIN"];
-
-interface ChooseProps {
-  desk: Desk;
-  who: string;
-  voted: boolean;
-  busy: boolean;
-  // Who could still learn the choice.
-  limit: string;
-  // Why the ballot could not be sent, shown above the button that sends it again.
-  trouble?: ComponentChildren;
-  cast: (said: object) => Promise<void>;
-  leave: () => void;
-}
-
-export function Choose({ desk, who, voted, busy, limit, trouble, cast, leave }: ChooseProps) {
-  const { d } = desk,
-    among = several(d),
-    [choice, choose] = useState<Given | undefined>(undefined),
-    [marks, mark] = useState<Marks>({}),
-    [lacks, setLacks] = useState(false),
-    inPlace = useInPlace(),
-    id = `secret-${desk.id}-${who}`;
-  useEffect(() => focusOn(id), []);
-  const confirm = () => {
-    const selection = selectionOf(marks),
-      empty = among ? selection.marks?.length === 0 : !choice;
-    setLacks(empty);
-    if (empty) focusOn(id);
-    else {
-      forgetChoice(desk.id);
-      void cast(among ? { selection } : { choice });
-    }
-  };
-  return (
-    <form
-      noValidate
-      class="choose"
-      onSubmit={(event) => {
-        event.preventDefault();
-        confirm();
-      }}
-    >
-      <p class="note d-block">
-        {t("web/secret-who-sees")} {d.closesAt && closes(d)}
-      </p>
-      <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks ? `${id}-wrong` : undefined}>
-        <legend>
-          {t(
-            !among
-              ? "web/vote-question"
-              : d.charter?.rule?.method === "METHOD_ONE"
-                ? "web/choose-one"
-                : d.charter?.rule?.method === "METHOD_DOTS"
-                  ? "web/choose-dots"
-                  : d.charter?.rule?.method === "METHOD_RANKED"
-                    ? "web/choose-order"
-                    : "web/choose-all",
-          )}
-        </legend>
-        {lacks && (
-          <p class="wrong" id={`${id}-wrong`}>
-            {t(among ? "web/choice-lacks" : "web/vote-lacks-choice")}
-          </p>
-        )}
-        {among ? (
-          <Picker
-            d={d}
-            id={id}
-            marks={marks}
-            set={(now) => {
-              mark(now);
-              noteChoice(desk.id, voted);
-            }}
-            options={shuffled(d.options ?? [], `${desk.id} ${who}`)}
-          />
-        ) : (
-          choices.map((c, i) => (
-            <label key={c} class="big-choice">
-              <input
-                id={i === 0 ? id : undefined}
-                type="radio"
-                name={id}
-                checked={choice === c}
-                onChange={() => {
-                  choose(c);
-                  noteChoice(desk.id, voted);
-                }}
-              />{" "}
-              <span>{choiceName(desk, c)}</span>
-            </label>
-          ))
-        )}
-      </fieldset>
-      {trouble}
-      <div class="acts">
-        <Act look="main" class="wide" submit busy={busy}>
-          {t("web/secret-put")}
-        </Act>
-        <Act look="small" onClick={leave}>
-          {t("web/form-cancel")}
-        </Act>
-      </div>
-      {(d.comparable ?? []).length > 0 && <p class="note d-block">{t("web/secret-comparable")}</p>}
-      <p class="note d-block">{limit}</p>
-    </form>
   );
 }

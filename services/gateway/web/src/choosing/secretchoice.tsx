@@ -1,0 +1,122 @@
+// The form in which a person fills in a secret ballot.
+import type { ComponentChildren } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { Given } from "../deciding/ballots";
+import type { Desk } from "../deciding/desk";
+import { useInPlace } from "../deciding/inplace";
+import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
+import { Act } from "../meeting/doing";
+import { closes } from "../parts/closes";
+import { focusOn } from "../parts/form";
+import { label, t } from "../words";
+import { type Marks, selectionOf, shuffled } from "./marks";
+import { Picker } from "./picker";
+
+const choices: Given[] = ["CHOICE_FOR", "CHOICE_AGAINST", "CHOICE_ABSTAIN"];
+
+interface ChooseProps {
+  desk: Desk;
+  who: string;
+  voted: boolean;
+  busy: boolean;
+  // Who could still learn the choice.
+  limit: string;
+  // Why the ballot could not be sent, shown above the button that sends it again.
+  trouble?: ComponentChildren;
+  cast: (said: object) => Promise<void>;
+  leave: () => void;
+}
+
+export function Choose({ desk, who, voted, busy, limit, trouble, cast, leave }: ChooseProps) {
+  const { d } = desk,
+    among = (d.options ?? []).length > 0,
+    [choice, choose] = useState<Given | undefined>(undefined),
+    [marks, mark] = useState<Marks>({}),
+    [lacks, setLacks] = useState(false),
+    inPlace = useInPlace(),
+    id = `secret-${desk.id}-${who}`;
+  useEffect(() => focusOn(id), []);
+  const confirm = () => {
+    const selection = selectionOf(marks),
+      empty = among ? selection.marks?.length === 0 : !choice;
+    setLacks(empty);
+    if (empty) focusOn(id);
+    else {
+      forgetChoice(desk.id);
+      void cast(among ? { selection } : { choice });
+    }
+  };
+  return (
+    <form
+      noValidate
+      class="choose"
+      onSubmit={(event) => {
+        event.preventDefault();
+        confirm();
+      }}
+    >
+      <p class="note d-block">
+        {t("web/secret-who-sees")} {d.closesAt && closes(d)}
+      </p>
+      <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks ? `${id}-wrong` : undefined}>
+        <legend>
+          {t(
+            !among
+              ? "web/vote-question"
+              : d.charter?.rule?.method === "METHOD_ONE"
+                ? "web/choose-one"
+                : d.charter?.rule?.method === "METHOD_DOTS"
+                  ? "web/choose-dots"
+                  : d.charter?.rule?.method === "METHOD_RANKED"
+                    ? "web/choose-order"
+                    : "web/choose-all",
+          )}
+        </legend>
+        {lacks && (
+          <p class="wrong" id={`${id}-wrong`}>
+            {t(among ? "web/choice-lacks" : "web/vote-lacks-choice")}
+          </p>
+        )}
+        {among ? (
+          <Picker
+            d={d}
+            id={id}
+            marks={marks}
+            set={(now) => {
+              mark(now);
+              noteChoice(desk.id, voted);
+            }}
+            options={shuffled(d.options ?? [], `${desk.id} ${who}`)}
+          />
+        ) : (
+          choices.map((c, i) => (
+            <label key={c} class="big-choice">
+              <input
+                id={i === 0 ? id : undefined}
+                type="radio"
+                name={id}
+                checked={choice === c}
+                onChange={() => {
+                  choose(c);
+                  noteChoice(desk.id, voted);
+                }}
+              />{" "}
+              <span>{label("choice", c)}</span>
+            </label>
+          ))
+        )}
+      </fieldset>
+      {trouble}
+      <div class="acts">
+        <Act look="main" class="wide" submit busy={busy}>
+          {t("web/secret-put")}
+        </Act>
+        <Act look="small" onClick={leave}>
+          {t("web/form-cancel")}
+        </Act>
+      </div>
+      {(d.comparable ?? []).length > 0 && <p class="note d-block">{t("web/secret-comparable")}</p>}
+      <p class="note d-block">{limit}</p>
+    </form>
+  );
+}
