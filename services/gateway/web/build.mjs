@@ -95,7 +95,7 @@ const [kit] = await new PurgeCSS().purge({
   content: ["src/**/*.tsx", "src/index.html", "../pages/*.html"],
   css: ["node_modules/bootstrap-italia/dist/css/bootstrap-italia.min.css"],
   variables: true, keyframes: true, fontFace: true,
-  blocklist: "active alert autocomplete btn-check card col com disabled github icon io is-invalid just-validate-success-field order-first rounded row section show upload visible".split(" "), // words of the sources that are also classes of the kit
+  blocklist: "active alert autocomplete btn-check card col com disabled github icon io is-invalid just-validate-success-field order-first progress rounded row section show upload visible".split(" "), // words of the sources that are also classes of the kit
 });
 const own = readFileSync("src/style.css", "utf8");
 const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css", minify: true, legalComments: "none" });
