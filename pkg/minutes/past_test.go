@@ -111,3 +111,20 @@ func TestTranscribedMinutesGiveExpectedRoles(t *testing.T) {
 		}
 	}
 }
+
+func TestCorrectionKeepsUnnamedVoters(t *testing.T) {
+	t.Parallel()
+	const file = `format: tavolo-minutes/1
+department: {id: dsm}
+initiative: {id: csm}
+session: {id: s1, opened_at: 2024-03-21, present_count: {user: 12, family: 9}}
+participants: []
+items: [{id: i1, decision: {id: d1, charter: {rule: {method: majority}}, tally: {for: 15, against: 6}}}]
+`
+	h := imported(t, parse(t, "f.yaml", []byte(file)))
+	corrected := parse(t, "f.yaml", []byte(strings.Replace(file, "for: 15, against: 6", "for: 6, against: 15", 1)))
+	if n, err := h.reimport(corrected); n != 1 || err != nil || !strings.HasPrefix(h.roles()["users:strict"], "decisive") {
+		t.Fatalf("%d commands, %v; roles %v", n, err, h.roles())
+	}
+	h.mustBeUnchangedBy(corrected)
+}

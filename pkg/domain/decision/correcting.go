@@ -59,6 +59,10 @@ func correct(s *State, c *commandv1.CorrectDecision, actor *eventv1.Actor, in Ro
 		if s.heldHere && step.GetOpenVoting().GetSources() != nil {
 			return nil, decider.Refuse("decision/sources-fixed")
 		}
+		if len(step.GetOpenVoting().GetUnnamed()) > 0 && actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT {
+			step = proto.CloneOf(step) // only imports have unnamed voters, and steps have no actor of their own
+			step.Actor = actor
+		}
 		more, err := DecideIn(trial, step, Room{Roll: in.Roll, StandingRule: in.StandingRule, Chair: in.Chair}, now)
 		if err != nil {
 			return nil, err
