@@ -95,8 +95,8 @@ var sentences = map[string]translation{
 		`Una domanda ha da 2 a $most "options", oppure cinque "ratings", oppure nessuno dei due. "several" vuole "options", e "none_of_these" vuole "several: true": correggere la domanda.`,
 		`A question has 2 to $most "options", or five "ratings", or neither. "several" needs "options", and "none_of_these" needs "several: true": correct the question.`},
 	"minutes/expects-count": {
-		`Qui serve il numero delle persone, in cifre e non in percentuale: per esempio 7. Vanno bene anche "almost_all" e "few_or_none".`,
-		`The number of people belongs here, in digits and not as a percentage: 7, for example. "almost_all" and "few_or_none" are valid too.`},
+		`Qui serve il numero delle persone, in cifre, senza virgolette e non in percentuale: per esempio 7. Vanno bene anche "almost_all" e "few_or_none".`,
+		`The number of people belongs here, in digits, without quotation marks and not as a percentage: 7, for example. "almost_all" and "few_or_none" are valid too.`},
 	"minutes/words-among-counts": {
 		`"almost_all" e "few_or_none" sostituiscono i numeri solo con 5-9 risposte; se si sceglie una sola opzione, una è "almost_all" e le altre "few_or_none". Scrivere i numeri: Tavolo nasconde da sé quelli che farebbero riconoscere qualcuno.`,
 		`"almost_all" and "few_or_none" replace numbers only for 5 to 9 answers; if people chose one option, one is "almost_all" and the others are "few_or_none". Write the numbers: Tavolo itself hides those that would expose a person.`},

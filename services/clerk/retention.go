@@ -86,6 +86,9 @@ func (c *Clerk) retainWorkspace(ctx context.Context, ws string) (more bool, err 
 	for _, x := range due.Words {
 		words = append(words, &commandv1.ForgetContribution{Workspace: ws, Item: x.Item, Session: x.Session, Number: x.Number, Reason: reason(eventv1.PersonalData_PERSONAL_DATA_WORDS)})
 	}
+	for _, id := range due.Questionnaires {
+		words = append(words, &commandv1.ForgetAnswers{Workspace: ws, Questionnaire: id})
+	}
 	for _, x := range due.Documents {
 		documents = append(documents, &commandv1.ForgetDocument{Workspace: ws, Session: x.Session, Number: x.Number, Reason: reason(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS)})
 	}

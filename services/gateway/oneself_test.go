@@ -81,7 +81,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 		if !slices.ContainsFunc(keys(clearText), func(m string) bool {
 			return strings.HasSuffix(m, "/"+name)
 		}) &&
-			!slices.Contains([]string{"ListQuestionnaires", "GetMeetingInfluence", "ListJointDocuments", "ListWorkingGroups", "PauseSession", "AskClarity", "WriteNote", "CallTutor", "WithdrawItem", "EndTask", "WithdrawDocument", "GetOwnBallots", "GetBallotPapers", "GetSignals", "GetTutoring", "ChooseTutor", "AskToLead", "AgreeToLead", "AnswerSettlement", "WithdrawDispute"}, name) {
+			!slices.Contains([]string{"GetMeetingInfluence", "ListJointDocuments", "ListWorkingGroups", "PauseSession", "AskClarity", "WriteNote", "CallTutor", "WithdrawItem", "EndTask", "WithdrawDocument", "GetOwnBallots", "GetBallotPapers", "GetSignals", "GetTutoring", "ChooseTutor", "AskToLead", "AgreeToLead", "AnswerSettlement", "WithdrawDispute"}, name) {
 			t.Errorf("%s is not tried", name)
 		}
 	}

@@ -43,6 +43,7 @@ func (g *Gateway) questionnaireRoutes(serve func(pattern string, h func(http.Res
 	serve("GET /w/{workspace}/q/{questionnaire}", g.site.QuestionnairePage)
 	serve("POST /w/{workspace}/q/{questionnaire}", g.site.ChangeQuestionnaire)
 	serve("POST /w/{workspace}/q/{questionnaire}/keep", g.site.KeepStatements)
+	serve("POST /w/{workspace}/q/{questionnaire}/item", g.site.ProposeFromResult)
 	serve("GET /w/{workspace}/q/{questionnaire}/paper", g.site.AnswerCodesPage)
 	serve("POST /w/{workspace}/q/{questionnaire}/paper", g.site.PrintAnswerCodes)
 	for _, address := range []string{

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -48,7 +50,15 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	ws := f.room.Workspace
+	ws, author := f.room.Workspace, f.room.People[0]
+	f.do(commandv1.NewCommand(&commandv1.OpenQuestionnaire{
+		Workspace: ws, Questionnaire: "casa:q1", Title: clear("Il sabato"), ClosesAt: timestamppb.New(begin.Add(time.Hour)),
+		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clear("Che cosa manca?")}},
+	}), commandv1.NewCommand(&commandv1.SubmitAnswers{
+		Workspace: ws, Questionnaire: "casa:q1", Respondent: author,
+		Answers: []*commandv1.GivenAnswer{{Question: "q1", Text: clear("Un pulmino"), By: author}},
+	}))
 	see := func() (kept retained, words, people int) {
 		t.Helper()
 		f.call("WorkspaceService/GetRetention", fmt.Sprintf(`{"workspace":%q}`, ws), &kept)
@@ -61,6 +71,13 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 			if c.Text != "" {
 				words++
 			}
+		}
+		var asked struct {
+			Questionnaires []struct{ Questions []struct{ Texts []string } }
+		}
+		f.call("QuestionnaireService/ListQuestionnaires", fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &asked)
+		for _, q := range asked.Questionnaires {
+			words += len(q.Questions[0].Texts)
 		}
 		var group struct{ Participants []struct{ Forgotten bool } }
 		f.call("InitiativeService/GetInitiative", fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
@@ -96,9 +113,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	for _, data := range []string{"WORDS", "PEOPLE"} {
 		f.call("WorkspaceService/StateRetention", fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_%s","months":6,"basis":{"clear":"Registro dei trattamenti, n. 7"}}`, ws, data), &struct{}{})
 	}
-	if _, words, people := see(); words != 2 || people != 3 {
-		t.Fatalf("at first there are %d words and %d people", words, people)
-	}
+	until("all words are there", func() bool { _, words, people := see(); return words == 3 && people == 3 })
 	jump := func(to time.Time) {
 		t.Helper()
 		f.stop()
@@ -107,12 +122,12 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	}
 	jump(begin.AddDate(0, 7, 0))
 	until("the clock is doubted", func() bool { return strings.Contains(said.String(), "the clock is far ahead") })
-	if _, words, people := see(); words != 2 || people != 3 {
+	if _, words, people := see(); words != 3 || people != 3 {
 		t.Fatalf("a clock that leapt leaves %d words and %d people", words, people)
 	}
 	jump(begin.AddDate(0, 7, 8)) // after a week without a correction the clock counts as right
 	until("the words go, people are told first", func() bool { _, words, people := see(); return words == 0 && people == 3 })
-	until("it is on record", func() bool { kept, _, _ := see(); return kept.Rules[0].Gone == 2 && kept.Rules[0].Due == 0 })
+	until("it is on record", func() bool { kept, _, _ := see(); return kept.Rules[0].Gone == 3 && kept.Rules[0].Due == 0 })
 	if kept, _, _ := see(); !strings.Contains(kept.Rules[0].Basis, "n. 7") || kept.Rules[2].Due != 3 {
 		t.Errorf("it says %+v", kept)
 	}

@@ -50,7 +50,12 @@ func (v *Views) listQuestionnaires(
 	if err != nil {
 		return nil, err
 	}
+	smallCells, err := v.smallCells(ctx, q.Workspace, q.Initiative)
+	if err != nil {
+		return nil, err
+	}
 	for i, view := range out.Questionnaires {
+		view.SmallCells = smallCells
 		v.addProgress(ctx, q.Workspace, view, all[i].Questionnaire)
 		if q.Participant != "" {
 			v.addOwnAnswer(ctx, q.Workspace, view, all[i].Questionnaire, home, q.Participant)

@@ -29,13 +29,15 @@ const (
 	storageLimitation = "GDPR, art. 5(1)(e)"
 )
 
-// retained is one contribution, document or person.
+// retained is one contribution, document or person, or the answers to a questionnaire.
 type retained struct {
 	data eventv1.PersonalData
 	// id is the id of the item, session or initiative; session is the id of the session in which words were spoken.
 	id, session string
 	number      uint32
 	participant string
+	// questionnaire is true if id is that of a questionnaire.
+	questionnaire bool
 	// at is when it happened, or when the person was last active; recorded is when it was recorded.
 	at, recorded time.Time
 }
@@ -74,6 +76,10 @@ func (v *Views) retained(ctx context.Context, ws string, kinds ...eventv1.Person
 					all = append(all, retained{data: keptWords, id: key.ID, session: c.Session, number: c.Number, at: c.At, recorded: recorded[c.Seq]})
 				}
 			}
+		case aggregate.Questionnaire:
+			if q := a.Questionnaire; len(q.PersonalKeys()) > 0 {
+				all = append(all, retained{data: keptWords, id: key.ID, questionnaire: true, at: q.ClosesAt})
+			}
 		case aggregate.Session:
 			for _, d := range a.Session.Documents {
 				if !d.Withdrawn {
@@ -88,7 +94,7 @@ func (v *Views) retained(ctx context.Context, ws string, kinds ...eventv1.Person
 			}
 		}
 		return nil
-	}, `kind IN (?, ?, ?)`, aggregate.Initiative, aggregate.Session, aggregate.Item)
+	}, `kind IN (?, ?, ?, ?)`, aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Questionnaire)
 	for _, m := range members {
 		m.at = heard[seat{m.id, m.participant}]
 		all = append(all, m)
@@ -188,6 +194,8 @@ func (v *Views) overdue(ctx context.Context, q *apiv1.OverdueRequest) (*apiv1.Ov
 	for _, r := range all {
 		switch {
 		case !r.isOverdue(of.Workspace.Retention[r.data].Months, now):
+		case r.questionnaire:
+			answer.Questionnaires = append(answer.Questionnaires, r.id)
 		case r.data == keptWords && len(answer.Words) < maxOverdue:
 			answer.Words = append(answer.Words, &apiv1.OverdueWords{Item: r.id, Session: r.session, Number: r.number})
 		case r.data == keptDocuments && len(answer.Documents) < maxOverdue:

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider/decidertest"
@@ -105,5 +106,37 @@ func TestOverdueDataMatchesThePreview(t *testing.T) {
 	h.do(&commandv1.ReportRetention{Workspace: "dsm", Data: keptWords, Count: 1})
 	if r := ask(&apiv1.GetRetentionRequest{}).Rules[0]; r.Data != keptWords || r.Gone != 1 || r.GoneAt == nil {
 		t.Errorf("it is not on record that it was done: %v", r)
+	}
+}
+
+// The period for words also ends what people wrote in a questionnaire, counted from its close.
+func TestOverdueDataIncludesAnswers(t *testing.T) {
+	t.Parallel()
+	h := gathered(t)
+	h.servePeople("Registro dei trattamenti, n. 7")
+	h.views.clock = func() time.Time { return h.now }
+	h.do(&commandv1.StateRetention{Workspace: "dsm", Data: keptWords, Months: 6, Basis: sealedUnder("basis")},
+		&commandv1.OpenQuestionnaire{
+			Workspace: "dsm", Questionnaire: "csm:q1", Title: sealedUnder("q"), ClosesAt: timestamppb.New(h.now.AddDate(0, 2, 0)),
+			Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: sealedUnder("q")}},
+		}, &commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1", Answers: []*commandv1.GivenAnswer{
+			{Question: "q1", Text: sealedUnder("own"), By: "u1"},
+		}})
+	overdueAfter := func(months int) []string {
+		t.Helper()
+		h.now = h.now.AddDate(0, months, 0)
+		due, err := h.views.overdue(t.Context(), &apiv1.OverdueRequest{Workspace: "dsm"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return due.Questionnaires
+	}
+	if early, late := overdueAfter(7), overdueAfter(2); early != nil || !slices.Equal(late, []string{"csm:q1"}) {
+		t.Errorf("overdue are %v five months after the close, and %v after seven", early, late)
+	}
+	h.do(&commandv1.ForgetAnswers{Workspace: "dsm", Questionnaire: "csm:q1"})
+	if left := overdueAfter(1); left != nil {
+		t.Errorf("overdue after the deletion: %v", left)
 	}
 }

@@ -174,6 +174,14 @@ var tour = []proto.Message{
 		&commandv1.ReplaceAnswerBox{Workspace: "dsm", Questionnaire: "csm:q4"},
 		&commandv1.BoxWork{Box: &eventv1.Box{Id: "again"}},
 	),
+	withBox(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q4"}, &commandv1.BoxWork{
+		Answers: &commandv1.DrawnAnswers{
+			Box: "again", Texts: []*commandv1.DrawnText{{Question: "q1", Text: reason}},
+			Rows: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{KeyId: []byte("rows")}}},
+		},
+	}),
+	&commandv1.DeleteAnswerText{Workspace: "dsm", Questionnaire: "csm:q4", Question: "q1", Number: 1},
+	&commandv1.ForgetAnswers{Workspace: "dsm", Questionnaire: "csm:q4"},
 	&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:f1", Kind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP},
 	&commandv1.OpenSession{Workspace: "dsm", Session: "csm:f1"},
 	&commandv1.CloseSession{Workspace: "dsm", Session: "csm:f1"},

@@ -213,6 +213,12 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 			return nil, err
 		}
 		return events(fact), nil
+	case *commandv1.Command_DeleteAnswerText:
+		fact, err := s.deleteText(c.DeleteAnswerText)
+		return events(fact), err
+	case *commandv1.Command_ForgetAnswers:
+		fact, err := s.forget(now)
+		return events(fact), err
 	case *commandv1.Command_ReplaceAnswerBox:
 		fact, err := s.replaceBox(cmd.Box)
 		if err != nil {
@@ -411,6 +417,10 @@ func Evolve(s *State, f decider.Fact) {
 		s.Respondents = slices.DeleteFunc(
 			s.Respondents, func(who string) bool { return who == e.AnswersWithdrawn.Respondent },
 		)
+	case *eventv1.Event_AnswerTextDeleted:
+		s.foldDeletedText(e.AnswerTextDeleted)
+	case *eventv1.Event_AnswersForgotten:
+		s.foldForgotten()
 	case *eventv1.Event_RecipientsAdded:
 		s.foldRecipients(e.RecipientsAdded, f)
 	case *eventv1.Event_AnswerCodesGiven:

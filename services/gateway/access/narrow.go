@@ -66,6 +66,9 @@ func Narrow(c Caller, a Audience, own string, answer proto.Message) {
 			if !EvaluatesAll(c, q) {
 				q.Roles = nil
 			}
+			if r.Evaluates {
+				restrictResult(q)
+			}
 			if q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 				q.Link = ""
 			}

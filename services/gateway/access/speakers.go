@@ -99,7 +99,6 @@ var SpeakerRules = map[protoreflect.Name]speakerRule{
 	// Only the respondents themselves answer, also where the answers have names.
 	"SubmitAnswers":       {speakerFields: []string{"respondent", "answers.by"}, inPerson: true},
 	"SubmitSecretAnswers": {speakerFields: []string{"respondent"}, inPerson: true},
-	"ListQuestionnaires":  {},
 	"SubmitInfluence":     {speakerFields: []string{"participant"}, inPerson: true},
 	"GetMeetingInfluence": {},
 	"WritePassage":        {speakerFields: []string{"by"}},

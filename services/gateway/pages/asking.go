@@ -53,6 +53,8 @@ type QuestionnairePage struct {
 	Missing int
 	// Keep are the rated statements of which the group can decide in the open meeting which ones stay.
 	Keep []FormOption
+	// Topics offers to propose an agenda item about the whole result or one question.
+	Topics []FormOption
 }
 
 // SourceForm is the form that links a focus group to an agenda item.
@@ -119,6 +121,8 @@ type QuestionResult struct {
 	Constituencies []string
 	Options        []OptionCount
 	Texts          []string
+	// Deletable are the texts that the reader may delete. Value has the question and the number of the text.
+	Deletable []FormOption
 	// Table replaces the options in a survey of organisations.
 	Table *SurveyTable
 }
@@ -182,7 +186,7 @@ func QuestionnaireList(
 	}
 	for _, q := range all {
 		line := QuestionnaireLine{Title: q.Title, Href: QuestionnaireAddress(workspace, q.Id), Says: l.questionnaireState(q)}
-		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
+		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !q.ForEvaluators {
 			line.Answer = AnswerAddress(workspace, q)
 		}
 		page.List = append(page.List, line)
@@ -277,6 +281,9 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 	if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || q.Phase == open && (!named || organisations) {
 		return page
 	}
+	if q.ForEvaluators {
+		page.Says = append(page.Says, l.say("page/ask-for-evaluators"))
+	}
 	names := func(all []string) string {
 		group := newGroupPeople(l, people)
 		var who []string
@@ -297,7 +304,7 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 			one.Status = l.statementStatus(x)
 		}
 		switch {
-		case x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE:
+		case x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE, q.ForEvaluators && named:
 		case x.Answered == 0 && len(x.Constituencies) > 0: // constituencies instead of the total
 		case x.Telling == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
 			one.Says = l.say("page/ask-too-few")
@@ -312,6 +319,8 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 		default:
 			if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 				one.Says = l.numberResult(x)
+			} else if len(x.Options) == 0 && len(x.Texts) == 0 { // the texts are deleted, or not for this reader
+				one.Says = l.say("page/ask-answered", "n", n(x.Answered))
 			}
 			for _, o := range x.Options {
 				c := OptionCount{Text: l.optionText(x.Kind, o), People: o.People, All: x.Answered, Who: names(o.ChosenBy)}
@@ -331,8 +340,12 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 		}
 		page.Results = append(page.Results, one)
 	}
-	if organisations {
+	if organisations && !(q.ForEvaluators && named) {
 		l.addTables(q, page.Results)
+		if named {
+			complete := l.share(uint64(completeRespondents(q)), uint64(len(q.Recipients)))
+			page.Says = append(page.Says, l.say("page/ask-complete", "share", complete))
+		}
 	}
 	if r := q.Reply; r != nil {
 		page.Reply = []string{l.label(r.Reply), r.Text}
@@ -341,6 +354,21 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 		}
 	}
 	return page
+}
+
+// OfferToFacilitator adds to the result of a closed questionnaire the forms with which a facilitator deletes a text
+// without a name, and proposes an agenda item.
+func (p *QuestionnairePage) OfferToFacilitator(q *apiv1.QuestionnaireView) {
+	p.Topics = []FormOption{{Text: q.Title}}
+	for i, x := range q.Questions {
+		if x.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && x.Text != q.Title {
+			p.Topics = append(p.Topics, FormOption{Value: x.Code, Text: x.Text})
+		}
+		for j, number := range x.TextNumbers {
+			text := FormOption{Value: x.Code + "-" + n(number), Text: x.Texts[j]}
+			p.Results[i].Deletable = append(p.Results[i].Deletable, text)
+		}
+	}
 }
 
 // ReplyOptions returns the choices for the group's reply.
@@ -367,7 +395,11 @@ func (l locale) constituencyResults(x *apiv1.QuestionView) (lines []string) {
 	for _, c := range x.Constituencies {
 		var parts []string
 		for i, o := range c.Counts {
-			if o.People > 0 && i < len(x.Options) {
+			switch {
+			case i >= len(x.Options):
+			case o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED:
+				parts = append(parts, l.optionText(x.Kind, x.Options[i])+" ("+l.label(o.Bound)+")")
+			case o.People > 0:
 				parts = append(parts, l.optionText(x.Kind, x.Options[i])+" "+n(o.People))
 			}
 		}
@@ -391,6 +423,9 @@ func (l locale) statementStatus(x *apiv1.QuestionView) string {
 	for _, c := range x.Constituencies {
 		var degrees []int
 		for _, o := range c.Counts {
+			if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
+				return ""
+			}
 			degrees = append(degrees, int(o.People))
 		}
 		by = append(by, degrees)

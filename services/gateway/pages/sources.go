@@ -107,16 +107,21 @@ func (l locale) mostChosen(x *apiv1.QuestionView) Line {
 	return says
 }
 
-// sourceName returns the kind of a source and its title, as a link if href is not empty.
+// sourceName returns the title of a source, as a link if href is not empty. It names the kind of a focus group, and of a
+// source without a title.
 func (l locale) sourceName(s *apiv1.ItemSource, href string) Line {
 	kind := l.say("page/ask")
 	if s.FocusGroup {
 		kind = l.label(eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP)
 	}
-	if s.Title == "" {
+	title := Piece{Text: s.Title, Said: true, Href: href}
+	switch {
+	case s.Title == "":
 		return Line{{Text: kind, Href: href}}
+	case s.FocusGroup:
+		return Line{{Text: kind + ", "}, title}
 	}
-	return Line{{Text: kind + ", "}, {Text: s.Title, Said: true, Href: href}}
+	return Line{title}
 }
 
 // respondents says how many people answered, or spoke in a focus group. asked is 0 if it is unknown.

@@ -78,6 +78,20 @@ func TestSurvey_ProgressAndTables(t *testing.T) {
 	}
 }
 
+// Of three departments, one answers everything, one skips a question, and one does not answer.
+func TestSurvey_CountsCompleteAnswers(t *testing.T) {
+	t.Parallel()
+	q := departments()
+	q.Questions = q.Questions[:2]
+	if says := pages.ResultPage("it", q, nil).Says; !slices.Contains(says, "Hanno risposto a tutte le domande: 2 su 3 (66,7 %).") {
+		t.Errorf("a question that was not asked counts as skipped: %q", says)
+	}
+	q.Questions[1].AskedIf = ""
+	if says := pages.ResultPage("it", q, nil).Says; !slices.Contains(says, "Hanno risposto a tutte le domande: 1 su 3 (33,3 %).") {
+		t.Errorf("%q", says)
+	}
+}
+
 // A survey that repeats a question of 2025 has the published figures beside its own. Several answers are sorted bars.
 func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 	t.Parallel()

@@ -61,6 +61,27 @@ func (l locale) addTables(q *apiv1.QuestionnaireView, results []QuestionResult) 
 	}
 }
 
+// completeRespondents returns how many respondents with names answered every question that they were asked.
+func completeRespondents(q *apiv1.QuestionnaireView) (complete int) {
+	questions := questionsOf(q)
+	for _, r := range q.Recipients {
+		chosen, all := map[string][]string{}, r.Answered
+		for i, x := range q.Questions {
+			for _, o := range x.Options {
+				if slices.Contains(o.ChosenBy, r.Respondent) {
+					chosen[x.Code] = append(chosen[x.Code], o.Code)
+				}
+			}
+			answered := len(chosen[x.Code]) > 0 || slices.Contains(x.Authors, r.Respondent)
+			all = all && (answered || x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || !questions[i].IsAsked(chosen))
+		}
+		if all {
+			complete++
+		}
+	}
+	return complete
+}
+
 func (l locale) surveyTable(q *apiv1.QuestionnaireView, x *apiv1.QuestionView, base int) *SurveyTable {
 	t := &SurveyTable{Columns: []string{l.say("page/ask-option"), "n", "%"}}
 	if x.SameAs != "" {

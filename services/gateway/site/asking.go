@@ -25,6 +25,7 @@ import (
 //
 //	/w/{workspace}/i/{initiative}/questions      the questionnaires of a group; /new opens another one
 //	/w/{workspace}/q/{questionnaire}             its state, the result, and the group's reply
+//	/w/{workspace}/q/{questionnaire}/item        proposes an agenda item about the result (resultitem.go)
 //	/w/{workspace}/q/{questionnaire}/paper       codes on paper (answercodes.go)
 //	/ask/{workspace}/{questionnaire}             the questions, one a page, for participants (answering.go)
 //	/ask/{workspace}/{questionnaire}/{link}      the same for everyone with the link
@@ -48,7 +49,9 @@ func (st *Site) QuestionsPage(w http.ResponseWriter, r *http.Request) error {
 	lang, title := access.PageLanguage(w, r), group.Initiative.GetTitle()
 	runs := access.CallerFrom(r.Context()).Facilitates(h)
 	page := pages.QuestionnaireList(lang, h.Workspace, h.Initiative, title, all, runs)
-	page.Links = append(page.Links, pages.FocusGroupThemes(lang, h.Workspace, group)...)
+	if !access.CallerFrom(r.Context()).Evaluates(h) {
+		page.Links = append(page.Links, pages.FocusGroupThemes(lang, h.Workspace, group)...)
+	}
 	if runs {
 		page.Link = pages.FocusGroups(group)
 	}
@@ -302,7 +305,8 @@ type shownForm struct {
 	text, list string
 }
 
-// ChangeQuestionnaire closes or cancels a questionnaire, publishes the group's reply, or adds organisations.
+// ChangeQuestionnaire closes or cancels a questionnaire, publishes the group's reply, deletes a text, or adds
+// organisations.
 func (st *Site) ChangeQuestionnaire(w http.ResponseWriter, r *http.Request) error {
 	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") { // the only form with a file
 		return st.changeOrganisations(w, r)
@@ -316,7 +320,7 @@ func (st *Site) ChangeQuestionnaire(w http.ResponseWriter, r *http.Request) erro
 	again := func(status int, problems ...string) error {
 		return st.showQuestionnaire(w, r, status, 0, shownForm{problems: problems, text: text})
 	}
-	command, whole := pages.CommandID(form.Get("command"), form.Get("do"), text+form.Get("days"))
+	command, whole := pages.CommandID(form.Get("command"), form.Get("do"), text+form.Get("days")+form.Get("which"))
 	name, req := "", proto.Message(nil)
 	switch form.Get("do") {
 	case "close":
@@ -329,6 +333,12 @@ func (st *Site) ChangeQuestionnaire(w http.ResponseWriter, r *http.Request) erro
 		days, _ := strconv.Atoi(form.Get("days"))
 		name, req = "MoveClosingTime", &commandv1.MoveClosingTime{
 			Workspace: workspace, Questionnaire: id, ClosesAt: pages.ClosesIn(time.Now(), days),
+		}
+	case "delete":
+		question, which, _ := strings.Cut(form.Get("which"), "-")
+		number, _ := strconv.ParseUint(which, 10, 32)
+		name, req = "DeleteAnswerText", &commandv1.DeleteAnswerText{
+			Workspace: workspace, Questionnaire: id, Question: question, Number: uint32(number),
 		}
 	case "reply":
 		reply, _ := strconv.Atoi(form.Get("reply"))

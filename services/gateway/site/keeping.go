@@ -3,10 +3,7 @@ package site
 import (
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
-
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -14,7 +11,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/pages"
-	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 )
 
@@ -54,7 +50,7 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	own := "r-" + strings.ReplaceAll(id, "-", "")[22:]
+	own := itemOfCommand(id)
 	item, decision := h.Initiative+":"+own, session+":"+own
 	agenda := []string{}
 	for _, i := range view.Items {
@@ -62,10 +58,7 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 			agenda = append(agenda, i.Id)
 		}
 	}
-	for n, step := range []struct {
-		method string
-		req    proto.Message
-	}{
+	return st.sendSteps(w, r, form.Get("command"), id, pages.SessionAddress(h.Workspace, session), []step{
 		{"ItemService.ProposeItem", &commandv1.ProposeItem{
 			Workspace: h.Workspace, Item: item, Title: rpc.ClearText(q.Title),
 		}},
@@ -87,18 +80,5 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 				Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
 			},
 		}},
-	} {
-		stepID, _ := pages.CommandID(form.Get("command"), strconv.Itoa(n), id) // a form sent twice has the same ids
-		method := st.Methods[access.APIPrefix+step.method]
-		if _, err := st.API.Command(r.Context(), c, method, step.req, stepID); err != nil {
-			refusal := st.Replies.RefusalFor(r.Context(), err)
-			if reply.IsTemporary(refusal.Code) {
-				return refusal
-			}
-			w.Header().Set(reply.HeaderCode, refusal.Code)
-			return again(http.StatusConflict, st.Replies.SentenceFor(refusal, lang))
-		}
-	}
-	http.Redirect(w, r, pages.SessionAddress(h.Workspace, session), http.StatusSeeOther)
-	return nil
+	})
 }

@@ -92,7 +92,7 @@ func (st *Site) showQuestionnaire(
 		if q.Link != "" {
 			page.Says = append(page.Says, pages.Say(lang, "page/ask-share"), access.FromContext(r.Context()).Base+address)
 		}
-		if !pages.OfOrganisations(q) { // organisations answer with their codes
+		if !pages.OfOrganisations(q) && !q.ForEvaluators { // organisations answer with their codes
 			page.Links = append([]pages.PageLink{{Text: pages.Say(lang, "page/ask-answer"), Href: address}}, page.Links...)
 		}
 		if page.Runs = runs; runs {
@@ -107,6 +107,7 @@ func (st *Site) showQuestionnaire(
 	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED:
 		if runs {
 			page.Replies = pages.ReplyOptions(lang)
+			page.OfferToFacilitator(q)
 			if pages.OpenSession(group, "") != "" {
 				page.Keep = pages.StatementsToKeep(q)
 			}

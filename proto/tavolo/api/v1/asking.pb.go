@@ -278,7 +278,11 @@ type QuestionnaireView struct {
 	AsksYou bool `protobuf:"varint,53,opt,name=asks_you,json=asksYou,proto3" json:"asks_you,omitempty"`
 	// The caller has answered. Only while the questionnaire is open: after the close, answers without names have no link
 	// to people. After a restore, earlier answers do not count, because it is unknown whose they are.
-	YouAnswered   bool `protobuf:"varint,54,opt,name=you_answered,json=youAnswered,proto3" json:"you_answered,omitempty"`
+	YouAnswered bool `protobuf:"varint,54,opt,name=you_answered,json=youAnswered,proto3" json:"you_answered,omitempty"`
+	// The department's threshold for small counts. 0: the default.
+	SmallCells uint32 `protobuf:"varint,55,opt,name=small_cells,json=smallCells,proto3" json:"small_cells,omitempty"`
+	// The caller is an evaluator. The result has no texts, no answers with names and no small counts of people.
+	ForEvaluators bool `protobuf:"varint,56,opt,name=for_evaluators,json=forEvaluators,proto3" json:"for_evaluators,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -498,6 +502,20 @@ func (x *QuestionnaireView) GetAsksYou() bool {
 func (x *QuestionnaireView) GetYouAnswered() bool {
 	if x != nil {
 		return x.YouAnswered
+	}
+	return false
+}
+
+func (x *QuestionnaireView) GetSmallCells() uint32 {
+	if x != nil {
+		return x.SmallCells
+	}
+	return 0
+}
+
+func (x *QuestionnaireView) GetForEvaluators() bool {
+	if x != nil {
+		return x.ForEvaluators
 	}
 	return false
 }
@@ -1643,7 +1661,7 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"respondent\x12 \n" +
 	"\vparticipant\x18\x06 \x01(\tR\vparticipant\"f\n" +
 	"\x1aListQuestionnairesResponse\x12H\n" +
-	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\xeb\b\n" +
+	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\xb3\t\n" +
 	"\x11QuestionnaireView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x127\n" +
@@ -1674,7 +1692,10 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"\x0fevidenced_roles\x183 \x01(\bR\x0eevidencedRoles\x120\n" +
 	"\x05roles\x184 \x03(\v2\x1a.tavolo.event.v1.RoleCountR\x05roles\x12\x19\n" +
 	"\basks_you\x185 \x01(\bR\aasksYou\x12!\n" +
-	"\fyou_answered\x186 \x01(\bR\vyouAnswered\"\x8d\x02\n" +
+	"\fyou_answered\x186 \x01(\bR\vyouAnswered\x12\x1f\n" +
+	"\vsmall_cells\x187 \x01(\rR\n" +
+	"smallCells\x12%\n" +
+	"\x0efor_evaluators\x188 \x01(\bR\rforEvaluators\"\x8d\x02\n" +
 	"\rRecipientView\x12\x1e\n" +
 	"\n" +
 	"respondent\x18\x01 \x01(\tR\n" +
@@ -1768,22 +1789,23 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"\x1fQUESTIONNAIRE_PHASE_UNSPECIFIED\x10\x00\x12\x1c\n" +
 	"\x18QUESTIONNAIRE_PHASE_OPEN\x10\x01\x12\x1e\n" +
 	"\x1aQUESTIONNAIRE_PHASE_CLOSED\x10\x02\x12!\n" +
-	"\x1dQUESTIONNAIRE_PHASE_CANCELLED\x10\x032\x83\n" +
-	"\n" +
+	"\x1dQUESTIONNAIRE_PHASE_CANCELLED\x10\x032\xb7\v\n" +
 	"\x14QuestionnaireService\x12]\n" +
 	"\x11OpenQuestionnaire\x12$.tavolo.command.v1.OpenQuestionnaire\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
 	"\rSubmitAnswers\x12 .tavolo.command.v1.SubmitAnswers\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12a\n" +
 	"\x13SubmitSecretAnswers\x12&.tavolo.command.v1.SubmitSecretAnswers\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12_\n" +
 	"\x12CloseQuestionnaire\x12%.tavolo.command.v1.CloseQuestionnaire\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12a\n" +
 	"\x13CancelQuestionnaire\x12&.tavolo.command.v1.CancelQuestionnaire\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
-	"\fPublishReply\x12\x1f.tavolo.command.v1.PublishReply\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
+	"\fPublishReply\x12\x1f.tavolo.command.v1.PublishReply\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12[\n" +
+	"\x10DeleteAnswerText\x12#.tavolo.command.v1.DeleteAnswerText\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
+	"\rForgetAnswers\x12 .tavolo.command.v1.ForgetAnswers\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12U\n" +
 	"\rAddRecipients\x12 .tavolo.command.v1.AddRecipients\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fMoveClosingTime\x12\".tavolo.command.v1.MoveClosingTime\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12a\n" +
 	"\x13OpenInfluencePeriod\x12&.tavolo.command.v1.OpenInfluencePeriod\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12Y\n" +
 	"\x0fSubmitInfluence\x12\".tavolo.command.v1.SubmitInfluence\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12l\n" +
 	"\x13GetMeetingInfluence\x12).tavolo.api.v1.GetMeetingInfluenceRequest\x1a\x1f.tavolo.api.v1.MeetingInfluence\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01\x12e\n" +
 	"\rListInfluence\x12#.tavolo.api.v1.ListInfluenceRequest\x1a$.tavolo.api.v1.ListInfluenceResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12t\n" +
-	"\x12ListQuestionnaires\x12(.tavolo.api.v1.ListQuestionnairesRequest\x1a).tavolo.api.v1.ListQuestionnairesResponse\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\x12ListQuestionnaires\x12(.tavolo.api.v1.ListQuestionnairesRequest\x1a).tavolo.api.v1.ListQuestionnairesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_asking_proto_rawDescOnce sync.Once
@@ -1839,11 +1861,13 @@ var file_tavolo_api_v1_asking_proto_goTypes = []any{
 	(*v11.CloseQuestionnaire)(nil),     // 36: tavolo.command.v1.CloseQuestionnaire
 	(*v11.CancelQuestionnaire)(nil),    // 37: tavolo.command.v1.CancelQuestionnaire
 	(*v11.PublishReply)(nil),           // 38: tavolo.command.v1.PublishReply
-	(*v11.AddRecipients)(nil),          // 39: tavolo.command.v1.AddRecipients
-	(*v11.MoveClosingTime)(nil),        // 40: tavolo.command.v1.MoveClosingTime
-	(*v11.OpenInfluencePeriod)(nil),    // 41: tavolo.command.v1.OpenInfluencePeriod
-	(*v11.SubmitInfluence)(nil),        // 42: tavolo.command.v1.SubmitInfluence
-	(*v11.Receipt)(nil),                // 43: tavolo.command.v1.Receipt
+	(*v11.DeleteAnswerText)(nil),       // 39: tavolo.command.v1.DeleteAnswerText
+	(*v11.ForgetAnswers)(nil),          // 40: tavolo.command.v1.ForgetAnswers
+	(*v11.AddRecipients)(nil),          // 41: tavolo.command.v1.AddRecipients
+	(*v11.MoveClosingTime)(nil),        // 42: tavolo.command.v1.MoveClosingTime
+	(*v11.OpenInfluencePeriod)(nil),    // 43: tavolo.command.v1.OpenInfluencePeriod
+	(*v11.SubmitInfluence)(nil),        // 44: tavolo.command.v1.SubmitInfluence
+	(*v11.Receipt)(nil),                // 45: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_asking_proto_depIdxs = []int32{
 	3,  // 0: tavolo.api.v1.ListQuestionnairesResponse.questionnaires:type_name -> tavolo.api.v1.QuestionnaireView
@@ -1882,28 +1906,32 @@ var file_tavolo_api_v1_asking_proto_depIdxs = []int32{
 	36, // 33: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:input_type -> tavolo.command.v1.CloseQuestionnaire
 	37, // 34: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:input_type -> tavolo.command.v1.CancelQuestionnaire
 	38, // 35: tavolo.api.v1.QuestionnaireService.PublishReply:input_type -> tavolo.command.v1.PublishReply
-	39, // 36: tavolo.api.v1.QuestionnaireService.AddRecipients:input_type -> tavolo.command.v1.AddRecipients
-	40, // 37: tavolo.api.v1.QuestionnaireService.MoveClosingTime:input_type -> tavolo.command.v1.MoveClosingTime
-	41, // 38: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:input_type -> tavolo.command.v1.OpenInfluencePeriod
-	42, // 39: tavolo.api.v1.QuestionnaireService.SubmitInfluence:input_type -> tavolo.command.v1.SubmitInfluence
-	8,  // 40: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:input_type -> tavolo.api.v1.GetMeetingInfluenceRequest
-	10, // 41: tavolo.api.v1.QuestionnaireService.ListInfluence:input_type -> tavolo.api.v1.ListInfluenceRequest
-	1,  // 42: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:input_type -> tavolo.api.v1.ListQuestionnairesRequest
-	43, // 43: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	43, // 44: tavolo.api.v1.QuestionnaireService.SubmitAnswers:output_type -> tavolo.command.v1.Receipt
-	43, // 45: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:output_type -> tavolo.command.v1.Receipt
-	43, // 46: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	43, // 47: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	43, // 48: tavolo.api.v1.QuestionnaireService.PublishReply:output_type -> tavolo.command.v1.Receipt
-	43, // 49: tavolo.api.v1.QuestionnaireService.AddRecipients:output_type -> tavolo.command.v1.Receipt
-	43, // 50: tavolo.api.v1.QuestionnaireService.MoveClosingTime:output_type -> tavolo.command.v1.Receipt
-	43, // 51: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:output_type -> tavolo.command.v1.Receipt
-	43, // 52: tavolo.api.v1.QuestionnaireService.SubmitInfluence:output_type -> tavolo.command.v1.Receipt
-	9,  // 53: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:output_type -> tavolo.api.v1.MeetingInfluence
-	11, // 54: tavolo.api.v1.QuestionnaireService.ListInfluence:output_type -> tavolo.api.v1.ListInfluenceResponse
-	2,  // 55: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:output_type -> tavolo.api.v1.ListQuestionnairesResponse
-	43, // [43:56] is the sub-list for method output_type
-	30, // [30:43] is the sub-list for method input_type
+	39, // 36: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:input_type -> tavolo.command.v1.DeleteAnswerText
+	40, // 37: tavolo.api.v1.QuestionnaireService.ForgetAnswers:input_type -> tavolo.command.v1.ForgetAnswers
+	41, // 38: tavolo.api.v1.QuestionnaireService.AddRecipients:input_type -> tavolo.command.v1.AddRecipients
+	42, // 39: tavolo.api.v1.QuestionnaireService.MoveClosingTime:input_type -> tavolo.command.v1.MoveClosingTime
+	43, // 40: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:input_type -> tavolo.command.v1.OpenInfluencePeriod
+	44, // 41: tavolo.api.v1.QuestionnaireService.SubmitInfluence:input_type -> tavolo.command.v1.SubmitInfluence
+	8,  // 42: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:input_type -> tavolo.api.v1.GetMeetingInfluenceRequest
+	10, // 43: tavolo.api.v1.QuestionnaireService.ListInfluence:input_type -> tavolo.api.v1.ListInfluenceRequest
+	1,  // 44: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:input_type -> tavolo.api.v1.ListQuestionnairesRequest
+	45, // 45: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	45, // 46: tavolo.api.v1.QuestionnaireService.SubmitAnswers:output_type -> tavolo.command.v1.Receipt
+	45, // 47: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:output_type -> tavolo.command.v1.Receipt
+	45, // 48: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	45, // 49: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	45, // 50: tavolo.api.v1.QuestionnaireService.PublishReply:output_type -> tavolo.command.v1.Receipt
+	45, // 51: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:output_type -> tavolo.command.v1.Receipt
+	45, // 52: tavolo.api.v1.QuestionnaireService.ForgetAnswers:output_type -> tavolo.command.v1.Receipt
+	45, // 53: tavolo.api.v1.QuestionnaireService.AddRecipients:output_type -> tavolo.command.v1.Receipt
+	45, // 54: tavolo.api.v1.QuestionnaireService.MoveClosingTime:output_type -> tavolo.command.v1.Receipt
+	45, // 55: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:output_type -> tavolo.command.v1.Receipt
+	45, // 56: tavolo.api.v1.QuestionnaireService.SubmitInfluence:output_type -> tavolo.command.v1.Receipt
+	9,  // 57: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:output_type -> tavolo.api.v1.MeetingInfluence
+	11, // 58: tavolo.api.v1.QuestionnaireService.ListInfluence:output_type -> tavolo.api.v1.ListInfluenceResponse
+	2,  // 59: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:output_type -> tavolo.api.v1.ListQuestionnairesResponse
+	45, // [45:60] is the sub-list for method output_type
+	30, // [30:45] is the sub-list for method input_type
 	30, // [30:30] is the sub-list for extension type_name
 	30, // [30:30] is the sub-list for extension extendee
 	0,  // [0:30] is the sub-list for field type_name

@@ -332,9 +332,11 @@ type OverdueResponse struct {
 	// People who have used Tavolo since this time are kept. Unset: no people expire.
 	UnusedSince *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=unused_since,json=unusedSince,proto3" json:"unused_since,omitempty"`
 	// The legal basis for each kind, by number of PersonalData. It is recorded as the reason for the deletion.
-	Basis         map[int32]string `protobuf:"bytes,5,rep,name=basis,proto3" json:"basis,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Basis map[int32]string `protobuf:"bytes,5,rep,name=basis,proto3" json:"basis,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Full ids of the questionnaires whose texts and whole answers expired.
+	Questionnaires []string `protobuf:"bytes,6,rep,name=questionnaires,proto3" json:"questionnaires,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *OverdueResponse) Reset() {
@@ -398,6 +400,13 @@ func (x *OverdueResponse) GetUnusedSince() *timestamppb.Timestamp {
 func (x *OverdueResponse) GetBasis() map[int32]string {
 	if x != nil {
 		return x.Basis
+	}
+	return nil
+}
+
+func (x *OverdueResponse) GetQuestionnaires() []string {
+	if x != nil {
+		return x.Questionnaires
 	}
 	return nil
 }
@@ -602,13 +611,14 @@ const file_tavolo_api_v1_retention_proto_rawDesc = "" +
 	"\x04gone\x18\x06 \x01(\rR\x04gone\x123\n" +
 	"\agone_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\x06goneAt\".\n" +
 	"\x0eOverdueRequest\x12\x1c\n" +
-	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\xee\x02\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\x96\x03\n" +
 	"\x0fOverdueResponse\x121\n" +
 	"\x05words\x18\x01 \x03(\v2\x1b.tavolo.api.v1.OverdueWordsR\x05words\x12<\n" +
 	"\tdocuments\x18\x02 \x03(\v2\x1e.tavolo.api.v1.OverdueDocumentR\tdocuments\x120\n" +
 	"\x05seats\x18\x03 \x03(\v2\x1a.tavolo.api.v1.OverdueSeatR\x05seats\x12=\n" +
 	"\funused_since\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\vunusedSince\x12?\n" +
-	"\x05basis\x18\x05 \x03(\v2).tavolo.api.v1.OverdueResponse.BasisEntryR\x05basis\x1a8\n" +
+	"\x05basis\x18\x05 \x03(\v2).tavolo.api.v1.OverdueResponse.BasisEntryR\x05basis\x12&\n" +
+	"\x0equestionnaires\x18\x06 \x03(\tR\x0equestionnaires\x1a8\n" +
 	"\n" +
 	"BasisEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\x05R\x03key\x12\x14\n" +

@@ -170,6 +170,8 @@ type Command struct {
 	//	*Command_RecordGroupThemes
 	//	*Command_ReplaceAnswerBox
 	//	*Command_StateSources
+	//	*Command_DeleteAnswerText
+	//	*Command_ForgetAnswers
 	//	*Command_CreateJointDocument
 	//	*Command_WritePassage
 	//	*Command_RemovePassage
@@ -1372,6 +1374,24 @@ func (x *Command) GetStateSources() *StateSources {
 	return nil
 }
 
+func (x *Command) GetDeleteAnswerText() *DeleteAnswerText {
+	if x != nil {
+		if x, ok := x.Of.(*Command_DeleteAnswerText); ok {
+			return x.DeleteAnswerText
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetForgetAnswers() *ForgetAnswers {
+	if x != nil {
+		if x, ok := x.Of.(*Command_ForgetAnswers); ok {
+			return x.ForgetAnswers
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetCreateJointDocument() *CreateJointDocument {
 	if x != nil {
 		if x, ok := x.Of.(*Command_CreateJointDocument); ok {
@@ -2090,6 +2110,16 @@ type Command_StateSources struct {
 	StateSources *StateSources `protobuf:"bytes,393,opt,name=state_sources,json=stateSources,proto3,oneof"`
 }
 
+type Command_DeleteAnswerText struct {
+	// See DeleteAnswerText.
+	DeleteAnswerText *DeleteAnswerText `protobuf:"bytes,394,opt,name=delete_answer_text,json=deleteAnswerText,proto3,oneof"`
+}
+
+type Command_ForgetAnswers struct {
+	// See ForgetAnswers.
+	ForgetAnswers *ForgetAnswers `protobuf:"bytes,395,opt,name=forget_answers,json=forgetAnswers,proto3,oneof"`
+}
+
 type Command_CreateJointDocument struct {
 	// See CreateJointDocument.
 	CreateJointDocument *CreateJointDocument `protobuf:"bytes,400,opt,name=create_joint_document,json=createJointDocument,proto3,oneof"`
@@ -2390,6 +2420,10 @@ func (*Command_RecordGroupThemes) isCommand_Of() {}
 func (*Command_ReplaceAnswerBox) isCommand_Of() {}
 
 func (*Command_StateSources) isCommand_Of() {}
+
+func (*Command_DeleteAnswerText) isCommand_Of() {}
+
+func (*Command_ForgetAnswers) isCommand_Of() {}
 
 func (*Command_CreateJointDocument) isCommand_Of() {}
 
@@ -11398,7 +11432,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xa7R\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xc9S\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -11550,7 +11584,9 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\rrecord_themes\x18\x86\x03 \x01(\v2\x1f.tavolo.command.v1.RecordThemesH\x00R\frecordThemes\x12W\n" +
 	"\x13record_group_themes\x18\x87\x03 \x01(\v2$.tavolo.command.v1.RecordGroupThemesH\x00R\x11recordGroupThemes\x12T\n" +
 	"\x12replace_answer_box\x18\x88\x03 \x01(\v2#.tavolo.command.v1.ReplaceAnswerBoxH\x00R\x10replaceAnswerBox\x12G\n" +
-	"\rstate_sources\x18\x89\x03 \x01(\v2\x1f.tavolo.command.v1.StateSourcesH\x00R\fstateSources\x12]\n" +
+	"\rstate_sources\x18\x89\x03 \x01(\v2\x1f.tavolo.command.v1.StateSourcesH\x00R\fstateSources\x12T\n" +
+	"\x12delete_answer_text\x18\x8a\x03 \x01(\v2#.tavolo.command.v1.DeleteAnswerTextH\x00R\x10deleteAnswerText\x12J\n" +
+	"\x0eforget_answers\x18\x8b\x03 \x01(\v2 .tavolo.command.v1.ForgetAnswersH\x00R\rforgetAnswers\x12]\n" +
 	"\x15create_joint_document\x18\x90\x03 \x01(\v2&.tavolo.command.v1.CreateJointDocumentH\x00R\x13createJointDocument\x12G\n" +
 	"\rwrite_passage\x18\x91\x03 \x01(\v2\x1f.tavolo.command.v1.WritePassageH\x00R\fwritePassage\x12J\n" +
 	"\x0eremove_passage\x18\x92\x03 \x01(\v2 .tavolo.command.v1.RemovePassageH\x00R\rremovePassage\x12G\n" +
@@ -12424,44 +12460,46 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*RecordGroupThemes)(nil),      // 139: tavolo.command.v1.RecordGroupThemes
 	(*ReplaceAnswerBox)(nil),       // 140: tavolo.command.v1.ReplaceAnswerBox
 	(*StateSources)(nil),           // 141: tavolo.command.v1.StateSources
-	(*CreateJointDocument)(nil),    // 142: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 143: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 144: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 145: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 146: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 147: tavolo.command.v1.StateEndorsement
-	(*v1.Box)(nil),                 // 148: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 149: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 150: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 151: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 152: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 153: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 154: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 155: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 156: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 157: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 158: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 159: tavolo.event.v1.Stage
-	(*v1.Rule)(nil),                // 160: tavolo.event.v1.Rule
-	(v1.SessionKind)(0),            // 161: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 162: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 163: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 164: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 165: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 166: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 167: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 168: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 169: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 170: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 171: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 172: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 173: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 174: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 175: tavolo.event.v1.BallotClaim
-	(*v1.ConsentStated)(nil),       // 176: tavolo.event.v1.ConsentStated
-	(v1.TaskEnd)(0),                // 177: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 178: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 179: tavolo.event.v1.Round
+	(*DeleteAnswerText)(nil),       // 142: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 143: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 144: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 145: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 146: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 147: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 148: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 149: tavolo.command.v1.StateEndorsement
+	(*v1.Box)(nil),                 // 150: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 151: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 152: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 153: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 154: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 155: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 156: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 157: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 158: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 159: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 160: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 161: tavolo.event.v1.Stage
+	(*v1.Rule)(nil),                // 162: tavolo.event.v1.Rule
+	(v1.SessionKind)(0),            // 163: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 164: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 165: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 166: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 167: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 168: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 169: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 170: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 171: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 172: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 173: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 174: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 175: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 176: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 177: tavolo.event.v1.BallotClaim
+	(*v1.ConsentStated)(nil),       // 178: tavolo.event.v1.ConsentStated
+	(v1.TaskEnd)(0),                // 179: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 180: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 181: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	122, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -12590,140 +12628,142 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	139, // 123: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
 	140, // 124: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
 	141, // 125: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	142, // 126: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	143, // 127: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	144, // 128: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	145, // 129: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	146, // 130: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	147, // 131: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	19,  // 132: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	72,  // 133: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	73,  // 134: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	22,  // 135: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	23,  // 136: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 137: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	148, // 138: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	4,   // 139: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	149, // 140: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	150, // 141: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	5,   // 142: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	151, // 143: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	152, // 144: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	153, // 145: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	154, // 146: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	154, // 147: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	123, // 148: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	155, // 149: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	156, // 150: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	154, // 151: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	156, // 152: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	154, // 153: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	157, // 154: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	158, // 155: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	159, // 156: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	154, // 157: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	157, // 158: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	158, // 159: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	159, // 160: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	16,  // 161: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	154, // 162: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	154, // 163: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	154, // 164: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	160, // 165: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	154, // 166: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	123, // 167: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	154, // 168: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	161, // 169: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 170: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	154, // 171: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	119, // 172: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	162, // 173: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	123, // 174: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	154, // 175: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	154, // 176: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	161, // 177: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 178: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	123, // 179: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	162, // 180: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	120, // 181: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	154, // 182: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	163, // 183: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	154, // 184: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	164, // 185: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	154, // 186: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	154, // 187: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	154, // 188: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	164, // 189: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	55,  // 190: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	55,  // 191: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	165, // 192: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	154, // 193: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	166, // 194: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	154, // 195: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	167, // 196: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	168, // 197: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	154, // 198: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	59,  // 199: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	154, // 200: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	154, // 201: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	168, // 202: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	123, // 203: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	121, // 204: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	169, // 205: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	170, // 206: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	152, // 207: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	153, // 208: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	171, // 209: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	172, // 210: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	173, // 211: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	173, // 212: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	174, // 213: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	154, // 214: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	154, // 215: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	154, // 216: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	154, // 217: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 218: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	154, // 219: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	154, // 220: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	154, // 221: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	175, // 222: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	154, // 223: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	154, // 224: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	154, // 225: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	176, // 226: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	154, // 227: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	154, // 228: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	177, // 229: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	154, // 230: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	161, // 231: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 232: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	154, // 233: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	154, // 234: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	178, // 235: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	154, // 236: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	154, // 237: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	123, // 238: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	154, // 239: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	154, // 240: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	123, // 241: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	123, // 242: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	154, // 243: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	154, // 244: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	165, // 245: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	154, // 246: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	154, // 247: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	165, // 248: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	154, // 249: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	179, // 250: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	154, // 251: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	154, // 252: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	154, // 253: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	154, // 254: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	255, // [255:255] is the sub-list for method output_type
-	255, // [255:255] is the sub-list for method input_type
-	255, // [255:255] is the sub-list for extension type_name
-	255, // [255:255] is the sub-list for extension extendee
-	0,   // [0:255] is the sub-list for field type_name
+	142, // 126: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	143, // 127: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	144, // 128: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	145, // 129: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	146, // 130: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	147, // 131: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	148, // 132: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	149, // 133: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	19,  // 134: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	72,  // 135: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	73,  // 136: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	22,  // 137: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	23,  // 138: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 139: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	150, // 140: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	4,   // 141: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	151, // 142: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	152, // 143: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	5,   // 144: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	153, // 145: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	154, // 146: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	155, // 147: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	156, // 148: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	156, // 149: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	123, // 150: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	157, // 151: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	158, // 152: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	156, // 153: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	158, // 154: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	156, // 155: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	159, // 156: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	160, // 157: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	161, // 158: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	156, // 159: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	159, // 160: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	160, // 161: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	161, // 162: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	16,  // 163: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	156, // 164: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	156, // 165: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	156, // 166: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	162, // 167: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	156, // 168: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	123, // 169: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	156, // 170: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	163, // 171: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 172: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	156, // 173: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	119, // 174: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	164, // 175: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	123, // 176: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	156, // 177: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	156, // 178: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	163, // 179: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 180: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	123, // 181: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	164, // 182: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	120, // 183: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	156, // 184: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	165, // 185: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	156, // 186: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	166, // 187: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	156, // 188: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	156, // 189: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	156, // 190: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	166, // 191: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	55,  // 192: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	55,  // 193: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	167, // 194: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	156, // 195: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	168, // 196: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	156, // 197: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	169, // 198: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	170, // 199: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	156, // 200: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	59,  // 201: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	156, // 202: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	156, // 203: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	170, // 204: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	123, // 205: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	121, // 206: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	171, // 207: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	172, // 208: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	154, // 209: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	155, // 210: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	173, // 211: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	174, // 212: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	175, // 213: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	175, // 214: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	176, // 215: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	156, // 216: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	156, // 217: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	156, // 218: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	156, // 219: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 220: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	156, // 221: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	156, // 222: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	156, // 223: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	177, // 224: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	156, // 225: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	156, // 226: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	156, // 227: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	178, // 228: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	156, // 229: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	156, // 230: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	179, // 231: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	156, // 232: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	163, // 233: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	123, // 234: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	156, // 235: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	156, // 236: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	180, // 237: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	156, // 238: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	156, // 239: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	123, // 240: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	156, // 241: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	156, // 242: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	123, // 243: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	123, // 244: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	156, // 245: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	156, // 246: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	167, // 247: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	156, // 248: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	156, // 249: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	167, // 250: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	156, // 251: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	181, // 252: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	156, // 253: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	156, // 254: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	156, // 255: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	156, // 256: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	257, // [257:257] is the sub-list for method output_type
+	257, // [257:257] is the sub-list for method input_type
+	257, // [257:257] is the sub-list for extension type_name
+	257, // [257:257] is the sub-list for extension extendee
+	0,   // [0:257] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -12861,6 +12901,8 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_RecordGroupThemes)(nil),
 		(*Command_ReplaceAnswerBox)(nil),
 		(*Command_StateSources)(nil),
+		(*Command_DeleteAnswerText)(nil),
+		(*Command_ForgetAnswers)(nil),
 		(*Command_CreateJointDocument)(nil),
 		(*Command_WritePassage)(nil),
 		(*Command_RemovePassage)(nil),

@@ -1692,6 +1692,136 @@ func (x *ReplaceAnswerBox) GetQuestionnaire() string {
 	return ""
 }
 
+// DeleteAnswerText deletes one text from a result without names, for example because it names a person. This cannot be
+// undone.
+type DeleteAnswerText struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Full id of the questionnaire.
+	Questionnaire string `protobuf:"bytes,2,opt,name=questionnaire,proto3" json:"questionnaire,omitempty"`
+	// Code of the question.
+	Question string `protobuf:"bytes,3,opt,name=question,proto3" json:"question,omitempty"`
+	// Number of the text, as in QuestionView.text_numbers.
+	Number        uint32 `protobuf:"varint,4,opt,name=number,proto3" json:"number,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteAnswerText) Reset() {
+	*x = DeleteAnswerText{}
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteAnswerText) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteAnswerText) ProtoMessage() {}
+
+func (x *DeleteAnswerText) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteAnswerText.ProtoReflect.Descriptor instead.
+func (*DeleteAnswerText) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_questionnaire_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *DeleteAnswerText) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *DeleteAnswerText) GetQuestionnaire() string {
+	if x != nil {
+		return x.Questionnaire
+	}
+	return ""
+}
+
+func (x *DeleteAnswerText) GetQuestion() string {
+	if x != nil {
+		return x.Question
+	}
+	return ""
+}
+
+func (x *DeleteAnswerText) GetNumber() uint32 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+// ForgetAnswers deletes the texts that people wrote in a questionnaire that is over, and the table of their whole
+// answers. The counts stay. The clerk sends it at the end of the retention period.
+type ForgetAnswers struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Full id of the questionnaire.
+	Questionnaire string `protobuf:"bytes,2,opt,name=questionnaire,proto3" json:"questionnaire,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ForgetAnswers) Reset() {
+	*x = ForgetAnswers{}
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ForgetAnswers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ForgetAnswers) ProtoMessage() {}
+
+func (x *ForgetAnswers) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_questionnaire_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ForgetAnswers.ProtoReflect.Descriptor instead.
+func (*ForgetAnswers) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_questionnaire_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *ForgetAnswers) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *ForgetAnswers) GetQuestionnaire() string {
+	if x != nil {
+		return x.Questionnaire
+	}
+	return ""
+}
+
 var File_tavolo_command_v1_questionnaire_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
@@ -1822,6 +1952,14 @@ const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
 	"\x05texts\x18\x02 \x01(\rR\x05texts\"V\n" +
 	"\x10ReplaceAnswerBox\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
+	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\"\x8a\x01\n" +
+	"\x10DeleteAnswerText\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
+	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\x12\x1a\n" +
+	"\bquestion\x18\x03 \x01(\tR\bquestion\x12\x16\n" +
+	"\x06number\x18\x04 \x01(\rR\x06number\"S\n" +
+	"\rForgetAnswers\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
 	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaireB*Z(tavolo/proto/tavolo/command/v1;commandv1b\x06proto3"
 
 var (
@@ -1836,7 +1974,7 @@ func file_tavolo_command_v1_questionnaire_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_questionnaire_proto_rawDescData
 }
 
-var file_tavolo_command_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_tavolo_command_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_tavolo_command_v1_questionnaire_proto_goTypes = []any{
 	(*OpenQuestionnaire)(nil),     // 0: tavolo.command.v1.OpenQuestionnaire
 	(*NewRecipients)(nil),         // 1: tavolo.command.v1.NewRecipients
@@ -1861,51 +1999,53 @@ var file_tavolo_command_v1_questionnaire_proto_goTypes = []any{
 	(*NewThemes)(nil),             // 20: tavolo.command.v1.NewThemes
 	(*NewTheme)(nil),              // 21: tavolo.command.v1.NewTheme
 	(*ReplaceAnswerBox)(nil),      // 22: tavolo.command.v1.ReplaceAnswerBox
-	(*Text)(nil),                  // 23: tavolo.command.v1.Text
-	(v1.Anonymity)(0),             // 24: tavolo.event.v1.Anonymity
-	(v1.Respondents)(0),           // 25: tavolo.event.v1.Respondents
-	(*timestamppb.Timestamp)(nil), // 26: google.protobuf.Timestamp
-	(v1.Breakdown)(0),             // 27: tavolo.event.v1.Breakdown
-	(v1.QuestionKind)(0),          // 28: tavolo.event.v1.QuestionKind
-	(*v1.RoleCount)(nil),          // 29: tavolo.event.v1.RoleCount
-	(v1.AnswerReply)(0),           // 30: tavolo.event.v1.AnswerReply
-	(*v1.CoderAgreement)(nil),     // 31: tavolo.event.v1.CoderAgreement
+	(*DeleteAnswerText)(nil),      // 23: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),         // 24: tavolo.command.v1.ForgetAnswers
+	(*Text)(nil),                  // 25: tavolo.command.v1.Text
+	(v1.Anonymity)(0),             // 26: tavolo.event.v1.Anonymity
+	(v1.Respondents)(0),           // 27: tavolo.event.v1.Respondents
+	(*timestamppb.Timestamp)(nil), // 28: google.protobuf.Timestamp
+	(v1.Breakdown)(0),             // 29: tavolo.event.v1.Breakdown
+	(v1.QuestionKind)(0),          // 30: tavolo.event.v1.QuestionKind
+	(*v1.RoleCount)(nil),          // 31: tavolo.event.v1.RoleCount
+	(v1.AnswerReply)(0),           // 32: tavolo.event.v1.AnswerReply
+	(*v1.CoderAgreement)(nil),     // 33: tavolo.event.v1.CoderAgreement
 }
 var file_tavolo_command_v1_questionnaire_proto_depIdxs = []int32{
-	23, // 0: tavolo.command.v1.OpenQuestionnaire.title:type_name -> tavolo.command.v1.Text
+	25, // 0: tavolo.command.v1.OpenQuestionnaire.title:type_name -> tavolo.command.v1.Text
 	6,  // 1: tavolo.command.v1.OpenQuestionnaire.questions:type_name -> tavolo.command.v1.NewQuestion
-	24, // 2: tavolo.command.v1.OpenQuestionnaire.anonymity:type_name -> tavolo.event.v1.Anonymity
-	25, // 3: tavolo.command.v1.OpenQuestionnaire.respondents:type_name -> tavolo.event.v1.Respondents
-	26, // 4: tavolo.command.v1.OpenQuestionnaire.closes_at:type_name -> google.protobuf.Timestamp
-	23, // 5: tavolo.command.v1.OpenQuestionnaire.link:type_name -> tavolo.command.v1.Text
-	27, // 6: tavolo.command.v1.OpenQuestionnaire.breakdown:type_name -> tavolo.event.v1.Breakdown
+	26, // 2: tavolo.command.v1.OpenQuestionnaire.anonymity:type_name -> tavolo.event.v1.Anonymity
+	27, // 3: tavolo.command.v1.OpenQuestionnaire.respondents:type_name -> tavolo.event.v1.Respondents
+	28, // 4: tavolo.command.v1.OpenQuestionnaire.closes_at:type_name -> google.protobuf.Timestamp
+	25, // 5: tavolo.command.v1.OpenQuestionnaire.link:type_name -> tavolo.command.v1.Text
+	29, // 6: tavolo.command.v1.OpenQuestionnaire.breakdown:type_name -> tavolo.event.v1.Breakdown
 	1,  // 7: tavolo.command.v1.OpenQuestionnaire.recipients:type_name -> tavolo.command.v1.NewRecipients
 	2,  // 8: tavolo.command.v1.NewRecipients.organisations:type_name -> tavolo.command.v1.NewOrganisation
-	23, // 9: tavolo.command.v1.NewOrganisation.name:type_name -> tavolo.command.v1.Text
+	25, // 9: tavolo.command.v1.NewOrganisation.name:type_name -> tavolo.command.v1.Text
 	1,  // 10: tavolo.command.v1.AddRecipients.recipients:type_name -> tavolo.command.v1.NewRecipients
-	26, // 11: tavolo.command.v1.MoveClosingTime.closes_at:type_name -> google.protobuf.Timestamp
-	28, // 12: tavolo.command.v1.NewQuestion.kind:type_name -> tavolo.event.v1.QuestionKind
-	23, // 13: tavolo.command.v1.NewQuestion.text:type_name -> tavolo.command.v1.Text
+	28, // 11: tavolo.command.v1.MoveClosingTime.closes_at:type_name -> google.protobuf.Timestamp
+	30, // 12: tavolo.command.v1.NewQuestion.kind:type_name -> tavolo.event.v1.QuestionKind
+	25, // 13: tavolo.command.v1.NewQuestion.text:type_name -> tavolo.command.v1.Text
 	7,  // 14: tavolo.command.v1.NewQuestion.options:type_name -> tavolo.command.v1.NewOption
-	23, // 15: tavolo.command.v1.NewOption.title:type_name -> tavolo.command.v1.Text
+	25, // 15: tavolo.command.v1.NewOption.title:type_name -> tavolo.command.v1.Text
 	9,  // 16: tavolo.command.v1.SubmitAnswers.answers:type_name -> tavolo.command.v1.GivenAnswer
-	23, // 17: tavolo.command.v1.GivenAnswer.text:type_name -> tavolo.command.v1.Text
+	25, // 17: tavolo.command.v1.GivenAnswer.text:type_name -> tavolo.command.v1.Text
 	11, // 18: tavolo.command.v1.SubmitSecretAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
 	11, // 19: tavolo.command.v1.DrawnAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
 	15, // 20: tavolo.command.v1.DrawnAnswers.texts:type_name -> tavolo.command.v1.DrawnText
 	14, // 21: tavolo.command.v1.DrawnAnswers.constituencies:type_name -> tavolo.command.v1.ConstituencyAnswers
-	23, // 22: tavolo.command.v1.DrawnAnswers.rows:type_name -> tavolo.command.v1.Text
-	29, // 23: tavolo.command.v1.DrawnAnswers.roles:type_name -> tavolo.event.v1.RoleCount
+	25, // 22: tavolo.command.v1.DrawnAnswers.rows:type_name -> tavolo.command.v1.Text
+	31, // 23: tavolo.command.v1.DrawnAnswers.roles:type_name -> tavolo.event.v1.RoleCount
 	11, // 24: tavolo.command.v1.ConstituencyAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
-	23, // 25: tavolo.command.v1.DrawnText.text:type_name -> tavolo.command.v1.Text
-	23, // 26: tavolo.command.v1.CancelQuestionnaire.reason:type_name -> tavolo.command.v1.Text
-	30, // 27: tavolo.command.v1.PublishReply.reply:type_name -> tavolo.event.v1.AnswerReply
-	23, // 28: tavolo.command.v1.PublishReply.text:type_name -> tavolo.command.v1.Text
+	25, // 25: tavolo.command.v1.DrawnText.text:type_name -> tavolo.command.v1.Text
+	25, // 26: tavolo.command.v1.CancelQuestionnaire.reason:type_name -> tavolo.command.v1.Text
+	32, // 27: tavolo.command.v1.PublishReply.reply:type_name -> tavolo.event.v1.AnswerReply
+	25, // 28: tavolo.command.v1.PublishReply.text:type_name -> tavolo.command.v1.Text
 	20, // 29: tavolo.command.v1.RecordThemes.themes:type_name -> tavolo.command.v1.NewThemes
 	20, // 30: tavolo.command.v1.RecordGroupThemes.themes:type_name -> tavolo.command.v1.NewThemes
 	21, // 31: tavolo.command.v1.NewThemes.list:type_name -> tavolo.command.v1.NewTheme
-	31, // 32: tavolo.command.v1.NewThemes.agreement:type_name -> tavolo.event.v1.CoderAgreement
-	23, // 33: tavolo.command.v1.NewTheme.text:type_name -> tavolo.command.v1.Text
+	33, // 32: tavolo.command.v1.NewThemes.agreement:type_name -> tavolo.event.v1.CoderAgreement
+	25, // 33: tavolo.command.v1.NewTheme.text:type_name -> tavolo.command.v1.Text
 	34, // [34:34] is the sub-list for method output_type
 	34, // [34:34] is the sub-list for method input_type
 	34, // [34:34] is the sub-list for extension type_name
@@ -1927,7 +2067,7 @@ func file_tavolo_command_v1_questionnaire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_questionnaire_proto_rawDesc), len(file_tavolo_command_v1_questionnaire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   23,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

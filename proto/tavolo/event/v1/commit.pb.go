@@ -420,6 +420,8 @@ type Event struct {
 	//	*Event_ThemesRecorded
 	//	*Event_AnswerBoxReplaced
 	//	*Event_SourcesStated
+	//	*Event_AnswerTextDeleted
+	//	*Event_AnswersForgotten
 	//	*Event_JointDocumentCreated
 	//	*Event_PassageWritten
 	//	*Event_PassageRemoved
@@ -1649,6 +1651,24 @@ func (x *Event) GetSourcesStated() *SourcesStated {
 	return nil
 }
 
+func (x *Event) GetAnswerTextDeleted() *AnswerTextDeleted {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_AnswerTextDeleted); ok {
+			return x.AnswerTextDeleted
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetAnswersForgotten() *AnswersForgotten {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_AnswersForgotten); ok {
+			return x.AnswersForgotten
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetJointDocumentCreated() *JointDocumentCreated {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_JointDocumentCreated); ok {
@@ -2394,6 +2414,16 @@ type Event_SourcesStated struct {
 	SourcesStated *SourcesStated `protobuf:"bytes,393,opt,name=sources_stated,json=sourcesStated,proto3,oneof"`
 }
 
+type Event_AnswerTextDeleted struct {
+	// See AnswerTextDeleted.
+	AnswerTextDeleted *AnswerTextDeleted `protobuf:"bytes,394,opt,name=answer_text_deleted,json=answerTextDeleted,proto3,oneof"`
+}
+
+type Event_AnswersForgotten struct {
+	// See AnswersForgotten.
+	AnswersForgotten *AnswersForgotten `protobuf:"bytes,395,opt,name=answers_forgotten,json=answersForgotten,proto3,oneof"`
+}
+
 type Event_JointDocumentCreated struct {
 	// See JointDocumentCreated.
 	JointDocumentCreated *JointDocumentCreated `protobuf:"bytes,400,opt,name=joint_document_created,json=jointDocumentCreated,proto3,oneof"`
@@ -2704,6 +2734,10 @@ func (*Event_AnswerBoxReplaced) isEvent_Fact() {}
 
 func (*Event_SourcesStated) isEvent_Fact() {}
 
+func (*Event_AnswerTextDeleted) isEvent_Fact() {}
+
+func (*Event_AnswersForgotten) isEvent_Fact() {}
+
 func (*Event_JointDocumentCreated) isEvent_Fact() {}
 
 func (*Event_PassageWritten) isEvent_Fact() {}
@@ -2745,7 +2779,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x05Actor\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
-	"\x05token\x18\x03 \x01(\tR\x05token\"\xf7U\n" +
+	"\x05token\x18\x03 \x01(\tR\x05token\"\xa1W\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12P\n" +
@@ -2895,7 +2929,9 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x17influence_period_closed\x18\xf6\x02 \x01(\v2&.tavolo.event.v1.InfluencePeriodClosedH\x00R\x15influencePeriodClosed\x12K\n" +
 	"\x0fthemes_recorded\x18\x86\x03 \x01(\v2\x1f.tavolo.event.v1.ThemesRecordedH\x00R\x0ethemesRecorded\x12U\n" +
 	"\x13answer_box_replaced\x18\x87\x03 \x01(\v2\".tavolo.event.v1.AnswerBoxReplacedH\x00R\x11answerBoxReplaced\x12H\n" +
-	"\x0esources_stated\x18\x89\x03 \x01(\v2\x1e.tavolo.event.v1.SourcesStatedH\x00R\rsourcesStated\x12^\n" +
+	"\x0esources_stated\x18\x89\x03 \x01(\v2\x1e.tavolo.event.v1.SourcesStatedH\x00R\rsourcesStated\x12U\n" +
+	"\x13answer_text_deleted\x18\x8a\x03 \x01(\v2\".tavolo.event.v1.AnswerTextDeletedH\x00R\x11answerTextDeleted\x12Q\n" +
+	"\x11answers_forgotten\x18\x8b\x03 \x01(\v2!.tavolo.event.v1.AnswersForgottenH\x00R\x10answersForgotten\x12^\n" +
 	"\x16joint_document_created\x18\x90\x03 \x01(\v2%.tavolo.event.v1.JointDocumentCreatedH\x00R\x14jointDocumentCreated\x12K\n" +
 	"\x0fpassage_written\x18\x91\x03 \x01(\v2\x1f.tavolo.event.v1.PassageWrittenH\x00R\x0epassageWritten\x12K\n" +
 	"\x0fpassage_removed\x18\x92\x03 \x01(\v2\x1f.tavolo.event.v1.PassageRemovedH\x00R\x0epassageRemoved\x12H\n" +
@@ -3065,16 +3101,18 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*ThemesRecorded)(nil),           // 132: tavolo.event.v1.ThemesRecorded
 	(*AnswerBoxReplaced)(nil),        // 133: tavolo.event.v1.AnswerBoxReplaced
 	(*SourcesStated)(nil),            // 134: tavolo.event.v1.SourcesStated
-	(*JointDocumentCreated)(nil),     // 135: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 136: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 137: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 138: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 139: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 140: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 141: tavolo.event.v1.DelegationSet
-	(*InquiryMade)(nil),              // 142: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 143: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 144: tavolo.event.v1.WorkingGroupsAssigned
+	(*AnswerTextDeleted)(nil),        // 135: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 136: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 137: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 138: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 139: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 140: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 141: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 142: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 143: tavolo.event.v1.DelegationSet
+	(*InquiryMade)(nil),              // 144: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 145: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 146: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -3212,21 +3250,23 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	132, // 132: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
 	133, // 133: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
 	134, // 134: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	135, // 135: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	136, // 136: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	137, // 137: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	138, // 138: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	139, // 139: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	140, // 140: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	141, // 141: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	142, // 142: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	143, // 143: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	144, // 144: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	145, // [145:145] is the sub-list for method output_type
-	145, // [145:145] is the sub-list for method input_type
-	145, // [145:145] is the sub-list for extension type_name
-	145, // [145:145] is the sub-list for extension extendee
-	0,   // [0:145] is the sub-list for field type_name
+	135, // 135: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	136, // 136: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	137, // 137: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	138, // 138: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	139, // 139: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	140, // 140: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	141, // 141: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	142, // 142: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	143, // 143: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	144, // 144: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	145, // 145: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	146, // 146: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	147, // [147:147] is the sub-list for method output_type
+	147, // [147:147] is the sub-list for method input_type
+	147, // [147:147] is the sub-list for extension type_name
+	147, // [147:147] is the sub-list for extension extendee
+	0,   // [0:147] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -3375,6 +3415,8 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_ThemesRecorded)(nil),
 		(*Event_AnswerBoxReplaced)(nil),
 		(*Event_SourcesStated)(nil),
+		(*Event_AnswerTextDeleted)(nil),
+		(*Event_AnswersForgotten)(nil),
 		(*Event_JointDocumentCreated)(nil),
 		(*Event_PassageWritten)(nil),
 		(*Event_PassageRemoved)(nil),

@@ -68,6 +68,10 @@ func (e *Event) DestroyedKeys() [][]byte {
 		return f.AnswersSubmitted.GetDestroyedKeys()
 	case *Event_AnswersWithdrawn:
 		return f.AnswersWithdrawn.GetDestroyedKeys()
+	case *Event_AnswerTextDeleted:
+		return f.AnswerTextDeleted.GetDestroyedKeys()
+	case *Event_AnswersForgotten:
+		return f.AnswersForgotten.GetDestroyedKeys()
 	}
 	return nil
 }

@@ -332,6 +332,8 @@ const (
 	CountBound_COUNT_BOUND_FEW_OR_NONE CountBound = 1
 	// All respondents or all but one.
 	CountBound_COUNT_BOUND_ALMOST_ALL CountBound = 2
+	// Only in responses to evaluators: the number is small, or would reveal a small one.
+	CountBound_COUNT_BOUND_HIDDEN CountBound = 3
 )
 
 // Enum value maps for CountBound.
@@ -340,11 +342,13 @@ var (
 		0: "COUNT_BOUND_UNSPECIFIED",
 		1: "COUNT_BOUND_FEW_OR_NONE",
 		2: "COUNT_BOUND_ALMOST_ALL",
+		3: "COUNT_BOUND_HIDDEN",
 	}
 	CountBound_value = map[string]int32{
 		"COUNT_BOUND_UNSPECIFIED": 0,
 		"COUNT_BOUND_FEW_OR_NONE": 1,
 		"COUNT_BOUND_ALMOST_ALL":  2,
+		"COUNT_BOUND_HIDDEN":      3,
 	}
 )
 
@@ -2319,6 +2323,117 @@ func (x *AnswerBoxReplaced) GetBox() *Box {
 	return nil
 }
 
+// AnswerTextDeleted deletes one released text, for example because it names a person.
+type AnswerTextDeleted struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Code of the question.
+	Question string `protobuf:"bytes,1,opt,name=question,proto3" json:"question,omitempty"`
+	// Number of the text among those of the question, from 1.
+	Number uint32 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	// Id of the key of the text, which is destroyed.
+	DestroyedKeys [][]byte `protobuf:"bytes,3,rep,name=destroyed_keys,json=destroyedKeys,proto3" json:"destroyed_keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AnswerTextDeleted) Reset() {
+	*x = AnswerTextDeleted{}
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnswerTextDeleted) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnswerTextDeleted) ProtoMessage() {}
+
+func (x *AnswerTextDeleted) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnswerTextDeleted.ProtoReflect.Descriptor instead.
+func (*AnswerTextDeleted) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *AnswerTextDeleted) GetQuestion() string {
+	if x != nil {
+		return x.Question
+	}
+	return ""
+}
+
+func (x *AnswerTextDeleted) GetNumber() uint32 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *AnswerTextDeleted) GetDestroyedKeys() [][]byte {
+	if x != nil {
+		return x.DestroyedKeys
+	}
+	return nil
+}
+
+// AnswersForgotten deletes the texts of all respondents and the table of whole answers, at the end of the department's
+// retention period for words. The counts stay.
+type AnswersForgotten struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Ids of their keys, which are destroyed.
+	DestroyedKeys [][]byte `protobuf:"bytes,1,rep,name=destroyed_keys,json=destroyedKeys,proto3" json:"destroyed_keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AnswersForgotten) Reset() {
+	*x = AnswersForgotten{}
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnswersForgotten) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnswersForgotten) ProtoMessage() {}
+
+func (x *AnswersForgotten) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnswersForgotten.ProtoReflect.Descriptor instead.
+func (*AnswersForgotten) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *AnswersForgotten) GetDestroyedKeys() [][]byte {
+	if x != nil {
+		return x.DestroyedKeys
+	}
+	return nil
+}
+
 var File_tavolo_event_v1_questionnaire_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
@@ -2458,7 +2573,13 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x03low\x18\x04 \x01(\tR\x03low\x12\x12\n" +
 	"\x04high\x18\x05 \x01(\tR\x04high\";\n" +
 	"\x11AnswerBoxReplaced\x12&\n" +
-	"\x03box\x18\x01 \x01(\v2\x14.tavolo.event.v1.BoxR\x03box*\xc2\x01\n" +
+	"\x03box\x18\x01 \x01(\v2\x14.tavolo.event.v1.BoxR\x03box\"n\n" +
+	"\x11AnswerTextDeleted\x12\x1a\n" +
+	"\bquestion\x18\x01 \x01(\tR\bquestion\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\rR\x06number\x12%\n" +
+	"\x0edestroyed_keys\x18\x03 \x03(\fR\rdestroyedKeys\"9\n" +
+	"\x10AnswersForgotten\x12%\n" +
+	"\x0edestroyed_keys\x18\x01 \x03(\fR\rdestroyedKeys*\xc2\x01\n" +
 	"\fQuestionKind\x12\x1d\n" +
 	"\x19QUESTION_KIND_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11QUESTION_KIND_ONE\x10\x01\x12\x19\n" +
@@ -2486,12 +2607,13 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x1aANSWER_TELLING_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16ANSWER_TELLING_TOO_FEW\x10\x01\x12\x1d\n" +
 	"\x19ANSWER_TELLING_ALMOST_ALL\x10\x02\x12\x19\n" +
-	"\x15ANSWER_TELLING_COUNTS\x10\x03*b\n" +
+	"\x15ANSWER_TELLING_COUNTS\x10\x03*z\n" +
 	"\n" +
 	"CountBound\x12\x1b\n" +
 	"\x17COUNT_BOUND_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17COUNT_BOUND_FEW_OR_NONE\x10\x01\x12\x1a\n" +
-	"\x16COUNT_BOUND_ALMOST_ALL\x10\x02*o\n" +
+	"\x16COUNT_BOUND_ALMOST_ALL\x10\x02\x12\x16\n" +
+	"\x12COUNT_BOUND_HIDDEN\x10\x03*o\n" +
 	"\vAnswerReply\x12\x1c\n" +
 	"\x18ANSWER_REPLY_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10ANSWER_REPLY_YES\x10\x01\x12\x17\n" +
@@ -2511,7 +2633,7 @@ func file_tavolo_event_v1_questionnaire_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_event_v1_questionnaire_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
-var file_tavolo_event_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_tavolo_event_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_tavolo_event_v1_questionnaire_proto_goTypes = []any{
 	(QuestionKind)(0),              // 0: tavolo.event.v1.QuestionKind
 	(Anonymity)(0),                 // 1: tavolo.event.v1.Anonymity
@@ -2547,32 +2669,34 @@ var file_tavolo_event_v1_questionnaire_proto_goTypes = []any{
 	(*Theme)(nil),                  // 31: tavolo.event.v1.Theme
 	(*CoderAgreement)(nil),         // 32: tavolo.event.v1.CoderAgreement
 	(*AnswerBoxReplaced)(nil),      // 33: tavolo.event.v1.AnswerBoxReplaced
-	(*Sealed)(nil),                 // 34: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil),  // 35: google.protobuf.Timestamp
-	(*Box)(nil),                    // 36: tavolo.event.v1.Box
+	(*AnswerTextDeleted)(nil),      // 34: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),       // 35: tavolo.event.v1.AnswersForgotten
+	(*Sealed)(nil),                 // 36: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil),  // 37: google.protobuf.Timestamp
+	(*Box)(nil),                    // 38: tavolo.event.v1.Box
 }
 var file_tavolo_event_v1_questionnaire_proto_depIdxs = []int32{
-	34, // 0: tavolo.event.v1.QuestionnaireCreated.title:type_name -> tavolo.event.v1.Sealed
+	36, // 0: tavolo.event.v1.QuestionnaireCreated.title:type_name -> tavolo.event.v1.Sealed
 	9,  // 1: tavolo.event.v1.QuestionsSet.questions:type_name -> tavolo.event.v1.Question
 	0,  // 2: tavolo.event.v1.Question.kind:type_name -> tavolo.event.v1.QuestionKind
-	34, // 3: tavolo.event.v1.Question.text:type_name -> tavolo.event.v1.Sealed
+	36, // 3: tavolo.event.v1.Question.text:type_name -> tavolo.event.v1.Sealed
 	10, // 4: tavolo.event.v1.Question.options:type_name -> tavolo.event.v1.AnswerOption
-	34, // 5: tavolo.event.v1.AnswerOption.title:type_name -> tavolo.event.v1.Sealed
+	36, // 5: tavolo.event.v1.AnswerOption.title:type_name -> tavolo.event.v1.Sealed
 	12, // 6: tavolo.event.v1.RecipientsAdded.organisations:type_name -> tavolo.event.v1.Organisation
-	34, // 7: tavolo.event.v1.Organisation.name:type_name -> tavolo.event.v1.Sealed
-	35, // 8: tavolo.event.v1.ClosingTimeMoved.closes_at:type_name -> google.protobuf.Timestamp
+	36, // 7: tavolo.event.v1.Organisation.name:type_name -> tavolo.event.v1.Sealed
+	37, // 8: tavolo.event.v1.ClosingTimeMoved.closes_at:type_name -> google.protobuf.Timestamp
 	1,  // 9: tavolo.event.v1.QuestionnaireOpened.anonymity:type_name -> tavolo.event.v1.Anonymity
 	2,  // 10: tavolo.event.v1.QuestionnaireOpened.respondents:type_name -> tavolo.event.v1.Respondents
-	35, // 11: tavolo.event.v1.QuestionnaireOpened.closes_at:type_name -> google.protobuf.Timestamp
+	37, // 11: tavolo.event.v1.QuestionnaireOpened.closes_at:type_name -> google.protobuf.Timestamp
 	16, // 12: tavolo.event.v1.QuestionnaireOpened.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	34, // 13: tavolo.event.v1.QuestionnaireOpened.link:type_name -> tavolo.event.v1.Sealed
-	36, // 14: tavolo.event.v1.QuestionnaireOpened.box:type_name -> tavolo.event.v1.Box
+	36, // 13: tavolo.event.v1.QuestionnaireOpened.link:type_name -> tavolo.event.v1.Sealed
+	38, // 14: tavolo.event.v1.QuestionnaireOpened.box:type_name -> tavolo.event.v1.Box
 	3,  // 15: tavolo.event.v1.QuestionnaireOpened.breakdown:type_name -> tavolo.event.v1.Breakdown
 	18, // 16: tavolo.event.v1.AnswersSubmitted.answers:type_name -> tavolo.event.v1.NamedAnswer
-	34, // 17: tavolo.event.v1.NamedAnswer.text:type_name -> tavolo.event.v1.Sealed
+	36, // 17: tavolo.event.v1.NamedAnswer.text:type_name -> tavolo.event.v1.Sealed
 	22, // 18: tavolo.event.v1.QuestionnaireClosed.results:type_name -> tavolo.event.v1.QuestionResult
 	16, // 19: tavolo.event.v1.QuestionnaireClosed.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	34, // 20: tavolo.event.v1.QuestionnaireClosed.rows:type_name -> tavolo.event.v1.Sealed
+	36, // 20: tavolo.event.v1.QuestionnaireClosed.rows:type_name -> tavolo.event.v1.Sealed
 	21, // 21: tavolo.event.v1.QuestionnaireClosed.roles:type_name -> tavolo.event.v1.RoleCount
 	4,  // 22: tavolo.event.v1.QuestionResult.telling:type_name -> tavolo.event.v1.AnswerTelling
 	24, // 23: tavolo.event.v1.QuestionResult.counts:type_name -> tavolo.event.v1.OptionCount
@@ -2580,17 +2704,17 @@ var file_tavolo_event_v1_questionnaire_proto_depIdxs = []int32{
 	23, // 25: tavolo.event.v1.QuestionResult.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
 	24, // 26: tavolo.event.v1.ConstituencyResult.counts:type_name -> tavolo.event.v1.OptionCount
 	5,  // 27: tavolo.event.v1.OptionCount.bound:type_name -> tavolo.event.v1.CountBound
-	34, // 28: tavolo.event.v1.ReleasedText.text:type_name -> tavolo.event.v1.Sealed
-	34, // 29: tavolo.event.v1.QuestionnaireCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	36, // 28: tavolo.event.v1.ReleasedText.text:type_name -> tavolo.event.v1.Sealed
+	36, // 29: tavolo.event.v1.QuestionnaireCancelled.reason:type_name -> tavolo.event.v1.Sealed
 	6,  // 30: tavolo.event.v1.ReplyPublished.reply:type_name -> tavolo.event.v1.AnswerReply
-	34, // 31: tavolo.event.v1.ReplyPublished.text:type_name -> tavolo.event.v1.Sealed
+	36, // 31: tavolo.event.v1.ReplyPublished.text:type_name -> tavolo.event.v1.Sealed
 	29, // 32: tavolo.event.v1.SourcesConsulted.sources:type_name -> tavolo.event.v1.ConsultedSource
 	16, // 33: tavolo.event.v1.ConsultedSource.asked:type_name -> tavolo.event.v1.ConstituencyCount
 	16, // 34: tavolo.event.v1.ConsultedSource.answered_by:type_name -> tavolo.event.v1.ConstituencyCount
 	31, // 35: tavolo.event.v1.ThemesRecorded.themes:type_name -> tavolo.event.v1.Theme
 	32, // 36: tavolo.event.v1.ThemesRecorded.agreement:type_name -> tavolo.event.v1.CoderAgreement
-	34, // 37: tavolo.event.v1.Theme.text:type_name -> tavolo.event.v1.Sealed
-	36, // 38: tavolo.event.v1.AnswerBoxReplaced.box:type_name -> tavolo.event.v1.Box
+	36, // 37: tavolo.event.v1.Theme.text:type_name -> tavolo.event.v1.Sealed
+	38, // 38: tavolo.event.v1.AnswerBoxReplaced.box:type_name -> tavolo.event.v1.Box
 	39, // [39:39] is the sub-list for method output_type
 	39, // [39:39] is the sub-list for method input_type
 	39, // [39:39] is the sub-list for extension type_name
@@ -2612,7 +2736,7 @@ func file_tavolo_event_v1_questionnaire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_questionnaire_proto_rawDesc), len(file_tavolo_event_v1_questionnaire_proto_rawDesc)),
 			NumEnums:      7,
-			NumMessages:   27,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

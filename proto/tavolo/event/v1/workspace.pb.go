@@ -90,7 +90,7 @@ const (
 	PersonalData_PERSONAL_DATA_UNSPECIFIED PersonalData = 0
 	// People who no longer take part in anything: their name, their account and all their words.
 	PersonalData_PERSONAL_DATA_PEOPLE PersonalData = 1
-	// The texts of contributions.
+	// The texts of contributions, and the texts and whole answers of people in questionnaires.
 	PersonalData_PERSONAL_DATA_WORDS PersonalData = 2
 	// Pictures and PDFs of sessions.
 	PersonalData_PERSONAL_DATA_DOCUMENTS PersonalData = 3

@@ -54,6 +54,12 @@ const (
 	// QuestionnaireServicePublishReplyProcedure is the fully-qualified name of the
 	// QuestionnaireService's PublishReply RPC.
 	QuestionnaireServicePublishReplyProcedure = "/tavolo.api.v1.QuestionnaireService/PublishReply"
+	// QuestionnaireServiceDeleteAnswerTextProcedure is the fully-qualified name of the
+	// QuestionnaireService's DeleteAnswerText RPC.
+	QuestionnaireServiceDeleteAnswerTextProcedure = "/tavolo.api.v1.QuestionnaireService/DeleteAnswerText"
+	// QuestionnaireServiceForgetAnswersProcedure is the fully-qualified name of the
+	// QuestionnaireService's ForgetAnswers RPC.
+	QuestionnaireServiceForgetAnswersProcedure = "/tavolo.api.v1.QuestionnaireService/ForgetAnswers"
 	// QuestionnaireServiceAddRecipientsProcedure is the fully-qualified name of the
 	// QuestionnaireService's AddRecipients RPC.
 	QuestionnaireServiceAddRecipientsProcedure = "/tavolo.api.v1.QuestionnaireService/AddRecipients"
@@ -91,6 +97,10 @@ type QuestionnaireServiceClient interface {
 	CancelQuestionnaire(context.Context, *v1.CancelQuestionnaire) (*v1.Receipt, error)
 	// PublishReply tells respondents what the group will do with the answers.
 	PublishReply(context.Context, *v1.PublishReply) (*v1.Receipt, error)
+	// DeleteAnswerText deletes one text from a result without names.
+	DeleteAnswerText(context.Context, *v1.DeleteAnswerText) (*v1.Receipt, error)
+	// ForgetAnswers deletes all texts and whole answers of people before the retention period ends.
+	ForgetAnswers(context.Context, *v1.ForgetAnswers) (*v1.Receipt, error)
 	// AddRecipients adds people or organisations who can answer.
 	AddRecipients(context.Context, *v1.AddRecipients) (*v1.Receipt, error)
 	// MoveClosingTime changes the closing time of an open questionnaire.
@@ -155,6 +165,18 @@ func NewQuestionnaireServiceClient(httpClient connect.HTTPClient, baseURL string
 			connect.WithSchema(questionnaireServiceMethods.ByName("PublishReply")),
 			connect.WithClientOptions(opts...),
 		),
+		deleteAnswerText: connect.NewClient[v1.DeleteAnswerText, v1.Receipt](
+			httpClient,
+			baseURL+QuestionnaireServiceDeleteAnswerTextProcedure,
+			connect.WithSchema(questionnaireServiceMethods.ByName("DeleteAnswerText")),
+			connect.WithClientOptions(opts...),
+		),
+		forgetAnswers: connect.NewClient[v1.ForgetAnswers, v1.Receipt](
+			httpClient,
+			baseURL+QuestionnaireServiceForgetAnswersProcedure,
+			connect.WithSchema(questionnaireServiceMethods.ByName("ForgetAnswers")),
+			connect.WithClientOptions(opts...),
+		),
 		addRecipients: connect.NewClient[v1.AddRecipients, v1.Receipt](
 			httpClient,
 			baseURL+QuestionnaireServiceAddRecipientsProcedure,
@@ -211,6 +233,8 @@ type questionnaireServiceClient struct {
 	closeQuestionnaire  *connect.Client[v1.CloseQuestionnaire, v1.Receipt]
 	cancelQuestionnaire *connect.Client[v1.CancelQuestionnaire, v1.Receipt]
 	publishReply        *connect.Client[v1.PublishReply, v1.Receipt]
+	deleteAnswerText    *connect.Client[v1.DeleteAnswerText, v1.Receipt]
+	forgetAnswers       *connect.Client[v1.ForgetAnswers, v1.Receipt]
 	addRecipients       *connect.Client[v1.AddRecipients, v1.Receipt]
 	moveClosingTime     *connect.Client[v1.MoveClosingTime, v1.Receipt]
 	openInfluencePeriod *connect.Client[v1.OpenInfluencePeriod, v1.Receipt]
@@ -268,6 +292,24 @@ func (c *questionnaireServiceClient) CancelQuestionnaire(ctx context.Context, re
 // PublishReply calls tavolo.api.v1.QuestionnaireService.PublishReply.
 func (c *questionnaireServiceClient) PublishReply(ctx context.Context, req *v1.PublishReply) (*v1.Receipt, error) {
 	response, err := c.publishReply.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// DeleteAnswerText calls tavolo.api.v1.QuestionnaireService.DeleteAnswerText.
+func (c *questionnaireServiceClient) DeleteAnswerText(ctx context.Context, req *v1.DeleteAnswerText) (*v1.Receipt, error) {
+	response, err := c.deleteAnswerText.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// ForgetAnswers calls tavolo.api.v1.QuestionnaireService.ForgetAnswers.
+func (c *questionnaireServiceClient) ForgetAnswers(ctx context.Context, req *v1.ForgetAnswers) (*v1.Receipt, error) {
+	response, err := c.forgetAnswers.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -352,6 +394,10 @@ type QuestionnaireServiceHandler interface {
 	CancelQuestionnaire(context.Context, *v1.CancelQuestionnaire) (*v1.Receipt, error)
 	// PublishReply tells respondents what the group will do with the answers.
 	PublishReply(context.Context, *v1.PublishReply) (*v1.Receipt, error)
+	// DeleteAnswerText deletes one text from a result without names.
+	DeleteAnswerText(context.Context, *v1.DeleteAnswerText) (*v1.Receipt, error)
+	// ForgetAnswers deletes all texts and whole answers of people before the retention period ends.
+	ForgetAnswers(context.Context, *v1.ForgetAnswers) (*v1.Receipt, error)
 	// AddRecipients adds people or organisations who can answer.
 	AddRecipients(context.Context, *v1.AddRecipients) (*v1.Receipt, error)
 	// MoveClosingTime changes the closing time of an open questionnaire.
@@ -410,6 +456,18 @@ func NewQuestionnaireServiceHandler(svc QuestionnaireServiceHandler, opts ...con
 		QuestionnaireServicePublishReplyProcedure,
 		svc.PublishReply,
 		connect.WithSchema(questionnaireServiceMethods.ByName("PublishReply")),
+		connect.WithHandlerOptions(opts...),
+	)
+	questionnaireServiceDeleteAnswerTextHandler := connect.NewUnaryHandlerSimple(
+		QuestionnaireServiceDeleteAnswerTextProcedure,
+		svc.DeleteAnswerText,
+		connect.WithSchema(questionnaireServiceMethods.ByName("DeleteAnswerText")),
+		connect.WithHandlerOptions(opts...),
+	)
+	questionnaireServiceForgetAnswersHandler := connect.NewUnaryHandlerSimple(
+		QuestionnaireServiceForgetAnswersProcedure,
+		svc.ForgetAnswers,
+		connect.WithSchema(questionnaireServiceMethods.ByName("ForgetAnswers")),
 		connect.WithHandlerOptions(opts...),
 	)
 	questionnaireServiceAddRecipientsHandler := connect.NewUnaryHandlerSimple(
@@ -471,6 +529,10 @@ func NewQuestionnaireServiceHandler(svc QuestionnaireServiceHandler, opts ...con
 			questionnaireServiceCancelQuestionnaireHandler.ServeHTTP(w, r)
 		case QuestionnaireServicePublishReplyProcedure:
 			questionnaireServicePublishReplyHandler.ServeHTTP(w, r)
+		case QuestionnaireServiceDeleteAnswerTextProcedure:
+			questionnaireServiceDeleteAnswerTextHandler.ServeHTTP(w, r)
+		case QuestionnaireServiceForgetAnswersProcedure:
+			questionnaireServiceForgetAnswersHandler.ServeHTTP(w, r)
 		case QuestionnaireServiceAddRecipientsProcedure:
 			questionnaireServiceAddRecipientsHandler.ServeHTTP(w, r)
 		case QuestionnaireServiceMoveClosingTimeProcedure:
@@ -516,6 +578,14 @@ func (UnimplementedQuestionnaireServiceHandler) CancelQuestionnaire(context.Cont
 
 func (UnimplementedQuestionnaireServiceHandler) PublishReply(context.Context, *v1.PublishReply) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.QuestionnaireService.PublishReply is not implemented"))
+}
+
+func (UnimplementedQuestionnaireServiceHandler) DeleteAnswerText(context.Context, *v1.DeleteAnswerText) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.QuestionnaireService.DeleteAnswerText is not implemented"))
+}
+
+func (UnimplementedQuestionnaireServiceHandler) ForgetAnswers(context.Context, *v1.ForgetAnswers) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.QuestionnaireService.ForgetAnswers is not implemented"))
 }
 
 func (UnimplementedQuestionnaireServiceHandler) AddRecipients(context.Context, *v1.AddRecipients) (*v1.Receipt, error) {

@@ -5,7 +5,7 @@ import { ItemPhase } from "../parts/badges";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
 import { Empty } from "../parts/screen";
-import { SourceLinks } from "../parts/sourcelinks";
+import { sourceLinks } from "../parts/sourcelinks";
 import { Fold } from "../preparing/fold";
 import { own } from "../typed";
 import { t, withWords } from "../words";
@@ -54,7 +54,7 @@ function Item({ here, item }: { here: Here; item: ItemViewJson }) {
           {now ? <span class="state on">{t("web/room-now")}</span> : <ItemPhase phase={item.phase} />}
         </h3>
         {facts.length > 0 && <p class="under">{facts.join(" · ")}</p>}
-        <SourceLinks workspace={here.workspace} of={item.sources} />
+        {sourceLinks(here.workspace, item.sources)}
         {!now && !here.prepared && (
           <>
             {(here.closed || (item.contributions ?? []).length > 0) && (

@@ -16,7 +16,7 @@ import { Result } from "../parts/result";
 import { Roles } from "../parts/roles";
 import { RuleInWords } from "../parts/ruleinwords";
 import { Back, Screen, Section } from "../parts/screen";
-import { SourceLinks } from "../parts/sourcelinks";
+import { sourceLinks } from "../parts/sourcelinks";
 import { address, initiativeOf, sessionOf } from "../route";
 import { dayAndTime, t, withWords } from "../words";
 
@@ -45,7 +45,7 @@ function Content({ workspace, id, d, why }: { workspace: string; id: string; d: 
     <>
       <p class="under"><Phase phase={d.phase} /> {d.closedAt ? t("web/closed-at", { when: dayAndTime(d.closedAt) }) : closes(d)}</p>
       <LiveNote />
-      <SourceLinks workspace={workspace} of={d.sources} />
+      {sourceLinks(workspace, d.sources)}
       {(d.corrections ?? 0) > 0 && <p class="notice">{t("web/corrected", { n: d.corrections ?? 0 })}</p>}
       <Section id="result" title={t(d.phase === "DECISION_PHASE_OPEN" ? "web/voting-now" : "web/what-came-out")}>{known ? <Above.Provider value={2}><Standing desk={desk} page /></Above.Provider> : <Result d={d} />}</Section>
       <Section id="roles" title={t("web/who-had-which-role")}><Roles workspace={workspace} id={id} d={d} all={all} why={why} /></Section>

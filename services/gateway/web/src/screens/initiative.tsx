@@ -56,9 +56,7 @@ function Content({ workspace, id, view }: { workspace: string; id: string; view:
           </Fold>
         )}
       </Section>
-      {may("GRANT_TAKE_PART", workspace, id) && (
-        <Loaded file={texts}>{(m) => <m.Texts workspace={workspace} id={id} />}</Loaded>
-      )}
+      <Loaded file={texts}>{(m) => <m.Texts workspace={workspace} id={id} takesPart={may("GRANT_TAKE_PART", workspace, id)} />}</Loaded>
       <Section id="tasks" title={t("web/tasks")}>
         <Loaded file={tasks}>{(m) => <m.Tasks workspace={workspace} initiative={id} tasks={view.tasks} all={all} mine={may("GRANT_TAKE_PART", workspace, id) ? seat(workspace, id) : undefined} leads={may("GRANT_FACILITATE", workspace, id)} adds />}</Loaded>
       </Section>

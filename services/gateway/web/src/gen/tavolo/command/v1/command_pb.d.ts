@@ -8,7 +8,7 @@
 import type { ActorJson } from "../../event/v1/commit_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./blind_pb";
-import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, DrawnAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
+import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, DeleteAnswerTextJson, DrawnAnswersJson, ForgetAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
 import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJson, SubmitInfluenceJson } from "./influence_pb";
 import type { StateSourcesJson } from "./source_pb";
 import type { CreateJointDocumentJson, PublishVersionJson, RemovePassageJson, StateEndorsementJson, TablePassageJson, WritePassageJson } from "./jointdocument_pb";
@@ -931,6 +931,20 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.StateSources state_sources = 393;
    */
   stateSources?: StateSourcesJson;
+
+  /**
+   * See DeleteAnswerText.
+   *
+   * @generated from field: tavolo.command.v1.DeleteAnswerText delete_answer_text = 394;
+   */
+  deleteAnswerText?: DeleteAnswerTextJson;
+
+  /**
+   * See ForgetAnswers.
+   *
+   * @generated from field: tavolo.command.v1.ForgetAnswers forget_answers = 395;
+   */
+  forgetAnswers?: ForgetAnswersJson;
 
   /**
    * See CreateJointDocument.

@@ -805,3 +805,61 @@ export declare type ReplaceAnswerBoxJson = {
   questionnaire?: string;
 };
 
+/**
+ * DeleteAnswerText deletes one text from a result without names, for example because it names a person. This cannot be
+ * undone.
+ *
+ * @generated from message tavolo.command.v1.DeleteAnswerText
+ */
+export declare type DeleteAnswerTextJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+
+  /**
+   * Full id of the questionnaire.
+   *
+   * @generated from field: string questionnaire = 2;
+   */
+  questionnaire?: string;
+
+  /**
+   * Code of the question.
+   *
+   * @generated from field: string question = 3;
+   */
+  question?: string;
+
+  /**
+   * Number of the text, as in QuestionView.text_numbers.
+   *
+   * @generated from field: uint32 number = 4;
+   */
+  number?: number;
+};
+
+/**
+ * ForgetAnswers deletes the texts that people wrote in a questionnaire that is over, and the table of their whole
+ * answers. The counts stay. The clerk sends it at the end of the retention period.
+ *
+ * @generated from message tavolo.command.v1.ForgetAnswers
+ */
+export declare type ForgetAnswersJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+
+  /**
+   * Full id of the questionnaire.
+   *
+   * @generated from field: string questionnaire = 2;
+   */
+  questionnaire?: string;
+};
+

@@ -12,7 +12,7 @@ import type { AgendaSetJson, CircleAnsweredJson, CircleBegunJson, ClarityAskedJs
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
 import type { BallotPaperTakenJson, BoxUnlockedJson } from "./blind_pb";
-import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersSubmittedJson, AnswersWithdrawnJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson } from "./questionnaire_pb";
+import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersForgottenJson, AnswersSubmittedJson, AnswersWithdrawnJson, AnswerTextDeletedJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson } from "./questionnaire_pb";
 import type { InfluencePeriodClosedJson, InfluencePeriodOpenedJson } from "./influence_pb";
 import type { SourcesStatedJson } from "./source_pb";
 import type { EndorsementStatedJson, JointDocumentCreatedJson, PassageRemovedJson, PassageTabledJson, PassageWrittenJson, VersionPublishedJson } from "./jointdocument_pb";
@@ -1045,6 +1045,20 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.SourcesStated sources_stated = 393;
    */
   sourcesStated?: SourcesStatedJson;
+
+  /**
+   * See AnswerTextDeleted.
+   *
+   * @generated from field: tavolo.event.v1.AnswerTextDeleted answer_text_deleted = 394;
+   */
+  answerTextDeleted?: AnswerTextDeletedJson;
+
+  /**
+   * See AnswersForgotten.
+   *
+   * @generated from field: tavolo.event.v1.AnswersForgotten answers_forgotten = 395;
+   */
+  answersForgotten?: AnswersForgottenJson;
 
   /**
    * See JointDocumentCreated.

@@ -891,6 +891,49 @@ export declare type AnswerBoxReplacedJson = {
 };
 
 /**
+ * AnswerTextDeleted deletes one released text, for example because it names a person.
+ *
+ * @generated from message tavolo.event.v1.AnswerTextDeleted
+ */
+export declare type AnswerTextDeletedJson = {
+  /**
+   * Code of the question.
+   *
+   * @generated from field: string question = 1;
+   */
+  question?: string;
+
+  /**
+   * Number of the text among those of the question, from 1.
+   *
+   * @generated from field: uint32 number = 2;
+   */
+  number?: number;
+
+  /**
+   * Id of the key of the text, which is destroyed.
+   *
+   * @generated from field: repeated bytes destroyed_keys = 3;
+   */
+  destroyedKeys?: string[];
+};
+
+/**
+ * AnswersForgotten deletes the texts of all respondents and the table of whole answers, at the end of the department's
+ * retention period for words. The counts stay.
+ *
+ * @generated from message tavolo.event.v1.AnswersForgotten
+ */
+export declare type AnswersForgottenJson = {
+  /**
+   * Ids of their keys, which are destroyed.
+   *
+   * @generated from field: repeated bytes destroyed_keys = 1;
+   */
+  destroyedKeys?: string[];
+};
+
+/**
  * QuestionKind is the kind of answer that a question asks for.
  *
  * @generated from enum tavolo.event.v1.QuestionKind
@@ -930,7 +973,7 @@ export declare type AnswerTellingJson = "ANSWER_TELLING_UNSPECIFIED" | "ANSWER_T
  *
  * @generated from enum tavolo.event.v1.CountBound
  */
-export declare type CountBoundJson = "COUNT_BOUND_UNSPECIFIED" | "COUNT_BOUND_FEW_OR_NONE" | "COUNT_BOUND_ALMOST_ALL";
+export declare type CountBoundJson = "COUNT_BOUND_UNSPECIFIED" | "COUNT_BOUND_FEW_OR_NONE" | "COUNT_BOUND_ALMOST_ALL" | "COUNT_BOUND_HIDDEN";
 
 /**
  * AnswerReply is the group's short reply to the respondents.

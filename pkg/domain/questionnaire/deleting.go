@@ -1,0 +1,77 @@
+package questionnaire
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Deletion of what respondents wrote. The counts stay.
+
+// deleteText deletes one released text. A text with a name belongs to its author, who can withdraw it.
+func (s *State) deleteText(c *commandv1.DeleteAnswerText) (proto.Message, error) {
+	texts := s.Texts[c.Question]
+	if c.Number == 0 || int(c.Number) > len(texts) {
+		return nil, decider.Refuse("questionnaire/no-such-text")
+	}
+	text := texts[c.Number-1].Sealed
+	if text == nil {
+		return nil, nil
+	}
+	return &eventv1.AnswerTextDeleted{Question: c.Question, Number: c.Number, DestroyedKeys: decider.Keys(text)}, nil
+}
+
+// forget deletes all texts of respondents and the table of whole answers.
+func (s *State) forget(now time.Time) (proto.Message, error) {
+	if s.Phase == Open && !s.Over(now) {
+		return nil, decider.Refuse("questionnaire/still-open")
+	}
+	if keys := s.PersonalKeys(); len(keys) > 0 {
+		return &eventv1.AnswersForgotten{DestroyedKeys: keys}, nil
+	}
+	return nil, nil
+}
+
+// PersonalKeys returns the keys of the texts that people wrote, and of the table of their whole answers. The answers of
+// organisations are not personal data.
+func (s *State) PersonalKeys() [][]byte {
+	if s.OfOrganisations() {
+		return nil
+	}
+	sealed := []*eventv1.Sealed{s.Rows.Sealed}
+	for _, question := range slices.Sorted(maps.Keys(s.Texts)) {
+		for _, text := range s.Texts[question] {
+			sealed = append(sealed, text.Sealed)
+		}
+	}
+	for _, respondent := range s.Respondents {
+		for _, a := range s.Answers[respondent] {
+			sealed = append(sealed, a.Text.Sealed)
+		}
+	}
+	return decider.Keys(sealed...)
+}
+
+func (s *State) foldDeletedText(e *eventv1.AnswerTextDeleted) {
+	if texts := slices.Clone(s.Texts[e.Question]); e.Number > 0 && int(e.Number) <= len(texts) {
+		texts[e.Number-1] = decider.Words{} // the others keep their numbers
+		s.Texts[e.Question] = texts
+	}
+}
+
+func (s *State) foldForgotten() {
+	s.Rows, s.Texts = decider.Words{}, nil
+	for respondent, answers := range s.Answers {
+		answers = slices.Clone(answers)
+		for i := range answers {
+			answers[i].Text = decider.Words{}
+		}
+		s.Answers[respondent] = answers
+	}
+}
