@@ -157,6 +157,7 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	log := logOver(t, ledger, eventlog.Replicated(3))
 	reader := logOver(t, c.dial(t, bus.Views))
 	eventually(t, "a log on three servers", func() error { return log.Create(t.Context(), "w") })
+	eventually(t, "a second log", func() error { return log.Create(t.Context(), "latest") })
 	eventually(t, "all three say that they sync", func() error { return bus.CheckServer(ledger) })
 
 	a1 := commit("a", 1)
@@ -170,6 +171,14 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	reused.Id = a1.Id
 	_, err = log.Append(t.Context(), "w", reused, 0)
 	wantCode(t, err, eventlog.CodeIDReused)
+
+	for v, after := uint64(1), uint64(0); v <= 20; v++ {
+		next := mustAppend(t, log, "latest", commit("a", v), after)
+		if got, err := log.LoadLatest(t.Context(), "latest", "decision", "a", after); len(got) != 1 || err != nil {
+			t.Fatalf("directly after version %d: %d commits, %v", v, len(got), err)
+		}
+		after = next
+	}
 
 	batch := pendings(commit("m", 1), commit("m", 2), commit("n", 1))
 	for range 2 {

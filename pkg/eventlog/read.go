@@ -30,6 +30,8 @@ const (
 	maxLaggingReads = 5
 	// maxClusterReads is the same in a cluster, where a server that was away needs a few seconds to catch up.
 	maxClusterReads = 9
+	// maxLeaderReads limits how many commits LoadLatest reads from the leader, with one request each.
+	maxLeaderReads = 256
 	// errNoMessage is the API's code for a missing message.
 	errNoMessage = 10037
 )
@@ -51,6 +53,30 @@ func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, after u
 		return nil, malformed("aggregate_id")
 	}
 	return l.load(ctx, workspace, aggregate, id, after, 0)
+}
+
+// LoadLatest is Load for a writer that has just lost a conflict. In a cluster it asks the leader for the last commits,
+// because the other servers learn only with its next message that a commit is stored. The caller checks the versions.
+func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, after uint64) ([]Recorded, error) {
+	loaded, err := l.Load(ctx, workspace, aggregate, id, after)
+	if err != nil || !bus.InCluster(l.nc) {
+		return loaded, err
+	}
+	for range maxLeaderReads {
+		if len(loaded) > 0 {
+			after = loaded[len(loaded)-1].Seq
+		}
+		m, err := l.following(ctx, &pending{workspace: workspace, subject: subjectOf(workspace, aggregate, id), after: after})
+		if err != nil || m == nil {
+			return loaded, err
+		}
+		c, err := Decode(m.Subject, m.Data)
+		if err != nil {
+			return nil, withSequence(m.Seq, err)
+		}
+		loaded = append(loaded, Recorded{m.Seq, c, m.Data})
+	}
+	return loaded, nil
 }
 
 // load tries again if the commit at `after` is missing on a server of a cluster that may lag behind.

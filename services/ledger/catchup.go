@@ -15,7 +15,7 @@ func (l *Ledger) catchUp(ctx context.Context, at aggregateRef) (advanced bool) {
 	if known == nil {
 		return false
 	}
-	newer, err := l.log.Load(ctx, at.workspace, string(at.Kind), at.ID, known.Seq)
+	newer, err := l.log.LoadLatest(ctx, at.workspace, string(at.Kind), at.ID, known.Seq)
 	if err != nil { // the replay reports it
 		return false
 	}

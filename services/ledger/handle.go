@@ -254,7 +254,7 @@ func commitAwaitsAnswer(a *aggregate.Aggregate, seq uint64) *bool {
 // appended.
 func (l *Ledger) evictStaleFolds(ctx context.Context, ws string, seen map[aggregate.Key]uint64) (any bool) {
 	for k, seq := range seen {
-		if newer, err := l.log.Load(ctx, ws, string(k.Kind), k.ID, seq); err == nil && len(newer) > 0 {
+		if newer, err := l.log.LoadLatest(ctx, ws, string(k.Kind), k.ID, seq); err == nil && len(newer) > 0 {
 			l.cache.evict(ws, []aggregate.Key{k})
 			any = true
 		}

@@ -180,8 +180,8 @@ func (l *Ledger) serveTogether(at aggregateRef, all []*queuedCommand) {
 	ctx, cancel := latestDeadline(all)
 	defer cancel()
 	defer l.writing.lock([]string{lockKey(at.workspace, at.Key)})()
-	for try := 1; len(all) > 0; try++ {
-		rest, err := l.decideRound(ctx, at, all, try == 1)
+	for try, first := 1, true; len(all) > 0; try, first = try+1, false {
+		rest, err := l.decideRound(ctx, at, all, first)
 		if again := errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused; !again || try == attempts {
 			for _, a := range rest {
 				a.finish(nil, err)
@@ -189,8 +189,8 @@ func (l *Ledger) serveTogether(at aggregateRef, all []*queuedCommand) {
 			return
 		}
 		pause(ctx, try)
-		if l.catchUp(ctx, at) { // no server lags: longer pauses would only let the other ledger win again
-			try = 1
+		if l.catchUp(ctx, at) { // no server lags: pauses would only let the other ledger win again
+			try = 0
 		}
 		all = rest
 	}
