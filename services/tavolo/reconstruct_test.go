@@ -47,7 +47,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	e.enter()
 	first := e.read(e.departments[0])
 	for place, text := range first {
-		if len(text) < 3 && place != "QuestionnaireService/ListInfluence 0" { // these meetings had no questionnaire
+		if len(text) < 3 && !strings.HasPrefix(place, "QuestionnaireService/") { // these meetings had no questionnaire
 			t.Errorf("%s says nothing: %q", place, text)
 		}
 	}
@@ -204,6 +204,9 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 			First:  &apiv1.ListRoleLedgerRequest{Workspace: department},
 			Second: &apiv1.ListRoleLedgerRequest{Workspace: department},
 		}},
+		"QuestionnaireService/ListQuestionnaires": {
+			&apiv1.ListQuestionnairesRequest{Workspace: department, Initiative: "gruppo"},
+		},
 		"QuestionnaireService/ListInfluence": {&apiv1.ListInfluenceRequest{Workspace: department}},
 		"EvidenceService/ListShares":         {&apiv1.ListSharesRequest{Workspace: department}},
 		"EvidenceService/ListEvents":         {&apiv1.ListEventsRequest{Workspace: department}},
