@@ -82,8 +82,8 @@ func (l *Ledger) handleBatch(
 		return nil, err
 	}
 	defer l.writing.lock(slices.Compact(names))()
-	for try := 1; ; try++ {
-		receipt, err := l.decideAndAppend(ctx, ws, batch, keys, try == 1)
+	for try, first := 1, true; ; try, first = try+1, false {
+		receipt, err := l.decideAndAppend(ctx, ws, batch, keys, first)
 		// When another ledger has already accepted this command, the log reports its id as reused. Deciding again
 		// on a fresh fold returns the first receipt.
 		again := errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused
@@ -91,6 +91,12 @@ func (l *Ledger) handleBatch(
 			return receipt, err
 		}
 		pause(ctx, try)
+		if len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0]) { // its queue waits meanwhile
+			if l.catchUp(ctx, aggregateRef{ws, keys[0]}) {
+				try = 0
+			}
+			continue
+		}
 		l.cache.evict(ws, together)
 		// another ledger may have opened a vote meanwhile
 		if together, err = l.relatedAggregates(ctx, ws, batch, keys); err != nil {
