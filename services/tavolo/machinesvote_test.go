@@ -365,8 +365,8 @@ func TestVoteSurvivesLossOfMachine(t *testing.T) {
 }
 
 func measureMachines(s *site) {
-	v := s.openVote(phonesMeasured)
 	s.foundDepartments(otherDepartments)
+	v := s.openVote(phonesMeasured)
 	v.run()
 	var all []outage
 	for _, f := range machineFaults {
