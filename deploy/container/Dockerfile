@@ -6,7 +6,10 @@
 FROM debian:12-slim
 ARG DEBIAN_FRONTEND=noninteractive
 COPY tavolo_*.deb /tmp/
-RUN apt-get update \
+# The user has a fixed id, because volumes outlive the image.
+RUN groupadd --system --gid 999 tavolo \
+	&& useradd --system --uid 999 --gid tavolo --home-dir /var/lib/tavolo --shell /usr/sbin/nologin tavolo \
+	&& apt-get update \
 	&& apt-get install -y --no-install-recommends ca-certificates /tmp/tavolo_*.deb \
 	&& rm -rf /tmp/*.deb /var/lib/apt/lists/* \
 	&& install -d -m 700 -o tavolo -g tavolo /var/lib/tavolo

@@ -5,7 +5,8 @@ services:
   tavolo:
     image: tavolo
     build: {context: ../../.package, dockerfile: ../deploy/container/Dockerfile}
-    restart: on-failure:5
+    # Also after a restart of the machine, which on-failure does not cover.
+    restart: unless-stopped
     stop_grace_period: 60s
     # Only this machine reaches it. A proxy with TLS in front serves all others.
     ports: ["127.0.0.1:8420:8420"]
