@@ -62,8 +62,8 @@ type Limits struct {
 	// write limits the time to write a frame; goodbye limits the wait for the reply to a close frame.
 	write, CloseTimeout time.Duration
 	// Pause is the shortest time between two pushes of a document, so that a burst becomes
-	// one push. calm replaces it for acts that many people do at once, such as voting or
-	// raising hands, if the client receives changes line by line.
+	// one push. CalmPause replaces it for acts that many people do at once, such as voting or
+	// raising hands, if the client receives changes line by line; see calmPause.
 	Pause, CalmPause time.Duration
 	// RetryDelay is the delay before a failed read of a document is retried. look is the interval of reads without a
 	// notification, because notifications may be lost.
@@ -92,6 +92,17 @@ var DefaultLimits = Limits{
 	RetryDelay: time.Second, RereadInterval: 30 * time.Second, IdleLifetime: time.Minute,
 	versions:        32,
 	concurrentReads: 8,
+}
+
+const (
+	// calmPausePerPage lengthens the calm pause of a large room, where each push costs more. calmPauseMax limits that.
+	calmPausePerPage = time.Millisecond
+	calmPauseMax     = time.Second
+)
+
+// calmPause returns the shortest time between two pushes of frequent changes to so many pages.
+func (l Limits) calmPause(pages int) time.Duration {
+	return max(l.CalmPause, min(time.Duration(pages)*calmPausePerPage, calmPauseMax))
 }
 
 // clientMessage is a message of a client; exactly one field is set.

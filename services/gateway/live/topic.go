@@ -79,11 +79,11 @@ func (t *topic) wake() {
 	}
 }
 
-// wakeCalmly schedules a read for when calm has passed since the last push. An earlier read includes the change.
+// wakeCalmly schedules a read for when the calm pause has passed since the last push. An earlier read includes the change.
 func (t *topic) wakeCalmly() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	wait := time.Until(t.pushed.Add(t.hub.Limits.CalmPause))
+	wait := time.Until(t.pushed.Add(t.hub.Limits.calmPause(len(t.subscribers))))
 	switch {
 	case t.calmScheduled:
 	case wait <= 0:
