@@ -18,7 +18,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/hands"
 )
 
 // Serving requests over the NATS micro framework, which provides discovery, statistics and queue groups. The
@@ -79,7 +78,7 @@ func Subject(ctx context.Context) string {
 // reply subject is not an inbox is dropped: otherwise a caller could make this service publish where the caller
 // itself may not.
 func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (stop func(), err error) {
-	s := &serving{nc: nc, name: name, slots: make(chan struct{}, Concurrency), hands: hands.New(Concurrency), guard: guardOf(nc)}
+	s := &serving{nc: nc, name: name, slots: make(chan struct{}, Concurrency), guard: guardOf(nc)}
 	if s.micro, err = micro.AddService(nc, micro.Config{Name: name, Version: version, QueueGroup: name}); err != nil {
 		return nil, fmt.Errorf("bus: serve %s: %w", name, err)
 	}
@@ -109,8 +108,7 @@ type serving struct {
 	name  string
 	micro micro.Service
 	slots chan struct{} // one per running request
-	hands *hands.Hands
-	guard func() error // nil without Guard
+	guard func() error  // nil without Guard
 
 	mu       sync.Mutex // guards stopping, and its order with running.Add
 	stopping bool
@@ -130,11 +128,11 @@ func (s *serving) startRequest(r micro.Request, h Handler) {
 		s.answer(r, nil, decider.Refuse(CodeUnavailable, "service", s.name))
 		return
 	}
-	s.hands.Do(func() {
+	go func() {
 		defer s.done()
 		data, err := s.handle(callOf(r), r.Data(), h)
 		s.answer(r, data, err)
-	})
+	}()
 }
 
 func (s *serving) done() {
@@ -238,7 +236,6 @@ func (s *serving) stop() {
 		slog.Error("bus: stop", "service", s.name, "error", err)
 	}
 	s.running.Wait()
-	s.hands.Rest()
 	_ = s.nc.Flush() // waits until the server has the last responses; fails only on a closed connection
 }
 

@@ -1,5 +1,6 @@
-// Package hands runs functions on reused goroutines, whose stacks have already grown. Growing the stack of a new
-// goroutine several times per request took 8 % of the processor time of a ballot.
+// Package hands runs functions on reused goroutines, whose stacks have already grown.
+//
+// Deprecated: use a go statement. Tavolo measured no gain from reusing goroutines.
 package hands
 
 import "sync"

@@ -296,7 +296,6 @@ func (g *Gateway) Stop(ctx context.Context) error {
 	}
 	g.files.WaitForStreams() // Shutdown ignores hijacked connections; each ends within streamWriteTimeout
 	g.serving.Wait()
-	g.edge.Close()
 	return err
 }
 
@@ -304,7 +303,7 @@ func (g *Gateway) Stop(ctx context.Context) error {
 func (g *Gateway) handler() (http.Handler, error) {
 	mux := http.NewServeMux()
 	for _, m := range g.methods {
-		mux.Handle(m.Procedure, g.edge.Limited(g.edge.OnReusedGoroutine(g.guard.Authenticated(g.api.Rpc(m)))))
+		mux.Handle(m.Procedure, g.edge.Limited(g.guard.Authenticated(g.api.Rpc(m))))
 	}
 	for _, a := range rpc.Aliases {
 		h, err := g.api.Alias(a)

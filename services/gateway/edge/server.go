@@ -20,7 +20,6 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/hands"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
 )
@@ -71,8 +70,6 @@ const (
 	idleTimeout = 2 * time.Minute
 	// responseTimeout limits the time in which a client must read a response.
 	responseTimeout = 30 * time.Second
-	// idleGoroutines is the number of idle goroutines kept, with their grown stacks, for later requests.
-	idleGoroutines = 64
 )
 
 // contentSecurity allows what the web client needs from this origin, and no inline script or style.
@@ -106,7 +103,6 @@ type Edge struct {
 	buckets      *Buckets
 	origin       *http.CrossOriginProtection
 	proxyFaults  proxyFaults
-	goroutines   *hands.Hands
 }
 
 // New returns an edge.
@@ -117,7 +113,7 @@ func New(c Config) *Edge {
 			panic("gateway: " + err.Error()) // unreachable: access.ParsePublicURL returns only valid origins
 		}
 	}
-	return &Edge{Config: c, goroutines: hands.New(idleGoroutines),
+	return &Edge{Config: c,
 		queue: requestQueue{
 			slots: make(chan struct{}, c.Limits.InFlight), maxWaiting: int64(c.Limits.Waiting), timeout: c.Limits.WaitTimeout,
 		}, deviceLimits: newShares(c.Limits), origin: origin, proxyFaults: proxyFaults{lastLogged: map[string]time.Time{}},
@@ -136,9 +132,6 @@ func (e *Edge) Server(h http.Handler) *http.Server {
 		DisableGeneralOptionsHandler: true,
 	}
 }
-
-// Close ends the goroutines that wait for requests.
-func (e *Edge) Close() { e.goroutines.Rest() }
 
 // Wrap adds the security headers, the correlation id, the checks of admit and the recovery from panics.
 func (e *Edge) Wrap(next http.Handler) http.Handler {
@@ -232,24 +225,6 @@ func (e *Edge) withSlot(
 		}
 		defer leave()
 		next.ServeHTTP(w, r)
-	})
-}
-
-// OnReusedGoroutine runs next on a reused goroutine. With a thousand open connections that each vote rarely, the stack
-// of each connection's own goroutine would have to grow every time.
-func (e *Edge) OnReusedGoroutine(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		ended := make(chan any, 1)
-		e.goroutines.Do(func() {
-			defer func() { ended <- recover() }() // passes http.ErrAbortHandler on to the connection
-			if a, ok := w.(*responseWriter); ok {
-				defer e.recovered(a, r)
-			}
-			next.ServeHTTP(w, r)
-		})
-		if abort := <-ended; abort != nil {
-			panic(abort)
-		}
 	})
 }
 
