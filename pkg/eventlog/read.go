@@ -55,7 +55,7 @@ func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, after u
 	return l.load(ctx, workspace, aggregate, id, after, 0)
 }
 
-// LoadLatest is Load for a writer that has just lost a conflict. In a cluster it asks the leader for the last commits,
+// LoadLatest is Load for a writer, which must not decide on an old state. In a cluster it asks the leader for the last commits,
 // because the other servers learn only with its next message that a commit is stored. The caller checks the versions.
 func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, after uint64) ([]Recorded, error) {
 	loaded, err := l.Load(ctx, workspace, aggregate, id, after)

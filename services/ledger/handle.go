@@ -257,10 +257,11 @@ func commitAwaitsAnswer(a *aggregate.Aggregate, seq uint64) *bool {
 
 // evictStaleFolds evicts folds to which another ledger has appended meanwhile, and reports whether there were any. On
 // such a fold a command may be refused wrongly, or seem to change nothing. The log cannot detect that, because nothing is
-// appended.
+// appended. A fold that cannot be checked counts as stale.
 func (l *Ledger) evictStaleFolds(ctx context.Context, ws string, seen map[aggregate.Key]uint64) (any bool) {
 	for k, seq := range seen {
-		if newer, err := l.log.LoadLatest(ctx, ws, string(k.Kind), k.ID, seq); err == nil && len(newer) > 0 {
+		newer, err := l.log.LoadLatest(ctx, ws, string(k.Kind), k.ID, seq)
+		if len(newer) > 0 || err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
 			l.cache.evict(ws, []aggregate.Key{k})
 			any = true
 		}
@@ -292,7 +293,7 @@ func (l *Ledger) fold(ctx context.Context, ws string, k aggregate.Key) (*aggrega
 		return a, nil
 	}
 	a := aggregate.New(k)
-	commits, err := l.log.Load(ctx, ws, string(k.Kind), k.ID, 0)
+	commits, err := l.log.LoadLatest(ctx, ws, string(k.Kind), k.ID, 0)
 	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
 		return nil, err
 	}
