@@ -78,6 +78,9 @@ func (v *vote) send(p *voter, kind *requests, method string, request, response p
 			return
 		}
 		kind.refuse(r, code)
+		if strings.HasPrefix(code, "decision/") { // a real phone would not send the ballot again
+			v.s.t.Errorf("%s was refused by a rule although the vote is open: %s", method, code)
+		}
 		select {
 		case <-v.s.ended:
 			return
@@ -173,11 +176,7 @@ func (v *vote) run() {
 			if changes++; changes > secretChanges {
 				return
 			}
-			choice := randomChoice()
-			v.send(p, &v.secretBallots, "DecisionService/CastSecretBallot", &commandv1.CastSecretBallot{
-				Workspace: dsm, Decision: v.secret, Participant: p.me, Choice: choice,
-			}, &commandv1.Receipt{})
-			p.secret = choice
+			v.castSecret(p)
 		})
 	}
 	v.loop(screenPause, func() {
@@ -199,6 +198,14 @@ func (v *vote) run() {
 	})
 }
 
+func (v *vote) castSecret(p *voter) {
+	choice := randomChoice()
+	v.send(p, &v.secretBallots, "DecisionService/CastSecretBallot", &commandv1.CastSecretBallot{
+		Workspace: dsm, Decision: v.secret, Participant: p.me, Choice: choice,
+	}, &commandv1.Receipt{})
+	p.secret = choice
+}
+
 func (v *vote) loop(pause time.Duration, act func()) {
 	v.running.Go(func() {
 		for {
@@ -218,6 +225,11 @@ func (v *vote) check() {
 	s.t.Helper()
 	close(v.end)
 	v.running.Wait()
+	for _, p := range v.voters { // the totals of fewer than ten secret ballots may be withheld
+		if p.secret == eventv1.Choice_CHOICE_UNSPECIFIED {
+			v.castSecret(p)
+		}
+	}
 	operator := s.operator(s.machines[0])
 	closed := &commandv1.Receipt{}
 	for _, decision := range []string{v.openID, v.secret} {
