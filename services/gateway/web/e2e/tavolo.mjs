@@ -87,13 +87,19 @@ export async function startTavolo({ year, demo = !year, more = [] } = {}) {
     if (answer.commits && about) await call("InitiativeService/GetInitiative", { workspace: request.workspace, initiative: about, atLeastSequence: answer.sequence });
     return answer;
   };
+  // callAs sends a request as the person who is signed in to a browser context. It costs a hundredth of opening a page for them.
+  const callAs = async (context, method, request) => {
+    const r = await context.request.post(`${base}/tavolo.api.v1.${method}`, { headers: { Origin: base }, data: request });
+    if (!r.ok()) throw new Error(`${method}: ${await r.text()}`);
+    return r.json();
+  };
   // end stops the program, and looks whether anything that was typed into a watched browser lies in clear.
   const end = async () => {
     await stop();
     try { return nowhere(data, said); } finally { rmSync(folder, { recursive: true, force: true }); }
   };
   await start();
-  return { base, port, start, stop, kill, call, token, get link() { return link; }, end };
+  return { base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
 }
 
 let entries = 0;
