@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -26,20 +25,20 @@ const (
 )
 
 var (
-	officeHead    = regexp.MustCompile(`(?i)^\W*(?:carica|incarico|office|position)\W*$`)
-	holderHead    = regexp.MustCompile(`(?i)\b(?:delega a|delegat[oa]|rappresentat[oa] da|represented by|proxy)\b`)
-	signatureHead = regexp.MustCompile(`(?i)\bfirm[ae]\b|\bsignatures?\b|\bsigned\b`)
-	noteHead      = regexp.MustCompile(
+	officeHead    = lazy(`(?i)^\W*(?:carica|incarico|office|position)\W*$`)
+	holderHead    = lazy(`(?i)\b(?:delega a|delegat[oa]|rappresentat[oa] da|represented by|proxy)\b`)
+	signatureHead = lazy(`(?i)\bfirm[ae]\b|\bsignatures?\b|\bsigned\b`)
+	noteHead      = lazy(
 		`(?i)^\W*(?:note?s?\b.*|reason|motivo|n\.?|nr\.?|num\.?|#|e-?mail|tel\.?|telefono|cell\.?|phone)\W*$`,
 	)
-	rowNumber = regexp.MustCompile(`(?i)^\W*(?:n\.?|nr\.?|num\.?|#)\W*$`)
-	shortDate = regexp.MustCompile(`(?i)^\W*(?:(?:lun|mar|mer|gio|ven|sab|dom|mon|tue|wed|thu|fri|sat|sun)\pL*\W+)?` +
+	rowNumber = lazy(`(?i)^\W*(?:n\.?|nr\.?|num\.?|#)\W*$`)
+	shortDate = lazy(`(?i)^\W*(?:(?:lun|mar|mer|gio|ven|sab|dom|mon|tue|wed|thu|fri|sat|sun)\pL*\W+)?` +
 		`(?:\d{1,2}[./-]\d{1,2}(?:[./-]\d{2,4})?|\d{1,2}[\s-]\pL{3,9}(?:[\s-]\d{2,4})?|\pL{3,9}[\s-]\d{2,4}` +
 		`|gen|feb|mar|apr|mag|giu|lug|ago|set|ott|nov|dic|jan|may|jun|jul|aug|sep|oct|dec)\W*$`)
-	questionHead = regexp.MustCompile(`(?i)\?|\b(?:voto|votazione|decisione|decision|proposta|proposal|mozione|motion|delibera` +
+	questionHead = lazy(`(?i)\?|\b(?:voto|votazione|decisione|decision|proposta|proposal|mozione|motion|delibera` +
 		`|approva\pL*|vote|bilancio)\b` +
 		`|^\W*(?:\pL+[aei]r(?:e|si|lo|la|li|le)|apertura|chiusura|acquisto)\b`)
-	choiceHead = regexp.MustCompile(`(?i)^\W*(?:vot[oi]\s+)?(?:(favorevol[ei]|a favore|sì|si|for|in favou?r|yes)` +
+	choiceHead = lazy(`(?i)^\W*(?:vot[oi]\s+)?(?:(favorevol[ei]|a favore|sì|si|for|in favou?r|yes)` +
 		`|(contrari[oae]?|against|no)|(ast\.?|astenut[oiae]|astensioni?|abstain(?:ed)?|abstentions?))\W*$`)
 )
 
@@ -131,7 +130,7 @@ func (t *table) read() (items []*apiv1.GuessedItem) {
 			// Without these, "a" may mean "assente".
 			case ok && (letters || !strings.EqualFold(strings.Trim(c.cells[row], " ."), "a")):
 				x.Ballots, voted[who] = append(x.Ballots, &apiv1.GuessedBallot{Person: uint32(who), Choice: choice}), true
-			case absentWord.MatchString(c.cells[row]) || absentHead.MatchString(c.cells[row]):
+			case absentWord().MatchString(c.cells[row]) || absentHead().MatchString(c.cells[row]):
 				missing[who] = true
 			case strings.Trim(c.cells[row], dashes+emptyBoxes+" ") != "":
 				t.unused(row, t.d.People[who].Name+": "+c.cells[row])
@@ -208,21 +207,21 @@ func (c *column) classify() (kind, eventv1.Choice) {
 	switch title := c.title; {
 	case strings.Join(c.cells, "") == "" && title == "":
 		return kindOther, 0
-	case nameHead.MatchString(title):
+	case nameHead().MatchString(title):
 		return kindName, 0
-	case officeHead.MatchString(title):
+	case officeHead().MatchString(title):
 		return kindOffice, 0
-	case sideHead.MatchString(title):
+	case sideHead().MatchString(title):
 		return kindSide, 0
-	case noteHead.MatchString(title):
+	case noteHead().MatchString(title):
 		return kindOther, 0
-	case presentHead.MatchString(title), strings.EqualFold(title, "p"):
+	case presentHead().MatchString(title), strings.EqualFold(title, "p"):
 		return kindPresent, 0
-	case absentHead.MatchString(title), strings.EqualFold(title, "a") && presentHead.MatchString(c.group):
+	case absentHead().MatchString(title), strings.EqualFold(title, "a") && presentHead().MatchString(c.group):
 		return kindAbsent, 0
-	case signatureHead.MatchString(title):
+	case signatureHead().MatchString(title):
 		return kindPresent, 0
-	case holderHead.MatchString(title):
+	case holderHead().MatchString(title):
 		return kindHolder, 0
 	}
 	clear, short, attendance, other, said := 0, 0, 0, 0, map[string]bool{}
@@ -234,8 +233,8 @@ func (c *column) classify() (kind, eventv1.Choice) {
 		case c.marks[i] == markNone:
 		case isClear:
 			clear++
-		case absentHead.MatchString(cell):
-		case bare == "p", rowPresent.MatchString(cell):
+		case absentHead().MatchString(cell):
+		case bare == "p", rowPresent().MatchString(cell):
 			attendance++
 		case isShort, c.marks[i] == markYes, c.marks[i] == markNo:
 			short++
@@ -244,8 +243,8 @@ func (c *column) classify() (kind, eventv1.Choice) {
 			other++
 		}
 	}
-	dated := dayIn(c.title) != "" || shortDate.MatchString(c.title)
-	switch m := choiceHead.FindStringSubmatch(c.title); {
+	dated := dayIn(c.title) != "" || shortDate().MatchString(c.title)
+	switch m := choiceHead().FindStringSubmatch(c.title); {
 	case m != nil && clear == 0:
 		for i := range 3 {
 			if m[i+1] != "" {
@@ -258,7 +257,7 @@ func (c *column) classify() (kind, eventv1.Choice) {
 		return kindDay, 0
 	case attendance > 0 && other == 0:
 		return kindPresent, 0
-	case other == 0 && short > 0 && (questionHead.MatchString(c.title+" "+c.group) || said["f"] && said["c"]):
+	case other == 0 && short > 0 && (questionHead().MatchString(c.title+" "+c.group) || said["f"] && said["c"]):
 		return kindVote, 0
 	case other > 0 && c.namesSides():
 		return kindSide, 0
@@ -358,7 +357,7 @@ func (t *table) people() []int {
 			}
 		}
 		p.Name = strings.Join(names, " ")
-		if p.Name == "" || totalRow.MatchString(p.Name) {
+		if p.Name == "" || totalRow().MatchString(p.Name) {
 			if hasInformation(strings.Join(t.rows[t.head+1+row], " ")) {
 				t.unused(row, strings.Join(strings.Fields(strings.Join(t.rows[t.head+1+row], " ")), " "))
 			}
@@ -389,7 +388,7 @@ func (t *table) people() []int {
 // listLostColumns lists each column with text that the draft does not use, with its first values.
 func (t *table) listLostColumns() {
 	for _, c := range t.columns {
-		if c.kind != kindOther || c.title == "" || noteHead.MatchString(c.title) ||
+		if c.kind != kindOther || c.title == "" || noteHead().MatchString(c.title) ||
 			slices.ContainsFunc(c.cells, hasInformation) {
 			continue // the rows with a number or a name are listed one by one
 		}
@@ -428,7 +427,7 @@ func (t *table) setAttendance(p *apiv1.GuessedPerson, row int, attended bool) {
 	here, away := false, false
 	for _, c := range t.columns {
 		switch m := c.marks[row]; {
-		case c.kind == kindPresent && (m == markYes || m == markUnclear && signatureHead.MatchString(c.title)):
+		case c.kind == kindPresent && (m == markYes || m == markUnclear && signatureHead().MatchString(c.title)):
 			here = true
 		case c.kind == kindPresent && m == markNo, c.kind == kindAbsent && (m == markYes || m == markUnclear):
 			away = true
@@ -438,8 +437,8 @@ func (t *table) setAttendance(p *apiv1.GuessedPerson, row int, attended bool) {
 		case c.kind == kindPresent && m == markUnclear:
 			here = true
 			t.unused(row, p.Name+": "+c.cells[row])
-		case c.kind == kindOther && c.title != "" && !rowNumber.MatchString(c.title) && hasInformation(c.cells[row]),
-			c.kind == kindOther && m == markUnclear && proxied.MatchString(c.cells[row]):
+		case c.kind == kindOther && c.title != "" && !rowNumber().MatchString(c.title) && hasInformation(c.cells[row]),
+			c.kind == kindOther && m == markUnclear && proxied().MatchString(c.cells[row]):
 			t.unused(row, strings.Trim(c.title+": "+c.cells[row], ": "))
 		}
 	}

@@ -2,7 +2,6 @@ package draft
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -24,28 +23,28 @@ func init() {
 }
 
 var (
-	isoDay   = regexp.MustCompile(`\b((?:19|20)\d\d)[-./](\d{1,2})[-./](\d{1,2})\b`)
-	shortDay = regexp.MustCompile(`\b(\d{1,2})[-./](\d{1,2})[-./]((?:19|20)?\d\d)\b`)
-	wordsDay = regexp.MustCompile(`(?i)\b(\d{1,2})(?:°|º|st|nd|rd|th)?\s+(?:of\s+)?([a-z]{3,9})\.?,?\s+((?:19|20)\d\d)\b`)
-	monthDay = regexp.MustCompile(`(?i)\b([a-z]{3,9})\s+(\d{1,2})(?:st|nd|rd|th)?,?\s+((?:19|20)\d\d)\b`)
+	isoDay   = lazy(`\b((?:19|20)\d\d)[-./](\d{1,2})[-./](\d{1,2})\b`)
+	shortDay = lazy(`\b(\d{1,2})[-./](\d{1,2})[-./]((?:19|20)?\d\d)\b`)
+	wordsDay = lazy(`(?i)\b(\d{1,2})(?:°|º|st|nd|rd|th)?\s+(?:of\s+)?([a-z]{3,9})\.?,?\s+((?:19|20)\d\d)\b`)
+	monthDay = lazy(`(?i)\b([a-z]{3,9})\s+(\d{1,2})(?:st|nd|rd|th)?,?\s+((?:19|20)\d\d)\b`)
 	clock    = `(\d{1,2})(?:[:.,]([0-5]\d))?(?:\s*([ap]\.?m\b))?`
-	beganAt  = regexp.MustCompile(
+	beganAt  = lazy(
 		`(?i)(?:alle|dalle|ore|inizi\w*|apert\w*|at|from|(?:19|20)\d\d,)[:\s]+(?:ore\s+|h\.?\s*)?` + clock,
 	)
-	fromUntil = regexp.MustCompile(
+	fromUntil = lazy(
 		`(?i)(?:dalle|ore|from|h\.?)\s+(?:ore\s+)?` + clock + `\s*(?:alle|-|–|to|until)\s*(?:ore\s+)?` + clock,
 	)
-	endedAt = regexp.MustCompile(`(?i)(?:termina|terminat|conclud|conclus|chiude|chius|scioglie|sciolt|è tolta|ended|closed)\S*\s.{0,40}?(?:alle|ore|at)\s+(?:ore\s+|h\.?\s*)?` + clock + `|\bfine\s*:\s*` + clock +
+	endedAt = lazy(`(?i)(?:termina|terminat|conclud|conclus|chiude|chius|scioglie|sciolt|è tolta|ended|closed)\S*\s.{0,40}?(?:alle|ore|at)\s+(?:ore\s+|h\.?\s*)?` + clock + `|\bfine\s*:\s*` + clock +
 		`|\b(?:alle|at)\s+(?:ore\s+)?` + clock + `\s+(?:la|il|l'|the)\s*(?:seduta|riunione|assemblea|incontro|meeting)\s+(?:è tolta|è sciolta|termina|si chiude|si conclude|si scioglie|ended|closed)`)
-	hourWords  = regexp.MustCompile(`(?i)\b(?:ore|alle|dalle|inizi\w*|from|at)\b|\d\s*[ap]\.?m\b`)
-	spelledOut = regexp.MustCompile(`(?i)\banno\s+(\pL+|\d{4})\b.*?\b(\d{1,2})\s+del mese di\s+(\pL+)`)
+	hourWords  = lazy(`(?i)\b(?:ore|alle|dalle|inizi\w*|from|at)\b|\d\s*[ap]\.?m\b`)
+	spelledOut = lazy(`(?i)\banno\s+(\pL+|\d{4})\b.*?\b(\d{1,2})\s+del mese di\s+(\pL+)`)
 )
 
 // dayIn returns the first valid date in a text as yyyy-mm-dd, or "".
 func dayIn(text string) string {
 	at, day := len(text)+1, ""
-	try := func(re *regexp.Regexp, year, month, date int) {
-		for _, m := range re.FindAllStringSubmatchIndex(text, -1) {
+	try := func(re pattern, year, month, date int) {
+		for _, m := range re().FindAllStringSubmatchIndex(text, -1) {
 			part := func(i int) string { return text[m[2*i]:m[2*i+1]] }
 			y, _ := strconv.Atoi(part(year))
 			if y < 100 {
@@ -63,7 +62,7 @@ func dayIn(text string) string {
 			}
 		}
 	}
-	if m := spelledOut.FindStringSubmatch(text); m != nil {
+	if m := spelledOut().FindStringSubmatch(text); m != nil {
 		n, inWords := strings.CutPrefix(strings.ToLower(m[1]), "duemila")
 		if year, ok := number(n); ok && inWords {
 			m[1] = strconv.FormatUint(2000+year, 10)

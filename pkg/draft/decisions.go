@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 
@@ -12,31 +11,31 @@ import (
 // Recognition of decisions: sentences with typical words for decisions, and the votes.
 
 var (
-	decides = regexp.MustCompile(`(?i)\b(si (?:decide|delibera|approva|stabilisce|concorda|conviene)|(?:si è|è stato|è stata|viene|vengono|sono stati) (?:deciso|decisa|stabilit\w|approvat\w|concordat\w|elett\w|respint\w|accolt\w|accettat\w|bocciat\w)` +
+	decides = lazy(`(?i)\b(si (?:decide|delibera|approva|stabilisce|concorda|conviene)|(?:si è|è stato|è stata|viene|vengono|sono stati) (?:deciso|decisa|stabilit\w|approvat\w|concordat\w|elett\w|respint\w|accolt\w|accettat\w|bocciat\w)` +
 		`|decid(?:e|ono) (?:di|che|all)|delibera(?:no)?\b|approva(?:no)?\b|approvat[oaie]\b|accolt[oaie]\b|(?:abbiamo|hanno|ha) (?:deciso|approvato|scelto|stabilito|accettato)\b|accett(?:a|ano)\b|respint[oaie]|respinge|bocciat[oaie]|(?:ri)?elett[oaie]\b|(?:ri)?elegg(?:e|ono)|tutti d'accordo|ok per tutti|^\W*(?:decisione|deciso|delibera|decision)\s*:` +
 		`|(?:it was|was|were) (?:agreed|decided|resolved|approved|carried|rejected|elected)|(?:all|everyone|members|we) agreed|agreed (?:to|that|by)|resolved (?:to|that)|carried|approved|parere (?:favorevole|contrario|sfavorevole|negativo))`)
-	agreed = regexp.MustCompile(
+	agreed = lazy(
 		`(?i)unanim|tutti d'accordo|ok per tutti|d'accordo tutti|all agreed|everyone agreed|by consensus|per consenso|it was agreed|were agreed|si concorda|si conviene|di comune accordo|deciso tutti insieme|approvat[oaie] da tutti|approved by all`,
 	)
-	refuses = regexp.MustCompile(`(?i)respin|bocci|\bnon\s+(?:(?:è|sono|viene|vengono|si|ha|hanno|stat[oaie]|ancora|l'assemblea)\s+)*(?:approv|accett|accol|pass[ao]|raggiunge la maggioranza)` +
+	refuses = lazy(`(?i)respin|bocci|\bnon\s+(?:(?:è|sono|viene|vengono|si|ha|hanno|stat[oaie]|ancora|l'assemblea)\s+)*(?:approv|accett|accol|pass[ao]|raggiunge la maggioranza)` +
 		`|parere (?:contrario|sfavorevole|negativo)|rejected|defeated|not\s+(?:been\s+)?(?:carried|approved|agreed|adopted|accepted)|did not (?:agree|approve|carry|pass)`)
-	postponed = regexp.MustCompile(
+	postponed = lazy(
 		`(?i)(?:\brinvi(?:a|ano)\b|non (?:si )?raggiung\pL+ un accordo|(?:viene|è|sono|è stat[oa]) rinviat[oaie]|si decide di rinviare|deferred|postponed)`,
 	)
-	planned = regexp.MustCompile(
+	planned = lazy(
 		`(?i)\b(?:propone|chiede|vorrebbe|dovrebbe|potrebbe|da approvare|si vot(?:erà|a la prossima)|deciderà|approverà)\b`,
 	)
 	sides4           = `(vot\pL+ contro|contro\s?[:.,;)]|voti? (?:favorevol[ei]|contrari[o]?|astenuti)|favorevol[ei]|a favore|contrar[ioae]+|astenut[oiae]|astension[ei]|in favou?r|for|against|abstentions?|abstained)`
-	voted            = regexp.MustCompile(`(?i)\b` + sides4 + `(?:$|[^\pL])`)
-	numberBeforeWord = regexp.MustCompile(
+	voted            = lazy(`(?i)\b` + sides4 + `(?:$|[^\pL])`)
+	numberBeforeWord = lazy(
 		`(?i)([\pL\d]+)\s+(?:vot[oi]\s+|persone\s+|soci\s+|people\s+)?` + sides4 + `(?:$|[^\pL])`,
 	)
-	numberAfterWord = regexp.MustCompile(`(?i)\b` + sides4 + `\s*(?:n\.?|:|=|\(|-)?\s*([\pL\d]+)`)
-	outOf           = regexp.MustCompile(`(?i)\bcon\s+([\pL\d]+)\s+(?:voti|preferenze)\s+su\s+([\pL\d]+)`)
-	yesAndNo        = regexp.MustCompile(
+	numberAfterWord = lazy(`(?i)\b` + sides4 + `\s*(?:n\.?|:|=|\(|-)?\s*([\pL\d]+)`)
+	outOf           = lazy(`(?i)\bcon\s+([\pL\d]+)\s+(?:voti|preferenze)\s+su\s+([\pL\d]+)`)
+	yesAndNo        = lazy(
 		`(?i)([\pL\d]+)\s+(?:s[iì]|yes)[^\pL]+(?:e\s+|and\s+)?([\pL\d]+)\s+no(?:$|[^\pL])`,
 	)
-	none = regexp.MustCompile(`(?i)nessun[oa]?\s+(?:voto\s+)?(contrari|astenut|astension)`)
+	none = lazy(`(?i)nessun[oa]?\s+(?:voto\s+)?(contrari|astenut|astension)`)
 )
 
 // sentences splits a paragraph into sentences. It does not split after abbreviations such as "dott." or "n.".
@@ -60,25 +59,25 @@ func sentences(s string) (all []string) {
 
 // decisionIn returns the decision in a sentence, or nil if there is none.
 func decisionIn(d *apiv1.ReadDocumentResponse, s string, line int) *apiv1.GuessedDecision {
-	said := decides.MatchString(s) || refuses.MatchString(s)
+	said := decides().MatchString(s) || refuses().MatchString(s)
 	x := &apiv1.GuessedDecision{Words: s, Line: uint32(line)}
-	counts := readVotes(d, opinion.ReplaceAllString(s, ""), x)
+	counts := readVotes(d, opinion().ReplaceAllString(s, ""), x)
 	switch {
-	case postponed.MatchString(s):
+	case postponed().MatchString(s):
 		x.Outcome = eventv1.Outcome_OUTCOME_NO_DECISION
 		return x
-	case !said && !counts, !counts && planned.MatchString(s):
+	case !said && !counts, !counts && planned().MatchString(s):
 		return nil
-	case refuses.MatchString(s):
+	case refuses().MatchString(s):
 		x.Outcome = eventv1.Outcome_OUTCOME_REJECTED
 	case said:
 		x.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 	}
-	if x.How == apiv1.HowDecided_HOW_DECIDED_UNSPECIFIED && agreed.MatchString(s) {
+	if x.How == apiv1.HowDecided_HOW_DECIDED_UNSPECIFIED && agreed().MatchString(s) {
 		x.How = apiv1.HowDecided_HOW_DECIDED_AGREED
 	}
 	// "All agree, except Bruno Sasso, who abstains."
-	if x.How == apiv1.HowDecided_HOW_DECIDED_AGREED && exception.MatchString(s) {
+	if x.How == apiv1.HowDecided_HOW_DECIDED_AGREED && exception().MatchString(s) {
 		x.Doubts = append(x.Doubts, apiv1.Doubt_DOUBT_WORDS_UNCLEAR)
 	}
 	// In "with three abstentions", all others voted for.
@@ -90,10 +89,10 @@ func decisionIn(d *apiv1.ReadDocumentResponse, s string, line int) *apiv1.Guesse
 	return x
 }
 
-var exception = regexp.MustCompile(`(?i)\b(?:eccezione|eccetto|tranne|salvo|si (?:è )?astien\pL+|except|apart from)\b`)
+var exception = lazy(`(?i)\b(?:eccezione|eccetto|tranne|salvo|si (?:è )?astien\pL+|except|apart from)\b`)
 
 // opinion matches "parere favorevole", which is an opinion and not a vote.
-var opinion = regexp.MustCompile(`(?i)\bparere (?:favorevole|contrario)\b`)
+var opinion = lazy(`(?i)\bparere (?:favorevole|contrario)\b`)
 
 // peoplePresent returns the known number of people present.
 func peoplePresent(d *apiv1.ReadDocumentResponse) int {
@@ -132,13 +131,13 @@ func readVotes(d *apiv1.ReadDocumentResponse, s string, x *apiv1.GuessedDecision
 			t.Abstain = n
 		}
 	}
-	if m := outOf.FindStringSubmatch(s); m != nil {
+	if m := outOf().FindStringSubmatch(s); m != nil {
 		n, ok := number(m[1])
 		if all, known := number(m[2]); ok && known && n <= all {
 			put(eventv1.Choice_CHOICE_FOR, n)
 		}
 	}
-	if m := yesAndNo.FindStringSubmatch(s); m != nil {
+	if m := yesAndNo().FindStringSubmatch(s); m != nil {
 		yes, ok := number(m[1])
 		no, too := number(m[2])
 		if ok && too {
@@ -147,18 +146,18 @@ func readVotes(d *apiv1.ReadDocumentResponse, s string, x *apiv1.GuessedDecision
 			return finishCount(x, t, true)
 		}
 	}
-	word := voted.FindStringIndex(s)
+	word := voted().FindStringIndex(s)
 	if word == nil {
 		return finishCount(x, t, found)
 	}
 	first, second, order := numberBeforeWord, numberAfterWord, [2]int{1, 2}
 	// The word precedes its number.
-	if m := numberBeforeWord.FindStringSubmatchIndex(s); m == nil || !isNumber(s[m[2]:m[3]]) || m[4] > word[0] {
+	if m := numberBeforeWord().FindStringSubmatchIndex(s); m == nil || !isNumber(s[m[2]:m[3]]) || m[4] > word[0] {
 		first, second, order = numberAfterWord, numberBeforeWord, [2]int{2, 1}
 	}
-	read := func(re *regexp.Regexp, n, of int) {
-		for _, m := range re.FindAllStringSubmatch(s, -1) {
-			if v, ok := number(m[n]); ok && !(strings.EqualFold(m[of], "for") && !agreedCount.MatchString(s)) {
+	read := func(re pattern, n, of int) {
+		for _, m := range re().FindAllStringSubmatch(s, -1) {
+			if v, ok := number(m[n]); ok && !(strings.EqualFold(m[of], "for") && !agreedCount().MatchString(s)) {
 				put(parseChoice(m[of]), v)
 			}
 		}
@@ -167,7 +166,7 @@ func readVotes(d *apiv1.ReadDocumentResponse, s string, x *apiv1.GuessedDecision
 	if !found {
 		read(second, order[1], order[0])
 	}
-	if m := none.FindStringSubmatch(s); m != nil {
+	if m := none().FindStringSubmatch(s); m != nil {
 		put(parseChoice(m[1]), 0)
 	}
 	if !found && readNamedVotes(d, s, x) {
@@ -184,7 +183,7 @@ func readVotes(d *apiv1.ReadDocumentResponse, s string, x *apiv1.GuessedDecision
 }
 
 // agreedCount identifies sentences in which the English word "for" is a vote: "5 for, 2 against".
-var agreedCount = regexp.MustCompile(`(?i)against|abst`)
+var agreedCount = lazy(`(?i)against|abst`)
 
 func isNumber(s string) bool {
 	_, ok := number(s)
@@ -206,7 +205,7 @@ type voters struct {
 
 // votersIn finds the known people after each word for a choice.
 func votersIn(d *apiv1.ReadDocumentResponse, s string) (all []voters) {
-	at := voted.FindAllStringSubmatchIndex(s, -1)
+	at := voted().FindAllStringSubmatchIndex(s, -1)
 	for i, m := range at {
 		end := len(s)
 		if i+1 < len(at) {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/csv"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -131,13 +130,13 @@ func linesOf(text string) []string {
 }
 
 // sepLine matches the line in which Excel declares the separator.
-var sepLine = regexp.MustCompile(`^"?sep=([,;\t])"?$`)
+var sepLine = lazy(`^"?sep=([,;\t])"?$`)
 
 // rowsOf reads a table with the separator that is most frequent in its first lines. Italian spreadsheets use
 // semicolons.
 func rowsOf(text string, lines []string) [][]string {
 	first, comma := strings.Join(lines[:min(len(lines), 20)], "\n"), ','
-	if said := sepLine.FindStringSubmatch(lines[0]); said != nil {
+	if said := sepLine().FindStringSubmatch(lines[0]); said != nil {
 		text, comma = text[len(lines[0]):], rune(said[1][0])
 	} else {
 		for _, c := range ";\t" {

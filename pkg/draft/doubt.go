@@ -1,15 +1,13 @@
 package draft
 
 import (
-	"regexp"
-
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 var (
-	unanimous = regexp.MustCompile(`(?i)unanim`)
-	noneFor   = regexp.MustCompile(`(?i)\b(?:0|zero|nessun[oa]?|none|no)\s+(?:vot[oi]\s+)?(?:favorevol|a favore|in favou?r|for\b)` +
+	unanimous = lazy(`(?i)unanim`)
+	noneFor   = lazy(`(?i)\b(?:0|zero|nessun[oa]?|none|no)\s+(?:vot[oi]\s+)?(?:favorevol|a favore|in favou?r|for\b)` +
 		`|\b(?:favorevol[ei]|a favore|in favou?r|for)\s*[:=]?\s*(?:0\b|zero|nessun|none)`)
 )
 
@@ -26,11 +24,11 @@ func removeDoubtfulOutcomes(d *apiv1.ReadDocumentResponse) {
 				x.Doubts = append(x.Doubts, apiv1.Doubt_DOUBT_MORE_VOTES_THAN_PEOPLE)
 			}
 			// Old minutes often count only the votes that were not in favour.
-			counted := t.For > 0 || noneFor.MatchString(x.Words)
+			counted := t.For > 0 || noneFor().MatchString(x.Words)
 			against := false
 			switch x.Outcome {
 			case eventv1.Outcome_OUTCOME_ADOPTED:
-				against = counted && t.Against >= t.For || t.Against > 0 && unanimous.MatchString(x.Words)
+				against = counted && t.Against >= t.For || t.Against > 0 && unanimous().MatchString(x.Words)
 			case eventv1.Outcome_OUTCOME_REJECTED:
 				against = t.For > t.Against
 			}

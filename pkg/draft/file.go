@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"regexp"
 	"strings"
 	"time"
 
@@ -11,16 +10,16 @@ import (
 )
 
 var (
-	minutesFile = regexp.MustCompile(`(?m)^\s*["{]*format["']?:\s*["']?tavolo-minutes/1`)
+	minutesFile = lazy(`(?m)^\s*["{]*format["']?:\s*["']?tavolo-minutes/1`)
 	// keysNotInForm matches keys of minutes files that have no field in the form for past meetings.
-	keysNotInForm = regexp.MustCompile(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency|excused` +
+	keysNotInForm = lazy(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency|excused` +
 		`|refused_because|admitted_because|disputes|lot)["']?:`)
 )
 
 // draftFromMinutes converts a minutes file (package minutes) that a person opens in the form. It returns nil if the
 // data is not such a file.
 func draftFromMinutes(name string, data []byte, lines []string) (*apiv1.ReadDocumentResponse, error) {
-	if !minutesFile.MatchString(strings.Join(lines[:min(len(lines), 20)], "\n")) {
+	if !minutesFile().MatchString(strings.Join(lines[:min(len(lines), 20)], "\n")) {
 		return nil, nil
 	}
 	f, err := minutes.Parse(name, data)
@@ -85,7 +84,7 @@ func draftFromMinutes(name string, data []byte, lines []string) (*apiv1.ReadDocu
 		d.Items = append(d.Items, item)
 	}
 	for n, l := range lines {
-		if keysNotInForm.MatchString(l) {
+		if keysNotInForm().MatchString(l) {
 			d.Unused = append(d.Unused, &apiv1.UnusedText{Line: uint32(n + 1), Words: strings.TrimSpace(l)})
 		}
 	}

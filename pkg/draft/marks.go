@@ -52,11 +52,11 @@ func marksOf(cells []string) []mark {
 			}
 		case known:
 			all[i] = said
-		case absentHead.MatchString(c):
+		case absentHead().MatchString(c):
 			all[i] = markNo
-		case proxied.MatchString(c):
+		case proxied().MatchString(c):
 			all[i] = markProxy
-		case rowPresent.MatchString(c):
+		case rowPresent().MatchString(c):
 			all[i] = markYes
 		default:
 			all[i] = markUnclear

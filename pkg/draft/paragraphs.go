@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -16,12 +15,12 @@ const (
 )
 
 var (
-	listMark = regexp.MustCompile(`^(?:[-*•·▪◦–—#>|☐☒☑✓✗]` +
+	listMark = lazy(`^(?:[-*•·▪◦–—#>|☐☒☑✓✗]` +
 		`|\(?\d{1,3}[.)](?:\s|$)|\(?[a-z][.)]\s|\d{1,3}\s*[-–]\s|(?i:punto|item)\s+\d)`)
-	labelMark = regexp.MustCompile(`^\p{Lu}[\pL' ]{1,40}:(?:\s|$)`)
-	openWord  = regexp.MustCompile(`(?i)(?:^|\s)(?:i|il|la|le|lo|gli|l'|un|una|di|de[il]|del?la|delle|degli|da|dal?la|dai|a|al|alla|ai` +
+	labelMark = lazy(`^\p{Lu}[\pL' ]{1,40}:(?:\s|$)`)
+	openWord  = lazy(`(?i)(?:^|\s)(?:i|il|la|le|lo|gli|l'|un|una|di|de[il]|del?la|delle|degli|da|dal?la|dai|a|al|alla|ai` +
 		`|in|nel?la|con|per|su|sul?la|e|ed|the|of|and|with|by|to|in|for)$`)
-	openEnding = regexp.MustCompile(`(?i)(?:^|\s)(?:dott|sig|sigg|prof|art|avv|ing|pag|dr|ssa|ra|n|nr|on|\pL)\.$`)
+	openEnding = lazy(`(?i)(?:^|\s)(?:dott|sig|sigg|prof|art|avv|ing|pag|dr|ssa|ra|n|nr|on|\pL)\.$`)
 )
 
 // paragraphs joins lines that were only broken at the page width. It keeps tables, lists and short lines.
@@ -67,11 +66,11 @@ func startsSmall(l string) bool {
 // word.
 func continues(above, l string, width int) bool {
 	above, l = strings.TrimSpace(above), strings.TrimSpace(l)
-	starts := (listMark.MatchString(l) || labelMark.MatchString(l)) && !openWord.MatchString(above)
+	starts := (listMark().MatchString(l) || labelMark().MatchString(l)) && !openWord().MatchString(above)
 	if above == "" || l == "" || starts || strings.Contains(above+l, "\t") || strings.ContainsAny(above[:1], "#|") {
 		return false
 	}
-	if strings.ContainsAny(above[len(above)-1:], ".!?:") && !openEnding.MatchString(above) {
+	if strings.ContainsAny(above[len(above)-1:], ".!?:") && !openEnding().MatchString(above) {
 		return false
 	}
 	word, _, _ := strings.Cut(l, " ")

@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -18,27 +17,27 @@ import (
 
 // sides maps words for a person's function to constituencies. The first match counts.
 var sides = []struct {
-	words *regexp.Regexp
+	words pattern
 	code  string
 }{
-	{regexp.MustCompile(`(?i)\b(esp|utenti? espert[oi]|supporto tra pari|facilitatori? sociali?|peer)\b`), "psw"},
+	{lazy(`(?i)\b(esp|utenti? espert[oi]|supporto tra pari|facilitatori? sociali?|peer)\b`), "psw"},
 	{
-		regexp.MustCompile(`(?i)\bass\.|\b(?:associazion\w*|coop\w*|volontari\w*|onlus|odv|aps|association)\b`),
+		lazy(`(?i)\bass\.|\b(?:associazion\w*|coop\w*|volontari\w*|onlus|odv|aps|association)\b`),
 		"association",
 	},
-	{regexp.MustCompile(`(?i)\b(utent[ei]|usagers?|ospit[ei]|service users?|users?)\b`), "user"},
-	{regexp.MustCompile(`(?i)\b(familiar[ei]|famigli[ae]|genitor[ei]|mamma|madre|padre|sorella|fratello|carers?|relatives?|family)\b`), "family"},
-	{regexp.MustCompile(`(?i)\b(direttor[ei]|direttric[ei]|direzione|primario|director)\b`), "director"},
-	{regexp.MustCompile(`(?i)\b(comune|regione|provincia|assessor[ei]|sindac[oa]|municip\w*|ministero|prefettura|istituzion[ei]|council(?:lor)?)\b`), "institution"},
-	{regexp.MustCompile(`(?i)\b(ricercator[ei]|ricercatric[ei]|universit\w+|researchers?)\b`), "researcher"},
-	{regexp.MustCompile(`(?i)\b(operator[ei]|operatric[ei]|op\.|infermier\w*|medic[oi]|psichiatr\w*|psicolog\w*|educat\w*|assistent[ei] social[ei]|oss|terapist\w*|tecnic[oi]|professionist[ai]|dsm|csm|ulss|asl|ausl|nurse|staff|professionals?)\b`), "professional"},
-	{regexp.MustCompile(`(?i)\b(cittadin[oiae]|citizens?)\b`), "citizen"},
+	{lazy(`(?i)\b(utent[ei]|usagers?|ospit[ei]|service users?|users?)\b`), "user"},
+	{lazy(`(?i)\b(familiar[ei]|famigli[ae]|genitor[ei]|mamma|madre|padre|sorella|fratello|carers?|relatives?|family)\b`), "family"},
+	{lazy(`(?i)\b(direttor[ei]|direttric[ei]|direzione|primario|director)\b`), "director"},
+	{lazy(`(?i)\b(comune|regione|provincia|assessor[ei]|sindac[oa]|municip\w*|ministero|prefettura|istituzion[ei]|council(?:lor)?)\b`), "institution"},
+	{lazy(`(?i)\b(ricercator[ei]|ricercatric[ei]|universit\w+|researchers?)\b`), "researcher"},
+	{lazy(`(?i)\b(operator[ei]|operatric[ei]|op\.|infermier\w*|medic[oi]|psichiatr\w*|psicolog\w*|educat\w*|assistent[ei] social[ei]|oss|terapist\w*|tecnic[oi]|professionist[ai]|dsm|csm|ulss|asl|ausl|nurse|staff|professionals?)\b`), "professional"},
+	{lazy(`(?i)\b(cittadin[oiae]|citizens?)\b`), "citizen"},
 }
 
 // constituencyIn returns the constituency that a text refers to, or "".
 func constituencyIn(words string) string {
 	for _, s := range sides {
-		if s.words.MatchString(words) {
+		if s.words().MatchString(words) {
 			return s.code
 		}
 	}
@@ -46,13 +45,13 @@ func constituencyIn(words string) string {
 }
 
 var (
-	honours  = regexp.MustCompile(`(?i)^(?:i |la |il |lo |le |gli |the )?(?:signor[ae]?|sig\.?(?:ra|na)?|sigg\.?|dott?\.?(?:ssa|\.ssa|\.)?|dr\.?(?:ssa)?|prof\.?(?:ssa)?|avv\.|ing\.|mr\.?|mrs\.?|ms\.?)\s+`)
-	bracket  = regexp.MustCompile(`\s*[(\[]([^)\]]*)[)\]]`)
-	bulleted = regexp.MustCompile(`^\s*(?:[-*•·▪◦–—]|\d{1,3}[.)]|[a-z][.)])\s+`)
-	joined   = regexp.MustCompile(`\s+(?:e|ed|and|&)\s+`)
+	honours  = lazy(`(?i)^(?:i |la |il |lo |le |gli |the )?(?:signor[ae]?|sig\.?(?:ra|na)?|sigg\.?|dott?\.?(?:ssa|\.ssa|\.)?|dr\.?(?:ssa)?|prof\.?(?:ssa)?|avv\.|ing\.|mr\.?|mrs\.?|ms\.?)\s+`)
+	bracket  = lazy(`\s*[(\[]([^)\]]*)[)\]]`)
+	bulleted = lazy(`^\s*(?:[-*•·▪◦–—]|\d{1,3}[.)]|[a-z][.)])\s+`)
+	joined   = lazy(`\s+(?:e|ed|and|&)\s+`)
 )
 
-var article = regexp.MustCompile(`^(?:Il|La|Lo|I|Gli|Le|The|Un|Una)\s+\p{Ll}`)
+var article = lazy(`^(?:Il|La|Lo|I|Gli|Le|The|Un|Una)\s+\p{Ll}`)
 
 // nameParticles are lower-case words that can start a name.
 var nameParticles = map[string]bool{
@@ -62,16 +61,16 @@ var nameParticles = map[string]bool{
 
 // cleanName returns a name without titles, bullets and punctuation, or "" if the text does not look like a name.
 func cleanName(s string) string {
-	s = strings.Trim(bulleted.ReplaceAllString(strings.TrimSpace(s), ""), " \t.,;:*_")
-	for honours.MatchString(s) {
-		s = honours.ReplaceAllString(s, "")
+	s = strings.Trim(bulleted().ReplaceAllString(strings.TrimSpace(s), ""), " \t.,;:*_")
+	for honours().MatchString(s) {
+		s = honours().ReplaceAllString(s, "")
 	}
-	for nameSuffix.MatchString(s) {
-		s = strings.TrimRight(nameSuffix.ReplaceAllString(s, ""), " ,")
+	for nameSuffix().MatchString(s) {
+		s = strings.TrimRight(nameSuffix().ReplaceAllString(s, ""), " ,")
 	}
 	words := strings.Fields(s)
 	// Parents with the class of their child: "R. Gallo IC".
-	for len(words) > 2 && schoolClass.MatchString(words[len(words)-1]) {
+	for len(words) > 2 && schoolClass().MatchString(words[len(words)-1]) {
 		words = words[:len(words)-1]
 	}
 	s = strings.Join(words, " ")
@@ -88,7 +87,7 @@ func cleanName(s string) string {
 	if capitals == 0 || 2*capitals < len(words) || !unicode.IsUpper([]rune(words[0])[0]) && !nameParticles[words[0]] {
 		return ""
 	}
-	if article.MatchString(s) { // "Il presidente"
+	if article().MatchString(s) { // "Il presidente"
 		return ""
 	}
 	whole := s == strings.ToUpper(s) && len(s) > 4
@@ -113,52 +112,52 @@ func capitalized(w string) string {
 
 var (
 	// nameSuffix matches additions after a name without a comma.
-	nameSuffix = regexp.MustCompile(`(?i)[\s,]+(?:delegat[oa]|sindac[oa]|assessor[ea]|presidente|segretari[oa]|assente|presente|giustificat[oa]|ingiustificat[oa]|` +
+	nameSuffix = lazy(`(?i)[\s,]+(?:delegat[oa]|sindac[oa]|assessor[ea]|presidente|segretari[oa]|assente|presente|giustificat[oa]|ingiustificat[oa]|` +
 		`(?:per|con|anche per|tramite|by) (?:delega|proxy)(?: .*)?|in proprio|di persona|in person|absent)$`)
-	schoolClass = regexp.MustCompile(`^(?:[1-5]|I{1,3}|IV|V)[°^]?[A-Z]{1,2}$`)
-	proxied     = regexp.MustCompile(
+	schoolClass = lazy(`^(?:[1-5]|I{1,3}|IV|V)[°^]?[A-Z]{1,2}$`)
+	proxied     = lazy(
 		`(?i)\b(?:per|tramite|con) delega\b|\bdelega a\b|\bha delegato\b|\b(?:by|gave) (?:a )?proxy\b`,
 	)
-	proxyOf = regexp.MustCompile(`(?i)\b(?:(?:anche )?(?:per|con) )?(?:delega (?:di|da|per)|proxy (?:for|of))\s+(.+)$`)
-	groupOf = regexp.MustCompile(
+	proxyOf = lazy(`(?i)\b(?:(?:anche )?(?:per|con) )?(?:delega (?:di|da|per)|proxy (?:for|of))\s+(.+)$`)
+	groupOf = lazy(
 		`(?i)rappresentant|component|membri|\bsoci\b|delegat|invitat|ospit|in proprio|di persona|members|guests`,
 	)
-	initialed = regexp.MustCompile(`(?:^|\s)((?:\p{Lu}\.\s?)+(?:\p{Lu}[\pL']+\s?){1,3})$`)
+	initialed = lazy(`(?:^|\s)((?:\p{Lu}\.\s?)+(?:\p{Lu}[\pL']+\s?){1,3})$`)
 )
 
 // meetingOffices matches offices in the meeting. It does not match other offices such as "presidente
 // dell'associazione".
 var meetingOffices = []struct {
-	words  *regexp.Regexp
+	words  pattern
 	office eventv1.Office
 }{
 	{
-		regexp.MustCompile(`(?i)^\W*(?:(?:il|la|the) )?(?:presidente|chair(?:man|woman|person)?)(?: della (?:seduta|riunione)| dell'assemblea)?\W*$`),
+		lazy(`(?i)^\W*(?:(?:il|la|the) )?(?:presidente|chair(?:man|woman|person)?)(?: della (?:seduta|riunione)| dell'assemblea)?\W*$`),
 		eventv1.Office_OFFICE_CHAIR,
 	},
 	{
-		regexp.MustCompile(
+		lazy(
 			`(?i)^\W*(?:(?:il|la|the) )?(?:segretari[oa](?: verbalizzante)?|verbalizzante|secretary|minute[- ]taker)\W*$`,
 		),
 		eventv1.Office_OFFICE_SECRETARY,
 	},
 	{
-		regexp.MustCompile(`(?i)^\W*(?:(?:il|la|the) )?(?:facilitat(?:ore|rice)|moderat(?:ore|rice)|facilitator)\W*$`),
+		lazy(`(?i)^\W*(?:(?:il|la|the) )?(?:facilitat(?:ore|rice)|moderat(?:ore|rice)|facilitator)\W*$`),
 		eventv1.Office_OFFICE_FACILITATOR,
 	},
 	{
-		regexp.MustCompile(`(?i)^\W*(?:(?:il|la|the) )?(?:coordinat(?:ore|rice)|coordinator)\W*$`),
+		lazy(`(?i)^\W*(?:(?:il|la|the) )?(?:coordinat(?:ore|rice)|coordinator)\W*$`),
 		eventv1.Office_OFFICE_COORDINATOR,
 	},
 }
 
 // officesOf returns the offices in a text that contains nothing else, such as "Secretary".
 func officesOf(words string) (held []eventv1.Office) {
-	for _, part := range strings.FieldsFunc(joined.ReplaceAllString(words, ","), func(c rune) bool {
+	for _, part := range strings.FieldsFunc(joined().ReplaceAllString(words, ","), func(c rune) bool {
 		return strings.ContainsRune(",;/", c)
 	}) {
 		for _, o := range meetingOffices {
-			if o.words.MatchString(part) && !slices.Contains(held, o.office) {
+			if o.words().MatchString(part) && !slices.Contains(held, o.office) {
 				held = append(held, o.office)
 			}
 		}
@@ -168,10 +167,10 @@ func officesOf(words string) (held []eventv1.Office) {
 
 // nameAndRole reads a cell with a name and possibly the person's function.
 func nameAndRole(cell string) (name, side string, held []eventv1.Office) {
-	for _, m := range bracket.FindAllStringSubmatch(cell, -1) {
+	for _, m := range bracket().FindAllStringSubmatch(cell, -1) {
 		side, held = constituencyIn(m[1]), append(held, officesOf(m[1])...)
 	}
-	if name = cleanName(bracket.ReplaceAllString(cell, "")); name == "" {
+	if name = cleanName(bracket().ReplaceAllString(cell, "")); name == "" {
 		name = cell
 	}
 	return name, side, held
@@ -180,7 +179,7 @@ func nameAndRole(cell string) (name, side string, held []eventv1.Office) {
 // splitList splits a list of people at commas outside brackets, or at dashes if these separate the whole list.
 func splitList(list string) (parts []string) {
 	dash := " \x00 "
-	if bare := bracket.ReplaceAllString(list, ""); !strings.ContainsAny(bare, ",;\t|") &&
+	if bare := bracket().ReplaceAllString(list, ""); !strings.ContainsAny(bare, ",;\t|") &&
 		strings.Count(plainDashes.Replace(bare), " - ") > 1 {
 		dash = " - "
 	}
@@ -208,17 +207,17 @@ func peopleIn(list string, line int) (all []*apiv1.GuessedPerson) {
 	group := ""
 	for _, p := range splitList(list) {
 		// "Genitori: Ada, Bruno"
-		if i := strings.LastIndex(p, ":"); i > 0 && (constituencyIn(p[:i]) != "" || groupOf.MatchString(p[:i])) {
+		if i := strings.LastIndex(p, ":"); i > 0 && (constituencyIn(p[:i]) != "" || groupOf().MatchString(p[:i])) {
 			group, p = constituencyIn(p[:i]), p[i+1:]
 		}
-		if m := proxyOf.FindStringSubmatchIndex(p); m != nil { // "Ada Riva con delega di Carlo Neri"
+		if m := proxyOf().FindStringSubmatchIndex(p); m != nil { // "Ada Riva con delega di Carlo Neri"
 			all = append(all, personIn(strings.TrimRight(p[:m[0]], " ("), group, line, all)...)
 			if name := cleanName(strings.Trim(p[m[2]:m[3]], " ()")); name != "" {
 				all = append(all, &apiv1.GuessedPerson{Name: name, Absent: true, ByProxy: true, Line: uint32(line)})
 			}
 			continue
 		}
-		for _, one := range joined.Split(p, -1) {
+		for _, one := range joined().Split(p, -1) {
 			all = append(all, personIn(one, group, line, all)...)
 		}
 	}
@@ -229,13 +228,13 @@ func peopleIn(list string, line int) (all []*apiv1.GuessedPerson) {
 // infermiere".
 func personIn(one, side string, line int, before []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {
 	var held []eventv1.Office
-	for _, m := range bracket.FindAllStringSubmatch(one, -1) {
+	for _, m := range bracket().FindAllStringSubmatch(one, -1) {
 		if said := constituencyIn(m[1]); said != "" {
 			side = said
 		}
 		held = append(held, officesOf(m[1])...)
 	}
-	plain := bracket.ReplaceAllString(one, "")
+	plain := bracket().ReplaceAllString(one, "")
 	if name, what, ok := strings.Cut(plain, " - "); ok {
 		plain, held = name, append(held, officesOf(what)...)
 		if side == "" {
@@ -244,14 +243,14 @@ func personIn(one, side string, line int, before []*apiv1.GuessedPerson) []*apiv
 	}
 	name := cleanName(plain)
 	// "del Comitato M. Chiara Trevi"
-	if m := initialed.FindStringSubmatch(strings.TrimSpace(plain)); name == "" && m != nil {
+	if m := initialed().FindStringSubmatch(strings.TrimSpace(plain)); name == "" && m != nil {
 		name = cleanName(m[1])
 	}
 	if name != "" && constituencyIn(name) == "" {
-		byProxy := proxied.MatchString(one)
+		byProxy := proxied().MatchString(one)
 		return []*apiv1.GuessedPerson{{
 			Name: name, Constituency: side, Offices: held, Line: uint32(line), ByProxy: byProxy,
-			Absent: byProxy || saidAway.MatchString(one),
+			Absent: byProxy || saidAway().MatchString(one),
 		}}
 	}
 	if len(before) > 0 {
@@ -264,7 +263,7 @@ func personIn(one, side string, line int, before []*apiv1.GuessedPerson) []*apiv
 	return nil
 }
 
-var saidAway = regexp.MustCompile(`(?i)\b(?:assente|(?:in)?giustificat[oa]|absent|apologies)\b`)
+var saidAway = lazy(`(?i)\b(?:assente|(?:in)?giustificat[oa]|absent|apologies)\b`)
 
 // joinSplitNames joins a first name and a surname that are separated by a comma, in a list of otherwise full names.
 func joinSplitNames(all []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {
@@ -338,41 +337,41 @@ func add(d *apiv1.ReadDocumentResponse, p *apiv1.GuessedPerson) *apiv1.GuessedPe
 }
 
 var offices = []struct {
-	words  *regexp.Regexp
+	words  pattern
 	office eventv1.Office
 }{
-	{regexp.MustCompile(`(?i)\b(?:presiede(?:va)?(?: l'assemblea| la (?:seduta|riunione))?|presidente(?: della seduta)?|chair(?:ed by|person)?)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_CHAIR},
-	{regexp.MustCompile(`(?i)\b(?:verbalizza(?:nte|tore|trice)?|segretari[oa](?: verbalizzante)?|redige il verbale|minutes(?: taken)? by|secretary)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_SECRETARY},
-	{regexp.MustCompile(`(?i)\b(?:facilita(?:tore|trice)?|conduce|modera(?:tore|trice)?|facilitator)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_FACILITATOR},
-	{regexp.MustCompile(`(?i)\b(?:coordina(?:tore|trice)?)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_COORDINATOR},
+	{lazy(`(?i)\b(?:presiede(?:va)?(?: l'assemblea| la (?:seduta|riunione))?|presidente(?: della seduta)?|chair(?:ed by|person)?)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_CHAIR},
+	{lazy(`(?i)\b(?:verbalizza(?:nte|tore|trice)?|segretari[oa](?: verbalizzante)?|redige il verbale|minutes(?: taken)? by|secretary)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_SECRETARY},
+	{lazy(`(?i)\b(?:facilita(?:tore|trice)?|conduce|modera(?:tore|trice)?|facilitator)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_FACILITATOR},
+	{lazy(`(?i)\b(?:coordina(?:tore|trice)?)\s*(?::|è|e'|il|la|,)?\s*(.+)`), eventv1.Office_OFFICE_COORDINATOR},
 }
 
-var verbOffice = regexp.MustCompile(
+var verbOffice = lazy(
 	`(?i)^(?:presiede|verbalizza |redige|chaired by|minutes|conduce|coordina |facilita |modera )`,
 )
 
-var sentenceEnd = regexp.MustCompile(`[.;,]|\s(?:alle|e|che|in|con|la|il|apre|dichiara|verbalizza|presiede|funge|assume)\s`)
+var sentenceEnd = lazy(`[.;,]|\s(?:alle|e|che|in|con|la|il|apre|dichiara|verbalizza|presiede|funge|assume)\s`)
 
 // officesIn finds the people who chaired, took the minutes or facilitated.
 func officesIn(d *apiv1.ReadDocumentResponse, l string, line int) {
 	for _, o := range offices {
-		m := o.words.FindStringSubmatch(l)
+		m := o.words().FindStringSubmatch(l)
 		if m == nil {
 			continue
 		}
 		who := m[1]
-		for honours.MatchString(who) { // the full stop of a title does not end the sentence
-			who = honours.ReplaceAllString(who, "")
+		for honours().MatchString(who) { // the full stop of a title does not end the sentence
+			who = honours().ReplaceAllString(who, "")
 		}
-		if end := sentenceEnd.FindStringIndex(who); end != nil {
+		if end := sentenceEnd().FindStringIndex(who); end != nil {
 			who = who[:end[0]]
 		}
-		name := cleanName(bracket.ReplaceAllString(who, ""))
+		name := cleanName(bracket().ReplaceAllString(who, ""))
 		if name == "" || constituencyIn(name) != "" || len(strings.Fields(name)) > 4 {
 			continue
 		}
 		alone := len(strings.Fields(name)) == 1 && !strings.Contains(m[0], ":")
-		if alone && find(d, name) < 0 && !verbOffice.MatchString(m[0]) { // "Presidente Regionale"
+		if alone && find(d, name) < 0 && !verbOffice().MatchString(m[0]) { // "Presidente Regionale"
 			continue
 		}
 		p := add(d, &apiv1.GuessedPerson{Name: name, Line: uint32(line)})

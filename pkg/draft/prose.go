@@ -2,7 +2,6 @@ package draft
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,41 +18,41 @@ import (
 const upToColon = `(?:[^:,;\t\pL][^:,;\t]{0,40}:|:|$|[^\pL])`
 
 var (
-	presentLine = regexp.MustCompile(
+	presentLine = lazy(
 		`(?i)^\W*(?:(?:sono|erano|risultano|hanno)\s+)?(presenti|c['’]erano|partecipanti|partecipano|partecipato|partecipa|intervenuti|componenti presenti|in proprio|di persona|in person|present|attendees|in attendance|attended(?: by)?|people present)` + upToColon,
 	)
-	absentLine = regexp.MustCompile(
+	absentLine = lazy(
 		`(?i)^\W*(?:(?:sono|erano|risultano)\s+)?(assenti|assente|giustificati|scusati|apologies|absent)(?:\s+(?:in)?giustificat\pL+)?` + upToColon,
 	)
-	proxyLine = regexp.MustCompile(
+	proxyLine = lazy(
 		`(?i)^\W*(?:(?:presenti|rappresentati)\s+)?(?:(?:per|con|tramite)\s+delega|deleghe|by proxy|proxies)` + upToColon,
 	)
-	presentHere = regexp.MustCompile(
+	presentHere = lazy(
 		`(?i)\b(?:(?:sono|erano|risultano)\s+presenti\b[^:.]{0,60}:|si\s+(?:riuniscono|sono riunit[ie])\s+(?:i|le)\s+sig(?:nor[ie]|g\.(?:re)?)(?:\s*:|\s))\s*(.*)$`,
 	)
-	firstCall  = regexp.MustCompile(`(?i)\bprima\s+convocazione\b`)
-	secondCall = regexp.MustCompile(`(?i)\bseconda\s+convocazione\b`)
-	minutesOf  = regexp.MustCompile(`(?i)^verbale (?:di|del|dell'|della|degli)\b`)
-	agendaPart = regexp.MustCompile(`(?i)^\W*(?:in|per la)\s+(?:via|parte|sede)\s+(?:stra)?ordinaria\W*$`)
-	agendaLine = regexp.MustCompile(
+	firstCall  = lazy(`(?i)\bprima\s+convocazione\b`)
+	secondCall = lazy(`(?i)\bseconda\s+convocazione\b`)
+	minutesOf  = lazy(`(?i)^verbale (?:di|del|dell'|della|degli)\b`)
+	agendaPart = lazy(`(?i)^\W*(?:in|per la)\s+(?:via|parte|sede)\s+(?:stra)?ordinaria\W*$`)
+	agendaLine = lazy(
 		`(?i)^\W*(?:(?:l'|con il seguente |punti all')?ordine del giorno|o\.?\s?d\.?\s?g\.?|agenda|argomenti|punti in discussione)` + upToColon,
 	)
-	agendaEnd = regexp.MustCompile(`(?i)ordine del giorno\s*:?\s*$`)
-	headCount = regexp.MustCompile(
+	agendaEnd = lazy(`(?i)ordine del giorno\s*:?\s*$`)
+	headCount = lazy(
 		`(?i)(?:(?:presenti|partecipa\pL*|partecipanti|attended by|present)\s*(?:n\.?|:|circa|in)?\s*([\pL\d]+)(?:\s+(?:persone|soci|componenti|people|members|partecipanti)|\s*[.,;]|\s*$)|([\pL\d]+)\s+(?:persone|soci|partecipanti|presenti|componenti|genitori|familiari|associati|iscritti|people|members)\b)`,
 	)
 	placeEnd   = `(?:\s+(?:si (?:è|sono|svolge|riunisce)|alle|dalle|con|per|in data|ha luogo|ore)\b|[,.;]|$)`
-	placeWords = regexp.MustCompile(`(?i)(?:^\W*(?:luogo|sede|dove|place|venue|location)\s*:\s*(.+)$` +
+	placeWords = lazy(`(?i)(?:^\W*(?:luogo|sede|dove|place|venue|location)\s*:\s*(.+)$` +
 		`|\bheld\b[^.]*?\bat\s+(the\s+\pL.+?)(?:\s+(?:on|with|from)\b|[,.;]|$)|\bnella\s+(sala\s+.+?)` + placeEnd + `|\b(?:presso|nella sede di|nei locali del?l?a?)\s+(.+?)` + placeEnd + `)`)
-	distant     = regexp.MustCompile(`(?i)\b(in videoconferenza|online|da remoto|su zoom|su meet|via zoom|by video)\b`)
-	numbered    = regexp.MustCompile(`(?i)^\W{0,4}(?:punto|p\.to|item)?\s*(?:n\.?\s*°?\s*)?(\d{1,2})\s*(?:[.):°-]|\s-)+\s*(\S.*)?$`)
-	pointLine   = regexp.MustCompile(`(?i)^\W{0,4}(?:punto|p\.to|item)\s+(?:n\.?\s*°?\s*)?(\d{1,2})\b\W*(.*)$`)
-	ordinals    = regexp.MustCompile(`(?i)^\W*(?:sul|al|il|quanto al|on the)?\s*(primo|secondo|terzo|quarto|quinto|sesto|settimo|ottavo|first|second|third|fourth|fifth)\s+(?:punto|item)`)
-	inlineList  = regexp.MustCompile(`(?:^|[\s;,.])\(?(\d{1,2})[.)]\s+`)
-	headedLine  = regexp.MustCompile(`^#{1,6}\s+(.+)$`)
-	meetingWord = regexp.MustCompile(`(?i)verbale|riunion|incontro|seduta|assemblea|data|giorno|minutes|meeting|held|addì|oggi`)
-	earlierDay  = regexp.MustCompile(`(?i)precedente|scorso|verbale del\b.*approv|approv.*verbale del|previous|last meeting|prossim|next meeting|entro il`)
-	rowPresent  = regexp.MustCompile(`(?i)\bpresent[ei]?\b`)
+	distant     = lazy(`(?i)\b(in videoconferenza|online|da remoto|su zoom|su meet|via zoom|by video)\b`)
+	numbered    = lazy(`(?i)^\W{0,4}(?:punto|p\.to|item)?\s*(?:n\.?\s*°?\s*)?(\d{1,2})\s*(?:[.):°-]|\s-)+\s*(\S.*)?$`)
+	pointLine   = lazy(`(?i)^\W{0,4}(?:punto|p\.to|item)\s+(?:n\.?\s*°?\s*)?(\d{1,2})\b\W*(.*)$`)
+	ordinals    = lazy(`(?i)^\W*(?:sul|al|il|quanto al|on the)?\s*(primo|secondo|terzo|quarto|quinto|sesto|settimo|ottavo|first|second|third|fourth|fifth)\s+(?:punto|item)`)
+	inlineList  = lazy(`(?:^|[\s;,.])\(?(\d{1,2})[.)]\s+`)
+	headedLine  = lazy(`^#{1,6}\s+(.+)$`)
+	meetingWord = lazy(`(?i)verbale|riunion|incontro|seduta|assemblea|data|giorno|minutes|meeting|held|addì|oggi`)
+	earlierDay  = lazy(`(?i)precedente|scorso|verbale del\b.*approv|approv.*verbale del|previous|last meeting|prossim|next meeting|entro il`)
+	rowPresent  = lazy(`(?i)\bpresent[ei]?\b`)
 )
 
 var ordinal = map[string]int{"primo": 1, "secondo": 2, "terzo": 3, "quarto": 4, "quinto": 5, "sesto": 6, "settimo": 7, "ottavo": 8, "first": 1, "second": 2, "third": 3, "fourth": 4, "fifth": 5}
@@ -98,7 +97,7 @@ func draftFromProse(lines []string, day string, gaps bool) *apiv1.ReadDocumentRe
 			at, list = body, 0
 			continue
 		}
-		bare := strings.TrimSpace(headedLine.ReplaceAllString(l, "$1"))
+		bare := strings.TrimSpace(headedLine().ReplaceAllString(l, "$1"))
 		if l == "" {
 			if list > 0 {
 				at, list = body, 0
@@ -106,32 +105,32 @@ func draftFromProse(lines []string, day string, gaps bool) *apiv1.ReadDocumentRe
 			continue
 		}
 		switch rest := ""; {
-		case agendaEnd.MatchString(bare) && !p.listed && p.item < 0:
+		case agendaEnd().MatchString(bare) && !p.listed && p.item < 0:
 			at, list = agenda, 0
 			continue
-		case agendaLine.MatchString(bare) && !p.listed && len(bare) < 400:
+		case agendaLine().MatchString(bare) && !p.listed && len(bare) < 400:
 			at, list = agenda, 0
-			rest = strings.TrimSpace(agendaLine.ReplaceAllString(bare, ""))
+			rest = strings.TrimSpace(agendaLine().ReplaceAllString(bare, ""))
 			if p.inline(rest, n) {
 				list++
 			}
 			continue
-		case proxyLine.MatchString(bare) && p.item < 0:
+		case proxyLine().MatchString(bare) && p.item < 0:
 			at, list = byProxy, 0
-			p.readAttendance(proxyLine.ReplaceAllString(bare, ""), n, at, &list)
+			p.readAttendance(proxyLine().ReplaceAllString(bare, ""), n, at, &list)
 			continue
-		case absentLine.MatchString(bare) && p.item < 0:
+		case absentLine().MatchString(bare) && p.item < 0:
 			at, list = absent, 0
-			p.readAttendance(absentLine.ReplaceAllString(bare, ""), n, at, &list)
+			p.readAttendance(absentLine().ReplaceAllString(bare, ""), n, at, &list)
 			continue
-		case presentLine.MatchString(bare) && p.item < 0:
+		case presentLine().MatchString(bare) && p.item < 0:
 			at, list = present, 0
 			p.count(bare)
-			p.readAttendance(presentLine.ReplaceAllString(bare, ""), n, at, &list)
+			p.readAttendance(presentLine().ReplaceAllString(bare, ""), n, at, &list)
 			continue
-		case presentHere.MatchString(bare) && p.item < 0:
+		case presentHere().MatchString(bare) && p.item < 0:
 			at, list = present, 0
-			p.readAttendance(presentHere.FindStringSubmatch(bare)[1], n, at, &list)
+			p.readAttendance(presentHere().FindStringSubmatch(bare)[1], n, at, &list)
 			continue
 		}
 		switch at {
@@ -142,7 +141,7 @@ func draftFromProse(lines []string, day string, gaps bool) *apiv1.ReadDocumentRe
 			}
 			at = body
 		case present, absent, byProxy:
-			if !headings(l) && !decides.MatchString(l) && !headedLine.MatchString(l) && len(sentences(l)) == 1 &&
+			if !headings(l) && !decides().MatchString(l) && !headedLine().MatchString(l) && len(sentences(l)) == 1 &&
 				p.readAttendance(l, n, at, &list) {
 				p.count(l)
 				continue
@@ -155,7 +154,7 @@ func draftFromProse(lines []string, day string, gaps bool) *apiv1.ReadDocumentRe
 			continue
 		}
 		if x.heading && !p.listed {
-			if m := pointLine.FindStringSubmatch(bare); m != nil && m[2] != "" { // "Punto 1 - Orari"
+			if m := pointLine().FindStringSubmatch(bare); m != nil && m[2] != "" { // "Punto 1 - Orari"
 				bare = m[2]
 			}
 			p.begin(strings.TrimRight(bare, ".:"), n)
@@ -216,7 +215,7 @@ func (p *proseReader) split(lines []string) (all []piece) {
 	}
 	for i := range lines {
 		l := at(i)
-		if i < 25 && !strings.Contains(l, "\t") && !numbered.MatchString(l) {
+		if i < 25 && !strings.Contains(l, "\t") && !numbered().MatchString(l) {
 			for _, s := range sentences(l) {
 				all = append(all, piece{i + 1, s, false})
 			}
@@ -224,7 +223,7 @@ func (p *proseReader) split(lines []string) (all []piece) {
 			all = append(all, piece{i + 1, l, false})
 		}
 		// A short separate line above a paragraph is its heading.
-		all[len(all)-1].heading = i > 1 && l != "" && at(i-1) == "" && at(i+1) != "" && len(l) <= 80 && !strings.ContainsAny(l, "\t:.,;?!") && !bulleted.MatchString(l) && !decides.MatchString(l) && dayIn(l) == ""
+		all[len(all)-1].heading = i > 1 && l != "" && at(i-1) == "" && at(i+1) != "" && len(l) <= 80 && !strings.ContainsAny(l, "\t:.,;?!") && !bulleted().MatchString(l) && !decides().MatchString(l) && dayIn(l) == ""
 	}
 	return all
 }
@@ -233,44 +232,44 @@ func (p *proseReader) split(lines []string) (all []piece) {
 // the last ones.
 func (p *proseReader) readHead(lines []string) {
 	d := p.d
-	second := slices.IndexFunc(lines, secondCall.MatchString)
+	second := slices.IndexFunc(lines, secondCall().MatchString)
 	for i, l := range lines {
 		n := uint32(i + 1)
-		bare := strings.Trim(headedLine.ReplaceAllString(strings.TrimSpace(l), "$1"), "*_ \t")
+		bare := strings.Trim(headedLine().ReplaceAllString(strings.TrimSpace(l), "$1"), "*_ \t")
 		if bare == "" {
 			continue
 		}
-		if firstCall.MatchString(bare) && second >= i { // decisions are only made at the second call
+		if firstCall().MatchString(bare) && second >= i { // decisions are only made at the second call
 			if second > i {
 				continue
 			}
-			if after := bare[secondCall.FindStringIndex(bare)[0]:]; dayIn(after) != "" {
+			if after := bare[secondCall().FindStringIndex(bare)[0]:]; dayIn(after) != "" {
 				bare = after
 			}
 		}
-		if d.Title != nil && i < 8 && minutesOf.MatchString(bare) && !meetingWord.MatchString(d.Title.Value) {
+		if d.Title != nil && i < 8 && minutesOf().MatchString(bare) && !meetingWord().MatchString(d.Title.Value) {
 			d.Title = nil
 		}
 		if d.Title == nil {
 			d.Title = &apiv1.Guess{Line: n}
-			if len(bare) <= 120 && !strings.Contains(bare, "\t") && !presentLine.MatchString(bare) {
+			if len(bare) <= 120 && !strings.Contains(bare, "\t") && !presentLine().MatchString(bare) {
 				d.Title.Value = bare
 			}
 		}
-		if day := dayIn(bare); day != "" && !earlierDay.MatchString(bare) && (d.Day == nil || d.Day.Line > 15 && meetingWord.MatchString(bare)) {
+		if day := dayIn(bare); day != "" && !earlierDay().MatchString(bare) && (d.Day == nil || d.Day.Line > 15 && meetingWord().MatchString(bare)) {
 			d.Day = &apiv1.Guess{Value: day, Line: n}
 		}
 		if i < 40 {
 			p.hours(bare, n)
-			if m := placeWords.FindStringSubmatch(bare); m != nil && d.Place == nil {
+			if m := placeWords().FindStringSubmatch(bare); m != nil && d.Place == nil {
 				if where := strings.Trim(m[1]+m[2]+m[3]+m[4], " .,;"); len(where) <= 200 {
 					d.Place = &apiv1.Guess{Value: where, Line: n}
 				}
-			} else if m := distant.FindStringSubmatch(bare); m != nil && d.Place == nil {
+			} else if m := distant().FindStringSubmatch(bare); m != nil && d.Place == nil {
 				d.Place = &apiv1.Guess{Value: strings.ToLower(m[1]), Line: n}
 			}
 		}
-		if m := endedAt.FindStringSubmatch(bare); m != nil && d.Until == nil {
+		if m := endedAt().FindStringSubmatch(bare); m != nil && d.Until == nil {
 			if until := formatTime(m[1]+m[4]+m[7], m[2]+m[5]+m[8], m[3]+m[6]+m[9]); until != "" {
 				d.Until = &apiv1.Guess{Value: until, Line: n}
 			}
@@ -285,14 +284,14 @@ func (p *proseReader) hours(l string, n uint32) {
 	if p.d.From != nil {
 		return
 	}
-	if m := fromUntil.FindStringSubmatch(l); m != nil {
+	if m := fromUntil().FindStringSubmatch(l); m != nil {
 		from, until := formatTime(m[1], m[2], m[3]), formatTime(m[4], m[5], m[6])
 		if from != "" && until > from {
 			p.d.From, p.d.Until = &apiv1.Guess{Value: from, Line: n}, &apiv1.Guess{Value: until, Line: n}
 			return
 		}
 	}
-	if m := beganAt.FindStringSubmatch(l); m != nil && hourWords.MatchString(l) && (!endedAt.MatchString(l) || strings.Contains(strings.ToLower(l), "inizio")) {
+	if m := beganAt().FindStringSubmatch(l); m != nil && hourWords().MatchString(l) && (!endedAt().MatchString(l) || strings.Contains(strings.ToLower(l), "inizio")) {
 		if from := formatTime(m[1], m[2], m[3]); from != "" && from >= "06:00" {
 			p.d.From = &apiv1.Guess{Value: from, Line: n}
 		}
@@ -302,7 +301,7 @@ func (p *proseReader) hours(l string, n uint32) {
 // count reads the number of people present.
 func (p *proseReader) count(l string) {
 	for _, word := range strings.FieldsFunc(l, func(c rune) bool { return strings.ContainsRune(" :.,;()", c) }) {
-		if n, ok := number(word); ok && n > 1 && n < 10_000 && p.d.Present == 0 && headCount.MatchString(l) {
+		if n, ok := number(word); ok && n > 1 && n < 10_000 && p.d.Present == 0 && headCount().MatchString(l) {
 			p.d.Present = uint32(n)
 		}
 	}
@@ -343,13 +342,13 @@ func headings(l string) bool {
 func (p *proseReader) boxed(l string) bool {
 	boxes := optionsIn(l)
 	return boxes != nil && !slices.ContainsFunc(boxes, func(o option) bool {
-		return len(strings.Fields(cleanName(bracket.ReplaceAllString(o.words, "")))) < 2 || decides.MatchString(o.words)
+		return len(strings.Fields(cleanName(bracket().ReplaceAllString(o.words, "")))) < 2 || decides().MatchString(o.words)
 	})
 }
 
 // inline reads an agenda in a single line: "1) verbale; 2) orari".
 func (p *proseReader) inline(l string, n int) bool {
-	at := inlineList.FindAllStringIndex(l, -1)
+	at := inlineList().FindAllStringIndex(l, -1)
 	if len(at) == 0 {
 		return false
 	}
@@ -364,19 +363,19 @@ func (p *proseReader) inline(l string, n int) bool {
 }
 
 func (p *proseReader) agendaItem(l string, n int) bool {
-	if agendaPart.MatchString(l) { // a heading between the items
+	if agendaPart().MatchString(l) { // a heading between the items
 		return true
 	}
-	if bulleted.MatchString(l) || numbered.MatchString(l) {
-		l = bulleted.ReplaceAllString(l, "")
-		if m := numbered.FindStringSubmatch(l); m != nil && m[2] != "" {
+	if bulleted().MatchString(l) || numbered().MatchString(l) {
+		l = bulleted().ReplaceAllString(l, "")
+		if m := numbered().FindStringSubmatch(l); m != nil && m[2] != "" {
 			l = m[2]
 		}
-	} else if len(l) > 160 || decides.MatchString(l) || len(sentences(l)) > 1 {
+	} else if len(l) > 160 || decides().MatchString(l) || len(sentences(l)) > 1 {
 		return false
 	}
 	title := strings.TrimRight(strings.TrimSpace(l), " ;,.")
-	if title == "" || headedLine.MatchString(l) {
+	if title == "" || headedLine().MatchString(l) {
 		return false
 	}
 	p.d.Items, p.listed = append(p.d.Items, &apiv1.GuessedItem{Title: title, Line: uint32(n)}), true
@@ -390,14 +389,14 @@ func (p *proseReader) readDiscussion(l string, n int) {
 		p.begin(cells[0], n)
 		l = strings.Join(cells[1:], ": ")
 	}
-	l = dashed.ReplaceAllString(p.heading(l, n), "")
+	l = dashed().ReplaceAllString(p.heading(l, n), "")
 	for _, s := range sentences(l) {
 		if s == "" {
 			continue
 		}
 		x := decisionIn(p.d, s, n)
 		// The proposal is in the sentence before.
-		if x != nil && onlyResult.MatchString(s) && p.before != "" && p.line == n {
+		if x != nil && onlyResult().MatchString(s) && p.before != "" && p.line == n {
 			x.Words = p.before + " " + s
 		}
 		p.before, p.line = s, n
@@ -415,16 +414,16 @@ func (p *proseReader) readDiscussion(l string, n int) {
 		}
 		item := p.d.Items[p.item]
 		last := len(item.Decisions) - 1
-		if last >= 0 && onlyVotes.MatchString(s) && addVotes(item.Decisions[last], x) {
+		if last >= 0 && onlyVotes().MatchString(s) && addVotes(item.Decisions[last], x) {
 			item.Decisions[last].Words += " " + s
 			continue
 		}
-		if tally := !decides.MatchString(s); tally && last >= 0 && item.Decisions[last].Tally == nil && len(item.Decisions[last].Ballots) == 0 && n-int(item.Decisions[last].Line) < 4 { // "Favorevoli 12, contrari 1."
+		if tally := !decides().MatchString(s); tally && last >= 0 && item.Decisions[last].Tally == nil && len(item.Decisions[last].Ballots) == 0 && n-int(item.Decisions[last].Line) < 4 { // "Favorevoli 12, contrari 1."
 			item.Decisions[last].How, item.Decisions[last].Tally, item.Decisions[last].Ballots = x.How, x.Tally, x.Ballots
 			continue
 		}
 		// "La proposta è approvata."
-		if last >= 0 && item.Decisions[last].Tally != nil && resultOnly.MatchString(s) && x.Tally == nil &&
+		if last >= 0 && item.Decisions[last].Tally != nil && resultOnly().MatchString(s) && x.Tally == nil &&
 			n-int(item.Decisions[last].Line) < 2 {
 			if was := item.Decisions[last].Outcome; was != 0 && was != x.Outcome {
 				item.Decisions[last].Doubts = append(item.Decisions[last].Doubts, apiv1.Doubt_DOUBT_WORDS_UNCLEAR)
@@ -434,7 +433,7 @@ func (p *proseReader) readDiscussion(l string, n int) {
 		}
 		// "Il regolamento è approvato."
 		if last >= 0 && tallyOf(item.Decisions[last]) != nil && item.Decisions[last].Outcome == 0 &&
-			approvalOnly.MatchString(s) && x.Tally == nil && n-int(item.Decisions[last].Line) < 2 {
+			approvalOnly().MatchString(s) && x.Tally == nil && n-int(item.Decisions[last].Line) < 2 {
 			item.Decisions[last].Outcome = x.Outcome
 			item.Decisions[last].Words += " " + s
 			continue
@@ -444,7 +443,7 @@ func (p *proseReader) readDiscussion(l string, n int) {
 }
 
 // onlyVotes matches a sentence that names more voters of the same vote: "Vota contro: Bruno Sasso."
-var onlyVotes = regexp.MustCompile(
+var onlyVotes = lazy(
 	`(?i)^(?:vot\pL+ contro|contrari[oa]?|astenut[oiae]|si (?:è|sono) astenut\pL+|si astien\pL+|against|abstain\pL*)\b`,
 )
 
@@ -468,44 +467,44 @@ func addVotes(to, more *apiv1.GuessedDecision) bool {
 }
 
 // dashed matches the bullet of a list entry.
-var dashed = regexp.MustCompile(`^\s*[-*•·▪◦–—]\s+`)
+var dashed = lazy(`^\s*[-*•·▪◦–—]\s+`)
 
 // approvalOnly matches a sentence that only says that something was approved, after a vote on it.
-var approvalOnly = regexp.MustCompile(
+var approvalOnly = lazy(
 	`(?i)^(?:il |lo |la |l['’]|i |le |gli |the )\p{L}+(?: \p{L}+){0,3} (?:è|viene|risulta|sono|is|was|are|were) (?:quindi |dunque )?(?:approvat[oaie]|respint[oaie]|adopted|approved|carried|rejected)\W*$`,
 )
 
 // resultOnly matches a sentence that only has the result of a previous vote.
-var resultOnly = regexp.MustCompile(
+var resultOnly = lazy(
 	`(?i)^(?:la proposta|la mozione|il punto|(?:the )?motion|(?:the )?proposal)?\s*(?:è|viene|risulta|is|was)?\s*(?:quindi |dunque )?(?:approvat[oa]|respint[oa]|carried|rejected)\W*$`,
 )
 
 // onlyResult matches a sentence with a vote but without its subject.
-var onlyResult = regexp.MustCompile(
+var onlyResult = lazy(
 	`(?i)^(?:carried|rejected|votazione|voti|ok per tutti|tutti d'accordo|approvat[oa]\W|respint[oa]\W|(?:i|gli|le) \pL+ sono tutt[ie] d'accordo|(?:il |la |l')\pL+ esprime parere)|\b(?:lo|la|li|le) (?:approva|respinge|accetta|boccia)\b`,
 )
 
 // heading finds the agenda item that starts in a line, and returns the rest of the line.
 func (p *proseReader) heading(l string, n int) string {
-	if m := ordinals.FindStringSubmatch(l); m != nil && len(p.d.Items) > 0 {
+	if m := ordinals().FindStringSubmatch(l); m != nil && len(p.d.Items) > 0 {
 		if k := ordinal[strings.ToLower(m[1])]; k <= len(p.d.Items) {
 			p.item, p.headed = k-1, true
 		}
 		return l
 	}
 	title, k := "", 0
-	if m := pointLine.FindStringSubmatch(l); m != nil {
+	if m := pointLine().FindStringSubmatch(l); m != nil {
 		k, _ = strconv.Atoi(m[1])
 		title = m[2]
-	} else if m := numbered.FindStringSubmatch(headedLine.ReplaceAllString(l, "$1")); m != nil {
+	} else if m := numbered().FindStringSubmatch(headedLine().ReplaceAllString(l, "$1")); m != nil {
 		k, _ = strconv.Atoi(m[1])
 		title = m[2]
-	} else if m := headedLine.FindStringSubmatch(l); m != nil {
+	} else if m := headedLine().FindStringSubmatch(l); m != nil {
 		title = m[1]
 	}
 	if p.listed {
 		for i, x := range p.d.Items {
-			if about := strings.Trim(plain(headedLine.ReplaceAllString(l, "$1")), " .:"); strings.HasPrefix(about, plain(x.Title)) || title != "" && strings.HasPrefix(plain(title), plain(x.Title)) {
+			if about := strings.Trim(plain(headedLine().ReplaceAllString(l, "$1")), " .:"); strings.HasPrefix(about, plain(x.Title)) || title != "" && strings.HasPrefix(plain(title), plain(x.Title)) {
 				p.item, p.headed = i, true
 				return strings.Trim(textAfterTitle(l, x.Title), " .:-–")
 			}
@@ -524,7 +523,7 @@ func (p *proseReader) heading(l string, n int) string {
 		p.begin(head[0][:colon], n)
 		return head[0][colon+2:] + " " + strings.Join(head[1:], " ")
 	}
-	if len(head[0]) > 140 || decides.MatchString(head[0]) {
+	if len(head[0]) > 140 || decides().MatchString(head[0]) {
 		p.begin(shortTitle(head[0]), n)
 		return title
 	}

@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,17 +12,17 @@ import (
 // exported from Loomio.
 
 var (
-	nameHead = regexp.MustCompile(
+	nameHead = lazy(
 		`(?i)^\W*(?:cognome e nome|nome e cognome|nome|cognome|nominativo|componenti|soci[oa]?|iscritt[oaie]|members?|partecipant[ei]s?|chi|person[ae]|name|participant|voter_name|surname|first name|last name)\W*$`,
 	)
-	sideHead = regexp.MustCompile(
+	sideHead = lazy(
 		`(?i)^\W*(?:per chi (?:siede|è qui)|siede per|componente|ruolo|funzione|rappresentanza|rappresenta|qualifica|categoria|gruppo|ente|organizzazione|organi[sz]ation|category|side|role|group|constituency)\W*$`,
 	)
-	absentHead  = regexp.MustCompile(`(?i)\bassent[ei]?\b|\babsent\b|giustificat`)
-	presentHead = regexp.MustCompile(`(?i)^\W*(?:presen(?:te|ti|za|ze|t)|c'era|attended)\W*$`)
-	absentWord  = regexp.MustCompile(`(?i)^\W*(?:assente|assenti|a\.?g\.?|ass\.?|absent|no|giustificat[oa]|0)\W*$`)
-	totalRow    = regexp.MustCompile(`(?i)^\W*(?:totale|totali|total|somma)\b`)
-	labelled    = regexp.MustCompile(`(?i)^\W*(giorno|data|day|date|luogo|dove|sede|place|incontro|titolo|title|meeting)\W*$`)
+	absentHead  = lazy(`(?i)\bassent[ei]?\b|\babsent\b|giustificat`)
+	presentHead = lazy(`(?i)^\W*(?:presen(?:te|ti|za|ze|t)|c'era|attended)\W*$`)
+	absentWord  = lazy(`(?i)^\W*(?:assente|assenti|a\.?g\.?|ass\.?|absent|no|giustificat[oa]|0)\W*$`)
+	totalRow    = lazy(`(?i)^\W*(?:totale|totali|total|somma)\b`)
+	labelled    = lazy(`(?i)^\W*(giorno|data|day|date|luogo|dove|sede|place|incontro|titolo|title|meeting)\W*$`)
 )
 
 func draftFromTable(rows [][]string, day string) *apiv1.ReadDocumentResponse {
@@ -61,7 +60,7 @@ func headOf(rows [][]string) int {
 		return i
 	}
 	for i, r := range rows {
-		if filled(r) > 1 && !labelled.MatchString(r[0]) {
+		if filled(r) > 1 && !labelled().MatchString(r[0]) {
 			return i
 		}
 	}
@@ -69,7 +68,7 @@ func headOf(rows [][]string) int {
 }
 
 func namesColumns(r []string) bool {
-	return filled(r) > 1 && slices.ContainsFunc(r, nameHead.MatchString)
+	return filled(r) > 1 && slices.ContainsFunc(r, nameHead().MatchString)
 }
 
 func filled(r []string) (n int) {
@@ -87,9 +86,9 @@ func readAboveTable(d *apiv1.ReadDocumentResponse, r []string, line int) {
 		return
 	}
 	label, value := "", strings.TrimSpace(strings.Join(r, " "))
-	if labelled.MatchString(r[0]) {
+	if labelled().MatchString(r[0]) {
 		label, value = strings.ToLower(strings.Trim(r[0], " :")), strings.TrimSpace(strings.Join(r[1:], " "))
-	} else if before, rest, ok := strings.Cut(r[0], ":"); ok && labelled.MatchString(before) {
+	} else if before, rest, ok := strings.Cut(r[0], ":"); ok && labelled().MatchString(before) {
 		label, value = strings.ToLower(before), strings.TrimSpace(rest+" "+strings.Join(r[1:], " "))
 	}
 	if value == "" {

@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -9,40 +8,40 @@ import (
 )
 
 var (
-	anyDigit   = regexp.MustCompile(`(?:^|[^\pL\d])\d`)
-	titledName = regexp.MustCompile(`(?i:\b(?:dott|prof|sig|avv|ing|dr|mr|mrs|ms)[\pL.]*)\s+\p{Lu}\p{Ll}`)
-	wholeName  = regexp.MustCompile(`(?:^|[^\pL.])((?:\p{Lu}\.\s?)+\p{Lu}\p{Ll}[\pL']*|\p{Lu}[\p{Ll}']+\s+\p{Lu}[\pL']+)`)
+	anyDigit   = lazy(`(?:^|[^\pL\d])\d`)
+	titledName = lazy(`(?i:\b(?:dott|prof|sig|avv|ing|dr|mr|mrs|ms)[\pL.]*)\s+\p{Lu}\p{Ll}`)
+	wholeName  = lazy(`(?:^|[^\pL.])((?:\p{Lu}\.\s?)+\p{Lu}\p{Ll}[\pL']*|\p{Lu}[\p{Ll}']+\s+\p{Lu}[\pL']+)`)
 	// capitals matches a name in capitals within a sentence.
-	capitals = regexp.MustCompile(`\p{Ll}.*\p{Lu}{3,}[\s']+\p{Lu}{3,}`)
+	capitals = lazy(`\p{Ll}.*\p{Lu}{3,}[\s']+\p{Lu}{3,}`)
 	// aboutVotes matches words that a decision could have, also where the sentence as a whole is not understood.
-	aboutVotes = regexp.MustCompile(`(?i)\b(?:deci[ds]|vot[aio]|votaz|approv|d'accord|d’accord|un accordo|astien|asten|contrar|favorevol` +
+	aboutVotes = lazy(`(?i)\b(?:deci[ds]|vot[aio]|votaz|approv|d'accord|d’accord|un accordo|astien|asten|contrar|favorevol` +
 		`|accett|accolg|rinvi|agree|vote|motion|postpone|defer|object)`)
-	noPerson = regexp.MustCompile(`^(?:Comune|Centro|Consiglio|Comitato|Azienda|Asl|Ospedale|Casa|Piano|Sala|Regione|Via|Piazza|Ordine` +
+	noPerson = lazy(`^(?:Comune|Centro|Consiglio|Comitato|Azienda|Asl|Ospedale|Casa|Piano|Sala|Regione|Via|Piazza|Ordine` +
 		`|Servizi\pL*|Dipartimento|Il|La|Lo|Gli|Le|The|Un|Una|Si|Dopo|Del\pL*|Al\pL*|Sul\pL*|Per)\b`)
-	anyClock    = regexp.MustCompile(`(?i)((?:(?:alle|dalle|ore|h\.?|at|from)\s+)*)` + clock)
-	smallNumber = regexp.MustCompile(`(?i)^(?:due|tre|quattro|cinque|sei|sette|otto|nove|dieci` +
+	anyClock    = lazy(`(?i)((?:(?:alle|dalle|ore|h\.?|at|from)\s+)*)` + clock)
+	smallNumber = lazy(`(?i)^(?:due|tre|quattro|cinque|sei|sette|otto|nove|dieci` +
 		`|two|three|four|five|six|seven|eight|nine|ten)$`)
-	leadingMark = regexp.MustCompile(`(?i)^\W*(?:(?:punto|item)\s+)?(?:n\.?\s*)?\d{1,3}\s*(?:[.):°-]|$)`)
+	leadingMark = lazy(`(?i)^\W*(?:(?:punto|item)\s+)?(?:n\.?\s*)?\d{1,3}\s*(?:[.):°-]|$)`)
 )
 
 // hasInformation reports whether a text has information that a draft should contain: a number, a name or a decision.
 func hasInformation(text string) bool {
-	for _, re := range []*regexp.Regexp{anyDigit, titledName, capitals, decides, refuses, postponed, aboutVotes} {
-		if re.MatchString(text) {
+	for _, re := range []pattern{anyDigit, titledName, capitals, decides, refuses, postponed, aboutVotes} {
+		if re().MatchString(text) {
 			return true
 		}
 	}
-	if voted.MatchString(text) && !strings.Contains(text, " for ") {
+	if voted().MatchString(text) && !strings.Contains(text, " for ") {
 		return true
 	}
-	for _, m := range wholeName.FindAllStringSubmatch(text, -1) {
-		if !noPerson.MatchString(m[1]) {
+	for _, m := range wholeName().FindAllStringSubmatch(text, -1) {
+		if !noPerson().MatchString(m[1]) {
 			return true
 		}
 	}
 	return slices.ContainsFunc(strings.Fields(text), func(w string) bool {
 		n, ok := number(w)
-		return ok && n > 10 || smallNumber.MatchString(strings.Trim(w, ".,;:()"))
+		return ok && n > 10 || smallNumber().MatchString(strings.Trim(w, ".,;:()"))
 	})
 }
 
@@ -60,9 +59,9 @@ func (p *proseReader) listUnused(lines []string) {
 		if p.tables[n+1] {
 			continue
 		}
-		bare := strings.TrimSpace(strings.ReplaceAll(headedLine.ReplaceAllString(strings.TrimSpace(l), "$1"), "**", ""))
+		bare := strings.TrimSpace(strings.ReplaceAll(headedLine().ReplaceAllString(strings.TrimSpace(l), "$1"), "**", ""))
 		for _, s := range sentences(bare) {
-			said := strings.TrimSpace(leadingMark.ReplaceAllString(s, ""))
+			said := strings.TrimSpace(leadingMark().ReplaceAllString(s, ""))
 			decided := func(words string) bool { return strings.Contains(words, said) }
 			if said == "" || p.used[s] || p.used[said] || slices.ContainsFunc(words, decided) {
 				continue
@@ -79,16 +78,16 @@ func (p *proseReader) listUnused(lines []string) {
 
 // withoutKnown removes from a sentence what the draft contains: people, day, times and the number of people present.
 func (p *proseReader) withoutKnown(s string) string {
-	for _, re := range []*regexp.Regexp{isoDay, shortDay, wordsDay, monthDay, spelledOut} {
-		s = re.ReplaceAllStringFunc(s, func(day string) string {
+	for _, re := range []pattern{isoDay, shortDay, wordsDay, monthDay, spelledOut} {
+		s = re().ReplaceAllStringFunc(s, func(day string) string {
 			if p.d.Day != nil && dayIn(day) == p.d.Day.Value {
 				return " "
 			}
 			return day
 		})
 	}
-	s = anyClock.ReplaceAllStringFunc(s, func(at string) string {
-		m := anyClock.FindStringSubmatch(at)
+	s = anyClock().ReplaceAllStringFunc(s, func(at string) string {
+		m := anyClock().FindStringSubmatch(at)
 		if h := formatTime(m[2], m[3], m[4]); h != "" && m[1]+m[3]+m[4] != "" && (h == p.d.From.GetValue() ||
 			h == p.d.Until.GetValue()) {
 			return " "
