@@ -113,7 +113,8 @@ func TestQuestionnaire_ClosesAtItsClosingTime(t *testing.T) {
 	t.Parallel()
 	w := open(t, 1)
 	ok(t, w.openMeeting())
-	ok(t, w.openGroupQuestionnaire(time.Second))
+	ok(t, w.openGroupQuestionnaire(time.Hour))
+	w.skip(time.Hour)
 	eventually(t, func() bool {
 		q, _, err := w.questionnaire()
 		return err == nil && q.Phase == questionnaire.Closed && noKeyOf(w, questionnaireID)
@@ -353,13 +354,14 @@ func TestInfluence_IsReleasedAtTheEndOfThePeriod(t *testing.T) {
 	wantRefusal(t, submit("u1", none, 1), "influence/not-asked-now")
 	ok(
 		t,
-		w.doAll(&commandv1.OpenInfluencePeriod{Workspace: "dsm", ClosesAt: timestamppb.New(time.Now().Add(4 * time.Second))}),
+		w.doAll(&commandv1.OpenInfluencePeriod{Workspace: "dsm", ClosesAt: timestamppb.New(time.Now().Add(influencePeriod))}),
 	)
 	ok(t, submit("u1", heard, 5))
 	for i, who := range people() {
 		ok(t, submit(who, roles[i%3], uint32(i%3+1)))
 	}
 	wantRefusal(t, submit("u7", none, 1), "influence/not-at-the-meeting")
+	w.skip(influencePeriod)
 	eventually(t, func() bool { return len(period().InfluencePeriods) == 2 })
 	all := period().InfluencePeriods
 	if r := all[0].Result; r.GetPeople() != 11 || len(r.Results) != 2 || r.Results[1].Constituency != "user" ||
@@ -423,7 +425,7 @@ func TestQuestionnaire_ThousandRespondentsInAMinute(t *testing.T) {
 // ackedInfluence is the file in which a child notes who got a receipt.
 const ackedInfluence = "acked"
 
-// runInfluence asks eleven people after a meeting with a decision, for a few seconds. It does not return.
+// runInfluence asks eleven people after a meeting with a decision, and lets periods pass. It does not return.
 func (w *world) runInfluence() error {
 	charter := &commandv1.WriteCharter{Workspace: "dsm", Decision: vote, Charter: &eventv1.Charter{
 		Rule: majority, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
@@ -453,11 +455,15 @@ func (w *world) runInfluence() error {
 			return err
 		}
 	}
-	select {} // a step of the close ends the process
+	for { // a step of the close ends the process
+		w.skip(influencePeriod)
+		w.ballots[0].Wake()
+		time.Sleep(100 * time.Millisecond)
+	}
 }
 
 // influencePeriod is the length of a period in tests.
-const influencePeriod = 4 * time.Second
+const influencePeriod = time.Hour
 
 func (w *world) perceive(who string, extent uint32) error {
 	_, err := w.do(newID(), &eventv1.Actor{

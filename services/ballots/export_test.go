@@ -10,6 +10,9 @@ import (
 // Steps calls f at each point where a crash could interrupt the work.
 func Steps(f func(string)) { crashPoint = f }
 
+// Wake makes the service look at its deadlines now instead of at its next interval.
+func (s *Service) Wake() { s.wake() }
+
 // Vote identifies the vote that a ballot was encrypted for.
 type Vote struct{ Workspace, Decision, Box string }
 

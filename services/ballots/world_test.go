@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,8 +54,16 @@ type world struct {
 	log     *eventlog.Log
 	ledger  *ledger.Ledger
 	ballots []*ballots.Service
-	sent    int // how many commands all has sent
+	sent    int          // how many commands all has sent
+	skipped atomic.Int64 // how far the clock of the ballots service is ahead, in nanoseconds
 }
+
+// now is the clock of the ballots service.
+func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.skipped.Load())) }
+
+// skip moves the clock of the ballots service forward. A deadline then passes when the test is ready for it, however
+// slow the machine is.
+func (w *world) skip(d time.Duration) { w.skipped.Add(int64(d)) }
 
 // openWorld starts a server, a ledger and the given number of ballot services on a folder.
 func openWorld(dir string, services int) (w *world, err error) {
@@ -91,7 +100,7 @@ func openWorldOn(dir string, services int, kek *vault.KEK, blind bool) (w *world
 		}
 		var s *ballots.Service
 		s, err = ballots.Start(context.Background(), ballots.Options{Conn: connect(bus.Ballots), Box: connect(bus.Box), Dir: filepath.Join(dir, "ballots"), AnswersDir: filepath.Join(dir, "answers"), KEK: kek, Version: "0.0.1",
-			Blind: blind, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))})
+			Clock: w.now, Blind: blind, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))})
 		w.ballots = append(w.ballots, s)
 	}
 	return w, err
