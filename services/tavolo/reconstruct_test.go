@@ -365,10 +365,10 @@ func (e *reconstruction) page(path string) string {
 
 func (e *reconstruction) live(department, topic string) string {
 	e.t.Helper()
+	watch := watchTopicIn(e.t, e.evaluator, department, topic)
+	defer func() { _ = watch.conn.Close() }() // a device may have only 20 sockets
 	var parsed any
-	if err := json.Unmarshal(
-		[]byte(watchTopicIn(e.t, e.evaluator, department, topic).until("snapshot", "")), &parsed,
-	); err != nil {
+	if err := json.Unmarshal([]byte(watch.until("snapshot", "")), &parsed); err != nil {
 		e.t.Fatal(err)
 	}
 	data, err := json.MarshalIndent(parsed, "", " ")
