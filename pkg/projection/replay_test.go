@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/projection"
 	"tavolo/pkg/sqlite"
@@ -57,7 +58,7 @@ func TestView_EqualsReplayAfterRandomStops(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	folder, n := t.TempDir(), 0
-	rapid.Check(t, func(rt *rapid.T) {
+	decidertest.Few(t, 25, func(rt *rapid.T) {
 		n++
 		one, two := fmt.Sprintf("one-%d", n), fmt.Sprintf("two-%d", n)
 		w.found(one, rapid.Uint64().Draw(rt, "seed"))

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
@@ -125,12 +126,12 @@ func record(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []d
 
 func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	decidertest.Few(t, 15, func(t *rapid.T) {
 		n := rapid.IntRange(1, 2).Draw(t, "departments")
 		roles := sample.Roles{None: rapid.IntRange(0, 2).Draw(t, "none"), Consultative: rapid.IntRange(0, 2).Draw(t, "consultative"), Decisive: rapid.IntRange(0, 2).Draw(t, "decisive"), Other: rapid.IntRange(0, 1).Draw(t, "other")}
 		whole := roles.None + roles.Consultative + roles.Decisive + roles.Other
 		if whole == 0 {
-			t.Skip()
+			roles.Other, whole = 1, 1
 		}
 		n *= whole // so that the proportion is exact
 		year := sample.Year{Departments: n, Decisions: n * rapid.IntRange(sample.LeastPerDepartment, 24).Draw(t, "each"), Seed: rapid.Uint64().Draw(t, "seed"), Calendar: 2025, Roles: roles}

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -21,7 +22,7 @@ func TestCachedReadingMatchesAFreshOne(t *testing.T) {
 	t.Parallel()
 	h := departments(t)
 	ctx, round, kept := context.Background(), 0, 0
-	rapid.Check(t, func(t *rapid.T) {
+	decidertest.Few(t, 25, func(t *rapid.T) {
 		round++
 		ws := fmt.Sprintf("kept-%d", round)
 		record(t, h.log, ws)

@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/minutes"
@@ -201,7 +202,7 @@ func TestTablesAreIndependentOfBatches(t *testing.T) {
 	}
 	dir := t.TempDir()
 	round, judged, released := 0, 0, 0
-	rapid.Check(t, func(t *rapid.T) {
+	decidertest.Few(t, 20, func(t *rapid.T) {
 		round++
 		ws := fmt.Sprintf("ws%d-%d", round, rand.Uint32())
 		record(t, log, ws)

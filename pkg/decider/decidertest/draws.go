@@ -32,3 +32,25 @@ func Draws(t *testing.T, rounds int, property func(*rapid.T), lacking func() str
 		t.Errorf("the cases drawn prove too little: %s", what)
 	}
 }
+
+// Few checks a property with n random cases instead of rapid's 100, for properties whose cases are large. With the
+// environment variable TAVOLO_DRAWS it draws as many as Draws does.
+func Few(t *testing.T, n int, property func(*rapid.T)) {
+	t.Helper()
+	if os.Getenv("TAVOLO_DRAWS") != "" {
+		Draws(t, 1, property, nil)
+		return
+	}
+	// Only a flag of the whole program sets rapid's number of cases, so the remaining ones are left empty. After a case
+	// that did not pass, every call counts, because rapid repeats and shrinks that case.
+	begun, passed := 0, 0
+	rapid.Check(t, func(t *rapid.T) {
+		if begun == n && passed == n {
+			return
+		}
+		begun++
+		if property(t); !t.Failed() {
+			passed++
+		}
+	})
+}
