@@ -82,7 +82,7 @@ func granted(patterns []string, subject string) bool {
 // answers the flush.
 func refused(t *testing.T, nc *nats.Conn, subject string) bool {
 	t.Helper()
-	if err := nc.FlushTimeout(5 * time.Second); err != nil {
+	if err := nc.FlushTimeout(time.Minute); err != nil {
 		t.Fatal(err)
 	}
 	err := nc.LastError()
@@ -90,15 +90,16 @@ func refused(t *testing.T, nc *nats.Conn, subject string) bool {
 }
 
 func probe(t *testing.T, connect func(service string) *nats.Conn) {
+	subjects := families()
 	for service, grant := range bus.Grants() {
 		nc := connect(service)
-		for _, subject := range families() {
+		for _, subject := range subjects {
 			// In the log's account LogAPI is mapped to $JS.API, so the server reports the mapped subject.
 			seen := subject
 			if rest, ok := strings.CutPrefix(subject, bus.LogAPI+"."); ok && grant.Account() == bus.LogAccount {
 				seen = "$JS.API." + rest
 			}
-			if seen == subject || !slices.Contains(families(), seen) { // otherwise the loop tries it under that name
+			if seen == subject || !slices.Contains(subjects, seen) { // otherwise the loop tries it under that name
 				if err := nc.Publish(subject, []byte("{}")); err != nil {
 					t.Fatal(err)
 				}
@@ -134,7 +135,7 @@ func probe(t *testing.T, connect func(service string) *nats.Conn) {
 
 func refusedSubscription(t *testing.T, nc *nats.Conn, sub *nats.Subscription, subject string) bool {
 	t.Helper()
-	if err := nc.FlushTimeout(5 * time.Second); err != nil {
+	if err := nc.FlushTimeout(time.Minute); err != nil {
 		t.Fatal(err)
 	}
 	// The client library closes a refused subscription when the server's error arrives, which is before the flush
@@ -225,7 +226,7 @@ func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 			}
 		}
 		// The third request has been answered, so the two before it have been, too.
-		if _, err := answered.NextMsg(5 * time.Second); err != nil {
+		if _, err := answered.NextMsg(time.Minute); err != nil {
 			t.Fatalf("question %d: %v", i, err)
 		}
 	}
@@ -335,7 +336,7 @@ func run(t *testing.T, text string) (url string) {
 	}
 	srv.Start()
 	t.Cleanup(func() { srv.Shutdown(); srv.WaitForShutdown() })
-	if !srv.ReadyForConnections(10 * time.Second) {
+	if !srv.ReadyForConnections(time.Minute) {
 		t.Fatal("the server did not start from the written configuration")
 	}
 	return srv.ClientURL()

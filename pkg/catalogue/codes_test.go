@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -62,7 +63,24 @@ type source struct {
 
 var codeForm = regexp.MustCompile(`^[a-z_]+/[a-z0-9_-]+$`)
 
+// parsed holds the source for all tests, which only read it.
+var parsed struct {
+	sync.Mutex
+	source *source
+}
+
+// readSource parses the source once. The first test that calls it reports the refusals that cannot be read.
 func readSource(t *testing.T) *source {
+	t.Helper()
+	parsed.Lock()
+	defer parsed.Unlock()
+	if parsed.source == nil {
+		parsed.source = parseSource(t)
+	}
+	return parsed.source
+}
+
+func parseSource(t *testing.T) *source {
 	t.Helper()
 	s := &source{t: t, set: token.NewFileSet(), folders: map[string]*folder{}, written: map[string]bool{}, asked: map[string]bool{}, flags: map[string]bool{}, proposals: map[string]bool{}}
 	for _, top := range []string{"pkg", "services"} {

@@ -98,8 +98,9 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 		if err := os.WriteFile(changed, other, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if status, said := runCommand("verify", changed, "--earlier", minutes); status == 0 {
-			t.Fatalf("byte %d is %q in place of %q, and it says %s", i, other[i], text[i], said)
+		var said strings.Builder // without the parser of the command line, which costs more than the check
+		if (&verifyCmd{File: changed, Earlier: minutes}).Run(t.Context(), &terminal{&said, &said}) == nil {
+			t.Fatalf("byte %d is %q in place of %q, and it says %s", i, other[i], text[i], said.String())
 		}
 	}
 

@@ -40,6 +40,7 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 	}
 	swings, shapley = new(big.Int), new(big.Rat)
 	one := power.Game{Quotas: g.Quotas, Any: g.Any, Players: make([]power.Player, 1)}
+	bySize := make([]big.Int, len(g.Players)) // the swings
 	for s, n := range sets {
 		with := make([]int64, len(g.Quotas))
 		for k := range with {
@@ -49,10 +50,13 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 		lost := !wins(one, 1)
 		if one.Players[0].Weights = with; lost && wins(one, 1) {
 			swings.Add(swings, n)
-			orders := new(big.Int).Binomial(int64(len(g.Players)-1), int64(s.size))
-			orders.Mul(orders, big.NewInt(int64(len(g.Players))))
-			shapley.Add(shapley, new(big.Rat).SetFrac(n, orders))
+			bySize[s.size].Add(&bySize[s.size], n)
 		}
+	}
+	for size := range bySize {
+		orders := new(big.Int).Binomial(int64(len(g.Players)-1), int64(size))
+		orders.Mul(orders, big.NewInt(int64(len(g.Players))))
+		shapley.Add(shapley, new(big.Rat).SetFrac(&bySize[size], orders))
 	}
 	return swings, shapley
 }
