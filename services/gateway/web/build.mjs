@@ -5,6 +5,7 @@ import { basename, join, relative } from "node:path";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import * as esbuild from "esbuild";
 import { PurgeCSS } from "purgecss";
+import { copies } from "./copies.mjs";
 import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.mjs";
 
 // The most KB that a screen may load, compressed, without fonts. These are the weights of version af741f1: phones on poor lines must not wait longer after an update.
@@ -35,9 +36,9 @@ const together = (shares) => ({
   setup(build) {
     build.onResolve({ filter: /^together:/ }, ({ path }) => ({ path: path.slice(9), namespace: "together" }));
     build.onLoad({ filter: /./, namespace: "together" }, ({ path }) => ({ contents: shares[path].of.map((file) => `import "./${file}";`).join(""), resolveDir: ".", loader: "js" }));
-    build.onLoad({ filter: /src\/.*\.tsx?$/ }, ({ path }) => {
+    build.onLoad({ filter: /src\/.*\.tsx?$/ }, ({ path, pluginData }) => {
       const file = relative(".", path), reaches = Object.keys(shares).filter((name) => shares[name].by.includes(file));
-      return { contents: reaches.map((name) => `import "together:${name}";`).join("") + source(path), loader: path.endsWith("x") ? "tsx" : "ts" };
+      return { contents: reaches.map((name) => `import "together:${name}";`).join("") + source(path), loader: path.endsWith("x") ? "tsx" : "ts", pluginData };
     });
   },
 });
@@ -67,11 +68,12 @@ const inputsOf = (name) => new Set([...needsOf(first, name)].flatMap((n) => Obje
 const meets = shared.filter((file) => /^src\/(deciding|meeting)\//.test(file)), ofDecision = inputsOf(apartFiles.find((name) => first[name].entryPoint === "src/screens/decision.tsx"));
 const ofVotes = meets.filter((file) => ofDecision.has(file)), ofRoom = meets.filter((file) => !ofDecision.has(file));
 const reaching = (files) => apartFiles.filter((name) => files.some((file) => inputsOf(name).has(file))).map((name) => first[name].entryPoint);
-const scripts = await bundle([together({
+const grouped = together({
   frame: { of: [...new Set([...start, ...shared.filter((file) => !meets.includes(file))])], by: apartFiles.map((name) => first[name].entryPoint) },
   votes: { of: ofVotes, by: reaching(meets) },
   room: { of: ofRoom, by: reaching(ofRoom) },
-})], true);
+});
+const scripts = await bundle([grouped, copies((await bundle([grouped], false)).metafile.outputs)], true);
 
 // By itself: it comes before everything, and needs nothing of the rest.
 const warm = basename(Object.keys((await esbuild.build({ entryPoints: ["src/warm.ts"], outdir: assets, entryNames: "[name]-[hash]", format: "esm", minify: true, target: "es2022", metafile: true })).metafile.outputs)[0]);
