@@ -1,7 +1,7 @@
 // Pages that need no JavaScript, in a real browser: read in every language, small and large, by everybody; and a ballot cast with JavaScript off.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspect, languages, listen } from "./screens.mjs";
+import { accessible, inspect, languages, listen } from "./screens.mjs";
 import { becomes, enterAs, initiative, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 import { decision, item, session } from "./room.mjs";
 
@@ -69,6 +69,11 @@ test("Every page can be read by everybody, in each language", async (t) => {
     });
   }
   assert.deepEqual(outside, [], "nobody else is contacted");
+  await t.test("axe finds one pale text after many that are readable", async () => {
+    await page.goto(`${tavolo.base}${screens["a decision"]}?lang=it`);
+    await page.locator("main p:visible").last().evaluate((e) => { e.style.color = "#bbb"; e.append("pallido"); });
+    await assert.rejects(accessible(page, "pale"), (error) => error.actual[0][0] === "color-contrast");
+  });
   await context.close();
 });
 

@@ -1,20 +1,19 @@
 // What holds for every screen in every language: it can be read and used by everybody.
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { accessible, everyRule } from "./axe.mjs";
 import { gulpease, isSentence, passages } from "./gulpease.mjs";
 import { holds, read } from "./tavolo.mjs";
 
-const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+export { accessible };
 export const languages = ["it", "en", "it-x-facile"];
 const least = { it: 60, "it-x-facile": 80 };
 
 // settled waits until a screen shows all that it asks for.
 export async function settled(page) {
-  await read(page);
   await page.waitForLoadState("networkidle");
-  await holds(page, () => document.querySelector(".loading") === null && document.querySelector(".live-state.joining") === null);
+  await holds(page, () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading, .live-state.joining"));
 }
 
 export const unknown = "/somewhere"; // an address that leads nowhere
@@ -38,21 +37,6 @@ export function listen(page) {
   page.on("console", (m) => { if (m.type() === "error" && !/status of (401|403|404)/.test(m.text())) complaints.push(m.text()); });
   page.on("pageerror", (e) => complaints.push(e.message));
   return complaints;
-}
-
-const everyRule = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-
-// accessible has axe find nothing on a page as it is now. It looks at Italian pages only: colours, structure and labels are the same in each language, and
-// words.test.mjs checks that no label lacks its words. The script is read once a page, and only violations are written out, which saves half of the time.
-export async function accessible(page, what, runOnly = everyRule) {
-  if (await page.getAttribute("html", "lang") !== "it") return;
-  if (!await page.evaluate(() => "axe" in window)) await page.evaluate(`${axe}; 0`);
-  const [violations, passes] = await page.evaluate(async (rules) => {
-    const found = await window.axe.run(document, { runOnly: rules, resultTypes: ["violations"], preload: false, selectors: false });
-    return [found.violations.map((v) => [v.id, v.nodes.map((n) => n.html)]), found.passes.length];
-  }, runOnly);
-  assert.deepEqual(violations, [], `axe: ${what}`);
-  assert.ok(runOnly !== everyRule || passes > 10, `axe tried ${passes} rules`);
 }
 
 // plainReader returns a function that tries a page without JavaScript in each language, on a phone, as the person who is signed in to a context. axe needs
@@ -216,8 +200,9 @@ export async function largest(page, text) {
 
 // inspect looks at a settled screen: language, title, sideways scrolling, axe, targets, words and how easy they are.
 export async function inspect(page, language, diagnostic = () => {}) {
-  assert.equal(await page.getAttribute("html", "lang"), language);
-  assert.match(await page.title(), / – Tavolo$/);
+  const [spoken, title] = await page.evaluate(() => [document.documentElement.lang, document.title]);
+  assert.equal(spoken, language);
+  assert.match(title, / – Tavolo$/);
   await (language === "it" ? fitsAndIsAccessible(page) : fits(page, 320));
   const said = await page.evaluate(passages);
   if (least[language]) {

@@ -154,10 +154,10 @@ export async function open(context, base, path, language, folds = everything) {
   return page;
 }
 
-// holds waits until a function returns true in a page. By default, Playwright would try it at each frame, and so have the browser draw sixty of them a second.
-export const holds = (page, condition, arg) => page.waitForFunction(condition, arg, { polling: pollEvery });
+// holds waits until a function returns true in a page, also across the loading of another one. Playwright's own function would first load a large script
+// into each page.
+export const holds = (page, condition, arg) => until(`${condition}`, () => page.evaluate(condition, arg).catch((error) => {
+  if (!error.message.includes("context was destroyed")) throw error;
+}));
 
-export async function read(page) {
-  await page.locator("h1").waitFor();
-  await holds(page, () => document.querySelector(".loading") === null);
-}
+export const read = (page) => holds(page, () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading"));
