@@ -76,7 +76,7 @@ func scanProgram() ([]vulnerability, error) {
 	}
 	defer os.RemoveAll(folder)
 	program := filepath.Join(folder, "tavolo") // the released one has no names of functions
-	if out, err := exec.Command("go", "build", "-o", program, "./services/tavolo").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", program, "./services/tavolo").CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%w: %s", err, out)
 	}
 	cmd := exec.Command("go", "run", scanner, "-db", "file://"+newest, "-mode", "binary", "-format", "json", program)
