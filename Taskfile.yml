@@ -68,14 +68,22 @@ tasks:
 
   e2e:
     desc: The web client, its types, and its screens in a real browser (Chromium).
+    cmds: [{task: client-tests}, {task: browser-tests}]
+
+  client-tests:
+    desc: The types and unit tests of the web client.
+    deps: [client]
+    dir: services/gateway/web
+    cmds: [npm run --silent check]
+
+  browser-tests:
+    desc: The screens in a real browser (Chromium).
     deps: [build]
     dir: services/gateway/web
     preconditions:
       - {sh: "test -x /usr/bin/chromium || command -v chromium", msg: "Chromium is missing: the screens are tested in it. On Debian: apt-get install chromium chromium-headless-shell (the second is not needed, and halves the time)"}
       - {sh: "command -v caddy && command -v nginx", msg: "A proxy is missing: the screens are tested behind Caddy and nginx. On Debian: apt-get install caddy nginx"}
-    cmds:
-      - npm run --silent check
-      - npm run --silent e2e
+    cmds: [npm run --silent e2e]
 
   screenshots:
     desc: Take the pictures of the documentation.

@@ -19,6 +19,31 @@ func TestPartRun_ReportsOutputAndFailure(t *testing.T) {
 	}
 }
 
+func TestRunStage_RunsPartsTogetherWithoutMixingOutput(t *testing.T) {
+	t.Parallel()
+	env := append(os.Environ(), "SIGN="+t.TempDir()+"/sign")
+	var output strings.Builder
+	results := runStage([]part{
+		{"waits", []string{"sh", "-c", `echo one; until test -e "$SIGN"; do sleep 0.01; done; echo two`}},
+		{"fails", []string{"sh", "-c", `echo three; touch "$SIGN"; exit 1`}},
+	}, env, &output)
+	if output.String() != "one\ntwo\nthree\n" || results[0].err != nil || results[1].err == nil {
+		t.Errorf("got %q and %v", output.String(), results)
+	}
+}
+
+func TestProcessorTime_StatesIdleAndStolenShares(t *testing.T) {
+	t.Parallel()
+	earlier := parseProcessorTime("cpu  100 0 100 100 0 0 0 0 0 0\ncpu0 1 2 3")
+	later := parseProcessorTime("cpu  200 0 140 130 10 0 0 20 7 0\ncpu0 1 2 3")
+	if got, want := later.since(earlier), "processors idle 20 %, used by other machines 10 %"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := parseProcessorTime("").since(parseProcessorTime("")); got != "" {
+		t.Errorf("without counters: %q", got)
+	}
+}
+
 func TestPartsUseTheTemporaryFolder(t *testing.T) {
 	t.Parallel()
 	folder, env, err := dataFolder()
