@@ -16,17 +16,21 @@ const pages = {
   strength: `${audit}/strength`,
   findings: `${audit}/findings`,
   table3: "/table3",
-  "table3, of an area": "/table3?place=macro5/north_east",
   territory: "/territory",
-  "territory, three areas": "/territory?place=macro3/north",
   "territory, shares": "/territory/shares",
   "territory, strength": "/territory/strength",
   "territory, findings": "/territory/findings",
   "territory, departments": "/territory/departments?role=counted&scope=SCOPE_AREA",
   "territory, ledger": "/territory/macro5/north_east/ledger?persons=1",
   "territory, region": "/territory/region/08",
-  "audit, sessions": `${audit}?initiative=${initiative}`,
   "territory, nobody there": "/territory/region/20",
+};
+
+// These have the elements and sentences of a page above, with other names and numbers. Only their layout can differ.
+const variants = {
+  "table3, of an area": "/table3?place=macro5/north_east",
+  "territory, three areas": "/territory?place=macro3/north",
+  "audit, sessions": `${audit}?initiative=${initiative}`,
 };
 
 // Evaluators read this instead of figures that would reveal ballots.
@@ -64,6 +68,13 @@ test("Evaluator pages are readable in each language", async (t) => {
         await tidy(page, `${name}, proof`);
       }
       await inspectInEachLanguage(page, (text) => t.diagnostic(`${name}: ${text}`));
+      assert.deepEqual(complaints.splice(0), []);
+    });
+  }
+  for (const [name, path] of Object.entries(variants)) {
+    await t.test(name, async () => {
+      await turn(page, path);
+      await tidy(page, name);
       assert.deepEqual(complaints.splice(0), []);
     });
   }
