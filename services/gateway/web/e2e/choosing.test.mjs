@@ -1,14 +1,14 @@
-// Eleven people choose among four days. One is offline for a while, one votes again, one arrives late. The result,
-// the roles and the exported minutes must agree.
+// Eleven people choose among four days. One is offline for a while and then votes again, one arrives late.
+// The result, the roles and the exported minutes must agree.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { after, before, test } from "node:test";
+import { after, afterEach, before, test } from "node:test";
 import { promisify } from "node:util";
-import { accessible, inspect, photograph } from "./screens.mjs";
+import { accessible, inspect, photograph, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-06-12`,
@@ -24,6 +24,12 @@ after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
+
+// A live page that stays open would follow every change that later tests make.
+afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
+
+// The folds that show the decisions of the current item to a participant.
+const cards = ["more", "decisions"];
 
 // person signs a person in on a new phone, or on the given shared tablet, and returns their pseudonym.
 async function person(name, grant = "GRANT_TAKE_PART", constituency = "user", tablet = undefined) {
@@ -77,7 +83,7 @@ test("Eleven people choose among four options", async () => {
   await tavolo.call("SessionService/SetCurrentItem", { workspace, session, item });
 
   // The facilitator poses the question.
-  const lead = await open(marta.context, tavolo.base, path, "it");
+  const lead = await open(marta.context, tavolo.base, path, "it", []);
   await lead.getByRole("button", { name: "Scegliere tra più cose" }).click();
   await lead.getByLabel("La domanda").fill("In quale giorno apriamo?");
   await lead.getByRole("button", { name: "Aggiungi un'opzione" }).click();
@@ -85,29 +91,30 @@ test("Eleven people choose among four options", async () => {
     await lead.getByLabel(`Opzione ${i + 1}`, { exact: true }).fill(day);
   await look(lead, "choosing-begin");
   await lead.getByRole("button", { name: "Apri il voto" }).click();
+  await lead.getByText("Voti dati:").waitFor();
+  await lead.close();
 
-  // Lia chooses, and then changes her choice.
-  const one = await open(lia.context, tavolo.base, path, "it");
+  // Lia chooses while she is offline, and later changes her choice.
+  const one = await open(lia.context, tavolo.base, path, "it", cards);
   await one.getByRole("button", { name: "Scegli", exact: true }).click();
   await look(one, "choosing-ballot");
   await one.getByRole("button", { name: "Lascia stare" }).click();
+  await lia.context.setOffline(true);
   await choose(one, "Scegli", "Domenica");
+  await becomes(() => given(one), /Hai scelto: Domenica/);
+  await lia.context.setOffline(false);
   await becomes(() => given(one), /registrata: Domenica/);
   await choose(one, "Cambia la scelta", "Sabato", "Lunedì");
-  await becomes(() => given(one), /Sabato e Lunedì/);
-
-  // Remo chooses while he is offline.
-  const two = await open(remo.context, tavolo.base, path, "it");
-  await two.getByRole("button", { name: "Scegli", exact: true }).waitFor();
-  await remo.context.setOffline(true);
-  await choose(two, "Scegli", "Sabato");
-  await becomes(() => given(two), /Hai scelto: Sabato/);
-  await remo.context.setOffline(false);
-  await becomes(() => given(two), /registrata: Sabato/);
+  await becomes(() => given(one), /registrata: Sabato e Lunedì/);
 
   const { items } = await tavolo.call("SessionService/GetSession", { workspace, session });
   const decision = items[0].decisions[0].id,
     mark = (...options) => ({ marks: options.map((option) => ({ option, number: 1 })) });
+  await tavolo.callAs(remo.context, "DecisionService/CastBallots", {
+    workspace,
+    decision,
+    ballots: [{ participant: remo.who, selection: mark("o2") }],
+  });
   const theirs = [mark("o1"), mark("o2"), mark("o2", "o3"), mark("o3"), mark("o4"), mark("o2"), mark("none")];
   await tavolo.call("DecisionService/CastBallots", {
     workspace,
@@ -126,6 +133,7 @@ test("Eleven people choose among four options", async () => {
   await three.getByText("Sabato", { exact: true }).click();
   await three.getByRole("button", { name: "Conferma la scelta" }).click();
   await becomes(() => given(three), /registrata: Sabato/);
+  await three.close();
 
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });
   await one.getByText("Il gruppo ha scelto: Sabato").first().waitFor();
@@ -163,7 +171,7 @@ test("People answer a date poll with and without a seat", async () => {
     kind: "SESSION_KIND_WORKING_GROUP",
   });
   const nora = await person("Nora", "GRANT_FACILITATE", "professional"),
-    lead = await open(nora.context, tavolo.base, `/w/${workspace}/s/${meeting}`, "it");
+    lead = await open(nora.context, tavolo.base, `/w/${workspace}/s/${meeting}`, "it", []);
   await lead.getByRole("button", { name: "Trova un giorno insieme" }).click();
   const year = new Date().getFullYear() + 1;
   for (const [i, day] of ["03-14", "03-15", "03-28"].entries()) {
@@ -250,9 +258,6 @@ test("A lot breaks a tie, and roles and minutes name it", async () => {
     page = await open(paola.context, tavolo.base, `/w/${workspace}/d/${decision}`, "it");
   await page.getByText("Come si è tirato a sorte").click();
   await look(page, "lot-result");
-  await page.goto(`${tavolo.base}/w/${workspace}/d/${decision}/page`);
-  await page.getByText(drawn.lot.seed).first().waitFor();
-  await photograph(page, "lot-page");
 
   // A tie between yes and no is drawn in the same way.
   const proposal = { workspace, decision: `${session}:pari` };
@@ -284,10 +289,15 @@ test("A lot breaks a tie, and roles and minutes name it", async () => {
   assert.equal(decided.outcome, adopts ? "OUTCOME_ADOPTED" : "OUTCOME_REJECTED");
   const judged = await tavolo.call("RoleService/ListRoles", proposal);
   assert.ok(judged.decisions[0].roles.filter((j) => j.participant).every((j) => j.reason === "drawn_by_lot"));
-  await page.goto(`${tavolo.base}/w/${workspace}/d/${proposal.decision}`);
+  await turn(page, `/w/${workspace}/d/${proposal.decision}`);
   await page.getByText("Come si è tirato a sorte").click();
   await page.getByText(`printf '${decided.lot.seed} against' | sha256sum`).waitFor();
   await look(page, "lot-yes-no");
+
+  // The pages without JavaScript name both lots too.
+  await page.goto(`${tavolo.base}/w/${workspace}/d/${decision}/page`);
+  await page.getByText(drawn.lot.seed).first().waitFor();
+  await photograph(page, "lot-page");
   await page.goto(`${tavolo.base}/w/${workspace}/d/${proposal.decision}/page`);
   await page.getByText(decided.lot.seed).first().waitFor();
   await photograph(page, "lot-yes-no-page");
@@ -318,7 +328,7 @@ test("Eleven people choose in secret among four options", async () => {
   await tavolo.call("SessionService/SetAgenda", { ...of, items: [item] });
   await tavolo.call("SessionService/SetCurrentItem", { ...of, item });
 
-  const lead = await open(gina.context, tavolo.base, at, "it");
+  const lead = await open(gina.context, tavolo.base, at, "it", []);
   await lead.getByRole("button", { name: "Scegliere tra più cose" }).click();
   await lead.getByLabel("La domanda").fill("Chi ci rappresenta?");
   await lead.getByRole("button", { name: "Aggiungi un'opzione" }).click();
@@ -357,26 +367,19 @@ test("Eleven people choose in secret among four options", async () => {
   const stands = (page) => page.locator(".sheet .given").innerText();
 
   // Most ballots are sent through the API; the test looks at the screens of three people.
-  for (const [i, option] of ["o2", "o2", "o3", "o2", "o2"].entries()) {
-    const phone = [...phones.slice(2, 5), phones[8], gina][i];
-    const r = await phone.context.request.post(`${tavolo.base}/tavolo.api.v1.DecisionService/CastSecretBallot`, {
-      headers: { Origin: tavolo.base },
-      data: { workspace, decision, participant: phone.who, selection: { marks: [{ option, number: 1 }] } },
+  for (const [i, option] of ["o2", "o1", "o2", "o2", "o3", "o2", "o2"].entries()) {
+    const phone = [...phones.slice(0, 5), phones[8], gina][i];
+    await tavolo.callAs(phone.context, "DecisionService/CastSecretBallot", {
+      workspace,
+      decision,
+      participant: phone.who,
+      selection: { marks: [{ option, number: 1 }] },
     });
-    assert.ok(r.ok(), await r.text());
   }
-  const one = await open(phones[0].context, tavolo.base, at, "it");
-  await fill(one);
-  await look(one, "secret-ballot");
-  await put(one, "Il gruppo A");
-  await becomes(() => stands(one), /è nell'urna/);
-  await vote(one, "Il gruppo B"); // replaces the ballot
-  await becomes(() => stands(one), /è nell'urna/);
-  await look(one, "secret-in");
 
   // Two people without a device vote one after the other on the shared tablet. The second must not find the first
   // one's choice there.
-  const shared = await open(tablet, tavolo.base, at, "it"),
+  const shared = await open(tablet, tavolo.base, at, "it", cards),
     stored = () => shared.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
   await vote(shared, "Il gruppo D");
   await becomes(() => stands(shared), /è nell'urna/);
@@ -392,6 +395,7 @@ test("Eleven people choose in secret among four options", async () => {
   await look(shared, "secret-tablet");
   await put(shared, "Il gruppo A");
   await becomes(() => stands(shared), /è nell'urna/);
+  await shared.close();
 
   // Ugo has no device and does not want to borrow one. The facilitator gives him a code on paper, and he votes with
   // it on any device.
@@ -414,18 +418,19 @@ test("Eleven people choose in secret among four options", async () => {
   await look(free, "paper-done");
   await assert.rejects(free.goBack(), /ERR_CACHE_MISS/); // the next person at this device must not read his choice
 
-  const two = await open(phones[1].context, tavolo.base, at, "it");
-  await fill(two);
-  await phones[1].context.setOffline(true); // this person is offline for a while
-  await put(two, "Il gruppo A");
-  await becomes(() => stands(two), /appena torna la linea/);
-  await phones[1].context.setOffline(false);
-  await becomes(() => stands(two), /è nell'urna/);
-
-  await sit(phones[9].who); // this person arrives late
-  const late = await open(phones[9].context, tavolo.base, at, "it");
-  await vote(late, "Il gruppo C");
+  // Elio arrives late, votes while he is offline, and then replaces his ballot.
+  await sit(phones[9].who);
+  const late = await open(phones[9].context, tavolo.base, at, "it", cards);
+  await fill(late);
+  await look(late, "secret-ballot");
+  await phones[9].context.setOffline(true);
+  await put(late, "Il gruppo A");
+  await becomes(() => stands(late), /appena torna la linea/);
+  await phones[9].context.setOffline(false);
   await becomes(() => stands(late), /è nell'urna/);
+  await Promise.all([late.waitForResponse(/CastSecretBallot/), vote(late, "Il gruppo C")]);
+  await becomes(() => stands(late), /è nell'urna/);
+  await look(late, "secret-in");
 
   const { items } = await tavolo.call("SessionService/GetSession", of);
   const d = items.find((i) => i.id === item).decisions.at(-1);
@@ -486,8 +491,8 @@ test("A prepared vote is changed, and options are ordered by keyboard", async ()
   for (const what of ["Gita", "Orto", "Cucina"]) await press(what);
   await press("Sposta su Cucina");
   await look(page, "choosing-order");
-  const order = () => page.locator(".in-order .what").allInnerTexts();
-  assert.deepEqual(await order(), ["1. Gita", "2. Cucina", "3. Orto"]);
+  const order = async () => (await page.locator(".in-order .what").allInnerTexts()).join(", ");
+  await becomes(order, "1. Gita, 2. Cucina, 3. Orto");
   // One drag moves the last option to the top, past two others.
   const held = await page.locator(".in-order .handle").last().boundingBox(),
     first = await page.locator(".in-order .handle").first().boundingBox();
@@ -495,7 +500,7 @@ test("A prepared vote is changed, and options are ordered by keyboard", async ()
   await page.mouse.down();
   await page.mouse.move(first.x + first.width / 2, first.y + first.height / 2, { steps: 12 });
   await page.mouse.up();
-  assert.deepEqual(await order(), ["1. Orto", "2. Gita", "3. Cucina"]);
+  await becomes(order, "1. Orto, 2. Gita, 3. Cucina");
   await press("Conferma la scelta");
   await becomes(() => given(page), /registrata: .*Orto.*Gita.*Cucina/);
   await tavolo.call("DecisionService/CloseVoting", of);
@@ -510,15 +515,16 @@ test("A prepared vote is changed, and options are ordered by keyboard", async ()
     options: many.map((clear, i) => ({ id: `o${i + 1}`, title: { clear } })),
   });
   await tavolo.call("DecisionService/OpenVoting", { ...dots, electors });
-  await page.goto(`${tavolo.base}/w/${workspace}/d/${dots.decision}`);
+  await turn(page, `/w/${workspace}/d/${dots.decision}`);
   await press("Scegli");
   for (const what of ["Coro", "Coro", "Coro", "Coro", "Gita", "Gita", "Orto"])
     await page.getByRole("button", { name: `Dai un punto a ${what}`, exact: true }).click();
   await look(page, "choosing-dots");
   await press("Conferma la scelta");
   await becomes(() => given(page), /Coro.*3.*Gita.*2/);
-  const wall = await open(olga.context, tavolo.base, `${path}/projector`, "it");
+  const wall = lead;
   await wall.setViewportSize({ width: 1280, height: 720 });
+  await turn(wall, `${path}/projector`);
   await wall.getByText(many.at(-1)).waitFor();
   if (process.env.SHOTS) await wall.screenshot({ path: join(process.env.SHOTS, "choosing-wall.png") });
   assert.ok(
