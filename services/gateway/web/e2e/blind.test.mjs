@@ -2,7 +2,7 @@
 // voter.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { accessible, photograph } from "./screens.mjs";
+import { accessible, photograph, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-06-26`,
@@ -19,13 +19,13 @@ after(async () => {
   await tavolo?.end();
 });
 
-// arrive signs a person in on a new device, gives them a seat and opens the meeting.
+// arrive signs a person in on a new device and gives them a seat.
 async function arrive(name, more = {}) {
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
   const me = await signIn(context, tavolo, { name, grant: "GRANT_TAKE_PART", constituency: "user", ...more });
   const who = me.memberships[0].participant;
   await tavolo.call("SessionService/SeatParticipants", { workspace, session, seats: [{ participant: who }] });
-  return { context, who, account: me.account, page: await open(context, tavolo.base, path, "it", []) };
+  return { context, who, account: me.account };
 }
 
 async function look(page, name) {
@@ -66,11 +66,11 @@ test("People vote with blindly signed papers, and check them", async () => {
   await tavolo.call("SessionService/SetAgenda", { ...of, items: [item] });
   await tavolo.call("SessionService/SetCurrentItem", { ...of, item });
   const gina = await arrive("Gina", { grant: "GRANT_FACILITATE" }),
-    lead = gina.page,
     voters = [];
   for (const name of ["Nora", "Pia", "Rita", "Sara", "Tea"]) voters.push(await arrive(name));
   const [nora, pia, rita] = voters,
-    tablet = await arrive("Vera", { shared: true });
+    tablet = await arrive("Vera", { shared: true }),
+    lead = await open(gina.context, tavolo.base, path, "it", []);
 
   await lead.getByRole("button", { name: "Decidere su questo punto" }).click();
   await lead.getByText("Altro: voto segreto").click();
@@ -81,13 +81,17 @@ test("People vote with blindly signed papers, and check them", async () => {
   const read = async () => (await tavolo.call("SessionService/GetSession", of)).items[0].decisions?.[0];
   const { id: decision } = await until("the vote", async () => (await read())?.box?.blind && read());
 
-  for (const { page } of [...voters, tablet]) await openSheet(page);
-  await shows(tablet.page, "non può tenere una scheda");
-  await button(nora.page, "Prendi la scheda").waitFor();
-  await look(nora.page, "blind-take");
-  for (const { page } of voters.filter((v) => v !== pia)) {
-    await button(page, "Prendi la scheda").click();
-    await shows(page, "Hai la scheda");
+  // Each page opens as late as it can, because an open page renders every change of the meeting.
+  const enter = async (person) => {
+    person.page = await open(person.context, tavolo.base, path, "it", []);
+    await openSheet(person.page);
+  };
+  for (const voter of voters.filter((v) => v !== pia)) {
+    await enter(voter);
+    await button(voter.page, "Prendi la scheda").waitFor();
+    if (voter === nora) await look(nora.page, "blind-take");
+    await button(voter.page, "Prendi la scheda").click();
+    await shows(voter.page, "Hai la scheda");
   }
   await look(nora.page, "blind-wait");
   await lead.getByText("Schede prese: 4").waitFor();
@@ -97,6 +101,7 @@ test("People vote with blindly signed papers, and check them", async () => {
   await look(lead, "blind-unlock");
 
   // Pia's paper is signed but the response is lost. The server is killed, and starts without the flag.
+  await enter(pia);
   await pia.page.route(/TakeBallotPaper/, async (route) => {
     await route.fetch();
     await route.abort();
@@ -108,8 +113,7 @@ test("People vote with blindly signed papers, and check them", async () => {
   await tavolo.kill();
   flags.pop();
   await tavolo.start();
-  pia.page = await open(pia.context, tavolo.base, path, "it", []);
-  await openSheet(pia.page);
+  await enter(pia);
   await shows(pia.page, "Hai la scheda");
 
   // Rita's second browser has her cookie, but not her paper.
@@ -121,8 +125,12 @@ test("People vote with blindly signed papers, and check them", async () => {
   await look(laptop, "blind-elsewhere");
   await second.close();
 
+  await enter(tablet);
+  await shows(tablet.page, "non può tenere una scheda");
+
   await lead.getByRole("button", { name: "Apri l'urna" }).click();
   await button(pia.page, "Metti nell'urna").waitFor();
+  await lead.close();
   await look(pia.page, "blind-choose");
 
   // From here on the test reads everything that Pia's phone sends. A request with her cookie would tell when she votes.
@@ -147,12 +155,16 @@ test("People vote with blindly signed papers, and check them", async () => {
     assert.doesNotMatch(whole, new RegExp(`cookie|referer|${pia.who}|${pia.account}`, "i"));
   }
   assert.doesNotMatch(await pia.page.evaluate(() => JSON.stringify({ ...localStorage })), /CHOICE_|inverse|blinded/);
+  await pia.page.close();
 
-  for (const [i, { page }] of voters.filter((v) => v !== pia).entries())
+  for (const [i, { page }] of voters.filter((v) => v !== pia).entries()) {
     await vote(page, i < 2 ? "A favore" : "Contro");
+    if (page !== nora.page) await page.close();
+  }
   await shows(tablet.page, "chi controlla il server potrebbe guardare");
   await vote(tablet.page, "A favore");
   await becomes(async () => (await read()).box.ballots, 6);
+  await tablet.page.close();
 
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });
   const { tally, box } = await tavolo.call("DecisionService/GetDecision", { workspace, decision });
@@ -160,8 +172,9 @@ test("People vote with blindly signed papers, and check them", async () => {
   const { decisions } = await tavolo.call("RoleService/ListRoles", { workspace, initiative, session, decision });
   assert.equal(decisions[0].roles.find((r) => r.participant === nora.who).role, "decisive");
 
-  const result = await open(nora.context, tavolo.base, `/w/${workspace}/d/${decision}`, "it"),
+  const result = nora.page,
     check = result.getByText("Controlla le schede");
+  await turn(result, `/w/${workspace}/d/${decision}`);
   await check.click();
   await result.getByText("Ogni scheda ha una firma valida").waitFor();
   await result.getByText("La tua scheda è tra quelle contate").waitFor();
