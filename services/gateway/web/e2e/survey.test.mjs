@@ -2,6 +2,7 @@
 // the invitation, stop, and continue on another device.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { answerQuestions } from "./forms.mjs";
 import { mailbox } from "./mailbox.mjs";
 import { plainReader } from "./screens.mjs";
 import { initiative, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
@@ -28,7 +29,11 @@ after(async () => {
   mail?.server.close();
 });
 
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+// press also waits for the page that a form leads to.
+async function press(page, name) {
+  await page.getByRole("button", { name, exact: true }).click();
+  await page.waitForLoadState();
+}
 
 const readable = (page, what) => read(page.context(), page.url().replace(/[?&]lang=[^&#]*/, ""), what);
 
@@ -122,10 +127,11 @@ Ospedale;ospedale@example.it;Lazio;;no\n`;
   const result = page.url().split("?")[0];
 
   await until("three invitations", () => letters.length === 3);
-  await until("the wrong address", async () => {
-    await page.goto(result);
-    return (await page.locator("main").innerText()).includes("Indirizzo sbagliato: torrino@example.it");
-  });
+  await until("the wrong address", async () =>
+    (await team.request.get(`${result}?lang=it`).then((r) => r.text())).includes("Indirizzo sbagliato"),
+  );
+  await page.goto(result);
+  assert.match(await page.locator("main").innerText(), /Indirizzo sbagliato: torrino@example\.it/);
   await readable(page, "survey-open");
   await page.getByText("Aggiungi organizzazioni, o correggi un indirizzo").click();
   await page.getByLabel("Delle organizzazioni?", { exact: false }).fill("DSM Torinno; torino@example.it");
@@ -152,25 +158,20 @@ Ospedale;ospedale@example.it;Lazio;;no\n`;
   assert.equal(await first.getByRole("button", { name: "Continua: mancano 2 domande" }).count(), 1);
 
   // With the code on another device, without JavaScript, the answers are still there.
-  const answer = async (typed, option, number) => {
-    const p = await (await browser.newContext({ ...phone, locale: "it" })).newPage();
-    await p.goto(`${tavolo.base}/rispondi?lang=it`);
-    await p.getByRole("textbox").fill(typed);
-    await press(p, "Avanti");
-    if (option) {
-      await p.getByLabel(option).check();
-      await press(p, "Avanti");
-    }
-    if (number) {
-      await p.getByLabel("Quanti utenti decidono?").fill(number);
-      await press(p, "Avanti");
-    }
-    await p.getByLabel("Perché?").fill("Sono nel consiglio");
-    await press(p, "Invia le risposte");
-  };
-  await answer(code, "", "5");
-  await answer(/codice (\S+ \S+)\./.exec(letter("bari"))[1], "Li sentiamo");
-  await answer(/codice (\S+ \S+)\./.exec(letter("<torino"))[1], "Li sentiamo");
+  const second = await (await browser.newContext({ ...phone, locale: "it" })).newPage();
+  await second.goto(`${tavolo.base}/rispondi?lang=it`);
+  await second.getByRole("textbox").fill(code);
+  await press(second, "Avanti");
+  await second.getByLabel("Quanti utenti decidono?").fill("5");
+  await press(second, "Avanti");
+  await second.getByLabel("Perché?").fill("Sono nel consiglio");
+  await press(second, "Invia le risposte");
+  // The other directors are not asked for the number.
+  for (const to of ["bari", "<torino"]) {
+    const [, typed] = /codice (\S+ \S+)\./.exec(letter(to)),
+      answers = ["Li sentiamo", "Sono nel consiglio"];
+    await answerQuestions(await browser.newContext(), `${tavolo.base}/rispondi`, answers, typed);
+  }
 
   await page.goto(result);
   const progress = await page.locator("main").innerText();

@@ -1,6 +1,7 @@
 // A small group writes house rules in two versions, disputes and votes on one passage, and three associations endorse the result, each for itself: on phones, without JavaScript.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sendForm } from "./forms.mjs";
 import { plainReader } from "./screens.mjs";
 import { initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
@@ -33,7 +34,11 @@ const go = async (name, address) => {
   await people[name].page.goto(address.startsWith("http") ? address : tavolo.base + address);
   return people[name].page;
 };
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+// press also waits for the page that a form leads to.
+async function press(page, name) {
+  await page.getByRole("button", { name, exact: true }).click();
+  await page.waitForLoadState();
+}
 const form = (page, heading) =>
   page.locator("form", { has: page.getByRole("heading", { name: heading, exact: true }) });
 const alert = (page) => page.getByRole("alert").innerText();
@@ -46,7 +51,7 @@ test("A small group writes house rules, votes on one, and three associations end
     storageState: await people.Giulia.context.storageState(),
     viewport: phone.viewport,
   });
-  const start = await open(screen, tavolo.base, group, "it");
+  const start = await open(screen, tavolo.base, group, "it", []);
   const list = await start.getByRole("link", { name: "Documenti comuni" }).getAttribute("href");
   await screen.close();
   const giulia = await go("Giulia", list);
@@ -67,7 +72,7 @@ test("A small group writes house rules, votes on one, and three associations end
     await page.getByText(rule).waitFor();
   }
   for (const name of ["Irma", "Olmo"]) {
-    await (await go(name, text)).getByRole("link", { name: "Cambia o contesta il passo 1" }).click();
+    await people[name].page.getByRole("link", { name: "Cambia o contesta il passo 1" }).click();
   }
   for (const [name, rule] of [
     ["Irma", "In casa non si fuma."],
@@ -153,12 +158,14 @@ test("A small group writes house rules, votes on one, and three associations end
       present: true,
     })),
   });
-  for (const name of Object.keys(people)) {
-    const page = await go(name, `/w/${workspace}/d/${decision}/ballot`);
-    await page.getByText("Dopo le 21 si fa silenzio.").waitFor();
-    await page.getByLabel(name === "Tea" ? "Contro" : "A favore", { exact: false }).check();
-    await page.getByRole("button", { name: /vot/i }).click();
-    await page.getByRole("heading", { level: 1, name: "Il voto è registrato" }).waitFor();
+  await go("Tea", `/w/${workspace}/d/${decision}/ballot`);
+  await tea.getByText("Dopo le 21 si fa silenzio.").waitFor();
+  await tea.getByLabel("Contro", { exact: false }).check();
+  await tea.getByRole("button", { name: /vot/i }).click();
+  await tea.getByRole("heading", { level: 1, name: "Il voto è registrato" }).waitFor();
+  for (const { context, id } of [people.Giulia, people.Irma, people.Olmo]) {
+    const ballots = [{ participant: id, choice: "CHOICE_FOR" }];
+    await tavolo.callAs(context, "DecisionService/CastBallots", { workspace, decision, ballots });
   }
   await ask("DecisionService/CloseVoting", { decision });
   await go("Giulia", text);
@@ -166,6 +173,7 @@ test("A small group writes house rules, votes on one, and three associations end
   await press(giulia, "Pubblica");
   await giulia.getByRole("link", { name: "Versione 2" }).click();
   await giulia.getByRole("link", { name: "Che cosa è cambiato dalla versione 1" }).click();
+  await giulia.waitForLoadState();
   assert.match(await passage(giulia, 1).innerText(), /Uguale/);
   assert.match(await passage(giulia, 2).innerText(), /Cambiato\s+Prima:\s+Dopo le 22 .*\s+Adesso:\s+Dopo le 21 /);
   await readable("Giulia", giulia.url(), "compared");
@@ -181,10 +189,10 @@ test("A small group writes house rules, votes on one, and three associations end
     form: { command: await irma.locator("input[name=command]").first().inputValue(), do: "endorse", who: mare },
   });
   assert.deepEqual([forged.status(), forged.headers()["tavolo-code"]], [409, "jointdocument/not-delegate"]);
-  for (const name of Object.keys(associations)) {
-    await press(await go(name, `${text}/2`), "Sì, aderiamo");
-    await people[name].page.getByRole("button", { name: "Ritira la risposta" }).waitFor();
-  }
+  await press(irma, "Sì, aderiamo");
+  await irma.getByRole("button", { name: "Ritira la risposta" }).waitFor();
+  for (const { context } of [people.Olmo, people.Tea])
+    assert.match(await sendForm(context, `${text}/2`, "Sì, aderiamo"), /Ritira la risposta/);
   await readable("Irma", `${text}/2`, "endorsed");
 
   // A rule that changes afterwards leaves the endorsed version as it is.
