@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { inspect } from "./screens.mjs";
-import { initiative, read, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { inspect, turn } from "./screens.mjs";
+import { initiative, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, lead, ada;
 const card = (page, question) => page.locator(".decided", { hasText: question });
@@ -15,7 +15,7 @@ const decided = async (question) => (await call("SessionService/GetSession", { s
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser);
-  [lead, ada] = await Promise.all([group.at("giulia"), group.at("ada")]);
+  [lead, ada] = await Promise.all([group.at("giulia", "it", group.path, ["agenda", "more", "lead"]), group.at("ada", "it", group.path, ["agenda", "more", "decisions"])]);
   for (const page of [lead, ada]) page.setDefaultTimeout(60_000);
 });
 after(async () => {
@@ -108,9 +108,12 @@ test("A vote that a program leaves open when it ends the meeting takes no ballot
 test("Whoever leads cannot close a dispute; whoever raised it can", async () => {
   const question = "Comprare due panchine?", of = card(ada, question);
   await press(of, "Contesta il verbale di questa decisione");
+  await press(of, "Contesta");
+  await of.getByText("Manca che cosa non è vero.").first().waitFor();
   await of.getByLabel("Che cosa non è vero nel verbale?").fill("Manca quello che ho detto.");
   await press(of, "Contesta");
   await card(lead, question).getByText("Manca quello che ho detto.").waitFor();
+  await of.locator(".own-role", { hasText: "Altro" }).waitFor(); // no role can be stated until it is settled
   await press(card(lead, question), "Proponi a Ada come chiarire");
   await card(lead, question).getByLabel("Che cosa proponi?").fill("Ada era a favore: l'ha detto a voce.");
   await press(card(lead, question), "Invia la proposta");
@@ -121,11 +124,11 @@ test("Whoever leads cannot close a dispute; whoever raised it can", async () => 
   assert.equal(await card(lead, question).getByRole("button", { name: "Sì, ora va bene" }).count(), 0);
   const refused = await group.contexts.giulia.request.post(`${tavolo.base}/tavolo.api.v1.DecisionService/AnswerSettlement`, { headers: { Origin: tavolo.base }, data: { workspace, decision: id, by: group.of.ada, agreed: true } });
   assert.equal(refused.headers()["tavolo-code"], "decision/not-your-dispute");
-  await lead.goto(`${tavolo.base}/`);
-  await read(lead);
+  await turn(lead, "/");
   await lead.locator("#disputes, [aria-labelledby=disputes]").first().waitFor(); // and it stands on the first page of whoever leads
   await press(of, "Sì, ora va bene");
-  await of.locator(".note", { hasText: "Si è chiarito così: Ada era a favore: l'ha detto a voce." }).waitFor();
+  await of.locator(".note", { hasText: "Ada ha contestato il verbale: Manca quello che ho detto. Si è chiarito così: Ada era a favore: l'ha detto a voce." }).waitFor();
+  await of.locator(".own-role", { hasText: "Altro" }).waitFor({ state: "detached" });
   assert.equal((await call("DecisionService/GetDecision", { decision: id })).contested, false);
 });
 
@@ -136,9 +139,9 @@ test("A counted vote that is wrong is corrected when somebody who was there conf
   await inspect(ada, "it");
   await press(of, "Contro");
   await of.getByText("Hai chiesto di correggere il tuo voto.").waitFor();
-  await lead.goto(`${tavolo.base}/`);
+  await turn(lead, "/");
   await lead.getByText("Una persona dice che il suo voto è scritto male: rispondi.").waitFor();
-  await lead.goto(`${tavolo.base}${group.path}`);
+  await turn(lead, group.path);
   await press(card(lead, question), "Sì, Ada ha votato «Contro»");
   for (const page of [ada, lead]) await card(page, question).getByText("Ada aveva votato «Contro», non «A favore».").waitFor();
   await card(ada, question).getByText("Conto di prima: Approvata").waitFor();
@@ -150,8 +153,7 @@ test("A counted vote that is wrong is corrected when somebody who was there conf
 test("A meeting is moved, called off, and announced again", async () => {
   const session = `${initiative}:ottobre`, path = `/w/${workspace}/s/${session}`;
   await call("SessionService/PrepareSession", { session, title: { clear: "Incontro di ottobre" }, kind: "SESSION_KIND_MEETING", startsAt: "2099-10-03T15:00:00Z", minutes: 90 });
-  await lead.goto(tavolo.base + path);
-  await read(lead);
+  await turn(lead, path);
   await press(lead, "Cambia data o luogo");
   await lead.getByLabel("Giorno", { exact: true }).fill("2099-10-10");
   await press(lead, "Salva");
@@ -159,8 +161,7 @@ test("A meeting is moved, called off, and announced again", async () => {
   await press(lead, "Annulla l'incontro");
   await lead.getByLabel("Perché non si fa?").fill("La sala è allagata.");
   await press(lead, "Sì, annulla l'incontro");
-  await ada.goto(tavolo.base + path);
-  await read(ada);
+  await turn(ada, path);
   await ada.getByText("Questo incontro è annullato: non si fa.").waitFor();
   await ada.getByText("La sala è allagata.").waitFor();
   await inspect(ada, "it");
@@ -173,12 +174,10 @@ test("A meeting is moved, called off, and announced again", async () => {
 test("A meeting of weeks ago that nobody began is no next meeting; whoever leads is asked what became of it", async () => {
   const session = `${initiative}:dimenticato`;
   await call("SessionService/PrepareSession", { session, title: { clear: "Incontro dimenticato" }, kind: "SESSION_KIND_MEETING", startsAt: new Date(Date.now() - 21 * 86_400_000).toISOString(), minutes: 90 });
-  await lead.goto(`${tavolo.base}/`);
-  await read(lead);
+  await turn(lead, "/");
   await lead.getByText("Che ne è stato?").waitFor();
   await lead.getByRole("link", { name: "Incontro dimenticato" }).waitFor();
   assert.equal(await lead.locator(".next", { hasText: "Incontro dimenticato" }).count(), 0);
-  await ada.goto(`${tavolo.base}/`);
-  await read(ada);
+  await turn(ada, "/");
   assert.equal(await ada.locator(".next", { hasText: "Incontro dimenticato" }).count(), 0);
 });
