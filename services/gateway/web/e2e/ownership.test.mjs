@@ -4,13 +4,22 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
-import { photograph } from "./screens.mjs";
+import { photograph, turn } from "./screens.mjs";
 
 let tavolo, browser, group, lead, ada;
+// The folds that show the decisions of the current item to a participant.
+const cards = ["more", "decisions"];
+// Each vote has an item of its own, because a page renders every decision of the current item at each change.
+const agenda = Array.from({ length: 8 }, (_, i) => `${initiative}:punto-${i + 1}`);
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser, { away: ["carla", "elena"] });
-  [lead, ada] = await Promise.all([group.at("giulia"), group.at("ada")]);
+  for (const item of agenda) {
+    await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: "Un altro punto" }, proposedBy: group.of.ada });
+    await tavolo.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
+  }
+  await tavolo.call("SessionService/SetAgenda", { workspace, session: group.session, items: [group.item, ...agenda] });
+  [lead, ada] = await Promise.all([group.at("giulia", "it", group.path, ["to-see"]), group.at("ada", "it", group.path, cards)]);
   for (const page of [lead, ada]) page.setDefaultTimeout(60_000);
 });
 after(async () => {
@@ -25,10 +34,13 @@ const call = (method, request) => tavolo.call(`DecisionService/${method}`, { wor
 // asked opens a vote to whoever is here, as the guide does when nothing else is chosen.
 async function asked(own, question, electors = []) {
   const decision = `${group.session}:${own}`;
+  group.item = agenda.shift();
+  await tavolo.call("SessionService/SetCurrentItem", { workspace, session: group.session, item: group.item });
   await call("PoseDecision", { decision, item: group.item, question: { clear: question } });
   await call("WriteCharter", { decision, electors, charter: { rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO", quorum: { fraction: { numerator: 1, denominator: 2 } } }, ratification: "RATIFICATION_NONE", electorate: { rule: "ELECTORATE_RULE_HERE" } } });
-  await press(card(lead, question), "Apri il voto");
-  await press(card(lead, question), "Sì, apri il voto");
+  const seats = electors.filter((e) => !e.present).map(({ participant }) => ({ participant, absent: true }));
+  if (seats.length > 0) await tavolo.call("SessionService/SeatParticipants", { workspace, session: group.session, seats });
+  await call("OpenVoting", { decision });
   await card(lead, question).getByText("Voti dati:").waitFor();
   return decision;
 }
@@ -47,7 +59,7 @@ async function vote(where, choice) {
 
 test("Whoever comes late votes on her phone, without anybody doing anything", async () => {
   const question = "Aprire anche la sera?", decision = await asked("sera", question);
-  const carla = await group.at("carla");
+  const carla = await group.at("carla", "it", group.path, cards);
   carla.setDefaultTimeout(60_000);
   await card(carla, question).getByText(/^Per votare, vai nella stanza e tocca «Sono qui»\./).waitFor();
   await carla.getByRole("button", { name: "Sono qui", exact: true }).first().click();
@@ -58,9 +70,9 @@ test("Whoever comes late votes on her phone, without anybody doing anything", as
   const recorded = await closed(decision);
   assert.deepEqual(recorded.ballots.map((b) => [b.participant, b.choice, b.origin]), [[group.of.carla, "CHOICE_FOR", "BALLOT_ORIGIN_OWN"]]);
   assert.equal(recorded.electors.length, 6, "five were there, and she came");
-  await carla.close();
   // The quorum is read at the opening and at the close, and the lower counts: the rule and the count on the page say the same.
-  const page = await group.at("ada", "it", `/w/${workspace}/d/${decision}`);
+  const page = carla;
+  await turn(page, `/w/${workspace}/d/${decision}`);
   await page.getByText("Come si è contato").first().click();
   const figures = [...(await page.locator("main").innerText()).matchAll(/ne servivano (\d+), ce n'erano (\d+)/g)].map(([, needed, there]) => `${needed} ${there}`);
   assert.deepEqual(figures, ["3 5", "3 5"]);
@@ -107,7 +119,7 @@ test("Nobody changes a vote that somebody cast: whoever leads is told in words",
 });
 
 test("What was written down for somebody is on their phone at once, to confirm or to change", async () => {
-  const question = "Dipingere la porta?", decision = await asked("porta", question), bruno = await group.at("bruno");
+  const question = "Dipingere la porta?", decision = await asked("porta", question), bruno = await group.at("bruno", "it", group.path, cards);
   bruno.setDefaultTimeout(60_000);
   await press(card(lead, question), "Voto per alzata di mano");
   for (const who of ["Ada", "Bruno"]) await card(lead, question).getByRole("group", { name: new RegExp(`^${who}`) }).getByRole("radio", { name: "A favore" }).check();
@@ -132,7 +144,7 @@ test("Whoever holds a proxy sees after a reload what they cast with it, until th
   await carried.getByText("Il voto di Elena è registrato: Contro.").waitFor();
   await ada.reload();
   await carried.getByText("Il voto di Elena è registrato: Contro.").waitFor();
-  const herself = await group.at("elena");
+  const herself = await group.at("elena", "it", group.path, cards);
   herself.setDefaultTimeout(60_000);
   await card(herself, question).getByText("Per te vota Ada: lo ha scritto").waitFor();
   assert.equal((await call("GetDecision", { decision })).ballots[0].origin, "BALLOT_ORIGIN_PROXY");
@@ -168,6 +180,7 @@ test("Whoever holds a proxy sees after a reload what they cast with it, until th
   await vote(card(ada, third).locator(".ballot.for-another"), "A favore");
   await card(ada, third).getByText("Il voto di Elena è registrato: A favore.").waitFor();
   assert.deepEqual((await closed(whole)).ballots.map((b) => [b.participant, b.origin]), [[group.of.elena, "BALLOT_ORIGIN_PROXY"]]);
+  await herself.close();
 });
 
 test("A person with two browsers has one vote and one answer about a day, and says which ballot counts", async () => {
@@ -175,7 +188,7 @@ test("A person with two browsers has one vote and one answer about a day, and sa
   // Ada is there with WhatsApp's browser. Now she reads the QR code on the wall.
   const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, session: group.session });
   const phone = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
-  const wall = await open(phone, tavolo.base, `/enter#${secret}`, "it");
+  const wall = await open(phone, tavolo.base, `/enter#${secret}`, "it", cards);
   wall.setDefaultTimeout(60_000);
   await wall.getByLabel("Il tuo nome qui").fill("ada");
   await press(wall, "Entra");
@@ -198,27 +211,28 @@ test("A person with two browsers has one vote and one answer about a day, and sa
   await card(wall, question).getByText("Il tuo voto è registrato: Contro.").waitFor(); // the other browser shows the same vote
   const { ballots, tally } = await closed(decision);
   assert.deepEqual([ballots.map((b) => [b.participant, b.choice]), tally], [[[group.of.ada, "CHOICE_AGAINST"]], { for: "0", against: "1", abstain: "0" }]);
+  await phone.close();
 
   // A day for the next meeting: two browsers without a seat answer under one name.
   const session = `${initiative}:tende`, days = [2, 3].map((n) => new Date(Math.ceil(Date.now() / 3_600_000) * 3_600_000 + n * 86_400_000).toISOString());
   await tavolo.call("SessionService/PrepareSession", { workspace, session, title: { clear: "Le tende" }, kind: "SESSION_KIND_MEETING" });
   await tavolo.call("SessionService/AskDates", { workspace, session, startsAt: days });
   const { dates } = await tavolo.call("SessionService/GetSession", { workspace, session });
+  const other = await browser.newContext({ viewport: { width: 360, height: 740 } }), page = await other.newPage();
   for (const day of [0, 1]) {
-    const other = await browser.newContext({ viewport: { width: 360, height: 740 } }), page = await other.newPage();
+    await other.clearCookies(); // the other browser
     await page.goto(`${tavolo.base}/when/${workspace}/${session}/${dates.link}`);
     await page.getByRole("checkbox").nth(day).check();
     await page.getByLabel("Il tuo nome").fill("Zoe");
     await press(page, "Manda la risposta");
     await page.getByText("La tua risposta è registrata, Zoe.").waitFor();
-    await other.close();
   }
-  const table = await group.at("giulia", "it", `/w/${workspace}/s/${session}`);
-  table.setDefaultTimeout(60_000);
+  await other.close();
+  const table = lead;
+  await turn(table, `/w/${workspace}/s/${session}`);
   await table.getByText("Chi ha risposto").click();
   await press(table, "È la stessa persona di prima");
   await table.getByText("Conta una volta, con la risposta più recente.").waitFor();
   const counted = (await tavolo.call("SessionService/GetSession", { workspace, session })).dates;
   assert.deepEqual([counted.answered, counted.dates.map((d) => d.can ?? 0)], [1, [0, 1]]);
-  await Promise.all([table.close(), phone.close()]);
 });
