@@ -201,6 +201,9 @@ func (s *serving) handle(c call, request []byte, h Handler) (data []byte, err er
 		return data, err
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
+	case within.Err() != nil: // a database reports the deadline in its own words, for example as a closed transaction
+		slog.Warn("bus: handler ran out of time", "service", s.name, "subject", c.subject, "correlation", c.correlation, "error", err)
+		return nil, decider.Refuse(CodeTimeout, "service", s.name)
 	default:
 		slog.Error("bus: handler failed", "service", s.name, "subject", c.subject, "correlation", c.correlation, "error", err)
 		return nil, decider.Refuse(CodeInternal, "service", s.name)
