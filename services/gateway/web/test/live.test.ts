@@ -52,7 +52,11 @@ const { follow, state } = await import("../src/live");
 
 const of = { workspace: "dsm", topic: "room:orari:s" };
 const pings = (socket: FakeSocket) => socket.sent.filter((text) => text === '{"ping":{}}').length;
-const last = () => FakeSocket.all.at(-1)!;
+function last(): FakeSocket {
+  const socket = FakeSocket.all.at(-1);
+  assert.ok(socket, "no connection was opened");
+  return socket;
+}
 let shown: { title?: string } | undefined;
 let end = () => {};
 

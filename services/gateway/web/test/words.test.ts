@@ -14,7 +14,8 @@ const root = import.meta.dirname;
 const own: Record<string, Texts> = Object.fromEntries(languages.map((l: string) => [l, ownWordsOf(l)]));
 const all: Record<string, Texts> = Object.fromEntries(languages.map((l: string) => [l, wordsOf(l)]));
 const sources = readdirSync(join(root, "src"), { recursive: true, encoding: "utf8" }).filter((f) => /\.tsx?$/.test(f) && !f.startsWith("gen"));
-const read = (file: string) => readFileSync(join(root, "src", file), "utf8");
+const contents = new Map(sources.map((file) => [file, readFileSync(join(root, "src", file), "utf8")]));
+const read = (file: string) => contents.get(file)!;
 const forms = (text: Text) => typeof text === "string" ? [text] : Object.values(text);
 
 test("Italian and English say the same things, easy Italian nothing of its own", () => {
@@ -42,9 +43,10 @@ test("Every word of ours has a use, and every key in the source has a word", () 
 
 test("The words of a part are said only where they have come along", () => {
   const withThem: Record<string, RegExp> = { blind: /^blind\//, refusals: /^(api|app)\./, passkeys: /^entering\/(passkeys|login)\./, inquiring: /^deciding\/inquiries\./, behind: /^(meeting\/(newcomer|agenda|postpone|around|behind|contribute|contributions|floor|kinds|minutes|pause|presence|talk)|deciding\/itemdecisions)\./, events: /^parts\/why\./, comparing: /^(auditing\/(compare|known|cite|map|received|sharetable)|entering\/kept)\./, findings: /^(auditing\/findings|parts\/(why|calculation))\./, auditing: /^(auditing\/|screens\/(audit|table3|territory))/, leading: /^(parts\/same|preparing\/twice|meeting\/(leading|leader|forms|proposed))\./, tasks: /^(preparing\/texts|meeting\/(awaited|questions|perceived|tasks|lasttime|ownproposals|owntasks|summary)|screens\/home)\./, documents: /^meeting\/documents\./, choosing: /^blind\/ballot\.|^choosing\//, past: /^(past\/|screens\/past)/, forgetting: /^(entering\/forgetting|screens\/me)\./, following: /^(following\/|screens\/following)/, charter: /^(deciding\/(proxies|posed|ownvote|taskafter|askedagain|cancelled|notcounted|claim|wizard|wizardpeople|decide|power|lead|secondcall|secondcallplan|posed|after|disputed?|rulenames|someone|hundred)|choosing\/(hands|begin|secretly))\./, entering: /^(entering\/(known|merged)|deciding\/twice)\.|^(meeting\/(wording|forwhom|inminutes|writing|companion)|auditing\/readers|entering\/(icon|news|code|leaving|seat|whom|left|tutoring|wayback|return|device|login)|screens\/(home|enter|me|initiative)|preparing\/(takeseat|invite|manage|create))/, preparing: /^(meeting\/ownproposals|preparing\/|auditing\/readers|screens\/(home|initiative))/ };
+  const quoted = new Map(sources.map((file) => [file, new Set(read(file).split('"'))]));
   for (const part of partsApart as string[]) {
     for (const key of Object.keys(wordsApart("it", part))) for (const file of sources) {
-      if (read(file).includes(`"${key}"`)) assert.match(file, withThem[part]!, `${key} of ${part}`);
+      if (quoted.get(file)!.has(key)) assert.match(file, withThem[part]!, `${key} of ${part}`);
     }
   }
 });
