@@ -4,32 +4,38 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { session } from "./room.mjs";
-import { inspect, inspectInEachLanguage, languages, listen, photograph, settled } from "./screens.mjs";
+import { inspect, inspectInEachLanguage, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, until, workspace } from "./tavolo.mjs";
 
 const audit = `/w/${workspace}/audit`;
-const names = { it: "Italiano", en: "English", "it-x-facile": "Italiano facile" };
-let tavolo, browser, evaluator;
+let tavolo, browser, evaluator, tab;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startEvaluated(), startBrowser()]);
-  evaluator = await reads();
+  evaluator = await evaluatorIn(browser, tavolo);
+  tab = await open(evaluator, tavolo.base, audit, "it");
 });
 after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
 
-// reads is the browser of an evaluator.
-const reads = () => evaluatorIn(browser, tavolo);
+// show turns the evaluator's tab, which all tests share, to a screen.
+async function show(path) {
+  await turn(tab, path);
+  return tab;
+}
 
 // tabTo presses Tab until what is wanted has the focus, which can be seen on all the way; a link is known by what is heard of it.
 async function tabTo(page, wanted) {
-  const focus = () => page.evaluate(() => { const e = document.activeElement; return e?.getAttribute("aria-label") ?? e?.labels?.[0]?.textContent ?? e?.textContent ?? ""; });
   for (let i = 0; i < 200; i++) {
     await page.keyboard.press("Tab");
-    assert.ok(await page.evaluate(() => { const s = getComputedStyle(document.activeElement); return s.outlineStyle !== "none" && parseFloat(s.outlineWidth) >= 2; }), `${await focus()}: the focus cannot be seen`);
-    if (wanted.test(await focus())) return;
+    const [name, visible] = await page.evaluate(() => {
+      const e = document.activeElement, s = getComputedStyle(e);
+      return [e.getAttribute("aria-label") ?? e.labels?.[0]?.textContent ?? e.textContent, s.outlineStyle !== "none" && parseFloat(s.outlineWidth) >= 2];
+    });
+    assert.ok(visible, `${name}: the focus cannot be seen`);
+    if (wanted.test(name)) return;
   }
   assert.fail(`no way to ${wanted}`);
 }
@@ -40,34 +46,30 @@ test("Somebody at the table reports a decision that is missing, and it is counte
   const page = await open(context, tavolo.base, `/w/${workspace}/i/${initiative}`, "it"), complaints = listen(page);
   await settled(page);
   await page.getByRole("button", { name: "Segnala una decisione" }).click();
-  await page.getByRole("button", { name: "Manda" }).click();
-  await page.getByRole("link", { name: "Manca che cosa è stato deciso." }).waitFor();
-  for (const language of languages) {
-    await page.getByRole("button", { name: names[language], exact: true }).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await settled(page);
-    await inspect(page, language, (text) => t.diagnostic(`form: ${text}`));
-  }
-  await page.getByRole("button", { name: names.it, exact: true }).click();
   await page.getByLabel("Che cosa è stato deciso?").fill("Da giugno il giardino chiude alle sei.");
   await page.getByRole("button", { name: "Manda" }).click();
   await page.locator(".lines .text", { hasText: "Da giugno il giardino chiude alle sei." }).waitFor();
+  // One inspection covers the report, the form and its error.
+  await page.getByRole("button", { name: "Segnala una decisione" }).click();
+  await page.getByRole("button", { name: "Manda" }).click();
+  await page.getByRole("link", { name: "Manca che cosa è stato deciso." }).waitFor();
+  await page.evaluate(() => document.querySelectorAll("main details").forEach((d) => { d.open = true; }));
+  await inspectInEachLanguage(page, (text) => t.diagnostic(text));
   assert.deepEqual(complaints, []);
   await context.close();
 
-  const reader = await open(evaluator, tavolo.base, `${audit}/findings`, "it");
-  await settled(reader);
+  const reader = await show(`${audit}/findings`);
   await reader.getByRole("heading", { name: "Decisioni che qui mancano" }).waitFor();
   const section = reader.locator("#finding-unlogged_decision").locator("xpath=..");
   await becomes(() => section.locator("li").count(), 1);
   await section.getByRole("link").click();
   await reader.getByText("Da giugno il giardino chiude alle sei.").waitFor();
   await becomes(() => reader.getByRole("button", { name: "Segnala una decisione" }).count(), 0, "who only reads reports nothing");
-  await reader.close();
 });
 
-test("Findings begin with a table that leads to each kind, and show five of a kind", async () => {
-  const page = await open(evaluator, tavolo.base, audit, "it"), times = (code, n) => Array.from({ length: n }, () => ({ code, initiative }));
+test("Findings begin with a table that leads to each kind, and show five of a kind", async (t) => {
+  const page = await show(audit), times = (code, n) => Array.from({ length: n }, () => ({ code, initiative }));
+  t.after(() => page.unrouteAll({ behavior: "wait" }));
   await page.route("**/tavolo.api.v1.EvidenceService/ListFindings", async (route) => {
     const answer = await route.fetch();
     await route.fulfill({ response: answer, json: { findings: [...times("vote_repeated", 7), ...times("vote_cancelled", 5)] } });
@@ -77,11 +79,10 @@ test("Findings begin with a table that leads to each kind, and show five of a ki
   await becomes(() => rows.count(), 2);
   assert.match(await rows.first().textContent(), /Voti ripetuti.*7$/);
   await rows.first().getByRole("link").click();
-  assert.equal(await page.evaluate(() => document.activeElement.id), "finding-vote_repeated");
+  await becomes(() => page.evaluate(() => document.activeElement.id), "finding-vote_repeated");
   assert.deepEqual([await items.count(), await items.filter({ visible: true }).count()], [7, 5]);
   await page.getByText("Mostra gli altri 2").click();
   await becomes(() => items.filter({ visible: true }).count(), 7);
-  await page.close();
 });
 
 test("Whoever runs the department invites an evaluator, who reads roles and figures and nobody's name, words or vote", async (t) => {
@@ -94,6 +95,7 @@ test("Whoever runs the department invites an evaluator, who reads roles and figu
   await settled(desk);
   await inspect(desk, "it", (text) => t.diagnostic(`invitation: ${text}`));
   await photograph(desk, "evaluator invited");
+  await runs.close();
 
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce" });
   const page = await context.newPage();
@@ -102,10 +104,9 @@ test("Whoever runs the department invites an evaluator, who reads roles and figu
   await page.getByLabel("Il tuo nome qui").fill("Vera");
   await page.getByRole("button", { name: "Entra" }).click();
   await page.waitForURL((url) => url.pathname === "/");
+  await page.getByRole("heading", { level: 1, name: "Ciao Vera" }).waitFor();
   for (const [name, path] of Object.entries({ group: `/w/${workspace}/i/${initiative}`, meeting: `/w/${workspace}/s/${session}`, decision: `/w/${workspace}/d/${initiative}:2026-03-05:apertura`, plain: `/w/${workspace}/d/${initiative}:2026-03-05:apertura/page` })) {
-    await page.goto(tavolo.base + path);
-    await page.locator("h1").waitFor();
-    await page.waitForFunction(() => document.querySelector(".loading") === null);
+    await (name === "plain" ? page.goto(tavolo.base + path) : turn(page, path));
     if (name !== "meeting") await page.getByText(/persona \d/).first().waitFor();
     const text = await page.locator("main").innerText();
     for (const who of ["Ada", "Bruno", "Dario", "Elena"]) assert.doesNotMatch(text, new RegExp(`\\b${who}\\b`), `${name}: ${who}`);
@@ -113,12 +114,11 @@ test("Whoever runs the department invites an evaluator, who reads roles and figu
   }
   await page.goto(`${tavolo.base}/w/${workspace}/s/${session}/minutes`);
   await page.getByText("resta al gruppo").waitFor();
-  await Promise.all([runs.close(), context.close()]);
+  await context.close();
 });
 
 test("By keyboard alone an evaluator gets from the figure to the events that prove it, in three steps", async () => {
-  const page = await open(evaluator, tavolo.base, audit, "it");
-  await settled(page);
+  const page = await show(audit);
   await page.getByRole("link", { name: /Guarda quali: Decisionale/ }).waitFor(); // the example has decisive decisions
   await tabTo(page, /^Guarda le decisioni$/);
   await page.keyboard.press("Enter"); // one
@@ -135,11 +135,10 @@ test("By keyboard alone an evaluator gets from the figure to the events that pro
   await page.getByRole("heading", { level: 1, name: question }).waitFor();
   await page.goBack();
   await page.getByText(/Ci sono \d+ decisioni/).waitFor();
-  await page.close();
 });
 
 test("By keyboard alone an evaluator gets from the nation's figure to the events that prove it, by its departments and by its decisions", async () => {
-  const page = await open(evaluator, tavolo.base, "/territory", "it");
+  const page = await show("/territory");
   const proof = async () => {
     await tabTo(page, /\. Apri la prova$/);
     await page.keyboard.press("Enter");
@@ -151,25 +150,21 @@ test("By keyboard alone an evaluator gets from the nation's figure to the events
     await page.getByRole("heading", { name: heading, exact: true }).waitFor();
     await settled(page);
   };
-  await settled(page);
   await follow(/^1\. Guarda quali: .+, Dipartimenti$/, "Dipartimenti");
   await page.getByText("C'è 1 dipartimento.").waitFor();
   await follow(/Guarda quali: DSM Esempio, Decisionale$/, "Decisioni");
   assert.equal(new URL(page.url()).pathname, `${audit}/ledger`);
   await proof();
-  await page.goto(`${tavolo.base}/territory`);
-  await settled(page);
+  await show("/territory");
   await follow(/Guarda quali: Decisionale, Decisioni$/, "Decisioni");
   await page.getByText("DSM Esempio. ").first().waitFor(); // which department each is of
   await proof();
-  await page.close();
 });
 
 test("Every number of a department and of a territory leads to as many decisions or departments", async () => {
-  const page = await open(evaluator, tavolo.base, "/territory", "it"), seen = new Map();
+  const page = tab, seen = new Map();
   for (const path of ["/territory", "/territory/region/08", "/territory?who=users:broad", audit, `${audit}?initiative=${initiative}`]) {
-    await page.goto(tavolo.base + path);
-    await settled(page);
+    await show(path);
     await page.evaluate(() => document.querySelectorAll("main details").forEach((d) => { d.open = true; }));
     for (const [href, n] of await page.locator("td a[aria-label]").evaluateAll((links) => links.map((a) => [a.getAttribute("href"), a.textContent]))) seen.set(href, n);
     const zeros = await page.locator("td div").evaluateAll((cells) => cells.filter((c) => /^[1-9]\d*$/.test(c.textContent) && !c.querySelector("a")).map((c) => c.textContent));
@@ -183,14 +178,12 @@ test("Every number of a department and of a territory leads to as many decisions
       page.waitForResponse((r) => r.url().includes("/tavolo.api.v1.")),
       page.evaluate((to) => { history.pushState(null, "", to); dispatchEvent(new PopStateEvent("popstate")); }, href),
     ]);
-    await becomes(() => page.locator("#ledger, #each").locator("xpath=..").getByRole("status").first().textContent({ timeout: 15_000 }), new RegExp(`^(Ci sono|C'è) ${n} (decision|dipartiment)`), href);
+    await becomes(() => page.locator("#ledger, #each").locator("xpath=..").getByRole("status").first().textContent(), new RegExp(`^(Ci sono|C'è) ${n} (decision|dipartiment)`), href);
   }
-  await page.close();
 });
 
 test("The scope is chosen by keyboard, stands in the address and holds on every page", async () => {
-  const page = await open(evaluator, tavolo.base, audit, "it");
-  await settled(page);
+  const page = await show(audit);
   await tabTo(page, /^Filtri$/);
   await page.keyboard.press("Enter");
   await tabTo(page, /^Che cosa si decide$/);
@@ -220,11 +213,10 @@ test("The scope is chosen by keyboard, stands in the address and holds on every 
   await page.getByText(/Ci sono \d+ decisioni/).waitFor();
   await page.getByRole("link", { name: "Togli i filtri" }).click();
   await page.waitForURL((url) => url.search === "");
-  await page.close();
 });
 
 test("A partition that whoever runs Tavolo added is chosen like those of the survey, and its areas have pages", async () => {
-  const page = await open(evaluator, tavolo.base, "/territory", "it");
+  const page = await show("/territory");
   await page.getByRole("radio", { name: "In 2 aree (two)" }).check();
   await page.getByText("two/3").waitFor();
   await page.getByRole("link", { name: "Alpi e Po", exact: true }).click();
@@ -232,12 +224,10 @@ test("A partition that whoever runs Tavolo added is chosen like those of the sur
   assert.match(page.url(), /\/territory\/two\/alps/);
   await page.reload();
   await page.getByRole("heading", { level: 1, name: "Alpi e Po" }).waitFor();
-  await page.close();
 });
 
 test("A count leads to the decisions that it counts, and the address keeps what is chosen", async () => {
-  const page = await open(evaluator, tavolo.base, audit, "it");
-  await settled(page);
+  const page = await show(audit);
   const link = page.locator("#figure").locator("xpath=..").getByRole("link", { name: /Guarda quali: Decisionale/ }), n = Number(await link.textContent());
   await link.click();
   await page.waitForURL(/role=decisive/);
@@ -259,12 +249,10 @@ test("A count leads to the decisions that it counts, and the address keeps what 
   await page.goBack();
   await page.waitForURL((url) => !url.search.includes("from="));
   await page.locator("tbody tr:not(.behind)").first().waitFor();
-  await page.close();
 });
 
 test("From the nation down to the proof, one link after the other, and Table 3 of the same departments", async () => {
-  const page = await open(evaluator, tavolo.base, "/", "it");
-  await settled(page);
+  const page = await show("/");
   const at = (name) => page.getByRole("heading", { level: 1, name }).waitFor();
   const down = async (section, name) => { await page.locator(`#${section}`).locator("xpath=..").getByRole("row").getByRole("link", { name }).first().click(); await settled(page); };
   await page.getByRole("link", { name: "Il ruolo nelle regioni e in Italia" }).click();
@@ -274,29 +262,20 @@ test("From the nation down to the proof, one link after the other, and Table 3 o
   await at("Nord");
   await down("regions", "Emilia-Romagna");
   await at("Emilia-Romagna");
-  assert.deepEqual(await page.locator(".crumbs a").allTextContents(), ["Inizio", "Italia", "Nord"]);
+  await becomes(async () => (await page.locator(".crumbs a").allTextContents()).join(), "Inizio,Italia,Nord");
   const n = Number((await page.locator("#each").locator("xpath=..").locator("tbody tr td").first().locator("div").textContent()).trim());
   assert.ok(n > 3, `${n} decisions`);
   await page.getByRole("link", { name: "La tavola 3 dell'indagine" }).click();
   await page.getByText("Dipartimenti di: Emilia-Romagna. Sono 1.").waitFor();
   await settled(page);
   const asked = page.locator("#item-role").locator("xpath=.."), role = asked.locator("table").first().locator("tbody tr");
-  assert.ok(await role.count() >= 4);
+  await role.nth(3).waitFor();
   assert.equal(await role.locator("th .role-name").count(), await role.count(), "each role has its sign");
   await page.getByText("nessuna indagine ha fatto queste domande").waitFor();
   assert.equal(await page.locator("td", { hasText: "Il registro non lo dice" }).count(), 0, "a sentence says it once");
   // How many departments a region has is not known, so the number of the whole country must not stand in for it.
   await page.getByText("Quanti ce ne sono in questa parte del Paese qui non è noto").waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /su 135/);
-  const country = await open(evaluator, tavolo.base, "/table3", "it");
-  await country.getByText("Qui mancano 134 dipartimenti su 135.").waitFor();
-  const all = country.locator("#item-role").locator("xpath=.."), shares = await all.locator("table").first().locator("tbody tr").allTextContents();
-  await all.locator("summary", { hasText: "Gli intervalli" }).click();
-  const least = await all.locator("details tbody tr").locator("td:last-child div").allTextContents();
-  const [one, no] = ["1 su 1 (100,0%)", "0 su 1 (0,0%)"].map((share) => least[shares.findIndex((text) => text.includes(share))]);
-  assert.match(one, /da 1 a 135 su 135 \(0,7\u2060–\u2060100,0%\)$/);
-  assert.match(no, /da 0 a 134 su 135 \(0,0\u2060–\u206099,3%\)$/);
-  await country.close();
   for (const item of ["role", "tools", "engages", "areas", "extent"]) { // what a table is called is read once, and heard of the table too
     const heading = page.locator(`#item-${item}`), table = page.getByRole("table", { name: await heading.innerText(), exact: true });
     assert.ok(await table.locator("caption").evaluate((e) => e.getBoundingClientRect().height <= 1), `the caption of ${item} repeats the heading`);
@@ -320,12 +299,21 @@ test("From the nation down to the proof, one link after the other, and Table 3 o
   await page.locator(".answer code").first().waitFor();
   await page.getByRole("link", { name: "Mostra tutte le decisioni" }).click();
   await until("the decisions of all meetings", async () => await page.locator("tbody tr:not(.behind)").count() > decisions);
-  await page.close();
+});
+
+test("Table 3 of the country gives intervals for the departments that are missing", async () => {
+  const country = await show("/table3");
+  await country.getByText("Qui mancano 134 dipartimenti su 135.").waitFor();
+  const all = country.locator("#item-role").locator("xpath=.."), shares = await all.locator("table").first().locator("tbody tr").allTextContents();
+  await all.locator("summary", { hasText: "Gli intervalli" }).click();
+  const least = await all.locator("details tbody tr").locator("td:last-child div").allTextContents();
+  const [one, no] = ["1 su 1 (100,0%)", "0 su 1 (0,0%)"].map((share) => least[shares.findIndex((text) => text.includes(share))]);
+  assert.match(one, /da 1 a 135 su 135 \(0,7\u2060–\u2060100,0%\)$/);
+  assert.match(no, /da 0 a 134 su 135 \(0,0\u2060–\u206099,3%\)$/);
 });
 
 test("Figures over time stand beside a table with the same numbers, and say where they come from", async () => {
-  const page = await open(evaluator, tavolo.base, `${audit}/strength`, "it");
-  await settled(page);
+  const page = await show(`${audit}/strength`);
   const section = page.locator("#trends").locator("xpath=.."), turns = section.getByRole("table", { name: "Interventi" });
   await turns.waitFor();
   const picture = turns.locator("xpath=../*[name()='svg']");
@@ -334,33 +322,20 @@ test("Figures over time stand beside a table with the same numbers, and say wher
   assert.equal(Number(await picture.locator("circle").first().getAttribute("cy")), 110 - share);
   assert.equal(await section.getByRole("table", { name: "Quando gli operatori volevano il contrario" }).locator("td div", { hasText: "%" }).count(), 0, "no share below five divergent decisions");
   assert.equal(await page.locator("cite a", { hasText: "Penrose 1946" }).first().getAttribute("href"), "https://doi.org/10.2307/2981392");
-  await page.close();
 });
 
 test("Items that users proposed and that were refused are named, each with its reason", async () => {
   const item = `${initiative}:panchine`, { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
   await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: "Le panchine" }, proposedBy: participants.find((p) => p.constituency === "user").participant });
   await tavolo.call("ItemService/RefuseItem", { workspace, item, reason: { clear: "Se ne occupa il Comune." } });
-  const page = await open(evaluator, tavolo.base, `${audit}/strength`, "it"), row = page.getByRole("row", { name: /^Punti rifiutati/ });
-  await settled(page);
+  const page = await show(`${audit}/strength`), row = page.getByRole("row", { name: /^Punti rifiutati/ });
   await row.getByText("Guarda quali").click();
   await row.getByText("Se ne occupa il Comune.").waitFor();
   assert.equal(await row.getByRole("link", { name: "Le panchine", exact: true }).getAttribute("href"), `/w/${workspace}/i/${initiative}`);
-  await page.close();
-});
-
-test("The page of a group with a report of a missing decision can be read by everybody", async (t) => {
-  const page = await open(evaluator, tavolo.base, `/w/${workspace}/i/${initiative}`, "it"), complaints = listen(page);
-  await settled(page);
-  await page.evaluate(() => document.querySelectorAll("main details").forEach((d) => { d.open = true; }));
-  await inspectInEachLanguage(page, (text) => t.diagnostic(text));
-  assert.deepEqual(complaints, []);
-  await page.close();
 });
 
 test("The files come down, for who may read the department and for nobody else", async () => {
-  const page = await open(evaluator, tavolo.base, audit, "it");
-  await settled(page);
+  const page = await show(audit);
   for (const [name, begins] of Object.entries({ "Excel (.xlsx)": "PK", "CSV per i programmi": "workspace,", "SPSS (.sav)": "$FL2", "Tutti i dati": "PK", "Popolo": "{" })) {
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name }).click()]);
     const stream = await download.createReadStream();
@@ -374,5 +349,4 @@ test("The files come down, for who may read the department and for nobody else",
   const answer = await stranger.request.get(`${tavolo.base}/v1/workspaces/${workspace}/export/roles.csv`);
   assert.equal(answer.status(), 403);
   await stranger.close();
-  await page.close();
 });
