@@ -1,11 +1,12 @@
 // From the first link to a prepared meeting, with several people in several browsers: coming in by link and by code, consents refused, a shared tablet,
-// a device signed out, an agenda put in order by keyboard and by hand. Every screen on the way is looked at in every language.
+// a device signed out, an agenda put in order by keyboard and by hand. Every screen on the way is looked at in every language, once, with its forms open.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspect, languages, listen, photograph, settled } from "./screens.mjs";
+import { inspectInEachLanguage, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
 let tavolo, browser, lead, invitation, at;
+let leadPage, adaPage; // they stay open from one test to the next
 const complaints = [];
 
 before(async () => {
@@ -23,17 +24,9 @@ const person = async (options = {}) => {
 };
 
 // inEveryLanguage looks at a screen as it stands, and leaves it in Italian.
-const names = { it: "Italiano", en: "English", "it-x-facile": "Italiano facile" };
 async function inEveryLanguage(t, page, name) {
-  for (const language of languages) {
-    await page.getByRole("button", { name: names[language], exact: true }).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await settled(page);
-    await t.test(`${name} (${language})`, () => inspect(page, language, (text) => t.diagnostic(`${name}: ${text}`)));
-  }
-  await page.getByRole("button", { name: names.it, exact: true }).click();
-  await page.waitForFunction(() => document.documentElement.lang === "it");
-  await page.setViewportSize({ width: 1280, height: 900 });
+  await settled(page);
+  await t.test(name, () => inspectInEachLanguage(page, (text) => t.diagnostic(`${name}: ${text}`)));
   await photograph(page, name);
   await page.setViewportSize({ width: 1280, height: 900 });
 }
@@ -54,7 +47,6 @@ test("Nobody is here yet: the first screen says what this is, and the way in for
   await until("the focus to be on what is wrong", () => page.evaluate(() => document.activeElement?.classList.contains("problem")));
   await becomes(() => page.getByLabel("Codice di sei caratteri").getAttribute("aria-invalid"), "true");
   await becomes(() => page.getByLabel("Codice di sei caratteri").inputValue(), "K7M", "what was typed stays");
-  await inEveryLanguage(t, page, "enter-code");
   await page.getByLabel("Codice di sei caratteri").fill("k7m 2qx");
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.getByRole("alert").getByText("Non c'è un invito con questo link o codice.").waitFor();
@@ -67,12 +59,16 @@ test("Nobody is here yet: the first screen says what this is, and the way in for
   await page.goto(`${tavolo.base}/w/none/s/none:none`); // who may not see it is led to the way in
   await page.getByText("Per vedere quella pagina serve un invito.").waitFor();
   assert.match(page.url(), /\/enter\?back=/);
+  await page.getByLabel("Codice di sei caratteri").fill("k7m");
+  await page.getByRole("button", { name: "Avanti" }).click();
+  await page.locator(".problem").first().waitFor();
+  await inEveryLanguage(t, page, "enter-code");
   await context.close();
 });
 
 test("By the first link: a name, a workspace, an initiative, a seat, a session", async (t) => {
   lead = await person();
-  const page = await open(lead, tavolo.base, tavolo.link.slice(tavolo.base.length), "it");
+  const page = leadPage = await open(lead, tavolo.base, tavolo.link.slice(tavolo.base.length), "it");
   await page.getByText("Sei la prima persona.").waitFor();
   assert.equal(new URL(page.url()).hash, "", "the secret is out of the address");
   await inEveryLanguage(t, page, "enter-first");
@@ -104,7 +100,6 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
   await page.getByLabel("Titolo", { exact: true }).fill("Orari del Centro diurno");
   await choose(page, "Di che cosa si tratta?", "Altra area");
   await choose(page, "A che punto siete?", "Si pensa come farlo");
-  await inEveryLanguage(t, page, "home-new-initiative");
   await page.getByRole("button", { name: "Crea l'iniziativa" }).click();
 
   await page.getByRole("heading", { level: 1, name: "Orari del Centro diurno" }).waitFor();
@@ -124,21 +119,18 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
   await page.getByRole("heading", { level: 1, name: "Primo incontro" }).waitFor();
   at = new URL(page.url()).pathname;
   await page.getByText("5 marzo 2099 alle ore 17:30").first().waitFor();
-  await page.close();
 });
 
 test("An invitation: link, code and a sheet for the wall", async (t) => {
-  const page = await open(lead, tavolo.base, at.replace(/\/s\/([^:]+):.*/, "/i/$1"), "it");
-  await settled(page);
-  await inEveryLanguage(t, page, "initiative");
+  const page = leadPage;
+  await turn(page, at.replace(/\/s\/([^:]+):.*/, "/i/$1"));
   await page.getByRole("button", { name: "Invita", exact: true }).click();
   await page.getByLabel("A che cosa inviti").selectOption({ label: "Primo incontro" });
-  await inEveryLanguage(t, page, "invite");
   await page.getByRole("button", { name: "Crea l'invito" }).click();
   const link = page.getByLabel("Link da mandare");
   await link.waitFor();
   await until("the focus to be on the sheet", () => page.evaluate(() => document.activeElement?.textContent.startsWith("Entra: ")));
-  assert.ok(await page.locator("img.qr").evaluate((i) => i.complete && i.naturalWidth > 0), "the square is drawn");
+  await becomes(() => page.locator("img.qr").evaluate((i) => i.complete && i.naturalWidth > 0), true, "the square is drawn");
   invitation = { link: await link.inputValue(), code: (await page.locator(".big-code").innerText()).replace(/\s/g, "") };
   assert.match(invitation.code, /^[2-9A-Z]{6}$/);
   await inEveryLanguage(t, page, "poster");
@@ -147,7 +139,6 @@ test("An invitation: link, code and a sheet for the wall", async (t) => {
   assert.ok(!await page.getByRole("heading", { name: "Partecipanti" }).isVisible(), "only the sheet is printed");
   await photograph(page, "poster-print");
   await page.emulateMedia({ media: "screen" });
-  await page.close();
 });
 
 // enters fills in the way in.
@@ -160,7 +151,7 @@ let ada, bruno;
 
 test("One comes in by the code, another by the link, with a name and nothing else", async (t) => {
   ada = await person();
-  const page = await open(ada, tavolo.base, "/", "it");
+  const page = adaPage = await open(ada, tavolo.base, "/", "it");
   await page.getByLabel("Codice di sei caratteri").fill(` ${invitation.code.slice(0, 3).toLowerCase()} ${invitation.code.slice(3)}`);
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.getByText("Salute mentale di Vallechiara").waitFor();
@@ -179,39 +170,34 @@ test("One comes in by the code, another by the link, with a name and nothing els
   await phone.getByRole("heading", { level: 1, name: "Bruno" }).waitFor();
   await phone.getByRole("button", { name: "Che cosa permetti" }).click();
   const chosen = (group) => phone.getByRole("group", { name: group }).locator("input:checked").getAttribute("value");
+  await phone.getByRole("group", { name: "I dati per la ricerca" }).waitFor();
   assert.equal(await phone.locator("input[type=radio]:checked[value=no], input[type=radio]:checked[value=yes]").count(), 0, "nothing is answered that was not asked");
   await choose(phone, "I dati per la ricerca", "Sì, va bene");
   await phone.getByRole("button", { name: "Salva" }).click();
   await said(phone, "Salvato.");
   await phone.reload();
   await phone.getByRole("button", { name: "Che cosa permetti" }).click();
-  assert.equal(await chosen("I dati per la ricerca"), "yes");
-  await phone.getByRole("button", { name: "Per chi sei qui" }).click();
-  await phone.getByLabel("Sono un familiare").check();
-  await phone.getByLabel("Lavoro nei servizi").check();
-  await inEveryLanguage(t, phone, "me");
-  await page.close();
+  await becomes(() => chosen("I dati per la ricerca"), "yes");
+  await phone.close();
 });
 
 test("Items are proposed, judged with a reason, and put in order by keyboard and by hand", async (t) => {
-  const one = await open(ada, tavolo.base, at, "it");
-  for (const [title, minutes] of [["La porta sul retro", "20"], ["Il pranzo", "30"], ["Una gita a giugno", "15"]]) {
+  const one = adaPage;
+  const propose = async (title, minutes) => {
     await one.getByLabel("Di che cosa vuoi parlare?").fill(title);
     await one.getByLabel("Minuti che servono").fill(minutes);
     await one.getByRole("button", { name: "Proponi", exact: true }).click();
     await said(one, `Proposto: ${title}`);
     await becomes(() => one.getByLabel("Di che cosa vuoi parlare?").inputValue(), "");
-  }
+  };
+  for (const [title, minutes] of [["La porta sul retro", "20"], ["Il pranzo", "30"], ["Una gita a giugno", "15"]]) await propose(title, minutes);
   await becomes(() => one.getByRole("button", { name: /^Accogli/ }).count(), 0, "who takes part does not judge");
-  await settled(one);
   await inEveryLanguage(t, one, "prepare-participant");
 
-  const page = await open(lead, tavolo.base, at, "it");
+  const page = leadPage;
+  await turn(page, at);
   await page.getByRole("button", { name: "Non accogliere: Una gita a giugno" }).click();
-  await page.getByRole("button", { name: "Non accogliere", exact: true }).last().click();
-  await page.getByText("Manca il motivo.").first().waitFor();
   await page.getByRole("textbox", { name: "Motivo" }).fill("Ne parla già il gruppo gite.");
-  await inEveryLanguage(t, page, "prepare-refusing");
   await page.getByRole("button", { name: "Non accogliere", exact: true }).last().click();
   await said(page, "Non accolto: Una gita a giugno");
   for (const title of ["La porta sul retro", "Il pranzo"]) {
@@ -256,9 +242,13 @@ test("Items are proposed, judged with a reason, and put in order by keyboard and
   await one.getByLabel("Link del documento").fill("https://example.org/pianta.pdf");
   await one.getByRole("button", { name: "Aggiungi", exact: true }).click();
   await page.getByRole("link", { name: "Pianta del piano terra" }).waitFor();
-  await settled(page);
+
+  await propose("Le sedie", "5");
+  await page.getByRole("button", { name: "Non accogliere: Le sedie" }).click();
+  await page.getByRole("button", { name: "Non accogliere", exact: true }).last().click();
+  await page.getByText("Manca il motivo.").first().waitFor();
   await inEveryLanguage(t, page, "prepare");
-  await Promise.all([page.close(), one.close()]);
+  await Promise.all([turn(page, "/me"), turn(one, "/me")]); // no page follows the session any more
 });
 
 test("Two people share a tablet, and each sees their own page", async (t) => {
@@ -295,12 +285,17 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await page.getByRole("link", { name: "Carla: la tua pagina" }).waitFor();
   await stale.evaluate(() => dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true })));
   await stale.getByRole("heading", { level: 1, name: "Carla" }).waitFor();
+  await stale.getByRole("button", { name: "Per chi sei qui" }).click();
+  await stale.getByLabel("Sono un familiare").check();
+  await stale.getByLabel("Lavoro nei servizi").check();
+  await stale.getByRole("button", { name: "Che cosa succede, se lo chiedo" }).click();
+  await stale.getByLabel("Ho capito").waitFor();
+  await stale.getByRole("button", { name: "Passa a…" }).waitFor();
+  await inEveryLanguage(t, stale, "me-shared");
   await stale.close();
   await page.getByRole("button", { name: "Passa a…" }).click();
   await page.getByRole("button", { name: "Dario", exact: true }).click();
   await page.getByRole("link", { name: "Dario: la tua pagina" }).waitFor();
-  await page.getByRole("button", { name: "Passa a…" }).click();
-  await inEveryLanguage(t, page, "shared");
   await page.getByRole("button", { name: "Passa a…" }).click();
   await page.keyboard.press("Escape");
   await becomes(() => page.evaluate(() => document.activeElement?.textContent), "Passa a…");
@@ -316,32 +311,29 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await tablet.close();
 });
 
-test("Whoever asks to be forgotten reads what it means first, and stops it on another device", async (t) => {
-  const page = await open(ada, tavolo.base, "/me", "it"), yes = page.getByRole("button", { name: "Sì, dimenticatemi" });
+test("Whoever asks to be forgotten reads what it means first, and stops it on another device", async () => {
+  const page = adaPage, yes = page.getByRole("button", { name: "Sì, dimenticatemi" });
   const opens = page.getByRole("button", { name: "Che cosa succede, se lo chiedo" });
   await opens.click();
-  await inEveryLanguage(t, page, "forgetting");
   await yes.click();
   await page.getByText("Segna la casella, se lo vuoi davvero.").first().waitFor(); // one tap does nothing
   await page.getByLabel("Ho capito").check();
   await yes.click();
   await page.getByText("Tavolo ti dimentica il").waitFor();
-  const call = ([method, request]) => fetch(`/tavolo.api.v1.AccountService/${method}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request) }).then((r) => r.json());
-  const { link } = await page.evaluate(call, ["MakeWayBack", {}]), elsewhere = await person();
+  const { link } = await tavolo.callAs(ada, "AccountService/MakeWayBack", {}), elsewhere = await person();
+  await tavolo.callAs(elsewhere, "AccountService/ComeBack", { words: secretOf(link) });
   const other = await open(elsewhere, tavolo.base, "/", "it");
-  await other.evaluate(call, ["ComeBack", { words: secretOf(link) }]);
-  await other.reload();
   await other.getByText("Tavolo ti dimentica il").waitFor();
   await photograph(other, "forgetting-elsewhere");
   await other.getByRole("button", { name: "No, voglio restare" }).click();
   await said(other, "Resti. Non si cancella nulla.");
   await page.reload();
   await opens.waitFor();
-  await Promise.all([page.close(), elsewhere.close()]);
+  await elsewhere.close();
 });
 
-test("A device is signed out from its owner's page, and is led to the way in", async (t) => {
-  const page = await open(ada, tavolo.base, "/me", "it");
+test("A device is signed out from its owner's page, and is led to the way in", async () => {
+  const page = adaPage;
   await page.getByLabel("Il tuo nome qui").fill("Ada B.");
   await page.getByRole("button", { name: "Cambia nome" }).click();
   await page.getByRole("heading", { level: 1, name: "Ada B." }).waitFor();
@@ -349,12 +341,12 @@ test("A device is signed out from its owner's page, and is led to the way in", a
   await page.getByText("Qui non è entrato nessuno.").waitFor();
   await page.goto(`${tavolo.base}${at}`);
   await page.getByText("Per vedere quella pagina serve un invito.").waitFor();
-  await inEveryLanguage(t, page, "enter-back");
   await page.close();
 });
 
 test("Whoever runs it gives a grant, ends an invitation and opens the decisions; at home the next meeting stands first", async (t) => {
-  const page = await open(lead, tavolo.base, at.replace(/\/s\/([^:]+):.*/, "/i/$1"), "it");
+  const page = leadPage;
+  await turn(page, at.replace(/\/s\/([^:]+):.*/, "/i/$1"));
   await page.getByRole("combobox", { name: "Bruno" }).selectOption("GRANT_FACILITATE");
   await page.getByRole("button", { name: "Salva per Bruno" }).click();
   await said(page, "Fatto per Bruno.");
@@ -363,15 +355,18 @@ test("Whoever runs it gives a grant, ends an invitation and opens the decisions;
   await page.getByRole("button", { name: "Fai dimenticare una persona" }).click();
   await page.getByRole("combobox", { name: "Chi", exact: true }).selectOption({ label: "Bruno" });
   await page.getByLabel("Perché", { exact: true }).fill("Lo ha chiesto con una lettera");
-  await settled(page);
-  await inEveryLanguage(t, page, "initiative-full");
+  await page.getByRole("button", { name: "Invita", exact: true }).click();
+  await page.getByLabel("A che cosa inviti").selectOption({ label: "Primo incontro" });
+  await inEveryLanguage(t, page, "initiative");
   await page.getByRole("button", { name: "Fai dimenticare", exact: true }).click();
   await said(page, "Succederà il");
   await page.getByRole("button", { name: /^Ritira l'invito/ }).click();
   await page.getByText("Nessun invito, per ora.").waitFor();
-  await page.goto(tavolo.base);
+  await turn(page, "/");
   await page.getByRole("heading", { name: "Prossimo incontro" }).waitFor();
   await page.locator(".next").getByRole("link", { name: "Primo incontro" }).waitFor();
+  await page.getByRole("button", { name: "Nuova iniziativa in Salute mentale di Vallechiara" }).click();
+  await page.getByRole("group", { name: "A che punto siete?" }).waitFor();
   await inEveryLanguage(t, page, "home");
   const late = await person(), gone = await open(late, tavolo.base, `/enter#${secretOf(invitation.link)}`, "it");
   await gone.getByText("Questo invito non vale più").waitFor();
