@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { accessible, inspectInEachLanguage, photograph } from "./screens.mjs";
-import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { accessible, inspect, photograph, settled, turn } from "./screens.mjs";
+import { becomes, holds, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const phone = { width: 360, height: 740 },
   proposal =
@@ -31,24 +31,35 @@ const places = (page = ada) =>
     .locator(".dock button, .ways button")
     .evaluateAll((all) => all.map((e) => [e.getBoundingClientRect().x, e.getBoundingClientRect().y].map(Math.round)));
 
-// spoken checks accessibility and width of a page in every language at 320 px, and then restores the page. During a
-// meeting the language buttons are inside a fold.
+// unfolded runs `act` while the language buttons show. During a meeting they are inside two folds.
+async function unfolded(page, act) {
+  if ((await page.locator(".languages").count()) > 0) return act();
+  for (const id of ["#to-more", "#self"]) await page.dispatchEvent(id, "click");
+  await act();
+  await page.dispatchEvent("#self", "click");
+  await holds(page, () => !document.querySelector(".languages")); // only then the device remembers it as closed
+  await page.dispatchEvent("#to-more", "click");
+}
+
+async function choose(page, language) {
+  await page.dispatchEvent(`.languages [lang="${language}"]`, "click");
+  await holds(page, (l) => document.documentElement.lang === l, language);
+}
+
+// spoken checks accessibility and width of a page in every language at 320 px, and then restores the page.
 async function spoken(page, what) {
-  const size = page.viewportSize(),
-    folded = (await page.locator(".languages").count()) === 0,
-    fold = async (...ids) => {
-      if (folded) for (const id of ids) await page.locator(id).click();
-    };
-  await fold("#to-more", "#self");
+  const size = page.viewportSize();
   await page.setViewportSize({ width: 320, height: phone.height });
-  for (const language of ["en", "it-x-facile", "it"]) {
-    await page.locator(`.languages [lang="${language}"]`).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-    assert.equal(over, 0, `${what} scrolls sideways (${language})`);
-    await accessible(page, `${what} (${language})`);
-  }
-  await fold("#self", "#to-more");
+  await unfolded(page, async () => {
+    for (const language of ["en", "it-x-facile", "it"]) {
+      await choose(page, language);
+      const over = await page.evaluate(
+        () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
+      );
+      assert.equal(over, 0, `${what} scrolls sideways (${language})`);
+    }
+    await accessible(page, what);
+  });
   await photograph(page, what);
   await page.setViewportSize(size);
 }
@@ -131,13 +142,13 @@ test("A participant reports anonymously that they did not understand", async () 
 
 test("Notes of the facilitator stay in place when a turn ends", async () => {
   const { item, session, of } = group,
-    turn = { item, session, participant: of.bruno };
-  await call("ItemService/GiveFloor", turn);
+    floor = { item, session, participant: of.bruno };
+  await call("ItemService/GiveFloor", floor);
   await lead.getByRole("button", { name: "Scrivi le parole" }).click();
   const during = lead.getByLabel("Che cosa si sta dicendo");
   await during.fill("Il cancello resta aperto <fino alle dieci>.");
   const { y: was } = await during.boundingBox();
-  await call("ItemService/ReturnFloor", turn); // Bruno ends his turn himself
+  await call("ItemService/ReturnFloor", floor); // Bruno ends his turn himself
   await lead.getByText("Le parole che hai scritto per Bruno").waitFor();
   const after = lead.getByLabel("Le parole dette");
   await becomes(() => after.inputValue(), "Il cancello resta aperto <fino alle dieci>.");
@@ -147,8 +158,8 @@ test("Notes of the facilitator stay in place when a turn ends", async () => {
   await lead.setViewportSize(phone);
   await lead.locator(".speaker button[type=submit]").click();
   await after.waitFor({ state: "detached" });
-  const { items } = await call("SessionService/GetSession", { session });
-  assert.equal(items[0].contributions.at(-1).text, "Il cancello resta aperto <fino alle dieci>.");
+  const written = async () => (await call("SessionService/GetSession", { session })).items[0].contributions.at(-1).text;
+  await becomes(written, "Il cancello resta aperto <fino alle dieci>.");
 });
 
 test("A pause takes one tap and needs no reason", async () => {
@@ -339,9 +350,14 @@ test("The result replaces the text and names one's role", async () => {
 test("The room is accessible and readable in every language", async (t) => {
   for (const [who, page] of Object.entries({ ada, lead })) {
     await page.locator(".told .role-name, .came-out").first().waitFor();
-    await inspectInEachLanguage(page, (text) => t.diagnostic(`${who}: ${text}`));
+    for (const language of ["en", "it-x-facile", "it"]) {
+      await unfolded(page, () => choose(page, language));
+      await settled(page);
+      await inspect(page, language, (text) => t.diagnostic(`${who}: ${text}`));
+    }
     await photograph(page, `room-${who}`);
   }
+  await ada.close();
 });
 
 test("After an hour without a break the facilitator is reminded", async () => {
@@ -362,8 +378,9 @@ test("After an hour without a break the facilitator is reminded", async () => {
     file: Buffer.from(JSON.stringify(file)).toString("base64"),
   });
   const path = `/w/${workspace}/s/${initiative}:${session.id}`,
-    page = await open(group.contexts.giulia, tavolo.base, path, "it", []),
+    page = lead,
     due = page.getByText("È passata un'ora senza pausa.");
+  await turn(page, path);
   await page.setViewportSize({ width: 1280, height: 800 });
   await due.waitFor();
   await photograph(page, "break-due");

@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { accessible, photograph } from "./screens.mjs";
-import { becomes, enterAs, initiative, open, startBrowser, startTavolo, unfold, workspace } from "./tavolo.mjs";
+import { accessible, photograph, turn } from "./screens.mjs";
+import { becomes, enterAs, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group;
+const pages = {};
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
@@ -34,9 +35,21 @@ async function taps(page, what) {
 
 const press = (page, name) => page.getByRole("button", { name }).first().click();
 
-// lead opens the room as the facilitator first sees it.
+// show gives a person's page with the room or another screen, and with the named folds open. Each person keeps one page
+// for all tests.
+async function show(who, path = group.path, folds = []) {
+  if (!pages[who]) pages[who] = await group.at(who, "it", path, folds);
+  else {
+    await pages[who].evaluate((open) => localStorage.setItem("tavolo-open", JSON.stringify(open)), folds);
+    await pages[who].setViewportSize(phone);
+    await turn(pages[who], path);
+  }
+  return pages[who];
+}
+
+// lead shows the room as the facilitator first sees it.
 async function lead(size) {
-  const page = await open(group.contexts.giulia, tavolo.base, group.path, "it", []);
+  const page = await show("giulia");
   await page.setViewportSize(size);
   return page;
 }
@@ -90,7 +103,6 @@ test("accepting or postponing an agenda item takes one tap", async () => {
   assert.equal(onPhone, 1);
   await call("SessionService/SetAgenda", { session: group.session, items: [group.item] });
   await call("SessionService/SetCurrentItem", { session: group.session, item: group.item });
-  await page.close();
 });
 
 test("opening a vote with a quorum takes three taps", async () => {
@@ -116,7 +128,6 @@ test("opening a vote with a quorum takes three taps", async () => {
   const { charter } = (await meeting()).items[0].decisions[0];
   assert.equal(charter.rule.quorum.count, 5);
   assert.equal(charter.electorate.rule, "ELECTORATE_RULE_GROUP", "a quorum is a part of the group, not of who came");
-  await page.close();
 });
 
 test("handing over a shared tablet hides the last vote", async () => {
@@ -149,7 +160,7 @@ test("handing over a shared tablet hides the last vote", async () => {
 });
 
 test("the facilitator adds a person without a device in one step", async () => {
-  const page = await open(group.contexts.giulia, tavolo.base, group.path, "it"),
+  const page = await lead(phone),
     there = (await meeting()).seats.length;
   await page.locator("summary", { hasText: "Chi c'è" }).first().click();
   await press(page, "Segna chi c'è");
@@ -157,7 +168,6 @@ test("the facilitator adds a person without a device in one step", async () => {
   await page.getByRole("textbox", { name: "Una persona nuova, senza telefono" }).press("Enter");
   await page.getByText("Elvira è nella stanza.").waitFor();
   await becomes(async () => (await meeting()).seats.length, there + 1);
-  await page.close();
 });
 
 test("reporting a wrong vote takes two taps", async () => {
@@ -165,7 +175,7 @@ test("reporting a wrong vote takes two taps", async () => {
     ballots = ["ada", "bruno", "dario", "elena"].map((who) => ({ participant: group.of[who], choice: "CHOICE_FOR" }));
   await call("DecisionService/CastBallots", { decision, ballots });
   await call("DecisionService/CloseVoting", { decision });
-  const ada = await open(group.contexts.ada, tavolo.base, group.path, "it", []);
+  const ada = await show("ada");
   await ada.getByText("Hai votato: A favore.").waitFor();
   const wrong = ada.getByRole("button", { name: "Il mio voto è sbagliato" }),
     { y, height } = await wrong.boundingBox();
@@ -182,7 +192,7 @@ test("reporting a wrong vote takes two taps", async () => {
   });
   assert.equal(reported, 2);
   // A person who was present answers in the same part of the screen.
-  const bruno = await open(group.contexts.bruno, tavolo.base, group.path, "it", []);
+  const bruno = await show("bruno");
   const answered = await taps(bruno, async () => {
     await press(bruno, "Sì, Ada ha votato «Contro»");
     await ada.getByText("Hai votato: Contro.").waitFor();
@@ -197,13 +207,12 @@ test("reporting a wrong vote takes two taps", async () => {
   });
   assert.equal(opened, 1);
   await photograph(page, "task-after");
-  await Promise.all([ada, bruno, page].map((p) => p.close()));
 });
 
 test("tasks appear in the minutes and at the next meeting", async () => {
-  for (const who of ["ada", "bruno", "giulia"]) await unfold(group.contexts[who]);
-  const ada = await group.at("ada"),
-    giulia = await group.at("giulia");
+  const folds = ["more", "tasks"],
+    ada = await show("ada", group.path, folds),
+    giulia = await show("giulia", group.path, folds);
   await ada.getByRole("button", { name: "Aggiungi un impegno" }).click();
   await ada.getByLabel("Che cosa c'è da fare?").fill("Telefonare al Comune <per la sala>");
   await ada.getByLabel("Entro quando?").fill("2031-04-01");
@@ -218,10 +227,10 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await giulia.getByLabel("Chi lo fa?").selectOption({ label: "Bruno" });
   await giulia.getByRole("button", { name: "Salva" }).click();
   await photograph(giulia, "tasks-leader");
-  const bruno = await group.at("bruno");
+  const bruno = await show("bruno", group.path, folds);
   await bruno.getByRole("button", { name: "Non posso farlo" }).click();
   await ada.getByText("Serve qualcuno").waitFor();
-  assert.equal(await ada.getByRole("button", { name: "Lo faccio io" }).count(), 1);
+  await becomes(() => ada.getByRole("button", { name: "Lo faccio io" }).count(), 1);
   await photograph(ada, "tasks");
 
   // Only the person who has a task can complete it.
@@ -237,6 +246,8 @@ test("tasks appear in the minutes and at the next meeting", async () => {
     [workspace, initiative],
   );
   assert.ok(status >= 400 && status < 500, `ending another's task answered ${status}`);
+  await bruno.close();
+  await turn(giulia, "/enter"); // out of the room, her page renders nothing until the next meeting
 
   // Bruno has a task but does not attend the next meeting, which must still name him.
   await tavolo.call("InitiativeService/TakeTask", {
@@ -257,7 +268,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await decided.waitFor();
   await becomes(async () => (await decided.boundingBox())?.y > 0, true, "the summary is where the eyes are");
   assert.ok((await decided.boundingBox()).y < phone.height);
-  const over = await open(group.contexts.ada, tavolo.base, group.path, "it", []),
+  const over = await show("ada"),
     own = over.locator(".own-tasks").getByText("Telefonare al Comune <per la sala>");
   await own.waitFor();
   await photograph(over, "meeting-over");
@@ -279,18 +290,19 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await photograph(minutes, "minutes-first-page");
   await minutes.locator("summary", { hasText: "Tutto quello che è stato detto e votato" }).click();
   await minutes.getByRole("heading", { name: "Ordine del giorno" }).waitFor();
+  await minutes.close();
 
   const next = `${initiative}:2026-07-09`;
   await tavolo.call("SessionService/PrepareSession", { workspace, session: next, title: { clear: "Incontro dopo" } });
 
   // Between meetings the start page has her tasks, the date poll, and what became of decisions and of her proposals.
   await call("SessionService/AskDates", { session: next, startsAt: ["2099-08-01T15:00:00Z", "2099-08-02T15:00:00Z"] });
-  const home = await open(group.contexts.ada, tavolo.base, "/", "it", []),
+  const home = await show("ada", "/"),
     part = (name) => home.getByRole("region", { name, exact: true });
   await part("I tuoi impegni").getByText("entro il 1 aprile 2031").waitFor();
   await part("Prossimo incontro").getByRole("link", { name: "Quando puoi venire? Rispondi." }).waitFor();
   for (const name of ["Dall'ultimo incontro", "Le tue proposte"])
-    assert.match(await part(name).innerText(), /Il giardino\s+Approvata/);
+    await becomes(() => part(name).innerText(), /Il giardino\s+Approvata/);
   await accessible(home, "the start page between meetings");
   await photograph(home, "home-between");
   await home.setViewportSize(phone);
@@ -298,20 +310,21 @@ test("tasks appear in the minutes and at the next meeting", async () => {
     document.documentElement.style.fontSize = "200%";
   });
   assert.equal(await home.evaluate(() => document.documentElement.scrollWidth), phone.width, "text at 200 %");
-  await home.close();
+  await home.evaluate(() => {
+    document.documentElement.style.fontSize = "";
+  });
 
-  const then = await group.at("ada", "it", `/w/${workspace}/s/${next}`);
+  const then = await show("ada", `/w/${workspace}/s/${next}`, folds);
   await then.getByText("Telefonare al Comune <per la sala>").waitFor();
   await then.locator(".task", { hasText: "Aprire la sala" }).getByText("Bruno").waitFor();
 
   // The next meeting opens with the decisions and tasks of the last one, and an old invitation leads to it.
   await tavolo.call("SessionService/OpenSession", { workspace, session: next });
-  const begins = await open(group.contexts.giulia, tavolo.base, `/w/${workspace}/s/${next}`, "it", []),
+  const begins = await show("giulia", `/w/${workspace}/s/${next}`),
     last = begins.getByRole("region", { name: "Dall'ultimo incontro" });
   await last.getByRole("link", { name: "Il giardino" }).waitFor();
-  assert.match(await last.innerText(), /Il giardino.*Approvata.*Telefonare al Comune <per la sala>/s);
+  await becomes(() => last.innerText(), /Il giardino.*Approvata.*Telefonare al Comune <per la sala>/s);
   await photograph(begins, "last-time");
-  await begins.close();
   const late = await browser.newContext({ viewport: phone, reducedMotion: "reduce" }),
     door = await open(late, tavolo.base, `/enter#${invitation.secret}`, "it", []);
   await door.getByLabel("Il tuo nome qui").fill("Zoe");
@@ -323,6 +336,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await then.getByRole("button", { name: "Fatto", exact: true }).click();
   await then.getByText("Per ora nessuno ha preso impegni.").or(then.getByText("Portare le sedie")).first().waitFor();
   await becomes(() => then.getByRole("button", { name: "Non posso farlo" }).count(), 0, "what is done has no buttons");
+  await then.close();
 
   for (const end of ["docx", "odt"]) {
     const file = await group.contexts.ada.request.get(
@@ -340,7 +354,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
 });
 
 test("a facilitator plans several meetings at once", async () => {
-  const page = await open(group.contexts.giulia, tavolo.base, `/w/${workspace}/i/${initiative}`, "it", []);
+  const page = await show("giulia", `/w/${workspace}/i/${initiative}`);
   await page.getByRole("button", { name: "Nuovo incontro" }).click();
   await page.getByLabel("Titolo", { exact: true }).fill("Il gruppo del martedì");
   await page.getByLabel("Giorno", { exact: true }).fill("2099-03-10");
@@ -367,5 +381,4 @@ test("a facilitator plans several meetings at once", async () => {
     async () => (await call("SessionService/GetSession", { session })).items?.map((i) => i.title).join(),
     "La festa di primavera",
   );
-  await page.close();
 });
