@@ -4,15 +4,14 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
-import { inspect, languages, listen, photograph, settled } from "./screens.mjs";
+import { inspectInEachLanguage, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
-let tavolo, browser, server, answers = 400, got = [];
-const names = { it: "Italiano", en: "English", "it-x-facile": "Italiano facile" };
+let tavolo, browser, server, answers = { "/hook": 400, "/gone": 410 }, got = [];
 
 before(async () => {
   server = createServer((request, response) => {
-    request.resume().on("end", () => { got.push(request.headers["webhook-id"]); response.writeHead(answers).end(); });
+    request.resume().on("end", () => { got.push(request.headers["webhook-id"]); response.writeHead(answers[request.url]).end(); });
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   [tavolo, browser] = await Promise.all([startTavolo({ more: ["--webhook-receiver", `127.0.0.1:${server.address().port}`, "--webhooks-again-at-once"] }), startBrowser()]);
@@ -28,6 +27,15 @@ async function facilitator(options) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
   await signIn(context, tavolo, { name: "Giulia", grant: "GRANT_FACILITATE", constituency: "professional" });
   return context;
+}
+
+// look inspects a screen in each language, and leaves it in Italian and at its size.
+async function look(t, page, name) {
+  const size = page.viewportSize();
+  await settled(page);
+  await inspectInEachLanguage(page, (text) => t.diagnostic(`${name}: ${text}`));
+  await photograph(page, name);
+  await page.setViewportSize(size);
 }
 
 const feed = (token) => fetch(`${tavolo.base}/v1/feeds/entries?after=0&limit=500`, { headers: { Authorization: `Bearer ${token}` } });
@@ -46,27 +54,15 @@ test("A subscription from the form to its end", async (t) => {
   await page.getByRole("link", { name: "Scegli almeno un dipartimento o un'iniziativa." }).click();
   await page.keyboard.press("Space"); // the first place has the focus
   await form.getByLabel("Nome").fill("Associazione Arcobaleno");
-  for (const language of languages) {
-    await page.getByRole("button", { name: names[language], exact: true }).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await inspect(page, language, (text) => t.diagnostic(`form: ${text}`));
-    await photograph(page, `following-form-${language}`);
-  }
-  await page.getByRole("button", { name: names.it, exact: true }).click();
-  await page.setViewportSize({ width: 1280, height: 900 });
+  await look(t, page, "following-form");
   await form.getByRole("button", { name: "Crea l'iscrizione" }).click();
   await page.getByRole("heading", { name: "L'iscrizione è pronta" }).waitFor();
-  assert.equal(await page.evaluate(() => document.activeElement?.textContent), "L'iscrizione è pronta");
+  await becomes(() => page.evaluate(() => document.activeElement?.textContent), "L'iscrizione è pronta");
   const token = await page.getByLabel("Codice di accesso", { exact: true }).inputValue();
   await page.getByRole("button", { name: "Copia: Codice di accesso" }).click();
   await page.getByText("Copiato.").waitFor();
   assert.equal(await page.evaluate(() => navigator.clipboard.readText()), token);
-  for (const language of languages) {
-    await page.getByRole("button", { name: names[language], exact: true }).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await inspect(page, language, (text) => t.diagnostic(`token: ${text}`));
-  }
-  await page.getByRole("button", { name: names.it, exact: true }).click();
+  await look(t, page, "following-token");
   await page.getByRole("button", { name: "L'ho messo al sicuro" }).click();
   await until("the focus to be back", () => page.evaluate(() => document.activeElement?.id === "new-subscription"));
   const block = page.getByRole("article").filter({ has: page.getByRole("heading", { name: /^Associazione Arcobaleno/ }) });
@@ -89,49 +85,33 @@ test("A subscription from the form to its end", async (t) => {
   assert.match(await block.getByLabel("Segreto delle firme", { exact: true }).inputValue(), /^whsec_/);
   assert.match(await block.getByLabel("Chiave pubblica delle firme", { exact: true }).inputValue(), /^whpk_/);
   await block.getByRole("button", { name: "L'ho messo al sicuro" }).click();
-  assert.equal(await page.locator("input[readonly]").count(), 0, "the secret is gone");
+  await becomes(() => page.locator("input[readonly]").count(), 0, "the secret is gone");
   await until("the focus to be back", () => page.evaluate(() => document.activeElement?.id.startsWith("webhook-")));
   await block.getByRole("button", { name: /^Prova l'indirizzo/ }).click();
   await page.getByText(/^La prova non è arrivata\. Risposta: 400\. L'indirizzo rifiuta i messaggi/).waitFor();
   const dead = () => tavolo.call("FeedService/ListSubscriptions", {}).then((r) => r.subscriptions[0].webhooks[0].deadLetters ?? 0);
   await until("all entries to be put aside", async () => await dead() >= entries.length, 60_000);
-  await page.reload();
-  await settled(page);
-  await block.getByRole("button", { name: /notizie messe da parte/ }).click();
-  await block.getByRole("table", { name: "Notizie che l'indirizzo ha rifiutato" }).waitFor();
-  for (const language of languages) {
-    await page.getByRole("button", { name: names[language], exact: true }).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await inspect(page, language, (text) => t.diagnostic(`list: ${text}`));
-    await photograph(page, `following-list-${language}`);
-  }
-  await page.getByRole("button", { name: names.it, exact: true }).click();
-  answers = 204;
-  got = [];
-  await block.getByRole("button", { name: "Manda di nuovo" }).click();
-  await page.getByText(/^\d+ notizie si mandano di nuovo\.$/).waitFor();
-  await until("all of them to arrive", () => new Set(got).size >= entries.length, 60_000);
 
   // One that wants nothing any more is stopped, with the reason; what comes then waits until somebody says go on.
-  answers = 410;
   await block.getByRole("button", { name: "Aggiungi un indirizzo a: Associazione Arcobaleno" }).click();
   await block.getByLabel("Indirizzo", { exact: true }).fill(`http://127.0.0.1:${server.address().port}/gone`);
   await block.getByRole("button", { name: "Aggiungi un indirizzo", exact: true }).click();
   await block.getByRole("button", { name: "L'ho messo al sicuro" }).click();
   await until("the address to be disabled", async () => (await tavolo.call("FeedService/ListSubscriptions", {})).subscriptions[0].webhooks.some((w) => !w.enabled && w.reason), 60_000);
-  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: false });
-  await page.reload();
-  await settled(page);
+  await turn(page, "/following");
   const stopped = block.getByRole("listitem").filter({ hasText: "/gone" });
   await stopped.getByText("Fermo").waitFor();
   await stopped.getByText(/^L'indirizzo ha detto che non vuole più messaggi/).waitFor();
-  for (const language of languages) {
-    await page.getByRole("button", { name: names[language], exact: true }).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await inspect(page, language);
-  }
-  await page.getByRole("button", { name: names.it, exact: true }).click();
-  answers = 204;
+  await block.getByRole("button", { name: /notizie messe da parte/ }).click();
+  await block.getByRole("table", { name: "Notizie che l'indirizzo ha rifiutato" }).waitFor();
+  await look(t, page, "following-list");
+  answers["/hook"] = 204;
+  got = [];
+  await block.getByRole("button", { name: "Manda di nuovo" }).click();
+  await page.getByText(/^\d+ notizie si mandano di nuovo\.$/).waitFor();
+  await until("all of them to arrive", () => new Set(got).size >= entries.length, 60_000);
+  await tavolo.call("InitiativeService/SetPublication", { workspace, initiative, public: false });
+  answers["/gone"] = 204;
   await stopped.getByRole("button", { name: /^Riattiva l'indirizzo/ }).click();
   await page.getByText("L'invio riparte da dove si era fermato.").waitFor();
   await stopped.getByText("Si manda").waitFor();
@@ -168,7 +148,7 @@ test("Who only takes part is told that this is not theirs, and is shown no way t
   const page = await open(context, tavolo.base, "/", "it");
   await settled(page);
   assert.equal(await page.getByRole("link", { name: "Chi segue le decisioni da fuori" }).count(), 0);
-  await page.goto(`${tavolo.base}/following`);
+  await turn(page, "/following");
   await page.getByRole("alert").filter({ hasText: /./ }).first().waitFor();
   assert.equal(await page.getByRole("button", { name: "Crea l'iscrizione" }).count(), 0);
   await context.close();
@@ -191,17 +171,7 @@ async function heardLittle(participant, about) {
   }
 }
 
-// speakEach shows a page in each language and looks at it, and leaves it in Italian.
-async function speakEach(page, look) {
-  for (const language of [...languages.filter((l) => l !== "it"), "it"]) {
-    await page.getByRole("button", { name: names[language], exact: true }).first().click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await settled(page);
-    await look(language);
-  }
-}
-
-test("What might keep somebody from taking part is told to that person, and to nobody else", async (t) => {
+test("What might keep somebody from taking part is told to that person, and to nobody else", async () => {
   const context = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
   const own = await signIn(context, tavolo, { name: "Zeno", grant: "GRANT_TAKE_PART", constituency: "user" });
   const participant = own.memberships.find((m) => m.initiative === initiative).participant;
@@ -210,19 +180,11 @@ test("What might keep somebody from taking part is told to that person, and to n
   assert.equal(await page.getByRole("heading", { name: "Segnali per te" }).count(), 0, "when there is nothing, nothing is said");
 
   await heardLittle(participant, "sedie");
-  await page.reload();
-  await settled(page);
+  await turn(page, "/me");
   await page.getByRole("heading", { name: "Segnali per te" }).waitFor();
   const signals = page.locator(".signals");
   await signals.waitFor();
   assert.equal(await signals.locator("li").count(), 2);
-  for (const language of languages) {
-    await page.getByRole("button", { name: names[language], exact: true }).first().click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await settled(page);
-    await inspect(page, language, (text) => t.diagnostic(`signals: ${text}`));
-    await photograph(page, `signals-${language}`);
-  }
   assert.deepEqual(complaints, []);
 
   const asks = (who) => who.request.post(`${tavolo.base}/tavolo.api.v1.EvidenceService/GetSignals`, { headers: { Origin: tavolo.base }, data: { workspace, initiative, participant } });
@@ -265,15 +227,13 @@ test("Whoever somebody chose to stand beside them reads their signals while the 
   await opens.click();
   await list.waitFor();
   assert.equal(await list.locator("option", { hasText: "Olmo" }).count(), 0, "oneself is none to choose");
-  await speakEach(page, async (language) => {
-    await inspect(page, language, (text) => t.diagnostic(`choosing: ${text}`));
-    await photograph(page, `tutor-choosing-${language}`);
-  });
+  await page.locator(".signals li").nth(1).waitFor(); // the inspection covers the signals too
+  await look(t, page, "tutor-choosing");
   await opens.click();
   await choose("Rita");
   await page.getByText("Ti affianca Rita.").waitFor();
   await page.getByText(/^Li vedete solo tu e Rita/).waitFor();
-  assert.ok(await opens.evaluate((e) => e === document.activeElement), "the focus is back at the button");
+  await becomes(() => opens.evaluate((e) => e === document.activeElement), true, "the focus is back at the button");
 
   // The one who was chosen.
   const theirs = await open(tutor, tavolo.base, "/me", "it"), heard = listen(theirs);
@@ -281,10 +241,7 @@ test("Whoever somebody chose to stand beside them reads their signals while the 
   await theirs.getByRole("heading", { name: "Le persone che affianchi" }).waitFor();
   await theirs.locator(".accompanied > li", { hasText: "Olmo" }).locator(".signals > li").nth(1).waitFor();
   assert.equal(await theirs.getByRole("heading", { name: "Segnali per te" }).count(), 0, "they are another's");
-  await speakEach(theirs, async (language) => {
-    await inspect(theirs, language, (text) => t.diagnostic(`beside: ${text}`));
-    await photograph(theirs, `tutor-beside-${language}`);
-  });
+  await look(t, theirs, "tutor-beside");
 
   // Everybody else: refused, and shown nothing.
   assert.deepEqual([await signals(own), await signals(tutor), await signals(runs)], [200, 200, 403]);
