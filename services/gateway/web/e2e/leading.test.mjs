@@ -2,10 +2,11 @@
 // are told apart. Each has a browser of their own, against the real program.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspect, photograph } from "./screens.mjs";
-import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { inspect, photograph, turn } from "./screens.mjs";
+import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-09-10`, path = `/w/${workspace}/s/${session}`, items = [["uno", "Gli orari"], ["due", "Il giardino"]];
+const folds = ["agenda", "more", "there", "lead", "to-see"];
 let tavolo, browser;
 const people = {};
 
@@ -31,7 +32,8 @@ async function comeIn(key, name, grant, viewport = { width: 360, height: 740 }) 
   const me = await signIn(context, tavolo, { name, grant, constituency: "user" });
   const participant = me.memberships.find((m) => m.initiative === initiative).participant;
   await tavolo.call("SessionService/SeatParticipants", { workspace, session, seats: [{ participant }] });
-  people[key] = { context, participant, page: await open(context, tavolo.base, path, "it") };
+  people[key] = { context, participant };
+  if (key !== "elio") people[key].page = await open(context, tavolo.base, path, "it", folds); // Elio looks only in the last test
 }
 
 const press = (page, name) => page.getByRole("button", { name, exact: typeof name === "string" }).first().click();
@@ -90,7 +92,7 @@ test("A hand that was not heard stays up when the item changes: its owner and wh
 });
 
 test("When whoever leads is gone, those present give the lead to one of them, for this meeting", async (t) => {
-  const { giulia, bruno, dina, dina2, elio } = people;
+  const { giulia, bruno, dina, dina2 } = people;
   // While she is there and leads, nobody else is asked.
   await press(bruno.page, "Chi guida non c'è?");
   await press(bruno.page, "Chiedi di guidare l'incontro");
@@ -119,7 +121,7 @@ test("When whoever leads is gone, those present give the lead to one of them, fo
   await inspect(dina.page, "it", (m) => t.diagnostic(m));
   await dina.page.setViewportSize({ width: 360, height: 740 });
   await press(dina.page, "Sono d'accordo");
-  await sees(elio.page, "D'accordo: 2. Ne servono 3, su 4 persone presenti.");
+  await sees(dina2.page, "D'accordo: 2. Ne servono 3, su 4 persone presenti.");
   assert.equal(await leads(bruno.page).count(), 0, "two of four are not enough");
   await press(dina2.page, "Sono d'accordo");
   await leads(bruno.page).waitFor();
@@ -130,6 +132,7 @@ test("When whoever leads is gone, those present give the lead to one of them, fo
   giulia.page = await open(giulia.context, tavolo.base, path, "it");
   await press(giulia.page, "Guido di nuovo io");
   await becomes(() => leads(bruno.page).count(), 0);
+  await Promise.all([bruno, dina, dina2].map(({ page }) => page.close()));
 });
 
 test("Who comes in finds six words behind one line, and with them is the same person on a new phone", async (t) => {
@@ -158,21 +161,18 @@ test("Who comes in finds six words behind one line, and with them is the same pe
   await anew.getByRole("button", { name: "Torna al tuo posto" }).click();
   await sees(anew, "Servono sei parole, e qui ce ne sono 5.");
   // The field of the first page takes them too.
-  await anew.goto(`${tavolo.base}/`);
-  await read(anew);
+  await turn(anew, "/");
   await anew.getByLabel("Codice di sei caratteri").fill(`${words.join(" ").toUpperCase()}.`);
   await photograph(anew, "back-words-start");
   await anew.getByRole("button", { name: "Avanti" }).click();
   await sees(anew, "Ciao Rosa, sei di nuovo al tuo posto.");
   // The old phone is told when it looks, and the new one can sign it out.
   await page.goto(`${tavolo.base}/me`);
-  await read(page);
   await sees(page, "Un altro dispositivo è entrato come te");
   await photograph(page, "device-new");
   await page.getByRole("button", { name: "Sì, sono io" }).click();
   await page.getByText("Un altro dispositivo è entrato come te").waitFor({ state: "detached" });
-  await anew.goto(`${tavolo.base}/me`);
-  await read(anew);
+  await turn(anew, "/me");
   await anew.getByRole("button", { name: /^Fai uscire/ }).click();
   await until("the old phone to be out", async () => !(await me()).account);
   await Promise.all([old.close(), fresh.close()]);
@@ -180,6 +180,7 @@ test("Who comes in finds six words behind one line, and with them is the same pe
 
 test("Without words whoever leads says who somebody is, and nobody is merged in silence", async () => {
   const { giulia, elio } = people;
+  elio.page = await open(elio.context, tavolo.base, path, "it", []);
   const { code } = await tavolo.call("AccountService/Invite", { workspace, initiative, session });
   const fresh = await browser.newContext({ viewport: { width: 360, height: 740 } });
   const anew = await open(fresh, tavolo.base, "/enter", "it");
