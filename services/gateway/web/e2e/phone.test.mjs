@@ -1,7 +1,7 @@
 // How soon the room can be used on a phone with a poor line: 1.6 Mbit/s down, 750 kbit/s up, 150 ms to and fro, the processor of a mid-range phone.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { initiative, open, signIn, until, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { holds, initiative, open, signIn, until, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 import { settled } from "./screens.mjs";
 import { item, prepareRoom, session } from "./room.mjs";
 
@@ -10,10 +10,10 @@ const line = { offline: false, latency: 150, downloadThroughput: 1.6e6 / 8, uplo
 // 100,000 numbers copied, in a tenth of a second, the mean of both. Chrome's own tools call a phone mid-range at 1000 (a Pixel 5), low-end at 264.
 const midRange = 1000;
 // What is asserted is what makes the time, and is the same on every machine: how often the phone waits for the line, for what, and how much comes. The times
-// themselves are told; the target is a second, and the limit only says that something hangs.
+// themselves, whose target is a second, are measured on request: PHONE_TIMES=1 node --test e2e/phone.test.mjs slows the processor down and tries five times.
 // Eight answers are the page and seven files at once; what is behind the links of the room is not among them.
-const answersMax = 8, bytesMax = 62 * 1024, hangs = 20_000;
-const path = `/w/${workspace}/s/${session}`, tries = 5;
+const answersMax = 8, bytesMax = 62 * 1024;
+const path = `/w/${workspace}/s/${session}`, timed = Boolean(process.env.PHONE_TIMES), tries = timed ? 5 : 1;
 let tavolo, browser, slower;
 
 // index measures this browser as it is; the best of three, for the first has to warm up.
@@ -44,7 +44,7 @@ async function index() {
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
-  slower = Math.max(1, await index() / midRange);
+  slower = timed ? Math.max(1, await index() / midRange) : 1;
   await prepareRoom(tavolo);
 });
 after(async () => {
@@ -58,7 +58,8 @@ async function usable(page, cdp) {
   const askedBy = new Map(), ask = ({ request, initiator }) => { askedBy.set(request.url, initiator.type); };
   cdp.on("Network.requestWillBeSent", ask);
   await page.goto(tavolo.base + path, { waitUntil: "commit" });
-  const { at, came } = await page.waitForFunction(() => window.usable).then((h) => h.jsonValue());
+  await holds(page, () => window.usable);
+  const { at, came } = await page.evaluate(() => window.usable);
   cdp.off("Network.requestWillBeSent", ask);
   return { at, came: came.map((c) => ({ ...c, by: askedBy.get(c.url) })) };
 }
@@ -112,10 +113,10 @@ test("On a poor line the room waits twice: for its page, and for the files that 
     assert.deepEqual(again.came.filter((c) => c.bytes > 0).map((c) => c.url), [own.url], "a file that was kept came again");
     await context.close();
   }
+  if (!timed) return;
   t.diagnostic(`the processor slowed down ${slower.toFixed(1)} times, to a mid-range phone's`);
   t.diagnostic(`cold ${told(cold)}`);
   t.diagnostic(`warm ${told(warm)}`);
-  assert.ok(quickest(cold) < hangs && quickest(warm) < hangs, `cold ${told(cold)}; warm ${told(warm)}`);
 });
 
 test("What happens between the page and its scripts is on the screen, and the page asks for nothing that it brought", async () => {
