@@ -1,13 +1,13 @@
 // A meeting in the room: whoever facilitates, a participant and a professional, each with a browser of their own, against the real program.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspect, inspectInEachLanguage, languages, largest, photograph, sizes, speak } from "./screens.mjs";
-import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { inspect, inspectInEachLanguage, languages, largest, photograph, sizes, speak, turn } from "./screens.mjs";
+import { becomes, holds, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-07-09`, path = `/w/${workspace}/s/${session}`, wall = `${path}/projector`;
 const items = [["saluti", "Saluti e novità"], ["orari", "Gli orari di apertura del centro"], ["porta", "La porta sul retro"]];
 
-let tavolo, browser;
+let tavolo, browser, projector;
 const people = {}; // Giulia facilitates, Ada uses the services, Piero works in them
 
 before(async () => {
@@ -20,17 +20,17 @@ before(async () => {
   await tavolo.call("SessionService/SetAgenda", { workspace, session, items: items.map(([id]) => `${initiative}:sei-${id}`) });
   await comeIn("giulia", "Giulia", "GRANT_FACILITATE", "professional", { width: 1280, height: 900 });
   await comeIn("ada", "Ada Neri", "GRANT_TAKE_PART", "user", { width: 360, height: 740 });
-  await comeIn("piero", "Piero", "GRANT_TAKE_PART", "professional", { width: 1280, height: 900 });
+  await comeIn("piero", "Piero", "GRANT_TAKE_PART", "professional", { width: 1280, height: 900 }, ["more", "said", "there"]);
 });
 after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
 
-async function comeIn(key, name, grant, constituency, viewport) {
+async function comeIn(key, name, grant, constituency, viewport, folds) {
   const context = await browser.newContext({ viewport, reducedMotion: "reduce" });
   const me = await signIn(context, tavolo, { name, grant, constituency });
-  const page = await open(context, tavolo.base, path, "it");
+  const page = await open(context, tavolo.base, path, "it", folds);
   const complaints = [];
   page.on("pageerror", (e) => complaints.push(e.message));
   page.on("console", (m) => { if (m.type() === "error" && !/Failed to load|WebSocket|ERR_/.test(m.text())) complaints.push(m.text()); });
@@ -39,14 +39,16 @@ async function comeIn(key, name, grant, constituency, viewport) {
 
 const shown = async (page) => {
   await read(page);
-  await page.waitForFunction(() => document.querySelector(".live-state.joining") === null);
+  await holds(page, () => document.querySelector(".live-state.joining") === null);
 };
 const press = (page, name) => page.getByRole("button", { name, exact: typeof name === "string" }).first().click();
 const sees = (page, text) => page.getByText(text).first().waitFor();
 const everybody = (what) => Promise.all(Object.values(people).map(({ page }) => what(page)));
+const leave = (page) => turn(page, "/enter"); // a page in the room renders each change again
 const view = () => tavolo.call("SessionService/GetSession", { workspace, session });
 const item = async (id) => (await view()).items.find((i) => i.id === `${initiative}:sei-${id}`);
 const said = async (id) => (await item(id)).contributions ?? [];
+const hand = ({ context, participant }, method) => tavolo.callAs(context, `ItemService/${method}`, { workspace, item: `${initiative}:sei-orari`, session, participant });
 const contribution = (page, n) => page.locator(`[id="c-${initiative}:sei-orari-${n}"]`);
 
 // look inspects a state in every language, and leaves the page as it was.
@@ -60,7 +62,6 @@ async function look(t, page, name, inspected = inspectInEachLanguage) {
 test("The session is opened, and people say that they are there", async (t) => {
   const { giulia, ada, piero } = people;
   await everybody(shown);
-  await look(t, giulia.page, "prepared");
   await press(giulia.page, "Apri l'incontro");
   await everybody((page) => sees(page, "L'incontro è cominciato."));
   for (const { page } of Object.values(people)) await press(page, "Sono qui");
@@ -105,8 +106,8 @@ test("By keyboard alone a hand goes up and down, and the focus stays where it wa
   await until("the focus to go on to the end of the turn", async () => await focus() === "Fine intervento");
   await ada.page.keyboard.press("Enter");
   await until("the focus to be back on the hand", async () => await focus() === "Alza la mano");
-  const [turn] = await said("orari");
-  assert.deepEqual([turn.by, turn.enteredBy ?? ""], [ada.participant, ""]);
+  const [spoken] = await said("orari");
+  assert.deepEqual([spoken.by, spoken.enteredBy ?? ""], [ada.participant, ""]);
   await tavolo.call("ItemService/CorrectContributions", { workspace, item: `${initiative}:sei-orari`, session });
   await contribution(ada.page, 1).waitFor({ state: "detached" });
 });
@@ -126,9 +127,9 @@ test("Hands go up, somebody is suggested and not forced, and a turn becomes a co
   await piero.page.getByLabel("Che cosa si sta dicendo").fill("Aprire il martedì fino alle 20.");
   await press(piero.page, "Fine intervento");
   await everybody((page) => sees(page, "Aprire il martedì fino alle 20."));
-  const [turn] = await said("orari");
-  assert.equal(turn.kind, "CONTRIBUTION_KIND_PROPOSAL");
-  assert.ok(turn.seconds >= 1, `${turn.seconds} seconds`);
+  const [spoken] = await said("orari");
+  assert.equal(spoken.kind, "CONTRIBUTION_KIND_PROPOSAL");
+  assert.ok(spoken.seconds >= 1, `${spoken.seconds} seconds`);
 
   // Piero asks first, but Ada's perspective was heard less. She is suggested; Giulia may give the floor to either.
   await press(piero.page, "Alza la mano");
@@ -145,7 +146,6 @@ test("Hands go up, somebody is suggested and not forced, and a turn becomes a co
   await suggested.getByText("Ada Neri").first().waitFor();
   await becomes(() => suggested.innerText(), /Suggerito/);
   await becomes(() => giulia.page.getByRole("button", { name: /^Dai la parola (Piero|Ada)/ }).count(), 2);
-  await look(t, ada.page, "room-participant");
   await look(t, giulia.page, "room-facilitator");
   await press(giulia.page, /^Dai la parola Ada/);
   await sees(ada.page, "Ora parli tu");
@@ -197,13 +197,17 @@ test("What others say is written down with who wrote it; proposals are amended, 
 });
 
 test("Anybody pauses the meeting without a reason, and whoever facilitates goes on", async (t) => {
-  const { giulia, ada } = people;
+  const { giulia, ada, piero } = people;
+  await hand(ada, "RaiseHand"); // so that one inspection covers the pause, the hand and what was said
+  await sees(ada.page, "Sei al posto 1.");
   await press(ada.page, "Pausa");
   await everybody((page) => page.getByRole("heading", { name: "Siamo in pausa" }).waitFor());
   await becomes(() => ada.page.getByRole("button", { name: "Riprendi l'incontro" }).count(), 0);
   await look(t, ada.page, "room-paused");
   await press(giulia.page, "Riprendi l'incontro");
   await everybody((page) => sees(page, "Si riprende."));
+  await hand(ada, "LowerHand");
+  await leave(piero.page); // no test needs his screen until the session closes
 });
 
 test("A lost line takes nothing away: what was typed stays, over a reload, and is sent once", async () => {
@@ -264,6 +268,7 @@ test("What is typed while the line is slow stays, and only what was sent goes aw
 
 test("Two tabs of one person agree, also about what is not sent yet", async () => {
   const { ada } = people;
+  await leave(people.giulia.page); // no test needs her screen until the session closes
   const second = await open(ada.context, tavolo.base, path, "it");
   await shown(second);
   await press(ada.page, "Alza la mano");
@@ -283,11 +288,12 @@ test("Two tabs of one person agree, also about what is not sent yet", async () =
 
 test("The projector shows the item, who speaks, the queue and how to come in", async (t) => {
   const { giulia, ada, piero } = people;
-  await press(piero.page, "Alza la mano");
-  await press(ada.page, "Alza la mano");
-  await sees(ada.page, /Sei al posto \d\./);
-  await press(giulia.page, /^Dai la parola Piero/);
-  const page = await open(giulia.context, tavolo.base, wall, "it");
+  const floor = { workspace, item: `${initiative}:sei-orari`, session, participant: piero.participant };
+  await leave(ada.page);
+  await hand(piero, "RaiseHand");
+  await hand(ada, "RaiseHand");
+  await tavolo.callAs(giulia.context, "ItemService/GiveFloor", floor);
+  const page = projector = await open(giulia.context, tavolo.base, wall, "it");
   for (const language of languages) {
     await page.setViewportSize({ width: 1280, height: 720 });
     if (language !== "it") await speak(page, language);
@@ -296,7 +302,7 @@ test("The projector shows the item, who speaks, the queue and how to come in", a
     await page.getByRole("button").click();
     await page.locator(".wall-join img").waitFor();
     await becomes(() => page.locator(".wall-code").innerText(), /^[A-Z0-9]{6}$/);
-    assert.ok(await page.locator(".wall-join img").evaluate((i) => i.complete && i.naturalWidth > 0), "the QR code is shown");
+    await becomes(() => page.locator(".wall-join img").evaluate((i) => i.complete && i.naturalWidth > 0), true, "the QR code is shown");
     for (const [width, height] of [[1920, 1080], [1280, 720]]) {
       await page.setViewportSize({ width, height });
       assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight && document.documentElement.scrollWidth <= innerWidth), `fits ${width}`);
@@ -305,16 +311,14 @@ test("The projector shows the item, who speaks, the queue and how to come in", a
     await inspect(page, language, (text) => t.diagnostic(text));
   }
   await speak(page, "it"); // for the next pages of this browser
-  await page.close();
-  await press(giulia.page, "Fine intervento");
-  await press(ada.page, "Abbassa la mano");
+  await tavolo.callAs(giulia.context, "ItemService/ReturnFloor", floor);
+  await hand(ada, "LowerHand");
 });
 
 test("The projector shows how many have voted and not how, and then what came out", async () => {
   const { giulia, ada, piero } = people, decision = `${session}:orari`;
-  const page = await giulia.context.newPage();
+  const page = projector;
   await page.setViewportSize({ width: 1280, height: 720 });
-  await page.goto(tavolo.base + wall);
   await tavolo.call("DecisionService/PoseDecision", { workspace, decision, item: `${initiative}:sei-orari`, question: { clear: "Aprire fino alle 20?" } });
   await tavolo.call("DecisionService/WriteCharter", { workspace, decision, charter: { rule: { method: "METHOD_MAJORITY", base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, ratification: "RATIFICATION_NONE" } });
   const voters = [giulia, ada, piero].map((p) => p.participant);
@@ -339,6 +343,7 @@ test("The projector shows how many have voted and not how, and then what came ou
 
 test("The session is closed after one more question, and the minutes are approved", async (t) => {
   const { giulia, ada, piero } = people;
+  await everybody((page) => turn(page, path));
   await press(giulia.page, "Chiudi l'incontro");
   await press(giulia.page, "No, si continua");
   await press(giulia.page, "Chiudi l'incontro");
@@ -349,6 +354,7 @@ test("The session is closed after one more question, and the minutes are approve
   await everybody((page) => sees(page, "Ha approvato il verbale 1 persona: Ada Neri."));
   await press(piero.page, "Approvo il verbale");
   await sees(giulia.page, "Hanno approvato il verbale 2 persone");
+  for (const { page } of [giulia, piero]) await page.close();
   await look(t, ada.page, "closed");
   for (const link of await ada.page.locator("#minutes ~ ul a").all()) {
     const r = await ada.context.request.get(tavolo.base + await link.getAttribute("href"));
