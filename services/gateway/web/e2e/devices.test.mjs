@@ -2,10 +2,12 @@
 // as true as on any other, and what is typed on them is meant as it is on any other.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { turn } from "./screens.mjs";
 import { startProxy } from "./silent.mjs";
-import { initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-09-03`, item = `${initiative}:cucina`, path = `/w/${workspace}/s/${session}`;
+const folds = ["more", "said", "decisions", "self"];
 let tavolo, browser, lead, ada;
 
 before(async () => {
@@ -70,54 +72,68 @@ async function meet() {
 // What a screen says, without the marks of a translator, the clocks and what differs by who looks.
 const says = (page) => page.evaluate(() => document.getElementById("app").innerText.replace(/[\u2039\u203a]/g, "").replace(/\d+:\d\d/g, "0:00").replace(/\s+/g, " "));
 
-for (const way of ["font", "beside", "text"]) test(`A page that the browser translates follows the meeting (${way})`, async (t) => {
-  const complaints = [], phone = await open(ada.context, tavolo.base, path, "it"), control = await open(ada.context, tavolo.base, path, "it");
-  phone.on("pageerror", (e) => complaints.push(e.message));
-  if (way === "beside") await phone.evaluate(translate, way); // when the page has been there for a while
-  else {
-    await phone.addInitScript({ content: fromTheStart(way) });
-    await phone.reload();
+// Three translated pages, one for each way of translating, and one that is not translated follow the same meeting.
+test("A page that the browser translates follows the meeting", async (t) => {
+  const context = await browser.newContext({ viewport: { width: 360, height: 740 } }); // it keeps the chosen language
+  t.after(() => context.close());
+  await context.addCookies(await ada.context.cookies());
+  const complaints = [], phones = {}, control = await open(context, tavolo.base, path, "it");
+  for (const way of ["font", "beside", "text"]) {
+    const phone = phones[way] = await context.newPage();
+    phone.on("pageerror", (e) => complaints.push(e.message));
+    if (way !== "beside") await phone.addInitScript({ content: fromTheStart(way) });
+    await phone.goto(tavolo.base + path);
+    await read(phone);
+    if (way === "beside") await phone.evaluate(translate, way); // when the page has been there for a while
     await phone.getByText("\u2039").first().waitFor();
   }
-  const same = async (what) => {
-    let [one, other] = ["", "-"];
-    await until(what, async () => ([one, other] = await Promise.all([says(phone), says(control)]), one === other), 60_000).catch(() => {});
-    assert.equal(one, other, what);
+  // same waits until the page that is not translated shows a text, and then until each other page says all that it says.
+  const same = async (what, text) => {
+    await becomes(() => says(control), new RegExp(text));
+    for (const [way, phone] of Object.entries(phones)) {
+      let [one, other] = ["", "-"];
+      await until(what, async () => ([one, other] = await Promise.all([says(phone), says(control)]), one === other)).catch(() => {});
+      assert.equal(one, other, `${what} (${way})`);
+    }
   };
-  const decision = `${session}:d-${way}`, of = { item, session };
+  const speak = async (language) => {
+    for (const page of [control, ...Object.values(phones)]) await page.locator(`.languages [lang="${language}"]`).click();
+  };
+  const decision = `${session}:d-translated`, of = { item, session };
   await meet();
-  await same("the session is open");
+  await same("the session is open", "Alza la mano");
   await call("ItemService/RaiseHand", { ...of, participant: ada.who });
   await call("ItemService/GiveFloor", { ...of, participant: ada.who });
-  await same("who speaks");
-  await call("ItemService/ReturnFloor", { ...of, participant: ada.who, text: { clear: `Serve una cucina (${way}).` } });
-  await same("what was said");
-  await call("DecisionService/PoseDecision", { decision, item, question: { clear: `Si fa la cucina? (${way})` } });
+  await same("who speaks", "Ora parli tu");
+  await call("ItemService/ReturnFloor", { ...of, participant: ada.who, text: { clear: "Serve una cucina." } });
+  await same("what was said", "Serve una cucina.");
+  await call("DecisionService/PoseDecision", { decision, item, question: { clear: "Si fa la cucina?" } });
   await call("DecisionService/WriteCharter", { decision, charter: { rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, ratification: "RATIFICATION_NONE" } });
-  await same("how it will be decided");
-  await phone.getByRole("button", { name: "English" }).or(phone.getByRole("button", { name: /English/ })).first().click();
-  await control.getByRole("button", { name: "English" }).click();
-  await same("in another language");
+  await same("how it will be decided", "Si fa la cucina?");
+  await speak("en");
+  await same("in another language", "Agenda");
   await call("DecisionService/OpenVoting", { decision, electors: [ada.who, lead.who].map((participant) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true })) });
-  await same("the vote is open");
-  await phone.locator(".ballot").getByRole("button").first().click();
-  await phone.getByRole("radio").first().check();
-  await phone.getByRole("button", { name: /Confirm/ }).click();
-  await phone.getByText(/Your vote is recorded/).first().waitFor();
-  await same("the ballot is in");
-  await phone.getByRole("button", { name: /Italiano$|Italiano\u203a$/ }).first().click();
-  await control.getByRole("button", { name: "Italiano", exact: true }).click();
+  await control.locator(".ballot").getByRole("button").first().waitFor();
+  await same("the vote is open", "Si fa la cucina?");
+  // Ada votes on each page: one that did not send her ballot learns of it only after 15 to 30 seconds (useSlowly).
+  for (const page of [...Object.values(phones), control]) {
+    await page.locator(".ballot button").first().click();
+    await page.locator(".ballot input[type=radio]").first().check();
+    await page.locator(".ballot").getByRole("button", { name: /Confirm/ }).click();
+    await page.getByText(/Your vote is recorded/).first().waitFor();
+  }
+  await same("the ballot is in", "You voted: For");
+  await speak("it");
   await call("DecisionService/CloseVoting", { decision });
-  await same("what came out");
+  await same("what came out", "Approvata");
   assert.deepEqual(complaints, []);
-  await Promise.all([phone.close(), control.close()]);
 });
 
 test("A phone on a Wi-Fi that falls silent shows the meeting again within seconds", async () => {
   const proxy = await startProxy(tavolo.port), of = { item, session, participant: ada.who };
   try {
     await meet();
-    const phone = await open(ada.context, proxy.base, path, "it"), soon = { timeout: 30_000 };
+    const phone = await open(ada.context, proxy.base, path, "it", folds); // live.test.ts counts the seconds, with a mock clock
     const wake = () => phone.evaluate(() => document.dispatchEvent(new Event("visibilitychange", { bubbles: true })));
     const says = async (text) => {
       await call("ItemService/GiveFloor", of);
@@ -128,14 +144,14 @@ test("A phone on a Wi-Fi that falls silent shows the meeting again within second
     proxy.silence();
     await says("Detto mentre il telefono dormiva.");
     await wake();
-    await phone.getByText("Detto mentre il telefono dormiva.").first().waitFor(soon);
+    await phone.getByText("Detto mentre il telefono dormiva.").first().waitFor();
     // The next handshake is not answered either.
     proxy.silence({ later: true });
     await wake();
     await until("a handshake that nobody answers", () => proxy.unanswered > 0);
     proxy.hear();
     await says("Detto durante la stretta di mano.");
-    await phone.getByText("Detto durante la stretta di mano.").first().waitFor(soon);
+    await phone.getByText("Detto durante la stretta di mano.").first().waitFor();
     await phone.close();
   } finally {
     proxy.end();
@@ -154,7 +170,8 @@ const setClock = (minutes) => {
 
 // elsewhere gives somebody another device, set to another country, with a clock that is wrong.
 async function elsewhere({ context }, timezoneId, minutes) {
-  const other = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce", timezoneId, storageState: await context.storageState() });
+  const other = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce", timezoneId });
+  await other.addCookies(await context.cookies());
   await other.addInitScript(setClock, minutes);
   return { context: other };
 }
@@ -165,10 +182,10 @@ for (const [where, minutes] of [["Asia/Tokyo", 12], ["America/New_York", -12]]) 
   const decision = `${session}:d-clock${minutes}`;
   await meet();
   const [wrong, right] = [await elsewhere(lead, where, minutes), ada];
-  const [desk, phone] = [await open(wrong.context, tavolo.base, path, "it"), await open(right.context, tavolo.base, path, "it")];
+  const [desk, phone] = [await open(wrong.context, tavolo.base, path, "it", []), await open(right.context, tavolo.base, path, "it")];
   // Who speaks has spoken for as long as on every other screen.
   await call("ItemService/GiveFloor", { item, session, participant: ada.who });
-  for (const page of [desk, phone]) await until("the seconds to go by", async () => /^0:(0[2-9]|[1-5]\d)$/.test(await page.locator(".clock").innerText().catch(() => "")), 20_000);
+  for (const page of [desk, phone]) await until("the seconds to go by", async () => /^(?!0:0[01])[0-4]:\d\d$/.test(await page.locator(".clock").innerText()));
   await call("ItemService/ReturnFloor", { item, session, participant: ada.who, mistaken: true });
   // A vote that closes in five minutes, as one says it in the room.
   await call("DecisionService/PoseDecision", { decision, item, question: { clear: `Si chiude in tempo? (${where})` } });
@@ -195,10 +212,11 @@ for (const [where, minutes] of [["Asia/Tokyo", 12], ["America/New_York", -12]]) 
   await theirs.getByRole("button", { name: "Vota" }).click();
   await theirs.locator("form").getByText(says).waitFor();
   await card.getByText(new RegExp(`${says.source}.*ora italiana`)).first().waitFor();
-  const wall = await open(right.context, tavolo.base, `${path}/projector`, "it");
-  await wall.getByText(says).waitFor();
+  await wrong.context.close();
+  await turn(phone, `${path}/projector`);
+  await phone.getByText(says).waitFor();
+  await phone.close();
   await call("DecisionService/CloseVoting", { decision });
-  await Promise.all([wall.close(), phone.close(), wrong.context.close()]);
 });
 
 // Somebody who may write to the server's disk changed what Ada was there for. No other device has to know of it.
@@ -216,6 +234,6 @@ test("A device that remembers another record says so, until somebody has read it
   if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/remembered.png` });
   await page.getByRole("button", { name: "Ho letto" }).click();
   await others.waitFor({ state: "detached" });
-  assert.ok(JSON.parse((await kept())[1]).size > JSON.parse(value).size);
+  await until("the present record to be remembered", async () => JSON.parse((await kept())[1]).size > JSON.parse(value).size);
   await page.close();
 });
