@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, request } from "node:http";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
-import { becomes, initiative, read, signIn, startBrowser, startTavolo, unfold, until, workspace } from "./tavolo.mjs";
+import { becomes, initiative, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 import { photograph } from "./screens.mjs";
 import { item, prepareRoom, session } from "./room.mjs";
 
@@ -53,13 +53,15 @@ async function yesterday(t, name) {
     front.close();
   });
   await signIn(context, tavolo, { name, grant: "GRANT_FACILITATE", constituency: "user" });
-  await unfold(context);
+  await context.addInitScript(() => localStorage.setItem("tavolo-open", JSON.stringify(["more", "said"])));
   const page = await context.newPage(), seen = { loads: 0 };
   page.setDefaultTimeout(90_000);
   page.on("load", () => { seen.loads++; });
   return { page, seen, base: `http://127.0.0.1:${front.address().port}`, upgrade: () => { old = false; }, never: () => { names = () => "/assets/never-ARRIVES0.js"; } };
 }
 const isOld = (page) => page.evaluate(() => [...document.scripts].some((s) => s.src.endsWith("-old.js")));
+// outlast waits for longer than the page takes to load itself anew: for that it asks for its own address once, and has begun before.
+const outlast = (page) => page.evaluate(async () => { for (const _ of [1, 2]) await (await fetch(location.href, { cache: "no-store" })).text(); });
 const hide = (page) => page.evaluate(() => {
   Object.defineProperty(document, "hidden", { value: true, configurable: true });
   document.dispatchEvent(new Event("visibilitychange", { bubbles: true }));
@@ -82,7 +84,7 @@ test("In the background an old page is loaded anew, once, and not while somethin
   await page.getByRole("button", { name: "Scrivi un intervento" }).first().click();
   await field.fill("Vorrei dire");
   await hide(page);
-  await page.evaluate(async () => { for (const _ of [1, 2]) await (await fetch(location.href, { cache: "no-store" })).text(); }); // what would have it loaded anew asks the same, and began before
+  await outlast(page);
   assert.equal(seen.loads, 1, "nor is it loaded anew under somebody's hands");
   await field.fill("");
   await hide(page).catch(() => {}); // an answer that came meanwhile has it loaded anew already
@@ -123,16 +125,19 @@ test("On the way to another screen an old page becomes today's; a proxy that goe
   await becomes(() => seen.loads, 2);
 
   never();
+  const heard = page.waitForEvent("requestfinished", (r) => r.url().includes("/tavolo.api.v1."));
   await page.goto(`${base}/w/${workspace}/i/${initiative}`);
+  await heard;
   await read(page);
   const before = seen.loads;
   for (const _ of [1, 2, 3]) {
     await page.getByRole("link", { name: "Quinto incontro" }).first().click();
+    await until("the one new load that each version gets", () => seen.loads > before);
     await page.getByRole("heading", { level: 1, name: "Quinto incontro" }).waitFor();
-    await page.waitForLoadState("networkidle");
+    await outlast(page);
     await page.goBack();
     await read(page);
-    await page.waitForLoadState("networkidle");
+    await outlast(page);
   }
-  assert.ok(seen.loads - before <= 1, `loaded ${seen.loads - before} times`);
+  assert.equal(seen.loads - before, 1);
 });
