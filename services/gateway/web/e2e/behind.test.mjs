@@ -1,15 +1,16 @@
 // What is shown is old, and the screen says so: what was sent from here is missing, or nothing new comes at all. The live line is held as it is when the views stop.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
-import { inspect, languages, photograph, settled } from "./screens.mjs";
+import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { inspectInEachLanguage, photograph, settled } from "./screens.mjs";
 
 const session = `${initiative}:2026-10-01`, path = `/w/${workspace}/s/${session}`;
-let tavolo, browser;
+let tavolo, browser, context, page, line;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   await tavolo.call("SessionService/PrepareSession", { workspace, session, title: { clear: "Incontro di ottobre" }, kind: "SESSION_KIND_WORKING_GROUP" });
+  ({ context, page, line } = await held("Dina"));
 });
 after(async () => {
   await browser?.close();
@@ -41,7 +42,6 @@ async function held(name) {
 }
 
 test("A proposal that is saved and does not show yet is told so, until it shows", async (t) => {
-  const { context, page, line } = await held("Dina");
   await page.getByText("In diretta").waitFor();
   line.hold = true;
   await page.locator("#propose-title").fill("Una tettoia per le biciclette");
@@ -55,47 +55,36 @@ test("A proposal that is saved and does not show yet is told so, until it shows"
   await page.getByText("In diretta").waitFor();
   assert.equal(await page.getByText("Qui non si vede ancora").count(), 0);
   t.diagnostic("shown again");
-  await context.close();
 });
 
 test("When the views do not get on, every screen says until when it is right, in every language", async (t) => {
-  const { context, page, line } = await held("Elsa");
   line.tell({ standing: { workspace, currentUntil: "2026-05-04T10:05:00Z", code: "projection/not-stored" } });
   await page.getByText("Questa pagina è indietro. Ultimo aggiornamento: 4 maggio 2026").waitFor();
-  for (const language of languages) {
-    await page.getByRole("button", { name: { it: "Italiano", en: "English", "it-x-facile": "Italiano facile" }[language], exact: true }).click();
-    await page.waitForFunction((l) => document.documentElement.lang === l, language);
-    await inspect(page, language, (text) => t.diagnostic(text));
-    await photograph(page, `behind-${language}`);
-  }
-  await page.getByRole("button", { name: "Italiano", exact: true }).click();
+  await inspectInEachLanguage(page, (text) => t.diagnostic(text));
+  await photograph(page, "behind");
   line.tell({ standing: { workspace } });
   await page.getByText("In diretta").waitFor();
   assert.equal(await page.getByText("Questa pagina è indietro").count(), 0);
-  await context.close();
 });
 
 test("A proposal made without a line waits, survives a reload, and is made once", async () => {
-  const { context, page } = await held("Fede");
   await context.route(/ProposeItem/, (route) => route.fulfill({ status: 200, contentType: "text/html", body: "<title>Hotel</title>" })); // the login page of another network
   await page.locator("#propose-title").fill("Un orologio in sala");
   await page.getByRole("button", { name: "Proponi", exact: true }).click();
   await page.locator(".unsent", { hasText: "Un orologio in sala" }).waitFor();
+  await becomes(() => page.locator("#propose-title").inputValue(), "");
+  await page.locator("#propose-title").fill("Scritto a metà");
   await page.reload();
   await page.locator(".unsent", { hasText: "Un orologio in sala" }).waitFor();
   await photograph(page, "proposal-unsent");
-  await page.locator("#propose-title").fill("Scritto a metà");
-  await page.reload();
   await until("what was being typed to be there", async () => await page.locator("#propose-title").inputValue().catch(() => "") === "Scritto a metà");
   await context.unroute(/ProposeItem/);
   await until("nothing to wait any more", async () => await page.locator(".unsent").count() === 0);
   const { items } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
   assert.equal(items.filter((i) => i.title === "Un orologio in sala").length, 1);
-  await context.close();
 });
 
 test("On a full disk a proposal says why it waits, and goes out when there is room", async () => {
-  const { context, page } = await held("Gino");
   const body = JSON.stringify({ code: "unavailable", message: "", details: [{ debug: { code: "eventlog/no-room", args: {} } }] });
   await context.route(/ProposeItem/, (route) => route.fulfill({ status: 503, contentType: "application/json", headers: { "Tavolo-Code": "eventlog/no-room", "Tavolo-Correlation": "c" }, body }));
   await page.locator("#propose-title").fill("Una tenda per il sole");
@@ -107,5 +96,4 @@ test("On a full disk a proposal says why it waits, and goes out when there is ro
   await until("nothing to wait any more", async () => await page.locator(".unsent").count() === 0);
   const { items } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
   assert.equal(items.filter((i) => i.title === "Una tenda per il sole").length, 1);
-  await context.close();
 });

@@ -36,8 +36,10 @@ const board = (page) =>
     all.set([0xff, 0xd8, 0xff, 0xe1, 0, place.length + 2]);
     all.set(place, 6);
     all.set(bytes.subarray(2), 6 + place.length);
-    return [...all];
+    return btoa(Array.from(all, (byte) => String.fromCharCode(byte)).join("")); // a list of numbers is slow to transfer
   });
+
+const room = (who) => group.at(who, "it", group.path, ["more", "documents"]);
 
 const get = async (who, address) => {
   const answer = await group.contexts[who].request.get(tavolo.base + address);
@@ -45,9 +47,9 @@ const get = async (who, address) => {
 };
 
 test("a photo is added, shown to the group and deleted", async () => {
-  const ada = await group.at("ada"),
-    bruno = await group.at("bruno"),
-    photo = Buffer.from(await board(ada));
+  const ada = await room("ada"),
+    bruno = await room("bruno"),
+    photo = Buffer.from(await board(ada), "base64");
   assert.ok(photo.includes("SECRET"));
   await ada.getByRole("button", { name: "Aggiungi una foto o un PDF" }).click();
   await ada.getByText("Al massimo 8 MB.").waitFor();
@@ -82,6 +84,7 @@ test("a photo is added, shown to the group and deleted", async () => {
     }, address),
   ]);
   assert.equal(download.suggestedFilename(), "tavolo-1.jpg");
+  await bruno.close();
 
   const minutes = await group.contexts.ada.newPage();
   await minutes.goto(`${tavolo.base}${group.path}/minutes?all`);
@@ -98,19 +101,18 @@ test("a photo is added, shown to the group and deleted", async () => {
   );
   await photograph(minutes, "document-minutes");
   for (const language of ["it", "en", "it-x-facile"]) {
-    const page = await group.contexts.ada.newPage();
-    await page.goto(`${tavolo.base}${group.path}/documents?lang=${language}`);
-    await inspect(page, language);
-    if (language === "it") await photograph(page, "document-page");
-    await page.close();
+    await minutes.goto(`${tavolo.base}${group.path}/documents?lang=${language}`);
+    await inspect(minutes, language);
+    if (language === "it") await photograph(minutes, "document-page");
   }
+  await minutes.close();
   const text = (
     await get("ada", `/v1/workspaces/${workspace}/sessions/${encodeURIComponent(group.session)}/minutes.md?lang=it`)
   ).body.toString();
   assert.match(text, /La lavagna \\<con le idee\\>.* – foto, 0,\d MB/);
 
   // The facilitator hides the photo, and Ada reads why. Then Ada takes it back.
-  const giulia = await group.at("giulia");
+  const giulia = await room("giulia");
   await giulia.getByRole("button", { name: "Nascondi «La lavagna <con le idee>»" }).click();
   await giulia.getByLabel("Perché?").fill("C'è un nome.");
   await giulia.getByRole("button", { name: "Nascondi", exact: true }).last().click();

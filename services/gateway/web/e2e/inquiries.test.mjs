@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { evaluatorIn } from "./evaluated.mjs";
-import { inspectInEachLanguage, settled } from "./screens.mjs";
+import { inspectInEachLanguage, settled, turn } from "./screens.mjs";
 import { initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const decision = `${initiative}:2026-03-05:apertura`,
@@ -13,9 +13,11 @@ const question = "Chi ha deciso di usare questa regola?",
 
 let tavolo;
 let browser;
+let page; // the evaluator's
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+  page = await open(await evaluatorIn(browser, tavolo), tavolo.base, address, "it");
 });
 after(async () => {
   await browser?.close();
@@ -23,8 +25,6 @@ after(async () => {
 });
 
 test("A department answers an evaluator beside the record", async (t) => {
-  const evaluator = await evaluatorIn(browser, tavolo),
-    page = await open(evaluator, tavolo.base, address, "it");
   await page.getByRole("button", { name: "Chiedi al dipartimento" }).click();
   await page.getByRole("button", { name: "Invia" }).click();
   await page.locator("#inquire-wrong").waitFor();
@@ -42,11 +42,11 @@ test("A department answers an evaluator beside the record", async (t) => {
   await home.getByLabel("La risposta del dipartimento").fill(answer);
   await home.getByRole("button", { name: "Invia" }).click();
   await home.getByText(answer).waitFor();
+  await leads.close();
 
   await page.getByText(answer).waitFor();
   await settled(page);
   await inspectInEachLanguage(page, (text) => t.diagnostic(`inquiry: ${text}`));
-  await Promise.all([evaluator.close(), leads.close()]);
 });
 
 test("A correction stands beside the old value with its reason", async () => {
@@ -60,10 +60,8 @@ test("A correction stands beside the old value with its reason", async () => {
     file: Buffer.from(text).toString("base64"),
     because: "La domanda era scritta male.",
   });
-  const evaluator = await evaluatorIn(browser, tavolo),
-    page = await open(evaluator, tavolo.base, address, "it"),
-    table = page.locator("section[aria-labelledby=corrections]");
+  await turn(page, address);
+  const table = page.locator("section[aria-labelledby=corrections]");
   await table.getByText("La domanda era scritta male.").waitFor();
   assert.match(await table.innerText(), /Aprire[\s\S]*Tenere aperto/);
-  await evaluator.close();
 });

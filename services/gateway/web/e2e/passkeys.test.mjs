@@ -2,8 +2,8 @@
 // second device with it and loses the first. A copied cookie opens nothing that concerns many people.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspectInEachLanguage, photograph } from "./screens.mjs";
-import { enterAs, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { inspectInEachLanguage, photograph, turn } from "./screens.mjs";
+import { enterAs, holds, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const viewport = { width: 360, height: 740 },
   inviting = `/w/${workspace}/audit`;
@@ -62,10 +62,12 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
   await require.click();
   await page.getByText("Per questo serve una passkey, e non c'è ancora.").waitFor();
   await button(page, "Crea una passkey").last().click(); // the one beside the refusal: then the rule is set
-  await page.waitForFunction(
+  await holds(
+    page,
     () => document.querySelector("section:has(#passkeys) li") && document.querySelector("[id^=passkeys-]:checked"),
   );
   await inspectInEachLanguage(page, (text) => t.diagnostic(text));
+  await page.close();
 
   const bruno = await administrator("Bruno"),
     his = await open(bruno.context, base, inviting, "it"),
@@ -73,9 +75,10 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
   await inviteAnEvaluator(his);
   await his.getByText("Per questo serve una passkey, e non c'è ancora.").waitFor();
   await button(his, "Crea una passkey").click();
-  await his.locator(".poster, img.qr, svg").first().waitFor();
+  await his.getByLabel("Link da mandare").waitFor();
   const keys = await keysOf();
   assert.equal(keys.length, 1);
+  await his.close();
 
   // His second phone knows the passkey, as phones of one person do.
   const second = await phone(keys),
@@ -89,7 +92,7 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
   const post = (context, method, data = {}) =>
     context.request.post(`${base}/tavolo.api.v1.${method}`, { headers: { Origin: base }, data });
   const refusal = async (response) => (await response).headers()["tavolo-code"];
-  await there.goto(`${base}/me`);
+  await turn(there, "/me");
   await there.getByRole("button", { name: /^Fai uscire/ }).click();
   await there.getByText("Fatto: quel dispositivo è fuori.").first().waitFor();
   assert.equal(await refusal(post(bruno.context, "AccountService/ListDevices")), "account/signed-out");

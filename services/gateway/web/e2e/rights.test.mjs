@@ -31,6 +31,7 @@ test("A withdrawn right ends the open pages of an evaluator", async (t) => {
   await plain.goto(`${base}${rights}?lang=it`);
   await plain.getByRole("button", { name: "Crea l'invito" }).click();
   const link = await plain.locator("#link").innerText();
+  await bruno.close();
 
   const rita = await browser.newContext({ viewport });
   await enterAs(rita, base, link.split("#")[1], "Rita");
@@ -40,13 +41,12 @@ test("A withdrawn right ends the open pages of an evaluator", async (t) => {
   await decision.locator(".live-state.live").waitFor();
 
   const page = await ada.newPage();
-  for (const language of languages) {
+  for (const language of languages.toReversed()) {
     await page.goto(`${base}${rights}?lang=${language}`);
     await inspect(page, language, (text) => t.diagnostic(text));
     await photograph(page, `rights-${language}`);
   }
   await page.setViewportSize(viewport);
-  await page.goto(`${base}${rights}?lang=it`);
   const line = page.getByRole("listitem").filter({ hasText: "Rita" });
   assert.match(await line.innerText(), /Vale fino al .*\n?Usato l'ultima volta/);
   await line.getByRole("button", { name: "Ritira: Rita" }).click();
@@ -57,6 +57,7 @@ test("A withdrawn right ends the open pages of an evaluator", async (t) => {
   await decision.getByText("Questa azione è riservata ad altre persone").waitFor();
   await photograph(figures, "rights-ended");
   await photograph(decision, "rights-ended-decision");
+  await rita.close();
 });
 
 test("Withdrawing a right asks for the passkey where the department requires it", async () => {
