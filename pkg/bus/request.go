@@ -29,6 +29,8 @@ const (
 	// headerTimeout carries how many milliseconds the caller still waits, so that the service does not work past
 	// that time.
 	headerTimeout = "Tavolo-Timeout"
+	// headerKnown carries the sequence of WithKnownSequence.
+	headerKnown = "Tavolo-Known"
 	// HeaderCalm marks an announcement of the views about frequent changes only, such as ballots and raised hands.
 	// Clients may delay it and show several together.
 	HeaderCalm = "Tavolo-Calm"
@@ -60,6 +62,20 @@ func Correlation(ctx context.Context) string {
 	return id
 }
 
+type knownKey struct{}
+
+// WithKnownSequence returns a context whose requests say that the caller still has their response at a sequence of the
+// log. A handler may then omit parts that have not changed since.
+func WithKnownSequence(ctx context.Context, sequence uint64) context.Context {
+	return context.WithValue(ctx, knownKey{}, sequence)
+}
+
+// KnownSequence returns the sequence that WithKnownSequence or a received request put into ctx, or 0.
+func KnownSequence(ctx context.Context) uint64 {
+	sequence, _ := ctx.Value(knownKey{}).(uint64)
+	return sequence
+}
+
 // Request sends req on a subject and reads the response into resp. It waits until ctx's deadline, or
 // RequestTimeout without one, but never longer than AnswerWithin.
 //
@@ -84,6 +100,9 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	m.Header.Set(headerTimeout, strconv.FormatInt(max(1, wait.Milliseconds()), 10))
 	if id := Correlation(ctx); id != "" {
 		m.Header.Set(headerCorrelation, id)
+	}
+	if known := KnownSequence(ctx); known > 0 {
+		m.Header.Set(headerKnown, strconv.FormatUint(known, 10))
 	}
 	request := requestOnce
 	if repeatable(subject) {

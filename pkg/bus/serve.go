@@ -154,10 +154,14 @@ func (s *serving) begin() bool {
 type call struct {
 	subject, correlation string
 	wait                 time.Duration // how long the caller still waits
+	known                uint64
 }
 
 func callOf(r micro.Request) call {
-	c := call{r.Subject(), r.Headers().Get(headerCorrelation), RequestTimeout}
+	c := call{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), wait: RequestTimeout}
+	if known := r.Headers().Get(headerKnown); known != "" {
+		c.known, _ = strconv.ParseUint(known, 10, 64) // 0 if it is no number
+	}
 	if ms, err := strconv.ParseInt(r.Headers().Get(headerTimeout), 10, 32); err == nil && ms > 0 {
 		c.wait = min(time.Duration(ms)*time.Millisecond, AnswerWithin)
 	}
@@ -171,13 +175,15 @@ type callContext struct {
 	call
 }
 
-// Value returns the values for Subject and Correlation.
+// Value returns the values for Subject, Correlation and KnownSequence.
 func (c callContext) Value(key any) any {
 	switch key.(type) {
 	case subjectKey:
 		return c.subject
 	case correlationKey:
 		return c.correlation
+	case knownKey:
+		return c.known
 	}
 	return c.Context.Value(key)
 }

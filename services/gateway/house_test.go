@@ -35,6 +35,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // testServer is a gateway on a real bus with fakes of the other services: a ledger that counts,
 // a people service that marks encrypted texts, and views that return what the test sets.
 type testServer struct {
+	known   uint64 // what the query that is being answered says its caller knows
 	t       testing.TB
 	server  *bus.Server
 	gateway *gateway.Gateway
@@ -288,7 +289,7 @@ func in(grant apiv1.Grant, participant string, initiative ...string) *apiv1.Memb
 
 // replies answers a query with the response that the test set, or with an empty one.
 func (h *testServer) replies(subject string, question, nothing proto.Message) bus.Handler {
-	return func(_ context.Context, data []byte) ([]byte, error) {
+	return func(ctx context.Context, data []byte) ([]byte, error) {
 		q := question.ProtoReflect().New().Interface()
 		if err := proto.Unmarshal(data, q); err != nil {
 			return nil, err
@@ -298,6 +299,7 @@ func (h *testServer) replies(subject string, question, nothing proto.Message) bu
 		if subject != "standing" { // the gateway polls it continuously
 			h.queries[subject] = append(h.queries[subject], q)
 		}
+		h.known = bus.KnownSequence(ctx)
 		answer := nothing
 		if say := h.responses[subject]; say != nil {
 			var err error

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -40,7 +41,8 @@ const (
 	perElector = 100
 )
 
-// getSession answers GetSession.
+// getSession answers GetSession. If the caller knows the seats already (bus.KnownSequence), it omits them and the people
+// who may be in the room twice.
 func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
@@ -62,10 +64,12 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 	now := v.clock()
 	var view *apiv1.SessionView
 	titles := map[string]string{}
+	// Names are most of the cost in a large room, and ballots do not change them.
+	known := bus.KnownSequence(ctx)
+	withSeats := known < max(s.Seq, home.Seq) || known > upTo
 	err = v.words(q.Workspace).withConsents(home.Initiative).forGroup().atMost(openedBytes).twice(ctx,
 		func(open func(decider.Words) string) {
 			view = &apiv1.SessionView{Session: sessionOf(s, open, now),
-				Seats: participantViews(s.Session, home.Initiative, open),
 				Sides: sidesInRoom(s.Session), Unnamed: s.Session.Unnamed, Sequence: upTo,
 				CurrentItem: s.Session.CurrentItem, Paused: s.Session.Paused, Floor: floor, Talk: talk.view(),
 				MinutesSequence: standing, ApprovedBy: approvedBy(s.Session, standing),
@@ -82,7 +86,10 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 					w.Name = open(items[at].Item.Title)
 				}
 			}
-			view.Waiting = append(slices.Clip(waiting), duplicatesInRoom(s.Session, home.Initiative, open)...)
+			if withSeats {
+				view.Seats = participantViews(s.Session, home.Initiative, open)
+				view.Waiting = append(slices.Clip(waiting), duplicatesInRoom(s.Session, home.Initiative, open)...)
+			}
 			for _, a := range r.questionnaires {
 				if a.Questionnaire.Session == s.ID {
 					titles[a.ID] = open(a.Questionnaire.Title)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/projection"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -57,13 +58,16 @@ func BenchmarkRoom(b *testing.B) {
 			// Projecting a large meeting takes a while.
 			for decider.CodeOf(h.views.readyIn(context.Background(), "dsm", h.seq, false)) == projection.CodeNotYet {
 			}
-			b.ResetTimer()
-			for b.Loop() {
-				if _, err := h.views.getSession(context.Background(), q); err != nil {
-					b.Fatal(err)
-				}
+			for name, known := range map[string]uint64{"whole": 0, "seats-known": h.seq} {
+				b.Run(name, func(b *testing.B) {
+					for b.Loop() {
+						if _, err := h.views.getSession(bus.WithKnownSequence(b.Context(), known), q); err != nil {
+							b.Fatal(err)
+						}
+					}
+					b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N)/float64(voters), "µs/voter")
+				})
 			}
-			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N)/float64(voters), "µs/voter")
 		})
 	}
 }

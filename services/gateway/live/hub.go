@@ -315,14 +315,19 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 	}
 	t := h.topics[key]
 	if t == nil {
+		var seats knownSeats
 		t = newTopic(h, key, access.InitiativeRef{Workspace: key.workspace, Initiative: initiative}, k.exactCommit,
-			func(ctx context.Context, atLeast uint64) (proto.Message, error) {
+			func(ctx context.Context, atLeast uint64, calm bool) (proto.Message, error) {
 				req := k.request(key.workspace, id, atLeast)
 				if key.audience.Evaluates {
 					access.RestrictRequest(req)
 				}
+				if calm {
+					ctx = bus.WithKnownSequence(ctx, seats.sequence)
+				}
 				answer, err := h.Read(ctx, m, req)
 				if err == nil {
+					seats.complete(answer, calm)
 					access.Narrow(access.Caller{}, key.audience, "", answer)
 				}
 				return answer, err

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -36,8 +37,9 @@ type topic struct {
 	key       topicKey
 	home      access.InitiativeRef
 	exactRead bool // one read proves its sequence
-	read      func(ctx context.Context, atLeast uint64) (proto.Message, error)
+	read      reader
 	changed   chan struct{} // signals that the document may have changed
+	notable   atomic.Bool   // there was another reason than a calm notification to read again
 
 	mu              sync.Mutex
 	announced       uint64 // the highest sequence in a notification
@@ -57,6 +59,9 @@ type topic struct {
 	calmScheduled   bool               // a calm read is scheduled
 }
 
+// reader reads a document. calm says that all notifications since the last read were calm.
+type reader func(ctx context.Context, atLeast uint64, calm bool) (proto.Message, error)
+
 // version is a past version of the document: the range of its proven
 // sequences, and the frame that leads to the next version.
 type version struct {
@@ -64,15 +69,19 @@ type version struct {
 	next        *frame
 }
 
-func newTopic(
-	h *Hub, key topicKey, at access.InitiativeRef, once bool, ask func(context.Context, uint64) (proto.Message, error),
-) *topic {
+func newTopic(h *Hub, key topicKey, at access.InitiativeRef, once bool, ask reader) *topic {
 	return &topic{hub: h, key: key, home: at, exactRead: once, read: ask, changed: make(chan struct{}, 1),
 		subscribers: map[*socket]struct{}{}, waiting: map[*socket]uint64{}, unusedSince: time.Now()}
 }
 
-// wake schedules a read of the document.
+// wake schedules a read of the whole document.
 func (t *topic) wake() {
+	t.notable.Store(true)
+	t.signal()
+}
+
+// signal schedules a read.
+func (t *topic) signal() {
 	select {
 	case t.changed <- struct{}{}:
 	default:
@@ -87,14 +96,14 @@ func (t *topic) wakeCalmly() {
 	switch {
 	case t.calmScheduled:
 	case wait <= 0:
-		t.wake()
+		t.signal()
 	default:
 		t.calmScheduled = true
 		time.AfterFunc(wait, func() {
 			t.mu.Lock()
 			defer t.mu.Unlock()
 			if t.calmScheduled = false; t.announced > t.sequence || t.doc != nil && !t.doc.exact {
-				t.wake()
+				t.signal()
 			}
 		})
 	}
@@ -158,6 +167,7 @@ func (t *topic) run() {
 			if t.hub.removeIdle(t, false) {
 				return
 			}
+			t.notable.Store(true)
 		case <-t.changed:
 		}
 		nothing := true
@@ -212,8 +222,10 @@ func (t *topic) fetch(atLeast uint64, last *document) (*document, error) {
 	case <-t.hub.ctx.Done():
 		return nil, decider.Refuse("gateway/stopping")
 	}
-	answer, err := t.read(bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String()), atLeast)
+	ctx := bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String())
+	answer, err := t.read(ctx, atLeast, !t.notable.Swap(false))
 	if err != nil {
+		t.notable.Store(true)
 		return nil, err
 	}
 	return newDocument(answer, last)
