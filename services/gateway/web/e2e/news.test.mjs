@@ -7,7 +7,17 @@ import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
 import { mailbox } from "./mailbox.mjs";
 import { inspect, photograph, settled } from "./screens.mjs";
-import { enterAs, freePort, open, startWholeBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import {
+  enterAs,
+  freePort,
+  holds,
+  open,
+  startBrowser,
+  startWholeBrowser,
+  startTavolo,
+  until,
+  workspace,
+} from "./tavolo.mjs";
 
 let tavolo, browser, group, mail, push;
 const letters = [],
@@ -37,7 +47,7 @@ before(async () => {
         "--webhooks-to-this-machine",
       ],
     }),
-    startWholeBrowser(),
+    startBrowser(),
   ]);
   group = await gather(tavolo, browser);
 });
@@ -49,6 +59,12 @@ after(async () => {
 });
 
 const soon = (hours) => new Date(Date.now() + hours * 3_600_000).toISOString();
+
+// choose sets the language on a person's own page.
+async function choose(page, language) {
+  await page.locator(`input[type=radio][value="${language}"]`).check();
+  await holds(page, (l) => document.documentElement.lang === l, language);
+}
 
 test("an e-mail address is confirmed, notified once and deleted", async () => {
   const ada = await group.at("ada", "it", "/me");
@@ -105,7 +121,7 @@ test("an e-mail address is confirmed, notified once and deleted", async () => {
   await ada.reload();
   await settled(ada);
   assert.equal(await ada.getByText("a…@posta.example.it").count(), 0);
-  await elsewhere.close();
+  await Promise.all([ada.close(), elsewhere.close()]);
 });
 
 test("notices lead to the agenda a week before a meeting", async () => {
@@ -149,10 +165,13 @@ test("notices lead to the agenda a week before a meeting", async () => {
   await context.close();
 });
 
-test("notices arrive by browser push; the worker caches no page", async () => {
-  const context = group.contexts.bruno,
+test("notices arrive by browser push; the worker caches no page", async (t) => {
+  const whole = await startWholeBrowser(); // only this test shows a notice
+  t.after(() => whole.close());
+  const context = await whole.newContext({ viewport: { width: 360, height: 740 } }),
     key = createECDH("prime256v1");
   key.generateKeys();
+  await context.addCookies(await group.contexts.bruno.cookies());
   await context.grantPermissions(["notifications"], { origin: tavolo.base });
   // The real push service is outside; here is one of ours, with the keys that a browser would make.
   const keys = { p256dh: key.getPublicKey("base64url"), auth: randomBytes(16).toString("base64url") };
@@ -179,12 +198,7 @@ test("notices arrive by browser push; the worker caches no page", async () => {
   await bruno.getByText("Un browser", { exact: true }).waitFor();
   await settled(bruno);
   await photograph(bruno, "news-browser");
-  for (const language of ["it", "en", "it-x-facile"]) {
-    const page = await open(context, tavolo.base, "/me", language);
-    if (language !== "it") await page.getByRole("radio", { name: language === "en" ? "English" : /facile/i }).check();
-    await settled(page);
-    await page.close();
-  }
+  for (const language of ["en", "it-x-facile", "it"]) await choose(bruno, language);
   // The browser replaces its subscription by itself, while no page is open, and names no earlier one.
   await context.serviceWorkers()[0].evaluate(
     async (json) => {
@@ -252,23 +266,24 @@ test("an iPhone is told of the home screen, where the same person is signed in",
     viewport: { width: 360, height: 740 },
     reducedMotion: "reduce",
   };
-  const safari = await browser.newContext({ ...iPhone, storageState: await group.contexts.ada.storageState() });
+  const safari = await browser.newContext(iPhone);
+  await safari.addCookies(await group.contexts.ada.cookies());
   await safari.addInitScript(() => {
     delete window.PushManager;
     navigator.standalone = false;
   });
+  const page = await open(safari, tavolo.base, "/me", "it");
   for (const [language, says] of [
     ["it", /nella schermata Home/],
     ["en", /on the home screen/],
     ["it-x-facile", /Su iPhone tocca/],
   ]) {
-    const page = await open(safari, tavolo.base, "/me", language);
-    if (language !== "it") await page.getByRole("radio", { name: language === "en" ? "English" : /facile/i }).check();
+    await choose(page, language);
     await page.getByText(says).waitFor();
     await settled(page);
     await photograph(page, `news-iphone-${language}`);
-    await page.close();
   }
+  await page.close();
   const manifest = await (await safari.request.get(`${tavolo.base}/app.webmanifest`)).json();
   assert.equal(manifest.name, "Tavolo");
 
