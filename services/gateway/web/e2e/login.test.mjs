@@ -63,6 +63,8 @@ async function comeBack(page) {
 
 test("People link the department's login and come back with it", async (t) => {
   const [first, second] = await Promise.all([browser.newContext({ viewport }), browser.newContext({ viewport })]);
+  // The provider's example pages name a font on the internet, and would wait for it.
+  for (const context of [first, second]) await context.route("https://fonts.googleapis.com/**", (r) => r.abort());
   const there = await open(second, tavolo.base, "/enter", "it");
   await comeBack(there);
   await there.getByText("Questo accesso ora non funziona.").waitFor(); // the provider is down
