@@ -182,7 +182,7 @@ for (const [where, minutes] of [["Asia/Tokyo", 12], ["America/New_York", -12]]) 
   const decision = `${session}:d-clock${minutes}`;
   await meet();
   const [wrong, right] = [await elsewhere(lead, where, minutes), ada];
-  const [desk, phone] = [await open(wrong.context, tavolo.base, path, "it", []), await open(right.context, tavolo.base, path, "it")];
+  const [desk, phone] = [await open(wrong.context, tavolo.base, path, "it", []), await open(right.context, tavolo.base, path, "it", folds)];
   // Who speaks has spoken for as long as on every other screen.
   await call("ItemService/GiveFloor", { item, session, participant: ada.who });
   for (const page of [desk, phone]) await until("the seconds to go by", async () => /^(?!0:0[01])[0-4]:\d\d$/.test(await page.locator(".clock").innerText()));
