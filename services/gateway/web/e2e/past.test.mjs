@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
-import { inspect, photograph } from "./screens.mjs";
+import { inspect, photograph, turn } from "./screens.mjs";
 
 let tavolo, browser;
 before(async () => {
@@ -91,6 +91,7 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   await page.getByRole("button", { name: "assente: Rino Prato" }).click();
   await page.getByRole("button", { name: "Aggiungi un punto" }).click();
   await page.getByLabel("Punto 1").fill("Macchina del caffè");
+  await becomes(() => page.evaluate(() => JSON.stringify({ ...localStorage })), /Macchina del caffè/);
   await page.close();
   const again = await open(context, tavolo.base, `${group}/past`, "it");
   await becomes(() => again.getByLabel("Punto 1").inputValue(), "Macchina del caffè");
@@ -98,8 +99,8 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   await again.getByLabel("Che cosa è stato deciso?").fill("Comprare la macchina del caffè?");
   await again.getByLabel("Si è votato: tutti a favore").check();
   await again.getByLabel("Approvata").check();
-  assert.match(
-    await again.locator(".minutes").innerText(),
+  await becomes(
+    () => again.locator(".minutes").innerText(),
     /15 gennaio 2025[\s\S]*Presenti: Ada, Mirto Selva e Pina Valle\s+Assenti: Bruno e Rino Prato[\s\S]*Comprare la macchina del caffè/,
   );
   await inspect(again, "it");
@@ -111,7 +112,7 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
 
   // If the response to the first attempt was lost, the draft is still there. Sending it again needs a reason.
   await again.evaluate(([key, value]) => localStorage.setItem(key, value), draft);
-  await again.goto(`${tavolo.base}${group}/past`);
+  await turn(again, `${group}/past`);
   await again.getByRole("button", { name: "Registra l'incontro" }).click();
   await again.locator("#past-because-wrong").waitFor();
   await photograph(again, "past-because");
@@ -121,7 +122,7 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   assert.equal((await sent).postDataJSON().because, "Mancava una persona");
 
   // Recording from pasted text: each guess is marked, and nothing is recorded before a person confirms it.
-  await again.goto(`${tavolo.base}${group}/past`);
+  await turn(again, `${group}/past`);
   await again.getByRole("button", { name: "Ho già il verbale in un file" }).click();
   await again.getByLabel("Oppure incolla qui il testo").fill(text);
   await again.getByRole("button", { name: "Leggi il testo" }).click();
@@ -159,7 +160,7 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   await record(again);
 
   // Where the votes contradict the stated outcome, nothing is recorded before a person decides.
-  await again.goto(`${tavolo.base}${group}/past`);
+  await turn(again, `${group}/past`);
   await again.getByRole("button", { name: "Ho già il verbale in un file" }).click();
   await again.getByLabel("Oppure incolla qui il testo").fill(disputed);
   await again.getByRole("button", { name: "Leggi il testo" }).click();
@@ -175,7 +176,7 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   await record(again);
 
   // A register with several days: a person chooses the day to record.
-  await again.goto(`${tavolo.base}${group}/past`);
+  await turn(again, `${group}/past`);
   await again.getByRole("button", { name: "Ho già il verbale in un file" }).click();
   await again
     .getByLabel("Scegli il file")
@@ -186,7 +187,7 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   await again.getByText("Assenti: Mirto Selva").first().waitFor();
 
   // Recording from a table. Empty templates are offered for common spreadsheet programs.
-  await again.goto(`${tavolo.base}${group}/past`);
+  await turn(again, `${group}/past`);
   await again.getByRole("button", { name: "Ho già il verbale in un file" }).click();
   for (const [program, name] of [
     ["Excel", "tavolo.xlsx"],
@@ -222,7 +223,7 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   }
   assert.equal(decisions.find((x) => x.question?.startsWith("La panchina"))?.outcome, "OUTCOME_ADOPTED");
   const lake = decisions.find((d) => d.question?.startsWith("Si decide di andare al lago"));
-  await again.goto(`${tavolo.base}/w/${workspace}/d/${lake.id}?why=users%3Astrict`);
+  await turn(again, `/w/${workspace}/d/${lake.id}?why=users%3Astrict`);
   await again.getByText("Il gruppo decide di solito così: Regolamento, art. 4.").waitFor();
   await photograph(again, "past-why");
   await context.close();

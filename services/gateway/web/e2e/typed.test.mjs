@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { settled } from "./screens.mjs";
-import { becomes, initiative, open, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { turn } from "./screens.mjs";
+import { becomes, initiative, open, read, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const name = "\u05e1\u05e8\u05d4\u202e", words = "\u05e9\u05dc\u05d5\u05dd \u05dc\u05db\u05d5\u05dc\u05dd."; // a name with a mark that turns what follows; a sentence with a full stop
 let tavolo, browser, group;
@@ -19,7 +19,7 @@ after(async () => {
 });
 
 test("What is pasted and too long stays, is told, and can be shortened", async () => {
-  const ada = await group.at("ada"), family = "\u{1F469}\u200d\u{1F469}\u200d\u{1F467}", text = `${family} ${"a".repeat(8032)}`;
+  const ada = await group.at("ada", "it", group.path, ["more", "said"]), family = "\u{1F469}\u200d\u{1F469}\u200d\u{1F467}", text = `${family} ${"a".repeat(8032)}`;
   await ada.getByRole("button", { name: "Scrivi un intervento" }).click();
   const field = ada.getByLabel("Che cosa vuoi dire?").or(ada.locator(".new-one textarea")).first();
   await field.fill(text);
@@ -68,17 +68,17 @@ test("Names and words from right to left turn nothing on any screen", async () =
   await call("DecisionService/AmendProposal", { decision, text: { clear: words } });
   await call("DecisionService/WriteCharter", { decision, charter: { rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, ratification: "RATIFICATION_NONE", implementer: group.of.ada, due: "2099-01-01" } });
   await call("DecisionService/OpenVoting", { decision, electors: ["giulia", "ada", "dario"].map((who) => ({ participant: group.of[who], standing: "STANDING_BINDING_VOTE", weight: "1", present: true })) });
-  const wrong = [];
+  const wrong = [], client = await open(group.contexts.giulia, tavolo.base, "/me", "it"), plain = await group.contexts.giulia.newPage();
   const look = async (when) => {
     for (const path of ["/", `/w/${workspace}/i/${initiative}`, group.path, `${group.path}/projector`, `/w/${workspace}/d/${decision}`, `/w/${workspace}/d/${decision}/page`, `/w/${workspace}/d/${decision}/ballot`, `${group.path}/minutes`, "/me"]) {
-      const page = await open(group.contexts.giulia, tavolo.base, path, "it");
-      if (!/page|ballot|minutes$/.test(path)) await settled(page);
+      const page = /(page|ballot|minutes)$/.test(path) ? plain : client;
+      if (page === client) await turn(page, path);
+      else await page.goto(tavolo.base + path).then(() => read(page));
       const { seen, found } = await page.evaluate(turned);
       assert.ok(seen > 0 || path === "/me", `${path} ${when}: nothing to look at`);
       wrong.push(...found.map((f) => `${path} ${when}: ${f}`));
       assert.doesNotMatch(await page.evaluate(() => document.body.innerText), /\x1b/);
       if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/rtl-${when}-${path.replace(/\W+/g, "-")}.png`, fullPage: true });
-      await page.close();
     }
   };
   await look("voting");

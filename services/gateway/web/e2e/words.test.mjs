@@ -12,7 +12,7 @@ before(async () => {
   group = await gather(tavolo, browser);
   [ada, bruno, wall] = await Promise.all([
     group.at("ada"),
-    group.at("bruno"),
+    group.at("bruno", "it", group.path, ["more", "said"]),
     group.at("dario", "it", `${group.path}/projector`),
   ]);
   for (const page of [ada, bruno, wall]) page.setDefaultTimeout(60_000);
