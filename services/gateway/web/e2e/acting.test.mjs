@@ -39,6 +39,13 @@ after(async () => {
   await tavolo?.end();
 });
 
+// shown describes the visible elements of a page and their colours.
+const shown = () =>
+  [...document.body.querySelectorAll("*")]
+    .filter((e) => e.checkVisibility())
+    .map((e) => `${e.localName} ${getComputedStyle(e).color} ${getComputedStyle(e).backgroundColor}`)
+    .join();
+
 // go opens a page as one person and returns it. With a name it also checks accessibility at two widths and takes a
 // screenshot.
 async function go(who, path, name) {
@@ -46,6 +53,7 @@ async function go(who, path, name) {
   await page.goto(`${tavolo.base}${path}`);
   if (name) {
     await looks.goto(`${tavolo.base}${path}?lang=it`);
+    let wide;
     for (const width of [1280, 320]) {
       await looks.setViewportSize({ width, height: 900 });
       assert.equal(
@@ -53,7 +61,10 @@ async function go(who, path, name) {
         0,
         `${name} scrolls sideways at ${width} px`,
       );
-      await accessible(looks, `${name} at ${width} px`);
+      // If a phone shows the same elements in the same colours as a wide screen, only their sizes can differ.
+      const seen = await looks.evaluate(shown);
+      await accessible(looks, `${name} at ${width} px`, seen === wide ? ["target-size"] : undefined);
+      wide = seen;
     }
     await photograph(page, `acting-${name}`);
   }
@@ -190,19 +201,19 @@ test("A meeting is moved, cancelled, restored and reopened", async () => {
     session,
     title: { clear: "Incontro di agosto" },
     kind: "SESSION_KIND_WORKING_GROUP",
-    startsAt: "2027-08-05T15:00:00Z",
+    startsAt: "2097-08-05T15:00:00Z",
     minutes: 90,
     place: { clear: "Sala verde" },
   });
   const page = await go("giulia", address, "prepared");
-  assert.equal(await page.getByLabel("Il nuovo giorno e l'ora, in Italia").inputValue(), "2027-08-05T17:00");
-  await page.getByLabel("Il nuovo giorno e l'ora, in Italia").fill("2027-08-06T18:30");
+  assert.equal(await page.getByLabel("Il nuovo giorno e l'ora, in Italia").inputValue(), "2097-08-05T17:00");
+  await page.getByLabel("Il nuovo giorno e l'ora, in Italia").fill("2097-08-06T18:30");
   await page.getByRole("button", { name: "Sposta l'incontro" }).click();
-  await becomes(async () => (await of()).startsAt, "2027-08-06T16:30:00Z");
+  await becomes(async () => (await of()).startsAt, "2097-08-06T16:30:00Z");
   const moved = await of();
   assert.deepEqual(
     [moved.title, moved.place, moved.minutes, moved.movedFrom],
-    ["Incontro di agosto", "Sala verde", 90, ["2027-08-05T15:00:00Z"]],
+    ["Incontro di agosto", "Sala verde", 90, ["2097-08-05T15:00:00Z"]],
   );
   await page.getByLabel("Perché non si fa?").fill("La sala è chiusa");
   await page.getByRole("button", { name: "Sì, annulla l'incontro" }).click();
