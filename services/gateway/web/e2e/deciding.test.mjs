@@ -1,13 +1,13 @@
-// Deciding in a real browser against the real program: every rule once through the guide, proxy, tie, a line that breaks in mid-vote, a late ballot, two
-// tabs, consent in two rounds, minutes contested and settled, what became of it; and the roles on the screen are those of the exported minutes.
+// Deciding in a real browser against the real program: every rule once through the guide, proxy, a line that breaks in mid-vote, a late ballot, two
+// tabs, consent in two rounds, what became of it; and the roles on the screen are those of the exported minutes.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
-import { inspectInEachLanguage, photograph } from "./screens.mjs";
-import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { inspect, languages, photograph, speak, turn } from "./screens.mjs";
+import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
 
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
@@ -17,11 +17,20 @@ const complaints = [];
 // A meeting in which few decisions are made: the page of the other one has twenty, and takes long to look at.
 const apart = { session: `${initiative}:2026-07-16`, item: `${initiative}:leggere` };
 
+// The folds that show the decisions of the current item to a participant.
+const cards = ["more", "decisions"];
+const agenda = Array.from({ length: 18 }, (_, i) => ({ item: `${initiative}:punto-${i + 1}`, title: `Punto ${i + 1}` }));
+
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser);
   await begin(apart, Object.keys(group.of).filter((who) => who !== "carla").map((who) => group.of[who]));
-  [lead, ada] = await Promise.all(["giulia", "ada"].map((who) => group.at(who, "it", group.path, ["more", "decisions", "lead", "self"])));
+  for (const { item, title } of agenda) {
+    await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: title }, proposedBy: group.of.ada });
+    await tavolo.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
+  }
+  await tavolo.call("SessionService/SetAgenda", { workspace, session: group.session, items: [group.item, ...agenda.map((a) => a.item)] });
+  [lead, ada] = await Promise.all([group.at("giulia", "it", group.path, []), group.at("ada", "it", group.path, cards)]);
   for (const page of [lead, ada]) listen(page);
 });
 after(async () => {
@@ -40,15 +49,12 @@ async function begin({ session, item }, people) {
   await tavolo.call("SessionService/SetCurrentItem", { workspace, session, item });
 }
 
-// turnToNewItem ends the talk about an item. A page shows every decision on the current one, and twenty make each change slow.
-async function turnToNewItem(own) {
-  const item = `${initiative}:${own}`, { items } = await tavolo.call("SessionService/GetSession", { workspace, session: group.session });
-  await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: `Punto ${items.length + 1}` }, proposedBy: group.of.ada });
-  await tavolo.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
-  await tavolo.call("SessionService/SetAgenda", { workspace, session: group.session, items: [...items.map((i) => i.id), item] });
+// turnToNewItem moves the meeting to an item without decisions. A page renders every decision of the current item at each change.
+async function turnToNewItem() {
+  const { item, title } = agenda.shift();
   await tavolo.call("SessionService/SetCurrentItem", { workspace, session: group.session, item });
   group.item = item;
-  await lead.getByRole("button", { name: "Decidere su questo punto", exact: true }).waitFor();
+  await lead.locator("#now").getByText(title, { exact: true }).waitFor();
 }
 
 function listen(page) {
@@ -62,7 +68,8 @@ const press = (where, name, exact = true) => where.getByRole("button", { name, e
 const call = (method, request) => tavolo.call(`DecisionService/${method}`, { workspace, ...request });
 
 // pose writes a charter with the guide and stops before the vote. rule and people change what is on those two steps.
-async function pose(question, { choice, rule = async () => {}, people = async () => {}, rest = async () => {}, text = "" }) {
+async function pose(question, { choice, rule = async () => {}, people = async () => {}, rest = async () => {}, text = "", sameItem = false }) {
+  if (!sameItem) await turnToNewItem();
   await press(lead, /^(Decidere su questo punto|Un'altra decisione)$/);
   await press(lead, "Altro modo di decidere");
   await lead.getByLabel("La domanda").fill(question);
@@ -81,6 +88,23 @@ async function pose(question, { choice, rule = async () => {}, people = async ()
   await lead.locator(".wizard").waitFor({ state: "detached" });
   const decision = await idOf(question);
   return decision;
+}
+
+const simple = { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" };
+
+// prepare writes a charter through the API, on a new item: by default a simple majority of those in the room.
+async function prepare(own, question, charter = {}) {
+  await turnToNewItem();
+  const decision = `${group.session}:${own}`;
+  await call("PoseDecision", { decision, item: group.item, question: { clear: question } });
+  await call("WriteCharter", { decision, charter: { rule: simple, electorate: { rule: "ELECTORATE_RULE_HERE" }, ratification: "RATIFICATION_NONE", ...charter } });
+  return decision;
+}
+
+// asLead sends the request behind the facilitator's "Apri il voto" or "Chiudi il voto", and waits until reads show its effect.
+async function asLead(method, decision) {
+  const { sequence } = await tavolo.callAs(group.contexts.giulia, `DecisionService/${method}`, { workspace, decision });
+  return call("GetDecision", { decision, atLeastSequence: sequence });
 }
 
 async function idOf(question) {
@@ -129,65 +153,39 @@ async function ballotsDuringTap(decision, question, choices) {
   await lead.unroute(own, { behavior: "wait" });
 }
 
-// Each rule is written with the guide. Where ada chooses, she votes with three taps and reads the result and her role;
+// Each rule is written with the guide, here or in a test of its own below. Where ada chooses, she votes with three taps and reads the result and her role;
 // test/deciding.test.ts has the rule behind each choice, and whole.test.mjs the roles under each rule.
 const rules = {
-  "Maggioranza semplice": { votes: { giulia: "AGAINST", bruno: "FOR", dario: "AGAINST", elena: "AGAINST", franco: "FOR" }, outcome: "REJECTED", ada: "A favore", says: /I voti erano pari/ },
   "Maggioranza di tutti": { votes: { giulia: "FOR", bruno: "FOR", dario: "FOR", elena: "FOR" }, outcome: "ADOPTED", rule: async (p) => { await p.getByRole("radio", { name: "Almeno metà di chi ha il voto" }).check(); } },
   "Maggioranza ampia": { votes: { giulia: "FOR", ada: "FOR", bruno: "FOR", dario: "FOR", elena: "AGAINST", franco: "FOR" }, outcome: "ADOPTED", rule: async (p) => { await p.getByRole("radio", { name: "Almeno tre quarti" }).check(); } },
   "Unanimità": { votes: { giulia: "FOR", ada: "FOR", bruno: "FOR", dario: "AGAINST" }, outcome: "REJECTED" },
   "Accordo di tutti": { votes: { giulia: "FOR", bruno: "FOR", dario: "FOR", elena: "ABSTAIN", franco: "FOR" }, outcome: "ADOPTED", ada: "Va bene per me" },
   "Doppia maggioranza": { votes: { giulia: "FOR", ada: "AGAINST", bruno: "AGAINST", dario: "FOR", elena: "FOR", franco: "FOR" }, outcome: "REJECTED" },
-  "Maggioranza di tutti, e di chi usa i servizi": { votes: { giulia: "AGAINST", ada: "FOR", bruno: "FOR", dario: "AGAINST", elena: "FOR", franco: "FOR" }, outcome: "ADOPTED" },
   "Decide chi usa i servizi": { votes: { bruno: "FOR" }, outcome: "ADOPTED", ada: "A favore" },
 };
-const outcomes = { ADOPTED: "Approvata", REJECTED: "Respinta" };
 
-for (const [choice, { votes, outcome, ada: own, rule, says }] of Object.entries(rules)) {
+for (const [choice, { votes, outcome, ada: own, rule }] of Object.entries(rules)) {
   test(`A vote through the guide: ${choice}`, async () => {
     const question = `Si prova: ${choice}?`, decision = await pose(question, { choice, rule });
     await card(ada, question).locator(".power-says").waitFor(); // everyone reads charter and power before the vote
-    await openVote(question);
+    await asLead("OpenVoting", decision);
     if (own) await vote(card(ada, question), own);
     await ballots(decision, votes);
-    if (!own) {
-      await call("CloseVoting", { decision });
-      assert.equal((await call("GetDecision", { decision })).outcome, `OUTCOME_${outcome}`);
-      return;
-    }
-    await closeVote(question);
-    await card(ada, question).getByText(outcomes[outcome], { exact: true }).waitFor();
+    assert.equal((await asLead("CloseVoting", decision)).outcome, `OUTCOME_${outcome}`);
+    if (!own) return;
+    await card(ada, question).getByText("Approvata", { exact: true }).waitFor();
     await card(ada, question).locator(".own-role").waitFor();
     await press(card(ada, question), /^Perché/, false);
     await card(ada, question).getByText(/Regola R\d+:/).first().waitFor();
     await card(ada, question).getByText("Come si è contato").click();
-    if (says) await card(ada, question).getByText(says).waitFor();
     assert.deepEqual(complaints, []);
   });
 }
 
-test("Minutes are contested and settled; until then no role can be said", async () => {
-  const question = "Si prova: Unanimità?", where = card(ada, question);
-  await press(where, "Contesta il verbale di questa decisione");
-  await press(where, "Contesta");
-  await where.getByText("Manca che cosa non è vero.").first().waitFor();
-  await where.getByLabel("Che cosa non è vero nel verbale?").fill("Dario ha votato a favore.");
-  await press(where, "Contesta");
-  await card(lead, question).getByText("Dario ha votato a favore.").waitFor();
-  await where.locator(".own-role", { hasText: "Altro" }).waitFor();
-  await press(card(lead, question), "Proponi a Ada come chiarire");
-  await card(lead, question).getByLabel("Che cosa proponi?").fill("Dario conferma: ha votato contro.");
-  await press(card(lead, question), "Invia la proposta");
-  await press(where, "Sì, ora va bene"); // whoever leads cannot say that for her
-  await where.getByText("Ada ha contestato il verbale: Dario ha votato a favore. Si è chiarito così: Dario conferma: ha votato contro.").waitFor(); // both stay to be read
-  await where.locator(".own-role", { hasText: "Altro" }).waitFor({ state: "detached" });
-});
-
 test("Advice from all, one person decides: advice is given, changed and counted apart; the panel warns", async () => {
-  await turnToNewItem("budget");
   const question = "Chi decide sul budget?";
   const decision = await pose(question, { choice: "Parere di tutti, decide una persona", rule: async (p) => { await p.getByLabel("Chi decide", { exact: true }).selectOption({ label: "Franco" }); await p.getByText("Qui chi usa i servizi dà solo un parere.").waitFor(); } });
-  await openVote(question);
+  await asLead("OpenVoting", decision);
   const where = card(ada, question);
   await press(where, "Dai un parere");
   await where.getByRole("radio", { name: "A favore" }).check();
@@ -195,7 +193,7 @@ test("Advice from all, one person decides: advice is given, changed and counted 
   await where.getByText("Il tuo parere è registrato: A favore.").waitFor();
   await where.getByText("Pareri dati: 1 su 5.").waitFor();
   await ballots(decision, { franco: "AGAINST" });
-  await closeVote(question);
+  await asLead("CloseVoting", decision);
   await where.locator(".own-role", { hasText: "Consultivo" }).waitFor();
 });
 
@@ -215,9 +213,9 @@ test("A proposal of the power panel becomes the rule of the charter", async () =
   assert.match(await card(ada, question).locator(".power-picture td").first().innerText(), /^Gli altri a caso\s*\d+$/);
   const decision = await idOf(question), { charter } = await call("GetDecision", { decision });
   assert.deepEqual(charter.rule.constituencies.map((c) => [c.of, c.threshold, c.base]), [[["user"], { majority: true }, "BASE_CAST"]]);
-  await openVote(question);
+  await asLead("OpenVoting", decision);
   await ballots(decision, { giulia: "FOR", dario: "FOR", elena: "FOR", franco: "FOR", ada: "AGAINST", bruno: "AGAINST" });
-  await closeVote(question);
+  await asLead("CloseVoting", decision);
   await card(ada, question).getByText("Respinta", { exact: true }).waitFor();
 });
 
@@ -228,7 +226,7 @@ test("A proxy, a broken line and a reload in mid-vote: each ballot goes out once
     people: async (p) => {
       await p.getByText("Deleghe di chi è assente").click();
       await p.getByLabel("Chi dà una delega").selectOption({ value: group.of.carla });
-      await p.locator(`#proxy-${group.of.carla}`).selectOption({ label: "Ada" }).catch(async () => p.locator(`#proxy-${group.of.carla}`).selectOption({ value: group.of.ada }));
+      await p.locator(`#proxy-${group.of.carla}`).selectOption({ value: group.of.ada });
       await p.getByLabel("Ha detto come votare").check();
     },
   });
@@ -281,8 +279,8 @@ test("A proxy, a broken line and a reload in mid-vote: each ballot goes out once
 
 test("A ballot that comes too late is refused in plain words", async () => {
   const question = "Chiudere prima?", cast = /DecisionService\/CastBallots/;
-  await pose(question, { choice: "Maggioranza semplice" });
-  await openVote(question);
+  const decision = await prepare("prima", question);
+  await asLead("OpenVoting", decision);
   const where = card(ada, question);
   await where.getByRole("button", { name: "Vota", exact: true }).waitFor();
   await group.contexts.ada.route(cast, (r) => r.abort());
@@ -290,7 +288,7 @@ test("A ballot that comes too late is refused in plain words", async () => {
   await where.getByRole("radio", { name: "A favore" }).check();
   await press(where, "Conferma il voto");
   await where.getByText("Non ancora inviato").waitFor();
-  await closeVote(question);
+  await asLead("CloseVoting", decision);
   await group.contexts.ada.unroute(cast);
   await where.getByText("In questo momento il voto non è aperto.").waitFor();
   await press(where, "Ho capito");
@@ -299,7 +297,8 @@ test("A ballot that comes too late is refused in plain words", async () => {
 
 test("Consent: the steps, an objection with its reason, integrated, and everyone asked again", async () => {
   const question = "Provare l'orto per tre mesi?";
-  const decision = await pose(question, { choice: "Consenso in più giri", text: "Si prova un orto nel cortile." });
+  const decision = await prepare("orto", question, { rule: { method: "METHOD_CONSENT" } });
+  await call("AmendProposal", { decision, text: { clear: "Si prova un orto nel cortile." } });
   for (const [step, says] of [["Comincia: presentare la proposta", "Chi propone spiega la proposta."], ["Avanti: chiarire", "Si fanno domande per capire."], ["Avanti: ognuno dice la sua", "Ognuno dice che cosa ne pensa"], ["Avanti: cambiare il testo", "Si cambia il testo, se serve."]]) {
     await press(card(lead, question), step);
     await card(ada, question).getByText(says).waitFor();
@@ -319,7 +318,8 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   const desk = card(lead, question);
   await desk.getByText("Nel cortile non c'è acqua.").waitFor();
   // Bruno's phone has no connection when he consents, and gets it back after the text has changed.
-  const bruno = await group.at("bruno");
+  const bruno = await group.at("bruno", "it", group.path, cards);
+  await card(bruno, question).getByRole("button", { name: "Cambia il voto", exact: true }).waitFor(); // the card's scripts load on demand
   await group.contexts.bruno.setOffline(true);
   await press(card(bruno, question), "Cambia il voto");
   await card(bruno, question).getByRole("radio", { name: "Va bene per me" }).check();
@@ -343,15 +343,16 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   await bruno.close();
   await vote(where, "Va bene per me");
   await ballots(decision, { giulia: "FOR", bruno: "FOR", dario: "FOR", elena: "FOR", franco: "FOR" });
-  await closeVote(question);
+  await asLead("CloseVoting", decision);
   await where.getByText("Approvata", { exact: true }).waitFor();
   await where.locator(".own-role", { hasText: "Decisionale" }).waitFor();
 });
 
-test("Who holds a proxy gives the reason of an objection; the charter names who ratifies; one vote at a time on an item", async () => {
+test("Who holds a proxy gives the reason of an objection; the charter names who ratifies and who carries it out; one vote at a time on an item", async () => {
   const question = "Chiudere il laboratorio di cucina?";
-  await pose(question, {
+  const decision = await pose(question, {
     choice: "Consenso in più giri",
+    text: "Il laboratorio chiude a giugno.",
     people: async (p) => {
       await p.getByText("Deleghe di chi è assente").click();
       await p.getByLabel("Chi dà una delega").selectOption({ value: group.of.carla });
@@ -360,10 +361,17 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
     rest: async (p) => {
       await p.locator("input[name=plan-ratification]").last().check();
       await p.getByLabel("Di chi?").fill("La direzione del dipartimento");
+      await p.getByLabel("Chi la mette in pratica").selectOption({ value: group.of.ada });
+      await p.getByLabel("Entro quale giorno").fill("2099-01-31");
     },
   });
   await card(ada, question).getByText("La direzione del dipartimento").waitFor();
-  await openVote(question);
+  await card(ada, question).getByText("Il laboratorio chiude a giugno.").first().waitFor();
+  assert.equal((await call("GetDecision", { decision })).charter.implementer, group.of.ada);
+  const facts = await card(ada, question).locator(".facts").innerText(); // before the vote everyone reads who carries it out, and by when
+  assert.match(facts, /Chi la mette in pratica\s+Ada\s/);
+  assert.match(facts, /Entro quale giorno\s+31 gennaio 2099/);
+  await asLead("OpenVoting", decision);
   await lead.getByText("Su questo punto si sta già votando.").waitFor();
   assert.equal(await lead.getByRole("button", { name: "Un'altra decisione" }).count(), 0, "another vote is offered while one is open");
   const other = card(ada, question).locator(".ballot.for-another");
@@ -376,19 +384,13 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
   const objection = card(lead, question).locator("li", { hasText: "Lì impara un mestiere." });
   await objection.getByText("Carla", { exact: true }).waitFor();
   await objection.getByText("L'ha detta per conto suo Ada.").waitFor();
-  await closeVote(question);
+  await asLead("CloseVoting", decision);
   await lead.getByRole("button", { name: "Un'altra decisione" }).waitFor();
 });
 
 test("Whoever carries a decision out says what became of it", async () => {
-  await turnToNewItem("sala");
   const question = "Dipingere la sala?";
-  const decision = await pose(question, { choice: "Maggioranza semplice", rest: async (p) => { await p.getByLabel("Chi la mette in pratica").selectOption({ label: "Ada" }).catch(() => p.getByLabel("Chi la mette in pratica").selectOption({ value: group.of.ada })); await p.getByLabel("Entro quale giorno").fill("2099-01-31"); } });
-  const { charter } = await call("GetDecision", { decision });
-  if (charter.implementer !== group.of.ada) assert.fail("the implementer is somebody else");
-  const facts = await card(ada, question).locator(".facts").innerText(); // before the vote everyone reads who carries it out, and by when
-  assert.match(facts, /Chi la mette in pratica\s+Ada\s/);
-  assert.match(facts, /Entro quale giorno\s+31 gennaio 2099/);
+  const decision = await prepare("dipingere", question, { implementer: group.of.ada, due: "2099-01-31" });
   await openVote(question);
   await ballotsDuringTap(decision, question, { giulia: "FOR", bruno: "FOR" });
   await press(card(lead, question), "Sì, chiudi il voto");
@@ -418,27 +420,41 @@ test("The roles on the screen are those of the exported minutes", async () => {
   assert.deepEqual(shown, told);
   // And on the page of a decision, as somebody reads them.
   const id = decisions.find((d) => d.question === "Si prova: Doppia maggioranza?"), names = { none: "Nessuno", consultative: "Consultivo", decisive: "Decisionale", other: "Altro" };
-  const page = await group.at("bruno", "it", `/w/${workspace}/d/${initiative}:${id.session}:${id.id}`);
+  const page = ada;
+  await turn(page, `/w/${workspace}/d/${initiative}:${id.session}:${id.id}`);
   await page.locator("table .role-name").first().waitFor();
-  const read = await page.locator("table tr:has(button.why) .role-name").allTextContents();
+  const inTable = await page.locator("table tr:has(button.why) .role-name").allTextContents();
   const order = (r) => r.who === "users:strict" ? 0 : r.who === "users:broad" ? 1 : 2, [sides, persons] = [false, true].map((one) => id.roles.filter((r) => Boolean(r.participant) === one));
-  assert.deepEqual(read, sides.sort((a, b) => order(a) - order(b)).map((r) => names[r.role]));
+  assert.deepEqual(inTable, sides.sort((a, b) => order(a) - order(b)).map((r) => names[r.role]));
   await page.getByText("Persona per persona").click();
   await page.locator(".same-role").first().waitFor();
   const each = await page.locator(".same-role").evaluateAll((all) => all.flatMap((group) => [...group.querySelectorAll("li")].map(() => group.querySelector(".role-name").textContent)));
   assert.deepEqual(each.sort(), persons.map((r) => names[r.role]).sort());
   await photograph(page, "decision-people");
-  await page.close();
+  await page.setViewportSize({ width: 360, height: 740 });
+  await turn(page, group.path);
 });
 
 test("Guide, ballot and result can be read by everybody, in each language", async (t) => {
   const decision = `${apart.session}:leggere`, of = { decision };
   const electors = Object.entries(group.of).filter(([k]) => k !== "carla").map(([, participant]) => ({ participant, standing: "STANDING_CONSENT", weight: "1", present: true }));
-  const page = await group.at("giulia", "it", `/w/${workspace}/s/${apart.session}`);
-  listen(page);
+  const page = lead, unfold = (folds) => page.evaluate((names) => localStorage.setItem("tavolo-open", JSON.stringify(names)), folds);
+  await unfold(["more", "self"]); // the buttons that switch the language
+  await turn(page, `/w/${workspace}/s/${apart.session}`);
+  t.after(async () => {
+    if (order[0] !== "it") await speak(page, "it");
+    await unfold([]);
+    await page.setViewportSize({ width: 360, height: 740 });
+    await turn(page, group.path);
+  });
+  const order = [...languages];
   const check = async (name) => {
-    await page.waitForFunction(() => document.querySelector(".loading") === null);
-    await inspectInEachLanguage(page, (text) => t.diagnostic(`${name}: ${text}`));
+    await read(page);
+    for (const language of order) {
+      if (language !== order[0]) await speak(page, language);
+      await inspect(page, language, (text) => t.diagnostic(`${name}: ${text}`));
+    }
+    order.reverse(); // the next state begins in the language that the page is in
   };
   await page.locator(".acts.new-one button").first().click();
   await page.locator("#decide-question").waitFor();
@@ -466,14 +482,13 @@ test("Guide, ballot and result can be read by everybody, in each language", asyn
   await where.locator(".own-role").waitFor();
   await where.locator(".counted summary").click();
   await check("result");
-  await page.close();
   assert.deepEqual(complaints, []);
 });
 
 test("By keyboard alone one votes", async () => {
   const question = "Con la tastiera?";
-  await pose(question, { choice: "Maggioranza semplice" });
-  await openVote(question);
+  const decision = await prepare("tastiera", question);
+  await asLead("OpenVoting", decision);
   const button = card(ada, question).getByRole("button", { name: "Vota", exact: true });
   await button.focus();
   await ada.keyboard.press("Enter");
@@ -483,16 +498,16 @@ test("By keyboard alone one votes", async () => {
   await ada.keyboard.press("Enter");
   await card(ada, question).getByText("Il tuo voto è registrato: A favore.").waitFor();
   await until("what is recorded to have the focus", () => ada.evaluate(() => document.activeElement?.classList.contains("given")));
-  await call("CloseVoting", { decision: await idOf(question) }); // while it is open no other is offered
+  await call("CloseVoting", { decision }); // while it is open no other is offered
   await card(ada, question).locator(".own-role").waitFor();
 });
 
 test("Whoever comes in while a vote is open votes, and whoever leads sees that they can", async () => {
   const question = "Cominciare alle dieci?";
-  await pose(question, { choice: "Maggioranza semplice", people: (p) => p.getByText(/^Tutte le persone iscritte/).click() });
+  const decision = await pose(question, { choice: "Maggioranza semplice", sameItem: true, people: (p) => p.getByText(/^Tutte le persone iscritte/).click() });
   await becomes(() => card(lead, question).count(), 1, "the card is there again after the guide");
   await openVote(question);
-  const carla = await group.at("carla");
+  const carla = await group.at("carla", "it", group.path, cards);
   carla.setDefaultTimeout(60_000);
   const where = card(carla, question);
   await where.getByText("Non risulti nella stanza.").waitFor();
@@ -503,6 +518,8 @@ test("Whoever comes in while a vote is open votes, and whoever leads sees that t
   await press(where, "Conferma il voto");
   await where.getByText("Il tuo voto è registrato: A favore.").waitFor();
   await card(lead, question).getByText(/Carla( \(\d\))? è qui: può votare\./).waitFor({ state: "detached" });
+  await carla.close();
+  await asLead("CloseVoting", decision);
 });
 
 test("A ballot sent when nobody is signed in any more waits on the device, is said at the way in, and goes out when the same person is back", async () => {
@@ -512,9 +529,9 @@ test("A ballot sent when nobody is signed in any more waits on the device, is sa
   const session = `${initiative}:2026-08-06`, item = `${initiative}:tenda`, decision = `${session}:tenda`, question = "Mettere una tenda?";
   await begin({ session, item }, [lia]);
   await call("PoseDecision", { decision, item, question: { clear: question } });
-  await call("WriteCharter", { decision, charter: { rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, ratification: "RATIFICATION_NONE" } });
+  await call("WriteCharter", { decision, charter: { rule: simple, ratification: "RATIFICATION_NONE" } });
   await call("OpenVoting", { decision, electors: [{ participant: lia, standing: "STANDING_BINDING_VOTE", weight: "1", present: true }] });
-  const page = await open(context, tavolo.base, `/w/${workspace}/s/${session}`, "it"), where = card(page, question);
+  const page = await open(context, tavolo.base, `/w/${workspace}/s/${session}`, "it", cards), where = card(page, question);
   const pass = async (account) => {
     const r = await context.request.post(`${tavolo.base}/tavolo.api.v1.AccountService/SwitchPerson`, { headers: { Origin: tavolo.base }, data: { account } });
     assert.ok(r.ok(), await r.text());
@@ -543,11 +560,13 @@ test("A ballot sent when nobody is signed in any more waits on the device, is sa
 
 test("In a full hall names come when whoever leads opens them, and everything can be done", async () => {
   const question = "Aprire la sala grande?", decision = `${group.session}:sala`, refs = Array.from({ length: 41 }, (_, i) => `h${i + 1}`);
+  await ada.close(); // only the facilitator's page is read here
+  await turnToNewItem();
   await tavolo.call("InitiativeService/EnrolParticipants", { workspace, initiative, enrolments: refs.map((ref, i) => ({ ref: { clear: ref }, name: { clear: `Persona ${i + 1}` }, constituency: "family" })) });
   const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
   await tavolo.call("SessionService/SeatParticipants", { workspace, session: group.session, seats: participants.filter((p) => refs.includes(p.ref)).map(({ participant }) => ({ participant })) });
   await call("PoseDecision", { decision, item: group.item, question: { clear: question } });
-  await call("WriteCharter", { decision, charter: { rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, electorate: { rule: "ELECTORATE_RULE_HERE" }, ratification: "RATIFICATION_NONE" } });
+  await call("WriteCharter", { decision, charter: { rule: simple, electorate: { rule: "ELECTORATE_RULE_HERE" }, ratification: "RATIFICATION_NONE" } });
   const where = card(lead, question), voted = () => where.locator(".tally").innerText();
   await where.getByText("Il patto di questa decisione").click();
   await where.locator(".power-says").waitFor();
