@@ -1,8 +1,8 @@
 // A whole meeting in the browser, from the first link to the approved minutes: fourteen people, five items, every rule
 // once, a proxy, a tie, a line that breaks in mid-vote, two people on one tablet, a contested minute. Five people follow
 // it on four devices. The others sign in without a screen, and their ballots are entered as a show of hands: each open
-// page costs time at each vote. deciding.test.mjs writes each rule with the guide. At the end the roles on record are
-// those that `tavolo audit` finds in the exported minutes.
+// page costs time at each vote. deciding.test.mjs writes each rule with the guide, and course.test.mjs has the
+// forms of a dispute. At the end the roles on record are those that `tavolo audit` finds in the exported minutes.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -10,7 +10,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { request } from "playwright-core";
-import { enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
+import { turn } from "./screens.mjs";
+import { becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
 const user = "user", professional = "professional";
@@ -67,7 +68,7 @@ async function answers(device, name) {
 }
 
 test("Giulia prepares the meeting by the first link", async () => {
-  const page = pages.Giulia = await open(await browse("Giulia"), tavolo.base, tavolo.link.slice(tavolo.base.length), "it");
+  const page = pages.Giulia = await open(await browse("Giulia"), tavolo.base, tavolo.link.slice(tavolo.base.length), "it", ["agenda", "more", "lead"]);
   await page.getByLabel("Il tuo nome qui").fill("Giulia");
   await press(page, "Comincia");
   await page.getByLabel("Nome del dipartimento").fill("Salute mentale di Vallechiara");
@@ -87,36 +88,37 @@ test("Giulia prepares the meeting by the first link", async () => {
   [, workspace, session] = /^\/w\/([^/]+)\/s\/(.+)$/.exec(decodeURIComponent(at));
   [initiative] = session.split(":");
   await answers(page.request, "Giulia");
-  await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}`);
+  await turn(page, `/w/${workspace}/i/${initiative}`);
   await press(page, "Invita");
   await page.getByLabel("A che cosa inviti").selectOption({ label: "Primo incontro" });
   await press(page, "Crea l'invito");
   code = (await page.locator(".big-code").innerText()).replace(/\s/g, "");
-  await page.goto(tavolo.base + at);
+  await turn(page, "/me"); // her page does not follow each arrival
 });
 
 test("Thirteen others come in by the code, two of them on one tablet", async () => {
   const comeIn = async (name) => {
-    const page = pages[name] = await open(await browse(name), tavolo.base, "/", "it");
+    const page = pages[name] = await open(await browse(name), tavolo.base, "/", "it", name === "Ada" ? ["more", "said", "decisions"] : ["more", "decisions"]);
     await page.getByLabel("Codice di sei caratteri").fill(code);
     await press(page, "Avanti");
     if (name === "Dina") await page.getByLabel("Questo dispositivo lo usano più persone").check();
     await enters(page, name);
   };
-  await Promise.all(["Ada", "Bruno", "Dina"].map(comeIn));
   for (const name of Object.keys(everyone).filter((n) => !onScreen.includes(n))) {
     const device = await request.newContext();
     await enterAs({ request: device }, tavolo.base, code, name);
     await answers(device, name);
     await device.dispose();
   }
+  await Promise.all(["Ada", "Bruno", "Dina"].map(comeIn));
   const tablet = pages.Dina;
-  await tablet.goto(`${tavolo.base}/enter`);
+  await turn(tablet, "/enter");
   await tablet.getByLabel("Codice di sei caratteri").fill(code);
   await press(tablet, "Avanti");
   await enters(tablet, "Elio");
-  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
-  assert.equal(participants.length, 14);
+  const enrolled = async () => (await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative })).participants;
+  await becomes(async () => (await enrolled()).length, 14);
+  const participants = await enrolled();
   for (const p of participants) of[p.name] = p.participant;
   assert.deepEqual(Object.keys(of).sort(), Object.keys(everyone).sort());
 });
@@ -129,6 +131,7 @@ test("Five items are proposed, admitted, and the meeting begins", async () => {
   };
   for (const [i, name] of ["Ada", "Bruno", "Ada", "Bruno"].entries()) await propose(pages[name], items[i]);
   const page = pages.Giulia;
+  await turn(page, at);
   for (const title of items.slice(0, 4)) {
     await press(page, `Accogli: ${title}`);
     await page.getByRole("textbox", { name: "Motivo" }).fill("Riguarda tutti.");
@@ -178,24 +181,6 @@ async function turnTo(title, speaker, words) {
   await page.getByRole("button", { name: "Alza la mano", exact: true }).waitFor();
 }
 
-// pose writes a charter with the guide.
-async function pose(question, choice, people) {
-  const lead = pages.Giulia;
-  await press(lead, /^(Decidere su questo punto|Un'altra decisione)$/);
-  await press(lead, "Altro modo di decidere");
-  await lead.getByLabel("La domanda").fill(question);
-  await press(lead, "Salva e vai avanti");
-  await lead.getByText("Passo 2 di 4").first().waitFor();
-  await lead.getByRole("radio", { name: choice, exact: true }).check();
-  await press(lead, "Salva e vai avanti");
-  await lead.getByText("Passo 3 di 4").first().waitFor();
-  await people(lead);
-  await press(lead, "Salva e vai avanti");
-  await lead.getByText("Passo 4 di 4").first().waitFor();
-  await press(lead, "Salva il patto");
-  await lead.locator(".wizard").waitFor({ state: "detached" });
-}
-
 async function openVote(question) {
   await press(card(pages.Giulia, question), "Apri il voto");
   await press(card(pages.Giulia, question), "Sì, apri il voto");
@@ -229,17 +214,18 @@ const showOfHands = (decision, { against = [], abstain = [] } = {}, who = here) 
 test("Item 1: a simple majority that ends in a tie, with a proxy", async () => {
   await turnTo(items[0], "Ada", "La porta chiusa fa paura.");
   const question = "Tenere aperta la porta sul retro?";
-  await pose(question, "Maggioranza semplice", async (p) => {
-    await p.getByText("Deleghe di chi è assente").click();
-    await p.getByLabel("Chi dà una delega").selectOption({ value: of.Carla });
-    await p.locator(`#proxy-${of.Carla}`).selectOption({ value: of.Bruno });
+  const id = `${session}:porta`, voter = (name) => ({ participant: of[name], constituency: everyone[name], standing: "STANDING_BINDING_VOTE", weight: "1" });
+  await call("PoseDecision", id, { item: (await room()).currentItem, question: { clear: question } });
+  await call("WriteCharter", id, {
+    charter: { rule: { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, electorate: { rule: "ELECTORATE_RULE_HERE" }, ratification: "RATIFICATION_NONE" },
+    electors: [...here.map((name) => ({ ...voter(name), present: true })), { ...voter("Carla"), proxy: { to: of.Bruno } }],
   });
   await openVote(question);
   await vote("Bruno", question, yes, card(pages.Bruno, question).locator(".ballot.for-another"), `Il voto di Carla è registrato: ${yes}.`);
   await Promise.all(["Ada", "Bruno"].map((name) => vote(name, question, yes)));
   await vote("Giulia", question, no);
   for (const name of ["Dina", "Elio"]) await vote(name, question, yes);
-  const { id } = await decisionOf(question);
+  await Promise.all([pages.Bruno.close(), pages.Dina.close()]); // they have no more to tap
   await showOfHands(id, { against: ["Hanna", "Ivo", "Lia", "Mino", "Nora", "Olmo"] }, here.filter((n) => !onScreen.includes(n))); // 7 with Carla's, against 7
   await closeVote(question, "Respinta");
   const d = await decisionOf(question);
@@ -249,8 +235,7 @@ test("Item 1: a simple majority that ends in a tie, with a proxy", async () => {
 });
 
 test("Items 2 to 5: nine other rules, by show of hands", async () => {
-  // Who does not look at a screen has it closed.
-  await Promise.all(["Giulia", "Bruno", "Dina"].map((name) => pages[name].goto("about:blank")));
+  await Promise.all(["Giulia", "Ada"].map((name) => turn(pages[name], "/me"))); // no page follows these votes
   const majority = { majority: true }, base = "BASE_CAST", cast = { threshold: majority, base };
   const users = ["Ada", "Bruno", "Dina", "Elio"];
   const others = ["family", "psw", professional, "director", "citizen"];
@@ -277,29 +262,29 @@ test("Items 2 to 5: nine other rules, by show of hands", async () => {
     await call("CloseVoting", decision);
     assert.equal((await decisionOf(question)).outcome, `OUTCOME_${outcome}`, question);
   }
-  await card(pages.Ada, "Che musica mettere?").locator(".own-role", { hasText: "Decisionale" }).waitFor();
-  await card(pages.Ada, "Come spendere il resto?").locator(".own-role", { hasText: "Consultivo" }).waitFor();
-  await Promise.all(["Giulia", "Bruno"].map((name) => pages[name].goto(tavolo.base + at)));
 });
 
 test("The meeting is closed, a decision is contested, and the minutes are approved", async () => {
+  const unfold = (page, folds) => page.evaluate((names) => localStorage.setItem("tavolo-open", JSON.stringify(names)), folds);
+  await unfold(pages.Giulia, ["more", "lead"]);
+  await turn(pages.Giulia, at);
   await press(pages.Giulia, "Chiudi l'incontro");
   await press(pages.Giulia, "Sì, chiudi");
   await pages.Giulia.getByText("L'incontro è finito.").first().waitFor();
-  const where = card(pages.Bruno, "Cucinare a turno?");
-  await press(where, "Contesta il verbale di questa decisione");
-  await where.getByLabel("Che cosa non è vero nel verbale?").fill("Volevo astenermi.");
-  await press(where, "Contesta");
-  await card(pages.Giulia, "Cucinare a turno?").getByText("Volevo astenermi.").waitFor();
-  await card(pages.Ada, "Cucinare a turno?").locator(".own-role", { hasText: "Altro" }).waitFor();
-  const contested = await rolesOf((await decisionOf("Cucinare a turno?")).id);
+  await unfold(pages.Ada, ["agenda"]);
+  await turn(pages.Ada, at);
+  await card(pages.Ada, "Che musica mettere?").locator(".own-role", { hasText: "Decisionale" }).waitFor();
+  await card(pages.Ada, "Come spendere il resto?").locator(".own-role", { hasText: "Consultivo" }).waitFor();
+
+  const { id: decision } = await decisionOf("Cucinare a turno?"), other = card(pages.Ada, "Cucinare a turno?").locator(".own-role", { hasText: "Altro" });
+  const as = (name, method, more) => tavolo.callAs(pages[name].context(), `DecisionService/${method}`, { workspace, decision, by: of[name], ...more });
+  await as("Bruno", "ContestMinutes", { text: { clear: "Volevo astenermi." } });
+  await other.waitFor();
+  const contested = await rolesOf(decision);
   assert.ok(contested.every((r) => r.role === "other" && r.reason === "minutes_disputed"), JSON.stringify(contested[0]));
-  const desk = card(pages.Giulia, "Cucinare a turno?");
-  await press(desk, "Proponi a Bruno come chiarire");
-  await desk.getByLabel("Che cosa proponi?").fill("Bruno ha riletto: il voto era a favore.");
-  await press(desk, "Invia la proposta");
-  await press(where, "Sì, ora va bene"); // it ends when whoever raised it agrees
-  await card(pages.Ada, "Cucinare a turno?").locator(".own-role", { hasText: "Altro" }).waitFor({ state: "detached" });
+  await as("Giulia", "SettleDispute", { contestedBy: of.Bruno, text: { clear: "Bruno ha riletto: il voto era a favore." } });
+  await as("Bruno", "AnswerSettlement", { agreed: true }); // it ends when the person who raised it agrees
+  await other.waitFor({ state: "detached" });
   await press(pages.Ada, "Approvo il verbale");
   await pages.Giulia.getByText("Ha approvato il verbale 1 persona: Ada.").first().waitFor();
 });
