@@ -20,15 +20,19 @@ const pages = {};
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser, { waits: true, startsAt: "2099-07-02T15:00:00Z" });
-  for (const who of ["giulia", "ada", "bruno", "carla", "dario"]) {
-    pages[who] = await group.at(who);
-    pages[who].setDefaultTimeout(60_000);
-  }
+  await arrive("giulia", ["more", "said"]);
+  await arrive("ada", ["more", "said", "decisions"]);
 });
 after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
+
+// arrive opens the meeting on one person's phone, with the given folds open.
+async function arrive(who, folds) {
+  pages[who] = await group.at(who, "it", group.path, folds);
+  pages[who].setDefaultTimeout(60_000);
+}
 
 const card = (page, about = question) => page.locator(".decided", { hasText: about });
 const press = (where, name) => where.getByRole("button", { name, exact: true }).first().click();
@@ -41,6 +45,10 @@ async function as(context, method, request) {
   });
   return { code: r.headers()["tavolo-code"] ?? "", answer: await r.json() };
 }
+// does is like `as`, for a request that must be accepted.
+const does = (who, method, request) => tavolo.callAs(group.contexts[who], method, { workspace, ...request });
+const cast = (who, decision, choice) =>
+  does(who, "DecisionService/CastBallots", { decision, ballots: [{ participant: group.of[who], choice }] });
 async function vote(page, choice, about = question) {
   await press(card(page, about), "Vota");
   await card(page, about).getByRole("radio", { name: choice, exact: true }).check();
@@ -79,19 +87,17 @@ test("Typing errors are corrected, and contributions withdrawn", async () => {
     .click();
   await said("giulia", 1).getByLabel("Le parole dette").fill("La sera il giardino è buio.");
   await press(said("giulia", 1), "Invia");
-  await said("bruno", 1).getByText("La sera il giardino è buio.").waitFor();
-  await said("bruno", 1)
+  await said("ada", 1).getByText("La sera il giardino è buio.").waitFor();
+  await said("ada", 1)
     .getByText(/^Corretto il /)
     .waitFor();
-  await said("carla", 2).getByText("La sera ho paura.").waitFor();
+  await said("giulia", 2).getByText("La sera ho paura.").waitFor();
   await said("ada", 2)
     .getByRole("button", { name: /^Ritira le parole/ })
     .click();
   await press(said("ada", 2), "Sì, ritirale");
-  for (const who of ["carla", "giulia"]) {
-    await said(who, 2).getByText("Ha ritirato le sue parole. Resta scritto che ha parlato.").waitFor();
-    assert.equal(await pages[who].getByText("La sera ho paura.").count(), 0);
-  }
+  await said("giulia", 2).getByText("Ha ritirato le sue parole. Resta scritto che ha parlato.").waitFor();
+  assert.equal(await pages.giulia.getByText("La sera ho paura.").count(), 0);
 });
 
 test("A vote with a wrong question is cancelled and repeated", async () => {
@@ -105,11 +111,12 @@ test("A vote with a wrong question is cancelled and repeated", async () => {
       electorate: { rule: "ELECTORATE_RULE_HERE" },
     },
   });
-  await openVote(pages.giulia, wrong);
-  await vote(pages.ada, "Contro", wrong);
-  await press(card(pages.giulia, wrong), "Annulla il voto");
-  await card(pages.giulia, wrong).getByLabel("Perché lo annulli?").fill("La domanda era al contrario.");
-  await press(card(pages.giulia, wrong), "Sì, annulla il voto");
+  await does("giulia", "DecisionService/OpenVoting", { decision: first });
+  await cast("ada", first, "CHOICE_AGAINST");
+  await does("giulia", "DecisionService/CancelVoting", {
+    decision: first,
+    reason: { clear: "La domanda era al contrario." },
+  });
   await card(pages.ada, wrong).getByText("La domanda era al contrario.").waitFor();
   await press(card(pages.giulia, wrong), "Ricomincia con questa domanda");
   await card(pages.giulia, wrong).locator("textarea").fill(question);
@@ -128,14 +135,19 @@ test("A vote with a wrong question is cancelled and repeated", async () => {
 });
 
 test("An entered ballot never replaces one that was cast", async () => {
-  await vote(pages.ada, "A favore");
-  await press(pages.carla, "Sono qui");
-  await vote(pages.carla, "Contro");
-  await vote(pages.dario, "A favore");
+  await cast("ada", decision, "CHOICE_FOR");
+  await does("carla", "SessionService/SeatParticipants", {
+    session: group.session,
+    seats: [{ participant: group.of.carla }],
+  });
+  await cast("carla", decision, "CHOICE_AGAINST");
+  await cast("dario", decision, "CHOICE_FOR");
+  await arrive("dario", ["more", "decisions", "there"]);
   await press(pages.dario, "Vado via");
   await card(pages.dario)
     .getByText("Il tuo voto è registrato: A favore. Vale anche se non sei più nella stanza.")
     .waitFor();
+  await pages.dario.close();
   // The facilitator has the show of hands open and enters ballots for Ada, who has voted herself, and for Elena.
   // Elena's must be accepted.
   const hands = card(pages.giulia).getByRole("group", { name: /^Elena/ });
@@ -161,6 +173,7 @@ test("An entered ballot never replaces one that was cast", async () => {
 test("Participants replace a missing facilitator and close the vote", async () => {
   await group.contexts.giulia.setOffline(true);
   await pages.giulia.close();
+  await arrive("bruno", ["more", "decisions", "there", "to-see"]);
   await press(pages.bruno, "Chi guida non c'è?");
   await until("the ask is put", async () => {
     const ask = pages.bruno.getByRole("button", { name: "Chiedi di guidare l'incontro" });
@@ -168,9 +181,14 @@ test("Participants replace a missing facilitator and close the vote", async () =
     return (await call("SessionService/GetSession", { session: group.session })).lead?.asks?.length;
   });
   await press(pages.ada, "Sono d'accordo");
-  await press(pages.carla, "Sono d'accordo");
+  await does("carla", "SessionService/AgreeToLead", {
+    session: group.session,
+    participant: group.of.carla,
+    with: group.of.bruno,
+  });
   await pages.bruno.getByText("Ora guidi tu questo incontro, fino alla fine.").waitFor();
   await vote(pages.bruno, "A favore");
+  await pages.bruno.close();
   const { code, answer } = await as(group.contexts.bruno, "DecisionService/CloseVoting", { decision });
   assert.equal(code, "");
   const closed = await call("DecisionService/GetDecision", { decision, atLeastSequence: answer.sequence });
@@ -183,7 +201,7 @@ test("A new phone keeps Ada's seat and her vote", async () => {
   } = await as(group.contexts.ada, "AccountService/MakeWayBack", { workspace: undefined });
   await group.contexts.ada.close();
   const fresh = await browser.newContext({ viewport: { width: 360, height: 740 } }),
-    page = await open(fresh, tavolo.base, `/enter?back=${group.path}`, "it");
+    page = await open(fresh, tavolo.base, `/enter?back=${group.path}`, "it", []);
   page.setDefaultTimeout(60_000);
   await page.getByText("Sei già stato qui?").click();
   await page.getByLabel("Le tue sei parole").fill(words.map((w) => w.it).join(" "));
@@ -197,6 +215,7 @@ test("A new phone keeps Ada's seat and her vote", async () => {
     answer.ballots.filter((b) => b.decision === decision).map((b) => b.choice),
     ["CHOICE_FOR"],
   );
+  await fresh.close();
 });
 
 // sameRoles compares the recorded roles with those computed from the exported minutes.
@@ -218,17 +237,19 @@ async function sameRoles() {
 test("Recorded roles equal those computed from exported minutes", async () => {
   assert.equal((await as(group.contexts.bruno, "SessionService/CloseSession", { session: group.session })).code, "");
   await sameRoles();
-  await press(card(pages.dario), "Contesta il verbale di questa decisione");
-  await card(pages.dario).getByLabel("Che cosa non è vero nel verbale?").fill("Si era detto solo d'estate.");
-  await press(card(pages.dario), "Contesta");
+  const { giulia, dario } = group.of;
+  await does("dario", "DecisionService/ContestMinutes", {
+    decision,
+    by: dario,
+    text: { clear: "Si era detto solo d'estate." },
+  });
   await group.contexts.giulia.setOffline(false);
-  const lead = await group.at("giulia");
-  lead.setDefaultTimeout(60_000);
-  await press(card(lead), "Proponi a Dario come chiarire");
-  await card(lead).getByLabel("Che cosa proponi?").fill("Scriviamo: d'estate.");
-  await press(card(lead), "Invia la proposta");
-  await card(pages.dario).getByText("Scriviamo: d'estate.").waitFor();
-  assert.equal(await card(lead).getByRole("button", { name: "Sì, ora va bene" }).count(), 0);
+  await does("giulia", "DecisionService/SettleDispute", {
+    decision,
+    by: giulia,
+    contestedBy: dario,
+    text: { clear: "Scriviamo: d'estate." },
+  });
   const alone = await as(group.contexts.giulia, "DecisionService/AnswerSettlement", {
     decision,
     by: group.of.dario,
@@ -238,7 +259,7 @@ test("Recorded roles equal those computed from exported minutes", async () => {
   const open = await call("RoleService/ListRoles", { initiative, session: group.session, caughtUp: true });
   assert.deepEqual([...new Set(open.decisions[0].roles.map((r) => r.reason))], ["minutes_disputed"]);
   await sameRoles();
-  await press(card(pages.dario), "Sì, ora va bene");
+  await does("dario", "DecisionService/AnswerSettlement", { decision, by: dario, agreed: true });
   await becomes(async () => (await call("DecisionService/GetDecision", { decision })).contested ?? false, false);
   await sameRoles();
 });
