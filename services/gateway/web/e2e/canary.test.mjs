@@ -11,7 +11,7 @@ test("What people call a department, an initiative, a meeting, an item and a dec
   try {
     const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce" });
     await watch(context);
-    const page = await open(context, tavolo.base, tavolo.link.slice(tavolo.base.length), "it");
+    const page = await open(context, tavolo.base, tavolo.link.slice(tavolo.base.length), "it", ["agenda"]);
     page.setDefaultTimeout(60_000);
     const press = (name) => page.getByRole("button", { name, exact: true }).first().click();
     await page.getByLabel("Il tuo nome qui").fill("Zzfondatrice");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asHere, proxies, reserve, startProxy } from "./proxies.mjs";
-import { initiative, read, startBrowser, startTavolo, unfold, until, workspace } from "./tavolo.mjs";
+import { becomes, initiative, read, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-07-16`, item = `${initiative}:panchina`, decision = `${session}:panchina`, question = "Mettere una panchina?";
 const path = `/w/${workspace}/s/${session}`;
@@ -15,9 +15,9 @@ after(() => browser?.close());
 async function comeIn(tavolo, address, name, more = {}) {
   const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, grant: "GRANT_TAKE_PART" });
   const context = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce", ignoreHTTPSErrors: true, ...more });
-  await unfold(context);
+  await context.addInitScript(() => localStorage.setItem("tavolo-open", JSON.stringify(["more", "said", "decisions"])));
   const page = await context.newPage();
-  await page.goto(`${address}/enter`);
+  await page.goto(`${address}/livez`); // the smallest page of that origin
   const me = await page.evaluate(async (request) => {
     const r = await fetch("/tavolo.api.v1.AccountService/Enter", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request) });
     return r.ok ? r.json() : Promise.reject(new Error(`${r.status} ${await r.text()}`));
@@ -73,10 +73,9 @@ for (const kind of proxies) {
       await tavolo.start();
       await page.locator(".dock .one", { hasText: "Hai votato: A favore" }).waitFor({ timeout: 60_000 });
       await until("nothing to wait any more", async () => await page.locator(".unsent").count() === 0);
-      const { ballots } = await tavolo.call("DecisionService/GetDecision", { workspace, decision });
-      assert.equal(ballots.length, 1);
-      const { items } = await tavolo.call("SessionService/GetSession", { workspace, session });
-      assert.deepEqual(items[0].contributions.map((c) => c.text), ["All'ombra, per favore."]);
+      await becomes(async () => (await tavolo.call("DecisionService/GetDecision", { workspace, decision })).ballots?.length, 1);
+      const said = async () => (await tavolo.call("SessionService/GetSession", { workspace, session })).items[0].contributions ?? [];
+      await becomes(async () => (await said()).map((c) => c.text).join("|"), "All'ombra, per favore.");
       assert.equal(ids.size, 2, "a command each, however often it was sent");
       await context.close();
     } finally {
