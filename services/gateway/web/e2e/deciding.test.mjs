@@ -9,6 +9,7 @@ import { after, before, test } from "node:test";
 import { inspect, languages, photograph, speak, turn } from "./screens.mjs";
 import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
+import { recordTimers, showsLater } from "./timers.mjs";
 
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
 let tavolo, browser, group, lead, ada;
@@ -245,6 +246,7 @@ test("A proxy, a broken line and a reload in mid-vote: each ballot goes out once
   await becomes(() => ada.locator(".dock").getByRole("button", { name: /^Vota/ }).count(), 0, "a ballot that waits for the line is not asked for again");
   await group.contexts.ada.route(cast, (r) => r.abort());
   await group.contexts.ada.setOffline(false);
+  await recordTimers(group.contexts.ada);
   await ada.reload();
   await own.getByText("Non ancora inviato").waitFor(); // it survives a reload
   await own.getByText("La tua scelta è: A favore.").waitFor();
@@ -261,7 +263,7 @@ test("A proxy, a broken line and a reload in mid-vote: each ballot goes out once
   await there.getByRole("radio", { name: "Astensione" }).check();
   await press(there, "Conferma il voto");
   await there.getByText("Il tuo voto è registrato: Astensione.").waitFor();
-  await own.getByText("Il tuo voto è registrato: Astensione.").waitFor(); // the first tab says the same
+  await showsLater(own.getByText("Il tuo voto è registrato: Astensione.")); // the first tab says the same
   await second.close();
   const { ballots: seen } = await call("GetDecision", { decision });
   assert.ok(seen.every((b) => !b.choice || b.choice === "CHOICE_UNSPECIFIED"), "nobody sees choices before the close");

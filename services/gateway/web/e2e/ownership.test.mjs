@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
 import { photograph, turn } from "./screens.mjs";
+import { recordTimers, showsLater } from "./timers.mjs";
 
 let tavolo, browser, group, lead, ada;
 // The folds that show the decisions of the current item to a participant.
@@ -188,6 +189,7 @@ test("A person with two browsers has one vote and one answer about a day, and sa
   // Ada is there with WhatsApp's browser. Now she reads the QR code on the wall.
   const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, session: group.session });
   const phone = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
+  await recordTimers(phone);
   const wall = await open(phone, tavolo.base, `/enter#${secret}`, "it", cards);
   wall.setDefaultTimeout(60_000);
   await wall.getByLabel("Il tuo nome qui").fill("ada");
@@ -208,7 +210,7 @@ test("A person with two browsers has one vote and one answer about a day, and sa
   await press(ada, "Sì, ero io");
   await press(card(ada, question), "Vale «Contro»");
   await card(ada, question).getByText("Il tuo voto è registrato: Contro.").waitFor();
-  await card(wall, question).getByText("Il tuo voto è registrato: Contro.").waitFor(); // the other browser shows the same vote
+  await showsLater(card(wall, question).getByText("Il tuo voto è registrato: Contro.")); // the other browser shows the same vote
   const { ballots, tally } = await closed(decision);
   assert.deepEqual([ballots.map((b) => [b.participant, b.choice]), tally], [[[group.of.ada, "CHOICE_AGAINST"]], { for: "0", against: "1", abstain: "0" }]);
   await phone.close();
