@@ -17,7 +17,7 @@ import (
 // An assembly of two thousand sends its electorate by name over HTTP, as the web client does: with the charter, with
 // the opening of the vote, and to the power panel.
 func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
-	t.Parallel()
+	// Not parallel: each large request must end within bus.RequestTimeout, also on a busy machine.
 	const people = 2000
 	h, err := startBenchNode(t.Context(), t.TempDir(), t.Output(), allServices...)
 	if err != nil {

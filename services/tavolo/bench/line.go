@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -361,7 +361,8 @@ func (s *screen) until(sequence uint64) (size int, err error) {
 	within := benchTimeout // for the first message
 	for at := uint64(0); at < sequence; within = screenIdleTimeout {
 		var one int
-		if at, one, err = s.read(within); size > 0 && errors.Is(err, os.ErrDeadlineExceeded) {
+		var failed net.Error // the WebSocket library does not pass on os.ErrDeadlineExceeded
+		if at, one, err = s.read(within); size > 0 && errors.As(err, &failed) && failed.Timeout() {
 			return size, nil
 		} else if err != nil {
 			return 0, err
