@@ -194,7 +194,7 @@ func Command(body proto.Message) *commandv1.Command {
 // Differ compares two values deeply, including private fields, with messages compared as messages. It returns ""
 // if they are equal. It ignores the fields named in but, such as indexes that only speed up lookups.
 func Differ(want, got any, but ...string) string {
-	if reflect.DeepEqual(want, got) { // the usual case, and many times faster than cmp
+	if identical(reflect.ValueOf(want), reflect.ValueOf(got), 0) {
 		return ""
 	}
 	passed := func(p cmp.Path) bool { return slices.Contains(but, strings.TrimPrefix(p.Last().String(), ".")) }

@@ -1,0 +1,60 @@
+package decidertest
+
+import (
+	"reflect"
+
+	"google.golang.org/protobuf/runtime/protoimpl"
+)
+
+// maxDepth ends a comparison of values that refer to themselves.
+const maxDepth = 100
+
+// identical is reflect.DeepEqual without the caches inside Protobuf messages. It is many times faster than cmp, and
+// stricter: if it returns false, cmp may still find the values equal.
+func identical(a, b reflect.Value, depth int) bool {
+	if !a.IsValid() || !b.IsValid() {
+		return a.IsValid() == b.IsValid()
+	}
+	if depth++; depth > maxDepth || a.Type() != b.Type() {
+		return false
+	}
+	switch a.Kind() {
+	case reflect.Pointer:
+		return a.Pointer() == b.Pointer() || identical(a.Elem(), b.Elem(), depth)
+	case reflect.Interface:
+		return identical(a.Elem(), b.Elem(), depth)
+	case reflect.Struct:
+		message := a.NumField() > 0 && a.Field(0).Type() == reflect.TypeFor[protoimpl.MessageState]()
+		for i := range a.NumField() {
+			cache := message && (i == 0 || a.Field(i).Kind() == reflect.Int32 && a.Type().Field(i).Name == "sizeCache")
+			if !cache && !identical(a.Field(i), b.Field(i), depth) {
+				return false
+			}
+		}
+		return true
+	case reflect.Slice, reflect.Array:
+		if a.Len() != b.Len() || a.Kind() == reflect.Slice && a.IsNil() != b.IsNil() {
+			return false
+		}
+		for i := range a.Len() {
+			if !identical(a.Index(i), b.Index(i), depth) {
+				return false
+			}
+		}
+		return true
+	case reflect.Map:
+		if a.Len() != b.Len() || a.IsNil() != b.IsNil() {
+			return false
+		}
+		for key, value := range a.Seq2() {
+			if !identical(value, b.MapIndex(key), depth) {
+				return false
+			}
+		}
+		return true
+	case reflect.Func:
+		return a.IsNil() && b.IsNil()
+	default:
+		return a.Equal(b)
+	}
+}
