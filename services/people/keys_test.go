@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -360,7 +361,7 @@ func TestDestroyedKeyIsErasedFromDisk(t *testing.T) {
 	t.Parallel()
 	disk := faults.Mounted(t, 32)
 	destroyKeys(t, disk.Dir, func(needles [][]byte) (n int) {
-		raw := disk.Raw(t)
+		raw := withoutEmptyBlocks(disk.Raw(t))
 		for _, needle := range needles {
 			if bytes.Contains(raw, needle) {
 				n++
@@ -434,4 +435,18 @@ func dateFound(t *testing.T, dir string, needles [][]byte) (n int) {
 		}
 	}
 	return n
+}
+
+// withoutEmptyBlocks shortens each run of empty blocks to one block. Most of a disk is empty, and a search finds the
+// same keys in what remains.
+func withoutEmptyBlocks(raw []byte) (rest []byte) {
+	empty, afterEmpty := make([]byte, 4096), false
+	for block := range slices.Chunk(raw, len(empty)) {
+		isEmpty := bytes.Equal(block, empty)
+		if !isEmpty || !afterEmpty {
+			rest = append(rest, block...)
+		}
+		afterEmpty = isEmpty
+	}
+	return rest
 }

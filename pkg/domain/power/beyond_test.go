@@ -1,6 +1,7 @@
 package power_test
 
 import (
+	"maps"
 	"math/big"
 	"testing"
 
@@ -21,20 +22,15 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 		if i == player {
 			continue
 		}
-		next := map[sums]*big.Int{}
-		count := func(s sums, n *big.Int) {
-			if next[s] == nil {
-				next[s] = new(big.Int)
-			}
-			next[s].Add(next[s], n)
-		}
+		next := maps.Clone(sets) // the sets without p; no count is changed in place
 		for s, n := range sets {
-			count(s, n)
 			for k, w := range p.Weights {
 				s.weight[k] += w
 			}
-			s.size++
-			count(s, n)
+			if s.size++; sets[s] != nil {
+				n = new(big.Int).Add(n, sets[s])
+			}
+			next[s] = n
 		}
 		sets = next
 	}
