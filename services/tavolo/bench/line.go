@@ -378,6 +378,9 @@ func (s *screen) read(within time.Duration) (sequence uint64, size int, err erro
 		return 0, 0, err
 	}
 	_, data, err := s.conn.ReadMessage()
+	for err == nil && bytes.HasPrefix(data, []byte(`{"standing"`)) { // on a busy machine: a view is behind, or current again
+		_, data, err = s.conn.ReadMessage()
+	}
 	if err != nil {
 		return 0, 0, err
 	}
