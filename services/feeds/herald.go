@@ -188,8 +188,8 @@ func (h *herald) streamEntries(ctx context.Context, id, to string, after uint64)
 			h.s.log.Warn("feeds: a reader on NATS has to wait", "subscription", id, "error", err)
 		default:
 			if err := h.send(ctx, to, p.entries); err != nil {
-				h.s.log.Warn("feeds: a reader on NATS could not be told; it asks again", "subscription", id, "error", err)
-				return
+				h.s.log.Warn("feeds: a reader on NATS has to wait", "subscription", id, "error", err)
+				break // the request must still end with its last message, or the reader would not ask again
 			}
 			sent += len(p.entries)
 			moved := p.completeTo > after
