@@ -58,12 +58,12 @@ tasks:
     desc: Every Go test, and the slowest of them.
     vars:
       EVENTS: {sh: mktemp}
-    # Test programs are small and short-lived. Rarer garbage collections save a fifth of their processor time.
-    env: {GOGC: "400", GOMEMLIMIT: 3GiB}
+    # Most test programs are small and short-lived, and rarer garbage collections save processor time.
+    env: {GOGC: "400"}
     cmds:
       - defer: rm -f {{.EVENTS}}
       # The longest package starts first, so that it does not run alone at the end.
-      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --packages="./services/tavolo ./..." -- -vet=off -p=3 -parallel=4 -timeout 20m {{.CLI_ARGS}}
+      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --packages="./services/tavolo ./..." -- -vet=off -p=3 -parallel=3 -timeout 20m {{.CLI_ARGS}}
       - go tool -modfile=deploy/tools.mod gotestsum tool slowest --num=12 --jsonfile {{.EVENTS}}
 
   e2e:

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -20,6 +21,8 @@ const inMemoryVariable = "TAVOLO_TEST_IN_MEMORY"
 func TestMain(m *testing.M) {
 	if filepath.Ext(os.Args[0]) == ".test" { // started as a test, not as a program below
 		_ = os.Setenv("TAVOLO_LANG", "en") // fails only for an invalid name
+		// This process holds many servers. With the GOGC of `task go-tests`, which suits its children, it grows to 3 GB.
+		debug.SetGCPercent(100)
 	}
 	testscript.Main(m, map[string]func(){"tavolo": func() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }, "nats-server": natsServer,
 		"watched": func() { fmt.Fprintln(os.Stderr, faults.Launch(os.Args[1:])) }})
