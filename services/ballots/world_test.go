@@ -54,8 +54,8 @@ type world struct {
 	log     *eventlog.Log
 	ledger  *ledger.Ledger
 	ballots []*ballots.Service
-	sent    int          // how many commands all has sent
-	skipped atomic.Int64 // how far the clock of the ballots service is ahead, in nanoseconds
+	sent    int           // how many commands all has sent
+	skipped *atomic.Int64 // how far the clock of the ballots service is ahead, in nanoseconds
 }
 
 // now is the clock of the ballots service.
@@ -75,7 +75,7 @@ func openWorldWith(dir string, services int, kek *vault.KEK) (w *world, err erro
 }
 
 func openWorldOn(dir string, services int, kek *vault.KEK, blind bool) (w *world, err error) {
-	w = &world{dir: dir}
+	w = &world{dir: dir, skipped: new(atomic.Int64)}
 	if w.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
 	}
