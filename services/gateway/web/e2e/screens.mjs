@@ -20,7 +20,9 @@ export const unknown = "/somewhere"; // an address that leads nowhere
 
 // turn shows another screen of the client on an open page, as a link does. That costs a fifth of opening a page for it.
 export async function turn(page, path) {
+  const away = new URL(page.url()).pathname === unknown;
   for (const to of new Set([unknown, path])) { // no element of the previous screen remains
+    if (to === unknown && away) continue;
     await page.evaluate((address) => {
       globalThis.left = document.querySelector("h1");
       history.pushState(null, "", address);
