@@ -23,8 +23,17 @@ type part struct {
 }
 
 func task(name string, args ...string) part {
-	return part{name, append([]string{"go", "tool", "-modfile=deploy/tools.mod", "task"}, args...)}
+	return part{name, slices.Concat(inBatchMode, []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}, args)}
 }
+
+// inBatchMode is the start of a command whose threads do not interrupt each other whenever they wake up. It is empty if
+// the system has no such mode. Browser tests send very many small messages, and save about a tenth of their time.
+var inBatchMode = func() []string {
+	if exec.Command("chrt", "--batch", "0", "true").Run() != nil {
+		return nil
+	}
+	return []string{"chrt", "--batch", "0"}
+}()
 
 // The stages run one after the other, and the parts of a stage at the same time. Go tests and browser tests each keep
 // all processors busy; the other parts use one at most.

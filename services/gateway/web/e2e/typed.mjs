@@ -14,6 +14,9 @@ const plain = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCas
 // note has a text looked for that no browser typed.
 export const note = (text) => { typed.add(text); };
 
+// forgetTyped begins anew, for the next file of tests.
+export const forgetTyped = () => { typed.clear(); addresses.clear(); };
+
 export async function watch(context) {
   if (watched.has(context)) return;
   watched.add(context);
