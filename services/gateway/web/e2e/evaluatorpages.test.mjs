@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { inspect, inspectInEachLanguage, languages, listen, photograph, tidy, turn } from "./screens.mjs";
-import { initiative, open, startBrowser, workspace } from "./tavolo.mjs";
+import { becomes, initiative, open, startBrowser, workspace } from "./tavolo.mjs";
 
 const audit = `/w/${workspace}/audit`;
 const pages = {
@@ -111,6 +111,26 @@ test("Large numbers stay on one line", async () => {
     lines.filter(([, n]) => n > 1),
     [],
   );
+  await context.close();
+});
+
+test("Figures of an earlier filter are pale until the new ones arrive", async () => {
+  const context = await evaluatorIn(browser, tavolo);
+  const page = await open(context, tavolo.base, audit, "it");
+  let respond;
+  const responded = new Promise((resolve) => {
+    respond = resolve;
+  });
+  await page.route("**/tavolo.api.v1.EvidenceService/ListRoleLedger", async (route) => {
+    await responded;
+    await route.continue();
+  });
+  const look = () => page.locator("main").evaluate((e) => `${e.ariaBusy} ${getComputedStyle(e).opacity}`);
+  await page.locator("#inner ~ * tbody").getByRole("rowheader").getByRole("link").first().click();
+  await becomes(look, "true 0.5");
+  await photograph(page, "outdated");
+  respond();
+  await becomes(look, "false 1");
   await context.close();
 });
 

@@ -13,7 +13,7 @@ const least = { it: 60, "it-x-facile": 80 };
 // settled waits until a screen shows all that it asks for.
 export async function settled(page) {
   await page.waitForLoadState("networkidle");
-  await holds(page, () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading, .live-state.joining"));
+  await holds(page, () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading, .live-state.joining, main[aria-busy=true]"));
 }
 
 export const unknown = "/somewhere"; // an address that leads nowhere

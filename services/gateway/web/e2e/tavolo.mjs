@@ -160,4 +160,4 @@ export const holds = (page, condition, arg) => until(`${condition}`, () => page.
   if (!error.message.includes("context was destroyed")) throw error;
 }));
 
-export const read = (page) => holds(page, () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading"));
+export const read = (page) => holds(page, () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading, main[aria-busy=true]"));

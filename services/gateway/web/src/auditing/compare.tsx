@@ -1,6 +1,6 @@
 // Compares a department with its own previous year, another department, a region, or the other definition of "users".
 // Every figure counts decisions.
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { ListRoleLedgerRequestJson, ShareDifferenceJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { RoleName } from "../parts/badges";
@@ -15,6 +15,7 @@ import { type Filters, inYear, period, question, read, then, write, yearBefore }
 import type { Page } from "./page";
 import { RoleBar, roles, Textures } from "./picture";
 import { percent, signed } from "./shares";
+import { useFigures } from "./usefigures";
 
 interface Side {
   name: string;
@@ -58,7 +59,7 @@ function sides(workspace: string, own: string, f: Filters, all: WorkspaceViewJso
 export function Compare({ workspace, query, page, of }: Page) {
   const f = read(query),
     own = of.name || workspace;
-  const asked = useAsked(`compare ${workspace} ${own} ${query}`, async (signal) => {
+  const asked = useFigures(`compare ${workspace} ${own} ${query}`, async (signal) => {
     const answered = await ask("WorkspaceService/ListWorkspaces", then(period(f)), signal);
     const workspaces = distinct(answered.workspaces ?? []);
     const both = sides(workspace, own, f, workspaces);

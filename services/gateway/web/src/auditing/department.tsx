@@ -1,5 +1,5 @@
 // The department's figure of a period: the role of the users with what it stands on, how it went over time, what lies below it, and the ways out of it.
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import { may, membership } from "../me";
 import type { LedgerRowJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { SessionSummaryJson, WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
@@ -18,13 +18,14 @@ import { type Filters, question, quarterOf, read, within, write } from "./filter
 import type { Page } from "./page";
 import { RoleBar, Textures, roles } from "./picture";
 import { Excluded, Missing, interval, percent } from "./shares";
+import { useFigures } from "./usefigures";
 
 const cite = () => withWords(import("./cite"), "comparing");
 const readers = () => withWords(import("./readers"), "entering", "preparing");
 
 export function Department({ workspace, query, page, of }: Page) {
   const f = read(query);
-  const asked = useAsked(`department ${workspace} ${query}`, async (signal) => {
+  const asked = useFigures(`department ${workspace} ${query}`, async (signal) => {
     const q = question(workspace, f), figure = await ask("EvidenceService/ListRoleLedger", q, signal);
     const then = { ...q.period!, asOf: figure.asOf! }; // all of it as it stood at one instant
     const [quarters, broad, inner, initiative] = await Promise.all([

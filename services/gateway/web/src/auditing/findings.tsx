@@ -1,6 +1,6 @@
 // What an auditor would circle, in plain sentences, each with its decisions. A finding is a place to look at; it is no verdict and changes no role.
 import type { ComponentChildren } from "preact";
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { FindingViewJson, ReplacementJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { A, Empty, Loading, Problem, Section } from "../parts/screen";
@@ -11,9 +11,10 @@ import { FilterForm } from "./filterform";
 import { question, read, shared, then, write } from "./filters";
 import type { Page } from "./page";
 import { questions } from "./questions";
+import { useFigures } from "./usefigures";
 
 export function Findings({ workspace, query, page, of }: Page) {
-  const asked = useAsked(`findings ${workspace} ${query}`, async (signal) => {
+  const asked = useFigures(`findings ${workspace} ${query}`, async (signal) => {
     const q = question(workspace, read(query)), found = await ask("EvidenceService/ListFindings", q, signal);
     return { findings: found.findings ?? [], questions: found.findings?.length ? await questions(workspace, then(q.period), signal) : new Map<string, string>() };
   });
@@ -85,7 +86,7 @@ function Few({ list, name }: { list: ComponentChildren[]; name: string }) {
 // FindingsOf counts those of many departments: the weightiest kind first, and in each the department with the most of them. From there one gets to the decisions.
 export function FindingsOf({ departments, query, page }: { departments: WorkspaceViewJson[]; query: string; page: string }) {
   const f = read(query), ids = departments.map((w) => w.id ?? "");
-  const asked = useAsked(`findings of ${ids.join()} ${query}`, async (signal) => {
+  const asked = useFigures(`findings of ${ids.join()} ${query}`, async (signal) => {
     const q = question("", f);
     return (await ask("EvidenceService/ListFindings", { ...q, period: { ...q.period, departments: ids }, counted: true }, signal)).counts ?? [];
   });

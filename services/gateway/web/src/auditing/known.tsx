@@ -1,6 +1,6 @@
 // The record as it was known on an earlier day: a notice that says so, and what has changed since.
 import { useState } from "preact/hooks";
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { KnownDecisionJson, RevisionViewJson } from "../gen/tavolo/api/v1/evidence_pb";
 import { OutcomeName } from "../parts/badges";
 import { Button, Notice } from "../parts/form";
@@ -11,6 +11,7 @@ import { address } from "../route";
 import { day, dayAndTime, type Key, t } from "../words";
 import { period, read, write } from "./filters";
 import { questions } from "./questions";
+import { useFigures } from "./usefigures";
 
 export function Known({ workspace, page, query }: { workspace: string; page: string; query: string }) {
   const f = read(query),
@@ -32,7 +33,7 @@ export function Known({ workspace, page, query }: { workspace: string; page: str
 }
 
 function Revisions({ workspace, since, query }: { workspace: string; since: string; query: string }) {
-  const asked = useAsked(`revisions ${workspace} ${query}`, async (signal) => {
+  const asked = useFigures(`revisions ${workspace} ${query}`, async (signal) => {
     const { knownAt: _, ...now } = period(read(query));
     const [list, names] = await Promise.all([
       ask("EvidenceService/ListRevisions", { workspace, since, period: now }, signal),

@@ -1,6 +1,6 @@
 // The ledger: who had which role in which decision, page by page, the latest first; behind each cell its proof.
 import { useState } from "preact/hooks";
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { LedgerRowJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { DecisionRolesJson, JudgementJson } from "../gen/tavolo/api/v1/roles_pb";
@@ -13,6 +13,7 @@ import { address, refine } from "../route";
 import { constituency, day, t } from "../words";
 import { FilterForm, Only, Whose } from "./filterform";
 import { question, read, write, then } from "./filters";
+import { useFigures } from "./usefigures";
 
 // Decisions a page.
 const size = 20;
@@ -21,7 +22,7 @@ const size = 20;
 export function Ledger({ workspace = "", departments, query, page, of }: { workspace?: string; departments?: WorkspaceViewJson[]; query: string; page: string; of: WorkspaceViewJson }) {
   const f = read(query), at = Number(f.page || 0), asks = question(workspace, f), ids = departments?.map((w) => w.id ?? "");
   if (ids) asks.period = { ...asks.period, departments: ids };
-  const asked = useAsked(`ledger ${workspace} ${ids?.join() ?? ""} ${query}`, (signal) => ask("EvidenceService/ListRoleLedger", {
+  const asked = useFigures(`ledger ${workspace} ${ids?.join() ?? ""} ${query}`, (signal) => ask("EvidenceService/ListRoleLedger", {
     ...asks, level: "LEDGER_LEVEL_DECISION", withRoles: true, limit: size, skip: at * size, ...f.role && { role: f.role },
   }, signal));
   const total = asked.data?.total ?? 0, rows = asked.data?.rows ?? [];
@@ -57,7 +58,7 @@ export function Ledger({ workspace = "", departments, query, page, of }: { works
 
 // Of says which session alone is shown.
 function Of({ workspace, session, all }: { workspace: string; session: string; all: string }) {
-  const asked = useAsked(`ledger ${session}`, (signal) => ask("SessionService/GetSession", { workspace, session }, signal));
+  const asked = useFigures(`ledger ${session}`, (signal) => ask("SessionService/GetSession", { workspace, session }, signal));
   return <p class="notice">{t("web/ledger-session", { title: asked.data?.session?.title || session })} <A href={all}>{t("web/ledger-session-all")}</A></p>;
 }
 

@@ -1,9 +1,10 @@
 // The departments of other machines that a page counts, and how many it does not.
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { ListRoleLedgerResponseJson } from "../gen/tavolo/api/v1/evidence_pb";
 import { Empty, Loading, Problem } from "../parts/screen";
 import { day, type Key, t } from "../words";
 import { elsewhere } from "./places";
+import { useFigures } from "./usefigures";
 
 // Table 3 and the roles of a territory have both fields.
 type Counted = Pick<ListRoleLedgerResponseJson, "rules" | "received" | "receivedLeftOut">;
@@ -37,7 +38,7 @@ export function Received({ rules, received = [], receivedLeftOut = 0 }: Counted)
 // OnlyElsewhere stands for the decisions of a place without departments of this machine. departments are all that the
 // reader may read.
 export function OnlyElsewhere({ place, departments }: { place: string; departments: string[] }) {
-  const asked = useAsked(`elsewhere ${place} ${departments.join()}`, (signal) =>
+  const asked = useFigures(`elsewhere ${place} ${departments.join()}`, (signal) =>
     ask(
       "EvidenceService/ListRoleLedger",
       { period: { departments, ...elsewhere(place) }, level: "LEDGER_LEVEL_NATION" },

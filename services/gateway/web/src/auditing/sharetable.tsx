@@ -1,6 +1,6 @@
 // The shares of the roles in one table: all decisions, then by region, by area of co-production and by quarter. Each
 // number leads to its decisions.
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { ShareGroupJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { A, Empty, Loading, Problem } from "../parts/screen";
@@ -12,6 +12,7 @@ import { type Filters, question, quarterOf, read, shared, within, write } from "
 import { Legend, LineBar, Textures } from "./picture";
 import { called } from "./places";
 import { interval, percent } from "./shares";
+import { useFigures } from "./usefigures";
 
 interface Props {
   place: string;
@@ -30,7 +31,7 @@ export function Shares({ place, departments, query }: Props) {
   const f = read(query),
     page = address.territory(place, "shares"),
     ids = departments.map((w) => w.id ?? "");
-  const asked = useAsked(`shares ${ids.join()} ${query}`, (signal) => {
+  const asked = useFigures(`shares ${ids.join()} ${query}`, (signal) => {
     const { session: _, ...q } = question("", f);
     return ask("EvidenceService/ListShares", { ...q, period: { ...q.period, departments: ids } }, signal);
   });

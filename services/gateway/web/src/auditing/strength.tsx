@@ -1,7 +1,7 @@
 // Figures beside the roles: what votes could do, who spoke and proposed, what was answered and carried out. Each with one sentence of what it means and
 // where the formula comes from. They never decide a role.
 import type { ComponentChildren } from "preact";
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { GetFiguresResponseJson, TableShareJson } from "../gen/tavolo/api/v1/evidence_pb";
 import { A, Loading, Problem, Section } from "../parts/screen";
 import { Cell, Head, Row, Table } from "../parts/table";
@@ -14,12 +14,13 @@ import { question, read, then } from "./filters";
 import { type Refused, questions, refusedItems } from "./questions";
 import { type Source, Sources } from "./sources";
 import { Trends } from "./trends";
+import { useFigures } from "./usefigures";
 
 // Strength is about one workspace, whose choices the filters offer (of), or about several departments together, whose decisions it cannot name.
 export function Strength({ workspace = "", departments, query, page, of }: { workspace?: string; departments?: string[]; query: string; page: string; of?: Page["of"] }) {
   const asks = question(workspace, read(query));
   if (departments) asks.period = { ...asks.period, departments };
-  const asked = useAsked(`strength ${workspace} ${departments?.join() ?? ""} ${query}`, async (signal) => {
+  const asked = useFigures(`strength ${workspace} ${departments?.join() ?? ""} ${query}`, async (signal) => {
     const f = await ask("EvidenceService/GetFigures", asks, signal);
     const [named, refused] = await Promise.all([
       [f.divergent, f.changedDecisions, f.overdue, f.implementationRefused].some((list) => list?.length) ? questions(workspace, { asOf: f.asOf!, ...then(asks.period) }, signal) : new Map<string, string>(),

@@ -1,11 +1,12 @@
 // Figures beside the roles, quarter by quarter: for each a picture and a table with the same numbers. A quarter in which nothing was counted has no point.
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import type { GetFiguresRequestJson, TrendPointJson, TrendShareJson } from "../gen/tavolo/api/v1/evidence_pb";
 import { Empty, Loading, Problem } from "../parts/screen";
 import { Cell, Head, Row, Table } from "../parts/table";
 import { type Key, number, t } from "../words";
 import { interval, percent } from "./shares";
 import { quarterOf } from "./filters";
+import { useFigures } from "./usefigures";
 
 // Below five divergent decisions luck would say more than the share.
 const fewest = 5;
@@ -18,7 +19,7 @@ const measures: Measure[] = [
 
 // Trends asks about what the figures ask about: one workspace, or all departments of the period together.
 export function Trends({ asks }: { asks: GetFiguresRequestJson }) {
-  const asked = useAsked(`trends ${JSON.stringify(asks)}`, (signal) =>
+  const asked = useFigures(`trends ${JSON.stringify(asks)}`, (signal) =>
     ask("EvidenceService/ListTrends", { ...asks, step: "TREND_STEP_QUARTER", level: asks.workspace ? "LEDGER_LEVEL_WORKSPACE" : "LEDGER_LEVEL_NATION" }, signal));
   if (asked.problem) return <Problem asked={asked} />;
   if (!asked.data) return <Loading />;

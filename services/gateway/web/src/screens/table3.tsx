@@ -1,10 +1,11 @@
 // The survey's Table 3 from the record of the departments that one chooses, beside the published one.
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import { decimal, interval, percent, signed } from "../auditing/shares";
 import { FilterForm, Whose } from "../auditing/filterform";
 import { type Filters, period, placedAt, read, spans, write } from "../auditing/filters";
 import { RoleBar, Textures } from "../auditing/picture";
 import { called, departmentsOf, elsewhere, inside } from "../auditing/places";
+import { useFigures } from "../auditing/usefigures";
 import type { GetTable3ResponseJson, ShareDifferenceJson, Table3RowJson, TableShareJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { may } from "../me";
@@ -19,7 +20,7 @@ const downloads = () => import("../auditing/downloads"), choice = () => import("
 
 export function Table3({ query }: { query: string }) {
   const at = placedAt(read(query)); // a department belongs to a region from a day
-  const asked = useAsked(`departments ${JSON.stringify(at)}`, async (signal) => departmentsOf(await ask("WorkspaceService/ListWorkspaces", { withPartitions: true, ...at }, signal)));
+  const asked = useFigures(`departments ${JSON.stringify(at)}`, async (signal) => departmentsOf(await ask("WorkspaceService/ListWorkspaces", { withPartitions: true, ...at }, signal)));
   const open = (asked.data ?? []).filter((w) => may("GRANT_READ", w.id ?? "", ""));
   return (
     <Screen kind={t("web/table3")} asked={asked} back={<nav aria-label={t("web/where")}><ol class="crumbs"><li><A href={address.home}>{t("web/home")}</A></li></ol></nav>}>
@@ -43,7 +44,7 @@ function In({ query, open }: { query: string; open: WorkspaceViewJson[] }) {
 // all: departments everywhere. Where none of them lies, the request still finds those of other machines.
 function Chosen({ query, open, all }: { query: string; open: WorkspaceViewJson[]; all: WorkspaceViewJson[] }) {
   const f = read(query), ids = (open[0] ? open : all).map((w) => w.id ?? ""), wanted = f.ws ? f.ws.split(",").filter((id) => ids.includes(id)) : ids, departments = wanted.length > 0 ? wanted : ids;
-  const asked = useAsked(`table3 ${query} ${departments.join()}`, (signal) => ask("EvidenceService/GetTable3", { period: { ...period(f), departments, ...!f.ws && elsewhere(f.place) }, ...f.place && { regional: true } }, signal));
+  const asked = useFigures(`table3 ${query} ${departments.join()}`, (signal) => ask("EvidenceService/GetTable3", { period: { ...period(f), departments, ...!f.ws && elsewhere(f.place) }, ...f.place && { regional: true } }, signal));
   return (
     <>
       {open[1] && <Loaded file={choice}>{(m) => <m.ChooseDepartments key={query} open={open} chosen={departments} set={(list) => refine(address.table3 + write({ ...f, ws: list.length === ids.length ? "" : list.join(",") }))} />}</Loaded>}

@@ -1,6 +1,6 @@
 // The role over many departments: the nation, its areas, their regions. Departments are counted, each once, whatever it decided; and beside them their
 // decisions, so that one sees what it all stands on. From each line one gets further down, to the department and to the proof.
-import { ask, useAsked } from "../api";
+import { ask } from "../api";
 import { above } from "../auditing/above";
 import { Below, Count, type Line } from "../auditing/below";
 import { Excluded, interval, percent } from "../auditing/shares";
@@ -8,6 +8,7 @@ import { FilterForm, Only, Whose } from "../auditing/filterform";
 import { type Filters, period, placedAt, question, read, shared, spans, write } from "../auditing/filters";
 import { RoleBar, Textures, type Role, roles } from "../auditing/picture";
 import { type Partition, called, departmentsOf, elsewhere, inside, known, partitionOf, partitions } from "../auditing/places";
+import { useFigures } from "../auditing/usefigures";
 import type { LedgerLevelJson, LedgerRowJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { may } from "../me";
@@ -32,7 +33,7 @@ const ofDepartments: Record<Role, Key> = { none: "web/territory-median-none", co
 
 export function Territory({ place, part, query }: { place: string; part: string; query: string }) {
   const at = placedAt(read(query)); // a department belongs to a region from a day
-  const asked = useAsked(`departments ${JSON.stringify(at)}`, async (signal) => departmentsOf(await ask("WorkspaceService/ListWorkspaces", { withPartitions: true, ...at }, signal)));
+  const asked = useFigures(`departments ${JSON.stringify(at)}`, async (signal) => departmentsOf(await ask("WorkspaceService/ListWorkspaces", { withPartitions: true, ...at }, signal)));
   const open = (asked.data ?? []).filter((w) => may("GRANT_READ", w.id ?? "", "")), there = inside(place, open);
   return (
     <Screen kind={t("web/territory")} title={called(place)} asked={asked} back={<Way place={place} query={query} />}>
@@ -89,7 +90,7 @@ interface Over { place: string; query: string; there: WorkspaceViewJson[] }
 // open: all departments that one may read. Where none of them lies, the request still finds those of other machines.
 function Roles({ place, query, there, open }: Over & { open: WorkspaceViewJson[] }) {
   const f = read(query), partition = chosen(place, f), page = address.territory(place), departments = (there.length > 0 ? there : open).map((w) => w.id ?? "");
-  const asked = useAsked(`territory ${place} ${query} ${departments.join()}`, async (signal) => {
+  const asked = useFigures(`territory ${place} ${query} ${departments.join()}`, async (signal) => {
     const q = question("", f), rows = (level: LedgerLevelJson, more: object) => ask("EvidenceService/ListRoleLedger", { ...q, period: { ...q.period, departments, ...elsewhere(place), ...more }, level, partition }, signal);
     const figure = await rows("LEDGER_LEVEL_NATION", {}), then = { asOf: figure.asOf! }; // all of it as it stood at one instant
     const [each, regions, areas, other] = await Promise.all([
@@ -148,7 +149,7 @@ async function answering(f: Filters, place: string, departments: string[], signa
 function Departments({ place, query, there }: Over) {
   const f = read(query), page = address.territory(place, "departments"), chosen = f.ws.split(","), q = question("", f);
   const departments = there.map((w) => w.id ?? "").filter((id) => !f.ws || chosen.includes(id));
-  const asked = useAsked(`departments ${departments.join()} ${query}`, async (signal) => {
+  const asked = useFigures(`departments ${departments.join()} ${query}`, async (signal) => {
     const these = f.answer ? await answering(f, place, departments, signal) : departments;
     if (these.length === 0) return { total: 0, rows: [] };
     return ask("EvidenceService/ListRoleLedger", { ...q, period: { ...q.period, departments: these }, level: "LEDGER_LEVEL_WORKSPACE", ...f.role && { role: f.role } }, signal);
