@@ -35,13 +35,15 @@ var inBatchMode = func() []string {
 	return []string{"chrt", "--batch", "0"}
 }()
 
-// The stages run one after the other, and the parts of a stage at the same time. Go tests and browser tests each keep
-// all processors busy; the other parts use one at most.
+// The stages run one after the other, and the parts of a stage at the same time. The Go tests keep all processors busy.
+// Browser tests often wait, and the small parts use that time.
 var (
 	everything = [][]part{
-		{task("checks", "check", "proto"), task("client tests", "client-tests"), task("advisories", "advisories")},
+		{
+			task("checks", "check", "proto"), task("client tests", "client-tests"), task("advisories", "advisories"),
+			task("browser tests", "browser-tests"),
+		},
 		{task("Go tests", "go-tests", "--", "-count=1")},
-		{task("browser tests", "browser-tests")},
 	}
 	// Go knows which tests a change concerns, and skips the others.
 	changed = [][]part{{task("checks", "check"), task("contract", "proto")}, {task("Go tests", "go-tests")}}

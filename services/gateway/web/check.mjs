@@ -13,6 +13,6 @@ await esbuild.build({
   banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
   external: ["esbuild", "../words.mjs"],
 });
-const { status } = spawnSync(process.execPath, ["--test", ...tests.map((name) => join(dir, name.replace(".ts", ".mjs")))], { stdio: "inherit" });
+const { status } = spawnSync(process.execPath, ["--test", "--test-reporter=spec", ...tests.map((name) => join(dir, name.replace(".ts", ".mjs")))], { stdio: "inherit" });
 rmSync(dir, { recursive: true });
 process.exit(status ?? 1);
