@@ -23,7 +23,7 @@ export function Line({ here, doing, vote }: Props) {
   const trouble = doing.problem !== undefined,
     broken = state.value === "broken" || state.value === "behind";
   const news = trouble || said.value !== undefined,
-    old = !news && (isOld() || broken);
+    old = !news && !vote?.unsent && (isOld() || broken); // an unsent ballot matters more
   return (
     <div class="line">
       <Trouble of={doing} all={here.all} />

@@ -145,7 +145,7 @@ function VoteOne({ here, vote, open }: Props & { vote: Vote }) {
       given,
     );
   const choice =
-    stands.is === "none" || me.value?.shared
+    stands.is !== "sent" || me.value?.shared
       ? ""
       : // a shared device must not show the choice to the next person
         choiceName(desk, stands.choice, advises);
@@ -155,9 +155,11 @@ function VoteOne({ here, vote, open }: Props & { vote: Vote }) {
         ? who === here.mine
           ? t(advises ? "web/advice-give" : "web/vote-now")
           : t("web/room-vote-for", { who: named(here.all, who) })
-        : choice
-          ? t("web/room-voted", { choice })
-          : t(advises ? "web/advice-change" : stands.is === "none" && e.proxy ? "web/vote-now" : "web/vote-change")}
+        : stands.is === "unsent"
+          ? t("web/vote-unsent")
+          : choice
+            ? t("web/room-voted", { choice })
+            : t(advises ? "web/advice-change" : stands.is === "none" && e.proxy ? "web/vote-now" : "web/vote-change")}
     </Button>
   );
 }
