@@ -28,9 +28,12 @@ import (
 // a crash or a lost message, the reader continues from its own cursor. A slow reader
 // simply sends no new request, and never has more messages in flight than it requested.
 
+// requestDuration is how long a request lasts at most. Tests shorten it.
+var requestDuration = 30 * time.Second
+
 const (
-	// A request ends after entriesPerRequest entries or after requestDuration, whichever comes first.
-	entriesPerRequest, requestDuration = 200, 30 * time.Second
+	// entriesPerRequest is the number of entries after which a request ends.
+	entriesPerRequest = 200
 	// requestsPerReader limits the concurrent requests of one reader, and requestsInTotal those of all readers.
 	requestsPerReader, requestsInTotal = 20, 2000
 	// requestsPerSecond and requestBurst limit how often a reader sends requests.

@@ -5,13 +5,16 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/feeds"
 )
 
 // timeout is a timeout that must never be reached.
@@ -143,6 +146,27 @@ func TestNATSReaderMissesNoEntry(t *testing.T) {
 	))
 	if all.Subscriptions[0].Uses < 3 {
 		t.Errorf("%d uses are counted", all.Subscriptions[0].Uses)
+	}
+}
+
+// A reader asks again only after the last message of its request, so that must come also when sending fails.
+func TestNATSRequestEndsAfterFailureToSend(t *testing.T) {
+	feeds.EndRequestsAfter(t, time.Second)
+	h := open(t)
+	s := h.subscribe("secret", nil)
+	tooLong := strings.Repeat("\x01", bus.MaxPayload/5) // JSON needs six bytes for each
+	h.mu.Lock()
+	h.entries["w"] = []*feedv1.ReleasedEntry{{Released: 1, Entry: &feedv1.Entry{
+		Id: feed.ID("w", 1), Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Workspace: "w", Initiative: "i", Question: tooLong,
+	}}}
+	h.mu.Unlock()
+	h.release("w")
+	eventually(t, "the entry", func() bool { return len(h.pull("secret", 0, 1).Entries) == 1 })
+	nc := h.connectReader("secret", s.Id)
+	sub := must[*nats.Subscription](t)(nc.SubscribeSync(nc.NewInbox()))
+	requestEntries(t, nc, s.Id, sub.Subject, 0)
+	if got, want := nextMessage(t, sub), (feedMessage{completeTo: "0"}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
 
