@@ -7,8 +7,8 @@ import { basename, join, resolve } from "node:path";
 import { run } from "node:test";
 import { inspect } from "node:util";
 
-// A test keeps a browser and a server busy. More workers than processors only make each test cost more.
-const mostWorkers = Math.min(availableParallelism(), 8);
+// One more than processors, because tests also wait. With even more, each test costs more processor time.
+const mostWorkers = Math.min(availableParallelism() + 1, 8);
 const longestRun = 30 * 60_000; // milliseconds
 const slowestShown = 12;
 
