@@ -15,7 +15,8 @@ import (
 // subscribes to changed lines and accepts compression.
 type livePages struct {
 	screens []*screen
-	shown   []atomic.Uint64 // by page: the sequence of its last message
+	shown   []atomic.Uint64       // by page: the sequence of its last message
+	failure atomic.Pointer[error] // why the first page stopped reading
 	reading sync.WaitGroup
 }
 
@@ -38,9 +39,10 @@ func (p *livePages) open(ctx context.Context, h *VotingRoom) error {
 			return err
 		}
 		p.reading.Go(func() {
-			for { // after an error the page stays behind, which waitFor reports
+			for {
 				sequence, _, err := page.read(benchTimeout)
 				if err != nil {
+					p.failure.CompareAndSwap(nil, &err)
 					return
 				}
 				p.shown[i].Store(sequence)
@@ -55,6 +57,9 @@ func (p *livePages) waitFor(sequence uint64) error {
 	end := time.Now().Add(benchTimeout)
 	for i := range p.shown {
 		for p.shown[i].Load() < sequence {
+			if err := p.failure.Load(); err != nil {
+				return fmt.Errorf("a page stopped following the room: %w", *err)
+			}
 			if time.Now().After(end) {
 				return fmt.Errorf("page %d shows commit %d and not %d after %s", i+1, p.shown[i].Load(), sequence, benchTimeout)
 			}
