@@ -49,7 +49,13 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	tell("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: longSession, Title: clear("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
 	tell("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: longSession, Items: []string{longItem}})
 	tell("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: longSession})
-	tell("SessionService/SeatParticipants", &commandv1.SeatParticipants{Workspace: dsm, Session: longSession, Seats: []*eventv1.ParticipantSeated{{Participant: who}}})
+	seated := tell("SessionService/SeatParticipants", &commandv1.SeatParticipants{
+		Workspace: dsm, Session: longSession, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
+	})
+	// Like the client, read the session before following it: a subscription does not wait for the views.
+	do[apiv1.SessionView](giulia, "SessionService/GetSession", &apiv1.GetSessionRequest{
+		Workspace: dsm, Session: longSession, AtLeastSequence: seated,
+	})
 	say := func(texts ...string) uint64 {
 		t.Helper()
 		record := &commandv1.RecordContributions{Workspace: dsm, Item: longItem, Session: longSession}
