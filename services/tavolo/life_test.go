@@ -26,7 +26,7 @@ import (
 type fact struct {
 	what string
 	// from is the position of the disk at the acknowledgement. until is its position before the next request that
-	// changes the fact; 0: there was none.
+	// changes the fact; 0: there was none. The fact holds at both positions, which may be the same.
 	from, until int
 	// holds returns what is wrong with the fact, or an empty string.
 	holds func(r *reopened) string
@@ -245,7 +245,7 @@ func (l *life) at(cut int) (facts []*fact, told []acknowledgedCommand, sequence 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, f := range l.facts {
-		if f.from <= cut && (f.until == 0 || cut < f.until) {
+		if f.from <= cut && (f.until == 0 || cut <= f.until) {
 			facts = append(facts, f)
 		}
 	}
