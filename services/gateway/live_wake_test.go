@@ -54,10 +54,10 @@ func TestReconnectingPhonesShareOneRead(t *testing.T) {
 			s := h.dial(headers...)
 			s.subscribe(room, "5")
 			s.send(`{"ping":{}}`)
-			for _, want := range []string{"current", "pong"} {
-				if what, _, _, _ := s.nextMessage(); what != want && what != "pong" {
-					t.Errorf("heard %s, want %s", what, want)
-				}
+			one, _, _, _ := s.nextMessage()
+			other, _, _, _ := s.nextMessage()
+			if min(one, other) != "current" || max(one, other) != "pong" { // a pong does not wait for a read
+				t.Errorf("heard %s and %s, want current and pong in any order", one, other)
 			}
 		})
 	}

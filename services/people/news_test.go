@@ -269,8 +269,12 @@ func TestNewsAreSentOnceWithoutPersonalDetails(t *testing.T) {
 			t.Errorf("%s: %v to %s", language, head, l.to)
 		}
 		host, _ := os.Hostname()
+		// The token and the random id may contain any short word by chance.
+		id, _, _ := strings.Cut(head.Get("Message-ID"), "@")
+		unwrapped := strings.NewReplacer("=\r\n", "", "=\n", "").Replace(l.raw)
+		rest := strings.NewReplacer(address, "", token, "", id, "").Replace(unwrapped)
 		for _, never := range []string{"Ada", "Giulia", "dsm", "csm", "orari", "utenti", "utente", "mental", "Trieste", "chiavi", "go-mail", host} {
-			if strings.Contains(strings.ReplaceAll(l.raw, address, ""), never) {
+			if strings.Contains(rest, never) {
 				t.Errorf("%s: the letter says %q:\n%s", language, never, l.raw)
 			}
 		}
