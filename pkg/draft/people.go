@@ -250,7 +250,7 @@ func personIn(one, side string, line int, before []*apiv1.GuessedPerson) []*apiv
 		byProxy := proxied().MatchString(one)
 		return []*apiv1.GuessedPerson{{
 			Name: name, Constituency: side, Offices: held, Line: uint32(line), ByProxy: byProxy,
-			Absent: byProxy || saidAway().MatchString(one),
+			Absent: byProxy || absenceWords().MatchString(one),
 		}}
 	}
 	if len(before) > 0 {
@@ -263,7 +263,7 @@ func personIn(one, side string, line int, before []*apiv1.GuessedPerson) []*apiv
 	return nil
 }
 
-var saidAway = lazy(`(?i)\b(?:assente|(?:in)?giustificat[oa]|absent|apologies)\b`)
+var absenceWords = lazy(`(?i)\b(?:assente|(?:in)?giustificat[oa]|absent|apologies)\b`)
 
 // joinSplitNames joins a first name and a surname that are separated by a comma, in a list of otherwise full names.
 func joinSplitNames(all []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {

@@ -114,7 +114,7 @@ func TestQuestionnaire_ClosesAtItsClosingTime(t *testing.T) {
 	w := open(t, 1)
 	ok(t, w.openMeeting())
 	ok(t, w.openGroupQuestionnaire(time.Hour))
-	w.skip(time.Hour)
+	w.advanceClock(time.Hour)
 	eventually(t, func() bool {
 		q, _, err := w.questionnaire()
 		return err == nil && q.Phase == questionnaire.Closed && noKeyOf(w, questionnaireID)
@@ -361,7 +361,7 @@ func TestInfluence_IsReleasedAtTheEndOfThePeriod(t *testing.T) {
 		ok(t, submit(who, roles[i%3], uint32(i%3+1)))
 	}
 	wantRefusal(t, submit("u7", none, 1), "influence/not-at-the-meeting")
-	w.skip(influencePeriod)
+	w.advanceClock(influencePeriod)
 	eventually(t, func() bool { return len(period().InfluencePeriods) == 2 })
 	all := period().InfluencePeriods
 	if r := all[0].Result; r.GetPeople() != 11 || len(r.Results) != 2 || r.Results[1].Constituency != "user" ||
@@ -456,7 +456,7 @@ func (w *world) runInfluence() error {
 		}
 	}
 	for { // a step of the close ends the process
-		w.skip(influencePeriod)
+		w.advanceClock(influencePeriod)
 		w.ballots[0].Wake()
 		time.Sleep(100 * time.Millisecond)
 	}

@@ -55,15 +55,15 @@ type world struct {
 	ledger  *ledger.Ledger
 	ballots []*ballots.Service
 	sent    int           // how many commands all has sent
-	skipped *atomic.Int64 // how far the clock of the ballots service is ahead, in nanoseconds
+	ahead   *atomic.Int64 // how far the clock of the ballots service is ahead, in nanoseconds
 }
 
 // now is the clock of the ballots service.
-func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.skipped.Load())) }
+func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
 
-// skip moves the clock of the ballots service forward. A deadline then passes when the test is ready for it, however
-// slow the machine is.
-func (w *world) skip(d time.Duration) { w.skipped.Add(int64(d)) }
+// advanceClock moves the clock of the ballots service forward. A deadline then passes when the test is ready for it,
+// however slow the machine is.
+func (w *world) advanceClock(d time.Duration) { w.ahead.Add(int64(d)) }
 
 // openWorld starts a server, a ledger and the given number of ballot services on a folder.
 func openWorld(dir string, services int) (w *world, err error) {
@@ -75,7 +75,7 @@ func openWorldWith(dir string, services int, kek *vault.KEK) (w *world, err erro
 }
 
 func openWorldOn(dir string, services int, kek *vault.KEK, blind bool) (w *world, err error) {
-	w = &world{dir: dir, skipped: new(atomic.Int64)}
+	w = &world{dir: dir, ahead: new(atomic.Int64)}
 	if w.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
 	}
