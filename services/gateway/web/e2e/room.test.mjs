@@ -332,6 +332,22 @@ test("The ballot shows secrecy and deadline above the choices", async () => {
   assert.deepEqual(await places(), was);
 });
 
+test("A ballot changed without a connection replaces the earlier choice when it is recorded", async () => {
+  // Every 15 to 30 seconds a page asks for its ballots anyway. This test must pass without that.
+  await ada.evaluate(() => {
+    const set = window.setTimeout;
+    window.setTimeout = (run, ms, ...args) => (ms >= 15_000 && ms <= 30_000 ? 0 : set(run, ms, ...args));
+  });
+  await ada.route(/CastBallots/, (route) => route.abort());
+  await one(ada).click();
+  await ada.getByText("Contro", { exact: true }).click();
+  await ada.getByRole("button", { name: "Conferma il voto" }).click();
+  await one(ada).getByText("Non ancora inviato").waitFor();
+  assert.doesNotMatch(await ada.locator(".line").innerText(), /registrato/);
+  await ada.unroute(/CastBallots/);
+  await becomes(() => one(ada).innerText(), "Hai votato: Contro. Cambia");
+});
+
 test("The result replaces the text and names one's role", async () => {
   const was = await places(),
     { items } = await call("SessionService/GetSession", { session: group.session }),

@@ -310,6 +310,9 @@ const unread = /^(gateway\/(not-found|unreadable)|(command|query)\/(malformed|un
 // The last command of this page that went into the log, and where it stands there.
 export const recorded = signal<{ about: object; sequence: number }>({ about: {}, sequence: 0 });
 
+// recordedIn returns the sequence of that command if it belongs to the workspace, and otherwise 0.
+export const recordedIn = (workspace: string): number => (recorded.value.about as { workspace?: string }).workspace === workspace ? recorded.value.sequence : 0;
+
 // The moment up to which answers show the record, when the views do not get on; "": they show all of it.
 export const currentUntil = signal("");
 

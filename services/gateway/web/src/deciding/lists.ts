@@ -2,7 +2,7 @@
 // with each ballot instead of lists. Each device then requests the entries of its user and of those who gave them a
 // proxy. The facilitator's screen loads the whole lists (listing.tsx).
 import { useMemo } from "preact/hooks";
-import { type Answers, type Asks, type Question, Refusal, ask, recorded, useAsked, useSlowly } from "../api";
+import { type Answers, type Asks, type Question, Refusal, ask, recordedIn, useAsked, useSlowly } from "../api";
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { seat } from "../me";
 import { initiativeOf } from "../route";
@@ -16,8 +16,7 @@ export function useOwnLines(workspace: string, view: SessionViewJson | undefined
     votes = (view?.items ?? [])
       .flatMap((i) => i.decisions ?? [])
       .filter((d) => d.turnout && d.phase === "DECISION_PHASE_OPEN"),
-    { about, sequence } = recorded.value,
-    sent = (about as { workspace?: string }).workspace === workspace ? sequence : 0,
+    sent = recordedIn(workspace),
     slow = useSlowly(view?.sequence);
   // These events can change one's own entries: a vote or a consent round began, a ballot was entered or cast, or a
   // person arrived or left.

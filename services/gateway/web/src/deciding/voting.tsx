@@ -2,7 +2,7 @@
 // now waits in the outbox, survives a reload, and counts once.
 import { Fragment } from "preact";
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { ask, useAsked, useSlowly } from "../api";
+import { recordedIn, useAsked, useSlowly } from "../api";
 import type { GetOwnBallotsResponseJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { me } from "../me";
@@ -19,6 +19,7 @@ import { type Key, label, list, say, t, withWords } from "../words";
 import { type Given, type Sent, aboutAdvice, aboutBallot, aboutObjection, castBy, shownOf, standingOf } from "./ballots";
 import { ballotsOf, boxed, noteInBox } from "./box";
 import { type Desk, followsRoom, inRounds, listed, of, roundOf } from "./desk";
+import { insist } from "./lists";
 import { standing } from "./objections";
 import { Proxied, recorderOf } from "./proxied";
 import { forgetChoice, noteChoice } from "./unconfirmed";
@@ -65,9 +66,10 @@ export function whoLeads(desk: Pick<Desk, "seats" | "all">): string {
 export function useOwn(desk: Desk, cast: ElectorJson[]): { ballots: GetOwnBallotsResponseJson | undefined; answers: number } {
   const { workspace, session, mine = "", sequence, d } = desk, count = useRef(0), wanted = cast[0] && !d.box?.blind, whose = cast.map((e) => e.participant), slow = useSlowly(sequence);
   const leaving = boxed(d) ? outbox().unsent.value.filter((u) => u.about.startsWith(`ballot:${desk.id}:`)).length : 0; // once it has left, it is in the box
-  const asked = useAsked(wanted ? JSON.stringify([session, mine, leaving, slow, me.value?.mergedSeats, d.consentRound, cast, ballotsOf(d).filter((b) => whose.includes(b.participant))]) : "", async (signal) => {
+  const sent = recordedIn(workspace); // the session does not show that this page has changed a ballot
+  const asked = useAsked(wanted ? JSON.stringify([session, mine, leaving, sent, slow, me.value?.mergedSeats, d.consentRound, cast, ballotsOf(d).filter((b) => whose.includes(b.participant))]) : "", async (signal) => {
     if (!wanted) return undefined;
-    const ballots = await ask("DecisionService/GetOwnBallots", { workspace, session, participant: mine, atLeastSequence: sequence }, signal);
+    const ballots = await insist("DecisionService/GetOwnBallots", { workspace, session, participant: mine, atLeastSequence: String(Math.max(Number(sequence ?? 0), sent)) }, signal);
     return { ballots, answers: ++count.current };
   });
   useEffect(() => {

@@ -10,7 +10,7 @@ import { besideName, useUnasked } from "../entering/unasked";
 import { me } from "../me";
 import { own } from "../typed";
 import { t, withWords } from "../words";
-import { announce } from "../parts/announce";
+import { announce, hush } from "../parts/announce";
 import { Button } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
@@ -39,6 +39,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
   const advice = d.advice?.find((a) => a.participant === who)?.advice as Given | undefined;
   const done = (choice?: Given, arrived?: boolean) => {
     if (choice) noteCast(vote);
+    if (choice && !arrived) hush(); // the notice may name an earlier choice
     if (choice && arrived) {
       const key = me.value?.shared
         ? "web/vote-recorded-shared"
