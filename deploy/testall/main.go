@@ -45,8 +45,8 @@ var (
 		},
 		{task("Go tests", "go-tests", "--", "-count=1")},
 	}
-	// Go knows which tests a change concerns, and skips the others.
-	changed = [][]part{{task("checks", "check"), task("contract", "proto")}, {task("Go tests", "go-tests")}}
+	// Go knows which tests a change concerns, and skips the others. The remaining ones leave time for the checks.
+	changed = [][]part{{task("Go tests", "go-tests"), task("checks", "check", "proto")}}
 )
 
 func main() {
