@@ -144,9 +144,9 @@ var libraryUsers = []struct {
 		"connectrpc.com/connect",
 		[]string{
 			"tavolo/services/gateway/reply", "tavolo/services/gateway/rpc", "tavolo/services/tavolo",
-			"tavolo/proto/tavolo/api/v1/apiv1connect",
+			"tavolo/proto/tavolo/api/v1/apiv1connect", "tavolo/services/tavolo/bench",
 		},
-		"the API is served by the gateway and called by the command line",
+		"the gateway serves the API, the command line calls it, and the bench measures Connect alone",
 	},
 	{
 		"github.com/nats-io/nats.go/jetstream",

@@ -73,8 +73,8 @@ func measureAppends(
 			},
 		}}
 	}
-	var floorRate, oneRate, manyRate, floorLatency, seenP50, seenP99 []float64
-	for range rounds {
+	var floorRate, oneRate, manyRate, floorLatency, seenP50, seenP99, libraries []float64
+	for round := range rounds {
 		took, err := appendAndSync(filepath.Join(dir, "floor"), appendsEach)
 		if err != nil {
 			return nil, err
@@ -110,6 +110,11 @@ func measureAppends(
 			seen = append(seen, float64(time.Since(start).Microseconds())/1000)
 		}
 		seenP50, seenP99 = append(seenP50, median(seen)), append(seenP99, percentile(seen, 0.99))
+
+		if took, err = appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencies); err != nil {
+			return nil, err
+		}
+		libraries = append(libraries, median(took))
 	}
 	return []Figure{
 		pair(
@@ -129,6 +134,10 @@ func measureAppends(
 			floorLatency, seenP50,
 		),
 		pair("command to visible in the view, p99", "ms", "< 2 ms", "", floorLatency, seenP99),
+		pair(
+			"the libraries alone: commit to row, p50", "ms", "", "append to the log, read it, insert it; no command or query",
+			floorLatency, libraries,
+		),
 	}, nil
 }
 

@@ -242,21 +242,27 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 	return flush()
 }
 
-// rawConsumer is the floor of a projection: it reads every message and inserts it, 500 per transaction.
-func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64, err error) {
+// rawSchema is a table for commits that are not decoded.
+const rawSchema = `CREATE TABLE IF NOT EXISTS raw (seq INTEGER PRIMARY KEY, body BLOB) STRICT;`
+
+// orderedConsumer returns a consumer of a whole log.
+func orderedConsumer(ctx context.Context, nc *nats.Conn, workspace string) (jetstream.Consumer, error) {
 	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	db, err := sqlite.Open(name, sqlite.Options{
-		Schema: `CREATE TABLE IF NOT EXISTS raw (seq INTEGER PRIMARY KEY, body BLOB) STRICT;`,
-	})
+	return js.OrderedConsumer(ctx, eventlog.Stream(workspace), jetstream.OrderedConsumerConfig{})
+}
+
+// rawConsumer is the floor of a projection: it reads every message and inserts it, 500 per transaction.
+func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64, err error) {
+	db, err := sqlite.Open(name, sqlite.Options{Schema: rawSchema})
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	start := time.Now()
-	consumer, err := js.OrderedConsumer(ctx, eventlog.Stream("bench"), jetstream.OrderedConsumerConfig{})
+	consumer, err := orderedConsumer(ctx, nc, "bench")
 	if err != nil {
 		return 0, err
 	}

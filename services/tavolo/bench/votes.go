@@ -15,10 +15,11 @@ import (
 )
 
 // Ballots are measured in a room where each person votes on a device of their own, with and without the live page of
-// the room. All ballots come at once, VotersAtOnce in flight at a time. The same requests go to two other servers on
+// the room. All ballots come at once, VotersAtOnce in flight at a time. The same requests go to three other servers on
 // the same disk, in turn:
 //
 //	floor      answers each request after one append to a file and one sync
+//	libraries  passes the ballot through Connect, one NATS request and the log, without Tavolo's services
 //	SQL        looks up the device and the vote, and writes the ballot as a synced row into SQLite, as usual servers do
 //
 // Each server is a process of its own, so that its processor time can be separated from that of the clients.
@@ -49,8 +50,8 @@ func benchVotes(ctx context.Context, p Program, dir string, rounds int, progress
 func measureVotes(
 	ctx context.Context, p Program, dir string, people, rounds int, progress io.Writer,
 ) (figures []Figure, err error) {
-	var servers [3]*voteServer
-	for i, what := range []string{"votes", "votes-floor", "votes-sql"} {
+	var servers [4]*voteServer
+	for i, what := range []string{"votes", "votes-floor", "votes-sql", "votes-libraries"} {
 		if servers[i], err = startVoteServer(ctx, what, filepath.Join(dir, what), progress); err != nil {
 			return nil, err
 		}
@@ -67,11 +68,12 @@ func measureVotes(
 	if err := h.register(ctx, servers[2].address); err != nil {
 		return nil, err
 	}
-	var ours, withoutPages, floor, sql ballotFigures
+	var ours, withoutPages, floor, sql, libraries ballotFigures
 	for round := range rounds {
 		for _, c := range []contender{
 			{"pages", servers[0], true, &ours}, {"no-pages", servers[0], false, &withoutPages},
 			{"floor", servers[1], false, &floor}, {"sql", servers[2], false, &sql},
+			{"libraries", servers[3], false, &libraries},
 		} {
 			if err := c.measure(ctx, h, fmt.Sprintf("votes-%d-%s-%d", people, c.name, round)); err != nil {
 				return nil, fmt.Errorf("%s: %w", c.name, err)
@@ -79,19 +81,20 @@ func measureVotes(
 		}
 	}
 	of := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, VotersAtOnce)
-	beside := func(withoutPages, sql []float64) string {
-		return "without pages: " + number(median(withoutPages)) + "; SQL: " + number(median(sql))
+	beside := func(withoutPages, libraries, sql []float64) string {
+		return "without pages: " + number(median(withoutPages)) + "; the libraries alone: " + number(median(libraries)) +
+			"; SQL: " + number(median(sql))
 	}
 	return []Figure{
 		pair(
 			of+"acknowledged and synced", "/s", "> 4,500/s",
-			beside(withoutPages.rate, sql.rate)+"; floor: an append and a sync each", floor.rate, ours.rate,
+			beside(withoutPages.rate, libraries.rate, sql.rate)+"; floor: an append and a sync each", floor.rate, ours.rate,
 		),
-		pair(of+"p50", "ms", "", beside(withoutPages.half, sql.half), floor.half, ours.half),
-		pair(of+"p99", "ms", "< 44 ms", beside(withoutPages.most, sql.most), floor.most, ours.most),
+		pair(of+"p50", "ms", "", beside(withoutPages.half, libraries.half, sql.half), floor.half, ours.half),
+		pair(of+"p99", "ms", "< 44 ms", beside(withoutPages.most, libraries.most, sql.most), floor.most, ours.most),
 		pair(
-			of+"processor time of the server for one", "ms", "< 0.25 ms", beside(withoutPages.cpu, sql.cpu), floor.cpu,
-			ours.cpu,
+			of+"processor time of the server for one", "ms", "< 0.25 ms", beside(withoutPages.cpu, libraries.cpu, sql.cpu),
+			floor.cpu, ours.cpu,
 		),
 	}, nil
 }

@@ -1,0 +1,183 @@
+package bench
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"path/filepath"
+	"time"
+
+	"connectrpc.com/connect"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/eventlog"
+	"tavolo/pkg/sqlite"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// What Connect, NATS and SQLite cost without Tavolo's services: no sign-in, rule, view or page. Tuning the services
+// cannot make Tavolo faster than this.
+
+// bareLog is a NATS server with a log that has the ballots of one vote.
+type bareLog struct {
+	server        *bus.Server
+	writer        *nats.Conn
+	log           *eventlog.Log
+	version, last uint64
+}
+
+func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
+	b := &bareLog{}
+	if b.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
+		return nil, err
+	}
+	if b.writer, err = b.server.Connect(bus.Ledger); err == nil {
+		if b.log, err = eventlog.New(b.writer); err == nil {
+			err = b.log.Create(ctx, HallWorkspace)
+		}
+	}
+	if err != nil {
+		b.server.Shutdown()
+		return nil, err
+	}
+	return b, nil
+}
+
+// append stores a commit for each ballot, as the ledger does.
+func (b *bareLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) error {
+	pending, now := make([]eventlog.Pending, len(ballots)), timestamppb.Now()
+	for i, ballot := range ballots {
+		b.version++
+		pending[i] = eventlog.Pending{After: b.last, Commit: &eventv1.Commit{
+			Id: NewCommandID(), Aggregate: "decision", AggregateId: hallSession + ":d", Version: b.version, Schema: 1,
+			RecordedAt: now, Events: []*eventv1.Event{{OccurredAt: now, Fact: &eventv1.Event_BallotCast{BallotCast: ballot}}},
+		}}
+	}
+	stored, err := b.log.AppendEach(ctx, HallWorkspace, pending)
+	if err == nil {
+		b.last = stored[len(stored)-1]
+	}
+	return err
+}
+
+// waitingBallot is a ballot whose sender waits until it is stored.
+type waitingBallot struct {
+	ballot *eventv1.BallotCast
+	stored chan error
+}
+
+// appendInRounds stores waiting ballots together until ctx ends. Like the ledger, it waits for half of the ballots in
+// flight, or until none has come for 3 ms.
+func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot) {
+	for ctx.Err() == nil {
+		var round []waitingBallot
+		var ballots []*eventv1.BallotCast
+		var idle <-chan time.Time
+		for more := true; more && (len(round) < VotersAtOnce/2 || len(queue) > 0); {
+			select {
+			case w := <-queue:
+				round, ballots, idle = append(round, w), append(ballots, w.ballot), time.After(3*time.Millisecond)
+			case <-idle:
+				more = false
+			case <-ctx.Done():
+				return
+			}
+		}
+		err := b.append(ctx, ballots...)
+		for _, w := range round {
+			w.stored <- err
+		}
+	}
+}
+
+// serveLibraries receives each ballot with Connect, passes it on in one NATS request, and answers when the log has it.
+func serveLibraries(ctx context.Context, dir string, wait func(string) error) error {
+	b, err := startBareLog(ctx, dir)
+	if err != nil {
+		return err
+	}
+	defer b.server.Shutdown()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	queue := make(chan waitingBallot, VotersAtOnce)
+	go b.appendInRounds(ctx, queue)
+	store := func(_ context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
+		w := waitingBallot{c.Ballots[0], make(chan error, 1)}
+		queue <- w
+		return &commandv1.Receipt{Sequence: 1, Commits: 1}, <-w.stored
+	}
+	stop, err := bus.Serve(b.writer, bus.Ledger, "1.0.0", map[string]bus.Handler{
+		"cmd.*": bus.Typed(store, decider.Refuse("command/unreadable")),
+	})
+	if err != nil {
+		return err
+	}
+	defer stop()
+	gateway, err := b.server.Connect(bus.Gateway)
+	if err != nil {
+		return err
+	}
+	const procedure = "/tavolo.api.v1.DecisionService/CastBallots"
+	handler := connect.NewUnaryHandlerSimple(
+		procedure, func(ctx context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
+			receipt := &commandv1.Receipt{}
+			return receipt, bus.Request(ctx, gateway, "cmd."+HallWorkspace, c, receipt)
+		},
+	)
+	return serveVotes(handler, wait)
+}
+
+// appendAndInsert appends n commits to a log, one after another. It returns how long each took until a reader had
+// inserted it into a table, in ms.
+func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, err error) {
+	b, err := startBareLog(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	defer b.server.Shutdown()
+	db, err := sqlite.Open(filepath.Join(dir, "raw.db"), sqlite.Options{Schema: rawSchema})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, db.Close()) }()
+	reader, err := b.server.Connect(bus.Reader)
+	if err != nil {
+		return nil, err
+	}
+	consumer, err := orderedConsumer(ctx, reader, HallWorkspace)
+	if err != nil {
+		return nil, err
+	}
+	inserted := make(chan error, 1)
+	reading, err := consumer.Consume(func(m jetstream.Msg) {
+		inserted <- db.Write(context.WithoutCancel(ctx), func(tx *sql.Tx) error {
+			_, err := tx.Exec(`INSERT INTO raw (body) VALUES (?)`, m.Data())
+			return err
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer reading.Stop()
+	for range n {
+		began := time.Now()
+		if err := b.append(ctx, &eventv1.BallotCast{Participant: "p", Choice: eventv1.Choice_CHOICE_FOR}); err != nil {
+			return nil, err
+		}
+		select {
+		case err = <-inserted:
+		case <-ctx.Done():
+			err = ctx.Err()
+		}
+		if err != nil {
+			return nil, err
+		}
+		took = append(took, float64(time.Since(began).Microseconds())/1000)
+	}
+	return took, nil
+}
