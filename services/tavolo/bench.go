@@ -66,8 +66,6 @@ func (benchProgram) Open(ctx context.Context, dir string, progress io.Writer) (b
 
 func (benchProgram) OperatorToken(dir string) (string, error) { return operatorToken(dir) }
 
-func (benchProgram) TuneCollections() { watchCollections() }
-
 func (benchProgram) MemoryReleaseDelay() time.Duration { return memoryReleaseDelay }
 
 func (benchProgram) RecordYear(ctx context.Context, nc *nats.Conn, y sample.Year, progress io.Writer) error {

@@ -206,7 +206,7 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 		h.watchDisk()
 	}
 	if slices.Contains(p.Services, bus.Gateway) {
-		collectLessWhenBusy()
+		releaseMemoryAfterStart()
 	}
 	return h, nil
 }

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"path/filepath"
+	"runtime/debug"
 	"time"
 
 	"connectrpc.com/connect"
@@ -20,8 +21,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// What Connect, NATS and SQLite cost without Tavolo's services: no sign-in, rule, view or page. Tuning the services
-// cannot make Tavolo faster than this.
+// What Connect, NATS and SQLite cost without Tavolo's services: no sign-in, rule, view or page.
 
 // bareLog is a NATS server with a log that has the ballots of one vote.
 type bareLog struct {
@@ -97,6 +97,7 @@ func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot
 
 // serveLibraries receives each ballot with Connect, passes it on in one NATS request, and answers when the log has it.
 func serveLibraries(ctx context.Context, dir string, wait func(string) error) error {
+	debug.SetGCPercent(400) // with its few megabytes, this server would collect more often than Tavolo
 	b, err := startBareLog(ctx, dir)
 	if err != nil {
 		return err

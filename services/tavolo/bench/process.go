@@ -180,10 +180,8 @@ func RunChild(ctx context.Context, p Program, what, dir string, out, log io.Writ
 		if err != nil {
 			return err
 		}
-		p.TuneCollections()
 		return errors.Join(told(h.Address()), h.Close())
 	case "votes-libraries":
-		p.TuneCollections()
 		return serveLibraries(ctx, dir, told)
 	case "votes-floor":
 		return serveFloor(dir, told)

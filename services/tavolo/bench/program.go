@@ -21,8 +21,6 @@ type Program interface {
 	Open(ctx context.Context, dir string, progress io.Writer) (Node, error)
 	// OperatorToken returns the operator's token of a data folder.
 	OperatorToken(dir string) (string, error)
-	// TuneCollections tunes garbage collections as a server does soon after its start.
-	TuneCollections()
 	// MemoryReleaseDelay is how long after its start a server returns unused memory to the system.
 	MemoryReleaseDelay() time.Duration
 	// RecordYear records an invented year over a connection as operator.

@@ -34,11 +34,11 @@ func benchProjection(ctx context.Context, p Program, dir string, rounds int, pro
 	if err != nil {
 		return nil, err
 	}
-	figures, err := measureProjection(ctx, p, h, dir, rounds)
+	figures, err := measureProjection(ctx, h, dir, rounds)
 	return figures, errors.Join(err, h.Close())
 }
 
-func measureProjection(ctx context.Context, p Program, h Node, dir string, rounds int) ([]Figure, error) {
+func measureProjection(ctx context.Context, h Node, dir string, rounds int) ([]Figure, error) {
 	writer, err := h.Dial(bus.Ledger)
 	if err != nil {
 		return nil, err
@@ -54,7 +54,6 @@ func measureProjection(ctx context.Context, p Program, h Node, dir string, round
 	if err != nil {
 		return nil, err
 	}
-	p.TuneCollections() // as a server does soon after its start
 	var floor, ours, floorCPU, oursCPU, took, memory []float64
 	for i := range rounds {
 		before := processorTime(os.Getpid())
