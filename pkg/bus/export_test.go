@@ -44,6 +44,19 @@ func (d *Door) Seats(id string) (n int, until time.Time) {
 	return n, until
 }
 
+// Waiting returns how many ballots of a vote are unsent, or -1 if the recorder has no entry for it.
+func (r *Recorder) Waiting(workspace, decision string) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if waiting, sending := r.unsent[voteKey{workspace, decision}]; sending {
+		return len(waiting)
+	}
+	return -1
+}
+
+// NeverStall makes ballots wait for the request before them, however long it takes.
+func (r *Recorder) NeverStall() { r.stalledAfter = time.Hour }
+
 // ShortenAnswers makes servers that the test starts drop responses after d instead of AnswerWithin.
 func ShortenAnswers(t *testing.T, d time.Duration) {
 	before := answerWithin

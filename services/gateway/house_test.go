@@ -159,6 +159,9 @@ func (h *testServer) command(_ context.Context, data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(data, batch); err != nil {
 		return nil, err
 	}
+	if len(batch.Ballots) > 0 { // the gateway then sends them one by one
+		return nil, decider.Refuse("command/empty")
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !batch.Trial { // a trial records nothing

@@ -60,7 +60,9 @@ func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*co
 		if err := l.checkDiskSpace(); err != nil {
 			return nil, err
 		}
-		return l.enqueue(ctx, aggregateRef{ws, keys[0]}, batch.Commands[0])
+		queued := newQueuedCommand(ctx, batch.Commands[0])
+		l.enqueue(aggregateRef{ws, keys[0]}, queued)
+		return queued.result()
 	}
 	return l.handleBatch(ctx, ws, batch, keys)
 }

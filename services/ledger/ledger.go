@@ -84,6 +84,13 @@ func (l *Ledger) handleRequest(ctx context.Context, data []byte) ([]byte, error)
 	if batch.Trial && len(batch.Commands) == 0 {
 		return nil, l.probeWrite(ctx)
 	}
+	if len(batch.Ballots) > 0 {
+		results, err := l.handleBallots(ctx, batch)
+		if err != nil {
+			return nil, err
+		}
+		return proto.Marshal(results)
+	}
 	receipt, err := l.Handle(ctx, batch)
 	if err != nil {
 		return nil, err

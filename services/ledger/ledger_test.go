@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/nats-io/nats.go"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -26,6 +27,7 @@ type testLedger struct {
 	// probeWrite probes whether the ledger can record a command.
 	probeWrite func() error
 	ledger     *ledger.Ledger
+	operator   *nats.Conn
 	// startSecondLedger starts another ledger on the same server. The server distributes requests between both.
 	startSecondLedger func()
 }
@@ -56,7 +58,7 @@ func open(t *testing.T, clock func() time.Time) *testLedger {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &testLedger{t: t, log: log, ledger: l}
+	d := &testLedger{t: t, log: log, ledger: l, operator: operator}
 	d.startSecondLedger = func() {
 		other, err := server.Connect(bus.Ledger)
 		if err != nil {

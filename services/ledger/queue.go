@@ -58,69 +58,41 @@ func (a *queuedCommand) finish(receipt *commandv1.Receipt, err error) {
 	close(a.done)
 }
 
-// enqueue queues a command for its aggregate. If no other goroutine serves the aggregate, join decides the command
-// itself.
-func (l *Ledger) enqueue(ctx context.Context, at aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	a := &queuedCommand{ctx: ctx, cmd: cmd, done: make(chan struct{})}
+func newQueuedCommand(ctx context.Context, cmd *commandv1.Command) *queuedCommand {
+	return &queuedCommand{ctx: ctx, cmd: cmd, done: make(chan struct{})}
+}
+
+// result waits until the command is decided and stored.
+func (a *queuedCommand) result() (*commandv1.Receipt, error) {
+	select {
+	case <-a.done:
+		return a.receipt, a.err
+	case <-a.ctx.Done():
+		return nil, a.ctx.Err() // the command may be recorded all the same
+	}
+}
+
+// enqueue queues commands for their aggregate. If no other goroutine serves the aggregate, enqueue decides them itself.
+func (l *Ledger) enqueue(at aggregateRef, commands ...*queuedCommand) {
 	l.queues.mu.Lock()
 	waiting, working := l.queues.byAggregate[at]
 	if !working {
 		waiting = &[]*queuedCommand{}
 		l.queues.byAggregate[at] = waiting
 	}
-	*waiting = append(*waiting, a)
+	*waiting = append(*waiting, commands...)
 	l.queues.mu.Unlock()
-	if !working {
-		l.serve(at, l.takeQueued(at))
-		if more := l.takeQueued(at); more != nil {
-			go func() {
-				for room := 0; more != nil; more = l.takeQueued(at) {
-					l.serve(at, more)
-					room = max(len(more)+l.waiting(at), room-room/8)
-					l.gather(at, room/2)
-				}
-			}()
-		}
-	}
-	select {
-	case <-a.done:
-		return a.receipt, a.err
-	case <-ctx.Done():
-		return nil, ctx.Err() // the command may be recorded all the same
-	}
-}
-
-const (
-	// gatherMinSize is the size from which a round is one atomic batch, whose cost hardly depends on its size.
-	gatherMinSize = 16
-	// gatherIdle ends the wait for more commands when none has arrived for this long, about the cost of a batch.
-	// gatherMax bounds the whole wait; gatherPoll is the polling interval.
-	gatherIdle, gatherMax, gatherPoll = 3 * time.Millisecond, 15 * time.Millisecond, 500 * time.Microsecond
-)
-
-// gather waits until half of the people who act at once have sent a command, or until no more arrive. The other
-// half sends while this one is stored. Without the wait, a few early commands would fill a batch of their own, and
-// all others would wait for it.
-func (l *Ledger) gather(at aggregateRef, half int) {
-	if half < gatherMinSize {
+	if working {
 		return
 	}
-	there, began := l.waiting(at), time.Now()
-	for came := began; there < half; time.Sleep(gatherPoll) {
-		now := time.Now()
-		if n := l.waiting(at); n > there {
-			there, came = n, now
-		}
-		if now.Sub(came) >= gatherIdle || now.Sub(began) >= gatherMax {
-			return
-		}
+	l.serve(at, l.takeQueued(at))
+	if more := l.takeQueued(at); more != nil {
+		go func() {
+			for ; more != nil; more = l.takeQueued(at) {
+				l.serve(at, more)
+			}
+		}()
 	}
-}
-
-func (l *Ledger) waiting(at aggregateRef) int {
-	l.queues.mu.Lock()
-	defer l.queues.mu.Unlock()
-	return len(*l.queues.byAggregate[at])
 }
 
 // takeQueued takes all queued commands. It returns nil if there are none, and then marks the aggregate as idle.

@@ -284,7 +284,7 @@ func (api *API) Send(ctx context.Context, workspace string, cmd *commandv1.Comma
 	if err := sealing.Seal(ctx, api.Conn, workspace, cmd); err != nil {
 		return nil, err
 	}
-	return bus.Record(ctx, api.Conn, workspace, cmd)
+	return api.recorder.Record(ctx, workspace, cmd)
 }
 
 // addClosedDecisions adds the closed decisions of the group to a standing rule,

@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
@@ -44,7 +45,10 @@ type Config struct {
 type API struct {
 	Config
 	codeLimits *codeLimits
+	recorder   *bus.Recorder
 }
 
 // New returns the API.
-func New(c Config) *API { return &API{Config: c, codeLimits: newCodeLimits(c.Limits.Addresses)} }
+func New(c Config) *API {
+	return &API{Config: c, codeLimits: newCodeLimits(c.Limits.Addresses), recorder: bus.NewRecorder(c.Conn)}
+}

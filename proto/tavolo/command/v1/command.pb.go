@@ -2453,7 +2453,10 @@ type CommandBatch struct {
 	// The commands, in order. All must belong to the same workspace.
 	Commands []*Command `protobuf:"bytes,1,rep,name=commands,proto3" json:"commands,omitempty"`
 	// Only without commands: checks whether the ledger could record a command now. Changes no workspace.
-	Trial         bool `protobuf:"varint,2,opt,name=trial,proto3" json:"trial,omitempty"`
+	Trial bool `protobuf:"varint,2,opt,name=trial,proto3" json:"trial,omitempty"`
+	// Only without commands: ballots of one vote, each of which the ledger accepts or refuses separately. The response
+	// is BallotResults instead of a Receipt.
+	Ballots       []*Command `protobuf:"bytes,3,rep,name=ballots,proto3" json:"ballots,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2502,6 +2505,123 @@ func (x *CommandBatch) GetTrial() bool {
 	return false
 }
 
+func (x *CommandBatch) GetBallots() []*Command {
+	if x != nil {
+		return x.Ballots
+	}
+	return nil
+}
+
+// BallotResults is the response to CommandBatch.ballots.
+type BallotResults struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// One for each ballot, in the same order.
+	Results       []*BallotResult `protobuf:"bytes,1,rep,name=results,proto3" json:"results,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BallotResults) Reset() {
+	*x = BallotResults{}
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BallotResults) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BallotResults) ProtoMessage() {}
+
+func (x *BallotResults) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BallotResults.ProtoReflect.Descriptor instead.
+func (*BallotResults) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *BallotResults) GetResults() []*BallotResult {
+	if x != nil {
+		return x.Results
+	}
+	return nil
+}
+
+// BallotResult says whether the ledger recorded one of several ballots.
+type BallotResult struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent if the ballot was refused.
+	Receipt *Receipt `protobuf:"bytes,1,opt,name=receipt,proto3" json:"receipt,omitempty"`
+	// Code of the refusal.
+	Code string `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
+	// Arguments of the refusal.
+	Args          map[string]string `protobuf:"bytes,3,rep,name=args,proto3" json:"args,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BallotResult) Reset() {
+	*x = BallotResult{}
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BallotResult) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BallotResult) ProtoMessage() {}
+
+func (x *BallotResult) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BallotResult.ProtoReflect.Descriptor instead.
+func (*BallotResult) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *BallotResult) GetReceipt() *Receipt {
+	if x != nil {
+		return x.Receipt
+	}
+	return nil
+}
+
+func (x *BallotResult) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *BallotResult) GetArgs() map[string]string {
+	if x != nil {
+		return x.Args
+	}
+	return nil
+}
+
 // Receipt confirms that the log holds a command or a batch.
 type Receipt struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2529,7 +2649,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2541,7 +2661,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2554,7 +2674,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Receipt) GetSequence() uint64 {
@@ -2631,7 +2751,7 @@ type BoxWork struct {
 
 func (x *BoxWork) Reset() {
 	*x = BoxWork{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2643,7 +2763,7 @@ func (x *BoxWork) String() string {
 func (*BoxWork) ProtoMessage() {}
 
 func (x *BoxWork) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2656,7 +2776,7 @@ func (x *BoxWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoxWork.ProtoReflect.Descriptor instead.
 func (*BoxWork) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *BoxWork) GetBox() *v1.Box {
@@ -2730,7 +2850,7 @@ type Drawn struct {
 
 func (x *Drawn) Reset() {
 	*x = Drawn{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[4]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2742,7 +2862,7 @@ func (x *Drawn) String() string {
 func (*Drawn) ProtoMessage() {}
 
 func (x *Drawn) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[4]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2755,7 +2875,7 @@ func (x *Drawn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drawn.ProtoReflect.Descriptor instead.
 func (*Drawn) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Drawn) GetBallots() []*DrawnBallot {
@@ -2815,7 +2935,7 @@ type DrawnBallot struct {
 
 func (x *DrawnBallot) Reset() {
 	*x = DrawnBallot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2827,7 +2947,7 @@ func (x *DrawnBallot) String() string {
 func (*DrawnBallot) ProtoMessage() {}
 
 func (x *DrawnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2840,7 +2960,7 @@ func (x *DrawnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrawnBallot.ProtoReflect.Descriptor instead.
 func (*DrawnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *DrawnBallot) GetConstituency() string {
@@ -2880,7 +3000,7 @@ type FoundWorkspace struct {
 
 func (x *FoundWorkspace) Reset() {
 	*x = FoundWorkspace{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2892,7 +3012,7 @@ func (x *FoundWorkspace) String() string {
 func (*FoundWorkspace) ProtoMessage() {}
 
 func (x *FoundWorkspace) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2905,7 +3025,7 @@ func (x *FoundWorkspace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundWorkspace.ProtoReflect.Descriptor instead.
 func (*FoundWorkspace) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *FoundWorkspace) GetWorkspace() string {
@@ -2950,7 +3070,7 @@ type DescribeWorkspace struct {
 
 func (x *DescribeWorkspace) Reset() {
 	*x = DescribeWorkspace{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2962,7 +3082,7 @@ func (x *DescribeWorkspace) String() string {
 func (*DescribeWorkspace) ProtoMessage() {}
 
 func (x *DescribeWorkspace) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2975,7 +3095,7 @@ func (x *DescribeWorkspace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeWorkspace.ProtoReflect.Descriptor instead.
 func (*DescribeWorkspace) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *DescribeWorkspace) GetWorkspace() string {
@@ -3036,7 +3156,7 @@ type ReportRestore struct {
 
 func (x *ReportRestore) Reset() {
 	*x = ReportRestore{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3048,7 +3168,7 @@ func (x *ReportRestore) String() string {
 func (*ReportRestore) ProtoMessage() {}
 
 func (x *ReportRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3061,7 +3181,7 @@ func (x *ReportRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRestore.ProtoReflect.Descriptor instead.
 func (*ReportRestore) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReportRestore) GetWorkspace() string {
@@ -3100,7 +3220,7 @@ type ExplainRestore struct {
 
 func (x *ExplainRestore) Reset() {
 	*x = ExplainRestore{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3112,7 +3232,7 @@ func (x *ExplainRestore) String() string {
 func (*ExplainRestore) ProtoMessage() {}
 
 func (x *ExplainRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3125,7 +3245,7 @@ func (x *ExplainRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRestore.ProtoReflect.Descriptor instead.
 func (*ExplainRestore) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ExplainRestore) GetWorkspace() string {
@@ -3166,7 +3286,7 @@ type StateRetention struct {
 
 func (x *StateRetention) Reset() {
 	*x = StateRetention{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3178,7 +3298,7 @@ func (x *StateRetention) String() string {
 func (*StateRetention) ProtoMessage() {}
 
 func (x *StateRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3191,7 +3311,7 @@ func (x *StateRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateRetention.ProtoReflect.Descriptor instead.
 func (*StateRetention) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *StateRetention) GetWorkspace() string {
@@ -3237,7 +3357,7 @@ type ReportRetention struct {
 
 func (x *ReportRetention) Reset() {
 	*x = ReportRetention{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3249,7 +3369,7 @@ func (x *ReportRetention) String() string {
 func (*ReportRetention) ProtoMessage() {}
 
 func (x *ReportRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3262,7 +3382,7 @@ func (x *ReportRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRetention.ProtoReflect.Descriptor instead.
 func (*ReportRetention) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ReportRetention) GetWorkspace() string {
@@ -3300,7 +3420,7 @@ type SetSmallCells struct {
 
 func (x *SetSmallCells) Reset() {
 	*x = SetSmallCells{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3312,7 +3432,7 @@ func (x *SetSmallCells) String() string {
 func (*SetSmallCells) ProtoMessage() {}
 
 func (x *SetSmallCells) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3325,7 +3445,7 @@ func (x *SetSmallCells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetSmallCells.ProtoReflect.Descriptor instead.
 func (*SetSmallCells) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetSmallCells) GetWorkspace() string {
@@ -3364,7 +3484,7 @@ type OpenInitiative struct {
 
 func (x *OpenInitiative) Reset() {
 	*x = OpenInitiative{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3376,7 +3496,7 @@ func (x *OpenInitiative) String() string {
 func (*OpenInitiative) ProtoMessage() {}
 
 func (x *OpenInitiative) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3389,7 +3509,7 @@ func (x *OpenInitiative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenInitiative.ProtoReflect.Descriptor instead.
 func (*OpenInitiative) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *OpenInitiative) GetWorkspace() string {
@@ -3455,7 +3575,7 @@ type DescribeInitiative struct {
 
 func (x *DescribeInitiative) Reset() {
 	*x = DescribeInitiative{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3467,7 +3587,7 @@ func (x *DescribeInitiative) String() string {
 func (*DescribeInitiative) ProtoMessage() {}
 
 func (x *DescribeInitiative) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3480,7 +3600,7 @@ func (x *DescribeInitiative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeInitiative.ProtoReflect.Descriptor instead.
 func (*DescribeInitiative) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *DescribeInitiative) GetWorkspace() string {
@@ -3540,7 +3660,7 @@ type EnrolParticipants struct {
 
 func (x *EnrolParticipants) Reset() {
 	*x = EnrolParticipants{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3552,7 +3672,7 @@ func (x *EnrolParticipants) String() string {
 func (*EnrolParticipants) ProtoMessage() {}
 
 func (x *EnrolParticipants) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3565,7 +3685,7 @@ func (x *EnrolParticipants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnrolParticipants.ProtoReflect.Descriptor instead.
 func (*EnrolParticipants) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *EnrolParticipants) GetWorkspace() string {
@@ -3613,7 +3733,7 @@ type Enrolment struct {
 
 func (x *Enrolment) Reset() {
 	*x = Enrolment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3625,7 +3745,7 @@ func (x *Enrolment) String() string {
 func (*Enrolment) ProtoMessage() {}
 
 func (x *Enrolment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3638,7 +3758,7 @@ func (x *Enrolment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enrolment.ProtoReflect.Descriptor instead.
 func (*Enrolment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Enrolment) GetParticipant() string {
@@ -3717,7 +3837,7 @@ type DeclareCapacity struct {
 
 func (x *DeclareCapacity) Reset() {
 	*x = DeclareCapacity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3729,7 +3849,7 @@ func (x *DeclareCapacity) String() string {
 func (*DeclareCapacity) ProtoMessage() {}
 
 func (x *DeclareCapacity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3742,7 +3862,7 @@ func (x *DeclareCapacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeclareCapacity.ProtoReflect.Descriptor instead.
 func (*DeclareCapacity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DeclareCapacity) GetWorkspace() string {
@@ -3818,7 +3938,7 @@ type NameParticipant struct {
 
 func (x *NameParticipant) Reset() {
 	*x = NameParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3830,7 +3950,7 @@ func (x *NameParticipant) String() string {
 func (*NameParticipant) ProtoMessage() {}
 
 func (x *NameParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3843,7 +3963,7 @@ func (x *NameParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameParticipant.ProtoReflect.Descriptor instead.
 func (*NameParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *NameParticipant) GetWorkspace() string {
@@ -3893,7 +4013,7 @@ type SetDelegation struct {
 
 func (x *SetDelegation) Reset() {
 	*x = SetDelegation{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3905,7 +4025,7 @@ func (x *SetDelegation) String() string {
 func (*SetDelegation) ProtoMessage() {}
 
 func (x *SetDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3918,7 +4038,7 @@ func (x *SetDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetDelegation.ProtoReflect.Descriptor instead.
 func (*SetDelegation) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *SetDelegation) GetWorkspace() string {
@@ -3979,7 +4099,7 @@ type SetStandingRule struct {
 
 func (x *SetStandingRule) Reset() {
 	*x = SetStandingRule{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3991,7 +4111,7 @@ func (x *SetStandingRule) String() string {
 func (*SetStandingRule) ProtoMessage() {}
 
 func (x *SetStandingRule) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4004,7 +4124,7 @@ func (x *SetStandingRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetStandingRule.ProtoReflect.Descriptor instead.
 func (*SetStandingRule) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SetStandingRule) GetWorkspace() string {
@@ -4075,7 +4195,7 @@ type PrepareSession struct {
 
 func (x *PrepareSession) Reset() {
 	*x = PrepareSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4087,7 +4207,7 @@ func (x *PrepareSession) String() string {
 func (*PrepareSession) ProtoMessage() {}
 
 func (x *PrepareSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4100,7 +4220,7 @@ func (x *PrepareSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrepareSession.ProtoReflect.Descriptor instead.
 func (*PrepareSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *PrepareSession) GetWorkspace() string {
@@ -4178,7 +4298,7 @@ type AssignWorkingGroups struct {
 
 func (x *AssignWorkingGroups) Reset() {
 	*x = AssignWorkingGroups{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4190,7 +4310,7 @@ func (x *AssignWorkingGroups) String() string {
 func (*AssignWorkingGroups) ProtoMessage() {}
 
 func (x *AssignWorkingGroups) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4203,7 +4323,7 @@ func (x *AssignWorkingGroups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AssignWorkingGroups.ProtoReflect.Descriptor instead.
 func (*AssignWorkingGroups) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *AssignWorkingGroups) GetWorkspace() string {
@@ -4251,7 +4371,7 @@ type ChooseWorkingGroup struct {
 
 func (x *ChooseWorkingGroup) Reset() {
 	*x = ChooseWorkingGroup{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4263,7 +4383,7 @@ func (x *ChooseWorkingGroup) String() string {
 func (*ChooseWorkingGroup) ProtoMessage() {}
 
 func (x *ChooseWorkingGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4276,7 +4396,7 @@ func (x *ChooseWorkingGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseWorkingGroup.ProtoReflect.Descriptor instead.
 func (*ChooseWorkingGroup) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ChooseWorkingGroup) GetWorkspace() string {
@@ -4325,7 +4445,7 @@ type OpenSession struct {
 
 func (x *OpenSession) Reset() {
 	*x = OpenSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4337,7 +4457,7 @@ func (x *OpenSession) String() string {
 func (*OpenSession) ProtoMessage() {}
 
 func (x *OpenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4350,7 +4470,7 @@ func (x *OpenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSession.ProtoReflect.Descriptor instead.
 func (*OpenSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *OpenSession) GetWorkspace() string {
@@ -4397,7 +4517,7 @@ type ConfirmPerson struct {
 
 func (x *ConfirmPerson) Reset() {
 	*x = ConfirmPerson{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4409,7 +4529,7 @@ func (x *ConfirmPerson) String() string {
 func (*ConfirmPerson) ProtoMessage() {}
 
 func (x *ConfirmPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4422,7 +4542,7 @@ func (x *ConfirmPerson) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmPerson.ProtoReflect.Descriptor instead.
 func (*ConfirmPerson) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ConfirmPerson) GetWorkspace() string {
@@ -4466,7 +4586,7 @@ type MergeSeats struct {
 
 func (x *MergeSeats) Reset() {
 	*x = MergeSeats{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4478,7 +4598,7 @@ func (x *MergeSeats) String() string {
 func (*MergeSeats) ProtoMessage() {}
 
 func (x *MergeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4491,7 +4611,7 @@ func (x *MergeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeSeats.ProtoReflect.Descriptor instead.
 func (*MergeSeats) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *MergeSeats) GetWorkspace() string {
@@ -4548,7 +4668,7 @@ type SplitSeats struct {
 
 func (x *SplitSeats) Reset() {
 	*x = SplitSeats{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4560,7 +4680,7 @@ func (x *SplitSeats) String() string {
 func (*SplitSeats) ProtoMessage() {}
 
 func (x *SplitSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4573,7 +4693,7 @@ func (x *SplitSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitSeats.ProtoReflect.Descriptor instead.
 func (*SplitSeats) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SplitSeats) GetWorkspace() string {
@@ -4629,7 +4749,7 @@ type AskToLead struct {
 
 func (x *AskToLead) Reset() {
 	*x = AskToLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4641,7 +4761,7 @@ func (x *AskToLead) String() string {
 func (*AskToLead) ProtoMessage() {}
 
 func (x *AskToLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4654,7 +4774,7 @@ func (x *AskToLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskToLead.ProtoReflect.Descriptor instead.
 func (*AskToLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *AskToLead) GetWorkspace() string {
@@ -4704,7 +4824,7 @@ type AgreeToLead struct {
 
 func (x *AgreeToLead) Reset() {
 	*x = AgreeToLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4716,7 +4836,7 @@ func (x *AgreeToLead) String() string {
 func (*AgreeToLead) ProtoMessage() {}
 
 func (x *AgreeToLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4729,7 +4849,7 @@ func (x *AgreeToLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AgreeToLead.ProtoReflect.Descriptor instead.
 func (*AgreeToLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *AgreeToLead) GetWorkspace() string {
@@ -4776,7 +4896,7 @@ type HandOverLead struct {
 
 func (x *HandOverLead) Reset() {
 	*x = HandOverLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4788,7 +4908,7 @@ func (x *HandOverLead) String() string {
 func (*HandOverLead) ProtoMessage() {}
 
 func (x *HandOverLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4801,7 +4921,7 @@ func (x *HandOverLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandOverLead.ProtoReflect.Descriptor instead.
 func (*HandOverLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *HandOverLead) GetWorkspace() string {
@@ -4840,7 +4960,7 @@ type SeatParticipants struct {
 
 func (x *SeatParticipants) Reset() {
 	*x = SeatParticipants{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4852,7 +4972,7 @@ func (x *SeatParticipants) String() string {
 func (*SeatParticipants) ProtoMessage() {}
 
 func (x *SeatParticipants) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4865,7 +4985,7 @@ func (x *SeatParticipants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatParticipants.ProtoReflect.Descriptor instead.
 func (*SeatParticipants) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SeatParticipants) GetWorkspace() string {
@@ -4904,7 +5024,7 @@ type UnseatParticipant struct {
 
 func (x *UnseatParticipant) Reset() {
 	*x = UnseatParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4916,7 +5036,7 @@ func (x *UnseatParticipant) String() string {
 func (*UnseatParticipant) ProtoMessage() {}
 
 func (x *UnseatParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4929,7 +5049,7 @@ func (x *UnseatParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnseatParticipant.ProtoReflect.Descriptor instead.
 func (*UnseatParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *UnseatParticipant) GetWorkspace() string {
@@ -4968,7 +5088,7 @@ type SetAgenda struct {
 
 func (x *SetAgenda) Reset() {
 	*x = SetAgenda{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4980,7 +5100,7 @@ func (x *SetAgenda) String() string {
 func (*SetAgenda) ProtoMessage() {}
 
 func (x *SetAgenda) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4993,7 +5113,7 @@ func (x *SetAgenda) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetAgenda.ProtoReflect.Descriptor instead.
 func (*SetAgenda) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SetAgenda) GetWorkspace() string {
@@ -5034,7 +5154,7 @@ type CloseSession struct {
 
 func (x *CloseSession) Reset() {
 	*x = CloseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5046,7 +5166,7 @@ func (x *CloseSession) String() string {
 func (*CloseSession) ProtoMessage() {}
 
 func (x *CloseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5059,7 +5179,7 @@ func (x *CloseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSession.ProtoReflect.Descriptor instead.
 func (*CloseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *CloseSession) GetWorkspace() string {
@@ -5098,7 +5218,7 @@ type CallOffSession struct {
 
 func (x *CallOffSession) Reset() {
 	*x = CallOffSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5110,7 +5230,7 @@ func (x *CallOffSession) String() string {
 func (*CallOffSession) ProtoMessage() {}
 
 func (x *CallOffSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5123,7 +5243,7 @@ func (x *CallOffSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallOffSession.ProtoReflect.Descriptor instead.
 func (*CallOffSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *CallOffSession) GetWorkspace() string {
@@ -5161,7 +5281,7 @@ type ReopenSession struct {
 
 func (x *ReopenSession) Reset() {
 	*x = ReopenSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5173,7 +5293,7 @@ func (x *ReopenSession) String() string {
 func (*ReopenSession) ProtoMessage() {}
 
 func (x *ReopenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5186,7 +5306,7 @@ func (x *ReopenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReopenSession.ProtoReflect.Descriptor instead.
 func (*ReopenSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ReopenSession) GetWorkspace() string {
@@ -5217,7 +5337,7 @@ type TakeBackOpening struct {
 
 func (x *TakeBackOpening) Reset() {
 	*x = TakeBackOpening{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5229,7 +5349,7 @@ func (x *TakeBackOpening) String() string {
 func (*TakeBackOpening) ProtoMessage() {}
 
 func (x *TakeBackOpening) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5242,7 +5362,7 @@ func (x *TakeBackOpening) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackOpening.ProtoReflect.Descriptor instead.
 func (*TakeBackOpening) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TakeBackOpening) GetWorkspace() string {
@@ -5290,7 +5410,7 @@ type CorrectSession struct {
 
 func (x *CorrectSession) Reset() {
 	*x = CorrectSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5302,7 +5422,7 @@ func (x *CorrectSession) String() string {
 func (*CorrectSession) ProtoMessage() {}
 
 func (x *CorrectSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5315,7 +5435,7 @@ func (x *CorrectSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectSession.ProtoReflect.Descriptor instead.
 func (*CorrectSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *CorrectSession) GetWorkspace() string {
@@ -5409,7 +5529,7 @@ type AskClarity struct {
 
 func (x *AskClarity) Reset() {
 	*x = AskClarity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5421,7 +5541,7 @@ func (x *AskClarity) String() string {
 func (*AskClarity) ProtoMessage() {}
 
 func (x *AskClarity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5434,7 +5554,7 @@ func (x *AskClarity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskClarity.ProtoReflect.Descriptor instead.
 func (*AskClarity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *AskClarity) GetWorkspace() string {
@@ -5464,7 +5584,7 @@ type GiveClarity struct {
 
 func (x *GiveClarity) Reset() {
 	*x = GiveClarity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5476,7 +5596,7 @@ func (x *GiveClarity) String() string {
 func (*GiveClarity) ProtoMessage() {}
 
 func (x *GiveClarity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5489,7 +5609,7 @@ func (x *GiveClarity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveClarity.ProtoReflect.Descriptor instead.
 func (*GiveClarity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *GiveClarity) GetWorkspace() string {
@@ -5519,7 +5639,7 @@ type BeginWriting struct {
 
 func (x *BeginWriting) Reset() {
 	*x = BeginWriting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5531,7 +5651,7 @@ func (x *BeginWriting) String() string {
 func (*BeginWriting) ProtoMessage() {}
 
 func (x *BeginWriting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5544,7 +5664,7 @@ func (x *BeginWriting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginWriting.ProtoReflect.Descriptor instead.
 func (*BeginWriting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *BeginWriting) GetWorkspace() string {
@@ -5574,7 +5694,7 @@ type WriteNote struct {
 
 func (x *WriteNote) Reset() {
 	*x = WriteNote{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5586,7 +5706,7 @@ func (x *WriteNote) String() string {
 func (*WriteNote) ProtoMessage() {}
 
 func (x *WriteNote) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5599,7 +5719,7 @@ func (x *WriteNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteNote.ProtoReflect.Descriptor instead.
 func (*WriteNote) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *WriteNote) GetWorkspace() string {
@@ -5629,7 +5749,7 @@ type EndWriting struct {
 
 func (x *EndWriting) Reset() {
 	*x = EndWriting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5641,7 +5761,7 @@ func (x *EndWriting) String() string {
 func (*EndWriting) ProtoMessage() {}
 
 func (x *EndWriting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5654,7 +5774,7 @@ func (x *EndWriting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndWriting.ProtoReflect.Descriptor instead.
 func (*EndWriting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *EndWriting) GetWorkspace() string {
@@ -5688,7 +5808,7 @@ type CallTutor struct {
 
 func (x *CallTutor) Reset() {
 	*x = CallTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5700,7 +5820,7 @@ func (x *CallTutor) String() string {
 func (*CallTutor) ProtoMessage() {}
 
 func (x *CallTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5713,7 +5833,7 @@ func (x *CallTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallTutor.ProtoReflect.Descriptor instead.
 func (*CallTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *CallTutor) GetWorkspace() string {
@@ -5759,7 +5879,7 @@ type BeginCircle struct {
 
 func (x *BeginCircle) Reset() {
 	*x = BeginCircle{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5771,7 +5891,7 @@ func (x *BeginCircle) String() string {
 func (*BeginCircle) ProtoMessage() {}
 
 func (x *BeginCircle) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5784,7 +5904,7 @@ func (x *BeginCircle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginCircle.ProtoReflect.Descriptor instead.
 func (*BeginCircle) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *BeginCircle) GetWorkspace() string {
@@ -5825,7 +5945,7 @@ type AnswerCircle struct {
 
 func (x *AnswerCircle) Reset() {
 	*x = AnswerCircle{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5837,7 +5957,7 @@ func (x *AnswerCircle) String() string {
 func (*AnswerCircle) ProtoMessage() {}
 
 func (x *AnswerCircle) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5850,7 +5970,7 @@ func (x *AnswerCircle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerCircle.ProtoReflect.Descriptor instead.
 func (*AnswerCircle) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AnswerCircle) GetWorkspace() string {
@@ -5900,7 +6020,7 @@ type TakeTemperature struct {
 
 func (x *TakeTemperature) Reset() {
 	*x = TakeTemperature{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5912,7 +6032,7 @@ func (x *TakeTemperature) String() string {
 func (*TakeTemperature) ProtoMessage() {}
 
 func (x *TakeTemperature) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5925,7 +6045,7 @@ func (x *TakeTemperature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTemperature.ProtoReflect.Descriptor instead.
 func (*TakeTemperature) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *TakeTemperature) GetWorkspace() string {
@@ -5985,7 +6105,7 @@ type ProposeItem struct {
 
 func (x *ProposeItem) Reset() {
 	*x = ProposeItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5997,7 +6117,7 @@ func (x *ProposeItem) String() string {
 func (*ProposeItem) ProtoMessage() {}
 
 func (x *ProposeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6010,7 +6130,7 @@ func (x *ProposeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeItem.ProtoReflect.Descriptor instead.
 func (*ProposeItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ProposeItem) GetWorkspace() string {
@@ -6070,7 +6190,7 @@ type AdmitItem struct {
 
 func (x *AdmitItem) Reset() {
 	*x = AdmitItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6082,7 +6202,7 @@ func (x *AdmitItem) String() string {
 func (*AdmitItem) ProtoMessage() {}
 
 func (x *AdmitItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6095,7 +6215,7 @@ func (x *AdmitItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitItem.ProtoReflect.Descriptor instead.
 func (*AdmitItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *AdmitItem) GetWorkspace() string {
@@ -6134,7 +6254,7 @@ type RefuseItem struct {
 
 func (x *RefuseItem) Reset() {
 	*x = RefuseItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6146,7 +6266,7 @@ func (x *RefuseItem) String() string {
 func (*RefuseItem) ProtoMessage() {}
 
 func (x *RefuseItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6159,7 +6279,7 @@ func (x *RefuseItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefuseItem.ProtoReflect.Descriptor instead.
 func (*RefuseItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RefuseItem) GetWorkspace() string {
@@ -6196,7 +6316,7 @@ type WithdrawItem struct {
 
 func (x *WithdrawItem) Reset() {
 	*x = WithdrawItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6208,7 +6328,7 @@ func (x *WithdrawItem) String() string {
 func (*WithdrawItem) ProtoMessage() {}
 
 func (x *WithdrawItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6221,7 +6341,7 @@ func (x *WithdrawItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawItem.ProtoReflect.Descriptor instead.
 func (*WithdrawItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *WithdrawItem) GetWorkspace() string {
@@ -6259,7 +6379,7 @@ type DescribeItem struct {
 
 func (x *DescribeItem) Reset() {
 	*x = DescribeItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6271,7 +6391,7 @@ func (x *DescribeItem) String() string {
 func (*DescribeItem) ProtoMessage() {}
 
 func (x *DescribeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6284,7 +6404,7 @@ func (x *DescribeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeItem.ProtoReflect.Descriptor instead.
 func (*DescribeItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *DescribeItem) GetWorkspace() string {
@@ -6346,7 +6466,7 @@ type RecordContributions struct {
 
 func (x *RecordContributions) Reset() {
 	*x = RecordContributions{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6358,7 +6478,7 @@ func (x *RecordContributions) String() string {
 func (*RecordContributions) ProtoMessage() {}
 
 func (x *RecordContributions) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6371,7 +6491,7 @@ func (x *RecordContributions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordContributions.ProtoReflect.Descriptor instead.
 func (*RecordContributions) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RecordContributions) GetWorkspace() string {
@@ -6419,7 +6539,7 @@ type CorrectContributions struct {
 
 func (x *CorrectContributions) Reset() {
 	*x = CorrectContributions{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6431,7 +6551,7 @@ func (x *CorrectContributions) String() string {
 func (*CorrectContributions) ProtoMessage() {}
 
 func (x *CorrectContributions) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6444,7 +6564,7 @@ func (x *CorrectContributions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectContributions.ProtoReflect.Descriptor instead.
 func (*CorrectContributions) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *CorrectContributions) GetWorkspace() string {
@@ -6504,7 +6624,7 @@ type Contribution struct {
 
 func (x *Contribution) Reset() {
 	*x = Contribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6516,7 +6636,7 @@ func (x *Contribution) String() string {
 func (*Contribution) ProtoMessage() {}
 
 func (x *Contribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6529,7 +6649,7 @@ func (x *Contribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contribution.ProtoReflect.Descriptor instead.
 func (*Contribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Contribution) GetBy() string {
@@ -6625,7 +6745,7 @@ type PoseDecision struct {
 
 func (x *PoseDecision) Reset() {
 	*x = PoseDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6637,7 +6757,7 @@ func (x *PoseDecision) String() string {
 func (*PoseDecision) ProtoMessage() {}
 
 func (x *PoseDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6650,7 +6770,7 @@ func (x *PoseDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoseDecision.ProtoReflect.Descriptor instead.
 func (*PoseDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PoseDecision) GetWorkspace() string {
@@ -6721,7 +6841,7 @@ type WriteCharter struct {
 
 func (x *WriteCharter) Reset() {
 	*x = WriteCharter{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6733,7 +6853,7 @@ func (x *WriteCharter) String() string {
 func (*WriteCharter) ProtoMessage() {}
 
 func (x *WriteCharter) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6746,7 +6866,7 @@ func (x *WriteCharter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteCharter.ProtoReflect.Descriptor instead.
 func (*WriteCharter) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *WriteCharter) GetWorkspace() string {
@@ -6822,7 +6942,7 @@ type DrawLot struct {
 
 func (x *DrawLot) Reset() {
 	*x = DrawLot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6834,7 +6954,7 @@ func (x *DrawLot) String() string {
 func (*DrawLot) ProtoMessage() {}
 
 func (x *DrawLot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6847,7 +6967,7 @@ func (x *DrawLot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrawLot.ProtoReflect.Descriptor instead.
 func (*DrawLot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *DrawLot) GetWorkspace() string {
@@ -6891,7 +7011,7 @@ type Option struct {
 
 func (x *Option) Reset() {
 	*x = Option{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6903,7 +7023,7 @@ func (x *Option) String() string {
 func (*Option) ProtoMessage() {}
 
 func (x *Option) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6916,7 +7036,7 @@ func (x *Option) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Option.ProtoReflect.Descriptor instead.
 func (*Option) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Option) GetId() string {
@@ -6959,7 +7079,7 @@ type OpenVoting struct {
 
 func (x *OpenVoting) Reset() {
 	*x = OpenVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6971,7 +7091,7 @@ func (x *OpenVoting) String() string {
 func (*OpenVoting) ProtoMessage() {}
 
 func (x *OpenVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6984,7 +7104,7 @@ func (x *OpenVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenVoting.ProtoReflect.Descriptor instead.
 func (*OpenVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *OpenVoting) GetWorkspace() string {
@@ -7054,7 +7174,7 @@ type CastBallots struct {
 
 func (x *CastBallots) Reset() {
 	*x = CastBallots{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7066,7 +7186,7 @@ func (x *CastBallots) String() string {
 func (*CastBallots) ProtoMessage() {}
 
 func (x *CastBallots) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7079,7 +7199,7 @@ func (x *CastBallots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastBallots.ProtoReflect.Descriptor instead.
 func (*CastBallots) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *CastBallots) GetWorkspace() string {
@@ -7130,7 +7250,7 @@ type CastSecretBallot struct {
 
 func (x *CastSecretBallot) Reset() {
 	*x = CastSecretBallot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7142,7 +7262,7 @@ func (x *CastSecretBallot) String() string {
 func (*CastSecretBallot) ProtoMessage() {}
 
 func (x *CastSecretBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7155,7 +7275,7 @@ func (x *CastSecretBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastSecretBallot.ProtoReflect.Descriptor instead.
 func (*CastSecretBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{62}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *CastSecretBallot) GetWorkspace() string {
@@ -7212,7 +7332,7 @@ type GiveProxy struct {
 
 func (x *GiveProxy) Reset() {
 	*x = GiveProxy{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7224,7 +7344,7 @@ func (x *GiveProxy) String() string {
 func (*GiveProxy) ProtoMessage() {}
 
 func (x *GiveProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7237,7 +7357,7 @@ func (x *GiveProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveProxy.ProtoReflect.Descriptor instead.
 func (*GiveProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{63}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *GiveProxy) GetWorkspace() string {
@@ -7291,7 +7411,7 @@ type TakeBackProxy struct {
 
 func (x *TakeBackProxy) Reset() {
 	*x = TakeBackProxy{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7303,7 +7423,7 @@ func (x *TakeBackProxy) String() string {
 func (*TakeBackProxy) ProtoMessage() {}
 
 func (x *TakeBackProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7316,7 +7436,7 @@ func (x *TakeBackProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackProxy.ProtoReflect.Descriptor instead.
 func (*TakeBackProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{64}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *TakeBackProxy) GetWorkspace() string {
@@ -7356,7 +7476,7 @@ type GivePaperCodes struct {
 
 func (x *GivePaperCodes) Reset() {
 	*x = GivePaperCodes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7368,7 +7488,7 @@ func (x *GivePaperCodes) String() string {
 func (*GivePaperCodes) ProtoMessage() {}
 
 func (x *GivePaperCodes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7381,7 +7501,7 @@ func (x *GivePaperCodes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GivePaperCodes.ProtoReflect.Descriptor instead.
 func (*GivePaperCodes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *GivePaperCodes) GetWorkspace() string {
@@ -7420,7 +7540,7 @@ type TakeBackPaperCodes struct {
 
 func (x *TakeBackPaperCodes) Reset() {
 	*x = TakeBackPaperCodes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7432,7 +7552,7 @@ func (x *TakeBackPaperCodes) String() string {
 func (*TakeBackPaperCodes) ProtoMessage() {}
 
 func (x *TakeBackPaperCodes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7445,7 +7565,7 @@ func (x *TakeBackPaperCodes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackPaperCodes.ProtoReflect.Descriptor instead.
 func (*TakeBackPaperCodes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *TakeBackPaperCodes) GetWorkspace() string {
@@ -7484,7 +7604,7 @@ type GiveAdvice struct {
 
 func (x *GiveAdvice) Reset() {
 	*x = GiveAdvice{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7496,7 +7616,7 @@ func (x *GiveAdvice) String() string {
 func (*GiveAdvice) ProtoMessage() {}
 
 func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7509,7 +7629,7 @@ func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveAdvice.ProtoReflect.Descriptor instead.
 func (*GiveAdvice) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *GiveAdvice) GetWorkspace() string {
@@ -7548,7 +7668,7 @@ type ReportTally struct {
 
 func (x *ReportTally) Reset() {
 	*x = ReportTally{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7560,7 +7680,7 @@ func (x *ReportTally) String() string {
 func (*ReportTally) ProtoMessage() {}
 
 func (x *ReportTally) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7573,7 +7693,7 @@ func (x *ReportTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportTally.ProtoReflect.Descriptor instead.
 func (*ReportTally) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ReportTally) GetWorkspace() string {
@@ -7612,7 +7732,7 @@ type ClaimConsensus struct {
 
 func (x *ClaimConsensus) Reset() {
 	*x = ClaimConsensus{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7624,7 +7744,7 @@ func (x *ClaimConsensus) String() string {
 func (*ClaimConsensus) ProtoMessage() {}
 
 func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7637,7 +7757,7 @@ func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimConsensus.ProtoReflect.Descriptor instead.
 func (*ClaimConsensus) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ClaimConsensus) GetWorkspace() string {
@@ -7678,7 +7798,7 @@ type CloseVoting struct {
 
 func (x *CloseVoting) Reset() {
 	*x = CloseVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7690,7 +7810,7 @@ func (x *CloseVoting) String() string {
 func (*CloseVoting) ProtoMessage() {}
 
 func (x *CloseVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7703,7 +7823,7 @@ func (x *CloseVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseVoting.ProtoReflect.Descriptor instead.
 func (*CloseVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *CloseVoting) GetWorkspace() string {
@@ -7753,7 +7873,7 @@ type RecordAct struct {
 
 func (x *RecordAct) Reset() {
 	*x = RecordAct{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7765,7 +7885,7 @@ func (x *RecordAct) String() string {
 func (*RecordAct) ProtoMessage() {}
 
 func (x *RecordAct) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7778,7 +7898,7 @@ func (x *RecordAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordAct.ProtoReflect.Descriptor instead.
 func (*RecordAct) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RecordAct) GetWorkspace() string {
@@ -7832,7 +7952,7 @@ type MakeInquiry struct {
 
 func (x *MakeInquiry) Reset() {
 	*x = MakeInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7844,7 +7964,7 @@ func (x *MakeInquiry) String() string {
 func (*MakeInquiry) ProtoMessage() {}
 
 func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7857,7 +7977,7 @@ func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeInquiry.ProtoReflect.Descriptor instead.
 func (*MakeInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *MakeInquiry) GetWorkspace() string {
@@ -7898,7 +8018,7 @@ type AnswerInquiry struct {
 
 func (x *AnswerInquiry) Reset() {
 	*x = AnswerInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7910,7 +8030,7 @@ func (x *AnswerInquiry) String() string {
 func (*AnswerInquiry) ProtoMessage() {}
 
 func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7923,7 +8043,7 @@ func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerInquiry.ProtoReflect.Descriptor instead.
 func (*AnswerInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *AnswerInquiry) GetWorkspace() string {
@@ -7971,7 +8091,7 @@ type CorrectDecision struct {
 
 func (x *CorrectDecision) Reset() {
 	*x = CorrectDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7983,7 +8103,7 @@ func (x *CorrectDecision) String() string {
 func (*CorrectDecision) ProtoMessage() {}
 
 func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7996,7 +8116,7 @@ func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectDecision.ProtoReflect.Descriptor instead.
 func (*CorrectDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *CorrectDecision) GetWorkspace() string {
@@ -8043,7 +8163,7 @@ type CancelVoting struct {
 
 func (x *CancelVoting) Reset() {
 	*x = CancelVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8055,7 +8175,7 @@ func (x *CancelVoting) String() string {
 func (*CancelVoting) ProtoMessage() {}
 
 func (x *CancelVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8068,7 +8188,7 @@ func (x *CancelVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelVoting.ProtoReflect.Descriptor instead.
 func (*CancelVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CancelVoting) GetWorkspace() string {
@@ -8108,7 +8228,7 @@ type StrikeDecision struct {
 
 func (x *StrikeDecision) Reset() {
 	*x = StrikeDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8120,7 +8240,7 @@ func (x *StrikeDecision) String() string {
 func (*StrikeDecision) ProtoMessage() {}
 
 func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8133,7 +8253,7 @@ func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StrikeDecision.ProtoReflect.Descriptor instead.
 func (*StrikeDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *StrikeDecision) GetWorkspace() string {
@@ -8177,7 +8297,7 @@ type ContestMinutes struct {
 
 func (x *ContestMinutes) Reset() {
 	*x = ContestMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8189,7 +8309,7 @@ func (x *ContestMinutes) String() string {
 func (*ContestMinutes) ProtoMessage() {}
 
 func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8202,7 +8322,7 @@ func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContestMinutes.ProtoReflect.Descriptor instead.
 func (*ContestMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ContestMinutes) GetWorkspace() string {
@@ -8260,7 +8380,7 @@ type AnswerBallotClaim struct {
 
 func (x *AnswerBallotClaim) Reset() {
 	*x = AnswerBallotClaim{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8272,7 +8392,7 @@ func (x *AnswerBallotClaim) String() string {
 func (*AnswerBallotClaim) ProtoMessage() {}
 
 func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8285,7 +8405,7 @@ func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerBallotClaim.ProtoReflect.Descriptor instead.
 func (*AnswerBallotClaim) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *AnswerBallotClaim) GetWorkspace() string {
@@ -8344,7 +8464,7 @@ type SettleDispute struct {
 
 func (x *SettleDispute) Reset() {
 	*x = SettleDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8356,7 +8476,7 @@ func (x *SettleDispute) String() string {
 func (*SettleDispute) ProtoMessage() {}
 
 func (x *SettleDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8369,7 +8489,7 @@ func (x *SettleDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleDispute.ProtoReflect.Descriptor instead.
 func (*SettleDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *SettleDispute) GetWorkspace() string {
@@ -8427,7 +8547,7 @@ type AnswerSettlement struct {
 
 func (x *AnswerSettlement) Reset() {
 	*x = AnswerSettlement{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8439,7 +8559,7 @@ func (x *AnswerSettlement) String() string {
 func (*AnswerSettlement) ProtoMessage() {}
 
 func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8452,7 +8572,7 @@ func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerSettlement.ProtoReflect.Descriptor instead.
 func (*AnswerSettlement) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *AnswerSettlement) GetWorkspace() string {
@@ -8507,7 +8627,7 @@ type WithdrawDispute struct {
 
 func (x *WithdrawDispute) Reset() {
 	*x = WithdrawDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8519,7 +8639,7 @@ func (x *WithdrawDispute) String() string {
 func (*WithdrawDispute) ProtoMessage() {}
 
 func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8532,7 +8652,7 @@ func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDispute.ProtoReflect.Descriptor instead.
 func (*WithdrawDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *WithdrawDispute) GetWorkspace() string {
@@ -8579,7 +8699,7 @@ type LapseDispute struct {
 
 func (x *LapseDispute) Reset() {
 	*x = LapseDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8591,7 +8711,7 @@ func (x *LapseDispute) String() string {
 func (*LapseDispute) ProtoMessage() {}
 
 func (x *LapseDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8604,7 +8724,7 @@ func (x *LapseDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapseDispute.ProtoReflect.Descriptor instead.
 func (*LapseDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *LapseDispute) GetWorkspace() string {
@@ -8645,7 +8765,7 @@ type NotePresence struct {
 
 func (x *NotePresence) Reset() {
 	*x = NotePresence{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8657,7 +8777,7 @@ func (x *NotePresence) String() string {
 func (*NotePresence) ProtoMessage() {}
 
 func (x *NotePresence) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8670,7 +8790,7 @@ func (x *NotePresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotePresence.ProtoReflect.Descriptor instead.
 func (*NotePresence) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *NotePresence) GetWorkspace() string {
@@ -8718,7 +8838,7 @@ type StateConsents struct {
 
 func (x *StateConsents) Reset() {
 	*x = StateConsents{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8730,7 +8850,7 @@ func (x *StateConsents) String() string {
 func (*StateConsents) ProtoMessage() {}
 
 func (x *StateConsents) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8743,7 +8863,7 @@ func (x *StateConsents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateConsents.ProtoReflect.Descriptor instead.
 func (*StateConsents) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *StateConsents) GetWorkspace() string {
@@ -8791,7 +8911,7 @@ type SetPublication struct {
 
 func (x *SetPublication) Reset() {
 	*x = SetPublication{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8803,7 +8923,7 @@ func (x *SetPublication) String() string {
 func (*SetPublication) ProtoMessage() {}
 
 func (x *SetPublication) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8816,7 +8936,7 @@ func (x *SetPublication) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPublication.ProtoReflect.Descriptor instead.
 func (*SetPublication) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *SetPublication) GetWorkspace() string {
@@ -8866,7 +8986,7 @@ type ReportUnloggedDecision struct {
 
 func (x *ReportUnloggedDecision) Reset() {
 	*x = ReportUnloggedDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8878,7 +8998,7 @@ func (x *ReportUnloggedDecision) String() string {
 func (*ReportUnloggedDecision) ProtoMessage() {}
 
 func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8891,7 +9011,7 @@ func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportUnloggedDecision.ProtoReflect.Descriptor instead.
 func (*ReportUnloggedDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ReportUnloggedDecision) GetWorkspace() string {
@@ -8946,7 +9066,7 @@ type ChooseTutor struct {
 
 func (x *ChooseTutor) Reset() {
 	*x = ChooseTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8958,7 +9078,7 @@ func (x *ChooseTutor) String() string {
 func (*ChooseTutor) ProtoMessage() {}
 
 func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8971,7 +9091,7 @@ func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseTutor.ProtoReflect.Descriptor instead.
 func (*ChooseTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ChooseTutor) GetWorkspace() string {
@@ -9028,7 +9148,7 @@ type TakeTask struct {
 
 func (x *TakeTask) Reset() {
 	*x = TakeTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9040,7 +9160,7 @@ func (x *TakeTask) String() string {
 func (*TakeTask) ProtoMessage() {}
 
 func (x *TakeTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9053,7 +9173,7 @@ func (x *TakeTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTask.ProtoReflect.Descriptor instead.
 func (*TakeTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *TakeTask) GetWorkspace() string {
@@ -9129,7 +9249,7 @@ type EndTask struct {
 
 func (x *EndTask) Reset() {
 	*x = EndTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9141,7 +9261,7 @@ func (x *EndTask) String() string {
 func (*EndTask) ProtoMessage() {}
 
 func (x *EndTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9154,7 +9274,7 @@ func (x *EndTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndTask.ProtoReflect.Descriptor instead.
 func (*EndTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *EndTask) GetWorkspace() string {
@@ -9208,7 +9328,7 @@ type DescribeSession struct {
 
 func (x *DescribeSession) Reset() {
 	*x = DescribeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9220,7 +9340,7 @@ func (x *DescribeSession) String() string {
 func (*DescribeSession) ProtoMessage() {}
 
 func (x *DescribeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9233,7 +9353,7 @@ func (x *DescribeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeSession.ProtoReflect.Descriptor instead.
 func (*DescribeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *DescribeSession) GetWorkspace() string {
@@ -9300,7 +9420,7 @@ type SetCurrentItem struct {
 
 func (x *SetCurrentItem) Reset() {
 	*x = SetCurrentItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9312,7 +9432,7 @@ func (x *SetCurrentItem) String() string {
 func (*SetCurrentItem) ProtoMessage() {}
 
 func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9325,7 +9445,7 @@ func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCurrentItem.ProtoReflect.Descriptor instead.
 func (*SetCurrentItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *SetCurrentItem) GetWorkspace() string {
@@ -9362,7 +9482,7 @@ type PauseSession struct {
 
 func (x *PauseSession) Reset() {
 	*x = PauseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9374,7 +9494,7 @@ func (x *PauseSession) String() string {
 func (*PauseSession) ProtoMessage() {}
 
 func (x *PauseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9387,7 +9507,7 @@ func (x *PauseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseSession.ProtoReflect.Descriptor instead.
 func (*PauseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *PauseSession) GetWorkspace() string {
@@ -9417,7 +9537,7 @@ type ResumeSession struct {
 
 func (x *ResumeSession) Reset() {
 	*x = ResumeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9429,7 +9549,7 @@ func (x *ResumeSession) String() string {
 func (*ResumeSession) ProtoMessage() {}
 
 func (x *ResumeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9442,7 +9562,7 @@ func (x *ResumeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeSession.ProtoReflect.Descriptor instead.
 func (*ResumeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ResumeSession) GetWorkspace() string {
@@ -9474,7 +9594,7 @@ type ApproveMinutes struct {
 
 func (x *ApproveMinutes) Reset() {
 	*x = ApproveMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9486,7 +9606,7 @@ func (x *ApproveMinutes) String() string {
 func (*ApproveMinutes) ProtoMessage() {}
 
 func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9499,7 +9619,7 @@ func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApproveMinutes.ProtoReflect.Descriptor instead.
 func (*ApproveMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ApproveMinutes) GetWorkspace() string {
@@ -9549,7 +9669,7 @@ type AddDocument struct {
 
 func (x *AddDocument) Reset() {
 	*x = AddDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9561,7 +9681,7 @@ func (x *AddDocument) String() string {
 func (*AddDocument) ProtoMessage() {}
 
 func (x *AddDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9574,7 +9694,7 @@ func (x *AddDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDocument.ProtoReflect.Descriptor instead.
 func (*AddDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *AddDocument) GetWorkspace() string {
@@ -9649,7 +9769,7 @@ type WithdrawDocument struct {
 
 func (x *WithdrawDocument) Reset() {
 	*x = WithdrawDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9661,7 +9781,7 @@ func (x *WithdrawDocument) String() string {
 func (*WithdrawDocument) ProtoMessage() {}
 
 func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9674,7 +9794,7 @@ func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDocument.ProtoReflect.Descriptor instead.
 func (*WithdrawDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *WithdrawDocument) GetWorkspace() string {
@@ -9717,7 +9837,7 @@ type HideDocument struct {
 
 func (x *HideDocument) Reset() {
 	*x = HideDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9729,7 +9849,7 @@ func (x *HideDocument) String() string {
 func (*HideDocument) ProtoMessage() {}
 
 func (x *HideDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9742,7 +9862,7 @@ func (x *HideDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideDocument.ProtoReflect.Descriptor instead.
 func (*HideDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *HideDocument) GetWorkspace() string {
@@ -9800,7 +9920,7 @@ type AskDates struct {
 
 func (x *AskDates) Reset() {
 	*x = AskDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9812,7 +9932,7 @@ func (x *AskDates) String() string {
 func (*AskDates) ProtoMessage() {}
 
 func (x *AskDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9825,7 +9945,7 @@ func (x *AskDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskDates.ProtoReflect.Descriptor instead.
 func (*AskDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *AskDates) GetWorkspace() string {
@@ -9882,7 +10002,7 @@ type AnswerDates struct {
 
 func (x *AnswerDates) Reset() {
 	*x = AnswerDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9894,7 +10014,7 @@ func (x *AnswerDates) String() string {
 func (*AnswerDates) ProtoMessage() {}
 
 func (x *AnswerDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9907,7 +10027,7 @@ func (x *AnswerDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerDates.ProtoReflect.Descriptor instead.
 func (*AnswerDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *AnswerDates) GetWorkspace() string {
@@ -9961,7 +10081,7 @@ type TakeBackDatesAnswer struct {
 
 func (x *TakeBackDatesAnswer) Reset() {
 	*x = TakeBackDatesAnswer{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9973,7 +10093,7 @@ func (x *TakeBackDatesAnswer) String() string {
 func (*TakeBackDatesAnswer) ProtoMessage() {}
 
 func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9986,7 +10106,7 @@ func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackDatesAnswer.ProtoReflect.Descriptor instead.
 func (*TakeBackDatesAnswer) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *TakeBackDatesAnswer) GetWorkspace() string {
@@ -10028,7 +10148,7 @@ type MergeDatesAnswers struct {
 
 func (x *MergeDatesAnswers) Reset() {
 	*x = MergeDatesAnswers{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10040,7 +10160,7 @@ func (x *MergeDatesAnswers) String() string {
 func (*MergeDatesAnswers) ProtoMessage() {}
 
 func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10053,7 +10173,7 @@ func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeDatesAnswers.ProtoReflect.Descriptor instead.
 func (*MergeDatesAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *MergeDatesAnswers) GetWorkspace() string {
@@ -10099,7 +10219,7 @@ type ChooseDate struct {
 
 func (x *ChooseDate) Reset() {
 	*x = ChooseDate{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10111,7 +10231,7 @@ func (x *ChooseDate) String() string {
 func (*ChooseDate) ProtoMessage() {}
 
 func (x *ChooseDate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10124,7 +10244,7 @@ func (x *ChooseDate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseDate.ProtoReflect.Descriptor instead.
 func (*ChooseDate) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ChooseDate) GetWorkspace() string {
@@ -10161,7 +10281,7 @@ type EndDates struct {
 
 func (x *EndDates) Reset() {
 	*x = EndDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10173,7 +10293,7 @@ func (x *EndDates) String() string {
 func (*EndDates) ProtoMessage() {}
 
 func (x *EndDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10186,7 +10306,7 @@ func (x *EndDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndDates.ProtoReflect.Descriptor instead.
 func (*EndDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *EndDates) GetWorkspace() string {
@@ -10222,7 +10342,7 @@ type LinkAttachment struct {
 
 func (x *LinkAttachment) Reset() {
 	*x = LinkAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10234,7 +10354,7 @@ func (x *LinkAttachment) String() string {
 func (*LinkAttachment) ProtoMessage() {}
 
 func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10247,7 +10367,7 @@ func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkAttachment.ProtoReflect.Descriptor instead.
 func (*LinkAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *LinkAttachment) GetWorkspace() string {
@@ -10302,7 +10422,7 @@ type LinkSource struct {
 
 func (x *LinkSource) Reset() {
 	*x = LinkSource{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10314,7 +10434,7 @@ func (x *LinkSource) String() string {
 func (*LinkSource) ProtoMessage() {}
 
 func (x *LinkSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10327,7 +10447,7 @@ func (x *LinkSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkSource.ProtoReflect.Descriptor instead.
 func (*LinkSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *LinkSource) GetWorkspace() string {
@@ -10373,7 +10493,7 @@ type RemoveAttachment struct {
 
 func (x *RemoveAttachment) Reset() {
 	*x = RemoveAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10385,7 +10505,7 @@ func (x *RemoveAttachment) String() string {
 func (*RemoveAttachment) ProtoMessage() {}
 
 func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10398,7 +10518,7 @@ func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveAttachment.ProtoReflect.Descriptor instead.
 func (*RemoveAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *RemoveAttachment) GetWorkspace() string {
@@ -10439,7 +10559,7 @@ type RaiseHand struct {
 
 func (x *RaiseHand) Reset() {
 	*x = RaiseHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10451,7 +10571,7 @@ func (x *RaiseHand) String() string {
 func (*RaiseHand) ProtoMessage() {}
 
 func (x *RaiseHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10464,7 +10584,7 @@ func (x *RaiseHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseHand.ProtoReflect.Descriptor instead.
 func (*RaiseHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RaiseHand) GetWorkspace() string {
@@ -10512,7 +10632,7 @@ type LowerHand struct {
 
 func (x *LowerHand) Reset() {
 	*x = LowerHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10524,7 +10644,7 @@ func (x *LowerHand) String() string {
 func (*LowerHand) ProtoMessage() {}
 
 func (x *LowerHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10537,7 +10657,7 @@ func (x *LowerHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LowerHand.ProtoReflect.Descriptor instead.
 func (*LowerHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *LowerHand) GetWorkspace() string {
@@ -10585,7 +10705,7 @@ type GiveFloor struct {
 
 func (x *GiveFloor) Reset() {
 	*x = GiveFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10597,7 +10717,7 @@ func (x *GiveFloor) String() string {
 func (*GiveFloor) ProtoMessage() {}
 
 func (x *GiveFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10610,7 +10730,7 @@ func (x *GiveFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveFloor.ProtoReflect.Descriptor instead.
 func (*GiveFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *GiveFloor) GetWorkspace() string {
@@ -10668,7 +10788,7 @@ type ReturnFloor struct {
 
 func (x *ReturnFloor) Reset() {
 	*x = ReturnFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10680,7 +10800,7 @@ func (x *ReturnFloor) String() string {
 func (*ReturnFloor) ProtoMessage() {}
 
 func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10693,7 +10813,7 @@ func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnFloor.ProtoReflect.Descriptor instead.
 func (*ReturnFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ReturnFloor) GetWorkspace() string {
@@ -10778,7 +10898,7 @@ type WithdrawContribution struct {
 
 func (x *WithdrawContribution) Reset() {
 	*x = WithdrawContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10790,7 +10910,7 @@ func (x *WithdrawContribution) String() string {
 func (*WithdrawContribution) ProtoMessage() {}
 
 func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10803,7 +10923,7 @@ func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawContribution.ProtoReflect.Descriptor instead.
 func (*WithdrawContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *WithdrawContribution) GetWorkspace() string {
@@ -10862,7 +10982,7 @@ type HideContribution struct {
 
 func (x *HideContribution) Reset() {
 	*x = HideContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10874,7 +10994,7 @@ func (x *HideContribution) String() string {
 func (*HideContribution) ProtoMessage() {}
 
 func (x *HideContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10887,7 +11007,7 @@ func (x *HideContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideContribution.ProtoReflect.Descriptor instead.
 func (*HideContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *HideContribution) GetWorkspace() string {
@@ -10958,7 +11078,7 @@ type WordContribution struct {
 
 func (x *WordContribution) Reset() {
 	*x = WordContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10970,7 +11090,7 @@ func (x *WordContribution) String() string {
 func (*WordContribution) ProtoMessage() {}
 
 func (x *WordContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10983,7 +11103,7 @@ func (x *WordContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordContribution.ProtoReflect.Descriptor instead.
 func (*WordContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *WordContribution) GetWorkspace() string {
@@ -11057,7 +11177,7 @@ type BeginRound struct {
 
 func (x *BeginRound) Reset() {
 	*x = BeginRound{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11069,7 +11189,7 @@ func (x *BeginRound) String() string {
 func (*BeginRound) ProtoMessage() {}
 
 func (x *BeginRound) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11082,7 +11202,7 @@ func (x *BeginRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginRound.ProtoReflect.Descriptor instead.
 func (*BeginRound) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *BeginRound) GetWorkspace() string {
@@ -11125,7 +11245,7 @@ type AmendProposal struct {
 
 func (x *AmendProposal) Reset() {
 	*x = AmendProposal{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11137,7 +11257,7 @@ func (x *AmendProposal) String() string {
 func (*AmendProposal) ProtoMessage() {}
 
 func (x *AmendProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11150,7 +11270,7 @@ func (x *AmendProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendProposal.ProtoReflect.Descriptor instead.
 func (*AmendProposal) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *AmendProposal) GetWorkspace() string {
@@ -11208,7 +11328,7 @@ type ForgetParticipant struct {
 
 func (x *ForgetParticipant) Reset() {
 	*x = ForgetParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11220,7 +11340,7 @@ func (x *ForgetParticipant) String() string {
 func (*ForgetParticipant) ProtoMessage() {}
 
 func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11233,7 +11353,7 @@ func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetParticipant.ProtoReflect.Descriptor instead.
 func (*ForgetParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ForgetParticipant) GetWorkspace() string {
@@ -11291,7 +11411,7 @@ type ForgetContribution struct {
 
 func (x *ForgetContribution) Reset() {
 	*x = ForgetContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11303,7 +11423,7 @@ func (x *ForgetContribution) String() string {
 func (*ForgetContribution) ProtoMessage() {}
 
 func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11316,7 +11436,7 @@ func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetContribution.ProtoReflect.Descriptor instead.
 func (*ForgetContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ForgetContribution) GetWorkspace() string {
@@ -11372,7 +11492,7 @@ type ForgetDocument struct {
 
 func (x *ForgetDocument) Reset() {
 	*x = ForgetDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11384,7 +11504,7 @@ func (x *ForgetDocument) String() string {
 func (*ForgetDocument) ProtoMessage() {}
 
 func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11397,7 +11517,7 @@ func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDocument.ProtoReflect.Descriptor instead.
 func (*ForgetDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ForgetDocument) GetWorkspace() string {
@@ -11598,10 +11718,20 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eanswer_inquiry\x18\xa5\x03 \x01(\v2 .tavolo.command.v1.AnswerInquiryH\x00R\ranswerInquiry\x12]\n" +
 	"\x15assign_working_groups\x18\x97\x03 \x01(\v2&.tavolo.command.v1.AssignWorkingGroupsH\x00R\x13assignWorkingGroups\x12Z\n" +
 	"\x14choose_working_group\x18\x98\x03 \x01(\v2%.tavolo.command.v1.ChooseWorkingGroupH\x00R\x12chooseWorkingGroupB\x04\n" +
-	"\x02of\"\\\n" +
+	"\x02of\"\x92\x01\n" +
 	"\fCommandBatch\x126\n" +
 	"\bcommands\x18\x01 \x03(\v2\x1a.tavolo.command.v1.CommandR\bcommands\x12\x14\n" +
-	"\x05trial\x18\x02 \x01(\bR\x05trial\"\xcc\x02\n" +
+	"\x05trial\x18\x02 \x01(\bR\x05trial\x124\n" +
+	"\aballots\x18\x03 \x03(\v2\x1a.tavolo.command.v1.CommandR\aballots\"J\n" +
+	"\rBallotResults\x129\n" +
+	"\aresults\x18\x01 \x03(\v2\x1f.tavolo.command.v1.BallotResultR\aresults\"\xd0\x01\n" +
+	"\fBallotResult\x124\n" +
+	"\areceipt\x18\x01 \x01(\v2\x1a.tavolo.command.v1.ReceiptR\areceipt\x12\x12\n" +
+	"\x04code\x18\x02 \x01(\tR\x04code\x12=\n" +
+	"\x04args\x18\x03 \x03(\v2).tavolo.command.v1.BallotResult.ArgsEntryR\x04args\x1a7\n" +
+	"\tArgsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xcc\x02\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x18\n" +
 	"\acommits\x18\x02 \x01(\rR\acommits\x12#\n" +
@@ -12316,454 +12446,461 @@ func file_tavolo_command_v1_command_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_command_proto_rawDescData
 }
 
-var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 122)
+var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 125)
 var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*Command)(nil),                // 0: tavolo.command.v1.Command
 	(*CommandBatch)(nil),           // 1: tavolo.command.v1.CommandBatch
-	(*Receipt)(nil),                // 2: tavolo.command.v1.Receipt
-	(*BoxWork)(nil),                // 3: tavolo.command.v1.BoxWork
-	(*Drawn)(nil),                  // 4: tavolo.command.v1.Drawn
-	(*DrawnBallot)(nil),            // 5: tavolo.command.v1.DrawnBallot
-	(*FoundWorkspace)(nil),         // 6: tavolo.command.v1.FoundWorkspace
-	(*DescribeWorkspace)(nil),      // 7: tavolo.command.v1.DescribeWorkspace
-	(*ReportRestore)(nil),          // 8: tavolo.command.v1.ReportRestore
-	(*ExplainRestore)(nil),         // 9: tavolo.command.v1.ExplainRestore
-	(*StateRetention)(nil),         // 10: tavolo.command.v1.StateRetention
-	(*ReportRetention)(nil),        // 11: tavolo.command.v1.ReportRetention
-	(*SetSmallCells)(nil),          // 12: tavolo.command.v1.SetSmallCells
-	(*OpenInitiative)(nil),         // 13: tavolo.command.v1.OpenInitiative
-	(*DescribeInitiative)(nil),     // 14: tavolo.command.v1.DescribeInitiative
-	(*EnrolParticipants)(nil),      // 15: tavolo.command.v1.EnrolParticipants
-	(*Enrolment)(nil),              // 16: tavolo.command.v1.Enrolment
-	(*DeclareCapacity)(nil),        // 17: tavolo.command.v1.DeclareCapacity
-	(*NameParticipant)(nil),        // 18: tavolo.command.v1.NameParticipant
-	(*SetDelegation)(nil),          // 19: tavolo.command.v1.SetDelegation
-	(*SetStandingRule)(nil),        // 20: tavolo.command.v1.SetStandingRule
-	(*PrepareSession)(nil),         // 21: tavolo.command.v1.PrepareSession
-	(*AssignWorkingGroups)(nil),    // 22: tavolo.command.v1.AssignWorkingGroups
-	(*ChooseWorkingGroup)(nil),     // 23: tavolo.command.v1.ChooseWorkingGroup
-	(*OpenSession)(nil),            // 24: tavolo.command.v1.OpenSession
-	(*ConfirmPerson)(nil),          // 25: tavolo.command.v1.ConfirmPerson
-	(*MergeSeats)(nil),             // 26: tavolo.command.v1.MergeSeats
-	(*SplitSeats)(nil),             // 27: tavolo.command.v1.SplitSeats
-	(*AskToLead)(nil),              // 28: tavolo.command.v1.AskToLead
-	(*AgreeToLead)(nil),            // 29: tavolo.command.v1.AgreeToLead
-	(*HandOverLead)(nil),           // 30: tavolo.command.v1.HandOverLead
-	(*SeatParticipants)(nil),       // 31: tavolo.command.v1.SeatParticipants
-	(*UnseatParticipant)(nil),      // 32: tavolo.command.v1.UnseatParticipant
-	(*SetAgenda)(nil),              // 33: tavolo.command.v1.SetAgenda
-	(*CloseSession)(nil),           // 34: tavolo.command.v1.CloseSession
-	(*CallOffSession)(nil),         // 35: tavolo.command.v1.CallOffSession
-	(*ReopenSession)(nil),          // 36: tavolo.command.v1.ReopenSession
-	(*TakeBackOpening)(nil),        // 37: tavolo.command.v1.TakeBackOpening
-	(*CorrectSession)(nil),         // 38: tavolo.command.v1.CorrectSession
-	(*AskClarity)(nil),             // 39: tavolo.command.v1.AskClarity
-	(*GiveClarity)(nil),            // 40: tavolo.command.v1.GiveClarity
-	(*BeginWriting)(nil),           // 41: tavolo.command.v1.BeginWriting
-	(*WriteNote)(nil),              // 42: tavolo.command.v1.WriteNote
-	(*EndWriting)(nil),             // 43: tavolo.command.v1.EndWriting
-	(*CallTutor)(nil),              // 44: tavolo.command.v1.CallTutor
-	(*BeginCircle)(nil),            // 45: tavolo.command.v1.BeginCircle
-	(*AnswerCircle)(nil),           // 46: tavolo.command.v1.AnswerCircle
-	(*TakeTemperature)(nil),        // 47: tavolo.command.v1.TakeTemperature
-	(*ProposeItem)(nil),            // 48: tavolo.command.v1.ProposeItem
-	(*AdmitItem)(nil),              // 49: tavolo.command.v1.AdmitItem
-	(*RefuseItem)(nil),             // 50: tavolo.command.v1.RefuseItem
-	(*WithdrawItem)(nil),           // 51: tavolo.command.v1.WithdrawItem
-	(*DescribeItem)(nil),           // 52: tavolo.command.v1.DescribeItem
-	(*RecordContributions)(nil),    // 53: tavolo.command.v1.RecordContributions
-	(*CorrectContributions)(nil),   // 54: tavolo.command.v1.CorrectContributions
-	(*Contribution)(nil),           // 55: tavolo.command.v1.Contribution
-	(*PoseDecision)(nil),           // 56: tavolo.command.v1.PoseDecision
-	(*WriteCharter)(nil),           // 57: tavolo.command.v1.WriteCharter
-	(*DrawLot)(nil),                // 58: tavolo.command.v1.DrawLot
-	(*Option)(nil),                 // 59: tavolo.command.v1.Option
-	(*OpenVoting)(nil),             // 60: tavolo.command.v1.OpenVoting
-	(*CastBallots)(nil),            // 61: tavolo.command.v1.CastBallots
-	(*CastSecretBallot)(nil),       // 62: tavolo.command.v1.CastSecretBallot
-	(*GiveProxy)(nil),              // 63: tavolo.command.v1.GiveProxy
-	(*TakeBackProxy)(nil),          // 64: tavolo.command.v1.TakeBackProxy
-	(*GivePaperCodes)(nil),         // 65: tavolo.command.v1.GivePaperCodes
-	(*TakeBackPaperCodes)(nil),     // 66: tavolo.command.v1.TakeBackPaperCodes
-	(*GiveAdvice)(nil),             // 67: tavolo.command.v1.GiveAdvice
-	(*ReportTally)(nil),            // 68: tavolo.command.v1.ReportTally
-	(*ClaimConsensus)(nil),         // 69: tavolo.command.v1.ClaimConsensus
-	(*CloseVoting)(nil),            // 70: tavolo.command.v1.CloseVoting
-	(*RecordAct)(nil),              // 71: tavolo.command.v1.RecordAct
-	(*MakeInquiry)(nil),            // 72: tavolo.command.v1.MakeInquiry
-	(*AnswerInquiry)(nil),          // 73: tavolo.command.v1.AnswerInquiry
-	(*CorrectDecision)(nil),        // 74: tavolo.command.v1.CorrectDecision
-	(*CancelVoting)(nil),           // 75: tavolo.command.v1.CancelVoting
-	(*StrikeDecision)(nil),         // 76: tavolo.command.v1.StrikeDecision
-	(*ContestMinutes)(nil),         // 77: tavolo.command.v1.ContestMinutes
-	(*AnswerBallotClaim)(nil),      // 78: tavolo.command.v1.AnswerBallotClaim
-	(*SettleDispute)(nil),          // 79: tavolo.command.v1.SettleDispute
-	(*AnswerSettlement)(nil),       // 80: tavolo.command.v1.AnswerSettlement
-	(*WithdrawDispute)(nil),        // 81: tavolo.command.v1.WithdrawDispute
-	(*LapseDispute)(nil),           // 82: tavolo.command.v1.LapseDispute
-	(*NotePresence)(nil),           // 83: tavolo.command.v1.NotePresence
-	(*StateConsents)(nil),          // 84: tavolo.command.v1.StateConsents
-	(*SetPublication)(nil),         // 85: tavolo.command.v1.SetPublication
-	(*ReportUnloggedDecision)(nil), // 86: tavolo.command.v1.ReportUnloggedDecision
-	(*ChooseTutor)(nil),            // 87: tavolo.command.v1.ChooseTutor
-	(*TakeTask)(nil),               // 88: tavolo.command.v1.TakeTask
-	(*EndTask)(nil),                // 89: tavolo.command.v1.EndTask
-	(*DescribeSession)(nil),        // 90: tavolo.command.v1.DescribeSession
-	(*SetCurrentItem)(nil),         // 91: tavolo.command.v1.SetCurrentItem
-	(*PauseSession)(nil),           // 92: tavolo.command.v1.PauseSession
-	(*ResumeSession)(nil),          // 93: tavolo.command.v1.ResumeSession
-	(*ApproveMinutes)(nil),         // 94: tavolo.command.v1.ApproveMinutes
-	(*AddDocument)(nil),            // 95: tavolo.command.v1.AddDocument
-	(*WithdrawDocument)(nil),       // 96: tavolo.command.v1.WithdrawDocument
-	(*HideDocument)(nil),           // 97: tavolo.command.v1.HideDocument
-	(*AskDates)(nil),               // 98: tavolo.command.v1.AskDates
-	(*AnswerDates)(nil),            // 99: tavolo.command.v1.AnswerDates
-	(*TakeBackDatesAnswer)(nil),    // 100: tavolo.command.v1.TakeBackDatesAnswer
-	(*MergeDatesAnswers)(nil),      // 101: tavolo.command.v1.MergeDatesAnswers
-	(*ChooseDate)(nil),             // 102: tavolo.command.v1.ChooseDate
-	(*EndDates)(nil),               // 103: tavolo.command.v1.EndDates
-	(*LinkAttachment)(nil),         // 104: tavolo.command.v1.LinkAttachment
-	(*LinkSource)(nil),             // 105: tavolo.command.v1.LinkSource
-	(*RemoveAttachment)(nil),       // 106: tavolo.command.v1.RemoveAttachment
-	(*RaiseHand)(nil),              // 107: tavolo.command.v1.RaiseHand
-	(*LowerHand)(nil),              // 108: tavolo.command.v1.LowerHand
-	(*GiveFloor)(nil),              // 109: tavolo.command.v1.GiveFloor
-	(*ReturnFloor)(nil),            // 110: tavolo.command.v1.ReturnFloor
-	(*WithdrawContribution)(nil),   // 111: tavolo.command.v1.WithdrawContribution
-	(*HideContribution)(nil),       // 112: tavolo.command.v1.HideContribution
-	(*WordContribution)(nil),       // 113: tavolo.command.v1.WordContribution
-	(*BeginRound)(nil),             // 114: tavolo.command.v1.BeginRound
-	(*AmendProposal)(nil),          // 115: tavolo.command.v1.AmendProposal
-	(*ForgetParticipant)(nil),      // 116: tavolo.command.v1.ForgetParticipant
-	(*ForgetContribution)(nil),     // 117: tavolo.command.v1.ForgetContribution
-	(*ForgetDocument)(nil),         // 118: tavolo.command.v1.ForgetDocument
-	nil,                            // 119: tavolo.command.v1.OpenSession.UnnamedEntry
-	nil,                            // 120: tavolo.command.v1.CorrectSession.UnnamedEntry
-	nil,                            // 121: tavolo.command.v1.OpenVoting.UnnamedEntry
-	(*v1.Actor)(nil),               // 122: tavolo.event.v1.Actor
-	(*timestamppb.Timestamp)(nil),  // 123: google.protobuf.Timestamp
-	(*TakeBallotPaper)(nil),        // 124: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 125: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 126: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 127: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 128: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 129: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 130: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 131: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 132: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 133: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 134: tavolo.command.v1.MoveClosingTime
-	(*OpenInfluencePeriod)(nil),    // 135: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 136: tavolo.command.v1.CloseInfluencePeriod
-	(*SubmitInfluence)(nil),        // 137: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 138: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 139: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 140: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 141: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 142: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 143: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 144: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 145: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 146: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 147: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 148: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 149: tavolo.command.v1.StateEndorsement
-	(*v1.Box)(nil),                 // 150: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 151: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 152: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 153: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 154: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 155: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 156: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 157: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 158: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 159: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 160: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 161: tavolo.event.v1.Stage
-	(*v1.Rule)(nil),                // 162: tavolo.event.v1.Rule
-	(v1.SessionKind)(0),            // 163: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 164: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 165: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 166: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 167: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 168: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 169: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 170: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 171: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 172: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 173: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 174: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 175: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 176: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 177: tavolo.event.v1.BallotClaim
-	(*v1.ConsentStated)(nil),       // 178: tavolo.event.v1.ConsentStated
-	(v1.TaskEnd)(0),                // 179: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 180: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 181: tavolo.event.v1.Round
+	(*BallotResults)(nil),          // 2: tavolo.command.v1.BallotResults
+	(*BallotResult)(nil),           // 3: tavolo.command.v1.BallotResult
+	(*Receipt)(nil),                // 4: tavolo.command.v1.Receipt
+	(*BoxWork)(nil),                // 5: tavolo.command.v1.BoxWork
+	(*Drawn)(nil),                  // 6: tavolo.command.v1.Drawn
+	(*DrawnBallot)(nil),            // 7: tavolo.command.v1.DrawnBallot
+	(*FoundWorkspace)(nil),         // 8: tavolo.command.v1.FoundWorkspace
+	(*DescribeWorkspace)(nil),      // 9: tavolo.command.v1.DescribeWorkspace
+	(*ReportRestore)(nil),          // 10: tavolo.command.v1.ReportRestore
+	(*ExplainRestore)(nil),         // 11: tavolo.command.v1.ExplainRestore
+	(*StateRetention)(nil),         // 12: tavolo.command.v1.StateRetention
+	(*ReportRetention)(nil),        // 13: tavolo.command.v1.ReportRetention
+	(*SetSmallCells)(nil),          // 14: tavolo.command.v1.SetSmallCells
+	(*OpenInitiative)(nil),         // 15: tavolo.command.v1.OpenInitiative
+	(*DescribeInitiative)(nil),     // 16: tavolo.command.v1.DescribeInitiative
+	(*EnrolParticipants)(nil),      // 17: tavolo.command.v1.EnrolParticipants
+	(*Enrolment)(nil),              // 18: tavolo.command.v1.Enrolment
+	(*DeclareCapacity)(nil),        // 19: tavolo.command.v1.DeclareCapacity
+	(*NameParticipant)(nil),        // 20: tavolo.command.v1.NameParticipant
+	(*SetDelegation)(nil),          // 21: tavolo.command.v1.SetDelegation
+	(*SetStandingRule)(nil),        // 22: tavolo.command.v1.SetStandingRule
+	(*PrepareSession)(nil),         // 23: tavolo.command.v1.PrepareSession
+	(*AssignWorkingGroups)(nil),    // 24: tavolo.command.v1.AssignWorkingGroups
+	(*ChooseWorkingGroup)(nil),     // 25: tavolo.command.v1.ChooseWorkingGroup
+	(*OpenSession)(nil),            // 26: tavolo.command.v1.OpenSession
+	(*ConfirmPerson)(nil),          // 27: tavolo.command.v1.ConfirmPerson
+	(*MergeSeats)(nil),             // 28: tavolo.command.v1.MergeSeats
+	(*SplitSeats)(nil),             // 29: tavolo.command.v1.SplitSeats
+	(*AskToLead)(nil),              // 30: tavolo.command.v1.AskToLead
+	(*AgreeToLead)(nil),            // 31: tavolo.command.v1.AgreeToLead
+	(*HandOverLead)(nil),           // 32: tavolo.command.v1.HandOverLead
+	(*SeatParticipants)(nil),       // 33: tavolo.command.v1.SeatParticipants
+	(*UnseatParticipant)(nil),      // 34: tavolo.command.v1.UnseatParticipant
+	(*SetAgenda)(nil),              // 35: tavolo.command.v1.SetAgenda
+	(*CloseSession)(nil),           // 36: tavolo.command.v1.CloseSession
+	(*CallOffSession)(nil),         // 37: tavolo.command.v1.CallOffSession
+	(*ReopenSession)(nil),          // 38: tavolo.command.v1.ReopenSession
+	(*TakeBackOpening)(nil),        // 39: tavolo.command.v1.TakeBackOpening
+	(*CorrectSession)(nil),         // 40: tavolo.command.v1.CorrectSession
+	(*AskClarity)(nil),             // 41: tavolo.command.v1.AskClarity
+	(*GiveClarity)(nil),            // 42: tavolo.command.v1.GiveClarity
+	(*BeginWriting)(nil),           // 43: tavolo.command.v1.BeginWriting
+	(*WriteNote)(nil),              // 44: tavolo.command.v1.WriteNote
+	(*EndWriting)(nil),             // 45: tavolo.command.v1.EndWriting
+	(*CallTutor)(nil),              // 46: tavolo.command.v1.CallTutor
+	(*BeginCircle)(nil),            // 47: tavolo.command.v1.BeginCircle
+	(*AnswerCircle)(nil),           // 48: tavolo.command.v1.AnswerCircle
+	(*TakeTemperature)(nil),        // 49: tavolo.command.v1.TakeTemperature
+	(*ProposeItem)(nil),            // 50: tavolo.command.v1.ProposeItem
+	(*AdmitItem)(nil),              // 51: tavolo.command.v1.AdmitItem
+	(*RefuseItem)(nil),             // 52: tavolo.command.v1.RefuseItem
+	(*WithdrawItem)(nil),           // 53: tavolo.command.v1.WithdrawItem
+	(*DescribeItem)(nil),           // 54: tavolo.command.v1.DescribeItem
+	(*RecordContributions)(nil),    // 55: tavolo.command.v1.RecordContributions
+	(*CorrectContributions)(nil),   // 56: tavolo.command.v1.CorrectContributions
+	(*Contribution)(nil),           // 57: tavolo.command.v1.Contribution
+	(*PoseDecision)(nil),           // 58: tavolo.command.v1.PoseDecision
+	(*WriteCharter)(nil),           // 59: tavolo.command.v1.WriteCharter
+	(*DrawLot)(nil),                // 60: tavolo.command.v1.DrawLot
+	(*Option)(nil),                 // 61: tavolo.command.v1.Option
+	(*OpenVoting)(nil),             // 62: tavolo.command.v1.OpenVoting
+	(*CastBallots)(nil),            // 63: tavolo.command.v1.CastBallots
+	(*CastSecretBallot)(nil),       // 64: tavolo.command.v1.CastSecretBallot
+	(*GiveProxy)(nil),              // 65: tavolo.command.v1.GiveProxy
+	(*TakeBackProxy)(nil),          // 66: tavolo.command.v1.TakeBackProxy
+	(*GivePaperCodes)(nil),         // 67: tavolo.command.v1.GivePaperCodes
+	(*TakeBackPaperCodes)(nil),     // 68: tavolo.command.v1.TakeBackPaperCodes
+	(*GiveAdvice)(nil),             // 69: tavolo.command.v1.GiveAdvice
+	(*ReportTally)(nil),            // 70: tavolo.command.v1.ReportTally
+	(*ClaimConsensus)(nil),         // 71: tavolo.command.v1.ClaimConsensus
+	(*CloseVoting)(nil),            // 72: tavolo.command.v1.CloseVoting
+	(*RecordAct)(nil),              // 73: tavolo.command.v1.RecordAct
+	(*MakeInquiry)(nil),            // 74: tavolo.command.v1.MakeInquiry
+	(*AnswerInquiry)(nil),          // 75: tavolo.command.v1.AnswerInquiry
+	(*CorrectDecision)(nil),        // 76: tavolo.command.v1.CorrectDecision
+	(*CancelVoting)(nil),           // 77: tavolo.command.v1.CancelVoting
+	(*StrikeDecision)(nil),         // 78: tavolo.command.v1.StrikeDecision
+	(*ContestMinutes)(nil),         // 79: tavolo.command.v1.ContestMinutes
+	(*AnswerBallotClaim)(nil),      // 80: tavolo.command.v1.AnswerBallotClaim
+	(*SettleDispute)(nil),          // 81: tavolo.command.v1.SettleDispute
+	(*AnswerSettlement)(nil),       // 82: tavolo.command.v1.AnswerSettlement
+	(*WithdrawDispute)(nil),        // 83: tavolo.command.v1.WithdrawDispute
+	(*LapseDispute)(nil),           // 84: tavolo.command.v1.LapseDispute
+	(*NotePresence)(nil),           // 85: tavolo.command.v1.NotePresence
+	(*StateConsents)(nil),          // 86: tavolo.command.v1.StateConsents
+	(*SetPublication)(nil),         // 87: tavolo.command.v1.SetPublication
+	(*ReportUnloggedDecision)(nil), // 88: tavolo.command.v1.ReportUnloggedDecision
+	(*ChooseTutor)(nil),            // 89: tavolo.command.v1.ChooseTutor
+	(*TakeTask)(nil),               // 90: tavolo.command.v1.TakeTask
+	(*EndTask)(nil),                // 91: tavolo.command.v1.EndTask
+	(*DescribeSession)(nil),        // 92: tavolo.command.v1.DescribeSession
+	(*SetCurrentItem)(nil),         // 93: tavolo.command.v1.SetCurrentItem
+	(*PauseSession)(nil),           // 94: tavolo.command.v1.PauseSession
+	(*ResumeSession)(nil),          // 95: tavolo.command.v1.ResumeSession
+	(*ApproveMinutes)(nil),         // 96: tavolo.command.v1.ApproveMinutes
+	(*AddDocument)(nil),            // 97: tavolo.command.v1.AddDocument
+	(*WithdrawDocument)(nil),       // 98: tavolo.command.v1.WithdrawDocument
+	(*HideDocument)(nil),           // 99: tavolo.command.v1.HideDocument
+	(*AskDates)(nil),               // 100: tavolo.command.v1.AskDates
+	(*AnswerDates)(nil),            // 101: tavolo.command.v1.AnswerDates
+	(*TakeBackDatesAnswer)(nil),    // 102: tavolo.command.v1.TakeBackDatesAnswer
+	(*MergeDatesAnswers)(nil),      // 103: tavolo.command.v1.MergeDatesAnswers
+	(*ChooseDate)(nil),             // 104: tavolo.command.v1.ChooseDate
+	(*EndDates)(nil),               // 105: tavolo.command.v1.EndDates
+	(*LinkAttachment)(nil),         // 106: tavolo.command.v1.LinkAttachment
+	(*LinkSource)(nil),             // 107: tavolo.command.v1.LinkSource
+	(*RemoveAttachment)(nil),       // 108: tavolo.command.v1.RemoveAttachment
+	(*RaiseHand)(nil),              // 109: tavolo.command.v1.RaiseHand
+	(*LowerHand)(nil),              // 110: tavolo.command.v1.LowerHand
+	(*GiveFloor)(nil),              // 111: tavolo.command.v1.GiveFloor
+	(*ReturnFloor)(nil),            // 112: tavolo.command.v1.ReturnFloor
+	(*WithdrawContribution)(nil),   // 113: tavolo.command.v1.WithdrawContribution
+	(*HideContribution)(nil),       // 114: tavolo.command.v1.HideContribution
+	(*WordContribution)(nil),       // 115: tavolo.command.v1.WordContribution
+	(*BeginRound)(nil),             // 116: tavolo.command.v1.BeginRound
+	(*AmendProposal)(nil),          // 117: tavolo.command.v1.AmendProposal
+	(*ForgetParticipant)(nil),      // 118: tavolo.command.v1.ForgetParticipant
+	(*ForgetContribution)(nil),     // 119: tavolo.command.v1.ForgetContribution
+	(*ForgetDocument)(nil),         // 120: tavolo.command.v1.ForgetDocument
+	nil,                            // 121: tavolo.command.v1.BallotResult.ArgsEntry
+	nil,                            // 122: tavolo.command.v1.OpenSession.UnnamedEntry
+	nil,                            // 123: tavolo.command.v1.CorrectSession.UnnamedEntry
+	nil,                            // 124: tavolo.command.v1.OpenVoting.UnnamedEntry
+	(*v1.Actor)(nil),               // 125: tavolo.event.v1.Actor
+	(*timestamppb.Timestamp)(nil),  // 126: google.protobuf.Timestamp
+	(*TakeBallotPaper)(nil),        // 127: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 128: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 129: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 130: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 131: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 132: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 133: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 134: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 135: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 136: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 137: tavolo.command.v1.MoveClosingTime
+	(*OpenInfluencePeriod)(nil),    // 138: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 139: tavolo.command.v1.CloseInfluencePeriod
+	(*SubmitInfluence)(nil),        // 140: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 141: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 142: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 143: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 144: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 145: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 146: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 147: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 148: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 149: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 150: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 151: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 152: tavolo.command.v1.StateEndorsement
+	(*v1.Box)(nil),                 // 153: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 154: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 155: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 156: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 157: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 158: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 159: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 160: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 161: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 162: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 163: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 164: tavolo.event.v1.Stage
+	(*v1.Rule)(nil),                // 165: tavolo.event.v1.Rule
+	(v1.SessionKind)(0),            // 166: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 167: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 168: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 169: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 170: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 171: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 172: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 173: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 174: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 175: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 176: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 177: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 178: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 179: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 180: tavolo.event.v1.BallotClaim
+	(*v1.ConsentStated)(nil),       // 181: tavolo.event.v1.ConsentStated
+	(v1.TaskEnd)(0),                // 182: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 183: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 184: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
-	122, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
-	123, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
-	3,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
-	6,   // 3: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
-	7,   // 4: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
-	13,  // 5: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
-	14,  // 6: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
-	15,  // 7: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
-	17,  // 8: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
-	18,  // 9: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
-	84,  // 10: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
-	85,  // 11: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
-	86,  // 12: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
-	87,  // 13: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
-	20,  // 14: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
-	41,  // 15: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
-	42,  // 16: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
-	43,  // 17: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
-	44,  // 18: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
-	25,  // 19: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
-	88,  // 20: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
-	89,  // 21: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
-	21,  // 22: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
-	24,  // 23: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
-	31,  // 24: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
-	32,  // 25: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
-	33,  // 26: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
-	34,  // 27: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
-	38,  // 28: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
-	90,  // 29: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
-	91,  // 30: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
-	92,  // 31: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
-	93,  // 32: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
-	94,  // 33: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
-	35,  // 34: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
-	36,  // 35: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
-	37,  // 36: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
-	28,  // 37: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
-	29,  // 38: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
-	30,  // 39: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
-	39,  // 40: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
-	40,  // 41: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
-	45,  // 42: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
-	46,  // 43: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
-	47,  // 44: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
-	48,  // 45: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
-	49,  // 46: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
-	50,  // 47: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
-	51,  // 48: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
-	52,  // 49: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
-	53,  // 50: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
-	54,  // 51: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
-	104, // 52: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
-	106, // 53: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
-	107, // 54: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
-	108, // 55: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
-	109, // 56: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
-	110, // 57: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
-	113, // 58: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
-	111, // 59: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
-	112, // 60: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
-	56,  // 61: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
-	57,  // 62: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
-	60,  // 63: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
-	61,  // 64: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
-	67,  // 65: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
-	68,  // 66: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
-	69,  // 67: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
-	70,  // 68: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
-	71,  // 69: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
-	74,  // 70: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
-	76,  // 71: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
-	77,  // 72: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
-	79,  // 73: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
-	83,  // 74: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
-	114, // 75: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
-	115, // 76: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
-	75,  // 77: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
-	80,  // 78: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
-	81,  // 79: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
-	82,  // 80: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
-	62,  // 81: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
-	64,  // 82: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
-	63,  // 83: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
-	78,  // 84: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
-	98,  // 85: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
-	99,  // 86: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
-	100, // 87: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
-	102, // 88: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
-	103, // 89: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
-	58,  // 90: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
-	95,  // 91: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
-	96,  // 92: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
-	97,  // 93: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
-	116, // 94: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
-	117, // 95: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
-	118, // 96: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	8,   // 97: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
-	10,  // 98: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
-	11,  // 99: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
-	12,  // 100: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	9,   // 101: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	65,  // 102: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
-	66,  // 103: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	124, // 104: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	125, // 105: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	26,  // 106: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	27,  // 107: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	101, // 108: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	126, // 109: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	127, // 110: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	128, // 111: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	129, // 112: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	130, // 113: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	131, // 114: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	132, // 115: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	133, // 116: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	134, // 117: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	105, // 118: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	135, // 119: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	136, // 120: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	137, // 121: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	138, // 122: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	139, // 123: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	140, // 124: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	141, // 125: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	142, // 126: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	143, // 127: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	144, // 128: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	145, // 129: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	146, // 130: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	147, // 131: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	148, // 132: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	149, // 133: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	19,  // 134: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	72,  // 135: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	73,  // 136: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	22,  // 137: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	23,  // 138: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	125, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
+	126, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
+	5,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
+	8,   // 3: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
+	9,   // 4: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
+	15,  // 5: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
+	16,  // 6: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
+	17,  // 7: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
+	19,  // 8: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
+	20,  // 9: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
+	86,  // 10: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
+	87,  // 11: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
+	88,  // 12: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
+	89,  // 13: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
+	22,  // 14: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
+	43,  // 15: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
+	44,  // 16: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
+	45,  // 17: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
+	46,  // 18: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
+	27,  // 19: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
+	90,  // 20: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
+	91,  // 21: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
+	23,  // 22: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
+	26,  // 23: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
+	33,  // 24: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
+	34,  // 25: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
+	35,  // 26: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
+	36,  // 27: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
+	40,  // 28: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
+	92,  // 29: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
+	93,  // 30: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
+	94,  // 31: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
+	95,  // 32: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
+	96,  // 33: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
+	37,  // 34: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
+	38,  // 35: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
+	39,  // 36: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
+	30,  // 37: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
+	31,  // 38: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
+	32,  // 39: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
+	41,  // 40: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
+	42,  // 41: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
+	47,  // 42: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
+	48,  // 43: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
+	49,  // 44: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
+	50,  // 45: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
+	51,  // 46: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
+	52,  // 47: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
+	53,  // 48: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
+	54,  // 49: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
+	55,  // 50: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
+	56,  // 51: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
+	106, // 52: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
+	108, // 53: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
+	109, // 54: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
+	110, // 55: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
+	111, // 56: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
+	112, // 57: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
+	115, // 58: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
+	113, // 59: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
+	114, // 60: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
+	58,  // 61: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
+	59,  // 62: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
+	62,  // 63: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
+	63,  // 64: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
+	69,  // 65: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
+	70,  // 66: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
+	71,  // 67: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
+	72,  // 68: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
+	73,  // 69: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
+	76,  // 70: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
+	78,  // 71: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
+	79,  // 72: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
+	81,  // 73: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
+	85,  // 74: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
+	116, // 75: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
+	117, // 76: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
+	77,  // 77: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
+	82,  // 78: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
+	83,  // 79: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
+	84,  // 80: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
+	64,  // 81: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
+	66,  // 82: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
+	65,  // 83: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
+	80,  // 84: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
+	100, // 85: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
+	101, // 86: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
+	102, // 87: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
+	104, // 88: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
+	105, // 89: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
+	60,  // 90: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
+	97,  // 91: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
+	98,  // 92: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
+	99,  // 93: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
+	118, // 94: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
+	119, // 95: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
+	120, // 96: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
+	10,  // 97: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
+	12,  // 98: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
+	13,  // 99: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
+	14,  // 100: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
+	11,  // 101: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
+	67,  // 102: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
+	68,  // 103: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
+	127, // 104: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	128, // 105: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	28,  // 106: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	29,  // 107: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	103, // 108: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	129, // 109: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	130, // 110: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	131, // 111: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	132, // 112: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	133, // 113: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	134, // 114: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	135, // 115: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	136, // 116: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	137, // 117: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	107, // 118: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	138, // 119: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	139, // 120: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	140, // 121: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	141, // 122: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	142, // 123: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	143, // 124: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	144, // 125: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	145, // 126: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	146, // 127: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	147, // 128: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	148, // 129: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	149, // 130: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	150, // 131: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	151, // 132: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	152, // 133: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	21,  // 134: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	74,  // 135: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 136: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 137: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 138: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
 	0,   // 139: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	150, // 140: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	4,   // 141: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	151, // 142: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	152, // 143: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	5,   // 144: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	153, // 145: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	154, // 146: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	155, // 147: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	156, // 148: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	156, // 149: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	123, // 150: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	157, // 151: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	158, // 152: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	156, // 153: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	158, // 154: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	156, // 155: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	159, // 156: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	160, // 157: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	161, // 158: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	156, // 159: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	159, // 160: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	160, // 161: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	161, // 162: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	16,  // 163: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	156, // 164: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	156, // 165: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	156, // 166: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	162, // 167: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	156, // 168: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	123, // 169: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	156, // 170: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	163, // 171: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 172: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	156, // 173: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	119, // 174: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	164, // 175: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	123, // 176: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	156, // 177: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	156, // 178: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	163, // 179: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 180: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	123, // 181: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	164, // 182: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	120, // 183: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	156, // 184: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	165, // 185: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	156, // 186: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	166, // 187: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	156, // 188: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	156, // 189: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	156, // 190: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	166, // 191: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	55,  // 192: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	55,  // 193: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	167, // 194: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	156, // 195: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	168, // 196: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	156, // 197: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	169, // 198: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	170, // 199: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	156, // 200: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	59,  // 201: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	156, // 202: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	156, // 203: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	170, // 204: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	123, // 205: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	121, // 206: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	171, // 207: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	172, // 208: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	154, // 209: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	155, // 210: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	173, // 211: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	174, // 212: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	175, // 213: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	175, // 214: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	176, // 215: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	156, // 216: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	156, // 217: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	156, // 218: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	156, // 219: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 220: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	156, // 221: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	156, // 222: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	156, // 223: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	177, // 224: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	156, // 225: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	156, // 226: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	156, // 227: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	178, // 228: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	156, // 229: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	156, // 230: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	179, // 231: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	156, // 232: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	163, // 233: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	123, // 234: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	156, // 235: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	156, // 236: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	180, // 237: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	156, // 238: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	156, // 239: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	123, // 240: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	156, // 241: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	156, // 242: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	123, // 243: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	123, // 244: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	156, // 245: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	156, // 246: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	167, // 247: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	156, // 248: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	156, // 249: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	167, // 250: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	156, // 251: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	181, // 252: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	156, // 253: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	156, // 254: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	156, // 255: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	156, // 256: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	257, // [257:257] is the sub-list for method output_type
-	257, // [257:257] is the sub-list for method input_type
-	257, // [257:257] is the sub-list for extension type_name
-	257, // [257:257] is the sub-list for extension extendee
-	0,   // [0:257] is the sub-list for field type_name
+	0,   // 140: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 141: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 142: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	121, // 143: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	153, // 144: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 145: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	154, // 146: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	155, // 147: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 148: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	156, // 149: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	157, // 150: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	158, // 151: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	159, // 152: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	159, // 153: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	126, // 154: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	160, // 155: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	161, // 156: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	159, // 157: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	161, // 158: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	159, // 159: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	162, // 160: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	163, // 161: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	164, // 162: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	159, // 163: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	162, // 164: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	163, // 165: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	164, // 166: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 167: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	159, // 168: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	159, // 169: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	159, // 170: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	165, // 171: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	159, // 172: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	126, // 173: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	159, // 174: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	166, // 175: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	126, // 176: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	159, // 177: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	122, // 178: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	167, // 179: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	126, // 180: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	159, // 181: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	159, // 182: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	166, // 183: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	126, // 184: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	126, // 185: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	167, // 186: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	123, // 187: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	159, // 188: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	168, // 189: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	159, // 190: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	169, // 191: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	159, // 192: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	159, // 193: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	159, // 194: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	169, // 195: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 196: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 197: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	170, // 198: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	159, // 199: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	171, // 200: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	159, // 201: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	172, // 202: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	173, // 203: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	159, // 204: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 205: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	159, // 206: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	159, // 207: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	173, // 208: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	126, // 209: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	124, // 210: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	174, // 211: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	175, // 212: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	157, // 213: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	158, // 214: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	176, // 215: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	177, // 216: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	178, // 217: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	178, // 218: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	179, // 219: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	159, // 220: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	159, // 221: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	159, // 222: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	159, // 223: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 224: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	159, // 225: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	159, // 226: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	159, // 227: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	180, // 228: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	159, // 229: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	159, // 230: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	159, // 231: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	181, // 232: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	159, // 233: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	159, // 234: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	182, // 235: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	159, // 236: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	166, // 237: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	126, // 238: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	159, // 239: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	159, // 240: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	183, // 241: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	159, // 242: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	159, // 243: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	126, // 244: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	159, // 245: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	159, // 246: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	126, // 247: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	126, // 248: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	159, // 249: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	159, // 250: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	170, // 251: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	159, // 252: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	159, // 253: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	170, // 254: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	159, // 255: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	184, // 256: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	159, // 257: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	159, // 258: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	159, // 259: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	159, // 260: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	261, // [261:261] is the sub-list for method output_type
+	261, // [261:261] is the sub-list for method input_type
+	261, // [261:261] is the sub-list for extension type_name
+	261, // [261:261] is the sub-list for extension extendee
+	0,   // [0:261] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -12915,15 +13052,15 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_AssignWorkingGroups)(nil),
 		(*Command_ChooseWorkingGroup)(nil),
 	}
-	file_tavolo_command_v1_command_proto_msgTypes[2].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[85].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[4].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[87].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_command_proto_rawDesc), len(file_tavolo_command_v1_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   122,
+			NumMessages:   125,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

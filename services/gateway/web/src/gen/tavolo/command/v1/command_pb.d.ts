@@ -1043,6 +1043,56 @@ export declare type CommandBatchJson = {
    * @generated from field: bool trial = 2;
    */
   trial?: boolean;
+
+  /**
+   * Only without commands: ballots of one vote, each of which the ledger accepts or refuses separately. The response
+   * is BallotResults instead of a Receipt.
+   *
+   * @generated from field: repeated tavolo.command.v1.Command ballots = 3;
+   */
+  ballots?: CommandJson[];
+};
+
+/**
+ * BallotResults is the response to CommandBatch.ballots.
+ *
+ * @generated from message tavolo.command.v1.BallotResults
+ */
+export declare type BallotResultsJson = {
+  /**
+   * One for each ballot, in the same order.
+   *
+   * @generated from field: repeated tavolo.command.v1.BallotResult results = 1;
+   */
+  results?: BallotResultJson[];
+};
+
+/**
+ * BallotResult says whether the ledger recorded one of several ballots.
+ *
+ * @generated from message tavolo.command.v1.BallotResult
+ */
+export declare type BallotResultJson = {
+  /**
+   * Absent if the ballot was refused.
+   *
+   * @generated from field: tavolo.command.v1.Receipt receipt = 1;
+   */
+  receipt?: ReceiptJson;
+
+  /**
+   * Code of the refusal.
+   *
+   * @generated from field: string code = 2;
+   */
+  code?: string;
+
+  /**
+   * Arguments of the refusal.
+   *
+   * @generated from field: map<string, string> args = 3;
+   */
+  args?: { [key: string]: string };
 };
 
 /**

@@ -1,0 +1,185 @@
+package bus
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+)
+
+// A room votes at once. Ballots that arrive while the ledger stores earlier ones of the same vote wait here, and go to
+// the ledger in one request:
+//
+//	A ──► request(A) ──► B C D wait ──► request(B, C, D) ──► one result for each
+//
+// A ballot waits only while others of its vote are being sent.
+
+const (
+	// groupMax is the most ballots in one request, and ballotBytesMax the size up to which a ballot shares a request.
+	groupMax, ballotBytesMax = 256, 4 << 10
+	// crowdMin is the number of concurrent voters from which the next request waits for all of them. The log then stores
+	// an atomic batch, whose cost hardly depends on its size.
+	crowdMin = 16
+	// That wait ends when no ballot has arrived for crowdIdle, and after crowdWaitMax at the latest.
+	crowdIdle, crowdWaitMax, crowdPoll = 3 * time.Millisecond, 20 * time.Millisecond, 500 * time.Microsecond
+	// stalledAfter is how long a request can delay the next one, which may reach another ledger.
+	stalledAfter = 100 * time.Millisecond
+	// codeEmpty is how a ledger of an earlier version refuses several ballots in one request.
+	codeEmpty = "command/empty"
+)
+
+// Recorder records commands as Record does, with fewer requests for ballots. It is safe for concurrent use.
+type Recorder struct {
+	nc           *nats.Conn
+	stalledAfter time.Duration
+
+	mu sync.Mutex // guards unsent
+	// unsent has the waiting ballots of each vote. An entry exists while a goroutine sends them.
+	unsent map[voteKey][]*queuedBallot
+}
+
+type voteKey struct{ workspace, decision string }
+
+type queuedBallot struct {
+	ctx  context.Context
+	cmd  *commandv1.Command
+	done chan struct{} // closed when the fields below are set
+
+	receipt *commandv1.Receipt
+	err     error
+}
+
+// NewRecorder returns a Recorder that sends over nc. It needs no closing.
+func NewRecorder(nc *nats.Conn) *Recorder {
+	return &Recorder{nc: nc, stalledAfter: stalledAfter, unsent: map[voteKey][]*queuedBallot{}}
+}
+
+// Record has the same results as the function Record.
+func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+	if !canShareRequest(cmd) {
+		return Record(ctx, r.nc, workspace, cmd)
+	}
+	b := &queuedBallot{ctx: ctx, cmd: cmd, done: make(chan struct{})}
+	r.enqueue(voteKey{workspace, cmd.GetCastBallots().Decision}, b)
+	select {
+	case <-b.done:
+	case <-ctx.Done():
+		return nil, requestError("cmd."+workspace, ctx.Err())
+	}
+	if decider.CodeOf(b.err) == codeEmpty {
+		return Record(ctx, r.nc, workspace, cmd)
+	}
+	return b.receipt, b.err
+}
+
+// canShareRequest reports whether a command is a ballot that cannot make a request fail for the others.
+func canShareRequest(cmd *commandv1.Command) bool {
+	if cmd.GetCastBallots() == nil {
+		return false
+	}
+	data, err := proto.Marshal(cmd) // fails for a text that is not UTF-8
+	return err == nil && len(data) <= ballotBytesMax
+}
+
+func (r *Recorder) enqueue(vote voteKey, b *queuedBallot) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	waiting, sending := r.unsent[vote]
+	r.unsent[vote] = append(waiting, b)
+	if !sending {
+		go r.sendAll(vote)
+	}
+}
+
+// sendAll sends the ballots of a vote until none waits.
+func (r *Recorder) sendAll(vote voteKey) {
+	crowd := 0 // estimate of the concurrent voters, which falls slowly
+	for group := r.take(vote); group != nil; group = r.take(vote) {
+		answered := make(chan struct{})
+		go func() {
+			defer close(answered)
+			r.sendGroup(vote.workspace, group)
+		}()
+		select {
+		case <-answered:
+		case <-time.After(r.stalledAfter):
+		}
+		if crowd = max(len(group)+r.waiting(vote), crowd-crowd/8); crowd >= crowdMin {
+			r.waitForCrowd(vote, min(crowd, groupMax))
+		}
+	}
+}
+
+// waitForCrowd returns when so many ballots of a vote wait, or when no more arrive.
+func (r *Recorder) waitForCrowd(vote voteKey, crowd int) {
+	waiting, began := r.waiting(vote), time.Now()
+	for arrived := began; waiting < crowd && time.Since(arrived) < crowdIdle && time.Since(began) < crowdWaitMax; {
+		time.Sleep(crowdPoll)
+		if n := r.waiting(vote); n > waiting {
+			waiting, arrived = n, time.Now()
+		}
+	}
+}
+
+func (r *Recorder) waiting(vote voteKey) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.unsent[vote])
+}
+
+// take removes the next ballots of a vote from unsent. If there are none, it removes the entry and returns nil.
+func (r *Recorder) take(vote voteKey) []*queuedBallot {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	waiting := r.unsent[vote]
+	n := min(len(waiting), groupMax)
+	if n == 0 {
+		delete(r.unsent, vote)
+		return nil
+	}
+	r.unsent[vote] = waiting[n:]
+	return waiting[:n]
+}
+
+// sendGroup sends ballots in one request and sets their results. It leaves out those whose caller has stopped waiting.
+func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
+	var sent []*queuedBallot
+	batch := &commandv1.CommandBatch{}
+	for _, b := range group {
+		if b.ctx.Err() == nil {
+			sent, batch.Ballots = append(sent, b), append(batch.Ballots, b.cmd)
+		}
+	}
+	switch len(sent) {
+	case 0:
+		return
+	case 1:
+		sent[0].receipt, sent[0].err = Record(sent[0].ctx, r.nc, workspace, sent[0].cmd)
+		close(sent[0].done)
+		return
+	}
+	// One caller who stops waiting must not end the request of the others. RequestTimeout limits it.
+	response := &commandv1.BallotResults{}
+	err := Request(context.WithoutCancel(sent[0].ctx), r.nc, "cmd."+workspace, batch, response)
+	if err == nil && len(response.Results) != len(sent) {
+		err = decider.Refuse(CodeInternal, "service", Ledger)
+	}
+	for i, b := range sent {
+		if b.err = err; err == nil {
+			b.receipt, b.err = receiptOf(response.Results[i])
+		}
+		close(b.done)
+	}
+}
+
+func receiptOf(result *commandv1.BallotResult) (*commandv1.Receipt, error) {
+	if result.Receipt == nil {
+		return nil, &decider.Refusal{Code: result.Code, Args: result.Args}
+	}
+	return result.Receipt, nil
+}
