@@ -72,6 +72,11 @@ test("In the background an old page is loaded anew, once, and not while somethin
   await page.goto(base + path);
   await read(page);
   assert.ok(await isOld(page));
+  // The form's file arrives after the room. If the upgrade came first, the page would have to load itself anew for it.
+  const field = page.getByLabel("Che cosa vuoi dire");
+  await page.getByRole("button", { name: "Scrivi un intervento" }).first().click();
+  await field.waitFor();
+  await read(page);
   await tavolo.stop();
   await page.getByText("Il collegamento si è interrotto").waitFor();
   upgrade();
@@ -80,8 +85,6 @@ test("In the background an old page is loaded anew, once, and not while somethin
   await asked; // the line is back, and the page hears that the program is another
   await page.getByText("Il collegamento si è interrotto").waitFor({ state: "hidden" });
   assert.equal(seen.loads, 1, "whoever is reading goes on reading");
-  const field = page.getByLabel("Che cosa vuoi dire");
-  await page.getByRole("button", { name: "Scrivi un intervento" }).first().click();
   await field.fill("Vorrei dire");
   await hide(page);
   await outlast(page);
