@@ -17,7 +17,7 @@ import (
 //
 //	A ──► request(A) ──► B C D wait ──► request(B, C, D) ──► one result for each
 //
-// A ballot waits only while others of its vote are being sent.
+// The first ballot never waits.
 
 const (
 	// groupMax is the most ballots in one request, and ballotBytesMax the size up to which a ballot shares a request.
