@@ -39,17 +39,21 @@ func run(to io.Writer) bool {
 	} else {
 		fine = report(to, all)
 	}
+
 	cmd := exec.Command("npm", "audit", "--omit=dev", "--json")
 	cmd.Dir = "services/gateway/web"
 	output, _ := cmd.Output() // the exit status does not tell a vulnerability from a registry without advisories
+
 	found, err := clientVulnerabilities(output)
 	if err != nil {
 		fmt.Fprintln(to, "NOT CHECKED: packages of the web client:", err)
 		return fine
 	}
+
 	for _, name := range found {
 		fmt.Fprintln(to, "VULNERABLE: web client:", name)
 	}
+
 	fmt.Fprintf(to, "Packages of the web client: %d vulnerable\n", len(found))
 	return fine && len(found) == 0
 }
@@ -66,30 +70,36 @@ func scanProgram() ([]vulnerability, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	known, err := download(knownAt)
 	if err != nil {
 		return nil, err
 	}
+
 	folder, err := os.MkdirTemp("", "tavolo-advisories-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(folder)
+
 	program := filepath.Join(folder, "tavolo") // the released one has no names of functions
 	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", program, "./services/tavolo").CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%w: %s", err, out)
 	}
+
 	cmd := exec.Command("go", "run", scanner, "-db", "file://"+newest, "-mode", "binary", "-format", "json", program)
 	cmd.Stderr = os.Stderr
 	output, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("govulncheck: %w", err)
 	}
+
 	all, err := programVulnerabilities(strings.NewReader(string(output)))
 	for i := range all {
 		_, missing := os.Stat(filepath.Join(known, all[i].id+".json"))
 		all[i].known = missing == nil
 	}
+
 	return all, err
 }
 
@@ -121,6 +131,7 @@ func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
 		} else if err != nil {
 			return nil, fmt.Errorf("govulncheck: %w", err)
 		}
+
 		if m.OSV != nil {
 			summaries[m.OSV.ID] = m.OSV.Summary
 		}
@@ -128,10 +139,12 @@ func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
 			found[f.OSV] = vulnerability{id: f.OSV, module: f.Trace[0].Module, version: f.Trace[0].Version, fixed: f.Fixed}
 		}
 	}
+
 	all := slices.SortedFunc(maps.Values(found), func(a, b vulnerability) int { return strings.Compare(a.id, b.id) })
 	for i := range all {
 		all[i].summary = summaries[all[i].id]
 	}
+
 	return all, nil
 }
 
@@ -149,12 +162,15 @@ func report(to io.Writer, all []vulnerability) bool {
 		default:
 			fine = false
 		}
+
 		fixed := v.fixed
 		if fixed == "" {
 			fixed = "no version yet"
 		}
+
 		fmt.Fprintf(to, "%s: %s %s, mended in %s: %s (%s)\n", says, v.module, v.version, fixed, v.summary, v.id)
 	}
+
 	fmt.Fprintf(to, "Go modules: %d advisories about functions in the program\n", len(all))
 	return fine
 }
@@ -168,13 +184,16 @@ func clientVulnerabilities(output []byte) ([]string, error) {
 	if err := json.Unmarshal(output, &got); err != nil {
 		return nil, fmt.Errorf("npm audit: %w", err)
 	}
+
 	if got.Vulnerabilities == nil {
 		status, _, _ := strings.Cut(got.Message, " - ") // the rest is the address of the registry
 		return nil, fmt.Errorf("the registry has no advisories (%s)", status)
 	}
+
 	var found []string
 	for _, name := range slices.Sorted(maps.Keys(got.Vulnerabilities)) {
 		found = append(found, name+" ("+got.Vulnerabilities[name].Severity+")")
 	}
+
 	return found, nil
 }

@@ -13,10 +13,12 @@ func TestProgramVulnerabilities_NeedAFunctionInTheProgram(t *testing.T) {
 		{"finding":{"osv":"GO-1","fixed_version":"v1.2.4","trace":[{"module":"a.example","version":"v1.2.3"}]}}
 		{"finding":{"osv":"GO-1","fixed_version":"v1.2.4","trace":[{"module":"a.example","version":"v1.2.3","function":"F"}]}}
 		{"finding":{"osv":"GO-2","trace":[{"module":"b.example","version":"v1.0.0"}]}}`))
+
 	want := []vulnerability{{id: "GO-1", summary: "Panic", module: "a.example", version: "v1.2.3", fixed: "v1.2.4"}}
 	if err != nil || !slices.Equal(all, want) {
 		t.Errorf("%v %v, want %v", all, err, want)
 	}
+
 	if _, err := programVulnerabilities(strings.NewReader(`{"osv":`)); err == nil {
 		t.Error("half a message was accepted")
 	}
@@ -24,6 +26,7 @@ func TestProgramVulnerabilities_NeedAFunctionInTheProgram(t *testing.T) {
 
 func TestReport_FailsForKnownAdvisoriesOfModules(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		found vulnerability
 		fine  bool
@@ -42,13 +45,16 @@ func TestReport_FailsForKnownAdvisoriesOfModules(t *testing.T) {
 
 func TestClientVulnerabilities_DistinguishNoneFromUnknown(t *testing.T) {
 	t.Parallel()
+
 	if found, err := clientVulnerabilities([]byte(`{"vulnerabilities":{}}`)); err != nil || len(found) > 0 {
 		t.Errorf("none: %v %v", found, err)
 	}
+
 	found, err := clientVulnerabilities([]byte(`{"vulnerabilities":{"preact":{"severity":"high"}}}`))
 	if err != nil || !slices.Equal(found, []string{"preact (high)"}) {
 		t.Errorf("one: %v %v", found, err)
 	}
+
 	refused := []byte(`{"message":"405 Method Not Allowed - POST https://registry.example/x","statusCode":405}`)
 	if _, err := clientVulnerabilities(refused); err == nil || strings.Contains(err.Error(), "registry.example") {
 		t.Errorf("a registry without advisories: %v", err)

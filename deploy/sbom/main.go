@@ -65,22 +65,27 @@ func run(args []string, to io.Writer) error {
 	if len(args) != 2 {
 		return errors.New("give the program and its version")
 	}
+
 	info, err := buildinfo.ReadFile(args[0])
 	if err != nil {
 		return err
 	}
+
 	lock, err := os.ReadFile(lockFile)
 	if err != nil {
 		return err
 	}
+
 	client, err := clientPackages(lock)
 	if err != nil {
 		return err
 	}
+
 	sqlite, err := sqliteVersion()
 	if err != nil {
 		return err
 	}
+
 	all := append(goModules(info), client...)
 	all = append(all, component{
 		Type: "library", Ref: "sqlite", Name: "sqlite", Version: sqlite,
@@ -89,6 +94,7 @@ func run(args []string, to io.Writer) error {
 	out := json.NewEncoder(to)
 	out.SetIndent("", "  ")
 	out.SetEscapeHTML(false)
+
 	return out.Encode(bom{
 		Format: "CycloneDX", Spec: "1.6", Version: 1, Components: all,
 		Metadata: metadata{component{Type: "application", Ref: "tavolo", Name: "tavolo", Version: args[1]}},
@@ -101,6 +107,7 @@ func goModules(info *buildinfo.BuildInfo) []component {
 		purl := "pkg:golang/" + path + "@" + version
 		return component{Type: "library", Ref: purl, Name: path, Version: version, PURL: purl}
 	}
+
 	all := []component{module("stdlib", strings.TrimPrefix(info.GoVersion, "go"))}
 	for _, m := range info.Deps {
 		if m.Replace != nil {
@@ -108,6 +115,7 @@ func goModules(info *buildinfo.BuildInfo) []component {
 		}
 		all = append(all, module(m.Path, m.Version))
 	}
+
 	return all
 }
 
@@ -122,21 +130,25 @@ func clientPackages(lock []byte) (all []component, err error) {
 	if err := json.Unmarshal(lock, &file); err != nil {
 		return nil, fmt.Errorf("%s: %w", lockFile, err)
 	}
+
 	for path, p := range file.Packages {
 		_, name, ok := strings.Cut(path, "node_modules/")
 		if !ok || p.Dev && name != stylesPackage {
 			continue
 		}
+
 		sum, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(p.Integrity, "sha512-"))
 		if err != nil || len(sum) != 64 {
 			return nil, fmt.Errorf("%s: %s has no SHA-512", lockFile, name)
 		}
+
 		purl := "pkg:npm/" + strings.Replace(name, "@", "%40", 1) + "@" + p.Version
 		all = append(all, component{
 			Type: "library", Ref: purl, Name: name, Version: p.Version, PURL: purl,
 			Hashes: []hash{{"SHA-512", hex.EncodeToString(sum)}},
 		})
 	}
+
 	slices.SortFunc(all, func(a, b component) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
 }
@@ -149,13 +161,16 @@ func sqliteVersion() (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	source, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(folder)), "sqlite3-binding.h"))
 	if err != nil {
 		return "", err
 	}
+
 	found := sqliteDefine.FindSubmatch(source)
 	if found == nil {
 		return "", errors.New("sqlite3-binding.h states no version")
 	}
+
 	return string(found[1]), nil
 }

@@ -14,18 +14,22 @@ import (
 
 func TestClientPackages_AreThoseThatBrowsersGet(t *testing.T) {
 	t.Parallel()
+
 	lock, err := os.ReadFile("../../" + lockFile)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all, err := clientPackages(lock)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var names []string
 	for _, c := range all {
 		names = append(names, c.Name)
 	}
+
 	want := []string{"@cloudflare/blindrsa-ts", "@preact/signals", "@preact/signals-core", stylesPackage, "preact", "sjcl"}
 	if !slices.Equal(names, want) {
 		t.Errorf("%v, want %v", names, want)
@@ -42,9 +46,11 @@ func TestGoModules_NamesWhatReplacesAModule(t *testing.T) {
 		{Path: "a.example/b", Version: "v1.0.0", Replace: &debug.Module{Path: "a.example/c", Version: "v2.0.0"}},
 	}})
 	var refs []string
+
 	for _, c := range all {
 		refs = append(refs, c.PURL)
 	}
+
 	want := "pkg:golang/stdlib@1.2.3 pkg:golang/a.example/a@v1.0.0 pkg:golang/a.example/c@v2.0.0"
 	if got := strings.Join(refs, " "); got != want {
 		t.Errorf("%s, want %s", got, want)
@@ -53,12 +59,14 @@ func TestGoModules_NamesWhatReplacesAModule(t *testing.T) {
 
 func TestRun_WritesTheSameBillTwice(t *testing.T) {
 	t.Parallel()
+
 	program := filepath.Join(t.TempDir(), "program")
 	build := exec.Command("go", "build", "-o", program, "./deploy/sbom")
 	build.Dir = "../.."
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+
 	bill := func() []byte {
 		cmd := exec.Command(program, program, "1.0")
 		cmd.Dir = "../.."
@@ -68,14 +76,17 @@ func TestRun_WritesTheSameBillTwice(t *testing.T) {
 		}
 		return out
 	}
+
 	first := bill()
 	if !bytes.Equal(first, bill()) {
 		t.Error("the second bill differs")
 	}
+
 	var got bom
 	if err := json.Unmarshal(first, &got); err != nil {
 		t.Fatal(err)
 	}
+
 	last := got.Components[len(got.Components)-1]
 	if got.Format != "CycloneDX" || got.Metadata.Component.Version != "1.0" || last.Name != "sqlite" || last.Version == "" {
 		t.Errorf("%s", first)

@@ -21,9 +21,11 @@ func dataFolder() (folder string, env []string, err error) {
 			return folder, append(os.Environ(), "TMPDIR="+folder, "TAVOLO_TEST_IN_MEMORY=1"), nil
 		}
 	}
+
 	if folder, err = createFolder(os.TempDir()); err != nil {
 		return "", nil, fmt.Errorf("testall: folder for temporary files: %w", err)
 	}
+
 	return folder, append(os.Environ(), "TMPDIR="+folder), nil
 }
 
@@ -34,6 +36,7 @@ func createFolder(parent string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	folder := fmt.Sprintf("%s/tavolo-tests-%08x", parent, crc32.ChecksumIEEE([]byte(project)))
 	if err = os.Mkdir(folder, 0o755); errors.Is(err, os.ErrExist) {
 		folder, err = os.MkdirTemp(parent, "tavolo-tests-")
@@ -41,5 +44,6 @@ func createFolder(parent string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	return folder, os.Chmod(folder, 0o755) // some tests run the program as another user
 }

@@ -54,6 +54,7 @@ func main() {
 	if slices.Equal(os.Args[1:], []string{"changed"}) {
 		stages = changed
 	}
+
 	if err := run(stages); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -66,9 +67,11 @@ func run(stages [][]part) error {
 		return err
 	}
 	defer os.RemoveAll(folder)
+
 	var table bytes.Buffer
 	var failed []error
 	began, atStart := time.Now(), readProcessorTime()
+
 	for _, stage := range stages {
 		before := readProcessorTime()
 		results := runStage(stage, env, os.Stdout)
@@ -81,6 +84,7 @@ func run(stages [][]part) error {
 			}
 		}
 	}
+
 	fmt.Fprintf(&table, row, "together", time.Since(began).Seconds(), readProcessorTime().since(atStart))
 	fmt.Print("\n", table.String())
 	return errors.Join(failed...)
@@ -108,10 +112,12 @@ func runStage(parts []part, env []string, output io.Writer) []result {
 		}
 		running.Go(func() { results[i] = p.run(env, to) })
 	}
+
 	running.Wait()
 	for i := range later {
 		_, _ = later[i].WriteTo(output) // there is no other place to report that the output is closed
 	}
+
 	return results
 }
 

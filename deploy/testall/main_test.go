@@ -14,6 +14,7 @@ func TestPartRun_ReportsOutputAndFailure(t *testing.T) {
 	if ok.err != nil || output.String() != "seen\nalso\n" {
 		t.Errorf("got %q and %v", output.String(), ok.err)
 	}
+
 	if bad := (part{"broken", []string{"sh", "-c", "exit 3"}}).run(os.Environ(), io.Discard); bad.err == nil {
 		t.Error("a part that ended with status 3 counts as passed")
 	}
@@ -23,6 +24,7 @@ func TestRunStage_RunsPartsTogetherWithoutMixingOutput(t *testing.T) {
 	t.Parallel()
 	env := append(os.Environ(), "SIGN="+t.TempDir()+"/sign")
 	var output strings.Builder
+
 	results := runStage([]part{
 		{"waits", []string{"sh", "-c", `echo one; until test -e "$SIGN"; do sleep 0.01; done; echo two`}},
 		{"fails", []string{"sh", "-c", `echo three; touch "$SIGN"; exit 1`}},
@@ -35,6 +37,7 @@ func TestRunStage_RunsPartsTogetherWithoutMixingOutput(t *testing.T) {
 func TestProcessorTime_StatesIdleAndStolenShares(t *testing.T) {
 	t.Parallel()
 	earlier := parseProcessorTime("cpu  100 0 100 100 0 0 0 0 0 0\ncpu0 1 2 3")
+
 	later := parseProcessorTime("cpu  200 0 140 130 10 0 0 20 7 0\ncpu0 1 2 3")
 	if got, want := later.since(earlier), "processors idle 20 %, used by other machines 10 %"; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -51,6 +54,7 @@ func TestPartsUseTheTemporaryFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer os.RemoveAll(folder)
+
 	var output strings.Builder
 	if r := (part{"temporary", []string{"sh", "-c", "dirname $(mktemp)"}}).run(env, &output); r.err != nil {
 		t.Fatal(r.err)
@@ -62,15 +66,18 @@ func TestPartsUseTheTemporaryFolder(t *testing.T) {
 
 func TestCreateFolder_KeepsItsNameBetweenRuns(t *testing.T) {
 	t.Parallel()
+
 	parent := t.TempDir()
 	first, err := createFolder(parent)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	beside, err := createFolder(parent)
 	if err != nil || beside == first {
 		t.Errorf("a run beside the first one got %q and %v", beside, err)
 	}
+
 	if err := os.Remove(first); err != nil {
 		t.Fatal(err)
 	}

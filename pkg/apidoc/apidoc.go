@@ -78,18 +78,21 @@ func services() (all []protoreflect.ServiceDescriptor, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	files.RangeFilesByPackage(apiPackage, func(f protoreflect.FileDescriptor) bool {
 		for i := range f.Services().Len() {
 			all = append(all, f.Services().Get(i))
 		}
 		return true
 	})
+
 	slices.SortStableFunc(all, func(a, b protoreflect.ServiceDescriptor) int {
 		if c := strings.Compare(a.ParentFile().Path(), b.ParentFile().Path()); c != 0 {
 			return c
 		}
 		return a.Index() - b.Index()
 	})
+
 	return all, nil
 }
 

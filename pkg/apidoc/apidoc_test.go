@@ -35,38 +35,47 @@ func rpcs() (all []protoreflect.MethodDescriptor) {
 		}
 		return true
 	})
+
 	return all
 }
 
 func TestFiles_MatchCompiledContract(t *testing.T) {
 	t.Parallel()
+
 	files, err := apidoc.Files()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	comments := protocmp.IgnoreFields((*descriptorpb.FileDescriptorProto)(nil), "source_code_info")
 	compared := 0
+
 	protoregistry.GlobalFiles.RangeFiles(func(compiled protoreflect.FileDescriptor) bool {
 		if !strings.HasPrefix(compiled.Path(), "tavolo/") {
 			return true
 		}
+
 		compared++
 		embedded, err := files.FindFileByPath(compiled.Path())
 		if err != nil {
 			t.Errorf("%s: %v; write api.binpb again (see the package comment)", compiled.Path(), err)
 			return true
 		}
+
 		if d := cmp.Diff(protodesc.ToFileDescriptorProto(compiled), protodesc.ToFileDescriptorProto(embedded), protocmp.Transform(), comments); d != "" {
 			t.Errorf("%s differs; write api.binpb again (see the package comment). (-compiled +embedded):\n%s", compiled.Path(), d)
 		}
+
 		return true
 	})
+
 	files.RangeFiles(func(embedded protoreflect.FileDescriptor) bool {
 		if _, err := protoregistry.GlobalFiles.FindFileByPath(embedded.Path()); err != nil {
 			t.Errorf("%s is embedded and not compiled in", embedded.Path())
 		}
 		return true
 	})
+
 	if compared < 8 {
 		t.Errorf("compared %d files of the contract, fewer than there are", compared)
 	}
@@ -78,10 +87,12 @@ func parse(t *testing.T, data []byte, err error) map[string]any {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var doc map[string]any
 	if err := json.Unmarshal(data, &doc); err != nil {
 		t.Fatal(err)
 	}
+
 	return doc
 }
 
@@ -105,14 +116,17 @@ func at(doc map[string]any, ref string) any {
 		}
 		here = o[strings.NewReplacer("~1", "/", "~0", "~").Replace(part)]
 	}
+
 	return here
 }
 
 func TestDocuments_ReferencesResolve(t *testing.T) {
 	t.Parallel()
+
 	for name, doc := range map[string]map[string]any{"OpenAPI": openAPI(t), "AsyncAPI": asyncAPI(t)} {
 		refs := 0
 		var look func(v any)
+
 		look = func(v any) {
 			switch v := v.(type) {
 			case map[string]any:
@@ -131,6 +145,7 @@ func TestDocuments_ReferencesResolve(t *testing.T) {
 				}
 			}
 		}
+
 		look(doc)
 		if refs < 50 {
 			t.Errorf("%s: only %d references", name, refs)
@@ -140,10 +155,12 @@ func TestDocuments_ReferencesResolve(t *testing.T) {
 
 func TestOpenAPI_DescribesEveryMethod(t *testing.T) {
 	t.Parallel()
+
 	doc := openAPI(t)
 	if doc["openapi"] != "3.1.0" || at(doc, "#/info/version") != "1.2.3" {
 		t.Errorf("openapi %v, version %v", doc["openapi"], at(doc, "#/info/version"))
 	}
+
 	ids := map[string]bool{}
 	for _, m := range rpcs() {
 		path := "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
@@ -153,12 +170,14 @@ func TestOpenAPI_DescribesEveryMethod(t *testing.T) {
 			t.Errorf("%s is missing", path)
 			continue
 		}
+
 		if g, _ := post["x-tavolo-grant"].(string); !slices.Contains([]string{"anyone", "read", "take_part", "facilitate", "administer"}, g) {
 			t.Errorf("%s: grant %q", path, g)
 		}
 		if s, _ := post["summary"].(string); !strings.HasPrefix(s, string(m.Name())) {
 			t.Errorf("%s: summary %q is not the method's comment", path, s)
 		}
+
 		for _, o := range operations {
 			id := o.(map[string]any)["operationId"].(string)
 			if ids[id] {
@@ -166,11 +185,13 @@ func TestOpenAPI_DescribesEveryMethod(t *testing.T) {
 			}
 			ids[id] = true
 		}
+
 		_, get := operations["get"]
 		if asks := strings.Contains(fmt.Sprint(m.Options()), "NO_SIDE_EFFECTS"); get != asks {
 			t.Errorf("%s: GET %v, want %v", path, get, asks)
 		}
 	}
+
 	if len(ids) < 50 {
 		t.Errorf("%d operations, fewer than there are", len(ids))
 	}
@@ -178,6 +199,7 @@ func TestOpenAPI_DescribesEveryMethod(t *testing.T) {
 
 func TestOpenAPI_AliasesDeclareParameters(t *testing.T) {
 	t.Parallel()
+
 	doc := openAPI(t)
 	for _, a := range aliases {
 		get, _ := at(doc, "#/paths/"+strings.ReplaceAll(a.Path, "/", "~1")+"/get").(map[string]any)
@@ -185,16 +207,19 @@ func TestOpenAPI_AliasesDeclareParameters(t *testing.T) {
 			t.Errorf("%s is missing", a.Path)
 			continue
 		}
+
 		var inPath []string
 		for _, p := range get["parameters"].([]any) {
 			if p := p.(map[string]any); p["in"] == "path" && p["required"] == true {
 				inPath = append(inPath, p["name"].(string))
 			}
 		}
+
 		if d := cmp.Diff(a.Fields(), inPath); d != "" {
 			t.Errorf("%s: parameters in the path (-want +got):\n%s", a.Path, d)
 		}
 	}
+
 	file := at(doc, "#/paths/"+strings.ReplaceAll(aliases[1].Path, "/", "~1")+"/get/responses/200/content/application~1json/schema/$ref")
 	if file != "#/components/schemas/Minutes" {
 		t.Errorf("the minutes are answered as %v, want the file", file)
@@ -203,6 +228,7 @@ func TestOpenAPI_AliasesDeclareParameters(t *testing.T) {
 
 func TestOpenAPI_ExamplesAreValidRequests(t *testing.T) {
 	t.Parallel()
+
 	doc := openAPI(t)
 	for _, m := range rpcs() {
 		path := "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
@@ -211,10 +237,12 @@ func TestOpenAPI_ExamplesAreValidRequests(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		of, err := protoregistry.GlobalTypes.FindMessageByName(m.Input().FullName())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := protojson.Unmarshal(sample, of.New().Interface()); err != nil {
 			t.Errorf("%s: %v in %s", m.Name(), err, sample)
 		}
@@ -229,6 +257,7 @@ func TestOpenAPI_ExamplesAreValidRequests(t *testing.T) {
 
 func TestSchemas_RefuseInvalidMessages(t *testing.T) {
 	t.Parallel()
+
 	doc := openAPI(t)
 	for _, c := range []struct{ schema, value string }{
 		{"tavolo.command.v1.Text", `{"clear": "a", "sealed": {}}`},
@@ -261,9 +290,11 @@ func valid(doc, schema map[string]any, v any) error {
 		}
 		return nil
 	}
+
 	if err := validType(doc, schema, v); err != nil {
 		return err
 	}
+
 	count := func(of any) (n int) {
 		list, _ := of.([]any)
 		for _, s := range list {
@@ -273,6 +304,7 @@ func valid(doc, schema map[string]any, v any) error {
 		}
 		return n
 	}
+
 	all, _ := schema["allOf"].([]any)
 	switch not, negated := schema["not"].(map[string]any); {
 	case schema["oneOf"] != nil && count(schema["oneOf"]) != 1:
@@ -284,6 +316,7 @@ func valid(doc, schema map[string]any, v any) error {
 	case negated && valid(doc, not, v) == nil:
 		return fmt.Errorf("%v is %v", v, not)
 	}
+
 	return nil
 }
 
@@ -291,6 +324,7 @@ func validType(doc, schema map[string]any, v any) error {
 	if codes, ok := schema["enum"].([]any); ok && !slices.Contains(codes, v) {
 		return fmt.Errorf("%v is none of %v", v, codes)
 	}
+
 	switch v := v.(type) {
 	case map[string]any:
 		return validObject(doc, schema, v)
@@ -319,6 +353,7 @@ func validType(doc, schema map[string]any, v any) error {
 			return fmt.Errorf("a boolean where %v is wanted", schema["type"])
 		}
 	}
+
 	return nil
 }
 
@@ -326,12 +361,14 @@ func validObject(doc, schema map[string]any, v map[string]any) error {
 	if schema["type"] != nil && schema["type"] != "object" {
 		return fmt.Errorf("an object where %v is wanted", schema["type"])
 	}
+
 	required, _ := schema["required"].([]any)
 	for _, name := range required {
 		if _, ok := v[name.(string)]; !ok {
 			return fmt.Errorf("%s is missing", name)
 		}
 	}
+
 	properties, _ := schema["properties"].(map[string]any)
 	for name, inner := range v {
 		switch s := properties[name].(type) {
@@ -345,19 +382,23 @@ func validObject(doc, schema map[string]any, v map[string]any) error {
 			}
 		}
 	}
+
 	return nil
 }
 
 func TestAsyncAPI_DescribesAllChannels(t *testing.T) {
 	t.Parallel()
+
 	doc := asyncAPI(t)
 	if doc["asyncapi"] != "3.0.0" {
 		t.Errorf("asyncapi %v", doc["asyncapi"])
 	}
+
 	addresses := map[string]bool{}
 	for _, c := range doc["channels"].(map[string]any) {
 		addresses[c.(map[string]any)["address"].(string)] = true
 	}
+
 	for _, want := range []string{"/v1/live", "cmd.{workspace}", "changed.{workspace}.{initiative}", "people.seal", "people.open", "people.enrol",
 		"query.list_roles", "query.why", "query.power", "query.summarise_roles", "query.list_workspaces", "query.get_initiative", "query.get_session",
 		"query.get_decision", "query.export_minutes", "/events", "/live", "{url}"} {
@@ -365,6 +406,7 @@ func TestAsyncAPI_DescribesAllChannels(t *testing.T) {
 			t.Errorf("%s is missing", want)
 		}
 	}
+
 	messages := doc["components"].(map[string]any)["messages"].(map[string]any)
 	for name, good := range map[string]string{
 		"subscribe": `{"subscribe":{"workspace":"dsm","topic":"session:orari:s1","since":"12"}}`,
@@ -395,6 +437,7 @@ func TestAsyncAPI_DescribesAllChannels(t *testing.T) {
 
 func TestOpenAPI_EverySchemaHasDescription(t *testing.T) {
 	t.Parallel()
+
 	doc := openAPI(t)
 	for name, s := range doc["components"].(map[string]any)["schemas"].(map[string]any) {
 		s := s.(map[string]any)
@@ -412,24 +455,29 @@ func TestOpenAPI_EverySchemaHasDescription(t *testing.T) {
 
 func TestPage_IsAccessible(t *testing.T) {
 	t.Parallel()
+
 	data, err := apidoc.Page("1.2.3", aliases)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	page := string(data)
 	for _, bad := range []string{"<script", " style=", "<style", " onclick", "http://", "https://"} {
 		if strings.Contains(page, bad) {
 			t.Errorf("the page has %q", bad)
 		}
 	}
+
 	for _, good := range []string{`<html lang="en">`, "<main", "<nav aria-label", `class="skip"`, "1.2.3", aliases[0].Path} {
 		if !strings.Contains(page, good) {
 			t.Errorf("the page lacks %q", good)
 		}
 	}
+
 	if tables, captions := strings.Count(page, "<table>"), strings.Count(page, "<caption>"); tables != captions || tables < 50 {
 		t.Errorf("%d tables, %d captions", tables, captions)
 	}
+
 	ids := map[string]bool{}
 	for _, m := range regexp.MustCompile(` id="([^"]+)"`).FindAllStringSubmatch(page, -1) {
 		if ids[m[1]] {
@@ -437,11 +485,13 @@ func TestPage_IsAccessible(t *testing.T) {
 		}
 		ids[m[1]] = true
 	}
+
 	for _, m := range regexp.MustCompile(`(?:href="#|aria-labelledby=")([^"]+)"`).FindAllStringSubmatch(page, -1) {
 		if !ids[m[1]] {
 			t.Errorf("nothing has the id %s", m[1])
 		}
 	}
+
 	before := 0
 	for _, m := range regexp.MustCompile(`<h([1-6])`).FindAllStringSubmatch(page, -1) {
 		level := int(m[1][0] - '0')
@@ -450,6 +500,7 @@ func TestPage_IsAccessible(t *testing.T) {
 		}
 		before = level
 	}
+
 	for _, m := range rpcs() {
 		if !strings.Contains(page, ">"+string(m.Name())+"</h3>") {
 			t.Errorf("%s is not on the page", m.Name())

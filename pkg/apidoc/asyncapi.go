@@ -21,10 +21,12 @@ func AsyncAPI(version string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	services, err := services()
 	if err != nil {
 		return nil, err
 	}
+
 	a := &async{schemas: schemas{named: object{}}, channels: object{}, operations: object{}, messages: object{}, find: func(name string) (protoreflect.MessageDescriptor, error) {
 		d, err := files.FindDescriptorByName(protoreflect.FullName(name))
 		if err != nil {
@@ -36,6 +38,7 @@ func AsyncAPI(version string) ([]byte, error) {
 		}
 		return m, nil
 	}}
+
 	if err := a.room(); err != nil {
 		return nil, err
 	}
@@ -45,6 +48,7 @@ func AsyncAPI(version string) ([]byte, error) {
 	if err := a.subjects(services); err != nil {
 		return nil, err
 	}
+
 	return json.MarshalIndent(object{
 		"asyncapi": "3.0.0",
 		"info": object{"title": title, "version": orUnversioned(version),
@@ -119,9 +123,11 @@ func (a *async) room() error {
 		}
 		says += t.Word + ":<" + t.ID + ">"
 	}
+
 	id := object{"type": "string", "maxLength": 256}
 	topic := object{"type": "string", "maxLength": 256, "pattern": "^(" + strings.Join(words, "|") + "):.+$", "description": says + "."}
 	sequence := object{"type": "string", "pattern": "^[0-9]+$"}
+
 	wish := func(name string, since bool) object {
 		p := object{"workspace": id, "topic": topic}
 		if since {
@@ -130,6 +136,7 @@ func (a *async) room() error {
 		}
 		return wrapped(name, p, "workspace", "topic")
 	}
+
 	told := func(name string, data object) object {
 		p := object{"workspace": id, "topic": topic, "sequence": sequence}
 		required := []string{"workspace", "topic", "sequence"}
@@ -139,6 +146,7 @@ func (a *async) room() error {
 		}
 		return wrapped(name, p, required...)
 	}
+
 	refusal := wrapped("error", object{"code": object{"type": "string"}, "sentence": object{"type": "string"}, "workspace": id, "topic": object{"type": "string"}}, "code", "sentence")
 	standing := wrapped("standing", object{"workspace": id, "code": object{"type": "string"},
 		"currentUntil": object{"type": "string", "format": "date-time", "description": "Left out: what is shown is current again."}}, "workspace")
@@ -157,12 +165,14 @@ func (a *async) room() error {
 		"standing": a.message("standing", "What is shown of this workspace is the record as it stood at a moment: a view does not get on", json, standing),
 		"error":    a.message("error", "A wish was not granted; with the code gateway/behind the subscription stands and what is shown may be out of date", json, refusal),
 	}
+
 	all := object{}
 	for _, of := range []object{in, out} {
 		for name, m := range of {
 			all[name] = m
 		}
 	}
+
 	a.channels["live"] = object{
 		"address": "/v1/live", "servers": []object{{"$ref": "#/servers/gateway"}}, "messages": all,
 		"description": "Text frames of one JSON object each. A client that is too slow is closed with code 4000 and the reason \"resume <topic> <sequence>\"; " +
@@ -170,6 +180,7 @@ func (a *async) room() error {
 	}
 	a.operation("wish", "receive", "live", "What a client may say", in, nil)
 	a.operation("show", "send", "live", "What a client is shown", out, nil)
+
 	return nil
 }
 
@@ -180,6 +191,7 @@ func (a *async) feeds() error {
 	if err != nil {
 		return err
 	}
+
 	feeds := []object{{"$ref": "#/servers/feeds"}}
 	entry := object{"entry": a.message("feed-entry", "An entry about a decision, with its number", "application/json", a.ref(m))}
 	event := object{"type": "object", "required": []string{"specversion", "id", "source", "type", "data"}, "properties": object{
@@ -209,6 +221,7 @@ func (a *async) feeds() error {
 	a.operation("feed-live-begin", "receive", "feed-live", "Where a reader begins", begin, nil)
 	a.operation("feed-live", "send", "feed-live", "Entries as they come", entry, nil)
 	a.operation("feed-webhook", "send", "feed-webhook", "Entries, sent", hook, nil)
+
 	return nil
 }
 
@@ -232,10 +245,12 @@ func (a *async) operation(name, action, channel, summary string, messages, reply
 		}
 		return all
 	}
+
 	o := object{"action": action, "channel": object{"$ref": channelRef + channel}, "summary": summary, "messages": refs(messages)}
 	if reply != nil {
 		o["reply"] = object{"messages": refs(reply)}
 	}
+
 	a.operations[name] = o
 }
 
@@ -248,6 +263,7 @@ func (a *async) subjects(services []protoreflect.ServiceDescriptor) error {
 		{"people.open", "people.open", "tavolo.people" + v1 + "OpenRequest", "tavolo.people" + v1 + "OpenResponse"},
 		{"people.enrol", "people.enrol", "tavolo.people" + v1 + "EnrolRequest", "tavolo.people" + v1 + "EnrolResponse"},
 	}
+
 	for _, s := range services {
 		for _, m := range methods(s) {
 			if readOnly(m) {
@@ -255,15 +271,18 @@ func (a *async) subjects(services []protoreflect.ServiceDescriptor) error {
 			}
 		}
 	}
+
 	for _, r := range requests {
 		if err := a.request(r[0], r[1], r[2], r[3]); err != nil {
 			return err
 		}
 	}
+
 	changed := object{"sequence": a.message("changed", "The sequence up to which the views have read, decimal", "text/plain", object{"type": "string", "pattern": "^[0-9]+$"})}
 	a.channels["changed"] = object{"address": "changed.{workspace}.{initiative}", "servers": bus, "messages": changed,
 		"parameters": object{"workspace": object{"description": "The workspace's id."}, "initiative": object{"description": "The initiative's id."}}}
 	a.operation("changed", "send", "changed", "The views of an initiative have changed", changed, nil)
+
 	return nil
 }
 
@@ -275,18 +294,22 @@ func (a *async) request(name, address, input, output string) error {
 	if err != nil {
 		return err
 	}
+
 	out, err := a.find(output)
 	if err != nil {
 		return err
 	}
+
 	const binary = "application/protobuf"
 	asked := object{"request": a.message(input, firstSentence(comment(in)), binary, a.ref(in))}
 	answered := object{"answer": a.message(output, firstSentence(comment(out)), binary, a.ref(out))}
 	channel := object{"address": address, "servers": bus, "messages": object{"request": asked["request"], "answer": answered["answer"]},
 		"description": "A refusal is answered with its code in the header Nats-Service-Error-Code and its arguments, as JSON, in Tavolo-Args."}
+
 	if strings.Contains(address, "{workspace}") {
 		channel["parameters"] = object{"workspace": object{"description": "The workspace's id."}}
 	}
+
 	a.channels[name] = channel
 	a.operation(name, "receive", name, firstSentence(comment(in)), asked, answered)
 	return nil
@@ -296,11 +319,13 @@ func (a *async) request(name, address, input, output string) error {
 func Question(m protoreflect.MethodDescriptor) string {
 	var b strings.Builder
 	b.WriteString("query.")
+
 	for i, r := range string(m.Name()) {
 		if unicode.IsUpper(r) && i > 0 {
 			b.WriteByte('_')
 		}
 		b.WriteRune(unicode.ToLower(r))
 	}
+
 	return b.String()
 }

@@ -93,14 +93,17 @@ func filled(m protoreflect.MessageDescriptor, called protoreflect.Name, depth in
 				continue
 			}
 		}
+
 		if omittedFields[string(f.Name())] || omittedFields[string(m.Name()+"."+f.Name())] || f.Message() != nil &&
 			depth == maxDepth {
 			continue
 		}
+
 		called := called
 		if f.Name() != "clear" { // the value of a Text depends on the field that contains the Text
 			called = f.Name()
 		}
+
 		switch {
 		case f.IsMap():
 			// Maps stay empty: their schema is clear, and empty maps are common.
@@ -111,6 +114,7 @@ func filled(m protoreflect.MessageDescriptor, called protoreflect.Name, depth in
 			msg.Set(f, sample(f, called, depth))
 		}
 	}
+
 	return msg
 }
 
@@ -121,6 +125,7 @@ func sample(f protoreflect.FieldDescriptor, called protoreflect.Name, depth int)
 	if special, ok := exampleValues[string(f.Parent().Name())+"."+string(f.Name())]; ok {
 		word = special
 	}
+
 	switch f.Kind() {
 	case protoreflect.BoolKind:
 		return protoreflect.ValueOfBool(true)
@@ -168,5 +173,6 @@ func number(word string) uint64 {
 		}
 		n = n*10 + uint64(r-'0')
 	}
+
 	return max(n, 1)
 }

@@ -15,12 +15,14 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := &schemas{named: object{}, sent: map[protoreflect.FullName]bool{}}
 	for _, service := range services {
 		for _, m := range methods(service) {
 			s.markSent(m.Input())
 		}
 	}
+
 	paths, tags := object{}, []object{}
 	for _, service := range services {
 		tags = append(tags, object{"name": string(service.Name()), "description": comment(service)})
@@ -37,6 +39,7 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 			}
 		}
 	}
+
 	s.named["Error"] = errorSchema
 	s.named["Minutes"] = object{"type": "object", "description": "A minutes file, tavolo-minutes/1.", "properties": object{"format": object{"const": "tavolo-minutes/1"}}}
 	return json.MarshalIndent(object{
@@ -110,18 +113,21 @@ func (s *schemas) operations(m protoreflect.MethodDescriptor) (object, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	post := s.operation(m, string(m.Name()))
 	parameters := []object{acceptLanguage, person}
 	if takesCommand(m) {
 		parameters = append(parameters, object{"name": "Tavolo-Command-Id", "in": "header", "schema": object{"type": "string", "format": "uuid"},
 			"description": "A UUIDv7. The same id again is answered as the first time, so a request whose answer was lost can be sent again."})
 	}
+
 	post["parameters"] = parameters
 	post["requestBody"] = object{"required": true, "content": object{
 		"application/json":  object{"schema": s.ref(m.Input()), "example": json.RawMessage(sample)},
 		"application/proto": object{"schema": object{"type": "string", "contentMediaType": "application/proto"}},
 	}}
 	all := object{"post": post}
+
 	if readOnly(m) {
 		get := s.operation(m, "Get"+string(m.Name()))
 		get["operationId"] = string(m.Name()) + "ByGet"
@@ -133,6 +139,7 @@ func (s *schemas) operations(m protoreflect.MethodDescriptor) (object, error) {
 		}
 		all["get"] = get
 	}
+
 	return all, nil
 }
 
@@ -149,9 +156,11 @@ func (s *schemas) operation(m protoreflect.MethodDescriptor, id string) object {
 			"default": refused,
 		},
 	}
+
 	if grant(m) == "anyone" {
 		o["security"] = []object{}
 	}
+
 	return o
 }
 
@@ -177,6 +186,7 @@ func (s *schemas) aliased(a Alias, m protoreflect.MethodDescriptor) object {
 		}
 		parameters = append(parameters, p)
 	}
+
 	o["parameters"] = parameters
 	if a.File {
 		o["responses"] = object{
@@ -184,6 +194,7 @@ func (s *schemas) aliased(a Alias, m protoreflect.MethodDescriptor) object {
 			"default": refused,
 		}
 	}
+
 	return o
 }
 

@@ -48,11 +48,13 @@ func Page(version string, aliases []Alias) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	data := struct {
 		Version  string
 		Services []pageService
 		Topics   []Topic
 	}{Version: orUnversioned(version), Topics: Topics}
+
 	for _, s := range services {
 		p := pageService{Name: string(s.Name()), Says: comment(s)}
 		for _, m := range methods(s) {
@@ -64,6 +66,7 @@ func Page(version string, aliases []Alias) ([]byte, error) {
 		}
 		data.Services = append(data.Services, p)
 	}
+
 	var b bytes.Buffer
 	err = pageTemplate.Execute(&b, data)
 	return b.Bytes(), err
@@ -74,10 +77,12 @@ func pageOf(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error
 	if err != nil {
 		return pageMethod{}, err
 	}
+
 	var indented bytes.Buffer
 	if err := json.Indent(&indented, sample, "", "  "); err != nil {
 		return pageMethod{}, err
 	}
+
 	p := pageMethod{Name: string(m.Name()), Says: comment(m), Path: procedure(m), Grant: grant(m), Asks: readOnly(m),
 		Example: indented.String(),
 		Request: messageOf(m.Input()), Answer: messageOf(m.Output())}
@@ -86,6 +91,7 @@ func pageOf(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error
 			p.Addresses = append(p.Addresses, a.Path)
 		}
 	}
+
 	return p, nil
 }
 
@@ -103,6 +109,7 @@ func typeName(f protoreflect.FieldDescriptor) string {
 	if f.IsMap() {
 		return "map of " + typeName(f.MapValue())
 	}
+
 	name := f.Kind().String()
 	switch {
 	case f.Enum() != nil:
@@ -110,8 +117,10 @@ func typeName(f protoreflect.FieldDescriptor) string {
 	case f.Message() != nil:
 		name = string(f.Message().Name())
 	}
+
 	if f.IsList() {
 		return "list of " + name
 	}
+
 	return name
 }

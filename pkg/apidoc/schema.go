@@ -23,6 +23,7 @@ func (s *schemas) markSent(m protoreflect.MessageDescriptor) {
 	if s.sent[m.FullName()] {
 		return
 	}
+
 	s.sent[m.FullName()] = true
 	for i := range m.Fields().Len() {
 		if inner := m.Fields().Get(i).Message(); inner != nil {
@@ -45,6 +46,7 @@ func (s *schemas) ref(d protoreflect.Descriptor) object {
 			s.named[name] = enum(d)
 		}
 	}
+
 	return object{"$ref": "#/components/schemas/" + name}
 }
 
@@ -57,6 +59,7 @@ func (s *schemas) message(m protoreflect.MessageDescriptor) object {
 			required = append(required, f.JSONName())
 		}
 	}
+
 	o := object{"type": "object", "properties": properties, "additionalProperties": false}
 	if s.sent != nil && !s.sent[m.FullName()] && len(required) > 0 {
 		o["required"] = required
@@ -64,15 +67,18 @@ func (s *schemas) message(m protoreflect.MessageDescriptor) object {
 	if c := comment(m); c != "" {
 		o["description"] = c
 	}
+
 	var only []any
 	for i := range m.Oneofs().Len() {
 		if one := m.Oneofs().Get(i); !one.IsSynthetic() {
 			only = append(only, atMostOne(one))
 		}
 	}
+
 	if len(only) > 0 {
 		o["allOf"] = only
 	}
+
 	return o
 }
 
@@ -96,9 +102,11 @@ func (s *schemas) field(f protoreflect.FieldDescriptor) object {
 	default:
 		o = s.value(f)
 	}
+
 	if c := comment(f); c != "" {
 		o["description"] = c
 	}
+
 	return o
 }
 
@@ -139,5 +147,6 @@ func enum(e protoreflect.EnumDescriptor) object {
 		names = append(names, string(v.Name()))
 		says += "\n* `" + string(v.Name()) + "`: " + comment(v)
 	}
+
 	return object{"type": "string", "enum": names, "description": says}
 }

@@ -23,12 +23,14 @@ type pkg struct {
 
 func packages(t *testing.T) []pkg {
 	t.Helper()
+
 	cmd := exec.Command("go", "list", "-json=ImportPath,Imports,Deps,Doc,Name", "tavolo/...")
 	cmd.Dir = "../.."
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var all []pkg
 	for d := json.NewDecoder(strings.NewReader(string(out))); ; {
 		var p pkg
@@ -179,9 +181,11 @@ func violations(p pkg) []string {
 			}
 		}
 	}
+
 	if best < 0 {
 		return []string{p.ImportPath + " is in no row of the table: say who may use it"}
 	}
+
 	for _, i := range p.Imports {
 		if strings.HasPrefix(i, "tavolo/") && !slices.ContainsFunc(allowedImports[best].only, func(o string) bool {
 			return strings.HasPrefix(i, o)
@@ -194,6 +198,7 @@ func violations(p pkg) []string {
 			}
 		}
 	}
+
 	if strings.HasPrefix(p.ImportPath, "tavolo/pkg/domain") {
 		for _, i := range impure {
 			if slices.Contains(p.Deps, i) {
@@ -201,13 +206,16 @@ func violations(p pkg) []string {
 			}
 		}
 	}
+
 	if p.Doc == "" && !strings.HasPrefix(p.ImportPath, "tavolo/proto/") {
 		found = append(found, p.ImportPath+" has no package comment")
 	}
+
 	switch p.Name {
 	case "util", "utils", "common", "models", "types", "helpers", "misc":
 		found = append(found, p.ImportPath+": name a package after what it knows")
 	}
+
 	return found
 }
 
@@ -270,16 +278,19 @@ func TestMinutesFormatDoesNotImportDomain(t *testing.T) {
 	if err != nil || len(files) < 20 {
 		t.Fatal(len(files), err)
 	}
+
 	for _, file := range files {
 		name := filepath.Base(file)
 		// answer.go holds the API's response about roles, not the file format
 		if strings.HasPrefix(name, "record") || strings.HasSuffix(name, "_test.go") || name == "answer.go" {
 			continue
 		}
+
 		source, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, of := range []string{"tavolo/pkg/domain/", "tavolo/proto/"} {
 			if strings.Contains(string(source), `"`+of) {
 				t.Errorf("%s imports %s: that belongs into a record file", name, of)
@@ -297,6 +308,7 @@ func TestPathsInReadmeExist(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		found := 0
 		for _, m := range quotedPaths.FindAllStringSubmatch(string(text), -1) {
 			found++
@@ -304,6 +316,7 @@ func TestPathsInReadmeExist(t *testing.T) {
 				t.Errorf("%s names %s, which does not exist", file, m[1])
 			}
 		}
+
 		if found == 0 {
 			t.Errorf("%s names no place at all", file)
 		}
@@ -318,12 +331,14 @@ func TestPicturesInDocumentsExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	seen := map[string]bool{}
 	for _, file := range append(documents, "../../README.md") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, m := range localLinks.FindAllStringSubmatch(string(text), -1) {
 			target := filepath.Join(filepath.Dir(file), m[1]+m[2])
 			seen[filepath.Base(target)] = true
@@ -332,6 +347,7 @@ func TestPicturesInDocumentsExist(t *testing.T) {
 			}
 		}
 	}
+
 	for _, picture := range []string{"power.png", "poster.png"} { // one is embedded as Markdown, one as HTML
 		if !seen[picture] {
 			t.Errorf("no document shows %s: pictures are not found any more", picture)

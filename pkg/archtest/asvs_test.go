@@ -39,29 +39,35 @@ var asvsSections = map[string][2]string{
 // asvsLevels returns the level of each requirement.
 func asvsLevels(t *testing.T) map[string]int {
 	t.Helper()
+
 	levels := map[string]int{}
 	for section, ranges := range asvsSections {
 		for i, r := range ranges {
 			if r == "" {
 				continue
 			}
+
 			from, to, ok := strings.Cut(r, "-")
 			if !ok {
 				to = from
 			}
+
 			first, err := strconv.Atoi(from)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			last, err := strconv.Atoi(to)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for n := first; n <= last; n++ {
 				levels[section+"."+strconv.Itoa(n)] = i + 1
 			}
 		}
 	}
+
 	return levels
 }
 
@@ -86,6 +92,7 @@ func asvsProblems(text string, levels map[string]int, tests map[string]bool) (pr
 		n[levels[id]]++
 		counts[state] = n
 		named := citedTests.FindAllStringSubmatch(proof, -1)
+
 		switch {
 		case seen[id]:
 			problems = append(problems, id+" has two rows")
@@ -98,46 +105,55 @@ func asvsProblems(text string, levels map[string]int, tests map[string]bool) (pr
 		case state == "built" && !citedFiles.MatchString(proof):
 			problems = append(problems, id+" is built, but names no file")
 		}
+
 		seen[id] = true
 		for _, test := range named {
 			if !tests[test[1]] {
 				problems = append(problems, id+" names "+test[1]+", which does not exist")
 			}
 		}
+
 		for _, file := range citedFiles.FindAllStringSubmatch(proof, -1) {
 			if _, err := os.Stat("../../" + file[1]); err != nil {
 				problems = append(problems, id+" names "+file[1]+", which does not exist")
 			}
 		}
 	}
+
 	for id := range levels {
 		if !seen[id] {
 			problems = append(problems, id+" has no row")
 		}
 	}
+
 	for _, m := range asvsSum.FindAllStringSubmatch(text, -1) {
 		if n := counts[m[1]]; m[2] != strconv.Itoa(n[1]) || m[3] != strconv.Itoa(n[2]) {
 			problems = append(problems, m[1]+" is counted wrongly: "+strconv.Itoa(n[1])+" and "+strconv.Itoa(n[2]))
 		}
 	}
+
 	slices.Sort(problems)
 	return problems
 }
 
 func TestASVSTable_HasEveryRequirementAndExistingTests(t *testing.T) {
 	t.Parallel()
+
 	levels := asvsLevels(t)
 	if len(levels) != 253 {
 		t.Fatalf("%d requirements, want the 253 of levels 1 and 2", len(levels))
 	}
+
 	tests := goTests(t)
 	text, err := os.ReadFile("../../docs/asvs.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, problem := range asvsProblems(string(text), levels, tests) {
 		t.Error(problem)
 	}
+
 	planted := "| 1.1.1 | 2 | x | tested | `TestNowhere` |\n| 1.1.1 | 2 | x | open | y |\n" +
 		"| 1.2.1 | 1 | x | built | yes |\n"
 	if got := asvsProblems(planted, map[string]int{"1.1.1": 2, "1.2.1": 1, "1.2.2": 1}, tests); len(got) != 4 {
@@ -148,6 +164,7 @@ func TestASVSTable_HasEveryRequirementAndExistingTests(t *testing.T) {
 // goTests returns the names of all Go tests.
 func goTests(t *testing.T) map[string]bool {
 	t.Helper()
+
 	declared, tests := regexp.MustCompile(`(?m)^func (Test[A-Za-z0-9_]+)\(`), map[string]bool{}
 	for _, root := range []string{"../../pkg", "../../services", "../../deploy"} {
 		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
@@ -157,16 +174,19 @@ func goTests(t *testing.T) map[string]bool {
 			if d.IsDir() || !strings.HasSuffix(path, "_test.go") {
 				return nil
 			}
+
 			source, err := os.ReadFile(path)
 			for _, m := range declared.FindAllSubmatch(source, -1) {
 				tests[string(m[1])] = true
 			}
+
 			return err
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return tests
 }
 

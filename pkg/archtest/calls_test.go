@@ -25,11 +25,13 @@ func (noImports) Import(path string) (*types.Package, error) {
 // callsBetweenFiles returns which files of a package call functions in which others.
 func callsBetweenFiles(t *testing.T, dir string) map[string]map[string]string {
 	t.Helper()
+
 	fset := token.NewFileSet()
 	names, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var files []*ast.File
 	for _, name := range names {
 		if strings.HasSuffix(name, "_test.go") {
@@ -41,17 +43,20 @@ func callsBetweenFiles(t *testing.T, dir string) map[string]map[string]string {
 		}
 		files = append(files, f)
 	}
+
 	info := &types.Info{Uses: map[*ast.Ident]types.Object{}}
 	config := types.Config{Importer: noImports{}, Error: func(error) {}} // unknown imports cause errors
 	own, _ := config.Check(dir, fset, files, info)
 	file := func(p token.Pos) string { return filepath.Base(fset.Position(p).Filename) }
 	calls := map[string]map[string]string{}
+
 	for _, f := range files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			call, ok := n.(*ast.CallExpr)
 			if !ok {
 				return true
 			}
+
 			name, ok := call.Fun.(*ast.Ident)
 			if s, selected := call.Fun.(*ast.SelectorExpr); selected {
 				name, ok = s.Sel, true
@@ -59,6 +64,7 @@ func callsBetweenFiles(t *testing.T, dir string) map[string]map[string]string {
 			if !ok {
 				return true
 			}
+
 			called, ok := info.Uses[name].(*types.Func)
 			from := file(f.Pos())
 			if !ok || called.Pkg() != own || file(called.Pos()) == from {
@@ -67,10 +73,12 @@ func callsBetweenFiles(t *testing.T, dir string) map[string]map[string]string {
 			if calls[from] == nil {
 				calls[from] = map[string]string{}
 			}
+
 			calls[from][file(called.Pos())] = called.Name()
 			return true
 		})
 	}
+
 	return calls
 }
 
@@ -78,6 +86,7 @@ func callsBetweenFiles(t *testing.T, dir string) map[string]map[string]string {
 // to the bottom. A function that two files need from each other belongs into a third one.
 func TestCallsBetweenGatewayFilesGoOneWay(t *testing.T) {
 	t.Parallel()
+
 	packages, found := 0, 0
 	err := filepath.WalkDir("../../services/gateway", func(dir string, e fs.DirEntry, err error) error {
 		if err != nil || !e.IsDir() {
@@ -86,12 +95,14 @@ func TestCallsBetweenGatewayFilesGoOneWay(t *testing.T) {
 		if e.Name() == "web" || e.Name() == "testdata" {
 			return fs.SkipDir
 		}
+
 		packages++
 		calls := callsBetweenFiles(t, dir)
 		found += len(calls)
 		var path []string
 		done := map[string]bool{}
 		var visit func(file string)
+
 		visit = func(file string) {
 			if at := slices.Index(path, file); at >= 0 {
 				cycle := append(slices.Clone(path[at:]), file)
@@ -101,18 +112,23 @@ func TestCallsBetweenGatewayFilesGoOneWay(t *testing.T) {
 				t.Errorf("%s: %s", dir, strings.Join(cycle, " → "))
 				return
 			}
+
 			if done[file] {
 				return
 			}
+
 			path = append(path, file)
 			for _, next := range slices.Sorted(maps.Keys(calls[file])) {
 				visit(next)
 			}
+
 			path, done[file] = path[:len(path)-1], true
 		}
+
 		for _, file := range slices.Sorted(maps.Keys(calls)) {
 			visit(file)
 		}
+
 		return nil
 	})
 	if err != nil || packages < 8 || found < 30 {

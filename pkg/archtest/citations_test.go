@@ -32,6 +32,7 @@ func cited(path string, text []byte, invariants, cases []byte) (missing []string
 	if filepath.Ext(path) != ".md" { // in code, only comments contain citations
 		said = bytes.Join(comment.FindAll(text, -1), []byte("\n"))
 	}
+
 	for _, name := range document.FindAllString(string(said), -1) {
 		places := []string{filepath.Join("../..", name), filepath.Join(filepath.Dir(path), name), filepath.Join("../../docs", name), filepath.Join("../../docs/rules", name)}
 		if name == "DESIGN.md" || written.MatchString(name) { // each package may have its own
@@ -41,11 +42,13 @@ func cited(path string, text []byte, invariants, cases []byte) (missing []string
 			missing = append(missing, name)
 		}
 	}
+
 	for _, id := range invariant.FindAll(text, -1) {
 		if !bytes.Contains(invariants, append(slices.Clone(id), ' ')) {
 			missing = append(missing, string(id))
 		}
 	}
+
 	if strings.Contains(path, "domain/role") || strings.Contains(path, "docs/") || filepath.Dir(path) == "../.." {
 		for _, id := range roleRule.FindAllString(string(text), -1) {
 			n, _ := strconv.Atoi(id[1:])
@@ -54,6 +57,7 @@ func cited(path string, text []byte, invariants, cases []byte) (missing []string
 			}
 		}
 	}
+
 	return missing
 }
 
@@ -64,10 +68,12 @@ func TestCitationsExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cases, err := os.ReadFile("../domain/role/testdata/role-cases.json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	read := 0
 	err = filepath.WalkDir("../..", func(path string, d fs.DirEntry, err error) error {
 		switch name := d.Name(); {
@@ -78,19 +84,23 @@ func TestCitationsExist(t *testing.T) {
 		case d.IsDir() || !slices.Contains([]string{".go", ".ts", ".tsx", ".mjs", ".md", ".proto", ".sql", ".yml"}, filepath.Ext(name)) || strings.HasSuffix(name, ".pb.go") || name == "citations_test.go":
 			return nil
 		}
+
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return err
 		}
+
 		read++
 		for _, m := range cited(path, text, invariants, cases) {
 			t.Errorf("%s cites %s, which is not there", path, m)
 		}
+
 		return nil
 	})
 	if err != nil || read < 400 {
 		t.Errorf("%d files were read, %v", read, err)
 	}
+
 	if got := cited("../../x.md", []byte("see nowhere.md, INV-99, R77, and README.md, INV-08, R13, https://example.org/other.md"), invariants, cases); !slices.Equal(got, []string{"nowhere.md", "INV-99", "R77"}) {
 		t.Errorf("planted: %v", got)
 	}

@@ -35,10 +35,12 @@ var clear = map[protoreflect.Name]string{
 func TestEventsEncryptTypedText(t *testing.T) {
 	seen := map[protoreflect.FullName]bool{}
 	var walk func(protoreflect.MessageDescriptor)
+
 	walk = func(m protoreflect.MessageDescriptor) {
 		if seen[m.FullName()] {
 			return
 		}
+
 		seen[m.FullName()] = true
 		for i := range m.Fields().Len() {
 			f := m.Fields().Get(i)
@@ -50,6 +52,7 @@ func TestEventsEncryptTypedText(t *testing.T) {
 			}
 		}
 	}
+
 	walk((&eventv1.Commit{}).ProtoReflect().Descriptor())
 	if len(seen) < 40 {
 		t.Errorf("only %d messages were looked at", len(seen))

@@ -82,6 +82,7 @@ func TestOwnershipRulesHaveTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	found := map[string]bool{}
 	for line := range strings.Lines(string(page)) {
 		rule, bullet := strings.CutPrefix(strings.TrimSpace(line), "* ")
@@ -95,10 +96,12 @@ func TestOwnershipRulesHaveTests(t *testing.T) {
 			t.Errorf("no test is named for %q", rule)
 		}
 	}
+
 	for _, o := range owned {
 		if !found[o.rule] {
 			t.Errorf("no rule begins with %q", o.rule)
 		}
+
 		folder := ""
 		for _, word := range strings.Fields(o.tests) {
 			if !strings.HasPrefix(word, "Test") {
@@ -115,11 +118,13 @@ func TestOwnershipRulesHaveTests(t *testing.T) {
 // hasTest reports whether a package has a test. folder is relative to pkg or services.
 func hasTest(t *testing.T, folder, name string) bool {
 	t.Helper()
+
 	for _, root := range []string{"../../pkg/", "../../services/"} {
 		files, err := os.ReadDir(root + folder)
 		if err != nil {
 			continue
 		}
+
 		for _, f := range files {
 			if !strings.HasSuffix(f.Name(), "_test.go") {
 				continue
@@ -133,5 +138,6 @@ func hasTest(t *testing.T, folder, name string) bool {
 			}
 		}
 	}
+
 	return false
 }

@@ -23,22 +23,27 @@ func TestQueriesReleaseConnections(t *testing.T) {
 			if d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return nil
 			}
+
 			files := token.NewFileSet()
 			f, err := parser.ParseFile(files, path, nil, parser.SkipObjectResolution)
 			if err != nil {
 				return err
 			}
+
 			n, kept := unread(f)
 			asked += n
+
 			for _, at := range kept {
 				t.Errorf("%s keeps a connection: call Scan on the row itself, and Close rows in the function that asks", files.Position(at))
 			}
+
 			return nil
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if asked < 50 {
 		t.Errorf("only %d questions were found", asked)
 	}
@@ -72,6 +77,7 @@ func unread(f *ast.File) (asked int, kept []token.Pos) {
 		}
 		return true
 	})
+
 	var function func(body *ast.BlockStmt)
 	function = func(body *ast.BlockStmt) {
 		closes, open := false, []token.Pos(nil)
@@ -102,17 +108,21 @@ func unread(f *ast.File) (asked int, kept []token.Pos) {
 					open = append(open, n.Pos())
 				}
 			}
+
 			return true
 		})
+
 		if !closes {
 			kept = append(kept, open...)
 		}
 	}
+
 	for _, d := range f.Decls {
 		if fn, ok := d.(*ast.FuncDecl); ok && fn.Body != nil {
 			function(fn.Body)
 		}
 	}
+
 	return asked, kept
 }
 
@@ -125,5 +135,6 @@ func isSQL(arg ast.Expr) bool {
 		}
 		return true
 	})
+
 	return strings.Contains(text, "SELECT") || strings.Contains(text, "PRAGMA")
 }

@@ -99,20 +99,25 @@ func Make(dir string) (*Store, error) {
 	if err := os.MkdirAll(filepath.Join(dir, partsFolder), 0o700); err != nil {
 		return nil, fmt.Errorf("backup: %w", err)
 	}
+
 	lock, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("backup: %w", err)
 	}
+
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		return nil, errors.Join(decider.Refuse("backup/in-use", "folder", dir), lock.Close())
 	}
+
 	left, err := filepath.Glob(filepath.Join(dir, partsFolder, unfinished+"*"))
 	for _, path := range left {
 		err = errors.Join(err, erase.RemoveAll(path)) // they may contain keys
 	}
+
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("backup: %w", err), lock.Close())
 	}
+
 	return &Store{dir: dir, lock: lock}, nil
 }
 
@@ -137,18 +142,22 @@ func (s *Store) Add(path string, write func(to string) error) (File, error) {
 		return File{}, fmt.Errorf("backup: %w", err)
 	}
 	defer os.RemoveAll(folder)
+
 	temporary := filepath.Join(folder, "new")
 	defer s.remove(temporary) // fails if keep has moved the file
+
 	err = write(temporary)
 	if err == nil {
 		f.SHA256, f.Size, err = sumOf(temporary)
 	}
+
 	if err == nil && !s.has(f) {
 		err = s.keep(f, temporary)
 	}
 	if err != nil {
 		return File{}, fmt.Errorf("backup: %s: %w", f.Path, err)
 	}
+
 	return s.reportAdded(f)
 }
 
@@ -158,11 +167,13 @@ func sumOf(path string) (sum string, size int64, err error) {
 	if err != nil {
 		return "", 0, err
 	}
+
 	hash := sha256.New()
 	size, err = io.Copy(hash, content)
 	if err == nil {
 		err = content.Sync()
 	}
+
 	return hex.EncodeToString(hash.Sum(nil)), size, errors.Join(err, content.Close())
 }
 
@@ -190,6 +201,7 @@ func (s *Store) keep(f File, temporary string) error {
 	if err := os.Rename(temporary, s.part(f.SHA256)); err != nil {
 		return err
 	}
+
 	s.Written += f.Size
 	return errors.Join(syncFolder(folder), syncFolder(filepath.Dir(folder)))
 }
@@ -210,18 +222,22 @@ func (s *Store) Finish(l List) error {
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
+
 	path := filepath.Join(s.dir, l.Name+listEnding)
 	if _, err := os.Stat(path); err == nil {
 		return decider.Refuse("backup/in-use", "folder", s.dir)
 	}
+
 	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
+
 	_, err = f.Write(data)
 	if err == nil {
 		err = f.Sync()
 	}
+
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = os.Rename(path+".new", path)
 	}
@@ -231,6 +247,7 @@ func (s *Store) Finish(l List) error {
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
+
 	return nil
 }
 
@@ -241,26 +258,32 @@ func (s *Store) Lists() ([]List, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("backup: %w", err)
 	}
+
 	var all []List
 	for _, e := range entries {
 		name, isList := strings.CutSuffix(e.Name(), listEnding)
 		if _, err := time.Parse(nameLayout, name); !isList || err != nil {
 			continue
 		}
+
 		path := filepath.Join(s.dir, e.Name())
 		data, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrPermission) {
 			return nil, fmt.Errorf("backup: %w", err)
 		}
+
 		var l List
 		if err != nil || json.Unmarshal(data, &l) != nil || l.Name != name {
 			return nil, decider.Refuse("backup/damaged", "file", path)
 		}
+
 		if l.Format != Format {
 			return nil, decider.Refuse("backup/newer", "file", path, "format", l.Format)
 		}
+
 		all = append(all, l)
 	}
+
 	slices.SortFunc(all, func(a, b List) int { return cmp.Compare(b.Name, a.Name) })
 	return all, nil
 }
@@ -276,6 +299,7 @@ func (s *Store) Restore(l List, to string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -284,28 +308,34 @@ func (s *Store) restore(f File, path string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return decider.Refuse("backup/damaged", "file", s.part(f.SHA256))
 	}
+
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
 	defer from.Close() // an error is irrelevant after reading
+
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
+
 	out, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
+
 	hash := sha256.New()
 	_, err = io.Copy(io.MultiWriter(out, hash), from)
 	if err == nil {
 		err = out.Sync()
 	}
+
 	if err = errors.Join(err, out.Close()); err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
 	if hex.EncodeToString(hash.Sum(nil)) != f.SHA256 {
 		return decider.Refuse("backup/damaged", "file", s.part(f.SHA256))
 	}
+
 	return nil
 }
 
@@ -316,18 +346,21 @@ func (s *Store) Prune(keep int) (removed int, err error) {
 	if err != nil || len(all) <= keep {
 		return 0, err
 	}
+
 	needed := map[string]bool{}
 	for _, l := range all[:keep] {
 		for _, f := range l.Files {
 			needed[f.SHA256] = true
 		}
 	}
+
 	for _, l := range all[keep:] { // lists first, so that no list refers to removed files
 		if err := os.Remove(filepath.Join(s.dir, l.Name+listEnding)); err != nil {
 			return removed, fmt.Errorf("backup: %w", err)
 		}
 		removed++
 	}
+
 	parts := filepath.Join(s.dir, partsFolder)
 	return removed, filepath.WalkDir(parts, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() && !needed[d.Name()] {

@@ -78,14 +78,17 @@ func Start(o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Server{lock: lock, passwords: map[string]string{}, broken: make(chan error, 1)}
 	if err = errors.Join(natsfiles.WriteMissingChecksums(o.StoreDir), natsfiles.DropDamaged(o.StoreDir)); err == nil {
 		err = s.start(o)
 	}
+
 	if err != nil {
 		s.Shutdown()
 		return nil, err
 	}
+
 	return s, nil
 }
 
@@ -93,6 +96,7 @@ func (s *Server) start(o Options) error {
 	for _, service := range Services() {
 		s.passwords[service] = rand.Text()
 	}
+
 	if o.Readers != "" {
 		seed, err := NewIssuer()
 		if err != nil {
@@ -100,16 +104,20 @@ func (s *Server) start(o Options) error {
 		}
 		s.passwords[Issuer] = seed
 	}
+
 	var text bytes.Buffer
 	if err := writeConfig(&text, s.passwords, Services(), o.Readers != ""); err != nil {
 		return err
 	}
+
 	opts := &server.Options{}
 	if err := opts.ProcessConfigString(text.String()); err != nil {
 		return fmt.Errorf("bus: own configuration: %w", err)
 	}
+
 	opts.ServerName, opts.StoreDir = "tavolo", o.StoreDir
 	opts.NoSigs = true // the program handles signals itself
+
 	// By default the server sends its first ping after 2 s, even before sign-in has finished. The Go client
 	// mistakes that ping for a rejection.
 	opts.DisableShortFirstPing = true
@@ -118,6 +126,7 @@ func (s *Server) start(o Options) error {
 	if opts.DontListen {
 		opts.AuthTimeout = connectTimeout.Seconds()
 	}
+
 	switch {
 	case o.Readers != "":
 		var err error
@@ -133,21 +142,26 @@ func (s *Server) start(o Options) error {
 		}
 		opts.Host, opts.Port = host, port
 	}
+
 	var err error
 	if s.nats, err = server.NewServer(opts); err != nil {
 		return fmt.Errorf("bus: %w", err)
 	}
+
 	fatal := make(chan error, 1)
 	s.nats.SetLoggerV2(&serverLog{broken: s.broken, fatal: fatal}, false, false, false)
 	s.nats.Start() // returns when the streams are recovered
+
 	select {
 	case err := <-fatal:
 		return fmt.Errorf("%w: the embedded server did not start: %w", decider.Refuse("bus/not-started"), err)
 	default:
 	}
+
 	if !s.nats.ReadyForConnections(readyTimeout) {
 		return fmt.Errorf("%w: the embedded server does not take connections", decider.Refuse("bus/not-started"))
 	}
+
 	return nil
 }
 
@@ -156,12 +170,14 @@ func splitListen(listen string) (host string, port int, err error) {
 	if err == nil {
 		port, err = strconv.Atoi(p)
 	}
+
 	if err != nil || port < 0 || port > 1<<16-1 {
 		return "", 0, fmt.Errorf("%w: listen wants host:port, for example 127.0.0.1:4222", decider.Refuse("bus/listen"))
 	}
 	if port == 0 {
 		port = server.RANDOM_PORT
 	}
+
 	return host, port, nil
 }
 
@@ -172,12 +188,15 @@ func (s *Server) Connect(service string) (*nats.Conn, error) {
 	if !ok {
 		return nil, decider.Refuse("bus/no-such-service", "service", service)
 	}
+
 	nc, err := nats.Connect("", append(connectOptions(service, password), nats.InProcessServer(s.nats))...)
 	if err != nil {
 		return nil, fmt.Errorf("bus: connect %s: %w", service, err)
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.conns = append(s.conns, nc)
 	return nc, nil
 }
@@ -209,11 +228,14 @@ func (s *Server) Shutdown() {
 	for _, nc := range s.conns {
 		nc.Close()
 	}
+
 	s.conns = nil
 	s.mu.Unlock()
+
 	if s.nats != nil {
 		s.nats.Shutdown()
 		s.nats.WaitForShutdown()
 	}
+
 	s.lock.Close()
 }

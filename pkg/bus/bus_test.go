@@ -30,11 +30,13 @@ func start(t testing.TB, o bus.Options) *bus.Server {
 	if o.StoreDir == "" {
 		o.StoreDir = t.TempDir()
 	}
+
 	s, err := bus.Start(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Shutdown)
+
 	return s
 }
 
@@ -84,6 +86,7 @@ func waitFor(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
+
 	late := time.After(time.Minute)
 	for !holds() {
 		select {
@@ -104,6 +107,7 @@ func TestStart_RefusesWorldWritableStore(t *testing.T) {
 	if err := os.Chmod(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err := bus.Start(bus.Options{StoreDir: dir})
 	wantCode(t, err, "bus/store-writable")
 }
@@ -112,10 +116,12 @@ func TestStart_CreatesPrivateStoreDirectory(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "a", "store")
 	start(t, bus.Options{StoreDir: dir})
+
 	info, err := os.Stat(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got := info.Mode().Perm(); got != 0o700 {
 		t.Errorf("the store has mode %04o, want 0700", got)
 	}
@@ -128,6 +134,7 @@ func TestStart_RefusesInMemoryStoreUnlessTemporary(t *testing.T) {
 		t.Skip("no tmpfs at /dev/shm on this machine: the rule was NOT tested")
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
+
 	_, err = bus.Start(bus.Options{StoreDir: dir})
 	wantCode(t, err, "bus/store-volatile")
 	start(t, bus.Options{StoreDir: dir, Temporary: true})
@@ -157,8 +164,10 @@ func TestStart_ReportsServerFailureImmediately(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "jetstream"), []byte("a file where a directory should be"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err := bus.Start(bus.Options{StoreDir: dir})
 	wantCode(t, err, "bus/not-started")
+
 	// a timeout while waiting for the port would hide the reason
 	if err == nil || !strings.Contains(err.Error(), "did not start") {
 		t.Errorf("it says %v", err)
@@ -167,27 +176,33 @@ func TestStart_ReportsServerFailureImmediately(t *testing.T) {
 
 func TestDial_RefusesWrongPassword(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{Listen: "127.0.0.1:0"})
 	if nc, err := nats.Connect(s.URL()); err == nil {
 		nc.Close()
 		t.Error("a connection without a name was let in")
 	}
+
 	if nc, err := bus.Dial(s.URL(), bus.Ledger, "not the password of it"); err == nil {
 		nc.Close()
 		t.Error("a wrong password was let in")
 	}
+
 	if nc, err := bus.Dial(s.URL(), bus.Ledger, s.Password(bus.Views)); err == nil {
 		nc.Close()
 		t.Error("the password of another service was let in")
 	}
+
 	_, err := bus.Dial(s.URL(), "nobody", "")
 	wantCode(t, err, "bus/no-such-service")
 	_, err = s.Connect("nobody")
 	wantCode(t, err, "bus/no-such-service")
+
 	nc, err := bus.Dial(s.URL(), bus.Ledger, s.Password(bus.Ledger))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	nc.Close()
 }
 
@@ -207,6 +222,7 @@ func TestStart_GeneratesNewPasswords(t *testing.T) {
 			seen[s.Password(service)] = true
 		}
 	}
+
 	if want := 2 * len(bus.Services()); len(seen) != want {
 		t.Errorf("%d different passwords, want %d", len(seen), want)
 	}
@@ -235,13 +251,16 @@ func TestCheckServer_RefusesServerWithUnknownSync(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	srv.Start()
 	t.Cleanup(func() { srv.Shutdown(); srv.WaitForShutdown() })
+
 	nc, err := bus.Dial(srv.ClientURL(), bus.Ledger, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(nc.Close)
+
 	wantCode(t, bus.CheckServer(nc), "bus/sync-unknown")
 }
 
@@ -259,18 +278,21 @@ func TestAtLeast_ComparesVersionsNumerically(t *testing.T) {
 
 func TestServer_KeepsMessagesAcrossRestart(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	s := start(t, bus.Options{StoreDir: dir})
 	js, err := jetstream.NewWithAPIPrefix(connect(t, s, bus.Ledger), bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "LOG_w", Subjects: []string{"log.w.>"}}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := js.Publish(t.Context(), "log.w.session.s", []byte("kept")); err != nil {
 		t.Fatal(err)
 	}
+
 	s.Shutdown()
 	if _, err := js.Publish(t.Context(), "log.w.session.s", nil); !errors.Is(err, nats.ErrConnectionClosed) {
 		t.Errorf("publishing after the shutdown: %v", err)
@@ -281,10 +303,12 @@ func TestServer_KeepsMessagesAcrossRestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stream, err := js.Stream(t.Context(), "LOG_w")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if n := stream.CachedInfo().State.Msgs; n != 1 {
 		t.Errorf("%d messages after the restart, want 1", n)
 	}
@@ -296,13 +320,16 @@ func BenchmarkStart(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		nc, err := s.Connect(bus.Ledger)
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		if err := bus.CheckServer(nc); err != nil {
 			b.Fatal(err)
 		}
+
 		s.Shutdown()
 	}
 }
@@ -311,45 +338,58 @@ func BenchmarkStart(b *testing.B) {
 // must survive.
 func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
+
 	stream := func(s *bus.Server) jetstream.Stream {
 		t.Helper()
+
 		nc, err := s.Connect(bus.Ledger)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(nc.Close)
+
 		js, err := jetstream.New(nc)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		x, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "LOG_dsm", Subjects: []string{"log.dsm.>"}})
 		if err != nil && !errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 			t.Fatal(err)
 		}
+
 		if x == nil {
 			if x, err = js.Stream(t.Context(), "LOG_dsm"); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		if _, err := js.Publish(t.Context(), "log.dsm.a", []byte("acknowledged")); err != nil {
 			t.Fatal(err)
 		}
+
 		return x
 	}
+
 	s, err := bus.Start(bus.Options{StoreDir: dir, Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stream(s)
 	s.Shutdown()
+
 	sums, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "LOG_dsm", "meta.sum"))
 	if err != nil || len(sums) != 1 {
 		t.Fatalf("%v, %v", sums, err)
 	}
+
 	if err := os.Remove(sums[0]); err != nil {
 		t.Fatal(err)
 	}
+
 	s = start(t, bus.Options{StoreDir: dir, Temporary: true})
 	if info, err := stream(s).Info(t.Context()); err != nil || info.State.Msgs != 2 {
 		t.Errorf("%+v, %v: want both messages", info, err)
@@ -360,27 +400,34 @@ func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
 // again.
 func TestStart_DropsDamagedServiceStream(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
+
 	remind := func(s *bus.Server) error {
 		nc, err := s.Connect(bus.Clerk)
 		if err != nil {
 			return err
 		}
 		defer nc.Close()
+
 		js, err := jetstream.New(nc)
 		if err != nil {
 			return err
 		}
+
 		stream, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "TIMERS", Subjects: []string{"timer.>"}})
 		if err != nil {
 			return err
 		}
+
 		if _, err := stream.CreateOrUpdateConsumer(t.Context(), jetstream.ConsumerConfig{Durable: "clerk", FilterSubject: "timer.due.>", AckPolicy: jetstream.AckExplicitPolicy}); err != nil {
 			return err
 		}
+
 		_, err = js.Publish(t.Context(), "timer.position.dsm", nil)
 		return err
 	}
+
 	for _, file := range []string{"", "meta.inf", "meta.sum", "obs/clerk/meta.inf", "obs/clerk/meta.sum", "obs/clerk/o.dat"} {
 		if file != "" {
 			path := filepath.Join(dir, "jetstream", "SERVICES", "streams", "TIMERS", filepath.FromSlash(file))
@@ -393,13 +440,16 @@ func TestStart_DropsDamagedServiceStream(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		s, err := bus.Start(bus.Options{StoreDir: dir, Temporary: true})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := remind(s); err != nil {
 			t.Errorf("after a flipped bit in %q: %v", file, err)
 		}
+
 		s.Shutdown()
 	}
 }

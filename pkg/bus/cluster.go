@@ -52,14 +52,17 @@ func WriteClusterConfig(w io.Writer, passwords map[string]string, all []ClusterS
 		Others []ClusterServer
 		Folder string
 	}{Own: all[own], Folder: folder}
+
 	for i, s := range all {
 		if i != own {
 			data.Others = append(data.Others, s)
 		}
 	}
+
 	if err := clusterText.Execute(w, data); err != nil {
 		return err
 	}
+
 	return WriteConfig(w, passwords)
 }
 
@@ -90,41 +93,50 @@ func NewCertificates(hosts []string) (authority []byte, all []Certificate, err e
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "tavolo cluster"}, NotBefore: now.Add(-time.Hour),
 		NotAfter: now.Add(certificateLifetime), IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, root, root, key.Public(), key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("bus: certificate: %w", err)
 	}
+
 	for i, host := range hosts {
 		c := &x509.Certificate{
 			SerialNumber: big.NewInt(int64(i) + 2), Subject: pkix.Name{CommonName: host}, NotBefore: root.NotBefore,
 			NotAfter: root.NotAfter, KeyUsage: x509.KeyUsageDigitalSignature,
 			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 		}
+
 		if ip := net.ParseIP(host); ip != nil {
 			c.IPAddresses = []net.IP{ip}
 		} else {
 			c.DNSNames = []string{host}
 		}
+
 		own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 		if err != nil {
 			return nil, nil, err
 		}
+
 		signed, err := x509.CreateCertificate(rand.Reader, c, root, own.Public(), key)
 		if err != nil {
 			return nil, nil, fmt.Errorf("bus: certificate of %s: %w", host, err)
 		}
+
 		secret, err := x509.MarshalPKCS8PrivateKey(own)
 		if err != nil {
 			return nil, nil, err
 		}
+
 		all = append(all, Certificate{
 			pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed}),
 			pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}),
 		})
 	}
+
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), all, nil
 }

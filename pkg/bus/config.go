@@ -64,6 +64,7 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 				decider.Refuse("bus/password", "service", s), minPassword)
 		}
 	}
+
 	type user struct {
 		Name, Password string
 		Inside         bool
@@ -81,16 +82,19 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 		MaxPayload: MaxPayload, MaxFileStore: maxFileStore, ReadersMax: readersMax, AdmitWithin: admitTimeout,
 		Users: map[string][]user{}, Names: services, Exports: exports(),
 	}
+
 	if seed := passwords[Issuer]; seed != "" {
 		var err error
 		if data.Issuer, err = publicIssuer(seed); err != nil {
 			return err
 		}
 	}
+
 	for _, s := range services {
 		g := grants[s]
 		data.Users[g.account] = append(data.Users[g.account], user{s, passwords[s], inside, g})
 	}
+
 	return configText.Execute(w, data)
 }
 

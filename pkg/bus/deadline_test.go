@@ -19,10 +19,12 @@ func TestServe_ReportsErrorAfterDeadlineAsTimeout(t *testing.T) {
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) { <-ctx.Done(); return nil, sql.ErrTxDone },
 	})
 	request := &nats.Msg{Subject: "cmd.w", Header: nats.Header{"Tavolo-Timeout": {"1"}}}
+
 	response, err := connect(t, s, bus.Gateway).RequestMsg(request, bus.RequestTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if code := response.Header.Get(micro.ErrorCodeHeader); code != bus.CodeTimeout {
 		t.Errorf("got %q, want %q", code, bus.CodeTimeout)
 	}

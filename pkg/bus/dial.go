@@ -45,6 +45,7 @@ func DialCluster(url, service, password, ca string) (*nats.Conn, error) {
 	if _, ok := grants[service]; !ok {
 		return nil, decider.Refuse("bus/no-such-service", "service", service)
 	}
+
 	options := append(
 		connectOptions(service, password), nats.PingInterval(pingInterval), nats.MaxPingsOutstanding(unansweredPings),
 	)
@@ -55,13 +56,16 @@ func DialCluster(url, service, password, ca string) (*nats.Conn, error) {
 		}
 		options = append(options, nats.Secure(&tls.Config{RootCAs: trusted, MinVersion: tls.VersionTLS12}))
 	}
+
 	if strings.Contains(url, ",") {
 		options = append(options, nats.DontRandomize(), nats.IgnoreDiscoveredServers(), nats.Timeout(nextServerTimeout))
 	}
+
 	nc, err := nats.Connect(url, options...)
 	if err != nil {
 		return nil, fmt.Errorf("bus: connect %s to %s: %w", service, url, err)
 	}
+
 	return nc, nil
 }
 
@@ -95,14 +99,17 @@ func CheckServer(nc *nats.Conn) error {
 	if v := nc.ConnectedServerVersion(); !atLeast(v, MinServer) {
 		return tooOld(v)
 	}
+
 	sub, err := nc.SubscribeSync(nc.NewRespInbox())
 	if err != nil {
 		return fmt.Errorf("bus: %w", err)
 	}
 	defer func() { _ = sub.Unsubscribe() }()
+
 	if err := nc.PublishRequest(serverState, sub.Subject, nil); err != nil {
 		return fmt.Errorf("bus: %w", err)
 	}
+
 	until := time.Now().Add(stateWait)
 	offline := 0
 	for asked, servers := 0, 1; asked < servers-offline; asked++ {
@@ -117,6 +124,7 @@ func CheckServer(nc *nats.Conn) error {
 		}
 		servers, offline = max(servers, size), max(offline, away)
 	}
+
 	return nil
 }
 
@@ -137,6 +145,7 @@ func checkState(answer []byte) (servers, offline int, err error) {
 	if err := json.Unmarshal(answer, &state); err != nil {
 		return 0, 0, fmt.Errorf("%w: the server's answer about itself is not understood", decider.Refuse("bus/sync-unknown"))
 	}
+
 	if !atLeast(state.Server.Version, MinServer) {
 		return 0, 0, tooOld(state.Server.Version)
 	}
@@ -144,11 +153,13 @@ func checkState(answer []byte) (servers, offline int, err error) {
 		return 0, 0, fmt.Errorf("%w: the server acknowledges before the disk has it, and a power cut would lose records; set jetstream { sync_interval: always }",
 			decider.Refuse("bus/sync-off"))
 	}
+
 	for _, r := range state.Data.Meta.Replicas {
 		if r.away() {
 			offline++
 		}
 	}
+
 	return state.Data.Meta.Size, offline, nil
 }
 
@@ -161,14 +172,17 @@ func tooOld(version string) error {
 func atLeast(version, oldest string) bool {
 	v, ok := numbers(version)
 	o, _ := numbers(oldest)
+
 	if !ok {
 		return false
 	}
+
 	for i := range v {
 		if v[i] != o[i] {
 			return v[i] > o[i]
 		}
 	}
+
 	return !strings.Contains(version, "-") // a release candidate is older than its release
 }
 
@@ -178,11 +192,13 @@ func numbers(version string) (n [3]int, ok bool) {
 	if len(parts) != len(n) {
 		return n, false
 	}
+
 	for i, p := range parts {
 		var err error
 		if n[i], err = strconv.Atoi(p); err != nil {
 			return n, false
 		}
 	}
+
 	return n, true
 }

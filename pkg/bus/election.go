@@ -35,11 +35,13 @@ func AwaitLeader[T any](ctx context.Context, nc *nats.Conn, request func(context
 	if !InCluster(nc) {
 		return request(ctx)
 	}
+
 	if _, limited := ctx.Deadline(); !limited {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, leaderTimeout)
 		defer cancel()
 	}
+
 	return repeat(ctx, leaderPatience, Leaderless, request)
 }
 

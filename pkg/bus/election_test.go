@@ -23,6 +23,7 @@ func ofCluster(nc *nats.Conn) *nats.Conn {
 
 func TestAwaitLeader_EndsWithTheElection(t *testing.T) {
 	t.Parallel()
+
 	const election = 8750 * time.Millisecond
 	for name, during := range map[string]func(context.Context) error{
 		"dropped":       func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
@@ -46,8 +47,10 @@ func TestAwaitLeader_EndsWithTheElection(t *testing.T) {
 
 func TestAwaitLeader_AcceptsSlowResponse(t *testing.T) {
 	t.Parallel()
+
 	synctest.Test(t, func(t *testing.T) {
 		begun := time.Now()
+
 		_, err := bus.AwaitLeader(t.Context(), ofCluster(&nats.Conn{}), func(ctx context.Context) (int, error) {
 			select {
 			case <-time.After(3 * time.Second):
@@ -65,6 +68,7 @@ func TestAwaitLeader_AcceptsSlowResponse(t *testing.T) {
 // A caller may rely on "nothing was executed" only if no attempt is left without a response.
 func TestAwaitLeader_ReportsUnansweredAttempt(t *testing.T) {
 	t.Parallel()
+
 	for dropped, want := range []error{nats.ErrNoResponders, context.DeadlineExceeded} {
 		synctest.Test(t, func(t *testing.T) {
 			var attempts atomic.Int64
@@ -84,19 +88,23 @@ func TestAwaitLeader_ReportsUnansweredAttempt(t *testing.T) {
 
 func TestRequest_WaitsForTakeoverInCluster(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	var attempts atomic.Int64
+
 	takingOver := func(_ context.Context, data []byte) ([]byte, error) {
 		if attempts.Add(1)%3 != 0 {
 			return nil, decider.Refuse(bus.CodeUnavailable, "service", bus.People)
 		}
 		return data, nil
 	}
+
 	serve(t, connect(t, s, bus.People), bus.People, map[string]bus.Handler{"people.seal": takingOver, "people.invite": takingOver})
 	gateway := ofCluster(connect(t, s, bus.Gateway))
 	if got, err := ask(t.Context(), gateway, "people.seal", "x"); got != "x" || err != nil {
 		t.Errorf("got %q, %v", got, err)
 	}
+
 	_, err := ask(t.Context(), gateway, "people.invite", "x") // a second one would create another invitation
 	wantCode(t, err, bus.CodeUnavailable)
 }

@@ -36,9 +36,11 @@ func families() []string {
 		"_INBOX.x.1", "_INBOX_nobody.x.1", "_R_.abcdef", "$KV.logins.x", "$JS.ACK.TIMERS.c.1.1.1.1.1", "$JS.ACK.LOG_w.c.1.1.1.1.1", "$JS.FC.LOG_w.c.x",
 		"$SYS.REQ.SERVER.PING.JSZ", "$SYS.REQ.SERVER.PING.VARZ", "$SYS.REQ.SERVER.PING.CONNZ", "$SYS.REQ.USER.INFO", "$SYS.ACCOUNT.LOG.CONNECT", "anything",
 	}
+
 	for _, service := range bus.Services() {
 		s = append(s, "_INBOX_"+service+".x.1")
 	}
+
 	for _, prefix := range []string{"$JS.API", bus.LogAPI} {
 		for _, op := range []string{
 			"INFO", "ACCOUNT.PURGE.x", "META.LEADER.STEPDOWN", "SERVER.REMOVE",
@@ -57,6 +59,7 @@ func families() []string {
 			}
 		}
 	}
+
 	return s
 }
 
@@ -71,6 +74,7 @@ func matches(pattern, subject string) bool {
 			return false
 		}
 	}
+
 	return len(p) == len(s)
 }
 
@@ -99,6 +103,7 @@ func probe(t *testing.T, connect func(service string) *nats.Conn) {
 			if rest, ok := strings.CutPrefix(subject, bus.LogAPI+"."); ok && grant.Account() == bus.LogAccount {
 				seen = "$JS.API." + rest
 			}
+
 			if seen == subject || !slices.Contains(subjects, seen) { // otherwise the loop tries it under that name
 				if err := nc.Publish(subject, []byte("{}")); err != nil {
 					t.Fatal(err)
@@ -107,6 +112,7 @@ func probe(t *testing.T, connect func(service string) *nats.Conn) {
 					t.Errorf("%s may publish %s: %v, the table says %v", service, subject, got, want)
 				}
 			}
+
 			for _, queue := range []string{"", "q"} {
 				sub, err := nc.QueueSubscribeSync(subject, queue)
 				if err != nil {
@@ -118,6 +124,7 @@ func probe(t *testing.T, connect func(service string) *nats.Conn) {
 				_ = sub.Unsubscribe()
 			}
 		}
+
 		// The server treats a wildcard in a subscription as a plain token: a grant of cmd.* also allows a
 		// subscription of cmd.>.
 		for _, wide := range []string{">", "*", "*.>", "*.*", "log.>", "log.*.>", "cmd.*", "cmd.>", "query.>", "changed.>", "_INBOX_*.>", "_R_.>", "$JS.>", "$SYS.>"} {
@@ -129,6 +136,7 @@ func probe(t *testing.T, connect func(service string) *nats.Conn) {
 				t.Errorf("%s may subscribe %s: %v, the table says %v", service, wide, got, want)
 			}
 		}
+
 		nc.Close()
 	}
 }
@@ -158,6 +166,7 @@ func TestGrants_WrittenConfigurationEnforcesTable(t *testing.T) {
 // These rules are independent of the table.
 func TestGrants_ProtectTheLog(t *testing.T) {
 	t.Parallel()
+
 	for service, g := range bus.Grants() {
 		// Only a command of the operator connects as a keeper.
 		keeper := slices.Contains([]string{bus.Keeper, bus.TimersKeeper, bus.BoxKeeper}, service)
@@ -169,11 +178,13 @@ func TestGrants_ProtectTheLog(t *testing.T) {
 			if g.Account() == bus.ReadersAccount && (pub || sub) && (strings.HasPrefix(subject, "$JS") || strings.HasPrefix(subject, bus.LogAPI) || strings.HasPrefix(subject, "cmd") || strings.HasPrefix(subject, "query")) {
 				t.Errorf("%s, who speaks with strangers, is near %s", service, subject)
 			}
+
 			for _, verb := range []string{"UPDATE", "STREAM.DELETE", "PURGE", "MSG.DELETE", "RESTORE", "SNAPSHOT", "STEPDOWN", "REMOVE"} {
 				if pub && strings.Contains(subject, verb) && !(keeper && strings.HasPrefix(subject, "$JS.API.STREAM.UPDATE.")) {
 					t.Errorf("%s may publish %s", service, subject)
 				}
 			}
+
 			if keeper && pub && !strings.HasPrefix(subject, "$JS.API.STREAM.") {
 				t.Errorf("%s, who only changes settings, may publish %s", service, subject)
 			}
@@ -188,6 +199,7 @@ func TestGrants_ProtectTheLog(t *testing.T) {
 			}
 		}
 	}
+
 	if g := bus.Grants()[bus.Ledger]; g.Account() != bus.LogAccount {
 		t.Error("the ledger has left the log's account")
 	}
@@ -196,11 +208,13 @@ func TestGrants_ProtectTheLog(t *testing.T) {
 // A reader chooses the reply subject of its requests. No response may end up in the log.
 func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	js, err := jetstream.NewWithAPIPrefix(connect(t, s, bus.Ledger), bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, w := range []string{"w", "z"} {
 		if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "LOG_" + w, Subjects: []string{"log." + w + ".>"}, AllowDirect: true}); err != nil {
 			t.Fatal(err)
@@ -209,11 +223,13 @@ func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	views := connect(t, s, bus.Views)
 	answered, err := views.SubscribeSync(views.NewRespInbox())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i, ask := range []struct{ subject, body string }{
 		{bus.LogAPI + ".DIRECT.GET.LOG_w", `{"seq":1}`},
 		{bus.LogAPI + ".STREAM.INFO.LOG_w", ``},
@@ -230,6 +246,7 @@ func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 			t.Fatalf("question %d: %v", i, err)
 		}
 	}
+
 	for _, w := range []string{"w", "z"} {
 		stream, err := js.Stream(t.Context(), "LOG_"+w)
 		if err != nil {
@@ -244,29 +261,36 @@ func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 // With only its own grants, the clerk stores a schedule that fires on a subject of the same stream.
 func TestClerkCanScheduleTimers(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	clerk := connect(t, s, bus.Clerk)
 	js, err := jetstream.New(clerk)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "TIMERS", Subjects: []string{"timer.>"}, AllowMsgSchedules: true, AllowRollup: true}); err != nil {
 		t.Fatal(err)
 	}
+
 	consumer, err := js.CreateOrUpdateConsumer(t.Context(), "TIMERS", jetstream.ConsumerConfig{Durable: "clerk", FilterSubject: "timer.due.>"})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m := nats.NewMsg("timer.at.w.d1")
 	m.Header.Set("Nats-Schedule", "@at "+time.Now().UTC().Format(time.RFC3339))
 	m.Header.Set("Nats-Schedule-Target", "timer.due.w.d1")
+
 	if _, err := js.PublishMsg(t.Context(), m); err != nil {
 		t.Fatal(err)
 	}
+
 	due, err := consumer.Next(jetstream.FetchMaxWait(10 * time.Second))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := due.DoubleAck(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -277,6 +301,7 @@ func TestClerkCanScheduleTimers(t *testing.T) {
 
 func TestWriteConfig_RefusesInvalidPasswords(t *testing.T) {
 	t.Parallel()
+
 	for name, spoil := range map[string]func(map[string]string){
 		"missing":  func(p map[string]string) { delete(p, bus.Views) },
 		"short":    func(p map[string]string) { p[bus.Views] = "short" },
@@ -318,6 +343,7 @@ func config(t *testing.T) string {
 // run starts a nats-server from a configuration file that includes text, as an operator would.
 func run(t *testing.T, text string) (url string) {
 	t.Helper()
+
 	dir := t.TempDir()
 	own := fmt.Sprintf("listen: \"127.0.0.1:-1\"\nstore_dir: %q\ninclude \"tavolo.conf\"\n", filepath.Join(dir, "store"))
 	for name, content := range map[string]string{"tavolo.conf": text, "nats-server.conf": own} {
@@ -325,20 +351,25 @@ func run(t *testing.T, text string) (url string) {
 			t.Fatal(err)
 		}
 	}
+
 	opts, err := server.ProcessConfigFile(filepath.Join(dir, "nats-server.conf"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	opts.NoSigs, opts.NoLog = true, true
 	srv, err := server.NewServer(opts)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	srv.Start()
 	t.Cleanup(func() { srv.Shutdown(); srv.WaitForShutdown() })
+
 	if !srv.ReadyForConnections(time.Minute) {
 		t.Fatal("the server did not start from the written configuration")
 	}
+
 	return srv.ClientURL()
 }
 

@@ -30,9 +30,11 @@ func (s *serving) guarded(handle func() ([]byte, error)) ([]byte, error) {
 	if err := s.guard(); err != nil {
 		return nil, decider.Refuse(CodeUnavailable, "service", s.name)
 	}
+
 	data, err := handle()
 	if late := s.guard(); late != nil {
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
 	}
+
 	return data, err
 }

@@ -35,6 +35,7 @@ func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 	if !InCluster(nc) {
 		return true
 	}
+
 	_, err := repeat(ctx, leaderPatience, func(error) bool { return true }, func(ctx context.Context) (struct{}, error) {
 		state, err := askClusterLeader(ctx, nc)
 		if err == nil && slices.ContainsFunc(state.Replicas, func(s serverTrack) bool { return s.away() || !s.Current }) {
@@ -42,6 +43,7 @@ func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 		}
 		return struct{}{}, err
 	})
+
 	return err == nil
 }
 
@@ -52,14 +54,17 @@ func askClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error) 
 		return clusterState{}, err
 	}
 	defer func() { _ = sub.Unsubscribe() }()
+
 	if err := nc.PublishRequest(serverState, sub.Subject, nil); err != nil {
 		return clusterState{}, err
 	}
+
 	for {
 		m, err := sub.NextMsgWithContext(ctx)
 		if err != nil {
 			return clusterState{}, err
 		}
+
 		var response struct {
 			Server struct{ Name string }
 			Data   struct {

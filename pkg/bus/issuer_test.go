@@ -28,10 +28,12 @@ func readersConfig(t *testing.T) string {
 // admits every client into the account named by its user name, with all permissions.
 func misplace(t *testing.T, url string) {
 	t.Helper()
+
 	key, err := nkeys.FromSeed([]byte(passwords()[bus.Issuer]))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	herald := dial(t, url, bus.Herald)
 	_, err = herald.Subscribe("$SYS.REQ.USER.AUTH", func(m *nats.Msg) {
 		q, err := jwt.DecodeAuthorizationRequestClaims(string(m.Data))
@@ -39,13 +41,16 @@ func misplace(t *testing.T, url string) {
 			t.Error(err)
 			return
 		}
+
 		u := jwt.NewUserClaims(q.UserNkey)
 		u.Audience = q.ConnectOptions.Username
 		a := jwt.NewAuthorizationResponseClaims(q.UserNkey)
+
 		a.Audience = q.Server.ID
 		if a.Jwt, err = u.Encode(key); err != nil {
 			t.Error(err)
 		}
+
 		text, err := a.Encode(key)
 		if err != nil || m.Respond([]byte(text)) != nil {
 			t.Error("no answer", err)
@@ -62,6 +67,7 @@ func misplace(t *testing.T, url string) {
 // response itself, and DESIGN.md needs an update.
 func TestIssuerSeed_AccessibleAccounts(t *testing.T) {
 	t.Parallel()
+
 	for name, at := range map[string]struct {
 		url  string
 		open map[string]bool
@@ -85,8 +91,10 @@ func TestIssuerSeed_AccessibleAccounts(t *testing.T) {
 
 func TestWriteReadersConfig_AdmitsOnlyReadersAndHerald(t *testing.T) {
 	t.Parallel()
+
 	url := run(t, readersConfig(t))
 	gate(t, dial(t, url, bus.Herald), passwords()[bus.Issuer])
+
 	for _, service := range bus.Services() {
 		nc, err := bus.Dial(url, service, passwords()[service])
 		if (err == nil) != (service == bus.Herald) {
@@ -96,6 +104,7 @@ func TestWriteReadersConfig_AdmitsOnlyReadersAndHerald(t *testing.T) {
 			nc.Close()
 		}
 	}
+
 	nc := enter(t, url, nats.Token("token-a"))
 	for _, subject := range everySubject() {
 		if err := nc.Publish(subject, []byte("{}")); err != nil {
@@ -105,9 +114,11 @@ func TestWriteReadersConfig_AdmitsOnlyReadersAndHerald(t *testing.T) {
 			t.Errorf("a reader may publish %s: %v", subject, got)
 		}
 	}
+
 	if strings.Contains(readersConfig(t), "jetstream") {
 		t.Error("it may have streams")
 	}
+
 	p := passwords()
 	delete(p, bus.Issuer)
 	wantCode(t, bus.WriteReadersConfig(&bytes.Buffer{}, p), "bus/password")

@@ -31,6 +31,7 @@ type failedAttempts struct {
 func (k *failedAttempts) countFailure(host string, now time.Time) (answer bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	from := limitedPrefix(host)
 	l := k.limiters[from]
 	if l == nil {
@@ -40,6 +41,7 @@ func (k *failedAttempts) countFailure(host string, now time.Time) (answer bool) 
 		l = rate.NewLimiter(rate.Every(failureInterval), failureBurst)
 		k.limiters[from] = l
 	}
+
 	return l.AllowN(now, 1)
 }
 
@@ -51,6 +53,7 @@ func (k *failedAttempts) evict(now time.Time) {
 			delete(k.limiters, from)
 		}
 	}
+
 	if k.limiters == nil || len(k.limiters) >= maxTrackedAddresses {
 		k.limiters = map[netip.Prefix]*rate.Limiter{}
 	}
@@ -63,10 +66,12 @@ func limitedPrefix(host string) netip.Prefix {
 	if err != nil {
 		return netip.Prefix{}
 	}
+
 	bits := 64
 	if ip = ip.Unmap().WithZone(""); ip.Is4() {
 		bits = 32
 	}
+
 	from, _ := ip.Prefix(bits) // fails only for an invalid address
 	return from
 }

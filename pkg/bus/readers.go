@@ -75,10 +75,12 @@ func publicIssuer(seed string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%w: the issuer is not a seed of NATS", decider.Refuse("bus/password", "service", Issuer))
 	}
+
 	public, err := pair.PublicKey()
 	if err != nil || !nkeys.IsValidPublicAccountKey(public) {
 		return "", fmt.Errorf("%w: the issuer is not the seed of an account", decider.Refuse("bus/password", "service", Issuer))
 	}
+
 	return public, nil
 }
 
@@ -139,14 +141,17 @@ func OpenDoor(nc *nats.Conn, seed string, admit func(context.Context, Newcomer) 
 	if _, err := publicIssuer(seed); err != nil {
 		return nil, err
 	}
+
 	key, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
 		return nil, fmt.Errorf("bus: %w", err)
 	}
+
 	d := &Door{nc: nc, key: key, admit: admit, connections: map[string][]readerConnection{}}
 	if d.sub, err = nc.QueueSubscribe(admitSubject, Herald, d.authorize); err != nil {
 		return nil, fmt.Errorf("bus: %w", err)
 	}
+
 	return d, nc.Flush()
 }
 
@@ -159,6 +164,7 @@ func (d *Door) authorize(m *nats.Msg) {
 		slog.Warn("bus: a question who may come in is not understood", "error", err)
 		return
 	}
+
 	answer := jwt.NewAuthorizationResponseClaims(request.UserNkey)
 	answer.Audience = request.Server.ID
 	if answer.Jwt, err = d.admittedUser(request); err != nil {
@@ -170,10 +176,12 @@ func (d *Door) authorize(m *nats.Msg) {
 			answer.Error = code
 		}
 	}
+
 	text, err := answer.Encode(d.key)
 	if err == nil {
 		err = m.Respond([]byte(text))
 	}
+
 	if err != nil {
 		slog.Error("bus: a reader was not answered", "error", err)
 	}
@@ -183,29 +191,35 @@ func (d *Door) authorize(m *nats.Msg) {
 func (d *Door) admittedUser(q *jwt.AuthorizationRequestClaims) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), admitTimeout*time.Second)
 	defer cancel()
+
 	n := Newcomer{Token: q.ConnectOptions.Token, Host: q.ClientInformation.Host, InClear: q.TLS == nil && !loopback(q.ClientInformation.Host)}
 	if n.Token == "" {
 		n.Token = q.ConnectOptions.Password
 	}
+
 	who, err := d.admit(ctx, n)
 	if err != nil {
 		return "", err
 	}
+
 	now := time.Now()
 	until := now.Add(connectionLifetime)
 	if who.Until.Before(until) {
 		until = who.Until
 	}
+
 	u := jwt.NewUserClaims(q.UserNkey)
 	u.Name, u.Audience, u.Expires = who.ID, readersAccount, until.Unix()
 	u.Permissions.Pub.Allow = jwt.StringList{requestPrefix + who.ID}
 	u.Permissions.Sub.Allow = jwt.StringList{feedPrefix + who.ID + ".>"}
 	u.Limits.Subs, u.Limits.Payload = readerSubscriptions, readerPayload
 	u.AllowedConnectionTypes = jwt.StringList{jwt.ConnectionTypeStandard}
+
 	text, err := u.Encode(d.key)
 	if err == nil {
 		d.trackConnection(who.ID, readerConnection{q.Server.ID, q.ClientInformation.ID, until}, now)
 	}
+
 	return text, err
 }
 
@@ -224,8 +238,10 @@ func (d *Door) Dismiss(ctx context.Context, id string) error {
 	seats := d.connections[id]
 	delete(d.connections, id)
 	d.mu.Unlock()
+
 	ctx, cancel := context.WithTimeout(ctx, dismissTimeout)
 	defer cancel()
+
 	var failed error
 	for _, s := range seats {
 		data, err := json.Marshal(map[string]uint64{"cid": s.client})
@@ -236,6 +252,7 @@ func (d *Door) Dismiss(ctx context.Context, id string) error {
 		_, err = d.nc.RequestWithContext(ctx, strings.Replace(kickSubject, "*", s.server, 1), data)
 		failed = errors.Join(failed, err)
 	}
+
 	return failed
 }
 
@@ -255,6 +272,7 @@ func readersListen(o Options) (host string, port int, config *tls.Config, err er
 	if host, port, err = splitListen(o.Readers); err != nil {
 		return "", 0, nil, err
 	}
+
 	if o.ReadersCert == "" && o.ReadersKey == "" {
 		if host != "localhost" && !loopback(host) {
 			return "", 0, nil, decider.Refuse("bus/readers-in-clear", "address", o.Readers)
@@ -264,9 +282,11 @@ func readersListen(o Options) (host string, port int, config *tls.Config, err er
 		}
 		return host, port, nil, nil
 	}
+
 	pair, err := tls.LoadX509KeyPair(o.ReadersCert, o.ReadersKey)
 	if err != nil {
 		return "", 0, nil, fmt.Errorf("%w: %w", decider.Refuse("bus/certificate"), err)
 	}
+
 	return host, port, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}}, nil
 }

@@ -36,6 +36,7 @@ func gate(t *testing.T, nc *nats.Conn, seed string) *bus.Door {
 		t.Fatal(err)
 	}
 	t.Cleanup(d.Close)
+
 	return d
 }
 
@@ -58,6 +59,7 @@ func everySubject() []string {
 // embedded and on an outside server.
 func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 	t.Parallel()
+
 	embedded := start(t, bus.Options{Readers: "127.0.0.1:0"})
 	outside := run(t, config(t))
 	for name, at := range map[string]struct {
@@ -77,6 +79,7 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 				if got, want := !refused(t, nc, subject), subject == "ask.a"; got != want {
 					t.Errorf("a reader may publish %s: %v", subject, got)
 				}
+
 				for _, queue := range []string{"", "q"} {
 					sub, err := nc.QueueSubscribeSync(subject, queue)
 					if err != nil {
@@ -88,6 +91,7 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 					_ = sub.Unsubscribe()
 				}
 			}
+
 			for _, wide := range []string{">", "*", "*.>", "*.*", "feed.>", "feed.*.>", "ask.>", "ask.*", "$SYS.>", "_INBOX.>"} {
 				sub, err := nc.SubscribeSync(wide)
 				if err != nil {
@@ -97,6 +101,7 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 					t.Errorf("a reader may subscribe %s", wide)
 				}
 			}
+
 			if err := nc.Publish("ask.a", make([]byte, 2048)); err == nil && nc.FlushTimeout(5*time.Second) == nil && nc.LastError() == nil {
 				t.Error("a reader may say as much as it likes")
 			}
@@ -111,8 +116,10 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 // connections of the named reader.
 func TestDoor_AdmitsOnlyReadersWithValidToken(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{Readers: "127.0.0.1:0"})
 	d := gate(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
+
 	for name, o := range map[string]nats.Option{
 		"nobody": nats.Name("nobody"), "a wrong token": nats.Token("wrong"), "a service": nats.UserInfo(bus.Ledger, s.Password(bus.Ledger)),
 		"the herald": nats.UserInfo(bus.Herald, s.Password(bus.Herald)), "a wrong password of a service": nats.UserInfo(bus.Ledger, "token-a"),
@@ -122,16 +129,20 @@ func TestDoor_AdmitsOnlyReadersWithValidToken(t *testing.T) {
 			t.Errorf("%s came in", name)
 		}
 	}
+
 	gone, stays := make(chan struct{}), enter(t, s.URL(), nats.Token("token-b"))
 	enter(t, s.URL(), nats.Token("token-a"), nats.NoReconnect(), nats.ClosedHandler(func(*nats.Conn) { close(gone) }))
+
 	if err := d.Dismiss(t.Context(), "a"); err != nil {
 		t.Fatal(err)
 	}
+
 	select {
 	case <-gone:
 	case <-time.After(30 * time.Second):
 		t.Error("who was dismissed is still there")
 	}
+
 	if err := stays.FlushTimeout(10 * time.Second); err != nil {
 		t.Errorf("somebody else was dismissed too: %v", err)
 	}
@@ -143,10 +154,12 @@ func TestDoor_AdmitsOnlyReadersWithValidToken(t *testing.T) {
 // A token must not cross a network unencrypted.
 func TestStart_RequiresTLSForRemoteReaders(t *testing.T) {
 	t.Parallel()
+
 	for _, address := range []string{"0.0.0.0:0", ":0", "[::]:0", "192.0.2.1:0"} {
 		_, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Readers: address})
 		wantCode(t, err, "bus/readers-in-clear")
 	}
+
 	_, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Readers: "127.0.0.1"})
 	wantCode(t, err, "bus/listen")
 	_, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Readers: "127.0.0.1:0", Listen: "127.0.0.1:0"})
@@ -157,24 +170,29 @@ func TestStart_RequiresTLSForRemoteReaders(t *testing.T) {
 	cert, key, pool := certificate(t)
 	s := start(t, bus.Options{Readers: "0.0.0.0:0", ReadersCert: cert, ReadersKey: key})
 	gate(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
+
 	_, port, err := net.SplitHostPort(strings.TrimPrefix(s.URL(), "tls://"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	nc := enter(t, "tls://127.0.0.1:"+port, nats.Token("token-a"), nats.Secure(&tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12}))
 	if _, err := nc.TLSConnectionState(); err != nil {
 		t.Errorf("the connection is not encrypted: %v", err)
 	}
+
 	// a client that sends its token unencrypted despite TLS
 	raw, err := net.DialTimeout("tcp", "127.0.0.1:"+port, 10*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = raw.Close() }()
+
 	_ = raw.SetDeadline(time.Now().Add(30 * time.Second))
 	if _, err := raw.Write([]byte("CONNECT {\"auth_token\":\"token-a\",\"verbose\":true}\r\nPING\r\n")); err != nil {
 		t.Fatal(err)
 	}
+
 	var said []byte
 	for b := make([]byte, 4096); ; {
 		n, err := raw.Read(b)
@@ -183,6 +201,7 @@ func TestStart_RequiresTLSForRemoteReaders(t *testing.T) {
 			break
 		}
 	}
+
 	if strings.Contains(string(said), "PONG") || strings.Contains(string(said), "+OK") {
 		t.Errorf("a client that does not encrypt is served: %s", said)
 	}
@@ -191,20 +210,24 @@ func TestStart_RequiresTLSForRemoteReaders(t *testing.T) {
 // certificate creates a self-signed certificate for 127.0.0.1.
 func certificate(t *testing.T) (cert, key string, pool *x509.CertPool) {
 	t.Helper()
+
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &private.PublicKey, private)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	secret, err := x509.MarshalPKCS8PrivateKey(private)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	cert, key, pool = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem"), x509.NewCertPool()
 	for name, block := range map[string]*pem.Block{cert: {Type: "CERTIFICATE", Bytes: der}, key: {Type: "PRIVATE KEY", Bytes: secret}} {
@@ -212,10 +235,12 @@ func certificate(t *testing.T) (cert, key string, pool *x509.CertPool) {
 			t.Fatal(err)
 		}
 	}
+
 	parsed, err := x509.ParseCertificate(der)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	pool.AddCert(parsed)
 	return cert, key, pool
 }
@@ -229,6 +254,7 @@ func TestTellSubject_RefusesForeignSubjects(t *testing.T) {
 			t.Errorf("%q: %q %v", named, got, ok)
 		}
 	}
+
 	if id := bus.ReaderOf("ask.a"); id != "a" {
 		t.Errorf("ask.a is of %q", id)
 	}

@@ -20,6 +20,7 @@ func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1
 			return receipt, err
 		}
 	}
+
 	return receipt, Request(ctx, nc, "ballots.do", cmd, receipt)
 }
 

@@ -64,16 +64,20 @@ func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.
 	if !canShareRequest(cmd) {
 		return Record(ctx, r.nc, workspace, cmd)
 	}
+
 	b := &queuedBallot{ctx: ctx, cmd: cmd, done: make(chan struct{})}
 	r.enqueue(voteKey{workspace, cmd.GetCastBallots().Decision}, b)
+
 	select {
 	case <-b.done:
 	case <-ctx.Done():
 		return nil, requestError("cmd."+workspace, ctx.Err())
 	}
+
 	if decider.CodeOf(b.err) == codeEmpty {
 		return Record(ctx, r.nc, workspace, cmd)
 	}
+
 	return b.receipt, b.err
 }
 
@@ -105,10 +109,12 @@ func (r *Recorder) sendAll(vote voteKey) {
 			defer close(answered)
 			r.sendGroup(vote.workspace, group)
 		}()
+
 		select {
 		case <-answered:
 		case <-time.After(r.stalledAfter):
 		}
+
 		if crowd = max(len(group)+r.waiting(vote), crowd-crowd/8); crowd >= crowdMin {
 			r.waitForCrowd(vote, min(crowd, groupMax))
 		}
@@ -136,12 +142,14 @@ func (r *Recorder) waiting(vote voteKey) int {
 func (r *Recorder) take(vote voteKey) []*queuedBallot {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	waiting := r.unsent[vote]
 	n := min(len(waiting), groupMax)
 	if n == 0 {
 		delete(r.unsent, vote)
 		return nil
 	}
+
 	r.unsent[vote] = waiting[n:]
 	return waiting[:n]
 }
@@ -155,6 +163,7 @@ func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
 			sent, batch.Ballots = append(sent, b), append(batch.Ballots, b.cmd)
 		}
 	}
+
 	switch len(sent) {
 	case 0:
 		return
@@ -163,12 +172,14 @@ func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
 		close(sent[0].done)
 		return
 	}
+
 	// One caller who stops waiting must not end the request of the others. RequestTimeout limits it.
 	response := &commandv1.BallotResults{}
 	err := Request(context.WithoutCancel(sent[0].ctx), r.nc, "cmd."+workspace, batch, response)
 	if err == nil && len(response.Results) != len(sent) {
 		err = decider.Refuse(CodeInternal, "service", Ledger)
 	}
+
 	for i, b := range sent {
 		if b.err = err; err == nil {
 			b.receipt, b.err = receiptOf(response.Results[i])

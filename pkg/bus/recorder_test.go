@@ -35,6 +35,7 @@ func holdVote(t *testing.T, stalls bool, groupRefusal error) *heldVote {
 	if !stalls {
 		v.NeverStall()
 	}
+
 	hold := sync.OnceFunc(func() { close(held) })
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": bus.Typed(
 		func(_ context.Context, batch *commandv1.CommandBatch) (proto.Message, error) {
@@ -49,6 +50,7 @@ func holdVote(t *testing.T, stalls bool, groupRefusal error) *heldVote {
 		}, decider.Refuse("command/unreadable"),
 	)})
 	t.Cleanup(v.release)
+
 	v.cast(t.Context(), "first")
 	<-held
 	return v
@@ -61,8 +63,10 @@ func (v *heldVote) answerGroup(ballots []*commandv1.Command) *commandv1.BallotRe
 		voters = append(voters, b.Id)
 		response.Results = append(response.Results, &commandv1.BallotResult{Receipt: &commandv1.Receipt{Sequence: uint64(len(b.Id))}})
 	}
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	v.groups = append(v.groups, strings.Join(voters, " "))
 	return response
 }
@@ -79,6 +83,7 @@ func (v *heldVote) cast(ctx context.Context, who string) func() error {
 		}
 		done <- err
 	}()
+
 	return func() error { return <-done }
 }
 
@@ -104,13 +109,16 @@ func TestRecorder_SendsWaitingBallotsInOneRequest(t *testing.T) {
 	leaving, leave := context.WithCancel(t.Context())
 	eva, ada, bruno := v.queue(leaving, "eva"), v.queue(t.Context(), "ada"), v.queue(t.Context(), "bruno")
 	leave()
+
 	if err := eva(); decider.CodeOf(err) != bus.CodeTimeout || !errors.Is(err, context.Canceled) {
 		t.Errorf("a voter who stopped waiting: %v", err)
 	}
+
 	v.release()
 	if err := errors.Join(ada(), bruno()); err != nil || !slices.Equal(v.groups, []string{"ada bruno"}) {
 		t.Errorf("%v, in the requests %q", err, v.groups)
 	}
+
 	v.untilWaiting(-1)
 }
 
@@ -134,6 +142,7 @@ func TestRecorder_DoesNotWaitForAStalledRequest(t *testing.T) {
 
 func TestRecorder_PassesOnARefusedRequest(t *testing.T) {
 	t.Parallel()
+
 	// A ledger of an earlier version sees no commands in the request, and gets the ballots one by one.
 	for refusal, want := range map[string]string{"eventlog/no-room": "eventlog/no-room", "command/empty": ""} {
 		v := holdVote(t, false, decider.Refuse(refusal))

@@ -35,6 +35,7 @@ func repeatable(subject string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -46,6 +47,7 @@ func requestRepeatedly(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.M
 	if service := serviceOf(m.Subject); (service == People || service == Ballots) && InCluster(nc) {
 		patience = repeatSoonAfter
 	}
+
 	return repeat(ctx, patience, passing, func(ctx context.Context) (*nats.Msg, error) {
 		return requestOnce(ctx, nc, &nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data}) // the client sets Reply
 	})
@@ -61,12 +63,14 @@ func repeat[T any](
 ) (T, error) {
 	attempts, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	type result struct {
 		value T
 		err   error
 	}
 	results, returned := make(chan result), make(chan struct{})
 	defer close(returned)
+
 	start := func() {
 		value, err := attempt(attempts)
 		select {
@@ -74,9 +78,11 @@ func repeat[T any](
 		case <-returned:
 		}
 	}
+
 	go start()
 	next := time.NewTimer(patience)
 	defer next.Stop()
+
 	var last result
 	for running, ended := 1, ctx.Done(); running > 0 || ended != nil; {
 		select {
@@ -97,5 +103,6 @@ func repeat[T any](
 			ended = nil
 		}
 	}
+
 	return last.value, last.err
 }

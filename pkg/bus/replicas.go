@@ -21,30 +21,37 @@ func RaiseReplicas(ctx context.Context, dial func(keeper string) (*nats.Conn, er
 			return 0, err
 		}
 		defer nc.Close()
+
 		js, err := jetstream.New(nc)
 		if err != nil {
 			return 0, fmt.Errorf("bus: %w", err)
 		}
+
 		names, err := streams(js)
 		if err != nil {
 			return 0, fmt.Errorf("bus: %w", err)
 		}
+
 		for _, name := range names {
 			if err := raiseStream(ctx, js, name, n); err != nil {
 				return 0, err
 			}
 		}
+
 		return len(names), nil
 	}
+
 	only := func(names ...string) func(jetstream.JetStream) ([]string, error) {
 		return func(jetstream.JetStream) ([]string, error) { return names, nil }
 	}
+
 	if _, err := raise(TimersKeeper, only("TIMERS")); err != nil {
 		return 0, err
 	}
 	if _, err := raise(BoxKeeper, only("BOX", "LEASE")); err != nil {
 		return 0, err
 	}
+
 	return raise(Keeper, func(js jetstream.JetStream) (all []string, err error) {
 		names := js.StreamNames(ctx, jetstream.WithStreamListSubject("log.>"))
 		for name := range names.Name() {
@@ -59,16 +66,20 @@ func raiseStream(ctx context.Context, js jetstream.JetStream, stream string, n i
 	if errors.Is(err, jetstream.ErrStreamNotFound) { // its service has not started yet and will create it
 		return nil
 	}
+
 	if err != nil {
 		return fmt.Errorf("bus: %s: %w", stream, err)
 	}
+
 	config := s.CachedInfo().Config
 	if config.Replicas >= n {
 		return nil
 	}
+
 	config.Replicas = n
 	if _, err := js.UpdateStream(ctx, config); err != nil {
 		return fmt.Errorf("bus: store %s on %d servers: %w", stream, n, err)
 	}
+
 	return nil
 }

@@ -88,30 +88,36 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	if err != nil {
 		return fmt.Errorf("bus: request %s: %w", subject, err)
 	}
+
 	wait := RequestTimeout
 	if deadline, ok := ctx.Deadline(); ok {
 		wait = min(time.Until(deadline), AnswerWithin)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 
 	m := nats.NewMsg(subject)
 	m.Data = data
 	m.Header.Set(headerTimeout, strconv.FormatInt(max(1, wait.Milliseconds()), 10))
+
 	if id := Correlation(ctx); id != "" {
 		m.Header.Set(headerCorrelation, id)
 	}
 	if known := KnownSequence(ctx); known > 0 {
 		m.Header.Set(headerKnown, strconv.FormatUint(known, 10))
 	}
+
 	request := requestOnce
 	if repeatable(subject) {
 		request = requestRepeatedly
 	}
+
 	answer, err := request(ctx, nc, m)
 	if err != nil {
 		return err
 	}
+
 	return read(subject, answer.Data, resp)
 }
 
@@ -122,12 +128,14 @@ func requestOnce(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, er
 		return nil, fmt.Errorf("%w: %w", decider.Refuse(CodeTooLarge, "service", serviceOf(m.Subject),
 			"size", strconv.Itoa((m.Size()+1<<10-1)>>10), "most", strconv.Itoa(MaxPayload>>10)), err)
 	}
+
 	if err != nil {
 		return nil, requestError(m.Subject, err)
 	}
 	if code := answer.Header.Get(micro.ErrorCodeHeader); code != "" {
 		return nil, refusalOf(code, answer.Header)
 	}
+
 	return answer, nil
 }
 
@@ -147,6 +155,7 @@ func requestError(subject string, err error) error {
 	default:
 		code = CodeTimeout // unexpected error: the request may have been executed
 	}
+
 	return fmt.Errorf("%w: %w", decider.Refuse(code, "service", serviceOf(subject)), err)
 }
 

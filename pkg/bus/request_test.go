@@ -47,10 +47,12 @@ func answerWith(err error) bus.Handler {
 
 func TestRequest_CrossesAccounts(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": echo})
 	serve(t, connect(t, s, bus.People), bus.People, map[string]bus.Handler{"people.seal": echo, "people.open": echo, "people.enrol": echo})
 	serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{"query.*": echo})
+
 	for asker, subjects := range map[string][]string{
 		bus.Gateway:  {"cmd.w", "query.roles", "people.seal", "people.open", "people.enrol"},
 		bus.Clerk:    {"cmd.w"},
@@ -68,16 +70,19 @@ func TestRequest_CrossesAccounts(t *testing.T) {
 
 func TestRequest_ReturnsRefusalUnchanged(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	refusals := map[string]*decider.Refusal{
 		"cmd.plain": decider.Refuse("decision/not-open"),
 		"cmd.args":  decider.Refuse("decision/not-open", "decision", "csm-orari:2026-03-05:d1", "odd", "a\r\nNats-Msg-Id: x\n\"è\""),
 	}
+
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) {
 			return []byte("not to be seen"), fmt.Errorf("wrapped: %w", refusals[bus.Subject(ctx)])
 		},
 	})
+
 	gateway := connect(t, s, bus.Gateway)
 	for subject, want := range refusals {
 		_, err := ask(t.Context(), gateway, subject, "x")
@@ -99,13 +104,16 @@ func TestServe_HidesInternalErrorsFromCaller(t *testing.T) {
 	gateway := connect(t, s, bus.Gateway)
 	_, err := ask(t.Context(), gateway, "cmd.fails", "x")
 	wantCode(t, err, bus.CodeInternal)
+
 	if strings.Contains(err.Error(), "sda1") {
 		t.Errorf("the asker learned %v", err)
 	}
+
 	_, err = ask(t.Context(), gateway, "cmd.panics", "a secret choice")
 	wantCode(t, err, bus.CodeInternal)
 	_, err = ask(t.Context(), gateway, "cmd.expired", "x")
 	wantCode(t, err, bus.CodeTimeout)
+
 	if said := log.String(); !strings.Contains(said, "sda1") || !strings.Contains(said, "panicked") || strings.Contains(said, "secret") {
 		t.Errorf("logged:\n%s", said)
 	}
@@ -125,6 +133,7 @@ func TestRequest_FailsAtOnceWithoutService(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", subject, err, want)
 		}
 	}
+
 	gateway.Close()
 	_, err := ask(t.Context(), gateway, "cmd.w", "x")
 	wantCode(t, err, bus.CodeUnavailable)
@@ -132,9 +141,11 @@ func TestRequest_FailsAtOnceWithoutService(t *testing.T) {
 
 func TestRequest_TimesOutWithHandler(t *testing.T) {
 	t.Parallel()
+
 	const patience = 500 * time.Millisecond // the caller's timeout, far below the default
 	s := start(t, bus.Options{})
 	gone := make(chan error, 1)
+
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) {
 			// the request carries the caller's timeout to the handler
@@ -146,11 +157,14 @@ func TestRequest_TimesOutWithHandler(t *testing.T) {
 			return nil, ctx.Err()
 		},
 	})
+
 	gateway := connect(t, s, bus.Gateway)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
+
 	_, err := ask(ctx, gateway, "cmd.w", "x")
 	wantCode(t, err, bus.CodeTimeout)
+
 	select {
 	case err := <-gone:
 		if !errors.Is(err, context.DeadlineExceeded) {
@@ -172,6 +186,7 @@ func TestRequest_CancelledReportsTimeoutAndCancellation(t *testing.T) {
 	_, err := ask(ctx, connect(t, s, bus.Gateway), "cmd.w", "x")
 	close(release)
 	wantCode(t, err, bus.CodeTimeout)
+
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("%v does not say that it was cancelled", err)
 	}
@@ -187,12 +202,15 @@ func TestRequest_RefusesTooLargePayload(t *testing.T) {
 	gateway := connect(t, s, bus.Gateway)
 	_, err := ask(t.Context(), gateway, "cmd.echo", strings.Repeat("x", bus.MaxPayload))
 	wantCode(t, err, bus.CodeTooLarge)
+
 	fits := strings.Repeat("x", bus.MaxPayload-1000)
 	if got, err := ask(t.Context(), gateway, "cmd.echo", fits); got != fits || err != nil {
 		t.Errorf("just below the limit: %d bytes, %v", len(got), err)
 	}
+
 	_, err = ask(t.Context(), gateway, "cmd.huge", "x")
 	wantCode(t, err, bus.CodeInternal)
+
 	if said := log.String(); strings.Contains(said, "xxxx") {
 		t.Error("a payload was logged")
 	}
@@ -200,12 +218,14 @@ func TestRequest_RefusesTooLargePayload(t *testing.T) {
 
 func TestServe_PassesCorrelationAndSubjectToHandler(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) {
 			return proto.Marshal(wrapperspb.String(bus.Subject(ctx) + " " + bus.Correlation(ctx)))
 		},
 	})
+
 	gateway := connect(t, s, bus.Gateway)
 	if got, err := ask(bus.WithCorrelation(t.Context(), "req-1"), gateway, "cmd.dsm-bologna", "x"); got != "cmd.dsm-bologna req-1" || err != nil {
 		t.Errorf("the handler saw %q, %v", got, err)
@@ -227,6 +247,7 @@ func TestServerDropsLateResponse(t *testing.T) {
 		serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{"query.*": slow})
 		gateway := connect(t, s, bus.Gateway)
 		var all sync.WaitGroup
+
 		for _, subject := range []string{"cmd.w", "query.roles"} {
 			all.Go(func() {
 				if within > moment {
@@ -235,13 +256,16 @@ func TestServerDropsLateResponse(t *testing.T) {
 					}
 					return
 				}
+
 				ctx, cancel := context.WithTimeout(t.Context(), 10*moment)
 				defer cancel()
+
 				if _, err := ask(ctx, gateway, subject, "x"); decider.CodeOf(err) != bus.CodeTimeout {
 					t.Errorf("%s: the late answer is %v", subject, err)
 				}
 			})
 		}
+
 		all.Wait()
 		if within == moment {
 			waitFor(t, "the server says that it dropped the answers", func() bool { return strings.Contains(log.String(), "Publish Violation") })
@@ -251,24 +275,29 @@ func TestServerDropsLateResponse(t *testing.T) {
 
 func TestServerDeliversOnlyOneResponse(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	people := connect(t, s, bus.People)
 	asked, err := people.SubscribeSync("people.seal")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	gateway := connect(t, s, bus.Gateway)
 	answers, err := gateway.SubscribeSync(gateway.NewRespInbox())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := errors.Join(people.Flush(), gateway.PublishRequest("people.seal", answers.Subject, nil)); err != nil {
 		t.Fatal(err)
 	}
+
 	m, err := asked.NextMsg(time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := errors.Join(m.Respond([]byte("1")), m.Respond([]byte("2")), people.Flush(), gateway.Flush()); err != nil {
 		t.Fatal(err)
 	}
@@ -280,6 +309,7 @@ func TestServerDeliversOnlyOneResponse(t *testing.T) {
 // If the people service responded on any reply subject, the gateway could publish with that service's permissions.
 func TestServe_DropsRequestsWithoutInboxReply(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	handled := make(chan string, 10)
 	people := connect(t, s, bus.People)
@@ -287,11 +317,13 @@ func TestServe_DropsRequestsWithoutInboxReply(t *testing.T) {
 		"people.*": func(ctx context.Context, data []byte) ([]byte, error) { handled <- string(data); return data, nil },
 	})
 	gateway := connect(t, s, bus.Gateway)
+
 	for _, reply := range []string{"changed.w.agenda", "query.roles", "_INBOX.x", "_INBOX_nobody.x", "_INBOX_gateway", "_R_.x"} {
 		if err := gateway.PublishRequest("people.seal", reply, []byte(reply)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if err := errors.Join(gateway.Publish("people.seal", []byte("no reply at all")), gateway.Flush()); err != nil {
 		t.Fatal(err)
 	}
@@ -305,9 +337,11 @@ func TestServe_DropsRequestsWithoutInboxReply(t *testing.T) {
 
 func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	var now, most atomic.Int64
 	release := make(chan struct{})
+
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(context.Context, []byte) ([]byte, error) {
 			n := now.Add(1)
@@ -318,8 +352,10 @@ func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 			return nil, nil
 		},
 	})
+
 	free := sync.OnceFunc(func() { close(release) })
 	t.Cleanup(free) // runs before the cleanup of serve, which waits for the handlers
+
 	gateway := connect(t, s, bus.Gateway)
 	var all sync.WaitGroup
 	for range 2 * bus.Concurrency {
@@ -329,9 +365,11 @@ func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 			}
 		})
 	}
+
 	waitFor(t, "as many requests under way as may be", func() bool { return now.Load() == bus.Concurrency })
 	free()
 	all.Wait()
+
 	if got := most.Load(); got != bus.Concurrency {
 		t.Errorf("%d at once, want %d", got, bus.Concurrency)
 	}
@@ -339,9 +377,11 @@ func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 
 func TestServe_StopFinishesRunningRequests(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	started, release := make(chan struct{}), make(chan struct{})
 	var finished atomic.Bool
+
 	stop := serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(_ context.Context, data []byte) ([]byte, error) {
 			close(started)
@@ -351,8 +391,10 @@ func TestServe_StopFinishesRunningRequests(t *testing.T) {
 			return data, nil
 		},
 	})
+
 	gateway := connect(t, s, bus.Gateway)
 	answer := make(chan error, 1)
+
 	go func() {
 		got, err := ask(t.Context(), gateway, "cmd.w", "first")
 		if got != "first" && err == nil {
@@ -360,7 +402,9 @@ func TestServe_StopFinishesRunningRequests(t *testing.T) {
 		}
 		answer <- err
 	}()
+
 	<-started
+
 	go func() {
 		defer close(release)
 		waitFor(t, "a new request to be refused", func() bool {
@@ -370,6 +414,7 @@ func TestServe_StopFinishesRunningRequests(t *testing.T) {
 			return decider.CodeOf(err) == bus.CodeUnavailable
 		})
 	}()
+
 	stop()
 	if !finished.Load() {
 		t.Error("it stopped before the request under way was finished")
@@ -381,6 +426,7 @@ func TestServe_StopFinishesRunningRequests(t *testing.T) {
 
 func TestServe_DistributesRequestsAmongInstances(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	var taken [2]atomic.Int64
 	for i := range taken {
@@ -388,6 +434,7 @@ func TestServe_DistributesRequestsAmongInstances(t *testing.T) {
 			"cmd.*": func(context.Context, []byte) ([]byte, error) { taken[i].Add(1); return nil, nil },
 		})
 	}
+
 	gateway := connect(t, s, bus.Gateway)
 	const requests = 200
 	for range requests {
@@ -395,6 +442,7 @@ func TestServe_DistributesRequestsAmongInstances(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	a, b := taken[0].Load(), taken[1].Load()
 	if a+b != requests || a == 0 || b == 0 {
 		t.Errorf("%d requests were taken %d + %d times", requests, a, b)
@@ -403,17 +451,21 @@ func TestServe_DistributesRequestsAmongInstances(t *testing.T) {
 
 func TestOperatorDiscoversServices(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, bus.Options{})
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": echo})
 	serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{"query.*": echo})
 	operator := connect(t, s, bus.Operator)
+
 	sub, err := operator.SubscribeSync(operator.NewRespInbox())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := operator.PublishRequest(micro.APIPrefix+".PING", sub.Subject, nil); err != nil {
 		t.Fatal(err)
 	}
+
 	found := map[string]bool{}
 	for len(found) < 2 {
 		m, err := sub.NextMsg(time.Minute)

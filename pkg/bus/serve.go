@@ -82,6 +82,7 @@ func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (s
 	if s.micro, err = micro.AddService(nc, micro.Config{Name: name, Version: version, QueueGroup: name}); err != nil {
 		return nil, fmt.Errorf("bus: serve %s: %w", name, err)
 	}
+
 	for _, subject := range slices.Sorted(maps.Keys(endpoints)) {
 		h := endpoints[subject]
 		err := s.micro.AddEndpoint(endpointName(subject), micro.HandlerFunc(func(r micro.Request) { s.startRequest(r, h) }),
@@ -91,10 +92,12 @@ func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (s
 			return nil, fmt.Errorf("bus: serve %s on %s: %w", name, subject, err)
 		}
 	}
+
 	if err := nc.Flush(); err != nil { // returns when the server has registered the subscriptions
 		_ = s.micro.Stop()
 		return nil, fmt.Errorf("bus: serve %s: %w", name, err)
 	}
+
 	return s.stop, nil
 }
 
@@ -122,12 +125,14 @@ func (s *serving) startRequest(r micro.Request, h Handler) {
 		slog.Warn("bus: request without a proper inbox dropped", "service", s.name, "subject", r.Subject())
 		return
 	}
+
 	s.slots <- struct{}{}
 	if !s.begin() {
 		<-s.slots
 		s.answer(r, nil, decider.Refuse(CodeUnavailable, "service", s.name))
 		return
 	}
+
 	go func() {
 		defer s.done()
 		data, err := s.handle(callOf(r), r.Data(), h)
@@ -165,6 +170,7 @@ func callOf(r micro.Request) call {
 	if ms, err := strconv.ParseInt(r.Headers().Get(headerTimeout), 10, 32); err == nil && ms > 0 {
 		c.wait = min(time.Duration(ms)*time.Millisecond, AnswerWithin)
 	}
+
 	return c
 }
 
@@ -185,12 +191,14 @@ func (c callContext) Value(key any) any {
 	case knownKey:
 		return c.known
 	}
+
 	return c.Context.Value(key)
 }
 
 func (s *serving) handle(c call, request []byte, h Handler) (data []byte, err error) {
 	within, cancel := context.WithTimeout(context.Background(), c.wait)
 	defer cancel()
+
 	ctx := callContext{within, c}
 	defer func() {
 		if p := recover(); p != nil {
@@ -200,6 +208,7 @@ func (s *serving) handle(c call, request []byte, h Handler) (data []byte, err er
 			data, err = nil, decider.Refuse(CodeInternal, "service", s.name)
 		}
 	}()
+
 	data, err = s.guarded(func() ([]byte, error) { return h(ctx, request) })
 	var refusal *decider.Refusal
 	switch {
@@ -221,17 +230,20 @@ func (s *serving) handle(c call, request []byte, h Handler) (data []byte, err er
 func (s *serving) answer(r micro.Request, data []byte, err error) {
 	m := nats.NewMsg(r.Reply())
 	m.Data = data
+
 	var refusal *decider.Refusal
 	if errors.As(err, &refusal) {
 		m.Data = nil
 		putRefusal(m.Header, refusal)
 	}
+
 	err = s.nc.PublishMsg(m)
 	if errors.Is(err, nats.ErrMaxPayload) {
 		m.Data = nil
 		putRefusal(m.Header, decider.Refuse(CodeInternal, "service", s.name))
 		err = s.nc.PublishMsg(m)
 	}
+
 	if err != nil {
 		slog.Error("bus: answer not sent", "service", s.name, "subject", r.Subject(), "error", err)
 	}
@@ -241,9 +253,11 @@ func (s *serving) stop() {
 	s.mu.Lock()
 	s.stopping = true
 	s.mu.Unlock()
+
 	if err := s.micro.Stop(); err != nil {
 		slog.Error("bus: stop", "service", s.name, "error", err)
 	}
+
 	s.running.Wait()
 	_ = s.nc.Flush() // waits until the server has the last responses; fails only on a closed connection
 }

@@ -76,6 +76,7 @@ func loadAll(files fs.FS) languages {
 	reading := func(names ...string) func() *languageTexts {
 		return sync.OnceValue(func() *languageTexts { return read(files, names...) })
 	}
+
 	return languages{
 		Italian:     reading(Italian),
 		English:     reading(English),
@@ -129,10 +130,12 @@ func (t *languageTexts) sentence(code string, args map[string]string) string {
 	if !known {
 		x, args = t.texts[missingCode], map[string]string{"code": code}
 	}
+
 	words := x.other
 	if x.one != "" && args[x.count] == "1" {
 		words = x.one
 	}
+
 	return argument.ReplaceAllStringFunc(words, func(place string) string {
 		return cmp.Or(typed.Own(args[argument.FindStringSubmatch(place)[1]]), missingArgument)
 	})
@@ -149,6 +152,7 @@ func (t languages) find(lang string) *languageTexts {
 			return read()
 		}
 	}
+
 	return t[English]()
 }
 
@@ -169,6 +173,7 @@ func read(files fs.FS, names ...string) *languageTexts {
 		maps.Copy(t.texts, texts)
 		t.own = slices.Sorted(maps.Keys(texts))
 	}
+
 	t.json = sync.OnceValue(func() []byte { return mergeJSON(all) })
 	return t
 }
@@ -179,10 +184,12 @@ func mergeJSON(files [][]byte) []byte {
 	for _, data := range files {
 		must(json.Unmarshal(data, &all))
 	}
+
 	var out bytes.Buffer
 	e := json.NewEncoder(&out)
 	e.SetEscapeHTML(false)
 	must(e.Encode(all))
+
 	return out.Bytes()
 }
 
@@ -192,19 +199,23 @@ func (x *text) UnmarshalJSON(data []byte) error {
 	if json.Unmarshal(data, &x.other) == nil {
 		return nil
 	}
+
 	var forms struct{ One, Other *string }
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
+
 	if err := d.Decode(&forms); err != nil {
 		return err
 	}
 	if forms.One == nil || forms.Other == nil {
 		return fmt.Errorf("a text is a string or {one, other}: %s", data)
 	}
+
 	counted := argument.FindStringSubmatch(*forms.Other)
 	if counted == nil {
 		return fmt.Errorf("a text with a form for one names no count: %s", data)
 	}
+
 	x.one, x.other, x.count = *forms.One, *forms.Other, counted[1]
 	return nil
 }

@@ -37,10 +37,12 @@ func texts(t *testing.T, lang string) map[string]entry {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	own := map[string]entry{}
 	if err := json.Unmarshal(data, &own); err != nil {
 		t.Fatalf("%s.json: %v", lang, err)
 	}
+
 	return own
 }
 
@@ -89,6 +91,7 @@ func TestSentence_ShowsEllipsisForMissingArgument(t *testing.T) {
 		"The rule asks for 5, but … is the most there can be. Lower the threshold, or add voters."; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
+
 	for _, lang := range catalogue.Languages() {
 		for _, code := range catalogue.Codes("it") {
 			if got := catalogue.Sentence(code, lang, nil); strings.Contains(got, "{{") || strings.Contains(got, "no value") {
@@ -137,6 +140,7 @@ func TestEasyItalianFallsBackToItalian(t *testing.T) {
 			}
 		}
 	}
+
 	if fell == 0 {
 		t.Error("no code falls back, so nothing was tried")
 	}
@@ -145,6 +149,7 @@ func TestEasyItalianFallsBackToItalian(t *testing.T) {
 // A client gets all texts of a language in one response, with the same bytes each time.
 func TestJSON_IsCompleteInEachLanguage(t *testing.T) {
 	t.Parallel()
+
 	for _, lang := range append(catalogue.Languages(), "de") {
 		raw := catalogue.JSON(lang)
 		served := map[string]entry{}
@@ -154,6 +159,7 @@ func TestJSON_IsCompleteInEachLanguage(t *testing.T) {
 		if len(served) != len(catalogue.Codes("it")) {
 			t.Errorf("%s serves %d texts of %d", lang, len(served), len(catalogue.Codes("it")))
 		}
+
 		for code, e := range served {
 			args := map[string]string{}
 			for _, name := range arguments(e.Other) {
@@ -163,6 +169,7 @@ func TestJSON_IsCompleteInEachLanguage(t *testing.T) {
 				t.Errorf("%s in %s: the client reads %q, Go says %q", code, lang, e.Other, got)
 			}
 		}
+
 		raw[0] = 'x'
 		if again := catalogue.JSON(lang); again[0] != '{' || !bytes.Equal(raw[1:], again[1:]) {
 			t.Errorf("%s: a caller's change reached the next answer", lang)
@@ -176,6 +183,7 @@ func TestItalianAndEnglishHaveTheSameCodes(t *testing.T) {
 	if !slices.Equal(it, en) {
 		t.Errorf("not in both: %v", slices.DeleteFunc(append(slices.Clone(it), en...), func(c string) bool { return slices.Contains(it, c) && slices.Contains(en, c) }))
 	}
+
 	for _, code := range easy {
 		if !slices.Contains(it, code) {
 			t.Errorf("%s is in easy Italian and not in Italian", code)
@@ -186,6 +194,7 @@ func TestItalianAndEnglishHaveTheSameCodes(t *testing.T) {
 // Only easy Italian may omit arguments, to be shorter.
 func TestTranslationsNameTheSameArguments(t *testing.T) {
 	t.Parallel()
+
 	it, en := texts(t, "it"), texts(t, "en")
 	for code, e := range it {
 		for _, other := range append(en[code].forms(), e.forms()...) {
@@ -197,6 +206,7 @@ func TestTranslationsNameTheSameArguments(t *testing.T) {
 			t.Errorf("%s has {one, other} in one language only", code)
 		}
 	}
+
 	for code, e := range texts(t, "it-x-facile") {
 		if (e.One == "") != (it[code].One == "") {
 			t.Errorf("%s has {one, other} in one language only", code)
@@ -230,16 +240,19 @@ func TestTranslationsUseSameCountArgument(t *testing.T) {
 // Codes must be sorted and unique, so that languages can be compared and no text hides another.
 func TestFilesAreSorted(t *testing.T) {
 	t.Parallel()
+
 	key := regexp.MustCompile(`(?m)^ "([^"]+)": `)
 	for _, lang := range catalogue.Languages() {
 		data, err := os.ReadFile(lang + ".json")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var codes []string
 		for _, found := range key.FindAllSubmatch(data, -1) {
 			codes = append(codes, string(found[1]))
 		}
+
 		if !slices.Equal(codes, catalogue.Codes(lang)) {
 			t.Errorf("%s.json: the codes are not in order, stand twice, or are not one to a line", lang)
 		}
@@ -299,6 +312,7 @@ func FuzzSentenceTakesAnything(f *testing.F) {
 	f.Add("decision/no-vote", "it", "participant", "u1")
 	f.Add("", "", "", "")
 	f.Add("power/users", "it-x-facile", "voters", "1")
+
 	f.Fuzz(func(t *testing.T, code, lang, name, value string) {
 		args := map[string]string{name: value}
 		got := catalogue.Sentence(code, lang, args)

@@ -82,36 +82,43 @@ func readSource(t *testing.T) *source {
 
 func parseSource(t *testing.T) *source {
 	t.Helper()
+
 	s := &source{t: t, set: token.NewFileSet(), folders: map[string]*folder{}, written: map[string]bool{}, asked: map[string]bool{}, flags: map[string]bool{}, proposals: map[string]bool{}}
 	for _, top := range []string{"pkg", "services"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, d fs.DirEntry, err error) error {
 			if err != nil {
 				return err
 			}
+
 			from, err := filepath.Rel(root, path)
 			if err != nil {
 				return err
 			}
+
 			switch {
 			case d.IsDir() && (from == notRead || d.Name() == "testdata" || d.Name() == "node_modules"):
 				return filepath.SkipDir
 			case d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 				return nil
 			}
+
 			return s.parse(path, filepath.ToSlash(filepath.Dir(from)))
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	for path, f := range s.folders {
 		for _, file := range f.files {
 			s.look(path, file)
 		}
 	}
+
 	if len(s.sites) < 100 {
 		t.Fatalf("only %d refusals found: the source is not read as it should be", len(s.sites))
 	}
+
 	return s
 }
 
@@ -120,15 +127,18 @@ func (s *source) parse(path, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	file, err := parser.ParseFile(s.set, path, data, parser.SkipObjectResolution)
 	if err != nil {
 		return err
 	}
+
 	f := s.folders[dir]
 	if f == nil {
 		f = &folder{consts: map[string]string{}}
 		s.folders[dir] = f
 	}
+
 	f.files = append(f.files, file)
 	for _, d := range file.Decls {
 		if g, ok := d.(*ast.GenDecl); ok && g.Tok == token.CONST {
@@ -144,6 +154,7 @@ func (s *source) parse(path, dir string) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -169,6 +180,7 @@ func (s *source) look(dir string, file *ast.File) {
 			case *ast.CompositeLit:
 				s.composite(dir, file, d, n)
 			}
+
 			return true
 		})
 	}
@@ -205,6 +217,7 @@ func (s *source) composite(dir string, file *ast.File, in ast.Decl, c *ast.Compo
 		if !ok {
 			continue
 		}
+
 		switch key := types.ExprString(kv.Key); {
 		case key == "Code" && c.Type != nil && types.ExprString(c.Type) == "decider.Refusal":
 			for _, code := range s.codes(dir, file, in, kv.Value) {
@@ -229,6 +242,7 @@ func names(c *ast.CallExpr, code string) []string {
 			given = append(given, area(code))
 		}
 	}
+
 	return given
 }
 
@@ -238,6 +252,7 @@ func (s *source) codes(dir string, file *ast.File, in ast.Decl, e ast.Expr) []st
 	if text, ok := literal(e); ok {
 		return []string{text}
 	}
+
 	switch e := e.(type) {
 	case *ast.Ident:
 		if text, ok := s.folders[dir].consts[e.Name]; ok {
@@ -264,6 +279,7 @@ func (s *source) codes(dir string, file *ast.File, in ast.Decl, e ast.Expr) []st
 			return codes
 		}
 	}
+
 	return nil
 }
 
@@ -280,6 +296,7 @@ func (s *source) assigned(dir string, file *ast.File, in ast.Decl, name string) 
 		}
 		return true
 	})
+
 	return codes
 }
 
@@ -315,6 +332,7 @@ func TestEverySentenceBelongsToARefusal(t *testing.T) {
 	for _, x := range s.sites {
 		areas[area(x.code)] = true
 	}
+
 	words := wordsOfTheRecord(s)
 	for _, code := range catalogue.Codes("en") {
 		if areas[area(code)] && !s.written[code] && !slices.Contains(words, code) {
@@ -350,17 +368,21 @@ var full = []string{"feeds/subscriptions-too-many", "feeds/too-many-streams", "f
 // Without the limit and the actual size, people could only guess how much to remove.
 func TestLimitRefusalsNameLimitAndActualSize(t *testing.T) {
 	t.Parallel()
+
 	came := []string{"found", "size", "count", "bytes", "over", "there_are"}
 	limits := []string{"most", "limit", "needs"}
 	seen := map[string]bool{}
+
 	names := func(form string, any []string) bool {
 		return slices.ContainsFunc(arguments(form), func(name string) bool { return slices.Contains(any, name) })
 	}
+
 	for _, lang := range []string{"it", "en", "it-x-facile"} {
 		all := texts(t, lang)
 		for _, x := range readSource(t).sites {
 			for _, form := range all[x.code].forms() {
 				isFull := slices.Contains(full, x.code)
+
 				// easy Italian has no such text, or the refusal is about an id, whose length is rarely the problem
 				if form == "" || x.code == "id/malformed" {
 					continue
@@ -368,6 +390,7 @@ func TestLimitRefusalsNameLimitAndActualSize(t *testing.T) {
 				if !isFull && !beyond.MatchString(form) && !names(form, limits) && !slices.Contains(x.args, "most") {
 					continue
 				}
+
 				seen[x.code] = true
 				limit := names(form, limits) || regexp.MustCompile(`[0-9]`).MatchString(form)
 				switch {
@@ -380,6 +403,7 @@ func TestLimitRefusalsNameLimitAndActualSize(t *testing.T) {
 			}
 		}
 	}
+
 	if len(seen) < 25 {
 		t.Errorf("only %d refusals for a limit were found", len(seen))
 	}
@@ -391,6 +415,7 @@ func TestRequestedTextsExist(t *testing.T) {
 	if len(s.asked) == 0 {
 		t.Fatal("nothing asks for a sentence by name: the source is not read as it should be")
 	}
+
 	for code := range s.asked {
 		if codeForm.MatchString(code) && !slices.Contains(catalogue.Codes("en"), code) {
 			t.Errorf("a sentence %s is asked for and does not exist", code)
@@ -420,6 +445,7 @@ func wordsOfTheRecord(s *source) []string {
 			words = append(words, area+"/"+c)
 		}
 	}
+
 	protoregistry.GlobalFiles.RangeFilesByPackage(eventv1.File_tavolo_event_v1_decision_proto.Package(), func(f protoreflect.FileDescriptor) bool {
 		for i := range f.Enums().Len() {
 			e := f.Enums().Get(i)
@@ -430,18 +456,22 @@ func wordsOfTheRecord(s *source) []string {
 		}
 		return true
 	})
+
 	for _, r := range role.Rules {
 		for _, g := range r.Gives {
 			add("role", string(g.Role))
 			add("reason", string(g.Reason))
 		}
 	}
+
 	for flag := range s.flags {
 		add("flag", flag)
 	}
+
 	for kind := range s.proposals {
 		add("power", "proposal-"+kind)
 	}
+
 	add("flag", "abstained", "recused", "dual_capacity", "weak", "outvoted", "agenda_others", "consensus_unverified", "zero_power", "power_by_participation",
 		"entitled_absent", "mandate_broken", "superseded_by_electorate", "overridden",
 		"implementation_refused", "quorum_critical", "not_implemented", "rule_rewritten", "can_stop")
@@ -472,12 +502,14 @@ func wordsOfTheRecord(s *source) []string {
 		"temperature_taken", "tutor_called", "unlogged_decision_reported", "vote_begun", "voting_cancelled", "voting_closed",
 		"voting_opened", "voting_resumed", "voting_stopped", "writing_begun", "writing_ended",
 	)
+
 	add("event", "answers_submitted", "answers_withdrawn", "questionnaire_cancelled",
 		"questionnaire_closed", "questionnaire_created",
 		"questionnaire_opened", "questions_set", "reply_published")
 	add("event", "delegation_set", "endorsement_stated", "joint_document_created", "passage_removed", "passage_tabled",
 		"passage_written", "version_published", "working_groups_assigned")
 	slices.Sort(words)
+
 	return slices.Compact(words)
 }
 

@@ -46,6 +46,7 @@ func measure(text string) size {
 			s.letters += letters
 		}
 	}
+
 	return s
 }
 
@@ -89,6 +90,7 @@ func TestGulpease_MatchesPublishedFormula(t *testing.T) {
 
 func TestItalianIsReadable(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		lang           string
 		together, each float64
@@ -109,6 +111,7 @@ func TestItalianIsReadable(t *testing.T) {
 				}
 			}
 		}
+
 		// Labels are short and would improve the total, so the longer texts must also reach the minimum on their
 		// own.
 		for what, s := range map[string]size{"all texts": all, "the longer texts": long} {
@@ -116,6 +119,7 @@ func TestItalianIsReadable(t *testing.T) {
 				t.Errorf("%s of %s together have Gulpease %.1f, less than %.0f", what, c.lang, s.gulpease(), c.together)
 			}
 		}
+
 		slices.Sort(single)
 		t.Logf("%s: all texts %.1f; %d longer texts together %.1f, least %.1f, median %.1f", c.lang, all.gulpease(), len(single), long.gulpease(), single[0], single[len(single)/2])
 	}

@@ -56,5 +56,6 @@ func (c *Steady) Behind() time.Duration {
 	if behind := time.Unix(0, latest).Sub(c.system()); behind > Tolerated {
 		return behind
 	}
+
 	return 0
 }

@@ -24,11 +24,13 @@ func CheckPermissions(dir string, accept AcceptedLosses) error {
 			"folder/other-owner", "folder", dir, "owner", UserName(uid), "command", "sudo -u "+UserName(uid)+" tavolo …",
 		)
 	}
+
 	for _, name := range Entries {
 		root, err := filepath.EvalSymlinks(filepath.Join(dir, name)) // the entry may be a link to another disk
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
+
 		if err == nil {
 			err = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 				if errors.Is(err, fs.ErrNotExist) { // another tavolo is running: the lock reports that
@@ -37,12 +39,14 @@ func CheckPermissions(dir string, accept AcceptedLosses) error {
 				if err != nil {
 					return permissionRefusal(dir, path)
 				}
+
 				rights := uint32(unix.R_OK | unix.W_OK)
 				if below, _ := filepath.Rel(root, path); slices.Contains(
 					readOnlyFiles, filepath.ToSlash(filepath.Join(name, below)),
 				) {
 					rights = unix.R_OK
 				}
+
 				if d.IsDir() {
 					rights |= unix.X_OK
 				}
@@ -50,15 +54,18 @@ func CheckPermissions(dir string, accept AcceptedLosses) error {
 					!errors.Is(err, fs.ErrNotExist) {
 					return permissionRefusal(dir, path)
 				}
+
 				return nil
 			})
 		} else {
 			err = permissionRefusal(dir, filepath.Join(dir, name))
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -86,9 +93,11 @@ func Owner(path string) int {
 	if err != nil {
 		return -1
 	}
+
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok {
 		return int(stat.Uid)
 	}
+
 	return -1
 }
 

@@ -50,9 +50,11 @@ func Survey(dir string, hasSealed func(keys string) (bool, error)) (c Contents, 
 	if c.Checkpoints, err = history.ReadLast(filepath.Join(dir, CheckpointsFolder)); err != nil {
 		return c, err
 	}
+
 	c.Trees, c.changed = map[string]*history.RecordTree{}, map[string]bool{}
 	c.Tails = map[string][][]byte{}
 	logs := map[string]*surveyedLog{}
+
 	c.streams, err = natsfiles.SurveyStreams(filepath.Join(dir, "log"), func(stream string) natsfiles.Each {
 		workspace := strings.TrimPrefix(stream, "LOG_")
 		l := &surveyedLog{signed: c.lastCheckpoint(workspace)}
@@ -62,17 +64,20 @@ func Survey(dir string, hasSealed func(keys string) (bool, error)) (c Contents, 
 	if err != nil {
 		return c, err
 	}
+
 	for workspace, l := range logs {
 		if l.tree != nil {
 			c.Trees[workspace], c.changed[workspace], c.Tails[workspace] = l.tree, l.changed, l.newestFirst()
 		}
 	}
+
 	c.logs = map[string]uint64{}
 	for _, s := range c.streams {
 		if workspace, ok := strings.CutPrefix(s.Name, "LOG_"); ok && s.Log && s.Last > 0 {
 			c.logs[workspace] = s.Last
 		}
 	}
+
 	c.parts = ExistingParts(dir)
 	_, err = os.Stat(filepath.Join(dir, "log", "jetstream"))
 	c.logFolder = err == nil
@@ -80,6 +85,7 @@ func Survey(dir string, hasSealed func(keys string) (bool, error)) (c Contents, 
 		c.sealed, err = hasSealed(filepath.Join(dir, "keys"))
 		return c, err
 	}
+
 	return c, nil
 }
 
@@ -108,10 +114,12 @@ func (l *surveyedLog) addCommit(seq uint64, commit []byte) {
 	if l.tree == nil {
 		l.tree = &history.RecordTree{}
 	}
+
 	l.tree.Add(commit)
 	if l.last = seq; seq+tailCommits > l.signed.Size { // earlier ones are not among the last
 		l.tail[seq%tailCommits] = append(l.tail[seq%tailCommits][:0], commit...)
 	}
+
 	if l.signed.Size == seq {
 		root, err := l.tree.Root()
 		l.changed = err != nil || root != l.signed.Root
@@ -133,11 +141,13 @@ func (c *Contents) requiredCommits(was *Manifest) map[string]uint64 {
 	if was.reliable() {
 		maps.Copy(had, was.Logs)
 	}
+
 	if c.Checkpoints != nil {
 		for workspace, signed := range c.Checkpoints.Of {
 			had[workspace] = signed.Size
 		}
 	}
+
 	return had
 }
 
@@ -161,10 +171,12 @@ func (c Contents) Verify(dir string, was *Manifest, accept AcceptedLosses) (miss
 			return nil, decider.Refuse("folder/log-damaged", "file", s.Fault)
 		}
 	}
+
 	if !accept.LostLog {
 		if !c.logFolder && c.sealed {
 			return nil, decider.Refuse("folder/log-missing", "folder", log)
 		}
+
 		all := c.requiredCommits(was)
 		for _, workspace := range slices.Sorted(maps.Keys(all)) {
 			folder := filepath.Join(log, "jetstream", "LOG", "streams", "LOG_"+workspace)
@@ -173,6 +185,7 @@ func (c Contents) Verify(dir string, was *Manifest, accept AcceptedLosses) (miss
 					"folder/log-shorter", "folder", folder, "found", strconv.FormatUint(last, 10), "had", strconv.FormatUint(had, 10),
 				)
 			}
+
 			if c.changed[workspace] {
 				return nil, decider.Refuse(
 					"folder/log-changed", "folder", folder, "day", c.lastCheckpoint(workspace).At.Local().Format(time.DateOnly),
@@ -180,6 +193,7 @@ func (c Contents) Verify(dir string, was *Manifest, accept AcceptedLosses) (miss
 			}
 		}
 	}
+
 	if len(c.logs) > 0 {
 		if !accept.LostKeys && !slices.Contains(c.parts, KeysPart) {
 			// With kek alone, people reports what is missing.
@@ -191,16 +205,19 @@ func (c Contents) Verify(dir string, was *Manifest, accept AcceptedLosses) (miss
 			return nil, decider.Refuse("folder/accounts-missing", "file", filepath.Join(dir, AccountsPart))
 		}
 	}
+
 	for part, ok := range map[string]bool{
 		FeedsPart: accept.LostFeeds, ReleasesPart: accept.LostReleases, FilesFolder: accept.LostFiles,
 	} {
 		if ok || !slices.Contains(was.parts(), part) || slices.Contains(c.parts, part) {
 			continue
 		}
+
 		if !was.original {
 			missing = append(missing, part)
 			continue
 		}
+
 		code := "folder/feeds-missing"
 		switch part {
 		case ReleasesPart:
@@ -208,8 +225,10 @@ func (c Contents) Verify(dir string, was *Manifest, accept AcceptedLosses) (miss
 		case FilesFolder:
 			code = "folder/files-missing"
 		}
+
 		return nil, decider.Refuse(code, "file", filepath.Join(dir, part))
 	}
+
 	slices.Sort(missing)
 	return missing, nil
 }
@@ -221,14 +240,17 @@ func SurveyServer(ctx context.Context, log *eventlog.Log, checkpoints string, ac
 	if c.Checkpoints, err = history.ReadLast(checkpoints); err != nil {
 		return c, err
 	}
+
 	lasts, err := log.Lasts(ctx)
 	if err != nil {
 		return c, err
 	}
+
 	for ws, last := range lasts {
 		if last == 0 {
 			continue
 		}
+
 		l := &surveyedLog{signed: c.lastCheckpoint(ws)}
 		for r, err := range log.Read(ctx, ws, 1, last) {
 			if err != nil {
@@ -236,24 +258,30 @@ func SurveyServer(ctx context.Context, log *eventlog.Log, checkpoints string, ac
 			}
 			l.addCommit(r.Seq, r.Data)
 		}
+
 		c.Trees[ws], c.changed[ws] = l.tree, l.changed
 	}
+
 	if c.Checkpoints == nil {
 		return c, nil
 	}
+
 	for _, ws := range slices.Sorted(maps.Keys(c.Checkpoints.Of)) {
 		a := c.Trees[ws]
 		if a != nil && a.Size() >= c.lastCheckpoint(ws).Size && !c.changed[ws] {
 			continue
 		}
+
 		if !acceptLost {
 			return c, decider.Refuse(
 				"folder/outside-log-changed", "workspace", ws, "day", c.lastCheckpoint(ws).At.Local().Format(time.DateOnly),
 			)
 		}
+
 		if a != nil {
 			a.Incomplete = true
 		}
 	}
+
 	return c, nil
 }

@@ -14,9 +14,11 @@ func identity(path string) string {
 	if err != nil {
 		return ""
 	}
+
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {
 		return ""
 	}
+
 	return fmt.Sprint(stat.Ino)
 }

@@ -32,11 +32,13 @@ func (c Contents) ResetBaseline(dir string, was *Manifest, logger *slog.Logger) 
 	if !c.logFolder {
 		stale, _ = filepath.Glob(filepath.Join(dir, "views", "*.db*"))
 	}
+
 	shorter := map[string]bool{}
 	for ws, had := range c.requiredCommits(was) {
 		if shorter[ws] = c.logs[ws] < had || c.changed[ws]; !shorter[ws] {
 			continue
 		}
+
 		if a := c.Trees[ws]; a != nil {
 			a.Incomplete = true
 		} else if c.Checkpoints != nil {
@@ -46,6 +48,7 @@ func (c Contents) ResetBaseline(dir string, was *Manifest, logger *slog.Logger) 
 			)
 		}
 	}
+
 	aside := filepath.Join(dir, lostFolder, time.Now().UTC().Format("20060102T150405"))
 	for _, s := range c.streams {
 		ws, _ := strings.CutPrefix(s.Name, "LOG_")
@@ -53,6 +56,7 @@ func (c Contents) ResetBaseline(dir string, was *Manifest, logger *slog.Logger) 
 		if err != nil {
 			return nil, err
 		}
+
 		if moved {
 			shorter[ws] = true
 			if a := c.Trees[ws]; a != nil {
@@ -64,6 +68,7 @@ func (c Contents) ResetBaseline(dir string, was *Manifest, logger *slog.Logger) 
 			)
 		}
 	}
+
 	for ws, is := range shorter {
 		if is {
 			tables := filepath.Join(dir, "views", ws+".db")
@@ -73,13 +78,16 @@ func (c Contents) ResetBaseline(dir string, was *Manifest, logger *slog.Logger) 
 			)
 		}
 	}
+
 	for _, path := range stale {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
 	}
+
 	if was != nil {
 		was = &Manifest{Unreadable: was.Unreadable}
 	}
+
 	return was, nil
 }

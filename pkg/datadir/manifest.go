@@ -82,11 +82,13 @@ func (m Manifest) Write(path string) error {
 	if err != nil {
 		return err
 	}
+
 	m.FileIdentity = identity(f.Name())
 	data, err := json.Marshal(m)
 	if err == nil {
 		_, err = f.Write(data)
 	}
+
 	if err == nil {
 		err = f.Sync()
 	}
@@ -99,6 +101,7 @@ func (m Manifest) Write(path string) error {
 	if err != nil {
 		_ = os.Remove(f.Name()) // a partial file is of no use
 	}
+
 	return err
 }
 
@@ -124,11 +127,13 @@ type ManifestWriter struct {
 func (w *ManifestWriter) Update(stopped bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), ManifestTimeout)
 	defer cancel()
+
 	var lasts map[string]uint64
 	var err error
 	if w.Lasts != nil {
 		lasts, err = w.Lasts(ctx)
 	}
+
 	if err == nil {
 		maps.DeleteFunc(lasts, func(_ string, last uint64) bool { return last == 0 })
 		now := Manifest{Stopped: stopped, Logs: lasts, Parts: ExistingParts(w.Dir), Unreadable: w.Unreadable}
@@ -140,6 +145,7 @@ func (w *ManifestWriter) Update(stopped bool) {
 			return
 		}
 	}
+
 	if !w.warned {
 		w.warned = true
 		w.Logger.Warn(

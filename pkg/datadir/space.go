@@ -60,6 +60,7 @@ func NewDiskSpace(dir string, logger *slog.Logger) *DiskSpace {
 		)
 		_ = os.Remove(r.reserve()) // the file may not exist
 	}
+
 	return r
 }
 
@@ -72,10 +73,12 @@ func (r *DiskSpace) maintainReserve() {
 	if err != nil {
 		return
 	}
+
 	has := uint64(0)
 	if info, err := os.Stat(r.reserve()); err == nil {
 		has = uint64(info.Size())
 	}
+
 	size := uint64(ReserveBytes)
 	if free < size+reserveMargin {
 		if has > 0 || free < leastReserve+reserveMargin {
@@ -83,6 +86,7 @@ func (r *DiskSpace) maintainReserve() {
 		}
 		size = free - reserveMargin
 	}
+
 	if has >= size {
 		return
 	}
@@ -96,19 +100,24 @@ func (r *DiskSpace) Check() error {
 	r.mu.Lock()
 	fresh := !r.scarce && time.Since(r.lastSufficient) < spaceCheckValidity
 	r.mu.Unlock()
+
 	if fresh {
 		return nil
 	}
+
 	free, err := FreeBytes(r.dir)
 	if err != nil {
 		return nil // the free space is unknown; the log itself reports a full disk
 	}
+
 	needed := uint64(2 * ReserveBytes) // what the reserve lacks must be free too: the next start may need it
 	if info, err := os.Stat(r.reserve()); err == nil {
 		needed -= min(uint64(info.Size()), ReserveBytes)
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if free >= needed {
 		if r.scarce {
 			r.logger.Info("serve: there is room on the disk again; what people do is recorded")
@@ -116,11 +125,13 @@ func (r *DiskSpace) Check() error {
 		r.scarce, r.lastSufficient = false, time.Now()
 		return nil
 	}
+
 	if !r.scarce {
 		r.logger.Error(
 			"serve: the disk is nearly full; nothing new is recorded until there is room", "free", free, "needed", needed,
 		)
 	}
+
 	r.scarce = true
 	return decider.Refuse("eventlog/no-room")
 }
@@ -152,6 +163,7 @@ func lowSpaceRefusal(free, whole uint64) error {
 func (r *DiskSpace) Watch(ctx context.Context) {
 	tick := time.NewTicker(watchEvery)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -183,6 +195,7 @@ func writeReserve(path string, size uint64) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = io.CopyN(f, rand.Reader, int64(size))
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = os.Rename(path+".new", path)
@@ -190,5 +203,6 @@ func writeReserve(path string, size uint64) error {
 	if err != nil {
 		_ = os.Remove(path + ".new") // a partial reserve is of no use
 	}
+
 	return err
 }

@@ -44,12 +44,14 @@ func (r *Refusal) ArgsIn(lang string) map[string]string {
 	if args == nil {
 		args = map[string]string{}
 	}
+
 	main, _, _ := strings.Cut(lang, "-")
 	for name, value := range r.Told {
 		if name, in, _ := strings.Cut(name, "@"); in == "" || in == main {
 			args[name] = value
 		}
 	}
+
 	return args
 }
 
@@ -62,6 +64,7 @@ func Refuse(code string, pairs ...string) *Refusal {
 		}
 		r.Args[p[0]] = p[1]
 	}
+
 	return r
 }
 
@@ -70,16 +73,20 @@ func (r *Refusal) Error() string {
 	if len(r.Args) == 0 {
 		return r.Code
 	}
+
 	var names []string
 	for n := range r.Args {
 		names = append(names, n)
 	}
+
 	slices.Sort(names)
 	var b strings.Builder
 	b.WriteString(r.Code)
+
 	for _, n := range names {
 		b.WriteString(" " + n + "=" + r.Args[n])
 	}
+
 	return b.String()
 }
 
@@ -118,9 +125,11 @@ func FactsOf(seq uint64, c *eventv1.Commit) []Fact {
 	if c.RecordedAt != nil {
 		at = c.RecordedAt.AsTime()
 	}
+
 	for i, e := range c.Events {
 		facts[i] = Fact{Seq: seq, Commit: c.Id, Actor: c.Actor, Event: e, RecordedAt: at}
 	}
+
 	return facts
 }
 

@@ -49,11 +49,13 @@ func Look(data []byte) (eventv1.DocumentKind, []byte, error) {
 	default:
 		return kind, nil, decider.Refuse("session/document-kind")
 	}
+
 	data = clean(data)
 	is, _, err := image.DecodeConfig(bytes.NewReader(data))
 	if err != nil || is.Width <= 0 || is.Height <= 0 || is.Width > maxPixels/is.Height {
 		return 0, nil, decider.Refuse("session/document-damaged")
 	}
+
 	return kind, data, nil
 }
 
@@ -75,9 +77,11 @@ func cleanJPEG(data []byte) []byte {
 		for at < len(data) && data[at] == 0xff && at+1 < len(data) && data[at+1] == 0xff { // padding
 			at++
 		}
+
 		if at+2 > len(data) || data[at] != 0xff {
 			return nil
 		}
+
 		marker := data[at+1]
 		if marker == markerEnd {
 			return append(out, 0xff, markerEnd)
@@ -85,10 +89,12 @@ func cleanJPEG(data []byte) []byte {
 		if at+4 > len(data) {
 			return nil
 		}
+
 		end := at + 2 + int(binary.BigEndian.Uint16(data[at+2:]))
 		if end > len(data) || end < at+4 {
 			return nil
 		}
+
 		segment, content := data[at:end], data[at+4:end]
 		switch {
 		// without a thumbnail
@@ -101,21 +107,25 @@ func cleanJPEG(data []byte) []byte {
 		default:
 			out = append(out, segment...)
 		}
+
 		at = end
 		if marker != markerScan {
 			continue
 		}
+
 		for { // the image data, up to the next marker that does not belong to it
 			next := bytes.IndexByte(data[at:], 0xff)
 			if next < 0 || at+next+1 >= len(data) {
 				return nil
 			}
+
 			m := data[at+next+1]
 			if m == 0 || m >= 0xd0 && m <= 0xd7 {
 				out = append(out, data[at:at+next+2]...)
 				at += next + 2
 				continue
 			}
+
 			out = append(out, data[at:at+next]...)
 			at += next
 			break
@@ -130,15 +140,18 @@ func orientationSegment(exif []byte) []byte {
 	if !ok || len(body) < 8 {
 		return nil
 	}
+
 	var order binary.ByteOrder = binary.BigEndian
 	if bytes.HasPrefix(body, []byte("II")) {
 		order = binary.LittleEndian
 	}
+
 	const entryBytes, orientation = 12, 0x0112
 	at := int(order.Uint32(body[4:]))
 	if at < 8 || at+2 > len(body) {
 		return nil
 	}
+
 	for i, n := 0, int(order.Uint16(body[at:])); i < n; i++ {
 		entry := at + 2 + i*entryBytes
 		if entry+entryBytes > len(body) {
@@ -147,14 +160,17 @@ func orientationSegment(exif []byte) []byte {
 		if order.Uint16(body[entry:]) != orientation {
 			continue
 		}
+
 		side := order.Uint16(body[entry+8:])
 		if side < 2 || side > 8 {
 			return nil
 		}
+
 		said := []byte("\xff\xe1\x00\x22Exif\x00\x00MM\x00\x2a\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00")
 		said[4+6+8+2+8+1] = byte(side)
 		return said
 	}
+
 	return nil
 }
 
@@ -176,6 +192,7 @@ func cleanPNG(data []byte) []byte {
 		if length > len(data)-at-12 {
 			return nil
 		}
+
 		name, end := string(data[at+4:at+8]), at+12+length
 		if visibleChunks[name] {
 			out = append(out, data[at:end]...)
@@ -183,7 +200,9 @@ func cleanPNG(data []byte) []byte {
 		if name == "IEND" {
 			return out
 		}
+
 		at = end
 	}
+
 	return nil
 }

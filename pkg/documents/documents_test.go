@@ -56,6 +56,7 @@ func exif(order binary.AppendByteOrder, begins string, side uint16) string {
 // Look removes the metadata of a photo and keeps every pixel.
 func TestLook_RemovesPhotoMetadata(t *testing.T) {
 	t.Parallel()
+
 	plain := asJPEG(t)
 	for name, more := range map[string]string{
 		"motorola order": segment(0xe1, exif(binary.BigEndian, "MM", 6)), "intel order": segment(0xe1, exif(binary.LittleEndian, "II", 6)),
@@ -65,12 +66,14 @@ func TestLook_RemovesPhotoMetadata(t *testing.T) {
 		if err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_JPEG {
 			t.Fatalf("%s: %v %v", name, kind, err)
 		}
+
 		if bytes.Contains(kept, []byte("SECRET")) {
 			t.Errorf("%s: the photo still says what the phone wrote into it", name)
 		}
 		if !bytes.Contains(kept, []byte("\x01\x12\x00\x03\x00\x00\x00\x01\x00\x06")) {
 			t.Errorf("%s: it is not said any more which side is up", name)
 		}
+
 		want, _ := jpeg.Decode(bytes.NewReader(plain))
 		got, err := jpeg.Decode(bytes.NewReader(kept))
 		if err != nil || !same(want, got) {
@@ -87,6 +90,7 @@ func same(a, b image.Image) bool {
 			}
 		}
 	}
+
 	return a.Bounds() == b.Bounds()
 }
 
@@ -96,10 +100,12 @@ func TestLook_RemovesPNGTexts(t *testing.T) {
 	if err := png.Encode(&b, picture()); err != nil {
 		t.Fatal(err)
 	}
+
 	plain, said := b.Bytes(), []byte("tEXtAuthor\x00SECRET")
 	chunk := append(binary.BigEndian.AppendUint32(nil, uint32(len(said)-4)), said...)
 	chunk = binary.BigEndian.AppendUint32(chunk, crc32.ChecksumIEEE(said))
 	data := append(append(append(bytes.Clone(plain[:33]), chunk...), plain[33:]...), "SECRET"...)
+
 	kind, kept, err := documents.Look(data)
 	if err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_PNG || !bytes.Equal(kept, plain) {
 		t.Errorf("%v %v, %d bytes instead of %d", kind, err, len(kept), len(plain))
@@ -108,6 +114,7 @@ func TestLook_RemovesPNGTexts(t *testing.T) {
 
 func TestLook_AcceptsOnlyPicturesAndPDFs(t *testing.T) {
 	t.Parallel()
+
 	photo := asJPEG(t)
 	for name, c := range map[string]struct{ data, code string }{
 		"a page":                      {"<!doctype html><script>alert(1)</script>", "session/document-kind"},
@@ -125,6 +132,7 @@ func TestLook_AcceptsOnlyPicturesAndPDFs(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	if kind, kept, err := documents.Look([]byte("%PDF-1.7\n%%EOF\n")); err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF || len(kept) == 0 {
 		t.Errorf("a PDF is refused: %v", err)
 	}
@@ -137,6 +145,7 @@ func TestLook_RefusesHugePictures(t *testing.T) {
 	at := bytes.Index(photo, []byte{0xff, 0xc0})
 	binary.BigEndian.PutUint16(photo[at+5:], 60000)
 	binary.BigEndian.PutUint16(photo[at+7:], 60000)
+
 	if _, _, err := documents.Look(photo); decider.CodeOf(err) != "session/document-damaged" {
 		t.Errorf("it is taken: %v", err)
 	}
@@ -148,6 +157,7 @@ func FuzzLook(f *testing.F) {
 	f.Add(b.Bytes())
 	f.Add([]byte("\xff\xd8" + segment(0xe1, exif(binary.BigEndian, "MM", 6)) + "\xff\xd9"))
 	f.Add([]byte("\x89PNG\r\n\x1a\n\x00\x00\x00\x00IEND1234"))
+
 	f.Fuzz(func(t *testing.T, data []byte) {
 		kind, kept, err := documents.Look(data)
 		if err != nil {
@@ -162,28 +172,34 @@ func FuzzLook(f *testing.F) {
 
 func TestStore_OpensFileOnlyWithItsKey(t *testing.T) {
 	t.Parallel()
+
 	dir := filepath.Join(t.TempDir(), "files")
 	s, photo := documents.Open(dir, nil), asJPEG(t)
 	name, key, err := s.Put("dsm", "csm:s1", photo)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	other, otherKey, err := s.Put("dsm", "csm:s1", photo)
 	if err != nil || other == name || otherKey == key {
 		t.Fatalf("%s %s, %v", other, name, err)
 	}
+
 	if got, err := s.Get("dsm", "csm:s1", name, key); err != nil || !bytes.Equal(got, photo) {
 		t.Errorf("it does not come back: %v", err)
 	}
+
 	for _, wrong := range []string{"", otherKey, "?"} {
 		if _, err := s.Get("dsm", "csm:s1", name, wrong); decider.CodeOf(err) != "vault/does-not-open" {
 			t.Errorf("with the key %q: %v", wrong, err)
 		}
 	}
+
 	sealed, err := os.ReadFile(filepath.Join(dir, "dsm", "csm.s1", name))
 	if err != nil || bytes.Contains(sealed, photo[100:120]) {
 		t.Errorf("the photo lies in clear: %v", err)
 	}
+
 	if err := os.WriteFile(filepath.Join(dir, "dsm", "csm.s1", other), sealed, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -193,11 +209,13 @@ func TestStore_OpensFileOnlyWithItsKey(t *testing.T) {
 	if all, err := s.Sessions(); err != nil || len(all) != 1 || strings.Join(all["dsm"], " ") != "csm:s1" {
 		t.Errorf("%v %v", all, err)
 	}
+
 	for range 2 {
 		if err := s.Remove("dsm", "csm:s1", name); err != nil {
 			t.Error(err)
 		}
 	}
+
 	if _, err := s.Get("dsm", "csm:s1", name, key); decider.CodeOf(err) != "session/document-lost" {
 		t.Errorf("removed it is still there: %v", err)
 	}
@@ -206,6 +224,7 @@ func TestStore_OpensFileOnlyWithItsKey(t *testing.T) {
 func TestPut_RefusesWhenDiskIsFull(t *testing.T) {
 	t.Parallel()
 	full := errors.New("full")
+
 	dir := filepath.Join(t.TempDir(), "files")
 	if _, _, err := documents.Open(dir, func() error { return full }).Put("dsm", "csm:s1", nil); !errors.Is(err, full) {
 		t.Error(err)

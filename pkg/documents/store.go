@@ -32,6 +32,7 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 			return "", "", err
 		}
 	}
+
 	secret := vault.NewKey()
 	name = strings.ToLower(rand.Text())
 	path := s.path(workspace, session, name)
@@ -41,6 +42,7 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 	if err := write(path, vault.SealFile(secret, workspace, name, content)); err != nil {
 		return "", "", errors.Join(err, remove(path))
 	}
+
 	for dir := filepath.Dir(path); ; dir = filepath.Dir(dir) { // the folders may be new and need a sync, too
 		if err := syncDir(dir); err != nil {
 			return "", "", err
@@ -58,13 +60,16 @@ func (s *Store) Get(workspace, session, name, key string) ([]byte, error) {
 	if err != nil || len(secret) != len(vault.Key{}) {
 		return nil, decider.Refuse("vault/does-not-open")
 	}
+
 	sealed, err := os.ReadFile(s.path(workspace, session, name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, decider.Refuse("session/document-lost")
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	return vault.OpenFile(vault.Key(secret), workspace, name, sealed)
 }
 
@@ -94,10 +99,12 @@ func write(path string, data []byte) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(data)
 	if err == nil {
 		err = f.Sync()
 	}
+
 	return errors.Join(err, f.Close())
 }
 

@@ -33,6 +33,7 @@ func Replace(file, path string) error {
 	if err := Remove(old); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+
 	return nil
 }
 
@@ -47,6 +48,7 @@ func RemoveAll(folder string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
+
 	return errors.Join(err, os.RemoveAll(folder))
 }
 
@@ -55,13 +57,16 @@ func overwrite(path string) error {
 	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 		return nil // os.Remove reports an invalid path
 	}
+
 	if s, ok := info.Sys().(*syscall.Stat_t); ok && s.Nlink > 1 {
 		return nil
 	}
+
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
+
 	_, err = io.CopyN(f, zeros{}, info.Size())
 	return errors.Join(err, f.Sync(), f.Close())
 }

@@ -16,18 +16,22 @@ import (
 
 func TestRemoveAll_LeavesNothingOnTheDisk(t *testing.T) {
 	t.Parallel()
+
 	disk := faults.Mounted(t, 16)
 	content := bytes.Repeat([]byte(rand.Text()), 1000)
 	folder := filepath.Join(disk.Dir, "keys")
 	write(t, filepath.Join(folder, "below", "kek"), content)
+
 	if !bytes.Contains(disk.Raw(t), content[:26]) {
 		t.Fatal("the content is not found while it is there: the test sees nothing")
 	}
+
 	for range 2 { // the second call finds no folder
 		if err := erase.RemoveAll(folder); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) || bytes.Contains(disk.Raw(t), content[:26]) {
 		t.Errorf("the content is still on the disk (%v)", err)
 	}
@@ -36,12 +40,14 @@ func TestRemoveAll_LeavesNothingOnTheDisk(t *testing.T) {
 // Neither removed backups nor temporary copies of known content leave keys on the disk.
 func TestPrune_ErasesRemovedKeyBackups(t *testing.T) {
 	t.Parallel()
+
 	disk := faults.Mounted(t, 16)
 	store, err := backup.Make(filepath.Join(disk.Dir, "backup"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = store.Close() }()
+
 	store.Erase = true
 	old := bytes.Repeat([]byte(rand.Text()), 1000)
 	names := []string{"20261220T081200Z", "20261221T081200Z", "20261222T081200Z"}
@@ -54,6 +60,7 @@ func TestPrune_ErasesRemovedKeyBackups(t *testing.T) {
 			t.Fatalf("backup %d: %v, or the test sees nothing", i, err)
 		}
 	}
+
 	if removed, err := store.Prune(1); err != nil || removed != 2 {
 		t.Fatalf("%d removed, %v", removed, err)
 	}
@@ -67,6 +74,7 @@ func TestRemove_KeepsContentWithHardLink(t *testing.T) {
 	dir := t.TempDir()
 	one, other := filepath.Join(dir, "a"), filepath.Join(dir, "b")
 	write(t, one, []byte("kept"))
+
 	if err := errors.Join(os.Link(one, other), erase.Remove(one)); err != nil {
 		t.Fatal(err)
 	}

@@ -48,10 +48,12 @@ func (l *Log) prepare(workspace string, c *eventv1.Commit, after uint64) (*pendi
 	if !isName(workspace, maxWorkspace, "") {
 		return nil, malformed("workspace")
 	}
+
 	data, err := encode(c)
 	if err != nil {
 		return nil, err
 	}
+
 	return &pending{
 		workspace: workspace, subject: subjectOf(workspace, c.GetAggregate(), c.GetAggregateId()),
 		id: c.GetId(), types: eventTypes(c), data: data, after: after,
@@ -72,9 +74,11 @@ func (p *pending) message(guarded bool) *nats.Msg {
 	m.Data = p.data
 	m.Header.Set(jetstream.MsgIDHeader, p.id)
 	m.Header.Set(headerEvents, p.types)
+
 	if guarded {
 		m.Header.Set(jetstream.ExpectedLastSubjSeqHeader, strconv.FormatUint(p.after, 10))
 	}
+
 	return m
 }
 
@@ -100,9 +104,11 @@ func (l *Log) Append(ctx context.Context, workspace string, c *eventv1.Commit, a
 	if err != nil {
 		return 0, err
 	}
+
 	if err := checkFirstVersion(c, after); err != nil {
 		return 0, err
 	}
+
 	return l.retryUntilSettled(ctx, p, func(ctx context.Context) (uint64, error) {
 		return l.writer(workspace).append(ctx, p)
 	})
@@ -147,6 +153,7 @@ func (t *appendAttempt) interpret(ctx context.Context, seq uint64, err error) (_
 	if err == nil {
 		return seq, nil, true
 	}
+
 	var api *jetstream.APIError
 	switch {
 	case errors.Is(err, errDuplicate):
@@ -162,6 +169,7 @@ func (t *appendAttempt) interpret(ctx context.Context, seq uint64, err error) (_
 		case errNoResources, errAccountFull, errStorageFull:
 			return 0, noRoom(err), true
 		}
+
 		return 0, storage(err, "nats-"+strconv.Itoa(int(api.ErrorCode))), true
 	case errors.Is(err, jetstream.ErrNoStreamResponse), errors.Is(err, nats.ErrNoResponders):
 		return t.noStream(ctx, err)
@@ -179,6 +187,7 @@ func (t *appendAttempt) resolveAfterGuard(ctx context.Context, cause error, fina
 	if ctx.Err() != nil {
 		return 0, cause, false
 	}
+
 	found, err := t.log.following(ctx, t.commit)
 	t.serverReads = err == nil
 	switch {
@@ -191,6 +200,7 @@ func (t *appendAttempt) resolveAfterGuard(ctx context.Context, cause error, fina
 	case found.id() != t.commit.id:
 		return 0, t.commit.conflict(), true
 	}
+
 	return t.acceptIfEqual(found)
 }
 
@@ -229,14 +239,17 @@ func (t *appendAttempt) wait(ctx context.Context) bool {
 	if time.Now().Add(t.pause).After(t.until) || t.log.nc.IsClosed() {
 		return false
 	}
+
 	select {
 	case <-ctx.Done():
 		return false
 	case <-time.After(t.pause):
 	}
+
 	if t.pause = min(2*t.pause, longestPause); bus.InCluster(t.log.nc) {
 		t.pause = min(t.pause, longestClusterPause)
 	}
+
 	return true
 }
 
@@ -244,6 +257,7 @@ func (t *appendAttempt) wait(ctx context.Context) bool {
 func (t *appendAttempt) giveUp(ctx context.Context, err error) error {
 	var api *jetstream.APIError
 	_ = errors.As(err, &api)
+
 	switch {
 	case t.mayBeStored && t.serverReads:
 		return storage(err, "no-acknowledgement")

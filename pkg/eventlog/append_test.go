@@ -22,10 +22,12 @@ import (
 
 func TestAppend_RefusesOutdatedWriter(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	first := mustAppend(t, w.log, "w", commit("a", 1), 0)
 	second := mustAppend(t, w.log, "w", commit("a", 2), first)
+
 	for name, c := range map[string]struct{ version, after uint64 }{"nothing seen": {1, 0}, "the first seen only": {2, first}, "more seen than there is": {3, second + 5}} {
 		_, err := w.log.Append(t.Context(), "w", commit("a", c.version), c.after)
 		var r *decider.Refusal
@@ -33,6 +35,7 @@ func TestAppend_RefusesOutdatedWriter(t *testing.T) {
 			t.Errorf("%s: got %v", name, err)
 		}
 	}
+
 	if got := all(t, w.reader, "w"); len(got) != 2 {
 		t.Errorf("%d commits, want 2", len(got))
 	}
@@ -40,15 +43,19 @@ func TestAppend_RefusesOutdatedWriter(t *testing.T) {
 
 func TestAppend_RepeatedReturnsOriginalSequence(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	c := commit("a", 1)
+
 	first := mustAppend(t, w.log, "w", c, 0)
 	if again := mustAppend(t, w.log, "w", c, 0); again != first {
 		t.Errorf("at once: %d, want %d", again, first)
 	}
+
 	second := mustAppend(t, w.log, "w", commit("a", 2), first)
 	mustAppend(t, w.log, "w", commit("a", 3), second)
+
 	if again := mustAppend(t, w.log, "w", c, 0); again != first {
 		t.Errorf("after others followed it: %d, want %d", again, first)
 	}
@@ -59,6 +66,7 @@ func TestAppend_RepeatedReturnsOriginalSequence(t *testing.T) {
 
 func TestAppend_RefusesReusedID(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	c := commit("a", 1)
@@ -68,6 +76,7 @@ func TestAppend_RefusesReusedID(t *testing.T) {
 	other.Events = append(other.Events, ballot("u9"))
 	elsewhere := proto.Clone(c).(*eventv1.Commit)
 	elsewhere.AggregateId = "b"
+
 	// The guard catches the first case. The second reaches only the server's deduplication, which compares nothing
 	// but ids.
 	for name, c := range map[string]*eventv1.Commit{"other events": other, "another aggregate": elsewhere} {
@@ -77,6 +86,7 @@ func TestAppend_RefusesReusedID(t *testing.T) {
 			t.Errorf("%s: got %v", name, err)
 		}
 	}
+
 	if got := all(t, w.reader, "w"); len(got) != 2 {
 		t.Errorf("%d commits, want 2", len(got))
 	}
@@ -84,11 +94,13 @@ func TestAppend_RefusesReusedID(t *testing.T) {
 
 func TestAppend_OneWriterWinsEachVersion(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	_, otherLog := connect(t, w.server, bus.Ledger) // a second ledger
 	const writers, versions = 8, 12
 	after := uint64(0)
+
 	for v := uint64(1); v <= versions; v++ {
 		var wg sync.WaitGroup
 		var won, lost atomic.Int64
@@ -98,6 +110,7 @@ func TestAppend_OneWriterWinsEachVersion(t *testing.T) {
 			if i%2 == 1 {
 				l = otherLog
 			}
+
 			wg.Go(func() {
 				s, err := l.Append(t.Context(), "w", commit("a", v), after)
 				switch {
@@ -111,12 +124,15 @@ func TestAppend_OneWriterWinsEachVersion(t *testing.T) {
 				}
 			})
 		}
+
 		wg.Wait()
 		if won.Load() != 1 || lost.Load() != writers-1 {
 			t.Fatalf("version %d: %d won and %d lost of %d", v, won.Load(), lost.Load(), writers)
 		}
+
 		after = seq.Load()
 	}
+
 	got, err := w.reader.Load(t.Context(), "w", "decision", "a", 0)
 	if len(got) != versions || err != nil {
 		t.Errorf("%d versions, %v", len(got), err)
@@ -125,12 +141,14 @@ func TestAppend_OneWriterWinsEachVersion(t *testing.T) {
 
 func TestAppend_ConcurrentCommitsAreStoredOnce(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	const writers, each = 16, 50
 	var mu sync.Mutex
 	acked := map[string]uint64{}
 	var wg sync.WaitGroup
+
 	for i := range writers {
 		wg.Go(func() {
 			after := uint64(0)
@@ -148,11 +166,13 @@ func TestAppend_ConcurrentCommitsAreStoredOnce(t *testing.T) {
 			}
 		})
 	}
+
 	wg.Wait()
 	got := all(t, w.reader, "w")
 	if len(got) != writers*each || len(acked) != writers*each {
 		t.Fatalf("%d commits and %d acknowledged, want %d", len(got), len(acked), writers*each)
 	}
+
 	for _, r := range got {
 		if acked[r.Commit.Id] != r.Seq {
 			t.Errorf("%s is at %d and was acknowledged at %d", r.Commit.Id, r.Seq, acked[r.Commit.Id])
@@ -163,10 +183,12 @@ func TestAppend_ConcurrentCommitsAreStoredOnce(t *testing.T) {
 // The appends of a sufficiently large group are sent as an atomic batch; its messages carry the batch's id.
 func TestAppend_GroupsConcurrentCommitsIntoBatch(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	const writers, each = 4 * eventlog.BatchFrom, 5
 	var wg sync.WaitGroup
+
 	for i := range writers {
 		wg.Go(func() {
 			for v := range each {
@@ -176,14 +198,17 @@ func TestAppend_GroupsConcurrentCommitsIntoBatch(t *testing.T) {
 			}
 		})
 	}
+
 	wg.Wait()
 	if got := all(t, w.reader, "w"); len(got) != writers*each {
 		t.Errorf("%d commits, want %d", len(got), writers*each)
 	}
+
 	found := batches(t, w, "w")
 	if len(found) == 0 {
 		t.Error("nothing went as a batch")
 	}
+
 	for id, n := range found {
 		if n < eventlog.BatchLeast {
 			t.Errorf("batch %s has %d commits only", id, n)
@@ -193,6 +218,7 @@ func TestAppend_GroupsConcurrentCommitsIntoBatch(t *testing.T) {
 
 func TestBatchPaysFrom_IsLowerOnSlowDisks(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		batch, single time.Duration
 		from          int
@@ -213,12 +239,14 @@ func TestBatchPaysFrom_IsLowerOnSlowDisks(t *testing.T) {
 // commit.
 func TestAppend_ConflictAffectsOnlyItsCaller(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	const writers = 4 * eventlog.BatchFrom
 	same := commit("same", 1)
 	var wg sync.WaitGroup
 	var conflicts, twins, bare atomic.Int64
+
 	for i := range writers {
 		wg.Go(func() {
 			if _, err := w.log.Append(t.Context(), "w", commit(fmt.Sprint("d", i), 1), 0); err != nil {
@@ -226,6 +254,7 @@ func TestAppend_ConflictAffectsOnlyItsCaller(t *testing.T) {
 			}
 			bare.Add(1)
 		})
+
 		wg.Go(func() {
 			_, err := w.log.Append(t.Context(), "w", commit("contested", 1), 0)
 			if decider.CodeOf(err) == eventlog.CodeConflict {
@@ -234,6 +263,7 @@ func TestAppend_ConflictAffectsOnlyItsCaller(t *testing.T) {
 				t.Error(err)
 			}
 		})
+
 		wg.Go(func() {
 			if seq, err := w.log.Append(t.Context(), "w", same, 0); err != nil || seq == 0 {
 				t.Error(seq, err)
@@ -242,6 +272,7 @@ func TestAppend_ConflictAffectsOnlyItsCaller(t *testing.T) {
 			}
 		})
 	}
+
 	wg.Wait()
 	if conflicts.Load() != writers-1 || twins.Load() != writers || bare.Load() != writers {
 		t.Errorf("%d conflicts, %d answers to the same commit, %d others; want %d, %d, %d", conflicts.Load(), twins.Load(), bare.Load(), writers-1, writers, writers)
@@ -254,14 +285,17 @@ func TestAppend_ConflictAffectsOnlyItsCaller(t *testing.T) {
 // batches counts the messages of each atomic batch in a log.
 func batches(t *testing.T, w *world, workspace string) map[string]int {
 	t.Helper()
+
 	js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stream, err := js.Stream(t.Context(), eventlog.Stream(workspace))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	found := map[string]int{}
 	for seq := range stream.CachedInfo().State.LastSeq {
 		m, err := stream.GetMsg(t.Context(), seq+1)
@@ -272,6 +306,7 @@ func batches(t *testing.T, w *world, workspace string) map[string]int {
 			found[id]++
 		}
 	}
+
 	return found
 }
 
@@ -281,6 +316,7 @@ func TestAppend_CancelledContextStoresNothing(t *testing.T) {
 	create(t, w.log, "w")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
+
 	if _, err := w.log.Append(ctx, "w", commit("a", 1), 0); !errors.Is(err, context.Canceled) || decider.CodeOf(err) != "" {
 		t.Errorf("got %v, want the context's error alone: nothing was sent", err)
 	}

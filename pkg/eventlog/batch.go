@@ -56,6 +56,7 @@ func (l *Log) AppendAll(ctx context.Context, workspace string, batch []Pending) 
 	if err != nil {
 		return 0, err
 	}
+
 	lastOf := map[string]uint64{} // by subject, from the batches already stored
 	for len(items) > 0 {
 		n := min(len(items), batchMost)
@@ -69,6 +70,7 @@ func (l *Log) AppendAll(ctx context.Context, workspace string, batch []Pending) 
 		}
 		items = items[n:]
 	}
+
 	return last, nil
 }
 
@@ -81,6 +83,7 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 	if len(commits) == 0 {
 		return nil, nil
 	}
+
 	w := l.writer(workspace)
 	if n := len(commits); n > 1 && n >= w.costs.batchPaysFrom() && n <= batchMost {
 		last, err := l.AppendAll(ctx, workspace, commits)
@@ -92,6 +95,7 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 		}
 		return stored, nil
 	}
+
 	after := commits[0].After
 	for _, c := range commits {
 		began := time.Now()
@@ -101,6 +105,7 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 		w.costs.addSingle(time.Since(began))
 		stored = append(stored, after)
 	}
+
 	return stored, nil
 }
 
@@ -112,6 +117,7 @@ func (l *Log) prepareAll(workspace string, batch []Pending) ([]batchItem, error)
 		if err != nil {
 			return nil, batchError(i, batch, err)
 		}
+
 		before, again := versions[p.subject]
 		switch {
 		case again && b.Commit.GetVersion() != before+1:
@@ -123,9 +129,11 @@ func (l *Log) prepareAll(workspace string, batch []Pending) ([]batchItem, error)
 				return nil, batchError(i, batch, err)
 			}
 		}
+
 		versions[p.subject], ids[p.id] = b.Commit.GetVersion(), true
 		items[i] = batchItem{p, !again}
 	}
+
 	return items, nil
 }
 
@@ -146,47 +154,59 @@ func (l *Log) appendBatch(ctx context.Context, items []batchItem, lastOf map[str
 		}
 		inside[it.subject] = true
 	}
+
 	first := items[0].pending
 	direct := false // the server has acknowledged the whole batch
+
 	send := func(ctx context.Context) (uint64, error) {
 		if len(items) == 1 {
 			return l.writer(first.workspace).append(ctx, first) // a batch of one takes ten times as long as a message
 		}
+
 		wait := ackWait
 		if len(items) > largeBatch {
 			wait = wait * 5 / 2
 		}
+
 		ctx, cancel := context.WithTimeout(ctx, wait)
 		defer cancel()
+
 		began := time.Now()
 		seq, err := l.publishBatch(ctx, items)
 		if direct = err == nil; direct {
 			l.writer(first.workspace).costs.addBatch(time.Since(began))
 		}
+
 		return seq - uint64(len(items)-1), err
 	}
+
 	// The outcome of the first commit decides for all: the server stores all or none, with successive sequences.
 	seq, err := l.retryUntilSettled(ctx, first, send)
 	if err != nil {
 		return 0, l.findConflict(ctx, items, err)
 	}
+
 	last = seq + uint64(len(items)-1)
 	if direct {
 		return last, nil
 	}
+
 	// If an earlier call stored the first commit, that call may have had other commits after it.
 	end, err := l.at(ctx, first.workspace, last)
 	if err != nil {
 		return 0, err
 	}
+
 	if end == nil {
 		// The disk failed in the middle of the batch. The server completes it from the staged copy at its next
 		// start, and stores nothing before that.
 		return 0, storage(errPartialBatch, "batch-in-part")
 	}
+
 	if !end.equals(items[len(items)-1].pending) {
 		return 0, idReused(seq)
 	}
+
 	return last, nil
 }
 
@@ -195,6 +215,7 @@ func (l *Log) findConflict(ctx context.Context, items []batchItem, err error) er
 	if decider.CodeOf(err) != CodeConflict {
 		return err
 	}
+
 	for _, it := range items {
 		if !it.guarded {
 			continue
@@ -203,6 +224,7 @@ func (l *Log) findConflict(ctx context.Context, items []batchItem, err error) er
 			return it.conflict()
 		}
 	}
+
 	return err
 }
 
@@ -222,21 +244,25 @@ func (l *Log) publishBatch(ctx context.Context, items []batchItem) (last uint64,
 		m := it.message(it.guarded)
 		m.Header.Set(headerBatchID, id)
 		m.Header.Set(headerBatchSeq, strconv.Itoa(i+1))
+
 		if i == len(items)-1 {
 			m.Header.Set(headerBatchCommit, "1")
 			return l.commitBatch(ctx, m, len(items))
 		}
+
 		if unstaged += len(m.Data); unstaged < stageBytes {
 			err = l.nc.PublishMsg(m)
 		} else {
 			unstaged = 0
 			err = l.stage(ctx, m)
 		}
+
 		if err != nil {
 			// The server never stores a batch without its last message.
 			return 0, fmt.Errorf("%w: %w", errNotSent, err)
 		}
 	}
+
 	return 0, errNotSent
 }
 
@@ -246,9 +272,11 @@ func (l *Log) stage(ctx context.Context, m *nats.Msg) error {
 	if err != nil {
 		return err
 	}
+
 	if len(r.Data) == 0 { // staged
 		return nil
 	}
+
 	var ack batchAck
 	if err := json.Unmarshal(r.Data, &ack); err != nil {
 		return fmt.Errorf("eventlog: answer to a batch: %w", err)
@@ -256,6 +284,7 @@ func (l *Log) stage(ctx context.Context, m *nats.Msg) error {
 	if ack.Error != nil {
 		return ack.Error
 	}
+
 	return nil
 }
 
@@ -267,6 +296,7 @@ func (l *Log) commitBatch(ctx context.Context, m *nats.Msg, size int) (last uint
 		}
 		return 0, err
 	}
+
 	var ack batchAck
 	switch err := json.Unmarshal(r.Data, &ack); {
 	case err != nil:
@@ -276,6 +306,7 @@ func (l *Log) commitBatch(ctx context.Context, m *nats.Msg, size int) (last uint
 	case ack.Count != size || ack.Seq < uint64(size):
 		return 0, fmt.Errorf("eventlog: a batch of %d was acknowledged as %d", size, ack.Count)
 	}
+
 	return ack.Seq, nil
 }
 

@@ -28,6 +28,7 @@ func pendings(commits ...*eventv1.Commit) []eventlog.Pending {
 
 func TestAppendAll_StoresCommitsInOrder(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	first := commit("a", 1)
@@ -35,10 +36,12 @@ func TestAppendAll_StoresCommitsInOrder(t *testing.T) {
 	batch := []eventlog.Pending{
 		{Commit: commit("b", 1)}, {Commit: commit("a", 2), After: seq}, {Commit: commit("b", 2)}, {Commit: commit("a", 3)}, {Commit: commit("c", 1)},
 	}
+
 	last, err := w.log.AppendAll(t.Context(), "w", batch)
 	if last != 6 || err != nil {
 		t.Fatal(last, err)
 	}
+
 	wantCommits(t, all(t, w.reader, "w"), first, batch[0].Commit, batch[1].Commit, batch[2].Commit, batch[3].Commit, batch[4].Commit)
 	if last, err := w.log.AppendAll(t.Context(), "w", nil); last != 0 || err != nil {
 		t.Errorf("an empty batch: %d, %v", last, err)
@@ -50,10 +53,12 @@ func TestAppendAll_StoresCommitsInOrder(t *testing.T) {
 
 func TestAppendAll_RefusedBatchStoresNothing(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	a := mustAppend(t, w.log, "w", commit("a", 1), 0)
 	mustAppend(t, w.log, "w", commit("a", 2), a)
+
 	for name, c := range map[string]struct {
 		batch    []eventlog.Pending
 		code     string
@@ -75,6 +80,7 @@ func TestAppendAll_RefusedBatchStoresNothing(t *testing.T) {
 			t.Errorf("%s: %d, %v", name, last, err)
 		}
 	}
+
 	if got := all(t, w.reader, "w"); len(got) != 2 {
 		t.Errorf("%d commits, want 2", len(got))
 	}
@@ -88,10 +94,12 @@ func twice() []eventlog.Pending {
 
 func TestAppendAll_SplitsLongImports(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	const n = 2*eventlog.BatchMost + 50
 	var batch []eventlog.Pending
+
 	for i := range uint64(n) { // one aggregate spans all batches, the others have one commit each
 		c := commit("through", i/2+1)
 		if i%2 == 1 {
@@ -99,17 +107,21 @@ func TestAppendAll_SplitsLongImports(t *testing.T) {
 		}
 		batch = append(batch, eventlog.Pending{Commit: c})
 	}
+
 	last, err := w.log.AppendAll(t.Context(), "w", batch)
 	if last != n || err != nil {
 		t.Fatal(last, err)
 	}
+
 	if got := batches(t, w, "w"); len(got) != 3 {
 		t.Errorf("it went as %d batches, want 3", len(got))
 	}
+
 	again, err := w.log.AppendAll(t.Context(), "w", batch)
 	if again != n || err != nil {
 		t.Errorf("repeated: %d, %v", again, err)
 	}
+
 	if got := all(t, w.reader, "w"); len(got) != n {
 		t.Errorf("%d commits, want %d", len(got), n)
 	}
@@ -120,16 +132,20 @@ func TestAppendAll_SplitsLongImports(t *testing.T) {
 
 func TestAppendAll_KeepsBatchesBeforeRefusedOne(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	mustAppend(t, w.log, "w", commit("taken", 1), 0)
 	var batch []eventlog.Pending
+
 	for i := range eventlog.BatchMost + 10 {
 		batch = append(batch, eventlog.Pending{Commit: commit(fmt.Sprint("d", i), 1)})
 	}
+
 	batch[eventlog.BatchMost+5].Commit = commit("taken", 1)
 	last, err := w.log.AppendAll(t.Context(), "w", batch)
 	wantCode(t, err, eventlog.CodeConflict)
+
 	if want := uint64(1 + eventlog.BatchMost); last != want {
 		t.Errorf("the last stored is %d, want %d", last, want)
 	}
@@ -140,6 +156,7 @@ func TestAppendAll_KeepsBatchesBeforeRefusedOne(t *testing.T) {
 
 func TestAppendAll_RepeatedReturnsOriginalSequence(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	batch := pendings(commit("a", 1), commit("a", 2), commit("b", 1))
@@ -148,10 +165,12 @@ func TestAppendAll_RepeatedReturnsOriginalSequence(t *testing.T) {
 			t.Fatal(last, err)
 		}
 	}
+
 	mustAppend(t, w.log, "w", commit("a", 3), 2)
 	if last, err := w.log.AppendAll(t.Context(), "w", batch); last != 3 || err != nil {
 		t.Errorf("after others: %d, %v", last, err)
 	}
+
 	// Only the first two of these commits are stored, so this is not the stored batch.
 	_, err := w.log.AppendAll(t.Context(), "w", append(batch[:2:2], pendings(commit("c", 1))...))
 	wantCode(t, err, eventlog.CodeIDReused)
@@ -159,6 +178,7 @@ func TestAppendAll_RepeatedReturnsOriginalSequence(t *testing.T) {
 	other.Correlation = "other"
 	_, err = w.log.AppendAll(t.Context(), "w", append(pendings(other), batch[1:]...))
 	wantCode(t, err, eventlog.CodeIDReused)
+
 	if got := all(t, w.reader, "w"); len(got) != 4 {
 		t.Errorf("%d commits, want 4", len(got))
 	}
@@ -166,16 +186,19 @@ func TestAppendAll_RepeatedReturnsOriginalSequence(t *testing.T) {
 
 func TestAppendAll_StagesLargeBatch(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	var batch []eventlog.Pending
 	for v := range uint64(5*eventlog.StageBytes/eventlog.MaxCommit + 1) {
 		batch = append(batch, eventlog.Pending{Commit: sized("a", v+1, eventlog.MaxCommit-100)})
 	}
+
 	last, err := w.log.AppendAll(t.Context(), "w", batch)
 	if last != uint64(len(batch)) || err != nil {
 		t.Fatal(last, err)
 	}
+
 	if got := all(t, w.reader, "w"); len(got) != len(batch) {
 		t.Errorf("%d commits, want %d", len(got), len(batch))
 	}
@@ -184,6 +207,7 @@ func TestAppendAll_StagesLargeBatch(t *testing.T) {
 // The package relies on how the server treats several messages of one subject in a batch.
 func TestServerAcceptsGuardOnFirstMessageOnly(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	const none = -1
@@ -205,28 +229,34 @@ func TestServerAcceptsGuardOnFirstMessageOnly(t *testing.T) {
 				Code int `json:"err_code"`
 			} `json:"error"`
 		}
+
 		for i, guard := range c.guards {
 			m := nats.NewMsg(subject)
 			m.Header.Set("Nats-Batch-Id", id)
 			m.Header.Set("Nats-Batch-Sequence", strconv.Itoa(i+1))
+
 			if guard != none {
 				m.Header.Set("Nats-Expected-Last-Subject-Sequence", strconv.Itoa(guard))
 			}
+
 			if i == 0 {
 				if err := w.ledger.PublishMsg(m); err != nil {
 					t.Fatal(err)
 				}
 				continue
 			}
+
 			m.Header.Set("Nats-Batch-Commit", "1")
 			r, err := w.ledger.RequestMsg(m, 5*time.Second)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if err := json.Unmarshal(r.Data, &answer); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		if accepted := answer.Error == nil; accepted != c.accepted {
 			t.Errorf("%s: accepted %v (%v)", name, accepted, answer.Error)
 		} else if !accepted && answer.Error.Code != 10071 && answer.Error.Code != 10164 {
@@ -239,14 +269,17 @@ func TestServerAcceptsGuardOnFirstMessageOnly(t *testing.T) {
 // behaves like a plain list with the same rules.
 func TestLog_MatchesListModel(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	run := 0
+
 	rapid.Check(t, func(rt *rapid.T) {
 		run++
 		ws := fmt.Sprint("w", run)
 		create(t, w.log, ws)
 		m := &plainList{last: map[string]uint64{}, version: map[string]uint64{}, at: map[string]uint64{}}
 		var before [][]eventlog.Pending
+
 		for range rapid.IntRange(1, 12).Draw(rt, "steps") {
 			var batch []eventlog.Pending
 			if len(before) > 0 && rapid.IntRange(0, 3).Draw(rt, "again") == 0 {
@@ -254,6 +287,7 @@ func TestLog_MatchesListModel(t *testing.T) {
 			} else {
 				batch = m.draw(rt)
 			}
+
 			want, wantErr := m.append(batch)
 			var got uint64
 			var err error
@@ -262,11 +296,14 @@ func TestLog_MatchesListModel(t *testing.T) {
 			} else {
 				got, err = w.log.AppendAll(context.Background(), ws, batch)
 			}
+
 			if got != want || decider.CodeOf(err) != wantErr {
 				rt.Fatalf("batch of %d: got %d, %v; the list says %d, %q", len(batch), got, err, want, wantErr)
 			}
+
 			before = append(before, batch)
 		}
+
 		i := 0
 		for r, err := range w.reader.Read(context.Background(), ws, 0, 0) {
 			if err != nil {
@@ -277,6 +314,7 @@ func TestLog_MatchesListModel(t *testing.T) {
 			}
 			i++
 		}
+
 		if i != len(m.commits) {
 			rt.Fatalf("%d commits, the list has %d", i, len(m.commits))
 		}
@@ -300,6 +338,7 @@ func (m *plainList) draw(t *rapid.T) []eventlog.Pending {
 			batch = append(batch, eventlog.Pending{Commit: commit(id, v+1)})
 			continue
 		}
+
 		v, after := m.version[id]+1, m.last[id]
 		switch rapid.IntRange(0, 6).Draw(t, "guard") {
 		case 0:
@@ -307,9 +346,11 @@ func (m *plainList) draw(t *rapid.T) []eventlog.Pending {
 		case 1:
 			v, after = v+1, after+1 // the writer expects a commit that does not exist
 		}
+
 		inside[id] = v
 		batch = append(batch, eventlog.Pending{Commit: commit(id, v), After: after})
 	}
+
 	return batch
 }
 
@@ -317,6 +358,7 @@ func (m *plainList) append(batch []eventlog.Pending) (last uint64, code string) 
 	if seq, ok := m.at[batch[0].Commit.Id]; ok {
 		return seq + uint64(len(batch)-1), "" // a repeated batch
 	}
+
 	inside := map[string]bool{}
 	for _, p := range batch {
 		id := p.Commit.AggregateId
@@ -325,10 +367,12 @@ func (m *plainList) append(batch []eventlog.Pending) (last uint64, code string) 
 		}
 		inside[id] = true
 	}
+
 	for _, p := range batch {
 		m.commits = append(m.commits, p.Commit)
 		seq, id := uint64(len(m.commits)), p.Commit.AggregateId
 		m.last[id], m.version[id], m.at[p.Commit.Id] = seq, p.Commit.Version, seq
 	}
+
 	return uint64(len(m.commits)), ""
 }

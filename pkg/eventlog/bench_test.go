@@ -33,15 +33,18 @@ func BenchmarkAppend(b *testing.B) {
 			w := open(b, b.TempDir())
 			create(b, w.log, "w")
 			create(b, w.log, "bare")
+
 			js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			f, err := os.Create(filepath.Join(b.TempDir(), "floor"))
 			if err != nil {
 				b.Fatal(err)
 			}
 			defer f.Close()
+
 			floor := func() error {
 				data, err := proto.Marshal(commit("a", 1))
 				if err == nil {
@@ -49,6 +52,7 @@ func BenchmarkAppend(b *testing.B) {
 				}
 				return errors.Join(err, f.Sync())
 			}
+
 			publish := func() error {
 				c := commit(fmt.Sprint("d", serial.Load()), 1)
 				data, err := proto.Marshal(c)
@@ -57,6 +61,7 @@ func BenchmarkAppend(b *testing.B) {
 				}
 				return err
 			}
+
 			appended := func() error {
 				n := serial.Load()
 				c := commit(fmt.Sprint("d", n), 1)
@@ -64,6 +69,7 @@ func BenchmarkAppend(b *testing.B) {
 				_, err := w.log.Append(b.Context(), "w", c, 0)
 				return err
 			}
+
 			each := 20 * appenders
 			var toFile, toPublish, toPublishAll, grouped []float64
 			for b.Loop() {
@@ -76,6 +82,7 @@ func BenchmarkAppend(b *testing.B) {
 				toPublish = append(toPublish, bare/mine)
 				toPublishAll = append(toPublishAll, together/mine)
 			}
+
 			b.ReportMetric(median(grouped)/1000, "µs/commit")
 			b.ReportMetric(median(toFile), "x-file")
 			b.ReportMetric(median(toPublish), "x-publish")
@@ -90,6 +97,7 @@ func measure(b *testing.B, goroutines, n int, do func() error) float64 {
 	var done atomic.Int64
 	var wg sync.WaitGroup
 	began := time.Now()
+
 	for range goroutines {
 		wg.Go(func() {
 			for done.Add(1) <= int64(n) {
@@ -99,6 +107,7 @@ func measure(b *testing.B, goroutines, n int, do func() error) float64 {
 			}
 		})
 	}
+
 	wg.Wait()
 	return float64(time.Since(began).Nanoseconds()) / float64(n)
 }
@@ -124,6 +133,7 @@ func BenchmarkAppendAll(b *testing.B) {
 					b.Fatal(err)
 				}
 			}
+
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(n), "ns/commit")
 		})
 	}
@@ -132,10 +142,12 @@ func BenchmarkAppendAll(b *testing.B) {
 // filled returns a log of 20,000 commits, of which a hundred, evenly spread, belong to the aggregate "mine".
 func filled(b *testing.B) *world {
 	b.Helper()
+
 	w := open(b, b.TempDir())
 	create(b, w.log, "w")
 	var batch []eventlog.Pending
 	mine := uint64(0)
+
 	for i := range 20_000 {
 		c := commit(fmt.Sprint("d", i), 1)
 		if i%200 == 0 {
@@ -144,9 +156,11 @@ func filled(b *testing.B) *world {
 		}
 		batch = append(batch, eventlog.Pending{Commit: c})
 	}
+
 	if _, err := w.log.AppendAll(b.Context(), "w", batch); err != nil {
 		b.Fatal(err)
 	}
+
 	return w
 }
 
@@ -161,24 +175,29 @@ func BenchmarkLoad100(b *testing.B) {
 			}
 		})
 	}
+
 	b.Run("ordered-consumer", func(b *testing.B) { // the alternative to Load
 		nc, err := w.server.Connect(bus.Views)
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI)
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		for b.Loop() {
 			c, err := js.OrderedConsumer(b.Context(), "LOG_w", jetstream.OrderedConsumerConfig{FilterSubjects: []string{"log.w.decision.mine"}})
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			messages, err := c.Fetch(100, jetstream.FetchMaxWait(time.Second))
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			n := 0
 			for m := range messages.Messages() {
 				if _, err := eventlog.Decode(m.Subject(), m.Data()); err != nil {
@@ -186,6 +205,7 @@ func BenchmarkLoad100(b *testing.B) {
 				}
 				n++
 			}
+
 			if n != 100 {
 				b.Fatal(n)
 			}
@@ -204,6 +224,7 @@ func BenchmarkRead(b *testing.B) {
 			n++
 		}
 	}
+
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(n), "ns/commit")
 }
 
@@ -212,6 +233,7 @@ func BenchmarkDecode(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	b.Run("proto", func(b *testing.B) {
 		for b.Loop() {
 			if err := proto.Unmarshal(data, &eventv1.Commit{}); err != nil {
@@ -219,6 +241,7 @@ func BenchmarkDecode(b *testing.B) {
 			}
 		}
 	})
+
 	b.Run("whole", func(b *testing.B) {
 		for b.Loop() {
 			if _, err := eventlog.Decode("log.w.decision.a", data); err != nil {

@@ -28,14 +28,17 @@ type cluster struct {
 
 func startCluster(t *testing.T) *cluster {
 	t.Helper()
+
 	c := &cluster{passwords: map[string]string{}}
 	for _, s := range bus.Services() {
 		c.passwords[s] = "the-password-of-" + s
 	}
+
 	var text bytes.Buffer
 	if err := bus.WriteConfig(&text, c.passwords); err != nil {
 		t.Fatal(err)
 	}
+
 	var addresses, routes []string
 	var free []net.Listener
 	for range 3 {
@@ -47,9 +50,11 @@ func startCluster(t *testing.T) *cluster {
 		addresses = append(addresses, l.Addr().String())
 		routes = append(routes, "nats://"+l.Addr().String())
 	}
+
 	for _, l := range free {
 		l.Close()
 	}
+
 	for i, address := range addresses {
 		opts := &server.Options{}
 		own := fmt.Sprintf("\nserver_name: n%d\nlisten: \"127.0.0.1:-1\"\nstore_dir: %q\ncluster { name: test, listen: %q, routes: [%s] }\n",
@@ -57,20 +62,25 @@ func startCluster(t *testing.T) *cluster {
 		if err := opts.ProcessConfigString(text.String() + own); err != nil {
 			t.Fatal(err)
 		}
+
 		opts.NoSigs, opts.NoLog = true, true
 		s, err := server.NewServer(opts)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		s.Start()
 		t.Cleanup(func() { s.Shutdown(); s.WaitForShutdown() })
+
 		c.servers = append(c.servers, s)
 	}
+
 	return c
 }
 
 func (c *cluster) dial(t *testing.T, service string) *nats.Conn {
 	t.Helper()
+
 	var urls []string
 	for _, s := range c.servers {
 		if !s.ReadyForConnections(10 * time.Second) {
@@ -78,19 +88,23 @@ func (c *cluster) dial(t *testing.T, service string) *nats.Conn {
 		}
 		urls = append(urls, s.ClientURL())
 	}
+
 	nc, err := bus.Dial(strings.Join(urls, ","), service, c.passwords[service])
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(nc.Close)
+
 	return nc
 }
 
 // eventually retries until try succeeds, because a cluster needs time for elections.
 func eventually(t *testing.T, what string, try func() error) {
 	t.Helper()
+
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
+
 	for late := time.After(30 * time.Second); ; {
 		err := try()
 		if err == nil {
@@ -108,22 +122,27 @@ func eventually(t *testing.T, what string, try func() error) {
 // the ledger still accepts the log.
 func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 	t.Parallel()
+
 	c := startCluster(t)
 	log := logOver(t, c.dial(t, bus.Ledger))
 	operator := logOver(t, c.dial(t, bus.Operator))
 	eventually(t, "a log on one server", func() error { return log.Create(t.Context(), "w") })
 	mustAppend(t, log, "w", commit("a", 1), 0)
+
 	if single, err := operator.SingleCopy(t.Context()); err != nil || !single {
 		t.Errorf("one copy is reported as %v, %v", single, err)
 	}
+
 	box, err := jetstream.New(c.dial(t, bus.Box))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	sealed := jetstream.StreamConfig{Name: "BOX", Subjects: []string{"box.>"}, Replicas: 1}
 	if _, err := box.CreateStream(t.Context(), sealed); err != nil {
 		t.Fatal(err)
 	}
+
 	keeper := func(name string) (*nats.Conn, error) { return c.dial(t, name), nil }
 	eventually(t, "three copies", func() error {
 		if logs, err := bus.RaiseReplicas(t.Context(), keeper, 3); err != nil || logs != 1 {
@@ -134,16 +153,19 @@ func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 		}
 		return nil
 	})
+
 	sealed.Replicas = 3
 	// the server refuses other settings than the existing ones
 	if _, err := box.CreateStream(t.Context(), sealed); err != nil {
 		t.Errorf("the ballots are not on three servers: %v", err)
 	}
+
 	for _, replicas := range []int{1, 3} {
 		if err := logOver(t, c.dial(t, bus.Ledger), eventlog.Replicated(replicas)).Create(t.Context(), "w"); err != nil {
 			t.Errorf("a ledger set to %d replicas: %v", replicas, err)
 		}
 	}
+
 	if last, err := log.Last(t.Context(), "w"); err != nil || last != 1 {
 		t.Errorf("the log ends at %d, %v", last, err)
 	}
@@ -152,6 +174,7 @@ func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 // The guarantees of a single server also hold on three servers, and after one of them fails.
 func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	t.Parallel()
+
 	c := startCluster(t)
 	ledger := c.dial(t, bus.Ledger)
 	log := logOver(t, ledger, eventlog.Replicated(3))
@@ -165,6 +188,7 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	if again := mustAppend(t, log, "w", a1, 0); again != first {
 		t.Errorf("the same commit again is answered with %d", again)
 	}
+
 	_, err := log.Append(t.Context(), "w", commit("a", 1), 0)
 	wantCode(t, err, eventlog.CodeConflict)
 	reused := commit("b", 1)
@@ -193,6 +217,7 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	const versions, writers, each = 15, 20, 15
 	var wg sync.WaitGroup
 	var stored atomic.Int64
+
 	wg.Go(func() {
 		after := uint64(0)
 		for v := uint64(1); v <= versions; v++ {
@@ -210,14 +235,17 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 					}
 				})
 			}
+
 			both.Wait()
 			if won.Load() != 1 {
 				t.Errorf("version %d was won %d times", v, won.Load())
 				return
 			}
+
 			after = seq.Load()
 		}
 	})
+
 	for i := range writers {
 		wg.Go(func() {
 			after := uint64(0)
@@ -232,12 +260,14 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 			}
 		})
 	}
+
 	eventually(t, "half of the commits", func() error {
 		if n := stored.Load(); n < writers*each/2 {
 			return fmt.Errorf("%d are stored", n)
 		}
 		return nil
 	})
+
 	c.servers[0].Shutdown()
 	wg.Wait()
 
@@ -249,9 +279,11 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 		}
 		return err
 	})
+
 	if got := all(t, reader, "w"); len(got) != want {
 		t.Errorf("%d commits, want %d", len(got), want)
 	}
+
 	for i := range writers {
 		if got, err := reader.Load(t.Context(), "w", "decision", fmt.Sprint("d", i), 0); len(got) != each || err != nil {
 			t.Errorf("writer %d has %d versions, %v", i, len(got), err)

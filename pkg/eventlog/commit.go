@@ -35,16 +35,19 @@ func encode(c *eventv1.Commit) ([]byte, error) {
 	case c.GetVersion() == 0:
 		return nil, malformed("version")
 	}
+
 	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(c)
 	if err != nil { // a string is not valid UTF-8
 		return nil, fmt.Errorf("%w: %w", malformed("commit"), err)
 	}
+
 	if why := unknown(c, data); why != "" {
 		return nil, fmt.Errorf("%w: %s", malformed("events"), why)
 	}
 	if len(data) > MaxCommit {
 		return nil, decider.Refuse(CodeTooLarge, "bytes", strconv.Itoa(len(data)), "most", strconv.Itoa(MaxCommit))
 	}
+
 	return data, nil
 }
 
@@ -59,11 +62,13 @@ func Decode(subject string, data []byte) (*eventv1.Commit, error) {
 	if why := unknown(c, data); why != "" {
 		return nil, unknownEvent(why)
 	}
+
 	if rest, ok := strings.CutPrefix(subject, "log."); ok {
 		if _, rest, ok = strings.Cut(rest, "."); ok && rest == c.GetAggregate()+"."+c.GetAggregateId() {
 			return c, nil
 		}
 	}
+
 	return nil, unknownEvent("a commit under the subject of another")
 }
 
@@ -73,11 +78,13 @@ func unknown(c *eventv1.Commit, data []byte) string {
 	if len(c.GetEvents()) == 0 {
 		return "a commit without events"
 	}
+
 	for _, e := range c.GetEvents() {
 		if e.GetFact() == nil {
 			return "an event of an unknown type"
 		}
 	}
+
 	return commitShape.findUnknown(data)
 }
 
@@ -91,6 +98,7 @@ func eventTypes(c *eventv1.Commit) string {
 			names = append(names, name)
 		}
 	}
+
 	return strings.Join(names, ",")
 }
 

@@ -20,6 +20,7 @@ func withUnknown[M proto.Message](m M) M {
 
 func TestDecode_RefusesUnknownParts(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(*eventv1.Commit){
 		"no events":                 func(c *eventv1.Commit) { c.Events = nil },
 		"an event without a fact":   func(c *eventv1.Commit) { c.Events = append(c.Events, &eventv1.Event{}) },
@@ -40,11 +41,13 @@ func TestDecode_RefusesUnknownParts(t *testing.T) {
 			t.Errorf("unknown %s: %v, %v", name, got, err)
 		}
 	}
+
 	c := commit("d0", 1)
 	data, err := proto.Marshal(c)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := eventlog.Decode("log.w.decision.d0", data)
 	if err != nil || !proto.Equal(got, c) {
 		t.Errorf("got %v, %v", got, err)
@@ -54,10 +57,12 @@ func TestDecode_RefusesUnknownParts(t *testing.T) {
 // Decode must accept every event type of the schema; otherwise the log would become unreadable.
 func TestDecode_AcceptsEveryEventType(t *testing.T) {
 	t.Parallel()
+
 	facts := (&eventv1.Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields()
 	if facts.Len() < 30 {
 		t.Fatalf("only %d facts", facts.Len())
 	}
+
 	for i := range facts.Len() {
 		c := commit("d0", 1)
 		e := c.Events[0].ProtoReflect()
@@ -77,6 +82,7 @@ func strange(m protoreflect.Message) (where string) {
 	if len(m.GetUnknown()) > 0 {
 		return string(m.Descriptor().FullName())
 	}
+
 	one := func(f protoreflect.FieldDescriptor, v protoreflect.Value) {
 		switch {
 		case where != "":
@@ -86,6 +92,7 @@ func strange(m protoreflect.Message) (where string) {
 			where = string(f.FullName())
 		}
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
@@ -97,8 +104,10 @@ func strange(m protoreflect.Message) (where string) {
 		default:
 			one(f, v)
 		}
+
 		return where == ""
 	})
+
 	return where
 }
 
@@ -111,8 +120,10 @@ func FuzzCommit(f *testing.F) {
 		}
 		f.Add("log.w.decision.d0", data)
 	}
+
 	f.Add("log.", []byte{0x52, 0x80, 0x80, 0x80, 0x80, 0x80})
 	f.Add("", []byte(nil))
+
 	f.Fuzz(func(t *testing.T, subject string, data []byte) {
 		c, err := eventlog.Decode(subject, data)
 		if err != nil {
@@ -121,22 +132,27 @@ func FuzzCommit(f *testing.F) {
 			}
 			return
 		}
+
 		if len(c.Events) == 0 {
 			t.Fatal("a commit without events passed")
 		}
+
 		for _, e := range c.Events {
 			if e.Fact == nil {
 				t.Fatal("an event passed that is not known")
 			}
 		}
+
 		if where := strange(c.ProtoReflect()); where != "" {
 			t.Fatalf("something passed that is not known: %s", where)
 		}
+
 		// An accepted commit must survive another round of encoding and decoding.
 		again, err := proto.Marshal(c)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if back, err := eventlog.Decode(subject, again); err != nil || !proto.Equal(c, back) {
 			t.Fatalf("written again it is %v, %v", back, err)
 		}

@@ -33,6 +33,7 @@ func (l *Log) Copy(
 	if err != nil {
 		return nil, err
 	}
+
 	lasts = map[string]uint64{}
 	for _, workspace := range slices.Sorted(maps.Keys(all)) {
 		description, err := l.description(ctx, workspace)
@@ -44,6 +45,7 @@ func (l *Log) Copy(
 			return nil, fmt.Errorf("eventlog: copy of %s: %w", workspace, err)
 		}
 	}
+
 	return lasts, nil
 }
 
@@ -53,12 +55,14 @@ func (l *Log) description(ctx context.Context, workspace string) ([]byte, error)
 	if err != nil {
 		return nil, l.refusalOf(workspace, err)
 	}
+
 	info := stream.CachedInfo()
 	stored := struct {
 		Created time.Time
 		jetstream.StreamConfig
 	}{info.Created, info.Config}
 	stored.Replicas, stored.Placement = 1, nil
+
 	return json.Marshal(stored)
 }
 
@@ -94,8 +98,10 @@ func storedHeader(h nats.Header) []byte {
 			fmt.Fprintf(&text, "%s: %s\r\n", name, value)
 		}
 	}
+
 	if text.Len() == 0 {
 		return nil
 	}
+
 	return slices.Concat([]byte("NATS/1.0\r\n"), text.Bytes(), []byte("\r\n"))
 }

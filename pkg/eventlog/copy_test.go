@@ -12,13 +12,16 @@ import (
 // commit and never inside a batch.
 func TestCopyLogs_NeverSplitsBatch(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	w := open(t, dir)
 	create(t, w.log, "w")
 	mustAppend(t, w.log, "w", commit("a", 1), 0)
+
 	if _, err := w.log.AppendAll(t.Context(), "w", pendings(commit("b", 1), commit("c", 1), commit("d", 1))); err != nil {
 		t.Fatal(err)
 	}
+
 	mustAppend(t, w.log, "w", commit("e", 1), 0)
 	w.server.Shutdown()
 
@@ -27,11 +30,13 @@ func TestCopyLogs_NeverSplitsBatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ends := map[uint64]bool{}
 	for size := len(data); size >= 0; size-- {
 		if err := os.Truncate(block, int64(size)); err != nil {
 			t.Fatal(err)
 		}
+
 		copied := 0
 		lasts, err := natsfiles.CopyLogs(dir, func(path string, content []byte) error {
 			if filepath.Ext(path) == ".blk" {
@@ -42,11 +47,14 @@ func TestCopyLogs_NeverSplitsBatch(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%d of %d bytes: %v", size, len(data), err)
 		}
+
 		if copied > size {
 			t.Fatalf("%d bytes were copied of %d", copied, size)
 		}
+
 		ends[lasts["w"]] = true
 	}
+
 	for seq, ok := range map[uint64]bool{0: true, 1: true, 2: false, 3: false, 4: true, 5: true} {
 		if ends[seq] != ok {
 			t.Errorf("a copy ends after commit %d: %v", seq, ends[seq])

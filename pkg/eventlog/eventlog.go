@@ -139,10 +139,12 @@ func New(nc *nats.Conn, options ...Option) (*Log, error) {
 	if err != nil {
 		return nil, fmt.Errorf("eventlog: %w", err)
 	}
+
 	l := &Log{nc: nc, js: js, replicas: 1, writers: map[string]*writer{}}
 	for _, o := range options {
 		o(l)
 	}
+
 	return l, nil
 }
 
@@ -185,11 +187,13 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 	if !isName(workspace, maxWorkspace, "") {
 		return malformed("workspace")
 	}
+
 	want := l.config(workspace)
 	stream, err := l.js.CreateStream(ctx, want)
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 		stream, err = l.js.Stream(ctx, want.Name)
 	}
+
 	if err != nil {
 		return l.refusalOf(workspace, err)
 	}
@@ -197,6 +201,7 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 		return fmt.Errorf("%w: the stream %s was not made by this program or was changed; put the settings back, or restore it under its own name",
 			decider.Refuse(CodeDrift, "workspace", workspace, "settings", strings.Join(different, ",")), want.Name)
 	}
+
 	return nil
 }
 
@@ -211,11 +216,13 @@ func differences(want, got jetstream.StreamConfig) []string {
 			names = append(names, name)
 		}
 	}
+
 	for name := range g {
 		if _, ok := w[name]; !ok {
 			names = append(names, name)
 		}
 	}
+
 	slices.Sort(names)
 	return names
 }
@@ -226,10 +233,12 @@ func settings(c jetstream.StreamConfig) (s map[string]json.RawMessage) {
 	if err == nil {
 		err = json.Unmarshal(b, &s)
 	}
+
 	if err != nil {
 		// cannot happen: the configuration is a literal or came from JSON
 		panic("eventlog: a stream configuration that is not JSON: " + err.Error())
 	}
+
 	return s
 }
 
@@ -239,9 +248,11 @@ func (l *Log) SingleCopy(ctx context.Context) (bool, error) {
 	for info := range lister.Info() {
 		single = single || info.Cluster != nil && info.Cluster.Name != "" && info.Config.Replicas < 2
 	}
+
 	if err := lister.Err(); err != nil {
 		return false, l.refusalOf("", err)
 	}
+
 	return single, nil
 }
 
@@ -259,6 +270,7 @@ func (l *Log) Workspaces(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, l.refusalOf("", err)
 	}
+
 	slices.Sort(names)
 	return names, nil
 }
@@ -272,9 +284,11 @@ func (l *Log) Lasts(ctx context.Context) (map[string]uint64, error) {
 			lasts[workspace] = info.State.LastSeq
 		}
 	}
+
 	if err := lister.Err(); err != nil {
 		return nil, l.refusalOf("", err)
 	}
+
 	return lasts, nil
 }
 
@@ -285,6 +299,7 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	lasts := map[string]uint64{}
 	for _, workspace := range workspaces {
 		stream, err := l.stream(ctx, workspace)
@@ -293,6 +308,7 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 		}
 		lasts[workspace] = stream.CachedInfo().State.LastSeq
 	}
+
 	return lasts, nil
 }
 
@@ -302,15 +318,18 @@ func (l *Log) Recorded(ctx context.Context, workspace string) (at time.Time, err
 	if decider.CodeOf(err) == CodeNoWorkspace || err == nil && seq == 0 {
 		return time.Time{}, nil
 	}
+
 	if err != nil {
 		return time.Time{}, err
 	}
+
 	for r, err := range l.Read(ctx, workspace, seq, seq) {
 		if err != nil {
 			return time.Time{}, err
 		}
 		at = r.Commit.GetRecordedAt().AsTime()
 	}
+
 	return at, nil
 }
 
@@ -320,10 +339,12 @@ func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
 	if !isName(workspace, maxWorkspace, "") {
 		return 0, malformed("workspace")
 	}
+
 	stream, err := l.stream(ctx, workspace)
 	if err != nil {
 		return 0, l.refusalOf(workspace, err)
 	}
+
 	state := stream.CachedInfo().State
 	if state.FirstSeq > 1 {
 		return 0, hole(workspace, 1, state.FirstSeq)
@@ -331,6 +352,7 @@ func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
 	if state.Msgs != state.LastSeq {
 		return 0, hole(workspace, state.Msgs, state.LastSeq)
 	}
+
 	return state.LastSeq, nil
 }
 

@@ -45,9 +45,11 @@ func open(t testing.TB, dir string) *world {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Shutdown)
+
 	w := &world{server: s}
 	w.ledger, w.log = connect(t, s, bus.Ledger)
 	_, w.reader = connect(t, s, bus.Views)
+
 	return w
 }
 
@@ -131,6 +133,7 @@ func all(t testing.TB, l *eventlog.Log, workspace string) []eventlog.Recorded {
 		}
 		got = append(got, r)
 	}
+
 	return got
 }
 
@@ -139,6 +142,7 @@ func wantCommits(t testing.TB, got []eventlog.Recorded, want ...*eventv1.Commit)
 	if len(got) != len(want) {
 		t.Fatalf("%d commits, want %d", len(got), len(want))
 	}
+
 	for i := range want {
 		if !proto.Equal(got[i].Commit, want[i]) {
 			t.Errorf("commit %d is %v, want %v", i, got[i].Commit, want[i])
@@ -148,33 +152,40 @@ func wantCommits(t testing.TB, got []eventlog.Recorded, want ...*eventv1.Commit)
 
 func TestLog_ReadsAppendedCommits(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	a1, b1, a2 := commit("a", 1), commit("i:s:b", 1), commit("a", 2)
 	s1 := mustAppend(t, w.log, "w", a1, 0)
 	s2 := mustAppend(t, w.log, "w", b1, 0)
+
 	s3 := mustAppend(t, w.log, "w", a2, s1)
 	if s1 != 1 || s2 != 2 || s3 != 3 {
 		t.Errorf("sequences %d %d %d, want 1 2 3", s1, s2, s3)
 	}
+
 	for _, l := range []*eventlog.Log{w.log, w.reader} {
 		wantCommits(t, all(t, l, "w"), a1, b1, a2)
 		got, err := l.Load(t.Context(), "w", "decision", "a", 0)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		wantCommits(t, got, a1, a2)
 		if got, err = l.Load(t.Context(), "w", "decision", "a", s1); err != nil {
 			t.Fatal(err)
 		}
+
 		wantCommits(t, got, a2)
 		if got, err = l.Load(t.Context(), "w", "decision", "a", s3); err != nil {
 			t.Fatal(err)
 		}
+
 		wantCommits(t, got)
 		if got, err = l.Load(t.Context(), "w", "decision", "unheard-of", 0); err != nil {
 			t.Fatal(err)
 		}
+
 		wantCommits(t, got)
 		if last, err := l.Last(t.Context(), "w"); last != 3 || err != nil {
 			t.Errorf("the last is %d, %v", last, err)
@@ -184,11 +195,14 @@ func TestLog_ReadsAppendedCommits(t *testing.T) {
 
 func TestRead_RespectsBounds(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
+
 	for i := range uint64(10) {
 		mustAppend(t, w.log, "w", commit(fmt.Sprint("d", i), 1), 0)
 	}
+
 	for _, c := range []struct{ from, upTo, first, n uint64 }{{0, 0, 1, 10}, {1, 0, 1, 10}, {4, 0, 4, 7}, {4, 6, 4, 3}, {10, 10, 10, 1}, {11, 0, 0, 0}, {6, 5, 0, 0}} {
 		var first, n uint64
 		for r, err := range w.reader.Read(t.Context(), "w", c.from, c.upTo) {
@@ -199,15 +213,18 @@ func TestRead_RespectsBounds(t *testing.T) {
 				first = r.Seq
 			}
 		}
+
 		if first != c.first || n != c.n {
 			t.Errorf("from %d up to %d: %d commits from %d on, want %d from %d on", c.from, c.upTo, n, first, c.n, c.first)
 		}
 	}
+
 	for _, c := range []struct{ from, upTo uint64 }{{12, 0}, {1, 11}, {12, 20}} {
 		for _, err := range w.reader.Read(t.Context(), "w", c.from, c.upTo) {
 			wantCode(t, err, eventlog.CodeHole) // the caller has seen more commits than exist
 		}
 	}
+
 	for r, err := range w.reader.Read(t.Context(), "w", 0, 0) {
 		if err != nil || r.Seq > 3 {
 			t.Fatalf("reading went on to %d, %v", r.Seq, err)
@@ -220,10 +237,12 @@ func TestRead_RespectsBounds(t *testing.T) {
 
 func TestRead_IgnoresCommitsAppendedMeanwhile(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	mustAppend(t, w.log, "w", commit("a", 1), 0)
 	n := uint64(0)
+
 	for _, err := range w.log.Read(t.Context(), "w", 0, 0) {
 		if err != nil {
 			t.Fatal(err)
@@ -231,6 +250,7 @@ func TestRead_IgnoresCommitsAppendedMeanwhile(t *testing.T) {
 		n++
 		mustAppend(t, w.log, "w", commit("a", n+1), n)
 	}
+
 	if n != 1 {
 		t.Errorf("it read %d commits, want the 1 there was", n)
 	}
@@ -238,17 +258,21 @@ func TestRead_IgnoresCommitsAppendedMeanwhile(t *testing.T) {
 
 func TestLog_SeparatesWorkspaces(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	if names, err := w.reader.Workspaces(t.Context()); len(names) != 0 || err != nil {
 		t.Errorf("an empty server has %v, %v", names, err)
 	}
+
 	for _, name := range []string{"dsm-bologna", "ASL_1", "w"} {
 		create(t, w.log, name)
 	}
+
 	names, err := w.reader.Workspaces(t.Context())
 	if fmt.Sprint(names) != "[ASL_1 dsm-bologna w]" || err != nil {
 		t.Errorf("workspaces %v, %v", names, err)
 	}
+
 	mustAppend(t, w.log, "w", commit("a", 1), 0)
 	if got := all(t, w.reader, "dsm-bologna"); len(got) != 0 {
 		t.Errorf("a commit of one workspace is in another: %v", got)
@@ -269,6 +293,7 @@ func TestLog_RefusesUnknownWorkspace(t *testing.T) {
 	wantCode(t, err, eventlog.CodeNoWorkspace)
 	_, err = w.reader.Last(t.Context(), "none")
 	wantCode(t, err, eventlog.CodeNoWorkspace)
+
 	for _, err := range w.reader.Read(t.Context(), "none", 0, 0) {
 		wantCode(t, err, eventlog.CodeNoWorkspace)
 	}
@@ -280,6 +305,7 @@ func TestCreate_IsIdempotent(t *testing.T) {
 	create(t, w.log, "w")
 	mustAppend(t, w.log, "w", commit("a", 1), 0)
 	create(t, w.log, "w")
+
 	if got := all(t, w.reader, "w"); len(got) != 1 {
 		t.Errorf("after the second create there are %d commits", len(got))
 	}
@@ -287,16 +313,19 @@ func TestCreate_IsIdempotent(t *testing.T) {
 
 func TestCreate_RefusesStreamWithOtherSettings(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	create(t, w.log, "good")
 	good, err := js.Stream(t.Context(), "LOG_good")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for setting, change := range map[string]func(*jetstream.StreamConfig){
 		"deny_delete":  func(c *jetstream.StreamConfig) { c.DenyDelete = false },
 		"deny_purge":   func(c *jetstream.StreamConfig) { c.DenyPurge = false },
@@ -313,19 +342,23 @@ func TestCreate_RefusesStreamWithOtherSettings(t *testing.T) {
 		c.Metadata = nil
 		c.Name, c.Subjects = "LOG_drift-"+setting, []string{"log.drift-" + setting + ".>"}
 		change(&c)
+
 		made, err := js.CreateStream(t.Context(), c)
 		if err != nil {
 			t.Fatalf("%s: %v", setting, err)
 		}
+
 		err = w.log.Create(t.Context(), "drift-"+setting)
 		var r *decider.Refusal
 		if !errors.As(err, &r) || r.Code != eventlog.CodeDrift || r.Args["settings"] != setting {
 			t.Errorf("%s: got %v", setting, err)
 		}
+
 		now, err := made.Info(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if fmt.Sprint(now.Config) != fmt.Sprint(made.CachedInfo().Config) {
 			t.Errorf("%s: the stream was changed", setting)
 		}
@@ -334,13 +367,16 @@ func TestCreate_RefusesStreamWithOtherSettings(t *testing.T) {
 
 func TestAppend_RefusesMalformedCommits(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
+
 	unknownFact := func(c *eventv1.Commit) {
 		e := &eventv1.Event{}
 		e.ProtoReflect().SetUnknown([]byte{0xfa, 0x7f, 0x00}) // field 2047, empty
 		c.Events = append(c.Events, e)
 	}
+
 	for name, spoil := range map[string]func(*eventv1.Commit){
 		"no id":               func(c *eventv1.Commit) { c.Id = "" },
 		"id with newline":     func(c *eventv1.Commit) { c.Id = "a\r\nNats-Rollup: all" },
@@ -372,10 +408,12 @@ func TestAppend_RefusesMalformedCommits(t *testing.T) {
 			t.Errorf("%s in a batch: got %v", name, err)
 		}
 	}
+
 	_, err := w.log.Append(t.Context(), "w", nil, 0)
 	wantCode(t, err, eventlog.CodeMalformed)
 	_, err = w.log.Append(t.Context(), "w", commit("a", 1), 7)
 	wantCode(t, err, eventlog.CodeMalformed)
+
 	for _, workspace := range []string{"", "a.b", "*", ">", "a b", "../x", string(make([]byte, 65))} {
 		_, err := w.log.Append(t.Context(), workspace, commit("a", 1), 0)
 		wantCode(t, err, eventlog.CodeMalformed)
@@ -385,6 +423,7 @@ func TestAppend_RefusesMalformedCommits(t *testing.T) {
 		_, err = w.reader.Last(t.Context(), workspace)
 		wantCode(t, err, eventlog.CodeMalformed)
 	}
+
 	if got := all(t, w.reader, "w"); len(got) != 0 {
 		t.Errorf("%d refused commits are in the log", len(got))
 	}
@@ -399,9 +438,11 @@ func TestAppend_RefusesTooLargeCommit(t *testing.T) {
 	wantCode(t, err, eventlog.CodeTooLarge)
 	sealed := c.Events[1].GetWorkspaceFounded().Name
 	sealed.Ciphertext = sealed.Ciphertext[:len(sealed.Ciphertext)-(proto.Size(c)-eventlog.MaxCommit)]
+
 	if n := proto.Size(c); n != eventlog.MaxCommit {
 		t.Fatalf("the test's commit has %d bytes", n)
 	}
+
 	seq := mustAppend(t, w.log, "w", c, 0)
 	wantCommits(t, all(t, w.reader, "w")[seq-1:], c)
 }
@@ -409,26 +450,32 @@ func TestAppend_RefusesTooLargeCommit(t *testing.T) {
 // unguarded starts a server without users, to create streams that the real configuration prevents.
 func unguarded(t *testing.T) (*nats.Conn, jetstream.JetStream, *eventlog.Log) {
 	t.Helper()
+
 	opts := &server.Options{}
 	if err := opts.ProcessConfigString(`jetstream {}
 		accounts { X { jetstream: enabled, mappings { "` + bus.LogAPI + `.>": "$JS.API.>" }, users: [{user: x, password: x}] } }`); err != nil {
 		t.Fatal(err)
 	}
+
 	opts.StoreDir, opts.DontListen, opts.NoSigs, opts.NoLog = t.TempDir(), true, true, true
 	s, err := server.NewServer(opts)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s.Start()
 	t.Cleanup(func() { s.Shutdown(); s.WaitForShutdown() })
+
 	nc, err := nats.Connect("", nats.InProcessServer(s), nats.UserInfo("x", "x"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(nc.Close)
+
 	js, err := jetstream.New(nc)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return nc, js, logOver(t, nc)
 }

@@ -46,12 +46,15 @@ func child() {
 	must(err)
 	nc, err := s.Connect(bus.Ledger)
 	must(err)
+
 	if os.Getenv(childEnv) != "kill" {
 		eventlog.HurryAll(300*time.Millisecond, time.Second)
 	}
+
 	log, err := eventlog.New(nc)
 	must(err)
 	must(log.Create(context.Background(), "w"))
+
 	switch os.Getenv(childEnv) {
 	case "full":
 		fill(s, log)
@@ -60,6 +63,7 @@ func child() {
 		halve(log)
 		return
 	}
+
 	appendForEver(log, os.Getenv(roundEnv))
 }
 
@@ -76,14 +80,17 @@ func startChild(t *testing.T, what, dir, round string) (*exec.Cmd, *bufio.Scanne
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), childEnv+"="+what, dirEnv+"="+dir, roundEnv+"="+round)
 	cmd.Stderr = io.Discard
+
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
+
 	return cmd, bufio.NewScanner(out)
 }
 
@@ -104,6 +111,7 @@ func appendForEver(log *eventlog.Log, round string) {
 			}
 		}()
 	}
+
 	for n := 0; ; n++ {
 		id := fmt.Sprintf("batch-r%s-%d", round, n)
 		var batch []eventlog.Pending
@@ -112,8 +120,10 @@ func appendForEver(log *eventlog.Log, round string) {
 			c.Id = fmt.Sprintf("%s-%d", id, v+1)
 			batch = append(batch, eventlog.Pending{Commit: c})
 		}
+
 		last, err := log.AppendAll(context.Background(), "w", batch)
 		must(err)
+
 		for i, p := range batch {
 			say(last-uint64(len(batch)-1-i), p.Commit.Id)
 		}
@@ -125,10 +135,12 @@ func appendForEver(log *eventlog.Log, round string) {
 // kernel keeps what a killed process wrote.
 func TestLog_KilledProcessLosesNothingAcknowledged(t *testing.T) {
 	t.Parallel()
+
 	rounds := 5
 	if n, err := strconv.Atoi(os.Getenv(roundsEnv)); err == nil {
 		rounds = n
 	}
+
 	dir := t.TempDir()
 	acked := map[string]uint64{}
 	for round := range rounds {
@@ -147,12 +159,14 @@ func TestLog_KilledProcessLosesNothingAcknowledged(t *testing.T) {
 			}
 			acked[id] = seq
 		}
+
 		_ = cmd.Wait()
 
 		s, err := bus.Start(bus.Options{StoreDir: dir})
 		if err != nil {
 			t.Fatalf("round %d: %v", round, err)
 		}
+
 		_, reader := connect(t, s, bus.Views)
 		at, batched := map[string]uint64{}, map[string]int{}
 		for _, r := range all(t, reader, "w") {
@@ -164,18 +178,22 @@ func TestLog_KilledProcessLosesNothingAcknowledged(t *testing.T) {
 				batched[r.Commit.AggregateId]++
 			}
 		}
+
 		for id, seq := range acked {
 			if at[id] != seq {
 				t.Fatalf("round %d: %s was acknowledged at %d and is at %d", round, id, seq, at[id])
 			}
 		}
+
 		for id, n := range batched {
 			if n != batchSize {
 				t.Fatalf("round %d: %s has %d commits of %d", round, id, n, batchSize)
 			}
 		}
+
 		s.Shutdown()
 	}
+
 	t.Logf("%d kills, %d acknowledged commits", rounds, len(acked))
 	if len(acked) < rounds {
 		t.Errorf("only %d commits were acknowledged in %d rounds: nothing was tested", len(acked), rounds)
@@ -189,21 +207,25 @@ func fill(s *bus.Server, log *eventlog.Log) {
 	ctx := context.Background()
 	var err error
 	n := uint64(0)
+
 	for ; err == nil && n < 100; n++ {
 		_, err = log.Append(ctx, "w", sizedForFill(n), n)
 		if err == nil {
 			fmt.Println("A", n+1)
 		}
 	}
+
 	fmt.Println("refused", decider.CodeOf(err))
 	commits, err := log.Load(ctx, "w", "decision", "a", 0)
 	fmt.Println("read", len(commits), decider.CodeOf(err))
+
 	select {
 	case <-s.Broken():
 		fmt.Println("broken")
 	case <-time.After(5 * time.Second):
 		fmt.Println("not said to be broken")
 	}
+
 	_, err = log.AppendAll(ctx, "w", pendings(commit("b", 1), commit("b", 2)))
 	fmt.Println("batch", decider.CodeOf(err))
 }
@@ -218,6 +240,7 @@ func halve(log *eventlog.Log) {
 		_, err := log.Append(ctx, "w", sizedForFill(n), n)
 		must(err)
 	}
+
 	_, err := log.AppendAll(ctx, "w", halved())
 	last, _ := log.Last(ctx, "w")
 	fmt.Println("batch", decider.CodeOf(err), last)
@@ -234,6 +257,7 @@ func halved() []eventlog.Pending {
 		}}}
 		batch = append(batch, eventlog.Pending{Commit: c})
 	}
+
 	return batch
 }
 
@@ -241,21 +265,25 @@ func halved() []eventlog.Pending {
 // after that finds the whole batch.
 func TestAppendAll_RecoversPartlyStoredBatch(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	_, said := startChild(t, "half", dir, "")
 	var all []string
 	for said.Scan() {
 		all = append(all, said.Text())
 	}
+
 	if len(all) != 1 || !strings.HasPrefix(all[0], "batch "+eventlog.CodeStorage+" ") {
 		t.Fatalf("the child says %q", all)
 	}
+
 	t.Log(all)
 	w := open(t, dir)
 	last, err := w.log.AppendAll(t.Context(), "w", halved())
 	if err != nil || last != 12 {
 		t.Fatalf("asked again: %d, %v", last, err)
 	}
+
 	if there, err := w.log.Last(t.Context(), "w"); err != nil || there != 12 {
 		t.Errorf("%d commits, %v: a batch is there once", there, err)
 	}
@@ -269,10 +297,12 @@ func sizedForFill(n uint64) *eventv1.Commit {
 
 func TestAppend_FullDiskLeavesLogReadable(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	_, said := startChild(t, "full", dir, "")
 	acked := 0
 	var rest []string
+
 	for said.Scan() {
 		if strings.HasPrefix(said.Text(), "A ") {
 			acked++
@@ -280,10 +310,12 @@ func TestAppend_FullDiskLeavesLogReadable(t *testing.T) {
 			rest = append(rest, said.Text())
 		}
 	}
+
 	want := []string{"refused " + eventlog.CodeStorage, fmt.Sprintf("read %d ", acked), "broken", "batch " + eventlog.CodeStorage}
 	if fmt.Sprint(rest) != fmt.Sprint(want) || acked < 5 {
 		t.Fatalf("after %d commits the child says %q, want %q", acked, rest, want)
 	}
+
 	// With space again, the log contains every acknowledged commit and at most once the unacknowledged one, and
 	// accepts new ones.
 	w := open(t, dir)
@@ -291,11 +323,13 @@ func TestAppend_FullDiskLeavesLogReadable(t *testing.T) {
 	if len(got) != acked && len(got) != acked+1 {
 		t.Fatalf("%d commits, %d were acknowledged", len(got), acked)
 	}
+
 	for i, r := range got {
 		if r.Commit.Version != uint64(i+1) {
 			t.Errorf("version %d at %d", r.Commit.Version, r.Seq)
 		}
 	}
+
 	n := uint64(len(got))
 	if seq := mustAppend(t, w.log, "w", sizedForFill(n), n); seq != n+1 {
 		t.Errorf("the next commit is at %d, want %d", seq, n+1)
@@ -304,19 +338,23 @@ func TestAppend_FullDiskLeavesLogReadable(t *testing.T) {
 
 func TestLog_SurvivesRestart(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	w := open(t, dir)
 	create(t, w.log, "w")
 	a1 := commit("a", 1)
 	mustAppend(t, w.log, "w", a1, 0)
+
 	batch := pendings(commit("b", 1), commit("b", 2), commit("c", 1))
 	if _, err := w.log.AppendAll(t.Context(), "w", batch); err != nil {
 		t.Fatal(err)
 	}
+
 	w.server.Shutdown()
 	w = open(t, dir)
 	create(t, w.log, "w")
 	wantCommits(t, all(t, w.reader, "w"), a1, batch[0].Commit, batch[1].Commit, batch[2].Commit)
+
 	if seq := mustAppend(t, w.log, "w", a1, 0); seq != 1 {
 		t.Errorf("the same commit after a restart is answered with %d", seq)
 	}
@@ -339,30 +377,37 @@ type relay struct {
 
 func newRelay(t *testing.T, to string) *relay {
 	t.Helper()
+
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := &relay{address: listener.Addr().String()}
 	t.Cleanup(func() { listener.Close(); r.hangUp() })
+
 	go func() {
 		for {
 			client, err := listener.Accept()
 			if err != nil {
 				return
 			}
+
 			server, err := net.Dial("tcp", to)
 			if err != nil {
 				client.Close()
 				continue
 			}
+
 			r.mu.Lock()
 			r.conns = append(r.conns, client, server)
 			r.mu.Unlock()
+
 			go func() { _, _ = io.Copy(server, client); server.Close() }()
 			go func() { _, _ = io.Copy(gate{r, client}, server); client.Close() }()
 		}
 	}()
+
 	return r
 }
 
@@ -401,20 +446,24 @@ func (r *relay) hangUp() {
 // behindRelay returns a ledger that reaches the server through a relay, and a reader with a direct connection.
 func behindRelay(t *testing.T) (*relay, *eventlog.Log, *eventlog.Log) {
 	t.Helper()
+
 	s, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Shutdown)
+
 	r := newRelay(t, strings.TrimPrefix(s.URL(), "nats://"))
 	nc, err := bus.Dial("nats://"+r.address, bus.Ledger, s.Password(bus.Ledger))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(nc.Close)
+
 	log := logOver(t, nc)
 	create(t, log, "w")
 	_, reader := connect(t, s, bus.Views)
+
 	return r, log, reader
 }
 
@@ -422,6 +471,7 @@ func waitForCommits(t *testing.T, reader *eventlog.Log, n uint64) {
 	t.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
+
 	for late := time.After(10 * time.Second); ; {
 		if last, err := reader.Last(t.Context(), "w"); err == nil && last >= n {
 			return
@@ -449,16 +499,20 @@ func TestAppend_ResolvesLostAcknowledgement(t *testing.T) {
 			err error
 		}
 		results := make(chan result)
+
 		send := func(n int, f func() (uint64, error)) {
 			for range n {
 				go func() { seq, err := f(); results <- result{seq, err} }()
 			}
 		}
+
 		send(1, func() (uint64, error) { return log.Append(t.Context(), "w", alone, 0) })
 		send(1, func() (uint64, error) { return log.AppendAll(t.Context(), "w", batch) })
+
 		send(together, func() (uint64, error) {
 			return log.Append(t.Context(), "w", commit(fmt.Sprint("d", serial.Add(1)), 1), 0)
 		})
+
 		waitForCommits(t, reader, 5) // at least the first two were stored, but their acknowledgements are lost
 		if how == "connection lost" {
 			r.hangUp()
@@ -467,11 +521,13 @@ func TestAppend_ResolvesLostAcknowledgement(t *testing.T) {
 			r.silent = false // the client may have lost part of a message; it then reconnects
 			r.mu.Unlock()
 		}
+
 		for range together + 2 {
 			if got := <-results; got.err != nil || got.seq < 2 {
 				t.Errorf("%s: answered %d, %v", how, got.seq, got.err)
 			}
 		}
+
 		if got := all(t, reader, "w"); len(got) != 1+1+3+together {
 			t.Errorf("%s: %d commits, want %d", how, len(got), 1+1+3+together)
 		}
@@ -490,15 +546,19 @@ func TestAppend_SilentServerReturnsUnknownOutcome(t *testing.T) {
 	wantCode(t, err, eventlog.CodeUnknownOutcome)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
+
 	c := commit("c", 1)
 	_, err = log.Append(ctx, "w", c, 0)
 	wantCode(t, err, eventlog.CodeUnknownOutcome)
+
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%v does not say that the caller's time was over", err)
 	}
+
 	waitForCommits(t, reader, 4) // the server stored all of them
 	r.hangUp()
 	eventlog.HurryAll(5*time.Second, 12*time.Second)
+
 	if seq := mustAppend(t, log, "w", a, 0); seq != 1 {
 		t.Errorf("appending again says %d", seq)
 	}

@@ -96,11 +96,13 @@ type outcome struct {
 func (l *Log) writer(workspace string) *writer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	w := l.writers[workspace]
 	if w == nil {
 		w = &writer{log: l}
 		l.writers[workspace] = w
 	}
+
 	return w
 }
 
@@ -110,6 +112,7 @@ func (w *writer) append(ctx context.Context, p *pending) (uint64, error) {
 	if err := ctx.Err(); err != nil {
 		return 0, fmt.Errorf("%w: %w", errNotSent, err)
 	}
+
 	w.mu.Lock()
 	if !w.sending {
 		w.sending = true
@@ -121,6 +124,7 @@ func (w *writer) append(ctx context.Context, p *pending) (uint64, error) {
 		}
 		return acknowledged(ctx, f)
 	}
+
 	e := &entry{p, make(chan outcome, 1)}
 	w.queue = append(w.queue, e)
 	w.mu.Unlock()
@@ -130,9 +134,11 @@ func (w *writer) append(ctx context.Context, p *pending) (uint64, error) {
 		return o.seq, o.err
 	case <-ctx.Done():
 	}
+
 	if w.dequeue(e) {
 		return 0, fmt.Errorf("%w: %w", errNotSent, ctx.Err())
 	}
+
 	return 0, ctx.Err()
 }
 
@@ -150,12 +156,14 @@ func (w *writer) finishSingle() {
 func (w *writer) dequeue(e *entry) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	for i := range w.queue {
 		if w.queue[i] == e {
 			w.queue = append(w.queue[:i], w.queue[i+1:]...)
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -166,6 +174,7 @@ func (w *writer) sendGroups() {
 		if before >= from {
 			w.waitForCallers(before)
 		}
+
 		group := w.nextGroup(from)
 		if len(group) == 0 {
 			return
@@ -173,6 +182,7 @@ func (w *writer) sendGroups() {
 		if len(group) < from || !w.sendBatch(group) {
 			w.sendSingly(group)
 		}
+
 		before = len(group)
 	}
 }
@@ -211,11 +221,13 @@ func (w *writer) waitForCallers(before int) {
 func (w *writer) nextGroup(from int) (group []*entry) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if len(w.queue) < from {
 		group, w.queue = w.queue, nil
 		w.sending = len(group) > 0
 		return group
 	}
+
 	var rest []*entry
 	bytes, taken := 0, map[string]bool{}
 	for _, e := range w.queue {
@@ -227,6 +239,7 @@ func (w *writer) nextGroup(from int) (group []*entry) {
 		bytes += len(e.data)
 		group = append(group, e)
 	}
+
 	w.queue = rest
 	return group
 }
@@ -238,20 +251,26 @@ func (w *writer) sendBatch(group []*entry) bool {
 	for i, e := range group {
 		b[i] = batchItem{e.pending, true}
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), ackWait)
 	defer cancel()
+
 	began := time.Now()
 	last, err := w.log.publishBatch(ctx, b)
+
 	var api *jetstream.APIError
 	if errors.As(err, &api) {
 		return false
 	}
+
 	if err == nil {
 		w.costs.addBatch(time.Since(began))
 	}
+
 	for i, e := range group {
 		e.done <- outcome{last - uint64(len(group)-1-i), err}
 	}
+
 	return true
 }
 
@@ -259,6 +278,7 @@ func (w *writer) sendBatch(group []*entry) bool {
 func (w *writer) sendSingly(group []*entry) {
 	futures := make([]jetstream.PubAckFuture, len(group))
 	began := time.Now()
+
 	for i, e := range group {
 		f, err := w.publish(e.pending)
 		if err != nil {
@@ -267,6 +287,7 @@ func (w *writer) sendSingly(group []*entry) {
 		}
 		futures[i] = f
 	}
+
 	stored := 0
 	for i, f := range futures {
 		if f == nil {
@@ -278,6 +299,7 @@ func (w *writer) sendSingly(group []*entry) {
 			stored++
 		}
 	}
+
 	if stored == len(group) { // a rejected message costs no sync and would distort the mean
 		w.costs.addSingle(time.Since(began) / time.Duration(stored))
 	}

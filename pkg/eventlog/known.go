@@ -34,6 +34,7 @@ func shapeOf(d protoreflect.MessageDescriptor, made map[protoreflect.FullName]*s
 	if s := made[d.FullName()]; s != nil {
 		return s
 	}
+
 	s := &shape{name: string(d.Name())}
 	made[d.FullName()] = s
 	for i := range d.Fields().Len() {
@@ -46,6 +47,7 @@ func shapeOf(d protoreflect.MessageDescriptor, made map[protoreflect.FullName]*s
 		}
 		s.fields[f.Number()] = partOf(f, made)
 	}
+
 	return s
 }
 
@@ -55,12 +57,14 @@ func partOf(f protoreflect.FieldDescriptor, made map[protoreflect.FullName]*shap
 	if f.Message() != nil {
 		p.of = shapeOf(f.Message(), made)
 	}
+
 	if f.Enum() != nil {
 		p.values, p.enum = map[int32]bool{}, string(f.Enum().Name())
 		for i := range f.Enum().Values().Len() {
 			p.values[int32(f.Enum().Values().Get(i).Number())] = true
 		}
 	}
+
 	return p
 }
 
@@ -75,6 +79,7 @@ func wireOf(k protoreflect.Kind) protowire.Type {
 	case protoreflect.GroupKind:
 		panic("eventlog: events have no groups")
 	}
+
 	return protowire.VarintType
 }
 
@@ -85,6 +90,7 @@ func (s *shape) findUnknown(data []byte) string {
 		if n < 0 {
 			return "not a message"
 		}
+
 		data = data[n:]
 		var p *fieldShape
 		if int(number) < len(s.fields) {
@@ -96,13 +102,16 @@ func (s *shape) findUnknown(data []byte) string {
 		if n = protowire.ConsumeFieldValue(number, wire, data); n < 0 {
 			return "not a message"
 		}
+
 		if p.of != nil || p.values != nil {
 			if why := p.findUnknown(wire, data[:n]); why != "" {
 				return why
 			}
 		}
+
 		data = data[n:]
 	}
+
 	return ""
 }
 
@@ -113,6 +122,7 @@ func (p *fieldShape) findUnknown(wire protowire.Type, value []byte) string {
 	if p.of != nil {
 		return p.of.findUnknown(value)
 	}
+
 	for len(value) > 0 {
 		v, n := protowire.ConsumeVarint(value)
 		if n < 0 || !p.values[int32(v)] {
@@ -120,5 +130,6 @@ func (p *fieldShape) findUnknown(wire protowire.Type, value []byte) string {
 		}
 		value = value[n:]
 	}
+
 	return ""
 }

@@ -52,6 +52,7 @@ func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, after u
 	case !isName(id, maxID, ":"):
 		return nil, malformed("aggregate_id")
 	}
+
 	return l.load(ctx, workspace, aggregate, id, after, 0)
 }
 
@@ -62,20 +63,25 @@ func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, a
 	if err != nil || !bus.InCluster(l.nc) {
 		return loaded, err
 	}
+
 	for range maxLeaderReads {
 		if len(loaded) > 0 {
 			after = loaded[len(loaded)-1].Seq
 		}
+
 		m, err := l.following(ctx, &pending{workspace: workspace, subject: subjectOf(workspace, aggregate, id), after: after})
 		if err != nil || m == nil {
 			return loaded, err
 		}
+
 		c, err := Decode(m.Subject, m.Data)
 		if err != nil {
 			return nil, withSequence(m.Seq, err)
 		}
+
 		loaded = append(loaded, Recorded{m.Seq, c, m.Data})
 	}
+
 	return loaded, nil
 }
 
@@ -91,6 +97,7 @@ func (l *Log) load(ctx context.Context, workspace, aggregate, id string, after u
 			if err != nil {
 				return withSequence(seq, err)
 			}
+
 			switch {
 			case q.Seq == after && seq != after:
 				return hole(workspace, after, seq) // the commit at `after` is missing
@@ -100,6 +107,7 @@ func (l *Log) load(ctx context.Context, workspace, aggregate, id string, after u
 			default:
 				loaded = append(loaded, Recorded{seq, c, data})
 			}
+
 			version, q.Seq = c.GetVersion(), seq+1
 			return nil
 		})
@@ -107,6 +115,7 @@ func (l *Log) load(ctx context.Context, workspace, aggregate, id string, after u
 			return nil, err
 		}
 	}
+
 	if after > 0 && version == 0 && l.nc.ConnectedClusterName() != "" && try < maxClusterReads {
 		select {
 		case <-ctx.Done():
@@ -115,9 +124,11 @@ func (l *Log) load(ctx context.Context, workspace, aggregate, id string, after u
 		}
 		return l.load(ctx, workspace, aggregate, id, after, try+1)
 	}
+
 	if after > 0 && version == 0 {
 		return nil, hole(workspace, after, 0)
 	}
+
 	return loaded, nil
 }
 
@@ -132,14 +143,17 @@ func (l *Log) Read(ctx context.Context, workspace string, from, upTo uint64) ite
 			yield(Recorded{}, err)
 			return
 		}
+
 		next := max(1, from)
 		if upTo == 0 {
 			upTo = last
 		}
+
 		if next-1 > last || upTo > last {
 			yield(Recorded{}, hole(workspace, max(next-1, upTo), 0))
 			return
 		}
+
 		if err := l.read(ctx, workspace, next, upTo, yield); err != nil && !errors.Is(err, errStop) {
 			yield(Recorded{}, err)
 		}
@@ -152,6 +166,7 @@ func (l *Log) After(ctx context.Context, workspace string, after uint64, most in
 	if !isName(workspace, maxWorkspace, "") {
 		return nil, malformed("workspace")
 	}
+
 	q := directGet{Seq: after + 1, Batch: most, MaxBytes: readBytes}
 	_, err = l.directGet(ctx, workspace, q, func(seq uint64, subject string, data []byte) error {
 		if next := q.Seq + uint64(len(found)); seq != next {
@@ -167,6 +182,7 @@ func (l *Log) After(ctx context.Context, workspace string, after uint64, most in
 	if err != nil {
 		return nil, err
 	}
+
 	return found, nil
 }
 
@@ -194,6 +210,7 @@ func (l *Log) readMessages(
 	if l.nc.ConnectedClusterName() != "" {
 		most = maxClusterReads
 	}
+
 	for silent := 0; next <= upTo; {
 		q := directGet{Seq: next, Batch: int(min(readMost, upTo-next+1)), MaxBytes: readBytes}
 		_, err := l.directGetMessages(ctx, workspace, q, func(seq uint64, m *nats.Msg) error {
@@ -206,13 +223,16 @@ func (l *Log) readMessages(
 		if err != nil {
 			return err
 		}
+
 		if next > q.Seq {
 			silent = 0
 			continue
 		}
+
 		if silent++; silent == most {
 			return hole(workspace, next, 0)
 		}
+
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -220,6 +240,7 @@ func (l *Log) readMessages(
 			pause *= 2
 		}
 	}
+
 	return nil
 }
 
@@ -247,17 +268,21 @@ func (l *Log) directGetMessages(
 	if err != nil {
 		return false, fmt.Errorf("eventlog: %w", err)
 	}
+
 	ctx, cancel := context.WithTimeoutCause(ctx, readWait, errReadWait)
 	defer cancel()
+
 	answers, m, err := l.beginRead(ctx, workspace, question)
 	if err != nil {
 		return false, err
 	}
 	defer func() { _ = answers.Unsubscribe() }() // discards messages that are still on their way
+
 	for ; ; m, err = answers.NextMsgWithContext(ctx) {
 		if err != nil {
 			return false, l.readError(ctx, workspace, err)
 		}
+
 		switch status := m.Header.Get("Status"); status {
 		case "":
 			seq, err := strconv.ParseUint(lastValue(m.Header, jetstream.SequenceHeader), 10, 64)
@@ -285,19 +310,24 @@ func (l *Log) beginRead(ctx context.Context, workspace string, question []byte) 
 		if err != nil {
 			return nil, nil, l.refusalOf(workspace, err)
 		}
+
 		if err := l.nc.PublishRequest(bus.LogAPI+".DIRECT.GET."+Stream(workspace), answers.Subject, question); err != nil {
 			_ = answers.Unsubscribe()
 			return nil, nil, l.refusalOf(workspace, err)
 		}
+
 		attempt, cancel := ctx, func() {}
 		if bus.InCluster(l.nc) {
 			attempt, cancel = context.WithTimeout(ctx, wait)
 		}
+
 		first, err := answers.NextMsgWithContext(attempt)
 		cancel()
+
 		if err == nil {
 			return answers, first, nil
 		}
+
 		_ = answers.Unsubscribe()
 		if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 			return nil, nil, l.readError(ctx, workspace, err)
@@ -315,12 +345,14 @@ func (l *Log) readError(ctx context.Context, workspace string, err error) error 
 			return decider.Refuse(CodeNoWorkspace, "workspace", workspace)
 		}
 	}
+
 	if errors.Is(context.Cause(ctx), errReadWait) {
 		err = errReadWait
 	}
 	if ctx.Err() != nil && err != errReadWait {
 		return err // the caller's context ended
 	}
+
 	return fmt.Errorf("%w: %w", decider.Refuse(CodeUnavailable, "workspace", workspace), err)
 }
 
@@ -374,13 +406,16 @@ func (l *Log) getMessage(ctx context.Context, workspace string, question any) (*
 	if err != nil {
 		return nil, fmt.Errorf("eventlog: %w", err)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, ackWait)
 	defer cancel()
+
 	message, err := bus.AwaitLeader(ctx, l.nc, func(ctx context.Context) (*stored, error) {
 		r, err := l.nc.RequestWithContext(ctx, bus.LogAPI+".STREAM.MSG.GET."+Stream(workspace), q)
 		if err != nil {
 			return nil, err
 		}
+
 		var answer struct {
 			Error   *jetstream.APIError `json:"error"`
 			Message *stored             `json:"message"`
@@ -391,10 +426,12 @@ func (l *Log) getMessage(ctx context.Context, workspace string, question any) (*
 		if answer.Error != nil && answer.Error.ErrorCode != errNoMessage {
 			return nil, answer.Error
 		}
+
 		return answer.Message, nil
 	})
 	if err != nil {
 		return nil, l.refusalOf(workspace, err)
 	}
+
 	return message, nil
 }

@@ -26,11 +26,13 @@ func damaged(t *testing.T) (*nats.Conn, jetstream.Stream, *eventlog.Log) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	last := map[string]uint64{}
 	for i := range uint64(10) {
 		id := fmt.Sprint("d", i%2)
 		last[id] = mustAppend(t, log, "w", commit(id, i/2+1), last[id])
 	}
+
 	return nc, stream, log
 }
 
@@ -43,6 +45,7 @@ func refusalAfter(t *testing.T, l *eventlog.Log, from uint64) (read int, err err
 		}
 		read++
 	}
+
 	return read, nil
 }
 
@@ -56,13 +59,16 @@ func wantHole(t *testing.T, err error, expected, found string) {
 
 func TestCreate_StreamRefusesDeletion(t *testing.T) {
 	t.Parallel()
+
 	_, js, log := unguarded(t) // without user permissions, so the stream itself has to refuse
 	create(t, log, "w")
 	mustAppend(t, log, "w", commit("a", 1), 0)
+
 	stream, err := js.Stream(t.Context(), "LOG_w")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := stream.DeleteMsg(t.Context(), 1); err == nil {
 		t.Error("a commit was deleted")
 	}
@@ -72,13 +78,16 @@ func TestCreate_StreamRefusesDeletion(t *testing.T) {
 	if err := stream.Purge(t.Context()); err == nil {
 		t.Error("the log was purged")
 	}
+
 	c := stream.CachedInfo().Config
 	c.DenyDelete = false
 	if _, err := js.UpdateStream(t.Context(), c); err == nil {
 		t.Error("the log was made deletable")
 	}
+
 	rollup := nats.NewMsg("log.w.decision.a")
 	rollup.Header.Set("Nats-Rollup", "all")
+
 	if _, err := js.PublishMsg(t.Context(), rollup); err == nil {
 		t.Error("the log was rolled up")
 	}
@@ -105,6 +114,7 @@ func TestRead_StopsAtGap(t *testing.T) {
 // one is not in the first response.
 func TestRead_FindsGapCreatedDuringRead(t *testing.T) {
 	t.Parallel()
+
 	const n = 2*eventlog.ReadBytes/eventlog.MaxCommit + 2
 	for _, c := range []struct {
 		gone            uint64
@@ -115,9 +125,11 @@ func TestRead_FindsGapCreatedDuringRead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for i := range n {
 			mustAppend(t, log, "w", sized(fmt.Sprint("d", i), 1, eventlog.MaxCommit-1000), 0)
 		}
+
 		read := uint64(0)
 		for _, err = range log.Read(t.Context(), "w", 0, 0) {
 			if err != nil {
@@ -129,6 +141,7 @@ func TestRead_FindsGapCreatedDuringRead(t *testing.T) {
 				}
 			}
 		}
+
 		wantHole(t, err, c.expected, c.found)
 		if read != c.gone-1 {
 			t.Errorf("%d commits were read before the hole at %d", read, c.gone)
@@ -140,30 +153,36 @@ func TestRead_FindsGapCreatedDuringRead(t *testing.T) {
 // commit but still counts it, or truncates the log there.
 func TestRead_DetectsFlippedBit(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	w := open(t, dir)
 	create(t, w.log, "w")
 	var ids []string
+
 	for i := range 20 {
 		c := commit(fmt.Sprint("d", i), 1)
 		c.Id = fmt.Sprint("commit-to-look-for-", i)
 		ids = append(ids, c.Id)
 		mustAppend(t, w.log, "w", c, 0)
 	}
+
 	w.server.Shutdown()
 
 	blocks, err := filepath.Glob(filepath.Join(dir, "jetstream", "LOG", "streams", "LOG_w", "msgs", "*.blk"))
 	if err != nil || len(blocks) != 1 {
 		t.Fatalf("blocks %v, %v", blocks, err)
 	}
+
 	block, err := os.ReadFile(blocks[0])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	at := bytes.LastIndex(block, []byte(ids[10])) // the last occurrence is in the commit, earlier ones in the header
 	if at < 0 {
 		t.Fatal("the commit is not in the block")
 	}
+
 	block[at] ^= 1
 	if err := os.WriteFile(blocks[0], block, 0o600); err != nil {
 		t.Fatal(err)
@@ -180,11 +199,13 @@ func TestRead_DetectsFlippedBit(t *testing.T) {
 	} else if read != 10 {
 		t.Errorf("%d commits were read before the damaged one, want 10", read)
 	}
+
 	wantCode(t, err, eventlog.CodeHole)
 }
 
 func TestLoad_RefusesVersionGap(t *testing.T) {
 	t.Parallel()
+
 	for _, gone := range []uint64{1, 3, 5} { // versions 1, 2 and 3 of d0
 		_, stream, log := damaged(t)
 		if err := stream.DeleteMsg(t.Context(), gone); err != nil {
@@ -196,12 +217,14 @@ func TestLoad_RefusesVersionGap(t *testing.T) {
 			t.Errorf("the other aggregate has %d commits, %v", len(got), err)
 		}
 	}
+
 	// A version that was written twice, without the guard.
 	nc, _, log := damaged(t)
 	data, err := proto.Marshal(commit("d0", 5))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	publish(t, nc, "log.w.decision.d0", data)
 	_, err = log.Load(t.Context(), "w", "decision", "d0", 0)
 	wantCode(t, err, eventlog.CodeVersionGap)
@@ -209,15 +232,19 @@ func TestLoad_RefusesVersionGap(t *testing.T) {
 
 func TestLoad_RefusesMissingCursorCommit(t *testing.T) {
 	t.Parallel()
+
 	_, stream, log := damaged(t)
 	if err := stream.DeleteMsg(t.Context(), 9); err != nil { // version 5, the last of d0
 		t.Fatal(err)
 	}
+
 	_, err := log.Load(t.Context(), "w", "decision", "d0", 9)
 	wantHole(t, err, "9", "0")
+
 	if err := stream.DeleteMsg(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err = log.Load(t.Context(), "w", "decision", "d0", 3)
 	wantHole(t, err, "3", "5")
 	_, err = log.Load(t.Context(), "w", "decision", "d1", 1) // sequence 1 belongs to d0
@@ -226,15 +253,18 @@ func TestLoad_RefusesMissingCursorCommit(t *testing.T) {
 
 func TestRead_StopsAtUnknownRecord(t *testing.T) {
 	t.Parallel()
+
 	unknownFact, err := proto.Marshal(commit("d0", 6))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	unknownFact = append(unknownFact, 0x52, 0x03, 0xfa, 0x7f, 0x00) // one more event, with field 2047
 	right, err := proto.Marshal(commit("d0", 6))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name, m := range map[string]struct {
 		subject string
 		data    []byte
@@ -250,10 +280,12 @@ func TestRead_StopsAtUnknownRecord(t *testing.T) {
 		nc, _, log := damaged(t)
 		publish(t, nc, m.subject, m.data)
 		publish(t, nc, "log.w.decision.d0", right)
+
 		read, err := refusalAfter(t, log, 0)
 		if decider.CodeOf(err) != eventlog.CodeUnknownEvent || read != 10 {
 			t.Errorf("%s: read %d commits and got %v", name, read, err)
 		}
+
 		if m.subject == "log.w.decision.d0" {
 			_, err := log.Load(t.Context(), "w", "decision", "d0", 0)
 			if decider.CodeOf(err) != eventlog.CodeUnknownEvent {
@@ -267,19 +299,23 @@ func TestRead_StopsAtUnknownRecord(t *testing.T) {
 // it.
 func TestRead_IgnoresStoredSequenceHeaders(t *testing.T) {
 	t.Parallel()
+
 	nc, _, log := damaged(t)
 	c := commit("d0", 6)
 	data, err := proto.Marshal(c)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m := nats.NewMsg("log.w.decision.d0")
 	m.Data = data
 	m.Header.Set(jetstream.SequenceHeader, "99")
 	m.Header.Set(jetstream.SubjectHeader, "log.w.decision.d1")
+
 	if _, err := nc.RequestMsg(m, nats.DefaultTimeout); err != nil {
 		t.Fatal(err)
 	}
+
 	got := all(t, log, "w")
 	wantCommits(t, got[10:], c)
 }
@@ -294,50 +330,61 @@ func publish(t *testing.T, nc *nats.Conn, subject string, data []byte) {
 
 func TestRead_SpansSeveralResponses(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	var batch []eventlog.Pending
 	for v := range uint64(2500) {
 		batch = append(batch, eventlog.Pending{Commit: commit("long", v+1)}, eventlog.Pending{Commit: commit(fmt.Sprint("d", v), 1)})
 	}
+
 	var heavy []*eventv1.Commit
 	for v := range uint64(12) {
 		heavy = append(heavy, sized("heavy", v+1, eventlog.ReadBytes/8))
 		batch = append(batch, eventlog.Pending{Commit: heavy[v]})
 	}
+
 	last, err := w.log.AppendAll(t.Context(), "w", batch)
 	if err != nil || last != uint64(len(batch)) {
 		t.Fatal(last, err)
 	}
+
 	if got := all(t, w.reader, "w"); len(got) != len(batch) {
 		t.Errorf("%d commits, want %d", len(got), len(batch))
 	}
+
 	got, err := w.reader.Load(t.Context(), "w", "decision", "long", 0)
 	if err != nil || len(got) != 2500 {
 		t.Fatalf("%d versions, %v", len(got), err)
 	}
+
 	tail, err := w.reader.Load(t.Context(), "w", "decision", "long", got[1999].Seq)
 	if err != nil || len(tail) != 500 || tail[0].Commit.Version != 2001 {
 		t.Errorf("%d versions after the 2000th, %v", len(tail), err)
 	}
+
 	if got, err = w.reader.Load(t.Context(), "w", "decision", "heavy", 0); err != nil {
 		t.Fatal(err)
 	}
+
 	wantCommits(t, got, heavy...)
 }
 
 func TestRead_StopsWhenContextIsCancelled(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, t.TempDir())
 	create(t, w.log, "w")
 	mustAppend(t, w.log, "w", commit("a", 1), 0)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
+
 	for _, err := range w.reader.Read(ctx, "w", 0, 0) {
 		if !errors.Is(err, context.Canceled) {
 			t.Errorf("read: %v", err)
 		}
 	}
+
 	if _, err := w.reader.Load(ctx, "w", "decision", "a", 0); !errors.Is(err, context.Canceled) {
 		t.Errorf("load: %v", err)
 	}
@@ -352,9 +399,11 @@ func TestAfter_ReturnsNextCommitsAndRefusesGap(t *testing.T) {
 			t.Errorf("after %d: %d commits, %v, want %d", after, len(found), err, want)
 		}
 	}
+
 	if err := stream.DeleteMsg(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err := log.After(t.Context(), "w", 0, 4)
 	wantCode(t, err, eventlog.CodeHole)
 }

@@ -27,6 +27,7 @@ func (l *Log) Try(ctx context.Context) error {
 		_, err := l.js.PublishMsg(ctx, nats.NewMsg(probeSubject), jetstream.WithRetryAttempts(0))
 		return err
 	}
+
 	err := send()
 	// the first call creates the stream
 	if errors.Is(err, jetstream.ErrNoStreamResponse) || errors.Is(err, nats.ErrNoResponders) {
@@ -37,6 +38,7 @@ func (l *Log) Try(ctx context.Context) error {
 			err = send()
 		}
 	}
+
 	switch {
 	case err == nil:
 		return nil

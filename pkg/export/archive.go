@@ -69,6 +69,7 @@ func (a *archive) compress() error {
 			failed[n] = m.compress()
 		})
 	}
+
 	wg.Wait()
 	return errors.Join(failed...)
 }
@@ -81,6 +82,7 @@ func (a *archive) Close() error {
 	if err := a.compress(); err != nil {
 		return err
 	}
+
 	slices.SortFunc(a.members, func(a, b *member) int { return strings.Compare(a.name, b.name) })
 	if b, is := a.w.(*bytes.Buffer); is { // growing step by step would copy the file several times
 		size := 0
@@ -89,24 +91,29 @@ func (a *archive) Close() error {
 		}
 		b.Grow(size)
 	}
+
 	out := zip.NewWriter(a.w)
 	for _, m := range a.members {
 		h := &zip.FileHeader{
 			Name: m.name, Method: zip.Deflate, CRC32: m.sum, CompressedSize64: uint64(m.compressed.Len()),
 			UncompressedSize64: m.size,
 		}
+
 		if !a.at.IsZero() {
 			//lint:ignore SA1019 CreateRaw writes these fields, and not Modified
 			h.ModifiedDate, h.ModifiedTime = dosTime(a.at.UTC())
 		}
+
 		f, err := out.CreateRaw(h)
 		if err != nil {
 			return err
 		}
+
 		if _, err := m.compressed.WriteTo(f); err != nil {
 			return err
 		}
 	}
+
 	return out.Close()
 }
 
@@ -116,9 +123,11 @@ func (m *member) compress() error {
 	if err != nil {
 		return err
 	}
+
 	if err := m.write(io.MultiWriter(out, m)); err != nil {
 		return err
 	}
+
 	m.done = true
 	return out.Close()
 }

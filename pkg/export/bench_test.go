@@ -23,12 +23,14 @@ func year() *export.Evaluation {
 		Findings:   &apiv1.ListFindingsResponse{},
 		Workspaces: &apiv1.ListWorkspacesResponse{}, Departments: &apiv1.ListRoleLedgerResponse{}}
 	const departments, decisions, events = 61, 20_000, 9
+
 	judged := func(who string) *apiv1.Judgement {
 		return &apiv1.Judgement{
 			Who: who, Role: "decisive", RoleAtDecision: "decisive", Reason: "binding_vote", Rule: 9, Power: "5/16",
 			Prevent: "1/3", Initiate: "5/7",
 		}
 	}
+
 	e.Events = make([]export.Events, departments)
 	for n := range decisions {
 		in, when := n%departments, timestamppb.New(at.Add(time.Duration(n)*time.Minute))
@@ -38,12 +40,14 @@ func year() *export.Evaluation {
 			Outcome: eventv1.Outcome_OUTCOME_ADOPTED, ClosedAt: when,
 			Roles: []*apiv1.Judgement{judged(evidence.Strict), judged(evidence.Broad)}})
 		e.Events[in].Workspace = department
+
 		for range events {
 			e.Events[in].List = append(e.Events[in].List, &apiv1.EventView{Initiative: "orari", Item: item,
 				Decision: fmt.Sprintf("orari:s%d:d%d", n/4, n), Name: "voting_opened",
 				OccurredAt: when, RecordedAt: when, Sequence: uint64(n)})
 		}
 	}
+
 	return e
 }
 
@@ -61,6 +65,7 @@ func BenchmarkWrite(b *testing.B) {
 		if err := file.write(&written); err != nil {
 			b.Fatal(err)
 		}
+
 		b.Run(file.name, func(b *testing.B) {
 			b.ReportMetric(float64(written.Len())/1e6, "MB")
 			for b.Loop() {
@@ -69,6 +74,7 @@ func BenchmarkWrite(b *testing.B) {
 				}
 			}
 		})
+
 		b.Run(file.name+"/floor", func(b *testing.B) { compressMembers(b, written.Bytes()) })
 	}
 }
@@ -78,6 +84,7 @@ func compressMembers(b *testing.B, file []byte) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	var members [][]byte
 	for _, f := range r.File {
 		in, err := f.Open()
@@ -90,10 +97,12 @@ func compressMembers(b *testing.B, file []byte) {
 		}
 		members = append(members, content)
 	}
+
 	out, err := flate.NewWriter(io.Discard, flate.BestSpeed)
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	for b.Loop() {
 		for _, content := range members {
 			out.Reset(io.Discard)

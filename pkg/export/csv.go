@@ -34,16 +34,19 @@ func (f CSV) Write(w io.Writer, t *Table) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
+
 	if f.Spreadsheet {
 		if _, err := io.WriteString(w, byteOrderMark); err != nil {
 			return err
 		}
 	}
+
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	if f.Spreadsheet {
 		out.Comma = ';'
 	}
+
 	line := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
 		line[i] = c.Name
@@ -51,9 +54,11 @@ func (f CSV) Write(w io.Writer, t *Table) error {
 			line[i] = guard(c.In(f.Lang))
 		}
 	}
+
 	if err := out.Write(line); err != nil {
 		return err
 	}
+
 	for _, row := range t.Rows {
 		for i := range row {
 			line[i] = f.cell(&t.Columns[i], row[i])
@@ -62,6 +67,7 @@ func (f CSV) Write(w io.Writer, t *Table) error {
 			return err
 		}
 	}
+
 	out.Flush()
 	return out.Error()
 }
@@ -88,6 +94,7 @@ func (f CSV) cell(c *Column, cell any) string {
 	case Suppressed:
 		return hidden
 	}
+
 	return ""
 }
 

@@ -21,9 +21,11 @@ func (e *Evaluation) events() Table {
 		column("event", "Evento", "Event", Code, eventWords()...), column("act", "Seguito", "Act", Code, actWords()...),
 		column("occurred_at", "Quando è successo", "When it happened", Moment), column("recorded_at", "Quando è stato registrato", "When it was recorded", Moment), column("sequence", "Numero nel registro", "Number in the log", Integer),
 	}}
+
 	for i := range t.Columns[2:5] {
 		t.Columns[2+i].Longest = 0 // full ids
 	}
+
 	t.Columns[5].About = Labels{"Solo eventi del gruppo: ciò che fa una persona sola, come votare o parlare, non c'è.", "Events of the group alone: what single people do, such as voting or speaking, is left out."}
 	t.Columns[6].About = Labels{"Che cosa è seguito alla decisione, negli eventi «act_recorded».", "What followed the decision, in events «act_recorded»."}
 	for _, d := range e.Events {
@@ -35,6 +37,7 @@ func (e *Evaluation) events() Table {
 			t.Rows = append(t.Rows, []any{d.Workspace, x.Initiative, x.Item, x.Decision, x.Session, x.Name, act, instant(x.OccurredAt), instant(x.RecordedAt), int(x.Sequence)})
 		}
 	}
+
 	return t
 }
 
@@ -105,6 +108,7 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 	at := func(name string) int {
 		return slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
 	}
+
 	item, event, act, when := at("item"), at("event"), at("act"), at("occurred_at")
 	const name = "concept:name"
 	log := xesLog{Version: "1849.2016", Features: "", Space: "http://www.xes-standard.org/",
@@ -112,11 +116,13 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 		Globals:    []xesGlobal{{Scope: "trace", String: []xesText{{name, ""}}}, {Scope: "event", String: []xesText{{name, ""}}, Date: []xesText{{"time:timestamp", time.Unix(0, 0).UTC().Format(time.RFC3339)}}}},
 		Classifier: xesClassifier{"Event", name}, Name: xesText{name, t.Labels.In(lang)}}
 	cases := map[string]*xesTrace{}
+
 	for _, row := range t.Rows {
 		id, _ := row[item].(string)
 		if id == "" {
 			continue
 		}
+
 		id = row[0].(string) + "/" + id
 		trace := cases[id]
 		if trace == nil {
@@ -124,25 +130,31 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 			cases[id] = trace
 			log.Traces = append(log.Traces, trace)
 		}
+
 		x := xesEvent{at: row[when].(time.Time)}
 		says := t.Columns[event].label(row[event].(string), lang)
 		if code, is := row[act].(string); is {
 			says += ": " + t.Columns[act].label(code, lang)
 		}
+
 		x.String, x.Date = []xesText{{name, says}, {"code", row[event].(string)}}, xesText{"time:timestamp", x.at.UTC().Format(time.RFC3339)}
 		for _, column := range []string{"session", "decision"} {
 			if value, _ := row[at(column)].(string); value != "" {
 				x.String = append(x.String, xesText{column, value})
 			}
 		}
+
 		trace.Events = append(trace.Events, x)
 	}
+
 	for _, trace := range log.Traces { // chronological order, independent of when the events were recorded
 		slices.SortStableFunc(trace.Events, func(a, b xesEvent) int { return a.at.Compare(b.at) })
 	}
+
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err
 	}
+
 	e := xml.NewEncoder(w)
 	e.Indent("", " ")
 	return e.Encode(log)

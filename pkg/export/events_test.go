@@ -16,29 +16,35 @@ import (
 // Each item is one case. Its events are in the order in which they happened, not in which they were recorded.
 func TestWriteXES_WritesOneCasePerItem(t *testing.T) {
 	t.Parallel()
+
 	event := func(name, item, decision string, days int, act eventv1.ActKind) *apiv1.EventView {
 		when := timestamppb.New(at.AddDate(0, 0, days))
 		return &apiv1.EventView{Name: name, Act: act, Initiative: "csm", Item: item, Decision: decision, Session: "csm:s", OccurredAt: when, RecordedAt: timestamppb.New(at), Sequence: uint64(100 - days)}
 	}
+
 	e := &export.Evaluation{Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(at)}, Events: []export.Events{
 		{Workspace: "a", List: []*apiv1.EventView{
 			event("act_recorded", "csm:i1", "csm:s:d", 30, eventv1.ActKind_ACT_KIND_IMPLEMENTED), event("voting_closed", "csm:i1", "csm:s:d", 7, 0), event("session_opened", "", "", 6, 0), event("item_proposed", "csm:i1", "", 1, 0),
 		}},
 		{Workspace: "b", List: []*apiv1.EventView{event("item_proposed", "csm:i1", "", 2, 0)}},
 	}}
+
 	tables := e.Document().Tables
 	table := tables[slices.IndexFunc(tables, func(t export.Table) bool { return t.Name == "events" })]
 	if err := table.Check(); err != nil || len(table.Rows) != 5 {
 		t.Fatalf("%v, %d rows", err, len(table.Rows))
 	}
+
 	var b bytes.Buffer
 	if err := export.WriteXES(&b, &table, export.English); err != nil {
 		t.Fatal(err)
 	}
+
 	type text struct {
 		Key   string `xml:"key,attr"`
 		Value string `xml:"value,attr"`
 	}
+
 	var log struct {
 		Traces []struct {
 			String []text `xml:"string"`
@@ -51,6 +57,7 @@ func TestWriteXES_WritesOneCasePerItem(t *testing.T) {
 	if err := xml.Unmarshal(b.Bytes(), &log); err != nil {
 		t.Fatal(err)
 	}
+
 	var told []string
 	for _, trace := range log.Traces {
 		told = append(told, trace.String[0].Value)
@@ -58,6 +65,7 @@ func TestWriteXES_WritesOneCasePerItem(t *testing.T) {
 			told = append(told, e.String[0].Value+" "+e.Date.Value[:10])
 		}
 	}
+
 	day := func(days int) string { return at.AddDate(0, 0, days).UTC().Format("2006-01-02") }
 	want := []string{"a/csm:i1", "Item proposed " + day(1), "Voting closed " + day(7), "Follow-up recorded: Carried out " + day(30), "b/csm:i1", "Item proposed " + day(2)}
 	if !slices.Equal(told, want) {

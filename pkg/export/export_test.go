@@ -62,6 +62,7 @@ func sample() *export.Document {
 
 func TestWriters_RefuseInvalidTables(t *testing.T) {
 	t.Parallel()
+
 	for name, spoil := range map[string]func(t *export.Table){
 		"a value without a label in Italian": func(t *export.Table) { t.Columns[1].Values[0].It = "" },
 		"a column without a label":           func(t *export.Table) { t.Columns[0].En = "" },
@@ -87,6 +88,7 @@ func TestWriters_RefuseInvalidTables(t *testing.T) {
 
 func TestCSV_WritesBothFormats(t *testing.T) {
 	t.Parallel()
+
 	var plain, sheet bytes.Buffer
 	table := &sample().Tables[0]
 	if err := (export.CSV{}).Write(&plain, table); err != nil {
@@ -95,6 +97,7 @@ func TestCSV_WritesBothFormats(t *testing.T) {
 	if err := (export.CSV{Spreadsheet: true, Labels: true, Lang: "it"}).Write(&sheet, table); err != nil {
 		t.Fatal(err)
 	}
+
 	long := strings.Repeat("è", 200)
 	if want := "department,role,people,power,held_on,closed_at,a_long_name_of_a_column\r\n" +
 		"DSM Forlì,decisive,12,0.1875,2026-11-22,2026-11-22T09:30:00Z,\"'=HYPERLINK(\"\"http://x\"\")\"\r\n" +
@@ -102,6 +105,7 @@ func TestCSV_WritesBothFormats(t *testing.T) {
 		"'+39,none,*,,1582-10-15,2026-11-22T09:30:00Z," + long + "\r\n"; plain.String() != want {
 		t.Errorf("%q", plain.String())
 	}
+
 	if want := "\uFEFFDipartimento;Ruolo;Persone;Potere;Giorno;Chiusura;Testo\r\nDSM Forlì;Decisionale;12;0,1875;2026-11-22;2026-11-22T09:30:00Z;\"'=HYPERLINK(\"\"http://x\"\")\"\r\n"; !strings.HasPrefix(sheet.String(), want) {
 		t.Errorf("%q", sheet.String())
 	}
@@ -110,20 +114,24 @@ func TestCSV_WritesBothFormats(t *testing.T) {
 // No exported text looks like a formula, and every text can be read back, apart from the apostrophe.
 func TestCSV_EscapesFormulas(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		text := rapid.OneOf(rapid.String(), rapid.StringMatching(`[=+\-@\t\r'＝＋－＠][a-z(]{0,3}`)).Draw(t, "text")
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "")
 		table := &export.Table{Name: "t", Columns: []export.Column{{Name: "a", Labels: export.Labels{It: "a", En: "a"}}, {Name: "b", Labels: export.Labels{It: "b", En: "b"}}}, Rows: [][]any{{text, "x"}}}
+
 		var out bytes.Buffer
 		if err := (export.CSV{Spreadsheet: true}).Write(&out, table); err != nil {
 			t.Fatal(err)
 		}
+
 		r := csv.NewReader(strings.NewReader(strings.TrimPrefix(out.String(), "\uFEFF")))
 		r.Comma = ';'
 		rows, err := r.ReadAll()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		got := rows[1][0]
 		if strings.IndexAny(got, "=+-@\t\r＝＋－＠") == 0 {
 			t.Fatalf("%q is written as %q", text, got)
@@ -136,37 +144,45 @@ func TestCSV_EscapesFormulas(t *testing.T) {
 
 func TestWriteXLSX_WritesDataDictionaryAndMethod(t *testing.T) {
 	t.Parallel()
+
 	var out bytes.Buffer
 	if err := export.WriteXLSX(&out, sample(), "it", true); err != nil {
 		t.Fatal(err)
 	}
+
 	f, err := excelize.OpenReader(&out)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got := f.GetSheetList(); !slices.Equal(got, []string{"dati", "empty", "dizionario", "metodo"}) {
 		t.Fatalf("%v", got)
 	}
+
 	for _, sheet := range f.GetSheetList() { // openpyxl's row-by-row reader relies on the dimension that a sheet states
 		if ref, err := f.GetSheetDimension(sheet); err != nil || ref != "" {
 			t.Errorf("the sheet %s says that it is %s: %v", sheet, ref, err)
 		}
 	}
+
 	rows, err := f.GetRows("dati")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !slices.Equal(rows[0], []string{"Dipartimento", "Ruolo", "Persone", "Potere", "Giorno", "Chiusura", "Testo"}) {
 		t.Errorf("%v", rows[0])
 	}
 	if !slices.Equal(rows[1], []string{"DSM Forlì", "Decisionale", "12", "0.1875", "2026-11-22", "2026-11-22T09:30:00Z", "=HYPERLINK(\"http://x\")"}) || rows[3][2] != "*" {
 		t.Errorf("%q", rows)
 	}
+
 	// spreadsheets can sort and calculate only with real dates
 	raw, err := f.GetRows("dati", excelize.Options{RawCellValue: true})
 	if err != nil || raw[1][4] != "46348" || !strings.HasPrefix(raw[1][5], "46348.3958") {
 		t.Errorf("%q %v", raw[1], err)
 	}
+
 	if core, ok := f.Pkg.Load("docProps/core.xml"); !ok || !strings.Contains(string(core.([]byte)), "<cp:coreProperties") || strings.Contains(string(core.([]byte)), "<lastModifiedBy") {
 		t.Error("exceljs refuses a workbook whose properties have no prefix")
 	}
@@ -176,6 +192,7 @@ func TestWriteXLSX_WritesDataDictionaryAndMethod(t *testing.T) {
 	if kind, err := f.GetCellType("dati", "C2"); err != nil || kind == excelize.CellTypeSharedString || kind == excelize.CellTypeInlineString {
 		t.Errorf("a number became a text: %v %v", kind, err)
 	}
+
 	dictionary, _ := f.GetRows("dizionario")
 	method, _ := f.GetRows("metodo")
 	if len(dictionary) != 1+8+2+1 || method[0][0] != "Prova «à»" || method[1][0] != "Come si è contato." {
@@ -185,6 +202,7 @@ func TestWriteXLSX_WritesDataDictionaryAndMethod(t *testing.T) {
 
 func TestWritePackage_DescribesItsFiles(t *testing.T) {
 	t.Parallel()
+
 	var out, again bytes.Buffer
 	if err := export.WritePackage(&out, sample(), "en"); err != nil {
 		t.Fatal(err)
@@ -192,10 +210,12 @@ func TestWritePackage_DescribesItsFiles(t *testing.T) {
 	if err := export.WritePackage(&again, sample(), "en"); err != nil || !bytes.Equal(out.Bytes(), again.Bytes()) {
 		t.Errorf("the same document gives other bytes (%v)", err)
 	}
+
 	r, err := zip.NewReader(bytes.NewReader(out.Bytes()), int64(out.Len()))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files := map[string][]byte{}
 	for _, f := range r.File {
 		in, err := f.Open()
@@ -206,6 +226,7 @@ func TestWritePackage_DescribesItsFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	sums := 0
 	for line := range strings.Lines(string(files["SHA256SUMS"])) {
 		sum, name, _ := strings.Cut(strings.TrimSpace(line), "  ")
@@ -214,9 +235,11 @@ func TestWritePackage_DescribesItsFiles(t *testing.T) {
 			t.Errorf("the sum of %s is wrong", name)
 		}
 	}
+
 	if sums != len(files)-1 || sums != 6 {
 		t.Errorf("%d sums of %d files", sums, len(files))
 	}
+
 	var p struct {
 		Resources []struct {
 			Path, Hash string
@@ -233,25 +256,31 @@ func TestWritePackage_DescribesItsFiles(t *testing.T) {
 	if err := json.Unmarshal(files["datapackage.json"], &p); err != nil {
 		t.Fatal(err)
 	}
+
 	if len(p.Resources) != 2 {
 		t.Fatalf("%+v", p)
 	}
+
 	for _, res := range p.Resources {
 		rows, err := csv.NewReader(bytes.NewReader(files[res.Path])).ReadAll()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var names []string
 		for _, f := range res.Schema.Fields {
 			names = append(names, f.Name)
 		}
+
 		if sum := sha256.Sum256(files[res.Path]); !slices.Equal(rows[0], names) || res.Bytes != len(files[res.Path]) || res.Hash != "sha256:"+hex.EncodeToString(sum[:]) || !slices.Contains(res.Schema.MissingValues, "*") {
 			t.Errorf("%s: %v, %+v", res.Path, rows[0], res)
 		}
 	}
+
 	if f := p.Resources[0].Schema.Fields; f[1].Type != "string" || !slices.Equal(f[1].Constraints.Enum, []string{"none", "decisive"}) || f[2].Type != "integer" || f[4].Type != "date" || f[5].Type != "datetime" {
 		t.Errorf("%+v", f)
 	}
+
 	for name, words := range map[string]string{"CODEBOOK.it.md": "Decisionale", "CODEBOOK.en.md": "Decisive", "labels.R": `levels = c("none", "decisive"), labels = c("None", "Decisive")`} {
 		if !strings.Contains(string(files[name]), words) {
 			t.Errorf("%s does not say %q", name, words)
@@ -261,6 +290,7 @@ func TestWritePackage_DescribesItsFiles(t *testing.T) {
 
 func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 	t.Parallel()
+
 	vote := func(n int, by map[string]disclosure.Tally) export.Vote {
 		counted := disclosure.Vote{Voters: map[string]int{}, Parts: by}
 		for code, x := range by {
@@ -270,6 +300,7 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 		return export.Vote{Workspace: "dsm", Initiative: "csm", Session: "csm:s1", Decision: fmt.Sprint("csm:s1:d", n), Question: "Aprire?", Rule: "majority", Outcome: "adopted",
 			Opened: at, Closed: at.Add(time.Duration(n) * time.Minute), Role: "decisive", Reason: "binding_vote", Told: counted.Figures(disclosure.People)}
 	}
+
 	var out bytes.Buffer
 	err := export.WritePopolo(&out, &export.Published{Departments: map[string]string{"dsm": "DSM Esempio"}, Votes: []export.Vote{
 		vote(4, nil),
@@ -280,6 +311,7 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var got struct {
 		Organizations []struct{ ID, Name, Classification string }
 		Events        []struct{ ID string }
@@ -300,10 +332,12 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 	if err := json.Unmarshal(out.Bytes(), &got); err != nil {
 		t.Fatal(err)
 	}
+
 	var lines []string
 	for _, v := range got.VoteEvents {
 		lines = append(lines, fmt.Sprint(v.ID, " ", len(v.Counts), " ", v.GroupResults))
 	}
+
 	if want := []string{"dsm/csm:s1:d1 9 [{dsm/constituency/professional rejected} {dsm/constituency/user approved}]", "dsm/csm:s1:d2 3 []", "dsm/csm:s1:d3 0 []", "dsm/csm:s1:d4 0 []"}; !slices.Equal(lines, want) {
 		t.Errorf("%q", lines)
 	}
@@ -315,20 +349,24 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 // Files with labels contain no codes for answers, flags or reasons; files for programs contain all of them.
 func TestCSV_LabelsReplaceAllCodes(t *testing.T) {
 	t.Parallel()
+
 	survey, err := evidence.Table3(nil, 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	e := &export.Evaluation{Table3: &apiv1.GetTable3Response{}, Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(at)}, Workspaces: &apiv1.ListWorkspacesResponse{}, Departments: &apiv1.ListRoleLedgerResponse{}, Findings: &apiv1.ListFindingsResponse{}}
 	for _, r := range survey.Rows {
 		e.Table3.Rows = append(e.Table3.Rows, &apiv1.Table3Row{Item: r.Item, Option: r.Option})
 	}
+
 	judged := &apiv1.Judgement{Who: evidence.Strict, Role: "none", RoleAtDecision: "none", Reason: "silent", Rule: 4}
 	for _, code := range catalogue.Codes(catalogue.Italian) {
 		if flag, is := strings.CutPrefix(code, "flag/"); is {
 			judged.Flags = append(judged.Flags, flag)
 		}
 	}
+
 	e.Roles.Decisions = []*apiv1.DecisionRoles{{Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Roles: []*apiv1.Judgement{judged}, ClosedAt: timestamppb.New(at)}}
 	code := regexp.MustCompile(`\b[a-z]+_[a-z_]+\b`)
 	for _, table := range e.Document().Tables {
@@ -339,6 +377,7 @@ func TestCSV_LabelsReplaceAllCodes(t *testing.T) {
 		if found := code.FindAllString(people.String(), -1); len(found) > 0 {
 			t.Errorf("%s: %v", table.Name, found)
 		}
+
 		for name, codes := range map[string][]string{"table3": {"extent,a_little", "tools,do_not_know"}, "roles": {"agenda_others"}} {
 			for _, c := range codes {
 				if table.Name == name && !strings.Contains(programs.String(), c) {

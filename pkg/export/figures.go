@@ -38,10 +38,12 @@ func Count(d *apiv1.DecisionView) disclosure.Vote {
 		},
 		Parts: countByConstituency(d, voters),
 	}
+
 	for _, e := range voters {
 		v.Voters[e.Constituency]++
 		v.Weighted = v.Weighted || e.Weight > 1
 	}
+
 	return v
 }
 
@@ -75,17 +77,21 @@ func countByConstituency(d *apiv1.DecisionView, voters []*eventv1.Elector) map[s
 				parts[x.Of[0]] = disclosure.Tally{For: int(x.For), Against: int(x.Against), Abstain: int(x.Abstain)}
 			}
 		}
+
 		for _, e := range voters {
 			if _, stated := parts[e.Constituency]; !stated {
 				return nil
 			}
 		}
+
 		return parts
 	}
+
 	chose := map[string]eventv1.Choice{}
 	for _, b := range d.Ballots {
 		chose[b.Participant] = b.Choice
 	}
+
 	for _, e := range voters {
 		t := parts[e.Constituency]
 		switch chose[e.Participant] {
@@ -98,5 +104,6 @@ func countByConstituency(d *apiv1.DecisionView, voters []*eventv1.Elector) map[s
 		}
 		parts[e.Constituency] = t
 	}
+
 	return parts
 }

@@ -40,28 +40,33 @@ func GatherFor(ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest, t
 	needs := func(tables ...string) bool { return table == "" || slices.Contains(tables, table) }
 	p := q.Period
 	e := &Evaluation{KnownAt: p.KnownAt, From: instant(p.From), To: instant(p.To), Regional: len(p.Regions) > 0, Chosen: chosen(q)}
+
 	var err error
 	if e.Departments, err = ask.ListRoleLedger(ctx, q); err != nil {
 		return nil, err
 	}
+
 	p.AsOf = e.Departments.AsOf // all further requests use the same instant and the same state of knowledge
 	if e.Chosen != "" || !needs("table3") {
 		e.Table3 = &apiv1.GetTable3Response{Rules: e.Departments.Rules, AsOf: p.AsOf, Who: e.Departments.Who}
 	} else if e.Table3, err = ask.GetTable3(ctx, &apiv1.GetTable3Request{Workspace: q.Workspace, Period: p}); err != nil {
 		return nil, err
 	}
+
 	of := proto.CloneOf(p) // for the requests per department
 	of.Departments, of.Regions = nil, nil
 	var departments []string // one request for each, because responses have a maximum size
 	for _, d := range e.Departments.Rows {
 		departments = append(departments, d.Key)
 	}
+
 	requests := 0
 	for _, parts := range [][]string{{"findings"}, {"events"}, {"strength"}, {"trends"}, {"roles", "decisions"}} {
 		if needs(parts...) {
 			requests += len(departments)
 		}
 	}
+
 	counter := progressIn(ctx, requests)
 	e.Findings = &apiv1.ListFindingsResponse{}
 	if needs("findings") {
@@ -73,11 +78,13 @@ func GatherFor(ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest, t
 		if err != nil {
 			return nil, err
 		}
+
 		for _, f := range found {
 			f.Findings = append(e.Findings.Findings, f.Findings...)
 			e.Findings = f
 		}
 	}
+
 	if needs("events") {
 		if e.Events, err = each(counter, departments, func(d string) (Events, error) {
 			return eventsOf(ctx, ask, &apiv1.ListEventsRequest{Workspace: d, Period: of, Initiative: q.Initiative})
@@ -85,14 +92,17 @@ func GatherFor(ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest, t
 			return nil, err
 		}
 	}
+
 	if err := e.gatherFigures(ctx, ask, q, of, counter, departments, needs); err != nil {
 		return nil, err
 	}
+
 	if e.Workspaces, err = ask.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
 		AsOf: PlacedAt(p, p.AsOf.AsTime()), KnownAt: p.KnownAt,
 	}); err != nil {
 		return nil, err
 	}
+
 	e.Roles = &apiv1.ListRolesResponse{Rules: e.Departments.Rules, AsOf: p.AsOf, KnownAt: e.Departments.KnownAt}
 	if needs("roles", "decisions") {
 		lists, err := each(counter, departments, func(d string) (*apiv1.ListRolesResponse, error) {
@@ -103,10 +113,12 @@ func GatherFor(ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest, t
 		if err != nil {
 			return nil, err
 		}
+
 		for _, list := range lists {
 			e.Roles.Decisions = append(e.Roles.Decisions, list.Decisions...)
 		}
 	}
+
 	e.HideSmall()
 	return e, nil
 }
@@ -120,6 +132,7 @@ func (e *Evaluation) gatherFigures(
 	if !answers || !evidence.UserView(cmp.Or(of.Who, evidence.Strict)) {
 		return nil
 	}
+
 	// The gateway changes the period of an evaluator's request, so each has its own.
 	if needs("strength") {
 		if e.strengths, err = each(counter, departments, func(d string) (departmentFigures, error) {
@@ -132,6 +145,7 @@ func (e *Evaluation) gatherFigures(
 			return err
 		}
 	}
+
 	if needs("trends") {
 		e.trendSeries, err = each(counter, departments, func(d string) (*apiv1.ListTrendsResponse, error) {
 			return figures.ListTrends(ctx, &apiv1.ListTrendsRequest{Workspace: d, Period: proto.CloneOf(of),
@@ -139,6 +153,7 @@ func (e *Evaluation) gatherFigures(
 				Initiative: q.Initiative, Scope: q.Scope, Area: q.Area, Stage: q.Stage, Kind: q.Kind})
 		})
 	}
+
 	return err
 }
 
@@ -149,14 +164,17 @@ func PlacedAt(p *apiv1.EvidencePeriod, now time.Time) *timestamppb.Timestamp {
 	if p.To != nil && p.To.AsTime().Before(now) {
 		ends = append(ends, p.To.AsTime().Add(-time.Millisecond))
 	}
+
 	for _, at := range []*timestamppb.Timestamp{p.AsOf, p.KnownAt} {
 		if at != nil {
 			ends = append(ends, at.AsTime())
 		}
 	}
+
 	if len(ends) == 0 {
 		return nil
 	}
+
 	return timestamppb.New(slices.MinFunc(ends, time.Time.Compare))
 }
 
@@ -192,6 +210,7 @@ func chosen(q *apiv1.ListRoleLedgerRequest) string {
 			all = append(all, x[0]+" = "+x[1])
 		}
 	}
+
 	return strings.Join(all, ", ")
 }
 
@@ -204,21 +223,25 @@ func Votes(ctx context.Context, ask Asker, e *Evaluation, done func()) (*Publish
 	for _, w := range e.Workspaces.GetWorkspaces() {
 		p.Departments[w.Id] = w.Name
 	}
+
 	for _, x := range e.Roles.Decisions {
 		view, err := ask.GetDecision(ctx, &apiv1.GetDecisionRequest{Workspace: x.Workspace, Decision: fullID(x), KnownAt: e.KnownAt})
 		if err != nil {
 			return nil, err
 		}
+
 		vote := VoteOf(x, view)
 		if len(e.Departments.GetRows()) > 1 { // the largest threshold of all departments applies
 			thresholds := Thresholds(view).AtLeast(e.smallCells())
 			vote.Told, vote.SmallCells = figuresUnder(view, thresholds), thresholds.Current()
 		}
+
 		p.Votes = append(p.Votes, vote)
 		if done != nil {
 			done()
 		}
 	}
+
 	return p, nil
 }
 
@@ -228,11 +251,13 @@ func VoteOf(x *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
 		Decision: fullID(x), Rule: enumSuffix(view.Charter.GetRule().GetMethod().String()),
 		Outcome: enumSuffix(x.Outcome.String()), Opened: instant(view.OpenedAt), Closed: instant(x.ClosedAt),
 		Told: Figures(view), SmallCells: Thresholds(view).Current()}
+
 	for _, j := range x.Roles {
 		if j.Who == evidence.Strict {
 			v.Role, v.Reason = j.Role, j.Reason
 		}
 	}
+
 	return v
 }
 
@@ -260,11 +285,13 @@ func (e *Evaluation) Open() *Document {
 	keep := []string{"workspace", "region", "initiative", "session", "decision", "scope", "area", "stage", "closed_on", "outcome", "who", "role", "rule", "reason"}
 	open := Table{Name: t.Name, Labels: t.Labels}
 	var places []int
+
 	for i := range t.Columns {
 		if slices.Contains(keep, t.Columns[i].Name) {
 			open.Columns, places = append(open.Columns, t.Columns[i]), append(places, i)
 		}
 	}
+
 	for _, row := range t.Rows {
 		var cells []any
 		for _, i := range places {
@@ -272,6 +299,7 @@ func (e *Evaluation) Open() *Document {
 		}
 		open.Rows = append(open.Rows, cells)
 	}
+
 	return &Document{
 		Name: "tavolo_open_data", Title: Labels{"Decisioni pubbliche e ruolo degli utenti, dal registro", "Public decisions and the role of users, from the record"}, At: e.Roles.AsOf.AsTime(), Method: e.method(), Tables: []Table{open},
 	}

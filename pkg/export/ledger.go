@@ -61,6 +61,7 @@ func (e *Evaluation) DocumentOf(table string) *Document {
 	}
 	roles := sync.OnceValue(e.roles)
 	decisions := func() Table { return decisionsOf(roles()) }
+
 	for _, t := range []struct {
 		name string
 		make func() Table
@@ -72,6 +73,7 @@ func (e *Evaluation) DocumentOf(table string) *Document {
 			d.Tables = append(d.Tables, t.make())
 		}
 	}
+
 	return d
 }
 
@@ -103,6 +105,7 @@ func reasonValues() []Value {
 			}
 		}
 	}
+
 	return coded("reason/", codes...)
 }
 
@@ -173,6 +176,7 @@ func (e *Evaluation) roles() Table {
 			"session_kind/", "meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event",
 		)...),
 	}}
+
 	t.Columns[20].About = Labels{
 		"Indice di Coleman: quante volte un no di questo gruppo ferma ciò che passerebbe. Con 1 lo ferma sempre.",
 		"Coleman's index: how often a no of this group stops what would pass. With 1 it always does.",
@@ -184,6 +188,7 @@ func (e *Evaluation) roles() Table {
 	t.Columns[16].Words = flagWords()
 	t.Columns[13].About = Labels{"Numero della regola in " + role.Version + ".", "Number of the rule in " + role.Version + "."}
 	t.Columns[15].About = Labels{"Indice assoluto di Banzhaf: quanto spesso quei voti cambiano il risultato.", "Absolute Banzhaf index: how often these votes change the result."}
+
 	for _, d := range e.Roles.Decisions {
 		w, i := e.workspaceAndInitiative(d.Workspace, d.Initiative)
 		for _, j := range d.Roles {
@@ -197,6 +202,7 @@ func (e *Evaluation) roles() Table {
 				always(j.Prevent), always(j.Initiate), decimal(j.Prevent), decimal(j.Initiate), enumCode(d.SessionKind)})
 		}
 	}
+
 	return t
 }
 
@@ -229,6 +235,7 @@ func decisionsOf(long Table) Table {
 		Columns: slices.Clone(long.Columns[:decisionColumns]),
 	}
 	last := len(long.Columns) - 1 // session_kind describes the decision too
+
 	for _, view := range []struct {
 		name string
 		Labels
@@ -238,6 +245,7 @@ func decisionsOf(long Table) Table {
 			t.Columns = append(t.Columns, c)
 		}
 	}
+
 	t.Columns = append(t.Columns, long.Columns[last])
 	each := last - decisionColumns - 1
 	at := map[[4]any]int{}
@@ -249,12 +257,15 @@ func decisionsOf(long Table) Table {
 			at[id] = n
 			t.Rows = append(t.Rows, append(append(slices.Clone(row[:decisionColumns]), make([]any, 2*each)...), row[last]))
 		}
+
 		place := decisionColumns
 		if row[decisionColumns] == evidence.Broad {
 			place += each
 		}
+
 		copy(t.Rows[n][place:], row[decisionColumns+1:last])
 	}
+
 	return t
 }
 
@@ -280,9 +291,11 @@ func (e *Evaluation) workspaceAndInitiative(
 			}
 		}
 	}
+
 	if p, known := e.initiatives[[2]string{workspace, initiative}]; known {
 		return p.workspace, p.initiative
 	}
+
 	return e.initiatives[[2]string{workspace, ""}].workspace, nil
 }
 
@@ -296,9 +309,11 @@ func enumCode(value fmt.Stringer) any {
 			break
 		}
 	}
+
 	if text == "UNSPECIFIED" {
 		return nil
 	}
+
 	return strings.ToLower(text)
 }
 
@@ -327,22 +342,26 @@ func (e *Evaluation) departments() Table {
 		column("lowest", "Ruolo mediano, se in quelle mancanti non ce ne fosse nessuno", "Median role, if there was none in the missing ones", Code, roleValues()...), column("highest", "Ruolo mediano, se quelle mancanti fossero tutte decisionali", "Median role, if all missing ones were decisive", Code, roleValues()...),
 		column("distinct_name", "Dipartimento, distinto da altri con lo stesso nome", "Department, told from others of the same name", Text),
 	}}
+
 	for _, r := range e.Departments.GetRows() {
 		w, _ := e.workspaceAndInitiative(r.Key, "")
 		excluded := 0
 		for _, n := range r.Excluded {
 			excluded += int(n)
 		}
+
 		few := "no"
 		if r.TooFew {
 			few = "yes"
 		}
+
 		n := func(r2 role.Role) any { return int(r.Distribution[string(r2)]) }
 		t.Rows = append(t.Rows, []any{r.Key, w.GetName(), w.GetRegion(), r.Role, nilIfEmpty(r.Best), nilIfEmpty(r.Worst),
 			int(r.Included), n(role.None), n(role.Consultative), n(role.Decisive), n(role.Other), excluded, few,
 			nilIfEmpty(strings.Join(r.Frequent[:min(1, len(r.Frequent))], "")), int(r.Missing), nilIfEmpty(r.Lowest),
 			nilIfEmpty(r.Highest), DepartmentName(w)})
 	}
+
 	return t
 }
 
@@ -367,6 +386,7 @@ func (e *Evaluation) table3() Table {
 		column("declared_base", "Dichiarato in un'indagine: su", "Declared in a survey: of", Integer),
 		column("declared_percent", "Dichiarato in un'indagine: %", "Declared in a survey: %", Decimal),
 	}}
+
 	t.Columns[0].Words, t.Columns[1].Words = itemWords, optionWords()
 	for _, r := range e.Table3.GetRows() {
 		row := []any{r.Item, r.Option}
@@ -375,17 +395,21 @@ func (e *Evaluation) table3() Table {
 		} else {
 			row = append(row, share(r.Evidenced)...)
 		}
+
 		for _, i := range []*apiv1.TableInterval{r.Sampled, r.Finite, r.WorstCase} {
 			row = append(row, decimal(i.GetLow()), decimal(i.GetHigh()))
 		}
+
 		row = append(row, share(r.Published)...)
 		var missing any
 		if r.Evidenced != nil {
 			missing = int(r.Missing)
 		}
+
 		row = append(row, decimal(r.Printed), missing, decimal(r.Possible.GetLow()), decimal(r.Possible.GetHigh()))
 		t.Rows = append(t.Rows, append(row, share(r.Declared)...))
 	}
+
 	return t
 }
 
@@ -401,6 +425,7 @@ func (e *Evaluation) findings() Table {
 	for _, c := range evidence.Codes {
 		codes = append(codes, string(c))
 	}
+
 	t := Table{Name: "findings", Labels: Labels{"Punti da guardare", "Findings"}, Columns: []Column{
 		column("workspace", "Dipartimento (codice)", "Department (code)", Text), column("finding", "Che cosa", "What", Code, coded("finding/", codes...)...), column("happened_on", "Giorno", "Day", Day),
 		column("decisions", "Decisioni", "Decisions", Text), column("item", "Punto", "Item", Text), column("people", "Persone", "People", Integer),
@@ -410,6 +435,7 @@ func (e *Evaluation) findings() Table {
 		"Solo se dopo il voto sono stati sostituiti la regola o i voti. Il motivo si legge nella pagina della decisione.",
 		"Only if the rule or votes were replaced after the vote. The page of the decision has the reason.",
 	}
+
 	for i, f := range e.Findings.GetFindings() {
 		var people any = Suppressed{}
 		if n, ok := e.people[i]; ok || f.People == 0 {
@@ -419,6 +445,7 @@ func (e *Evaluation) findings() Table {
 			f.Workspace, f.Code, f.At.AsTime(), strings.Join(f.Decisions, " "), f.Item, people, reasonGiven(f.Replacement),
 		})
 	}
+
 	return t
 }
 
@@ -467,16 +494,19 @@ func (e *Evaluation) method() []Labels {
 		}
 		return from + " – " + to
 	}
+
 	at := e.Roles.AsOf.AsTime().UTC().Format(time.RFC3339)
 	known := e.Departments.GetKnownAt()
 	if known == nil {
 		known = e.Roles.KnownAt
 	}
+
 	knew := known.AsTime().UTC().Format(time.RFC3339)
 	only, below := Labels{}, smallNumbers[e.smallCells()]
 	if e.Chosen != "" {
 		only = Labels{" Solo: " + e.Chosen + ". La tabella 3 chiede di tutto il dipartimento: qui è vuota.", " Only: " + e.Chosen + ". Table 3 asks of the whole department and is empty here."}
 	}
+
 	all := []Labels{
 		{"Registro letto com'era il " + at + ", come era noto il " + knew + ". Periodo: " + period("…") + ". Regole: " + e.Roles.Rules + "." + only.It, "Record read as it stood at " + at + ", as it was known at " + knew + ". Period: " + period("…") + ". Rules: " + e.Roles.Rules + "." + only.En},
 		{"Il ruolo è ricavato dal registro con regole fisse, mai dichiarato. Il ruolo di un dipartimento è il più alto avuto in almeno metà delle decisioni contate; con meno di tre decisioni è «altro». Nella tabella 3 il ruolo di un dipartimento guarda solo le decisioni sulla pianificazione strategica; nella tabella «departments» tutte. Un dipartimento che non ha registrato nulla manca: non è un «no», e le colonne «missing» e «possible» dicono quanto potrebbe cambiare.",
@@ -491,6 +521,7 @@ func (e *Evaluation) method() []Labels {
 			"What is not seen: whatever nobody recorded. Numbers of people below " + below.En + " are not shown, nor those that would point to a few people together with an earlier file; where regions are chosen, nor numbers of departments below three.",
 		},
 	}
+
 	if received := e.Table3.GetReceived(); len(received) > 0 {
 		var names []string
 		for _, d := range received {
@@ -502,6 +533,7 @@ func (e *Evaluation) method() []Labels {
 			"Only table 3 also counts these departments of other machines, with their figures of the day shown: " + list + ".",
 		})
 	}
+
 	return all
 }
 

@@ -14,15 +14,18 @@ import (
 // column returns the cells of a column in a file with labels.
 func column(t *testing.T, e *export.Evaluation, table, name, lang string) (cells []string) {
 	t.Helper()
+
 	x := e.DocumentOf(table).Tables[0]
 	var b bytes.Buffer
 	if err := (export.CSV{Labels: true, Lang: lang}).Write(&b, &x); err != nil {
 		t.Fatal(err)
 	}
+
 	rows, err := csv.NewReader(&b).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i, c := range x.Columns {
 		for _, row := range rows[1:] {
 			if c.Name == name {
@@ -30,6 +33,7 @@ func column(t *testing.T, e *export.Evaluation, table, name, lang string) (cells
 			}
 		}
 	}
+
 	return cells
 }
 
@@ -44,6 +48,7 @@ func TestDepartments_SameNameHasDistinctColumn(t *testing.T) {
 			{Key: "a", Role: "none"}, {Key: "b", Role: "none"}, {Key: "c", Role: "none"},
 		}},
 	}
+
 	equal(t, column(t, e, "departments", "name", "it"), "Salute mentale", "Salute mentale", "Ovest")
 	equal(t, column(t, e, "departments", "distinct_name", "it"), "Salute mentale (Lazio)", "Salute mentale (Umbria)", "Ovest")
 }
@@ -53,6 +58,7 @@ func TestFindings_SayWhetherACorrectionHasAReason(t *testing.T) {
 	finding := func(r *apiv1.Replacement) *apiv1.FindingView {
 		return &apiv1.FindingView{Workspace: "a", Code: "rewritten", At: timestamppb.New(at), Replacement: r}
 	}
+
 	e := &export.Evaluation{
 		Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(at)}, Departments: &apiv1.ListRoleLedgerResponse{},
 		Findings: &apiv1.ListFindingsResponse{Findings: []*apiv1.FindingView{
@@ -60,6 +66,7 @@ func TestFindings_SayWhetherACorrectionHasAReason(t *testing.T) {
 			finding(&apiv1.Replacement{}), finding(nil), // the reason of the third was erased
 		}},
 	}
+
 	equal(t, column(t, e, "findings", "correction_reason", "it"), "Nessun motivo indicato", "Indicato", "Indicato", "")
 	equal(t, column(t, e, "findings", "correction_reason", "en"), "No reason was given", "Given", "Given", "")
 }

@@ -73,33 +73,41 @@ var fieldTypes = map[Kind]string{Text: "string", Code: "string", Integer: "integ
 func WritePackage(w io.Writer, d *Document, lang string) error {
 	p := dataPackage{Schema: standard, Profile: "tabular-data-package", Name: strings.ReplaceAll(d.Name, "_", "-"), Title: d.Title.In(lang), Created: d.At.UTC().Format(time.RFC3339), Licenses: []map[string]string{licence}, Sealed: d.Sealed}
 	out := &archive{w: w, at: d.At}
+
 	add := func(name string, write func(io.Writer) error) *member {
 		m := out.add(name, write)
 		m.digest = sha256.New()
 		return m
 	}
+
 	for i := range d.Tables {
 		t := &d.Tables[i]
 		add("data/"+t.Name+".csv", func(w io.Writer) error { return CSV{}.Write(w, t) })
 	}
+
 	if err := out.compress(); err != nil { // the description contains the checksums of the tables
 		return err
 	}
+
 	for i, m := range out.members {
 		p.Resources = append(p.Resources, resourceOf(&d.Tables[i], m, lang))
 	}
+
 	add("datapackage.json", func(w io.Writer) error {
 		e := json.NewEncoder(w)
 		e.SetIndent("", " ")
 		e.SetEscapeHTML(false)
 		return e.Encode(p)
 	})
+
 	add("CODEBOOK.it.md", func(w io.Writer) error { return WriteCodebook(w, d, Italian) })
 	add("CODEBOOK.en.md", func(w io.Writer) error { return WriteCodebook(w, d, English) })
 	add("labels.R", func(w io.Writer) error { return WriteR(w, d, lang) })
+
 	if err := out.compress(); err != nil {
 		return err
 	}
+
 	out.add("SHA256SUMS", checksums(out.members))
 	return out.Close()
 }
@@ -112,6 +120,7 @@ func checksums(members []*member) func(io.Writer) error {
 	}) {
 		lines[i] = fmt.Sprintf("%x  %s\n", m.digest.Sum(nil), m.name)
 	}
+
 	return func(w io.Writer) error {
 		_, err := io.WriteString(w, strings.Join(lines, ""))
 		return err
@@ -124,6 +133,7 @@ func resourceOf(t *Table, content *member, lang string) resource {
 		Bytes: int(content.size), Hash: "sha256:" + hex.EncodeToString(content.digest.Sum(nil)), Dialect: map[string]any{"delimiter": ",", "lineTerminator": "\r\n", "header": true},
 		Schema: schema{MissingValues: []string{"", hidden}},
 	}
+
 	for _, c := range t.Columns {
 		f := field{Name: c.Name, Type: fieldTypes[c.Kind], Title: c.In(lang), Description: c.About.In(lang)}
 		if len(c.Values) > 0 {
@@ -135,5 +145,6 @@ func resourceOf(t *Table, content *member, lang string) resource {
 		}
 		r.Schema.Fields = append(r.Schema.Fields, f)
 	}
+
 	return r
 }

@@ -120,15 +120,18 @@ func WritePopolo(w io.Writer, p *Published) error {
 	f := popoloFile{Organizations: []popoloOrganization{}, Events: []popoloEvent{}, Motions: []popoloMotion{}, VoteEvents: []popoloVoteEvent{}, Sealed: p.Sealed}
 	organizations, events := map[string]popoloOrganization{}, map[string]popoloEvent{}
 	votes := slices.Clone(p.Votes)
+
 	slices.SortStableFunc(votes, func(a, b Vote) int {
 		return cmp.Or(a.Closed.Compare(b.Closed), cmp.Compare(a.Workspace, b.Workspace), cmp.Compare(a.Decision, b.Decision))
 	})
+
 	for _, v := range votes {
 		home, in := v.Workspace, v.Workspace+"/"+v.Session
 		organizations[home] = popoloOrganization{ID: home, Name: cmp.Or(p.Departments[home], home), Classification: "mental_health_department"}
 		if e, known := events[in]; !known || moment(v.Opened) < e.StartDate {
 			events[in] = popoloEvent{ID: in, Name: v.Session, Classification: "session", OrganizationID: home, StartDate: moment(v.Opened)}
 		}
+
 		id, result := v.Workspace+"/"+v.Decision, cmp.Or(results[v.Outcome], v.Outcome)
 		f.Motions = append(f.Motions, popoloMotion{ID: id, OrganizationID: home, LegislativeSessionID: in, Text: v.Question, Date: moment(v.Closed), Requirement: v.Rule, Result: result, VoteEvents: []string{id}})
 		event := popoloVoteEvent{ID: id, MotionID: id, OrganizationID: home, LegislativeSessionID: in, StartDate: moment(v.Opened), EndDate: moment(v.Closed), Result: result,
@@ -136,10 +139,12 @@ func WritePopolo(w io.Writer, p *Published) error {
 		event.tallies(&v, organizations)
 		f.VoteEvents = append(f.VoteEvents, event)
 	}
+
 	f.Organizations, f.Events = inOrder(organizations), inOrder(events)
 	e := json.NewEncoder(w)
 	e.SetIndent("", " ")
 	e.SetEscapeHTML(false)
+
 	return e.Encode(f)
 }
 
@@ -148,18 +153,21 @@ func (e *popoloVoteEvent) tallies(v *Vote, organizations map[string]popoloOrgani
 	if v.Told.Tally == nil {
 		return
 	}
+
 	e.count("", *v.Told.Tally)
 	for _, code := range slices.Sorted(maps.Keys(v.Told.Parts)) {
 		t, name := v.Told.Parts[code], cmp.Or(code, "undeclared")
 		group := v.Workspace + "/constituency/" + name
 		organizations[group] = popoloOrganization{ID: group, Name: name, Classification: "constituency", ParentID: v.Workspace}
 		result, value := "split", "split"
+
 		switch {
 		case t.For > t.Against:
 			result, value = "pass", "approved"
 		case t.Against > t.For:
 			result, value = "fail", "rejected"
 		}
+
 		e.GroupResults = append(e.GroupResults, popoloGroupResult{group, result, value})
 		e.count(group, t)
 	}
@@ -177,9 +185,11 @@ func inOrder[T any](by map[string]T) []T {
 	for id := range by {
 		ids = append(ids, id)
 	}
+
 	slices.Sort(ids)
 	for _, id := range ids {
 		out = append(out, by[id])
 	}
+
 	return out
 }

@@ -51,6 +51,7 @@ func each[T any](p *progress, departments []string, ask func(department string) 
 			p.add(1)
 		})
 	}
+
 	wg.Wait()
 	return all, errors.Join(failed...)
 }

@@ -46,16 +46,19 @@ func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 				Threshold: max(cmp.Or(int(f.SmallCells), disclosure.People), e.smallCells())}), append(of, n)
 		}
 	}
+
 	shown, err := store.Publish(ctx, tables, disclosure.People)
 	if err != nil {
 		return err
 	}
+
 	e.people = map[int]int{}
 	for i, t := range shown {
 		if n, ok := t.Shown("people"); ok {
 			e.people[of[i]] = n
 		}
 	}
+
 	return nil
 }
 
@@ -68,16 +71,19 @@ func (p *Published) Release(ctx context.Context, store *releases.Store) error {
 		if parts == nil {
 			continue
 		}
+
 		groups := slices.Sorted(maps.Keys(parts))
 		var counts [][]int
 		for _, g := range groups {
 			counts = append(counts, []int{parts[g].For, parts[g].Against, parts[g].Abstain})
 		}
+
 		tables = append(tables, releases.Table{
 			Name: "vote/" + v.Workspace + "/" + v.Decision, AsIs: true, Threshold: v.SmallCells,
 			Counts: disclosure.TwoWay(groups, []string{"yes", "no", "abstain"}, counts),
 		})
 	}
+
 	_, err := store.Publish(ctx, tables, disclosure.People)
 	return err
 }
@@ -96,6 +102,7 @@ func (e *Evaluation) hiddenOptions() map[string]bool {
 	if !e.Regional {
 		return hidden
 	}
+
 	byItem := map[string][]string{}
 	counts := map[string][]int{}
 	for _, r := range e.Table3.GetRows() {
@@ -104,6 +111,7 @@ func (e *Evaluation) hiddenOptions() map[string]bool {
 		}
 		byItem[r.Item], counts[r.Item] = append(byItem[r.Item], r.Option), append(counts[r.Item], int(r.Evidenced.N))
 	}
+
 	for item, options := range byItem {
 		if item == "areas" { // departments can give several answers and there is no total, so each count is checked alone
 			for i, o := range options {
@@ -111,12 +119,14 @@ func (e *Evaluation) hiddenOptions() map[string]bool {
 			}
 			continue
 		}
+
 		t := disclosure.OneWay(options, counts[item], "do_not_know").Protect(disclosure.RegionalDepartments)
 		for _, o := range options {
 			_, ok := t.Shown(o)
 			hidden[item+"/"+o] = !ok
 		}
 	}
+
 	return hidden
 }
 

@@ -85,10 +85,12 @@ func cutWords(text string, n int) string {
 	if len(text) <= n {
 		return text
 	}
+
 	short := cut(text, n-len(more))
 	if at := strings.LastIndexByte(short, ' '); at > 0 {
 		short = short[:at]
 	}
+
 	return short + more
 }
 
@@ -97,21 +99,27 @@ func WriteSAV(w io.Writer, t *Table, lang string, at time.Time) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
+
 	variables, elements := savVariables(t)
 	s := &sav{}
 	s.header(t, lang, at, elements)
+
 	for i := range variables {
 		s.variable(&variables[i], lang)
 	}
+
 	for i := range variables {
 		s.valueLabels(&variables[i], lang)
 	}
+
 	s.extensions(variables)
 	s.int32s(999, 0)
+
 	out := bufio.NewWriter(w)
 	if _, err := s.WriteTo(out); err != nil {
 		return err
 	}
+
 	for _, row := range t.Rows {
 		for i := range variables {
 			s.cell(&variables[i], row[i])
@@ -120,6 +128,7 @@ func WriteSAV(w io.Writer, t *Table, lang string, at time.Time) error {
 			return err
 		}
 	}
+
 	return out.Flush()
 }
 
@@ -131,18 +140,22 @@ func savVariables(t *Table) (variables []savVariable, elements int) {
 				v.hides = true
 			}
 		}
+
 		if v.Kind == Text {
 			v.width = cmp.Or(v.Longest, longestText) // never from the texts: ADD FILES refuses different widths
 		}
+
 		elements += v.elements()
 		variables = append(variables, v)
 	}
+
 	return variables, elements
 }
 
 func (s *sav) header(t *Table, lang string, at time.Time, elements int) {
 	s.WriteString("$FL2")
 	s.text("@(#) SPSS DATA FILE - Tavolo", 60)
+
 	// layout, elements per case, not compressed, no weight, cases
 	s.int32s(2, int32(elements), 0, 0, int32(len(t.Rows)))
 	s.float(100)
@@ -164,6 +177,7 @@ func (v *savVariable) format() int32 {
 	case Moment:
 		kind, width = formatDateTime, 20
 	}
+
 	return kind<<16 | width<<8 | decimals
 }
 
@@ -174,9 +188,11 @@ func (s *sav) variable(v *savVariable, lang string) {
 	s.text(v.short, 8)
 	s.int32s(int32(len(label)))
 	s.text(label, (len(label)+3)/4*4)
+
 	for _, value := range missing {
 		s.float(value)
 	}
+
 	for range v.elements() - 1 { // continuation records of a long text
 		s.int32s(2, -1, 0, 0, 0, 0)
 		s.text("", 8)
@@ -188,11 +204,13 @@ func (v *savVariable) missing() (values []float64) {
 	if v.hides && v.width == 0 {
 		values = append(values, hiddenCount)
 	}
+
 	for i := range v.Values {
 		if code := v.number(i); v.Numeric && code < 0 {
 			values = append(values, code)
 		}
 	}
+
 	return values
 }
 
@@ -213,15 +231,18 @@ func (s *sav) valueLabels(v *savVariable, lang string) {
 		label string
 	}
 	var all []labelled
+
 	for i, x := range v.Values {
 		all = append(all, labelled{v.number(i), x.In(lang)})
 	}
+
 	if v.hides {
 		all = append(all, labelled{hiddenCount, suppressed.In(lang)})
 	}
 	if len(all) == 0 || v.width > 0 {
 		return
 	}
+
 	s.int32s(3, int32(len(all)))
 	for _, x := range all {
 		label := cutWords(x.label, longestLabel)
@@ -229,6 +250,7 @@ func (s *sav) valueLabels(v *savVariable, lang string) {
 		s.WriteByte(byte(len(label)))
 		s.text(label, (len(label)+8)/8*8-1)
 	}
+
 	s.int32s(4, 1, int32(v.index))
 }
 
@@ -243,6 +265,7 @@ func (s *sav) extensions(variables []savVariable) {
 	s.float(math.Nextafter(-math.MaxFloat64, 0))
 	s.int32s(7, 11, 4, int32(3*len(variables)))
 	var names []string
+
 	for i := range variables {
 		const nominal, scale, left, right = 1, 3, 0, 1
 		v := &variables[i]
@@ -254,6 +277,7 @@ func (s *sav) extensions(variables []savVariable) {
 		}
 		names = append(names, v.short+"="+v.Name)
 	}
+
 	long := strings.Join(names, "\t")
 	s.int32s(7, 13, 1, int32(len(long)))
 	s.WriteString(long)

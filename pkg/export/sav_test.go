@@ -68,28 +68,35 @@ func readSAV(t rapid.TB, data []byte) *savRead {
 	if magic := r.text(4); magic != "$FL2" {
 		t.Fatalf("it begins with %q", magic)
 	}
+
 	r.text(60)
 	if layout := r.int32(); layout != 2 {
 		t.Fatalf("layout %d", layout)
 	}
+
 	r.perCase = r.int32()
 	if compressed, weight := r.int32(), r.int32(); compressed != 0 || weight != 0 {
 		t.Fatalf("compressed %d, weight %d", compressed, weight)
 	}
+
 	r.cases = r.int32()
 	if bias := r.float(); bias != 100 {
 		t.Fatalf("bias %v", bias)
 	}
+
 	r.text(9 + 8 + 64 + 3)
 	for r.record() {
 	}
+
 	elements := 0
 	for _, w := range r.widths {
 		elements += max((w+7)/8, 1)
 	}
+
 	if elements != int(r.perCase) {
 		t.Fatalf("%d elements a case, %d stated", elements, r.perCase)
 	}
+
 	for range r.cases {
 		var row []any
 		for _, w := range r.widths {
@@ -101,9 +108,11 @@ func readSAV(t rapid.TB, data []byte) *savRead {
 		}
 		r.rows = append(r.rows, row)
 	}
+
 	if r.in.Len() != 0 {
 		t.Fatalf("%d bytes too many", r.in.Len())
 	}
+
 	return r
 }
 
@@ -119,9 +128,11 @@ func (r *savRead) record() bool {
 			n := int(r.text(1)[0])
 			labels[value] = r.text((n+8)/8*8 - 1)[:n]
 		}
+
 		if next := r.int32(); next != 4 {
 			r.t.Fatalf("labels are followed by record %d", next)
 		}
+
 		for range r.int32() {
 			r.values[r.short[slices.Index(r.first, int(r.int32()))]] = labels
 		}
@@ -148,6 +159,7 @@ func (r *savRead) record() bool {
 	default:
 		r.t.Fatalf("record %d", kind)
 	}
+
 	return true
 }
 
@@ -155,13 +167,16 @@ func (r *savRead) variable() {
 	width, labelled, missing, format := r.int32(), r.int32(), r.int32(), r.int32()
 	r.int32()
 	name := strings.TrimRight(r.text(8), " ")
+
 	if width == -1 {
 		return
 	}
+
 	index := 1
 	for _, w := range r.widths {
 		index += max((w+7)/8, 1)
 	}
+
 	r.first = append(r.first, index)
 	r.widths, r.short, r.names, r.formats = append(r.widths, int(width)), append(r.short, name), append(r.names, name), append(r.formats, format)
 	label := ""
@@ -169,14 +184,17 @@ func (r *savRead) variable() {
 		n := int(r.int32())
 		label = r.text((n + 3) / 4 * 4)[:n]
 	}
+
 	r.labels = append(r.labels, label)
 	value := math.NaN()
 	if missing > 0 {
 		value = r.float()
 	}
+
 	for range missing - 1 {
 		r.float()
 	}
+
 	r.missing = append(r.missing, value)
 }
 
@@ -190,6 +208,7 @@ func written(t rapid.TB, table *export.Table, lang string) []byte {
 
 func TestWriteSAV_WritesDataAndLabels(t *testing.T) {
 	t.Parallel()
+
 	r := readSAV(t, written(t, &sample().Tables[0], "it"))
 	if want := []string{"department", "role", "people", "power", "held_on", "closed_at", "a_long_name_of_a_column"}; !slices.Equal(r.names, want) {
 		t.Errorf("%v", r.names)
@@ -203,6 +222,7 @@ func TestWriteSAV_WritesDataAndLabels(t *testing.T) {
 	if r.missing[2] != -9 || !math.IsNaN(r.missing[1]) {
 		t.Errorf("user-missing %v", r.missing)
 	}
+
 	none := -math.MaxFloat64
 	day := float64(time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC).Unix() - time.Date(1582, 10, 14, 0, 0, 0, 0, time.UTC).Unix())
 	want := [][]any{
@@ -221,6 +241,7 @@ func TestWriteSAV_WritesDataAndLabels(t *testing.T) {
 // ADD FILES joins two files only if their text columns have the same widths.
 func TestWriteSAV_WidthsDoNotDependOnTexts(t *testing.T) {
 	t.Parallel()
+
 	dictionary := func(id, text string) []byte {
 		table := &export.Table{Name: "t", Labels: export.Labels{
 			It: "t", En: "t",
@@ -231,6 +252,7 @@ func TestWriteSAV_WidthsDoNotDependOnTexts(t *testing.T) {
 		file := written(t, table, "it")
 		return file[:len(file)-64-256] // without the only row
 	}
+
 	if a, b := dictionary("dsm", "x"), dictionary("dsm-nord-ovest", strings.Repeat("x", 200)); !bytes.Equal(a, b) {
 		t.Error("the dictionaries of two files differ")
 	}
@@ -239,11 +261,13 @@ func TestWriteSAV_WidthsDoNotDependOnTexts(t *testing.T) {
 // SPSS shows at most 120 bytes of a value label, so longer ones end after a whole word with an ellipsis.
 func TestWriteSAV_TruncatesLongLabels(t *testing.T) {
 	t.Parallel()
+
 	said := func(label string) string {
 		table := &export.Table{Name: "t", Labels: export.Labels{It: "t", En: "t"}, Rows: [][]any{{"a"}},
 			Columns: []export.Column{{Name: "c", Labels: export.Labels{It: "c", En: "c"}, Kind: export.Code, Values: []export.Value{{Code: "a", Labels: export.Labels{It: label, En: label}}}}}}
 		return readSAV(t, written(t, table, "it")).values["V1"][1]
 	}
+
 	fits := strings.Repeat("perché ", 13) + "proprio così." // 118 bytes
 	for label, want := range map[string]string{
 		strings.Repeat("a", 120):       strings.Repeat("a", 120),
@@ -261,6 +285,7 @@ func TestWriteSAV_TruncatesLongLabels(t *testing.T) {
 // Texts, labels and numbers survive writing and reading.
 func TestWriteSAV_RoundTrip(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		words := rapid.StringMatching(`[a-zàèß€ ]{0,40}[a-zè]`)
 		table := &export.Table{Name: "t", Labels: export.Labels{It: "t", En: "t"}}
@@ -274,6 +299,7 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 			}
 			table.Columns = append(table.Columns, c)
 		}
+
 		for range rapid.IntRange(0, 4).Draw(t, "rows") {
 			row := make([]any, n)
 			for i, c := range table.Columns {
@@ -286,18 +312,22 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 					row[i] = rapid.IntRange(-1<<40, 1<<40).Draw(t, "number")
 				}
 			}
+
 			table.Rows = append(table.Rows, row)
 		}
+
 		r := readSAV(t, written(t, table, "en"))
 		for i, c := range table.Columns {
 			if r.names[i] != c.Name || r.labels[i] != c.En {
 				t.Fatalf("column %d is %s %q", i, r.names[i], r.labels[i])
 			}
+
 			for k, v := range c.Values {
 				if got := r.values[r.short[i]][float64(k+1)]; got != v.En {
 					t.Fatalf("value %d of column %d is %q, not %q", k, i, got, v.En)
 				}
 			}
+
 			for n, row := range table.Rows {
 				got := r.rows[n][i]
 				switch x := row[i].(type) {
@@ -321,37 +351,46 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 
 func TestWriteSAV_IsReadableByPSPP(t *testing.T) {
 	t.Parallel()
+
 	pspp, err := exec.LookPath("pspp")
 	if err != nil {
 		t.Skip("PSPP is not installed here (Debian: apt-get install pspp); the file is read by our own reader only")
 	}
+
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "roles.sav"), written(t, &sample().Tables[0], "it"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	syntax := "GET FILE='roles.sav'.\nDISPLAY DICTIONARY.\nSAVE TRANSLATE /OUTFILE='out.csv' /TYPE=CSV /MISSING=RECODE /CELLS=LABELS /TEXTOPTIONS FORMAT=PLAIN /FIELDNAMES.\nFREQUENCIES role people.\n"
 	if err := os.WriteFile(filepath.Join(dir, "look.sps"), []byte(syntax), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.Command(pspp, "-O", "format=csv", "look.sps")
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
+
 	said, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, said)
 	}
+
 	if strings.Contains(string(said), "warning") || strings.Contains(string(said), "error") {
 		t.Errorf("PSPP is not content:\n%s", said)
 	}
+
 	for _, words := range []string{"Ruolo", "Nessuno", "Decisionale", "Non mostrato per proteggere le persone", "a_long_name_of_a_column", "Nominal"} {
 		if !strings.Contains(string(said), words) {
 			t.Errorf("PSPP does not say %q:\n%s", words, said)
 		}
 	}
+
 	out, err := os.ReadFile(filepath.Join(dir, "out.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, words := range []string{"DSM Forlì,Decisionale,12,", "11/22/2026 09:30:00", "10/15/1582"} {
 		if !strings.Contains(string(out), words) {
 			t.Errorf("PSPP does not write %q:\n%s", words, out)
@@ -377,6 +416,7 @@ func TestWriteSAV_NumericCodes(t *testing.T) {
 // Two exports can be joined: the widths of all text columns of all tables are the same, however long the ids are.
 func TestWriteSAV_TablesOfAnyDepartmentsCanBeJoined(t *testing.T) {
 	t.Parallel()
+
 	at := timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
 	widths := func(length int) map[string][]int {
 		id := strings.Repeat("x", length)
@@ -394,16 +434,20 @@ func TestWriteSAV_TablesOfAnyDepartmentsCanBeJoined(t *testing.T) {
 				Initiative: id, Item: full, Decision: full, Session: full, Name: "voting_closed", OccurredAt: at,
 			}}}},
 		}
+
 		found := map[string][]int{}
 		for i, table := range e.Document().Tables {
 			found[table.Name] = readSAV(t, written(t, &e.Document().Tables[i], "it")).widths
 		}
+
 		return found
 	}
+
 	short, long := widths(1), widths(64)
 	if len(short) != 8 || len(short["roles"]) == 0 {
 		t.Fatalf("%v", short)
 	}
+
 	for table, want := range short {
 		if !slices.Equal(long[table], want) {
 			t.Errorf("%s: the widths are %v for short ids and %v for long ones", table, want, long[table])

@@ -33,6 +33,7 @@ func insert(w io.Writer, sheet []byte, rows func(w io.Writer) error) error {
 	if err := rows(w); err != nil {
 		return err
 	}
+
 	_, err := w.Write(append(bytes.Clone(endOfRows), after...))
 	return err
 }
@@ -47,6 +48,7 @@ func (b *workbook) writeRows(w io.Writer, t *Table, labels bool) error {
 		}
 		letters[i] = `<c r="` + name
 	}
+
 	const full = 64 << 10 // bytes
 	var out []byte
 	for n, row := range t.Rows {
@@ -58,6 +60,7 @@ func (b *workbook) writeRows(w io.Writer, t *Table, labels bool) error {
 				out = b.appendCell(out, &t.Columns[i], row[i], labels)
 			}
 		}
+
 		if out = append(out, `</row>`...); len(out) >= full {
 			if _, err := w.Write(out); err != nil {
 				return err
@@ -65,6 +68,7 @@ func (b *workbook) writeRows(w io.Writer, t *Table, labels bool) error {
 			out = out[:0]
 		}
 	}
+
 	_, err := w.Write(out)
 	return err
 }
@@ -97,6 +101,7 @@ func (b *workbook) appendCell(out []byte, c *Column, cell any, labels bool) []by
 	default: // Suppressed
 		return appendText(out, hidden)
 	}
+
 	return append(out, `</v></c>`...)
 }
 
@@ -108,11 +113,13 @@ func appendText(out []byte, text string) []byte {
 	if plain(text) {
 		return append(append(append(out, '>'), text...), `</t></is></c>`...)
 	}
+
 	if len(text) > excelize.TotalCellChars {
 		if units := utf16.Encode([]rune(text)); len(units) > excelize.TotalCellChars {
 			text = strings.TrimSuffix(string(utf16.Decode(units[:excelize.TotalCellChars])), "\uFFFD")
 		}
 	}
+
 	var escaped bytes.Buffer
 	_ = xml.EscapeText(&escaped, []byte(escapedInSheets.ReplaceAllString(text, "_x005F$0"))) // a Buffer never fails
 	return append(append(append(out, ` xml:space="preserve">`...), escaped.Bytes()...), `</t></is></c>`...)
@@ -128,5 +135,6 @@ func plain(text string) bool {
 			return false
 		}
 	}
+
 	return text == "" || len(text) <= excelize.TotalCellChars && text[0] != ' ' && text[len(text)-1] != ' '
 }

@@ -25,12 +25,14 @@ func (sevenVoters) GetDecision(_ context.Context, q *apiv1.GetDecisionRequest) (
 			Participant: who, Constituency: "user", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
 		})
 	}
+
 	return d, nil
 }
 
 // A document of several departments hides what the strictest of them hides.
 func TestLargestThresholdAppliesToSeveralDepartments(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		departments []string
 		shown       bool
@@ -51,24 +53,30 @@ func TestLargestThresholdAppliesToSeveralDepartments(t *testing.T) {
 				Workspace: "usual", Code: "entitled_absent", People: 7, At: timestamppb.New(at),
 			}}},
 		}
+
 		for _, id := range c.departments {
 			e.Departments.Rows = append(e.Departments.Rows, &apiv1.LedgerRow{Key: id})
 		}
+
 		votes, err := export.Votes(t.Context(), sevenVoters{}, e, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if told := votes.Votes[0].Told.Tally != nil; told != c.shown {
 			t.Errorf("%v: the ballots are shown: %v", c.departments, told)
 		}
+
 		store, err := releases.Open(t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = store.Close() })
+
 		if err := e.Release(t.Context(), store); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, table := range e.Document().Tables {
 			if table.Name != "findings" {
 				continue
@@ -78,6 +86,7 @@ func TestLargestThresholdAppliesToSeveralDepartments(t *testing.T) {
 				t.Errorf("%v: the people of the finding: %v", c.departments, row)
 			}
 		}
+
 		method := e.Document().Method
 		if got := method[len(method)-1].En; !strings.Contains(got, c.method) {
 			t.Errorf("%v: %s", c.departments, got)

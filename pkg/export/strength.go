@@ -43,6 +43,7 @@ func (e *Evaluation) strength() Table {
 			Integer,
 		),
 	}}
+
 	for _, c := range [][3]string{
 		{
 			"conditional_success", "Riuscita quando gli operatori volevano il contrario",
@@ -58,6 +59,7 @@ func (e *Evaluation) strength() Table {
 	} {
 		t.Columns = append(t.Columns, counts(c[0], c[1], c[2])...)
 	}
+
 	t.Columns = append(t.Columns, column("gini", "Chi parla di più (Gini)", "Who speaks most (Gini)", Decimal),
 		column("median_days", "Giorni per una risposta, mediana", "Days until an answer, median", Decimal),
 		column("median_delay", "Giorni di ritardo, mediana", "Days late, median", Decimal))
@@ -71,6 +73,7 @@ func (e *Evaluation) strength() Table {
 		}
 		t.Rows = append(t.Rows, append(row, f.Gini, f.MedianDays, f.MedianDelay))
 	}
+
 	return t
 }
 
@@ -86,6 +89,7 @@ func (e *Evaluation) trends() Table {
 		column("n_none", "Di cui: nessuno", "Of these: none", Integer),
 		column("n_other", "Di cui: altro", "Of these: other", Integer),
 	}}
+
 	for _, c := range [][3]string{
 		{
 			"conditional_success", "Riuscita quando gli operatori volevano il contrario",
@@ -98,10 +102,12 @@ func (e *Evaluation) trends() Table {
 	} {
 		t.Columns = append(t.Columns, counts(c[0], c[1], c[2])...)
 	}
+
 	for _, of := range e.trendSeries {
 		if len(of.Series) == 0 {
 			continue
 		}
+
 		s := of.Series[0] // a request names one department
 		for _, p := range s.Points {
 			row := []any{s.Key, p.Key, int(p.Included)}
@@ -114,5 +120,6 @@ func (e *Evaluation) trends() Table {
 			t.Rows = append(t.Rows, row)
 		}
 	}
+
 	return t
 }

@@ -114,21 +114,25 @@ func (t *Table) Check() error {
 	if !name.MatchString(t.Name) {
 		return fmt.Errorf("export: %q is no name of a table", t.Name)
 	}
+
 	seen := map[string]bool{}
 	for _, c := range t.Columns {
 		if !name.MatchString(c.Name) || seen[c.Name] {
 			return fmt.Errorf("export: %s: %q is no name of a column, or there twice", t.Name, c.Name)
 		}
+
 		seen[c.Name] = true
 		if c.It == "" || c.En == "" {
 			return fmt.Errorf("export: %s.%s has no label", t.Name, c.Name)
 		}
+
 		for _, v := range c.Values {
 			if v.It == "" || v.En == "" {
 				return fmt.Errorf("export: %s.%s: the value %q has no label", t.Name, c.Name, v.Code)
 			}
 		}
 	}
+
 	for n, row := range t.Rows {
 		if len(row) != len(t.Columns) {
 			return fmt.Errorf("export: %s: row %d has %d cells, not %d", t.Name, n, len(row), len(t.Columns))
@@ -139,6 +143,7 @@ func (t *Table) Check() error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -155,6 +160,7 @@ func (c *Column) holds(cell any) bool {
 	case time.Time:
 		return c.Kind == Day || c.Kind == Moment
 	}
+
 	return false
 }
 
@@ -166,6 +172,7 @@ func (c *Column) label(text, lang string) string {
 	if len(c.Words) == 0 {
 		return text
 	}
+
 	var said []string
 	for code := range strings.FieldsSeq(text) {
 		if at := slices.IndexFunc(c.Words, func(v Value) bool { return v.Code == code }); at >= 0 {
@@ -173,6 +180,7 @@ func (c *Column) label(text, lang string) string {
 		}
 		said = append(said, code)
 	}
+
 	return strings.Join(said, " ")
 }
 

@@ -33,26 +33,32 @@ func WriteXLSX(w io.Writer, d *Document, lang string, labels bool) (err error) {
 			err = closed
 		}
 	}()
+
 	bold, err := f.NewStyle(&excelize.Style{Font: &excelize.Font{Bold: true}, Alignment: &excelize.Alignment{WrapText: true, Vertical: "top"}})
 	if err != nil {
 		return err
 	}
+
 	wrap, err := f.NewStyle(&excelize.Style{Alignment: &excelize.Alignment{WrapText: true, Vertical: "top"}})
 	if err != nil {
 		return err
 	}
+
 	book := &workbook{File: f, bold: bold, wrap: wrap, lang: lang, rows: map[string]func(io.Writer) error{}}
 	f.SetZipWriter(func(w io.Writer) excelize.ZipWriter { return &sheetArchive{archive{w: w}, book.rowsByPath()} })
+
 	for kind, form := range dateForms {
 		if book.dates[kind], err = f.NewStyle(&excelize.Style{CustomNumFmt: &form}); err != nil {
 			return err
 		}
 	}
+
 	for i := range d.Tables {
 		t := &d.Tables[i]
 		if err := t.Check(); err != nil {
 			return err
 		}
+
 		sheet := cutLetters(t.Name, longestSheetName)
 		if name := italianSheets[t.Name]; name != "" && lang == Italian {
 			sheet = name
@@ -64,6 +70,7 @@ func WriteXLSX(w io.Writer, d *Document, lang string, labels bool) (err error) {
 			return err
 		}
 	}
+
 	if err := book.dictionary(d); err != nil {
 		return err
 	}
@@ -73,6 +80,7 @@ func WriteXLSX(w io.Writer, d *Document, lang string, labels bool) (err error) {
 	if err := f.DeleteSheet("Sheet1"); err != nil {
 		return err
 	}
+
 	f.SetActiveSheet(0)
 	f.Pkg.Store("docProps/core.xml", properties(d.Title.In(lang), lang, d.At))
 	return f.Write(w)
@@ -114,6 +122,7 @@ func properties(title, lang string, at time.Time) []byte {
 		_ = xml.EscapeText(&b, []byte(s)) // a Builder never fails
 		return b.String()
 	}
+
 	stamp := at.UTC().Format(time.RFC3339)
 	return []byte(xml.Header + `<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/" ` +
 		`xmlns:dcterms="http://purl.org/dc/terms/" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance">` +
@@ -143,37 +152,45 @@ func (b *workbook) sheet(name string, widths []float64, first []string, lines fu
 	if _, err := b.NewSheet(name); err != nil {
 		return err
 	}
+
 	// otherwise the sheet declares a single cell, and some programs read no more than that
 	if err := b.SetSheetDimension(name, ""); err != nil {
 		return err
 	}
+
 	out, err := b.NewStreamWriter(name)
 	if err != nil {
 		return err
 	}
+
 	for i, width := range widths {
 		if err := out.SetColWidth(i+1, i+1, width); err != nil {
 			return err
 		}
 	}
+
 	if err := out.SetPanes(&excelize.Panes{Freeze: true, YSplit: 1, TopLeftCell: "A2", ActivePane: "bottomLeft"}); err != nil {
 		return err
 	}
+
 	n := 0
 	write := func(cells ...any) error {
 		n++
 		return out.SetRow("A"+itoa(n), cells)
 	}
+
 	head := make([]any, len(first))
 	for i, x := range first {
 		head[i] = excelize.Cell{StyleID: b.bold, Value: x}
 	}
+
 	if err := write(head...); err != nil {
 		return err
 	}
 	if err := lines(write); err != nil {
 		return err
 	}
+
 	return out.Flush()
 }
 
@@ -189,6 +206,7 @@ func (b *workbook) table(name string, t *Table, labels bool) error {
 			widths[i] = wide
 		}
 	}
+
 	b.rows[name] = func(w io.Writer) error { return b.writeRows(w, t, labels) }
 	return b.sheet(name, widths, first, func(func(...any) error) error { return nil })
 }
@@ -196,6 +214,7 @@ func (b *workbook) table(name string, t *Table, labels bool) error {
 func (b *workbook) dictionary(d *Document) error {
 	const name, label, text = 22, 32, 60
 	head := Labels{"tabella|colonna|etichetta|tipo|codice|significato", "table|column|label|type|code|meaning"}
+
 	return b.sheet(sheets.dictionary.In(b.lang), []float64{name, name, label, name, name, text}, split(head.In(b.lang)), func(write func(...any) error) error {
 		for _, t := range d.Tables {
 			for _, c := range t.Columns {
@@ -209,6 +228,7 @@ func (b *workbook) dictionary(d *Document) error {
 				}
 			}
 		}
+
 		return write(nil, nil, nil, nil, hidden, suppressed.In(b.lang))
 	})
 }

@@ -96,17 +96,20 @@ func newDisk(root string) (*Disk, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	d := &Disk{root: root, nodes: map[uint64]*node{}, begin: map[string]*node{}}
 	return d, filepath.Walk(root, func(path string, info os.FileInfo, err error) error {
 		if err != nil {
 			return err
 		}
+
 		n := &node{folder: info.IsDir(), mode: info.Mode().Perm()}
 		if !n.folder {
 			if n.before, err = os.ReadFile(path); err != nil {
 				return err
 			}
 		}
+
 		d.nodes[inode(info)], d.begin[d.relativePath(path)] = n, n
 		return nil
 	})
@@ -180,6 +183,7 @@ func (d *Disk) Leave(c Cut, to string, skip func(path string) bool) error {
 			kept += draw.IntN(c.At - kept + 1)
 		}
 	}
+
 	names := namesAfter(d.begin, ops[:kept])
 	content := contentAfter(ops, c, draw)
 	for _, path := range inOrder(names) {
@@ -187,6 +191,7 @@ func (d *Disk) Leave(c Cut, to string, skip func(path string) bool) error {
 		if skip != nil && skip(path) {
 			continue
 		}
+
 		at := filepath.Join(to, path)
 		if n.folder {
 			if path == "." {
@@ -197,6 +202,7 @@ func (d *Disk) Leave(c Cut, to string, skip func(path string) bool) error {
 			}
 			continue
 		}
+
 		data, changed := content[n]
 		if !changed {
 			data = n.before
@@ -205,6 +211,7 @@ func (d *Disk) Leave(c Cut, to string, skip func(path string) bool) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -216,10 +223,12 @@ func (d *Disk) Same(excused func(path string) bool) error {
 	content := contentAfter(ops, Cut{At: len(ops), Keep: All}, nil)
 	var all []error
 	seen := map[string]bool{}
+
 	err := filepath.Walk(d.root, func(path string, info os.FileInfo, err error) error {
 		if err != nil {
 			return err
 		}
+
 		path = d.relativePath(path)
 		seen[path] = true
 		n := names[path]
@@ -227,9 +236,11 @@ func (d *Disk) Same(excused func(path string) bool) error {
 			all = append(all, fmt.Errorf("%s is there, and was not seen to be made", path))
 			return nil
 		}
+
 		if n.folder || excused(path) {
 			return nil
 		}
+
 		want, changed := content[n]
 		if !changed {
 			want = n.before
@@ -237,12 +248,15 @@ func (d *Disk) Same(excused func(path string) bool) error {
 		if got, err := os.ReadFile(filepath.Join(d.root, path)); err != nil || string(got) != string(want) {
 			all = append(all, fmt.Errorf("%s has %d bytes, and %d were seen, or others (%v)", path, len(got), len(want), err))
 		}
+
 		return nil
 	})
+
 	for path := range names {
 		if !seen[path] {
 			all = append(all, fmt.Errorf("%s is not there, and was not seen to be removed", path))
 		}
 	}
+
 	return errors.Join(append(all, err, d.fault)...)
 }

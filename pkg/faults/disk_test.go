@@ -34,29 +34,35 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
+
 	os.Exit(m.Run())
 }
 
 // watched runs a program to its end and calls said with each output line.
 func watched(t *testing.T, name string, refuse func(faults.Op) syscall.Errno, said func(d *faults.Disk, line string)) *faults.Disk {
 	t.Helper()
+
 	dir := t.TempDir()
 	cmd := exec.Command(os.Args[0], "launch", name, dir)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d, err := faults.Run(cmd, dir)
 	if errors.Is(err, faults.ErrNowhere) {
 		t.Skipf("no disk can be watched here: it takes Linux 5.19 or newer on amd64, and a container that allows seccomp (%v)", err)
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d.Refuse(refuse)
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		said(d, lines.Text())
 	}
+
 	_ = cmd.Wait() // the output already contains the error
 	return d
 }
@@ -64,10 +70,12 @@ func watched(t *testing.T, name string, refuse func(faults.Op) syscall.Errno, sa
 // left returns the files that remain after a cut, with their content. Names of folders end with a slash.
 func left(t *testing.T, d *faults.Disk, c faults.Cut) map[string]string {
 	t.Helper()
+
 	dir, all := t.TempDir(), map[string]string{}
 	if err := d.Leave(c, dir, nil); err != nil {
 		t.Fatal(err)
 	}
+
 	err := filepath.WalkDir(dir, func(path string, e os.DirEntry, err error) error {
 		name, _ := filepath.Rel(dir, path)
 		if e.IsDir() {
@@ -81,6 +89,7 @@ func left(t *testing.T, d *faults.Disk, c faults.Cut) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return all
 }
 
@@ -94,18 +103,22 @@ func TestLeave_KeepsSyncedData(t *testing.T) {
 	if err := d.Same(func(string) bool { return false }); err != nil {
 		t.Fatalf("not everything was seen: %v", err)
 	}
+
 	end := d.Now()
 	got := left(t, d, faults.Cut{At: end})
+
 	want := map[string]string{"./": "", "a/": "", "a/b/": "", "a/lost": "", "a/b/safe": "synced", "a/old": "whole", "empty": "", "direct": strings.Repeat("x", 10_000)}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("with nothing kept:\n%s", diff)
 	}
+
 	got = left(t, d, faults.Cut{At: end, Keep: faults.All})
 	want = map[string]string{"./": "", "a/": "", "a/c/": "", "a/lost": "never synced", "a/c/safe": "synced and more", "a/old": "whole", "empty": "not synced before it got its name",
 		"second": strings.Repeat("x", 5_000), "last": "never synced"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("with all kept:\n%s", diff)
 	}
+
 	// A cut with the same seed always gives the same result; other seeds differ.
 	seen := map[string]bool{}
 	for seed := range uint64(40) {
@@ -116,6 +129,7 @@ func TestLeave_KeepsSyncedData(t *testing.T) {
 		}
 		seen[fmt.Sprint(one)] = true
 	}
+
 	if len(seen) < 10 {
 		t.Errorf("40 seeds leave %d different disks", len(seen))
 	}
@@ -126,25 +140,30 @@ func TestLeave_KeepsSyncedData(t *testing.T) {
 func TestLeave_KeepsCommittedSQLiteRows(t *testing.T) {
 	var at []int // position of the commit, by row
 	d := watched(t, "database", nil, func(d *faults.Disk, _ string) { at = append(at, d.Now()) })
+
 	// SQLite writes it through a memory map and recreates it after a cut
 	shm := func(path string) bool { return strings.HasSuffix(path, "-shm") }
 	if err := d.Same(shm); err != nil {
 		t.Fatalf("not everything was seen: %v", err)
 	}
+
 	rows := func(c faults.Cut) int {
 		dir := t.TempDir()
 		if err := d.Leave(c, dir, shm); err != nil {
 			t.Fatal(err)
 		}
+
 		db, err := sqlite.Open(filepath.Join(dir, "x.db"), sqlite.Options{Durable: true})
 		if err != nil {
 			return -1
 		}
 		defer db.Close()
+
 		n := -1
 		_ = db.Read().QueryRow("SELECT count(*) FROM t").Scan(&n)
 		return n
 	}
+
 	lost := 0
 	for n, cut := range at {
 		for _, keep := range []faults.Keep{faults.Nothing, faults.Some, faults.All} {
@@ -156,6 +175,7 @@ func TestLeave_KeepsCommittedSQLiteRows(t *testing.T) {
 			lost++
 		}
 	}
+
 	if len(at) != 30 || lost < len(at) {
 		t.Errorf("of %d cuts of a disk that lies %d lost something", len(at), lost)
 	}
@@ -175,6 +195,7 @@ func TestRefuse_ReturnsErrorToProgram(t *testing.T) {
 			}
 			return 0
 		}, func(_ *faults.Disk, line string) { said += line })
+
 		if !strings.Contains(said, c.says) {
 			t.Errorf("%v refused: the program says %q", c.kind, said)
 		}
@@ -197,6 +218,7 @@ func files(dir string) error {
 		}
 		return errors.Join(err, f.Close())
 	}
+
 	folder := func(name string) error {
 		f, err := os.Open(in(name))
 		if err != nil {
@@ -204,6 +226,7 @@ func files(dir string) error {
 		}
 		return errors.Join(f.Sync(), f.Close())
 	}
+
 	return errors.Join(
 		os.MkdirAll(in("a/b"), 0o700),
 		write("a/lost", "never synced", 0, false),
@@ -229,6 +252,7 @@ func database(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	for n := range 30 {
 		err := db.Write(context.Background(), func(tx *sql.Tx) error {
 			_, err := tx.Exec("INSERT INTO t VALUES (?, ?)", n, strings.Repeat("text ", 100*n))
@@ -239,5 +263,6 @@ func database(dir string) error {
 		}
 		fmt.Println(n)
 	}
+
 	return db.Close()
 }

@@ -12,18 +12,22 @@ import (
 func (d *Disk) Freed(operations int) [][]byte {
 	ops := d.Ops()[:operations]
 	var all [][]byte
+
 	free := func(data []byte) {
 		if len(bytes.Trim(data, "\x00")) > 0 {
 			all = append(all, slices.Clone(data))
 		}
 	}
+
 	files := filesAfter(ops, Cut{}, nil, free)
 	for _, n := range namesAfter(d.begin, ops) {
 		delete(files, n)
 	}
+
 	for _, f := range files {
 		free(f.seen)
 		free(f.kept)
 	}
+
 	return all
 }

@@ -21,11 +21,13 @@ type Image struct {
 // mkfs.ext4 is missing.
 func Mounted(t testing.TB, megabytes int) *Image {
 	t.Helper()
+
 	folder := t.TempDir()
 	i := &Image{Dir: filepath.Join(folder, "mounted"), file: filepath.Join(folder, "image")}
 	if err := errors.Join(os.Mkdir(i.Dir, 0o700), os.WriteFile(i.file, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, do := range [][]string{
 		{"mkfs.ext4", "-q", "-F", i.file, strconv.Itoa(megabytes) + "M"},
 		{"mount", "-o", "loop", i.file, i.Dir},
@@ -34,11 +36,13 @@ func Mounted(t testing.TB, megabytes int) *Image {
 			t.Skipf("no disk image can be mounted here, which takes root and mkfs.ext4: %s: %v %s", do[0], err, said)
 		}
 	}
+
 	t.Cleanup(func() {
 		if said, err := exec.Command("umount", i.Dir).CombinedOutput(); err != nil {
 			t.Errorf("umount: %v %s", err, said)
 		}
 	})
+
 	return i
 }
 
@@ -48,9 +52,11 @@ func (i *Image) Raw(t testing.TB) []byte {
 	if said, err := exec.Command("sync", "--file-system", i.Dir).CombinedOutput(); err != nil {
 		t.Fatalf("sync: %v %s", err, said)
 	}
+
 	data, err := os.ReadFile(i.file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return data
 }

@@ -23,6 +23,7 @@ func namesKept(ops []Op, lies func(string) bool) (kept int) {
 			}
 		}
 	}
+
 	return kept
 }
 
@@ -50,6 +51,7 @@ func namesAfter(begin map[string]*node, ops []Op) map[string]*node {
 			}
 		}
 	}
+
 	return names
 }
 
@@ -73,6 +75,7 @@ func contentAfter(ops []Op, c Cut, draw *rand.Rand) map[*node][]byte {
 			all[n] = f.seen
 		}
 	}
+
 	return all
 }
 
@@ -83,6 +86,7 @@ func filesAfter(ops []Op, c Cut, draw *rand.Rand, freed func([]byte)) map[*node]
 		if o.Kind != Write && o.Kind != Truncate && (o.Kind != Sync || o.node.folder) {
 			continue
 		}
+
 		f := files[o.node]
 		if f == nil {
 			f = &file{seen: slices.Clone(o.node.before), kept: slices.Clone(o.node.before), dirty: map[int64]bool{}, shortest: -1}
@@ -91,6 +95,7 @@ func filesAfter(ops []Op, c Cut, draw *rand.Rand, freed func([]byte)) map[*node]
 			}
 			files[o.node] = f
 		}
+
 		switch o.Kind {
 		case Write:
 			f.write(o.at, o.data)
@@ -112,6 +117,7 @@ func filesAfter(ops []Op, c Cut, draw *rand.Rand, freed func([]byte)) map[*node]
 			}
 		}
 	}
+
 	return files
 }
 
@@ -129,6 +135,7 @@ func (f *file) resize(size int64) {
 	if size < int64(len(f.seen)) && (f.shortest < 0 || size < f.shortest) {
 		f.shortest = size
 	}
+
 	f.seen = resized(f.seen, size)
 	for p := range f.dirty {
 		if p*page >= size {
@@ -142,10 +149,12 @@ func (f *file) writeBack(p int64) {
 	if f.shortest >= 0 {
 		f.kept, f.shortest = resized(f.kept, min(f.shortest, int64(len(f.kept)))), -1
 	}
+
 	from, to := p*page, min((p+1)*page, int64(len(f.seen)))
 	if to > int64(len(f.kept)) {
 		f.kept = resized(f.kept, to)
 	}
+
 	copy(f.kept[from:to], f.seen[from:to])
 	delete(f.dirty, p)
 }

@@ -65,19 +65,24 @@ var unsupported = []uint32{unix.SYS_COPY_FILE_RANGE, unix.SYS_IO_URING_SETUP, un
 // O_CREAT and O_TRUNC.
 func filter() []unix.SockFilter {
 	ret := func(what uint32) unix.SockFilter { return unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: what} }
+
 	load := func(at uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: at}
 	}
+
 	unless := func(nr uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: nr, Jf: 1}
 	}
+
 	f := []unix.SockFilter{load(0)}
 	for _, nr := range watched {
 		f = append(f, unless(nr), ret(unix.SECCOMP_RET_USER_NOTIF))
 	}
+
 	for _, nr := range unsupported {
 		f = append(f, unless(nr), ret(unix.SECCOMP_RET_ERRNO|uint32(unix.ENOSYS)))
 	}
+
 	return append(f,
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_OPENAT, Jf: 3},
 		load(32), // lower half of the flags
@@ -93,6 +98,7 @@ func Launch(args []string) error {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		return err
 	}
+
 	f := filter()
 	program := unix.SockFprog{Len: uint16(len(f)), Filter: &f[0]}
 	listener, _, no := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER,
@@ -103,6 +109,7 @@ func Launch(args []string) error {
 	if err := unix.Sendmsg(listenerFrom, []byte{1}, unix.UnixRights(int(listener)), nil, 0); err != nil {
 		return err
 	}
+
 	unix.CloseOnExec(listenerFrom)
 	return syscall.Exec(args[0], args, os.Environ())
 }
@@ -114,35 +121,43 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
 	}
+
 	theirs := os.NewFile(uintptr(pair[1]), "listener")
 	cmd.ExtraFiles = []*os.File{theirs}
 	err = cmd.Start()
 	_ = theirs.Close()
 	defer unix.Close(pair[0])
+
 	if err != nil {
 		return nil, err
 	}
+
 	room := make([]byte, unix.CmsgSpace(4))
 	_, n, _, _, err := unix.Recvmsg(pair[0], make([]byte, 1), room, 0)
 	if err != nil || n == 0 {
 		return nil, errors.Join(ErrNowhere, err, cmd.Wait())
 	}
+
 	messages, err := unix.ParseSocketControlMessage(room[:n])
 	if err != nil {
 		return nil, err
 	}
+
 	fds, err := unix.ParseUnixRights(&messages[0])
 	if err != nil {
 		return nil, err
 	}
+
 	process, err := unix.PidfdOpen(cmd.Process.Pid, 0)
 	if err != nil {
 		return nil, err
 	}
+
 	w := &watcher{disk: d, listener: fds[0], process: process, pid: cmd.Process.Pid}
 	go w.watch()
 	return d, nil
@@ -159,6 +174,7 @@ func (w *watcher) watch() {
 	runtime.LockOSThread() // SYNC_WAKE_UP switches directly between threads, so this goroutine keeps its thread
 	defer unix.Close(w.listener)
 	defer unix.Close(w.process)
+
 	_, _, _ = unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifyFlags, unix.SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
 	for {
 		ready := []unix.PollFd{{Fd: int32(w.listener), Events: unix.POLLIN}}
@@ -167,10 +183,12 @@ func (w *watcher) watch() {
 		} else if err != nil || ready[0].Revents&unix.POLLIN == 0 { // the program has ended
 			return
 		}
+
 		var n notification
 		if _, _, no := unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifyRecv, uintptr(unsafe.Pointer(&n))); no != 0 {
 			continue // the caller was killed meanwhile
 		}
+
 		r := response{id: n.id}
 		switch value, err := w.do(&n); {
 		case err == errSent:
@@ -182,6 +200,7 @@ func (w *watcher) watch() {
 		default:
 			r.value = value
 		}
+
 		_, _, _ = unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifySend, uintptr(unsafe.Pointer(&r)))
 	}
 }
@@ -239,6 +258,7 @@ func (w *watcher) do(n *notification) (int64, error) {
 	case unix.SYS_MKDIRAT:
 		return w.onNames(n, Make, at(0), a[1], 0, a[2])
 	}
+
 	return 0, errNotOurs
 }
 
@@ -248,10 +268,12 @@ func (w *watcher) truncate(n *notification) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	fd, err := unix.Open(path, unix.O_WRONLY|unix.O_CLOEXEC, 0)
 	if err != nil {
 		return 0, err
 	}
+
 	return w.onOpen(n, fd, Op{Kind: Truncate, at: int64(n.args[1])}, 0, 0)
 }
 
@@ -267,16 +289,20 @@ func (w *watcher) onFile(n *notification, o Op, from, size uint64) (int64, error
 // onOpen executes an operation on fd, records it, and closes fd.
 func (w *watcher) onOpen(n *notification, fd int, o Op, from, size uint64) (int64, error) {
 	defer unix.Close(fd)
+
 	var stat unix.Stat_t
 	if unix.Fstat(fd, &stat) != nil || stat.Mode&unix.S_IFMT != unix.S_IFREG && stat.Mode&unix.S_IFMT != unix.S_IFDIR {
 		return 0, errNotOurs
 	}
+
 	d := w.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if o.node = d.nodes[stat.Ino]; o.node == nil {
 		return 0, errNotOurs
 	}
+
 	name, _ := os.Readlink(fmt.Sprintf("/proc/self/fd/%d", fd))
 	o.Path = strings.TrimSuffix(d.relativePath(name), " (deleted)")
 	flags, _ := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0)
@@ -291,6 +317,7 @@ func (w *watcher) onOpen(n *notification, fd int, o Op, from, size uint64) (int6
 			}
 		}
 	}
+
 	if err := d.refused(o); err != nil {
 		if o.Kind == Sync {
 			o.failed = true
@@ -298,6 +325,7 @@ func (w *watcher) onOpen(n *notification, fd int, o Op, from, size uint64) (int6
 		}
 		return 0, err
 	}
+
 	done, err := 0, error(nil)
 	switch {
 	case o.Kind == Truncate:
@@ -307,12 +335,14 @@ func (w *watcher) onOpen(n *notification, fd int, o Op, from, size uint64) (int6
 	case n.nr == unix.SYS_PWRITE64:
 		done, err = unix.Pwrite(fd, o.data, o.at)
 	}
+
 	if err != nil {
 		return 0, err
 	}
 	if o.Kind == Write {
 		o.data = o.data[:done]
 	}
+
 	d.ops = append(d.ops, o)
 	if o.Kind == Write && flags&(unix.O_SYNC|unix.O_DSYNC) != 0 {
 		o = Op{Kind: Sync, Path: o.Path, node: o.node}
@@ -322,6 +352,7 @@ func (w *watcher) onOpen(n *notification, fd int, o Op, from, size uint64) (int6
 			return 0, err
 		}
 	}
+
 	return int64(done), nil
 }
 
@@ -342,13 +373,16 @@ func (w *watcher) open(n *notification) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	d := w.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	parent := d.folder(path)
 	if parent == nil {
 		return 0, errNotOurs
 	}
+
 	flags, below := int(n.args[2]), d.relativePath(path)
 	before, missing := os.Stat(path)
 	if missing != nil {
@@ -356,15 +390,18 @@ func (w *watcher) open(n *notification) (int64, error) {
 			return 0, err
 		}
 	}
+
 	fd, err := unix.Open(path, flags|unix.O_CLOEXEC, uint32(n.args[3]))
 	if err != nil {
 		return 0, err
 	}
 	defer unix.Close(fd)
+
 	var stat unix.Stat_t
 	if err := unix.Fstat(fd, &stat); err != nil {
 		return 0, err
 	}
+
 	if missing != nil {
 		made := &node{mode: os.FileMode(stat.Mode & 0o777)}
 		d.nodes[stat.Ino] = made
@@ -372,10 +409,12 @@ func (w *watcher) open(n *notification) (int64, error) {
 	} else if flags&unix.O_TRUNC != 0 && before.Size() > 0 {
 		d.ops = append(d.ops, Op{Kind: Truncate, Path: below, node: d.nodes[stat.Ino]})
 	}
+
 	add := addFD{id: n.id, flags: unix.SECCOMP_ADDFD_FLAG_SEND, src: uint32(fd), fdFlags: uint32(flags & unix.O_CLOEXEC)}
 	if _, _, no := unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifyAddFD, uintptr(unsafe.Pointer(&add))); no != 0 && no != unix.ENOENT {
 		return 0, no
 	}
+
 	return 0, errSent
 }
 
@@ -385,13 +424,16 @@ func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toA
 	if err != nil {
 		return 0, err
 	}
+
 	d := w.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	o := Op{Kind: kind, Path: d.relativePath(path), in: d.folder(path)}
 	if o.in == nil {
 		return 0, errNotOurs
 	}
+
 	target := ""
 	if kind == Rename || kind == Link {
 		d.mu.Unlock()
@@ -405,6 +447,7 @@ func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toA
 			return 0, unix.EXDEV // as between two disks
 		}
 	}
+
 	info, missing := os.Lstat(path)
 	if missing == nil {
 		o.node = d.nodes[inode(info)]
@@ -412,6 +455,7 @@ func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toA
 	if err := d.refused(o); err != nil {
 		return 0, err
 	}
+
 	switch kind {
 	case Make:
 		err = unix.Mkdir(path, uint32(to))
@@ -427,9 +471,11 @@ func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toA
 			err = unix.Unlink(path)
 		}
 	}
+
 	if err != nil {
 		return 0, err
 	}
+
 	if kind == Make {
 		info, err := os.Lstat(path)
 		if err != nil {
@@ -438,6 +484,7 @@ func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toA
 		o.node = &node{folder: true, mode: info.Mode().Perm()}
 		d.nodes[inode(info)] = o.node
 	}
+
 	d.ops = append(d.ops, o)
 	return 0, nil
 }
@@ -448,10 +495,12 @@ func (d *Disk) folder(path string) *node {
 	if parent != d.root && !strings.HasPrefix(parent, d.root+"/") {
 		return nil
 	}
+
 	info, err := os.Stat(parent)
 	if err != nil {
 		return nil
 	}
+
 	return d.nodes[inode(info)]
 }
 
@@ -463,14 +512,17 @@ func (w *watcher) path(at int32, name uint64) (string, error) {
 		if err := w.read(name+uint64(len(text)), piece); err != nil {
 			return "", err
 		}
+
 		for i, c := range piece {
 			if c == 0 {
 				text = append(text, piece[:i]...)
 				return w.from(at, string(text))
 			}
 		}
+
 		text = append(text, piece...)
 	}
+
 	return "", unix.ENAMETOOLONG
 }
 
@@ -478,10 +530,12 @@ func (w *watcher) from(at int32, name string) (string, error) {
 	if filepath.IsAbs(name) {
 		return filepath.Clean(name), nil
 	}
+
 	from := fmt.Sprintf("/proc/%d/cwd", w.pid)
 	if at != unix.AT_FDCWD {
 		from = fmt.Sprintf("/proc/%d/fd/%d", w.pid, at)
 	}
+
 	folder, err := os.Readlink(from)
 	return filepath.Join(folder, name), err
 }
@@ -500,5 +554,6 @@ func (w *watcher) read(from uint64, into []byte) error {
 		}
 		into, from = into[n:], from+uint64(n)
 	}
+
 	return nil
 }

@@ -75,9 +75,11 @@ const sealedNamespace = "urn:tavolo:checkpoints"
 func Atom(s Site, lang string, p *feedv1.PullResponse, before, limit uint64) ([]byte, error) {
 	const kind = "application/atom+xml"
 	path, home := s.feed("atom")
+
 	at := func(before uint64) string {
 		return s.Query(path, "before", number(before), "limit", number(limit), "lang", lang)
 	}
+
 	f := atomFeed{Lang: language(lang), History: historyNamespace, ID: Tag(s.Authority, "feeds/"+p.Subscription), Title: clean(s.title(lang)),
 		Updated: instant(time.Unix(0, 0)), Author: atomAuthor{"Tavolo"},
 		Links: []atomLink{{"self", kind, at(before)}, {"alternate", "text/html", s.link(home)}, {"current", kind, at(0)}}}
@@ -86,31 +88,39 @@ func Atom(s Site, lang string, p *feedv1.PullResponse, before, limit uint64) ([]
 	} else if s.Sealed != "" {
 		f.Sealed = &atomSealed{sealedNamespace, "\n" + s.Sealed}
 	}
+
 	if p.More && len(p.Entries) > 0 {
 		older := at(p.Entries[len(p.Entries)-1].N)
 		f.Links = append(f.Links, atomLink{"prev-archive", kind, older}, atomLink{"next", kind, older})
 	}
+
 	for _, e := range combineFollowUps(p.Entries) {
 		x := e.Entry
 		entry := atomEntry{ID: x.Id, Title: clean(Title(lang, x)), Updated: instant(e.updated), Published: instant(e.published),
 			Links:   []atomLink{{"alternate", "text/html", s.link(x.Page)}},
 			Content: atomText{"text", clean(strings.Join(append([]string{Title(lang, x)}, Lines(lang, x)...), "\n"))}}
+
 		if x.About != x.Id {
 			entry.Links = append(entry.Links, atomLink{"related", "", x.About})
 		}
+
 		for _, t := range tags(x) {
 			entry.Categories = append(entry.Categories, atomCategory{t})
 		}
+
 		f.Updated = max(f.Updated, entry.Updated)
 		f.Entries = append(f.Entries, entry)
 	}
+
 	var b bytes.Buffer
 	b.WriteString(xml.Header)
 	e := xml.NewEncoder(&b)
 	e.Indent("", " ")
+
 	if err := e.Encode(f); err != nil {
 		return nil, err
 	}
+
 	b.WriteByte('\n')
 	return b.Bytes(), nil
 }

@@ -14,10 +14,12 @@ import (
 
 func TestDecided_NamesDecidingGroup(t *testing.T) {
 	t.Parallel()
+
 	e := feed.Sample().Entries[1].Entry
 	if got, want := feed.Title("it", e), "Approvata: Aprire il Centro diurno il sabato mattina, per tre mesi di prova? – Orari del Centro diurno, DSM Esempio"; got != want {
 		t.Errorf("%s", got)
 	}
+
 	for _, c := range []struct {
 		change func(*feedv1.Entry)
 		want   string
@@ -43,6 +45,7 @@ func TestDecided_NamesDecidingGroup(t *testing.T) {
 // For a choice among options, "Adopted: which day?" would be useless, so the headline names the chosen option.
 func TestTitle_NamesChosenOption(t *testing.T) {
 	t.Parallel()
+
 	e := proto.CloneOf(feed.Sample().Entries[1].Entry)
 	e.Question, e.Rule = "In quale giorno?", &feedv1.DecisionRule{Method: eventv1.Method_METHOD_APPROVAL}
 	for _, c := range []struct {

@@ -78,9 +78,11 @@ func (s Site) Query(path string, pairs ...string) string {
 			q = append(q, p[0]+"="+url.QueryEscape(p[1]))
 		}
 	}
+
 	if len(q) == 0 {
 		return s.link(path)
 	}
+
 	return s.link(path) + "?" + strings.Join(q, "&")
 }
 
@@ -90,16 +92,19 @@ func Matches(s *feedv1.FeedScope, workspace, initiative string, area, firstOutco
 	here := len(s.GetPlaces()) == 0 || slices.ContainsFunc(s.Places, func(p *feedv1.FeedPlace) bool {
 		return p.Workspace == workspace && (p.Initiative == "" || p.Initiative == initiative)
 	})
+
 	for _, a := range s.GetAreas() {
 		if int32(a) == area {
 			area = -1
 		}
 	}
+
 	for _, o := range s.GetOutcomes() {
 		if int32(o) == firstOutcome {
 			firstOutcome = -1
 		}
 	}
+
 	return here && (len(s.GetAreas()) == 0 || area < 0) && (len(s.GetOutcomes()) == 0 || firstOutcome < 0)
 }
 

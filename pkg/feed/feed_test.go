@@ -33,25 +33,30 @@ var site = feed.Site{Base: "https://tavolo.example.it", Authority: "tavolo.examp
 // treats specially.
 func pages(t *testing.T) (all []*feedv1.PullResponse) {
 	t.Helper()
+
 	sample := feed.Sample()
 	all = append(all, &feedv1.PullResponse{Subscription: "s"}, sample)
 	older, _ := proto.Clone(sample).(*feedv1.PullResponse)
 	older.More = true
 	all = append(all, older)
 	kinds := &feedv1.PullResponse{Subscription: "s"}
+
 	for k := range feedv1.EntryKind_name {
 		if k == 0 {
 			continue
 		}
+
 		e, _ := proto.Clone(sample.Entries[0]).(*feedv1.NumberedEntry)
 		e.Entry.Kind, e.Entry.Id, e.N = feedv1.EntryKind(k), feed.Tag(site.Authority, feed.ID("dsm-esempio", uint64(100+k))), uint64(10+k)
 		e.Entry.Question = "Sì & <b>no</b>? ]]> \x00\x0b\ufffe \"'"
 		if k == int32(feedv1.EntryKind_ENTRY_KIND_STRUCK) {
 			e.Entry.Question, e.Entry.Rule, e.Entry.Outcome, e.Entry.Roles = "", nil, 0, nil
 		}
+
 		e.Entry.Contested = k == int32(feedv1.EntryKind_ENTRY_KIND_CONTESTED)
 		kinds.Entries = append(kinds.Entries, e)
 	}
+
 	slices.SortFunc(kinds.Entries, func(a, b *feedv1.NumberedEntry) int { return int(b.N) - int(a.N) })
 	return append(all, kinds)
 }
@@ -66,6 +71,7 @@ type node struct {
 
 func parse(t *testing.T, data []byte) *node {
 	t.Helper()
+
 	d := xml.NewDecoder(bytes.NewReader(data))
 	root := &node{}
 	stack := []*node{root}
@@ -74,9 +80,11 @@ func parse(t *testing.T, data []byte) *node {
 		if err == io.EOF {
 			return root.children[0]
 		}
+
 		if err != nil {
 			t.Fatalf("%v in %s", err, data)
 		}
+
 		top := stack[len(stack)-1]
 		switch x := token.(type) {
 		case xml.StartElement:
@@ -117,25 +125,31 @@ var tagURI = regexp.MustCompile(`^tag:[a-z0-9.-]+,\d{4}(-\d\d){0,2}:[A-Za-z0-9._
 // checkAtom checks a document against the requirements of RFC 4287 and RFC 5005. The comments name the sections.
 func checkAtom(t *testing.T, data []byte, archive bool) {
 	t.Helper()
+
 	if !bytes.HasPrefix(data, []byte(`<?xml version="1.0" encoding="UTF-8"?>`)) {
 		t.Error("no XML declaration")
 	}
+
 	f := parse(t, data)
 	if f.name.Space != atomNamespace || f.name.Local != "feed" {
 		t.Fatalf("the document is a %v", f.name)
 	}
+
 	one := func(n *node, name string, least, most int) {
 		if got := len(n.all(name)); got < least || got > most {
 			t.Errorf("%d %s in %s", got, name, n.name.Local)
 		}
 	}
+
 	// 4.1.1: exactly one id, title, updated; at least one author unless every entry has one; one self; at most one
 	// alternate of a type and language.
 	known := map[string][]string{"feed": {"author", "category", "contributor", "generator", "icon", "id", "link", "logo", "rights", "subtitle", "title", "updated", "entry"},
 		"entry": {"author", "category", "content", "contributor", "id", "link", "published", "rights", "source", "summary", "title", "updated"}}
+
 	for name, most := range map[string]int{"id": 1, "title": 1, "updated": 1} {
 		one(f, name, 1, most)
 	}
+
 	one(f, "author", 1, 99)
 	for _, n := range append([]*node{f}, f.all("entry")...) {
 		for _, c := range n.children {
@@ -143,6 +157,7 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 				t.Errorf("%s may not hold %s", n.name.Local, c.name.Local)
 			}
 		}
+
 		alternate := map[string]int{}
 		for _, l := range n.all("link") { // 4.2.7: href is an IRI, rel a name or an IRI
 			if u, err := url.Parse(l.get("href")); err != nil || l.get("href") == "" || !u.IsAbs() {
@@ -152,11 +167,13 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 				alternate[l.get("type")+l.get("hreflang")]++
 			}
 		}
+
 		for kind, n := range alternate {
 			if n > 1 {
 				t.Errorf("%d alternates of %q", n, kind)
 			}
 		}
+
 		for _, name := range []string{"updated", "published"} { // 3.3: RFC 3339, T and Z in upper case
 			for _, at := range n.all(name) {
 				if _, err := time.Parse(time.RFC3339, at.text); err != nil || strings.ContainsAny(at.text, "tz") {
@@ -164,20 +181,24 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 				}
 			}
 		}
+
 		for _, id := range n.all("id") { // 4.2.6: an IRI, never to be changed
 			if !tagURI.MatchString(id.text) {
 				t.Errorf("id %q is no tag: URI", id.text)
 			}
 		}
+
 		for _, c := range n.all("category") { // 4.2.2: a category needs a term
 			if c.get("term") == "" {
 				t.Error("a category without a term")
 			}
 		}
 	}
+
 	if xmlLang := f.get("lang"); xmlLang == "" {
 		t.Error("no xml:lang")
 	}
+
 	ids := map[string]bool{}
 	for _, e := range f.all("entry") {
 		// 4.1.2: exactly one id, title and updated; at most one content and published; an entry without content
@@ -185,9 +206,11 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 		for name, least := range map[string]int{"id": 1, "title": 1, "updated": 1, "content": 0, "published": 0} {
 			one(e, name, least, 1)
 		}
+
 		if len(e.all("content")) == 0 && !slices.ContainsFunc(e.all("link"), func(l *node) bool { return l.get("rel") == "alternate" }) {
 			t.Error("an entry without content and without alternate")
 		}
+
 		// 4.1.3.3: text has no child elements
 		if c := e.all("content"); len(c) == 1 && (c[0].get("type") != "text" || len(c[0].children) != 0 ||
 			strings.TrimSpace(c[0].text) == "") {
@@ -196,25 +219,31 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 		if strings.TrimSpace(e.all("title")[0].text) == "" {
 			t.Error("an entry without a title")
 		}
+
 		id := e.all("id")[0].text
 		if ids[id] { // 4.1.1: a feed may repeat an id only with another updated; Tavolo never does
 			t.Errorf("%s is there twice", id)
 		}
+
 		ids[id] = true
 	}
+
 	// RFC 5005: current and prev-archive links, and the archive marker.
 	rels := map[string]int{}
 	for _, l := range f.all("link") {
 		rels[l.get("rel")]++
 	}
+
 	for _, rel := range []string{"self", "current"} {
 		if rels[rel] != 1 {
 			t.Errorf("%d links of rel %s", rels[rel], rel)
 		}
 	}
+
 	marked := slices.ContainsFunc(f.children, func(n *node) bool {
 		return n.name.Space == "http://purl.org/syndication/history/1.0" && n.name.Local == "archive"
 	})
+
 	if marked != archive || rels["prev-archive"] > 1 || rels["next"] > 1 {
 		t.Errorf("archive %v, links %v", marked, rels)
 	}
@@ -222,6 +251,7 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 
 func TestAtom_ConformsToRFC(t *testing.T) {
 	t.Parallel()
+
 	for n, p := range pages(t) {
 		for _, lang := range catalogue.Languages() {
 			for _, before := range []uint64{0, 99} {
@@ -240,10 +270,12 @@ func TestAtom_ConformsToRFC(t *testing.T) {
 
 func TestCheckAtom_DetectsInvalidFeeds(t *testing.T) {
 	t.Parallel()
+
 	good, err := feed.Atom(site, "en", feed.Sample(), 0, 50)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for from, to := range map[string]string{
 		"<id>tag:": "<id>urn:", "<title>Decisions on Tavolo</title>": "", "2026-04-11T16:30:00.000Z</updated>": "yesterday</updated>", `rel="self"`: `rel="me"`,
 		"<category term=\"recorded\">": "<category>", "<published>": "<born>", `href="https://tavolo.example.it/feeds"`: `href=""`, "<author>": "<writer>",
@@ -252,14 +284,17 @@ func TestCheckAtom_DetectsInvalidFeeds(t *testing.T) {
 		if from[0] == '<' && strings.HasPrefix(from, "<author") || from == "<published>" {
 			bad = strings.Replace(bad, "</"+from[1:], "</"+to[1:], 1)
 		}
+
 		if bad == string(good) {
 			t.Errorf("%q is not in the sample", from)
 			continue
 		}
+
 		inner := &testing.T{}
 		done := make(chan struct{})
 		go func() { defer close(done); checkAtom(inner, []byte(bad), false) }()
 		<-done
+
 		if !inner.Failed() {
 			t.Errorf("%q for %q is not noticed", to, from)
 		}
@@ -270,10 +305,12 @@ func schema(t *testing.T, name string) *jsonschema.Schema {
 	t.Helper()
 	c := jsonschema.NewCompiler()
 	c.AssertFormat()
+
 	s, err := c.Compile("testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
@@ -283,6 +320,7 @@ func valid(t *testing.T, s *jsonschema.Schema, data []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := s.Validate(v); err != nil {
 		t.Errorf("%v in %s", err, data)
 	}
@@ -290,6 +328,7 @@ func valid(t *testing.T, s *jsonschema.Schema, data []byte) {
 
 func TestJSONFeed_ConformsToSchema(t *testing.T) {
 	t.Parallel()
+
 	s := schema(t, "jsonfeed-1.1.schema.json")
 	for _, p := range pages(t) {
 		for _, lang := range catalogue.Languages() {
@@ -297,6 +336,7 @@ func TestJSONFeed_ConformsToSchema(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			valid(t, s, data)
 			var f struct {
 				Next  string `json:"next_url"`
@@ -307,6 +347,7 @@ func TestJSONFeed_ConformsToSchema(t *testing.T) {
 			if err := json.Unmarshal(data, &f); err != nil || len(f.Items) != len(p.Entries) || (f.Next != "") != p.More {
 				t.Errorf("%d items, next %q: %v", len(f.Items), f.Next, err)
 			}
+
 			for i, item := range f.Items {
 				if item.Tavolo.N != fmt.Sprint(p.Entries[i].N) {
 					t.Errorf("item %d is entry %s", i, item.Tavolo.N)
@@ -314,6 +355,7 @@ func TestJSONFeed_ConformsToSchema(t *testing.T) {
 			}
 		}
 	}
+
 	if err := s.Validate(map[string]any{"version": "https://jsonfeed.org/version/1.1", "title": "x", "items": []any{map[string]any{"id": "1"}}}); err == nil {
 		t.Error("an item without content is not noticed")
 	}
@@ -321,8 +363,10 @@ func TestJSONFeed_ConformsToSchema(t *testing.T) {
 
 func TestCloudEvent_ConformsToSchema(t *testing.T) {
 	t.Parallel()
+
 	s := schema(t, "cloudevents-1.0.schema.json")
 	last := ""
+
 	for _, p := range pages(t) {
 		for _, e := range slices.Backward(p.Entries) {
 			data, err := feed.CloudEvent(site, e)
@@ -336,6 +380,7 @@ func TestCloudEvent_ConformsToSchema(t *testing.T) {
 			}
 		}
 	}
+
 	for _, n := range []uint64{1, 9, 10, 99, 1 << 40} {
 		e, _ := proto.Clone(feed.Sample().Entries[0]).(*feedv1.NumberedEntry)
 		e.N = n
@@ -343,16 +388,20 @@ func TestCloudEvent_ConformsToSchema(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var c struct{ Sequence string }
 		if err := json.Unmarshal(data, &c); err != nil || c.Sequence <= last {
 			t.Errorf("sequence %q does not sort after %q", c.Sequence, last)
 		}
+
 		last = c.Sequence
 	}
+
 	test, err := feed.TestEvent(site, "test-1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	valid(t, s, test)
 	if err := s.Validate(map[string]any{"specversion": "1.0", "id": "1", "source": "/", "type": "x", "not_allowed": "y"}); err == nil {
 		t.Error("an extension with an underscore is not noticed")
@@ -362,30 +411,36 @@ func TestCloudEvent_ConformsToSchema(t *testing.T) {
 // Every format has the same entries: equal ids in equal order.
 func TestFormats_HaveSameEntries(t *testing.T) {
 	t.Parallel()
+
 	for _, p := range pages(t)[1:] {
 		var ids []string
 		for _, e := range p.Entries {
 			ids = append(ids, e.Entry.Id)
 		}
+
 		atom, _ := feed.Atom(site, "it", p, 0, 50)
 		var inAtom []string
 		for _, e := range parse(t, atom).all("entry") {
 			inAtom = append(inAtom, e.all("id")[0].text)
 		}
+
 		plain, err := feed.Entries(site, p, 50)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var page struct {
 			Entries []struct{ Entry struct{ ID string } }
 		}
 		if err := json.Unmarshal(plain, &page); err != nil {
 			t.Fatal(err)
 		}
+
 		var inJSON []string
 		for _, e := range page.Entries {
 			inJSON = append(inJSON, e.Entry.ID)
 		}
+
 		if !slices.Equal(ids, inAtom) || !slices.Equal(ids, inJSON) {
 			t.Errorf("%v, Atom %v, JSON %v", ids, inAtom, inJSON)
 		}
@@ -395,18 +450,21 @@ func TestFormats_HaveSameEntries(t *testing.T) {
 // Every rule has a description in both languages, without unfilled placeholders.
 func TestRuleInWords_DescribesEveryRule(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		r := &feedv1.DecisionRule{
 			Method: eventv1.Method(rapid.Int32Range(1, int32(len(eventv1.Method_name)-1)).Draw(t, "method")), Base: eventv1.Base(rapid.Int32Range(0, 3).Draw(t, "base")), Tie: eventv1.Tie(rapid.Int32Range(0, 3).Draw(t, "tie")),
 			Veto: rapid.SliceOf(rapid.SampledFrom([]string{"user", "director", "own_code"})).Draw(t, "veto"), MinMembersFor: rapid.Uint32Range(0, 3).Draw(t, "members"),
 			Secret: rapid.Bool().Draw(t, "secret"), Ratification: eventv1.Ratification(rapid.Int32Range(0, 3).Draw(t, "ratification")),
 		}
+
 		if rapid.Bool().Draw(t, "threshold") {
 			r.Threshold = &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}}
 		}
 		if rapid.Bool().Draw(t, "quorum") {
 			r.Quorum = &eventv1.Quorum{Count: 3, Constituencies: map[string]uint32{"user": 2}}
 		}
+
 		for _, lang := range catalogue.Languages() {
 			words := feed.RuleInWords(lang, r)
 			if words == "" || strings.Contains(words, "…") || strings.Contains(words, "{{") || strings.ContainsRune(words, '_') && !strings.Contains(words, "own_code") {
@@ -420,10 +478,12 @@ func TestRuleInWords_DescribesEveryRule(t *testing.T) {
 // rule.
 func TestRuleInWords_DescribesEveryField(t *testing.T) {
 	t.Parallel()
+
 	elsewhere := []protoreflect.Name{"role_promised", "role_asked"} // described beside the roles
 	samples := map[protoreflect.Name]proto.Message{
 		"Threshold": &eventv1.Threshold{Of: &eventv1.Threshold_Votes{Votes: 3}}, "Quorum": &eventv1.Quorum{Count: 3}, "ConstituencyRule": &eventv1.ConstituencyRule{Of: []string{"user"}},
 	}
+
 	sample := func(f protoreflect.FieldDescriptor) protoreflect.Value {
 		switch f.Kind() {
 		case protoreflect.MessageKind:
@@ -437,11 +497,14 @@ func TestRuleInWords_DescribesEveryField(t *testing.T) {
 		case protoreflect.Uint64Kind:
 			return protoreflect.ValueOfUint64(3)
 		}
+
 		if f.Name() == "call" {
 			return protoreflect.ValueOfUint32(decision.SecondCall)
 		}
+
 		return protoreflect.ValueOfUint32(3)
 	}
+
 	fields := (&feedv1.DecisionRule{}).ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() {
 		f, said := fields.Get(i), false
@@ -455,6 +518,7 @@ func TestRuleInWords_DescribesEveryField(t *testing.T) {
 			}
 			said = said || feed.RuleInWords("it", rule) != without
 		}
+
 		if said == slices.Contains(elsewhere, f.Name()) {
 			t.Errorf("%s of a rule: said is %v", f.Name(), said)
 		}
@@ -463,6 +527,7 @@ func TestRuleInWords_DescribesEveryField(t *testing.T) {
 
 func TestWords_AreUsedAndTranslated(t *testing.T) {
 	t.Parallel()
+
 	read := func(lang string) map[string]json.RawMessage {
 		data, err := os.ReadFile("words/" + lang + ".json")
 		if err != nil {
@@ -474,14 +539,17 @@ func TestWords_AreUsedAndTranslated(t *testing.T) {
 		}
 		return all
 	}
+
 	source, err := os.ReadFile("words.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	more, err := os.ReadFile("atom.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	it, en := read("it"), read("en")
 	argument := regexp.MustCompile(`\{\{\.[a-z]+\}\}`)
 	for key := range it {
@@ -493,14 +561,17 @@ func TestWords_AreUsedAndTranslated(t *testing.T) {
 			t.Errorf("%s is used nowhere", key)
 		}
 	}
+
 	if len(it) != len(en) {
 		t.Errorf("%d Italian texts, %d English ones", len(it), len(en))
 	}
+
 	for k, name := range feedv1.EntryKind_name {
 		if key := "entry/" + strings.ToLower(strings.TrimPrefix(name, "ENTRY_KIND_")); k != 0 && it[key] == nil {
 			t.Errorf("no words for %s", key)
 		}
 	}
+
 	for key, text := range it {
 		var s string
 		if json.Unmarshal(text, &s) == nil && s != "" && !unicode.IsUpper([]rune(strings.TrimPrefix(s, "{{.who}}: r"))[0]) && !strings.HasPrefix(s, "{{") {

@@ -21,10 +21,12 @@ func JSON(m proto.Message) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var b bytes.Buffer
 	if err := json.Compact(&b, data); err != nil {
 		return nil, err
 	}
+
 	return b.Bytes(), nil
 }
 
@@ -41,6 +43,7 @@ func Entries(s Site, p *feedv1.PullResponse, limit uint32) ([]byte, error) {
 		}
 		entries = append(entries, data)
 	}
+
 	return write(struct {
 		Subscription string            `json:"subscription"`
 		Entries      []json.RawMessage `json:"entries"`

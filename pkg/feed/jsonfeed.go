@@ -53,6 +53,7 @@ func JSONFeed(s Site, lang string, p *feedv1.PullResponse, before, limit uint64)
 	if p.More && len(p.Entries) > 0 {
 		f.NextURL = s.Query(path, "before", number(p.Entries[len(p.Entries)-1].N), "limit", number(limit), "lang", lang)
 	}
+
 	for _, e := range combineFollowUps(p.Entries) {
 		data, err := JSON(e.NumberedEntry)
 		if err != nil {
@@ -64,6 +65,7 @@ func JSONFeed(s Site, lang string, p *feedv1.PullResponse, before, limit uint64)
 			Published: instant(e.published), Modified: modified(e), Tags: tags(x), Language: language(lang), Tavolo: data,
 		})
 	}
+
 	return write(f)
 }
 
@@ -92,6 +94,7 @@ func tags(e *feedv1.Entry) []string {
 	if e.Area != 0 {
 		all = append(all, "area:"+code(e.Area.String(), "AREA_"))
 	}
+
 	return all
 }
 

@@ -12,13 +12,16 @@ func Network(host string) string {
 	if err != nil {
 		return ""
 	}
+
 	bits := ipv6PrefixBits
 	if a = a.Unmap().WithZone(""); a.Is4() {
 		bits = ipv4PrefixBits
 	}
+
 	p, err := a.Prefix(bits)
 	if err != nil {
 		return ""
 	}
+
 	return p.String()
 }

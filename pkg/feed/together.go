@@ -38,26 +38,31 @@ func combineFollowUps(entries []*feedv1.NumberedEntry) (all []combinedEntry) {
 	for _, e := range slices.Backward(entries) { // oldest first
 		x := e.Entry
 		at := x.RecordedAt.AsTime()
+
 		first := slices.IndexFunc(all, func(t combinedEntry) bool { return t.Entry.Id == x.About })
 		if first >= 0 && (x.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED || x.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK) {
 			all[first].amend(x)
 			all = append(all, combinedEntry{e, at, at})
 			continue
 		}
+
 		follows := x.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || x.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED
 		if first < 0 || !follows || all[first].Entry.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK ||
 			at.Sub(all[first].published) > combineWithin {
 			all = append(all, combinedEntry{e, at, at})
 			continue
 		}
+
 		t := &all[first]
 		whole, _ := proto.Clone(t.Entry).(*feedv1.Entry) // the first entry alone contains the figures, and they stay
 		whole.Became, whole.Roles, whole.Outcome, whole.Contested, whole.Proof = x.Became, x.Roles, x.Outcome, x.Contested, x.Proof
 		if x.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED {
 			whole.Kind = x.Kind
 		}
+
 		t.NumberedEntry, t.updated = &feedv1.NumberedEntry{N: t.N, Entry: whole}, at
 	}
+
 	slices.Reverse(all)
 	return all
 }

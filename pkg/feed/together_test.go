@@ -18,6 +18,7 @@ import (
 // contestations stay separate.
 func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 	t.Parallel()
+
 	at := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 	entry := func(n uint64, id, about string, kind feedv1.EntryKind, after time.Duration, became ...eventv1.ActKind) *feedv1.NumberedEntry {
 		e := &feedv1.Entry{Id: id, About: about, Kind: kind, Question: "Apriamo il sabato?", Outcome: eventv1.Outcome_OUTCOME_ADOPTED, RecordedAt: timestamppb.New(at.Add(after)), OccurredAt: timestamppb.New(at)}
@@ -26,6 +27,7 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 		}
 		return &feedv1.NumberedEntry{N: n, Entry: e}
 	}
+
 	due, done := eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, eventv1.ActKind_ACT_KIND_IMPLEMENTED
 	page := &feedv1.PullResponse{Authority: "tavolo.example.org", Entries: []*feedv1.NumberedEntry{
 		entry(5, "d:5", "d:1", feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP, 48*time.Hour, due, done),
@@ -35,10 +37,12 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 		entry(2, "d:2", "d:1", feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP, 10*time.Second, due),
 		entry(1, "d:1", "d:1", feedv1.EntryKind_ENTRY_KIND_RECORDED, 0),
 	}}
+
 	data, err := feed.Atom(feed.Site{}, "en", page, 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var atom struct {
 		Entry []struct {
 			ID        string `xml:"id"`
@@ -53,9 +57,11 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 	if len(atom.Entry) != 4 || atom.Entry[0].ID != "d:5" || atom.Entry[3].ID != "d:1" || atom.Entry[3].Updated != "2026-12-01T09:00:10.000Z" || atom.Entry[3].Published != "2026-12-01T09:00:00.000Z" || atom.Entry[3].Title != "Adopted: Apriamo il sabato?" {
 		t.Errorf("%+v", atom.Entry)
 	}
+
 	if data, err = feed.JSONFeed(feed.Site{Path: "/public/dsm/feed", Home: "/public/dsm", Of: "DSM"}, "en", page, 0, 0); err != nil {
 		t.Fatal(err)
 	}
+
 	var list struct {
 		Title    string
 		FeedURL  string `json:"feed_url"`
@@ -68,6 +74,7 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 	if err := json.Unmarshal(data, &list); err != nil {
 		t.Fatal(err)
 	}
+
 	if len(list.Items) != 4 || list.Items[3].Modified == "" || list.Items[0].Modified != "" || list.Title != "Decisions of DSM" || list.FeedURL != "/public/dsm/feed.json?lang=en" || list.HomePage != "/public/dsm" {
 		t.Errorf("%+v", list)
 	}
@@ -80,6 +87,7 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 // misled. The entry about the change names the decision.
 func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 	t.Parallel()
+
 	at := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 	entry := func(
 		n uint64, id, about string, kind feedv1.EntryKind, question string, outcome eventv1.Outcome,
@@ -89,6 +97,7 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 			RecordedAt: timestamppb.New(at.Add(time.Duration(n) * time.Hour)),
 		}}
 	}
+
 	const struck, adopted = feedv1.EntryKind_ENTRY_KIND_STRUCK, eventv1.Outcome_OUTCOME_ADOPTED
 	page := &feedv1.PullResponse{Authority: "tavolo.example.org", Entries: []*feedv1.NumberedEntry{
 		entry(4, "d:4", "d:2", struck, "Chiudiamo?", 0),
@@ -96,10 +105,12 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 		entry(2, "d:2", "d:2", feedv1.EntryKind_ENTRY_KIND_RECORDED, "Chiudiamo?", adopted),
 		entry(1, "d:1", "d:1", feedv1.EntryKind_ENTRY_KIND_RECORDED, "Apriamo?", adopted),
 	}}
+
 	data, err := feed.Atom(feed.Site{}, "en", page, 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var atom struct {
 		Entry []struct {
 			ID      string `xml:"id"`
@@ -114,6 +125,7 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 	if len(atom.Entry) != 4 {
 		t.Fatalf("%+v", atom.Entry)
 	}
+
 	for i, want := range []string{
 		"Decision taken out of the minutes: Chiudiamo?", "Minutes corrected: Apriamo?",
 		"Decision taken out of the minutes: Chiudiamo?", "Minutes corrected: Apriamo?",
@@ -122,6 +134,7 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 			t.Errorf("%s is %q with %q, want %q", got.ID, got.Title, got.Content, want)
 		}
 	}
+
 	if atom.Entry[2].ID != "d:2" || atom.Entry[2].Updated != atom.Entry[0].Updated {
 		t.Errorf("a feed reader does not see the change of %+v", atom.Entry[2])
 	}

@@ -61,6 +61,7 @@ func (l textLanguage) group(who string) string {
 	case texts.Has("constituency/" + code):
 		return l.text("constituency/" + code)
 	}
+
 	return code
 }
 
@@ -113,6 +114,7 @@ func Title(lang string, e *feedv1.Entry) string {
 	if of := groupAndDepartment(e); of != "" {
 		what += " – " + of
 	}
+
 	return what
 }
 
@@ -130,10 +132,12 @@ func Decided(lang string, e *feedv1.Entry) string {
 	if holder := e.Rule.GetHolder(); holder != "" {
 		return l.text("feed/decided-holder", "who", l.constituencies([]string{holder}))
 	}
+
 	for _, r := range e.Roles {
 		if r.Who != "users:strict" {
 			continue
 		}
+
 		switch {
 		case r.Role == "decisive" && r.Reason == "delegated_power":
 			return l.text("feed/decided-users")
@@ -145,6 +149,7 @@ func Decided(lang string, e *feedv1.Entry) string {
 			return l.text("feed/decided-without")
 		}
 	}
+
 	return ""
 }
 
@@ -157,6 +162,7 @@ func Lines(lang string, e *feedv1.Entry) (lines []string) {
 	if e.ClosedAt != nil { // the dates of the feed entry itself differ from the day of the decision
 		lines = append(lines, l.text("feed/closed-on", "day", e.ClosedAt.AsTime().UTC().Format(time.DateOnly)))
 	}
+
 	if e.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		says := l.text("feed/outcome", "outcome", l.result(e))
 		why := l.label(e.OutcomeReason)
@@ -168,23 +174,27 @@ func Lines(lang string, e *feedv1.Entry) (lines []string) {
 		}
 		lines = append(lines, says)
 	}
+
 	if words := RuleInWords(lang, e.Rule); words != "" {
 		lines = append(lines, l.text("feed/rule", "rule", words))
 	}
 	if len(e.Asked) > 0 {
 		lines = append(lines, l.text("feed/asked", "who", l.constituencies(e.Asked)))
 	}
+
 	for _, r := range e.Roles {
 		lines = append(
 			lines,
 			l.text("feed/role", "who", l.group(r.Who), "role", l.text("role/"+r.Role), "reason", l.text("reason/"+r.Reason)),
 		)
 	}
+
 	if t := e.Figures.GetTally(); t != nil {
 		lines = append(
 			lines, l.text("feed/tally", "for", count(t.For), "against", count(t.Against), "abstain", count(t.Abstain)),
 		)
 	}
+
 	for _, b := range e.Became {
 		says := b.At.AsTime().UTC().Format("2006-01-02") + ": " + l.label(b.Kind)
 		if b.Due != "" {
@@ -192,9 +202,11 @@ func Lines(lang string, e *feedv1.Entry) (lines []string) {
 		}
 		lines = append(lines, says+".")
 	}
+
 	if e.Contested {
 		lines = append(lines, l.text("feed/contested"))
 	}
+
 	return lines
 }
 
@@ -203,27 +215,32 @@ func RuleInWords(lang string, r *feedv1.DecisionRule) string {
 	if r == nil {
 		return ""
 	}
+
 	l := textLanguage(lang)
 	says := []string{l.label(r.Method) + "."}
 	add := func(key string, pairs ...string) { says = append(says, l.text(key, pairs...)) }
 	if r.Holder != "" {
 		add("feed/holder", "who", l.constituencies([]string{r.Holder}))
 	}
+
 	for _, c := range r.Constituencies {
 		says = append(says, l.constituencies(c.Of)+": "+ruletext.Threshold(lang, c.Threshold, c.Base))
 		if c.MinPresent > 0 {
 			says = append(says, ruletext.Present(lang, l.constituencies(c.Of), c.MinPresent))
 		}
 	}
+
 	if r.Method == eventv1.Method_METHOD_MAJORITY || r.Method == eventv1.Method_METHOD_CONSTITUENCIES && r.Threshold != nil {
 		says = append(says, ruletext.Threshold(lang, r.Threshold, r.Base))
 	}
+
 	says = append(says, ruletext.Conditions(
 		lang, l.constituencies(r.Veto), l.constituencies(r.RequiresFor), r.MinMembersFor,
 	)...)
 	if r.Call == decision.SecondCall {
 		says = append(says, l.text("outcome_reason/second_call")+".")
 	}
+
 	constituency := func(code string) string { return l.constituencies([]string{code}) }
 	says = append(says, ruletext.Quorum(lang, r.Quorum, constituency)...)
 	if tie := l.label(r.Tie); tie != "" {
@@ -232,6 +249,7 @@ func RuleInWords(lang string, r *feedv1.DecisionRule) string {
 		}
 		says = append(says, tie+".")
 	}
+
 	if r.Secret {
 		add("feed/secret")
 	}
@@ -241,6 +259,7 @@ func RuleInWords(lang string, r *feedv1.DecisionRule) string {
 	if r.Ratification == eventv1.Ratification_RATIFICATION_LEGALITY || r.Ratification == eventv1.Ratification_RATIFICATION_MERIT {
 		says = append(says, l.label(r.Ratification)+".")
 	}
+
 	return strings.Join(says, " ")
 }
 

@@ -77,6 +77,7 @@ func answers(table *apiv1.GetTable3Response) evidence.Answers {
 		if r.GetEvidenced().GetN() == 0 {
 			continue
 		}
+
 		switch r.Item {
 		case "role":
 			x.Role = r.Option
@@ -88,6 +89,7 @@ func answers(table *apiv1.GetTable3Response) evidence.Answers {
 			x.Areas = append(x.Areas, r.Option)
 		}
 	}
+
 	return x
 }
 
@@ -107,21 +109,25 @@ func Open(text string) (f File, err error) {
 	first, rest, _ := strings.Cut(text, "\n")
 	written, named := strings.CutPrefix(first, formatPrefix)
 	version, err := strconv.Atoi(written)
+
 	switch {
 	case !named || err != nil || version < 1:
 		return f, unreadable
 	case version > format:
 		return f, decider.Refuse("figures/newer-format")
 	}
+
 	key, _, _ := strings.Cut(rest, "\n")
 	signed, err := history.OpenText(text, key)
 	if err != nil {
 		return f, decider.Refuse("figures/unsigned")
 	}
+
 	content := strings.TrimPrefix(signed, first+"\n"+key+"\n")
 	if json.Unmarshal([]byte(content), &f) != nil || !f.valid() {
 		return File{}, unreadable
 	}
+
 	f.Key = key
 	return f, nil
 }
@@ -141,6 +147,7 @@ func (f File) valid() bool {
 			}
 		}
 	}
+
 	return !f.AsOf.IsZero()
 }
 

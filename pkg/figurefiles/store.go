@@ -34,10 +34,12 @@ func Receive(dir, text, key string, now time.Time) (File, error) {
 	case f.AsOf.After(now.Add(maxAhead)):
 		return f, decider.Refuse("figures/future", "found", f.AsOf.Format(time.RFC3339))
 	}
+
 	stored, _, err := Received(dir)
 	if err != nil {
 		return f, err
 	}
+
 	for _, earlier := range stored {
 		if earlier.Key == f.Key {
 			if f.AsOf.Before(earlier.AsOf) {
@@ -47,15 +49,18 @@ func Receive(dir, text, key string, now time.Time) (File, error) {
 			}
 			continue
 		}
+
 		for _, d := range f.Departments {
 			if earlier.has(d.ID) {
 				return f, decider.Refuse("figures/other-sender", "workspace", d.ID, "file", fileOf(dir, earlier.Key))
 			}
 		}
 	}
+
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return f, err
 	}
+
 	return f, history.WriteWhole(fileOf(dir, f.Key), text)
 }
 
@@ -75,19 +80,23 @@ func Received(dir string) (all []File, damaged []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
+
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // deleted meanwhile
 		}
+
 		if err != nil {
 			return nil, nil, err
 		}
+
 		if f, err := Open(string(text)); err != nil {
 			damaged = append(damaged, path)
 		} else {
 			all = append(all, f)
 		}
 	}
+
 	return all, damaged, nil
 }

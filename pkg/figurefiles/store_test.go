@@ -19,10 +19,12 @@ func newKey(t *testing.T) *history.Key {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	key, err := history.ReadKey(secret)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return key
 }
 
@@ -37,19 +39,23 @@ func signed(t *testing.T, key *history.Key, at time.Time, median string, departm
 			ID: id, Name: id, Figures: map[string]figurefiles.Figures{"users:strict": {Median: role.Role(median)}},
 		})
 	}
+
 	text, err := figurefiles.Sign(f, key)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return text
 }
 
 func TestReceive_RefusesFilesThatCannotBeTrusted(t *testing.T) {
 	t.Parallel()
+
 	north, south, dir := newKey(t), newKey(t), filepath.Join(t.TempDir(), "figures")
 	later := monday.Add(24 * time.Hour)
 	first := signed(t, north, monday, "decisive", "a", "b")
 	second := signed(t, north, later, "decisive", "a", "b")
+
 	for _, step := range []struct {
 		what, text string
 		key        *history.Key
@@ -80,11 +86,13 @@ func TestReceive_RefusesFilesThatCannotBeTrusted(t *testing.T) {
 			t.Errorf("%s: %v, want %q", step.what, err, step.code)
 		}
 	}
+
 	all, damaged, err := figurefiles.Received(dir)
 	n := 0
 	for _, f := range all {
 		n += len(f.Departments)
 	}
+
 	if err != nil || len(damaged) != 0 || len(all) != 2 || n != 2 {
 		t.Fatalf("%d senders with %d departments, damaged %v, %v", len(all), n, damaged, err)
 	}
@@ -92,11 +100,13 @@ func TestReceive_RefusesFilesThatCannotBeTrusted(t *testing.T) {
 
 func TestReceived_ReportsDamagedFiles(t *testing.T) {
 	t.Parallel()
+
 	north, dir := newKey(t), t.TempDir()
 	text := signed(t, north, monday, "decisive", "a")
 	if _, err := figurefiles.Receive(dir, text, north.Public(), monday); err != nil {
 		t.Fatal(err)
 	}
+
 	paths, _ := filepath.Glob(filepath.Join(dir, "*"))
 	if len(paths) != 1 {
 		t.Fatal(paths)
@@ -112,14 +122,17 @@ func TestReceived_ReportsDamagedFiles(t *testing.T) {
 // Senders with an earlier version keep sending this format.
 func TestOpen_ReadsFormat1(t *testing.T) {
 	t.Parallel()
+
 	text, err := os.ReadFile("testdata/format1.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f, err := figurefiles.Open(string(text))
 	if err != nil || len(f.Departments) != 2 || f.Rules != "roles/1" || f.AsOf.Format(time.DateOnly) != "2026-01-15" {
 		t.Fatalf("%+v, %v", f, err)
 	}
+
 	d, silent := f.Departments[0], f.Departments[1]
 	x := d.Figures["users:strict"]
 	if d.ID != "dsm-nord" || d.Region != "03" || x.Median != role.Consultative || x.Table3.Role != "decisive" ||

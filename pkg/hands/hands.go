@@ -36,6 +36,7 @@ func (h *Hands) serve(f func()) {
 		default:
 			return // enough goroutines are idle
 		}
+
 		select {
 		case f = <-h.work:
 			<-h.idle

@@ -23,10 +23,12 @@ func TestHands_RunEverythingAndLeaveNoGoroutines(t *testing.T) {
 		close(together) // blocks forever unless all of them run concurrently
 		done.Wait()
 	}
+
 	h.Rest()
 	done.Add(1)
 	h.Do(done.Done)
 	done.Wait()
+
 	for until := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > before; runtime.Gosched() {
 		if time.Now().After(until) {
 			t.Fatalf("%d goroutines stay, %d were there before", runtime.NumGoroutine(), before)

@@ -64,12 +64,14 @@ func parse(text string) (c Checkpoint, ok bool) {
 	if len(lines) != 5 || lines[4] != "" {
 		return c, false
 	}
+
 	var named bool
 	var errs [3]error
 	c.Workspace, named = strings.CutPrefix(lines[0], origin)
 	c.Size, errs[0] = strconv.ParseUint(lines[1], 10, 63)
 	c.Root, errs[1] = tlog.ParseHash(lines[2])
 	c.At, errs[2] = time.Parse(time.RFC3339, lines[3])
+
 	return c, named && errors.Join(errs[:]...) == nil && c.text() == text
 }
 
@@ -138,16 +140,19 @@ func OpenText(signed, public string) (string, error) {
 	if err != nil {
 		return "", decider.Refuse("history/no-key")
 	}
+
 	n, err := note.Open([]byte(signed), note.VerifierList(verifier))
 	if err != nil {
 		return "", decider.Refuse(CodeUnsigned)
 	}
+
 	// the last base64 character contains unused bits; strict decoding rejects changes to them
 	for _, signature := range n.Sigs {
 		if _, err := base64.StdEncoding.Strict().DecodeString(signature.Base64); err != nil {
 			return "", decider.Refuse(CodeUnsigned)
 		}
 	}
+
 	return n.Text, nil
 }
 
@@ -157,9 +162,11 @@ func Open(text, public string) (s Signed, err error) {
 	if err != nil {
 		return s, err
 	}
+
 	c, ok := parse(checkpoint)
 	if !ok {
 		return s, decider.Refuse(CodeNoCheckpoint)
 	}
+
 	return Signed{c, text}, nil
 }

@@ -38,15 +38,18 @@ type Standing struct {
 func WriteFile(w io.Writer, s *Standing, leaves []Hash) error {
 	b := bufio.NewWriter(w)
 	_, _ = b.WriteString(s.Key + "\n\n" + s.Checkpoint + "\n") // Flush returns the error, if any
+
 	for _, r := range s.Restores {
 		for entry := &r; entry != nil; entry = entry.explainedBy {
 			line := strconv.FormatUint(entry.Sequence, 10) + " " + base64.StdEncoding.EncodeToString(entry.commit)
 			_, _ = b.WriteString("restored " + line + "\n")
 		}
 	}
+
 	for _, l := range leaves {
 		_, _ = b.WriteString("\n" + l.String())
 	}
+
 	_, _ = b.WriteString("\n")
 	return b.Flush()
 }
@@ -82,10 +85,12 @@ func Find(data []byte, public string) (f Found, err error) {
 	if public == "" {
 		public = f.Key
 	}
+
 	all := signedText.FindAllStringIndex(text, -1)
 	if len(all) == 0 {
 		return f, decider.Refuse(CodeNoCheckpoint)
 	}
+
 	end := 0
 	for _, at := range all {
 		signed, refused := Open(strings.TrimLeft(text[at[0]:at[1]], " \t")+"\n", public)
@@ -98,17 +103,20 @@ func Find(data []byte, public string) (f Found, err error) {
 			f.Checkpoint, end = signed, at[1]
 		}
 	}
+
 	if end == 0 || len(all) > 1 { // only a history file contains hashes, and it has exactly one checkpoint
 		return f, err
 	}
 	if f.leaves, err = hashes(text[end:]); err != nil || len(f.leaves) == 0 {
 		return f, err
 	}
+
 	f.tree = treeOf(f.leaves)
 	root, err := f.tree.Root()
 	if err != nil || root != f.Checkpoint.Root || f.tree.Size() != f.Checkpoint.Size {
 		return f, decider.Refuse(CodeChanged)
 	}
+
 	for _, line := range restoredLine.FindAllStringSubmatch(text[end:], -1) {
 		sequence, _ := strconv.ParseUint(line[1], 10, 63)
 		commit, _ := base64.StdEncoding.DecodeString(line[2])
@@ -118,10 +126,12 @@ func Find(data []byte, public string) (f Found, err error) {
 		}
 		f.Restores = addRestored(f.Restores, r)
 	}
+
 	var written strings.Builder // the signature covers nothing else, so nothing else may be in the file
 	if err := WriteFile(&written, &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}, f.leaves); err != nil || written.String() != text || f.Key != public {
 		return f, decider.Refuse(CodeChanged)
 	}
+
 	return f, nil
 }
 
@@ -133,6 +143,7 @@ func hashes(text string) (all []Hash, err error) {
 		}
 		all = append(all, h)
 	}
+
 	return all, nil
 }
 
@@ -189,8 +200,10 @@ func (f Found) BeginsWith(all []Signed) error {
 				continue
 			}
 		}
+
 		return f.mismatch(earlier)
 	}
+
 	return nil
 }
 

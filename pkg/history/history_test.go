@@ -17,10 +17,12 @@ func plain(commits [][]byte) [32]byte {
 	if len(commits) == 1 {
 		return sha256.Sum256(append([]byte{0}, commits[0]...))
 	}
+
 	k := 1
 	for 2*k < len(commits) {
 		k *= 2
 	}
+
 	left, right := plain(commits[:k]), plain(commits[k:])
 	return sha256.Sum256(append(append([]byte{1}, left[:]...), right[:]...))
 }
@@ -44,10 +46,12 @@ func grown(all [][]byte) *Tree {
 // After a change to an earlier commit, the proof fails.
 func TestTree_ProvesEarlierRecord(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		size := rapid.IntRange(1, 1400).Draw(t, "size")
 		earlier := rapid.IntRange(1, size).Draw(t, "earlier")
 		all := commits(size)
+
 		leaves := func(of [][]byte) Leaves {
 			return func(after, count uint64) (hashes []tlog.Hash, err error) {
 				for _, c := range of[after : after+count] {
@@ -56,16 +60,19 @@ func TestTree_ProvesEarlierRecord(t *testing.T) {
 				return hashes, nil
 			}
 		}
+
 		tree := grown(all)
 		root, err := tree.Root()
 		if err != nil || root != tlog.Hash(plain(all)) {
 			t.Fatalf("%d commits: %v %v", size, root, err)
 		}
+
 		was := tlog.Hash(plain(all[:earlier]))
 		proof, err := tree.Prove(uint64(size), uint64(earlier), leaves(all))
 		if err == nil {
 			err = tlog.CheckTree(proof, int64(size), root, int64(earlier), was)
 		}
+
 		if err != nil {
 			t.Fatalf("%d in %d: %v", earlier, size, err)
 		}
@@ -87,18 +94,21 @@ func TestTree_ProvesEarlierRecord(t *testing.T) {
 
 func TestOpen_RefusesChangedCheckpoint(t *testing.T) {
 	t.Parallel()
+
 	key, other := newKey(t), newKey(t)
 	c := Checkpoint{Workspace: "dsm-esempio", Size: 12, Root: Leaf([]byte("x")), At: time.Date(2026, 12, 20, 15, 0, 0, 0, time.UTC)}
 	signed, err := key.Sign(c)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got, err := Open(signed.Text, key.Public()); err != nil || got != signed {
 		t.Errorf("%+v %v\n%s", got, err, signed.Text)
 	}
 	if _, err := Open(signed.Text, other.Public()); decider.CodeOf(err) != CodeUnsigned {
 		t.Errorf("another installation's key: %v", err)
 	}
+
 	for i := range len(signed.Text) - 1 {
 		changed := signed.Text[:i] + string(signed.Text[i]^1) + signed.Text[i+1:]
 		if got, err := Open(changed, key.Public()); err == nil {
@@ -113,10 +123,12 @@ func newKey(t *testing.T) *Key {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	key, err := ReadKey(secret + "\n")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return key
 }
 

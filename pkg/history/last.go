@@ -42,14 +42,18 @@ func readLast(path string) (*Last, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	parts := strings.Split(strings.TrimSuffix(string(data), "\n"), "\n\n")
 	l := &Last{Public: parts[0], Of: map[string]Signed{}}
+
 	if len(parts)%2 == 0 {
 		return nil, nil
 	}
+
 	for i := 1; i < len(parts); i += 2 {
 		c, err := Open(parts[i]+"\n\n"+parts[i+1]+"\n", l.Public)
 		if err != nil {
@@ -57,6 +61,7 @@ func readLast(path string) (*Last, error) {
 		}
 		l.Of[c.Workspace] = c
 	}
+
 	return l, nil
 }
 
@@ -66,9 +71,11 @@ func (l *Last) Write(dir string) error {
 	for _, workspace := range slices.Sorted(maps.Keys(l.Of)) {
 		text += "\n" + l.Of[workspace].Text
 	}
+
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
+
 	return errors.Join(WriteWhole(filepath.Join(dir, lastFile), text), WriteWhole(filepath.Join(dir, copyFile), text))
 }
 
@@ -80,19 +87,23 @@ func WriteWhole(path, text string) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = f.WriteString(text)
 	if err == nil {
 		err = f.Sync()
 	}
+
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
+
 	d, err := os.Open(dir)
 	if err != nil {
 		return err
 	}
+
 	return errors.Join(d.Sync(), d.Close())
 }

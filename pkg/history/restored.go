@@ -32,12 +32,14 @@ func addRestored(all []Restored, r Restored) []Restored {
 	if r.explains == 0 {
 		return append(all, r)
 	}
+
 	all = slices.Clone(all) // readers share the earlier list
 	for i := range all {
 		if all[i].Sequence == r.explains {
 			all[i].Explanation, all[i].explainedBy = r.Explanation, &r
 		}
 	}
+
 	return all
 }
 
@@ -46,10 +48,12 @@ func RestoredIn(sequence uint64, commit []byte) (r Restored, ok bool) {
 	if !isWorkspaceCommit(commit) {
 		return r, false
 	}
+
 	c := &eventv1.Commit{}
 	if proto.Unmarshal(commit, c) != nil {
 		return r, false // the readers of the log report damaged commits
 	}
+
 	for _, e := range c.Events {
 		if said := e.GetRestoreReported(); said != nil {
 			_, explanation := catalogue.Coded(said.Explanation)
@@ -59,6 +63,7 @@ func RestoredIn(sequence uint64, commit []byte) (r Restored, ok bool) {
 			}, true
 		}
 	}
+
 	return r, false
 }
 

@@ -86,16 +86,19 @@ func NewSigner(o SignerOptions) (*Signer, error) {
 	if n.clock == nil {
 		n.clock = time.Now
 	}
+
 	var err error
 	if n.key, err = readKeyFile(o.KeyFile); err != nil {
 		return nil, err
 	}
+
 	if n.last == nil || n.last.Public == "" && n.key != nil { // an empty file counts as missing
 		for _, a := range n.trees {
 			a.Incomplete = n.key != nil && !o.NewGateway // the checkpoints are lost, so the record may lack commits
 		}
 		n.last = &Last{Of: map[string]Signed{}}
 	}
+
 	if n.key == nil {
 		// Write the folder of checkpoints before the key: a key without that folder means that the checkpoints were
 		// lost.
@@ -108,6 +111,7 @@ func NewSigner(o SignerOptions) (*Signer, error) {
 			return nil, err
 		}
 	}
+
 	return n, nil
 }
 
@@ -117,13 +121,16 @@ func readKeyFile(path string) (*Key, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	key, err := ReadKey(string(secret))
 	if err != nil {
 		return nil, decider.Refuse("folder/signing-key-damaged", "file", path)
 	}
+
 	return key, nil
 }
 
@@ -133,9 +140,11 @@ func createKeyFile(path string) (*Key, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := WriteWhole(path, secret+"\n"); err != nil {
 		return nil, err
 	}
+
 	return ReadKey(secret)
 }
 
@@ -153,6 +162,7 @@ func (n *Signer) ReportLosses(report func(workspace string, size uint64, last Si
 		delete(n.last.Of, ws)
 		a.Incomplete = false
 	}
+
 	return nil
 }
 
@@ -177,10 +187,12 @@ func (n *Signer) updateTree(ctx context.Context, ws string) (size uint64, root H
 	a := n.treeFor(ws)
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	last, err := n.log.Last(ctx, ws)
 	if err != nil || a.Incomplete {
 		return 0, root, err
 	}
+
 	if last != a.tree.Size() {
 		for r, err := range n.log.Read(ctx, ws, a.tree.Size()+1, last) {
 			if err != nil {
@@ -189,6 +201,7 @@ func (n *Signer) updateTree(ctx context.Context, ws string) (size uint64, root H
 			a.Add(r.Data)
 		}
 	}
+
 	root, err = a.tree.Root()
 	return a.tree.Size(), root, err
 }
@@ -206,8 +219,10 @@ func (n *Signer) sign(ctx context.Context, workspaces ...string) error {
 			made[ws] = Signed{Checkpoint: Checkpoint{Workspace: ws, Size: size, Root: root}}
 		}
 	}
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	now := &Last{Public: n.key.Public(), Of: maps.Clone(n.last.Of)}
 	anew := n.last.Public != now.Public
 	if anew { // the keys were lost: the new key signs the old checkpoints again, because they match the log
@@ -217,12 +232,14 @@ func (n *Signer) sign(ctx context.Context, workspaces ...string) error {
 			}
 		}
 	}
+
 	changed := anew
 	maps.DeleteFunc(now.Of, func(ws string, _ Signed) bool { // the operator accepted that its record is lost
 		gone := n.trees[ws] == nil
 		changed = changed || gone
 		return gone
 	})
+
 	for ws, c := range made {
 		was := now.Of[ws]
 		if c.Size < was.Size || c.Size == was.Size && !anew { // nothing is new, or a concurrent call was faster
@@ -231,18 +248,22 @@ func (n *Signer) sign(ctx context.Context, workspaces ...string) error {
 		if c.At = n.clock().UTC().Truncate(time.Second); c.At.Before(was.At) { // the clock was set back
 			c.At = was.At
 		}
+
 		signed, err := n.key.Sign(c.Checkpoint)
 		if err != nil {
 			return err
 		}
+
 		now.Of[ws], changed = signed, true
 	}
+
 	if !changed {
 		return nil
 	}
 	if err := now.Write(n.dir); err != nil {
 		return err
 	}
+
 	n.last = now
 	return nil
 }
@@ -252,15 +273,18 @@ func (n *Signer) sign(ctx context.Context, workspaces ...string) error {
 func (n *Signer) SignAll() {
 	ctx, cancel := context.WithTimeout(context.Background(), signTimeout)
 	defer cancel()
+
 	all, err := n.log.Workspaces(ctx)
 	if err == nil {
 		err = n.sign(ctx, all...)
 	}
+
 	if err != nil && !n.warned {
 		n.logger.Warn(
 			"serve: no checkpoint of the record could be signed; a change before the next one may go unnoticed", "error", err,
 		)
 	}
+
 	n.warned = err != nil
 }
 
@@ -270,25 +294,31 @@ func (n *Signer) ProveCurrent(ctx context.Context, ws string, since uint64) (*St
 	if err := n.sign(ctx, ws); err != nil {
 		return nil, err
 	}
+
 	n.mu.Lock()
 	signed, public := n.last.Of[ws], n.last.Public
 	n.mu.Unlock()
+
 	if signed.Size == 0 {
 		return nil, decider.Refuse(CodeNoCheckpoint)
 	}
+
 	a := n.treeFor(ws)
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	s := &Standing{
 		Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: public, Restores: slices.Clone(a.restores),
 	}
 	if since == 0 || since >= signed.Size {
 		return s, nil
 	}
+
 	var err error
 	s.Proof, err = a.tree.Prove(signed.Size, since, func(after, count uint64) ([]Hash, error) {
 		return n.leaves(ctx, ws, after, count)
 	})
+
 	return s, err
 }
 
@@ -308,9 +338,11 @@ func (n *Signer) WriteHistory(ctx context.Context, ws string, w io.Writer) error
 	if err != nil {
 		return err
 	}
+
 	leaves, err := n.leaves(ctx, ws, 0, s.Size)
 	if err != nil {
 		return err
 	}
+
 	return WriteFile(w, s, leaves)
 }

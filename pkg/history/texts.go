@@ -27,6 +27,7 @@ func textOf(data []byte) string {
 	if bytes.HasPrefix(data, []byte("PK\x03\x04")) {
 		return textOfPacked(data)
 	}
+
 	if trimmed := bytes.TrimSpace(data); bytes.HasPrefix(trimmed, []byte("{")) || bytes.HasPrefix(trimmed, []byte("[")) {
 		var v any
 		if json.Unmarshal(trimmed, &v) == nil {
@@ -35,10 +36,12 @@ func textOf(data []byte) string {
 			return b.String()
 		}
 	}
+
 	text := strings.ReplaceAll(string(data), "\r\n", "\n")
 	if strings.Contains(text, "</") { // a web page or another document with markup
 		return html.UnescapeString(markup.ReplaceAllString(text, "\n"))
 	}
+
 	return text
 }
 
@@ -49,6 +52,7 @@ func textOfPacked(data []byte) string {
 	if err != nil {
 		return ""
 	}
+
 	var all []string
 	left := maxUnpackedBytes
 	for _, file := range r.File {
@@ -56,8 +60,10 @@ func textOfPacked(data []byte) string {
 		if err != nil {
 			return ""
 		}
+
 		content, err := io.ReadAll(io.LimitReader(f, int64(left)))
 		_ = f.Close()
+
 		if left -= len(content); err != nil || left <= 0 {
 			return ""
 		}
@@ -65,6 +71,7 @@ func textOfPacked(data []byte) string {
 			all = append(all, textOf(content))
 		}
 	}
+
 	return strings.Join(all, "\n")
 }
 
@@ -88,24 +95,31 @@ func Parts(data []byte, most int64) (all [][]byte, err error) {
 	if !bytes.HasPrefix(data, []byte("PK\x03\x04")) {
 		return [][]byte{data}, nil
 	}
+
 	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		return nil, decider.Refuse(CodeChanged)
 	}
+
 	for _, file := range r.File {
 		if !strings.HasSuffix(file.Name, "history.txt") {
 			continue
 		}
+
 		f, err := file.Open()
 		if err != nil {
 			return nil, decider.Refuse(CodeChanged)
 		}
+
 		content, err := io.ReadAll(io.LimitReader(f, most))
 		_ = f.Close()
+
 		if most -= int64(len(content)); err != nil || most <= 0 {
 			return nil, decider.Refuse(CodeChanged)
 		}
+
 		all = append(all, content)
 	}
+
 	return all, nil
 }

@@ -42,6 +42,7 @@ func (t *Tree) Add(leaf tlog.Hash) {
 	if t.tail = append(t.tail, leaf); len(t.tail) < blockSize {
 		return
 	}
+
 	node := subtreeHash(t.tail)
 	t.tail = t.tail[:0]
 	for height := 0; ; height++ {
@@ -87,24 +88,30 @@ func (t *Tree) reader(leaves Leaves) tlog.HashReader {
 				hashes[i] = t.nodes[height-blockBits][n]
 				continue
 			}
+
 			first := uint64(n) << height
 			block := first >> blockBits
 			if known[block] == nil {
 				if leaves == nil {
 					return nil, errors.New("history: the commits are needed for this")
 				}
+
 				read, err := leaves(block<<blockBits, blockSize)
 				if err != nil {
 					return nil, err
 				}
+
 				if len(read) != blockSize {
 					return nil, errors.New("history: commits are missing")
 				}
+
 				known[block] = read
 			}
+
 			first -= block << blockBits
 			hashes[i] = subtreeHash(known[block][first : first+1<<height])
 		}
+
 		return hashes, nil
 	})
 }

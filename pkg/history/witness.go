@@ -41,17 +41,21 @@ func Keep(dir string, data []byte, anew bool) (k Kept, more bool, err error) {
 	if err == nil && !f.Whole() {
 		err = decider.Refuse(CodeNotComparable)
 	}
+
 	if err != nil {
 		return k, false, err
 	}
+
 	// the key's name is the same for all installations, the hash after it is unique
 	_, hash, _ := strings.Cut(f.Key, "+")
 	hash, _, _ = strings.Cut(hash, "+")
+
 	name := filepath.Base(f.Checkpoint.Workspace)
 	// the workspace comes from outside and becomes a file name
 	if name != f.Checkpoint.Workspace || strings.HasPrefix(name, ".") {
 		return k, false, decider.Refuse(CodeChanged)
 	}
+
 	stem := filepath.Join(dir, hash, name)
 	k = Kept{Workspace: name, Newest: f.Checkpoint, File: stem + checkpointSuffix}
 	was, err := os.ReadFile(k.File)
@@ -61,13 +65,16 @@ func Keep(dir string, data []byte, anew bool) (k Kept, more bool, err error) {
 		}
 		return k, true, err
 	}
+
 	if err != nil {
 		return k, false, err
 	}
+
 	kept, err := Find(was, f.Key)
 	if err != nil {
 		return k, false, err
 	}
+
 	newest := newestOf(kept.All)
 	late := f.Checkpoint.Size < newest.Size && f.Checkpoint.At.Before(newest.At) // an outdated file that was sent again
 	all := slices.DeleteFunc(slices.Clone(kept.All), func(c Signed) bool { return late && c.Size > f.Checkpoint.Size })
@@ -84,6 +91,7 @@ func Keep(dir string, data []byte, anew bool) (k Kept, more bool, err error) {
 		k.Newest = newest
 		return k, false, removeConflict(stem)
 	}
+
 	return k, true, errors.Join(WriteWhole(k.File, string(was)+"\n"+f.Checkpoint.Text), removeConflict(stem))
 }
 
@@ -105,24 +113,30 @@ func ReadKept(dir string) (all []Kept, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, file := range files {
 		if strings.HasSuffix(file, conflictSuffix) || strings.Contains(filepath.Base(file), beforePart) {
 			continue
 		}
+
 		data, err := os.ReadFile(file)
 		if err != nil {
 			return nil, err
 		}
+
 		f, err := Find(data, "")
 		if err != nil {
 			return nil, err
 		}
+
 		k := Kept{Workspace: f.Checkpoint.Workspace, Newest: newestOf(f.All), File: file}
 		if other := strings.TrimSuffix(file, checkpointSuffix) + conflictSuffix; exists(other) {
 			k.Other = other
 		}
+
 		all = append(all, k)
 	}
+
 	return all, nil
 }
 

@@ -16,18 +16,22 @@ func fileOf(t *testing.T, k *Key, workspace string, all [][]byte, at time.Time) 
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	signed, err := k.Sign(Checkpoint{Workspace: workspace, Size: uint64(len(all)), Root: root, At: at})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var leaves []Hash
 	for _, c := range all {
 		leaves = append(leaves, Leaf(c))
 	}
+
 	var b bytes.Buffer
 	if err := WriteFile(&b, &Standing{Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: k.Public()}, leaves); err != nil {
 		t.Fatal(err)
 	}
+
 	return b.Bytes()
 }
 
@@ -35,17 +39,20 @@ func fileOf(t *testing.T, k *Key, workspace string, all [][]byte, at time.Time) 
 // first record in which an earlier commit was changed or removed.
 func TestKeep_AcceptsOnlyContinuedRecords(t *testing.T) {
 	t.Parallel()
+
 	key := newKey(t)
 	for seed := range uint64(20) { // each round writes a dozen files to the disk
 		r := rand.New(rand.NewPCG(seed, 0))
 		dir := t.TempDir()
 		all, size, day := commits(400), 0, time.Date(2026, 1, 1, 3, 0, 0, 0, time.UTC)
 		var sent [][]byte
+
 		for range 1 + r.IntN(5) {
 			more := r.IntN(60 + 1)
 			if size == 0 {
 				more++
 			}
+
 			size, day = size+more, day.AddDate(0, 0, 1)
 			sent = append(sent, fileOf(t, key, "dsm", all[:size], day))
 			if _, kept, err := Keep(dir, sent[len(sent)-1], false); err != nil || kept != (more > 0) {
@@ -55,18 +62,22 @@ func TestKeep_AcceptsOnlyContinuedRecords(t *testing.T) {
 				t.Fatalf("a file of before: %v %v %v", k, kept, err)
 			}
 		}
+
 		forged := append([][]byte{}, all...)
 		at := r.IntN(size)
 		forged[at] = append([]byte("other"), forged[at]...)
 		later := []int{size, size + 1, 400}[r.IntN(3)]
+
 		if r.IntN(2) == 0 {
 			forged = append(append([][]byte{}, all[:at]...), all[at+1:]...)
 			later = min(later, len(forged))
 		}
+
 		k, kept, err := Keep(dir, fileOf(t, key, "dsm", forged[:later], day.AddDate(0, 0, 1)), false)
 		if decider.CodeOf(err) != CodeOtherRecord || kept {
 			t.Fatalf("commit %d of %d was changed, and the witness says %v", at, size, err)
 		}
+
 		if there, err := ReadKept(dir); err != nil || len(there) != 1 || there[0].Other != k.Other || there[0].Newest.Size != uint64(size) {
 			t.Fatalf("%+v %v", there, err)
 		}
@@ -82,6 +93,7 @@ func TestKeep_AcceptsOnlyContinuedRecords(t *testing.T) {
 // Two installations may use the same department name, and no file may write outside the folder.
 func TestKeep_SeparatesInstallations(t *testing.T) {
 	t.Parallel()
+
 	dir, now := filepath.Join(t.TempDir(), "witness"), time.Now()
 	for _, k := range []*Key{newKey(t), newKey(t)} {
 		if _, kept, err := Keep(dir, fileOf(t, k, "dsm", commits(len(k.Public())%7+3), now), false); err != nil || !kept {
@@ -93,13 +105,16 @@ func TestKeep_SeparatesInstallations(t *testing.T) {
 			}
 		}
 	}
+
 	if all, err := ReadKept(dir); err != nil || len(all) != 2 {
 		t.Error(all, err)
 	}
+
 	key := newKey(t)
 	if _, _, err := Keep(dir, fileOf(t, key, "csm", commits(9), now), false); err != nil {
 		t.Fatal(err)
 	}
+
 	restored := fileOf(t, key, "csm", append(commits(5), []byte("new")), now.Add(time.Hour))
 	if _, _, err := Keep(dir, restored, false); decider.CodeOf(err) != CodeOtherRecord {
 		t.Error(err)

@@ -28,6 +28,7 @@ func (s *Survey) readAnswers(data []byte) (rows []Row, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, r := range tables["responses"] {
 		row := Row{}
 		for _, q := range s.Questions {
@@ -37,6 +38,7 @@ func (s *Survey) readAnswers(data []byte) (rows []Row, err error) {
 		}
 		rows = append(rows, row)
 	}
+
 	return rows, nil
 }
 
@@ -48,6 +50,7 @@ func (r record) first(columns []string) (value string, ok bool) {
 			}
 		}
 	}
+
 	return "", false
 }
 
@@ -61,6 +64,7 @@ func (q *Question) answer(r record) (a Answer, shown bool) {
 		}
 		return a, shown
 	}
+
 	value, shown := r.first(q.columns)
 	switch {
 	case value == "":
@@ -73,5 +77,6 @@ func (q *Question) answer(r record) (a Answer, shown bool) {
 	default:
 		a.Text = value
 	}
+
 	return a, shown
 }

@@ -92,10 +92,12 @@ func Read(data []byte) (*Survey, error) {
 	if !bytes.HasPrefix(data, []byte("PK")) {
 		return readStructure(data)
 	}
+
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		return nil, errUnreadable
 	}
+
 	var s *Survey
 	var responses []byte
 	for _, f := range archive.File {
@@ -103,22 +105,26 @@ func Read(data []byte) (*Survey, error) {
 		if !strings.HasSuffix(name, ".lss") && !strings.HasSuffix(name, "_responses.lsr") {
 			continue // among them the list of participants
 		}
+
 		content, err := unpack(f)
 		if err != nil {
 			return nil, errUnreadable
 		}
+
 		if strings.HasSuffix(name, ".lsr") {
 			responses = content
 		} else if s, err = readStructure(content); err != nil {
 			return nil, err
 		}
 	}
+
 	if s == nil {
 		return nil, errUnreadable
 	}
 	if responses != nil {
 		s.Rows, err = s.readAnswers(responses)
 	}
+
 	return s, err
 }
 
@@ -128,10 +134,12 @@ func unpack(f *zip.File) (content []byte, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, r.Close()) }()
+
 	content, err = io.ReadAll(io.LimitReader(r, mostBytes+1))
 	if len(content) > mostBytes {
 		return nil, errUnreadable
 	}
+
 	return content, err
 }
 
@@ -158,6 +166,7 @@ func readTables(data []byte) (map[string][]record, error) {
 	utf8 := unicode.BOMOverride(encoding.Nop.NewDecoder())
 	d := xml.NewDecoder(transform.NewReader(bytes.NewReader(data), utf8))
 	d.CharsetReader = decodeDeclared
+
 	for {
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {
@@ -166,9 +175,11 @@ func readTables(data []byte) (map[string][]record, error) {
 			}
 			return tables, nil
 		}
+
 		if err != nil {
 			return nil, errUnreadable
 		}
+
 		switch x := token.(type) {
 		case xml.StartElement:
 			path = append(path, x.Name.Local)

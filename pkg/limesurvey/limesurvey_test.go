@@ -43,6 +43,7 @@ func structure(separateTexts bool) []byte {
 			"qid", qid, "parent_qid", parent, "sid", "7", "gid", "1", "type", kind, "title", code, "question_order", order,
 			"relevance", relevance,
 		}
+
 		if separateTexts {
 			texts = append(
 				texts, row("id", qid, "qid", qid, "question", text, "language", "it"),
@@ -50,10 +51,12 @@ func structure(separateTexts bool) []byte {
 			)
 			return row(r...)
 		}
+
 		return row(append(
 			slices.Clone(r), "question", text, "language", "it",
 		)...) + row(append(r, "question", "English", "language", "en")...)
 	}
+
 	answer := func(qid, code, text, order string) string {
 		r := []string{"qid", qid, "code", code, "sortorder", order}
 		if separateTexts {
@@ -62,6 +65,7 @@ func structure(separateTexts bool) []byte {
 		}
 		return row(append(r, "answer", text, "language", "it")...)
 	}
+
 	questions := table("questions",
 		question("3", "0", "3", "M", "services", "Dove?", `((role.NAOK == "dec" or role.NAOK == "con"))`),
 		question("1", "0", "1", "L", "role", "<p>Che ruolo?</p>", "1"),
@@ -73,6 +77,7 @@ func structure(separateTexts bool) []byte {
 	answers := table("answers", answer("1", "con", "Consultivo", "2"), answer("1", "no", "Nessuno", "1"),
 		answer("1", "dec", "Decisivo", "3"),
 		answer("5", "1", "Poco", "1"), answer("5", "2", "Molto", "2"))
+
 	return document(table("surveys", row("sid", "7", "language", "it")),
 		table("groups", row("gid", "1", "group_order", "0")),
 		table(
@@ -84,16 +89,20 @@ func structure(separateTexts bool) []byte {
 
 func check(t *testing.T, s *limesurvey.Survey) {
 	t.Helper()
+
 	var codes, options []string
 	for _, q := range s.Questions {
 		codes = append(codes, q.Code+" "+string(q.Kind))
 	}
+
 	if want := []string{"role one", "services several", "people number", "rate_a one"}; !slices.Equal(codes, want) {
 		t.Fatalf("questions %v, want %v", codes, want)
 	}
+
 	for _, o := range s.Questions[0].Options {
 		options = append(options, o.Code+" "+o.Text)
 	}
+
 	if want := []string{"no Nessuno", "con Consultivo", "dec Decisivo"}; s.Title != "Indagine" ||
 		s.Questions[0].Text != "Che ruolo?" || !slices.Equal(options, want) {
 		t.Errorf("%q: %q with %v", s.Title, s.Questions[0].Text, options)
@@ -105,6 +114,7 @@ func check(t *testing.T, s *limesurvey.Survey) {
 	if q := s.Questions[3]; q.Text != "Quanto? la cura" || len(q.Options) != 2 {
 		t.Errorf("the row of the array is %+v", q)
 	}
+
 	want := []limesurvey.Note{
 		{Question: "upload", At: 5, Reason: limesurvey.UnknownType, Detail: "|"},
 		{Question: "people", At: 3, Reason: limesurvey.UnknownCondition, Detail: "role.NAOK != 'no'"},
@@ -129,6 +139,7 @@ func TestRead_QuestionsOfBothForms(t *testing.T) {
 // question, or the numbers of survey, group and question.
 func TestRead_AnswersOfAnArchive(t *testing.T) {
 	t.Parallel()
+
 	for name, responses := range map[string]string{
 		"codes": row(
 			"id", "1", "role", "dec", "services_day", "Y", "services_home", "", "people", "4.0000000000",
@@ -151,17 +162,21 @@ func TestRead_AnswersOfAnArchive(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		if err := archive.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		s, err := limesurvey.Read(file.Bytes())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		check(t, s)
 		if len(s.Rows) != 2 {
 			t.Fatalf("%s: %d rows", name, len(s.Rows))
 		}
+
 		first, second := s.Rows[0], s.Rows[1]
 		if !slices.Equal(first["services"].Options, []string{"day"}) || first["people"].Number == nil ||
 			*first["people"].Number != 4 {
@@ -175,6 +190,7 @@ func TestRead_AnswersOfAnArchive(t *testing.T) {
 
 func TestRead_FilesSavedByWindowsEditors(t *testing.T) {
 	t.Parallel()
+
 	file := string(document(table("questions", row("qid", "1", "type", "T", "title", "why", "question", "Perché?"))))
 	for name, in := range map[string]encoding.Encoding{
 		"UTF-16": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "windows-1252": charmap.Windows1252,
@@ -205,10 +221,12 @@ func TestRead_RefusesOtherFiles(t *testing.T) {
 // conditions of whole groups.
 func TestRead_OtherOptionAndConditionsOfGroups(t *testing.T) {
 	t.Parallel()
+
 	question := func(qid, gid, kind, code, other, relevance string) string {
 		return row("qid", qid, "parent_qid", "0", "sid", "7", "gid", gid, "type", kind, "title", code, "other", other,
 			"question_order", qid, "relevance", relevance, "question", code, "language", "it-informal")
 	}
+
 	file := document(table("surveys", row("sid", "7", "language", "it-informal")),
 		table("groups", row("gid", "1", "group_order", "1", "grelevance", "1"),
 			row("gid", "2", "group_order", "2", "grelevance", `((7X1X1.NAOK == "Y"))`)),
@@ -218,20 +236,24 @@ func TestRead_OtherOptionAndConditionsOfGroups(t *testing.T) {
 		table("answers", row("qid", "2", "code", "A1", "answer", "Uno", "sortorder", "1", "language", "it-informal")),
 		table("question_attributes", row("qid", "2", "attribute", "other_replace_text", "value", "Un altro ruolo"),
 			row("qid", "5", "attribute", "hidden", "value", "1")))
+
 	s, err := limesurvey.Read(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	by := map[string]limesurvey.Question{}
 	for _, q := range s.Questions {
 		by[q.Code] = q
 	}
+
 	if by["peer"].Options[0].Text != "Sì" || len(by["role"].Options) != 2 || by["role"].Options[1].Text != "Un altro ruolo" {
 		t.Errorf("options %+v and %+v", by["peer"].Options, by["role"].Options)
 	}
 	if by["count"].AskedIf != "peer" || by["why"].AskedIf != "" {
 		t.Errorf("conditions %+v and %+v", by["count"], by["why"])
 	}
+
 	want := []limesurvey.Note{
 		{Question: "secret", At: 3, Reason: limesurvey.UnknownCondition, Detail: "hidden"},
 		{

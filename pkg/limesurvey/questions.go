@@ -66,6 +66,7 @@ func readStructure(data []byte) (*Survey, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	x := structure{tables: tables}
 	if surveys := tables["surveys"]; len(surveys) > 0 {
 		x.language = surveys[0]["language"]
@@ -73,15 +74,18 @@ func readStructure(data []byte) (*Survey, error) {
 	if len(tables["questions"]) == 0 {
 		return nil, errUnreadable
 	}
+
 	s := &Survey{}
 	for _, r := range tables["surveys_languagesettings"] {
 		if s.Title == "" || r["surveyls_language"] == x.language {
 			s.Title = plainText(r["surveyls_title"])
 		}
 	}
+
 	for at, q := range x.sorted() {
 		x.add(s, q, at+1)
 	}
+
 	s.resolveConditions(&x)
 	return s, nil
 }
@@ -92,6 +96,7 @@ func (x *structure) sorted() (all []record) {
 	for _, g := range x.tables["groups"] {
 		groups[g["gid"]] = number(g["group_order"])
 	}
+
 	for _, q := range x.tables["questions"] {
 		other := q["language"] != "" && x.language != "" && q["language"] != x.language
 		if p := q["parent_qid"]; (p == "" || p == "0") && !other && !seen[q["qid"]] {
@@ -99,12 +104,14 @@ func (x *structure) sorted() (all []record) {
 			all = append(all, q)
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b record) int {
 		return cmp.Or(
 			cmp.Compare(groups[a["gid"]], groups[b["gid"]]),
 			cmp.Compare(number(a["question_order"]), number(b["question_order"])),
 		)
 	})
+
 	return all
 }
 
@@ -122,9 +129,11 @@ func (x *structure) parts(qid string) (all []record) {
 			}
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b record) int {
 		return cmp.Compare(number(a["question_order"]), number(b["question_order"]))
 	})
+
 	return all
 }
 
@@ -144,11 +153,13 @@ func (x *structure) options(qid string) (all []Option) {
 	slices.SortStableFunc(rows, func(a, b record) int {
 		return cmp.Compare(number(a["sortorder"]), number(b["sortorder"]))
 	})
+
 	for _, r := range rows {
 		other := r["language"] != "" && x.language != "" && r["language"] != x.language
 		if r["qid"] != qid || other || seen[r["code"]] {
 			continue
 		}
+
 		seen[r["code"]] = true
 		text := r["answer"]
 		for _, l := range x.tables["answer_l10ns"] {
@@ -156,8 +167,10 @@ func (x *structure) options(qid string) (all []Option) {
 				text = l["answer"]
 			}
 		}
+
 		all = append(all, Option{Code: r["code"], Text: plainText(text)})
 	}
+
 	return all
 }
 
@@ -168,16 +181,20 @@ func (x *structure) add(s *Survey, q record, at int) {
 		s.Notes = append(s.Notes, Note{q["title"], at, UnknownType, q["type"]})
 		return
 	}
+
 	column := q["sid"] + "X" + q["gid"] + "X" + q["qid"]
 	one := Question{
 		Code: q["title"], Kind: kind, Text: x.text(q), columns: []string{q["title"], column},
 	}
+
 	for _, o := range fixedOptions[q["type"]] {
 		one.Options = append(one.Options, Option{Code: o.Code, Text: x.own(o.Text)})
 	}
+
 	if len(one.Options) == 0 && kind == One {
 		one.Options = x.options(q["qid"])
 	}
+
 	parts := x.parts(q["qid"])
 	switch {
 	case kind == Several:
@@ -196,11 +213,13 @@ func (x *structure) add(s *Survey, q record, at int) {
 		}
 		return
 	}
+
 	if q["other"] == yes && (kind == One || kind == Several) {
 		one.Options = append(one.Options, Option{Code: otherOption, Text: x.otherText(q["qid"]), columns: []string{
 			q["title"] + "_other", q["title"] + "[other]", column + "other",
 		}})
 	}
+
 	s.Questions = append(s.Questions, one)
 }
 
@@ -213,6 +232,7 @@ func (x *structure) otherText(qid string) string {
 			text = plainText(a["value"])
 		}
 	}
+
 	return text
 }
 
@@ -224,12 +244,14 @@ func (x *structure) expression(q record) string {
 			return "hidden"
 		}
 	}
+
 	own, group := strings.TrimSpace(q["relevance"]), ""
 	for _, g := range x.tables["groups"] {
 		if g["gid"] == q["gid"] {
 			group = strings.TrimSpace(g["grelevance"])
 		}
 	}
+
 	always := func(expression string) bool { return expression == "" || expression == "1" }
 	switch {
 	case always(group):
@@ -237,6 +259,7 @@ func (x *structure) expression(q record) string {
 	case always(own):
 		return group
 	}
+
 	return group + " and " + own
 }
 
@@ -261,11 +284,13 @@ func (s *Survey) resolveConditions(x *structure) {
 		if expression == "" || expression == "1" || kinds[r["type"]] == "" {
 			continue
 		}
+
 		askedIf, anyOf := s.parseCondition(expression, r["title"])
 		if askedIf == "" {
 			s.Notes = append(s.Notes, Note{r["title"], at + 1, UnknownCondition, expression})
 			continue
 		}
+
 		for i := range s.Questions {
 			if q := &s.Questions[i]; q.Code == r["title"] || slices.Contains(q.columns, r["title"]) ||
 				strings.HasPrefix(q.Code, r["title"]+"_") {
@@ -288,6 +313,7 @@ func (s *Survey) parseCondition(expression, of string) (askedIf string, anyOf []
 		}
 		askedIf, anyOf = question, append(anyOf, option)
 	}
+
 	return askedIf, anyOf
 }
 
@@ -303,5 +329,6 @@ func (s *Survey) chosen(name, value string) (question, option string) {
 			}
 		}
 	}
+
 	return "", ""
 }

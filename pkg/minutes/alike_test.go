@@ -33,12 +33,15 @@ items:
 // limits.
 func TestParserAndDeciderRefuseTheSameRules(t *testing.T) {
 	t.Parallel()
+
 	users, both := []minutes.Constituency{"user"}, []minutes.ConstituencyRule{{Of: []minutes.Constituency{"user"}, Threshold: minutes.Majority}, {Of: []minutes.Constituency{"professional"}, Threshold: minutes.Majority}}
 	votes := func(n int64) minutes.Threshold { return minutes.Threshold{Kind: minutes.ThresholdVotes, Votes: n} }
 	two := &minutes.Quorum{Count: 2}
+
 	ofTwo := func(second *minutes.SecondCall, call minutes.Call) minutes.Rule {
 		return minutes.Rule{Method: "majority", Threshold: minutes.Majority, Quorum: two, SecondCall: second, Call: call}
 	}
+
 	for name, c := range map[string]struct {
 		rule           minutes.Rule
 		file, recorded string
@@ -70,11 +73,13 @@ func TestParserAndDeciderRefuseTheSameRules(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			f.Items[0].Decisions[0].Charter.Rule = &c.rule
 			var written bytes.Buffer
 			if err := minutes.Write(&written, f, "yaml"); err != nil {
 				t.Fatal(err)
 			}
+
 			_, err = minutes.Parse("m.yaml", written.Bytes())
 			var problems minutes.Problems
 			if errors.As(err, &problems); (c.file == "") != (err == nil) || err != nil && problems[0].Code != c.file {
@@ -95,16 +100,20 @@ func recordedWith(t *testing.T, f *minutes.File) string {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		a, _ := h.load(key)
 		h.seq++
 		s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
+
 		events, err := aggregate.Decide(a, s.Command, h.load, f.Session.ClosedAt.Add(time.Hour))
 		if err != nil {
 			return decider.CodeOf(err)
 		}
+
 		if err := a.Apply(h.seq, &eventv1.Commit{Id: fmt.Sprint("c", h.seq), Version: a.Version + 1, Events: events}); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return ""
 }

@@ -62,6 +62,7 @@ func AnswerOf(r *apiv1.ListRolesResponse) *Answer {
 		known := r.KnownAt.AsTime().UTC().Truncate(time.Second)
 		a.KnownAt = &known
 	}
+
 	for _, d := range r.Decisions {
 		x := AnswerDecision{Department: d.Workspace, Initiative: d.Initiative, Session: d.Session, ID: d.Id, Outcome: Outcome(Word(d.Outcome)), StatedOutcome: Outcome(Word(d.StatedOutcome)), ClosedAt: d.ClosedAt.AsTime().UTC(), Winners: d.Winners, Tied: d.Tied, Roles: []AnswerRole{}}
 		for _, j := range d.Roles {
@@ -69,6 +70,7 @@ func AnswerOf(r *apiv1.ListRolesResponse) *Answer {
 		}
 		a.Decisions = append(a.Decisions, x)
 	}
+
 	return a
 }
 
@@ -78,6 +80,7 @@ func RoleOf(j *apiv1.Judgement) AnswerRole {
 		Who: j.Who, Role: j.Role, Rule: j.Rule, Reason: j.Reason, RoleAtDecision: j.RoleAtDecision, Power: j.Power,
 		Shapley: j.Shapley, Flags: j.Flags, CanStop: j.CanStop, Evidence: j.Evidence,
 	}
+
 	switch j.Pivotal {
 	case "true":
 		r.Pivotal = true
@@ -87,12 +90,14 @@ func RoleOf(j *apiv1.Judgement) AnswerRole {
 	default:
 		r.Pivotal = j.Pivotal
 	}
+
 	if r.Flags == nil {
 		r.Flags = []string{}
 	}
 	if r.Evidence == nil {
 		r.Evidence = []uint64{}
 	}
+
 	return r
 }
 
@@ -113,6 +118,7 @@ func (a *Answer) WriteCSV(w io.Writer) error {
 	if a.KnownAt != nil { // added as the last column, so that the position of the others does not change
 		lines[0], known = append(lines[0], "known_at"), []string{a.KnownAt.Format(time.RFC3339)}
 	}
+
 	for _, d := range a.Decisions {
 		for _, r := range d.Roles {
 			pivotal := ""
@@ -122,16 +128,20 @@ func (a *Answer) WriteCSV(w io.Writer) error {
 			case string:
 				pivotal = x
 			}
+
 			var evidence []string
 			for _, s := range r.Evidence {
 				evidence = append(evidence, strconv.FormatUint(s, 10))
 			}
+
 			lines = append(lines, append([]string{d.Department, d.Initiative, d.Session, d.ID, string(d.Outcome), d.ClosedAt.Format(time.RFC3339), r.Who, r.Role, strconv.Itoa(int(r.Rule)), r.Reason, r.RoleAtDecision,
 				r.Power, r.Shapley, pivotal, strings.Join(r.Flags, " "), strings.Join(evidence, " "), a.AsOf.Format(time.RFC3339), a.Rules}, known...))
 		}
 	}
+
 	if err := c.WriteAll(lines); err != nil {
 		return err
 	}
+
 	return c.Error()
 }

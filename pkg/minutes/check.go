@@ -34,6 +34,7 @@ func (c *checker) fillElectorates() {
 	if !c.participantsValid() {
 		return // the list of participants has problems, and the file is refused
 	}
+
 	for i := range c.file.Items {
 		nodes := decisionNodes(c.root().get("items").at(i))
 		for j := range c.file.Items[i].Decisions {
@@ -41,6 +42,7 @@ func (c *checker) fillElectorates() {
 			if j >= len(nodes) {
 				break
 			}
+
 			for n := range d.Electorate {
 				e, at := &d.Electorate[n], nodes[j].get("electorate").at(n)
 				if p := c.participants[e.Participant]; p != nil && p.Absent && at.get("present") == nil && e.Ballot == "" &&
@@ -48,15 +50,18 @@ func (c *checker) fillElectorates() {
 					e.Present = false
 				}
 			}
+
 			open := d.Charter == nil || !d.Charter.Secret
 			if nodes[j].get("electorate") != nil || !open || len(d.Options) > 0 || d.Tally == nil && d.StatedOutcome == "" || d.ClaimedConsensus {
 				continue
 			}
+
 			for _, p := range c.file.Participants {
 				if !p.Absent {
 					d.Electorate = append(d.Electorate, Elector{Participant: p.ID, Standing: StandingBindingVote, Weight: DefaultWeight, Present: true})
 				}
 			}
+
 			if d.PresentCount == nil {
 				d.PresentCount = c.file.Session.PresentCount
 			}
@@ -107,6 +112,7 @@ func (c *checker) checkParticipants(n *node) {
 	if n == nil || n.kind != listNode {
 		return
 	}
+
 	ids := idSet{}
 	known := make(map[string]*Participant, len(c.file.Participants))
 	for i := range c.file.Participants {
@@ -118,6 +124,7 @@ func (c *checker) checkParticipants(n *node) {
 			ids.check(c, p.ID, id, "minutes/duplicate-participant")
 		}
 	}
+
 	if isDecoded(n) {
 		c.participants = known
 	}
@@ -144,15 +151,18 @@ func (c *checker) checkItems(n, refused *node) {
 	if n == nil || n.kind != listNode {
 		return
 	}
+
 	items, decisions := idSet{}, idSet{}
 	for i := range c.file.Items {
 		item, at := &c.file.Items[i], n.at(i)
 		if id := at.get("id"); id != nil {
 			items.check(c, item.ID, id, "minutes/duplicate-item")
 		}
+
 		c.checkItemWords(item, at)
 		c.checkSources(item, at)
 		c.checkContributions(item.Contributions, at.get("contributions"))
+
 		for j, d := range decisionNodes(at) {
 			if j >= len(item.Decisions) {
 				break
@@ -165,6 +175,7 @@ func (c *checker) checkItems(n, refused *node) {
 			}
 		}
 	}
+
 	for i := range c.file.Refused {
 		item, at := &c.file.Refused[i], refused.at(i)
 		if id := at.get("id"); id != nil {
@@ -191,6 +202,7 @@ func decisionNodes(item *node) []*node {
 	case one == nil && list != nil && list.kind == listNode:
 		return list.children
 	}
+
 	return nil
 }
 

@@ -42,11 +42,13 @@ func (c *checker) checkActs(acts []Act, n *node) {
 func (c *checker) checkActKeys(act *Act, n *node) {
 	keys := actKeys[act.Kind]
 	allowed := slices.Compact(slices.Sorted(slices.Values(slices.Concat(commonActKeys, keys.needs, keys.may))))
+
 	for _, key := range keys.needs {
 		if n.get(key) == nil {
 			c.refuseAt(n.line, n.column, join(n.path(), key), "minutes/act-needs", "kind", string(act.Kind), "key", key)
 		}
 	}
+
 	for _, child := range n.list() {
 		if !slices.Contains(allowed, child.key) {
 			c.refuse(child, "minutes/act-key", "kind", string(act.Kind), "key", child.key, "keys", strings.Join(allowed, ", "))
@@ -59,6 +61,7 @@ func (c *checker) checkActTimes(act *Act, n *node) {
 	if opened.IsZero() || !isDecoded(c.file.root.get("session")) {
 		return
 	}
+
 	before := act.At.Before(opened)
 	if act.WholeDay || c.file.Session.WholeDay { // only the day of one of them is known
 		before = day(act.At) < day(opened)

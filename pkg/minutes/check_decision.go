@@ -5,18 +5,22 @@ package minutes
 func (c *checker) checkDecision(d *Decision, n *node) {
 	electorate := n.get("electorate")
 	secret := d.Charter != nil && d.Charter.Secret
+
 	if d.Charter != nil {
 		c.checkParticipant(d.Charter.PrecommittedBy, n.get("charter").get("precommitted_by"))
 	}
+
 	entries := c.checkElectorate(d.Electorate, electorate)
 	for i := range d.Electorate {
 		c.checkElector(&d.Electorate[i], electorate.at(i), secret)
 		c.checkProxy(&d.Electorate[i], electorate.at(i), entries)
 	}
+
 	c.checkOptions(d, n)
 	if d.Charter != nil && d.Charter.Rule != nil {
 		c.checkRule(d, n.get("charter").get("rule"))
 	}
+
 	c.checkTallies(d, n, secret)
 	c.checkClaim(d, n)
 	c.checkActs(d.Acts, n.get("acts"))
@@ -35,6 +39,7 @@ func (c *checker) checkElectorate(electorate []Elector, n *node) map[string]*Ele
 			entries[e.Participant] = e
 		}
 	}
+
 	return entries
 }
 
@@ -47,17 +52,20 @@ func (c *checker) checkElector(e *Elector, n *node, secret bool) {
 			c.refuse(ballot, "minutes/ballot-secret", "id", shorten(e.Participant))
 		}
 	}
+
 	if e.Cast {
 		c.checkVote(e, cast)
 		if !secret {
 			c.refuse(cast, "minutes/cast-not-secret", "id", shorten(e.Participant))
 		}
 	}
+
 	if e.Mandate != "" && !e.Standing.HasVote() {
 		c.refuse(
 			n.get("mandate"), "minutes/mandate-without-vote", "id", shorten(e.Participant), "standing", string(e.Standing),
 		)
 	}
+
 	if e.Advice != "" && e.Standing != StandingConsulted {
 		c.refuse(
 			n.get("advice"), "minutes/advice-not-consulted", "id", shorten(e.Participant), "standing", string(e.Standing),
@@ -83,6 +91,7 @@ func (c *checker) checkProxy(e *Elector, n *node, entries map[string]*Elector) {
 	if e.Proxy == nil {
 		return
 	}
+
 	to := n.get("proxy").get("to")
 	c.checkParticipant(e.Proxy.To, to)
 	id, holderID := shorten(e.Participant), shorten(e.Proxy.To)

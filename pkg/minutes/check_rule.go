@@ -45,11 +45,13 @@ func (c *checker) countVoters(d *Decision) voters {
 	if c.participants != nil {
 		v.by = map[Constituency]*voterCount{}
 	}
+
 	for i := range d.Electorate {
 		e := &d.Electorate[i]
 		if !e.Standing.HasVote() || e.Recused || v.ids[e.Participant] {
 			continue
 		}
+
 		v.ids[e.Participant] = true
 		v.count++
 		v.weight += e.Weight
@@ -61,6 +63,7 @@ func (c *checker) countVoters(d *Decision) voters {
 			v.by[p.Constituency].weight += e.Weight
 		}
 	}
+
 	if d.PresentCount != nil {
 		for code, n := range *d.PresentCount {
 			v.count += n
@@ -75,6 +78,7 @@ func (c *checker) countVoters(d *Decision) voters {
 			v.by[code].weight += n
 		}
 	}
+
 	return v
 }
 
@@ -97,33 +101,41 @@ func (c *checker) checkRule(d *Decision, n *node) {
 	if d.Charter.Secret || d.Tally != nil && !slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Ballot != "" }) {
 		c.checkSecretRule(d, n)
 	}
+
 	c.checkParticipant(rule.Holder, n.get("holder"))
 	c.checkParticipant(rule.Chair, n.get("chair"))
 	c.everyone(rule.Veto, n.get("veto"))
 	c.everyone(rule.RequiresFor, n.get("requires_for"))
+
 	v := c.countVoters(d)
 	if v.count == 0 {
 		c.refuse(n, "minutes/rule-without-voters")
 		return
 	}
+
 	c.checkVoter(v, rule.Holder, n.get("holder"), "holder")
 	c.checkVoter(v, rule.Chair, n.get("chair"), "chair")
+
 	for i, id := range rule.Veto {
 		c.checkVoter(v, id, n.get("veto").at(i), "veto")
 	}
+
 	for i, id := range rule.RequiresFor {
 		c.checkVoter(v, id, n.get("requires_for").at(i), "requires_for")
 	}
+
 	c.checkReachable(rule.Threshold, v.weight, n.get("threshold"))
 	if rule.MinMembersFor > v.count {
 		c.refuseUnreachable(n.get("min_members_for"), "minutes/min-members-unreachable", rule.MinMembersFor, v.count)
 	}
+
 	c.checkConstituencyRules(rule.Constituencies, v, n.get("constituencies"))
 	for i, code := range rule.Requires {
 		if v.by != nil && v.of(code).count == 0 {
 			c.refuse(n.get("requires").at(i), "minutes/constituency-without-voters")
 		}
 	}
+
 	if rule.Quorum != nil {
 		c.checkQuorum(rule.Quorum, v, n.get("quorum"))
 	}
@@ -158,10 +170,12 @@ func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 			ok = false
 		}
 	}
+
 	if ok && !slices.Contains(tiesOf(rule.Method), rule.Tie) && rule.Tie != "" {
 		c.refuse(n.get("tie"), "minutes/tie-of-method", "tie", string(rule.Tie), "method", string(rule.Method))
 		ok = false
 	}
+
 	switch {
 	case rule.Method == MethodDots && rule.Dots == 0:
 		c.refuse(n, "minutes/dots-missing")
@@ -173,6 +187,7 @@ func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 		c.refuse(n, "minutes/no-constituency-rules")
 		ok = false
 	}
+
 	switch {
 	case rule.Tie == TieChair && rule.Chair == "":
 		c.refuse(n.get("tie"), "minutes/tie-without-chair")
@@ -181,6 +196,7 @@ func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 		c.refuse(n.get("chair"), "minutes/chair-without-tie")
 		ok = false
 	}
+
 	return ok
 }
 
@@ -193,10 +209,12 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 			return
 		}
 	}
+
 	if rule.Method == MethodSole {
 		c.refuse(n.get("method"), "minutes/standing-rule-names", "key", "method: sole")
 		return
 	}
+
 	unnamed := *rule
 	if unnamed.Tie == TieChair {
 		unnamed.Tie = DefaultTie
@@ -204,17 +222,20 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 	if !c.checkRuleKeys(&unnamed, n) {
 		return
 	}
+
 	for i := range rule.Constituencies {
 		if len(rule.Constituencies[i].Of) == 0 {
 			c.refuse(n.get("constituencies").at(i).get("of"), "minutes/no-constituencies")
 		}
 	}
+
 	if q := rule.Quorum; q != nil {
 		c.checkQuorumStated(q, n.get("quorum"))
 	}
 	if rule.Call != "" {
 		c.refuse(n.get("call"), "minutes/third-call")
 	}
+
 	c.secondCallFits(rule, n.get("second_call"))
 }
 
@@ -231,6 +252,7 @@ func (c *checker) secondCallFits(rule *Rule, n *node) bool {
 		c.refuse(n, "minutes/second-quorum")
 		return false
 	}
+
 	return true
 }
 
@@ -264,14 +286,17 @@ func (c *checker) checkConstituencyRules(rules []ConstituencyRule, v voters, n *
 			c.refuse(at.get("of"), "minutes/no-constituencies")
 			continue
 		}
+
 		if v.by == nil {
 			continue
 		}
+
 		part := v.of(rule.Of...)
 		if part.count == 0 {
 			c.refuse(at.get("of"), "minutes/constituency-without-voters")
 			continue
 		}
+
 		c.checkReachable(rule.Threshold, part.weight, at.get("threshold"))
 		if rule.MinPresent > part.count {
 			c.refuseUnreachable(at.get("min_present"), "minutes/min-present-unreachable", rule.MinPresent, part.count)
@@ -290,6 +315,7 @@ func (c *checker) checkQuorumStated(q *Quorum, n *node) bool {
 	default:
 		return true
 	}
+
 	return false
 }
 
@@ -304,6 +330,7 @@ func (c *checker) checkQuorum(q *Quorum, v voters, n *node) {
 	if v.by == nil {
 		return
 	}
+
 	for _, at := range n.get("constituencies").list() {
 		code := Constituency(at.key)
 		if wanted, possible := q.Constituencies[code], v.of(code).count; wanted > possible {

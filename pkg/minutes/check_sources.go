@@ -22,6 +22,7 @@ func (c *checker) checkSources(item *Item, n *node) {
 	if list != nil && !isDecoded(list) {
 		return
 	}
+
 	c.checkLength(list, len(item.Sources), maxSources)
 	timed := isDecoded(c.root().get("session"))
 	for i := range item.Sources {
@@ -36,10 +37,12 @@ func (c *checker) checkSources(item *Item, n *node) {
 			c.checkQuestion(s, &s.Questions[j], at.get("questions").at(j))
 		}
 	}
+
 	for j, at := range decisionNodes(n) {
 		if j >= len(item.Decisions) || !isDecoded(at) {
 			continue
 		}
+
 		counted := item.Decisions[j].Sources
 		if counted != nil {
 			for k, id := range *counted {
@@ -49,6 +52,7 @@ func (c *checker) checkSources(item *Item, n *node) {
 			}
 			continue
 		}
+
 		for _, s := range item.Sources {
 			if timed && c.file.closedWithin(s) && s.ClosedOn <= dayOf(c.file.end()) {
 				c.refuse(at, "minutes/source-same-day", "id", shorten(s.ID))
@@ -83,6 +87,7 @@ func (c *checker) checkPeople(s *Source, n *node) {
 		known, at = *s.AnsweredAtLeast, n.get("answered_at_least")
 		c.checkWithin(at, known.sum(), s.Answered.Total, "answered")
 	}
+
 	if s.Asked != nil && c.checkWithin(n.get("answered"), s.Answered.Total, s.Asked.sum(), "asked") {
 		for _, code := range slices.Sorted(maps.Keys(known)) {
 			if code != "" { // people who were asked without a constituency may have stated one
@@ -90,15 +95,18 @@ func (c *checker) checkPeople(s *Source, n *node) {
 			}
 		}
 	}
+
 	if s.Asked.sum() == s.Asked.of("") && known.sum() == known[""] && len(s.Respondents) == 0 {
 		c.remarkAt(n.line, n.column, n.path(), "minutes/source-without-constituencies", "id", shorten(s.ID))
 	}
+
 	c.everyone(s.Respondents, n.get("respondents"))
 	if len(s.Respondents) > 0 && !s.isComplete() {
 		c.refuse(n.get("respondents"), "minutes/needs-constituencies", "key", "respondents")
 	} else {
 		c.checkWithin(n.get("respondents"), int64(len(s.Respondents)), s.Answered.Total, "answered")
 	}
+
 	if s.EmployedUsers != nil {
 		c.checkEmployed(s, n.get("employed_users"))
 	}
@@ -126,6 +134,7 @@ func (c *checker) checkQuestion(s *Source, q *SourceQuestion, n *node) {
 		c.refuse(n, "minutes/question-form", "most", strconv.Itoa(maxAnswerOptions))
 		return
 	}
+
 	base, counts := q.base(s), q.counts()
 	people, exact := q.sum()
 	switch {

@@ -13,6 +13,7 @@ func (c *checker) checkTallies(d *Decision, n *node, secret bool) {
 	balloted := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Ballot != "" })
 	named := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Cast })
 	cast, castBy := c.couldHaveVoted(d, named)
+
 	switch {
 	case balloted && secret, named && !secret: // already refused elsewhere
 	case balloted && tally != nil:
@@ -51,12 +52,14 @@ func (c *checker) couldHaveVoted(d *Decision, named bool) (all int64, by map[Con
 			by[p.Constituency] += e.Weight
 		}
 	}
+
 	if !named && d.PresentCount != nil {
 		for code, n := range *d.PresentCount {
 			all += n
 			by[code] += n
 		}
 	}
+
 	return all, by
 }
 
@@ -65,6 +68,7 @@ func (c *checker) checkNeededParts(d *Decision, n *node, castBy map[Constituency
 	if d.Charter == nil || d.Charter.Rule == nil || d.Tally.Sum() == 0 {
 		return
 	}
+
 	for _, rule := range d.Charter.Rule.Constituencies {
 		for _, code := range rule.Of {
 			if _, stated := d.TallyByConstituency[code]; !stated && castBy[code] > 0 {
@@ -84,6 +88,7 @@ func (c *checker) checkParts(d *Decision, n *node, castBy map[Constituency]int64
 	if n == nil {
 		return true
 	}
+
 	var sum Tally
 	for _, at := range n.list() {
 		code := Constituency(at.key)
@@ -96,12 +101,14 @@ func (c *checker) checkParts(d *Decision, n *node, castBy map[Constituency]int64
 			return false
 		}
 	}
+
 	complete := true
 	for code := range castBy {
 		if _, stated := d.TallyByConstituency[code]; !stated {
 			complete = false
 		}
 	}
+
 	for _, choice := range []struct {
 		word         Choice
 		parts, whole int64
@@ -112,5 +119,6 @@ func (c *checker) checkParts(d *Decision, n *node, castBy map[Constituency]int64
 			return false
 		}
 	}
+
 	return true
 }

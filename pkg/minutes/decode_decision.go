@@ -42,6 +42,7 @@ func byConstituency[T, V any](key string, child shape, at func(*T) *map[Constitu
 				r.refuseType(n, "minutes/expects-object")
 				return
 			}
+
 			values := map[Constituency]V{}
 			for _, entry := range n.children {
 				if entry.kind == nullNode {
@@ -52,6 +53,7 @@ func byConstituency[T, V any](key string, child shape, at func(*T) *map[Constitu
 					values[Constituency(code)] = read(r, entry)
 				}
 			}
+
 			if len(values) > 0 {
 				*at(into) = values
 			}
@@ -61,6 +63,7 @@ func byConstituency[T, V any](key string, child shape, at func(*T) *map[Constitu
 			if len(values) == 0 {
 				return nil
 			}
+
 			n := &node{kind: objectNode, inline: true}
 			for _, code := range slices.Sorted(maps.Keys(values)) {
 				value := values[code]
@@ -68,6 +71,7 @@ func byConstituency[T, V any](key string, child shape, at func(*T) *map[Constitu
 				child.key = string(code)
 				n.children = append(n.children, child)
 			}
+
 			return n
 		},
 	}
@@ -152,6 +156,7 @@ func ruleDefaults(r Rule) Rule {
 		return Rule{Tie: TieDefer}
 	case MethodConsent, MethodConsensus, MethodSole:
 	}
+
 	return Rule{}
 }
 
@@ -199,12 +204,14 @@ func (r *reader) threshold(n *node) Threshold {
 		}
 		return Threshold{}
 	}
+
 	if n.kind == textNode && n.value == majorityWord {
 		return Majority
 	}
 	if f, ok := parseFraction(n.value); ok && n.kind == textNode {
 		return Threshold{Kind: ThresholdFraction, Fraction: f}
 	}
+
 	r.refuseType(n, "minutes/threshold")
 	return Threshold{}
 }

@@ -100,6 +100,7 @@ var participantObject = object[Participant]{
 		if p.ID == Electorate {
 			r.decodeProblem(n.get("id"), "minutes/reserved-id", "id", Electorate)
 		}
+
 		present := n.get("present")
 		switch {
 		case p.Excused && present != nil && !p.Absent:
@@ -107,14 +108,17 @@ var participantObject = object[Participant]{
 		case p.Excused:
 			p.Absent = true
 		}
+
 		for _, key := range []string{"from", "until"} {
 			if at := n.get(key); at != nil && p.Absent {
 				r.decodeProblem(at, "minutes/absent-and-there", "id", shorten(p.ID), "key", key)
 			}
 		}
+
 		if len(p.SpeaksFor) > 0 && p.Body == "" {
 			r.decodeProblem(n.get("speaks_for"), "minutes/speaks-for-without-body", "id", shorten(p.ID))
 		}
+
 		slices.Sort(p.SpeaksFor)
 	},
 }
@@ -150,6 +154,7 @@ func (r *reader) constituency(n *node, code string) string {
 			return code
 		}
 	}
+
 	near := r.nearest(code, constituencyWords)
 	switch {
 	case near != "":
@@ -159,6 +164,7 @@ func (r *reader) constituency(n *node, code string) string {
 	default:
 		return code
 	}
+
 	return ""
 }
 

@@ -113,11 +113,13 @@ var countedSourcesField = func() field[Decision] {
 func wordingField[T any](key string, at func(*T) *string) field[T] {
 	f := textField(key, at).asRequired()
 	read := f.read
+
 	f.read = func(r *reader, n *node, into *T) {
 		if read(r, n, into); n.kind == textNode && strings.TrimSpace(n.value) == "" {
 			r.decodeProblem(n, "minutes/nothing-written", "key", key)
 		}
 	}
+
 	return f
 }
 
@@ -139,11 +141,13 @@ func readCount(r *reader, n *node) Count {
 		people, _ := r.wholeNumber(n, 0)
 		return Count(people)
 	}
+
 	for count, word := range countWords {
 		if n.kind == textNode && n.value == word {
 			return count
 		}
 	}
+
 	r.refuseType(n, "minutes/expects-count")
 	return 0
 }

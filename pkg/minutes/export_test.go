@@ -13,12 +13,15 @@ func Keys() []KeyOf {
 	var keys []KeyOf
 	seen := map[shape]bool{}
 	var walk func(shape)
+
 	walk = func(s shape) {
 		if seen[s] {
 			return
 		}
+
 		seen[s] = true
 		var children []shape
+
 		s.describe(func(object, key string, required bool, words []string, child shape) {
 			k := KeyOf{Object: object, Key: key, Required: required, Words: words}
 			if child != nil {
@@ -27,10 +30,12 @@ func Keys() []KeyOf {
 			}
 			keys = append(keys, k)
 		})
+
 		for _, c := range children {
 			walk(c)
 		}
 	}
+
 	walk(&fileObject)
 	return keys
 }

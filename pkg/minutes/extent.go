@@ -31,6 +31,7 @@ func jsonExtent(text []byte) (values, depth int) {
 			open--
 		}
 	}
+
 	return values, max(depth, open)
 }
 
@@ -52,6 +53,7 @@ func deeperThan(limit int, text []byte) int {
 			open--
 		}
 	}
+
 	return -1
 }
 
@@ -64,6 +66,7 @@ func yamlExtent(n *yaml.Node) (values, depth int) {
 		v, d := yamlExtent(child)
 		values, depth = values+v, max(depth, d)
 	}
+
 	return values + 1, depth + 1
 }
 

@@ -76,6 +76,7 @@ func (f File) MarshalJSON() ([]byte, error) {
 	if f.Items == nil {
 		f.Items = []Item{}
 	}
+
 	return json.Marshal(plain(f))
 }
 
@@ -85,10 +86,12 @@ func (s Session) MarshalJSON() ([]byte, error) {
 	if !s.WholeDay {
 		return json.Marshal(plain(s))
 	}
+
 	closed := ""
 	if !s.ClosedAt.IsZero() {
 		closed = day(s.ClosedAt)
 	}
+
 	return json.Marshal(struct {
 		plain
 		OpenedAt string `json:"opened_at"`
@@ -102,6 +105,7 @@ func (p Participant) MarshalJSON() ([]byte, error) {
 	if !p.Absent || p.Excused {
 		return json.Marshal(plain(p))
 	}
+
 	return json.Marshal(struct {
 		plain
 		Present bool `json:"present"`
@@ -114,6 +118,7 @@ func (a Act) MarshalJSON() ([]byte, error) {
 	if !a.WholeDay {
 		return json.Marshal(plain(a))
 	}
+
 	return json.Marshal(struct {
 		plain
 		At string `json:"at"`

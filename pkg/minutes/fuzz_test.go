@@ -19,18 +19,22 @@ func FuzzParse(f *testing.F) {
 	f.Add(good)
 	f.Add(written(f, file, "yaml"))
 	f.Add(written(f, file, "json"))
+
 	for _, c := range refusals {
 		f.Add([]byte(mutate(f, c.old, c.new)))
 	}
+
 	for _, c := range whole {
 		if len(c.text) < 1000 {
 			f.Add([]byte(c.text))
 		}
 	}
+
 	known := map[string]bool{}
 	for _, code := range minutes.Codes() {
 		known[code] = true
 	}
+
 	f.Fuzz(func(t *testing.T, data []byte) {
 		file, err := minutes.Parse("f", data)
 		if err != nil {
@@ -45,15 +49,18 @@ func FuzzParse(f *testing.F) {
 			}
 			return
 		}
+
 		for _, format := range []string{"yaml", "json"} {
 			var text, second bytes.Buffer
 			if err := minutes.Write(&text, file, format); err != nil {
 				t.Fatal(err)
 			}
+
 			again, err := minutes.Parse(format, text.Bytes())
 			if err != nil {
 				t.Fatalf("what was written as %s is refused: %v\n%s", format, err, text.Bytes())
 			}
+
 			if diff := cmp.Diff(file, again, sameFile); diff != "" {
 				t.Fatalf("%s reads back as another file: %s", format, diff)
 			}
@@ -79,6 +86,7 @@ func BenchmarkParseConference(b *testing.B) {
 			}
 		})
 	}
+
 	b.Run("write", func(b *testing.B) {
 		for b.Loop() {
 			var out bytes.Buffer

@@ -20,6 +20,7 @@ func toIDs(words []string) map[string]string {
 			ids[w], taken[w] = w, true
 		}
 	}
+
 	for _, w := range words {
 		if _, known := ids[w]; known {
 			continue
@@ -32,6 +33,7 @@ func toIDs(words []string) map[string]string {
 		}
 		ids[w], taken[id] = id, true
 	}
+
 	return ids
 }
 
@@ -52,9 +54,11 @@ func transliterate(words string) string {
 			break
 		}
 	}
+
 	id := strings.Trim(b.String(), "-_")
 	if id == "" || id == Electorate {
 		return unnamed
 	}
+
 	return id
 }

@@ -11,6 +11,7 @@ import (
 
 func TestIDsOf_ConvertsTextsToValidIDs(t *testing.T) {
 	t.Parallel()
+
 	words := []string{"u1", "Ada Néri", "Ada-Neri", "סרה", "electorate", "", "-x-", strings.Repeat("à ", 60), "Ada Neri"}
 	ids := minutes.IDsOf(words)
 	for i, want := range []string{"u1", "Ada-Neri-2", "Ada-Neri", "x", "x-2", "", "x-3", strings.Repeat("a-", 31) + "a", "Ada-Neri-3"} {
@@ -18,6 +19,7 @@ func TestIDsOf_ConvertsTextsToValidIDs(t *testing.T) {
 			t.Errorf("%q: %q, want %q", words[i], got, want)
 		}
 	}
+
 	rapid.Check(t, func(t *rapid.T) {
 		words := rapid.SliceOf(rapid.String()).Draw(t, "words")
 		of := map[string]string{}

@@ -54,9 +54,11 @@ func (o *object[T]) read(r *reader, n *node) T {
 		r.refuseType(n, "minutes/expects-object")
 		return v
 	}
+
 	if o.before != nil {
 		o.before(n)
 	}
+
 	for _, child := range n.children {
 		f := o.field(child.key)
 		switch {
@@ -73,15 +75,18 @@ func (o *object[T]) read(r *reader, n *node) T {
 			f.read(r, child, &v)
 		}
 	}
+
 	for _, f := range o.fields {
 		if f.required && n.get(f.key) == nil {
 			r.refuseAt(n.line, n.column, join(n.path(), f.key), "minutes/missing-key", "key", f.key)
 			n.taint()
 		}
 	}
+
 	if o.after != nil {
 		o.after(r, n, &v)
 	}
+
 	return v
 }
 
@@ -102,6 +107,7 @@ func (o *object[T]) write(from *T) *node {
 			n.children = append(n.children, child)
 		}
 	}
+
 	return n
 }
 
@@ -132,6 +138,7 @@ func (f field[T]) writeEmpty() field[T] {
 		}
 		return &node{kind: listNode, inline: true}
 	}
+
 	return f
 }
 
@@ -223,6 +230,7 @@ func (r *reader) word(n *node, known []string) string {
 			}
 		}
 	}
+
 	if n.kind != unreadableNode {
 		args := []string{"allowed", strings.Join(known, ", ")}
 		if near := r.nearest(n.value, known); near != "" {
@@ -230,6 +238,7 @@ func (r *reader) word(n *node, known []string) string {
 		}
 		r.decodeProblem(n, "minutes/unknown-word", args...)
 	}
+
 	return ""
 }
 
@@ -254,6 +263,7 @@ func (r *reader) wholeNumber(n *node, least int64) (v int64, ok bool) {
 		r.refuseType(n, "minutes/expects-whole-number")
 		return 0, false
 	}
+
 	v, err := strconv.ParseInt(n.value, 10, 64)
 	switch negative := strings.HasPrefix(n.value, "-"); {
 	case negative && (err != nil || v < least), err == nil && v < least:
@@ -263,6 +273,7 @@ func (r *reader) wholeNumber(n *node, least int64) (v int64, ok bool) {
 	default:
 		return v, true
 	}
+
 	return 0, false
 }
 
@@ -340,10 +351,12 @@ func listOf[E any](r *reader, n *node, read func(*reader, *node) E) []E {
 		r.refuseType(n, "minutes/expects-list")
 		return nil
 	}
+
 	var list []E
 	for _, entry := range n.children {
 		list = append(list, read(r, entry))
 	}
+
 	return list
 }
 
@@ -351,10 +364,12 @@ func listNodeOf[E any](list []E, inline bool, write func(*E) *node) *node {
 	if len(list) == 0 {
 		return nil
 	}
+
 	n := &node{kind: listNode, inline: inline}
 	for i := range list {
 		n.children = append(n.children, write(&list[i]))
 	}
+
 	return n
 }
 

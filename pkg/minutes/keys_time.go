@@ -18,12 +18,14 @@ func (r *reader) moment(n *node) (t time.Time, ok bool) {
 		r.refuseType(n, "minutes/time")
 		return time.Time{}, false
 	}
+
 	if had, other := otherOffset(t); other {
 		r.remarkAt(
 			n.line, n.column, n.path(), "minutes/other-offset", "written", t.Format("-07:00"), "had", had,
 			"clock", t.In(italianTime()).Format("15:04"),
 		)
 	}
+
 	return t, true
 }
 
@@ -64,11 +66,13 @@ func dayOrMoment[T any](key string, at func(*T) (moment *time.Time, wholeDay *bo
 				*moment, _ = r.moment(n)
 				return
 			}
+
 			day, err := time.Parse(time.DateOnly, n.value)
 			if err != nil || day.Year() < firstYear {
 				r.refuseType(n, "minutes/time")
 				return
 			}
+
 			*moment, *wholeDay = noon(day), true
 		},
 		write: func(from *T) *node {
@@ -93,12 +97,14 @@ func clockField[T any](key string, at func(*T) *time.Time) field[T] {
 				*at(into), _ = r.moment(n)
 				return
 			}
+
 			hour := strings.Repeat("0", 2-len(m[1])) + m[1] + ":" + m[2]
 			t, err := parseMoment(r.sessionDay(n) + "T" + hour)
 			if err != nil {
 				r.refuseType(n, "minutes/time")
 				return
 			}
+
 			*at(into) = t
 		},
 		write: func(from *T) *node { return momentNode(*at(from)) },
@@ -111,15 +117,18 @@ func (r *reader) sessionDay(n *node) string {
 	for n.parent != nil {
 		n = n.parent
 	}
+
 	opened := n.get("session").get("opened_at")
 	if opened != nil && isDay(opened) {
 		return opened.value
 	}
+
 	if opened != nil {
 		if t, err := parseMoment(opened.value); err == nil {
 			return t.Format(time.DateOnly)
 		}
 	}
+
 	return "2000-01-01"
 }
 
@@ -174,6 +183,7 @@ func (r *reader) headCount(n *node) *HeadCount {
 			all += v
 		}
 	}
+
 	if n.kind == objectNode {
 		for _, entry := range n.children {
 			code := Constituency("")
@@ -187,13 +197,16 @@ func (r *reader) headCount(n *node) *HeadCount {
 	} else {
 		add("", n)
 	}
+
 	if all > MaxUnnamed {
 		r.decodeProblem(n, "minutes/number-too-large", "found", numberOf(all).value, "most", numberOf(MaxUnnamed).value)
 		return nil
 	}
+
 	if all == 0 {
 		return nil
 	}
+
 	return &count
 }
 

@@ -9,6 +9,7 @@ import (
 // A lot between yes and no is valid, whichever of them it drew.
 func TestParse_LotBetweenYesAndNo(t *testing.T) {
 	t.Parallel()
+
 	for _, drawn := range []string{"drawn: [for]", "drawn: [against]", "seed: f3Zk0"} {
 		file := `format: tavolo-minutes/1
 department: {id: dsm, name: DSM}

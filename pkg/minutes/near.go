@@ -25,6 +25,7 @@ func (r *reader) nearest(wrong string, known []string) string {
 	if len(wrong) > MaxIDLength || len(r.problems) >= maxCollected {
 		return ""
 	}
+
 	plain := simplified(wrong)
 	best, bestSlips := "", 0
 	for _, word := range known {
@@ -37,6 +38,7 @@ func (r *reader) nearest(wrong string, known []string) string {
 			best, bestSlips = word, slips
 		}
 	}
+
 	return best
 }
 
@@ -62,6 +64,7 @@ func distance(a, b string) int {
 	for j := range last {
 		last[j] = j
 	}
+
 	for i := 1; i <= len(a); i++ {
 		row[0] = i
 		for j := 1; j <= len(b); j++ {
@@ -74,8 +77,10 @@ func distance(a, b string) int {
 				row[j] = min(row[j], before[j-2]+1)
 			}
 		}
+
 		before, last, row = last, row, before
 	}
+
 	return last[len(b)]
 }
 
@@ -100,6 +105,7 @@ var keyOwners = map[string][]string{}
 func init() {
 	seen := map[shape]bool{}
 	var walk func(shape)
+
 	walk = func(s shape) {
 		if seen[s] {
 			return
@@ -112,5 +118,6 @@ func init() {
 			}
 		})
 	}
+
 	walk(&fileObject)
 }

@@ -42,11 +42,13 @@ func (n *node) get(key string) *node {
 	if n == nil || n.kind != objectNode {
 		return nil
 	}
+
 	for _, child := range n.children {
 		if child.key == key {
 			return child
 		}
 	}
+
 	return nil
 }
 
@@ -78,10 +80,12 @@ func (n *node) path() string {
 	if n.parent == nil {
 		return ""
 	}
+
 	before := n.parent.path()
 	if n.parent.kind == listNode {
 		return before + "[" + strconv.Itoa(n.index) + "]"
 	}
+
 	return join(before, n.key)
 }
 
@@ -104,6 +108,7 @@ func (f *File) Place(path string) (line, column int) {
 	if n == nil {
 		return 0, 0
 	}
+
 	for path != "" {
 		var next *node
 		next, path = step(n, path)
@@ -112,6 +117,7 @@ func (f *File) Place(path string) (line, column int) {
 		}
 		n = next
 	}
+
 	return n.line, n.column
 }
 
@@ -128,11 +134,13 @@ func step(n *node, path string) (next *node, rest string) {
 		}
 		return n.at(index), rest
 	}
+
 	path = strings.TrimPrefix(path, ".")
 	end := strings.IndexAny(path, ".[")
 	if end < 0 {
 		end = len(path)
 	}
+
 	key, rest := path[:end], path[end:]
 	switch next = n.get(key); {
 	case next == nil && key == "decision":
@@ -140,6 +148,7 @@ func step(n *node, path string) (next *node, rest string) {
 	case next == nil && key == "decisions":
 		next = n.get("decision")
 	}
+
 	return next, rest
 }
 
@@ -154,5 +163,6 @@ func (f *File) DecisionPath(item, decision int) string {
 	} else if item < len(f.Items) && len(f.Items[item].Decisions) == 1 {
 		return path + ".decision"
 	}
+
 	return path + ".decisions[" + strconv.Itoa(decision) + "]"
 }

@@ -81,6 +81,7 @@ func choicesField(key string, at func(*Elector) **Choices) field[Elector] {
 				id, _ := r.id(n)
 				chosen[id] = 1
 			}
+
 			*at(into) = &chosen
 		},
 		write: func(from *Elector) *node {
@@ -88,19 +89,23 @@ func choicesField(key string, at func(*Elector) **Choices) field[Elector] {
 			if chosen == nil {
 				return nil
 			}
+
 			ids, dots := slices.Sorted(maps.Keys(*chosen)), false
 			for _, n := range *chosen {
 				dots = dots || n > 1
 			}
+
 			if !dots {
 				return listNodeOf(ids, true, func(id *string) *node { return &node{kind: textNode, value: *id} })
 			}
+
 			n := &node{kind: objectNode, inline: true}
 			for _, id := range ids {
 				child := numberOf((*chosen)[id])
 				child.key = id
 				n.children = append(n.children, child)
 			}
+
 			return n
 		},
 	}
@@ -119,12 +124,14 @@ func rankingField(key string, at func(*Elector) **Ranking) field[Elector] {
 				seen[id] = true
 				return id
 			}
+
 			order := Ranking(listOf(r, n, func(r *reader, place *node) []string {
 				if place.kind == listNode {
 					return listOf(r, place, id)
 				}
 				return []string{id(r, place)}
 			}))
+
 			*at(into) = &order
 		},
 		write: func(from *Elector) *node {
@@ -132,6 +139,7 @@ func rankingField(key string, at func(*Elector) **Ranking) field[Elector] {
 			if order == nil {
 				return nil
 			}
+
 			text := func(id *string) *node { return &node{kind: textNode, value: *id} }
 			return listNodeOf(*order, true, func(place *[]string) *node {
 				if len(*place) == 1 {
@@ -163,6 +171,7 @@ func (e *Elector) marks() map[string]int64 {
 	if e.Choices != nil {
 		maps.Copy(marks, *e.Choices)
 	}
+
 	if e.Ranking != nil {
 		for place, ids := range *e.Ranking {
 			for _, id := range ids {
@@ -170,6 +179,7 @@ func (e *Elector) marks() map[string]int64 {
 			}
 		}
 	}
+
 	return marks
 }
 
@@ -179,6 +189,7 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 	if d.Charter != nil {
 		rule = d.Charter.Rule
 	}
+
 	method := n.get("charter").get("rule").get("method")
 	if len(d.Options) == 0 {
 		c.checkLot(d, rule, n)
@@ -189,10 +200,12 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 				}
 			}
 		}
+
 		if rule != nil && rule.Method.AmongOptions() {
 			c.refuse(method, "minutes/options-missing", "method", string(rule.Method))
 			return
 		}
+
 		for i := range d.Electorate {
 			for _, key := range []string{"choices", "ranking"} {
 				if at := n.get("electorate").at(i).get(key); at != nil {
@@ -200,8 +213,10 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 				}
 			}
 		}
+
 		return
 	}
+
 	at := n.get("options")
 	c.checkLot(d, rule, n)
 	seen, before := idSet{}, len(c.problems)
@@ -212,15 +227,18 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 		}
 		seen.check(c, o.ID, id, "minutes/duplicate-option")
 	}
+
 	if rule != nil && !rule.Method.AmongOptions() {
 		c.refuse(method, "minutes/options-method", "method", string(rule.Method))
 		return
 	}
+
 	for _, key := range []string{"tally", "tally_by_constituency", "claimed_consensus", "present_count"} {
 		if x := n.get(key); x != nil {
 			c.refuse(x, "minutes/options-need-ballots", "key", key)
 		}
 	}
+
 	secret, won := d.Charter != nil && d.Charter.Secret, 0
 	for i, o := range d.Options {
 		for _, key := range []string{"votes", "place"} {
@@ -232,6 +250,7 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 			won++
 		}
 	}
+
 	if secret && (d.StatedOutcome == "" || (d.StatedOutcome == OutcomeAdopted) != (won > 0)) {
 		c.refuse(n.get("charter").get("secret"), "minutes/options-in-secret")
 	}
@@ -241,6 +260,7 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 	if len(c.problems) > before {
 		return // further checks need valid options
 	}
+
 	if d.Lot != nil {
 		for _, id := range d.Lot.Drawn {
 			if seen[id] == nil {
@@ -248,6 +268,7 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 			}
 		}
 	}
+
 	for i := range d.Electorate {
 		c.checkChoices(d, rule, &d.Electorate[i], n.get("electorate").at(i), seen)
 	}
@@ -267,13 +288,16 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, e *Elector, n *node, kno
 			c.refuse(at, "minutes/ballot-among-options", "key", key)
 		}
 	}
+
 	if !e.hasChoice() {
 		return
 	}
+
 	if d.Charter != nil && d.Charter.Secret && e.Standing != StandingConsulted {
 		c.refuse(cmp.Or(n.get("choices"), n.get("ranking")), "minutes/ballot-secret", "id", shorten(e.Participant))
 		return
 	}
+
 	at, key := n.get("choices"), "choices"
 	if e.Ranking != nil {
 		at, key = n.get("ranking"), "ranking"
@@ -281,6 +305,7 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, e *Elector, n *node, kno
 	if e.Standing != StandingConsulted {
 		c.checkVote(e, at)
 	}
+
 	marks, sum, most := e.marks(), int64(0), int64(0)
 	for _, id := range slices.Sorted(maps.Keys(marks)) {
 		sum, most = sum+marks[id], max(most, marks[id])
@@ -289,6 +314,7 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, e *Elector, n *node, kno
 			return
 		}
 	}
+
 	none := marks[NoneOfThese] > 0
 	ranked := rule != nil && rule.Method == MethodRanked
 	switch {

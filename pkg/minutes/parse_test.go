@@ -41,11 +41,13 @@ func parse(t testing.TB, name string, data []byte) *minutes.File {
 // publicFiles are the worked examples of the role rules and the two sessions of the 2021 conference.
 func publicFiles(t testing.TB) map[string][]byte {
 	t.Helper()
+
 	files := map[string][]byte{
 		"every-key.yaml":             read(t, "every-key.yaml"),
 		"conference-2021-09-27.json": read(t, "conference-2021-09-27.json"),
 		"conference-2021-11-10.json": read(t, "conference-2021-11-10.json"),
 	}
+
 	var cases []struct {
 		ID      string          `json:"id"`
 		Minutes json.RawMessage `json:"minutes"`
@@ -56,9 +58,11 @@ func publicFiles(t testing.TB) map[string][]byte {
 	if len(cases) == 0 {
 		t.Fatal("there are no role cases")
 	}
+
 	for _, c := range cases {
 		files[c.ID+".json"] = c.Minutes
 	}
+
 	return files
 }
 
@@ -73,6 +77,7 @@ func written(t testing.TB, f *minutes.File, format string) []byte {
 
 func TestParse_PublicFilesRoundTrip(t *testing.T) {
 	t.Parallel()
+
 	for name, data := range publicFiles(t) {
 		f := parse(t, name, data)
 		for _, format := range []string{"yaml", "json"} {
@@ -95,6 +100,7 @@ func TestParse_YAMLAndJSONAreEquivalent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	fromJSON := parse(t, "every-key.json", asJSON)
 	if diff := cmp.Diff(yaml, fromJSON, sameFile); diff != "" {
 		t.Errorf("the JSON of encoding/json is another file:\n%s", diff)
@@ -106,6 +112,7 @@ func TestParse_YAMLAndJSONAreEquivalent(t *testing.T) {
 
 func TestParse_FillsInDefaults(t *testing.T) {
 	t.Parallel()
+
 	const short = `
 format: tavolo-minutes/1
 department: {id: d}
@@ -119,21 +126,25 @@ items:
       charter: {rule: {method: majority}}
       electorate: [{participant: u1, standing: binding_vote}]
 `
+
 	long := strings.NewReplacer(
 		"{method: majority}}", "{method: majority, threshold: majority, base: cast, tie: status_quo}, ratification: none, secret: false}",
 		"standing: binding_vote", "standing: binding_vote, weight: 1, present: true, recused: false, cast: false",
 		"{id: u1}", "{id: u1, employed_by_department: false, appointed: []}",
 		"id: d1", "id: d1\n      claimed_consensus: false\n      acts: []",
 	).Replace(short)
+
 	f := parse(t, "short", []byte(short))
 	if diff := cmp.Diff(f, parse(t, "long", []byte(long)), sameFile); diff != "" {
 		t.Fatalf("stating the defaults makes another file:\n%s", diff)
 	}
+
 	d := f.Items[0].Decisions[0]
 	want := minutes.Elector{Participant: "u1", Standing: minutes.StandingBindingVote, Weight: 1, Present: true}
 	if diff := cmp.Diff(want, d.Electorate[0]); diff != "" {
 		t.Errorf("elector: %s", diff)
 	}
+
 	wantRule := minutes.Rule{Method: minutes.MethodMajority, Threshold: minutes.Majority, Base: minutes.BaseCast, Tie: minutes.TieStatusQuo}
 	if diff := cmp.Diff(&minutes.Charter{Rule: &wantRule, Ratification: minutes.RatificationNone}, d.Charter); diff != "" {
 		t.Errorf("charter: %s", diff)
@@ -141,6 +152,7 @@ items:
 	if f.Participants[0].Constituency != "" {
 		t.Errorf("a capacity that is not declared reads as %q", f.Participants[0].Constituency)
 	}
+
 	for _, left := range []string{"weight", "present", "secret", "ratification", "base", "tie", "threshold"} {
 		if strings.Contains(string(written(t, f, "yaml")), left+":") {
 			t.Errorf("the default of %s is written", left)
@@ -154,8 +166,10 @@ func TestConstituencyRuleHasNoDefaultOverallQuota(t *testing.T) {
 	if rule := f.Items[1].Decisions[0].Charter.Rule; rule.Threshold.Kind != minutes.ThresholdUnstated || rule.Base != "" {
 		t.Errorf("an overall quota came from nowhere: %v of %q", rule.Threshold, rule.Base)
 	}
+
 	stated := mutate(t, "            method: constituencies\n", "            method: constituencies\n            threshold: 3/4\n")
 	f = parse(t, "stated", []byte(stated))
+
 	want := minutes.Threshold{Kind: minutes.ThresholdFraction, Fraction: minutes.Fraction{Num: 3, Den: 4}}
 	if rule := f.Items[1].Decisions[0].Charter.Rule; rule.Threshold != want || rule.Base != minutes.BaseCast {
 		t.Errorf("the overall quota reads as %v of %q", rule.Threshold, rule.Base)
@@ -178,6 +192,7 @@ func TestWordsOfYAML11StayText(t *testing.T) {
 
 func TestParse_IDsAreAlwaysText(t *testing.T) {
 	t.Parallel()
+
 	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
 	if got := f.Participants[3].ID; got != "12" {
 		t.Errorf("id: 12 reads as %q", got)
@@ -185,12 +200,14 @@ func TestParse_IDsAreAlwaysText(t *testing.T) {
 	if got := f.Session.ID; got != "2026-03-05" {
 		t.Errorf("id: 2026-03-05 reads as %q", got)
 	}
+
 	for _, id := range []string{"007", "1e3", "true-1", "A_b-9", "no", strings.Repeat("x", 64)} {
 		f := parse(t, id, []byte(mutate(t, "id: csm-orari", "id: "+id)))
 		if f.Initiative.ID != id {
 			t.Errorf("id: %s reads as %q", id, f.Initiative.ID)
 		}
 	}
+
 	if f := parse(t, "number in JSON", bytes.Replace(written(t, f, "json"), []byte(`"id": "csm-orari"`), []byte(`"id": 7`), 1)); f.Initiative.ID != "7" {
 		t.Errorf("id: 7 in JSON reads as %q", f.Initiative.ID)
 	}
@@ -198,18 +215,22 @@ func TestParse_IDsAreAlwaysText(t *testing.T) {
 
 func TestParse_TimesKeepTheirOffset(t *testing.T) {
 	t.Parallel()
+
 	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
 	if got := f.Session.OpenedAt.Format(time.RFC3339); got != "2026-03-05T16:00:00+01:00" {
 		t.Errorf("opened at %s", got)
 	}
+
 	due := f.Items[0].Decisions[0].Acts[1].Due
 	if due.String() != "2026-04-01" || !due.WholeDay {
 		t.Errorf("due reads as %v", due)
 	}
+
 	rome := time.FixedZone("", 2*3600)
 	if got, want := due.End(rome), time.Date(2026, 4, 2, 0, 0, 0, 0, rome); !got.Equal(want) {
 		t.Errorf("a whole day ends at %v, want %v", got, want)
 	}
+
 	exact := parse(t, "exact", []byte(mutate(t, "due: 2026-04-01", "due: 2026-04-01T12:00:00.5Z"))).Items[0].Decisions[0].Acts[1].Due
 	if want := time.Date(2026, 4, 1, 12, 0, 0, 5e8, time.UTC); exact.WholeDay || !exact.End(rome).Equal(want) {
 		t.Errorf("an exact deadline ends at %v, want %v", exact.End(rome), want)
@@ -228,6 +249,7 @@ func TestADepartmentCanHaveItsOwnConstituencies(t *testing.T) {
 
 func TestPlace_FindsPaths(t *testing.T) {
 	t.Parallel()
+
 	data := string(read(t, "every-key.yaml"))
 	f := parse(t, "every-key.yaml", []byte(data))
 	for path, at := range map[string]string{
@@ -256,6 +278,7 @@ func TestPlace_FindsPaths(t *testing.T) {
 			t.Errorf("%s is at %d:%d, want %d:%d", path, line, column, wantLine, wantColumn)
 		}
 	}
+
 	if line, column := (&minutes.File{}).Place("items[0]"); line != 0 || column != 0 {
 		t.Errorf("a file that was never read has a place: %d:%d", line, column)
 	}
@@ -263,6 +286,7 @@ func TestPlace_FindsPaths(t *testing.T) {
 
 func TestPlacesInJSONCountCharacters(t *testing.T) {
 	t.Parallel()
+
 	text := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
 	text = strings.Replace(text, "Terzo incontro", "Però 😀 è", 1)
 	f := parse(t, "every-key.json", []byte(text))
@@ -283,6 +307,7 @@ func TestPlacesInJSONCountCharacters(t *testing.T) {
 
 func TestDecisionPath_MatchesTheFile(t *testing.T) {
 	t.Parallel()
+
 	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
 	for want, got := range map[string]string{
 		"items[0].decision":     f.DecisionPath(0, 0),
@@ -292,6 +317,7 @@ func TestDecisionPath_MatchesTheFile(t *testing.T) {
 			t.Errorf("the decision is at %s, want %s", got, want)
 		}
 	}
+
 	made := &minutes.File{Items: []minutes.Item{{Decisions: make([]minutes.Decision, 1)}, {Decisions: make([]minutes.Decision, 2)}}}
 	if made.DecisionPath(0, 0) != "items[0].decision" || made.DecisionPath(1, 1) != "items[1].decisions[1]" {
 		t.Errorf("in a made file: %s, %s", made.DecisionPath(0, 0), made.DecisionPath(1, 1))
@@ -324,10 +350,12 @@ func TestEscapesOfJSONAreRead(t *testing.T) {
 
 func TestParse_DetectsDistantDuplicateKeys(t *testing.T) {
 	t.Parallel()
+
 	many := strings.Builder{}
 	for _, c := range "abcdefghijklmnopqrstuvwxyz" {
 		many.WriteString("ward-" + string(c) + ": 1, ")
 	}
+
 	found := problems(t, "f.yaml", []byte(mutate(t, "{user: 2}", "{"+many.String()+"ward-y: 1, ward-a: 2}")))
 	twice := 0
 	for _, p := range found {
@@ -335,6 +363,7 @@ func TestParse_DetectsDistantDuplicateKeys(t *testing.T) {
 			twice++
 		}
 	}
+
 	if twice != 2 {
 		t.Errorf("%d keys are noticed twice, want 2:\n%v", twice, found)
 	}

@@ -37,6 +37,7 @@ items:
 
 func TestOldMeetingRoundTripsThroughTheRecord(t *testing.T) {
 	t.Parallel()
+
 	f := parse(t, "old.yaml", []byte(old))
 	h := imported(t, f)
 	back, raw := rewritten(t, h.record().File(opened))
@@ -46,9 +47,11 @@ func TestOldMeetingRoundTripsThroughTheRecord(t *testing.T) {
 			t.Errorf("the export lacks %s", words)
 		}
 	}
+
 	if t.Failed() {
 		t.Log(raw)
 	}
+
 	pseudonyms := map[string]string{"u1": "u1", "dir": "dir", "sec": "sec", "faro": "faro"}
 	for name, file := range map[string]*minutes.File{"the same": f, "the exported": back} {
 		if steps := minutes.Steps(file, h.record().Recorded(opened), pseudonyms); len(steps) != 0 {
@@ -59,6 +62,7 @@ func TestOldMeetingRoundTripsThroughTheRecord(t *testing.T) {
 
 func TestWithoutRuleTheStatedOutcomeApplies(t *testing.T) {
 	t.Parallel()
+
 	charter := "      tally: {for: 20, against: 3}\n      stated_outcome: adopted\n"
 	for votes, want := range map[string]string{
 		charter:                                "adopted",
@@ -82,6 +86,7 @@ func TestWithoutRuleTheStatedOutcomeApplies(t *testing.T) {
 // The files have the formats of real minutes, as each one says. Their names are invented and their texts rewritten.
 func TestTranscribedMinutesGiveExpectedRoles(t *testing.T) {
 	t.Parallel()
+
 	for name, want := range map[string]string{
 		"01-tavolo-piano-di-zona":  "",
 		"03-collegio-totali":       "verbale adopted decisive binding_vote",
@@ -93,6 +98,7 @@ func TestTranscribedMinutesGiveExpectedRoles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		h := imported(t, parse(t, name, data))
 		var got []string
 		for key, a := range h.all {
@@ -105,6 +111,7 @@ func TestTranscribedMinutesGiveExpectedRoles(t *testing.T) {
 			j, _ := role.JudgeOf(role.NewCase(a.Decision, i.Item, s.Session, a.Decision.ClosedAt), "users:strict")
 			got = append(got, strings.Join([]string{own, minutes.Word(a.Decision.Outcome), string(j.Role), string(j.Reason)}, " "))
 		}
+
 		slices.Sort(got)
 		if all := strings.Join(got, ", "); all != want {
 			t.Errorf("%s: %s, want %s", name, all, want)
@@ -114,6 +121,7 @@ func TestTranscribedMinutesGiveExpectedRoles(t *testing.T) {
 
 func TestCorrectionKeepsUnnamedVoters(t *testing.T) {
 	t.Parallel()
+
 	const file = `format: tavolo-minutes/1
 department: {id: dsm}
 initiative: {id: csm}
@@ -121,10 +129,12 @@ session: {id: s1, opened_at: 2024-03-21, present_count: {user: 12, family: 9}}
 participants: []
 items: [{id: i1, decision: {id: d1, charter: {rule: {method: majority}}, tally: {for: 15, against: 6}}}]
 `
+
 	h := imported(t, parse(t, "f.yaml", []byte(file)))
 	corrected := parse(t, "f.yaml", []byte(strings.Replace(file, "for: 15, against: 6", "for: 6, against: 15", 1)))
 	if n, err := h.reimport(corrected); n != 1 || err != nil || !strings.HasPrefix(h.roles()["users:strict"], "decisive") {
 		t.Fatalf("%d commands, %v; roles %v", n, err, h.roles())
 	}
+
 	h.mustBeUnchangedBy(corrected)
 }

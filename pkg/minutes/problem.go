@@ -62,13 +62,16 @@ func (p Problem) Sentence(lang string) string {
 			break
 		}
 	}
+
 	if !known {
 		return p.Code
 	}
+
 	text := s.en
 	if lang == "it" {
 		text = s.it
 	}
+
 	return placeholder.ReplaceAllStringFunc(text, func(name string) string {
 		if value, given := p.Args[name[1:]]; given {
 			return value
@@ -85,6 +88,7 @@ func Codes() []string {
 			codes = append(codes, key)
 		}
 	}
+
 	slices.Sort(codes)
 	return codes
 }
@@ -109,6 +113,7 @@ func shortenTo(s string, limit int) string {
 		}
 		b.WriteRune(c)
 	}
+
 	return b.String()
 }
 
@@ -151,6 +156,7 @@ func (r *reader) problem(line, column int, path, code string, args ...string) Pr
 			p.Args[args[i]] = args[i+1]
 		}
 	}
+
 	return p
 }
 

@@ -48,9 +48,11 @@ func Questions(f *File, recorded *Recorded, answers Answers) []Question {
 			all = append(all, Question{OtherPerson, "participants[" + strconv.Itoa(n) + "]", x.ID, was.Name, x.Name})
 		}
 	}
+
 	if before := recorded.Session; before != nil && !answers.Replace && !sameMeeting(f, before) {
 		all = append(all, Question{OtherMeeting, "session", f.Session.ID, dayAndTitle(before), dayAndTitle(f)})
 	}
+
 	return all
 }
 
@@ -72,6 +74,7 @@ func sameMeeting(a, b *File) bool {
 	if a.Session.Title != "" && b.Session.Title != "" {
 		return plainName(a.Session.Title) == plainName(b.Session.Title)
 	}
+
 	return len(a.Items) == 0 && len(b.Items) == 0 || slices.ContainsFunc(a.Items, func(x Item) bool {
 		return slices.ContainsFunc(b.Items, func(y Item) bool { return x.ID == y.ID })
 	})
@@ -84,6 +87,7 @@ func sameName(a, b string) bool {
 	if len(short) > len(long) {
 		short, long = long, short
 	}
+
 	for _, word := range short {
 		if !slices.ContainsFunc(long, func(other string) bool {
 			return distance(word, other) <= allowedErrors(min(len(word), len(other)))
@@ -91,6 +95,7 @@ func sameName(a, b string) bool {
 			return false
 		}
 	}
+
 	return true
 }
 

@@ -11,6 +11,7 @@ import (
 
 func TestQuestions_OtherNameForKnownPerson(t *testing.T) {
 	t.Parallel()
+
 	f := parse(t, "f", []byte(strings.Replace(small("Aprile", "2026-04-09T16:00:00+02:00"), "participants: []", "participants: [{id: u1, name: Ada Rossi}]", 1)))
 	for was, asks := range map[string]bool{
 		// An addition, a typing error, or an unknown name.
@@ -33,6 +34,7 @@ func TestQuestions_OtherNameForKnownPerson(t *testing.T) {
 
 func TestQuestions_OtherDayAndTitleForKnownSession(t *testing.T) {
 	t.Parallel()
+
 	march := parse(t, "f", []byte(small("Primo incontro", "2026-03-05T16:00:00+01:00")))
 	for text, asks := range map[string]bool{
 		small("Primo incontro", "2026-03-05T17:00:00+01:00"):   false,

@@ -24,17 +24,20 @@ func Parse(name string, data []byte) (*File, error) {
 		r.refuseAt(1, 1, "", "minutes/too-large", "limit", mebibytes(MaxBytes), "size", mebibytes(len(data)))
 		return nil, r.found()
 	}
+
 	data = r.decodeText(data)
 	f, isMinutes := r.parse(data)
 	if f != nil || bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) {
 		return f, r.found()
 	}
+
 	if straight := straighten(data); !bytes.Equal(straight, data) {
 		again := &reader{file: r.file, remarks: r.remarks}
 		if f, isReadable := again.parse(straight); isReadable || isMinutes {
 			return f, again.found()
 		}
 	}
+
 	return nil, r.found()
 }
 
@@ -44,12 +47,15 @@ func (r *reader) parse(text []byte) (f *File, isMinutes bool) {
 	if root == nil || !r.isMinutes(root) {
 		return nil, false
 	}
+
 	read := fileObject.read(r, root)
 	read.root = root
 	check(r, &read)
+
 	if len(r.problems) > 0 {
 		return nil, true
 	}
+
 	read.remarks = r.remarks
 	return &read, true
 }
@@ -59,10 +65,12 @@ func (r *reader) tree(data []byte) *node {
 	if !r.isText(data) {
 		return nil
 	}
+
 	lineBreak := " " // in YAML, a line break would end the value
 	if bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) {
 		lineBreak = `\n`
 	}
+
 	data = []byte(typed.Text(typed.BreakLines(string(data), lineBreak)))
 	text := bytes.TrimLeft(data, " \t\r\n")
 	switch {
@@ -72,6 +80,7 @@ func (r *reader) tree(data []byte) *node {
 	case text[0] == '{':
 		return r.readJSON(data)
 	}
+
 	return r.readYAML(data)
 }
 
@@ -101,23 +110,28 @@ func (r *reader) isText(data []byte) bool {
 			return false
 		}
 	}
+
 	for i := 0; i < len(data); {
 		c := data[i]
 		if c >= ' ' && c < 0x7f || c == '\n' || c == '\t' || c == '\r' {
 			i++
 			continue
 		}
+
 		char, size := utf8.DecodeRune(data[i:])
 		if char == utf8.RuneError && size <= 1 {
 			r.refuseBytes(data[:i], "minutes/not-utf8")
 			return false
 		}
+
 		if char == 0 {
 			r.refuseBytes(data[:i], "minutes/control-character")
 			return false
 		}
+
 		i += size
 	}
+
 	return true
 }
 
@@ -149,6 +163,7 @@ func (r *reader) isMinutes(root *node) bool {
 		r.refuse(root, "minutes/not-minutes")
 		return false
 	}
+
 	format := root.get("format")
 	if format == nil {
 		for _, f := range fileObject.fields {
@@ -159,9 +174,11 @@ func (r *reader) isMinutes(root *node) bool {
 		r.refuse(root, "minutes/not-minutes")
 		return false
 	}
+
 	if format.kind != textNode || format.value != Format {
 		r.refuse(format, "minutes/format")
 		return false
 	}
+
 	return true
 }

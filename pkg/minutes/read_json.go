@@ -35,13 +35,16 @@ func (r *reader) readJSON(data []byte) *node {
 		r.refuseBytes(data[:max(0, int(syntax.Offset)-1)], "minutes/json-syntax")
 		return nil
 	}
+
 	w := &jsonWalk{r: r, text: string(data)}
 	w.skip(" \t\r\n")
 	root := &node{line: 1, column: 1}
 	w.value(root, 1)
+
 	if w.failed {
 		return nil
 	}
+
 	return root
 }
 
@@ -73,6 +76,7 @@ func (w *jsonWalk) value(n *node, depth int) {
 		w.failed = true
 		return
 	}
+
 	switch c := w.text[w.at]; c {
 	case '{':
 		n.kind = objectNode
@@ -113,6 +117,7 @@ func (w *jsonWalk) members(n *node, depth int) {
 			n.children = append(n.children, child)
 		}
 	}
+
 	w.take(1)
 }
 
@@ -144,17 +149,20 @@ func (w *jsonWalk) unquoted(n *node) string {
 			end++
 		}
 	}
+
 	inner := w.take(end + 1 - w.at)
 	inner = inner[1 : len(inner)-1]
 	if !escaped {
 		return inner
 	}
+
 	text, whole := unescape(inner)
 	if !whole {
 		w.r.refuseAt(n.line, n.column, n.path(), "minutes/control-character")
 		n.taint()
 		return strings.ToValidUTF8(text, "?")
 	}
+
 	return typed.WithoutControls(text)
 }
 
@@ -168,6 +176,7 @@ func unescape(s string) (text string, whole bool) {
 			b.WriteByte(s[i])
 			continue
 		}
+
 		i++
 		switch s[i] {
 		case 'b':
@@ -194,11 +203,13 @@ func unescape(s string) (text string, whole bool) {
 					i += 6
 				}
 			}
+
 			b.WriteRune(c)
 		default: // quotation mark, backslash, slash
 			b.WriteByte(s[i])
 		}
 	}
+
 	return b.String(), whole
 }
 
@@ -221,18 +232,22 @@ func (k *keySet) add(r *reader, n *node) bool {
 			first = earlier
 		}
 	}
+
 	if first != nil {
 		r.refuse(n, "minutes/duplicate-key", "key", shorten(n.key), "first_line", strconv.Itoa(first.line))
 		n.taint()
 		return false
 	}
+
 	if len(k.few) < 16 {
 		k.few = append(k.few, n)
 		return true
 	}
+
 	if k.many == nil {
 		k.many = map[string]*node{}
 	}
+
 	k.many[n.key] = n
 	return true
 }

@@ -22,6 +22,7 @@ func (r *reader) readYAML(data []byte) *node {
 		r.refuseAt(1, 1, "", "minutes/too-many-values", "limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(n/2))
 		return nil
 	}
+
 	lines := &lineReader{rest: data}
 	documents, err := readDocuments(lines)
 	switch {
@@ -35,14 +36,17 @@ func (r *reader) readYAML(data []byte) *node {
 		r.refuseAt(1, 1, "", "minutes/empty")
 		return nil
 	}
+
 	if bytes.Contains(data, []byte("#")) {
 		r.lines = bytes.Split(data, []byte("\n"))
 	}
+
 	root := &node{line: 1, column: 1}
 	r.yaml = documents[0].Content[0]
 	if !r.convert(r.yaml, root, 1) {
 		return nil
 	}
+
 	return root
 }
 
@@ -56,11 +60,13 @@ func (l *lineReader) Read(p []byte) (int, error) {
 	if len(l.rest) == 0 {
 		return 0, io.EOF
 	}
+
 	part := l.rest[:min(len(p), len(l.rest))]
 	if end := bytes.IndexByte(part, '\n'); end >= 0 {
 		part = part[:end+1]
 		l.given++
 	}
+
 	l.rest = l.rest[len(part):]
 	return copy(p, part), nil
 }
@@ -75,6 +81,7 @@ func readDocuments(from io.Reader) (documents []*yaml.Node, err error) {
 			documents, err = nil, errYAMLReader
 		}
 	}()
+
 	decoder := yaml.NewDecoder(from)
 	for len(documents) < 2 {
 		document := &yaml.Node{}
@@ -85,6 +92,7 @@ func readDocuments(from io.Reader) (documents []*yaml.Node, err error) {
 		}
 		documents = append(documents, document)
 	}
+
 	return documents, nil
 }
 
@@ -102,6 +110,7 @@ func maxYAMLValues(data []byte) int {
 			}
 		}
 	}
+
 	return count
 }
 
@@ -112,16 +121,19 @@ func (r *reader) convert(y *yaml.Node, n *node, depth int) bool {
 		r.refuseAt(y.Line, y.Column, "", "minutes/too-many-values", "limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(values))
 		return false
 	}
+
 	if depth > MaxDepth {
 		_, levels := yamlExtent(r.yaml)
 		r.refuseAt(y.Line, y.Column, "", "minutes/too-deep", "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
 		return false
 	}
+
 	if r.refuseReference(y, n) {
 		n.kind = unreadableNode
 		n.taint()
 		return true
 	}
+
 	switch y.Kind {
 	case yaml.MappingNode:
 		n.kind = objectNode
@@ -140,6 +152,7 @@ func (r *reader) convert(y *yaml.Node, n *node, depth int) bool {
 		n.kind, n.value = scalarKind(y), typed.WithoutControls(y.Value)
 		n.cut = y.Style&quoted == 0 && r.mayBeCut(y)
 	}
+
 	return true
 }
 
@@ -149,11 +162,13 @@ func (r *reader) mayBeCut(y *yaml.Node) bool {
 	if y.Line < 1 || y.Line > len(r.lines) {
 		return false
 	}
+
 	line := r.lines[y.Line-1]
 	if y.Value == "" { // the position of an empty value is that of its key, or after the colon
 		_, rest, _ := bytes.Cut(line, []byte(": "))
 		return bytes.HasPrefix(bytes.TrimLeft(rest, " "), []byte("#"))
 	}
+
 	_, rest, found := bytes.Cut(line, []byte(y.Value))
 	return found && len(rest) > 1 && rest[0] == ' ' && rest[1] == '#'
 }
@@ -169,15 +184,18 @@ func (r *reader) convertMembers(y *yaml.Node, n *node, depth int) bool {
 			n.taint()
 			continue
 		}
+
 		if r.refuseReference(key, child) {
 			n.taint()
 			continue
 		}
+
 		if key.Kind != yaml.ScalarNode || scalarKind(key) == nullNode {
 			r.refuseAt(key.Line, key.Column, n.path(), "minutes/key-not-text")
 			n.taint()
 			continue
 		}
+
 		if !r.convert(value, child, depth+1) {
 			return false
 		}
@@ -185,6 +203,7 @@ func (r *reader) convertMembers(y *yaml.Node, n *node, depth int) bool {
 			n.children = append(n.children, child)
 		}
 	}
+
 	return true
 }
 
@@ -198,6 +217,7 @@ func (r *reader) refuseReference(y *yaml.Node, n *node) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -221,9 +241,11 @@ func plainKind(value string) nodeKind {
 	case "true", "True", "TRUE", "false", "False", "FALSE":
 		return flagNode
 	}
+
 	if c := value[0]; (c >= '0' && c <= '9' || c == '-' || c == '+' || c == '.') && coreNumber.MatchString(value) {
 		return numberNode
 	}
+
 	return textNode
 }
 
@@ -251,6 +273,7 @@ func (r *reader) refuseYAML(data []byte, err error, given int) {
 		r.refuseBytes(before, "minutes/yaml-reference")
 		return
 	}
+
 	line := 1
 	if m := yamlLine.FindStringSubmatch(err.Error()); m != nil {
 		line, _ = strconv.Atoi(m[1])
@@ -261,10 +284,12 @@ func (r *reader) refuseYAML(data []byte, err error, given int) {
 			}
 		}
 	}
+
 	if at, code := yamlCause(data, max(line, given)); at > 0 {
 		r.refuseAt(at, 1, "", code)
 		return
 	}
+
 	code := "minutes/yaml-syntax"
 	for _, hint := range yamlHints {
 		if strings.Contains(err.Error(), hint.words) {
@@ -272,13 +297,16 @@ func (r *reader) refuseYAML(data []byte, err error, given int) {
 			break
 		}
 	}
+
 	if lines := bytes.SplitN(data, []byte("\n"), line+1); line <= len(lines) && tabIndent.Match(lines[line-1]) {
 		code = "minutes/yaml-tab"
 	}
+
 	if code != "minutes/too-deep" {
 		r.refuseAt(line, 1, "", code)
 		return
 	}
+
 	_, levels := jsonExtent(data)
 	r.refuseAt(line, 1, "", code, "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
 }

@@ -62,9 +62,11 @@ func (r *Record) Recorded(open Open) *Recorded {
 		out.Department = &Department{ID: r.WorkspaceID, Name: open(r.Workspace.Name), Region: r.Workspace.Region}
 		out.regionAt = func(at time.Time) string { return r.Workspace.At(at).Region }
 	}
+
 	if r.Initiative == nil || !r.Initiative.Opened {
 		return out
 	}
+
 	i := r.initiative(open)
 	out.Initiative, out.StandingRules, out.Decided = &i, r.standingRules(open), r.Decided
 	refs := r.refs(open)
@@ -74,15 +76,18 @@ func (r *Record) Recorded(open Open) *Recorded {
 			constituencyList(m.SpeaksFor),
 		}
 	}
+
 	for _, x := range r.Items {
 		out.Items[ownID(x.ID)] = Item{
 			ID: ownID(x.ID), Title: open(x.Title), ProposedBy: refs[x.ProposedBy], Documents: documentsOf(x.State, refs, open),
 		}
 	}
+
 	if r.Session != nil && r.Session.Phase != session.Unknown {
 		// A comparison needs all names and words.
 		out.Session = r.file(open, true, func(string, string) bool { return false })
 	}
+
 	for _, x := range r.Items {
 		if ids := r.fixedSources(x, out.Session); len(ids) > 0 {
 			if out.FixedSources == nil {
@@ -90,6 +95,7 @@ func (r *Record) Recorded(open Open) *Recorded {
 			}
 			out.FixedSources[ownID(x.ID)] = ids
 		}
+
 		for i, c := range x.In(r.InitiativeID + ":" + r.SessionID) {
 			if c.Withdrawn || c.Hidden || r.Initiative.Refuses(c.By, initiative.WordsInMinutes) {
 				if out.Unsaid == nil {
@@ -104,11 +110,13 @@ func (r *Record) Recorded(open Open) *Recorded {
 			}
 		}
 	}
+
 	for _, d := range r.Decisions {
 		frozen := map[string]Member{}
 		for _, e := range d.Electors {
 			frozen[refs[e.Participant]] = Member{Participant: e.Participant, Constituency: Constituency(e.Constituency), EmployedByDepartment: e.EmployedByDepartment, SpeaksFor: constituenciesOf(e.SpeaksFor)}
 		}
+
 		out.Frozen[ownID(d.ID)] = frozen
 		if d.HeldHere() {
 			out.HeldHere = append(out.HeldHere, ownID(d.ID))
@@ -117,6 +125,7 @@ func (r *Record) Recorded(open Open) *Recorded {
 			out.Unfinished = append(out.Unfinished, ownID(d.ID))
 		}
 	}
+
 	return out
 }
 
@@ -132,10 +141,12 @@ func (r *Record) refs(open Open) map[string]string {
 	for i, m := range r.Initiative.Members {
 		said[i] = firstNonEmpty(firstNonEmpty(open(m.Ref), r.KnownAs[m.Participant]), m.Participant)
 	}
+
 	refs, ids := map[string]string{"": ""}, toIDs(said)
 	for i, m := range r.Initiative.Members {
 		refs[m.Participant] = ids[said[i]]
 	}
+
 	return refs
 }
 
@@ -170,31 +181,38 @@ func (r *Record) absentSeats(whole bool) []session.Seat {
 			named[c.By] = true
 		}
 	}
+
 	for _, d := range r.Decisions {
 		if !d.isIncluded(whole) {
 			continue
 		}
+
 		named[d.Charter.GetPrecommittedBy()], named[d.Charter.GetImplementer()] = true, true
 		for _, e := range append(slices.Clone(d.Electors), d.Planned...) {
 			named[e.Participant], named[e.Proxy.GetTo()] = true, true
 		}
+
 		for _, a := range d.Acts {
 			named[a.By], named[a.Owner], named[a.Objector] = true, true, true
 		}
+
 		for _, q := range slices.Concat(d.Settled, d.Disputes) {
 			contests[q.By] = true
 		}
 	}
+
 	for _, s := range r.peopleWithSeat() {
 		delete(named, s.Participant)
 		delete(contests, s.Participant)
 	}
+
 	var seats []session.Seat
 	for _, m := range r.Initiative.Members {
 		if named[m.Participant] || contests[m.Participant] { // people who only contest the minutes count as absent
 			seats = append(seats, session.Seat{Participant: m.Participant, Capacity: m.Capacity(), Absent: !named[m.Participant]})
 		}
 	}
+
 	return seats
 }
 
@@ -214,18 +232,22 @@ func (r *Record) file(open Open, whole bool, refused func(participant, consent s
 		Session: Session{ID: r.SessionID, Title: open(r.Session.Title), Kind: SessionKind(Word(r.Session.Kind)), OpenedAt: r.Session.OpenedAt, ClosedAt: r.Session.ClosedAt,
 			Place: open(r.Session.Place), PresentCount: countOf(r.Session.Unnamed), WholeDay: r.Session.WholeDay},
 	}
+
 	resting := r.commonStandingRule(whole)
 	if resting != nil && !whole {
 		s := standingRuleOf(resting, open)
 		f.Initiative.StandingRule = &s
 	}
+
 	if f.Session.OpenedAt.IsZero() {
 		f.Session.OpenedAt = r.Session.StartsAt
 	}
+
 	names, bodies := map[string]decider.Words{}, map[string]Body{}
 	for _, m := range r.Initiative.Members {
 		names[m.Participant], bodies[m.Participant] = m.Name, Body(m.Body)
 	}
+
 	for _, s := range append(r.peopleWithSeat(), r.absentSeats(whole)...) {
 		x := Participant{ID: refs[s.Participant], Constituency: Constituency(s.Constituency), EmployedByDepartment: s.EmployedByDepartment,
 			Body: bodies[s.Participant], SpeaksFor: constituencyList(s.SpeaksFor), Absent: s.Absent, Excused: s.Excused,
@@ -238,18 +260,21 @@ func (r *Record) file(open Open, whole bool, refused func(participant, consent s
 		}
 		f.Participants = append(f.Participants, x)
 	}
+
 	bySession := map[string][]DecisionRecord{}
 	for _, d := range r.Decisions {
 		if d.isIncluded(whole) {
 			bySession[d.Item] = append(bySession[d.Item], d)
 		}
 	}
+
 	full := r.InitiativeID + ":" + r.SessionID
 	for _, id := range r.Session.Items {
 		at := slices.IndexFunc(r.Items, func(x ItemRecord) bool { return x.ID == id })
 		if at < 0 {
 			continue
 		}
+
 		x := itemOf(r.Items[at], refs, open)
 		said := r.Items[at].In(full)
 		for i, c := range said {
@@ -259,10 +284,12 @@ func (r *Record) file(open Open, whole bool, refused func(participant, consent s
 			}
 			x.Contributions = append(x.Contributions, line)
 		}
+
 		decisions := bySession[id]
 		slices.SortFunc(decisions, func(a, b DecisionRecord) int {
 			return cmp.Or(cmp.Compare(a.FirstSeq, b.FirstSeq), cmp.Compare(a.ID, b.ID))
 		})
+
 		for _, d := range decisions {
 			line := decisionOf(d, refs, open, f.end())
 			if whole || resting != nil {
@@ -273,12 +300,15 @@ func (r *Record) file(open Open, whole bool, refused func(participant, consent s
 			}
 			x.Decisions = append(x.Decisions, line)
 		}
+
 		f.Items = append(f.Items, x)
 		r.addSources(f, r.Items[at], decisions, refs, open)
 	}
+
 	for _, x := range r.refusedItems() {
 		f.Refused = append(f.Refused, itemOf(x, refs, open))
 	}
+
 	f.markVotersPresent()
 	f.removeOutsiders()
 	return f
@@ -295,6 +325,7 @@ func (f *File) markVotersPresent() {
 			}
 		}
 	}
+
 	for i := range f.Participants {
 		if there[f.Participants[i].ID] {
 			f.Participants[i].Absent, f.Participants[i].Excused = false, false
@@ -309,12 +340,14 @@ func answers(before []item.Contribution, c item.Contribution) int64 {
 	if c.Answers != 0 {
 		return int64(c.Answers)
 	}
+
 	number := cmp.Or(c.TakesUp, c.Amends)
 	if slices.ContainsFunc(before, func(b item.Contribution) bool {
 		return b.Answers == number && b.Reply != eventv1.Reply_REPLY_UNSPECIFIED
 	}) {
 		return 0
 	}
+
 	return int64(number)
 }
 
@@ -326,9 +359,11 @@ func decisionOf(d DecisionRecord, refs map[string]string, open Open, end time.Ti
 		ID: ownID(d.ID), Question: open(d.Question), Options: optionsOf(d.State, open), Charter: charterOf(d.Charter, refs),
 	}
 	var bound []string
+
 	for _, e := range d.Electors {
 		bound = append(bound, e.Mandate)
 	}
+
 	mandates := toIDs(bound)
 	for _, e := range d.Electors {
 		line := Elector{Participant: refs[e.Participant], Standing: Standing(Word(e.Standing)), Weight: int64(e.Weight), Mandate: mandates[e.Mandate], Present: e.Present, Recused: e.Recused,
@@ -336,12 +371,14 @@ func decisionOf(d DecisionRecord, refs map[string]string, open Open, end time.Ti
 		line.setChoice(d.Ballots[e.Participant].Selection, d.Charter.GetRule().GetMethod())
 		voted := line.Ballot != "" || line.hasChoice()
 		line.setChoice(d.Advice[e.Participant].Selection, d.Charter.GetRule().GetMethod())
+
 		_, holderLeft := d.Moved(e.Proxy.GetTo())
 		if e.Proxy != nil && (voted || d.HolderThere(e) || holderLeft) {
 			line.Proxy = &Proxy{To: refs[e.Proxy.To], Instructed: e.Proxy.Instructed}
 		} else if voted || line.Cast {
 			line.Present = true
 		}
+
 		if d.votedFor(e.Participant) {
 			line.Present = true // people who vote by proxy for others are present
 		}
@@ -351,58 +388,72 @@ func decisionOf(d DecisionRecord, refs map[string]string, open Open, end time.Ti
 		if line.Late, line.Left = d.Moved(e.Participant); line.Late || line.Left {
 			line.Present = true
 		}
+
 		x.Electorate = append(x.Electorate, line)
 	}
+
 	if t := d.Secret.GetTotal(); t != nil && len(d.Options) == 0 {
 		total := tallyOf(t)
 		x.Tally = &total
 	}
+
 	for code, part := range d.Secret.GetByConstituency() {
 		if x.TallyByConstituency == nil {
 			x.TallyByConstituency = map[Constituency]Tally{}
 		}
 		x.TallyByConstituency[Constituency(code)] = tallyOf(part)
 	}
+
 	for _, a := range d.Amendments {
 		if text := open(a.Text); text != "" {
 			x.Amendments = append(x.Amendments, Amendment{Text: text, TakesUp: int64(a.TakesUp), Objector: refs[a.Objector]})
 		}
 	}
+
 	x.Disputes = disputesOf(d, refs, open)
 	for _, reason := range d.CorrectedBecause {
 		if text := open(reason); text != "" {
 			x.CorrectedBecause = append(x.CorrectedBecause, text)
 		}
 	}
+
 	x.PresentCount = countOf(d.Unnamed())
 	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		x.ClaimedConsensus, x.ClaimedOutcome = true, Outcome(Word(d.Claimed))
 	}
+
 	x.StatedOutcome = Outcome(Word(d.StatedOutcome))
 	x.Lot = lotOf(d.State)
 	if d.Opened != nil && (len(d.Options) > 0 || !d.Told()) { // the count cannot be repeated from the file
 		x.StatedOutcome = Outcome(Word(d.Outcome))
 	}
+
 	for _, a := range d.Acts {
 		if d.Superseded(a) {
 			continue
 		}
+
 		act := Act{
 			Kind: ActKind(Word(a.Kind)), By: refs[a.By], Objector: refs[a.Objector], AllowedByRule: a.AllowedByRule,
 			Owner: refs[a.Owner], At: actDate(a, end), WholeDay: a.WholeDay, Reason: open(a.Words),
 		}
+
 		if a.ByElectorate {
 			act.By = Electorate
 		}
+
 		if a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
 			same := a.SameAsOutcome
 			act.SameAsOutcome = &same
 		}
+
 		if a.Due != "" {
 			act.Due, _ = parseDeadline(a.Due) // it was validated before it was recorded
 		}
+
 		x.Acts = append(x.Acts, act)
 	}
+
 	return x
 }
 
@@ -427,6 +478,7 @@ func actDate(a decision.Act, end time.Time) time.Time {
 			return end
 		}
 	}
+
 	return a.At
 }
 
@@ -438,10 +490,12 @@ func countOf(heads map[string]uint32) *HeadCount {
 	if len(heads) == 0 {
 		return nil
 	}
+
 	count := HeadCount{}
 	for code, n := range heads {
 		count[Constituency(code)] = int64(n)
 	}
+
 	return &count
 }
 
@@ -467,18 +521,22 @@ func ruleOf(r *eventv1.Rule, refs map[string]string) *Rule {
 	if r == nil {
 		return nil
 	}
+
 	x := &Rule{Method: Method(Word(r.Method)), Threshold: thresholdOf(r.Threshold), Base: Base(Word(r.Base)), Tie: Tie(Word(r.Tie)), Chair: refs[r.Chair], Holder: refs[r.Holder], MinMembersFor: int64(r.MinMembersFor)}
 	x.MinSupport, x.Dots, x.Most, x.Count, x.Places = fractionOf(r.MinSupport), int64(r.Dots), int64(r.Most), Counting(Word(r.Counting)), int64(r.Places)
 	if x.Method.AmongOptions() && x.Tie == "" {
 		x.Tie = TieDefer
 	}
+
 	x.Requires = constituenciesOf(r.Requires)
 	for _, id := range r.Veto {
 		x.Veto = append(x.Veto, refs[id])
 	}
+
 	for _, id := range r.RequiresFor {
 		x.RequiresFor = append(x.RequiresFor, refs[id])
 	}
+
 	for _, k := range r.Constituencies {
 		part := ConstituencyRule{Threshold: thresholdOf(k.Threshold), Base: Base(Word(k.Base)), MinPresent: int64(k.MinPresent)}
 		for _, code := range k.Of {
@@ -486,6 +544,7 @@ func ruleOf(r *eventv1.Rule, refs map[string]string) *Rule {
 		}
 		x.Constituencies = append(x.Constituencies, part)
 	}
+
 	x.Quorum = quorumOf(r.Quorum)
 	if second := r.SecondCall; second != nil {
 		x.SecondCall = &SecondCall{Quorum: quorumOf(second.Quorum), AfterMinutes: int64(second.AfterMinutes)}
@@ -493,6 +552,7 @@ func ruleOf(r *eventv1.Rule, refs map[string]string) *Rule {
 	if r.Call == decision.SecondCall {
 		x.Call = CallSecond
 	}
+
 	return x
 }
 
@@ -500,6 +560,7 @@ func quorumOf(q *eventv1.Quorum) *Quorum {
 	if q == nil {
 		return nil
 	}
+
 	x := &Quorum{Count: int64(q.Count), Fraction: fractionOf(q.Fraction), ByWeight: q.ByWeight}
 	for code, n := range q.Constituencies {
 		if x.Constituencies == nil {
@@ -507,6 +568,7 @@ func quorumOf(q *eventv1.Quorum) *Quorum {
 		}
 		x.Constituencies[Constituency(code)] = int64(n)
 	}
+
 	return x
 }
 
@@ -519,6 +581,7 @@ func thresholdOf(t *eventv1.Threshold) Threshold {
 	case *eventv1.Threshold_Fraction:
 		return Threshold{Kind: ThresholdFraction, Fraction: fractionOf(x.Fraction)}
 	}
+
 	return Threshold{}
 }
 
@@ -559,6 +622,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		}
 		w.Session = b.Bytes()
 	}
+
 	return json.Marshal(w)
 }
 
@@ -568,16 +632,20 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &w); err != nil {
 		return err
 	}
+
 	*r = Recorded{Department: w.Department, Initiative: w.Initiative, Members: w.Members, Items: w.Items, Frozen: w.Frozen, Unfinished: w.Unfinished, Unsaid: w.Unsaid, Mended: w.Mended, StandingRules: w.StandingRules, Decided: w.Decided}
 	r.FixedSources, r.HeldHere = w.FixedSources, w.HeldHere
+
 	if len(w.Session) == 0 {
 		return nil
 	}
+
 	read := &reader{file: "recorded"}
 	root := read.tree(w.Session)
 	if root == nil {
 		return read.found()
 	}
+
 	f := fileObject.read(read, root)
 	r.Session = &f
 	return read.found()

@@ -105,6 +105,7 @@ func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	p.initiative()
 	p.members()
 	p.standingRule()
+
 	before := recorded.Session
 	if before == nil {
 		p.newSession()
@@ -112,6 +113,7 @@ func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 		before = normalized(before)
 		p.corrections(before)
 	}
+
 	return p.steps
 }
 
@@ -132,10 +134,12 @@ func normalized(f *File) *File {
 	if !f.Session.ClosedAt.IsZero() {
 		n.Session.ClosedAt = f.Session.ClosedAt.UTC()
 	}
+
 	n.Participants = slices.Clone(f.Participants)
 	for i := range n.Participants {
 		n.Participants[i].From, n.Participants[i].Until = utc(n.Participants[i].From), utc(n.Participants[i].Until)
 	}
+
 	n.Items = slices.Clone(f.Items)
 	for i := range n.Items {
 		n.Items[i].Decisions = slices.Clone(n.Items[i].Decisions)
@@ -150,9 +154,11 @@ func normalized(f *File) *File {
 					acts[a].Due.At = acts[a].Due.At.UTC()
 				}
 			}
+
 			n.Items[i].Decisions[d].Acts = inOrder(acts, f.end())
 		}
 	}
+
 	return &n
 }
 
@@ -167,6 +173,7 @@ func inOrder(acts []Act, end time.Time) []Act {
 			after = append(after, a)
 		}
 	}
+
 	return append(before, after...)
 }
 
@@ -198,6 +205,7 @@ func (p *stepPlan) workspace() {
 	if p.recorded.regionAt != nil { // the minutes say where the department belonged on their day
 		region = p.recorded.regionAt(p.opened.AsTime())
 	}
+
 	switch {
 	case was == nil:
 		p.add("department", p.opened, &commandv1.Command{Of: &commandv1.Command_FoundWorkspace{
@@ -248,6 +256,7 @@ func (p *stepPlan) members() {
 			then[x.ID] = x
 		}
 	}
+
 	enrol := &commandv1.EnrolParticipants{Workspace: p.ws(), Initiative: p.file.Initiative.ID}
 	var later []Step
 	for n, x := range p.file.Participants {
@@ -260,12 +269,14 @@ func (p *stepPlan) members() {
 				Body:                 string(x.Body), SpeaksFor: plainWords(x.SpeaksFor)})
 			continue
 		}
+
 		old, had := then[x.ID]
 		same := was.matches(x) || had && old.sameCapacity(x)
 		if !same {
 			later = append(later, Step{path, &commandv1.Command{OccurredAt: p.opened, Of: &commandv1.Command_DeclareCapacity{DeclareCapacity: &commandv1.DeclareCapacity{Workspace: p.ws(), Initiative: p.file.Initiative.ID, Participant: was.Participant, Constituency: string(x.Constituency), EmployedByDepartment: x.EmployedByDepartment,
 				Body: cmp.Or(string(x.Body), initiative.Person), SpeaksFor: plainWords(x.SpeaksFor)}}}})
 		}
+
 		if x.Name != "" && x.Name != was.Name {
 			later = append(later, Step{path, &commandv1.Command{
 				OccurredAt: p.opened,
@@ -275,9 +286,11 @@ func (p *stepPlan) members() {
 			}})
 		}
 	}
+
 	if len(enrol.Enrolments) > 0 {
 		p.add("participants", p.opened, &commandv1.Command{Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: enrol}})
 	}
+
 	p.steps = append(p.steps, later...)
 }
 
@@ -289,6 +302,7 @@ func (p *stepPlan) newSession() {
 			StartsAt: p.opened, Place: clearText(f.Session.Place),
 		},
 	}})
+
 	p.add("session", p.opened, &commandv1.Command{Of: &commandv1.Command_OpenSession{OpenSession: &commandv1.OpenSession{Workspace: ws, Session: id, WholeDay: f.Session.WholeDay, Unnamed: heads(f.Session.PresentCount)}}})
 	if len(f.Participants) > 0 {
 		p.add("participants", p.opened, &commandv1.Command{Of: &commandv1.Command_SeatParticipants{SeatParticipants: &commandv1.SeatParticipants{Workspace: ws, Session: id, Seats: p.seats()}}})
@@ -296,6 +310,7 @@ func (p *stepPlan) newSession() {
 	if len(f.Items) > 0 {
 		p.add("items", p.opened, &commandv1.Command{Of: &commandv1.Command_SetAgenda{SetAgenda: &commandv1.SetAgenda{Workspace: ws, Session: id, Items: p.agenda()}}})
 	}
+
 	p.recordRefusedItems()
 	for n := range f.Items {
 		p.recordItem(n)
@@ -308,6 +323,7 @@ func (p *stepPlan) newSession() {
 		}
 		p.refuseNewItem(f.Items[n], "items["+strconv.Itoa(n)+"]")
 	}
+
 	if !f.Session.ClosedAt.IsZero() {
 		p.add("session.closed_at", p.closed, &commandv1.Command{Of: &commandv1.Command_CloseSession{CloseSession: &commandv1.CloseSession{Workspace: ws, Session: id}}})
 	}
@@ -317,6 +333,7 @@ func (p *stepPlan) newSession() {
 // does not change earlier titles or the reason for its admission.
 func (p *stepPlan) wording(x Item, path string) {
 	was, known := p.recorded.Items[x.ID]
+
 	describe := func(title string) {
 		p.add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_DescribeItem{
 			DescribeItem: &commandv1.DescribeItem{
@@ -324,21 +341,25 @@ func (p *stepPlan) wording(x Item, path string) {
 			},
 		}})
 	}
+
 	if known {
 		if x.Title != was.Title || x.ProposedBy != was.ProposedBy {
 			describe(x.Title)
 		}
 		return
 	}
+
 	titles := append(slices.Clone(x.EarlierTitles), x.Title)
 	p.add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_ProposeItem{
 		ProposeItem: &commandv1.ProposeItem{
 			Workspace: p.ws(), Item: p.item(x.ID), Title: clearText(titles[0]), ProposedBy: p.pseudonym[x.ProposedBy],
 		},
 	}})
+
 	for _, title := range titles[1:] {
 		describe(title)
 	}
+
 	if x.AdmittedBecause != "" {
 		p.refuse(x, path)
 		p.add(path+".admitted_because", p.opened, &commandv1.Command{Of: &commandv1.Command_AdmitItem{
@@ -363,6 +384,7 @@ func (p *stepPlan) corrections(before *File) {
 		}
 		p.add("session", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectSession{CorrectSession: c}})
 	}
+
 	old, struck := map[string]Item{}, map[string]bool{}
 	oldDecision, oldSources := map[string]Decision{}, map[string]*eventv1.SourcesConsulted{}
 	for _, x := range before.Items {
@@ -372,15 +394,18 @@ func (p *stepPlan) corrections(before *File) {
 			oldSources[d.ID] = p.consulted(&x, &d)
 		}
 	}
+
 	p.recordRefusedItems()
 	for n, x := range f.Items {
 		p.recordItem(n)
 		p.stateSources(x, old[x.ID], sourcesPath(n))
 		x.Contributions, _ = p.recorded.withRecordedWords(x, old[x.ID].Contributions)
+
 		f.Items[n].Contributions = x.Contributions
 		if !equalJSON(x.Contributions, old[x.ID].Contributions) {
 			p.add("items["+strconv.Itoa(n)+"].contributions", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectContributions{CorrectContributions: &commandv1.CorrectContributions{Workspace: ws, Item: p.item(x.ID), Session: id, Contributions: p.contributions(&f.Items[n])}}})
 		}
+
 		delete(old, x.ID)
 		for d, decision := range x.Decisions {
 			was, known := oldDecision[decision.ID]
@@ -391,6 +416,7 @@ func (p *stepPlan) corrections(before *File) {
 			because := decision.CorrectedBecause
 			because, decision.CorrectedBecause = because[min(len(was.CorrectedBecause), len(because)):], was.CorrectedBecause
 			delete(struck, decision.ID)
+
 			switch {
 			case !known:
 				p.newDecision(n, d)
@@ -401,8 +427,10 @@ func (p *stepPlan) corrections(before *File) {
 				p.correct(n, d, withSources(p.decision(n, d), sources), because)
 			}
 		}
+
 		p.refuseNewItem(x, "items["+strconv.Itoa(n)+"]")
 	}
+
 	for _, x := range before.Items { // in the order of the record
 		_, gone := old[x.ID]
 		if gone {
@@ -411,6 +439,7 @@ func (p *stepPlan) corrections(before *File) {
 		if gone && len(x.Contributions) > 0 {
 			p.add("items", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectContributions{CorrectContributions: &commandv1.CorrectContributions{Workspace: ws, Item: p.item(x.ID), Session: id}}})
 		}
+
 		for _, d := range x.Decisions {
 			if struck[d.ID] {
 				p.add("items", p.opened, &commandv1.Command{Of: &commandv1.Command_StrikeDecision{
@@ -434,6 +463,7 @@ func withRecordedOrigins(d, was Decision) Decision {
 			d.Electorate[i].BallotBy = was.Electorate[at].BallotBy
 		}
 	}
+
 	return d
 }
 
@@ -450,6 +480,7 @@ func (r *Recorded) withRecordedWords(x Item, recorded []Contribution) (said []Co
 		}
 		said[at].Text = recorded[at].Text
 	}
+
 	return said, kept
 }
 
@@ -459,6 +490,7 @@ func Kept(f *File, recorded *Recorded) (kept int) {
 	if recorded.Session == nil {
 		return 0
 	}
+
 	for _, x := range f.Items {
 		for _, was := range recorded.Session.Items {
 			if was.ID == x.ID {
@@ -467,6 +499,7 @@ func Kept(f *File, recorded *Recorded) (kept int) {
 			}
 		}
 	}
+
 	return kept
 }
 
@@ -492,11 +525,13 @@ func (p *stepPlan) sameCapacities(d Decision) bool {
 	for _, x := range p.file.Participants {
 		stated[x.ID] = x
 	}
+
 	for id, was := range p.recorded.Frozen[d.ID] {
 		if x := stated[id]; x.Constituency != was.Constituency || x.EmployedByDepartment != was.EmployedByDepartment || !slices.Equal(x.SpeaksFor, was.SpeaksFor) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -509,6 +544,7 @@ func (p *stepPlan) seats() []*eventv1.ParticipantSeated {
 		}
 		seats = append(seats, seat)
 	}
+
 	return seats
 }
 
@@ -528,6 +564,7 @@ func (p *stepPlan) contributions(x *Item) []*commandv1.Contribution {
 			Text: clearText(c.Text), Answers: uint32(c.Answers), Reply: value[eventv1.Reply](c.Reply),
 		})
 	}
+
 	return said
 }
 
@@ -535,10 +572,12 @@ func heads(h *HeadCount) map[string]uint32 {
 	if h == nil {
 		return nil
 	}
+
 	count := map[string]uint32{}
 	for code, n := range *h {
 		count[string(code)] = uint32(n)
 	}
+
 	return count
 }
 

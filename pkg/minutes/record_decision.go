@@ -20,16 +20,19 @@ func (p *stepPlan) decision(n, d int) []Step {
 	x, path := p.file.Items[n].Decisions[d], p.file.DecisionPath(n, d)
 	ws, id := p.ws(), p.decisionID(x.ID)
 	var steps []Step
+
 	add := func(place string, at *timestamppb.Timestamp, c *commandv1.Command) {
 		c.OccurredAt = at
 		steps = append(steps, Step{place, c})
 	}
+
 	add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_PoseDecision{
 		PoseDecision: &commandv1.PoseDecision{
 			Workspace: ws, Decision: id, Item: p.item(p.file.Items[n].ID), Question: clearText(x.Question),
 		},
 	}})
 	var charter *commandv1.WriteCharter
+
 	if x.Charter != nil || len(x.Options) > 0 {
 		charter = &commandv1.WriteCharter{Workspace: ws, Decision: id, Options: optionCommands(x.Options)}
 		if x.Charter != nil {
@@ -40,10 +43,12 @@ func (p *stepPlan) decision(n, d int) []Step {
 		}
 		add(path+".charter", p.opened, &commandv1.Command{Of: &commandv1.Command_WriteCharter{WriteCharter: charter}})
 	}
+
 	for i, a := range x.Amendments {
 		add(path+".amendments["+strconv.Itoa(i)+"]", p.opened, &commandv1.Command{Of: &commandv1.Command_AmendProposal{AmendProposal: &commandv1.AmendProposal{Workspace: ws, Decision: id,
 			Text: clearText(a.Text), TakesUp: uint32(a.TakesUp), Objector: p.pseudonym[a.Objector]}}})
 	}
+
 	var came, went []string
 	open, cast, advice, took := &commandv1.OpenVoting{Workspace: ws, Decision: id, Unnamed: heads(x.PresentCount)}, &commandv1.CastBallots{Workspace: ws, Decision: id}, &commandv1.GiveAdvice{Workspace: ws, Decision: id}, []string(nil)
 	for _, e := range x.Electorate {
@@ -52,6 +57,7 @@ func (p *stepPlan) decision(n, d int) []Step {
 		if e.Proxy != nil {
 			elector.Proxy = &eventv1.Proxy{To: p.pseudonym[e.Proxy.To], Instructed: e.Proxy.Instructed}
 		}
+
 		switch {
 		// Without a vote at the opening, but planned by the charter.
 		case e.Late && x.Charter != nil && x.Charter.Electorate == ElectorateHere:
@@ -62,6 +68,7 @@ func (p *stepPlan) decision(n, d int) []Step {
 		default:
 			open.Electors = append(open.Electors, elector)
 		}
+
 		if e.Left {
 			went = append(went, who)
 		}
@@ -71,21 +78,26 @@ func (p *stepPlan) decision(n, d int) []Step {
 		if e.Advice != "" {
 			advice.Advice = append(advice.Advice, &eventv1.AdviceGiven{Participant: who, Advice: value[eventv1.Choice](e.Advice)})
 		}
+
 		if chosen := e.selection(); chosen != nil && e.Standing == StandingConsulted {
 			advice.Advice = append(advice.Advice, &eventv1.AdviceGiven{Participant: who, Selection: chosen})
 		} else if chosen != nil {
 			cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: who, Selection: chosen, Origin: value[eventv1.BallotOrigin](e.BallotBy)})
 		}
+
 		if e.Cast {
 			took = append(took, who)
 		}
 	}
+
 	add(path+".electorate", p.opened, &commandv1.Command{Of: &commandv1.Command_OpenVoting{OpenVoting: open}})
+
 	note := func(at *timestamppb.Timestamp, who []string, present bool) {
 		for _, w := range who {
 			add(path+".electorate", at, &commandv1.Command{Of: &commandv1.Command_NotePresence{NotePresence: &commandv1.NotePresence{Workspace: ws, Decision: id, Participant: w, Present: present}}})
 		}
 	}
+
 	note(p.opened, came, true)
 	if len(advice.Advice) > 0 {
 		add(path+".electorate", p.opened, &commandv1.Command{Of: &commandv1.Command_GiveAdvice{GiveAdvice: advice}})
@@ -93,6 +105,7 @@ func (p *stepPlan) decision(n, d int) []Step {
 	if len(cast.Ballots) > 0 {
 		add(path+".electorate", p.closed, &commandv1.Command{Of: &commandv1.Command_CastBallots{CastBallots: cast}})
 	}
+
 	got, winners := figures(x.Options)
 	if x.Tally != nil || len(took) > 0 {
 		report := &eventv1.TallyReported{Total: tally(x.Tally), TookPart: took, Options: got}
@@ -104,16 +117,20 @@ func (p *stepPlan) decision(n, d int) []Step {
 		}
 		add(path+".tally", p.closed, &commandv1.Command{Of: &commandv1.Command_ReportTally{ReportTally: &commandv1.ReportTally{Workspace: ws, Decision: id, Tally: report}}})
 	}
+
 	if x.ClaimedConsensus {
 		add(path+".claimed_outcome", p.closed, &commandv1.Command{Of: &commandv1.Command_ClaimConsensus{ClaimConsensus: &commandv1.ClaimConsensus{Workspace: ws, Decision: id, Outcome: value[eventv1.Outcome](x.ClaimedOutcome)}}})
 	}
+
 	note(p.closed, went, false)
+
 	closing := func() {
 		add(path, p.closed, &commandv1.Command{Of: &commandv1.Command_CloseVoting{CloseVoting: &commandv1.CloseVoting{Workspace: ws, Decision: id, Stated: value[eventv1.Outcome](x.StatedOutcome), Winners: winners}}})
 		if x.Lot != nil {
 			add(path+".lot", p.closed, &commandv1.Command{Of: &commandv1.Command_DrawLot{DrawLot: &commandv1.DrawLot{Workspace: ws, Decision: id, Seed: x.Lot.Seed, Drawn: x.Lot.Drawn}}})
 		}
 	}
+
 	closedYet := false
 	for a, act := range x.Acts {
 		if !closedYet && !beforeClose(act, p.file.end()) {
@@ -126,9 +143,11 @@ func (p *stepPlan) decision(n, d int) []Step {
 			}},
 		})
 	}
+
 	if !closedYet {
 		closing()
 	}
+
 	return steps
 }
 
@@ -165,6 +184,7 @@ func Charters(f *File) []CharterOf {
 	for _, x := range f.Participants {
 		p.pseudonym[x.ID], capacity[x.ID] = x.ID, x
 	}
+
 	var all []CharterOf
 	for n := range f.Items {
 		for d := range f.Items[n].Decisions {
@@ -175,6 +195,7 @@ func Charters(f *File) []CharterOf {
 						c.Rule.Options = uint32(len(w.Options))
 					}
 				}
+
 				if c.Rule == nil {
 					c.Rule = p.defaultRule()
 				}
@@ -182,11 +203,14 @@ func Charters(f *File) []CharterOf {
 					c.Electors = o.Electors
 				}
 			}
+
 			for _, e := range c.Electors {
 				e.Constituency, e.EmployedByDepartment = string(capacity[e.Participant].Constituency), capacity[e.Participant].EmployedByDepartment
 			}
+
 			all = append(all, c)
 		}
 	}
+
 	return all
 }

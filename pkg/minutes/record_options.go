@@ -17,10 +17,12 @@ func (e *Elector) selection() *eventv1.Selection {
 	if !e.hasChoice() {
 		return nil
 	}
+
 	x, marks := &eventv1.Selection{}, e.marks()
 	for _, id := range slices.Sorted(maps.Keys(marks)) {
 		x.Marks = append(x.Marks, &eventv1.Mark{Option: id, Number: uint32(marks[id])})
 	}
+
 	return x
 }
 
@@ -42,6 +44,7 @@ func (e *Elector) setChoice(x *eventv1.Selection, method eventv1.Method) {
 			}
 			order = append(order, ids)
 		}
+
 		e.Ranking = &order
 	default:
 		choices := Choices{}
@@ -60,18 +63,21 @@ func lotOf(d *decision.State) *Lot {
 	case d.Lot.Shown != "":
 		return &Lot{Seed: d.Lot.Shown}
 	}
+
 	if len(d.Options) == 0 {
 		if d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
 			return &Lot{Drawn: []string{"for"}}
 		}
 		return &Lot{Drawn: []string{"against"}}
 	}
+
 	drawn := &Lot{}
 	for _, id := range d.Winners {
 		if slices.Contains(d.Lot.Among, id) {
 			drawn.Drawn = append(drawn.Drawn, id)
 		}
 	}
+
 	return drawn
 }
 
@@ -87,6 +93,7 @@ func optionsOf(d *decision.State, open Open) (list []Option) {
 		}
 		list = append(list, x)
 	}
+
 	return list
 }
 
@@ -98,11 +105,14 @@ func figures(all []Option) (got []*eventv1.OptionFigure, winners []string) {
 			got = append(got, &eventv1.OptionFigure{Option: o.ID, Votes: uint64(o.Votes)})
 		}
 	}
+
 	won := slices.DeleteFunc(slices.Clone(all), func(o Option) bool { return o.Place == 0 })
 	slices.SortStableFunc(won, func(a, b Option) int { return cmp.Compare(a.Place, b.Place) })
+
 	for _, o := range won {
 		winners = append(winners, o.ID)
 	}
+
 	return got, winners
 }
 
@@ -115,5 +125,6 @@ func optionCommands(all []Option) (list []*commandv1.Option) {
 		}
 		list = append(list, &commandv1.Option{Id: o.ID, Title: clearText(title)})
 	}
+
 	return list
 }

@@ -35,6 +35,7 @@ func (p *stepPlan) stateSources(x, was Item, path string) {
 		}
 		return c
 	}
+
 	if c := command(x.Sources); !proto.Equal(c, command(was.Sources)) {
 		p.add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_StateSources{StateSources: c}})
 	}
@@ -46,11 +47,13 @@ func (p *stepPlan) consulted(x *Item, d *Decision) *eventv1.SourcesConsulted {
 	if len(sources) == 0 {
 		return nil
 	}
+
 	slices.SortFunc(sources, func(a, b Source) int { return strings.Compare(a.ID, b.ID) })
 	all := &eventv1.SourcesConsulted{}
 	for _, s := range sources {
 		all.Sources = append(all.Sources, p.people(&s))
 	}
+
 	return all
 }
 
@@ -64,12 +67,14 @@ func (p *stepPlan) correctedSources(x *Item, d *Decision, recorded *eventv1.Sour
 			return was.Questionnaire == s.Questionnaire && was.Session == s.Session
 		})
 	})
+
 	switch {
 	case proto.Equal(stated, recorded), !added && slices.Contains(p.recorded.HeldHere, d.ID):
 		return nil
 	case stated == nil:
 		return &eventv1.SourcesConsulted{}
 	}
+
 	return stated
 }
 
@@ -91,19 +96,23 @@ func (p *stepPlan) source(s *Source) *commandv1.NewSource {
 		for _, o := range q.Options {
 			question.Options = append(question.Options, &commandv1.NewOption{Title: clearText(o.Title)})
 		}
+
 		total := q.total(i, q.base(s))
 		if total != nil {
 			c.Results = append(c.Results, total)
 		} else if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE { // as an export has it
 			question.Kind = eventv1.QuestionKind_QUESTION_KIND_TEXT
 		}
+
 		c.Questions = append(c.Questions, question)
 	}
+
 	if r := s.Reply; r != nil {
 		c.Reply = &commandv1.NewReply{
 			Reply: answerReplies[r.Outcome], Text: clearText(r.Text), Due: string(r.Due), At: r.GivenOn.noon(),
 		}
 	}
+
 	return c
 }
 
@@ -115,20 +124,24 @@ func (p *stepPlan) people(s *Source) *eventv1.ConsultedSource {
 	} else {
 		people.Questionnaire = id
 	}
+
 	var asked, answered int64
 	if e := s.EmployedUsers; e != nil {
 		if asked = e.Asked; e.Answered != nil && people.Complete {
 			answered = *e.Answered
 		}
 	}
+
 	known := s.AnsweredAtLeast
 	if s.Answered.By != nil {
 		known = &s.Answered.By
 	}
+
 	people.Asked, people.AnsweredBy = constituencyCounts(s.Asked, asked), constituencyCounts(known, answered)
 	for _, id := range s.Respondents {
 		people.Respondents = append(people.Respondents, p.pseudonym[id])
 	}
+
 	return people
 }
 
@@ -141,6 +154,7 @@ func constituencyCounts(count *HeadCount, employedUsers int64) (all []*eventv1.C
 		}
 		all = append(all, c)
 	}
+
 	return all
 }
 
@@ -153,6 +167,7 @@ func (q *SourceQuestion) kind() eventv1.QuestionKind {
 	case len(q.Options) > 0:
 		return eventv1.QuestionKind_QUESTION_KIND_ONE
 	}
+
 	return eventv1.QuestionKind_QUESTION_KIND_TEXT
 }
 
@@ -166,6 +181,7 @@ func (q *SourceQuestion) total(index int, base int64) *eventv1.QuestionResult {
 		}
 		total.Counts = append(total.Counts, c)
 	}
+
 	return outline.ReleaseTotal(total)
 }
 

@@ -32,6 +32,7 @@ type SourceRecord struct {
 func (r *Record) addSources(f *File, of ItemRecord, decisions []DecisionRecord, refs map[string]string, open Open) {
 	x, in := &f.Items[len(f.Items)-1], r.InitiativeID+":"+r.SessionID
 	var people []*eventv1.ConsultedSource // of each of x.Sources
+
 	add := func(s SourceRecord) {
 		source := f.sourceOf(s, refs, open)
 		stem := source.ID[:min(len(source.ID), MaxIDLength-len("-1000"))]
@@ -40,6 +41,7 @@ func (r *Record) addSources(f *File, of ItemRecord, decisions []DecisionRecord, 
 		}
 		x.Sources, people = append(x.Sources, source), append(people, s.People)
 	}
+
 	known := slices.Clone(r.Sources[of.ID])
 	for _, s := range of.StatedSources(in) {
 		known = append(known, SourceRecord{s.People, s.Result.Title, s.Result.ClosesAt, s.Result})
@@ -47,6 +49,7 @@ func (r *Record) addSources(f *File, of ItemRecord, decisions []DecisionRecord, 
 			add(known[len(known)-1])
 		}
 	}
+
 	for i, d := range decisions {
 		counted := []string{}
 		for _, then := range d.Sources {
@@ -58,14 +61,17 @@ func (r *Record) addSources(f *File, of ItemRecord, decisions []DecisionRecord, 
 			}
 			counted = append(counted, x.Sources[at].ID)
 		}
+
 		x.Decisions[i].Sources = &counted
 	}
+
 	for _, s := range r.Sources[of.ID] {
 		listed := slices.ContainsFunc(people, func(p *eventv1.ConsultedSource) bool { return sameSource(p, s.People) })
 		if !listed && (!s.ClosedAt.After(f.end()) || f.Session.ClosedAt.IsZero() && day(s.ClosedAt) == day(f.end())) {
 			add(s)
 		}
 	}
+
 	for i, d := range x.Decisions {
 		if len(*d.Sources) == len(x.Sources) && !slices.ContainsFunc(x.Sources, f.closedWithin) {
 			x.Decisions[i].Sources = nil
@@ -93,6 +99,7 @@ func (r *Record) fixedSources(of ItemRecord, session *File) (ids []string) {
 	for _, link := range of.Sources {
 		ids = append(ids, ownID(link.Questionnaire+link.Session))
 	}
+
 	if session != nil {
 		for _, x := range session.Items {
 			for _, s := range x.Sources {
@@ -102,6 +109,7 @@ func (r *Record) fixedSources(of ItemRecord, session *File) (ids []string) {
 			}
 		}
 	}
+
 	return slices.DeleteFunc(ids, func(id string) bool {
 		return slices.ContainsFunc(of.Stated, func(s questionnaire.Stated) bool {
 			return s.In == r.InitiativeID+":"+r.SessionID && ownID(decision.SourceID(s.People)) == id
@@ -118,15 +126,18 @@ func (f *File) sourceOf(s SourceRecord, refs map[string]string, open Open) Sourc
 	if closed := dayOf(s.ClosedAt); closed <= dayOf(f.end()) { // a session that is still open has no end yet
 		x.ClosedOn = closed
 	}
+
 	x.setPeople(s.People)
 	for _, pseudonym := range s.People.Respondents { // others would get a role if the file listed them
 		if slices.ContainsFunc(f.Participants, func(p Participant) bool { return p.ID == refs[pseudonym] }) {
 			x.Respondents = append(x.Respondents, refs[pseudonym])
 		}
 	}
+
 	if s.Result == nil {
 		return x
 	}
+
 	for _, q := range s.Result.Questions {
 		question := SourceQuestion{Text: open(q.Text), Several: q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL}
 		worded := question.Text != "" && q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE
@@ -136,6 +147,7 @@ func (f *File) sourceOf(s SourceRecord, refs map[string]string, open Open) Sourc
 				worded = worded && open(o.Title) != ""
 			}
 		}
+
 		// People may have withdrawn or added answers with names since the vote.
 		if total := s.Result.Total(&q); int64(total.GetAnswered()) <= x.Answered.Total {
 			question.setTotal(&q, total)
@@ -144,11 +156,13 @@ func (f *File) sourceOf(s SourceRecord, refs map[string]string, open Open) Sourc
 			x.Questions = append(x.Questions, question)
 		}
 	}
+
 	for outcome, reply := range answerReplies {
 		if r := s.Result.Reply; r.GetReply() == reply {
 			x.Reply = &SourceReply{outcome, open(s.Result.ReplyText), Day(r.Due), dayOf(s.Result.RepliedAt)}
 		}
 	}
+
 	return x
 }
 
@@ -159,12 +173,14 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 	if !people.FromMinutes && len(all) > 0 {
 		all = decision.AskedIn(people)
 	}
+
 	asked, employedAsked := headCountOf(all)
 	known, employedAnswered := headCountOf(people.AnsweredBy)
 	s.Answered.Total = int64(people.Answered)
 	if employedAsked > 0 {
 		s.EmployedUsers = &EmployedUsers{Asked: employedAsked}
 	}
+
 	switch {
 	case decision.IsComplete(people):
 		if rest := s.Answered.Total - known.sum(); rest > 0 { // organisations have no constituency
@@ -179,6 +195,7 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 	case len(known) > 0:
 		s.AnsweredAtLeast = &known
 	}
+
 	if len(asked) > 0 {
 		if s.Asked = &asked; s.Answered.Total > asked.sum() {
 			asked[""] += s.Answered.Total - asked.sum()
@@ -201,6 +218,7 @@ func (q *SourceQuestion) setTotal(outline *questionnaire.Question, total *eventv
 	if total == nil {
 		return
 	}
+
 	q.Answered = int64(total.Answered)
 	for i, o := range outline.Options {
 		count := FewOrNone
@@ -210,6 +228,7 @@ func (q *SourceQuestion) setTotal(outline *questionnaire.Question, total *eventv
 			i < len(total.Counts) && total.Counts[i].Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
 			count = AlmostAll
 		}
+
 		switch {
 		case i < len(q.Options):
 			q.Options[i].People = count

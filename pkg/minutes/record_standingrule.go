@@ -23,13 +23,16 @@ func (p *stepPlan) standingRule() {
 	}) {
 		return
 	}
+
 	c := &commandv1.SetStandingRule{
 		Workspace: p.ws(), Initiative: p.file.Initiative.ID, Rule: p.rule(s.Rule), Source: clearText(s.Source),
 		Decisions: p.recorded.Decided,
 	}
+
 	if s.Since != "" {
 		c.Since = timestamppb.New(s.Since.Begins())
 	}
+
 	p.add("initiative.standing_rule", p.opened, &commandv1.Command{Of: &commandv1.Command_SetStandingRule{SetStandingRule: c}})
 }
 
@@ -53,6 +56,7 @@ func (r *Record) standingRules(open Open) (all []json.RawMessage) {
 			all = append(all, text)
 		}
 	}
+
 	return all
 }
 
@@ -76,14 +80,17 @@ func (r *Record) commonStandingRule(whole bool) *initiative.StandingRule {
 		if !d.Charter.GetStandingRule() {
 			return nil
 		}
+
 		var since time.Time
 		if d.StandingSince != nil {
 			since = d.StandingSince.AsTime()
 		}
+
 		found = r.Initiative.StandingRuleSince(since)
 		if found == nil || found.Rule == nil {
 			return nil
 		}
 	}
+
 	return found
 }

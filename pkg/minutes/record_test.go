@@ -48,17 +48,21 @@ func (h *held) load(k aggregate.Key) (*aggregate.Aggregate, error) {
 // do decides commands and folds their events, one minute apart.
 func (h *held) do(commands ...*commandv1.Command) {
 	h.t.Helper()
+
 	for _, c := range commands {
 		_, key, err := aggregate.Of(c)
 		if err != nil {
 			h.t.Fatal(err)
 		}
+
 		a, _ := h.load(key)
 		h.seq++
+
 		events, err := aggregate.Decide(a, c, h.load, opening.Add(time.Duration(h.seq)*time.Minute))
 		if err != nil || len(events) == 0 {
 			h.t.Fatalf("%v gives %v, %v", c, events, err)
 		}
+
 		if err := a.Apply(h.seq, &eventv1.Commit{Id: fmt.Sprint("c", h.seq), Version: a.Version + 1, Actor: c.Actor, Events: events}); err != nil {
 			h.t.Fatal(err)
 		}
@@ -77,6 +81,7 @@ func (h *held) record() *minutes.Record {
 		a, _ := h.load(aggregate.Key{Kind: kind, ID: id})
 		return a
 	}
+
 	r := &minutes.Record{WorkspaceID: "dsm", InitiativeID: "csm", SessionID: "s1", Workspace: get(aggregate.Workspace, "dsm").Workspace,
 		Initiative: get(aggregate.Initiative, "csm").Initiative, Session: get(aggregate.Session, "csm:s1").Session}
 	for _, id := range []string{"csm:i1", "csm:i2"} {
@@ -84,6 +89,7 @@ func (h *held) record() *minutes.Record {
 			r.Items = append(r.Items, minutes.ItemRecord{ID: id, State: i})
 		}
 	}
+
 	if len(r.Items) > 0 {
 		closed, _ := aggregate.ClosedSources(r.Items[0].State, r.Initiative, h.load, opening)
 		r.Sources = map[string][]minutes.SourceRecord{}
@@ -93,6 +99,7 @@ func (h *held) record() *minutes.Record {
 			})
 		}
 	}
+
 	r.Decisions = []minutes.DecisionRecord{{ID: "csm:s1:d1", State: get(aggregate.Decision, "csm:s1:d1").Decision}}
 	return r
 }
@@ -122,6 +129,7 @@ func seal(m protoreflect.Message) {
 		}
 		return
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.Message() == nil || f.IsMap():
@@ -146,12 +154,15 @@ func live(t *testing.T) *held {
 		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: id, Ref: text(id), Name: text("Name of " + id), Constituency: code})
 		seat.Seats = append(seat.Seats, &eventv1.ParticipantSeated{Participant: id})
 	}
+
 	give := func(who string) *commandv1.GiveFloor {
 		return &commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: who}
 	}
+
 	record := func(c *commandv1.Contribution) *commandv1.RecordContributions {
 		return &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{c}}
 	}
+
 	const advice, proposal, statement = eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT
 	h.asked(enrol, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1", StartsAt: timestamppb.New(opening)}, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, seat,
 		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", Title: text("bus")}, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
@@ -178,6 +189,7 @@ func live(t *testing.T) *held {
 		&commandv1.CastBallots{Workspace: "dsm", Decision: "csm:s1:d1", Ballots: []*eventv1.BallotCast{{Participant: "p1", Choice: eventv1.Choice_CHOICE_FOR}}},
 		&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"},
 		&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"})
+
 	return h
 }
 
@@ -188,10 +200,12 @@ func rewritten(t reporter, f *minutes.File) (*minutes.File, string) {
 	if err := minutes.Write(&b, f, "json"); err != nil {
 		t.Fatal(err)
 	}
+
 	back, err := minutes.Parse("export.json", b.Bytes())
 	if err != nil {
 		t.Fatalf("%s\n%v", b.String(), err)
 	}
+
 	return back, b.String()
 }
 
@@ -219,13 +233,16 @@ func imported(t reporter, f *minutes.File) *held {
 		seal(s.Command.ProtoReflect())
 		h.do(s.Command)
 	}
+
 	return h
 }
 
 func TestExportKeepsContributionsWithoutWords(t *testing.T) {
 	t.Parallel()
+
 	h := live(t)
 	f, _ := rewritten(t, h.record().File(opened))
+
 	want := []minutes.Contribution{
 		{By: "u1", Kind: "advice", Seconds: 40, Text: "a bus at night"},
 		{By: "u2", Kind: "statement", Seconds: 20},
@@ -243,11 +260,14 @@ func TestExportKeepsContributionsWithoutWords(t *testing.T) {
 
 func TestExportOmitsRefusedNamesAndWords(t *testing.T) {
 	t.Parallel()
+
 	h := live(t)
 	before := h.roles()
+
 	state := func(who, consent string, given bool) *commandv1.StateConsents {
 		return &commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: who, Consents: []*eventv1.ConsentStated{{Consent: consent, Given: given}}}
 	}
+
 	h.asked(state("u1", "words_in_minutes", true), state("u1", "words_in_minutes", false), state("u1", "name_in_minutes", false),
 		state("u2", "name_in_minutes", false), state("u2", "name_in_minutes", true), state("p1", "research", false))
 	f, raw := rewritten(t, h.record().File(opened))
@@ -256,9 +276,11 @@ func TestExportOmitsRefusedNamesAndWords(t *testing.T) {
 			t.Errorf("%q stands in the minutes: %v\n%s", words, !there, raw)
 		}
 	}
+
 	if c := f.Items[0].Contributions[0]; c.By != "u1" || c.Seconds != 40 || c.Kind != "advice" {
 		t.Errorf("the contribution itself is %+v", c)
 	}
+
 	got := audited(t, f)
 	if diff := decidertest.Differ(before, got); diff != "" || len(got) == 0 {
 		t.Errorf("roles recorded (-) and audited (+):\n%s", diff)
@@ -282,27 +304,32 @@ func TestImportOfAnExportChangesNothing(t *testing.T) {
 // An older or newer file does not restore words that were withdrawn, hidden or refused.
 func TestWordsTakenBackStayAwayWhateverAFileSays(t *testing.T) {
 	t.Parallel()
+
 	h := live(t)
 	pseudonyms := map[string]string{"u1": "u1", "u2": "u2", "p1": "p1"}
 	earlier, _ := rewritten(t, h.record().File(opened))
 	h.asked(&commandv1.WithdrawContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1"},
 		&commandv1.HideContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 5, Reason: text("why")},
 		&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "p1", Consents: []*eventv1.ConsentStated{{Consent: "words_in_minutes"}}})
+
 	if len(earlier.Items[0].Contributions) < 3 || earlier.Items[0].Contributions[0].Text == "" {
 		t.Fatalf("the file to try is %+v", earlier.Items[0].Contributions)
 	}
+
 	shown := func(w decider.Words) string { // as the views show words
 		if w.Hidden || w.Of == "p1" {
 			return ""
 		}
 		return opened(w)
 	}
+
 	later, raw := rewritten(t, h.record().File(shown))
 	for _, words := range []string{"a bus at night", "until three", "agreed"} {
 		if strings.Contains(raw, words) {
 			t.Errorf("%q stands in the minutes", words)
 		}
 	}
+
 	for name, f := range map[string]*minutes.File{"earlier": earlier, "later": later} {
 		if steps := minutes.Steps(f, h.record().Recorded(opened), pseudonyms); len(steps) != 0 {
 			t.Errorf("the %s file asks for %v", name, steps)
@@ -314,17 +341,21 @@ func TestWordsTakenBackStayAwayWhateverAFileSays(t *testing.T) {
 // them.
 func TestCorrectedWordsOutliveAnOlderFile(t *testing.T) {
 	t.Parallel()
+
 	h := live(t)
 	pseudonyms := map[string]string{"u1": "u1", "u2": "u2", "p1": "p1"}
+
 	earlier, _ := rewritten(t, h.record().File(opened))
 	if n := minutes.Kept(earlier, h.record().Recorded(opened)); n != 0 {
 		t.Errorf("%d are kept before anybody corrected anything", n)
 	}
+
 	h.asked(&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Text: text("a bus on Sunday")})
 	data, err := json.Marshal(h.record().Recorded(opened)) // as the views send it
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	recorded := &minutes.Recorded{}
 	if err := json.Unmarshal(data, recorded); err != nil {
 		t.Fatal(err)

@@ -24,20 +24,25 @@ func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
 	if r == nil {
 		return nil
 	}
+
 	m := &eventv1.Rule{
 		Method: value[eventv1.Method](r.Method), Threshold: threshold(r.Threshold), Base: value[eventv1.Base](r.Base), Tie: value[eventv1.Tie](r.Tie),
 		MinMembersFor: uint32(r.MinMembersFor), Chair: p.pseudonym[r.Chair], Holder: p.pseudonym[r.Holder],
 	}
 	m.MinSupport, m.Dots, m.Most, m.Counting, m.Places = fraction(r.MinSupport), uint32(r.Dots), uint32(r.Most), value[eventv1.Counting](r.Count), uint32(r.Places)
+
 	for _, code := range r.Requires {
 		m.Requires = append(m.Requires, string(code))
 	}
+
 	for _, id := range r.Veto {
 		m.Veto = append(m.Veto, p.pseudonym[id])
 	}
+
 	for _, id := range r.RequiresFor {
 		m.RequiresFor = append(m.RequiresFor, p.pseudonym[id])
 	}
+
 	for _, c := range r.Constituencies {
 		x := &eventv1.ConstituencyRule{Threshold: threshold(c.Threshold), Base: value[eventv1.Base](c.Base), MinPresent: uint32(c.MinPresent)}
 		for _, code := range c.Of {
@@ -45,6 +50,7 @@ func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
 		}
 		m.Constituencies = append(m.Constituencies, x)
 	}
+
 	m.Quorum = quorum(r.Quorum)
 	if second := r.SecondCall; second != nil {
 		m.SecondCall = &eventv1.SecondCall{Quorum: quorum(second.Quorum), AfterMinutes: uint32(second.AfterMinutes)}
@@ -52,6 +58,7 @@ func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
 	if r.Call == CallSecond {
 		m.Call = decision.SecondCall
 	}
+
 	return m
 }
 
@@ -59,6 +66,7 @@ func quorum(q *Quorum) *eventv1.Quorum {
 	if q == nil {
 		return nil
 	}
+
 	m := &eventv1.Quorum{Count: uint32(q.Count), Fraction: fraction(q.Fraction), ByWeight: q.ByWeight}
 	for code, n := range q.Constituencies {
 		if m.Constituencies == nil {
@@ -66,6 +74,7 @@ func quorum(q *Quorum) *eventv1.Quorum {
 		}
 		m.Constituencies[string(code)] = uint32(n)
 	}
+
 	return m
 }
 
@@ -83,6 +92,7 @@ func threshold(t Threshold) *eventv1.Threshold {
 	case ThresholdFraction:
 		return &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: fraction(t.Fraction)}}
 	}
+
 	return nil
 }
 
@@ -119,11 +129,13 @@ func value[E enum, W ~string](word W) E {
 	if word == "" {
 		return e
 	}
+
 	values := e.Descriptor().Values()
 	prefix := strings.TrimSuffix(string(values.ByNumber(0).Name()), "UNSPECIFIED")
 	if v := values.ByName(protoreflect.Name(prefix + strings.ToUpper(string(word)))); v != nil {
 		return E(v.Number())
 	}
+
 	return e
 }
 

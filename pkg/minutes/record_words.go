@@ -73,6 +73,7 @@ func (p *stepPlan) newDecision(n, d int) {
 	} else {
 		p.steps = append(p.steps, steps...)
 	}
+
 	p.steps = append(p.steps, p.disputes(n, d)...)
 }
 
@@ -95,14 +96,17 @@ func itemOf(i ItemRecord, refs map[string]string, open Open) Item {
 		ID: ownID(i.ID), Title: open(i.Title), ProposedBy: refs[i.ProposedBy], Documents: documentsOf(i.State, refs, open),
 		RefusedBecause: open(i.RefusedBecause),
 	}
+
 	for _, w := range i.Wordings {
 		if was := open(w.Title); was != "" {
 			x.EarlierTitles = append(x.EarlierTitles, was)
 		}
 	}
+
 	if i.Phase == item.Admitted {
 		x.AdmittedBecause = open(i.Reason)
 	}
+
 	return x
 }
 
@@ -135,18 +139,22 @@ func (f *File) removeOutsiders() {
 	for _, p := range f.Participants {
 		inside[p.ID] = true
 	}
+
 	keep := func(id *string) {
 		if !inside[*id] {
 			*id = ""
 		}
 	}
+
 	for i := range f.Refused {
 		keep(&f.Refused[i].ProposedBy)
 	}
+
 	for _, x := range slices.Concat(f.Items, f.Refused) {
 		for i := range x.Documents {
 			keep(&x.Documents[i].By)
 		}
+
 		for _, d := range x.Decisions {
 			for i := range d.Disputes {
 				keep(&d.Disputes[i].ProposedBy)
@@ -175,17 +183,21 @@ func (p *stepPlan) disputes(n, d int) (steps []Step) {
 		raised := latest(q.At, p.file.end())
 		proposed := latest(q.ProposedAt, raised)
 		ended, who := timestamppb.New(latest(q.EndedAt, proposed)), p.pseudonym[q.By]
+
 		add := func(at *timestamppb.Timestamp, c *commandv1.Command) {
 			c.OccurredAt = at
 			steps = append(steps, Step{path + ".disputes[" + strconv.Itoa(i) + "]", c})
 		}
+
 		add(timestamppb.New(raised), &commandv1.Command{Of: &commandv1.Command_ContestMinutes{
 			ContestMinutes: &commandv1.ContestMinutes{Workspace: ws, Decision: id, By: who, Text: clearText(q.Text)},
 		}})
+
 		propose := func(at time.Time, by, text string) {
 			add(timestamppb.New(at), &commandv1.Command{Of: &commandv1.Command_SettleDispute{SettleDispute: &commandv1.SettleDispute{Workspace: ws, Decision: id,
 				By: p.pseudonym[by], Text: clearText(text), ContestedBy: who}}})
 		}
+
 		for _, e := range q.EarlierProposals {
 			at := latest(e.At, raised)
 			propose(at, e.By, e.Text)
@@ -195,9 +207,11 @@ func (p *stepPlan) disputes(n, d int) (steps []Step) {
 				}})
 			}
 		}
+
 		if q.Proposal != "" || q.ProposedBy != "" {
 			propose(proposed, q.ProposedBy, q.Proposal)
 		}
+
 		switch q.Ended {
 		case DisputeAgreed, DisputeDeclined:
 			add(ended, &commandv1.Command{Of: &commandv1.Command_AnswerSettlement{AnswerSettlement: &commandv1.AnswerSettlement{Workspace: ws, Decision: id, By: who,
@@ -210,6 +224,7 @@ func (p *stepPlan) disputes(n, d int) (steps []Step) {
 			add(ended, &commandv1.Command{Of: &commandv1.Command_LapseDispute{LapseDispute: &commandv1.LapseDispute{Workspace: ws, Decision: id, ContestedBy: who}}})
 		}
 	}
+
 	return steps
 }
 
@@ -227,6 +242,7 @@ func disputesOf(d DecisionRecord, refs map[string]string, open Open) (all []Disp
 		for _, e := range q.Earlier {
 			x.EarlierProposals = append(x.EarlierProposals, Settlement{By: refs[e.By], Text: open(e.Text), At: e.At, Declined: e.Declined, Answer: open(e.Answer)})
 		}
+
 		switch {
 		case !q.At.IsZero():
 			if x.Ended = disputeEnd(q); x.Ended == DisputeTakenBack {
@@ -235,8 +251,10 @@ func disputesOf(d DecisionRecord, refs map[string]string, open Open) (all []Disp
 		case q.Declined:
 			x.Ended = DisputeDeclined
 		}
+
 		all = append(all, x)
 	}
+
 	slices.SortStableFunc(all, func(a, b Dispute) int { return a.At.Compare(b.At) })
 	return all
 }

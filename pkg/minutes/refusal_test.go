@@ -37,6 +37,7 @@ func problems(t testing.TB, name string, data []byte) minutes.Problems {
 	t.Helper()
 	f, err := minutes.Parse(name, data)
 	var found minutes.Problems
+
 	if err == nil {
 		t.Fatalf("%s: it is accepted", name)
 	}
@@ -46,11 +47,13 @@ func problems(t testing.TB, name string, data []byte) minutes.Problems {
 	if f != nil {
 		t.Fatalf("%s: something of a refused file is kept", name)
 	}
+
 	return found
 }
 
 func TestParse_ReportsProblemsWithTheirPosition(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range refusals {
 		t.Run(c.name, func(t *testing.T) {
 			text := mutate(t, c.old, c.new)
@@ -60,12 +63,15 @@ func TestParse_ReportsProblemsWithTheirPosition(t *testing.T) {
 			if strings.Contains(c.new, "p9x") { // with one more participant, so that only the proxy is wrong
 				text = strings.Replace(text, "{id: guest}", "{id: guest}\n  - {id: p9x}", 1)
 			}
+
 			found := problems(t, "f.yaml", []byte(text))
 			p := found[0]
+
 			line, column := placeOf(t, text, c.at)
 			if len(found) != 1 || p.Code != "minutes/"+c.code || p.Path != c.path || p.Line != line || p.Column != column {
 				t.Errorf("want one problem %s at %d:%d %s; got\n%v (%s)", c.code, line, column, c.path, found, p.Code)
 			}
+
 			wellSaid(t, p)
 		})
 	}
@@ -80,6 +86,7 @@ func wellSaid(t *testing.T, p minutes.Problem) {
 			t.Errorf("%s in %s: %q", p.Code, lang, s)
 		}
 	}
+
 	if p.Sentence("it") == p.Sentence("en") {
 		t.Errorf("%s says the same in both languages", p.Code)
 	}
@@ -145,6 +152,7 @@ func TestParse_RefusesOtherFiles(t *testing.T) {
 // Authors cannot see invisible characters that they pasted, so these are removed, as in all other input.
 func TestParse_RemovesControlCharacters(t *testing.T) {
 	t.Parallel()
+
 	for name, changed := range map[string]string{
 		"as it is": "title: Scelta\x07 del\x1b\u0086 logo", "escaped": `title: "Scelta\x07 del\x1b\x86 logo"`,
 	} {
@@ -153,6 +161,7 @@ func TestParse_RemovesControlCharacters(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	json := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
 	f, err := minutes.Parse(
 		"JSON", []byte(strings.Replace(json, `"Scelta del logo"`, `"Scelta\u0000 del\u001b\u0086 logo"`, 1)),
@@ -191,21 +200,26 @@ func TestParse_ReportsJSONProblemsWithTheirPosition(t *testing.T) {
 
 func TestEveryProblemCodeHasAnExample(t *testing.T) {
 	t.Parallel()
+
 	shown := map[string]bool{}
 	for _, c := range refusals {
 		shown["minutes/"+c.code] = true
 	}
+
 	for _, c := range whole {
 		shown["minutes/"+c.code] = true
 	}
+
 	for _, c := range remarks {
 		shown["minutes/"+c.code] = true
 	}
+
 	for _, code := range minutes.Codes() {
 		if !shown[code] {
 			t.Errorf("no test refuses anything with %s", code)
 		}
 	}
+
 	if known := slices.Sorted(maps.Keys(shown)); !slices.Equal(known, minutes.Codes()) {
 		t.Errorf("codes %v, examples %v", minutes.Codes(), known)
 	}
@@ -213,14 +227,17 @@ func TestEveryProblemCodeHasAnExample(t *testing.T) {
 
 func TestSeveralProblemsAreReportedAtOnceByPlace(t *testing.T) {
 	t.Parallel()
+
 	text := strings.NewReplacer("closed_at:", "closed:", "constituency: family", "constituency: families",
 		"ballot: abstain", "ballot: perhaps", "seconds: 90", "seconds: -1", "to: u1, instructed: false", "to: u2").
 		Replace(string(read(t, "every-key.yaml")))
 	found := problems(t, "f.yaml", []byte(text))
 	var got []string
+
 	for _, p := range found {
 		got = append(got, fmt.Sprintf("%d %s", p.Line, p.Code))
 	}
+
 	want := []string{
 		"5 minutes/unknown-key", "10 minutes/constituency", "23 minutes/number-too-small", "50 minutes/unknown-word",
 	}
@@ -235,9 +252,11 @@ func TestParse_ReportsProblemsOfSeveralDecisions(t *testing.T) {
 		Replace(string(read(t, "every-key.yaml")))
 	found := problems(t, "f.yaml", []byte(text))
 	var got []string
+
 	for _, p := range found {
 		got = append(got, p.Code)
 	}
+
 	want := []string{"minutes/unknown-word", "minutes/tally-too-large", "minutes/rule-names-non-voter"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -248,10 +267,12 @@ func TestAtMostTwentyProblemsAreReported(t *testing.T) {
 	t.Parallel()
 	text := strings.ReplaceAll(string(read(t, "every-key.yaml")), "participant:", "partecipante:")
 	text = strings.ReplaceAll(text, "constituency:", "componente:")
+
 	found := problems(t, "f.yaml", []byte(text))
 	if len(found) != minutes.MaxProblems {
 		t.Errorf("%d problems are reported, want %d", len(found), minutes.MaxProblems)
 	}
+
 	sorted := slices.IsSortedFunc(found, func(a, b minutes.Problem) int { return a.Line - b.Line })
 	if !sorted || found[0].Line != 7 {
 		t.Errorf("the problems are not the first ones in order:\n%v", found)
@@ -261,6 +282,7 @@ func TestAtMostTwentyProblemsAreReported(t *testing.T) {
 func TestAnErrorIsOneLineWithItsPlace(t *testing.T) {
 	t.Parallel()
 	found := problems(t, "verbali/marzo.yaml", []byte(mutate(t, "ballot: abstain", "ballot: astenuto")))
+
 	want := `verbali/marzo.yaml:50:104 items[0].decision.electorate[5].ballot: This word is not one of those known here: did you mean "abstain"? The words are for, against, abstain.`
 	if found.Error() != want {
 		t.Errorf("got  %s\nwant %s", found.Error(), want)
@@ -272,6 +294,7 @@ func TestAnErrorIsOneLineWithItsPlace(t *testing.T) {
 
 func TestParse_SuggestsCodesForItalianWords(t *testing.T) {
 	t.Parallel()
+
 	for italian, meant := range map[string]string{"utente": "user", "Utenti": "user", "familiare": "family", "operatore": "professional",
 		"esp": "psw", "direttore": "director", "ricercatrice": "researcher", "cittadino": "citizen", "associazione": "association", "ente": "institution"} {
 		p := problems(t, italian, []byte(mutate(t, "{id: guest}", "{id: guest, constituency: "+italian+"}")))[0]
@@ -279,6 +302,7 @@ func TestParse_SuggestsCodesForItalianWords(t *testing.T) {
 			t.Errorf("%s: got %s %v, want %s", italian, p.Code, p.Args, meant)
 		}
 	}
+
 	for italian, meant := range map[string]string{"favorevole": "for", "contrario": "against", "Astenuto": "abstain", "FOR": "for"} {
 		p := problems(t, italian, []byte(mutate(t, "ballot: abstain", "ballot: "+italian)))[0]
 		if p.Code != "minutes/unknown-word" || p.Args["near"] != meant {
@@ -289,6 +313,7 @@ func TestParse_SuggestsCodesForItalianWords(t *testing.T) {
 
 func TestProblemsNeverContainNamesOrTexts(t *testing.T) {
 	t.Parallel()
+
 	const secret = "Segretissimo"
 	for _, change := range [][2]string{
 		{"name: Prova Uno", "name: [" + secret + "]"},
@@ -324,6 +349,7 @@ func TestProblemsShortenLongKeys(t *testing.T) {
 	if p.Args["key"] != long[:40]+"…" {
 		t.Errorf("the key is repeated as %q", p.Args["key"])
 	}
+
 	p = problems(t, "f\n.yaml", []byte(mutate(t, "{id: guest}", `{id: guest, "a\nb\"c": x}`)))[0]
 	if strings.Contains(p.Error(), "\n") || p.Args["key"] != "a?b?c" {
 		t.Errorf("a line end gets into the error: %q", p.Error())
@@ -332,15 +358,18 @@ func TestProblemsShortenLongKeys(t *testing.T) {
 
 func TestSentencesAreCompleteInBothLanguages(t *testing.T) {
 	t.Parallel()
+
 	for key, s := range minutes.Sentences() {
 		if !strings.HasPrefix(key, "minutes/") {
 			t.Errorf("%s is no code of this package", key)
 		}
+
 		for i, text := range s {
 			if len(text) < 30 || !strings.HasSuffix(text, ".") && !strings.HasSuffix(text, "?") {
 				t.Errorf("%s: sentence %d is %q", key, i, text)
 			}
 		}
+
 		if it, en := argsIn(s[0]), argsIn(s[1]); !slices.Equal(it, en) {
 			t.Errorf("%s has the arguments %v in Italian and %v in English", key, it, en)
 		}
@@ -356,6 +385,7 @@ func argsIn(sentence string) []string {
 		}
 		found[part[:end]] = true
 	}
+
 	return slices.Sorted(maps.Keys(found))
 }
 
@@ -372,6 +402,7 @@ func TestEveryActKindHasKeys(t *testing.T) {
 // The message about an exceeded limit states the actual and the allowed amount.
 func TestLimitProblemsStateTheActualSize(t *testing.T) {
 	t.Parallel()
+
 	deep := func(levels int) string { return strings.Repeat("[", levels) + "1" + strings.Repeat("]", levels) }
 	for name, c := range map[string]struct{ text, size, limit string }{
 		"JSON too deep":         {`{"a": ` + deep(98) + "}", "100", "24"},

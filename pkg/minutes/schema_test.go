@@ -49,6 +49,7 @@ func (s schema) faults(rule map[string]any, v any, path string) (faults []string
 	list, isList := v.([]any)
 	text, isText := v.(string)
 	number, isNumber := v.(float64)
+
 	for keyword, arg := range rule {
 		switch keyword {
 		case "$schema", "$id", "$defs", "title", "description", "default", "examples", "format", "then":
@@ -172,6 +173,7 @@ func (s schema) faults(rule map[string]any, v any, path string) (faults []string
 			s.t.Fatalf("%s: the test does not know the keyword %s", path, keyword)
 		}
 	}
+
 	return faults
 }
 
@@ -188,6 +190,7 @@ func hasType(v any, name string) bool {
 	case float64:
 		return name == "number" || name == "integer" && v == math.Trunc(v)
 	}
+
 	return false
 }
 
@@ -201,18 +204,22 @@ func (s schema) check(text []byte) []string {
 
 func TestPublicFilesSatisfyTheSchema(t *testing.T) {
 	t.Parallel()
+
 	s := schemaOf(t, minutes.Schema)
 	for name, data := range publicFiles(t) {
 		f := parse(t, name, data)
 		texts := [][]byte{written(t, f, "json")}
+
 		marshalled, err := json.Marshal(f)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		texts = append(texts, marshalled)
 		if strings.HasSuffix(name, ".json") {
 			texts = append(texts, data)
 		}
+
 		for i, text := range texts {
 			for _, fault := range s.check(text) {
 				t.Errorf("%s, form %d: %s", name, i, fault)
@@ -223,6 +230,7 @@ func TestPublicFilesSatisfyTheSchema(t *testing.T) {
 
 func TestSchema_RefusesInvalidFiles(t *testing.T) {
 	t.Parallel()
+
 	s := schemaOf(t, minutes.Schema)
 	good := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
 	for _, change := range [][2]string{
@@ -271,6 +279,7 @@ func (s schema) target(property map[string]any) (name string) {
 		if ref, is := property["$ref"].(string); is {
 			return strings.TrimPrefix(ref, "#/$defs/")
 		}
+
 		next, is := property["items"].(map[string]any)
 		if !is {
 			next, is = property["additionalProperties"].(map[string]any)
@@ -278,6 +287,7 @@ func (s schema) target(property map[string]any) (name string) {
 		if !is {
 			return ""
 		}
+
 		property = next
 	}
 }
@@ -287,16 +297,19 @@ func clearText(property map[string]any) []string {
 	if items, is := property["items"].(map[string]any); is {
 		property = items
 	}
+
 	var list []string
 	values, _ := property["enum"].([]any)
 	for _, v := range values {
 		list = append(list, v.(string))
 	}
+
 	return list
 }
 
 func TestSchema_MatchesKeyTables(t *testing.T) {
 	t.Parallel()
+
 	s := schemaOf(t, minutes.Schema)
 	parser := map[string][]string{}
 	for _, k := range minutes.Keys() {
@@ -305,11 +318,13 @@ func TestSchema_MatchesKeyTables(t *testing.T) {
 		if k.Object != "file" {
 			object = s.resolve("#/$defs/" + k.Object)
 		}
+
 		property, _ := object["properties"].(map[string]any)[k.Key].(map[string]any)
 		if property == nil {
 			t.Errorf("the schema does not know %s.%s", k.Object, k.Key)
 			continue
 		}
+
 		if got := clearText(property); !slices.Equal(got, k.Words) {
 			t.Errorf("%s.%s: the schema has the words %v, the parser %v", k.Object, k.Key, got, k.Words)
 		}
@@ -319,13 +334,16 @@ func TestSchema_MatchesKeyTables(t *testing.T) {
 		if property["description"] == nil && property["$ref"] == nil {
 			t.Errorf("%s.%s has no description", k.Object, k.Key)
 		}
+
 		required, _ := object["required"].([]any)
 		if slices.Contains(required, any(k.Key)) != k.Required {
 			t.Errorf("%s.%s: parser and schema differ on whether it may be left out", k.Object, k.Key)
 		}
 	}
+
 	objects := map[string]any{"file": s.root}
 	maps.Copy(objects, s.root["$defs"].(map[string]any))
+
 	for name, def := range objects {
 		properties, isObject := def.(map[string]any)["properties"].(map[string]any)
 		if !isObject {
@@ -334,12 +352,14 @@ func TestSchema_MatchesKeyTables(t *testing.T) {
 		if def.(map[string]any)["additionalProperties"] != false {
 			t.Errorf("%s lets any key pass", name)
 		}
+
 		for key := range properties {
 			if !slices.Contains(parser[name], key) {
 				t.Errorf("the parser does not know %s.%s of the schema", name, key)
 			}
 		}
 	}
+
 	if len(parser) < 15 {
 		t.Errorf("only %d objects were compared", len(parser))
 	}
@@ -357,15 +377,18 @@ func TestExampleFileHasEveryKey(t *testing.T) {
 
 func TestAnswerSchema_AcceptsAnswers(t *testing.T) {
 	t.Parallel()
+
 	s := schemaOf(t, minutes.AnswerSchema)
 	const answer = `{"rules": "roles/1", "as_of": "2026-11-22T00:00:00Z",
 	 "decisions": [{"session": "2026-03-05", "id": "d1", "outcome": "adopted",
 	   "roles": [{"who": "u1", "role": "decisive", "rule": 13, "reason": "binding_vote", "role_at_decision": "decisive", "power": "5/16",
 	              "shapley": "1/6", "pivotal": true, "flags": ["abstained"], "evidence": [12, 17, 31]},
 	             {"who": "users:strict", "role": "other", "rule": 2, "reason": "no_rule", "role_at_decision": "other", "pivotal": "suppressed", "flags": [], "evidence": []}]}]}`
+
 	for _, fault := range s.check([]byte(answer)) {
 		t.Error(fault)
 	}
+
 	for _, change := range [][2]string{
 		{`"power": "5/16"`, `"power": 0.3125`}, {`"5/16"`, `"5/0"`}, {`"rule": 13`, `"rule": 14`}, {`"pivotal": true`, `"pivotal": "yes"`},
 		{`"role": "decisive"`, `"role": "Decisive"`}, {`"outcome": "adopted"`, `"outcome": "deferred"`}, {`"who": "u1", `, ``},

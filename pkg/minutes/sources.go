@@ -107,9 +107,11 @@ func (q *SourceQuestion) counts() []Count {
 	for _, o := range q.Options {
 		counts = append(counts, o.People)
 	}
+
 	if q.Several {
 		counts = append(counts, q.NoneOfThese)
 	}
+
 	return counts
 }
 
@@ -132,6 +134,7 @@ func (q *SourceQuestion) base(of *Source) int64 {
 	case !exact || q.Several && people > 0:
 		return of.Answered.Total
 	}
+
 	return people
 }
 
@@ -157,6 +160,7 @@ func (f *File) RemoveCapacities() {
 	for i := range f.Participants {
 		f.Participants[i].Constituency, f.Participants[i].EmployedByDepartment = "", false
 	}
+
 	for _, x := range f.Items {
 		for i := range x.Sources {
 			s := &x.Sources[i]

@@ -42,11 +42,13 @@ items:
 // reimport imports a file into a record that has its session, and returns the number of commands.
 func (h *held) reimport(f *minutes.File) (int, error) {
 	h.t.Helper()
+
 	wire, err := json.Marshal(h.record().Recorded(opened)) // as the views send it
 	recorded := &minutes.Recorded{}
 	if err != nil || json.Unmarshal(wire, recorded) != nil {
 		h.t.Fatalf("the recorded session is unreadable: %v\n%s", err, wire)
 	}
+
 	steps := minutes.Steps(f, recorded, pseudonymsOf(f))
 	for _, s := range steps {
 		s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
@@ -57,6 +59,7 @@ func (h *held) reimport(f *minutes.File) (int, error) {
 		}
 		h.do(s.Command)
 	}
+
 	return len(steps), nil
 }
 
@@ -72,6 +75,7 @@ func (h *held) mustSurviveExport() {
 	h.t.Helper()
 	f, raw := rewritten(h.t, h.record().File(opened))
 	h.mustBeUnchangedBy(f)
+
 	elsewhere := imported(h.t, f)
 	if diff := decidertest.Differ(h.roles(), elsewhere.roles()); diff != "" {
 		h.t.Fatalf("roles here (-) and there (+):\n%s\n%s", diff, raw)
@@ -83,6 +87,7 @@ func (h *held) mustSurviveExport() {
 
 func TestSourcesInFilesProveAdvice(t *testing.T) {
 	t.Parallel()
+
 	const given, unknown, none = "consultative R4 advice_given", "other R4 participation_unknown", "none R4 not_invited"
 	const twelve = "asked: {user: 3, professional: 9}, "
 	for _, c := range []struct{ keys, who, want string }{
@@ -118,10 +123,12 @@ func TestSourcesInFilesProveAdvice(t *testing.T) {
 
 func TestCorrectedFileCorrectsSourcesAndRoles(t *testing.T) {
 	t.Parallel()
+
 	nine := withSource("title: Orari, asked: {user: 3, professional: 9}, answered: 9")
 	ten := strings.Replace(nine, "answered: 9", "answered: 10", 1)
 	without := nine[:strings.Index(nine, "    sources:")] + nine[strings.Index(nine, "    decision:"):]
 	h := imported(t, parse(t, "f.yaml", []byte(without)))
+
 	for _, c := range []struct {
 		name, text, role string
 		commands, stated int
@@ -147,6 +154,7 @@ func TestCorrectedFileCorrectsSourcesAndRoles(t *testing.T) {
 // The record gets of counts on paper only what it would release of answers without names.
 func TestCountsOnPaperAreReleasedLikeOthers(t *testing.T) {
 	t.Parallel()
+
 	for question, want := range map[string]string{
 		"options: [{title: a, people: 3}, {title: b, people: 1}]": `"options":[{"title":"a"},{"title":"b"}]`,
 		"options: [{title: a, people: 7}, {title: b, people: 1}]": `"answered":8,"options":[{"title":"a","people":"almost_all"},` +
@@ -175,26 +183,32 @@ func TestSourcesAtTheLimitsAreRecorded(t *testing.T) {
 	options := "options: [" + strings.Repeat("{title: a}, ", questionnaire.MostOptions) + "]"
 	keys := "answered: {user: 10000}, questions: [{text: x, " + options + "}, " +
 		strings.Repeat("{text: x}, ", questionnaire.MostQuestions-1) + "]"
+
 	for i := range questionnaire.MostSources - 1 {
 		keys += fmt.Sprintf("}, {id: f%d, kind: focus_group, answered: {user: 1}", i)
 	}
+
 	imported(t, parse(t, "f.yaml", []byte(withSource(keys)))).mustSurviveExport()
 }
 
 func TestExampleWithSourcesSurvivesExport(t *testing.T) {
 	t.Parallel()
+
 	text, err := os.ReadFile("../../examples/sources/questionario.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ids := strings.NewReplacer("dsm-esempio", "dsm", "id: mensa", "id: csm", "id: 2026-04-09", "id: s1")
 	f := parse(t, "questionario.yaml", []byte(ids.Replace(string(text))))
 	h := imported(t, f)
 	h.mustSurviveExport()
 	want := slices.Clone(f.Items[0].Sources)
+
 	for i, answered := range []int64{17, 17, 16} { // an export states what a file may omit
 		want[0].Questions[i].Answered = answered
 	}
+
 	if diff := decidertest.Differ(want, h.record().File(opened).Items[0].Sources); diff != "" || len(f.Remarks()) > 0 {
 		t.Errorf("written (-) and exported (+):\n%s\n%v", diff, f.Remarks())
 	}
@@ -218,6 +232,7 @@ func (m *askedMeeting) enrol(prefix string, n int) {
 			Constituency: rapid.SampledFrom([]string{"user", "user", "professional", "family", ""}).Draw(m.t, "constituency"),
 		})
 	}
+
 	m.asked(enrol)
 }
 
@@ -236,11 +251,14 @@ func (m *askedMeeting) ask() {
 			{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: text("It is far.")},
 		},
 	})
+
 	open.Box = &commandv1.BoxWork{Box: &eventv1.Box{Id: "b1"}}
 	m.do(open)
+
 	if rapid.Bool().Draw(m.t, "a member joins") {
 		m.enrol(fmt.Sprint("late", m.count, "-"), 1)
 	}
+
 	q, home := m.all[aggregate.Key{Kind: aggregate.Questionnaire, ID: id}].Questionnaire, m.record().Initiative
 	var sealed []questionnaire.SealedAnswers
 	share := rapid.IntRange(0, 4).Draw(m.t, "quarters that answer")
@@ -248,19 +266,23 @@ func (m *askedMeeting) ask() {
 		if rapid.IntRange(1, 4).Draw(m.t, "answers") > share {
 			continue
 		}
+
 		option := []string{strconv.Itoa(rapid.IntRange(1, 2).Draw(m.t, "option"))}
 		capacity, _ := home.Roll(who)
 		sealed = append(sealed, questionnaire.SealedAnswers{Respondent: who, Constituency: capacity.Constituency,
 			Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: option}, {Question: "q3", Options: option}}})
+
 		if q.Named() {
 			m.asked(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: id, Respondent: who,
 				Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: option, By: who}, {Question: "q3", Options: option, By: who}}})
 		}
 	}
+
 	closing := decidertest.Command(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: id})
 	closing.Box = &commandv1.BoxWork{Answers: q.Draw(sealed, func(string) bool { return true })}
 	m.do(closing)
 	m.asked(&commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Questionnaire: id})
+
 	if rapid.Bool().Draw(m.t, "replied") {
 		m.asked(&commandv1.PublishReply{
 			Workspace: "dsm", Questionnaire: id, Reply: eventv1.AnswerReply_ANSWER_REPLY_NO, Text: text("Too dear."),
@@ -290,15 +312,18 @@ func anyAskedMeeting(t *rapid.T) *held {
 		&commandv1.OpenSession{Workspace: ws, Session: in},
 		&commandv1.SeatParticipants{Workspace: ws, Session: in, Seats: []*eventv1.ParticipantSeated{{Participant: "p1"}, {Participant: "m0"}}},
 		&commandv1.ProposeItem{Workspace: ws, Item: it}, &commandv1.SetAgenda{Workspace: ws, Session: in, Items: []string{it}})
+
 	for range rapid.IntRange(0, 2).Draw(t, "questionnaires before the vote") {
 		m.ask()
 	}
+
 	m.asked(&commandv1.PoseDecision{Workspace: ws, Decision: d, Item: it},
 		&commandv1.WriteCharter{Workspace: ws, Decision: d, Charter: &eventv1.Charter{
 			Ratification: eventv1.Ratification_RATIFICATION_NONE, Rule: &eventv1.Rule{
 				Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_DEFER,
 				Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}},
 			}}})
+
 	m.do(decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.OpenVoting{
 		Workspace: ws, Decision: d,
 		Electors: []*eventv1.Elector{{Participant: "p1", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1}},
@@ -306,12 +331,14 @@ func anyAskedMeeting(t *rapid.T) *held {
 	m.asked(
 		&commandv1.CastBallots{Workspace: ws, Decision: d, Ballots: []*eventv1.BallotCast{{Participant: "p1", Choice: eventv1.Choice_CHOICE_FOR}}},
 		&commandv1.CloseVoting{Workspace: ws, Decision: d})
+
 	if rapid.Bool().Draw(t, "withdrawn") {
 		m.withdraw()
 	}
 	if rapid.Bool().Draw(t, "a questionnaire after the vote") {
 		m.ask()
 	}
+
 	m.asked(&commandv1.CloseSession{Workspace: ws, Session: in})
 	return m.held
 }
@@ -324,6 +351,7 @@ func TestExportOfAskedMeetingGivesTheSameRoles(t *testing.T) {
 // A file can neither remove the sources of a vote that was held in Tavolo, nor add one afterwards.
 func TestFilesCannotChangeSourcesOfLiveVotes(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		h := anyAskedMeeting(t)
 		roles := h.roles()
@@ -332,15 +360,19 @@ func TestFilesCannotChangeSourcesOfLiveVotes(t *testing.T) {
 		x.Sources, d.Sources = nil, nil // as in an export of an earlier version
 		h.mustBeUnchangedBy(f)
 		d.Question = "A bus?"
+
 		if n, err := h.reimport(f); n != 1 || err != nil {
 			t.Fatalf("a corrected question gives %d commands, %v", n, err)
 		}
+
 		x.Sources = []minutes.Source{{
 			ID: "paper", Kind: minutes.SourceQuestionnaire, Answered: minutes.Answered{Total: 6, By: minutes.HeadCount{"user": 6}},
 		}}
+
 		if _, err := h.reimport(f); decider.CodeOf(err) != "decision/sources-fixed" {
 			t.Fatalf("a source that is added later gives %v", err)
 		}
+
 		d.Sources = &[]string{}
 		if _, err := h.reimport(f); err != nil || len(h.record().Items[0].Stated) != 1 {
 			t.Fatalf("a source that does not count for the vote gives %v", err)
@@ -355,6 +387,7 @@ func TestRemoveCapacities_HidesConstituenciesOfRespondents(t *testing.T) {
 	t.Parallel()
 	f := parse(t, "f.yaml", []byte(withSource("asked: {family: 2, user: 4}, answered: {family: 1}, respondents: [f1]")))
 	f.RemoveCapacities()
+
 	again, raw := rewritten(t, f)
 	if s := again.Items[0].Sources[0]; s.Answered.By != nil || s.Respondents != nil || s.Answered.Total != 1 ||
 		strings.Contains(raw, "constituency") {

@@ -31,6 +31,7 @@ items:
 
 func TestStandingRuleAppliesToOldMinutesWithoutRule(t *testing.T) {
 	t.Parallel()
+
 	for minute, want := range map[string]string{
 		unruled: "decisive R13 binding_vote",
 		strings.Replace(unruled, "since: 2020", "since: 2022", 1):                              "other R2 no_rule",
@@ -42,20 +43,25 @@ func TestStandingRuleAppliesToOldMinutesWithoutRule(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		h := imported(t, f)
 		if got := h.roles()["users:strict"]; got != want {
 			t.Errorf("%s\nusers are %s, not %s", minute, got, want)
 		}
+
 		back, raw := rewritten(t, h.record().File(opened))
 		if diff := decidertest.Differ(h.roles(), audited(t, back)); diff != "" {
 			t.Errorf("%s\nroles recorded (-) and audited (+):\n%s", raw, diff)
 		}
+
 		pseudonyms := map[string]string{"u1": "u1", "u2": "u2", "p1": "p1"}
 		wire, err := json.Marshal(h.record().Recorded(opened)) // as the views send it
+
 		recorded := &minutes.Recorded{}
 		if err = errors.Join(err, json.Unmarshal(wire, recorded)); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, again := range []*minutes.File{f, back} {
 			if steps := minutes.Steps(again, recorded, pseudonyms); len(steps) != 0 {
 				t.Errorf("the same file again asks for %v", steps)
@@ -70,6 +76,7 @@ func TestStandingRuleLeavesTiesToAnyChair(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if d := imported(t, f).record().Decisions[0]; d.Charter.Rule.Chair != "p1" || d.OutcomeReason.String() != "OUTCOME_REASON_TIE_CHAIR" {
 		t.Errorf("%v, %v under %v", d.Outcome, d.OutcomeReason, d.Charter)
 	}

@@ -28,16 +28,20 @@ func withoutFence(data []byte) []byte {
 	if !bytes.HasPrefix(text, []byte("```")) && !bytes.HasPrefix(text, []byte("~~~")) {
 		return data
 	}
+
 	lines := markdownFence.FindAllIndex(data, -1)
 	if len(lines) == 0 {
 		return data
 	}
+
 	data = bytes.Clone(data)
 	blank := func(at []int) { copy(data[at[0]:at[1]], bytes.Repeat([]byte(" "), at[1]-at[0])) }
 	blank(lines[0])
+
 	if last := lines[len(lines)-1]; len(bytes.TrimSpace(data[last[1]:])) == 0 {
 		blank(last)
 	}
+
 	return data
 }
 
@@ -59,6 +63,7 @@ func (r *reader) decoded(data []byte) []byte {
 			return text
 		}
 	}
+
 	return data
 }
 
@@ -90,6 +95,7 @@ func isWindowsText(data []byte) bool {
 			return false
 		}
 	}
+
 	return told
 }
 
@@ -123,8 +129,10 @@ func straighten(text []byte) []byte {
 			}
 			line = next
 		}
+
 		lines[i] = hardSpace.Replace(line)
 	}
+
 	return []byte(strings.Join(lines, ""))
 }
 
@@ -144,6 +152,7 @@ func yamlCause(text []byte, upTo int) (line int, code string) {
 			return i + 1, "minutes/yaml-apostrophe"
 		}
 	}
+
 	before := -1 // column of the keys in the previous line if its value is complete, otherwise -1
 	for i, l := range lines {
 		m := keyLine.FindStringSubmatch(strings.TrimRight(l, " "))
@@ -153,14 +162,17 @@ func yamlCause(text []byte, upTo int) (line int, code string) {
 			}
 			continue
 		}
+
 		if indent := len(m[1]); before >= 0 && indent > before && !strings.Contains(m[1], "-") {
 			return i + 1, "minutes/yaml-indent"
 		}
+
 		before = len(m[1])
 		if m[3] == "" || strings.ContainsAny(m[3][:1], `|>#&[{"'`) {
 			before = -1 // the value may continue or start on the next line
 		}
 	}
+
 	return 0, ""
 }
 

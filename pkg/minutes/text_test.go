@@ -19,8 +19,10 @@ import (
 
 func TestParse_AcceptsDifferentEncodings(t *testing.T) {
 	t.Parallel()
+
 	good := read(t, "every-key.yaml")
 	want := parse(t, "every-key.yaml", good)
+
 	encoded := func(e encoding.Encoding) []byte {
 		text, err := e.NewEncoder().Bytes(good)
 		if err != nil {
@@ -28,6 +30,7 @@ func TestParse_AcceptsDifferentEncodings(t *testing.T) {
 		}
 		return text
 	}
+
 	replaced := func(pairs ...string) []byte {
 		text := string(good)
 		for i := 0; i < len(pairs); i += 2 {
@@ -38,6 +41,7 @@ func TestParse_AcceptsDifferentEncodings(t *testing.T) {
 		}
 		return []byte(text)
 	}
+
 	for name, text := range map[string][]byte{
 		"UTF-8 with a mark":                  append([]byte("\xef\xbb\xbf"), good...),
 		"UTF-16 of Windows":                  encoded(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)),
@@ -108,6 +112,7 @@ var remarks = []struct{ text, code, path, says string }{
 
 func TestRemarks_PointOutProbableMistakes(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range remarks {
 		found := parse(t, c.code, []byte(c.text)).Remarks()
 		if len(found) != 1 || found[0].Code != "minutes/"+c.code || found[0].Path != c.path || !strings.Contains(found[0].Text("it"), c.says) {
@@ -116,6 +121,7 @@ func TestRemarks_PointOutProbableMistakes(t *testing.T) {
 		}
 		wellSaid(t, found[0])
 	}
+
 	for _, text := range []string{
 		small("Estate", "2026-07-09T16:00:00+02:00"), small("London", "2026-07-09T16:00:00Z"),
 		small("Inverno   # una nota", "2026-03-05T16:00:00+01:00 # una nota"), small(`"Aula #3"`, "2026-03-05T16:00:00+01:00"),
@@ -128,6 +134,7 @@ func TestRemarks_PointOutProbableMistakes(t *testing.T) {
 
 func TestParse_NamesTheProgramOfOtherDocuments(t *testing.T) {
 	t.Parallel()
+
 	for text, program := range map[string]string{
 		"PK\x03\x04\x14\x00word/document.xml":                              "Word (.docx)",
 		"PK\x03\x04\x14\x00xl/workbook.xml":                                "Excel (.xlsx)",
@@ -148,6 +155,7 @@ func TestParse_NamesTheProgramOfOtherDocuments(t *testing.T) {
 // The files in inputs/ are small minutes as people typed them.
 func TestParse_TypicalHandwrittenFiles(t *testing.T) {
 	t.Parallel()
+
 	read := map[string]minutes.File{}
 	for name, code := range map[string]string{
 		"typed/space-for-t.yaml": "", "typed/utf16.yaml": "", "typed/word-quotes.yaml": "", "typed/winter-time-in-july.yaml": "other-offset",
@@ -157,6 +165,7 @@ func TestParse_TypicalHandwrittenFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		f, err := minutes.Parse(name, data)
 		if err != nil {
 			if p := problems(t, name, data)[0]; p.Code != "minutes/"+code {
@@ -164,11 +173,13 @@ func TestParse_TypicalHandwrittenFiles(t *testing.T) {
 			}
 			continue
 		}
+
 		read[name] = *f
 		if found := f.Remarks(); code != "" && (len(found) == 0 || found[0].Code != "minutes/"+code) || code == "" && len(found) > 0 {
 			t.Errorf("%s: remarks %v, want %q", name, found, code)
 		}
 	}
+
 	if got := read["typed/word-quotes.yaml"].Items[0].Title; got != "Apertura del sabato: prova" {
 		t.Errorf("the title between the quotation marks of Word: %q", got)
 	}

@@ -35,11 +35,13 @@ func parseFraction(s string) (f Fraction, ok bool) {
 	if m == nil {
 		return Fraction{}, false
 	}
+
 	f.Num, _ = strconv.ParseInt(m[1], 10, 64)
 	f.Den, _ = strconv.ParseInt(m[2], 10, 64)
 	if f.Num < 1 || f.Num > f.Den {
 		return Fraction{}, false
 	}
+
 	return f, true
 }
 
@@ -77,6 +79,7 @@ func (t Threshold) String() string {
 		return t.Fraction.String()
 	case ThresholdUnstated:
 	}
+
 	return ""
 }
 
@@ -144,6 +147,7 @@ func parseMoment(s string) (time.Time, error) {
 	if m == nil {
 		return time.Time{}, errNotAMoment
 	}
+
 	day, clock, seconds, offsetText := m[1], strings.Replace(m[2], ".", ":", 1), cmp.Or(m[3], ":00"), strings.ToUpper(m[4])
 	if offsetText == "" {
 		t, err := time.ParseInLocation("2006-01-02T15:04:05.999999999", day+"T"+clock+seconds, italianTime())
@@ -153,13 +157,16 @@ func parseMoment(s string) (time.Time, error) {
 		_, offset := t.Zone()
 		return t.In(time.FixedZone("", offset)), nil
 	}
+
 	if len(offsetText) == len("+0100") {
 		offsetText = offsetText[:3] + ":" + offsetText[3:]
 	}
+
 	t, err := time.Parse(time.RFC3339Nano, day+"T"+clock+seconds+offsetText)
 	if err != nil || t.Year() < firstYear {
 		return time.Time{}, errNotAMoment
 	}
+
 	_, offset := t.Zone()
 	if d := time.Duration(offset) * time.Second; d > maxOffset || d < -maxOffset {
 		return time.Time{}, errNotAMoment
@@ -167,6 +174,7 @@ func parseMoment(s string) (time.Time, error) {
 	if offset == 0 {
 		return t.UTC(), nil
 	}
+
 	return t.In(time.FixedZone("", offset)), nil
 }
 
@@ -190,6 +198,7 @@ func parseDeadline(s string) (Deadline, error) {
 		}
 		return Deadline{At: t, WholeDay: true}, nil
 	}
+
 	t, err := parseMoment(s)
 	return Deadline{At: t}, err
 }

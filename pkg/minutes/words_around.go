@@ -123,17 +123,21 @@ func (c *checker) checkWordsAround(d *Decision, n *node) {
 	if d.Charter != nil && d.Charter.Ratifier != "" && d.Charter.Ratification == RatificationNone {
 		c.refuse(n.get("charter").get("ratifier"), "minutes/ratifier-without-ratification")
 	}
+
 	for i, a := range d.Amendments {
 		c.checkParticipant(a.Objector, n.get("amendments").at(i).get("objector"))
 	}
+
 	raised := idSet{}
 	for i, x := range d.Disputes {
 		at := n.get("disputes").at(i)
 		c.checkParticipant(x.By, at.get("by"))
 		c.checkParticipant(x.ProposedBy, at.get("proposed_by"))
+
 		for j, p := range x.EarlierProposals {
 			c.checkParticipant(p.By, at.get("earlier_proposals").at(j).get("by"))
 		}
+
 		if x.Ended == "" || x.Ended == DisputeDeclined { // a participant can have only one open dispute
 			raised.check(c, x.By, at.get("by"), "minutes/duplicate-dispute")
 		}

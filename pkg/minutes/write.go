@@ -28,6 +28,7 @@ func Write(w io.Writer, f *File, format string) error {
 	default:
 		return fmt.Errorf("minutes: cannot write format %q: choose yaml or json", format)
 	}
+
 	_, err := w.Write(text.Bytes())
 	return err
 }
@@ -55,26 +56,32 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 		w.WriteString(n.value)
 		return
 	}
+
 	w.WriteString(open)
 	for i, child := range n.children {
 		if i > 0 {
 			w.WriteByte(',')
 		}
+
 		switch {
 		case !n.inline:
 			newLine(w, depth+1)
 		case i > 0:
 			w.WriteByte(' ')
 		}
+
 		if n.kind == objectNode {
 			w.WriteString(quote(child.key) + ": ")
 		}
+
 		child.inline = child.inline || n.inline
 		writeJSON(w, child, depth+1)
 	}
+
 	if !n.inline && len(n.children) > 0 {
 		newLine(w, depth)
 	}
+
 	w.WriteString(end)
 }
 
@@ -84,11 +91,13 @@ func writeYAML(w *bytes.Buffer, n *node, depth int) {
 		if i > 0 || n.kind == listNode {
 			w.WriteString(strings.Repeat(indent, depth))
 		}
+
 		if n.kind == objectNode {
 			w.WriteString(child.key + ":")
 		} else {
 			w.WriteString("-")
 		}
+
 		switch {
 		case isFlat(child):
 			w.WriteByte(' ')
@@ -126,6 +135,7 @@ func writeFlow(w *bytes.Buffer, n *node, inside bool) {
 		w.WriteString(n.value)
 		return
 	}
+
 	w.WriteString(open)
 	for i, child := range n.children {
 		if i > 0 {
@@ -136,6 +146,7 @@ func writeFlow(w *bytes.Buffer, n *node, inside bool) {
 		}
 		writeFlow(w, child, true)
 	}
+
 	w.WriteString(end)
 }
 
@@ -161,13 +172,16 @@ func quote(s string) string {
 	var b bytes.Buffer
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)
+
 	if err := encoder.Encode(s); err != nil {
 		panic("minutes: text always encodes: " + err.Error())
 	}
+
 	text := strings.TrimSuffix(b.String(), "\n")
 	if strings.IndexFunc(text, needsEscape) < 0 {
 		return text
 	}
+
 	var escaped strings.Builder
 	for _, c := range text {
 		if needsEscape(c) {
@@ -176,6 +190,7 @@ func quote(s string) string {
 			escaped.WriteRune(c)
 		}
 	}
+
 	return escaped.String()
 }
 

@@ -73,6 +73,7 @@ var anyFile = rapid.Custom(func(t *rapid.T) *minutes.File {
 	if rapid.Bool().Draw(t, "closed") {
 		f.Session.ClosedAt = anyMoment(t, opened)
 	}
+
 	// Three voters are always present, so that every generated rule can be fulfilled.
 	for i := range rapid.IntRange(3, 6).Draw(t, "participants") {
 		p := minutes.Participant{ID: fmt.Sprintf("u%d", i), Name: anyText.Draw(t, "name"), EmployedByDepartment: rapid.Bool().Draw(t, "employed"),
@@ -82,6 +83,7 @@ var anyFile = rapid.Custom(func(t *rapid.T) *minutes.File {
 		}
 		f.Participants = append(f.Participants, p)
 	}
+
 	f.Participants[0].Constituency = minutes.ConstituencyUser
 	for i := range rapid.IntRange(0, 3).Draw(t, "items") {
 		item := minutes.Item{ID: fmt.Sprintf("i%d", i), Title: anyText.Draw(t, "title"), ProposedBy: pick(t, "proposer", "", "u1")}
@@ -93,11 +95,14 @@ var anyFile = rapid.Custom(func(t *rapid.T) *minutes.File {
 			}
 			item.Contributions = append(item.Contributions, said)
 		}
+
 		for j := range rapid.IntRange(0, 2).Draw(t, "decisions") {
 			item.Decisions = append(item.Decisions, anyDecision(t, fmt.Sprintf("d%d-%d", i, j), f.Participants, opened))
 		}
+
 		f.Items = append(f.Items, item)
 	}
+
 	return f
 })
 
@@ -110,6 +115,7 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 			e.Standing = pick(t, "standing", minutes.StandingNone, minutes.StandingInformed, minutes.StandingConsulted, minutes.StandingVeto)
 			e.Weight = rapid.Int64Range(1, 9).Draw(t, "weight")
 		}
+
 		switch {
 		case e.Standing == minutes.StandingConsulted:
 			e.Advice = pick(t, "advice", "", minutes.ChoiceAgainst)
@@ -119,13 +125,16 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 		case i > 2 && e.Standing.HasVote() && rapid.Bool().Draw(t, "recused"):
 			e.Recused = true
 		}
+
 		if e.Standing.HasVote() && !e.Recused && secret {
 			e.Cast = rapid.Bool().Draw(t, "cast")
 		} else if e.Standing.HasVote() && !e.Recused {
 			e.Ballot = pick(t, "ballot", "", minutes.ChoiceFor, minutes.ChoiceAbstain)
 		}
+
 		d.Electorate = append(d.Electorate, e)
 	}
+
 	if secret || rapid.Bool().Draw(t, "charter") {
 		d.Charter = &minutes.Charter{Secret: secret, Ratification: pick(t, "ratification", minutes.RatificationNone, minutes.RatificationMerit),
 			PrecommittedBy: pick(t, "precommitted", "", "u2")}
@@ -133,6 +142,7 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 			d.Charter.Rule = anyRule(t, secret)
 		}
 	}
+
 	if secret {
 		d.Tally = &minutes.Tally{}
 		for _, e := range d.Electorate {
@@ -149,9 +159,11 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 			}
 		}
 	}
+
 	if rapid.Bool().Draw(t, "claim") {
 		d.ClaimedConsensus, d.ClaimedOutcome = true, pick(t, "claimed", minutes.OutcomeAdopted, minutes.OutcomeRejected)
 	}
+
 	yes := rapid.Bool().Draw(t, "same")
 	for _, act := range []minutes.Act{
 		{Kind: minutes.ActFinalAct, By: "u0", SameAsOutcome: &yes, At: anyMoment(t, opened)},
@@ -164,6 +176,7 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 			d.Acts = append(d.Acts, act)
 		}
 	}
+
 	return d
 }
 
@@ -172,10 +185,12 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 func anyRule(t *rapid.T, secret bool) *minutes.Rule {
 	threshold := rapid.SampledFrom([]minutes.Threshold{minutes.Majority, {Kind: minutes.ThresholdVotes, Votes: 1},
 		{Kind: minutes.ThresholdFraction, Fraction: minutes.Fraction{Num: 4, Den: 6}}})
+
 	r := &minutes.Rule{Method: pick(t, "method", minutes.MethodMajority, minutes.MethodUnanimity, minutes.MethodConsent, minutes.MethodConstituencies, minutes.MethodSole)}
 	if secret && r.Method == minutes.MethodSole {
 		r.Method = minutes.MethodConsensus
 	}
+
 	switch r.Method {
 	case minutes.MethodMajority:
 		r.Threshold, r.Base = threshold.Draw(t, "threshold"), pick(t, "base", minutes.BaseCast, minutes.BaseMembers)
@@ -196,6 +211,7 @@ func anyRule(t *rapid.T, secret bool) *minutes.Rule {
 	case minutes.MethodSole:
 		r.Holder = "u0"
 	}
+
 	switch rapid.IntRange(0, 3).Draw(t, "quorum") {
 	case 1:
 		r.Quorum = &minutes.Quorum{Fraction: minutes.Fraction{Num: 1, Den: 2}, Constituencies: map[minutes.Constituency]int64{"user": 1}}
@@ -205,6 +221,7 @@ func anyRule(t *rapid.T, secret bool) *minutes.Rule {
 	case 3:
 		r.Quorum, r.Call = &minutes.Quorum{Count: 2}, minutes.CallSecond
 	}
+
 	if secret {
 		return r
 	}
@@ -214,12 +231,14 @@ func anyRule(t *rapid.T, secret bool) *minutes.Rule {
 	if r.Method != minutes.MethodSole {
 		r.MinMembersFor = rapid.Int64Range(0, 3).Draw(t, "min_members_for")
 	}
+
 	return r
 }
 
 // Parse(Write(f)) equals f, in both formats and through encoding/json, and the output is deterministic.
 func TestWrite_RoundTrips(t *testing.T) {
 	t.Parallel()
+
 	s := schemaOf(t, minutes.Schema)
 	rapid.Check(t, func(t *rapid.T) {
 		f := anyFile.Draw(t, "file")
@@ -227,6 +246,7 @@ func TestWrite_RoundTrips(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		texts := map[string][]byte{"encoding/json": asJSON}
 		for _, format := range []string{"yaml", "json"} {
 			var one, two bytes.Buffer
@@ -238,14 +258,17 @@ func TestWrite_RoundTrips(t *testing.T) {
 			}
 			texts[format] = one.Bytes()
 		}
+
 		for format, text := range texts {
 			again, err := minutes.Parse(format, text)
 			if err != nil {
 				t.Fatalf("%s is refused: %v\n%s", format, err, text)
 			}
+
 			if diff := cmp.Diff(f, again, sameFile); diff != "" {
 				t.Fatalf("%s reads back as another file: %s\n%s", format, diff, text)
 			}
+
 			if format != "yaml" {
 				if faults := s.check(text); len(faults) > 0 {
 					t.Fatalf("%s does not satisfy the schema: %v", format, faults)
@@ -257,6 +280,7 @@ func TestWrite_RoundTrips(t *testing.T) {
 
 func TestWrite_YAMLMatchesTheExample(t *testing.T) {
 	t.Parallel()
+
 	text := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "yaml"))
 	for _, line := range []string{
 		"  - {id: u1, constituency: user, name: Prova Uno}\n",
@@ -273,6 +297,7 @@ func TestWrite_YAMLMatchesTheExample(t *testing.T) {
 			t.Errorf("the text lacks %s", line)
 		}
 	}
+
 	if t.Failed() {
 		t.Log(text)
 	}
@@ -288,15 +313,18 @@ func TestWrite_RefusesUnknownFormats(t *testing.T) {
 // The record must keep every key of a rule. The file read here has every key (TestExampleFileHasEveryKey).
 func TestRulesRoundTripThroughTheRecord(t *testing.T) {
 	t.Parallel()
+
 	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
 	ids := map[string]string{}
 	for _, p := range f.Participants {
 		ids[p.ID] = p.ID
 	}
+
 	recorded := map[string]*eventv1.Rule{}
 	for _, c := range minutes.Charters(f) {
 		recorded[c.Path] = c.Rule
 	}
+
 	for i := range f.Items {
 		for d := range f.Items[i].Decisions {
 			charter, path := f.Items[i].Decisions[d].Charter, f.DecisionPath(i, d)
@@ -313,12 +341,14 @@ func TestRulesRoundTripThroughTheRecord(t *testing.T) {
 // The format can express every rule that can be recorded. Otherwise an exported meeting could not be imported.
 func TestFormatCoversEveryRecordedRule(t *testing.T) {
 	t.Parallel()
+
 	words := map[string][]string{}
 	for _, k := range minutes.Keys() {
 		if k.Object == "rule" {
 			words[k.Key] = k.Words
 		}
 	}
+
 	for key, list := range map[string]protoreflect.EnumDescriptor{"method": eventv1.Method(0).Descriptor(), "base": eventv1.Base(0).Descriptor(), "tie": eventv1.Tie(0).Descriptor()} {
 		for i := 1; i < list.Values().Len(); i++ {
 			value := list.Values().Get(i).Name()

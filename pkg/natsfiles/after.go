@@ -22,6 +22,7 @@ func damageWasAcknowledged(key string, data []byte, last uint64) bool {
 		if seq <= last+1 || seq > last+uint64(len(data)) { // most offsets are not the start of a message
 			continue
 		}
+
 		var headers []byte
 		rest := data[at:]
 		length := le.Uint32(rest)
@@ -30,9 +31,11 @@ func damageWasAcknowledged(key string, data []byte, last uint64) bool {
 		} else if rest = rest[:size]; length&recordHeaders != 0 {
 			headers = rest
 		}
+
 		if _, upTo, end := records(key, rest, seq-1, func(uint64, []byte) {}); end != whole || upTo != len(rest) {
 			continue
 		}
+
 		first := seq
 		if _, place, batched := bytes.Cut(headers, batchSequenceHeader); batched {
 			digits, _, _ := bytes.Cut(place, []byte("\r\n"))
@@ -40,10 +43,13 @@ func damageWasAcknowledged(key string, data []byte, last uint64) bool {
 				first = seq - n + 1
 			}
 		}
+
 		if first > last+1 {
 			return true
 		}
+
 		at += len(rest) - 1
 	}
+
 	return false
 }

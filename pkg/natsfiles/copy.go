@@ -35,6 +35,7 @@ func CopyLogs(dir string, put func(path string, content []byte) error) (lasts ma
 	if err != nil {
 		return nil, err
 	}
+
 	lasts = map[string]uint64{}
 	for _, folder := range folders {
 		name := filepath.Base(folder)
@@ -48,6 +49,7 @@ func CopyLogs(dir string, put func(path string, content []byte) error) (lasts ma
 			return nil, fmt.Errorf("bus: copy of %s: %w", name, err)
 		}
 	}
+
 	return lasts, nil
 }
 
@@ -56,11 +58,14 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 	if err != nil || len(blocks) == 0 { // just created: still empty
 		return 0, err
 	}
+
 	if err := copyDescription(folder, put); err != nil {
 		return 0, err
 	}
+
 	var held [][]byte // files whose last commits may belong to a batch that is not complete yet
 	var first, end int
+
 	flush := func() error {
 		for i, content := range held {
 			if err := put(blockFile(blocks[first+i]), content); err != nil {
@@ -70,6 +75,7 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		held = nil
 		return nil
 	}
+
 	read := uint64(0)
 	for i, n := range blocks {
 		path := filepath.Join(folder, blockFile(n))
@@ -77,22 +83,27 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		if err != nil {
 			return 0, err
 		}
+
 		var upTo, how int
 		read, upTo, how = records(fmt.Sprintf("%s-%d", name, n), data, read, func(uint64, []byte) {})
 		if how == gap || how == torn && i < len(blocks)-1 {
 			return 0, decider.Refuse("folder/log-damaged", "file", path)
 		}
+
 		if at, settledEnd := lastCompleteCommit(data[:upTo]); at > 0 {
 			if err := flush(); err != nil {
 				return 0, err
 			}
 			last, first, end = at, i, settledEnd
 		}
+
 		held = append(held, data[:upTo])
 	}
+
 	if last == 0 {
 		return 0, nil
 	}
+
 	return last, put(blockFile(blocks[first]), held[0][:end])
 }
 
@@ -104,19 +115,23 @@ func copyDescription(folder string, put func(path string, content []byte) error)
 		if err != nil {
 			return err
 		}
+
 		sum, err := os.ReadFile(filepath.Join(folder, "meta.sum"))
 		if err != nil {
 			return err
 		}
+
 		if string(sum) == hex.EncodeToString(hashOf(filepath.Base(folder), description)) {
 			if err := put("meta.inf", description); err != nil {
 				return err
 			}
 			return put("meta.sum", sum)
 		}
+
 		if try == descriptionTries {
 			return decider.Refuse("folder/log-damaged", "file", filepath.Join(folder, "meta.inf"))
 		}
+
 		time.Sleep(descriptionRetryDelay)
 	}
 }
@@ -136,6 +151,7 @@ func lastCompleteCommit(data []byte) (last uint64, end int) {
 			last, end = seq, at
 		}
 	}
+
 	return last, end
 }
 

@@ -37,10 +37,12 @@ func EncodeLog(
 		if err != nil {
 			return 0, err
 		}
+
 		start := len(data)
 		if data, err = appendRecord(data, fmt.Sprintf("%s-%d", stream, number), m); err != nil {
 			return 0, err
 		}
+
 		if len(data) >= fullBlock && !inOpenBatch(data[start:]) {
 			if err := put(filepath.Join(folder, blockFile(number)), data); err != nil {
 				return 0, err
@@ -48,18 +50,21 @@ func EncodeLog(
 			last, data, number = m.Seq, nil, number+1
 		}
 	}
+
 	if at, end := lastCompleteCommit(data); at > 0 {
 		if err := put(filepath.Join(folder, blockFile(number)), data[:end]); err != nil {
 			return 0, err
 		}
 		last = at
 	}
+
 	if last == 0 {
 		return 0, nil
 	}
 	if err := put(filepath.Join(folder, "meta.inf"), description); err != nil {
 		return 0, err
 	}
+
 	return last, put(filepath.Join(folder, "meta.sum"), []byte(hex.EncodeToString(hashOf(stream, description))))
 }
 
@@ -68,12 +73,14 @@ func appendRecord(data []byte, key string, m Message) ([]byte, error) {
 	if len(m.Subject) > math.MaxUint16 {
 		return nil, fmt.Errorf("natsfiles: subject of message %d is too long", m.Seq)
 	}
+
 	length := recordHead + len(m.Subject) + len(m.Data) + recordSum
 	flag := uint32(0)
 	if len(m.Header) > 0 {
 		length += 4 + len(m.Header)
 		flag = recordHeaders
 	}
+
 	le := binary.LittleEndian
 	start := len(data)
 	data = le.AppendUint32(data, uint32(length)|flag)
@@ -81,10 +88,12 @@ func appendRecord(data []byte, key string, m Message) ([]byte, error) {
 	data = le.AppendUint64(data, uint64(m.Time.UnixNano()))
 	data = le.AppendUint16(data, uint16(len(m.Subject)))
 	data = append(data, m.Subject...)
+
 	if len(m.Header) > 0 {
 		data = le.AppendUint32(data, uint32(len(m.Header)))
 		data = append(data, m.Header...)
 	}
+
 	data = append(data, m.Data...)
 	return append(data, hashOf(key, data[start+4:start+20], []byte(m.Subject), m.Header, m.Data)...), nil
 }

@@ -23,11 +23,13 @@ func WriteMissingChecksums(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, folder := range folders {
 		sum := filepath.Join(folder, "meta.sum")
 		if _, err := os.Stat(sum); !os.IsNotExist(err) {
 			continue
 		}
+
 		description, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
 		var stream struct {
 			Name string `json:"name"`
@@ -35,10 +37,12 @@ func WriteMissingChecksums(dir string) error {
 		if err != nil || json.Unmarshal(description, &stream) != nil || stream.Name != filepath.Base(folder) {
 			continue // the description is unusable: the server reports it
 		}
+
 		if err := os.WriteFile(sum, []byte(hex.EncodeToString(hashOf(stream.Name, description))), 0o600); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -49,6 +53,7 @@ func DropDamaged(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, folder := range folders {
 		stream := filepath.Base(folder)
 		whole, err := checksumMatches(folder, stream)
@@ -57,17 +62,20 @@ func DropDamaged(dir string) error {
 			described, failed := checksumMatches(reader, stream+"/"+filepath.Base(reader))
 			whole, err = whole && described, errors.Join(err, failed, removeCursor(reader))
 		}
+
 		if err != nil {
 			return err
 		}
 		if whole {
 			continue
 		}
+
 		slog.Warn("bus: what services noted for themselves is damaged and is made anew from the logs", "stream", stream)
 		if err := os.RemoveAll(folder); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 

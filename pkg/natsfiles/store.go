@@ -29,24 +29,29 @@ func Lock(dir string, temporary bool) (*os.File, error) {
 	if err := os.MkdirAll(dir, storeMode); err != nil {
 		return nil, fmt.Errorf("bus: store: %w", err)
 	}
+
 	info, err := os.Stat(dir)
 	if err != nil {
 		return nil, fmt.Errorf("bus: store: %w", err)
 	}
+
 	if mode := info.Mode().Perm(); mode&0o002 != 0 {
 		return nil, fmt.Errorf("%w: everybody on this machine may write %s; run chmod o-w on it or choose another directory",
 			decider.Refuse("bus/store-writable", "mode", fmt.Sprintf("%04o", mode)), dir)
 	}
+
 	if volatile, err := inMemory(dir); err != nil {
 		return nil, fmt.Errorf("bus: store: %w", err)
 	} else if volatile && !temporary && os.Getenv(memoryVariable) == "" {
 		return nil, fmt.Errorf("%w: %s lies in memory (tmpfs) and would be gone with the power; choose a directory on a disk",
 			decider.Refuse("bus/store-volatile"), dir)
 	}
+
 	lock, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("bus: store: %w", err)
 	}
+
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		lock.Close()
 		if errors.Is(err, syscall.EWOULDBLOCK) {
@@ -55,5 +60,6 @@ func Lock(dir string, temporary bool) (*os.File, error) {
 		}
 		return nil, fmt.Errorf("bus: store: %w", err)
 	}
+
 	return lock, nil
 }

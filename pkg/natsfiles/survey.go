@@ -84,35 +84,42 @@ func survey(dir string, atOnce int, eachOf func(stream string) Each) ([]Stored, 
 	if err != nil {
 		return nil, err
 	}
+
 	found, failed := make([]*Stored, len(folders)), make([]error, len(folders))
 	var reading sync.WaitGroup
 	buffers := make(chan []byte, atOnce) // one for each stream that is read at a time
 	for range atOnce {
 		buffers <- nil
 	}
+
 	for i, folder := range folders {
 		name := filepath.Base(folder)
 		// a stream that is being deleted
 		if info, err := os.Stat(folder); err != nil || !info.IsDir() || strings.HasPrefix(name, ".") {
 			continue
 		}
+
 		each := eachOf(name)
 		buffer := <-buffers
+
 		reading.Go(func() {
 			defer func() { buffers <- buffer }()
 			found[i], failed[i] = surveyStream(folder, each, &buffer)
 		})
 	}
+
 	reading.Wait()
 	if err := errors.Join(failed...); err != nil {
 		return nil, err
 	}
+
 	var all []Stored
 	for _, s := range found {
 		if s != nil {
 			all = append(all, *s)
 		}
 	}
+
 	return all, nil
 }
 
@@ -123,6 +130,7 @@ func surveyStream(folder string, each Each, buffer *[]byte) (s *Stored, err erro
 	if s.blocks, err = blocksOf(folder); err != nil {
 		return nil, err
 	}
+
 	s.damage = len(s.blocks)
 	if account == ServicesAccount { // dropDamaged removes damaged streams of services at startup
 		return s, nil
@@ -133,6 +141,7 @@ func surveyStream(folder string, each Each, buffer *[]byte) (s *Stored, err erro
 	if s.Log && s.Fault == "" {
 		err = s.read(each, buffer)
 	}
+
 	return s, err
 }
 
@@ -142,6 +151,7 @@ func blocksOf(folder string) (numbers []int, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	for _, e := range entries {
 		number, isBlock := strings.CutSuffix(e.Name(), ".blk")
 		info, gone := e.Info()
@@ -149,6 +159,7 @@ func blocksOf(folder string) (numbers []int, err error) {
 			numbers = append(numbers, n)
 		}
 	}
+
 	slices.Sort(numbers)
 	return numbers, err
 }
@@ -163,16 +174,20 @@ func checkDescription(folder string, messages bool) (fault string, err error) {
 		}
 		return "", nil
 	}
+
 	if err != nil {
 		return "", err
 	}
+
 	sum, err := os.ReadFile(filepath.Join(folder, "meta.sum"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil // writeMissingChecksums writes it
 	}
+
 	if err == nil && messages && string(sum) != hex.EncodeToString(hashOf(filepath.Base(folder), description)) {
 		return filepath.Join(folder, "meta.inf"), nil
 	}
+
 	return "", err
 }
 
@@ -183,11 +198,13 @@ func (s *Stored) read(each Each, buffer *[]byte) error {
 			each(s.Name, seq, body)
 		}
 	}
+
 	for i, n := range s.blocks {
 		data, err := readInto(buffer, s.block(i))
 		if err != nil {
 			return err
 		}
+
 		key := fmt.Sprintf("%s-%d", s.Name, n)
 		last, upTo, end := records(key, data, s.Last, take)
 		s.Last = last
@@ -199,6 +216,7 @@ func (s *Stored) read(each Each, buffer *[]byte) error {
 			return nil
 		}
 	}
+
 	return nil
 }
 
@@ -209,13 +227,16 @@ func readInto(buffer *[]byte, path string) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
+
 	info, err := f.Stat()
 	if err != nil {
 		return nil, err
 	}
+
 	if size := int(info.Size()); cap(*buffer) < size {
 		*buffer = make([]byte, size)
 	}
+
 	data := (*buffer)[:info.Size()]
 	_, err = io.ReadFull(f, data)
 	return data, err
@@ -236,12 +257,14 @@ func (s *Stored) CutOff(aside string) (moved bool, err error) {
 		}
 		return true, os.Rename(s.folder, aside)
 	}
+
 	if s.damage == len(s.blocks) {
 		return false, nil
 	}
 	if err := os.MkdirAll(aside, 0o700); err != nil {
 		return false, err
 	}
+
 	for i := len(s.blocks) - 1; i >= s.damage; i-- { // backwards, so that an interruption creates no new gap
 		path := s.block(i)
 		if i > s.damage || s.upTo == 0 {
@@ -250,10 +273,12 @@ func (s *Stored) CutOff(aside string) (moved bool, err error) {
 			}
 			continue
 		}
+
 		data, err := os.ReadFile(path)
 		if err == nil {
 			err = os.WriteFile(filepath.Join(aside, filepath.Base(path)), data, 0o600)
 		}
+
 		if err == nil {
 			err = os.Truncate(path, s.upTo)
 		}
@@ -261,10 +286,12 @@ func (s *Stored) CutOff(aside string) (moved bool, err error) {
 			return true, err
 		}
 	}
+
 	// the index still lists the removed messages
 	if err := os.Remove(filepath.Join(s.folder, "msgs", "index.db")); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return true, err
 	}
+
 	return true, nil
 }
 
@@ -284,24 +311,29 @@ func records(key string, data []byte, last uint64, take func(seq uint64, body []
 		if len(data) < recordHead+recordSum {
 			return last, upTo, torn
 		}
+
 		length := uint64(le.Uint32(data))
 		headers := length&recordHeaders != 0
 		length &^= recordHeaders
 		subject := uint64(le.Uint16(data[20:]))
 		body := recordHead + subject
+
 		if headers {
 			body += 4
 		}
 		if length > uint64(len(data)) || body+recordSum > length {
 			return last, upTo, torn
 		}
+
 		hash.Reset()
 		for _, part := range [...][]byte{data[4:20], data[recordHead : recordHead+subject], data[body : length-recordSum]} {
 			_, _ = hash.Write(part) // a hash accepts every write
 		}
+
 		if !bytes.Equal(hash.Sum(found[:0]), data[length-recordSum:length]) {
 			return last, upTo, torn
 		}
+
 		switch seq := le.Uint64(data[4:]); {
 		case seq&(recordTombstone|recordErased) != 0:
 		case seq != last+1:
@@ -314,8 +346,10 @@ func records(key string, data []byte, last uint64, take func(seq uint64, body []
 			}
 			take(seq, message)
 		}
+
 		data, upTo = data[length:], upTo+int(length)
 	}
+
 	return last, upTo, whole
 }
 

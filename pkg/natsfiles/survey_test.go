@@ -16,24 +16,29 @@ import (
 // Survey finds all messages that the server wrote, and locates damage.
 func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	s, err := bus.Start(bus.Options{StoreDir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	nc, err := s.Connect(bus.Ledger)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{
 		Name: "LOG_w", Subjects: []string{"log.w.>"}, DenyDelete: true,
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	const many = 40
 	for i := range many { // spans several files, since the server begins a new one after 8 MB
 		if _, err := js.Publish(
@@ -42,20 +47,25 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{
 		Name: "TRIAL", Subjects: []string{"log.trial"}, MaxMsgs: 1,
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	for range many { // with MaxMsgs 1, the server deletes the first files
 		if _, err := js.Publish(t.Context(), "log.trial", make([]byte, 500_000)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	s.Shutdown()
+
 	look := func() natsfiles.Stored {
 		t.Helper()
 		seen := uint64(0)
+
 		all, err := natsfiles.Survey(dir, func(stream string, seq uint64, body []byte) {
 			if seen++; stream != "LOG_w" || seq != seen || len(body) != 500_000 || body[0] != 0 {
 				t.Fatalf("message %d of %s, the %d. that was given, has %d bytes", seq, stream, seen, len(body))
@@ -65,15 +75,19 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 			all[1].Fault != "" {
 			t.Fatalf("%+v, %v", all, err)
 		}
+
 		return all[0]
 	}
+
 	if got := look(); got.Last != many || got.Fault != "" {
 		t.Fatalf("untouched: %+v", got)
 	}
+
 	files, err := filepath.Glob(filepath.Join(dir, "jetstream/LOG/streams/LOG_w/msgs/*.blk"))
 	if err != nil || len(files) < 3 {
 		t.Fatalf("%v %v", files, err)
 	}
+
 	flip := func(path string, at int64) {
 		t.Helper()
 		data, err := os.ReadFile(path)
@@ -85,15 +99,18 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	last := files[len(files)-1]
 	info, err := os.Stat(last)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	flip(last, info.Size()-100)
 	if got := look(); got.Fault != "" || got.Last != many-1 {
 		t.Errorf("a damaged end is what a crash may leave; it ends before: %+v", got)
 	}
+
 	flip(last, info.Size()-100)
 	for _, at := range []int64{0, 4, 100} { // the length, the sequence, the message
 		flip(last, at)
@@ -102,16 +119,20 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 		}
 		flip(last, at)
 	}
+
 	flip(files[0], 100)
 	if got := look(); got.Fault != files[0] {
 		t.Errorf("one bit of the first file: %+v", got)
 	}
+
 	flip(files[0], 100)
 	flip(files[1], 600_000)
+
 	cut := look()
 	if cut.Fault != files[1] || cut.Last == 0 {
 		t.Fatalf("one bit of the middle: %+v", cut)
 	}
+
 	aside := t.TempDir()
 	if moved, err := cut.CutOff(aside); err != nil || !moved {
 		t.Fatal(moved, err)
@@ -125,6 +146,7 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 	if s, err = bus.Start(bus.Options{StoreDir: dir}); err != nil {
 		t.Fatal(err)
 	}
+
 	if nc, err = s.Connect(bus.Ledger); err != nil {
 		t.Fatal(err)
 	}
@@ -134,6 +156,7 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 	if ack, err := js.Publish(t.Context(), "log.w.a.new", []byte("goes on")); err != nil || ack.Sequence != cut.Last+1 {
 		t.Errorf("the server goes on with %+v, %v; want %d", ack, err, cut.Last+1)
 	}
+
 	s.Shutdown()
 	if err := os.Remove(files[0]); err != nil {
 		t.Fatal(err)
@@ -153,19 +176,23 @@ func BenchmarkSurvey(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	nc, err := s.Connect(bus.Ledger)
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI, jetstream.WithPublishAsyncMaxPending(1000))
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	if _, err := js.CreateStream(b.Context(), jetstream.StreamConfig{
 		Name: "LOG_w", Subjects: []string{"log.w.>"}, DenyDelete: true,
 	}); err != nil {
 		b.Fatal(err)
 	}
+
 	const commits, size = 50_000, 500 // bytes of a typical commit
 	for i := range commits {
 		if _, err := js.PublishAsync(
@@ -174,12 +201,15 @@ func BenchmarkSurvey(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
+
 	<-js.PublishAsyncComplete()
 	s.Shutdown()
+
 	files, err := filepath.Glob(filepath.Join(dir, "jetstream/LOG/streams/LOG_w/msgs/*.blk"))
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	b.Run("survey", func(b *testing.B) {
 		for b.Loop() {
 			if all, err := natsfiles.Survey(dir, nil); err != nil || len(all) != 1 || all[0].Last != commits {
@@ -188,6 +218,7 @@ func BenchmarkSurvey(b *testing.B) {
 		}
 		b.ReportMetric(float64(b.Elapsed().Milliseconds())/float64(b.N)*1e6/commits, "ms/million")
 	})
+
 	b.Run("floor", func(b *testing.B) {
 		for b.Loop() {
 			for _, f := range files {

@@ -48,6 +48,7 @@ func IsPublic(a netip.Addr) bool {
 	if a.Zone() != "" {
 		return false
 	}
+
 	a = a.Unmap()
 	for _, w := range embeddedIPv4 {
 		if w.prefix.Contains(a) {
@@ -55,11 +56,13 @@ func IsPublic(a netip.Addr) bool {
 			return IsPublic(netip.AddrFrom4([4]byte(b[w.at : w.at+4])))
 		}
 	}
+
 	for _, p := range notPublic {
 		if p.Contains(a) {
 			return false
 		}
 	}
+
 	return a.IsGlobalUnicast()
 }
 
@@ -83,6 +86,7 @@ func NewClient(loopback bool, refused error, named ...netip.AddrPort) *http.Clie
 		}
 		return nil
 	}}
+
 	return &http.Client{
 		Timeout:       Within,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -107,9 +111,11 @@ func Check(text string, loopback bool, named ...netip.AddrPort) (malformed, insi
 			return false, false
 		}
 	}
+
 	if err != nil || len(text) > urlBytesMax || u.Scheme != "https" && (!loopback || u.Scheme != "http") || u.Hostname() == "" || u.User != nil || u.Fragment != "" || u.Opaque != "" {
 		return true, false
 	}
+
 	a, err := netip.ParseAddr(u.Hostname())
 	return false, err == nil && !IsPublic(a) && (!loopback || !a.IsLoopback()) || u.Hostname() == "localhost" && !loopback
 }

@@ -29,11 +29,13 @@ func foldRead(_ context.Context, tx *sql.Tx, _ string, batch []eventlog.Recorded
 		return err
 	}
 	defer insert.Close()
+
 	for _, rec := range batch {
 		if _, err := insert.Exec(rec.Seq, rec.Commit.GetId(), len(rec.Commit.GetEvents())); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -53,11 +55,13 @@ func floor(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, dec
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	messages, err := consumer.Messages(jetstream.PullMaxMessages(1000))
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer messages.Stop()
+
 	for left := commits; left > 0; {
 		err := db.Write(b.Context(), func(tx *sql.Tx) error {
 			insert, err := tx.Prepare(insertRead)
@@ -65,15 +69,18 @@ func floor(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, dec
 				return err
 			}
 			defer insert.Close()
+
 			for range min(500, left) {
 				m, err := messages.Next()
 				if err != nil {
 					return err
 				}
+
 				meta, err := m.Metadata()
 				if err != nil {
 					return err
 				}
+
 				id, events := m.Headers().Get(jetstream.MsgIDHeader), 0
 				if decode {
 					c, err := eventlog.Decode(m.Subject(), m.Data())
@@ -82,11 +89,14 @@ func floor(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, dec
 					}
 					id, events = c.GetId(), len(c.GetEvents())
 				}
+
 				if _, err := insert.Exec(meta.Sequence.Stream, id, events); err != nil {
 					return err
 				}
+
 				left--
 			}
+
 			return nil
 		})
 		if err != nil {
@@ -125,6 +135,7 @@ func benchmarkRebuild(b *testing.B, service string) {
 		{"floor-decoded", func(db *sqlite.DB) { floor(b, js, db, commits, true) }},
 		{"rebuild", func(db *sqlite.DB) { w.must(projection.Rebuild(b.Context(), w.views, w.reader, "w", db, view)) }},
 	}
+
 	took := make([][]time.Duration, len(ways))
 	for b.Loop() {
 		for range rounds {
@@ -137,6 +148,7 @@ func benchmarkRebuild(b *testing.B, service string) {
 			}
 		}
 	}
+
 	for i, way := range ways {
 		b.ReportMetric(commits/median(took[i]).Seconds(), way.name+"/s")
 		if i > 0 {
@@ -159,10 +171,12 @@ func BenchmarkVisible(b *testing.B) {
 				}
 				return nil
 			}})
+
 			for i := range workspaces {
 				w.found(fmt.Sprint("w", i), uint64(i))
 				w.must(r.Follow(fmt.Sprint("w", i)))
 			}
+
 			var appended, visible []time.Duration
 			for i := 0; b.Loop(); i++ {
 				ws := fmt.Sprint("w", i%workspaces)
@@ -174,6 +188,7 @@ func BenchmarkVisible(b *testing.B) {
 				w.must(r.Wait(b.Context(), ws, seq))
 				visible = append(visible, time.Since(began))
 			}
+
 			us := func(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1000 }
 			b.ReportMetric(us(median(appended)), "append-p50-µs")
 			b.ReportMetric(us(median(visible)), "visible-p50-µs")

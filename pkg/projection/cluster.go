@@ -38,22 +38,27 @@ func (f *follower) take(ctx context.Context) ([]eventlog.Recorded, error) {
 	if !bus.InCluster(f.js.Conn()) {
 		return f.in.take(ctx)
 	}
+
 	for {
 		wait := quietInterval
 		if f.bypassed {
 			wait = bypassInterval
 		}
+
 		silent, cancel := context.WithTimeout(ctx, wait)
 		commits, err := f.in.take(silent)
 		timedOut := err != nil && err == silent.Err() && ctx.Err() == nil
 		cancel()
+
 		if !timedOut {
 			f.bypassed = false
 			return commits, err
 		}
+
 		within, cancel := context.WithTimeout(ctx, quietInterval)
 		commits, _ = f.log.After(within, f.ws, f.progress.sequence(), f.view.Batch) // a consumer reports a damaged log
 		cancel()
+
 		if len(commits) > 0 {
 			f.bypassed = true
 			return commits, nil
@@ -67,9 +72,11 @@ func (f *follower) last(ctx context.Context, position uint64) (uint64, error) {
 	if err != nil || last >= position || !bus.InCluster(f.js.Conn()) {
 		return last, err
 	}
+
 	select {
 	case <-time.After(formerLeaderWait):
 	case <-ctx.Done():
 	}
+
 	return f.log.Last(ctx, f.ws)
 }

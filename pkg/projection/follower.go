@@ -78,10 +78,12 @@ func (f *follower) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	f.progress.advance(seq)
 	in := newIntake(f.ws, f.view.Batch, seq, commit)
 	f.in, f.consumer, f.reading = in, nil, nil
 	last, err := f.last(ctx, seq)
+
 	switch {
 	case decider.CodeOf(err) == eventlog.CodeHole: // the server itself counts a gap
 		in.fail(err)
@@ -92,6 +94,7 @@ func (f *follower) begin(ctx context.Context) error {
 		in.fail(rewritten(f.ws, last))
 		return nil
 	}
+
 	f.consumer, err = f.js.OrderedConsumer(ctx, eventlog.Stream(f.ws), jetstream.OrderedConsumerConfig{
 		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: max(1, seq),
 		InactiveThreshold: consumerIdleTimeout,
@@ -99,12 +102,14 @@ func (f *follower) begin(ctx context.Context) error {
 	if err != nil {
 		return unavailable(f.ws, err)
 	}
+
 	f.reading, err = f.consumer.Consume(in.receive, append(f.clusterOptions(),
 		jetstream.PullMaxMessagesWithBytesLimit(ahead, aheadBytes),
 		jetstream.ConsumeErrHandler(func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(in, err) }))...)
 	if err != nil {
 		return unavailable(f.ws, err)
 	}
+
 	return nil
 }
 
@@ -134,6 +139,7 @@ func (f *follower) Subscribe(ctx context.Context, _ string) (<-chan *message.Mes
 		f.stopReading()
 		<-ctx.Done()
 	}()
+
 	return out, nil
 }
 
@@ -145,18 +151,21 @@ func (f *follower) run(ctx context.Context, out chan<- *message.Message) error {
 	for {
 		commits, err := f.take(ctx)
 		f.adjustCache(len(commits) == f.view.Batch)
+
 		if err != nil {
 			if err = f.resume(ctx, err); err != nil {
 				return err
 			}
 			continue
 		}
+
 		err = applyUpToFailure(commits, func(commits []eventlog.Recorded) error {
 			return f.deliverUntilStored(ctx, out, commits)
 		})
 		if err != nil {
 			return err
 		}
+
 		if len(commits) >= burstSize {
 			f.waitForMore(ctx)
 		}
@@ -193,14 +202,17 @@ func (f *follower) resume(ctx context.Context, reason error) error {
 	if !errors.Is(reason, errInterrupted) {
 		return reason
 	}
+
 	f.stopReading()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		err := f.begin(ctx)
 		if err == nil {
 			return nil
 		}
+
 		f.stopReading()
 		f.logger.Warn("projection: the log cannot be read, trying again", "error", err)
+
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
@@ -222,8 +234,10 @@ func (f *follower) deliverUntilStored(
 		if decider.CodeOf(err) != CodeNotStored || len(commits) > 1 {
 			return err
 		}
+
 		f.progress.setRetrying(err)
 		f.logger.Error("projection: not stored, trying again", "seq", commits[0].Seq, "error", err)
+
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
@@ -247,6 +261,7 @@ func (f *follower) stopReading() {
 	if reading == nil {
 		return
 	}
+
 	gone := make(chan struct{})
 	go func() {
 		defer close(gone)
@@ -259,6 +274,7 @@ func (f *follower) stopReading() {
 			_ = f.js.DeleteConsumer(ctx, eventlog.Stream(f.ws), info.Name)
 		}
 	}()
+
 	select {
 	case <-gone:
 	case <-time.After(consumerDeleteTimeout):
@@ -274,16 +290,19 @@ func (f *follower) project(m *message.Message) error {
 	for len(commits) > 0 && commits[0].Seq <= seq {
 		commits = commits[1:]
 	}
+
 	if len(commits) == 0 {
 		return nil
 	}
 	if err := f.tables.advance(m.Context(), f.ws, commits); err != nil {
 		return err
 	}
+
 	last := commits[len(commits)-1].Seq
 	if f.progress.advance(last) {
 		runtime.Gosched() // lets callers of Wait continue before the announcement
 	}
+
 	f.announce(last)
 	return nil
 }
@@ -298,6 +317,7 @@ func (f *follower) announce(upTo uint64) {
 			f.logger.Error("projection: After failed", "up_to", upTo, "error", panicError(v))
 		}
 	}()
+
 	f.view.After(f.ws, upTo)
 }
 
@@ -355,10 +375,12 @@ func (p *progress) setStopped(err error) {
 func (p *progress) set(s checkpointState) (awaited bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	p.checkpointState = s
 	if awaited = p.changed != nil; awaited {
 		close(p.changed)
 		p.changed = nil
 	}
+
 	return awaited
 }

@@ -13,10 +13,12 @@ import (
 // commit: the view discards what it remembered of it, and continues by itself once there is space.
 func TestView_ResumesAfterFullDisk(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.found("a", 1)
 	last := w.grow("a", 30)
 	db := newDB(t)
+
 	pages := func(most string) {
 		t.Helper()
 		w.must(db.Write(t.Context(), func(tx *sql.Tx) error {
@@ -24,6 +26,7 @@ func TestView_ResumesAfterFullDisk(t *testing.T) {
 			return tx.QueryRow("PRAGMA max_page_count = " + most).Scan(&now)
 		}))
 	}
+
 	remembered, undone := 0, 0
 	view := projection.View{Name: "v", Apply: func(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
 		remembered += len(batch)
@@ -35,6 +38,7 @@ func TestView_ResumesAfterFullDisk(t *testing.T) {
 		}
 		return fold(ctx, tx, ws, batch)
 	}, Undone: func() { remembered, undone = 0, undone+1 }}
+
 	r := w.start(db, view)
 	pages("1") // no growth beyond the current size
 	w.must(r.Follow("a"))
@@ -42,6 +46,7 @@ func TestView_ResumesAfterFullDisk(t *testing.T) {
 	pages("1000000")
 	w.reach(r, "a", last)
 	r.Stop()
+
 	if undone == 0 || remembered != int(last) {
 		t.Errorf("undone %d times; %d commits are remembered, %d are there", undone, remembered, last)
 	}

@@ -62,6 +62,7 @@ func newIntake(ws string, most int, seq uint64, commit string) *intake {
 func (in *intake) receive(m jetstream.Msg) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+
 	for in.end == nil && in.full() {
 		in.mu.Unlock()
 		select {
@@ -70,12 +71,14 @@ func (in *intake) receive(m jetstream.Msg) {
 		}
 		in.mu.Lock()
 	}
+
 	if in.end != nil {
 		return
 	}
 	if err := in.add(m); err != nil {
 		in.close(err)
 	}
+
 	signal(in.added)
 }
 
@@ -98,9 +101,11 @@ func (in *intake) add(m jetstream.Msg) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", decider.Refuse(eventlog.CodeUnknownEvent, "why", "not a message of a log"), err)
 	}
+
 	if in.from == "" {
 		in.from = meta.Consumer
 	}
+
 	seq := meta.Sequence.Stream
 	switch {
 	case meta.Consumer != in.from:
@@ -108,10 +113,12 @@ func (in *intake) add(m jetstream.Msg) error {
 	case seq != in.next:
 		return hole(in.ws, in.next, seq)
 	}
+
 	commit, err := eventlog.Decode(m.Subject(), m.Data())
 	if err != nil {
 		return err
 	}
+
 	in.next++
 	if in.expectedID != "" {
 		if commit.GetId() != in.expectedID {
@@ -120,9 +127,11 @@ func (in *intake) add(m jetstream.Msg) error {
 		in.expectedID = ""
 		return nil
 	}
+
 	in.commits = append(in.commits, eventlog.Recorded{Seq: seq, Commit: commit, Data: m.Data()})
 	in.bytes += len(m.Data())
 	in.behind = meta.NumPending > 0
+
 	return nil
 }
 
@@ -144,11 +153,13 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 		if batch != nil || err != nil {
 			return batch, err
 		}
+
 		if wait && late == nil {
 			timer := time.NewTimer(gather)
 			defer timer.Stop()
 			late = timer.C
 		}
+
 		select {
 		case <-in.added:
 		case <-in.over:
@@ -164,12 +175,14 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 func (in *intake) nextBatch(waited bool) (batch []eventlog.Recorded, wait bool, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+
 	switch {
 	case len(in.commits) == 0:
 		return nil, false, in.end
 	case in.behind && !waited && in.end == nil && !in.full():
 		return nil, true, nil
 	}
+
 	batch, in.commits, in.bytes = in.commits, nil, 0
 	signal(in.taken)
 	return batch, false, nil

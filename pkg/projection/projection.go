@@ -145,19 +145,23 @@ func Start(ctx context.Context, nc *nats.Conn, log *eventlog.Log, db *sqlite.DB,
 	if err != nil {
 		return nil, err
 	}
+
 	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI)
 	if err != nil {
 		return nil, fmt.Errorf("projection: %w", err)
 	}
+
 	tables, err := prepare(ctx, db, view)
 	if err != nil {
 		return nil, err
 	}
+
 	logger = logger.With("view", view.Name)
 	router, err := message.NewRouter(message.RouterConfig{CloseTimeout: closeWithin}, routerLog{logger})
 	if err != nil {
 		return nil, fmt.Errorf("projection: %w", err)
 	}
+
 	// tables.advance converts a panic of Apply into an error without the stack's arguments; Recoverer handles all
 	// others.
 	router.AddMiddleware(keepCause, middleware.Recoverer)
@@ -167,11 +171,13 @@ func Start(ctx context.Context, nc *nats.Conn, log *eventlog.Log, db *sqlite.DB,
 		followers: map[string]*follower{}, grown: make(chan struct{}),
 	}
 	r.ctx, r.end = context.WithCancel(ctx)
+
 	go func() {
 		defer close(r.ended)
 		// The router returns an error only if it is run twice or a subscription fails, which these never do.
 		_ = router.Run(r.ctx)
 	}()
+
 	<-router.Running()
 	context.AfterFunc(r.ctx, r.close)
 	return r, nil
@@ -185,31 +191,39 @@ func Start(ctx context.Context, nc *nats.Conn, log *eventlog.Log, db *sqlite.DB,
 func (r *Runner) Follow(ws string) error {
 	r.following.Lock()
 	defer r.following.Unlock()
+
 	if r.ctx.Err() != nil {
 		return decider.Refuse(CodeStopped, "workspace", ws)
 	}
 	if f, _ := r.follower(ws); f != nil {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(r.ctx, openWithin)
 	defer cancel()
+
 	f, err := r.open(ctx, ws)
 	if err != nil {
 		return err
 	}
+
 	handler := r.router.AddConsumerHandler(r.view.Name+" "+ws, eventlog.Stream(ws), f, f.project)
 	if err := r.router.RunHandlers(r.ctx); err != nil {
 		return fmt.Errorf("projection: %w", err)
 	}
+
 	if r.ctx.Err() != nil { // Stop was called meanwhile, and the router may have closed without this handler
 		<-handler.Stopped()
 		return decider.Refuse(CodeStopped, "workspace", ws)
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	r.followers[ws] = f
 	close(r.grown)
 	r.grown = make(chan struct{})
+
 	return nil
 }
 
@@ -250,6 +264,7 @@ func (r *Runner) Wait(ctx context.Context, ws string, seq uint64) error {
 				return stoppedError(ws, at)
 			}
 		}
+
 		select {
 		case <-changed:
 		case <-ctx.Done():

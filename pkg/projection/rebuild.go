@@ -26,20 +26,24 @@ func Rebuild(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws string, d
 		return err
 	}
 	defer r.Stop()
+
 	last, err := log.Last(ctx, ws)
 	if err != nil {
 		return err
 	}
+
 	seq, _, err := r.tables.position(ctx, ws)
 	if err != nil {
 		return err
 	}
+
 	if seq > 0 {
 		return fmt.Errorf("%w: rebuild into a new file", decider.Refuse(CodeNotEmpty, "view", view.Name, "workspace", ws))
 	}
 	if err := r.Follow(ws); err != nil {
 		return err
 	}
+
 	f, _ := r.follower(ws)
 	for {
 		at, changed := f.progress.watch()
@@ -49,6 +53,7 @@ func Rebuild(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws string, d
 		if at.reason != nil {
 			return at.reason
 		}
+
 		select {
 		case <-changed:
 		case <-r.ctx.Done():

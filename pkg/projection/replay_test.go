@@ -28,12 +28,14 @@ import (
 
 func TestRebuild_IsIndependentOfBatchSize(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.found("a", 1)
 	w.found("b", 2)
 	w.grow("a", 333)
 	w.grow("b", 40)
 	want := w.replayed("a", "b")
+
 	for _, size := range []int{1, 7, 1000} {
 		view := plain
 		view.Batch = size
@@ -43,10 +45,12 @@ func TestRebuild_IsIndependentOfBatchSize(t *testing.T) {
 		if got := w.rebuild(view, "b", "a"); got != want {
 			t.Errorf("batches of %d, the other workspace first:\n%s\nwant\n%s", size, got, want)
 		}
+
 		db := newDB(t)
 		r := w.start(db, view, "a", "b")
 		w.reach(r, "a", 333)
 		w.reach(r, "b", 40)
+
 		if got := dump(t, db); got != want {
 			t.Errorf("live in batches of %d:\n%s\nwant\n%s", size, got, want)
 		}
@@ -56,8 +60,10 @@ func TestRebuild_IsIndependentOfBatchSize(t *testing.T) {
 // Runners stop at random moments, before, during and after transactions, while the log grows.
 func TestView_EqualsReplayAfterRandomStops(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	folder, n := t.TempDir(), 0
+
 	decidertest.Few(t, 25, func(rt *rapid.T) {
 		n++
 		one, two := fmt.Sprintf("one-%d", n), fmt.Sprintf("two-%d", n)
@@ -65,6 +71,7 @@ func TestView_EqualsReplayAfterRandomStops(t *testing.T) {
 		w.found(two, rapid.Uint64().Draw(rt, "seed"))
 		db := openDB(t, filepath.Join(folder, fmt.Sprint(n, ".db")))
 		view := plain
+
 		for range rapid.IntRange(1, 5).Draw(rt, "lives") {
 			view.Batch = rapid.SampledFrom([]int{1, 7, 500}).Draw(rt, "batch")
 			stop := stopWithin(rapid.IntRange(0, 60).Draw(rt, "stopped at its commit number"))
@@ -73,6 +80,7 @@ func TestView_EqualsReplayAfterRandomStops(t *testing.T) {
 			w.grow(one, rapid.IntRange(1, 60).Draw(rt, "commits"))
 			w.grow(two, rapid.IntRange(1, 9).Draw(rt, "commits of the other"))
 			w.must(r.Follow(two))
+
 			switch rapid.IntRange(0, 2).Draw(rt, "stopped how") {
 			case 0: // during a transaction, or at the end of the log
 				stop.reached(w.workspaces[one].seq, r, one)
@@ -81,13 +89,16 @@ func TestView_EqualsReplayAfterRandomStops(t *testing.T) {
 					runtime.Gosched()
 				}
 			}
+
 			r.Stop()
 		}
+
 		view = plain
 		r := w.start(db, view, one, two)
 		w.reach(r, one, w.workspaces[one].seq)
 		w.reach(r, two, w.workspaces[two].seq)
 		r.Stop()
+
 		if got, want := dump(t, db), w.replayed(one, two); got != want {
 			rt.Fatalf("after stops:\n%s\na fresh replay:\n%s", got, want)
 		}
@@ -113,6 +124,7 @@ func (s *stopper) fold(ctx context.Context, tx *sql.Tx, ws string, batch []event
 			return ctx.Err()
 		}
 	}
+
 	return nil
 }
 
@@ -120,6 +132,7 @@ func (s *stopper) fold(ctx context.Context, tx *sql.Tx, ws string, batch []event
 func (s *stopper) reached(seq uint64, r *projection.Runner, ws string) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	go func() {
 		select {
 		case <-s.in:
@@ -127,6 +140,7 @@ func (s *stopper) reached(seq uint64, r *projection.Runner, ws string) {
 		case <-ctx.Done():
 		}
 	}()
+
 	_ = r.Wait(ctx, ws, seq)
 }
 
@@ -144,6 +158,7 @@ func projectUntilKilled() {
 			os.Exit(1)
 		}
 	}
+
 	nc, err := bus.Dial(os.Getenv(childURL), bus.Views, os.Getenv(childPassword))
 	die(err)
 	log, err := eventlog.New(nc)
@@ -156,19 +171,23 @@ func projectUntilKilled() {
 	r, err := projection.Start(context.Background(), nc, log, db, view, slog.Default())
 	die(err)
 	die(r.Follow("w"))
+
 	select {}
 }
 
 func TestViewSurvivesKill(t *testing.T) {
 	t.Parallel()
+
 	w := openWorld(t, t.TempDir(), bus.Options{Listen: "127.0.0.1:0"})
 	w.found("w", 7)
 	path := filepath.Join(t.TempDir(), "view.db")
 	chance := rand.New(rand.NewPCG(7, 7))
 	kills := 10
+
 	if testing.Short() {
 		kills = 5
 	}
+
 	for range kills {
 		w.grow("w", 400)
 		child := exec.Command(os.Args[0])
@@ -178,19 +197,24 @@ func TestViewSurvivesKill(t *testing.T) {
 		w.must(err)
 		w.must(child.Start())
 		lines := bufio.NewScanner(out)
+
 		for range 1 + chance.IntN(40) { // after a random number of transactions
 			if !lines.Scan() {
 				t.Fatal("the child ended by itself")
 			}
 		}
+
 		for range chance.IntN(2000) { // and at a random moment of the next one
 			runtime.Gosched()
 		}
+
 		w.must(child.Process.Kill())
 		_ = child.Wait() // returns an error because of the kill
 	}
+
 	db := openDB(t, path)
 	w.reach(w.start(db, plain, "w"), "w", w.workspaces["w"].seq)
+
 	if got, want := dump(t, db), w.replayed("w"); got != want {
 		t.Errorf("after %d kills:\n%s\na fresh replay:\n%s", kills, got, want)
 	}
@@ -199,24 +223,30 @@ func TestViewSurvivesKill(t *testing.T) {
 // The commits have half a MiB each, more in total than a batch may contain.
 func TestView_LimitsBatchesByBytes(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.found("w", 1)
+
 	for range 40 {
 		p := w.commit("w")
 		p.Commit.GetEvents()[0].GetItemProposed().Title = &eventv1.Sealed{Ciphertext: make([]byte, eventlog.MaxCommit/2)}
 		_, err := w.writer.Append(t.Context(), "w", p.Commit, p.After)
 		w.must(err)
 	}
+
 	most := 0
 	view := plain
+
 	view.Apply = func(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
 		most = max(most, len(batch))
 		return fold(ctx, tx, ws, batch)
 	}
+
 	db := newDB(t)
 	r := w.start(db, view, "w")
 	w.reach(r, "w", 40)
 	r.Stop()
+
 	if most > 9 {
 		t.Errorf("%d commits of half a MiB in one batch, want 9 at most", most)
 	}

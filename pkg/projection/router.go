@@ -30,11 +30,13 @@ func deliver(ctx context.Context, out chan<- *message.Message, commits []eventlo
 	b := &batch{commits: commits}
 	m := message.NewMessage("", nil)
 	m.SetContext(context.WithValue(ctx, batchKey{}, b))
+
 	select {
 	case out <- m:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	// The handler ends when ctx does, so wait for it: its transaction must be over when hand returns.
 	select {
 	case <-m.Acked():
@@ -71,12 +73,14 @@ func (l routerLog) write(level slog.Level, msg string, fields watermill.LogField
 	if !l.to.Enabled(context.Background(), level) {
 		return
 	}
+
 	var attrs []slog.Attr
 	for _, name := range []string{"handler_name", "topic", "count"} {
 		if v, ok := fields[name]; ok {
 			attrs = append(attrs, slog.Any(name, v))
 		}
 	}
+
 	l.to.LogAttrs(context.Background(), level, "watermill: "+msg, attrs...)
 }
 

@@ -39,6 +39,7 @@ func prepare(ctx context.Context, db *sqlite.DB, view View) (tables, error) {
 	if err != nil {
 		return tables{}, fmt.Errorf("projection: %s: %w", view.Name, err)
 	}
+
 	return tables{db, view}, nil
 }
 
@@ -58,27 +59,33 @@ func (t tables) position(ctx context.Context, ws string) (seq uint64, commit str
 // the error.
 func (t tables) advance(ctx context.Context, ws string, batch []eventlog.Recorded) error {
 	var cannot error
+
 	// database/sql starts an extra goroutine for a transaction with a cancellable context, which delays every
 	// single commit. So this code checks ctx itself.
 	err := t.db.Write(context.WithoutCancel(ctx), func(tx *sql.Tx) error {
 		if err := t.movePosition(ctx, tx, ws, batch, &cannot); err != nil {
 			return err
 		}
+
 		err := t.apply(ctx, tx, ws, batch)
 		if sqlite.DiskRefused(err) { // the disk is full, which is not the commit's fault
 			return err
 		}
+
 		if cannot = err; err == nil {
 			err = ctx.Err()
 		}
+
 		return err
 	})
 	if err == nil || cannot != nil {
 		return cannot
 	}
+
 	if t.view.Undone != nil {
 		t.view.Undone()
 	}
+
 	return fmt.Errorf("%w: the database refused the transaction; it is tried again: %w", decider.Refuse(CodeNotStored, "workspace", ws), err)
 }
 
@@ -92,6 +99,7 @@ func (t tables) movePosition(
 		*cannot = hole(ws, first+uint64(len(batch))-1, last.Seq)
 		return *cannot
 	}
+
 	var moved sql.Result
 	var err error
 	if first == 1 {
@@ -101,17 +109,20 @@ func (t tables) movePosition(
 		moved, err = tx.ExecContext(ctx, `UPDATE projection_position SET seq = ?, commit_id = ? WHERE view = ? AND workspace = ? AND seq = ?`,
 			last.Seq, last.Commit.GetId(), t.view.Name, ws, first-1)
 	}
+
 	if err != nil {
 		return err
 	}
 	if n, err := moved.RowsAffected(); err != nil || n == 1 {
 		return err
 	}
+
 	var found uint64
 	err = tx.QueryRowContext(ctx, `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`, t.view.Name, ws).Scan(&found)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return err
 	}
+
 	*cannot = fmt.Errorf("%w: another program keeps the same view; let only one run",
 		decider.Refuse(CodePositionMoved, "workspace", ws, "expected", number(first-1), "found", number(found)))
 	return *cannot
@@ -124,12 +135,14 @@ func (t tables) apply(ctx context.Context, tx *sql.Tx, ws string, batch []eventl
 			err = poisoned(ws, batch, panicError(v))
 		}
 	}()
+
 	if err := t.view.Apply(ctx, tx, ws, batch); err != nil {
 		if decider.CodeOf(err) != "" {
 			return err
 		}
 		return poisoned(ws, batch, err)
 	}
+
 	return nil
 }
 
@@ -145,6 +158,7 @@ func panicError(v any) error {
 	if e, ok := v.(runtime.Error); ok {
 		what = e.Error()
 	}
+
 	var pcs [64]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])]) // starts at the caller of panic
 	var where []string
@@ -158,6 +172,7 @@ func panicError(v any) error {
 			where = append(where, fmt.Sprintf("%s:%d", f.Function, f.Line))
 		}
 	}
+
 	return fmt.Errorf("panic (%s) at %s", what, strings.Join(where, ", called by "))
 }
 
@@ -168,10 +183,12 @@ func applyUpToFailure(batch []eventlog.Recorded, fold func([]eventlog.Recorded) 
 	if err == nil || len(batch) == 1 {
 		return err
 	}
+
 	for i := range batch {
 		if err := fold(batch[i : i+1]); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }

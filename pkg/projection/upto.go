@@ -17,17 +17,21 @@ func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB,
 	if err != nil {
 		return err
 	}
+
 	t, err := prepare(ctx, db, view)
 	if err != nil {
 		return err
 	}
+
 	seq, _, err := t.position(ctx, ws)
 	if err != nil {
 		return err
 	}
+
 	if seq > 0 {
 		return fmt.Errorf("%w: rebuild into a new file", decider.Refuse(CodeNotEmpty, "view", view.Name, "workspace", ws))
 	}
+
 	batch := make([]eventlog.Recorded, 0, view.Batch)
 	for r, err := range log.Read(ctx, ws, 1, upTo) {
 		if err != nil {
@@ -40,5 +44,6 @@ func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB,
 			batch = batch[:0]
 		}
 	}
+
 	return ctx.Err()
 }

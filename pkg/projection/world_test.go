@@ -58,12 +58,14 @@ func newWorld(t testing.TB) *world { return openWorld(t, t.TempDir(), bus.Option
 
 func openWorld(t testing.TB, dir string, o bus.Options) *world {
 	t.Helper()
+
 	o.StoreDir = dir
 	w := &world{TB: t, workspaces: map[string]*workspaceState{}}
 	var err error
 	w.server, err = bus.Start(o)
 	w.must(err)
 	t.Cleanup(w.server.Shutdown)
+
 	w.ledger, err = w.server.Connect(bus.Ledger)
 	w.must(err)
 	w.views, err = w.server.Connect(bus.Views)
@@ -72,6 +74,7 @@ func openWorld(t testing.TB, dir string, o bus.Options) *world {
 	w.must(err)
 	w.reader, err = eventlog.New(w.views)
 	w.must(err)
+
 	return w
 }
 
@@ -98,9 +101,11 @@ func (w *world) commit(ws string) eventlog.Pending {
 	item := fmt.Sprintf("item-%d", s.chance.IntN(12))
 	at := timestamppb.New(time.Date(2026, 3, 5, 9, 0, int(s.seq), 0, time.UTC))
 	events := []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ItemProposed{ProposedBy: fmt.Sprint("p", s.chance.IntN(9))})}
+
 	for range s.chance.IntN(3) {
 		events = append(events, eventv1.NewEvent(at, &eventv1.ContributionRecorded{Session: "s", Number: s.chance.Uint32N(100)}))
 	}
+
 	s.version[item]++
 	c := &eventv1.Commit{
 		Id: fmt.Sprintf("%016x-%06d", s.chance.Uint64(), s.seq), Aggregate: "item", AggregateId: item, Version: s.version[item],
@@ -108,16 +113,19 @@ func (w *world) commit(ws string) eventlog.Pending {
 	}
 	p := eventlog.Pending{Commit: c, After: s.last[item]}
 	s.last[item] = s.seq
+
 	return p
 }
 
 // grow appends n commits and returns the sequence of the last.
 func (w *world) grow(ws string, n int) uint64 {
 	w.Helper()
+
 	list := make([]eventlog.Pending, n)
 	for i := range list {
 		list[i] = w.commit(ws)
 	}
+
 	var seq uint64
 	var err error
 	if n == 1 {
@@ -125,10 +133,12 @@ func (w *world) grow(ws string, n int) uint64 {
 	} else {
 		seq, err = w.writer.AppendAll(w.Context(), ws, list)
 	}
+
 	w.must(err)
 	if seq != w.workspaces[ws].seq {
 		w.Fatalf("the log is at %d, the test at %d", seq, w.workspaces[ws].seq)
 	}
+
 	return seq
 }
 
@@ -153,11 +163,13 @@ func foldOne(tx *sql.Tx, ws string, rec eventlog.Recorded) error {
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return err
 	}
+
 	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, before, rec.Seq, rec.Commit.GetId(), len(rec.Commit.GetEvents()))))
 	_, err = tx.Exec(`INSERT INTO chain VALUES (?, 1, ?) ON CONFLICT DO UPDATE SET commits = commits + 1, digest = excluded.digest`, ws, digest)
 	if err != nil {
 		return err
 	}
+
 	_, err = tx.Exec(`INSERT INTO item VALUES (?, ?, 1, ?) ON CONFLICT DO UPDATE SET commits = commits + 1, facts = facts + excluded.facts`,
 		ws, rec.Commit.GetAggregateId(), len(rec.Commit.GetEvents()))
 	return err
@@ -197,9 +209,11 @@ func (w *world) startLogging(l *slog.Logger, db *sqlite.DB, view projection.View
 	r, err := projection.Start(context.Background(), w.views, w.reader, db, view, l)
 	w.must(err)
 	w.Cleanup(r.Stop)
+
 	for _, ws := range workspaces {
 		w.must(r.Follow(ws))
 	}
+
 	return r
 }
 
@@ -228,8 +242,10 @@ func (w *world) waitStopped(r *projection.Runner, ws string, before, at uint64, 
 // transaction.
 func (w *world) replayed(workspaces ...string) string {
 	w.Helper()
+
 	db := newDB(w)
 	w.must(projection.Prepare(w.Context(), db, plain))
+
 	for _, ws := range workspaces {
 		w.must(db.Write(w.Context(), func(tx *sql.Tx) error {
 			var last eventlog.Recorded
@@ -242,10 +258,12 @@ func (w *world) replayed(workspaces ...string) string {
 				}
 				last = rec
 			}
+
 			_, err := tx.Exec(`INSERT INTO projection_position VALUES ('record', ?, ?, ?)`, ws, last.Seq, last.Commit.GetId())
 			return err
 		}))
 	}
+
 	return dump(w, db)
 }
 
@@ -270,6 +288,7 @@ func waitFor(t testing.TB, what string, holds func() bool) {
 	t.Helper()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
+
 	late := time.After(time.Minute)
 	for !holds() {
 		select {

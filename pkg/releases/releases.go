@@ -69,26 +69,33 @@ func (s *Store) Publish(ctx context.Context, tables []Table, threshold int) ([]*
 			if err != nil {
 				return err
 			}
+
 			p, threshold := t.Counts, cmp.Or(t.Threshold, threshold)
 			if t.AsIs {
 				err = disclosure.Compare(t.Counts, earlier, threshold)
 			} else {
 				p, err = disclosure.Next(t.Counts, earlier, threshold)
 			}
+
 			if err != nil {
 				return err
 			}
+
 			cells, err := json.Marshal(publishedTable{p.Names, p.Cells})
 			if err != nil {
 				return err
 			}
+
 			if _, err := tx.ExecContext(ctx, `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)`, t.Name, string(cells)); err != nil {
 				return err
 			}
+
 			shown = append(shown, p)
 		}
+
 		return nil
 	})
+
 	return shown, err
 }
 
@@ -98,6 +105,7 @@ func earlierOf(ctx context.Context, tx *sql.Tx, name string) ([]*disclosure.Tabl
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var all []*disclosure.Table
 	for rows.Next() {
 		var cells string
@@ -110,5 +118,6 @@ func earlierOf(ctx context.Context, tx *sql.Tx, name string) ([]*disclosure.Tabl
 		}
 		all = append(all, &disclosure.Table{Names: w.Names, Cells: w.Cells})
 	}
+
 	return all, rows.Err()
 }

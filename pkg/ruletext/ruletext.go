@@ -43,9 +43,11 @@ func Threshold(lang string, t *eventv1.Threshold, base eventv1.Base) string {
 	case *eventv1.Threshold_Fraction:
 		needed = language(lang).say("rule/at-least-share", "share", share(of.Fraction))
 	}
+
 	if base == eventv1.Base_BASE_UNSPECIFIED {
 		base = eventv1.Base_BASE_CAST
 	}
+
 	list, code := catalogue.Coded(base)
 	label := language(lang).say(list + "/" + code)
 	return needed + " " + language(lang).say("rule/base", "base", label)
@@ -63,6 +65,7 @@ func Conditions(lang, veto, requires string, membersFor uint32) (sentences []str
 	if membersFor > 0 {
 		sentences = append(sentences, language(lang).say("rule/members-for", "n", number(membersFor)))
 	}
+
 	return sentences
 }
 
@@ -78,9 +81,11 @@ func Quorum(lang string, q *eventv1.Quorum, constituency func(code string) strin
 	if f := q.GetFraction(); f != nil {
 		sentences = append(sentences, language(lang).say(byShare, "share", share(f)))
 	}
+
 	for _, code := range slices.Sorted(maps.Keys(q.GetConstituencies())) {
 		sentences = append(sentences, Present(lang, constituency(code), q.Constituencies[code]))
 	}
+
 	return sentences
 }
 

@@ -33,12 +33,14 @@ func seatTable(closed bool, r *rand.Rand) table {
 		}
 		t.all = append(t.all, p)
 	}
+
 	if !closed {
 		for n := range 3 + r.IntN(4) {
 			id := fmt.Sprint("u", n+1)
 			t.users = append(t.users, id)
 			add(id, minutes.ConstituencyUser, false)
 		}
+
 		if r.IntN(2) == 0 {
 			add("s1", minutes.ConstituencyPSW, true)
 		}
@@ -46,11 +48,13 @@ func seatTable(closed bool, r *rand.Rand) table {
 			add("f1", minutes.ConstituencyFamily, false)
 		}
 	}
+
 	for n := range 4 + r.IntN(5) {
 		id := fmt.Sprint("p", n+1)
 		t.professionals = append(t.professionals, id)
 		add(id, minutes.ConstituencyProfessional, true)
 	}
+
 	add(director, minutes.ConstituencyDirector, true)
 	t.all[len(t.all)-2].Appointed = []minutes.Office{minutes.OfficeFacilitator}
 	return t
@@ -92,6 +96,7 @@ func (y Year) initiative(d department, i minutes.Initiative, m mix, r *rand.Rand
 		n := min(len(kinds), 2+r.IntN(perSession-1))
 		sessions, kinds = append(sessions, kinds[:n]), kinds[n:]
 	}
+
 	structured := r.IntN(3) == 0 // some initiatives sometimes use a structured tool
 	gap := 340 * 24 * time.Hour / time.Duration(len(sessions))
 	for n, kinds := range sessions {
@@ -99,12 +104,14 @@ func (y Year) initiative(d department, i minutes.Initiative, m mix, r *rand.Rand
 		if n > 0 && !w.joined && w.chance(newcomerPercent) {
 			w.join()
 		}
+
 		at := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC).Add(gap * time.Duration(n)).Truncate(24 * time.Hour).Add(time.Duration(9+r.IntN(9)) * time.Hour)
 		f := &minutes.File{Format: minutes.Format, Department: minutes.Department{ID: d.id, Name: "Dipartimento di " + d.region + " (inventato)", Region: d.region}, Initiative: i,
 			Session: minutes.Session{ID: fmt.Sprintf("s%03d", n+1), Kind: minutes.SessionMeeting, OpenedAt: at, ClosedAt: at.Add(2 * time.Hour)}, Participants: w.present(n == 0)}
 		if structured && n%6 == 2 {
 			f.Session.Kind = minutes.SessionFocusGroup
 		}
+
 		meeting := Meeting{File: f}
 		w.opened, w.closed, w.others = at, f.Session.ClosedAt, nil
 		for _, p := range f.Participants {
@@ -112,6 +119,7 @@ func (y Year) initiative(d department, i minutes.Initiative, m mix, r *rand.Rand
 				w.others = append(w.others, p.ID)
 			}
 		}
+
 		earlier := len(w.earlier)
 		w.here = map[string]bool{}
 		for k, x := range kinds {
@@ -120,9 +128,11 @@ func (y Year) initiative(d department, i minutes.Initiative, m mix, r *rand.Rand
 			meeting.Ahead = append(meeting.Ahead, ahead...)
 			w.addUntold(&meeting.Untold, item.Decisions[0], x)
 		}
+
 		w.report(&meeting.Untold, f)
 		made.Meetings = append(made.Meetings, meeting)
 	}
+
 	return made
 }
 
@@ -171,16 +181,20 @@ func (w *writer) item(session, place int, k kind, gap time.Duration, before int)
 	case session > 0 && item.ProposedBy != w.fresh && w.chance(40):
 		ahead = append(ahead, w.ahead(item, gap, false))
 	}
+
 	if by := w.proposer(); session > 0 && by != w.fresh && w.chance(6) {
 		ahead = append(ahead, w.ahead(minutes.Item{ID: fmt.Sprintf("i%03d-%dx", session+1, place+1), Title: titles[w.r.IntN(len(titles))], ProposedBy: by}, gap, true))
 	}
+
 	item.Contributions = w.talk(k)
 	item.Decisions = []minutes.Decision{w.decision(fmt.Sprint("d", place+1), k)}
 	asked := questions[item.Title]
 	item.Decisions[0].Question = asked[session%len(asked)]
+
 	if !back {
 		w.earlier = append(w.earlier, minutes.Item{ID: item.ID, Title: item.Title, ProposedBy: item.ProposedBy})
 	}
+
 	return item, ahead
 }
 
@@ -216,12 +230,14 @@ func (w *writer) talk(k kind) []minutes.Contribution {
 		}
 		said = append(said, minutes.Contribution{By: by, Kind: minutes.ContributionStatement, Seconds: int64(15 + w.r.IntN(120))})
 	}
+
 	if mute {
 		return said
 	}
 	if k == voiceOnly || w.chance(20) {
 		said = append(said, minutes.Contribution{By: w.any(w.users), Kind: minutes.ContributionStatement, Seconds: int64(15 + w.r.IntN(90))})
 	}
+
 	if k == advice || w.chance(15) {
 		said = append(said, minutes.Contribution{By: w.any(w.users), Kind: minutes.ContributionProposal, Seconds: int64(20 + w.r.IntN(90)), Text: "Proviamo per due mesi e poi vediamo."})
 		if number := len(said); w.chance(65) {
@@ -229,5 +245,6 @@ func (w *writer) talk(k kind) []minutes.Contribution {
 			said = append(said, minutes.Contribution{By: w.any(w.professionals), Kind: minutes.ContributionStatement, Seconds: int64(15 + w.r.IntN(60)), Answers: int64(number), Reply: reply})
 		}
 	}
+
 	return said
 }

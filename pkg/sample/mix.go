@@ -28,6 +28,7 @@ func (t target) mix(n int) mix {
 	if t == toOther {
 		return mix{decide: 1, consulted: 1, nothing: n - 2}
 	}
+
 	m := mix{nothing: n / 20}
 	n -= m.nothing
 	half := (n + 1) / 2
@@ -43,6 +44,7 @@ func (t target) mix(n int) mix {
 		m.decide = with / 6
 		m.consulted = with - m.decide
 	}
+
 	m.none = n - m.decide - m.consulted
 	return m
 }
@@ -94,6 +96,7 @@ func (m mix) kinds(closed bool, r *rand.Rand) []kind {
 			all = append(all, from[r.IntN(len(from))])
 		}
 	}
+
 	if closed {
 		draw(m.decide+m.consulted+m.none, []kind{notInvited})
 		draw(m.nothing, []kind{deferred})
@@ -103,6 +106,7 @@ func (m mix) kinds(closed bool, r *rand.Rand) []kind {
 		draw(m.none, weightedKinds.none)
 		draw(m.nothing, weightedKinds.nothing)
 	}
+
 	r.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all
 }

@@ -89,17 +89,20 @@ func (y Year) departments() []department {
 	r := rand.New(rand.NewPCG(y.Seed, 0))
 	targets := y.targets()
 	r.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
+
 	// its two autonomous provinces are listed separately
 	regions := slices.DeleteFunc(territory.Regions(), func(x territory.Region) bool { return x.Code == "04" })
 	weights := make([]float64, y.Departments)
 	for i := range weights {
 		weights[i] = 0.5 + r.ExpFloat64()
 	}
+
 	sizes := share(y.Decisions-y.Departments*LeastPerDepartment, weights)
 	all := make([]department, y.Departments)
 	for i := range all {
 		all[i] = department{id: fmt.Sprintf("dsm-%03d", i+1), region: regions[i%len(regions)].It, target: targets[i], decisions: LeastPerDepartment + sizes[i], closed: targets[i] == toNone && r.IntN(3) > 0}
 	}
+
 	return all
 }
 
@@ -119,6 +122,7 @@ func share(whole int, weights []float64) []int {
 	for _, w := range weights {
 		sum += w
 	}
+
 	parts, rest, order := make([]int, len(weights)), make([]float64, len(weights)), make([]int, len(weights))
 	left := whole
 	for i, w := range weights {
@@ -127,6 +131,7 @@ func share(whole int, weights []float64) []int {
 		rest[i] = exact - float64(parts[i])
 		left -= parts[i]
 	}
+
 	slices.SortStableFunc(order, func(a, b int) int {
 		switch {
 		case rest[a] > rest[b]:
@@ -136,9 +141,11 @@ func share(whole int, weights []float64) []int {
 		}
 		return 0
 	})
+
 	for i := range left {
 		parts[order[i%len(order)]]++
 	}
+
 	return parts
 }
 
@@ -158,10 +165,12 @@ func (y Year) initiatives(d department, r *rand.Rand) []Initiative {
 	if d.target == toOther {
 		strategic = undeterminedSize
 	}
+
 	stage := []minutes.Stage{minutes.StageCommission, minutes.StageDesign, minutes.StageDeliver, minutes.StageAssess}
 	made := []Initiative{y.initiative(d, minutes.Initiative{ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning, Stage: stage[r.IntN(len(stage))]}, d.target.mix(strategic), r)}
 	left := d.decisions - strategic
 	order := r.Perm(len(topics))[:1+r.IntN(3)]
+
 	for n, size := range share(left, slices.Repeat([]float64{1}, len(order))) {
 		if size == 0 {
 			continue
@@ -169,5 +178,6 @@ func (y Year) initiatives(d department, r *rand.Rand) []Initiative {
 		t := topics[order[n]]
 		made = append(made, y.initiative(d, minutes.Initiative{ID: t.id, Title: t.title, Scope: minutes.ScopeArea, Area: t.area, Stage: stage[r.IntN(len(stage))]}, target(r.IntN(int(toOther))).mix(size), r))
 	}
+
 	return made
 }

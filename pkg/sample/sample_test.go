@@ -37,10 +37,12 @@ func record(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []d
 	var order []string
 	folds, timelines := map[string]map[aggregate.Key]*aggregate.Aggregate{}, map[string]*evidence.Timeline{}
 	seq := uint64(0)
+
 	for _, i := range year {
 		if folds[i.Workspace] == nil {
 			order, folds[i.Workspace], timelines[i.Workspace] = append(order, i.Workspace), map[aggregate.Key]*aggregate.Aggregate{}, &evidence.Timeline{}
 		}
+
 		all := folds[i.Workspace]
 		load := func(k aggregate.Key) (*aggregate.Aggregate, error) {
 			if all[k] == nil {
@@ -48,19 +50,23 @@ func record(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []d
 			}
 			return all[k], nil
 		}
+
 		for _, m := range i.Meetings {
 			data, err := json.Marshal(m.File)
 			if err != nil {
 				t.Fatalf("%v", err)
 			}
+
 			f, err := minutes.Parse("made.json", data)
 			if err != nil {
 				t.Fatalf("%v", err)
 			}
+
 			ids, known := map[string]string{"": ""}, &minutes.Recorded{Members: map[string]minutes.Member{}, Items: map[string]minutes.Item{}}
 			for _, p := range f.Participants {
 				ids[p.ID] = p.ID
 			}
+
 			for key, a := range all { // what the views would return as already recorded
 				switch key.Kind {
 				case aggregate.Workspace:
@@ -82,6 +88,7 @@ func record(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []d
 					}
 				}
 			}
+
 			for _, s := range m.Weave(minutes.Steps(f, known, ids), ids) {
 				if a := s.Command.GetAmendProposal(); a != nil {
 					a.Text = sealed
@@ -89,30 +96,37 @@ func record(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []d
 				if r := s.Command.GetReportUnloggedDecision(); r != nil {
 					r.Text = sealed
 				}
+
 				s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 				_, key, err := aggregate.Of(s.Command)
 				if err != nil {
 					t.Fatalf("%v", err)
 				}
+
 				a, _ := load(key)
 				events, err := aggregate.Decide(a, s.Command, load, now)
 				if err != nil {
 					t.Fatalf("%s of %s: %v", s.Path, f.Session.ID, err)
 				}
+
 				if len(events) == 0 {
 					continue
 				}
+
 				c := &eventv1.Commit{Id: "c", Aggregate: string(key.Kind), AggregateId: key.ID, Version: a.Version + 1, RecordedAt: timestamppb.New(now), Schema: 1, Events: events, Actor: s.Command.Actor}
 				seq++
+
 				if err := a.Apply(seq, c); err != nil {
 					t.Fatalf("%v", err)
 				}
+
 				for _, e := range events {
 					timelines[i.Workspace].Note(key, decider.Fact{Commit: c.Id, Event: e, Seq: seq})
 				}
 			}
 		}
 	}
+
 	var records []department
 	for _, ws := range order {
 		var list []*aggregate.Aggregate
@@ -121,11 +135,13 @@ func record(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []d
 		}
 		records = append(records, department{evidence.NewRecord(ws, now, list), timelines[ws]})
 	}
+
 	return records
 }
 
 func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 	t.Parallel()
+
 	decidertest.Few(t, 15, func(t *rapid.T) {
 		n := rapid.IntRange(1, 2).Draw(t, "departments")
 		roles := sample.Roles{None: rapid.IntRange(0, 2).Draw(t, "none"), Consultative: rapid.IntRange(0, 2).Draw(t, "consultative"), Decisive: rapid.IntRange(0, 2).Draw(t, "decisive"), Other: rapid.IntRange(0, 1).Draw(t, "other")}
@@ -133,23 +149,28 @@ func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 		if whole == 0 {
 			roles.Other, whole = 1, 1
 		}
+
 		n *= whole // so that the proportion is exact
 		year := sample.Year{Departments: n, Decisions: n * rapid.IntRange(sample.LeastPerDepartment, 24).Draw(t, "each"), Seed: rapid.Uint64().Draw(t, "seed"), Calendar: 2025, Roles: roles}
 		decisions := 0
 		var departments []evidence.Department
+
 		for _, r := range record(t, year.Make()) {
 			decisions += len(r.Decisions)
 			departments = append(departments, r.Department(evidence.Strict, time.Time{}, time.Time{}))
 		}
+
 		table, err := evidence.Table3(departments, n, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for r, want := range map[role.Role]int{role.None: roles.None, role.Consultative: roles.Consultative, role.Decisive: roles.Decisive, role.Other: roles.Other} {
 			if got := table.Role(r).Evidenced; got.Part*whole != want*n || got.Whole != n {
 				t.Errorf("%s: %d of %d, want %d of %d", r, got.Part, got.Whole, want, whole)
 			}
 		}
+
 		if decisions != year.Decisions {
 			t.Errorf("%d decisions, want %d", decisions, year.Decisions)
 		}
@@ -158,6 +179,7 @@ func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 
 func TestMake_ProposesEachItemOnce(t *testing.T) {
 	t.Parallel()
+
 	ahead := 0
 	for _, i := range (sample.Year{Departments: 61, Decisions: 20000, Seed: 1, Calendar: 2025, Roles: sample.Survey}).Make() {
 		known, enrolled := map[string]bool{}, map[string]bool{}
@@ -172,14 +194,17 @@ func TestMake_ProposesEachItemOnce(t *testing.T) {
 				}
 				known[a.Item] = true
 			}
+
 			for _, p := range m.File.Participants {
 				enrolled[p.ID] = true
 			}
+
 			for _, x := range m.File.Items {
 				known[x.ID] = true
 			}
 		}
 	}
+
 	if ahead == 0 {
 		t.Error("nothing was proposed before a session")
 	}
@@ -187,6 +212,7 @@ func TestMake_ProposesEachItemOnce(t *testing.T) {
 
 func TestMake_IsDeterministic(t *testing.T) {
 	t.Parallel()
+
 	write := func(seed uint64) []byte {
 		var b bytes.Buffer
 		if err := json.NewEncoder(&b).Encode(sample.Year{Departments: 3, Decisions: 90, Seed: seed, Calendar: 2025, Roles: sample.Survey}.Make()); err != nil {
@@ -194,6 +220,7 @@ func TestMake_IsDeterministic(t *testing.T) {
 		}
 		return b.Bytes()
 	}
+
 	if !bytes.Equal(write(1), write(1)) {
 		t.Error("the same seed made two years")
 	}
@@ -208,6 +235,7 @@ var small = sample.Year{Departments: 12, Decisions: 1200, Seed: 1, Calendar: 202
 // The sample must contain every reason and every finding that an auditor would look for.
 func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 	t.Parallel()
+
 	reasons, findings, amended, wider := map[role.Reason]int{}, map[evidence.Code]int{}, 0, 0
 	for _, r := range record(t, small.Make()) {
 		strict := map[string]role.Role{}
@@ -222,32 +250,38 @@ func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 				}
 			}
 		}
+
 		for _, d := range r.Decisions {
 			if len(d.Decision.Amendments) == 1 && d.Decision.ConsentRound == 2 && d.Decision.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
 				amended++
 			}
 		}
+
 		for _, f := range r.Findings(r.timeline, time.Time{}, time.Time{}) {
 			findings[f.Code]++
 		}
 	}
+
 	if amended == 0 {
 		t.Error("no decision by consent was amended and asked anew")
 	}
 	if wider == 0 {
 		t.Error("relatives and peer workers never make a difference")
 	}
+
 	for _, want := range []role.Reason{role.BindingVote, role.ByConsent, role.DelegatedPower, role.ThroughDelegate, role.AdviceGiven, role.AdviceAdopted, role.NeedsRatification, role.TokenVote, role.UnverifiedConsensus, role.Overridden, role.ProxyOutOfConstituency,
 		role.VoiceOnly, role.ObjectionDismissed, role.ImplementationRefused, role.InformedOnly, role.Silent, role.Absent, role.NotInvited, role.NoDecision, role.NoRule} {
 		if reasons[want] == 0 {
 			t.Errorf("no decision with reason %s: %v", want, reasons)
 		}
 	}
+
 	// These findings occur only in meetings held on devices, or after a correction of minutes.
 	live := []string{
 		string(evidence.Rewritten), "entered_by_staff", "arrival_tipped", "vote_cancelled", "vote_repeated", "closed_early",
 		"reply_missing",
 	}
+
 	for _, want := range evidence.Codes {
 		if findings[want] == 0 && !slices.Contains(live, string(want)) {
 			t.Errorf("no finding %s: %v", want, findings)

@@ -60,6 +60,7 @@ func (w *writer) addUntold(u *Untold, d minutes.Decision, k kind) {
 	if d.Charter != nil && w.chance(easedPercent) {
 		u.Eased = append(u.Eased, d.ID)
 	}
+
 	if k == consent && w.chance(roundsPercent) {
 		objector := w.any(w.professionals)
 		if w.chance(60) {
@@ -74,6 +75,7 @@ func (w *writer) report(u *Untold, f *minutes.File) {
 	if !w.chance(reportPercent) {
 		return
 	}
+
 	on := w.after(1, 10)
 	r := Report{
 		By: f.Participants[w.r.IntN(len(f.Participants))].ID, Text: w.any(unrecordedDecisions),
@@ -94,6 +96,7 @@ func (w *writer) join() {
 	} else { // the last professional is the facilitator
 		w.professionals = slices.Insert(w.professionals, len(w.professionals)-1, p.ID)
 	}
+
 	w.all = append(w.all, p)
 	w.joined, w.fresh = true, p.ID
 }
@@ -105,13 +108,16 @@ func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []min
 	for _, own := range m.Untold.Eased {
 		steps = insertUnanimityRule(steps, f.Department.ID, session+":"+own)
 	}
+
 	for _, r := range m.Untold.Rounds {
 		steps = insertRounds(steps, f, session+":"+r.Decision, pseudonyms[r.Objector], r.Text)
 	}
+
 	for _, r := range m.Untold.Reports {
 		steps = append(steps, minutes.Step{Path: "session", Command: &commandv1.Command{OccurredAt: timestamppb.New(r.At), Of: &commandv1.Command_ReportUnloggedDecision{ReportUnloggedDecision: &commandv1.ReportUnloggedDecision{
 			Workspace: f.Department.ID, Initiative: f.Initiative.ID, By: pseudonyms[r.By], Text: clear(r.Text), TakenOn: r.On.Format(time.DateOnly)}}}})
 	}
+
 	return steps
 }
 
@@ -128,24 +134,29 @@ func insertRounds(steps []minutes.Step, f *minutes.File, decision, objector, tex
 	ws, began := f.Department.ID, f.Session.OpenedAt
 	open := slices.IndexFunc(steps, func(s minutes.Step) bool { return s.Command.GetOpenVoting().GetDecision() == decision })
 	cast := slices.IndexFunc(steps, func(s minutes.Step) bool { return s.Command.GetCastBallots().GetDecision() == decision })
+
 	step := func(after time.Duration, c *commandv1.Command) minutes.Step {
 		c.OccurredAt = timestamppb.New(began.Add(after))
 		return minutes.Step{Path: steps[open].Path, Command: c}
 	}
+
 	begin := func(after time.Duration, r eventv1.Round) minutes.Step {
 		return step(after, &commandv1.Command{Of: &commandv1.Command_BeginRound{BeginRound: &commandv1.BeginRound{Workspace: ws, Decision: decision, Round: r}}})
 	}
+
 	first := proto.CloneOf(steps[cast].Command.GetCastBallots())
 	for _, b := range first.Ballots {
 		if b.Participant == objector {
 			b.Choice = eventv1.Choice_CHOICE_AGAINST
 		}
 	}
+
 	steps = slices.Insert(steps, cast,
 		step(50*time.Minute, &commandv1.Command{Of: &commandv1.Command_CastBallots{CastBallots: first}}),
 		begin(55*time.Minute, eventv1.Round_ROUND_AMEND),
 		step(65*time.Minute, &commandv1.Command{Of: &commandv1.Command_AmendProposal{AmendProposal: &commandv1.AmendProposal{Workspace: ws, Decision: decision, Text: clear(text), Objector: objector}}}),
 		begin(70*time.Minute, eventv1.Round_ROUND_CONSENT))
+
 	return slices.Insert(steps, open, begin(0, eventv1.Round_ROUND_PRESENT), begin(0, eventv1.Round_ROUND_CLARIFY), begin(0, eventv1.Round_ROUND_REACT))
 }
 

@@ -52,14 +52,17 @@ func (w *writer) decision(id string, k kind) minutes.Decision {
 	default: // voiceOnly, notInvited, noRule
 		d.Electorate = w.votes(w.professionals, adopted, minutes.StandingBindingVote)
 	}
+
 	// family members and peer workers vote although users do not, so that the strict and the broad view differ
 	if (k == advice || k == informed) && w.chance(20) {
 		d.Electorate = append(d.Electorate, w.votes(w.others, adopted, minutes.StandingBindingVote)...)
 	}
+
 	w.applyKind(&d, k)
 	if adopted && k < deferred {
 		w.addFollowUp(&d, k)
 	}
+
 	return d
 }
 
@@ -132,16 +135,20 @@ func (w *writer) addFollowUp(d *minutes.Decision, k kind) {
 		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActImplementationRefused, By: director, At: w.after(5, 60)})
 		return
 	}
+
 	if k == overridden || !w.chance(60) {
 		return
 	}
+
 	days := 20 + w.r.IntN(80)
 	due := w.closed.AddDate(0, 0, days).Truncate(24 * time.Hour)
 	d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActImplementationDue, Owner: director, Due: minutes.Deadline{At: due, WholeDay: true}})
+
 	late := due.AddDate(0, 0, w.r.IntN(40)-20)
 	if !late.After(w.closed) || !late.Before(w.end) {
 		return
 	}
+
 	switch n := w.r.IntN(100); {
 	case n < 70:
 		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActImplemented, At: late})
@@ -156,6 +163,7 @@ func (w *writer) votes(group []string, yes bool, standing minutes.Standing) []mi
 	if !yes {
 		most, least = least, most
 	}
+
 	var all []minutes.Elector
 	for n, id := range group {
 		e := minutes.Elector{Participant: id, Standing: standing, Weight: 1, Present: true, Ballot: most}
@@ -164,6 +172,7 @@ func (w *writer) votes(group []string, yes bool, standing minutes.Standing) []mi
 		}
 		all = append(all, e)
 	}
+
 	return all
 }
 
@@ -197,6 +206,7 @@ func (w *writer) advisers() []minutes.Elector {
 		}
 		all = append(all, e)
 	}
+
 	return all
 }
 
@@ -219,5 +229,6 @@ func (w *writer) token(adopted bool) []minutes.Elector {
 			all[i].Ballot = minutes.ChoiceAgainst
 		}
 	}
+
 	return append(w.votes(w.users, adopted, minutes.StandingBindingVote), all...)
 }

@@ -45,16 +45,20 @@ func Seal(ctx context.Context, nc *nats.Conn, workspace string, commands ...*com
 			return err
 		}
 	}
+
 	sealed, err := seal(ctx, nc, workspace, w.words)
 	if err != nil {
 		return err
 	}
+
 	for _, clear := range w.empty {
 		clear()
 	}
+
 	for i, text := range w.texts {
 		text.Form = &commandv1.Text_Sealed{Sealed: sealed[i]}
 	}
+
 	return nil
 }
 
@@ -62,6 +66,7 @@ func seal(ctx context.Context, nc *nats.Conn, workspace string, words []*peoplev
 	if len(words) == 0 {
 		return nil, nil
 	}
+
 	var answer peoplev1.SealResponse
 	if err := bus.Request(ctx, nc, subject, &peoplev1.SealRequest{Workspace: workspace, Words: words}, &answer); err != nil {
 		return nil, err
@@ -69,6 +74,7 @@ func seal(ctx context.Context, nc *nats.Conn, workspace string, words []*peoplev
 	if len(answer.Sealed) != len(words) {
 		return nil, fmt.Errorf("%w: people sealed %d of %d texts", decider.Refuse(bus.CodeInternal, "service", bus.People), len(answer.Sealed), len(words))
 	}
+
 	return answer.Sealed, nil
 }
 
@@ -94,6 +100,7 @@ func (w *textCollector) message(m protoreflect.Message) (err error) {
 	case textName:
 		return errors.New("sealing: a text stands in a list or a map, where no field says whose it is")
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
@@ -113,8 +120,10 @@ func (w *textCollector) message(m protoreflect.Message) (err error) {
 		default:
 			err = w.message(v.Message())
 		}
+
 		return err == nil
 	})
+
 	return err
 }
 
@@ -124,6 +133,7 @@ func (w *textCollector) text(m protoreflect.Message, f protoreflect.FieldDescrip
 	if !ok {
 		return fmt.Errorf("sealing: %s holds a text that is not a generated message", f.FullName())
 	}
+
 	words := typed.Text(text.GetClear())
 	switch {
 	case text.GetSealed() != nil:
@@ -134,6 +144,7 @@ func (w *textCollector) text(m protoreflect.Message, f protoreflect.FieldDescrip
 	case w.commit == "":
 		return decider.Refuse("command/without-id")
 	}
+
 	subject := ""
 	if owner, _ := proto.GetExtension(f.Options(), commandv1.E_WordsOf).(string); owner != "" {
 		of := m.Descriptor().Fields().ByName(protoreflect.Name(owner))
@@ -144,6 +155,7 @@ func (w *textCollector) text(m protoreflect.Message, f protoreflect.FieldDescrip
 			subject = "" // an organisation, not a person with data of their own
 		}
 	}
+
 	w.words = append(w.words, &peoplev1.Words{Subject: subject, Commit: w.commit, Field: string(f.Name()), Text: words})
 	w.texts = append(w.texts, text)
 	return nil

@@ -31,16 +31,19 @@ type people struct {
 
 func start(t *testing.T) *people {
 	t.Helper()
+
 	s, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Shutdown)
+
 	p := &people{answer: mark}
 	at, err := s.Connect(bus.People)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stop, err := bus.Serve(at, bus.People, "0.0.0", map[string]bus.Handler{"people.seal": func(_ context.Context, data []byte) ([]byte, error) {
 		q := &peoplev1.SealRequest{}
 		if err := proto.Unmarshal(data, q); err != nil {
@@ -57,9 +60,11 @@ func start(t *testing.T) *people {
 		t.Fatal(err)
 	}
 	t.Cleanup(stop)
+
 	if p.nc, err = s.Connect(bus.Gateway); err != nil {
 		t.Fatal(err)
 	}
+
 	return p
 }
 
@@ -99,6 +104,7 @@ func correct(text func(string) *commandv1.Text) *commandv1.Command {
 
 func TestSeal_EncryptsBatchWithOneRequest(t *testing.T) {
 	t.Parallel()
+
 	p := start(t)
 	commands := []*commandv1.Command{enrol(clear), correct(clear)}
 	if err := sealing.Seal(t.Context(), p.nc, "dsm", commands...); err != nil {
@@ -110,10 +116,12 @@ func TestSeal_EncryptsBatchWithOneRequest(t *testing.T) {
 	if len(p.requests) != 1 || p.requests[0].Workspace != "dsm" {
 		t.Fatalf("requests: %v, want one of workspace dsm", p.requests)
 	}
+
 	var got []string
 	for _, w := range p.requests[0].Words {
 		got = append(got, fmt.Sprintf("%s|%s|%s|%s", w.Subject, w.Commit, w.Field, w.Text))
 	}
+
 	slices.Sort(got)
 	want := []string{"p-1|c1|name|Ada", "p-1|c1|ref|u1", "p-1|c2|text|non c'ero", "p-2|c1|ref|u2", "|c2|question|Aprire?", "|c2|reason|letta male"}
 	if d := cmp.Diff(want, got); d != "" {
@@ -125,6 +133,7 @@ func TestSeal_EncryptsBatchWithOneRequest(t *testing.T) {
 func TestSeal_TextsOfOrganisationsHaveNoOwner(t *testing.T) {
 	t.Parallel()
 	p := start(t)
+
 	c := &commandv1.Command{Id: "c1", Of: &commandv1.Command_SubmitAnswers{SubmitAnswers: &commandv1.SubmitAnswers{
 		Respondent: "#3", Answers: []*commandv1.GivenAnswer{{Question: "q1", Text: clear("Di mattina"), By: "#3"}},
 	}}}
@@ -139,6 +148,7 @@ func TestSeal_TextsOfOrganisationsHaveNoOwner(t *testing.T) {
 func TestSeal_RemovesEmptyTextWithoutRequest(t *testing.T) {
 	t.Parallel()
 	p := start(t)
+
 	c := &commandv1.Command{Id: "c1", Of: &commandv1.Command_NameParticipant{NameParticipant: &commandv1.NameParticipant{Participant: "p-1", Name: clear("")}}}
 	if err := sealing.Seal(t.Context(), p.nc, "dsm", c); err != nil {
 		t.Fatal(err)
@@ -150,14 +160,18 @@ func TestSeal_RemovesEmptyTextWithoutRequest(t *testing.T) {
 
 func TestSeal_RefusalLeavesCommandsUnchanged(t *testing.T) {
 	t.Parallel()
+
 	p := start(t)
+
 	act := func(a *eventv1.ActRecorded) *commandv1.Command {
 		return &commandv1.Command{Id: "c1", Of: &commandv1.Command_RecordAct{RecordAct: &commandv1.RecordAct{Act: a, Reason: clear("perché")}}}
 	}
+
 	nested := correct(clear)
 	nested.GetCorrectDecision().Steps[0].GetPoseDecision().Question = sealed("x")
 	anonymous := enrol(clear)
 	anonymous.Id = ""
+
 	for _, c := range []struct {
 		name, code string
 		command    *commandv1.Command
@@ -190,15 +204,18 @@ func TestSeal_RefusalLeavesCommandsUnchanged(t *testing.T) {
 
 func TestSeal_FailsWithoutPeopleService(t *testing.T) {
 	t.Parallel()
+
 	s, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer s.Shutdown()
+
 	nc, err := s.Connect(bus.Gateway)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := enrol(clear)
 	if err := sealing.Seal(t.Context(), nc, "dsm", c); !errors.Is(err, decider.Refuse(bus.CodeUnavailable)) {
 		t.Errorf("error %v, want %s", err, bus.CodeUnavailable)
@@ -212,34 +229,41 @@ func TestSeal_FailsWithoutPeopleService(t *testing.T) {
 // too.
 func TestContract_TextsHaveValidOwners(t *testing.T) {
 	t.Parallel()
+
 	text := (*commandv1.Text)(nil).ProtoReflect().Descriptor().FullName()
 	texts := 0
 	seen := map[protoreflect.FullName]bool{}
 	var look func(protoreflect.MessageDescriptor)
+
 	look = func(m protoreflect.MessageDescriptor) {
 		if seen[m.FullName()] {
 			return
 		}
+
 		seen[m.FullName()] = true
 		for i := range m.Fields().Len() {
 			f := m.Fields().Get(i)
 			if f.Message() == nil {
 				continue
 			}
+
 			if f.Message().FullName() != text {
 				look(f.Message())
 				continue
 			}
+
 			texts++
 			if f.Cardinality() == protoreflect.Repeated {
 				t.Errorf("%s: a text may not be repeated", f.FullName())
 			}
+
 			owner := proto.GetExtension(f.Options(), commandv1.E_WordsOf).(string)
 			if of := m.Fields().ByName(protoreflect.Name(owner)); owner != "" && (of == nil || of.Kind() != protoreflect.StringKind) {
 				t.Errorf("%s: words_of names %q, which is not a string field beside it", f.FullName(), owner)
 			}
 		}
 	}
+
 	look((*commandv1.Command)(nil).ProtoReflect().Descriptor())
 	if texts < 15 {
 		t.Errorf("found %d texts in the contract, fewer than there are", texts)

@@ -35,8 +35,10 @@ func (b *backgroundCheckpointer) countWrite() {
 	if b == nil {
 		return
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	b.writes++
 	enough := b.writes >= firstCheckpointWrites
 	if b.pagesPerWrite > 0 {
@@ -45,6 +47,7 @@ func (b *backgroundCheckpointer) countWrite() {
 	if b.ended || b.moving || !enough {
 		return
 	}
+
 	b.moving = true
 	b.tasks.Go(b.checkpoint)
 }
@@ -54,18 +57,23 @@ func (b *backgroundCheckpointer) checkpoint() {
 	since := b.writes
 	b.writes = 0
 	b.mu.Unlock()
+
 	var busy, pages, moved int
 	// the next checkpoint moves what this one could not
 	err := b.db.QueryRow("PRAGMA wal_checkpoint(PASSIVE)").Scan(&busy, &pages, &moved)
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	b.moving = false
 	if err != nil || pages < 0 {
 		return
 	}
+
 	if pages < b.walPages { // the log has restarted from its beginning
 		b.walPages = 0
 	}
+
 	b.pagesPerWrite, b.walPages = max(1, (pages-b.walPages)/since), pages
 }
 
@@ -74,9 +82,11 @@ func (b *backgroundCheckpointer) end() error {
 	if b == nil {
 		return nil
 	}
+
 	b.mu.Lock()
 	b.ended = true
 	b.mu.Unlock()
+
 	b.tasks.Wait()
 	return b.db.Close()
 }

@@ -17,13 +17,16 @@ func Copy(ctx context.Context, from, to string) error {
 	if _, err := os.Stat(from); err != nil { // SQLite's own error would be less specific
 		return fmt.Errorf("sqlite: copy: %w", err)
 	}
+
 	f, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err == nil {
 		err = f.Close()
 	}
+
 	if err != nil {
 		return fmt.Errorf("sqlite: copy: %w", err)
 	}
+
 	// Reading a write-ahead log requires write access to its index. The last connection to close deletes the log,
 	// which may contain keys, so this one has to overwrite it too.
 	db := connect(from, url.Values{"mode": {"rw"}}, true, []string{"synchronous = FULL", "temp_store = MEMORY"})
@@ -32,5 +35,6 @@ func Copy(ctx context.Context, from, to string) error {
 		_ = erase.Remove(to)
 		return openError(from, fmt.Errorf("copy: %w", err))
 	}
+
 	return nil
 }

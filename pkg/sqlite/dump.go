@@ -24,17 +24,20 @@ func (db *DB) Dump(w io.Writer) error {
 		return fmt.Errorf("sqlite: dump: %w", err)
 	}
 	defer tx.Rollback()
+
 	out := bufio.NewWriter(w)
 	tables, err := texts(tx, `SELECT name FROM pragma_table_list
 		WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT LIKE 'sqlite\_%' ESCAPE '\' ORDER BY name COLLATE BINARY`)
 	if err != nil {
 		return fmt.Errorf("sqlite: dump: %w", err)
 	}
+
 	for _, t := range tables {
 		if err := dumpTable(tx, out, t); err != nil {
 			return fmt.Errorf("sqlite: dump %s: %w", t, err)
 		}
 	}
+
 	return out.Flush()
 }
 
@@ -43,10 +46,12 @@ func dumpTable(tx *sql.Tx, out *bufio.Writer, table string) error {
 	if err != nil {
 		return err
 	}
+
 	order, err := texts(tx, `SELECT name FROM pragma_table_info(?) ORDER BY pk = 0, pk, cid`, table)
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(out, "%s(%s)\n", table, strings.Join(columns, ", "))
 	selected := make([]string, len(columns))
 	for i := range columns {
@@ -54,15 +59,18 @@ func dumpTable(tx *sql.Tx, out *bufio.Writer, table string) error {
 		selected[i] = "+" + quoteName(columns[i])
 		order[i] = quoteName(order[i]) + " COLLATE BINARY"
 	}
+
 	rows, err := tx.Query("SELECT " + strings.Join(selected, ", ") + " FROM " + quoteName(table) + " ORDER BY " + strings.Join(order, ", "))
 	if err != nil {
 		return err
 	}
 	defer rows.Close()
+
 	values, into := make([]any, len(columns)), make([]any, len(columns))
 	for i := range values {
 		into[i] = &values[i]
 	}
+
 	for rows.Next() {
 		if err := rows.Scan(into...); err != nil {
 			return err
@@ -75,6 +83,7 @@ func dumpTable(tx *sql.Tx, out *bufio.Writer, table string) error {
 		}
 		out.WriteByte('\n')
 	}
+
 	return rows.Err()
 }
 
@@ -110,6 +119,7 @@ func texts(tx *sql.Tx, query string, args ...any) ([]string, error) {
 		return nil, err
 	}
 	defer rows.Close()
+
 	var list []string
 	for rows.Next() {
 		var s string
@@ -118,5 +128,6 @@ func texts(tx *sql.Tx, query string, args ...any) ([]string, error) {
 		}
 		list = append(list, s)
 	}
+
 	return list, rows.Err()
 }

@@ -26,17 +26,21 @@ func dump(t interface {
 
 func TestDump_FormatsAllValueTypes(t *testing.T) {
 	t.Parallel()
+
 	db := open(t, filepath.Join(t.TempDir(), "x.db"), sqlite.Options{Schema: `
 		CREATE TABLE "odd ""name" (id INTEGER PRIMARY KEY, v, flag BOOLEAN, at TIMESTAMP);
 		CREATE TABLE a (k TEXT, n INTEGER, PRIMARY KEY (n, k)) WITHOUT ROWID;
 		CREATE INDEX i ON a (k);
 		CREATE VIEW seen AS SELECT k FROM a;
 		CREATE VIRTUAL TABLE words USING fts4 (text);`})
+
 	for i, v := range []any{nil, 1, 1.0, 0.1, "1", []byte("1"), "", "tab\tline\nè\x00end", []byte{}, "NULL", 1e300} {
 		exec(t, db, `INSERT INTO "odd ""name" VALUES (?, ?, 1, 1700000000)`, i, v)
 	}
+
 	exec(t, db, `INSERT INTO a VALUES ('b', 1), ('a', 2), ('a', 1)`)
 	exec(t, db, `INSERT INTO words VALUES ('parola')`)
+
 	want := `a(k, n)
 "a"	1
 "b"	1
@@ -64,12 +68,15 @@ words(text)
 // The order of insertion and deleted rows do not influence the dump.
 func TestDump_DependsOnlyOnContent(t *testing.T) {
 	t.Parallel()
+
 	folder, n := t.TempDir(), 0
 	rapid.Check(t, func(t *rapid.T) {
 		rows := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) [2]string {
 			return [2]string{rapid.SampledFrom([]string{"a", "A", "b", "é", ""}).Draw(t, "k"), rapid.StringN(0, 3, -1).Draw(t, "v")}
 		}), 0, 12).Draw(t, "rows")
+
 		shuffled := rapid.Permutation(rows).Draw(t, "shuffled")
+
 		made := func(rows [][2]string, passing bool) string {
 			n++
 			db, err := sqlite.Open(filepath.Join(folder, fmt.Sprint(n, ".db")), sqlite.Options{Schema: `CREATE TABLE x (k TEXT COLLATE NOCASE, v TEXT)`})
@@ -77,6 +84,7 @@ func TestDump_DependsOnlyOnContent(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer db.Close()
+
 			err = db.Write(t.Context(), func(tx *sql.Tx) error {
 				for _, r := range rows {
 					if passing {
@@ -88,14 +96,17 @@ func TestDump_DependsOnlyOnContent(t *testing.T) {
 						return err
 					}
 				}
+
 				_, err := tx.Exec(`DELETE FROM x WHERE v = 'passing'`)
 				return err
 			})
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			return dump(t, db)
 		}
+
 		one, other := made(rows, false), made(shuffled, true)
 		if one != other {
 			t.Fatalf("two dumps of the same content:\n%s\n%s", one, other)

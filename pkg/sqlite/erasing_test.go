@@ -40,6 +40,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
+
 	os.Exit(m.Run())
 }
 
@@ -72,6 +73,7 @@ func destroyKeys(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	for from := 0; from < keysMade; from += 50 {
 		err := db.Write(ctx, func(tx *sql.Tx) (err error) {
 			for n := from; n < from+50; n++ {
@@ -84,17 +86,20 @@ func destroyKeys(dir string) error {
 			return err
 		}
 	}
+
 	paused := bufio.NewScanner(os.Stdin)
 	pause := func(done ...any) {
 		fmt.Println(done...)
 		paused.Scan() // until the test has noted the moment
 	}
+
 	pause("made")
 	for round := range rounds {
 		do, after := `UPDATE key SET wrapped = NULL WHERE n % ? = ?`, db.EmptyLog
 		if round%3 == 2 {
 			do, after = `DELETE FROM key WHERE n % ? <= ?`, db.Rewrite // the file shrinks
 		}
+
 		err := db.Write(ctx, func(tx *sql.Tx) error { _, err := tx.Exec(do, rounds+1, round); return err })
 		if err == nil && round == 4 { // this round only closes and reopens the store
 			err = db.Close()
@@ -104,11 +109,14 @@ func destroyKeys(dir string) error {
 		} else if err == nil {
 			err = after(ctx)
 		}
+
 		if err != nil {
 			return err
 		}
+
 		pause("round", round)
 	}
+
 	return db.Close()
 }
 
@@ -143,23 +151,28 @@ func filesIn(t *testing.T, dir string, each func(data []byte)) {
 // during the overwriting loses nothing else.
 func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	cmd := osexec.Command(os.Args[0], "launch", "destroy", dir)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d, err := faults.Run(cmd, dir)
 	if errors.Is(err, faults.ErrNowhere) {
 		t.Skipf("no disk can be watched here, which takes Linux 5.19 on amd64 and seccomp: %v", err)
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var moments []int // the first when all keys exist, then one per round
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "failed") {
@@ -170,9 +183,11 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if err := cmd.Wait(); err != nil || len(moments) != rounds+1 {
 		t.Fatalf("%d moments, %v", len(moments), err)
 	}
+
 	moments = append(moments, d.Now())
 
 	for i, at := range moments {
@@ -180,6 +195,7 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 		for _, data := range d.Freed(at) {
 			keysIn(data, found)
 		}
+
 		for _, keep := range []faults.Keep{faults.Nothing, faults.All} {
 			left := t.TempDir()
 			if err := d.Leave(faults.Cut{At: at, Keep: keep}, left, nil); err != nil {
@@ -187,6 +203,7 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 			}
 			filesIn(t, left, func(data []byte) { keysIn(data, found) })
 		}
+
 		there := 0
 		for n := range keysMade {
 			if destroyed := roundOf(n) < min(i, rounds); destroyed && found[n] {
@@ -195,6 +212,7 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 				t.Fatalf("after %d rounds key %d is not found: the test sees too little", i, n)
 			}
 		}
+
 		if there > 0 {
 			t.Errorf("after %d rounds %d destroyed keys are still on the disk", i, there)
 		}
@@ -210,14 +228,17 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 		for over < rounds && moments[over+1] <= cut.At {
 			over++
 		}
+
 		left := t.TempDir()
 		if err := d.Leave(cut, left, shm); err != nil {
 			t.Fatal(err)
 		}
+
 		db, err := sqlite.Open(filepath.Join(left, "x.db"), keyTable)
 		if err != nil {
 			t.Fatalf("%v: %v", cut, err)
 		}
+
 		here := map[int]bool{}
 		rows, err := db.Read().Query(`SELECT n FROM key WHERE wrapped IS NOT NULL`)
 		for err == nil && rows.Next() {
@@ -225,9 +246,11 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 			err = rows.Scan(&n)
 			here[n] = true
 		}
+
 		if err = errors.Join(err, rows.Err(), rows.Close(), db.Close()); err != nil {
 			t.Fatalf("%v: %v", cut, err)
 		}
+
 		for n := range keysMade {
 			if round := roundOf(n); round < over && here[n] || round > over && !here[n] {
 				t.Fatalf("%v, in round %d: key %d of round %d is there: %v", cut, over, n, round, here[n])
@@ -250,6 +273,7 @@ func writeWithoutEnd(dir string) error {
 		if err == nil {
 			fmt.Println(n)
 		}
+
 		return err
 	})
 }
@@ -301,12 +325,15 @@ func (c *processGroup) start(program, dir string) (kill func()) {
 	if err == nil {
 		err = cmd.Start()
 	}
+
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	noted := make(chan struct{})
 	go func() {
 		defer close(noted)
+
 		for lines := bufio.NewScanner(out); lines.Scan(); {
 			c.mu.Lock()
 			c.lines[program]++
@@ -319,12 +346,14 @@ func (c *processGroup) start(program, dir string) (kill func()) {
 			c.mu.Unlock()
 		}
 	}()
+
 	kill = sync.OnceFunc(func() {
 		_ = cmd.Process.Kill()
 		<-noted
 		_ = cmd.Wait()
 	})
 	c.t.Cleanup(kill)
+
 	return kill
 }
 
@@ -332,10 +361,12 @@ func (c *processGroup) start(program, dir string) (kill func()) {
 func (c *processGroup) until(rows, emptied int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	clear(c.lines)
 	for c.failed == "" && (c.lines["write"] < rows || c.lines["empty"] < emptied) {
 		c.changed.Wait()
 	}
+
 	if c.failed != "" {
 		c.t.Fatal(c.failed)
 	}
@@ -345,25 +376,31 @@ func (c *processGroup) until(rows, emptied int) {
 // that a process reported as written may be lost.
 func TestSecureDelete_LosesNothingWhenProcessesAreKilled(t *testing.T) {
 	t.Parallel()
+
 	c, dir := &processGroup{t: t, lines: map[string]int{}}, t.TempDir()
 	c.changed = sync.NewCond(&c.mu)
 	programs := []string{"write", "empty", "write", "empty"}
 	kill := make([]func(), len(programs))
+
 	for i, p := range programs {
 		kill[i] = c.start(p, dir)
 	}
+
 	for i := range 12 {
 		c.until(1+i%5, i%2)
 		kill[i%len(kill)]()
 		kill[i%len(kill)] = c.start(programs[i%len(kill)], dir)
 	}
+
 	for _, k := range kill {
 		k()
 	}
+
 	db := open(t, filepath.Join(dir, "x.db"), keyTable)
 	if len(c.rows) < 20 {
 		t.Errorf("only %d rows were written", len(c.rows))
 	}
+
 	for _, row := range c.rows {
 		if count(t, db, fmt.Sprint(`SELECT count(*) FROM key WHERE n = `, row)) != 1 {
 			t.Errorf("row %d was written and is lost", row)

@@ -37,14 +37,17 @@ func checkLog(path string) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
+
 		if err != nil {
 			return err
 		}
 		if !losesCommitted(data) {
 			return nil
 		}
+
 		time.Sleep(logCheckDelay)
 	}
+
 	return decider.Refuse("sqlite/log-damaged", "file", filepath.Base(path))
 }
 
@@ -53,15 +56,18 @@ func losesCommitted(data []byte) bool {
 	if len(data) < logHead+frameHead || bytes.HasPrefix(data, []byte(erasingBegun)) {
 		return false
 	}
+
 	be := binary.BigEndian
 	var order binary.ByteOrder = binary.LittleEndian
 	if be.Uint32(data)&1 == 1 {
 		order = be
 	}
+
 	size := int(be.Uint32(data[8:]))
 	salts := string(data[16:24])
 	sum := logSum{}
 	sum.add(order, data[:24])
+
 	whole := be.Uint32(data)&^1 == logMagic && sum == sumAt(data[24:])
 	if !whole { // the header is damaged, so take page size and salts from the first page
 		if size < 512 || size > 1<<16 || size&(size-1) != 0 {
@@ -69,6 +75,7 @@ func losesCommitted(data []byte) bool {
 		}
 		salts = string(data[logHead+8 : logHead+16])
 	}
+
 	ended := false // passed the end of a transaction that SQLite would not read
 	for at := logHead; at+frameHead+size <= len(data); at += frameHead + size {
 		head, content := data[at:at+frameHead], data[at+frameHead:at+frameHead+size]
@@ -76,13 +83,16 @@ func losesCommitted(data []byte) bool {
 		if ended && ours {
 			return true
 		}
+
 		if whole {
 			sum.add(order, head[:8])
 			sum.add(order, content)
 			whole = ours && sum == sumAt(head[16:])
 		}
+
 		ended = ended || !whole && ours && be.Uint32(head[4:]) > 0
 	}
+
 	return false
 }
 

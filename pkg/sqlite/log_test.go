@@ -17,6 +17,7 @@ import (
 // return every row. Only the last transaction may be lost, since it looks like an interrupted write.
 func TestOpen_DetectsFlippedBitInWriteAheadLog(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	db := open(t, filepath.Join(dir, "x.db"), keys)
 	const rows = 40
@@ -24,6 +25,7 @@ func TestOpen_DetectsFlippedBitInWriteAheadLog(t *testing.T) {
 		exec(t, db, `INSERT INTO item VALUES (?, ?)`, fmt.Sprint("a", i), i)
 		exec(t, db, `INSERT INTO part VALUES (?, ?)`, fmt.Sprint("a", i), strings.Repeat("x", 50*i))
 	}
+
 	left := map[string][]byte{}
 	for _, name := range []string{"x.db", "x.db-wal"} {
 		data, err := os.ReadFile(filepath.Join(dir, name))
@@ -32,6 +34,7 @@ func TestOpen_DetectsFlippedBitInWriteAheadLog(t *testing.T) {
 		}
 		left[name] = data
 	}
+
 	draw := rand.New(rand.NewPCG(1, 1))
 	refused := 0
 	for n := range 90 {
@@ -40,6 +43,7 @@ func TestOpen_DetectsFlippedBitInWriteAheadLog(t *testing.T) {
 		if n < 20 { // the header
 			at = n
 		}
+
 		log[at] ^= 1 << bit
 		found, code := rowsIn(t, left["x.db"], log)
 		if code == "sqlite/log-damaged" {
@@ -48,9 +52,11 @@ func TestOpen_DetectsFlippedBitInWriteAheadLog(t *testing.T) {
 			t.Errorf("byte %d of %d, bit %d: %d rows, %q", at, len(log), bit, found, code)
 		}
 	}
+
 	if refused < 60 {
 		t.Errorf("refused %d times: this proves little", refused)
 	}
+
 	// A log that a crash truncated anywhere must still open.
 	for range 12 {
 		if _, code := rowsIn(t, left["x.db"], left["x.db-wal"][:draw.IntN(len(left["x.db-wal"]))]); code != "" {
@@ -61,23 +67,28 @@ func TestOpen_DetectsFlippedBitInWriteAheadLog(t *testing.T) {
 
 func rowsIn(t *testing.T, data, log []byte) (rows int, code string) {
 	t.Helper()
+
 	path := filepath.Join(t.TempDir(), "x.db")
 	for name, content := range map[string][]byte{path: data, path + "-wal": log} {
 		if err := os.WriteFile(name, content, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	db, err := sqlite.Open(path, sqlite.Options{Durable: true})
 	if err != nil {
 		return 0, decider.CodeOf(err)
 	}
 	defer db.Close()
+
 	err = db.Read().QueryRow(`SELECT count(*) FROM part`).Scan(&rows)
 	if err == sql.ErrNoRows || err != nil && strings.Contains(err.Error(), "no such table") {
 		return 0, ""
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return rows, ""
 }

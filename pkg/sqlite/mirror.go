@@ -55,11 +55,14 @@ func (m *mirrored) locked(write func() error) error {
 	if m == nil {
 		return write()
 	}
+
 	m.turn.Lock()
 	defer m.turn.Unlock()
+
 	if err := write(); err != nil {
 		return err
 	}
+
 	return m.send()
 }
 
@@ -68,13 +71,16 @@ func (m *mirrored) send() error {
 	if !m.following {
 		return nil
 	}
+
 	at, part, err := m.next()
 	if err != nil {
 		return fmt.Errorf("sqlite: read the log for the standby: %w", err)
 	}
+
 	if len(part) == 0 {
 		return nil
 	}
+
 	return m.to.Append(m.path, at, part)
 }
 
@@ -84,10 +90,12 @@ func (m *mirrored) next() (at int64, part []byte, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil, nil
 	}
+
 	if err != nil {
 		return 0, nil, err
 	}
 	defer f.Close() // SQLite keeps no locks on this file
+
 	head := make([]byte, logHead)
 	if _, err := f.ReadAt(head, 0); err != nil {
 		if errors.Is(err, io.EOF) { // emptied, and not written since
@@ -95,16 +103,19 @@ func (m *mirrored) next() (at int64, part []byte, err error) {
 		}
 		return 0, nil, err
 	}
+
 	be := binary.BigEndian
 	var order binary.ByteOrder = binary.LittleEndian
 	if be.Uint32(head)&1 == 1 {
 		order = be
 	}
+
 	at, end, sum := m.end, m.end, m.sum
 	if m.end == 0 || !bytes.Equal(m.salts[:], head[16:24]) { // the log has begun again
 		at, end, sum = 0, logHead, sumAt(head[24:])
 		part = append(part, head...)
 	}
+
 	frame := make([]byte, frameHead+int(be.Uint32(head[8:])))
 	whole, total, reading := len(part), len(part), sum
 	for next := end; ; next += int64(len(frame)) {
@@ -114,19 +125,24 @@ func (m *mirrored) next() (at int64, part []byte, err error) {
 			}
 			return 0, nil, err
 		}
+
 		reading.add(order, frame[:8])
 		reading.add(order, frame[frameHead:])
+
 		if !bytes.Equal(frame[8:16], head[16:24]) || reading != sumAt(frame[16:]) {
 			break // left from an earlier use of the file
 		}
+
 		part = append(part, frame...)
 		if total += len(frame); be.Uint32(frame[4:]) > 0 { // the last page of a commit
 			whole, end, sum = total, next+int64(len(frame)), reading
 		}
 	}
+
 	if whole <= logHead && at == 0 {
 		return 0, nil, nil
 	}
+
 	m.end, m.sum = end, sum
 	copy(m.salts[:], head[16:24])
 	return at, part[:whole], nil
@@ -157,14 +173,17 @@ func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
 	m := db.mirror
 	m.turn.Lock()
 	defer m.turn.Unlock()
+
 	m.following = false
 	if err := db.emptyLog(ctx, db.checkpoint); err != nil {
 		return nil, err
 	}
+
 	conn, err := db.readers.Conn(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("sqlite: snapshot: %w", err)
 	}
+
 	// A read transaction that began with an empty log keeps every checkpoint from writing into the database.
 	s := &Snapshot{db: db, conn: conn}
 	m.copying = true
@@ -175,16 +194,19 @@ func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
 	if err == nil && m.file == nil {
 		m.file, err = os.Open(db.path)
 	}
+
 	if err == nil {
 		var info fs.FileInfo
 		if info, err = m.file.Stat(); err == nil {
 			s.size = info.Size()
 		}
 	}
+
 	if err != nil {
 		m.copying = false
 		return nil, errors.Join(fmt.Errorf("sqlite: snapshot: %w", err), s.end())
 	}
+
 	return s, nil
 }
 
@@ -224,11 +246,13 @@ func Settle(path string) error {
 	if _, err := os.Stat(path); err != nil {
 		return fmt.Errorf("sqlite: settle: %w", err)
 	}
+
 	db := connect(path, url.Values{"mode": {"rw"}}, true, pragmas(Options{Durable: true, SecureDelete: true}, readerCacheKiB))
 	var busy, pages, moved int
 	err := db.QueryRow("PRAGMA wal_checkpoint(TRUNCATE)").Scan(&busy, &pages, &moved)
 	if err = errors.Join(err, db.Close()); err != nil {
 		return openError(path, fmt.Errorf("settle: %w", err))
 	}
+
 	return nil
 }

@@ -33,17 +33,22 @@ func (r *delayedCheckpoint) requireTruncate() {
 func (r *delayedCheckpoint) schedule(db *DB) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.planned != nil || r.ended {
 		return
 	}
+
 	r.moving.Add(1)
+
 	r.planned = time.AfterFunc(checkpointDelay, func() {
 		defer r.moving.Done()
+
 		r.mu.Lock()
 		r.planned = nil
 		owed := r.truncatePending
 		r.truncatePending = false
 		r.mu.Unlock()
+
 		if owed {
 			if err := db.Checkpoint(context.Background()); err != nil {
 				r.requireTruncate()
@@ -51,6 +56,7 @@ func (r *delayedCheckpoint) schedule(db *DB) {
 			}
 			return
 		}
+
 		// A PASSIVE checkpoint does not wait for readers. The next one copies what this one could not, also after
 		// an error.
 		_, _ = db.writer.Exec("PRAGMA wal_checkpoint(PASSIVE)")

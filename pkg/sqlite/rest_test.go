@@ -19,9 +19,11 @@ func TestWrite_CheckpointsSmallStoreAfterDelay(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close()
+
 	if err := db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec("INSERT INTO word VALUES ('sole')"); return err }); err != nil {
 		t.Fatal(err)
 	}
+
 	wordsAlone(t, path, 1)
 }
 
@@ -29,15 +31,18 @@ func TestWrite_CheckpointsSmallStoreAfterDelay(t *testing.T) {
 // words.
 func wordsAlone(t *testing.T, path string, least int) {
 	t.Helper()
+
 	for end := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
 		data, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		alone := filepath.Join(t.TempDir(), "copy.db")
 		if err := os.WriteFile(alone, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		copied, err := sqlite.Open(alone, sqlite.Options{})
 		if err == nil {
 			var words int
@@ -47,6 +52,7 @@ func wordsAlone(t *testing.T, path string, least int) {
 				return
 			}
 		}
+
 		if time.Now().After(end) {
 			t.Fatalf("the copy is still empty: %v", err)
 		}
@@ -56,20 +62,24 @@ func wordsAlone(t *testing.T, path string, least int) {
 // Under constant writing, the background checkpoint must move the log long before it is full.
 func TestWrite_CheckpointsViewInBackground(t *testing.T) {
 	t.Parallel()
+
 	path := filepath.Join(t.TempDir(), "view.db")
 	db, err := sqlite.Open(path, sqlite.Options{Schema: "CREATE TABLE word (w TEXT);"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
+
 	db.Fill(true)
 	for range 30 { // 1,500 pages in total, fewer than the 4,000 at which the writer itself would run a checkpoint
 		if err := db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec("INSERT INTO word VALUES (zeroblob(200000))"); return err }); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	db.Fill(false)
 	wordsAlone(t, path, 1)
+
 	var words int
 	if err := db.Read().QueryRow("SELECT count(*) FROM word").Scan(&words); err != nil || words != 30 {
 		t.Fatalf("%d words, %v", words, err)

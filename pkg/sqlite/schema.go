@@ -31,9 +31,11 @@ func applySchema(tx *sql.Tx, schema string) error {
 	if have != 0 || tables != 0 {
 		return decider.Refuse("sqlite/other-schema", "have", strconv.FormatInt(have, 10), "want", strconv.FormatInt(want, 10))
 	}
+
 	if _, err := tx.Exec(schema); err != nil {
 		return fmt.Errorf("schema: %w", err)
 	}
+
 	_, err := tx.Exec(fmt.Sprintf("PRAGMA user_version = %d", want))
 	return err
 }

@@ -99,41 +99,50 @@ func Open(path string, opt Options) (*DB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sqlite: %w", err)
 	}
+
 	if err := prepareFile(path, opt); err != nil {
 		return nil, err
 	}
+
 	if opt.Durable {
 		if err := checkLog(path + "-wal"); err != nil {
 			return nil, fmt.Errorf("sqlite: %w", err)
 		}
 	}
+
 	writing, reading := url.Values{"mode": {"rw"}, "_txlock": {"immediate"}}, url.Values{"mode": {"ro"}}
 	db := &DB{
 		path:    path,
 		writer:  connect(path, writing, opt.SecureDelete, pragmas(opt, writerCacheKiB)),
 		readers: connect(path, reading, opt.SecureDelete, pragmas(opt, readerCacheKiB)),
 	}
+
 	if !opt.Durable {
 		db.checkpointer = newBeside(path, opt)
 	}
+
 	db.writer.SetMaxOpenConns(1)
 	db.readers.SetMaxOpenConns(readersMax)
 	db.readers.SetMaxIdleConns(readersIdleMax)
 	db.readers.SetConnMaxIdleTime(readerIdle)
+
 	if err := db.initialize(opt); err != nil {
 		db.Close()
 		return nil, openError(path, err)
 	}
+
 	if opt.Durable {
 		if err := syncFolders(path); err != nil {
 			db.Close()
 			return nil, fmt.Errorf("sqlite: %w", err)
 		}
 	}
+
 	if opt.Mirror != nil {
 		db.mirror = &mirrored{to: opt.Mirror, path: path}
 		opt.Mirror.Add(db)
 	}
+
 	return db, nil
 }
 
@@ -146,6 +155,7 @@ func (db *DB) initialize(opt Options) error {
 	if mode != "wal" {
 		return fmt.Errorf("the file system cannot hold a write-ahead log (journal mode %s): keep the data on a local disk", mode)
 	}
+
 	// The checkpoint removes the remains of an interrupted transaction before new ones follow, because checkLog
 	// would mistake two such remains for damage.
 	if opt.Durable {
@@ -156,6 +166,7 @@ func (db *DB) initialize(opt Options) error {
 			return err
 		}
 	}
+
 	if opt.SecureDelete { // a crash may have come between a deletion and the emptying of the log
 		if err := db.Checkpoint(context.Background()); decider.CodeOf(err) == "sqlite/checkpoint-busy" {
 			db.delayed.requireTruncate()
@@ -163,9 +174,11 @@ func (db *DB) initialize(opt Options) error {
 			return err
 		}
 	}
+
 	if opt.Schema == "" {
 		return nil
 	}
+
 	return db.Write(context.Background(), func(tx *sql.Tx) error { return applySchema(tx, opt.Schema) })
 }
 
@@ -181,6 +194,7 @@ func (db *DB) checkIntegrity() error {
 	if err := db.writer.QueryRow("PRAGMA integrity_check(1)").Scan(&found); err != nil {
 		return err
 	}
+
 	var astray int
 	if err := db.writer.QueryRow("SELECT count(*) FROM pragma_foreign_key_check").Scan(&astray); err != nil {
 		return err
@@ -188,6 +202,7 @@ func (db *DB) checkIntegrity() error {
 	if found != "ok" || astray > 0 {
 		return errInconsistent
 	}
+
 	return nil
 }
 
@@ -207,10 +222,12 @@ func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	if errors.As(err, &e) && e.Code == sqlite3.ErrFull {
 		return fmt.Errorf("%w: %w", decider.Refuse("sqlite/no-room"), err)
 	}
+
 	if err == nil {
 		db.delayed.schedule(db)
 		db.checkpointer.countWrite()
 	}
+
 	return err
 }
 
@@ -220,6 +237,7 @@ func (db *DB) write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 		return fmt.Errorf("sqlite: begin: %w", err)
 	}
 	defer tx.Rollback() // has no effect after Commit
+
 	if err := fn(tx); err != nil {
 		return err
 	}
@@ -227,6 +245,7 @@ func (db *DB) write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 		// when ctx has ended, the driver reports only a closed transaction
 		return fmt.Errorf("sqlite: commit: %w", errors.Join(err, ctx.Err()))
 	}
+
 	return nil
 }
 
@@ -251,14 +270,17 @@ func (db *DB) Checkpoint(ctx context.Context) error {
 	if db.mirror == nil {
 		return db.checkpoint(ctx)
 	}
+
 	db.mirror.turn.Lock()
 	defer db.mirror.turn.Unlock()
+
 	if db.mirror.copying {
 		return decider.Refuse("sqlite/checkpoint-busy")
 	}
 	if err := db.checkpoint(ctx); err != nil || !db.mirror.following {
 		return err
 	}
+
 	return db.mirror.to.Empty(db.path)
 }
 
@@ -270,6 +292,7 @@ func (db *DB) checkpoint(ctx context.Context) error {
 	if busy != 0 {
 		return decider.Refuse("sqlite/checkpoint-busy")
 	}
+
 	return nil
 }
 
@@ -283,11 +306,14 @@ func (db *DB) emptyLog(ctx context.Context, checkpoint func(context.Context) err
 		if err == nil {
 			return nil
 		}
+
 		db.delayed.requireTruncate()
 		db.delayed.schedule(db)
+
 		if decider.CodeOf(err) != "sqlite/checkpoint-busy" {
 			return err
 		}
+
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -314,12 +340,15 @@ func (db *DB) Close() error {
 	if db.mirror != nil {
 		db.mirror.to.Remove(db)
 	}
+
 	db.delayed.end()
 	// The writer must be last, because a read-only connection cannot empty the log.
 	err := errors.Join(db.checkpointer.end(), db.readers.Close(), db.writer.Close())
+
 	if m := db.mirror; m != nil && m.file != nil {
 		_ = m.file.Close() // only read; closing it again has no effect
 	}
+
 	return err
 }
 
@@ -335,17 +364,20 @@ func pragmas(opt Options, cacheKiB int) []string {
 		fmt.Sprintf("wal_autocheckpoint = %d", checkpointPages),
 		fmt.Sprintf("journal_size_limit = %d", walBytesMax),
 	}
+
 	if opt.Durable {
 		// On macOS an ordinary fsync does not flush the drive's cache; fullfsync does.
 		list = append(list, "synchronous = FULL", "fullfsync = ON", "checkpoint_fullfsync = ON")
 	} else {
 		list = append(list, "synchronous = NORMAL")
 	}
+
 	if opt.SecureDelete {
 		list = append(list, "secure_delete = ON")
 	} else {
 		list = append(list, "secure_delete = OFF")
 	}
+
 	return list
 }
 
@@ -365,9 +397,11 @@ func connect(path string, query url.Values, erasing bool, pragmas []string) *sql
 		registerErasing()
 		query.Set("vfs", erasingVFS)
 	}
+
 	query.Set("_busy_timeout", fmt.Sprint(busyTimeout.Milliseconds()))
 	query.Set("_stmt_cache_size", fmt.Sprint(cachedStatements))
 	name := url.URL{Scheme: "file", Path: path, RawQuery: query.Encode()}
+
 	hook := func(c *sqlite3.SQLiteConn) error {
 		for _, p := range pragmas {
 			if _, err := c.Exec("PRAGMA "+p, nil); err != nil {
@@ -376,6 +410,7 @@ func connect(path string, query url.Values, erasing bool, pragmas []string) *sql
 		}
 		return nil
 	}
+
 	return sql.OpenDB(connector{&sqlite3.SQLiteDriver{ConnectHook: hook}, name.String()})
 }
 
@@ -385,16 +420,19 @@ func prepareFile(path string, opt Options) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("sqlite: %w", err)
 	}
+
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err == nil {
 		return f.Close()
 	}
+
 	if !errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("sqlite: %w", err)
 	}
 	if !opt.Durable || !opt.SecureDelete {
 		return nil
 	}
+
 	for _, name := range []string{path, path + "-wal", path + "-shm"} {
 		info, err := os.Stat(name)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -407,6 +445,7 @@ func prepareFile(path string, opt Options) error {
 			return decider.Refuse("sqlite/open-to-others", "file", filepath.Base(name))
 		}
 	}
+
 	return nil
 }
 
@@ -422,6 +461,7 @@ func syncFolders(path string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 

@@ -59,16 +59,20 @@ func refused(t *testing.T, err error, code string) {
 
 func TestWrite_RollsBackAfterErrorOrPanic(t *testing.T) {
 	t.Parallel()
+
 	db := open(t, filepath.Join(t.TempDir(), "x.db"), keys)
+
 	insert := func(tx *sql.Tx) {
 		if _, err := tx.Exec(`INSERT INTO item VALUES ('a', 1)`); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	mine := errors.New("mine")
 	if err := db.Write(t.Context(), func(tx *sql.Tx) error { insert(tx); return mine }); err != mine {
 		t.Fatalf("the error came back as %v", err)
 	}
+
 	func() {
 		defer func() {
 			if recover() != "stop" {
@@ -77,6 +81,7 @@ func TestWrite_RollsBackAfterErrorOrPanic(t *testing.T) {
 		}()
 		db.Write(t.Context(), func(tx *sql.Tx) error { insert(tx); panic("stop") })
 	}()
+
 	ctx, cancel := context.WithCancel(t.Context())
 	if err := db.Write(ctx, func(tx *sql.Tx) error { insert(tx); cancel(); return nil }); !errors.Is(err, context.Canceled) {
 		t.Fatalf("an ended context gave %v", err)
@@ -84,6 +89,7 @@ func TestWrite_RollsBackAfterErrorOrPanic(t *testing.T) {
 	if n := count(t, db, `SELECT count(*) FROM item`); n != 0 {
 		t.Fatalf("%d rows stayed", n)
 	}
+
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`) // the writer is free again
 	if n := count(t, db, `SELECT count(*) FROM item`); n != 1 {
 		t.Fatalf("%d rows after a good write", n)
@@ -92,8 +98,10 @@ func TestWrite_RollsBackAfterErrorOrPanic(t *testing.T) {
 
 func TestRead_SeesLastCommitDuringWrite(t *testing.T) {
 	t.Parallel()
+
 	db := open(t, filepath.Join(t.TempDir(), "x.db"), keys)
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
+
 	err := db.Write(t.Context(), func(tx *sql.Tx) error {
 		if _, err := tx.Exec(`UPDATE item SET n = 2`); err != nil {
 			return err
@@ -106,6 +114,7 @@ func TestRead_SeesLastCommitDuringWrite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if n := count(t, db, `SELECT n FROM item`); n != 2 {
 		t.Errorf("a reader saw %d after the commit", n)
 	}
@@ -130,11 +139,13 @@ func TestWrite_EnforcesForeignKeys(t *testing.T) {
 
 func TestWrite_SerializesWriters(t *testing.T) {
 	t.Parallel()
+
 	path := filepath.Join(t.TempDir(), "x.db")
 	one := open(t, path, sqlite.Options{Schema: schema})
 	two := open(t, path, sqlite.Options{Schema: schema}) // like another process
 	exec(t, one, `INSERT INTO item VALUES ('a', 0)`)
 	var all sync.WaitGroup
+
 	for _, db := range []*sqlite.DB{one, one, two, two} {
 		all.Go(func() {
 			for range 25 {
@@ -153,6 +164,7 @@ func TestWrite_SerializesWriters(t *testing.T) {
 			}
 		})
 	}
+
 	all.Wait()
 	if n := count(t, one, `SELECT n FROM item`); n != 100 {
 		t.Fatalf("%d of 100 increments", n)
@@ -164,6 +176,7 @@ func TestOpen_CreatesPrivateFiles(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "deep", "er")
 	db := open(t, filepath.Join(folder, "x.db"), sqlite.Options{Schema: schema})
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
+
 	for name, want := range map[string]os.FileMode{"": 0o700, "x.db": 0o600, "x.db-wal": 0o600, "x.db-shm": 0o600} {
 		info, err := os.Stat(filepath.Join(folder, name))
 		if err != nil {
@@ -177,6 +190,7 @@ func TestOpen_CreatesPrivateFiles(t *testing.T) {
 
 func TestOpen_RefusesReadableKeyStore(t *testing.T) {
 	t.Parallel()
+
 	for _, mode := range []os.FileMode{0o640, 0o604, 0o660, 0o602} {
 		path := filepath.Join(t.TempDir(), "x.db")
 		open(t, path, keys).Close()
@@ -187,20 +201,25 @@ func TestOpen_RefusesReadableKeyStore(t *testing.T) {
 		refused(t, err, "sqlite/open-to-others")
 		open(t, path, sqlite.Options{Schema: schema}) // a view contains no keys, so it opens
 	}
+
 	// The write-ahead log contains the same keys.
 	path := filepath.Join(t.TempDir(), "x.db")
 	exec(t, open(t, path, keys), `INSERT INTO item VALUES ('a', 1)`)
+
 	if err := os.Chmod(path+"-wal", 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err := sqlite.Open(path, keys)
 	refused(t, err, "sqlite/open-to-others")
 }
 
 func TestOpen_RefusesOtherSchema(t *testing.T) {
 	t.Parallel()
+
 	path := filepath.Join(t.TempDir(), "x.db")
 	exec(t, open(t, path, keys), `INSERT INTO item VALUES ('a', 1)`)
+
 	with := func(s string) error {
 		db, err := sqlite.Open(path, sqlite.Options{Schema: s})
 		if err == nil {
@@ -211,11 +230,13 @@ func TestOpen_RefusesOtherSchema(t *testing.T) {
 		}
 		return err
 	}
+
 	for _, same := range []string{schema, strings.ReplaceAll(schema, "-- a thing", "-- told better"), "\n\n" + schema, ""} {
 		if err := with(same); err != nil {
 			t.Errorf("the same schema was refused: %v", err)
 		}
 	}
+
 	refused(t, with(schema+`CREATE INDEX i ON part (item);`), "sqlite/other-schema")
 	refused(t, with(strings.ReplaceAll(schema, "n INTEGER", "n TEXT")), "sqlite/other-schema")
 
@@ -249,6 +270,7 @@ func TestOpen_AcceptsAnyPath(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "a b?mode=memory#%41&è'.db")
 	exec(t, open(t, path, keys), `INSERT INTO item VALUES ('a', 1)`)
+
 	if _, err := os.Stat(path); err != nil {
 		t.Fatal(err)
 	}
@@ -259,6 +281,7 @@ func TestOpen_AcceptsAnyPath(t *testing.T) {
 
 func TestOpen_ConfiguresEveryConnection(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		opt  sqlite.Options
 		want map[string]int
@@ -279,6 +302,7 @@ func TestOpen_ConfiguresEveryConnection(t *testing.T) {
 			if err != nil {
 				t.Error(err)
 			}
+
 			if got := count(t, db, "PRAGMA "+name); got != want && name != "mmap_size" {
 				t.Errorf("%+v: reader has %s = %d, want %d", c.opt, name, got, want)
 			}
@@ -290,6 +314,7 @@ func TestOpen_ConfiguresEveryConnection(t *testing.T) {
 // not.
 func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		opt        sqlite.Options
 		checkpoint bool
@@ -303,6 +328,7 @@ func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 		db := open(t, filepath.Join(folder, "x.db"), c.opt)
 		exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
 		var planted []byte
+
 		for i := range 200 {
 			secret := make([]byte, 48)
 			rand.Read(secret)
@@ -311,18 +337,21 @@ func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 				planted = secret
 			}
 		}
+
 		if err := db.Checkpoint(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if !inFiles(t, folder, planted) {
 			t.Fatal("the planted bytes are nowhere before deletion: the test sees nothing")
 		}
+
 		exec(t, db, `DELETE FROM part WHERE k = ?`, planted)
 		if c.checkpoint {
 			if err := db.Checkpoint(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		if got := inFiles(t, folder, planted[8:40]); got != c.found {
 			t.Errorf("%+v, checkpoint %v: deleted bytes found: %v, want %v", c.opt, c.checkpoint, got, c.found)
 		}
@@ -331,10 +360,12 @@ func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 
 func inFiles(t *testing.T, folder string, what []byte) bool {
 	t.Helper()
+
 	files, err := filepath.Glob(filepath.Join(folder, "*"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%d files, %v", len(files), err)
 	}
+
 	for _, name := range files {
 		content, err := os.ReadFile(name)
 		if err != nil {
@@ -344,6 +375,7 @@ func inFiles(t *testing.T, folder string, what []byte) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -351,20 +383,26 @@ func TestCheckpoint_ReportsBlockingReader(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for the busy timeout of 5 s")
 	}
+
 	t.Parallel()
+
 	db := open(t, filepath.Join(t.TempDir(), "x.db"), keys)
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
+
 	tx, err := db.Read().Begin()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var n int
 	if err := tx.QueryRow(`SELECT count(*) FROM item`).Scan(&n); err != nil {
 		t.Fatal(err)
 	}
+
 	exec(t, db, `INSERT INTO item VALUES ('b', 1)`)
 	refused(t, db.Checkpoint(t.Context()), "sqlite/checkpoint-busy")
 	tx.Rollback()
+
 	if err := db.Checkpoint(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -376,11 +414,13 @@ func TestClose_TwiceLeavesOneFile(t *testing.T) {
 	db := open(t, filepath.Join(folder, "x.db"), keys)
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
 	count(t, db, `SELECT count(*) FROM item`)
+
 	for range 2 {
 		if err := db.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if files, _ := filepath.Glob(filepath.Join(folder, "*")); len(files) != 1 {
 		t.Fatalf("left: %v", files)
 	}
@@ -394,6 +434,7 @@ func BenchmarkWriteOneRow(b *testing.B) {
 				b.Fatal(err)
 			}
 			defer db.Close()
+
 			i := 0
 			for b.Loop() {
 				i++

@@ -15,9 +15,11 @@ func BenchmarkWrite(b *testing.B) {
 			p := newPair(b)
 			first, second := p.machine(), p.machine()
 			p.lead(first, second)
+
 			if with {
 				follow(b, p, second, first)
 			}
+
 			n := 0
 			for b.Loop() {
 				n++
@@ -34,6 +36,7 @@ func BenchmarkCopy(b *testing.B) {
 	first, second := p.machine(), p.machine()
 	p.lead(first, second)
 	const size = 64 << 20
+
 	err := first.db.Write(b.Context(), func(tx *sql.Tx) error {
 		_, err := tx.Exec(`INSERT INTO item VALUES ('large', ?)`, string(bytes.Repeat([]byte("x"), size)))
 		return err
@@ -41,6 +44,7 @@ func BenchmarkCopy(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	b.SetBytes(size)
 	b.ResetTimer()
 	follow(b, p, second, first) // measured once: -benchtime 1x

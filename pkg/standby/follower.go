@@ -43,9 +43,11 @@ func ID(root string) (id string, created bool, err error) {
 	if err == nil && len(data) > 0 {
 		return strings.TrimSpace(string(data)), false, nil
 	}
+
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", false, fmt.Errorf("standby: %w", err)
 	}
+
 	return rand.Text(), true, nil
 }
 
@@ -83,9 +85,11 @@ func (f *Follower) Start() error {
 	if err != nil {
 		return fmt.Errorf("standby: %w", err)
 	}
+
 	f.mu.Lock()
 	f.listen = listen
 	f.mu.Unlock()
+
 	f.running.Go(func() {
 		for {
 			conn, err := listen.Accept()
@@ -95,6 +99,7 @@ func (f *Follower) Start() error {
 			f.running.Go(func() { f.serve(listen, conn) })
 		}
 	})
+
 	return nil
 }
 
@@ -105,53 +110,67 @@ func (f *Follower) Stop() {
 		_ = f.listen.Close()
 		f.listen = nil
 	}
+
 	if f.current != nil {
 		_ = f.current.Close()
 	}
+
 	f.mu.Unlock()
+
 	f.running.Wait()
 }
 
 // serve handles one connection. A new one ends the one before, which a leader has given up.
 func (f *Follower) serve(listen net.Listener, conn net.Conn) {
 	defer conn.Close()
+
 	_ = conn.SetDeadline(time.Now().Add(quietTimeout))
 	if err := conn.(*tls.Conn).Handshake(); err != nil {
 		f.logger.Warn("standby: a connection was refused", "error", err)
 		return
 	}
+
 	f.mu.Lock()
 	if f.listen != listen {
 		f.mu.Unlock()
 		return
 	}
+
 	if f.current != nil {
 		_ = f.current.Close()
 	}
+
 	f.current = conn
 	f.mu.Unlock()
+
 	r := &receiver{root: f.root}
 	defer r.close()
+
 	in, out := gob.NewDecoder(conn), gob.NewEncoder(conn)
 	for {
 		var m message
 		_ = conn.SetDeadline(time.Now().Add(quietTimeout))
+
 		if err := in.Decode(&m); err != nil {
 			return
 		}
+
 		f.heard.Store(int64(uptime()))
 		answer := response{}
 		if m.Kind == hello {
 			answer.ID = f.id
 		}
+
 		err := f.store(conn, r, m)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
+
 		if err != nil {
 			f.logger.Error("standby: the copy could not be stored", "file", m.File, "error", err)
 			answer.Error = err.Error()
 		}
+
 		_ = conn.SetDeadline(time.Now().Add(quietTimeout)) // storing may have taken longer
 		if err := out.Encode(answer); err != nil {
 			return
@@ -163,12 +182,15 @@ func (f *Follower) serve(listen net.Listener, conn net.Conn) {
 func (f *Follower) store(conn net.Conn, r *receiver, m message) error {
 	f.storing.Lock()
 	defer f.storing.Unlock()
+
 	f.mu.Lock()
 	replaced := f.current != conn || f.listen == nil
 	f.mu.Unlock()
+
 	if replaced {
 		return net.ErrClosed
 	}
+
 	return r.store(m)
 }
 
@@ -205,10 +227,12 @@ func (r *receiver) store(m message) error {
 	if m.Kind == swap {
 		return r.swap()
 	}
+
 	path, err := r.path(m.File)
 	if err != nil {
 		return err
 	}
+
 	switch m.Kind {
 	case begin:
 		return r.begin(path)
@@ -227,6 +251,7 @@ func (r *receiver) store(m message) error {
 	case gone:
 		return remove(path)
 	}
+
 	return fmt.Errorf("standby: message %d of a newer version", m.Kind)
 }
 
@@ -240,9 +265,11 @@ func (r *receiver) begin(path string) error {
 	if err := remove(path + newEnd); err != nil { // left by an interrupted copy
 		return err
 	}
+
 	var err error
 	r.writing, err = os.OpenFile(path+newEnd, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	r.copies = append(r.copies, path)
+
 	return err
 }
 
@@ -261,12 +288,14 @@ func (r *receiver) swap() error {
 	if err := r.finish(); err != nil {
 		return err
 	}
+
 	for _, path := range r.copies {
 		for _, end := range []string{"-wal", "-shm", ""} {
 			if err := remove(path + end); err != nil {
 				return err
 			}
 		}
+
 		if err := os.Rename(path+newEnd, path); err != nil {
 			return err
 		}
@@ -274,14 +303,17 @@ func (r *receiver) swap() error {
 			return err
 		}
 	}
+
 	r.copies = nil
 	retired, err := filepath.Glob(filepath.Join(r.root, retiredKEKs)) // the leader sends those that it still has
 	for _, path := range retired {
 		err = errors.Join(err, remove(path))
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return erase.RemoveAll(filepath.Join(r.root, answersFolder)) // the leader sends them again
 }
 
@@ -292,6 +324,7 @@ func (r *receiver) appendLog(path string, at int64, part []byte) error {
 			return err
 		}
 	}
+
 	f := r.logs[path]
 	if f == nil {
 		var err error
@@ -301,17 +334,20 @@ func (r *receiver) appendLog(path string, at int64, part []byte) error {
 		if r.logs == nil {
 			r.logs = map[string]*os.File{}
 		}
+
 		r.logs[path] = f
 		if err := syncFolder(path); err != nil {
 			return err
 		}
 	}
+
 	if info, err := f.Stat(); err != nil || info.Size() != at {
 		return errors.Join(err, fmt.Errorf("standby: the log of %s does not continue at %d", filepath.Base(path), at))
 	}
 	if _, err := f.WriteAt(part, at); err != nil {
 		return err
 	}
+
 	return f.Sync()
 }
 
@@ -342,15 +378,18 @@ func writeFile(path string, data []byte, modified int64) error {
 	if err := remove(path + newEnd); err != nil {
 		return err
 	}
+
 	f, err := os.OpenFile(path+newEnd, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(data)
 	err = errors.Join(err, os.Chtimes(f.Name(), time.Unix(0, 0), time.Unix(modified, 0)))
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
 	}
+
 	rename := os.Rename
 	if strings.HasSuffix(filepath.ToSlash(path), "/"+kekFile) {
 		rename = erase.Replace
@@ -358,6 +397,7 @@ func writeFile(path string, data []byte, modified int64) error {
 	if err := rename(path+newEnd, path); err != nil {
 		return err
 	}
+
 	return syncFolder(path)
 }
 

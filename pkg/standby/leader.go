@@ -99,9 +99,11 @@ func (l *Leader) File(path string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return l.confirm(message{Kind: gone, File: l.relative(path)})
 	}
+
 	if err != nil {
 		return fmt.Errorf("standby: %w", err)
 	}
+
 	m := message{Kind: whole, File: l.relative(path), Data: data}
 	if m.File == kekFile { // its time says when it must be replaced; that of other files could reveal who answered
 		info, err := os.Stat(path)
@@ -110,6 +112,7 @@ func (l *Leader) File(path string) error {
 		}
 		m.At = info.ModTime().Unix()
 	}
+
 	return l.confirm(m)
 }
 
@@ -134,6 +137,7 @@ func (l *Leader) Check() error {
 func (l *Leader) confirm(m message) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.link != nil {
 		_, err := l.link.send(m)
 		if err == nil {
@@ -141,11 +145,14 @@ func (l *Leader) confirm(m message) error {
 		}
 		l.drop(err)
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), aloneTimeout)
 	defer cancel()
+
 	if l.declared {
 		sleep(ctx, time.Until(l.dropped.Add(aloneDelay)))
 	}
+
 	for {
 		err := l.undeclare(ctx)
 		if err == nil {
@@ -168,6 +175,7 @@ func (l *Leader) undeclare(ctx context.Context) error {
 	if err := l.lease.setCopy(ctx, ""); err != nil {
 		return err
 	}
+
 	l.declared = false
 	l.logger.Warn("standby: the other machine is away; until it returns, everything is stored on this one only")
 	return nil
@@ -188,6 +196,7 @@ func (l *Leader) Run(ctx context.Context) {
 		if l.linked() {
 			continue
 		}
+
 		if err := l.copyAll(ctx); err != nil && ctx.Err() == nil {
 			l.mu.Lock()
 			l.drop(err)
@@ -198,8 +207,10 @@ func (l *Leader) Run(ctx context.Context) {
 			l.mu.Unlock()
 		}
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.link != nil {
 		_ = l.link.conn.Close()
 	}
@@ -209,12 +220,14 @@ func (l *Leader) Run(ctx context.Context) {
 func (l *Leader) linked() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.link == nil {
 		return false
 	}
 	if _, err := l.link.send(message{Kind: ping}); err != nil {
 		l.drop(err)
 	}
+
 	return l.link != nil
 }
 
@@ -224,16 +237,20 @@ func (l *Leader) copyAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	met, err := next.send(message{Kind: hello})
 	if err != nil {
 		return errors.Join(err, next.conn.Close())
 	}
+
 	l.mu.Lock()
 	err = l.undeclare(ctx) // the old copy is about to be replaced
 	l.mu.Unlock()
+
 	if err != nil {
 		return errors.Join(err, next.conn.Close())
 	}
+
 	begun := time.Now()
 	var snapshots []*sqlite.Snapshot
 	defer func() {
@@ -241,6 +258,7 @@ func (l *Leader) copyAll(ctx context.Context) error {
 			_ = s.Close() // the transaction only reads
 		}
 	}()
+
 	var size int64
 	for _, db := range *l.databases.Load() {
 		s, err := db.Snapshot(ctx)
@@ -253,42 +271,53 @@ func (l *Leader) copyAll(ctx context.Context) error {
 			return errors.Join(err, next.conn.Close())
 		}
 	}
+
 	if _, err := next.send(message{Kind: swap}); err != nil {
 		return errors.Join(err, next.conn.Close())
 	}
+
 	l.mu.Lock()
 	l.link = next
 	l.mu.Unlock()
+
 	for _, s := range snapshots {
 		if err := errors.Join(s.Follow(), s.Close()); err != nil {
 			return err
 		}
 	}
+
 	// After the link is set, because a change from now on is sent too.
 	small, err := filepath.Glob(filepath.Join(l.root, retiredKEKs))
 	if err != nil {
 		return err
 	}
+
 	for _, name := range files {
 		small = append(small, filepath.Join(l.root, name))
 	}
+
 	for _, path := range small {
 		if err := l.File(path); err != nil {
 			return err
 		}
 	}
+
 	if err := l.copyAnswers(); err != nil {
 		return err
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.link != next {
 		return errors.New("standby: the connection ended during the copy")
 	}
+
 	l.declared = true // even if the response to the next request is lost
 	if err := l.lease.setCopy(ctx, met.ID); err != nil {
 		return err
 	}
+
 	l.reported = ""
 	l.logger.Info("standby: the other machine has a complete copy", "bytes", size, "took", time.Since(begun).Round(time.Millisecond))
 	return nil
@@ -307,6 +336,7 @@ func (l *Leader) copyAnswers() error {
 			return nil
 		}
 	}
+
 	return err
 }
 
@@ -314,6 +344,7 @@ func (l *link) copyFile(name string, from io.Reader) (size int64, err error) {
 	if _, err := l.send(message{Kind: begin, File: name}); err != nil {
 		return 0, err
 	}
+
 	part := make([]byte, chunk)
 	for {
 		n, err := io.ReadFull(from, part)
@@ -323,6 +354,7 @@ func (l *link) copyFile(name string, from io.Reader) (size int64, err error) {
 			}
 			size += int64(n)
 		}
+
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			return size, nil
 		}

@@ -110,17 +110,21 @@ func openStream(ctx context.Context, nc *nats.Conn, replicas int) (jetstream.Jet
 	if err != nil {
 		return nil, nil, fmt.Errorf("standby: %w", err)
 	}
+
 	config := jetstream.StreamConfig{
 		Name: stream, Subjects: []string{subject}, Storage: jetstream.FileStorage, Replicas: max(1, replicas),
 		MaxMsgsPerSubject: 1, Discard: jetstream.DiscardOld, DenyDelete: true,
 	}
+
 	s, err := js.CreateStream(ctx, config)
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) { // stored on another number of servers
 		s, err = js.Stream(ctx, stream)
 	}
+
 	if err != nil {
 		return nil, nil, fmt.Errorf("standby: %w", err)
 	}
+
 	return js, s, nil
 }
 
@@ -149,10 +153,12 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 	var seen sighting
 	var since time.Time // the write of the lease had begun by then
 	begun, reported, interrupted := false, false, false
+
 	for ; ; sleep(ctx, pollInterval) {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
+
 		var err error
 		if l.stream == nil {
 			if l.js, l.stream, err = openStream(ctx, c.Conn, c.Replicas); err != nil {
@@ -161,6 +167,7 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 				continue
 			}
 		}
+
 		now := time.Now() // the lease may be renewed after the response
 		last, seq, err := l.read(ctx)
 		if err != nil {
@@ -168,12 +175,14 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			interrupted = true
 			continue
 		}
+
 		if !begun {
 			if err := c.Begin(seq > 0 && last.Leader != c.ID); err != nil {
 				return nil, err
 			}
 			begun = true
 		}
+
 		if seen.at.IsZero() || seq != seen.seq {
 			before := seen
 			seen = sighting{last, seq, time.Now()}
@@ -181,9 +190,11 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 				since = seen.begunBy(before)
 			}
 		}
+
 		if earliest := now.Add(renewalGrace - takeoverAfter); interrupted && since.Before(earliest) && !c.Silent() {
 			since = earliest
 		}
+
 		interrupted = false
 		old := now.Sub(since) >= takeoverAfter
 		inherited := false
@@ -199,6 +210,7 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			}
 			continue
 		}
+
 		c.Prepare()
 		next := state{Leader: c.ID, Term: rand.Text(), Begun: uptime()}
 		if l.seq, err = l.publish(ctx, next, seq); err == nil {
@@ -210,6 +222,7 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			c.Logger.Info("standby: this machine leads", "lease", l.seq)
 			return l, nil
 		}
+
 		c.Logger.Debug("standby: the lease was not acquired", "error", err)
 		c.Resume()
 	}
@@ -226,15 +239,18 @@ func sleep(ctx context.Context, d time.Duration) {
 func (l *Lease) read(ctx context.Context) (last state, seq uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	m, err := bus.AwaitLeader(ctx, l.js.Conn(), func(ctx context.Context) (*jetstream.RawStreamMsg, error) {
 		return l.stream.GetLastMsgForSubject(ctx, subject)
 	})
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return last, 0, nil
 	}
+
 	if err != nil {
 		return last, 0, err
 	}
+
 	return last, m.Sequence, json.Unmarshal(m.Data, &last)
 }
 
@@ -244,12 +260,15 @@ func (l *Lease) publish(ctx context.Context, next state, seq uint64) (uint64, er
 	if err != nil {
 		return 0, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	ack, err := l.js.Publish(ctx, subject, data, jetstream.WithExpectLastSequencePerSubject(seq), jetstream.WithRetryAttempts(0))
 	if err != nil {
 		return 0, err
 	}
+
 	return ack.Sequence, nil
 }
 
@@ -258,29 +277,35 @@ func (l *Lease) publish(ctx context.Context, next state, seq uint64) (uint64, er
 func (l *Lease) write(ctx context.Context, change func(*state)) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	next := l.state
 	next.Begun = uptime()
 	change(&next)
 	seq, err := l.publish(ctx, next, l.seq)
+
 	var refused *jetstream.APIError
 	if errors.As(err, &refused) && refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence {
 		last, at, readErr := l.read(ctx)
 		if readErr != nil {
 			return readErr
 		}
+
 		if last.Term != l.state.Term {
 			l.lose()
 			return ErrLost
 		}
+
 		l.state, l.seq = last, at // an earlier write succeeded without a response
 		next = last
 		change(&next)
 		next.Begun = uptime()
 		seq, err = l.publish(ctx, next, l.seq)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	l.state, l.seq = next, seq
 	l.until.Store(int64(next.Begun + leaseTTL))
 	return nil
@@ -309,9 +334,11 @@ func (l *Lease) Valid() error {
 		return ErrLost
 	default:
 	}
+
 	if int64(uptime()) >= l.until.Load() {
 		return ErrLost
 	}
+
 	return nil
 }
 

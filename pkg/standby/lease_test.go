@@ -8,6 +8,7 @@ import (
 // The standby reads a renewal 8 s after the one before it, because an election came between.
 func TestSighting_DatesRenewalBeforeElection(t *testing.T) {
 	t.Parallel()
+
 	start := time.Now()
 	before := sighting{state{Term: "a", Begun: time.Minute}, 7, start}
 	for name, c := range map[string]struct {

@@ -85,6 +85,7 @@ func (l *link) send(m message) (r response, err error) {
 	case m.Kind == empty || m.Kind == logPart && m.At == 0:
 		wait = settleTimeout
 	}
+
 	if err := l.conn.SetDeadline(time.Now().Add(wait)); err != nil {
 		return r, err
 	}
@@ -97,6 +98,7 @@ func (l *link) send(m message) (r response, err error) {
 	if r.Error != "" {
 		return r, errors.New("the standby could not store it: " + r.Error)
 	}
+
 	return r, nil
 }
 
@@ -106,23 +108,28 @@ func WriteKey(path string) error {
 	if err != nil {
 		return err
 	}
+
 	now := time.Now()
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(now.UnixNano()), Subject: pkix.Name{CommonName: "tavolo standby"},
 		NotBefore: now.Add(-time.Hour), NotAfter: now.Add(keyValidity),
 	}
+
 	certificate, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	if err != nil {
 		return err
 	}
+
 	key, err := x509.MarshalPKCS8PrivateKey(private)
 	if err != nil {
 		return err
 	}
+
 	text := append(
 		pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}),
 		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...,
 	)
+
 	return os.WriteFile(path, text, 0o600)
 }
 
@@ -133,13 +140,16 @@ func ReadKey(path string) (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("standby: %w", err)
 	}
+
 	if info.Mode().Perm()&0o077 != 0 {
 		return nil, decider.Refuse("standby/key-open", "file", path)
 	}
+
 	own, err := tls.LoadX509KeyPair(path, path)
 	if err != nil {
 		return nil, decider.Refuse("standby/key-damaged", "file", path)
 	}
+
 	return &tls.Config{
 		Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
 		ClientAuth: tls.RequireAnyClientCert,

@@ -67,10 +67,12 @@ func newPair(t testing.TB) *pair {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Shutdown)
+
 	key := filepath.Join(dir, "standby.pem")
 	if err := standby.WriteKey(key); err != nil {
 		t.Fatal(err)
 	}
+
 	return &pair{t, server, key}
 }
 
@@ -87,21 +89,26 @@ func (p *pair) machine() *machine {
 // candidate returns what m needs to lead; it receives copies until then.
 func (p *pair) candidate(m *machine) standby.Candidate {
 	p.t.Helper()
+
 	config, err := standby.ReadKey(p.key)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	nc, err := p.server.Connect(bus.Standby)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	logger := slog.New(slog.NewTextHandler(&m.log, nil))
 	m.follower = standby.NewFollower(m.root, m.address, m.address, config, logger)
+
 	start := func() {
 		if err := m.follower.Start(); err != nil {
 			p.t.Error(err)
 		}
 	}
+
 	return standby.Candidate{
 		Conn: nc, ID: m.address, Logger: logger, Begin: func(bool) error { start(); return nil },
 		Prepare: m.follower.Stop, Resume: start, Silent: m.follower.Silent,
@@ -113,19 +120,23 @@ func (p *pair) lead(m, other *machine) {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
 	defer cancel()
+
 	lease, err := p.candidate(m).Acquire(ctx)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	p.open(m, other, lease)
 }
 
 func (p *pair) open(m, other *machine, lease *standby.Lease) {
 	p.t.Helper()
+
 	config, err := standby.ReadKey(p.key)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	m.lease = lease
 	m.leader = standby.NewLeader(lease, m.root, other.address, config, slog.New(slog.NewTextHandler(p.t.Output(), nil)))
 	m.db, err = sqlite.Open(filepath.Join(m.root, "keys", "keys.db"), sqlite.Options{
@@ -134,6 +145,7 @@ func (p *pair) open(m, other *machine, lease *standby.Lease) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	ctx, end := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { m.leader.Run(ctx) })
@@ -169,14 +181,18 @@ func eventually(t testing.TB, what string, holds func() bool) {
 // the first copy and across several write-ahead logs. The former leader confirms nothing more.
 func TestStandby_HasEverythingConfirmed(t *testing.T) {
 	t.Parallel()
+
 	p := newPair(t)
 	a, b := p.machine(), p.machine()
 	p.lead(a, b)
+
 	if err := a.add("before"); err != nil {
 		t.Fatal(err)
 	}
+
 	candidate := p.candidate(b)
 	took := make(chan *standby.Lease, 1)
+
 	go func() {
 		lease, err := candidate.Acquire(context.WithoutCancel(t.Context()))
 		if err != nil {
@@ -184,6 +200,7 @@ func TestStandby_HasEverythingConfirmed(t *testing.T) {
 		}
 		took <- lease
 	}()
+
 	confirmed := 1
 	write := func(n int) {
 		t.Helper()
@@ -194,23 +211,29 @@ func TestStandby_HasEverythingConfirmed(t *testing.T) {
 			confirmed++
 		}
 	}
+
 	eventually(t, "the copy is complete", func() bool { write(1); return a.leader.Complete() })
 	write(50)
+
 	if err := a.db.Rewrite(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	write(50)
 	if err := a.leader.Check(); err != nil {
 		t.Errorf("the leader may not answer: %v", err)
 	}
+
 	a.lease.Pause() // as if the machine had stopped
 	lease := <-took
+
 	if err := a.leader.Check(); !errors.Is(err, standby.ErrLost) {
 		t.Errorf("the former leader may answer: %v", err)
 	}
 	if err := a.add("late"); err == nil {
 		t.Error("the former leader confirms a write")
 	}
+
 	p.open(b, a, lease)
 	if got := b.rows(); got != confirmed {
 		t.Errorf("the standby has %d rows, %d were confirmed", got, confirmed)
@@ -220,6 +243,7 @@ func TestStandby_HasEverythingConfirmed(t *testing.T) {
 // A destroyed key is gone from every file of both machines when the request returns.
 func TestStandby_DestroysDeletedKeys(t *testing.T) {
 	t.Parallel()
+
 	p := newPair(t)
 	a, b := p.machine(), p.machine()
 	kek, retired := filepath.Join(a.root, "keys", "kek"), filepath.Join(a.root, "keys", "kek-2026-04-01")
@@ -229,28 +253,35 @@ func TestStandby_DestroysDeletedKeys(t *testing.T) {
 	p.lead(a, b)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+
 	candidate := p.candidate(b)
 	go candidate.Acquire(ctx)
 	eventually(t, "the copy is complete", a.leader.Complete)
+
 	if !contains(t, b.root, "secret-of-march") || contains(t, b.root, "secret-of-january") {
 		t.Error("the standby does not have the same KEKs")
 	}
+
 	// With an older time the standby would replace the KEK at each takeover.
 	if info, err := os.Stat(filepath.Join(b.root, "keys", "kek")); err != nil || time.Since(info.ModTime()) > time.Hour {
 		t.Errorf("the copy of the KEK has lost its time: %v", err)
 	}
+
 	write(t, kek, "the next one")
 	if err := errors.Join(os.Remove(retired), a.leader.File(kek), a.leader.File(retired)); err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range 30 {
 		if err := a.add(fmt.Sprint("row-", i)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if !contains(t, b.root, "secret-of-row-7") {
 		t.Fatal("the standby has no copy")
 	}
+
 	err := a.db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.Exec(`DELETE FROM item`)
 		return err
@@ -258,6 +289,7 @@ func TestStandby_DestroysDeletedKeys(t *testing.T) {
 	if err = errors.Join(err, a.db.EmptyLog(ctx)); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, m := range []*machine{a, b} {
 		if contains(t, m.root, "secret-of") {
 			t.Error("a deleted key is still on a disk")
@@ -285,6 +317,7 @@ func contains(t *testing.T, root, text string) (found bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return found
 }
 
@@ -292,6 +325,7 @@ func contains(t *testing.T, root, text string) (found bool) {
 // something.
 func TestStandby_IncompleteCopyNeverTakesOver(t *testing.T) {
 	t.Parallel()
+
 	p := newPair(t)
 	a, b := p.machine(), p.machine()
 	p.lead(a, b)
@@ -303,25 +337,30 @@ func TestStandby_IncompleteCopyNeverTakesOver(t *testing.T) {
 	cancel()
 	<-ended
 	b.follower.Stop()
+
 	if err := a.add("alone"); err != nil {
 		t.Fatal(err)
 	}
 	if a.leader.Complete() {
 		t.Error("the copy counts as complete")
 	}
+
 	a.lease.Pause()
 	a.end()
 	late, cancel := context.WithTimeout(t.Context(), 7*time.Second)
 	defer cancel()
+
 	if _, err := p.candidate(b).Acquire(late); err == nil {
 		t.Error("a machine took over that lacks a confirmed row")
 	}
+
 	b.follower.Stop()
 }
 
 // Another certificate is refused, so a machine on the network can neither read copies nor write them.
 func TestFollower_RefusesOtherKey(t *testing.T) {
 	t.Parallel()
+
 	p, stranger := newPair(t), newPair(t)
 	a, b := p.machine(), p.machine()
 	candidate := p.candidate(b)
@@ -329,10 +368,12 @@ func TestFollower_RefusesOtherKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer b.follower.Stop()
+
 	stranger.lead(a, b)
 	if err := a.add("x"); err != nil {
 		t.Fatal(err)
 	}
+
 	eventually(t, "a connection is refused", func() bool { return strings.Contains(b.log.String(), "was refused") })
 	if entries, err := os.ReadDir(b.root); err != nil || len(entries) > 0 || a.leader.Complete() {
 		t.Errorf("a stranger wrote %v, %v", entries, err)

@@ -27,6 +27,7 @@ const (
 func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*nats.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
+
 	await := func(request func(context.Context) error) {
 		for ctx.Err() == nil {
 			within, cancel := context.WithTimeout(ctx, streamTimeout)
@@ -39,6 +40,7 @@ func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*na
 			time.Sleep(streamTimeout / 6)
 		}
 	}
+
 	var waiting sync.WaitGroup
 	for stream, nc := range streams {
 		if nc == nil {
@@ -50,10 +52,12 @@ func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*na
 			})
 		}
 	}
+
 	if reader == nil {
 		waiting.Wait()
 		return
 	}
+
 	if log, err := eventlog.New(reader); err == nil {
 		waiting.Go(func() {
 			var workspaces []string
@@ -63,5 +67,6 @@ func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*na
 			}
 		})
 	}
+
 	waiting.Wait()
 }

@@ -39,6 +39,7 @@ func replaceAny(s, signs, with string) string {
 	if !strings.ContainsAny(s, signs) {
 		return s
 	}
+
 	var b strings.Builder
 	for _, c := range s {
 		if strings.ContainsRune(signs, c) {
@@ -47,6 +48,7 @@ func replaceAny(s, signs, with string) string {
 			b.WriteRune(c)
 		}
 	}
+
 	return b.String()
 }
 
@@ -60,6 +62,7 @@ func WithoutControls(s string) string {
 	if strings.IndexFunc(s, IsControl) < 0 {
 		return s
 	}
+
 	return strings.Map(func(c rune) rune {
 		if IsControl(c) {
 			return -1

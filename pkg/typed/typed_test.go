@@ -22,6 +22,7 @@ func TestText_RemovesControlCharacters(t *testing.T) {
 			t.Errorf("%q: %q, want %q", given, got, text)
 		}
 	}
+
 	if got := typed.Line(" Ada\tNeri\r\n\x07"); got != "Ada Neri" {
 		t.Errorf("%q", got)
 	}
@@ -41,6 +42,7 @@ func TestText_ReplacesSoftLineBreaks(t *testing.T) {
 
 func TestCount_CountsVisibleCharacters(t *testing.T) {
 	t.Parallel()
+
 	for text, n := range map[string]int{
 		"": 0, "perché": 6, "perche\u0301": 6, "👩‍👩‍👧": 1, "🇮🇹🇮🇹": 2, "👍🏽": 1, "שָׁלוֹם": 4, "a\r\nb": 3, "a" + strings.Repeat("\u0301", 99): 10,
 	} {
@@ -48,6 +50,7 @@ func TestCount_CountsVisibleCharacters(t *testing.T) {
 			t.Errorf("%q: %d, want %d", text, got, n)
 		}
 	}
+
 	for _, c := range []struct {
 		text       string
 		most, over int
@@ -62,11 +65,13 @@ func TestCount_CountsVisibleCharacters(t *testing.T) {
 // nothing.
 func TestOwn_IsolatesRightToLeftText(t *testing.T) {
 	t.Parallel()
+
 	for _, same := range []string{"", "Ada", "Perché? 3/4", "Ада", "心", "Ada, \u2068סרה\u2069 e Bruno"} {
 		if got := typed.Own(same); got != same {
 			t.Errorf("%q became %q", same, got)
 		}
 	}
+
 	turns := []rune{'a', 'é', '1', ' ', '.', 'א', 'ب', '٣', 0x200e, 0x200f, 0x202a, 0x202b, 0x202c, 0x202d, 0x202e, 0x2066, 0x2067, 0x2068, 0x2069}
 	rapid.Check(t, func(t *rapid.T) {
 		name := rapid.StringOf(rapid.SampledFrom(turns)).Draw(t, "name")
@@ -74,6 +79,7 @@ func TestOwn_IsolatesRightToLeftText(t *testing.T) {
 		if again := typed.Own(own); again != own {
 			t.Fatalf("%q became %q", own, again)
 		}
+
 		depth := 0
 		for _, c := range own {
 			switch {
@@ -84,10 +90,12 @@ func TestOwn_IsolatesRightToLeftText(t *testing.T) {
 			case depth == 0 && (c >= 0x590 && c < 0x900 || c == 0x200f || c >= 0x202a && c <= 0x202e):
 				t.Fatalf("%q: %q turns what is beside it", name, own)
 			}
+
 			if depth < 0 {
 				t.Fatalf("%q: %q ends what it did not begin", name, own)
 			}
 		}
+
 		if depth != 0 || !utf8.ValidString(own) {
 			t.Fatalf("%q: %q does not end", name, own)
 		}
@@ -97,14 +105,17 @@ func TestOwn_IsolatesRightToLeftText(t *testing.T) {
 // The web client isolates texts for the same characters.
 func TestOwn_MatchesWebClient(t *testing.T) {
 	t.Parallel()
+
 	source, err := os.ReadFile("../../services/gateway/web/src/typed.ts")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	class := regexp.MustCompile(`const turns = /\[(.+)\]/u;`).FindSubmatch(source)
 	if class == nil {
 		t.Fatal("typed.ts says in another way what turns")
 	}
+
 	there := regexp.MustCompile("[" + regexp.MustCompile(`\\u\{?([0-9a-f]+)\}?`).ReplaceAllString(string(class[1]), `\x{$1}`) + "]")
 	for c := rune(1); c <= utf8.MaxRune; c++ {
 		if s := string(c); utf8.ValidRune(c) && there.MatchString(s) != (typed.Own(s) != s) {

@@ -34,6 +34,7 @@ func ReadRooms(text string) (all Rooms) {
 			all = append(all, Room{at, bytes})
 		}
 	}
+
 	return all
 }
 
@@ -61,10 +62,12 @@ func (all Rooms) Lasts(now time.Time, free uint64) time.Duration {
 	if len(all) == 0 || free >= all[0].Free {
 		return 0
 	}
+
 	days := now.Sub(all[0].Day).Hours() / 24
 	if days < minDays {
 		return 0
 	}
+
 	left := float64(free) / (float64(all[0].Free-free) / days)
 	return time.Duration(min(left, 36500)) * day // capped at a hundred years
 }

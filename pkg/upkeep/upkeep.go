@@ -139,6 +139,7 @@ func (s State) Matters() []Matter {
 	if !s.Push.Sent.IsZero() || s.Push.Failing() {
 		all = append(all, s.push())
 	}
+
 	if !s.Certificate.IsZero() {
 		end := dayOf(s.Certificate)
 		if s.Certificate.Before(s.At.Add(certificateWarning)) {
@@ -147,25 +148,30 @@ func (s State) Matters() []Matter {
 			all = append(all, fine("certificate", "upkeep/certificate", "day", end))
 		}
 	}
+
 	if percent := strconv.Itoa(int(s.Pages*100 + 0.5)); s.Pages >= pagesWarning {
 		all = append(all, Matter{"pages", true, decider.Refuse("upkeep/pages-many", "percent", percent)})
 	} else {
 		all = append(all, fine("pages", "upkeep/pages", "percent", percent))
 	}
+
 	if s.SingleCopy {
 		all = append(all, Matter{"copies", true, decider.Refuse("upkeep/single-copy")})
 	}
 	if s.ServerAway {
 		all = append(all, Matter{"copies", true, decider.Refuse("upkeep/server-away")})
 	}
+
 	if s.Standby.Complete {
 		all = append(all, fine("standby", "upkeep/standby"))
 	} else if s.Standby.Set {
 		all = append(all, Matter{"standby", true, decider.Refuse("upkeep/standby-away")})
 	}
+
 	if s.Witness.Kept > 0 {
 		all = append(all, s.witness())
 	}
+
 	return all
 }
 
@@ -205,6 +211,7 @@ func (s State) disk() Matter {
 	case s.Disk.Lasts > 0 && s.Disk.Lasts < 3*365*day:
 		return fine("disk", "upkeep/disk-lasts", "gigabytes", free, "days", lasts)
 	}
+
 	return fine("disk", "upkeep/disk", "gigabytes", free)
 }
 
@@ -223,6 +230,7 @@ func (s State) views() Matter {
 	case s.ViewsBehind < maxViewDelay:
 		return fine("views", "upkeep/views-soon")
 	}
+
 	return Matter{"views", true, decider.Refuse("upkeep/views-behind", "minutes", minutes)}
 }
 
@@ -237,6 +245,7 @@ func (s State) backup() Matter {
 	case s.At.Sub(s.Backup) > maxBackupAge:
 		return Matter{"backup", true, decider.Refuse("upkeep/backup-old", "day", dayOf(s.Backup))}
 	}
+
 	return fine("backup", "upkeep/backup", "day", dayOf(s.Backup))
 }
 
@@ -249,6 +258,7 @@ func (s State) drill() Matter {
 	case s.At.Sub(s.Drill) > maxDrillAge:
 		return Matter{"drill", true, decider.Refuse("upkeep/drill-old", "day", dayOf(s.Drill))}
 	}
+
 	return fine("drill", "upkeep/drill", "day", dayOf(s.Drill))
 }
 
@@ -265,6 +275,7 @@ func (s State) mail() Matter {
 	case s.Mail.Sent.IsZero():
 		return fine("mail", "upkeep/mail-unused")
 	}
+
 	return fine("mail", "upkeep/mail", "day", dayOf(s.Mail.Sent))
 }
 
@@ -277,5 +288,6 @@ func (s State) push() Matter {
 	case s.Push.Failing():
 		return Matter{"push", true, decider.Refuse("upkeep/push-failed", "day", dayOf(s.Push.Failed))}
 	}
+
 	return fine("push", "upkeep/push", "day", dayOf(s.Push.Sent))
 }

@@ -26,6 +26,7 @@ func well() upkeep.State {
 
 func TestTodo_ReportsProblems(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change func(*upkeep.State)
 		todo   []string
@@ -77,9 +78,11 @@ func TestTodo_ReportsProblems(t *testing.T) {
 		for _, m := range s.Todo() {
 			todo = append(todo, m.Says.Code)
 		}
+
 		if !slices.Equal(todo, c.todo) {
 			t.Errorf("%s: %v, want %v", name, todo, c.todo)
 		}
+
 		for _, m := range s.Matters() {
 			if !slices.Contains(catalogue.Codes("it"), m.Says.Code) {
 				t.Errorf("%s: there is no sentence for %s", name, m.Says.Code)
@@ -92,11 +95,13 @@ func TestTodo_ReportsProblems(t *testing.T) {
 // amount. A second entry on the same day changes nothing.
 func TestLasts_ExtrapolatesDailyUse(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		each, days := rapid.Uint64Range(1<<20, 1<<30).Draw(t, "each"), rapid.IntRange(6, 90).Draw(t, "days")
 		left := each * rapid.Uint64Range(1, 2000).Draw(t, "left")
 		var all upkeep.Rooms
 		start := now.Truncate(day)
+
 		for i := range days {
 			free := left + each*uint64(days-i)
 			all, _ = upkeep.ReadRooms(all.String()).With(start.Add(time.Duration(i)*day), free)
@@ -104,6 +109,7 @@ func TestLasts_ExtrapolatesDailyUse(t *testing.T) {
 				t.Fatal("a day was noted twice")
 			}
 		}
+
 		got, want := all.Lasts(start.Add(time.Duration(days)*day), left), time.Duration(left/each)*day
 		if got < want-day || got > want+day {
 			t.Fatalf("%v, want %v", got, want)
@@ -132,16 +138,19 @@ var allowed = regexp.MustCompile(`^(tavolo_(todo|recording|disk_free_bytes|disk_
 
 func TestMetrics_HaveAllowedNamesAndNoLabels(t *testing.T) {
 	t.Parallel()
+
 	s := well()
 	s.Disk.Lasts, s.Witness.Kept = 30*day, 1
 	w := httptest.NewRecorder()
 	upkeep.Metrics(func() upkeep.State { return s }).ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
 	lines := 0
+
 	for _, line := range regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(w.Body.String(), -1) {
 		if lines++; !allowed.MatchString(line) {
 			t.Errorf("%q is not allowed", line)
 		}
 	}
+
 	if lines < 15 || !regexp.MustCompile(`(?m)^tavolo_disk_lasts_seconds 2.592e\+06$`).MatchString(w.Body.String()) {
 		t.Errorf("%d figures:\n%s", lines, w.Body)
 	}

@@ -30,10 +30,12 @@ func OpenFile(key Key, workspace, name string, sealed []byte) ([]byte, error) {
 	if len(sealed) < fileHead || sealed[0] != Version || subtle.ConstantTimeCompare(id[:], sealed[1:fileHead]) != 1 {
 		return nil, doesNotOpen()
 	}
+
 	content, err := newGCM(key).Open(nil, nil, sealed[fileHead:], fileContext(id, workspace, name))
 	if err != nil {
 		return nil, doesNotOpen()
 	}
+
 	return content, nil
 }
 

@@ -108,18 +108,22 @@ func Open(key Key, place Place, s *eventv1.Sealed) (string, error) {
 	if s.GetVersion() != Version {
 		return "", decider.Refuse("vault/unknown-version", "version", strconv.FormatUint(uint64(s.GetVersion()), 10))
 	}
+
 	id := key.ID()
 	if subtle.ConstantTimeCompare(id[:], s.GetKeyId()) != 1 {
 		return "", doesNotOpen()
 	}
+
 	padded, err := newGCM(key).Open(nil, nil, s.GetCiphertext(), place.context(id))
 	if err != nil {
 		return "", doesNotOpen()
 	}
+
 	text, ok := unpad(padded)
 	if !ok || !utf8.ValidString(text) {
 		return "", doesNotOpen()
 	}
+
 	return text, nil
 }
 
@@ -140,11 +144,13 @@ func bind(parts ...string) []byte {
 	for _, p := range parts {
 		size += 4 + len(p)
 	}
+
 	b := make([]byte, 0, size)
 	for _, p := range parts {
 		b = binary.BigEndian.AppendUint32(b, uint32(len(p)))
 		b = append(b, p...)
 	}
+
 	return b
 }
 
@@ -154,10 +160,12 @@ func newGCM(key Key) cipher.AEAD {
 	if err != nil {
 		panic("vault: " + err.Error()) // only for a wrong key length
 	}
+
 	gcm, err := cipher.NewGCMWithRandomNonce(block)
 	if err != nil {
 		panic("vault: " + err.Error()) // only for a cipher other than AES
 	}
+
 	return gcm
 }
 

@@ -79,10 +79,12 @@ func (k *KEK) Rewrap(owner Owner, id KeyID, wrapped []byte) ([]byte, error) {
 	if _, err := current.unwrap(owner, id, wrapped); err == nil {
 		return nil, nil
 	}
+
 	key, err := k.Unwrap(owner, id, wrapped)
 	if err != nil {
 		return nil, err
 	}
+
 	return current.wrap(owner, id, key), nil
 }
 

@@ -14,9 +14,11 @@ const wrappedElsewhere = "6465666768696a6b6c6d6e6fb56c8cd0dbb4f2cad45dd5d3861a90
 
 func TestUnwrap_RefusesOtherOwner(t *testing.T) {
 	t.Parallel()
+
 	owner := vault.Owner{Workspace: "dsm-nord", Subject: "01980000-0000-7000-8000-00000000000a", Record: "r/1"}
 	secret, key := vault.NewKey(), vault.NewKey()
 	kek := vault.NewKEK(1, secret)
+
 	wrapped := kek.Wrap(owner, key.ID(), key)
 	if len(wrapped) != 60 || bytes.Contains(wrapped, key[:8]) {
 		t.Fatalf("%d bytes", len(wrapped))
@@ -24,6 +26,7 @@ func TestUnwrap_RefusesOtherOwner(t *testing.T) {
 	if got, err := kek.Unwrap(owner, key.ID(), wrapped); err != nil || got != key {
 		t.Fatalf("did not unwrap: %v", err)
 	}
+
 	for name, try := range map[string]func() (vault.Key, error){
 		"workspace": func() (vault.Key, error) {
 			return kek.Unwrap(vault.Owner{Workspace: "dsm-sud", Subject: owner.Subject, Record: owner.Record}, key.ID(), wrapped)
@@ -45,6 +48,7 @@ func TestUnwrap_RefusesOtherOwner(t *testing.T) {
 			t.Errorf("another %s: %v", name, err)
 		}
 	}
+
 	for i := range len(wrapped) * 8 {
 		wrapped[i/8] ^= 1 << (i % 8)
 		if _, err := kek.Unwrap(owner, key.ID(), wrapped); decider.CodeOf(err) != "vault/does-not-open" {
@@ -52,6 +56,7 @@ func TestUnwrap_RefusesOtherOwner(t *testing.T) {
 		}
 		wrapped[i/8] ^= 1 << (i % 8)
 	}
+
 	for n := range len(wrapped) {
 		if _, err := kek.Unwrap(owner, key.ID(), wrapped[:n]); decider.CodeOf(err) != "vault/does-not-open" {
 			t.Errorf("cut to %d bytes: %v", n, err)
@@ -62,8 +67,10 @@ func TestUnwrap_RefusesOtherOwner(t *testing.T) {
 // Two indexes are equal only if workspace, initiative and id are all equal, not merely their concatenation.
 func TestBlindIndex_IsUniquePerShortID(t *testing.T) {
 	t.Parallel()
+
 	part := rapid.StringOfN(rapid.SampledFrom([]rune("uU1é")), 0, 3, -1)
 	key, other := keyOf(0), keyOf(1)
+
 	rapid.Check(t, func(t *rapid.T) {
 		a := [3]string{part.Draw(t, "w"), part.Draw(t, "i"), part.Draw(t, "r")}
 		b := [3]string{part.Draw(t, "w2"), part.Draw(t, "i2"), part.Draw(t, "r2")}

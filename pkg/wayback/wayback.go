@@ -54,6 +54,7 @@ func New() ([]Word, error) {
 		}
 		words[i] = list[n.Int64()]
 	}
+
 	return words, nil
 }
 
@@ -84,9 +85,11 @@ func Read(typed string) ([]Word, error) {
 		}
 		words = append(words, list[at])
 	}
+
 	if len(words) != Length {
 		return nil, decider.Refuse("account/words-number", "number", strconv.Itoa(len(words)))
 	}
+
 	return words, nil
 }
 
@@ -95,6 +98,7 @@ func find(word string) (at int, ok bool) {
 	if at, ok = wordIndex[word]; ok {
 		return at, true
 	}
+
 	at = -1
 	for w, i := range wordIndex {
 		if i == at || !oneTypoApart(word, w) {
@@ -105,6 +109,7 @@ func find(word string) (at int, ok bool) {
 		}
 		at = i
 	}
+
 	return max(at, 0), at >= 0
 }
 
@@ -118,14 +123,17 @@ func oneTypoApart(a, b string) bool {
 	if len(y)-len(x) > 1 {
 		return false
 	}
+
 	i := 0
 	for i < len(x) && x[i] == y[i] {
 		i++
 	}
+
 	same := func(p, q []rune) bool { return string(p) == string(q) }
 	if len(x) < len(y) {
 		return same(x[i:], y[i+1:])
 	}
+
 	return i == len(x) || same(x[i+1:], y[i+1:]) || i+1 < len(x) && x[i] == y[i+1] && x[i+1] == y[i] && same(x[i+2:], y[i+2:])
 }
 

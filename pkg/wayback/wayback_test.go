@@ -19,6 +19,7 @@ func TestWordList_WordsDifferByTwoTypos(t *testing.T) {
 			}
 		}
 	}
+
 	if bits := Length * math.Log2(float64(len(list))); len(list) != 335 || bits < 50 {
 		t.Errorf("%d words give %.1f bits; SECURITY.md says 335 and 50", len(list), bits)
 	}
@@ -26,6 +27,7 @@ func TestWordList_WordsDifferByTwoTypos(t *testing.T) {
 
 func TestRead_AcceptsUsualSpellings(t *testing.T) {
 	t.Parallel()
+
 	want := []Word{{"mela", "apple"}, {"fiume", "river"}, {"tavolo", "table"}, {"lunedì", "monday"}, {"libro", "book"}, {"amico", "friend"}}
 	for _, typed := range []string{
 		"mela fiume tavolo lunedì libro amico",
@@ -41,6 +43,7 @@ func TestRead_AcceptsUsualSpellings(t *testing.T) {
 			t.Errorf("%q is read as %v, %v", typed, got, err)
 		}
 	}
+
 	if Secret(want) != "mela-fiume-tavolo-lunedi-libro-amico" {
 		t.Errorf("the secret is %q", Secret(want))
 	}
@@ -48,6 +51,7 @@ func TestRead_AcceptsUsualSpellings(t *testing.T) {
 
 func TestRead_RefusalNamesPosition(t *testing.T) {
 	t.Parallel()
+
 	for typed, want := range map[string]*decider.Refusal{
 		// either fiume or fumo
 		"mela fume tavolo lunedì libro amico":    {Code: "account/word-unknown", Args: map[string]string{"number": "2"}},
@@ -67,23 +71,28 @@ func TestRead_RefusalNamesPosition(t *testing.T) {
 
 func TestRead_AcceptsNewWordsInBothLanguages(t *testing.T) {
 	t.Parallel()
+
 	seen := map[string]bool{}
 	for range 200 {
 		words, err := New()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var it, en []string
 		for _, w := range words {
 			it, en = append(it, w.It), append(en, w.En)
 		}
+
 		for _, typed := range [][]string{it, en} {
 			if got, err := Read(strings.Join(typed, " ")); err != nil || !slices.Equal(got, words) {
 				t.Fatalf("%v is read as %v, %v", typed, got, err)
 			}
 		}
+
 		seen[Secret(words)] = true
 	}
+
 	if len(seen) != 200 {
 		t.Errorf("%d different of 200", len(seen))
 	}

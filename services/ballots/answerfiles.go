@@ -69,6 +69,7 @@ func answersOwner(ws, id, name string) vault.Owner {
 func (a *answerFiles) put(ws, id, name string, answers *ballotsv1.StoredAnswers, size int) error {
 	a.rewrapping.RLock()
 	defer a.rewrapping.RUnlock()
+
 	folder := a.folder(ws, id)
 	path := filepath.Join(folder, name)
 	if len(answers.Answers) == 0 {
@@ -77,18 +78,22 @@ func (a *answerFiles) put(ws, id, name string, answers *ballotsv1.StoredAnswers,
 		}
 		return a.copied(path)
 	}
+
 	data, err := marshal(answers)
 	if err != nil || lengthBytes+len(data) > size {
 		return fmt.Errorf("ballots: answers do not fit: %w", errors.Join(err, decider.Refuse("command/malformed")))
 	}
+
 	padded := make([]byte, size)
 	binary.BigEndian.PutUint32(padded, uint32(len(data)))
 	copy(padded[lengthBytes:], data)
 	key := vault.NewKey()
+
 	wrapped := a.kek.Wrap(answersOwner(ws, id, name), key.ID(), key)
 	if err := a.write(folder, path, join(wrapped, vault.SealFile(key, ws, name, padded))); err != nil {
 		return fmt.Errorf("ballots: %w", err)
 	}
+
 	return a.copied(path)
 }
 
@@ -102,25 +107,30 @@ func (a *answerFiles) write(folder, path string, content []byte) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
+
 	f, err := os.CreateTemp(folder, unfinishedFile)
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(content)
 	err = errors.Join(err, os.Chtimes(f.Name(), time.Unix(0, 0), time.Unix(0, 0)))
 	if err == nil {
 		err = f.Sync()
 	}
+
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
+
 	d, err := os.Open(folder)
 	if err != nil {
 		return err
 	}
+
 	return errors.Join(d.Sync(), d.Close())
 }
 
@@ -130,11 +140,13 @@ func (a *answerFiles) earlier(ws, id string, current map[string]bool) (names []s
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("ballots: %w", err)
 	}
+
 	for _, e := range entries {
 		if !strings.HasPrefix(e.Name(), unfinishedFile) && !current[e.Name()] {
 			names = append(names, e.Name())
 		}
 	}
+
 	return names, nil
 }
 
@@ -144,14 +156,17 @@ func (a *answerFiles) split(ws, id, name string) (key vault.KeyID, wrapped, seal
 	if err != nil {
 		return key, nil, nil, fmt.Errorf("ballots: %w", err)
 	}
+
 	damaged := decider.Refuse("vault/does-not-open")
 	if len(file) < 2 || len(file) < 2+int(binary.BigEndian.Uint16(file)) {
 		return key, nil, nil, damaged
 	}
+
 	wrapped, sealed = file[2:][:binary.BigEndian.Uint16(file)], file[2+int(binary.BigEndian.Uint16(file)):]
 	if len(sealed) < 1+len(key) {
 		return key, nil, nil, damaged
 	}
+
 	return vault.KeyID(sealed[1 : 1+len(key)]), wrapped, sealed, nil
 }
 
@@ -160,17 +175,21 @@ func (a *answerFiles) read(ws, id, name string) (*ballotsv1.StoredAnswers, error
 	if err != nil {
 		return nil, err
 	}
+
 	key, err := a.kek.Unwrap(answersOwner(ws, id, name), keyID, wrapped)
 	if err != nil {
 		return nil, err
 	}
+
 	padded, err := vault.OpenFile(key, ws, name, sealed)
 	if err != nil {
 		return nil, err
 	}
+
 	if len(padded) < lengthBytes || int(binary.BigEndian.Uint32(padded)) > len(padded)-lengthBytes {
 		return nil, decider.Refuse("vault/does-not-open")
 	}
+
 	answers := &ballotsv1.StoredAnswers{}
 	return answers, proto.Unmarshal(padded[lengthBytes:][:binary.BigEndian.Uint32(padded)], answers)
 }
@@ -179,18 +198,22 @@ func (a *answerFiles) read(ws, id, name string) (*ballotsv1.StoredAnswers, error
 func (a *answerFiles) remove(ws, id string) error {
 	a.rewrapping.RLock()
 	defer a.rewrapping.RUnlock()
+
 	names, err := a.earlier(ws, id, nil)
 	if err != nil {
 		return err
 	}
+
 	if err := erase.RemoveAll(a.folder(ws, id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("ballots: %w", err)
 	}
+
 	for _, name := range names {
 		if err := a.copied(filepath.Join(a.folder(ws, id), name)); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -233,17 +256,21 @@ func (s *Service) storeAnswers(
 	if err != nil {
 		return err
 	}
+
 	home, _ := of.InitiativeKey()
 	group, err := s.folds.foldAt(ctx, ws, home, last)
 	if err != nil {
 		return err
 	}
+
 	answers := &ballotsv1.StoredAnswers{Answers: p.Answers, WithCode: len(p.Code) > 0}
 	if capacity, _ := group.Initiative.Roll(p.Participant); q.NamesConstituency(capacity.Constituency) {
 		answers.Constituency = capacity.Constituency
 	}
+
 	name := b.vote.secret.fileName(of.ID, p.Participant, isDevice(q, group, p.Participant))
 	defer crashPoint("answers stored")
+
 	return s.answers.put(ws, of.ID, name, answers, b.size)
 }
 
@@ -255,19 +282,23 @@ func (s *Service) earlierAnswers(
 	if err != nil || q.BoxReplacedAt.IsZero() {
 		return nil, err
 	}
+
 	home, _ := of.InitiativeKey()
 	group, err := s.folds.foldAt(ctx, ws, home, last)
 	if err != nil {
 		return nil, err
 	}
+
 	respondents, err := b.respondents(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	current := map[string]bool{}
 	for _, who := range respondents {
 		current[b.vote.secret.fileName(of.ID, who, isDevice(q, group, who))] = true
 	}
+
 	return s.answers.earlier(ws, of.ID, current)
 }
 
@@ -279,6 +310,7 @@ func (s *Service) sealedEarlier(
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range names {
 		a, err := s.answers.read(ws, of.ID, name)
 		if err != nil {
@@ -288,6 +320,7 @@ func (s *Service) sealedEarlier(
 			Constituency: a.Constituency, WithCode: a.WithCode, Answers: a.Answers,
 		})
 	}
+
 	return all, nil
 }
 
@@ -295,17 +328,21 @@ func (s *Service) sealedEarlier(
 func (s *Service) replaceBox(ctx context.Context, ws string, of aggregate.Key) error {
 	s.replacing.Lock()
 	defer s.replacing.Unlock()
+
 	last, err := s.folds.last(ctx, ws)
 	if err != nil {
 		return err
 	}
+
 	a, err := s.folds.foldAt(ctx, ws, of, last)
 	if err != nil || a.Questionnaire.Phase != questionnaire.Open {
 		return err
 	}
+
 	if v, err := s.keys.find(ctx, a.Questionnaire.Terms.GetBox().GetId()); err != nil || v != nil {
 		return err // another request has replaced it
 	}
+
 	s.logger.Warn("ballots: the key of a questionnaire is lost; it continues with a new one", "questionnaire", of.ID)
 	_, err = s.open(ctx, ws, of, &commandv1.Command{
 		Id: newCommandID(), Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK},
@@ -313,6 +350,7 @@ func (s *Service) replaceBox(ctx context.Context, ws string, of aggregate.Key) e
 			ReplaceAnswerBox: &commandv1.ReplaceAnswerBox{Workspace: ws, Questionnaire: of.ID},
 		},
 	})
+
 	return err
 }
 
@@ -324,13 +362,16 @@ func (s *Service) reconcileAnswers(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		a, err := s.folds.foldAt(ctx, ws, of, last)
 		if err != nil {
 			return err
 		}
+
 		if a.Questionnaire.Phase != questionnaire.Open {
 			return s.answers.remove(ws, id)
 		}
+
 		return s.replaceBox(ctx, ws, of)
 	})
 }

@@ -45,6 +45,7 @@ func answersSize(q *questionnaire.State) int {
 			codes = append(codes, o.Code)
 		}
 	}
+
 	return paddedSize(codes) + size
 }
 
@@ -58,14 +59,17 @@ func (s *Service) openQuestionnaire(
 		if err != nil {
 			return nil, nil, err
 		}
+
 		a, err := s.folds.foldAt(ctx, ws, of, last)
 		if err != nil || a.Questionnaire.Phase != questionnaire.Open || a.Questionnaire.Terms.Box == nil {
 			return a.Questionnaire, nil, err
 		}
+
 		b, err := s.boxOf(ctx, a.Questionnaire.Terms.Box.Id, answersSize(a.Questionnaire))
 		if err != nil || b != nil {
 			return a.Questionnaire, b, err
 		}
+
 		if !again { // the key was destroyed only after the log had the end, unless it is lost
 			continue
 		}
@@ -83,6 +87,7 @@ func (s *Service) cancelQuestionnaire(ctx context.Context, ws string, of aggrega
 	if err != nil {
 		return err
 	}
+
 	s.logger.Error(
 		"ballots: the key of a questionnaire is lost; it is cancelled and has to be repeated", "questionnaire", of.ID,
 	)
@@ -93,6 +98,7 @@ func (s *Service) cancelQuestionnaire(ctx context.Context, ws string, of aggrega
 			CancelQuestionnaire: &commandv1.CancelQuestionnaire{Workspace: ws, Questionnaire: of.ID},
 		},
 	})
+
 	return firstError(err, errKeyLost)
 }
 
@@ -107,34 +113,41 @@ func (s *Service) submit(
 	if err != nil {
 		return nil, err
 	}
+
 	c, receipt := cmd.GetSubmitSecretAnswers(), ballotReceipt(q.Terms.GetBox().GetId(), cmd.Id)
 	code, err := s.answerCode(ctx, ws, of, c.Respondent, cmd.Box.GetCode())
 	if err != nil {
 		return nil, err
 	}
+
 	paper := &ballotsv1.Paper{Participant: c.Respondent, Answers: c.Answers, Receipt: receipt, Code: code}
 	if b != nil && storesWholeAnswers(q) {
 		b.storing.Lock()
 		defer b.storing.Unlock()
 	}
+
 	if b != nil {
 		if there, err := b.has(ctx, c.Respondent, receipt); err != nil || there {
 			return &commandv1.Receipt{}, firstError(err, s.storeAgain(ctx, ws, of, q, b, paper))
 		}
 	}
+
 	if _, err := s.folds.decide(ctx, ws, of, cmd, s.clock()); err != nil {
 		return nil, err
 	}
 	if b == nil {
 		return nil, errNotOpen
 	}
+
 	err = b.put(ctx, paper)
 	if errors.Is(err, errOver) {
 		err = errNotOpen
 	}
+
 	if err == nil && storesWholeAnswers(q) {
 		err = s.storeAnswers(ctx, ws, of, q, b, paper)
 	}
+
 	return &commandv1.Receipt{}, err
 }
 
@@ -162,13 +175,16 @@ func (s *Service) answerCode(
 		}
 		return nil, nil
 	}
+
 	c, err := s.findCode(ctx, hash)
 	if err != nil {
 		return nil, err
 	}
+
 	if c.workspace != ws || c.decision != of.ID || c.participant != respondent {
 		return nil, errCodeUnknown
 	}
+
 	return hash[:codeBytes], nil
 }
 
@@ -180,12 +196,14 @@ func (s *Service) closeQuestionnaire(
 	if err != nil {
 		return nil, err
 	}
+
 	if b == nil {
 		return s.record(ctx, ws, cmd)
 	}
 	if err := b.writeMarker(ctx, cmd); err != nil {
 		return nil, err
 	}
+
 	crashPoint("marker")
 	return s.finishQuestionnaire(ctx, ws, of, b)
 }
@@ -196,24 +214,29 @@ func (s *Service) finishQuestionnaire(
 ) (*commandv1.Receipt, error) {
 	b.finishing.Lock()
 	defer b.finishing.Unlock()
+
 	papers, closing, err := b.readClosed(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	last, err := s.folds.last(ctx, ws)
 	if err != nil {
 		return nil, err
 	}
+
 	a, err := s.folds.foldAt(ctx, ws, of, last)
 	if err != nil {
 		return nil, err
 	}
+
 	if a.Questionnaire.Phase == questionnaire.Open {
 		home, _ := of.InitiativeKey()
 		group, err := s.folds.foldAt(ctx, ws, home, last)
 		if err != nil {
 			return nil, err
 		}
+
 		slices.Reverse(papers) // of a person with two participants, the last answers count
 		sealed, counted := make([]questionnaire.SealedAnswers, len(papers)), map[string]bool{}
 		for i, p := range papers {
@@ -222,15 +245,18 @@ func (s *Service) finishQuestionnaire(
 				Respondent: p.Participant, Constituency: capacity.Constituency, WithCode: len(p.Code) > 0, Answers: p.Answers,
 			}
 		}
+
 		evidenced, err := s.evidencedRoles(ctx, a.Questionnaire, b)
 		if err != nil {
 			return nil, err
 		}
+
 		a.Questionnaire.AddRoles(sealed, evidenced)
 		earlier, err := s.sealedEarlier(ctx, ws, of, a.Questionnaire, b)
 		if err != nil {
 			return nil, err
 		}
+
 		drawn := a.Questionnaire.Draw(append(sealed, earlier...), func(respondent string) bool {
 			if respondent == "" { // from before a restore
 				return true
@@ -240,15 +266,18 @@ func (s *Service) finishQuestionnaire(
 			counted[person] = true
 			return !again && !group.Initiative.Forgot(respondent)
 		})
+
 		closing.Box = &commandv1.BoxWork{Answers: drawn}
 		if err := sealing.Seal(ctx, s.conn, ws, closing); err != nil {
 			return nil, err
 		}
 	}
+
 	receipt, err := s.record(ctx, ws, closing)
 	if err != nil {
 		return nil, err
 	}
+
 	crashPoint("recorded")
 	if err := s.discard(ctx, b.vote.box); err != nil {
 		s.logger.Error("ballots: the key of a questionnaire that is over is still there; it is tried again", "error", err)
@@ -256,6 +285,7 @@ func (s *Service) finishQuestionnaire(
 	if err := s.answers.remove(ws, of.ID); err != nil {
 		s.logger.Error("ballots: the answers to a questionnaire that is over are still there; it is tried again", "error", err)
 	}
+
 	return receipt, nil
 }
 
@@ -267,12 +297,15 @@ func (s *Service) reconcileQuestionnaire(ctx context.Context, v *voteKey) error 
 	if err != nil {
 		return err
 	}
+
 	a, err := s.folds.foldAt(ctx, v.workspace, of, last)
 	if err != nil {
 		return err
 	}
+
 	q, now := a.Questionnaire, s.clock()
 	mine := q.Terms.GetBox().GetId() == v.box
+
 	over := q.Terms != nil && q.Phase != questionnaire.Open
 	if !mine || over { // not its key, or not yet: replaceBox may be recording it
 		if over || now.Sub(v.created) > pendingKeyTTL {
@@ -280,28 +313,34 @@ func (s *Service) reconcileQuestionnaire(ctx context.Context, v *voteKey) error 
 		}
 		return nil
 	}
+
 	b, err := s.boxOf(ctx, v.box, answersSize(q))
 	if err != nil || b == nil {
 		return err
 	}
+
 	if shut, err := b.isClosed(ctx); err != nil {
 		return err
 	} else if shut {
 		_, err = s.finishQuestionnaire(ctx, v.workspace, of, b)
 		return err
 	}
+
 	if now.Before(q.ClosesAt) {
 		return nil
 	}
+
 	id, err := uuid.NewV7()
 	if err != nil {
 		return err
 	}
+
 	_, err = s.closeQuestionnaire(ctx, v.workspace, of, &commandv1.Command{
 		Id: id.String(), Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK},
 		Of: &commandv1.Command_CloseQuestionnaire{
 			CloseQuestionnaire: &commandv1.CloseQuestionnaire{Workspace: v.workspace, Questionnaire: of.ID},
 		},
 	})
+
 	return err
 }

@@ -119,10 +119,12 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 	if s.logger == nil {
 		s.logger = slog.Default()
 	}
+
 	var err error
 	if s.log, err = eventlog.New(o.Conn); err != nil {
 		return nil, err
 	}
+
 	s.folds.log = s.log
 	if s.urn, err = openBallotStream(ctx, o); err != nil {
 		return nil, err
@@ -130,17 +132,20 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 	if s.keys, err = openKeys(o.Dir, o.KEK, o.Mirror); err != nil {
 		return nil, err
 	}
+
 	if o.TakenOver { // one department whose log has no leader yet would delay all others
 		s.wake()
 	} else if err := s.reconcileAll(ctx); err != nil {
 		s.logger.Warn("ballots: a vote that was being closed waits for the log; it is tried again", "error", err)
 	}
+
 	if err := s.sweep(ctx); err != nil {
 		return nil, fmt.Errorf("ballots: %w", err)
 	}
 	if s.changes, err = o.Conn.Subscribe("changed.*.*", func(*nats.Msg) { s.wake() }); err != nil {
 		return nil, fmt.Errorf("ballots: %w", err)
 	}
+
 	unreadable := decider.Refuse("command/unreadable")
 	s.stop, err = bus.Serve(o.Conn, bus.Ballots, o.Version, map[string]bus.Handler{
 		"ballots.do": bus.Typed(s.do, unreadable), "ballots.turnout": bus.Typed(s.turnout, unreadable),
@@ -149,6 +154,7 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	go s.watch(ctx)
 	return s, nil
@@ -174,8 +180,10 @@ func (s *Service) wake() {
 // closed by another process, cancelled or struck.
 func (s *Service) watch(ctx context.Context) {
 	defer close(s.done)
+
 	again := time.NewTicker(reconcileInterval)
 	defer again.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -195,6 +203,7 @@ func (s *Service) do(ctx context.Context, cmd *commandv1.Command) (*commandv1.Re
 	if err != nil {
 		return nil, err
 	}
+
 	switch {
 	case cmd.GetOpenVoting() != nil:
 		return s.open(ctx, ws, key, cmd)
@@ -216,6 +225,7 @@ func (s *Service) do(ctx context.Context, cmd *commandv1.Command) (*commandv1.Re
 	case cmd.GetCloseQuestionnaire() != nil:
 		return s.closeQuestionnaire(ctx, ws, key, cmd)
 	}
+
 	return nil, decider.Refuse("command/empty")
 }
 
@@ -232,10 +242,12 @@ func (s *Service) open(ctx context.Context, ws string, of aggregate.Key, cmd *co
 	if blind && !s.blind {
 		return nil, errBlindOff
 	}
+
 	v, err := s.keys.make(ctx, ws, of.ID, s.clock())
 	if err != nil {
 		return nil, err
 	}
+
 	crashPoint("key")
 	cmd.Box = &commandv1.BoxWork{Box: &eventv1.Box{Id: v.box, Key: v.secret.public()}}
 	if blind {
@@ -243,12 +255,14 @@ func (s *Service) open(ctx context.Context, ws string, of aggregate.Key, cmd *co
 			return nil, err
 		}
 	}
+
 	receipt, err := s.record(ctx, ws, cmd)
 	if nothingRecorded(err) {
 		if err := s.keys.destroy(ctx, v.box); err != nil {
 			s.logger.Warn("ballots: the key of a vote that was not opened is still there; it goes later", "error", err)
 		}
 	}
+
 	crashPoint("opened")
 	return receipt, err
 }
@@ -267,21 +281,26 @@ func (s *Service) vote(ctx context.Context, ws string, of aggregate.Key) (*decis
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if d.Box == nil || d.Phase != decision.Open {
 		return d, nil, nil
 	}
+
 	b, err := s.box(ctx, d)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if b != nil {
 		return d, b, nil
 	}
+
 	// The service destroys a key only after the log has the end of the vote. If the log still says "open" now, the
 	// key is lost.
 	if d, err = s.folds.decision(ctx, ws, of); err != nil || d.Phase != decision.Open {
 		return d, nil, err
 	}
+
 	return nil, nil, s.annul(ctx, ws, of)
 }
 
@@ -298,13 +317,16 @@ func (s *Service) box(ctx context.Context, d *decision.State) (*box, error) {
 func (s *Service) boxOf(ctx context.Context, id string, size int) (*box, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if b := s.boxes[id]; b != nil {
 		return b, nil
 	}
+
 	v, err := s.keys.find(ctx, id)
 	if err != nil || v == nil {
 		return nil, err
 	}
+
 	b := newBox(s.urn, v, size)
 	s.boxes[id] = b
 	return b, nil
@@ -316,12 +338,14 @@ func (s *Service) annul(ctx context.Context, ws string, of aggregate.Key) error 
 	if err != nil {
 		return err
 	}
+
 	s.logger.Error("ballots: the key of a secret vote is lost; the vote is annulled and has to be held again", "decision", of.ID)
 	_, err = s.record(ctx, ws, &commandv1.Command{Id: id.String(), Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}, Correlation: bus.Correlation(ctx),
 		Box: &commandv1.BoxWork{KeyLost: true}, Of: &commandv1.Command_CancelVoting{CancelVoting: &commandv1.CancelVoting{Workspace: ws, Decision: of.ID}}})
 	if err != nil {
 		return err
 	}
+
 	return errKeyLost
 }
 
@@ -338,6 +362,7 @@ func (s *Service) cast(ctx context.Context, ws string, of aggregate.Key, cmd *co
 	if err != nil {
 		return nil, err
 	}
+
 	receipt := ballotReceipt(d.Box.GetId(), cmd.Id)
 	answer := &commandv1.Receipt{Ballot: proto.String(hex.EncodeToString(receipt))}
 	if b == nil {
@@ -347,15 +372,18 @@ func (s *Service) cast(ctx context.Context, ws string, of aggregate.Key, cmd *co
 		_, err := s.folds.decide(ctx, ws, of, cmd, s.clock())
 		return nil, firstError(err, errOver)
 	}
+
 	c := cmd.GetCastSecretBallot()
 	there, err := b.has(ctx, c.Participant, receipt)
 	if err != nil || there {
 		return answer, err
 	}
+
 	now, err := s.folds.decide(ctx, ws, of, cmd, s.clock())
 	if err != nil {
 		return nil, err
 	}
+
 	code := cmd.Box.GetCode()
 	if len(code) > 0 {
 		if err := s.checkCode(ctx, ws, of, b, c.Participant, code); err != nil {
@@ -363,14 +391,17 @@ func (s *Service) cast(ctx context.Context, ws string, of aggregate.Key, cmd *co
 		}
 		code = code[:codeBytes]
 	}
+
 	selection, err := now.SelectionKept(c.Selection)
 	if err != nil {
 		return nil, err
 	}
+
 	paper := &ballotsv1.Paper{Participant: c.Participant, Choice: c.Choice, Selection: selection, InPerson: cmd.Actor.GetParticipant() == c.Participant, Receipt: receipt, Code: code}
 	if err := b.put(ctx, paper); err != nil {
 		return nil, err
 	}
+
 	s.announceBallot(ws, of)
 	return answer, nil
 }
@@ -405,17 +436,20 @@ func (s *Service) close(ctx context.Context, ws string, of aggregate.Key, cmd *c
 	if err != nil {
 		return nil, err
 	}
+
 	if b == nil { // the vote is over; the ledger returns the receipt or the refusal
 		return s.record(ctx, ws, cmd)
 	}
 	if err := b.writeMarker(ctx, cmd); err != nil {
 		return nil, err
 	}
+
 	crashPoint("marker")
 	receipt, err := s.finish(ctx, ws, of, b)
 	if errors.Is(err, errOver) { // another request closed it at the same moment
 		return s.record(ctx, ws, cmd)
 	}
+
 	return receipt, err
 }
 
@@ -423,14 +457,17 @@ func (s *Service) close(ctx context.Context, ws string, of aggregate.Key, cmd *c
 func (s *Service) finish(ctx context.Context, ws string, of aggregate.Key, b *box) (*commandv1.Receipt, error) {
 	b.finishing.Lock()
 	defer b.finishing.Unlock()
+
 	papers, closing, err := b.readClosed(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	d, err := s.folds.decision(ctx, ws, of)
 	if err != nil {
 		return nil, err
 	}
+
 	if d.Phase == decision.Open && d.Box.GetId() == b.vote.box {
 		drawn := make([]decision.SecretBallot, len(papers))
 		for i, p := range papers {
@@ -441,14 +478,17 @@ func (s *Service) finish(ctx context.Context, ws string, of aggregate.Key, b *bo
 		}
 		closing.Box = &commandv1.BoxWork{Drawn: d.Draw(drawn)}
 	}
+
 	receipt, err := s.record(ctx, ws, closing) // always the first closing command, whichever process finishes
 	if err != nil {
 		return nil, err
 	}
+
 	crashPoint("recorded")
 	if err := s.discard(ctx, b.vote.box); err != nil {
 		s.logger.Error("ballots: the key of a vote that is over is still there; it is tried again", "error", err)
 	}
+
 	return receipt, nil
 }
 
@@ -457,13 +497,16 @@ func (s *Service) discard(ctx context.Context, box string) error {
 	s.mu.Lock()
 	delete(s.boxes, box)
 	s.mu.Unlock()
+
 	if err := s.keys.destroy(ctx, box); err != nil {
 		return err
 	}
+
 	crashPoint("key destroyed")
 	if err := s.urn.purge(ctx, box); err != nil {
 		return err
 	}
+
 	crashPoint("purged")
 	return nil
 }
@@ -474,18 +517,22 @@ func (s *Service) reconcileAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	first := s.deleteFinishedCodes(ctx)
 	for _, v := range votes {
 		first = firstError(first, s.reconcile(ctx, v))
 	}
+
 	first = firstError(first, s.reconcileAnswers(ctx))
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for id := range s.boxes { // another process destroyed the key: drop it from memory too
 		if !slices.ContainsFunc(votes, func(v *voteKey) bool { return v.box == id }) {
 			delete(s.boxes, id)
 		}
 	}
+
 	return first
 }
 
@@ -496,11 +543,13 @@ func (s *Service) reconcile(ctx context.Context, v *voteKey) error {
 	case v.decision == v.workspace:
 		return s.reconcileInfluence(ctx, v)
 	}
+
 	of := aggregate.Key{Kind: aggregate.Decision, ID: v.decision}
 	d, err := s.folds.decision(ctx, v.workspace, of)
 	if err != nil {
 		return err
 	}
+
 	mine := d.Box.GetId() == v.box
 	switch {
 	case mine && d.Phase == decision.Open:
@@ -517,6 +566,7 @@ func (s *Service) reconcile(ctx context.Context, v *voteKey) error {
 	case mine, d.Box != nil, s.clock().Sub(v.created) > pendingKeyTTL:
 		return s.discard(ctx, v.box)
 	}
+
 	return nil
 }
 
@@ -526,6 +576,7 @@ func (s *Service) sweep(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for _, id := range there {
 		if v, err := s.keys.find(ctx, id); err != nil {
 			return err
@@ -535,6 +586,7 @@ func (s *Service) sweep(ctx context.Context) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -546,20 +598,25 @@ func (s *Service) turnout(ctx context.Context, q *ballotsv1.TurnoutRequest) (*ba
 		if err != nil || b == nil {
 			return &ballotsv1.TurnoutResponse{Receipts: make([]string, len(q.Participants))}, err
 		}
+
 		earlier, err := s.earlierAnswers(ctx, q.Workspace, of, asked, b)
 		if err != nil {
 			return nil, err
 		}
+
 		turnout, err := b.turnout(ctx, q.Participants)
 		if err == nil {
 			turnout.Ballots += uint32(len(earlier))
 		}
+
 		return turnout, err
 	}
+
 	_, b, err := s.vote(ctx, q.Workspace, aggregate.Key{Kind: aggregate.Decision, ID: q.Decision})
 	if err != nil || b == nil {
 		return &ballotsv1.TurnoutResponse{Receipts: make([]string, len(q.Participants))}, err
 	}
+
 	return b.turnout(ctx, q.Participants)
 }
 

@@ -16,6 +16,7 @@ import (
 
 func TestElevenPeopleVoteInSecret(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	ok(t, w.openMeetingAndVote(majority))
 	receipts, ids := map[string]string{}, map[string]string{}
@@ -25,43 +26,55 @@ func TestElevenPeopleVoteInSecret(t *testing.T) {
 		receipts[who], err = w.cast(ids[who], who, []eventv1.Choice{yes, no}[i%2]) // six for, five against
 		ok(t, err)
 	}
+
 	if again, err := w.cast(ids["u1"], "u1", yes); err != nil || again != receipts["u1"] {
 		t.Errorf("the same ballot again: %s, %v; the first time %s", again, err, receipts["u1"])
 	}
+
 	changed, err := w.cast(newID(), "u1", no)
 	ok(t, err)
+
 	// a delayed copy of the replaced ballot changes nothing
 	if late, err := w.cast(ids["u1"], "u1", yes); err != nil || late != receipts["u1"] {
 		t.Errorf("%s, %v", late, err)
 	}
+
 	ok(t, w.doAll(&commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u7"}}}))
 	_, err = w.cast(newID(), "u7", no)
 	ok(t, err)
 	turnout, err := w.turnout("u1", "u9")
 	ok(t, err)
+
 	if turnout.Ballots != 12 || turnout.Receipts[0] != changed || turnout.Receipts[1] != "" {
 		t.Errorf("%v", turnout)
 	}
+
 	before, err := w.state()
 	ok(t, err)
+
 	if len(before.Ballots) > 0 || before.Secret != nil {
 		t.Error("the log knows something of the ballots")
 	}
+
 	ok(t, w.closeVote(newID()))
 	ok(t, w.closeVote(newID())) // closing again changes nothing
 	d, err := w.state()
 	ok(t, err)
+
 	if d.Phase != decision.Closed || d.Outcome != eventv1.Outcome_OUTCOME_REJECTED || d.Tally.For != 5 || d.Tally.Against != 7 || len(d.Opened.TookPart) != 12 {
 		t.Errorf("%v %v", d.Tally, d.Opened)
 	}
+
 	raw, _ := hex.DecodeString(changed)
 	if !slices.ContainsFunc(d.Opened.Receipts, func(r []byte) bool { return bytes.Equal(r, raw) }) {
 		t.Error("the receipt is not in the list")
 	}
+
 	// retried after the close, because the first response was lost
 	if again, err := w.cast(ids["u2"], "u2", no); err != nil || again != receipts["u2"] {
 		t.Errorf("%s, %v", again, err)
 	}
+
 	_, err = w.cast(newID(), "u2", yes)
 	wantRefusal(t, err, "decision/not-open")
 	checkNothingLeft(t, w)
@@ -92,6 +105,7 @@ func checkNothingLeft(t *testing.T, w *world) {
 
 func TestOnlyElectorsCanCastABallot(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	ok(t, w.openMeetingAndVote(majority))
 	_, err := w.cast(newID(), "u7", yes) // enrolled, but not present
@@ -128,6 +142,7 @@ func TestCancellingAVoteDestroysItsKey(t *testing.T) {
 
 func TestVoteWithLostKeyIsAnnulled(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	ok(t, w.openMeetingAndVote(majority))
 	_, err := w.cast(newID(), "u1", yes)
@@ -142,8 +157,10 @@ func TestVoteWithLostKeyIsAnnulled(t *testing.T) {
 	wantRefusal(t, err, "ballots/key-lost")
 	d, err := w.state()
 	ok(t, err)
+
 	if d.Phase != decision.Cancelled || !d.KeyLost {
 		t.Errorf("%v, key lost %v", d.Phase, d.KeyLost)
 	}
+
 	checkNothingLeft(t, w)
 }

@@ -13,9 +13,11 @@ func BenchmarkSecretBallot(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer w.close()
+
 	if err := w.openMeetingAndVote(majority); err != nil {
 		b.Fatal(err)
 	}
+
 	all, before := people(), processorTime()
 	n := 0
 	for b.Loop() {
@@ -25,6 +27,7 @@ func BenchmarkSecretBallot(b *testing.B) {
 		}
 		n++
 	}
+
 	b.ReportMetric(float64((processorTime()-before).Microseconds())/float64(n), "cpu-µs/op")
 }
 

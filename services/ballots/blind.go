@@ -38,20 +38,24 @@ func (s *Service) issuePaper(ctx context.Context, ws string, of aggregate.Key, c
 	if _, _, err := s.vote(ctx, ws, of); err != nil { // annuls a vote whose key is lost
 		return nil, err
 	}
+
 	receipt, err := s.record(ctx, ws, cmd)
 	if err != nil {
 		return nil, err
 	}
+
 	crashPoint("paper taken")
 	d, b, err := s.vote(ctx, ws, of)
 	if err != nil || b == nil {
 		return nil, firstError(err, errOver)
 	}
+
 	// The receipt is no proof: the ledger returns it for any command with a known id, whatever paper it contains.
 	c := cmd.GetTakeBallotPaper()
 	if !d.MaySign(c.Blinded) {
 		return nil, decider.Refuse("decision/paper-taken")
 	}
+
 	receipt.BlindSignature, err = b.vote.secret.signPaper(d.Box.PaperKey, c.Blinded)
 	return receipt, err
 }
@@ -65,16 +69,19 @@ func (s *Service) castPaper(ctx context.Context, q *apiv1.CastBallotPaperRequest
 	if err != nil {
 		return nil, err
 	}
+
 	if len(q.Id) < shortestBallotID || len(q.Id) > longestBallotID {
 		return nil, decider.Refuse("command/without-id")
 	}
 	if d, err := s.folds.decision(ctx, ws, of); err != nil || !isSigned(q.Paper, d.Box) {
 		return nil, firstError(err, errPaperInvalid)
 	}
+
 	d, b, err := s.vote(ctx, ws, of)
 	if err != nil {
 		return nil, err
 	}
+
 	name := "paper " + hex.EncodeToString(q.Paper.Serial) // no participant id contains a space
 	receipt := ballotReceipt(d.Box.GetId(), name+" "+q.Id)
 	answer := &commandv1.Receipt{Ballot: proto.String(hex.EncodeToString(receipt))}
@@ -86,18 +93,22 @@ func (s *Service) castPaper(ctx context.Context, q *apiv1.CastBallotPaperRequest
 	case b == nil:
 		return nil, errOver
 	}
+
 	if there, err := b.has(ctx, name, receipt); err != nil || there {
 		return answer, err
 	}
+
 	selection, err := d.CheckPaperBallot(q.Choice, q.Selection, s.clock())
 	if err != nil {
 		return nil, err
 	}
+
 	paper := &eventv1.BallotPaper{Serial: q.Paper.Serial, Signature: q.Paper.Signature} // without unknown fields
 	ballot := &ballotsv1.Paper{Participant: name, Choice: q.Choice, Selection: selection, Receipt: receipt, BallotPaper: paper}
 	if err := b.put(ctx, ballot); err != nil {
 		return nil, err
 	}
+
 	s.announceBallot(ws, of)
 	return answer, nil
 }

@@ -31,6 +31,7 @@ func (w *world) openBlindVote() error {
 	if err := w.openMeeting(); err != nil {
 		return err
 	}
+
 	return w.doAll(
 		&commandv1.PoseDecision{Workspace: "dsm", Decision: vote, Item: "csm:i1", Question: words},
 		&commandv1.WriteCharter{Workspace: "dsm", Decision: vote, Charter: &eventv1.Charter{
@@ -52,24 +53,29 @@ func (w *world) takePaper(id, who, device string) (*eventv1.BallotPaper, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	random := rand.NewChaCha8(sha256.Sum256([]byte(who + device)))
 	client, err := blindrsa.NewClient(blindrsa.SHA384PSSRandomized, publicKey(d.Box))
 	if err != nil {
 		return nil, err
 	}
+
 	message, err := client.Prepare(random, []byte(d.Box.Id))
 	if err != nil {
 		return nil, err
 	}
+
 	blinded, state, err := client.Blind(random, message)
 	if err != nil {
 		return nil, err
 	}
+
 	receipt, err := w.do(id, &eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT},
 		&commandv1.TakeBallotPaper{Workspace: "dsm", Decision: vote, Participant: who, Blinded: blinded})
 	if err != nil {
 		return nil, err
 	}
+
 	signature, err := client.Finalize(state, receipt.BlindSignature)
 	return &eventv1.BallotPaper{Serial: message[:32], Signature: signature}, err
 }
@@ -83,6 +89,7 @@ func (w *world) takePapers(n int) (papers []*eventv1.BallotPaper, err error) {
 		}
 		papers = append(papers, p)
 	}
+
 	return papers, nil
 }
 
@@ -95,6 +102,7 @@ func (w *world) castPaper(id string, p *eventv1.BallotPaper, c eventv1.Choice) (
 
 func TestPeopleVoteWithAndWithoutPapers(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	ok(t, w.openBlindVote())
 	papers, err := w.takePapers(7)
@@ -107,17 +115,21 @@ func TestPeopleVoteWithAndWithoutPapers(t *testing.T) {
 	first := newID()
 	receipt, err := w.castPaper(first, papers[0], yes)
 	ok(t, err)
+
 	for i, p := range papers[:6] { // the first changes the choice, the seventh never votes
 		_, err := w.castPaper("one-id-for-all-ballots", p, []eventv1.Choice{no, yes}[i%2])
 		ok(t, err)
 	}
+
 	if late, err := w.castPaper(first, papers[0], yes); err != nil || late != receipt {
 		t.Errorf("a delayed copy of a replaced ballot: %s, %v", late, err)
 	}
+
 	_, err = w.cast(newID(), "u1", yes)
 	wantRefusal(t, err, "decision/paper-taken")
 	_, err = w.cast(newID(), "p5", no)
 	ok(t, err)
+
 	turnout, err := w.turnout("u1", "p5")
 	if err != nil || turnout.Ballots != 7 || turnout.Receipts[0] != "" || turnout.Receipts[1] == "" {
 		t.Errorf("the box must know p5 and not u1: %v, %v", turnout, err)
@@ -126,13 +138,16 @@ func TestPeopleVoteWithAndWithoutPapers(t *testing.T) {
 	ok(t, w.closeVote(newID()))
 	d, err := w.state()
 	ok(t, err)
+
 	if d.Tally.GetFor() != 3 || d.Tally.GetAgainst() != 4 || len(d.Opened.TookPart) != 8 || len(d.Opened.Papers) != 6 {
 		t.Errorf("%v %v", d.Tally, d.Opened)
 	}
+
 	for _, p := range d.Opened.Papers { // as an outsider would, without the library
 		hash := sha512.Sum384(slices.Concat(p.Serial, []byte(d.Box.Id)))
 		ok(t, rsa.VerifyPSS(publicKey(d.Box), crypto.SHA384, hash[:], p.Signature, &rsa.PSSOptions{SaltLength: 48}))
 	}
+
 	_, err = w.castPaper("one-id-for-all-ballots", papers[1], yes) // its response was lost
 	ok(t, err)
 	_, err = w.castPaper(newID(), papers[6], yes)
@@ -142,11 +157,13 @@ func TestPeopleVoteWithAndWithoutPapers(t *testing.T) {
 
 func TestOneVoterGetsOneSignature(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 2)
 	ok(t, w.openBlindVote())
 	id := newID()
 	paper, err := w.takePaper(id, "u1", "phone")
 	ok(t, err)
+
 	for _, id := range []string{id, newID()} {
 		if again, err := w.takePaper(id, "u1", "phone"); err != nil || !proto.Equal(again, paper) {
 			t.Errorf("the same request gave another paper: %v", err)
@@ -154,6 +171,7 @@ func TestOneVoterGetsOneSignature(t *testing.T) {
 		_, err = w.takePaper(id, "u1", "laptop")
 		wantRefusal(t, err, "decision/paper-taken")
 	}
+
 	var devices sync.WaitGroup
 	var signed atomic.Int32
 	for i := range 6 {
@@ -163,6 +181,7 @@ func TestOneVoterGetsOneSignature(t *testing.T) {
 			}
 		})
 	}
+
 	if devices.Wait(); signed.Load() != 1 {
 		t.Errorf("six devices at once got %d papers", signed.Load())
 	}
@@ -181,6 +200,7 @@ func TestOneVoterGetsOneSignature(t *testing.T) {
 
 func TestBlindVoteOutlastsItsFlag(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	ok(t, w.openBlindVote())
 	w.close()
@@ -195,6 +215,7 @@ func TestBlindVoteOutlastsItsFlag(t *testing.T) {
 			Boxed: true, Rule: majority, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
 		}},
 	))
+
 	wantRefusal(t, w.doAll(&commandv1.OpenVoting{Workspace: "dsm", Decision: next, Blind: true}), "ballots/blind-off")
 	ok(t, w.doAll(&commandv1.OpenVoting{Workspace: "dsm", Decision: next}))
 }
@@ -204,18 +225,22 @@ func (w *world) runBlindVote() error {
 	if err := w.openBlindVote(); err != nil {
 		return err
 	}
+
 	papers, err := w.takePapers(5)
 	if err != nil {
 		return err
 	}
+
 	if err := w.doAll(unlock); err != nil {
 		return err
 	}
+
 	for i, p := range papers {
 		if _, err := w.castPaper("the-first-ballot", p, []eventv1.Choice{yes, no}[i%2]); err != nil {
 			return err
 		}
 	}
+
 	return w.closeVote("the-close-of-the-vote")
 }
 

@@ -54,6 +54,7 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ballots: %w", err)
 	}
+
 	if o.TakenOver { // the other machine has checked the settings, which would need the leader of the whole cluster
 		s, err := bus.AwaitLeader(ctx, o.Box, func(ctx context.Context) (jetstream.Stream, error) {
 			return js.Stream(ctx, stream)
@@ -62,11 +63,13 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 			return &ballotStream{js, s}, nil
 		}
 	}
+
 	// Direct get is off: on a cluster, another replica may not have the last ballot yet.
 	config := jetstream.StreamConfig{
 		Name: stream, Subjects: []string{"box.>"}, Storage: jetstream.FileStorage, Replicas: max(1, o.Replicas),
 		MaxMsgsPerSubject: 1, Discard: jetstream.DiscardOld, DenyDelete: true,
 	}
+
 	s, err := js.CreateStream(ctx, config)
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 		// The operator may choose the number of replicas. The server still refuses other differences.
@@ -75,9 +78,11 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 			s, err = js.CreateStream(ctx, config)
 		}
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("ballots: %w", err)
 	}
+
 	return &ballotStream{js, s}, nil
 }
 
@@ -96,15 +101,18 @@ func (u *ballotStream) publish(
 	if !bus.InCluster(u.js.Conn()) {
 		return u.js.Publish(ctx, subject, data, guard)
 	}
+
 	for {
 		attempt, cancel := context.WithTimeout(ctx, clusterAckWait)
 		ack, err := u.js.Publish(attempt, subject, data, guard, jetstream.WithRetryAttempts(0))
 		cancel()
 		var api *jetstream.APIError
+
 		inProgress := errors.As(err, &api) && api.ErrorCode == errCodeInProgress
 		if !inProgress && !bus.Leaderless(err) && !errors.Is(err, context.DeadlineExceeded) {
 			return ack, err
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
@@ -139,6 +147,7 @@ func (u *ballotStream) boxes(ctx context.Context) (ids []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	seen := map[string]bool{}
 	for subject := range info.State.Subjects {
 		if parts := strings.Split(subject, "."); len(parts) > 2 && !seen[parts[1]] {
@@ -146,6 +155,7 @@ func (u *ballotStream) boxes(ctx context.Context) (ids []string, err error) {
 			ids = append(ids, parts[1])
 		}
 	}
+
 	return ids, nil
 }
 
@@ -194,9 +204,11 @@ func (b *box) readNewer(ctx context.Context, each func(*ballotsv1.Paper)) error 
 			b.loaded = true
 			return nil
 		}
+
 		if err != nil {
 			return fmt.Errorf("ballots: %w", err)
 		}
+
 		if m.Subject == b.closeSubject() {
 			closing := &commandv1.Command{}
 			if err := proto.Unmarshal(m.Data, closing); err != nil {
@@ -205,10 +217,12 @@ func (b *box) readNewer(ctx context.Context, each func(*ballotsv1.Paper)) error 
 			b.last, b.closing = m.Sequence, closing
 			continue
 		}
+
 		p, err := b.vote.secret.open(m.Data)
 		if err != nil {
 			return fmt.Errorf("ballots: %w", err)
 		}
+
 		each(p)
 		b.last, b.papers[p.Participant] = m.Sequence, withoutChoice(p)
 	}
@@ -271,6 +285,7 @@ func (b *box) usedCode(ctx context.Context, participant string, hash []byte) (bo
 func (b *box) put(ctx context.Context, p *ballotsv1.Paper) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	for range attempts {
 		if err := b.load(ctx); err != nil {
 			return err
@@ -281,6 +296,7 @@ func (b *box) put(ctx context.Context, p *ballotsv1.Paper) error {
 		if b.closing != nil {
 			return errOver
 		}
+
 		if was := b.papers[p.Participant]; was != nil {
 			// a proxy cannot replace a participant's own ballot, nor a paper code one cast while signed in
 			if was.InPerson && (!p.InPerson || len(was.Code) == 0 && len(p.Code) > 0) {
@@ -291,10 +307,12 @@ func (b *box) put(ctx context.Context, p *ballotsv1.Paper) error {
 			}
 			p.Replaced = append(slices.Clone(was.Replaced), was.Receipt[:replacedBytes])
 		}
+
 		sealed, err := b.vote.secret.seal(p, b.size)
 		if err != nil {
 			return err
 		}
+
 		ack, err := b.urn.publish(
 			ctx, "box."+b.vote.box+".b."+b.vote.secret.ballotKey(p.Participant), sealed,
 			jetstream.WithExpectLastSequenceForSubject(b.last, b.allSubjects()),
@@ -304,12 +322,15 @@ func (b *box) put(ctx context.Context, p *ballotsv1.Paper) error {
 			crashPoint("ballot")
 			return nil
 		}
+
 		b.loaded = false // after any error, read the box again before relying on its state
 		if !isConflict(err) {
 			return fmt.Errorf("ballots: %w", err)
 		}
+
 		b.reset() // the stream may also have lost messages
 	}
+
 	return decider.Refuse("eventlog/conflict")
 }
 
@@ -324,8 +345,10 @@ func (b *box) writeMarker(ctx context.Context, closing *commandv1.Command) error
 	if err != nil {
 		return err
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	b.loaded = false
 	return b.urn.mark(ctx, b.vote.box, data)
 }
@@ -341,24 +364,29 @@ func (b *box) isClosed(ctx context.Context) (bool, error) {
 func (b *box) readClosed(ctx context.Context) (papers []*ballotsv1.Paper, closing *commandv1.Command, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if err := b.read(ctx, func(p *ballotsv1.Paper) { papers = append(papers, p) }); err != nil {
 		return nil, nil, err
 	}
 	if b.closing == nil || b.closing.Of == nil {
 		return nil, nil, errOver // not closed, or cancelled
 	}
+
 	return papers, proto.CloneOf(b.closing), nil
 }
 
 func (b *box) turnout(ctx context.Context, participants []string) (*ballotsv1.TurnoutResponse, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if err := b.load(ctx); err != nil {
 		return nil, err
 	}
+
 	answer := &ballotsv1.TurnoutResponse{Ballots: uint32(len(b.papers))}
 	for _, who := range participants {
 		answer.Receipts = append(answer.Receipts, hex.EncodeToString(b.papers[who].GetReceipt()))
 	}
+
 	return answer, nil
 }

@@ -72,6 +72,7 @@ func (s *Service) issueCodes(
 	if len(codes) != len(who) {
 		return nil, decider.Refuse("command/malformed")
 	}
+
 	rows := make([]codeRow, len(who))
 	for i, hash := range codes {
 		if len(hash) != sha256.Size {
@@ -79,14 +80,17 @@ func (s *Service) issueCodes(
 		}
 		rows[i] = codeRow{workspace: ws, decision: of.ID, participant: who[i], hash: vault.Key(hash)}
 	}
+
 	cmd.Box = nil // the ledger must not see the hashes
 	receipt, err := s.record(ctx, ws, cmd)
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range rows {
 		rows[i].sequence = receipt.Sequence
 	}
+
 	return receipt, s.keys.saveCodes(ctx, rows)
 }
 
@@ -95,6 +99,7 @@ func (k *keyStore) saveCodes(ctx context.Context, rows []codeRow) error {
 	if err != nil {
 		return err
 	}
+
 	return k.db.Write(ctx, func(tx *sql.Tx) error {
 		for _, c := range rows {
 			for _, was := range known {
@@ -102,6 +107,7 @@ func (k *keyStore) saveCodes(ctx context.Context, rows []codeRow) error {
 					return errCodesShown
 				}
 			}
+
 			id := c.hash.ID()
 			_, err := tx.Exec(`INSERT INTO code (workspace, decision, participant, sequence, key_id, wrapped) VALUES (?, ?, ?, ?, ?, ?)
 				ON CONFLICT DO UPDATE SET sequence = excluded.sequence, key_id = excluded.key_id, wrapped = excluded.wrapped WHERE excluded.sequence > sequence`,
@@ -110,6 +116,7 @@ func (k *keyStore) saveCodes(ctx context.Context, rows []codeRow) error {
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -120,12 +127,14 @@ func (k *keyStore) codes(ctx context.Context, only ...vault.KeyID) (all []codeRo
 	for _, id := range only {
 		where, args = ` WHERE key_id = ?`, []any{id[:]}
 	}
+
 	rows, err := k.db.Read().QueryContext(ctx, `SELECT workspace, decision, participant, sequence, key_id, wrapped FROM code`+
 		where+` ORDER BY workspace, decision, participant`, args...)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		c, id, wrapped := codeRow{}, []byte(nil), []byte(nil)
 		if err := rows.Scan(&c.workspace, &c.decision, &c.participant, &c.sequence, &id, &wrapped); err != nil {
@@ -137,8 +146,10 @@ func (k *keyStore) codes(ctx context.Context, only ...vault.KeyID) (all []codeRo
 		if c.hash, err = k.kek.Unwrap(c.owner(), vault.KeyID(id), wrapped); err != nil {
 			return nil, err
 		}
+
 		all = append(all, c)
 	}
+
 	return all, rows.Err()
 }
 
@@ -155,18 +166,22 @@ func (s *Service) codesOf(ctx context.Context, ws, id string) (codeState, error)
 		if err != nil {
 			return codeState{}, err
 		}
+
 		a, err := s.folds.foldAt(ctx, ws, aggregate.Key{Kind: aggregate.Questionnaire, ID: id}, last)
 		if err != nil {
 			return codeState{}, err
 		}
+
 		q, now := a.Questionnaire, s.clock()
 		over := !q.Over(now) && q.Phase != questionnaire.Open || q.Over(now) && now.After(q.ClosesAt.Add(resultFor))
 		return codeState{over: over, latest: func(who string) uint64 { return q.Codes[who] }}, nil
 	}
+
 	d, err := s.folds.decision(ctx, ws, aggregate.Key{Kind: aggregate.Decision, ID: id})
 	if err != nil {
 		return codeState{}, err
 	}
+
 	return codeState{d.Phase == decision.Posed, d.Phase != decision.Posed && d.Phase != decision.Open, d.PaperCodeOf}, nil
 }
 
@@ -176,6 +191,7 @@ func (s *Service) deleteFinishedCodes(ctx context.Context) error {
 	if err != nil || len(all) == 0 {
 		return err
 	}
+
 	over := map[[2]string]bool{}
 	for _, c := range all {
 		vote := [2]string{c.workspace, c.decision}
@@ -188,10 +204,12 @@ func (s *Service) deleteFinishedCodes(ctx context.Context) error {
 		}
 		over[vote] = of.over
 	}
+
 	maps.DeleteFunc(over, func(_ [2]string, is bool) bool { return !is })
 	if len(over) == 0 {
 		return nil
 	}
+
 	err = s.keys.db.Write(ctx, func(tx *sql.Tx) error {
 		for vote := range over {
 			if _, err := tx.Exec(`DELETE FROM code WHERE workspace = ? AND decision = ?`, vote[0], vote[1]); err != nil {
@@ -200,6 +218,7 @@ func (s *Service) deleteFinishedCodes(ctx context.Context) error {
 		}
 		return nil
 	})
+
 	return firstError(err, s.keys.db.EmptyLog(ctx))
 }
 
@@ -209,19 +228,23 @@ func (s *Service) findCode(ctx context.Context, hash []byte) (*codeRow, error) {
 	if len(hash) != sha256.Size {
 		return nil, errCodeUnknown
 	}
+
 	all, err := s.keys.codes(ctx, vault.Key(hash).ID())
 	if err != nil {
 		return nil, err
 	}
+
 	var found *codeRow
 	for i := range all {
 		if subtle.ConstantTimeCompare(all[i].hash[:], hash) == 1 {
 			found = &all[i]
 		}
 	}
+
 	if found == nil {
 		return nil, errCodeUnknown
 	}
+
 	of, err := s.codesOf(ctx, found.workspace, found.decision)
 	switch {
 	case err != nil:
@@ -231,6 +254,7 @@ func (s *Service) findCode(ctx context.Context, hash []byte) (*codeRow, error) {
 	case of.early:
 		return nil, errCodeEarly
 	}
+
 	return found, nil
 }
 
@@ -242,16 +266,20 @@ func (s *Service) lookUpCode(ctx context.Context, q *ballotsv1.CodeRequest) (*ba
 	if err != nil {
 		return nil, err
 	}
+
 	if isQuestionnaire(c.decision) { // people can change their answers with the same code
 		return &ballotsv1.CodeResponse{Workspace: c.workspace, Decision: c.decision, Participant: c.participant}, nil
 	}
+
 	_, b, err := s.vote(ctx, c.workspace, aggregate.Key{Kind: aggregate.Decision, ID: c.decision})
 	if err != nil {
 		return nil, err
 	}
+
 	if b == nil {
 		return nil, errCodeUnknown
 	}
+
 	used, err := b.usedCode(ctx, c.participant, q.Code)
 	return &ballotsv1.CodeResponse{Workspace: c.workspace, Decision: c.decision, Participant: c.participant, Used: used}, err
 }
@@ -264,11 +292,13 @@ func (s *Service) checkCode(
 	if err != nil {
 		return err
 	}
+
 	if c.workspace != ws || c.decision != of.ID || c.participant != participant {
 		return errCodeUnknown
 	}
 	if used, err := b.usedCode(ctx, participant, hash); err != nil || used {
 		return firstError(err, errCodeUsed)
 	}
+
 	return nil
 }

@@ -24,10 +24,12 @@ func (w *world) issueCodes(id string, codes map[string]string, order ...string) 
 			Workspace: "dsm", Decision: vote, Participants: order,
 		}},
 	}
+
 	for _, who := range order {
 		sum := sha256.Sum256([]byte(codes[who]))
 		cmd.Box.Codes = append(cmd.Box.Codes, sum[:])
 	}
+
 	return bus.Request(context.Background(), w.gateway, "ballots.do", cmd, &commandv1.Receipt{})
 }
 
@@ -48,6 +50,7 @@ func (w *world) castWith(id, code, who string, c eventv1.Choice) (string, error)
 
 func TestPaperCodeCastsOneBallot(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	ok(t, w.openMeeting())
 	charter := &commandv1.WriteCharter{Workspace: "dsm", Decision: vote, Charter: &eventv1.Charter{Boxed: true, Rule: majority, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}}
@@ -61,6 +64,7 @@ func TestPaperCodeCastsOneBallot(t *testing.T) {
 	if at, err := w.lookUpCode("one"); err != nil || at.Participant != "u1" || at.Decision != vote || at.Used {
 		t.Fatalf("%v %v", at, err)
 	}
+
 	_, err = w.lookUpCode("guessed")
 	wantRefusal(t, err, "ballots/code-unknown")
 	_, err = w.castWith(newID(), "one", "u2", yes) // a code does not work for another participant
@@ -68,12 +72,15 @@ func TestPaperCodeCastsOneBallot(t *testing.T) {
 	id := newID()
 	receipt, err := w.castWith(id, "one", "u1", yes)
 	ok(t, err)
+
 	// tapped twice, or the response was lost
 	if again, err := w.castWith(id, "one", "u1", yes); err != nil || again != receipt {
 		t.Errorf("%s %v, the first time %s", again, err, receipt)
 	}
+
 	_, err = w.castWith(newID(), "one", "u1", no)
 	wantRefusal(t, err, "ballots/code-used")
+
 	if at, err := w.lookUpCode("one"); err != nil || !at.Used {
 		t.Errorf("%v %v", at, err)
 	}
@@ -105,26 +112,32 @@ func TestPaperCodeCastsOneBallot(t *testing.T) {
 	ok(t, w.issueCodes(newID(), map[string]string{"u1": "one again", "u4": "last"}, "u1", "u4"))
 	_, err = w.castWith(newID(), "one again", "u1", no)
 	ok(t, err)
+
 	for _, who := range []string{"u5", "u6", "p1"} {
 		_, err := w.cast(newID(), who, yes)
 		ok(t, err)
 	}
+
 	ok(t, w.closeVote(newID()))
 	_, err = w.castWith(newID(), "last", "u4", yes)
 	if code := decider.CodeOf(err); code != "decision/not-open" {
 		t.Errorf("after the close: %v", err)
 	}
+
 	d, err := w.state()
 	ok(t, err)
+
 	if d.Tally.For != 3 || d.Tally.Against != 3 || len(d.PaperCodes) != 7 || d.PaperCodes[0].GivenBy != "p1" {
 		t.Errorf("%v, codes %+v", d.Tally, d.PaperCodes)
 	}
+
 	eventually(t, func() bool { _, err := w.lookUpCode("last"); return decider.CodeOf(err) == "ballots/code-unknown" })
 	checkNothingLeft(t, w) // the codes are deleted with the key
 }
 
 func TestPaperCodesAreStoredEncrypted(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	ok(t, w.openMeetingAndVote(majority))
 	const code = "KXWRTPQM"
@@ -132,6 +145,7 @@ func TestPaperCodesAreStoredEncrypted(t *testing.T) {
 	_, err := w.castWith(newID(), code, "u1", yes)
 	ok(t, err)
 	sum, files := sha256.Sum256([]byte(code)), 0
+
 	ok(t, filepath.WalkDir(w.dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
@@ -143,6 +157,7 @@ func TestPaperCodesAreStoredEncrypted(t *testing.T) {
 		}
 		return err
 	}))
+
 	if files < 3 {
 		t.Errorf("%d files were looked at", files)
 	}

@@ -24,6 +24,7 @@ func (s *Service) evidencedRoles(ctx context.Context, q *questionnaire.State, b 
 	if now.Before(to) {
 		to = now
 	}
+
 	for _, department := range q.DepartmentsToCompare() {
 		table := &apiv1.GetTable3Response{}
 		err := bus.Request(ctx, s.conn, "query.get_table3", &apiv1.GetTable3Request{
@@ -34,6 +35,7 @@ func (s *Service) evidencedRoles(ctx context.Context, q *questionnaire.State, b 
 		if decider.CodeOf(err) == "workspace/unknown" { // the list names a department that is not in this Tavolo
 			continue
 		}
+
 		if err != nil {
 			if b.waitsSince.IsZero() {
 				b.waitsSince = now
@@ -44,11 +46,13 @@ func (s *Service) evidencedRoles(ctx context.Context, q *questionnaire.State, b 
 			s.logger.Error("ballots: a survey closes without evidenced roles, because the views do not respond", "error", err)
 			return nil, nil
 		}
+
 		for _, row := range table.Rows {
 			if row.Item == "role" && row.GetEvidenced().GetN() > 0 {
 				roles[department] = row.Option
 			}
 		}
 	}
+
 	return roles, nil
 }

@@ -24,8 +24,10 @@ import (
 // serveRoles stands in for the views: the records of the first four departments prove "none", the others "consultative".
 func (w *world) serveRoles(t *testing.T) {
 	t.Helper()
+
 	nc, err := w.server.Connect(bus.Views)
 	ok(t, err)
+
 	_, err = bus.Serve(nc, bus.Views, "0.0.1", map[string]bus.Handler{
 		"query.get_table3": bus.Typed(func(_ context.Context, q *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
 			role := "consultative"
@@ -38,12 +40,14 @@ func (w *world) serveRoles(t *testing.T) {
 			}}, nil
 		}, decider.Refuse("command/unreadable")),
 	})
+
 	ok(t, err)
 }
 
 // surveyDepartments asks eight departments without names which role users have. Each digit is the answer of one.
 func (w *world) surveyDepartments(t *testing.T, chosen string) {
 	t.Helper()
+
 	ok(t, w.openMeeting())
 	option := func(code string) *commandv1.NewOption { return &commandv1.NewOption{Title: words, SameAs: code} }
 	open := &commandv1.OpenQuestionnaire{
@@ -55,6 +59,7 @@ func (w *world) surveyDepartments(t *testing.T, chosen string) {
 		}},
 		Recipients: &commandv1.NewRecipients{},
 	}
+
 	give := &commandv1.GiveAnswerCodes{Workspace: "dsm", Questionnaire: questionnaireID}
 	hashes := &commandv1.BoxWork{}
 	for i := range chosen {
@@ -64,12 +69,15 @@ func (w *world) surveyDepartments(t *testing.T, chosen string) {
 		hash := sha256.Sum256([]byte{byte(i)})
 		give.Respondents, hashes.Codes = append(give.Respondents, fmt.Sprint("#", i+1)), append(hashes.Codes, hash[:])
 	}
+
 	ok(t, w.doAll(open))
+
 	send := func(body proto.Message, work *commandv1.BoxWork) {
 		cmd := decidertest.Asked(facilitator, body)
 		cmd.Id, cmd.Box = newID(), work
 		ok(t, bus.Request(context.Background(), w.gateway, "ballots.do", cmd, &commandv1.Receipt{}))
 	}
+
 	send(give, hashes)
 	for i, who := range give.Respondents {
 		send(&commandv1.SubmitSecretAnswers{
@@ -83,6 +91,7 @@ func (w *world) surveyDepartments(t *testing.T, chosen string) {
 // same if two departments with the same record exchange their answers.
 func TestSurveyWithoutNames_ComparesDeclaredAndEvidencedRoles(t *testing.T) {
 	t.Parallel()
+
 	var first *eventv1.QuestionnaireClosed
 	for _, chosen := range []string{"11221122", "21121122"} { // the first and the third exchange their answers
 		w := open(t, 1)
@@ -91,10 +100,12 @@ func TestSurveyWithoutNames_ComparesDeclaredAndEvidencedRoles(t *testing.T) {
 		if first == nil { // the close waits for the views
 			wantRefusal(t, w.doAll(closing), bus.CodeUnavailable)
 		}
+
 		w.serveRoles(t)
 		ok(t, w.doAll(closing))
 		q, commit, err := w.questionnaire()
 		ok(t, err)
+
 		if text := prototext.Format(commit); strings.Contains(text, "dsm-") || strings.Contains(text, `"#`) {
 			t.Errorf("the closing commit names a department:\n%s", text)
 		}
@@ -105,10 +116,12 @@ func TestSurveyWithoutNames_ComparesDeclaredAndEvidencedRoles(t *testing.T) {
 			t.Errorf("after an exchange of answers: %v, before: %v", q.Closing, first)
 		}
 	}
+
 	released := ""
 	for _, r := range first.Roles {
 		released += fmt.Sprint(r.Evidenced, " ", r.Option, ":", r.Departments, " ")
 	}
+
 	if want := "none 1:2 none 2:2 consultative 1:2 consultative 2:2 "; released != want {
 		t.Errorf("released %q, want %q", released, want)
 	}

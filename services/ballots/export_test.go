@@ -33,11 +33,13 @@ func KeysIn(dir string, kek *vault.KEK) (keys []vault.Key, wrapped [][]byte, err
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, store.close()) }()
+
 	rows, err := store.db.Read().QueryContext(context.Background(), `SELECT box, workspace, decision, key_id, wrapped FROM vote ORDER BY created, box`)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		v, id, w := &voteKey{}, []byte(nil), []byte(nil)
 		if err := rows.Scan(&v.box, &v.workspace, &v.decision, &id, &w); err != nil {
@@ -49,5 +51,6 @@ func KeysIn(dir string, kek *vault.KEK) (keys []vault.Key, wrapped [][]byte, err
 		}
 		keys, wrapped = append(keys, key), append(wrapped, w)
 	}
+
 	return keys, wrapped, rows.Err()
 }

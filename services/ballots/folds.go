@@ -50,29 +50,36 @@ func (f *folds) foldAt(ctx context.Context, ws string, k aggregate.Key, last uin
 	f.mu.Lock()
 	a, known := f.cache[foldKey{ws, k}]
 	f.mu.Unlock()
+
 	if known && a.upTo == last { // if the log is shorter than before, the query below fails
 		return a.Aggregate, nil
 	}
 	if !known {
 		a.Aggregate = aggregate.New(k)
 	}
+
 	commits, err := f.log.Load(ctx, ws, string(k.Kind), k.ID, a.Seq)
 	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
 		return nil, err
 	}
+
 	if len(commits) > 0 {
 		a.Aggregate = a.Clone()
 	}
+
 	for _, r := range commits {
 		if err := a.Apply(r.Seq, r.Commit); err != nil {
 			return nil, err
 		}
 	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	if f.cache == nil || len(f.cache) >= maxFolds {
 		f.cache = map[foldKey]fold{}
 	}
+
 	f.cache[foldKey{ws, k}] = fold{a.Aggregate, last}
 	return a.Aggregate, nil
 }
@@ -83,23 +90,29 @@ func (f *folds) decision(ctx context.Context, ws string, k aggregate.Key) (*deci
 	if err != nil {
 		return nil, err
 	}
+
 	a, err := f.foldAt(ctx, ws, k, last)
 	if err != nil {
 		return nil, err
 	}
+
 	if a.Decision.Phase != decision.Open {
 		return a.Decision, nil
 	}
+
 	home, _ := k.InitiativeKey()
 	_, in, _ := decision.Split(k.ID)
+
 	group, err := f.foldAt(ctx, ws, home, last)
 	if err != nil {
 		return nil, err
 	}
+
 	session, err := f.foldAt(ctx, ws, aggregate.Key{Kind: aggregate.Session, ID: in}, last)
 	if err != nil {
 		return nil, err
 	}
+
 	return a.In(aggregate.RoomOf(group, session)).Decision, nil
 }
 
@@ -109,12 +122,15 @@ func (f *folds) decide(ctx context.Context, ws string, k aggregate.Key, cmd *com
 	if err != nil {
 		return nil, err
 	}
+
 	a, err := f.foldAt(ctx, ws, k, last)
 	if err != nil {
 		return nil, err
 	}
+
 	_, err = aggregate.Decide(a, cmd, func(k aggregate.Key) (*aggregate.Aggregate, error) {
 		return f.foldAt(ctx, ws, k, last)
 	}, now)
+
 	return a.Decision, err
 }

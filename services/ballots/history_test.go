@@ -47,11 +47,13 @@ func boxModel() porcupine.Model {
 			for id := range splitIDs(s.seen) {
 				known = known || id == q.id
 			}
+
 			if q.kind == "close" {
 				ok := a.for_ == countIf(s.now == yes) && a.against == countIf(s.now == no)
 				s.closed = true
 				return ok, s
 			}
+
 			switch {
 			case a.code == "" && known:
 				return true, s
@@ -93,12 +95,15 @@ func countIf(is bool) uint64 {
 // consistent.
 func TestBallotHistoriesAreLinearizable(t *testing.T) {
 	t.Parallel()
+
 	histories := 8
 	if testing.Short() {
 		histories = 2
 	}
+
 	w := open(t, 2)
 	ok(t, w.openMeeting())
+
 	for h := range histories {
 		id := fmt.Sprintf("csm:s1:h%d", h)
 		ok(t, w.openVote(id, majority))
@@ -109,6 +114,7 @@ func TestBallotHistoriesAreLinearizable(t *testing.T) {
 		var operations []porcupine.Operation
 		var all sync.WaitGroup
 		began := time.Now()
+
 		note := func(client int, q operation, do func() operationResult) {
 			call := time.Since(began).Nanoseconds()
 			a := do()
@@ -116,12 +122,14 @@ func TestBallotHistoriesAreLinearizable(t *testing.T) {
 			defer mu.Unlock()
 			operations = append(operations, porcupine.Operation{ClientId: client, Input: q, Output: a, Call: call, Return: time.Since(began).Nanoseconds()})
 		}
+
 		// Ten other participants vote five to five and keep their votes, so that the totals reveal the vote of the
 		// participant under test.
 		for i, who := range people()[1:] {
 			_, err := w.castIn(id, newID(), who, []eventv1.Choice{yes, no}[i%2])
 			ok(t, err)
 		}
+
 		ids := []string{newID(), newID(), newID()}
 		for client := range 4 {
 			q := make([]operation, 5)
@@ -129,6 +137,7 @@ func TestBallotHistoriesAreLinearizable(t *testing.T) {
 				n := random.IntN(len(ids))
 				q[i] = operation{"cast", ids[n], []eventv1.Choice{yes, no, yes}[n]}
 			}
+
 			all.Go(func() {
 				for _, q := range q {
 					note(client, q, func() operationResult {
@@ -138,6 +147,7 @@ func TestBallotHistoriesAreLinearizable(t *testing.T) {
 				}
 			})
 		}
+
 		pause := time.Duration(random.IntN(20)) * time.Millisecond
 		all.Go(func() {
 			time.Sleep(pause) // close at a random moment between the ballots
@@ -151,6 +161,7 @@ func TestBallotHistoriesAreLinearizable(t *testing.T) {
 				return operationResult{for_: d.Tally.For - 5, against: d.Tally.Against - 5}
 			})
 		})
+
 		all.Wait()
 		if result := porcupine.CheckOperationsTimeout(boxModel(), operations, time.Minute); result != porcupine.Ok {
 			t.Errorf("no order explains this: %v\n%v", result, operations)

@@ -33,10 +33,12 @@ func (s *Service) influencePeriod(ctx context.Context, ws string) (*workspace.In
 	if err != nil {
 		return nil, nil, err
 	}
+
 	a, err := s.folds.foldAt(ctx, ws, aggregate.Key{Kind: aggregate.Workspace, ID: ws}, last)
 	if err != nil || a.Workspace.Influence() == nil {
 		return nil, nil, err
 	}
+
 	period := a.Workspace.Influence()
 	b, err := s.boxOf(ctx, period.Box, influenceSize)
 	return period, b, err
@@ -49,18 +51,21 @@ func (s *Service) submitInfluence(
 	if _, err := s.folds.decide(ctx, ws, in, cmd, s.clock()); err != nil {
 		return nil, err
 	}
+
 	period, b, err := s.influencePeriod(ctx, ws)
 	if err == nil && period != nil && b == nil {
 		if err = s.replaceLostBox(ctx, ws, period); err == nil {
 			period, b, err = s.influencePeriod(ctx, ws)
 		}
 	}
+
 	if err != nil {
 		return nil, err
 	}
 	if b == nil { // closed at this moment
 		return nil, errNoPeriod
 	}
+
 	c := cmd.GetSubmitInfluence()
 	err = b.put(ctx, &ballotsv1.Paper{
 		Participant: in.ID + " " + c.Participant, Influence: c, Receipt: ballotReceipt(period.Box, cmd.Id),
@@ -68,6 +73,7 @@ func (s *Service) submitInfluence(
 	if errors.Is(err, errOver) {
 		err = errNoPeriod
 	}
+
 	return &commandv1.Receipt{}, err
 }
 
@@ -77,10 +83,12 @@ func (s *Service) replaceLostBox(ctx context.Context, ws string, period *workspa
 	if err != nil {
 		return err
 	}
+
 	v, err := s.keys.make(ctx, ws, ws, s.clock())
 	if err != nil {
 		return err
 	}
+
 	s.logger.Error(
 		"ballots: the key of the answers on perceived influence is lost; the period begins again", "workspace", ws,
 	)
@@ -91,6 +99,7 @@ func (s *Service) replaceLostBox(ctx context.Context, ws string, period *workspa
 			CloseInfluencePeriod: &commandv1.CloseInfluencePeriod{Workspace: ws, NextClosesAt: timestamppb.New(period.ClosesAt)},
 		},
 	})
+
 	return err
 }
 
@@ -101,6 +110,7 @@ func (s *Service) reconcileInfluence(ctx context.Context, v *voteKey) error {
 	if err != nil {
 		return err
 	}
+
 	now := s.clock()
 	if period == nil || period.Box != v.box {
 		if now.Sub(v.created) > pendingKeyTTL || s.wasUsed(ctx, v) {
@@ -108,19 +118,23 @@ func (s *Service) reconcileInfluence(ctx context.Context, v *voteKey) error {
 		}
 		return nil
 	}
+
 	if b == nil {
 		return nil
 	}
+
 	if shut, err := b.isClosed(ctx); err != nil {
 		return err
 	} else if !shut {
 		if now.Before(period.ClosesAt) {
 			return nil
 		}
+
 		id, err := uuid.NewV7()
 		if err != nil {
 			return err
 		}
+
 		if err := b.writeMarker(ctx, &commandv1.Command{
 			Id: id.String(), Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK},
 			Of: &commandv1.Command_CloseInfluencePeriod{CloseInfluencePeriod: &commandv1.CloseInfluencePeriod{
@@ -129,8 +143,10 @@ func (s *Service) reconcileInfluence(ctx context.Context, v *voteKey) error {
 		}); err != nil {
 			return err
 		}
+
 		crashPoint("marker")
 	}
+
 	return s.finishInfluence(ctx, v, b)
 }
 
@@ -151,6 +167,7 @@ func oneLonger(period *workspace.InfluencePeriod, from time.Time) time.Time {
 			return from.AddDate(0, months, 0)
 		}
 	}
+
 	length := period.ClosesAt.Sub(period.OpenedAt)
 	return from.Add(max(length, length.Round(time.Hour)))
 }
@@ -161,15 +178,18 @@ func (s *Service) wasUsed(ctx context.Context, v *voteKey) bool {
 	if err != nil {
 		return false
 	}
+
 	a, err := s.folds.foldAt(ctx, v.workspace, aggregate.Key{Kind: aggregate.Workspace, ID: v.workspace}, last)
 	if err != nil {
 		return false
 	}
+
 	for _, p := range a.Workspace.InfluencePeriods {
 		if p.Box == v.box {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -177,18 +197,22 @@ func (s *Service) wasUsed(ctx context.Context, v *voteKey) bool {
 func (s *Service) finishInfluence(ctx context.Context, v *voteKey, b *box) error {
 	b.finishing.Lock()
 	defer b.finishing.Unlock()
+
 	papers, closing, err := b.readClosed(ctx)
 	if err != nil {
 		return err
 	}
+
 	result, err := s.countInfluence(ctx, v.workspace, papers)
 	if err != nil {
 		return err
 	}
+
 	next, err := s.keys.make(ctx, v.workspace, v.workspace, s.clock())
 	if err != nil {
 		return err
 	}
+
 	crashPoint("next key")
 	closing.Box = &commandv1.BoxWork{
 		Influence: &commandv1.DrawnInfluence{Box: v.box, Result: result},
@@ -197,6 +221,7 @@ func (s *Service) finishInfluence(ctx context.Context, v *voteKey, b *box) error
 	if _, err := s.record(ctx, v.workspace, closing); err != nil {
 		return err
 	}
+
 	crashPoint("recorded")
 	return s.discard(ctx, v.box)
 }
@@ -210,6 +235,7 @@ func (s *Service) countInfluence(
 	if err != nil {
 		return nil, err
 	}
+
 	load := func(k aggregate.Key) (*aggregate.Aggregate, error) { return s.folds.foldAt(ctx, ws, k, last) }
 	roles, answers := map[string]role.Role{}, make([]influence.Answer, 0, len(papers))
 	for _, p := range papers {
@@ -218,28 +244,34 @@ func (s *Service) countInfluence(
 		if err != nil {
 			return nil, err
 		}
+
 		home, _ := in.InitiativeKey()
 		group, err := load(home)
 		if err != nil {
 			return nil, err
 		}
+
 		if group.Initiative.Forgot(c.GetParticipant()) {
 			continue
 		}
+
 		if _, known := roles[in.ID]; !known {
 			if roles[in.ID], err = aggregate.EvidencedRole(in, load, s.clock()); err != nil {
 				return nil, err
 			}
 		}
+
 		capacity, _ := group.Initiative.Roll(c.Participant)
 		answers = append(answers, influence.Answer{
 			Person: home.ID + " " + group.Initiative.Person(c.Participant), Constituency: capacity.Constituency,
 			Evidenced: roles[in.ID], Role: c.Role, Extent: c.Extent, Same: c.Same,
 		})
 	}
+
 	department, err := load(aggregate.Key{Kind: aggregate.Workspace, ID: ws})
 	if err != nil {
 		return nil, err
 	}
+
 	return influence.Count(answers, department.Workspace.Threshold()), nil
 }

@@ -60,6 +60,7 @@ func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, erro
 	if err != nil {
 		return nil, err
 	}
+
 	k := &keyStore{db, kek}
 	return k, k.db.Write(context.Background(), func(tx *sql.Tx) error {
 		_, err := tx.Exec(codesSchema)
@@ -77,10 +78,12 @@ func keyOwner(v *voteKey) vault.Owner {
 func (k *keyStore) make(ctx context.Context, workspace, decision string, now time.Time) (*voteKey, error) {
 	v := &voteKey{box: rand.Text(), workspace: workspace, decision: decision, created: now}
 	key := vault.NewKey()
+
 	var err error
 	if v.secret, err = newSecret(key, v); err != nil {
 		return nil, err
 	}
+
 	id := key.ID()
 	return v, k.db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.Exec(
@@ -110,6 +113,7 @@ func (k *keyStore) read(ctx context.Context, which string, args ...any) (all []*
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		v, id, wrapped, created := &voteKey{}, []byte(nil), []byte(nil), int64(0)
 		if err := rows.Scan(&v.box, &v.workspace, &v.decision, &id, &wrapped, &created); err != nil {
@@ -118,16 +122,20 @@ func (k *keyStore) read(ctx context.Context, which string, args ...any) (all []*
 		if len(id) != len(vault.KeyID{}) {
 			return nil, decider.Refuse("vault/does-not-open")
 		}
+
 		key, err := k.kek.Unwrap(keyOwner(v), vault.KeyID(id), wrapped)
 		if err != nil {
 			return nil, err
 		}
+
 		if v.secret, err = newSecret(key, v); err != nil {
 			return nil, err
 		}
+
 		v.created = time.Unix(created, 0)
 		all = append(all, v)
 	}
+
 	return all, rows.Err()
 }
 
@@ -141,6 +149,7 @@ func (k *keyStore) destroy(ctx context.Context, box string) error {
 	if err != nil {
 		return err
 	}
+
 	return k.db.Rewrite(ctx)
 }
 
@@ -157,9 +166,11 @@ func newSecret(key vault.Key, v *voteKey) (*secret, error) {
 	if err == nil {
 		s.private, err = hpke.MLKEM768X25519().DeriveKeyPair(seed)
 	}
+
 	if err == nil {
 		s.pseudonymKey, err = hkdf.Key(sha256.New, key[:], nil, "tavolo/box/1 places", sha256.Size)
 	}
+
 	return s, err
 }
 
@@ -197,9 +208,11 @@ func (s *secret) seal(p *ballotsv1.Paper, size int) ([]byte, error) {
 	if err != nil || lengthBytes+len(data) > size {
 		return nil, fmt.Errorf("ballots: a ballot does not fit: %w", errors.Join(err, decider.Refuse("command/malformed")))
 	}
+
 	padded := make([]byte, size)
 	binary.BigEndian.PutUint32(padded, uint32(len(data)))
 	copy(padded[lengthBytes:], data)
+
 	return hpke.Seal(s.private.PublicKey(), hpke.HKDFSHA256(), hpke.AES256GCM(), s.info, padded)
 }
 
@@ -208,9 +221,11 @@ func (s *secret) open(sealed []byte) (*ballotsv1.Paper, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if len(padded) < lengthBytes || int(binary.BigEndian.Uint32(padded)) > len(padded)-lengthBytes {
 		return nil, decider.Refuse("vault/does-not-open")
 	}
+
 	p := &ballotsv1.Paper{}
 	return p, proto.Unmarshal(padded[lengthBytes:][:binary.BigEndian.Uint32(padded)], p)
 }

@@ -39,6 +39,7 @@ func TestMain(m *testing.M) {
 	if dir := os.Getenv(childFolder); dir != "" {
 		at, _ := strconv.Atoi(os.Getenv(childDiesAt))
 		closed := 0
+
 		ballots.Steps(func(step string) {
 			if os.Getenv(childInfluence) != "" {
 				if !slices.Contains(closingSteps, step) {
@@ -48,17 +49,20 @@ func TestMain(m *testing.M) {
 					os.Exit(0)
 				}
 			}
+
 			if os.Getenv(childBlind) != "" {
 				if len(blindSteps) == 0 || step != blindSteps[0] {
 					return
 				}
 				blindSteps = blindSteps[1:]
 			}
+
 			if at--; at == 0 {
 				_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 				select {}
 			}
 		})
+
 		w, err := openWorld(dir, 1)
 		if run := (*world).runVote; err == nil {
 			switch {
@@ -71,14 +75,18 @@ func TestMain(m *testing.M) {
 			case os.Getenv(childInfluence) != "":
 				run = (*world).runInfluence
 			}
+
 			err = run(w)
 		}
+
 		if err != nil {
 			fmt.Println(err)
 			os.Exit(1)
 		}
+
 		os.Exit(0)
 	}
+
 	os.Exit(m.Run())
 }
 
@@ -87,6 +95,7 @@ func (w *world) runVote() error {
 	if err := w.openMeetingAndVote(majority); err != nil {
 		return err
 	}
+
 	for i, b := range []struct {
 		who string
 		c   eventv1.Choice
@@ -98,6 +107,7 @@ func (w *world) runVote() error {
 			return fmt.Errorf("ballot %d: %w", i, err)
 		}
 	}
+
 	return w.closeVote("the-close-of-the-vote")
 }
 
@@ -105,11 +115,13 @@ func (w *world) runVote() error {
 // when the child does before the step.
 func killAtEveryStep(t *testing.T, fewest int, check func(step int, w *world), environment ...string) {
 	t.Helper()
+
 	for step := 1; ; step++ {
 		dir := t.TempDir()
 		cmd := exec.Command(os.Args[0])
 		cmd.Env = append(os.Environ(), childFolder+"="+dir, childDiesAt+"="+strconv.Itoa(step))
 		cmd.Env = append(cmd.Env, environment...)
+
 		said, err := cmd.CombinedOutput()
 		if err == nil {
 			if step < fewest {
@@ -117,9 +129,11 @@ func killAtEveryStep(t *testing.T, fewest int, check func(step int, w *world), e
 			}
 			return
 		}
+
 		if cmd.ProcessState.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL {
 			t.Fatalf("step %d: %v\n%s", step, err, said)
 		}
+
 		w, err := openWorld(dir, 1)
 		ok(t, err)
 		check(step, w)
@@ -129,6 +143,7 @@ func killAtEveryStep(t *testing.T, fewest int, check func(step int, w *world), e
 
 func TestVoteSurvivesAKillAtEveryStep(t *testing.T) {
 	t.Parallel()
+
 	killAtEveryStep(t, 12, func(step int, w *world) {
 		// checked before any request: the start alone must destroy the key
 		if d, err := w.state(); err != nil || d.Phase == decision.Closed && !noKeyLeft(w) {
@@ -137,11 +152,14 @@ func TestVoteSurvivesAKillAtEveryStep(t *testing.T) {
 		if err := w.runVote(); err != nil {
 			t.Errorf("after step %d: %v", step, err)
 		}
+
 		d, err := w.state()
 		ok(t, err)
+
 		if d.Phase != decision.Closed || d.Outcome != eventv1.Outcome_OUTCOME_REJECTED || d.Tally.GetFor() != 2 || d.Tally.GetAgainst() != 3 || len(d.Opened.Receipts) != 5 {
 			t.Errorf("after step %d: %v %v %v", step, d.Phase, d.Tally, d.Opened)
 		}
+
 		eventually(t, func() bool { return boxesEmpty(w) && noKeyLeft(w) })
 	})
 }

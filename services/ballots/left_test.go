@@ -26,29 +26,36 @@ import (
 // there may decrypt a ballot (INV-15).
 func TestNoRemainingKeyDecryptsABallot(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, 1)
 	copies := map[string]string{} // from the moment of the backup to the folder with the restored copy
 	ok(t, w.openMeeting())
 	copies["before"] = backUpAndRestore(t, w, "before", true)
 	ok(t, w.openVote(vote, majority))
+
 	for i, who := range people() {
 		_, err := w.cast(newID(), who, []eventv1.Choice{yes, no, abstain}[i%3])
 		ok(t, err)
 	}
+
 	of, stolen := readSealedBallots(t, w)
 	if len(stolen) != len(people()) {
 		t.Fatalf("%d ballots were taken", len(stolen))
 	}
+
 	for _, b := range stolen {
 		if len(b) != len(stolen[0]) {
 			t.Errorf("ballots of %d and of %d bytes: the length tells something (INV-17)", len(b), len(stolen[0]))
 		}
 	}
+
 	mine, wrapped, err := ballots.KeysIn(filepath.Join(w.dir, "ballots"), kek)
 	ok(t, err)
+
 	if countOpened(mine, of, stolen) != len(stolen) || len(wrapped) != 1 {
 		t.Fatal("while the vote is open its key opens every ballot: else what follows proves nothing")
 	}
+
 	// Like the backup command, leave out the folder of the vote keys; services/tavolo tests that it does.
 	copies["during"] = backUpAndRestore(t, w, "during", false)
 	ok(t, w.closeVote(newID()))
@@ -65,10 +72,12 @@ func TestNoRemainingKeyDecryptsABallot(t *testing.T) {
 			ok(t, err)
 			keys = append(keys, more...)
 		}
+
 		tried += len(keys)
 		if n := countOpened(keys, of, stolen); n > 0 {
 			t.Errorf("%s: %d ballots open", moment, n)
 		}
+
 		ok(t, filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			if err != nil || !d.Type().IsRegular() {
 				return err
@@ -80,6 +89,7 @@ func TestNoRemainingKeyDecryptsABallot(t *testing.T) {
 			return err
 		}))
 	}
+
 	if tried != len(copies)+2 { // the key of the next vote exists now and in the last copy
 		t.Errorf("%d keys were tried", tried)
 	}
@@ -89,12 +99,15 @@ func TestNoRemainingKeyDecryptsABallot(t *testing.T) {
 // key of the next vote.
 func TestClosedVotesKeyIsErasedFromDisk(t *testing.T) {
 	t.Parallel()
+
 	disk := faults.Mounted(t, 64)
 	w, err := openWorld(disk.Dir, 1)
 	ok(t, err)
 	closed := sync.OnceFunc(w.close)
 	defer closed()
+
 	ok(t, w.openMeeting())
+
 	keyOf := func() []byte {
 		t.Helper()
 		_, wrapped, err := ballots.KeysIn(filepath.Join(w.dir, "ballots"), kek)
@@ -104,6 +117,7 @@ func TestClosedVotesKeyIsErasedFromDisk(t *testing.T) {
 		}
 		return wrapped[0]
 	}
+
 	var over [][]byte
 	for i := range 4 {
 		id := fmt.Sprint("csm:s1:d", i)
@@ -117,10 +131,12 @@ func TestClosedVotesKeyIsErasedFromDisk(t *testing.T) {
 			return err == nil && len(wrapped) == 0
 		})
 	}
+
 	ok(t, w.openVote("csm:s1:next", majority))
 	keyOf()
 	closed()
 	raw := disk.Raw(t)
+
 	for i, key := range over {
 		if bytes.Contains(raw, key) {
 			t.Errorf("the key of vote %d is still on the disk", i)
@@ -141,36 +157,43 @@ func countOpened(keys []vault.Key, of ballots.Vote, sealed [][]byte) (n int) {
 			}
 		}
 	}
+
 	return n
 }
 
 // readSealedBallots reads the encrypted ballots from the stream, as an attacker with access to the disk could.
 func readSealedBallots(t *testing.T, w *world) (of ballots.Vote, sealed [][]byte) {
 	t.Helper()
+
 	nc, err := w.server.Connect(bus.Box)
 	ok(t, err)
 	defer nc.Close()
+
 	js, err := jetstream.New(nc)
 	ok(t, err)
 	s, err := js.Stream(t.Context(), "BOX")
 	ok(t, err)
 	info, err := s.Info(t.Context(), jetstream.WithSubjectFilter("box.*.b.*"))
 	ok(t, err)
+
 	for subject := range info.State.Subjects {
 		m, err := s.GetLastMsgForSubject(t.Context(), subject)
 		ok(t, err)
 		of = ballots.Vote{Workspace: "dsm", Decision: vote, Box: strings.Split(subject, ".")[1]}
 		sealed = append(sealed, m.Data)
 	}
+
 	return of, sealed
 }
 
 // backUpAndRestore backs up the folder, with or without the vote keys, and restores it into a new folder.
 func backUpAndRestore(t *testing.T, w *world, name string, whole bool) string {
 	t.Helper()
+
 	store, err := backup.Make(filepath.Join(t.TempDir(), name))
 	ok(t, err)
 	defer store.Close()
+
 	l := backup.List{Name: backup.Name(time.Now())}
 	ok(t, filepath.WalkDir(w.dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || !whole && d.Name() == "ballots" {
@@ -179,11 +202,14 @@ func backUpAndRestore(t *testing.T, w *world, name string, whole bool) string {
 			}
 			return err
 		}
+
 		if !d.Type().IsRegular() || strings.HasSuffix(path, "-wal") || strings.HasSuffix(path, "-shm") {
 			return nil
 		}
+
 		below, err := filepath.Rel(w.dir, path)
 		ok(t, err)
+
 		f, err := store.Add(below, func(to string) error {
 			if filepath.Ext(path) == ".db" {
 				return sqlite.Copy(t.Context(), path, to)
@@ -194,11 +220,14 @@ func backUpAndRestore(t *testing.T, w *world, name string, whole bool) string {
 			}
 			return os.WriteFile(to, content, 0o600)
 		})
+
 		l.Files = append(l.Files, f)
 		return err
 	}))
+
 	ok(t, store.Finish(l))
 	to := t.TempDir()
 	ok(t, store.Restore(l, to))
+
 	return to
 }

@@ -32,9 +32,11 @@ func (s *secret) newPaperKey() (*eventv1.PaperKey, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	sealed, err := hpke.Seal(
 		s.private.PublicKey(), hpke.HKDFSHA256(), hpke.AES256GCM(), s.paperKeyInfo(), x509.MarshalPKCS1PrivateKey(key),
 	)
+
 	return &eventv1.PaperKey{Modulus: key.N.Bytes(), Sealed: sealed}, err
 }
 
@@ -44,10 +46,12 @@ func (s *secret) signPaper(k *eventv1.PaperKey, blinded []byte) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	key, err := x509.ParsePKCS1PrivateKey(encoded)
 	if err != nil {
 		return nil, err
 	}
+
 	return blindrsa.NewSigner(key).BlindSign(blinded)
 }
 

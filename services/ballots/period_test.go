@@ -10,6 +10,7 @@ import (
 // Quarters end on the same day of the month, although they have 90 to 92 days.
 func TestPeriodsOfWholeMonthsStayWhole(t *testing.T) {
 	t.Parallel()
+
 	day := func(s string) time.Time {
 		at, err := time.Parse(time.DateOnly, s)
 		if err != nil {
@@ -17,6 +18,7 @@ func TestPeriodsOfWholeMonthsStayWhole(t *testing.T) {
 		}
 		return at
 	}
+
 	for _, c := range []struct{ opened, closes, now, next string }{
 		{"2026-01-01", "2026-04-01", "2026-04-01", "2026-07-01"},
 		{"2026-04-01", "2026-07-01", "2026-07-01", "2026-10-01"},

@@ -33,6 +33,7 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		for _, w := range all {
 			if len(w.id) != len(vault.KeyID{}) {
 				continue
@@ -45,6 +46,7 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -56,20 +58,25 @@ func wrappedKeys(ctx context.Context, tx *sql.Tx) (all []wrappedKey, err error) 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		var code bool
 		var workspace, decision, of string
+
 		w := wrappedKey{update: `UPDATE vote SET wrapped = ? WHERE wrapped = ?`}
 		if err := rows.Scan(&code, &workspace, &decision, &of, &w.id, &w.wrapped); err != nil {
 			return nil, err
 		}
+
 		w.owner = keyOwner(&voteKey{workspace: workspace, decision: decision, box: of})
 		if code {
 			w.owner = (&codeRow{workspace: workspace, decision: decision, participant: of}).owner()
 			w.update = `UPDATE code SET wrapped = ? WHERE wrapped = ?`
 		}
+
 		all = append(all, w)
 	}
+
 	return all, rows.Err()
 }
 
@@ -77,21 +84,26 @@ func (a *answerFiles) rewrap() error {
 	return a.each(func(ws, id, name string) error {
 		a.rewrapping.Lock()
 		defer a.rewrapping.Unlock()
+
 		key, wrapped, sealed, err := a.split(ws, id, name)
 		if errors.Is(err, fs.ErrNotExist) || decider.CodeOf(err) != "" { // removed meanwhile, or damaged
 			return nil
 		}
+
 		if err != nil {
 			return err
 		}
+
 		again, err := a.kek.Rewrap(answersOwner(ws, id, name), key, wrapped)
 		if err != nil || again == nil {
 			return nil // damaged, or done
 		}
+
 		path := filepath.Join(a.folder(ws, id), name)
 		if err := a.write(a.folder(ws, id), path, join(again, sealed)); err != nil {
 			return err
 		}
+
 		return a.copied(path)
 	})
 }

@@ -29,14 +29,17 @@ func boxesEmpty(w *world) bool {
 		return false
 	}
 	defer nc.Close()
+
 	js, err := jetstream.New(nc)
 	if err != nil {
 		return false
 	}
+
 	s, err := js.Stream(context.Background(), "BOX")
 	if err != nil {
 		return false
 	}
+
 	info, err := s.Info(context.Background(), jetstream.WithSubjectFilter("box.*.b.*"))
 	return err == nil && len(info.State.Subjects) == 0
 }

@@ -79,21 +79,25 @@ func openWorldOn(dir string, services int, kek *vault.KEK, blind bool) (w *world
 	if w.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
 	}
+
 	connect := func(service string) *nats.Conn {
 		nc, e := w.server.Connect(service)
 		err = errors.Join(err, e)
 		return nc
 	}
+
 	w.gateway = connect(bus.Gateway)
 	if err == nil {
 		w.log, err = eventlog.New(connect(bus.Operator))
 	}
+
 	if err == nil {
 		w.ledger, err = ledger.Start(ledger.Options{Conn: connect(bus.Ledger), Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
 	}
 	if err == nil {
 		err = serveSealing(connect(bus.People))
 	}
+
 	for range services {
 		if err != nil {
 			return nil, err
@@ -103,6 +107,7 @@ func openWorldOn(dir string, services int, kek *vault.KEK, blind bool) (w *world
 			Clock: w.now, Blind: blind, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))})
 		w.ballots = append(w.ballots, s)
 	}
+
 	return w, err
 }
 
@@ -117,6 +122,7 @@ func serveSealing(nc *nats.Conn) error {
 			return resp, nil
 		}, decider.Refuse("people/request-unreadable")),
 	})
+
 	return err
 }
 
@@ -175,6 +181,7 @@ func (w *world) openMeeting() error {
 		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: who, Constituency: map[byte]string{'u': "user", 'p': "professional"}[who[0]]})
 		seats.Seats = append(seats.Seats, &eventv1.ParticipantSeated{Participant: who})
 	}
+
 	enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: "u7", Constituency: "user"})
 	return w.doAll(&commandv1.FoundWorkspace{Workspace: "dsm"},
 		&commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"}, enrol,
@@ -187,6 +194,7 @@ func (w *world) openVote(id string, rule *eventv1.Rule, options ...string) error
 	for _, o := range options {
 		charter.Options = append(charter.Options, &commandv1.Option{Id: o, Title: words})
 	}
+
 	return w.doAll(
 		&commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1", Question: words}, charter,
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: id},

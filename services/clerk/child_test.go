@@ -25,10 +25,12 @@ func child() {
 	if err == nil {
 		_, err = clerk.Start(context.Background(), clerk.Options{Conn: nc, Logger: slog.New(slog.NewTextHandler(os.Stderr, nil))})
 	}
+
 	if err != nil {
 		fmt.Println(err)
 		os.Exit(1)
 	}
+
 	fmt.Println("ready")
 	select {} // until the parent kills it
 }
@@ -37,23 +39,29 @@ func child() {
 // clean up.
 func (w *world) startProcess() (kill func()) {
 	w.Helper()
+
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), childURL+"="+w.server.URL(), childPassword+"="+w.server.Password(bus.Clerk))
 	cmd.Stderr = w.logged
+
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		w.Fatal(err)
 	}
+
 	if err := cmd.Start(); err != nil {
 		w.Fatal(err)
 	}
+
 	kill = func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	}
 	w.Cleanup(kill)
+
 	if line, err := bufio.NewReader(out).ReadString('\n'); line != "ready\n" {
 		w.Fatalf("the process says %q, %v\n%s", line, err, w.logged)
 	}
+
 	return kill
 }

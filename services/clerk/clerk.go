@@ -83,10 +83,12 @@ func Start(ctx context.Context, o Options) (*Clerk, error) {
 	c := &Clerk{
 		conn: o.Conn, steady: clock.New(o.Clock), logger: o.Logger, followed: map[string]bool{}, done: make(chan struct{}),
 	}
+
 	c.clock = c.steady.Now
 	if c.logger == nil {
 		c.logger = slog.Default()
 	}
+
 	var err error
 	if c.log, err = eventlog.New(o.Conn); err != nil {
 		return nil, err
@@ -100,11 +102,14 @@ func Start(ctx context.Context, o Options) (*Clerk, error) {
 	if c.router, err = newRouter(c.logger); err != nil {
 		return nil, fmt.Errorf("clerk: %w", err)
 	}
+
 	d := newDeadlines(c)
 	c.router.AddConsumerHandler("deadlines", subjectDue+">", subscriber{d}, d.handle)
+
 	if err := c.run(ctx); err != nil {
 		return nil, err
 	}
+
 	return c, nil
 }
 
@@ -114,19 +119,23 @@ func (c *Clerk) run(ctx context.Context) error {
 	ctx, c.cancel = context.WithCancel(ctx)
 	handling, stop := context.WithCancel(context.WithoutCancel(ctx))
 	routed := make(chan struct{})
+
 	go func() {
 		defer close(routed)
 		// Run fails only if it runs twice or if a subscription fails; neither can happen here.
 		_ = c.router.Run(handling)
 	}()
+
 	<-c.router.Running()
 	var forgetting sync.WaitGroup
 	forgetting.Go(func() { c.forget(ctx) })
 	forgetting.Go(func() { c.retain(ctx) })
+
 	err := c.followNewWorkspaces(ctx, handling)
 	if err != nil {
 		c.cancel()
 	}
+
 	go func() {
 		defer close(c.done)
 		c.discoverWorkspaces(ctx, handling)
@@ -137,9 +146,11 @@ func (c *Clerk) run(ctx context.Context) error {
 		<-routed
 		forgetting.Wait()
 	}()
+
 	if err != nil {
 		<-c.done
 	}
+
 	return err
 }
 
@@ -154,6 +165,7 @@ func (c *Clerk) Stop() {
 func (c *Clerk) discoverWorkspaces(ctx, handling context.Context) {
 	tick := time.NewTicker(discoverInterval)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -170,10 +182,12 @@ func (c *Clerk) discoverWorkspaces(ctx, handling context.Context) {
 func (c *Clerk) followNewWorkspaces(ctx, handling context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, discoverTimeout)
 	defer cancel()
+
 	workspaces, err := c.log.Workspaces(ctx)
 	if err != nil {
 		return err
 	}
+
 	var added bool
 	for _, ws := range workspaces {
 		if c.followed[ws] {
@@ -183,9 +197,11 @@ func (c *Clerk) followNewWorkspaces(ctx, handling context.Context) error {
 		c.router.AddConsumerHandler("openings "+ws, eventlog.Stream(ws), subscriber{o}, o.handle)
 		c.followed[ws], added = true, true
 	}
+
 	if !added {
 		return nil
 	}
+
 	return c.router.RunHandlers(handling)
 }
 

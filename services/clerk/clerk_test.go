@@ -22,6 +22,7 @@ const shortDeadline = time.Second
 
 func TestClerkClosesVoteAtItsDeadline(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
@@ -32,12 +33,14 @@ func TestClerkClosesVoteAtItsDeadline(t *testing.T) {
 	w.wantOnce("dsm", "a:1:d", closesAt)
 	c := w.closings("dsm", "a:1:d")[0]
 	t.Logf("closed %v after its deadline", c.RecordedAt.AsTime().Sub(closesAt))
+
 	if c.event.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		t.Errorf("outcome %v", c.event.Outcome)
 	}
 	if c.Correlation != "a-correlation" || c.Causation != "timer.due.dsm.a:1:d@8" {
 		t.Errorf("correlation %q, causation %q", c.Correlation, c.Causation)
 	}
+
 	w.until("the timer is gone", func() bool {
 		return w.timerSequence("timer.due.dsm.a:1:d") == 0 && w.timerSequence("timer.at.dsm.a:1:d") == 0
 	})
@@ -45,6 +48,7 @@ func TestClerkClosesVoteAtItsDeadline(t *testing.T) {
 
 func TestVoteWithoutDeadlineStaysOpen(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
@@ -53,6 +57,7 @@ func TestVoteWithoutDeadlineStaysOpen(t *testing.T) {
 	w.vote("dsm", time.Date(2400, 1, 1, 0, 0, 0, 0, time.UTC), "a:1:far") // beyond the range of the server's timestamps
 	w.vote("dsm", time.Now().Add(shortDeadline), "a:1:d")
 	w.until("the vote with a deadline closes", w.closed("dsm", "a:1:d"))
+
 	for _, d := range []string{"a:1:open", "a:1:far"} {
 		if len(w.closings("dsm", d)) > 0 {
 			t.Errorf("%s was closed", d)
@@ -81,9 +86,11 @@ func TestPastDeadlineClosesTheVoteAtOnce(t *testing.T) {
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
+
 	for d, at := range map[string]time.Time{"a:1:d1": time.Now().Add(-time.Hour), "a:1:d2": time.Date(1600, 1, 1, 0, 0, 0, 0, time.UTC)} {
 		w.must("dsm", openVoteCommands("dsm", d, at)...)
 	}
+
 	w.clerk(nil)
 	w.until("the votes close", func() bool { return w.closed("dsm", "a:1:d1")() && w.closed("dsm", "a:1:d2")() })
 }
@@ -102,6 +109,7 @@ func TestBallotAfterTheDeadlineIsRefused(t *testing.T) {
 
 func TestKilledClerkLosesNoDeadline(t *testing.T) {
 	t.Parallel()
+
 	retryWithMoreTime(t, func(within time.Duration) bool {
 		w := open(t, bus.Options{Listen: "127.0.0.1:0"})
 		w.ledger()
@@ -111,22 +119,27 @@ func TestKilledClerkLosesNoDeadline(t *testing.T) {
 		w.vote("dsm", closesAt, "a:1:d")
 		w.until("the timer is set", func() bool { return w.timerSequence("timer.at.dsm.a:1:d") > 0 || passed(closesAt) })
 		kill()
+
 		if passed(closesAt) {
 			return false
 		}
+
 		w.until("the timer fires without a clerk", func() bool { return w.timerSequence("timer.due.dsm.a:1:d") > 0 })
 		if len(w.closings("dsm", "a:1:d")) > 0 {
 			t.Fatal("closed without a clerk")
 		}
+
 		w.clerk(nil)
 		w.until("the vote closes", w.closed("dsm", "a:1:d"))
 		w.wantOnce("dsm", "a:1:d", closesAt)
+
 		return true
 	})
 }
 
 func TestTimerFiresAfterAServerOutage(t *testing.T) {
 	t.Parallel()
+
 	retryWithMoreTime(t, func(within time.Duration) bool {
 		dir := t.TempDir()
 		w := open(t, bus.Options{StoreDir: dir, Temporary: true})
@@ -139,21 +152,25 @@ func TestTimerFiresAfterAServerOutage(t *testing.T) {
 		stop()
 		stopLedger()
 		w.server.Shutdown()
+
 		if passed(closesAt) {
 			return false
 		}
+
 		w.until("the deadline passes", func() bool { return passed(closesAt) })
 		w = open(t, bus.Options{StoreDir: dir, Temporary: true})
 		w.ledger()
 		w.clerk(nil)
 		w.until("the vote closes", w.closed("dsm", "a:1:d"))
 		w.wantOnce("dsm", "a:1:d", closesAt)
+
 		return true
 	})
 }
 
 func TestTwoClerksCloseOnce(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
@@ -161,10 +178,12 @@ func TestTwoClerksCloseOnce(t *testing.T) {
 	w.clerk(nil)
 	closesAt, votes := time.Now().Add(shortDeadline), []string{"a:1:d1", "a:1:d2", "a:1:d3", "a:1:d4"}
 	w.vote("dsm", closesAt, votes...)
+
 	w.until("every timer is met", func() bool {
 		i := w.dueConsumer()
 		return i.Delivered.Consumer >= 4 && i.NumPending == 0 && i.NumAckPending == 0
 	})
+
 	for _, d := range votes {
 		w.wantOnce("dsm", d, closesAt)
 	}
@@ -172,6 +191,7 @@ func TestTwoClerksCloseOnce(t *testing.T) {
 
 func TestDeadlineWaitsForTheLedger(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	stop := w.ledger()
 	w.foundWorkspace("dsm")
@@ -180,9 +200,11 @@ func TestDeadlineWaitsForTheLedger(t *testing.T) {
 	stop()
 	w.clerk(nil) // started late, so that even on a slow machine there is no ledger at the deadline
 	w.until("the timer has come more than once", func() bool { return w.dueConsumer().NumRedelivered > 0 })
+
 	if len(w.closings("dsm", "a:1:d")) > 0 {
 		t.Fatal("closed without a ledger")
 	}
+
 	w.ledger()
 	w.until("the vote closes", w.closed("dsm", "a:1:d"))
 	w.wantOnce("dsm", "a:1:d", closesAt)
@@ -209,6 +231,7 @@ func TestClerkFollowsNewWorkspaces(t *testing.T) {
 
 func TestReopenedVoteHasOnlyItsNewDeadline(t *testing.T) {
 	t.Parallel()
+
 	retryWithMoreTime(t, func(within time.Duration) bool {
 		w := open(t, bus.Options{})
 		w.ledger()
@@ -220,15 +243,18 @@ func TestReopenedVoteHasOnlyItsNewDeadline(t *testing.T) {
 		before := w.timerSequence("timer.at.dsm.a:1:d")
 		second := first.Add(time.Second)
 		err := w.send("dsm", reopen("dsm", "a:1:d", second))
+
 		w.until("the timer is replaced", func() bool {
 			return w.timerSequence("timer.at.dsm.a:1:d") > before || passed(first)
 		})
+
 		if passed(first) {
 			return false
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		w.until("the vote closes", w.closed("dsm", "a:1:d"))
 		w.wantOnce("dsm", "a:1:d", second)
 		return true
@@ -238,18 +264,22 @@ func TestReopenedVoteHasOnlyItsNewDeadline(t *testing.T) {
 // The second opening has no deadline, so it does not replace the first timer. That timer fires and must do nothing.
 func TestTimerOfEarlierOpeningClosesNothing(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
 	w.clerk(nil)
+
 	// in one batch, so that even a slow machine is before the deadline
 	w.must("dsm", append(
 		openVoteCommands("dsm", "a:1:d", time.Now().Add(shortDeadline)), reopen("dsm", "a:1:d", time.Time{}),
 	)...)
+
 	w.until("the timer is met", func() bool {
 		i := w.dueConsumer()
 		return i.Delivered.Consumer == 1 && i.NumAckPending == 0
 	})
+
 	if len(w.closings("dsm", "a:1:d")) > 0 {
 		t.Error("a vote without a deadline was closed by the deadline of an earlier one")
 	}
@@ -257,11 +287,13 @@ func TestTimerOfEarlierOpeningClosesNothing(t *testing.T) {
 
 func TestTimerIgnoresClosedAndStruckVotes(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
 	w.clerk(nil)
 	closesAt := time.Now().Add(shortDeadline)
+
 	// in one batch, before the deadline
 	w.must("dsm", append(openVoteCommands("dsm", "a:1:closed", closesAt), &commandv1.CloseVoting{
 		Workspace: "dsm", Decision: "a:1:closed",
@@ -269,10 +301,12 @@ func TestTimerIgnoresClosedAndStruckVotes(t *testing.T) {
 	w.must("dsm", append(openVoteCommands("dsm", "a:1:struck", closesAt), &commandv1.StrikeDecision{
 		Workspace: "dsm", Decision: "a:1:struck", Reason: reopen("", "", closesAt).Reason,
 	})...)
+
 	w.until("both timers are met", func() bool {
 		i := w.dueConsumer()
 		return i.Delivered.Consumer == 2 && i.NumAckPending == 0
 	})
+
 	if all := w.closings("dsm", "a:1:closed"); len(all) != 1 || all[0].event.ByDeadline {
 		t.Errorf("closed by %v", all)
 	}
@@ -285,6 +319,7 @@ func TestTimerIgnoresClosedAndStruckVotes(t *testing.T) {
 // not retry the timer.
 func TestClerkLeavesAmendedVotesOpen(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
@@ -296,18 +331,22 @@ func TestClerkLeavesAmendedVotesOpen(t *testing.T) {
 	objection := ballot("dsm", d)
 	objection.Ballots[0].Choice = eventv1.Choice_CHOICE_AGAINST
 	w.must("dsm", append(begin, objection, &commandv1.AmendProposal{Workspace: "dsm", Decision: d, Text: reopen("", "", closesAt).Reason})...)
+
 	w.until("the timer is met", func() bool {
 		i := w.dueConsumer()
 		return i.Delivered.Consumer == 1 && i.NumAckPending == 0
 	})
+
 	if n := len(w.closings("dsm", d)); n != 0 {
 		t.Errorf("it was closed %d times", n)
 	}
 	if late := time.Since(closesAt); late < 0 {
 		t.Errorf("the timer was met %v too early", -late)
 	}
+
 	w.must("dsm", &commandv1.BeginRound{Workspace: "dsm", Decision: d, Round: eventv1.Round_ROUND_CONSENT}, ballot("dsm", d))
 	w.must("dsm", &commandv1.CloseVoting{Workspace: "dsm", Decision: d})
+
 	if all := w.closings("dsm", d); len(all) != 1 || all[0].event.ByDeadline {
 		t.Errorf("closed by %v", all)
 	}
@@ -330,6 +369,7 @@ func TestClerkWaitsForItsOwnClock(t *testing.T) {
 // other timers.
 func TestFailingTimerDelaysNoOther(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
@@ -342,9 +382,11 @@ func TestFailingTimerDelaysNoOther(t *testing.T) {
 	w.vote("dsm", closesAt, "a:1:d")
 	w.until("the vote closes", w.closed("dsm", "a:1:d"))
 	w.wantOnce("dsm", "a:1:d", closesAt)
+
 	if w.timerSequence("timer.due.dsm.a:1:ghost") == 0 {
 		t.Error("the timer that cannot be met is lost")
 	}
+
 	for _, gone := range []string{"timer.due.nowhere.a:1:d", "timer.due.dsm.a:1:odd"} {
 		w.until(gone+" is dropped", func() bool { return w.timerSequence(gone) == 0 })
 	}
@@ -352,17 +394,21 @@ func TestFailingTimerDelaysNoOther(t *testing.T) {
 
 func TestStartRefusesTimersWithOtherSettings(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	nc := w.connect(bus.Clerk)
 	js, err := jetstream.New(nc)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "TIMERS", Subjects: []string{"timer.>"}, MaxAge: time.Hour}); err != nil {
 		t.Fatal(err)
 	}
+
 	c, err := clerk.Start(t.Context(), clerk.Options{Conn: nc, Logger: w.logged.logger()})
 	wantCode(t, err, clerk.CodeTimersDrift)
+
 	if c != nil {
 		t.Error("a clerk was started all the same")
 	}
@@ -381,6 +427,7 @@ func TestClerkCannotStartWithoutAServer(t *testing.T) {
 // wait for the next clerk.
 func TestStoppedClerkTakesNoTimers(t *testing.T) {
 	t.Parallel()
+
 	retryWithMoreTime(t, func(within time.Duration) bool {
 		w := open(t, bus.Options{})
 		w.ledger()
@@ -388,10 +435,12 @@ func TestStoppedClerkTakesNoTimers(t *testing.T) {
 		stop := w.clerk(nil)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
+
 		other, err := clerk.Start(ctx, clerk.Options{Conn: w.connect(bus.Clerk), Logger: w.logged.logger()})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		closesAt := time.Now().Add(within)
 		w.must("dsm", openVoteCommands("dsm", "a:1:d", closesAt)...)
 		w.until("the timer is set", func() bool { return w.timerSequence("timer.at.dsm.a:1:d") > 0 || passed(closesAt) })
@@ -399,9 +448,11 @@ func TestStoppedClerkTakesNoTimers(t *testing.T) {
 		stop()
 		cancel()
 		other.Stop()
+
 		if passed(closesAt) {
 			return false
 		}
+
 		w.until("the timer fires", func() bool { return w.timerSequence("timer.due.dsm.a:1:d") > 0 })
 		if n := w.dueConsumer().Delivered.Consumer; n != 0 {
 			t.Errorf("%d timers were taken by a clerk that is stopped", n)
@@ -409,6 +460,7 @@ func TestStoppedClerkTakesNoTimers(t *testing.T) {
 		if s := w.logged.String(); strings.Contains(s, "level=ERROR") || strings.Contains(s, "level=WARN") {
 			t.Errorf("a clerk that is stopped complains:\n%s", s)
 		}
+
 		return true
 	})
 }
@@ -416,21 +468,26 @@ func TestStoppedClerkTakesNoTimers(t *testing.T) {
 // A dispute ends when the participant who raised it does not answer a proposed settlement within 30 days.
 func TestADisputeWithoutAnAnswerLapses(t *testing.T) {
 	t.Parallel()
+
 	w := open(t, bus.Options{})
 	w.ledger()
 	w.foundWorkspace("dsm")
 	w.clerk(nil)
+
 	propose := func(d string, ago time.Duration) *commandv1.Command {
 		c := command(&commandv1.SettleDispute{Workspace: "dsm", Decision: d})
 		c.OccurredAt = timestamppb.New(time.Now().Add(-ago))
 		return c
 	}
+
 	for _, d := range []string{"a:1:d1", "a:1:d2"} {
 		w.vote("dsm", time.Time{}, d)
 		w.must("dsm", &commandv1.CloseVoting{Workspace: "dsm", Decision: d}, &commandv1.ContestMinutes{Workspace: "dsm", Decision: d, By: "p1"})
 	}
+
 	w.must("dsm", propose("a:1:d1", 24*time.Hour)) // recent enough to wait for an answer
 	w.must("dsm", propose("a:1:d2", decision.LapsesAfter-shortDeadline))
+
 	last := func(d string) *eventv1.Commit {
 		commits, err := w.log.Load(t.Context(), "dsm", "decision", d, 0)
 		if err != nil {
@@ -438,6 +495,7 @@ func TestADisputeWithoutAnAnswerLapses(t *testing.T) {
 		}
 		return commits[len(commits)-1].Commit
 	}
+
 	w.until("the dispute lapses", func() bool { return last("a:1:d2").Events[0].GetDisputeSettled() != nil })
 	if c := last("a:1:d2"); c.Events[0].GetDisputeSettled().End != eventv1.DisputeEnd_DISPUTE_END_LAPSED || c.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_CLERK {
 		t.Errorf("it ends with %v", c)

@@ -101,6 +101,7 @@ func (d *deadlines) next(ctx context.Context) (*message.Message, error) {
 			d.pause.wait(ctx)
 		}
 	}
+
 	return nil, errStopped
 }
 
@@ -124,6 +125,7 @@ func (d *deadlines) finish(ctx context.Context, done bool) {
 		}
 		err = d.current.NakWithDelay(delayAfter(delivered))
 	}
+
 	if err != nil {
 		d.logger.Warn(
 			"clerk: the outcome of a timer is not stored; it comes again", "timer", d.current.Subject(), "error", err,
@@ -147,6 +149,7 @@ func (d *deadlines) handle(m *message.Message) error {
 		d.logger.Error("clerk: an unreadable timer is dropped", "error", err)
 		return nil
 	}
+
 	logger := d.logger.With("timer", t.id())
 	due, waits, err := d.readDeadline(m.Context(), t)
 	switch {
@@ -156,10 +159,12 @@ func (d *deadlines) handle(m *message.Message) error {
 		logger.Debug("clerk: nothing to do: the vote is closed or was opened again, or the settlement has its answer")
 		return nil
 	}
+
 	if early := due.Sub(d.clock()); early > 0 {
 		d.delay = min(early, longestDelay)
 		return &earlyError{early}
 	}
+
 	receipt, err := d.sendCommand(m.Context(), t)
 	switch code := decider.CodeOf(err); {
 	case nothingToCloseCodes[code]:
@@ -171,6 +176,7 @@ func (d *deadlines) handle(m *message.Message) error {
 	default:
 		logger.Info("clerk: done at the deadline", "sequence", receipt.GetSequence(), "late", d.clock().Sub(due))
 	}
+
 	return nil
 }
 
@@ -185,15 +191,18 @@ func (d *deadlines) readDeadline(ctx context.Context, t timer) (due time.Time, w
 	case err != nil:
 		return time.Time{}, false, err
 	}
+
 	for _, r := range commits {
 		d.observeTime(r.Commit.GetRecordedAt().AsTime())
 		if err := a.Apply(r.Seq, r.Commit); err != nil {
 			return time.Time{}, false, err
 		}
 	}
+
 	if a.Seq < max(t.Opened, t.Proposed, t.Closed) {
 		return time.Time{}, false, fmt.Errorf("%w: %s", errLogBehind, t.id())
 	}
+
 	s := a.Decision
 	if t.Proposed > 0 {
 		i := slices.IndexFunc(s.Disputes, func(x decision.Dispute) bool { return x.By == t.ContestedBy && x.ProposedSeq == t.Proposed })
@@ -202,9 +211,11 @@ func (d *deadlines) readDeadline(ctx context.Context, t timer) (due time.Time, w
 		}
 		return s.Disputes[i].LapsesAt(), true, nil
 	}
+
 	if t.Closed > 0 {
 		return s.ClosedAt, s.ClosedSeq == t.Closed && s.AwaitsLot() && s.Lot.Seed.Sealed != nil, nil
 	}
+
 	return s.ClosesAt, s.Phase == decision.Open && s.OpenedSeq == t.Opened && !s.ClosesAt.IsZero(), nil
 }
 
@@ -214,6 +225,7 @@ func (d *deadlines) sendCommand(ctx context.Context, t timer) (*commandv1.Receip
 	if err != nil {
 		return nil, fmt.Errorf("clerk: %w", err)
 	}
+
 	cmd := &commandv1.Command{
 		Id:          id.String(),
 		Actor:       &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK},
@@ -221,6 +233,7 @@ func (d *deadlines) sendCommand(ctx context.Context, t timer) (*commandv1.Receip
 		Causation:   t.id(),
 		Of:          &commandv1.Command_CloseVoting{CloseVoting: &commandv1.CloseVoting{Workspace: t.workspace, Decision: t.decision}},
 	}
+
 	if t.Closed > 0 {
 		lot := &apiv1.LotResponse{}
 		if err := bus.Request(bus.WithCorrelation(ctx, t.Correlation), d.conn, "query.lot", &apiv1.LotRequest{Workspace: t.workspace, Decision: t.decision, AtLeastSequence: t.Closed}, lot); err != nil {
@@ -228,12 +241,15 @@ func (d *deadlines) sendCommand(ctx context.Context, t timer) (*commandv1.Receip
 		}
 		cmd.Of = &commandv1.Command_DrawLot{DrawLot: &commandv1.DrawLot{Workspace: t.workspace, Decision: t.decision, Seed: lot.Seed}}
 	}
+
 	if t.Proposed > 0 {
 		cmd.Of = &commandv1.Command_LapseDispute{LapseDispute: &commandv1.LapseDispute{Workspace: t.workspace, Decision: t.decision, ContestedBy: t.ContestedBy}}
 	}
+
 	receipt, err := bus.Record(bus.WithCorrelation(ctx, t.Correlation), d.conn, t.workspace, cmd)
 	if err != nil {
 		return nil, fmt.Errorf("clerk: %s: %w", t.id(), err)
 	}
+
 	return receipt, nil
 }

@@ -43,6 +43,7 @@ func (c *Clerk) forget(ctx context.Context) {
 func (c *Clerk) forgetDue(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), forgetTimeout)
 	defer cancel()
+
 	due := &peoplev1.LeavingResponse{}
 	if err := bus.Request(ctx, c.conn, "people.leaving", &peoplev1.LeavingRequest{}, due); err != nil {
 		if decider.CodeOf(err) == bus.CodeUnavailable { // the people service is not running; the clerk tries again later
@@ -50,24 +51,29 @@ func (c *Clerk) forgetDue(ctx context.Context) error {
 		}
 		return err
 	}
+
 	for _, p := range due.People {
 		for _, s := range p.Seats {
 			if err := c.forgetSeat(ctx, p, s); err != nil {
 				return err
 			}
 		}
+
 		if err := bus.Request(ctx, c.conn, "people.forget", &peoplev1.ForgetRequest{Id: p.Id}, &peoplev1.ForgetResponse{}); err != nil {
 			return err
 		}
+
 		if p.Unused && !p.Again && len(p.Seats) > 0 {
 			if err := c.recordRetention(ctx, p.Seats[0].Workspace, eventv1.PersonalData_PERSONAL_DATA_PEOPLE, 1); err != nil {
 				return err
 			}
 		}
+
 		if !p.Again {
 			c.logger.Info("clerk: somebody was forgotten", "seats", len(p.Seats))
 		}
 	}
+
 	return nil
 }
 
@@ -93,14 +99,17 @@ func (c *Clerk) forgetSeat(ctx context.Context, p *peoplev1.Leaving, s *peoplev1
 			ask.OnlyKnown = false
 			continue
 		}
+
 		forget := &commandv1.ForgetParticipant{Workspace: s.Workspace, Initiative: s.Initiative, Participant: s.Participant, Keys: words.Keys}
 		if p.Reason != "" {
 			forget.Reason = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: p.Reason}}
 		}
+
 		receipt, err := c.record(ctx, s.Workspace, p.Actor, forget)
 		if notRecordedCodes[decider.CodeOf(err)] {
 			return nil
 		}
+
 		if err != nil || receipt.Commits == 0 {
 			return err
 		}

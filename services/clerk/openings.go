@@ -71,13 +71,16 @@ func (o *openings) next(ctx context.Context) (*message.Message, error) {
 			o.pause.wait(ctx)
 		}
 	}
+
 	if ctx.Err() != nil {
 		o.stopReading()
 		return nil, errStopped
 	}
+
 	m := message.NewMessage(o.ws+"/"+strconv.FormatUint(o.currentSeq, 10), o.current.Data())
 	m.Metadata.Set(keySubject, o.current.Subject())
 	m.Metadata.Set(keySequence, strconv.FormatUint(o.currentSeq, 10))
+
 	return m, nil
 }
 
@@ -99,20 +102,24 @@ func (o *openings) receive(ctx context.Context) error {
 			return err
 		}
 	}
+
 	for {
 		m, err := o.reading.Next(jetstream.NextContext(ctx))
 		if err != nil {
 			return err
 		}
+
 		meta, err := m.Metadata()
 		if err != nil {
 			return err
 		}
+
 		seq := meta.Sequence.Stream
 		if seq != o.nextSeq {
 			return fmt.Errorf("%w: the log is damaged; restore it from its archive", decider.Refuse(eventlog.CodeHole,
 				"workspace", o.ws, "expected", strconv.FormatUint(o.nextSeq, 10), "found", strconv.FormatUint(seq, 10)))
 		}
+
 		o.nextSeq++
 		worth := strings.HasPrefix(m.Subject(), "log."+o.ws+".decision.") && eventlog.Types(m.Headers()) != ballotsOnly
 		if worth || seq >= o.storedSeq+storePositionEvery {
@@ -129,6 +136,7 @@ func (o *openings) open(ctx context.Context) error {
 			return err
 		}
 	}
+
 	consumer, err := o.api.OrderedConsumer(ctx, eventlog.Stream(o.ws), jetstream.OrderedConsumerConfig{
 		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: o.nextSeq, InactiveThreshold: consumerTTL,
 		MaxResetAttempts: 1,
@@ -136,6 +144,7 @@ func (o *openings) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	o.reading, err = consumer.Messages(jetstream.PullMaxMessages(prefetch))
 	return err
 }
@@ -147,6 +156,7 @@ func (o *openings) resume(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if p.Seq > 0 {
 		same, err := o.hasCommit(ctx, p)
 		if err != nil {
@@ -157,6 +167,7 @@ func (o *openings) resume(ctx context.Context) error {
 			p.Seq = 0
 		}
 	}
+
 	o.nextSeq, o.storedSeq = p.Seq+1, p.Seq
 	return nil
 }
@@ -171,6 +182,7 @@ func (o *openings) hasCommit(ctx context.Context, p position) (bool, error) {
 		}
 		return r.Commit.GetId() == p.Commit, nil
 	}
+
 	return false, nil
 }
 
@@ -192,10 +204,12 @@ func (o *openings) handle(m *message.Message) error {
 	if err != nil {
 		return err
 	}
+
 	seq, err := strconv.ParseUint(m.Metadata.Get(keySequence), 10, 64)
 	if err != nil {
 		return errors.New("clerk: a message without its sequence")
 	}
+
 	t, at, asked := deadline(commit, seq)
 	if asked {
 		t.workspace = o.ws
@@ -204,12 +218,14 @@ func (o *openings) handle(m *message.Message) error {
 		}
 		o.logger.Debug("clerk: timer set", "decision", t.decision, "at", at)
 	}
+
 	if asked || seq >= o.storedSeq+storePositionEvery {
 		if err := o.timers.storePosition(m.Context(), o.ws, position{seq, commit.GetId()}); err != nil {
 			return err
 		}
 		o.storedSeq = seq
 	}
+
 	return nil
 }
 
@@ -235,5 +251,6 @@ func deadline(c *eventv1.Commit, seq uint64) (t timer, at time.Time, ok bool) {
 			ok = false
 		}
 	}
+
 	return t, at, ok && !at.After(latestDeadline)
 }

@@ -48,10 +48,12 @@ func (c *Clerk) retain(ctx context.Context) {
 func (c *Clerk) retainAll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), retainTimeout)
 	defer cancel()
+
 	workspaces, err := c.log.Workspaces(ctx)
 	if err != nil {
 		return err
 	}
+
 	for _, ws := range workspaces {
 		for more := true; more; {
 			if more, err = c.retainWorkspace(ctx, ws); err != nil {
@@ -63,6 +65,7 @@ func (c *Clerk) retainAll(ctx context.Context) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -72,30 +75,38 @@ func (c *Clerk) retainWorkspace(ctx context.Context, ws string) (more bool, err 
 	if err := bus.Request(ctx, c.conn, "query.overdue", &apiv1.OverdueRequest{Workspace: ws}, due); err != nil {
 		return false, err
 	}
+
 	unused, answer := &peoplev1.UnusedRequest{Workspace: ws, Since: due.UnusedSince, Reason: due.Basis[int32(eventv1.PersonalData_PERSONAL_DATA_PEOPLE)]}, &peoplev1.UnusedResponse{}
 	for _, s := range due.Seats {
 		unused.Seats = append(unused.Seats, &peoplev1.Seat{Workspace: ws, Initiative: s.Initiative, Participant: s.Participant})
 	}
+
 	if err := bus.Request(ctx, c.conn, "people.unused", unused, answer); err != nil || answer.Held {
 		return false, err
 	}
+
 	reason := func(data eventv1.PersonalData) *commandv1.Text {
 		return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: due.Basis[int32(data)]}}
 	}
+
 	var words, documents []proto.Message
 	for _, x := range due.Words {
 		words = append(words, &commandv1.ForgetContribution{Workspace: ws, Item: x.Item, Session: x.Session, Number: x.Number, Reason: reason(eventv1.PersonalData_PERSONAL_DATA_WORDS)})
 	}
+
 	for _, id := range due.Questionnaires {
 		words = append(words, &commandv1.ForgetAnswers{Workspace: ws, Questionnaire: id})
 	}
+
 	for _, x := range due.Documents {
 		documents = append(documents, &commandv1.ForgetDocument{Workspace: ws, Session: x.Session, Number: x.Number, Reason: reason(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS)})
 	}
+
 	saidGone, err := c.forgetAll(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_WORDS, words)
 	if err != nil {
 		return false, err
 	}
+
 	addedGone, err := c.forgetAll(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS, documents)
 	return saidGone || addedGone, err
 }
@@ -111,12 +122,14 @@ func (c *Clerk) forgetAll(ctx context.Context, ws string, data eventv1.PersonalD
 			err = failed
 			break
 		}
+
 		if failed != nil {
 			c.logger.Error("clerk: something overdue cannot be forgotten", "workspace", ws, "code", code)
 		} else if receipt.Commits > 0 {
 			done++
 		}
 	}
+
 	return done > 0, errors.Join(err, c.recordRetention(ctx, ws, data, done))
 }
 
@@ -136,10 +149,12 @@ func (c *Clerk) record(
 	if actor == nil {
 		actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}
 	}
+
 	cmd := commandv1.NewCommand(body)
 	cmd.Id, cmd.Actor, cmd.Correlation = uuid.Must(uuid.NewV7()).String(), actor, bus.Correlation(ctx)
 	if err := sealing.Seal(ctx, c.conn, ws, cmd); err != nil {
 		return nil, err
 	}
+
 	return bus.Record(ctx, c.conn, ws, cmd)
 }

@@ -39,6 +39,7 @@ func newRouter(logger *slog.Logger) (*message.Router, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	retry := middleware.Retry{
 		MaxRetries: retries, InitialInterval: firstRetry, Multiplier: 2, MaxInterval: longestPause,
 		MaxElapsedTime: maxRetryTime,
@@ -47,6 +48,7 @@ func newRouter(logger *slog.Logger) (*message.Router, error) {
 			return !errors.As(p.Err, &early)
 		},
 	}
+
 	// Recoverer is the inner one: it turns panics into errors, which are then retried.
 	router.AddMiddleware(retry.Middleware, middleware.Recoverer)
 	return router, nil
@@ -70,13 +72,16 @@ func (s subscriber) Subscribe(ctx context.Context, _ string) (<-chan *message.Me
 	out := make(chan *message.Message)
 	go func() {
 		defer close(out)
+
 		for {
 			m, err := s.next(ctx)
 			if err != nil {
 				return
 			}
+
 			m.SetContext(ctx)
 			out <- m // the router receives until the channel is closed
+
 			select {
 			case <-m.Acked():
 				s.finish(ctx, true)
@@ -85,6 +90,7 @@ func (s subscriber) Subscribe(ctx context.Context, _ string) (<-chan *message.Me
 			}
 		}
 	}()
+
 	return out, nil
 }
 

@@ -14,6 +14,7 @@ import (
 
 func TestRouterLogOmitsMessageContents(t *testing.T) {
 	t.Parallel()
+
 	const secret = "words of somebody"
 	s := &logBuffer{}
 	log := clerk.RouterLog(s.logger())
@@ -24,10 +25,12 @@ func TestRouterLogOmitsMessageContents(t *testing.T) {
 	log.Info("info", fields)
 	log.Debug(secret, fields)
 	log.Trace(secret, fields)
+
 	text := s.String()
 	if strings.Contains(text, secret) {
 		t.Errorf("the log has it:\n%s", text)
 	}
+
 	for _, want := range []string{"panic=string", "router_test.go", "openings dsm", "known-code"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the log lacks %q:\n%s", want, text)

@@ -108,10 +108,12 @@ func readTimer(subject string, data []byte) (timer, error) {
 	var t timer
 	var ok bool
 	t.workspace, t.decision, ok = strings.Cut(strings.TrimPrefix(subject, subjectDue), ".")
+
 	t.decision, _, _ = strings.Cut(t.decision, ".")
 	if !ok || json.Unmarshal(data, &t) != nil || t.Opened+t.Proposed+t.Closed == 0 {
 		return timer{}, decider.Refuse(CodeTimerUnreadable, "subject", subject)
 	}
+
 	return t, nil
 }
 
@@ -133,9 +135,11 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 	if err != nil {
 		return nil, fmt.Errorf("clerk: %w", err)
 	}
+
 	t := &timers{js: js}
 	config := timersConfig
 	config.Replicas = max(1, replicas)
+
 	t.stream, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Stream, error) {
 		return js.CreateStream(ctx, config)
 	})
@@ -144,9 +148,11 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 			err = checkTimersConfig(t.stream.CachedInfo().Config)
 		}
 	}
+
 	if err != nil {
 		return nil, timersError(err)
 	}
+
 	due := jetstream.ConsumerConfig{
 		Durable:       consumerDue,
 		FilterSubject: subjectDue + ">",
@@ -155,12 +161,14 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 		MaxDeliver:    -1,
 		MaxAckPending: maxAckPending,
 	}
+
 	t.due, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Consumer, error) {
 		return t.stream.CreateOrUpdateConsumer(ctx, due)
 	})
 	if err != nil {
 		return nil, timersError(err)
 	}
+
 	return t, nil
 }
 
@@ -173,6 +181,7 @@ func checkTimersConfig(c jetstream.StreamConfig) error {
 		c.MaxAge == 0 && c.MaxMsgs <= 0 && c.MaxBytes <= 0 && !c.Sealed {
 		return nil
 	}
+
 	return fmt.Errorf("%w: the stream %s was not made by this program or was changed; delete it while no clerk runs, and it is made anew from the log",
 		decider.Refuse(CodeTimersDrift), streamTimers)
 }
@@ -191,17 +200,22 @@ func (ts *timers) set(ctx context.Context, t timer, at time.Time) error {
 	if err != nil {
 		return fmt.Errorf("clerk: %w", err)
 	}
+
 	if epoch := time.Unix(0, 0); at.Before(epoch) { // times before 1678 would overflow the server's counter
 		at = epoch
 	}
+
 	m := nats.NewMsg(subjectAt + t.name())
 	m.Data = data
+
 	// The library's WithScheduleAt truncates to seconds, and so fires up to a second early.
 	m.Header.Set(jetstream.ScheduleHeader, "@at "+at.UTC().Format(time.RFC3339Nano))
 	m.Header.Set(jetstream.ScheduleTargetHeader, subjectDue+t.name())
+
 	if _, err := ts.js.PublishMsg(ctx, m); err != nil {
 		return fmt.Errorf("clerk: timer %s: %w", t.id(), err)
 	}
+
 	return nil
 }
 
@@ -211,9 +225,11 @@ func (ts *timers) storePosition(ctx context.Context, ws string, p position) erro
 	if err != nil {
 		return fmt.Errorf("clerk: %w", err)
 	}
+
 	if _, err := ts.js.Publish(ctx, subjectPosition+ws, data); err != nil {
 		return fmt.Errorf("clerk: position of %s: %w", ws, err)
 	}
+
 	return nil
 }
 
@@ -230,5 +246,6 @@ func (ts *timers) loadPosition(ctx context.Context, ws string) (position, error)
 	case json.Unmarshal(m.Data, &p) != nil:
 		return position{}, nil
 	}
+
 	return p, nil
 }

@@ -64,19 +64,23 @@ type world struct {
 
 func open(t *testing.T, o bus.Options) *world {
 	t.Helper()
+
 	if o.StoreDir == "" {
 		o.StoreDir, o.Temporary = t.TempDir(), true
 	}
+
 	server, err := bus.Start(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Shutdown)
+
 	w := &world{T: t, server: server, logged: &logBuffer{}}
 	w.operator = w.connect(bus.Operator)
 	if w.log, err = eventlog.New(w.operator); err != nil {
 		t.Fatal(err)
 	}
+
 	return w
 }
 
@@ -96,8 +100,10 @@ func (w *world) ledger() (stop func()) {
 	if err != nil {
 		w.Fatal(err)
 	}
+
 	stop = sync.OnceFunc(l.Stop)
 	w.Cleanup(stop)
+
 	return stop
 }
 
@@ -124,6 +130,7 @@ func (w *world) timerStream() jetstream.Stream {
 			w.Fatal(err)
 		}
 	}
+
 	return w.timers
 }
 
@@ -134,9 +141,11 @@ func (w *world) timerSequence(subject string) uint64 {
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return 0
 	}
+
 	if err != nil {
 		w.Fatal(err)
 	}
+
 	return m.Sequence
 }
 
@@ -147,6 +156,7 @@ func (w *world) put(subject, body string) {
 	if err != nil {
 		w.Fatal(err)
 	}
+
 	if _, err := js.Publish(w.Context(), subject, []byte(body)); err != nil {
 		w.Fatal(err)
 	}
@@ -167,6 +177,7 @@ func (w *world) until(what string, holds func() bool) {
 	w.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
+
 	late := time.After(patience)
 	for !holds() {
 		select {
@@ -197,16 +208,19 @@ func command(body any) *commandv1.Command {
 	if whole, ok := body.(*commandv1.Command); ok {
 		return whole
 	}
+
 	c := &commandv1.Command{Id: uuid.Must(uuid.NewV7()).String(), Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, Correlation: "a-correlation"}
 	m := c.ProtoReflect()
 	b := body.(proto.Message).ProtoReflect()
 	fields := m.Descriptor().Oneofs().ByName("of").Fields()
+
 	for i := range fields.Len() {
 		if fields.Get(i).Message() == b.Descriptor() {
 			m.Set(fields.Get(i), m.NewField(fields.Get(i)))
 			proto.Merge(m.Mutable(fields.Get(i)).Message().Interface(), b.Interface())
 		}
 	}
+
 	return c
 }
 
@@ -229,9 +243,11 @@ func openVoteCommands(ws, decision string, closesAt time.Time) []any {
 	for _, p := range []string{"p1", "p2"} {
 		o.Electors = append(o.Electors, &eventv1.Elector{Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 	}
+
 	if !closesAt.IsZero() {
 		o.ClosesAt = timestamppb.New(closesAt)
 	}
+
 	return []any{
 		&commandv1.PoseDecision{Workspace: ws, Decision: decision, Item: "a:i"},
 		&commandv1.WriteCharter{Workspace: ws, Decision: decision, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}}},
@@ -276,6 +292,7 @@ func (w *world) closings(ws, decision string) (all []closing) {
 	if err != nil {
 		w.Fatal(err)
 	}
+
 	for _, r := range commits {
 		for _, e := range r.Commit.Events {
 			if c := e.GetVotingClosed(); c != nil {
@@ -283,6 +300,7 @@ func (w *world) closings(ws, decision string) (all []closing) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -297,6 +315,7 @@ func (w *world) wantOnce(ws, decision string, closesAt time.Time) {
 	if len(all) != 1 {
 		w.Fatalf("closed %d times, want once", len(all))
 	}
+
 	c := all[0]
 	if at := c.RecordedAt.AsTime(); at.Before(closesAt) {
 		w.Errorf("closed %v before its deadline", closesAt.Sub(at))

@@ -88,6 +88,7 @@ func (s *Service) resume() error {
 	if err != nil {
 		return err
 	}
+
 	var ids []string
 	for rows.Next() {
 		var id string
@@ -96,12 +97,15 @@ func (s *Service) resume() error {
 		}
 		ids = append(ids, id)
 	}
+
 	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
 		return err
 	}
+
 	for _, id := range ids {
 		s.deliver(id)
 	}
+
 	return nil
 }
 
@@ -109,16 +113,20 @@ func (s *Service) resume() error {
 func (s *Service) deliver(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if d := s.delivery[id]; d != nil {
 		d.nudge()
 		return
 	}
+
 	if s.ctx.Err() != nil {
 		return
 	}
+
 	ctx, cancel := context.WithCancel(s.ctx)
 	d := &delivery{wake: make(chan struct{}, 1), cancel: cancel, done: make(chan struct{})}
 	s.delivery[id] = d
+
 	s.work.Go(func() {
 		defer close(d.done)
 		s.serve(ctx, id, d)
@@ -138,16 +146,19 @@ func (s *Service) serve(ctx context.Context, id string, d *delivery) {
 		if ctx.Err() != nil || errors.Is(err, errWebhookEnded) {
 			return
 		}
+
 		if err != nil {
 			s.log.Warn("feeds: a webhook could not be served; tried again in a moment", "webhook", id, "error", err)
 			wait = pollInterval
 		}
+
 		timer := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
 		case <-d.wake:
 		case <-timer.C:
 		}
+
 		timer.Stop()
 	}
 }
@@ -180,13 +191,16 @@ func (s *Service) target(ctx context.Context, id string) (t target, err error) {
 	if errors.Is(err, sql.ErrNoRows) {
 		return t, decider.Refuse("feeds/unknown")
 	}
+
 	if err != nil {
 		return t, err
 	}
+
 	t.next = time.UnixMilli(next)
 	if t.url, err = s.store.open(id, "url", address); err != nil {
 		return t, err
 	}
+
 	t.secret, err = s.store.open(id, "secret", secret)
 	return t, err
 }
@@ -198,16 +212,20 @@ func (s *Service) deliverDue(ctx context.Context, id string) (wait time.Duration
 		if decider.CodeOf(err) == "feeds/unknown" {
 			return 0, errWebhookEnded
 		}
+
 		if err != nil {
 			return 0, err
 		}
+
 		r, err := s.findReader(ctx, `id = ?`, t.subscription)
 		if subscriptionEnded(err) {
 			return 0, s.wipeEnded(ctx, t, decider.CodeOf(err))
 		}
+
 		if err != nil {
 			return 0, err
 		}
+
 		idle := min(longestRetry, r.until.Sub(s.clock())) // wake up when the subscription expires, to delete the secret
 		if !t.enabled {
 			return idle, nil
@@ -215,16 +233,19 @@ func (s *Service) deliverDue(ctx context.Context, id string) (wait time.Duration
 		if wait := t.next.Sub(s.clock()); wait > 0 {
 			return min(wait, idle), nil
 		}
+
 		if more, err := s.resendDeadLetter(ctx, t); err != nil || more {
 			if err != nil {
 				return 0, err
 			}
 			continue
 		}
+
 		p, err := s.order.after(ctx, r.scope, t.cursor, 1)
 		if err != nil {
 			return 0, err
 		}
+
 		if len(p.entries) == 0 {
 			if p.completeTo > t.cursor { // entries outside the subscription's scope
 				if err := s.advance(ctx, t, p.completeTo, 0); err != nil {
@@ -236,10 +257,12 @@ func (s *Service) deliverDue(ctx context.Context, id string) (wait time.Duration
 			}
 			return idle, nil
 		}
+
 		if err := s.sendNext(ctx, t, p.entries[0]); err != nil {
 			return 0, err
 		}
 	}
+
 	return 0, ctx.Err()
 }
 
@@ -252,9 +275,11 @@ func (s *Service) resendDeadLetter(ctx context.Context, t target) (bool, error) 
 	if errors.Is(err, sql.ErrNoRows) {
 		return false, nil
 	}
+
 	if err != nil {
 		return false, err
 	}
+
 	entries, read, err := s.order.read(ctx, []entryRef{p})
 	switch {
 	case err != nil || read == 0:
@@ -262,10 +287,12 @@ func (s *Service) resendDeadLetter(ctx context.Context, t target) (bool, error) 
 	case len(entries) == 0: // withheld: it stays a dead letter, and can be resent when its initiative is public again
 		return true, s.write(ctx, `UPDATE dead_letter SET again = 0 WHERE webhook = ? AND n = ?`, t.id, int64(p.n))
 	}
+
 	got, failed := s.sendEntry(ctx, t, entries[0])
 	if ctx.Err() != nil {
 		return false, ctx.Err()
 	}
+
 	switch classify(got.status) {
 	case arrived:
 		return true, s.write(ctx, `DELETE FROM dead_letter WHERE webhook = ? AND n = ?`, t.id, int64(p.n))
@@ -282,6 +309,7 @@ func (s *Service) sendNext(ctx context.Context, t target, e *feedv1.NumberedEntr
 	if ctx.Err() != nil {
 		return ctx.Err() // interrupted by Stop: sent again after the next start
 	}
+
 	switch v := classify(got.status); {
 	case v == arrived:
 		return s.advance(ctx, t, e.N, got.status)
@@ -299,10 +327,12 @@ func (s *Service) sendEntry(ctx context.Context, t target, e *feedv1.NumberedEnt
 	if err != nil {
 		return response{}, err
 	}
+
 	body, err := feed.CloudEvent(site, e)
 	if err != nil {
 		return response{}, err
 	}
+
 	// The webhook id omits the host name, because its dots would
 	// be ambiguous: dots separate the parts of the signed text.
 	return s.send(ctx, t, feed.ID(e.Entry.Workspace, e.Entry.Sequence), body)
@@ -314,21 +344,27 @@ func (s *Service) send(ctx context.Context, t target, id string, body []byte) (r
 	if err != nil {
 		return response{}, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, postTimeout)
 	defer cancel()
+
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.url, bytes.NewReader(body))
 	if err != nil {
 		return response{}, err
 	}
+
 	r.Header.Set("Content-Type", feed.CloudEventType)
 	r.Header.Set("User-Agent", "Tavolo")
+
 	if err := sign(r.Header, t.id, id, s.clock(), body, t.secret, keys...); err != nil {
 		return response{}, err
 	}
+
 	answer, err := s.post.Do(r)
 	if err != nil {
 		return response{}, err
 	}
+
 	_, _ = io.CopyN(io.Discard, answer.Body, maxResponseBytes) // read the body, so that the connection can be reused
 	return response{answer.StatusCode, parseRetryAfter(answer.Header.Get("Retry-After"), s.clock())}, answer.Body.Close()
 }
@@ -355,6 +391,7 @@ func classify(status int) verdict {
 	case status >= 400 && status < 500 && !slices.Contains(later, status):
 		return refused
 	}
+
 	return failed
 }
 
@@ -374,6 +411,7 @@ func failureCode(status int, err error) string {
 	case status == 0:
 		return "feeds/webhook-unreachable"
 	}
+
 	return "feeds/webhook-fails"
 }
 
@@ -427,5 +465,6 @@ func (s *Service) addDeadLetter(ctx context.Context, t target, n uint64, status 
 	if err == nil && letters >= maxDeadLetters {
 		return s.disable(ctx, t, "feeds/webhook-refuses", status)
 	}
+
 	return err
 }

@@ -108,6 +108,7 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 	if s.o.Retry == nil {
 		s.o.Retry = backoff
 	}
+
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	var err error
 	if s.store, err = openStore(o.Dir, o.Mirror); err != nil {
@@ -119,10 +120,12 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 	if _, err := s.store.subscriptionKeysSince(ctx); err != nil { // record the time before any new webhook is added
 		return nil, errors.Join(err, s.shutdown())
 	}
+
 	s.post = newClient(o.Loopback, o.Receivers...)
 	if s.order, err = newOrder(s.store, o.Conn, s.clock, s.authority); err != nil {
 		return nil, errors.Join(err, s.shutdown())
 	}
+
 	changes, err := o.Conn.Subscribe("changed.>", func(m *nats.Msg) {
 		if m.Header.Get(bus.HeaderCalm) == "" { // ballots and raised hands change no feed
 			s.order.changed(m.Subject)
@@ -131,20 +134,25 @@ func Start(ctx context.Context, o Options) (*Service, error) {
 	if err != nil {
 		return nil, errors.Join(err, s.shutdown())
 	}
+
 	s.subs = append(s.subs, changes)
 	s.work.Go(s.follow)
 	s.work.Go(s.flushUses)
+
 	if err := s.resume(); err != nil {
 		return nil, errors.Join(err, s.shutdown())
 	}
+
 	if o.Herald != nil {
 		if err := s.startHerald(); err != nil {
 			return nil, errors.Join(err, s.shutdown())
 		}
 	}
+
 	if s.stop, err = bus.Serve(o.Conn, bus.Feeds, "1.0.0", s.endpoints()); err != nil {
 		return nil, errors.Join(err, s.shutdown())
 	}
+
 	return s, nil
 }
 
@@ -159,12 +167,15 @@ func (s *Service) shutdown() error {
 	if s.herald != nil {
 		s.herald.stop()
 	}
+
 	for _, sub := range s.subs {
 		_ = sub.Unsubscribe() // fails only if the connection is closed
 	}
+
 	s.cancel()
 	s.work.Wait()
 	s.post.CloseIdleConnections()
+
 	return errors.Join(s.flush(context.Background()), s.notices.db.Close(), s.store.db.Close())
 }
 
@@ -172,6 +183,7 @@ func (s *Service) shutdown() error {
 func (s *Service) follow() {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
+
 	for first := true; ; first = false {
 		if !first {
 			select {
@@ -182,10 +194,12 @@ func (s *Service) follow() {
 			case <-s.order.wake:
 			}
 		}
+
 		grown, err := s.order.importEntries(s.ctx)
 		if err != nil && s.ctx.Err() == nil {
 			s.log.Warn("feeds: the views could not be read; tried again in a moment", "error", err)
 		}
+
 		if grown {
 			s.announce()
 		}
@@ -197,8 +211,10 @@ func (s *Service) announce() {
 	if err := s.o.Conn.Publish("fed", nil); err != nil {
 		s.log.Warn("feeds: news could not be announced", "error", err)
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	close(s.news)
 	s.news = make(chan struct{})
 	for _, d := range s.delivery {

@@ -47,9 +47,11 @@ func TestCheckURL(t *testing.T) {
 // refused before anything is sent.
 func TestClientRefusesNamesThatResolveToLoopback(t *testing.T) {
 	t.Parallel()
+
 	asked := false
 	inside := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked = true }))
 	defer inside.Close()
+
 	port := inside.URL[strings.LastIndex(inside.URL, ":"):]
 	for _, host := range []string{"localhost", "127.0.0.1", "[::ffff:127.0.0.1]"} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -57,6 +59,7 @@ func TestClientRefusesNamesThatResolveToLoopback(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		answer, err := newClient(false).Do(r)
 		if err == nil {
 			_ = answer.Body.Close()
@@ -64,17 +67,22 @@ func TestClientRefusesNamesThatResolveToLoopback(t *testing.T) {
 		} else if decider.CodeOf(err) != "feeds/webhook-address" {
 			t.Errorf("%s: %v", host, err)
 		}
+
 		cancel()
 	}
+
 	if asked {
 		t.Error("something was sent to this machine")
 	}
+
 	client := newClient(true)
 	defer client.CloseIdleConnections()
+
 	answer, err := client.Post(inside.URL, "text/plain", strings.NewReader("x"))
 	if err != nil || !asked {
 		t.Fatalf("with the switch of the tests: %v", err)
 	}
+
 	_ = answer.Body.Close()
 	// only checked, never dialled: a faulty guard must not contact anyone
 	for _, private := range []string{"10.0.0.1:80", "169.254.169.254:80", "[fe80::1%eth0]:80"} {
@@ -88,9 +96,11 @@ func TestClientRefusesNamesThatResolveToLoopback(t *testing.T) {
 // other internal address.
 func TestClientReachesOnlyNamedInternalReceivers(t *testing.T) {
 	t.Parallel()
+
 	asked := 0
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked++ }))
 	defer receiver.Close()
+
 	named := netip.MustParseAddrPort(strings.TrimPrefix(receiver.URL, "http://"))
 	other := netip.AddrPortFrom(named.Addr(), named.Port()^1).String()
 	for address, want := range map[string]string{
@@ -102,12 +112,15 @@ func TestClientReachesOnlyNamedInternalReceivers(t *testing.T) {
 			t.Errorf("%s: %q, want %q", address, got, want)
 		}
 	}
+
 	client := newClient(false, named)
 	defer client.CloseIdleConnections()
+
 	answer, err := client.Post(receiver.URL, "text/plain", strings.NewReader("x"))
 	if err != nil || asked != 1 {
 		t.Fatalf("the receiver was asked %d times: %v", asked, err)
 	}
+
 	_ = answer.Body.Close()
 	if outside.Reaches(other, false, named) || outside.Reaches("10.0.0.1:80", false, named) {
 		t.Error("something else inside can be reached")
@@ -116,6 +129,7 @@ func TestClientReachesOnlyNamedInternalReceivers(t *testing.T) {
 
 func TestBackoffGrowsWithJitter(t *testing.T) {
 	t.Parallel()
+
 	total := time.Duration(0)
 	for n := 1; n < maxAttempts; n++ {
 		most := min(longestRetry, firstRetry<<min(n-1, 20))
@@ -127,11 +141,14 @@ func TestBackoffGrowsWithJitter(t *testing.T) {
 			}
 			seen[wait] = true
 		}
+
 		if len(seen) < 15 {
 			t.Errorf("after %d failures only %d different waits", n, len(seen))
 		}
+
 		total += most
 	}
+
 	if total < 20*time.Hour || total > 40*time.Hour {
 		t.Errorf("it gives up after %s", total)
 	}

@@ -67,10 +67,12 @@ func (s *Service) startHerald() (err error) {
 	if h.sub, err = h.nc.Subscribe(bus.Asks, h.handleRequest); err != nil {
 		return err
 	}
+
 	if h.door, err = bus.OpenDoor(h.nc, s.o.Issuer, h.admit); err != nil {
 		_ = h.sub.Unsubscribe() // fails only if the connection is closed
 		return err
 	}
+
 	s.herald = h
 	return nil
 }
@@ -91,9 +93,11 @@ func (h *herald) admit(ctx context.Context, n bus.Newcomer) (bus.Admission, erro
 	case n.InClear:
 		return bus.Admission{}, decider.Refuse("feeds/token-in-clear")
 	}
+
 	token := sha256.Sum256([]byte(n.Token))
 	r, err := h.s.findReader(ctx, `token = ?`, token[:])
 	h.s.recordTokenUse(r, feed.Network(n.Host), err)
+
 	return bus.Admission{ID: r.id, Until: r.until}, err
 }
 
@@ -105,21 +109,26 @@ func (h *herald) handleRequest(m *nats.Msg) {
 	if !own {
 		return
 	}
+
 	after, err := parseCursor(m.Data)
 	if err != nil {
 		h.finish(to, 0, err)
 		return
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if h.s.ctx.Err() != nil {
 		return
 	}
+
 	limiter := h.limiters[id]
 	if limiter == nil {
 		limiter = rate.NewLimiter(requestsPerSecond, requestBurst)
 		h.limiters[id] = limiter
 	}
+
 	before := h.requests[id][to] // a new request on the same reply subject replaces the earlier one
 	switch {
 	case !limiter.Allow():
@@ -134,11 +143,14 @@ func (h *herald) handleRequest(m *nats.Msg) {
 	default:
 		h.open++
 	}
+
 	ctx, cancel := context.WithTimeout(h.s.ctx, requestDuration)
 	a := &readerRequest{cancel}
+
 	if h.requests[id] == nil {
 		h.requests[id] = map[string]*readerRequest{}
 	}
+
 	h.requests[id][to] = a
 	h.s.work.Go(func() {
 		defer h.release(id, to, a)
@@ -150,9 +162,11 @@ func (h *herald) release(id, to string, a *readerRequest) {
 	a.cancel()
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if h.requests[id][to] != a { // replaced by a newer request
 		return
 	}
+
 	h.open--
 	if delete(h.requests[id], to); len(h.requests[id]) == 0 {
 		delete(h.requests, id)
@@ -164,6 +178,7 @@ func parseCursor(data []byte) (after uint64, err error) {
 	if len(data) == 0 {
 		return 0, nil
 	}
+
 	var w struct {
 		After json.Number `json:"after"`
 	}
@@ -173,6 +188,7 @@ func parseCursor(data []byte) (after uint64, err error) {
 	if err != nil {
 		return 0, decider.Refuse("query/unreadable")
 	}
+
 	return after, nil
 }
 
@@ -194,6 +210,7 @@ func (h *herald) streamEntries(ctx context.Context, id, to string, after uint64)
 				h.s.log.Warn("feeds: a reader on NATS has to wait", "subscription", id, "error", err)
 				break // the request must still end with its last message, or the reader would not ask again
 			}
+
 			sent += len(p.entries)
 			moved := p.completeTo > after
 			after = p.completeTo
@@ -201,10 +218,12 @@ func (h *herald) streamEntries(ctx context.Context, id, to string, after uint64)
 				h.finish(to, after, nil)
 				return
 			}
+
 			if p.more && moved {
 				continue
 			}
 		}
+
 		select {
 		case <-ctx.Done():
 			if h.s.ctx.Err() == nil && ctx.Err() == context.DeadlineExceeded {
@@ -239,6 +258,7 @@ func (h *herald) send(ctx context.Context, to string, entries []*feedv1.Numbered
 	if err != nil {
 		return err
 	}
+
 	for _, e := range entries {
 		m := nats.NewMsg(to)
 		if m.Data, err = feed.CloudEvent(site, e); err != nil {
@@ -249,6 +269,7 @@ func (h *herald) send(ctx context.Context, to string, entries []*feedv1.Numbered
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -256,6 +277,7 @@ func (h *herald) send(ctx context.Context, to string, entries []*feedv1.Numbered
 func (h *herald) finish(to string, after uint64, why error) {
 	m := nats.NewMsg(to)
 	m.Header.Set(headerCompleteTo, strconv.FormatUint(after, 10))
+
 	if why != nil {
 		m.Header.Set(headerCode, decider.CodeOf(why))
 	}

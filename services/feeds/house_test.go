@@ -51,23 +51,28 @@ var today = sync.OnceValue(func() time.Time { return time.Now().UTC().Truncate(2
 
 func open(t testing.TB) *testServer {
 	t.Helper()
+
 	h := &testServer{
 		t: t, dir: filepath.Join(t.TempDir(), "feeds"), entries: map[string][]*feedv1.ReleasedEntry{},
 		now: today().Add(12 * time.Hour),
 	}
+
 	var err error
 	if h.server, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Readers: "127.0.0.1:0"}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(h.server.Shutdown)
+
 	h.views, h.gateway = h.connect(bus.Views), h.connect(bus.Gateway)
 	stop, err := bus.Serve(h.views, bus.Views, "0.0.0", map[string]bus.Handler{"query.feed_entries": h.feedEntries, "query.list_workspaces": h.listWorkspaces})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(stop)
+
 	h.start()
 	t.Cleanup(func() { h.stop() })
+
 	return h
 }
 
@@ -117,7 +122,9 @@ func (h *testServer) release(ws string, sequences ...uint64) {
 		e := &feedv1.Entry{Id: feed.ID(ws, s), About: feed.ID(ws, s), Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Workspace: ws, Initiative: "i", Decision: "i:s:d", Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Sequence: s}
 		h.entries[ws] = append(h.entries[ws], &feedv1.ReleasedEntry{Released: s, Entry: e})
 	}
+
 	h.mu.Unlock()
+
 	if err := h.views.Publish("changed."+ws+".i", nil); err != nil {
 		h.t.Fatal(err)
 	}
@@ -141,8 +148,10 @@ func (h *testServer) feedEntries(_ context.Context, data []byte) ([]byte, error)
 	if err := proto.Unmarshal(data, q); err != nil {
 		return nil, err
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	for _, e := range h.entries[q.Workspace] {
 		if e = proto.CloneOf(e); h.closed[q.Workspace] {
 			e.Withheld = true
@@ -154,6 +163,7 @@ func (h *testServer) feedEntries(_ context.Context, data []byte) ([]byte, error)
 			out.Entries = append(out.Entries, e)
 		}
 	}
+
 	return proto.Marshal(out)
 }
 
@@ -236,6 +246,7 @@ func receive(t *testing.T, answer func(id string) int) *receiver {
 		w.WriteHeader(status)
 	}))
 	t.Cleanup(r.Close)
+
 	return r
 }
 

@@ -42,9 +42,11 @@ func scopeWorkspaces(s *feedv1.FeedScope) map[string]bool {
 	for _, p := range s.GetPlaces() {
 		all[p.Workspace] = true
 	}
+
 	if len(all) == 0 {
 		all[""] = true
 	}
+
 	return all
 }
 
@@ -55,6 +57,7 @@ func (s *Service) liveSubscriptions(ctx context.Context, tx *sql.Tx) (all []live
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		h, kept, scope := liveSubscription{}, []byte(nil), &feedv1.FeedScope{}
 		if err := rows.Scan(&h.id, &kept, &h.webhooks); err != nil {
@@ -66,6 +69,7 @@ func (s *Service) liveSubscriptions(ctx context.Context, tx *sql.Tx) (all []live
 		h.workspaces = scopeWorkspaces(scope)
 		all = append(all, h)
 	}
+
 	return all, rows.Err()
 }
 
@@ -82,6 +86,7 @@ func limitReached(all []liveSubscription, workspaces map[string]bool, count func
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -106,6 +111,7 @@ func (s *Service) checkWebhookLimit(ctx context.Context, tx *sql.Tx, subscriptio
 	if err != nil {
 		return err
 	}
+
 	at := slices.IndexFunc(all, func(h liveSubscription) bool { return h.id == subscription })
 	switch {
 	case at < 0:
@@ -115,6 +121,7 @@ func (s *Service) checkWebhookLimit(ctx context.Context, tx *sql.Tx, subscriptio
 	case limitReached(all, all[at].workspaces, func(h liveSubscription) int { return h.webhooks }, webhooksPerWorkspace):
 		return decider.Refuse("feeds/webhooks-too-many-here", "most", strconv.Itoa(webhooksPerWorkspace))
 	}
+
 	return nil
 }
 
@@ -126,9 +133,11 @@ func (s *Service) checkLive(ctx context.Context, webhook string) error {
 	if err != nil {
 		return err
 	}
+
 	if _, err = s.findReader(ctx, `id = ?`, t.subscription); subscriptionEnded(err) {
 		return decider.Refuse("feeds/subscription-ended")
 	}
+
 	return err
 }
 
@@ -140,20 +149,24 @@ func (s *Service) wipe(ctx context.Context, tx *sql.Tx, subscription, reason str
 	if err != nil {
 		return nil, err
 	}
+
 	var ids []string
 	for id, sealed := range addresses {
 		address, err := s.store.open(id, "url", sealed)
 		if err != nil {
 			return nil, err
 		}
+
 		if sealed, err = s.store.seal(id, "url", withoutParameters(address)); err != nil {
 			return nil, err
 		}
 		if _, err := tx.ExecContext(ctx, `UPDATE webhook SET enabled = 0, reason = ?, next_try = 0, failures = 0, secret = x'', url = ? WHERE id = ?`, reason, sealed, id); err != nil {
 			return nil, err
 		}
+
 		ids = append(ids, id)
 	}
+
 	return ids, nil
 }
 
@@ -166,6 +179,7 @@ func (s *Service) webhooksWithSecret(
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	all = map[string][]byte{}
 	for rows.Next() {
 		var id string
@@ -175,6 +189,7 @@ func (s *Service) webhooksWithSecret(
 		}
 		all[id] = sealed
 	}
+
 	return all, rows.Err()
 }
 

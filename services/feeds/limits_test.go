@@ -37,6 +37,7 @@ func (h *testServer) revoke(id string) {
 // countRows returns the result of a count query on the database.
 func (h *testServer) countRows(query string) (n int) {
 	h.t.Helper()
+
 	db, err := sqlite.Open(filepath.Join(h.dir, "feeds.db"), sqlite.Options{})
 	if err != nil {
 		h.t.Fatal(err)
@@ -46,43 +47,53 @@ func (h *testServer) countRows(query string) (n int) {
 			h.t.Error(err)
 		}
 	}()
+
 	if err := db.Read().QueryRow(query).Scan(&n); err != nil {
 		h.t.Fatal(err)
 	}
+
 	return n
 }
 
 // A department that reaches its limit does not affect others. Revoked and expired subscriptions do not count.
 func TestSubscriptionLimitIsPerDepartment(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	token := 0
+
 	try := func(s *feedv1.FeedScope) (*feedv1.Subscription, error) {
 		token++
 		return request[feedv1.Subscription](h, "subscribe", &feedv1.SubscribeRequest{
 			Token: hash(fmt.Sprint("t", token)), Scope: s, Days: 30,
 		})
 	}
+
 	var last *feedv1.Subscription
 	for range 50 {
 		last = must[*feedv1.Subscription](t)(try(scopeFor("a")))
 	}
+
 	_, err := try(scopeFor("a"))
 	wantCode(t, err, "feeds/subscriptions-too-many")
 	_, err = try(scopeFor("b", "a"))
 	wantCode(t, err, "feeds/subscriptions-too-many")
+
 	for _, s := range []*feedv1.FeedScope{scopeFor("b"), nil} { // another department, and a subscription to everything
 		if _, err := try(s); err != nil {
 			t.Errorf("%v: %v", s, err)
 		}
 	}
+
 	h.revoke(last.Id)
 	if _, err := try(scopeFor("a", "a")); err != nil {
 		t.Errorf("one was revoked: %v", err)
 	}
+
 	_, err = try(scopeFor("a"))
 	wantCode(t, err, "feeds/subscriptions-too-many")
 	h.advanceClock(31 * 24 * time.Hour)
+
 	if _, err := try(scopeFor("a")); err != nil {
 		t.Errorf("all have expired: %v", err)
 	}
@@ -90,6 +101,7 @@ func TestSubscriptionLimitIsPerDepartment(t *testing.T) {
 
 func TestWebhookLimitIsPerDepartment(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	r := receive(t, accept)
 	for n := range 5 {
@@ -100,16 +112,19 @@ func TestWebhookLimitIsPerDepartment(t *testing.T) {
 		_, err := h.addHook(s.Id, r.URL)
 		wantCode(t, err, "feeds/webhooks-too-many")
 	}
+
 	more := h.subscribe("more", scopeFor("a", "b"))
 	_, err := h.addHook(more.Id, r.URL)
 	wantCode(t, err, "feeds/webhooks-too-many-here")
 	other := must[*feedv1.WebhookAdded](t)(h.addHook(h.subscribe("b", scopeFor("b")).Id, r.URL))
+
 	full := must[*feedv1.SubscriptionsResponse](t)(request[feedv1.SubscriptionsResponse](
 		h, "subscriptions", &feedv1.SubscriptionsRequest{},
 	)).Subscriptions[0]
 	if err := h.endHook(full.Webhooks[0].Id); err != nil {
 		t.Fatal(err)
 	}
+
 	must[*feedv1.WebhookAdded](t)(h.addHook(more.Id, r.URL))
 	_, err = h.addHook(more.Id, r.URL)
 	wantCode(t, err, "feeds/webhooks-too-many-here")
@@ -128,14 +143,17 @@ func (h *testServer) hookOf(w *feedv1.WebhookAdded) *feedv1.Webhook {
 			return x
 		}
 	}
+
 	return nil
 }
 
 // When end_webhook returns, no request to the webhook is in progress and its data is deleted.
 func TestEndedWebhookIsDeleted(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	asked, release := make(chan struct{}, 1), make(chan struct{})
+
 	r := receive(t, func(id string) int {
 		switch id {
 		case "a:1":
@@ -146,28 +164,34 @@ func TestEndedWebhookIsDeleted(t *testing.T) {
 		}
 		return http.StatusNoContent
 	})
+
 	s, w := h.subscribeWebhook("t", r.URL)
 	h.release("a", 1)
 	eventually(t, "one is put aside", func() bool { return h.webhook(s.Id).DeadLetters == 1 })
 	h.release("a", 2)
 	<-asked // a request is in progress
+
 	if err := h.endHook(w.Webhook.Id); err != nil {
 		t.Fatal(err)
 	}
+
 	close(release)
 	for _, table := range []string{"webhook", "dead_letter"} {
 		if n := h.countRows("SELECT count(*) FROM " + table); n != 0 {
 			t.Errorf("%d rows of %s are kept", n, table)
 		}
 	}
+
 	for _, verb := range []string{"end_webhook", "enable", "test_webhook", "replay", "dead_letters"} {
 		_, err := request[feedv1.WebhookEnded](h, verb, &feedv1.WebhookActRequest{Webhook: w.Webhook.Id})
 		wantCode(t, err, "feeds/unknown")
 	}
+
 	other := receive(t, accept)
 	must[*feedv1.WebhookAdded](t)(h.addHook(s.Id, other.URL))
 	h.release("a", 3)
 	eventually(t, "another one has all", func() bool { return len(other.arrived()) == 3 })
+
 	for _, g := range r.all() {
 		if strings.HasPrefix(g, "a:3") {
 			t.Error("sent after the end")
@@ -178,6 +202,7 @@ func TestEndedWebhookIsDeleted(t *testing.T) {
 // After the end of a subscription its webhook addresses stay listed, without secrets.
 func TestEndedSubscriptionLosesItsWebhookSecrets(t *testing.T) {
 	t.Parallel()
+
 	const secrets = "SELECT count(*) FROM webhook WHERE length(secret) > 0"
 	ends := map[string]func(h *testServer, s *feedv1.Subscription){
 		"feeds/token-revoked": func(h *testServer, s *feedv1.Subscription) {
@@ -193,25 +218,32 @@ func TestEndedSubscriptionLosesItsWebhookSecrets(t *testing.T) {
 			h.start()
 		},
 	}
+
 	for reason, end := range ends {
 		t.Run(reason, func(t *testing.T) {
 			h := open(t)
 			r := receive(t, accept)
 			s, w := h.subscribeWebhook("t", r.URL+"/in?key=secret")
+
 			if n := h.countRows(secrets); n != 1 {
 				t.Fatalf("%d secrets", n)
 			}
+
 			end(h, s)
 			eventually(t, "it has ended", func() bool { x := h.webhook(s.Id); return !x.Enabled && x.Reason == reason })
+
 			if x := h.webhook(s.Id); x.Url != r.URL+"/in" || h.countRows(secrets) != 0 {
 				t.Errorf("%v, %d secrets", x, h.countRows(secrets))
 			}
+
 			for _, verb := range []string{"enable", "test_webhook", "replay"} {
 				_, err := request[feedv1.WebhookEnded](h, verb, &feedv1.WebhookActRequest{Webhook: w.Webhook.Id})
 				wantCode(t, err, "feeds/subscription-ended")
 			}
+
 			_, err := h.addHook(s.Id, r.URL)
 			wantCode(t, err, "feeds/subscription-ended")
+
 			if err := h.endHook(w.Webhook.Id); err != nil {
 				t.Errorf("it cannot be removed from the list: %v", err)
 			}

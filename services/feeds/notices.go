@@ -98,14 +98,18 @@ func (n *notices) used(subscription, network string) {
 	if network == "" {
 		return
 	}
+
 	mac := hmac.New(sha256.New, n.key)
 	mac.Write([]byte(subscription + " " + network))
 	hash := string(mac.Sum(nil)[:networkHashBytes])
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	if n.networks[subscription] == nil {
 		n.networks[subscription] = map[string]bool{}
 	}
+
 	n.networks[subscription][hash] = true
 }
 
@@ -137,9 +141,11 @@ func (n *notices) write(ctx context.Context, now time.Time, used map[string]toke
 	waits, from := n.pending, n.networks
 	n.pending, n.networks = map[unusualUse]uint64{}, map[string]map[string]bool{}
 	n.mu.Unlock()
+
 	if len(waits) == 0 && len(from) == 0 && len(used) == 0 {
 		return nil
 	}
+
 	day := now.Unix() / secondsPerDay
 	return n.db.Write(ctx, func(tx *sql.Tx) error {
 		for id, hashes := range from {
@@ -153,6 +159,7 @@ func (n *notices) write(ctx context.Context, now time.Time, used map[string]toke
 				}
 			}
 		}
+
 		for id, u := range used {
 			many, err := manyUses(ctx, tx, id, day, u.times)
 			if err != nil {
@@ -162,6 +169,7 @@ func (n *notices) write(ctx context.Context, now time.Time, used map[string]toke
 				waits[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_MANY_USES}]++
 			}
 		}
+
 		for o, times := range waits {
 			_, err := tx.ExecContext(ctx, `INSERT INTO notice (subscription, day, kind, at, times) VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET times = times + excluded.times`,
 				o.subscription, day, int64(o.kind), now.Truncate(time.Hour).Unix(), int64(times))
@@ -169,11 +177,13 @@ func (n *notices) write(ctx context.Context, now time.Time, used map[string]toke
 				return err
 			}
 		}
+
 		for _, table := range []string{"notice", "day"} {
 			if _, err := tx.ExecContext(ctx, `DELETE FROM `+table+` WHERE day < ?`, day-noticeRetentionDays); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -186,9 +196,11 @@ func newNetwork(ctx context.Context, tx *sql.Tx, id, hash string) (bool, error) 
 	if err != nil || this > 0 {
 		return false, err
 	}
+
 	if known < maxNetworks {
 		_, err = tx.ExecContext(ctx, `INSERT INTO network (subscription, hash) VALUES (?, ?)`, id, []byte(hash))
 	}
+
 	return known > 0, err
 }
 
@@ -200,9 +212,11 @@ func manyUses(ctx context.Context, tx *sql.Tx, id string, day int64, times uint6
 	if err != nil {
 		return false, err
 	}
+
 	if _, err := tx.ExecContext(ctx, `INSERT INTO day (subscription, day, uses) VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET uses = uses + excluded.uses`, id, day, int64(times)); err != nil {
 		return false, err
 	}
+
 	limit := max(manyUsesFactor*busiest.Int64, manyUsesMinimum)
 	return busiest.Valid && today.Int64 < limit && today.Int64+int64(times) >= limit, nil
 }
@@ -217,6 +231,7 @@ func (n *notices) list(ctx context.Context, subscription string) (all []*feedv1.
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		var kind int32
 		var at, times int64
@@ -225,5 +240,6 @@ func (n *notices) list(ctx context.Context, subscription string) (all []*feedv1.
 		}
 		all = append(all, &feedv1.Notice{Kind: feedv1.NoticeKind(kind), At: timestamppb.New(time.Unix(at, 0)), Times: uint64(times)})
 	}
+
 	return all, rows.Err()
 }

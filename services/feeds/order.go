@@ -72,6 +72,7 @@ func newOrder(st *store, nc *nats.Conn, clock func() time.Time, authority func(c
 	if err != nil {
 		return nil, err
 	}
+
 	pages, err := lru.New[string, entryPage](cachedPages)
 	return &order{
 		store: st, nc: nc, clock: clock, authority: authority, wake: make(chan struct{}, 1), entryCache: known,
@@ -94,8 +95,10 @@ func (o *order) mark(ws string, all bool) {
 	if ws != "" {
 		o.dirty[ws] = true
 	}
+
 	o.list = o.list || all
 	o.mu.Unlock()
+
 	select {
 	case o.wake <- struct{}{}:
 	default:
@@ -108,6 +111,7 @@ func (o *order) importEntries(ctx context.Context) (grown bool, err error) {
 	dirty, list := o.dirty, o.list
 	o.dirty, o.list = map[string]bool{}, false
 	o.mu.Unlock()
+
 	if list {
 		var all apiv1.ListWorkspacesResponse
 		if err := bus.Request(ctx, o.nc, "query.list_workspaces", &apiv1.ListWorkspacesRequest{}, &all); err != nil {
@@ -117,10 +121,12 @@ func (o *order) importEntries(ctx context.Context) (grown bool, err error) {
 			dirty[w.Id] = true
 		}
 	}
+
 	for _, ws := range slices.Sorted(maps.Keys(dirty)) {
 		more, failed := o.importWorkspace(ctx, ws)
 		grown, err = grown || more, errors.Join(err, failed)
 	}
+
 	return grown, err
 }
 
@@ -131,6 +137,7 @@ func (o *order) importWorkspace(ctx context.Context, ws string) (grown bool, err
 		if err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return grown, err
 		}
+
 		var answer feedv1.FeedEntriesResponse
 		if err := bus.Request(ctx, o.nc, "query.feed_entries", q, &answer); err != nil {
 			return grown, err
@@ -141,6 +148,7 @@ func (o *order) importWorkspace(ctx context.Context, ws string) (grown bool, err
 		if err := o.number(ctx, answer.Entries); err != nil {
 			return grown, err
 		}
+
 		grown = true
 		if len(answer.Entries) < pageSize {
 			return grown, nil
@@ -157,6 +165,7 @@ func (o *order) number(ctx context.Context, entries []*feedv1.ReleasedEntry) err
 		if err := tx.QueryRowContext(ctx, `SELECT coalesce(max(n), 0) FROM entry`).Scan(&last); err != nil {
 			return err
 		}
+
 		for i, r := range entries {
 			e := r.Entry
 			outcome := int64(e.Outcome)
@@ -167,23 +176,28 @@ func (o *order) number(ctx context.Context, entries []*feedv1.ReleasedEntry) err
 					return err
 				}
 			}
+
 			last++
 			numbers[i] = uint64(last)
+
 			if _, err := tx.ExecContext(ctx, `INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome) VALUES (?, ?, ?, ?, ?, ?, ?)`,
 				last, e.Workspace, int64(e.Sequence), int64(r.Released), e.Initiative, int64(e.Area), outcome); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	for i, r := range entries {
 		if !r.Withheld {
 			o.entryCache.Add(numbers[i], cachedEntry{r.Entry, o.clock()})
 		}
 	}
+
 	return nil
 }
 
@@ -207,15 +221,18 @@ func (o *order) after(ctx context.Context, scope *feedv1.FeedScope, after uint64
 	if err != nil {
 		return page{}, err
 	}
+
 	p := page{completeTo: max(after, scanned), more: more}
 	entries, read, err := o.read(ctx, places)
 	if err != nil {
 		return page{}, err
 	}
+
 	// the views are being rebuilt: the cursor waits before the first missing entry
 	if p.entries = entries; read < len(places) {
 		p.completeTo, p.more = places[read].n-1, true
 	}
+
 	return p, nil
 }
 
@@ -227,6 +244,7 @@ func (o *order) before(ctx context.Context, scope *feedv1.FeedScope, before uint
 		if err != nil {
 			return page{}, err
 		}
+
 		entries, read, err := o.read(ctx, f.places)
 		switch {
 		case err != nil:
@@ -234,12 +252,14 @@ func (o *order) before(ctx context.Context, scope *feedv1.FeedScope, before uint
 		case read < len(f.places):
 			return page{}, decider.Refuse("feeds/not-ready")
 		}
+
 		all = append(all, entries...)
 		if len(all) >= limit || !f.more || len(f.places) == 0 {
 			more := f.more || len(all) > limit
 			all = all[:min(limit, len(all))]
 			return page{entries: all, more: more}, o.nameStruck(ctx, all)
 		}
+
 		before = f.places[len(f.places)-1].n
 	}
 }
@@ -252,6 +272,7 @@ func (o *order) nameStruck(ctx context.Context, entries []*feedv1.NumberedEntry)
 		if x.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK || x.Question != "" {
 			continue
 		}
+
 		seq, _ := strconv.ParseUint(x.About[strings.LastIndex(x.About, ":")+1:], 10, 63) // 0 matches no entry
 		first := entryRef{seq: seq, workspace: x.Workspace}
 		err := o.store.db.Read().QueryRowContext(
@@ -260,17 +281,21 @@ func (o *order) nameStruck(ctx context.Context, entries []*feedv1.NumberedEntry)
 		if errors.Is(err, sql.ErrNoRows) {
 			continue
 		}
+
 		if err != nil {
 			return err
 		}
+
 		found, _, err := o.read(ctx, []entryRef{first})
 		if err != nil {
 			return err
 		}
+
 		for _, f := range found {
 			x.Question = f.Entry.Question
 		}
 	}
+
 	return nil
 }
 
@@ -284,14 +309,17 @@ func (o *order) findPage(
 			return f, err
 		}
 	}
+
 	text, err := proto.MarshalOptions{Deterministic: true}.Marshal(scope)
 	if err != nil {
 		return f, err
 	}
+
 	key := strconv.FormatUint(before, 10) + " " + strconv.Itoa(limit) + " " + string(text)
 	if f, ok := o.pageCache.Get(key); ok {
 		return f, nil
 	}
+
 	scanned := before
 	// skip scans without a match: an empty page would end the feed for the client
 	for f.more = true; f.more && len(f.places) == 0; {
@@ -299,6 +327,7 @@ func (o *order) findPage(
 			return f, err
 		}
 	}
+
 	o.pageCache.Add(key, f)
 	return f, nil
 }
@@ -312,13 +341,16 @@ func (o *order) scan(
 		return nil, 0, false, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for looked := 0; rows.Next(); looked++ {
 		var p entryRef
 		var initiative string
+
 		var area, outcome int32
 		if err := rows.Scan(&p.n, &p.workspace, &p.seq, &initiative, &area, &outcome); err != nil {
 			return nil, 0, false, err
 		}
+
 		matches := feed.Matches(scope, p.workspace, initiative, area, outcome)
 		if looked == scanMax || matches && len(places) == limit {
 			return places, scanned, true, nil
@@ -326,8 +358,10 @@ func (o *order) scan(
 		if matches {
 			places = append(places, p)
 		}
+
 		scanned = p.n
 	}
+
 	return places, scanned, false, rows.Err()
 }
 
@@ -339,10 +373,12 @@ func (o *order) read(ctx context.Context, places []entryRef) (entries []*feedv1.
 	if err != nil {
 		return nil, 0, err
 	}
+
 	found, by := make([]*feedv1.ReleasedEntry, len(places)), map[string][]int{}
 	for i, p := range places {
 		by[p.workspace] = append(by[p.workspace], i)
 	}
+
 	for ws, at := range by {
 		for part := range slices.Chunk(at, pageSize) {
 			if err := o.readFrom(ctx, ws, places, part, found); err != nil {
@@ -350,6 +386,7 @@ func (o *order) read(ctx context.Context, places []entryRef) (entries []*feedv1.
 			}
 		}
 	}
+
 	for i, r := range found {
 		switch {
 		case r == nil:
@@ -358,6 +395,7 @@ func (o *order) read(ctx context.Context, places []entryRef) (entries []*feedv1.
 			entries = append(entries, withPublicIDs(authority, places[i].n, r.Entry))
 		}
 	}
+
 	return entries, len(places), nil
 }
 
@@ -374,14 +412,17 @@ func (o *order) readFrom(
 		}
 		q.Sequences = append(q.Sequences, places[i].seq)
 	}
+
 	var answer feedv1.FeedEntriesResponse
 	if err := bus.Request(ctx, o.nc, "query.feed_entries", q, &answer); err != nil {
 		return err
 	}
+
 	by := map[uint64]*feedv1.ReleasedEntry{}
 	for _, r := range answer.Entries {
 		by[r.Entry.Sequence] = r
 	}
+
 	for _, i := range at {
 		if r := by[places[i].seq]; r != nil {
 			if found[i] = r; !r.Withheld {
@@ -389,6 +430,7 @@ func (o *order) readFrom(
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -408,15 +450,18 @@ func checkScope(s *feedv1.FeedScope) error {
 			return decider.Refuse("feeds/scope-without-workspace")
 		}
 	}
+
 	for _, a := range s.GetAreas() {
 		if eventv1.Area_name[int32(a)] == "" || a == 0 {
 			return decider.Refuse("feeds/scope-malformed")
 		}
 	}
+
 	for _, o := range s.GetOutcomes() {
 		if eventv1.Outcome_name[int32(o)] == "" || o == 0 {
 			return decider.Refuse("feeds/scope-malformed")
 		}
 	}
+
 	return nil
 }

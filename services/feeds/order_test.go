@@ -13,25 +13,30 @@ import (
 // Clients with a narrow scope poll every minute. The service must scan the order again only after a new entry.
 func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 	t.Parallel()
+
 	st, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = st.db.Close() }()
+
 	o, err := newOrder(st, nil, time.Now, func(context.Context) (string, error) { return "localhost", nil })
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	write := func(statement string, args ...any) {
 		t.Helper()
 		if err := st.db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec(statement, args...); return err }); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	add := func(n uint64, workspace string) {
 		t.Helper()
 		write(`INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome) VALUES (?, ?, ?, ?, 'i', 0, 0)`, n, workspace, n, n)
 	}
+
 	newest := func(workspace string, before uint64) (numbers []uint64) {
 		t.Helper()
 		f, err := o.findPage(t.Context(), &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: workspace}}}, before, 10)
@@ -43,6 +48,7 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 		}
 		return numbers
 	}
+
 	want := func(what string, got []uint64, n ...uint64) {
 		t.Helper()
 		if len(got) != len(n) {
@@ -55,6 +61,7 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 			}
 		}
 	}
+
 	add(1, "a")
 	add(2, "b")
 	want("the newest of a", newest("a", 0), 1)
@@ -69,11 +76,13 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 // An operator tries feeds on their own machine first. The ids that associations read later have the public name.
 func TestAuthority_IsPublicNameOncePublic(t *testing.T) {
 	t.Parallel()
+
 	st, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = st.db.Close() }()
+
 	s := &Service{store: st}
 	for _, c := range []struct{ address, want string }{
 		{"", "localhost"}, {"https://tavolo.example.it", "tavolo.example.it"},

@@ -17,6 +17,7 @@ func TestEntryIsRetriedForAtLeastADay(t *testing.T) {
 		}
 		all += wait
 	}
+
 	if all < 19*time.Hour || all > 39*time.Hour {
 		t.Errorf("the last attempt is made after %s", all)
 	}

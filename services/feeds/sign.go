@@ -43,6 +43,7 @@ func sign(h http.Header, endpoint, id string, at time.Time, body []byte, secret 
 	if err != nil {
 		return decider.Refuse("feeds/key-damaged", "file", databaseFile)
 	}
+
 	stamp := strconv.FormatInt(at.Unix(), 10)
 	signed := append([]byte(id+"."+stamp+"."), body...)
 	mac := hmac.New(sha256.New, raw)
@@ -51,13 +52,16 @@ func sign(h http.Header, endpoint, id string, at time.Time, body []byte, secret 
 	h.Set("Webhook-Id", id)
 	h.Set("Webhook-Timestamp", stamp)
 	signatures := "v1," + encode(mac.Sum(nil))
+
 	if len(keys) > 0 {
 		digest := sha256.Sum256(append([]byte(endpoint+"."), signed...))
 		signatures += " v2a," + encode(ed25519.Sign(keys[0], digest[:]))
 	}
+
 	for _, key := range keys {
 		signatures += " v1a," + encode(ed25519.Sign(key, signed))
 	}
+
 	h.Set("Webhook-Signature", signatures)
 	return nil
 }

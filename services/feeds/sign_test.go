@@ -20,6 +20,7 @@ func TestSignMatchesStandardWebhooks(t *testing.T) {
 	for i := range seed {
 		seed[i] = byte(i)
 	}
+
 	if err := sign(h, "endpoint_1", "msg_p5jXN8AQM9LWM0D4loKWxJek", time.Unix(1614265330, 0), []byte(`{"test": 2432232314}`), "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", ed25519.NewKeyFromSeed(seed)); err != nil {
 		t.Fatal(err)
 	}
@@ -32,19 +33,24 @@ func TestSignMatchesStandardWebhooks(t *testing.T) {
 // with the installation's key, which their receivers know.
 func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	s, err := openStore(dir, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	older := uuid.Must(uuid.NewV7()).String()
 	// ids contain their creation time in milliseconds
 	for before := time.Now().UnixMilli(); time.Now().UnixMilli() == before; {
 	}
+
 	if _, err := s.subscriptionKeysSince(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	newer := uuid.Must(uuid.NewV7()).String()
+
 	keys := func(webhook, subscription string) (all []string) {
 		signers, err := s.signers(t.Context(), webhook, subscription)
 		if err != nil {
@@ -55,6 +61,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 		}
 		return all
 	}
+
 	one, other, before := keys(newer, "one"), keys(newer, "other"), keys(older, "one")
 	if len(one) != 1 || len(other) != 1 || one[0] == other[0] || len(before) != 2 || before[0] != one[0] || before[1] == one[0] {
 		t.Errorf("%v, %v, of an older webhook %v", one, other, before)
@@ -66,17 +73,21 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = s.db.Close() }()
+
 	if again := keys(newer, "one"); again[0] != one[0] {
 		t.Errorf("after a start the key is %v, was %v", again, one)
 	}
+
 	h, body := http.Header{}, []byte(`{}`)
 	signers, err := s.signers(t.Context(), older, "one")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := sign(h, older, "dsm:7", time.Unix(1, 0), body, newSecret(), signers...); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, public := range before {
 		key, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(public, publicPrefix))
 		verified := false

@@ -102,17 +102,21 @@ func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
+
 	_, err := os.Stat(filepath.Join(dir, databaseFile))
 	made := err == nil
+
 	s := &store{permanentValues: map[string][]byte{}}
 	if s.key, err = openKey(filepath.Join(dir, keyFile), made); err != nil {
 		return nil, err
 	}
+
 	if s.db, err = sqlite.Open(filepath.Join(dir, databaseFile), sqlite.Options{
 		Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror,
 	}); err != nil {
 		return s, err
 	}
+
 	// Earlier versions stored it also while no other machine could read an entry.
 	return s, s.db.Write(context.Background(), func(tx *sql.Tx) error {
 		_, err := tx.Exec(
@@ -137,14 +141,17 @@ func openKey(path string, made bool) (key vault.Key, err error) {
 	case info.Mode().Perm()&0o077 != 0:
 		return key, decider.Refuse("feeds/key-file-open", "file", keyFile)
 	}
+
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return key, err
 	}
+
 	raw, err := hex.DecodeString(strings.TrimSpace(string(text)))
 	if err != nil || len(raw) != len(key) {
 		return key, decider.Refuse("feeds/key-damaged", "file", keyFile)
 	}
+
 	return vault.Key(raw), nil
 }
 
@@ -154,6 +161,7 @@ func writeKey(path, line string) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = f.WriteString(line + "\n")
 	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
@@ -161,10 +169,12 @@ func writeKey(path, line string) error {
 	if err := os.Rename(path+".new", path); err != nil {
 		return err
 	}
+
 	d, err := os.Open(filepath.Dir(path))
 	if err != nil {
 		return err
 	}
+
 	return errors.Join(d.Sync(), d.Close())
 }
 
@@ -173,10 +183,12 @@ func (s *store) seal(row, field, text string) ([]byte, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	sealed, err := vault.Seal(s.key, vault.Place{Workspace: databaseFile, Commit: row, Field: field}, text)
 	if err != nil {
 		return nil, err
 	}
+
 	return proto.Marshal(sealed)
 }
 
@@ -184,10 +196,12 @@ func (s *store) open(row, field string, data []byte) (string, error) {
 	if len(data) == 0 {
 		return "", nil
 	}
+
 	sealed := &eventv1.Sealed{}
 	if err := proto.Unmarshal(data, sealed); err != nil {
 		return "", err
 	}
+
 	return vault.Open(s.key, vault.Place{Workspace: databaseFile, Commit: row, Field: field}, sealed)
 }
 
@@ -195,6 +209,7 @@ func (s *store) open(row, field string, data []byte) (string, error) {
 func (s *store) getOrCreate(ctx context.Context, what string, make func() ([]byte, error)) (value []byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if value, known := s.permanentValues[what]; known {
 		return value, nil
 	}
@@ -203,6 +218,7 @@ func (s *store) getOrCreate(ctx context.Context, what string, make func() ([]byt
 			s.permanentValues[what] = value
 		}
 	}()
+
 	err = s.db.Write(ctx, func(tx *sql.Tx) error {
 		err := tx.QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, what).Scan(&value)
 		if !errors.Is(err, sql.ErrNoRows) {
@@ -214,6 +230,7 @@ func (s *store) getOrCreate(ctx context.Context, what string, make func() ([]byt
 		_, err = tx.ExecContext(ctx, `INSERT INTO fixed (what, value) VALUES (?, ?)`, what, value)
 		return err
 	})
+
 	return value, err
 }
 
@@ -221,13 +238,16 @@ func (s *store) getOrCreate(ctx context.Context, what string, make func() ([]byt
 func (s *store) permanent(ctx context.Context, what string) (value []byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if value, known := s.permanentValues[what]; known {
 		return value, nil
 	}
+
 	err = s.db.Read().QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, what).Scan(&value)
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, nil
 	}
+
 	return value, err
 }
 
@@ -244,14 +264,17 @@ func (s *store) installationKey(ctx context.Context) (ed25519.PrivateKey, error)
 	if err != nil {
 		return nil, err
 	}
+
 	text, err := s.open(what, what, sealed)
 	if err != nil {
 		return nil, err
 	}
+
 	seed, err := hex.DecodeString(text)
 	if err != nil || len(seed) != ed25519.SeedSize {
 		return nil, decider.Refuse("feeds/key-damaged", "file", databaseFile)
 	}
+
 	return ed25519.NewKeyFromSeed(seed), nil
 }
 
@@ -276,10 +299,12 @@ func (s *store) subscriptionKeysSince(ctx context.Context) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
+
 	at, err := strconv.ParseInt(string(value), 10, 64)
 	if err != nil {
 		return time.Time{}, decider.Refuse("feeds/key-damaged", "file", databaseFile)
 	}
+
 	return time.UnixMilli(at), nil
 }
 
@@ -289,17 +314,21 @@ func (s *store) signers(ctx context.Context, webhook, subscription string) ([]ed
 	if err != nil {
 		return nil, err
 	}
+
 	since, err := s.subscriptionKeysSince(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	id, err := uuid.Parse(webhook)
 	if err != nil {
 		return nil, decider.Refuse("feeds/unknown")
 	}
+
 	if seconds, nanos := id.Time().UnixTime(); !time.Unix(seconds, nanos).Before(since) {
 		return []ed25519.PrivateKey{own}, nil
 	}
+
 	all, err := s.installationKey(ctx)
 	return []ed25519.PrivateKey{own, all}, err
 }

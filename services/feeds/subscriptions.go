@@ -53,25 +53,30 @@ func (s *Service) subscribe(ctx context.Context, q *feedv1.SubscribeRequest) (*f
 	case len(q.Scope.GetPlaces()) > placesMax:
 		return nil, decider.Refuse("feeds/scope-too-large", "found", strconv.Itoa(len(q.Scope.Places)), "most", strconv.Itoa(placesMax))
 	}
+
 	if err := checkScope(q.Scope); err != nil {
 		return nil, err
 	}
 	if _, err := s.authority(ctx); err != nil { // fix the authority now: from here on clients may read ids
 		return nil, err
 	}
+
 	scope := q.Scope
 	if scope == nil {
 		scope = &feedv1.FeedScope{}
 	}
+
 	id := uuid.Must(uuid.NewV7()).String()
 	kept, err := proto.Marshal(scope)
 	if err != nil {
 		return nil, err
 	}
+
 	sealed, err := s.store.seal(id, "label", label)
 	if err != nil {
 		return nil, err
 	}
+
 	now := s.clock()
 	err = s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		if err := s.checkSubscriptionLimit(ctx, tx, scope); err != nil {
@@ -84,6 +89,7 @@ func (s *Service) subscribe(ctx context.Context, q *feedv1.SubscribeRequest) (*f
 	if err != nil {
 		return nil, err
 	}
+
 	return s.subscription(ctx, id)
 }
 
@@ -107,9 +113,11 @@ func (s *Service) subscription(ctx context.Context, id string) (*feedv1.Subscrip
 	if err != nil {
 		return nil, err
 	}
+
 	if len(all.Subscriptions) == 0 {
 		return nil, decider.Refuse("feeds/unknown")
 	}
+
 	return all.Subscriptions[0], nil
 }
 
@@ -118,16 +126,19 @@ func (s *Service) subscriptions(ctx context.Context, q *feedv1.SubscriptionsRequ
 	if err := s.flush(ctx); err != nil {
 		return nil, err
 	}
+
 	rows, err := s.store.db.Read().QueryContext(ctx, `SELECT id, label, scope, created, expires, revoked, used, uses FROM subscription
 		WHERE (? = '' OR id = ?) AND (? = '' OR id = (SELECT subscription FROM webhook WHERE id = ?)) ORDER BY id`, q.Id, q.Id, q.Webhook, q.Webhook)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	out = &feedv1.SubscriptionsResponse{}
 	for rows.Next() {
 		x := &feedv1.Subscription{Scope: &feedv1.FeedScope{}}
 		var label, scope []byte
+
 		var created, expires, revoked, used int64
 		if err := rows.Scan(&x.Id, &label, &scope, &created, &expires, &revoked, &used, &x.Uses); err != nil {
 			return nil, err
@@ -135,18 +146,22 @@ func (s *Service) subscriptions(ctx context.Context, q *feedv1.SubscriptionsRequ
 		if x.Label, err = s.store.open(x.Id, "label", label); err != nil {
 			return nil, err
 		}
+
 		x.Label = typed.Line(x.Label)
 		if err := proto.Unmarshal(scope, x.Scope); err != nil {
 			return nil, err
 		}
+
 		x.CreatedAt, x.ExpiresAt, x.RevokedAt, x.UsedAt = toTimestamp(
 			created,
 		), toTimestamp(expires), toTimestamp(revoked), toTimestamp(used)
 		out.Subscriptions = append(out.Subscriptions, x)
 	}
+
 	if err := rows.Err(); err != nil {
 		return nil, err
 	}
+
 	for _, x := range out.Subscriptions {
 		if x.Notices, err = s.notices.list(ctx, x.Id); err != nil {
 			return nil, err
@@ -155,6 +170,7 @@ func (s *Service) subscriptions(ctx context.Context, q *feedv1.SubscriptionsRequ
 			return nil, err
 		}
 	}
+
 	return out, nil
 }
 
@@ -180,15 +196,18 @@ func (s *Service) revoke(ctx context.Context, q *feedv1.SubscriptionRequest) (*f
 	if err != nil {
 		return nil, err
 	}
+
 	for _, id := range webhooks {
 		s.stopDelivery(id)
 	}
+
 	s.announce()
 	if s.herald != nil {
 		if err := s.herald.door.Dismiss(ctx, q.Id); err != nil { // the reader gets no more entries in any case
 			s.log.Warn("feeds: the connections of a subscription that ended could not be closed", "subscription", q.Id, "error", err)
 		}
 	}
+
 	return s.subscription(ctx, q.Id)
 }
 
@@ -216,6 +235,7 @@ func (s *Service) findReader(ctx context.Context, where string, arg any) (r read
 	case s.clock().Unix() >= expires:
 		return r, decider.Refuse("feeds/token-expired")
 	}
+
 	r.scope, r.until = &feedv1.FeedScope{}, time.Unix(expires, 0)
 	return r, proto.Unmarshal(scope, r.scope)
 }
@@ -232,14 +252,17 @@ func (s *Service) pull(ctx context.Context, q *feedv1.PullRequest) (*feedv1.Pull
 	if !q.Uncounted {
 		s.countUse(r.id)
 	}
+
 	look := s.order.after
 	if q.NewestFirst {
 		look = s.order.before
 	}
+
 	p, err := look(ctx, r.scope, q.After, limit(q.Limit))
 	if err != nil {
 		return nil, err
 	}
+
 	authority, err := s.authority(ctx)
 	return &feedv1.PullResponse{Entries: p.entries, Subscription: r.id, Scope: r.scope, CompleteTo: p.completeTo, More: p.more, Authority: authority}, err
 }
@@ -249,18 +272,22 @@ func (s *Service) entries(ctx context.Context, q *feedv1.EntriesRequest) (*feedv
 	if err := checkScope(q.Scope); err != nil {
 		return nil, err
 	}
+
 	look := s.order.after
 	if q.NewestFirst {
 		look = s.order.before
 	}
+
 	p, err := look(ctx, q.Scope, q.After, limit(q.Limit))
 	if err != nil {
 		return nil, err
 	}
+
 	out := &feedv1.PullResponse{Entries: p.entries, Scope: q.Scope, CompleteTo: p.completeTo, More: p.more}
 	if q.NewestFirst { // only public pages need the ids
 		out.Authority, err = s.authority(ctx)
 	}
+
 	return out, err
 }
 
@@ -278,6 +305,7 @@ func (s *Service) countUse(id string) {
 func (s *Service) flushUses() {
 	tick := time.NewTicker(flushEvery)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-s.ctx.Done():
@@ -295,12 +323,14 @@ func (s *Service) flush(ctx context.Context) error {
 	used := s.used
 	s.used = map[string]tokenUses{}
 	s.mu.Unlock()
+
 	if err := s.notices.write(ctx, s.clock(), used); err != nil { // these notices may be lost
 		s.log.Warn("feeds: unusual uses of tokens could not be written", "error", err)
 	}
 	if len(used) == 0 {
 		return nil
 	}
+
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		for id, u := range used {
 			if _, err := tx.ExecContext(ctx, `UPDATE subscription SET uses = uses + ?, used = max(used, ?) WHERE id = ?`, int64(u.times), u.last.Truncate(time.Minute).Unix(), id); err != nil {
@@ -317,5 +347,6 @@ func (s *Service) flush(ctx context.Context) error {
 		}
 		s.mu.Unlock()
 	}
+
 	return err
 }

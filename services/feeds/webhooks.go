@@ -28,19 +28,23 @@ func (s *Service) addWebhook(ctx context.Context, q *feedv1.WebhookRequest) (*fe
 	if _, err := s.subscription(ctx, q.Subscription); err != nil {
 		return nil, err
 	}
+
 	key, err := s.store.subscriptionKey(ctx, q.Subscription)
 	if err != nil {
 		return nil, err
 	}
+
 	id, secret := uuid.Must(uuid.NewV7()).String(), newSecret()
 	address, err := s.store.seal(id, "url", q.Url)
 	if err != nil {
 		return nil, err
 	}
+
 	sealed, err := s.store.seal(id, "secret", secret)
 	if err != nil {
 		return nil, err
 	}
+
 	err = s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		if err := s.checkWebhookLimit(ctx, tx, q.Subscription); err != nil {
 			return err
@@ -52,6 +56,7 @@ func (s *Service) addWebhook(ctx context.Context, q *feedv1.WebhookRequest) (*fe
 	if err != nil {
 		return nil, err
 	}
+
 	s.deliver(id)
 	w, err := s.webhook(ctx, id)
 	return &feedv1.WebhookAdded{Webhook: w, Secret: secret, PublicKey: publicKey(key)}, err
@@ -66,9 +71,11 @@ func (s *Service) webhook(ctx context.Context, id string) (*feedv1.Webhook, erro
 	if err == nil && len(all) == 0 {
 		err = decider.Refuse("feeds/unknown")
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	return all[0], nil
 }
 
@@ -79,23 +86,29 @@ func (s *Service) listWebhooks(ctx context.Context, where string, arg any) (all 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		w := &feedv1.Webhook{}
 		var sealed []byte
+
 		var next int64
 		if err := rows.Scan(&w.Id, &w.Subscription, &sealed, &w.Enabled, &w.Reason, &w.Cursor, &w.Failures, &next, &w.Status, &w.DeadLetters); err != nil {
 			return nil, err
 		}
+
 		address, err := s.store.open(w.Id, "url", sealed)
 		if err != nil {
 			return nil, err
 		}
+
 		w.Url = withoutParameters(address)
 		if next > 0 {
 			w.NextTryAt = &timestamppb.Timestamp{Seconds: next / 1000, Nanos: int32(next%1000) * 1e6}
 		}
+
 		all = append(all, w)
 	}
+
 	return all, rows.Err()
 }
 
@@ -106,19 +119,23 @@ func (s *Service) testWebhook(ctx context.Context, q *feedv1.WebhookActRequest) 
 	if err := s.checkLive(ctx, q.Webhook); err != nil {
 		return nil, err
 	}
+
 	to, err := s.target(ctx, q.Webhook)
 	if err != nil {
 		return nil, err
 	}
+
 	id := "test-" + uuid.Must(uuid.NewV7()).String()
 	site, err := s.site(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	body, err := feed.TestEvent(site, id)
 	if err != nil {
 		return nil, err
 	}
+
 	got, err := s.send(ctx, to, id, body)
 	return &feedv1.WebhookTested{Status: uint32(got.status), Reason: failureCode(got.status, err)}, nil
 }
@@ -130,6 +147,7 @@ func (s *Service) enableWebhook(ctx context.Context, q *feedv1.WebhookActRequest
 	if err := s.checkLive(ctx, q.Webhook); err != nil {
 		return nil, err
 	}
+
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(ctx, `UPDATE webhook SET enabled = 1, reason = '', failures = 0, next_try = 0 WHERE id = ? AND length(secret) > 0`, q.Webhook)
 		return err
@@ -137,10 +155,12 @@ func (s *Service) enableWebhook(ctx context.Context, q *feedv1.WebhookActRequest
 	if err != nil {
 		return nil, err
 	}
+
 	w, err := s.webhook(ctx, q.Webhook)
 	if err == nil {
 		s.deliver(q.Webhook)
 	}
+
 	return w, err
 }
 
@@ -150,6 +170,7 @@ func (s *Service) endWebhook(ctx context.Context, q *feedv1.WebhookActRequest) (
 	if _, err := s.webhook(ctx, q.Webhook); err != nil {
 		return nil, err
 	}
+
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		if _, err := tx.ExecContext(ctx, `DELETE FROM dead_letter WHERE webhook = ?`, q.Webhook); err != nil {
 			return err
@@ -160,6 +181,7 @@ func (s *Service) endWebhook(ctx context.Context, q *feedv1.WebhookActRequest) (
 	if err != nil {
 		return nil, err
 	}
+
 	s.stopDelivery(q.Webhook)
 	return &feedv1.WebhookEnded{}, nil
 }
@@ -169,11 +191,13 @@ func (s *Service) deadLetters(ctx context.Context, q *feedv1.WebhookActRequest) 
 	if _, err := s.webhook(ctx, q.Webhook); err != nil {
 		return nil, err
 	}
+
 	rows, err := s.store.db.Read().QueryContext(ctx, `SELECT d.n, d.status, d.at, e.workspace || ':' || e.seq FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? ORDER BY d.n`, q.Webhook)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	out = &feedv1.DeadLettersResponse{}
 	for rows.Next() {
 		d := &feedv1.DeadLetter{}
@@ -184,6 +208,7 @@ func (s *Service) deadLetters(ctx context.Context, q *feedv1.WebhookActRequest) 
 		d.At = toTimestamp(at)
 		out.DeadLetters = append(out.DeadLetters, d)
 	}
+
 	return out, rows.Err()
 }
 
@@ -197,6 +222,7 @@ func (s *Service) replay(ctx context.Context, q *feedv1.WebhookActRequest) (*fee
 	if len(q.Numbers) > replayMax {
 		return nil, decider.Refuse("feeds/replay-too-many", "found", strconv.Itoa(len(q.Numbers)), "most", strconv.Itoa(replayMax))
 	}
+
 	where, args := `webhook = ?`, []any{q.Webhook}
 	if len(q.Numbers) > 0 {
 		where += ` AND n IN (` + strings.TrimSuffix(strings.Repeat("?,", len(q.Numbers)), ",") + `)`
@@ -204,6 +230,7 @@ func (s *Service) replay(ctx context.Context, q *feedv1.WebhookActRequest) (*fee
 			args = append(args, int64(n))
 		}
 	}
+
 	out := &feedv1.ReplayResponse{}
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		result, err := tx.ExecContext(ctx, `UPDATE dead_letter SET again = again + 1 WHERE `+where, args...)
@@ -214,6 +241,7 @@ func (s *Service) replay(ctx context.Context, q *feedv1.WebhookActRequest) (*fee
 		out.Replayed = uint32(n)
 		return err
 	})
+
 	s.deliver(q.Webhook)
 	return out, err
 }
@@ -229,9 +257,11 @@ func (s *Service) keys(ctx context.Context, q *feedv1.KeysRequest) (*feedv1.Keys
 		}
 		key, err = s.store.subscriptionKey(ctx, r.id)
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	return &feedv1.KeysResponse{Keys: []string{publicKey(key)}}, nil
 }
 

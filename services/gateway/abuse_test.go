@@ -29,6 +29,7 @@ func rawFrame(first byte, payload string, naked bool) []byte {
 	if naked {
 		mask = 0
 	}
+
 	switch n := len(payload); {
 	case n < 126:
 		b = append(b, mask|byte(n))
@@ -37,9 +38,11 @@ func rawFrame(first byte, payload string, naked bool) []byte {
 	default:
 		b = binary.BigEndian.AppendUint64(append(b, mask|127), uint64(n))
 	}
+
 	if !naked {
 		b = append(b, 0, 0, 0, 0) // a zero mask leaves the payload readable
 	}
+
 	return append(b, payload...)
 }
 
@@ -54,8 +57,10 @@ func repeated(n int, f []byte) []byte { return []byte(strings.Repeat(string(f), 
 
 func TestInvalidFramesCloseOnlyTheirSocket(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	good := h.dial()
+
 	for _, c := range []struct {
 		name  string
 		bytes []byte
@@ -83,17 +88,21 @@ func TestInvalidFramesCloseOnlyTheirSocket(t *testing.T) {
 			s := h.dial()
 			s.t = t
 			sent := make(chan struct{})
+
 			go func() {
 				defer close(sent)
 				_, _ = s.conn.NetConn().Write(c.bytes) // the gateway may close the connection first
 			}()
+
 			if code, _ := s.closed(); code != c.code {
 				t.Errorf("closed with %d, want %d", code, c.code)
 			}
+
 			_ = s.conn.Close()
 			<-sent
 		})
 	}
+
 	good.subscribe("roles:orari")
 	good.expect("snapshot", "roles:orari", "0", "")
 	_ = good.conn.Close()
@@ -111,6 +120,7 @@ func TestCloseFrameArrivesAfterAnError(t *testing.T) {
 	if err := s.conn.NetConn().SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
+
 	frame, err := io.ReadAll(s.conn.NetConn()) // the library would reply to the close frame and hide a reset
 	if err != nil || len(frame) < 4 || frame[0] != 0x88 || binary.BigEndian.Uint16(frame[2:]) != websocket.CloseMessageTooBig {
 		t.Errorf("%x, %v; want a close frame with 1009, the end, and no reset", frame, err)
@@ -119,6 +129,7 @@ func TestCloseFrameArrivesAfterAnError(t *testing.T) {
 
 func TestInvalidMessagesKeepTheSocketOpen(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	s := h.dial("Accept-Language", "en")
 	for _, m := range []string{
@@ -141,12 +152,14 @@ func TestInvalidMessagesKeepTheSocketOpen(t *testing.T) {
 			t.Errorf("%.60s: %s %s %s", m, what, code, says)
 		}
 	}
+
 	for _, topic := range []string{"session", "session:", ":orari", "sessions:orari:s", "roles::x", ">", "changed.dsm.>"} {
 		s.send(`{"subscribe":{"workspace":"dsm","topic":"` + topic + `"}}`)
 		if what, to, code, _ := s.nextMessage(); what != "error" || code != "gateway/topic" || to != topic {
 			t.Errorf("%q: %s %s", topic, what, code)
 		}
 	}
+
 	s.subscribe("roles:orari")
 	s.expect("snapshot", "roles:orari", "0", "")
 }
@@ -154,6 +167,7 @@ func TestInvalidMessagesKeepTheSocketOpen(t *testing.T) {
 // Cross-site WebSocket hijacking: only Tavolo's own pages and programs of the operator may open a socket.
 func TestSocketOriginsAndCredentials(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	here := h.gateway.Addr()
 	for _, c := range []struct {
@@ -185,6 +199,7 @@ func TestSocketOriginsAndCredentials(t *testing.T) {
 			t.Errorf("%s: %q was agreed on; what one message says could be told from the length of the next", c.name, got)
 		}
 	}
+
 	if r := h.do(http.MethodGet, "/v1/live", ""); r.status != http.StatusUpgradeRequired || code(t, r) != "gateway/not-a-socket" {
 		t.Errorf("a plain request: %d %s", r.status, r.body)
 	}
@@ -193,41 +208,50 @@ func TestSocketOriginsAndCredentials(t *testing.T) {
 // handshake sends an upgrade request and closes the connection.
 func (h *testServer) handshake(headers []string) (int, http.Header) {
 	h.t.Helper()
+
 	r, err := http.NewRequestWithContext(h.t.Context(), http.MethodGet, h.url("/v1/live"), nil)
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	for i := 0; i < len(headers); i += 2 {
 		if headers[i] == "Host" {
 			r.Host = headers[i+1]
 		}
 		r.Header[http.CanonicalHeaderKey(headers[i])] = []string{headers[i+1]}
 	}
+
 	addOperator(r.Header)
 	answer, err := http.DefaultTransport.RoundTrip(r)
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	_ = answer.Body.Close()
 	return answer.StatusCode, answer.Header
 }
 
 func TestSocketsAreLimited(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.Sockets(3))
 	var seats []*socketClient
 	for range 3 {
 		seats = append(seats, h.dial())
 	}
+
 	_, answer, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", http.Header{"Authorization": {"Bearer " + operator}})
 	if err == nil || answer.StatusCode != http.StatusServiceUnavailable || answer.Header.Get("Tavolo-Code") != "gateway/busy" {
 		t.Errorf("the fourth: %v", answer)
 	}
+
 	if !strings.Contains(h.logged.String(), "--max-pages") {
 		t.Errorf("the log does not say why: %s", h.logged)
 	}
+
 	_ = seats[0].conn.Close()
 	eventually(t, "a place is free", func() bool { return h.gateway.SocketCount() == 2 })
+
 	eventually(t, "the next is let in", func() bool {
 		conn, answer, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", http.Header{"Authorization": {"Bearer " + operator}})
 		if err != nil {
@@ -241,24 +265,30 @@ func TestSocketsAreLimited(t *testing.T) {
 // Several tabs and a projector count for one device. They do not block other devices or the operator's programs.
 func TestSocketsPerDeviceAreLimited(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.SocketsAt(3))
 	dial := func(headers []string) (*websocket.Conn, string) {
 		t.Helper()
+
 		header := http.Header{}
 		for i := 0; i < len(headers); i += 2 {
 			header.Set(headers[i], headers[i+1])
 		}
+
 		addOperator(header)
 		conn, answer, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", header)
 		if err == nil {
 			t.Cleanup(func() { _ = conn.Close() })
 			return conn, ""
 		}
+
 		if answer == nil || answer.StatusCode != http.StatusTooManyRequests {
 			t.Fatalf("%v %v", answer, err)
 		}
+
 		return nil, answer.Header.Get("Tavolo-Code")
 	}
+
 	giulia, anna := h.signIn("giulia", in(facilitate, "g")), h.signIn("anna", in(takePart, "a"))
 	var seats []*websocket.Conn
 	for i := range 3 {
@@ -268,45 +298,56 @@ func TestSocketsPerDeviceAreLimited(t *testing.T) {
 		}
 		seats = append(seats, conn)
 	}
+
 	if _, code := dial(giulia); code != "gateway/too-many-sockets" {
 		t.Errorf("the fourth: %q", code)
 	}
+
 	for range 4 {
 		if _, code := dial(nil); code != "" {
 			t.Errorf("a program: %s", code)
 		}
 	}
+
 	if _, code := dial(anna); code != "" {
 		t.Errorf("another device: %s", code)
 	}
+
 	_ = seats[0].Close()
 	eventually(t, "a place is free at the device", func() bool { _, code := dial(giulia); return code == "" })
 }
 
 func TestSilentSocketsAreClosed(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.PingPong(100*time.Millisecond, time.Second))
 	silent, alive := h.dial(), h.dial()
 	pinged := make(chan struct{}, 100)
+
 	alive.conn.SetPingHandler(func(data string) error {
 		pinged <- struct{}{}
 		return alive.conn.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(time.Minute))
 	})
+
 	listening := make(chan error, 1)
 	go func() {
 		_, _, err := alive.conn.ReadMessage() // answers pings
 		listening <- err
 	}()
+
 	silent.conn.SetPingHandler(func(string) error { return nil })
 	eventually(t, "the silent one is gone and the other is not", func() bool { return h.gateway.SocketCount() == 1 })
+
 	for range 20 { // twice as long as a silent socket may live
 		<-pinged
 	}
+
 	select {
 	case err := <-listening:
 		t.Errorf("the one that answers was closed: %v", err)
 	default:
 	}
+
 	_ = alive.conn.Close()
 	<-listening
 }

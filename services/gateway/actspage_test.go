@@ -23,6 +23,7 @@ var slip = regexp.MustCompile(`(?s)name="command" value="([^"]*)".*?name="do" va
 // Each form about the lead becomes a command with the same rules as in the client.
 func TestLeadFormsWithoutJavaScript(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	view := &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Lunedì", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN},
 		Seats: []*apiv1.ParticipantView{{Participant: "giulia", Name: "Giulia", Present: true}, {Participant: "me", Name: "Anna", Namesake: 2, Present: true}, {Participant: "gone", Name: "Elio"}}}
@@ -30,9 +31,11 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 	h.respond("grants", func(proto.Message) (proto.Message, error) { return &apiv1.ListGrantsResponse{}, nil })
 	anna, giulia := h.signIn("anna", in(takePart, "me")), h.signIn("giulia", in(facilitate, "giulia"))
 	const page = "/w/dsm/s/orari:s/lead"
+
 	// send presses a button on the page and returns the resulting command.
 	send := func(button string, who []string) *commandv1.Command {
 		t.Helper()
+
 		shown := h.do(http.MethodGet, page+"?lang=it", "", who...)
 		for _, f := range slip.FindAllStringSubmatch(shown.body, -1) {
 			if f[4] != button {
@@ -45,15 +48,18 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 			}
 			return h.commands[before].Commands[0]
 		}
+
 		t.Fatalf("there is no button %q in %s", button, shown.body)
 		return nil
 	}
+
 	if c := send("Passa la guida a Anna (2)", giulia).GetHandOverLead(); c.GetParticipant() != "me" || c.Session != "orari:s" {
 		t.Errorf("%v", c)
 	}
 	if c := send("Chiedi di guidare l&#39;incontro", anna).GetAskToLead(); c.GetParticipant() != "me" {
 		t.Errorf("%v", c)
 	}
+
 	view.Lead = &apiv1.LeadView{Asks: []*apiv1.LeadAsk{{Participant: "gone", Among: []string{"me", "gone"}, Agreed: []string{"gone"}, Needed: 2}}}
 	if c := send("Sono d&#39;accordo", anna).GetAgreeToLead(); c.GetParticipant() != "me" || c.With != "gone" {
 		t.Errorf("%v", c)
@@ -64,16 +70,19 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 	if strings.Contains(h.logged.String(), "request failed") {
 		t.Errorf("what was done is logged as a failure: %s", h.logged)
 	}
+
 	// A refusal appears on the page, and an invalid form sends no command.
 	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("session/closed")
 	}
+
 	for body, want := range map[string]int{"command=019aa000-0000-7000-8000-000000000001&do=agree&who=gone": http.StatusConflict, "command=x&do=agree&who=gone": http.StatusUnprocessableEntity, "do=everything": http.StatusUnprocessableEntity} {
 		r := h.do(http.MethodPost, page, body, append([]string{"Content-Type", "application/x-www-form-urlencoded"}, anna...)...)
 		if r.status != want || !strings.Contains(r.body, `role="alert"`) {
 			t.Errorf("%s: %d %s", body, r.status, r.body)
 		}
 	}
+
 	if r := h.do(http.MethodGet, page, "", anonymous...); r.status != http.StatusUnauthorized {
 		t.Errorf("nobody reads it: %d", r.status)
 	}
@@ -101,8 +110,10 @@ func (h *testServer) sendAct(page string, form url.Values, who ...string) reply 
 // Each form is offered only to people who may use it, and becomes one command.
 func TestActsWithoutJavaScript(t *testing.T) {
 	t.Parallel()
+
 	const open, closed, posed = apiv1.DecisionPhase_DECISION_PHASE_OPEN, apiv1.DecisionPhase_DECISION_PHASE_CLOSED, apiv1.DecisionPhase_DECISION_PHASE_POSED
 	prepared, over, off := apiv1.SessionPhase_SESSION_PHASE_PREPARED, apiv1.SessionPhase_SESSION_PHASE_CLOSED, apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
+
 	dispute := func(by string, proposed bool) []*apiv1.OpenDisputeView {
 		d := &apiv1.OpenDisputeView{By: by, Text: "Ero assente"}
 		if proposed {
@@ -110,6 +121,7 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		}
 		return []*apiv1.OpenDisputeView{d}
 	}
+
 	said := []*apiv1.ContributionView{{Number: 1, By: "me", Text: "Mie"}, {Number: 2, By: "other", Text: "Altrui"}, {Number: 3, By: "other", Text: "Battute da me", EnteredBy: "me"}, {Number: 4, By: "me", WordsGone: apiv1.WordsGone_WORDS_GONE_WITHDRAWN}}
 	const change, meeting, mine = "/w/dsm/d/orari:s:d/change", "/w/dsm/s/orari:s/change", "/w/dsm/s/orari:s/words"
 	for name, c := range map[string]struct {
@@ -155,12 +167,14 @@ func TestActsWithoutJavaScript(t *testing.T) {
 				}
 				return &apiv1.LeadsResponse{}, nil
 			})
+
 			if c.decision != nil {
 				c.decision.Id = "orari:s:d"
 				h.respond("get_decision", func(proto.Message) (proto.Message, error) { return c.decision, nil })
 			} else {
 				h.respond("get_session", func(proto.Message) (proto.Message, error) { return c.session, nil })
 			}
+
 			people := map[string][]string{"anna": h.signIn("anna", in(takePart, "me")), "elio": h.signIn("elio", in(takePart, "elio")), "giulia": h.signIn("giulia", in(facilitate, "giulia"))}
 			id := ""
 			for who, want := range map[string][]string{"anna": c.anna, "elio": c.elio, "giulia": c.giulia} {
@@ -173,6 +187,7 @@ func TestActsWithoutJavaScript(t *testing.T) {
 					id = ids[c.send]
 				}
 			}
+
 			do, about, _ := strings.Cut(c.send, " ")
 			form := url.Values{"command": {id}, "do": {do}, "who": {about}, "text": {c.text}}
 			if do == "move" {
@@ -181,6 +196,7 @@ func TestActsWithoutJavaScript(t *testing.T) {
 			if r := h.sendAct(c.page, form, people[c.as]...); r.status != http.StatusOK { // the client followed the redirect
 				t.Fatalf("%d %s", r.status, r.body)
 			}
+
 			h.sendAct(c.page, form, people[c.as]...)
 			all := h.recorded()
 			if len(all) != 2 || all[0].Id != all[1].Id {
@@ -205,16 +221,20 @@ func formatCommand(c *commandv1.Command) string {
 // After any refusal the page shows the reason and keeps the input.
 func TestRefusedFormKeepsItsInput(t *testing.T) {
 	t.Parallel()
+
 	h := openPages(t)
 	h.respond("leads", func(proto.Message) (proto.Message, error) { return &apiv1.LeadsResponse{}, nil })
+
 	h.respond("get_decision", func(proto.Message) (proto.Message, error) {
 		return &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED}, nil
 	})
+
 	const page = "/w/dsm/d/orari:s:d/change"
 	_, ids := acts(h.do(http.MethodGet, page, "", ada...).body)
 	typed := "Ero <b>assente</b>\r\ne non ho votato"
 	form := url.Values{"command": {ids["contest"]}, "do": {"contest"}, "text": {typed}}
 	kept := html.EscapeString("Ero <b>assente</b>\ne non ho votato")
+
 	for code, want := range map[string]struct {
 		status int
 		says   string
@@ -228,8 +248,10 @@ func TestRefusedFormKeepsItsInput(t *testing.T) {
 			t.Errorf("%s: %d %s", code, r.status, r.body)
 		}
 	}
+
 	h.ledger = nil
 	before := len(h.recorded())
+
 	for name, form := range map[string]url.Values{
 		"without a text":        {"command": {ids["contest"]}, "do": {"contest"}, "text": {" \n"}},
 		"with an id of its own": {"command": {"1"}, "do": {"contest"}, "text": {"x"}},
@@ -239,6 +261,7 @@ func TestRefusedFormKeepsItsInput(t *testing.T) {
 			t.Errorf("a form %s: %d %s", name, r.status, r.body)
 		}
 	}
+
 	if n := len(h.recorded()); n != before {
 		t.Errorf("%d commands came of it", n-before)
 	}

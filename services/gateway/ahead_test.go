@@ -17,15 +17,18 @@ import (
 // The embedded responses equal those of the API byte for byte. A reader without access gets none.
 func TestSessionPage_EmbedsTheAPIResponses(t *testing.T) {
 	t.Parallel()
+
 	client := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(web.EmbeddedResponses(r))
 	})
+
 	h := openWith(t, gateway.Options{Web: client})
 	h.responses["get_session"] = func(proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Sequence: 7, Session: &apiv1.SessionSummary{Id: "orari:s", Title: "</script>"}, Seats: []*apiv1.ParticipantView{
 			{Participant: "b", Name: "Bruna", Consents: []*eventv1.ConsentStated{{Consent: "research", Given: true}}},
 		}}, nil
 	}
+
 	const me, session = "/tavolo.api.v1.AccountService/GetMe", "/tavolo.api.v1.SessionService/GetSession"
 	for _, c := range []struct {
 		name    string
@@ -44,6 +47,7 @@ func TestSessionPage_EmbedsTheAPIResponses(t *testing.T) {
 			if err := json.Unmarshal([]byte(r.body), &got); err != nil || r.status != http.StatusOK || len(got) != len(c.want) {
 				t.Errorf("%s, %s: %d %v %s", c.name, path, r.status, err, r.body)
 			}
+
 			for _, method := range c.want {
 				body := map[string]string{me: `{}`, session: `{"workspace":"dsm","session":"orari:s"}`}[method]
 				if api := h.do(http.MethodPost, method, body, slices.Concat(c.browser, []string{"Content-Type", "application/json"})...); string(got[method]) != escaped(t, api.body) {
@@ -69,9 +73,11 @@ func TestSessionPage_WorksWithoutEmbeddedResponses(t *testing.T) {
 	client := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(len(web.EmbeddedResponses(r)))
 	})
+
 	h := openWith(t, gateway.Options{Web: client})
 	anna := h.signIn("anna", in(takePart, "a"))
 	h.stopPeople()
+
 	if r := h.do(http.MethodGet, "/w/dsm/s/orari:s", "", anna...); r.status != http.StatusOK || r.body != "0\n" {
 		t.Errorf("%d %s", r.status, r.body)
 	}

@@ -13,6 +13,7 @@ import (
 // Proxies change Host, and browsers send no Sec-Fetch-Site over plain HTTP.
 func TestEdge_TrustsPublicOriginBehindProxies(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		public, host, origin string
 		ours                 bool
@@ -32,10 +33,12 @@ func TestEdge_TrustsPublicOriginBehindProxies(t *testing.T) {
 		if (r.status == http.StatusOK) != c.ours {
 			t.Errorf("public %s, Host %s, Origin %s: a command is answered %d", c.public, c.host, c.origin, r.status)
 		}
+
 		live, _, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", http.Header{"Authorization": {"Bearer " + operator}, "Host": {c.host}, "Origin": {c.origin}})
 		if (err == nil) != c.ours {
 			t.Errorf("public %s, Host %s, Origin %s: a live line: %v", c.public, c.host, c.origin, err)
 		}
+
 		if err == nil {
 			_ = live.Close()
 		}
@@ -44,6 +47,7 @@ func TestEdge_TrustsPublicOriginBehindProxies(t *testing.T) {
 
 func TestLog_ExplainsProxyFaultsOncePerMinute(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name, public, path string
 		headers            []string
@@ -59,6 +63,7 @@ func TestLog_ExplainsProxyFaultsOncePerMinute(t *testing.T) {
 	} {
 		h := openWith(t, gateway.Options{PublicURL: c.public})
 		before := strings.Count(h.logged.String(), "\n")
+
 		for range 3 {
 			if c.path == "" {
 				h.post("SessionService/OpenSession", `{"workspace":"dsm","session":"orari:s"}`, c.headers...)
@@ -70,6 +75,7 @@ func TestLog_ExplainsProxyFaultsOncePerMinute(t *testing.T) {
 			}
 			h.do(http.MethodGet, c.path, "", append(headers, c.headers...)...)
 		}
+
 		logged := h.logged.String()
 		if n := strings.Count(logged, "\n") - before; n != 1 || !strings.Contains(logged, c.cause) || !strings.Contains(logged, "remedy=") {
 			t.Errorf("%s: %d lines: %s", c.name, n, logged)
@@ -97,6 +103,7 @@ func TestLog_OmitsOrdinaryRefusals(t *testing.T) {
 	h.do(http.MethodGet, "/v1/live", "")
 	h.do(http.MethodGet, "/v1/nowhere", "")
 	h.post("SessionService/OpenSession", `{"workspace":`)
+
 	if got := h.logged.String(); got != "" {
 		t.Errorf("logged: %s", got)
 	}

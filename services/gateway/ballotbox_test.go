@@ -15,14 +15,17 @@ import (
 
 func TestBallotBoxRefusesRequestsThatNameTheVoter(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	var stored atomic.Int32
+
 	h.serve(bus.Ballots, map[string]bus.Handler{"ballots.paper": bus.Typed(
 		func(context.Context, *apiv1.CastBallotPaperRequest) (*commandv1.Receipt, error) {
 			stored.Add(1)
 			return &commandv1.Receipt{Ballot: proto.String("r")}, nil
 		}, decider.Refuse("command/unreadable"),
 	)})
+
 	const ballot = `{"workspace":"dsm","decision":"orari:s:d","choice":"CHOICE_FOR"}`
 	for _, c := range []struct {
 		name, body string
@@ -39,6 +42,7 @@ func TestBallotBoxRefusesRequestsThatNameTheVoter(t *testing.T) {
 			t.Errorf("%s: %v", c.name, r)
 		}
 	}
+
 	if stored.Load() != 1 {
 		t.Errorf("%d ballots reached the box", stored.Load())
 	}

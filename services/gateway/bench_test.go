@@ -25,6 +25,7 @@ func BenchmarkPatchOnEveryScreen(b *testing.B) {
 	b.Run("floor", func(b *testing.B) {
 		var mu sync.Mutex
 		var conns []*websocket.Conn
+
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			conn, err := (&websocket.Upgrader{}).Upgrade(w, r, nil)
 			if err != nil {
@@ -35,26 +36,31 @@ func BenchmarkPatchOnEveryScreen(b *testing.B) {
 			conns = append(conns, conn)
 		}))
 		defer s.Close()
+
 		arrived := openScreens(b, "ws"+strings.TrimPrefix(s.URL, "http"), "")
 		for all := false; !all; time.Sleep(time.Millisecond) { // a handler may start after its client connects
 			mu.Lock()
 			all = len(conns) == clientCount
 			mu.Unlock()
 		}
+
 		for i := range b.N {
 			prepared, err := websocket.NewPreparedMessage(websocket.TextMessage, []byte(`{"patch":{"workspace":"dsm","topic":"session:orari:s","sequence":"`+fmt.Sprint(i)+`","data":`+patch(fmt.Sprint(i), i)+`}}`))
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			began := time.Now()
 			for _, conn := range conns {
 				if err := conn.WritePreparedMessage(prepared); err != nil {
 					b.Fatal(err)
 				}
 			}
+
 			arrived(began)
 		}
 	})
+
 	b.Run("gateway", func(b *testing.B) {
 		h := open(b, gateway.Pause(0))
 		h.session("0", 1)
@@ -63,6 +69,7 @@ func BenchmarkPatchOnEveryScreen(b *testing.B) {
 		)
 		arrived(time.Now()) // the snapshots
 		b.ResetTimer()
+
 		for i := range b.N {
 			h.session(fmt.Sprint(i+1), uint64(i+2))
 			began := time.Now()
@@ -81,13 +88,16 @@ func openScreens(b *testing.B, url, wish string) (arrived func(began time.Time))
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		_ = answer.Body.Close()
 		b.Cleanup(func() { _ = conn.Close() })
+
 		if wish != "" {
 			if err := conn.WriteMessage(websocket.TextMessage, []byte(wish)); err != nil {
 				b.Fatal(err)
 			}
 		}
+
 		go func() {
 			for {
 				if _, _, err := conn.ReadMessage(); err != nil {
@@ -97,6 +107,7 @@ func openScreens(b *testing.B, url, wish string) (arrived func(began time.Time))
 			}
 		}()
 	}
+
 	var half, most []time.Duration
 	b.Cleanup(func() {
 		slices.Sort(half)
@@ -104,6 +115,7 @@ func openScreens(b *testing.B, url, wish string) (arrived func(began time.Time))
 		b.ReportMetric(float64(half[len(half)/2].Microseconds()), "p50-µs")
 		b.ReportMetric(float64(most[len(most)/2].Microseconds()), "p99-µs")
 	})
+
 	return func(began time.Time) {
 		took := make([]time.Duration, clientCount)
 		for i := range took {

@@ -30,20 +30,24 @@ func openPoll(t *testing.T) *datesRecord {
 		Session: &apiv1.SessionSummary{Title: "Gruppo", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED},
 		Dates:   &apiv1.DatesView{Open: true, Link: "0123456789abcdefghijkl"},
 	}}
+
 	for _, days := range []int{300, 301} {
 		at := timestamppb.New(time.Now().AddDate(0, 0, days).Truncate(time.Hour))
 		p.view.Dates.Dates = append(p.view.Dates.Dates, &apiv1.DateView{StartsAt: at})
 		p.days = append(p.days, at.AsTime().Format(time.RFC3339))
 	}
+
 	p.respond("dates", func(q proto.Message) (proto.Message, error) {
 		if q.(*apiv1.DatesRequest).Session != "orari:s" {
 			return nil, decider.Refuse("session/unknown")
 		}
 		return p.view, nil
 	})
+
 	p.respond("get_initiative", func(proto.Message) (proto.Message, error) {
 		return &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada-p", Name: "Ada"}}}, nil
 	})
+
 	p.ledger = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		d := p.view.Dates
 		if a := b.Commands[0].GetAnswerDates(); a != nil {
@@ -56,8 +60,10 @@ func openPoll(t *testing.T) *datesRecord {
 			words := p.sealed[len(p.sealed)-1].Words
 			d.Answers = append(d.Answers, &apiv1.DatesAnswerView{Answer: a.Answer, Name: words[0].Text, Can: a.Can})
 		}
+
 		return &commandv1.Receipt{Sequence: 1}, nil
 	}
+
 	return p
 }
 
@@ -71,18 +77,22 @@ type device struct {
 
 func (d *device) answers(form url.Values) reply {
 	d.t.Helper()
+
 	page := d.do(http.MethodGet, datesLink, "", d.cookie...)
 	for _, c := range page.header.Values("Set-Cookie") {
 		d.keep(c)
 	}
+
 	form.Set("command", formID.FindStringSubmatch(page.body)[1])
 	if form.Get("do") == "" {
 		form.Set("do", "answer")
 	}
+
 	r := d.sendAct(datesLink, form, d.cookie...)
 	if form.Get("do") == "next" { // the response sets the cookie and redirects
 		d.cookie[1] += ".shared"
 	}
+
 	return r
 }
 
@@ -104,6 +114,7 @@ func TestDates_InvalidLinksAreNotFound(t *testing.T) {
 			t.Errorf("%s: %d %v", address, r.status, r.header)
 		}
 	}
+
 	p.view.Dates.Link = "" // no question was asked
 	if r := p.do(http.MethodGet, "/when/dsm/orari:s/", "", anonymous...); r.status != http.StatusNotFound {
 		t.Errorf("an empty link: %d", r.status)
@@ -119,6 +130,7 @@ func TestDates_OpeningTheLinkChangesNothing(t *testing.T) {
 			t.Fatalf("%d %s", r.status, r.body)
 		}
 	}
+
 	if len(p.commands) > 0 {
 		t.Errorf("it sends %v", p.commands)
 	}
@@ -126,15 +138,18 @@ func TestDates_OpeningTheLinkChangesNothing(t *testing.T) {
 
 func TestDates_RepeatedAnswerReplacesTheFirst(t *testing.T) {
 	t.Parallel()
+
 	p := openPoll(t)
 	phone, other := &device{datesRecord: p}, &device{datesRecord: p}
 	if r := phone.answers(url.Values{"name": {"Bruno"}, "can": p.days}); r.status != http.StatusOK || !strings.Contains(r.body, "Bruno") {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
+
 	phone.answers(url.Values{"none": {"yes"}}) // the form shows this device's answer and needs no name
 	if a := p.view.Dates.Answers; len(a) != 1 || len(a[0].Can) != 0 {
 		t.Errorf("the answers are %v", a)
 	}
+
 	other.answers(url.Values{"name": {"Bruno"}, "can": p.days[:1]})
 	if a := p.view.Dates.Answers; len(a) != 2 || a[0].Answer == a[1].Answer {
 		t.Errorf("another Bruno elsewhere: %v", a)
@@ -143,13 +158,16 @@ func TestDates_RepeatedAnswerReplacesTheFirst(t *testing.T) {
 
 func TestDates_SharedDeviceProtectsOtherAnswers(t *testing.T) {
 	t.Parallel()
+
 	p := openPoll(t)
 	tablet := &device{datesRecord: p}
 	tablet.answers(url.Values{"name": {"Bruno"}, "can": p.days})
 	tablet.answers(url.Values{"do": {"next"}})
+
 	if r := p.do(http.MethodGet, datesLink, "", tablet.cookie...); strings.Contains(r.body, "Bruno") || !strings.Contains(r.body, `name="name"`) {
 		t.Errorf("who comes next reads %s", r.body)
 	}
+
 	tablet.answers(url.Values{"name": {"Carla"}, "can": p.days[1:]})
 	if r := tablet.answers(url.Values{"name": {"bruno"}, "can": p.days[:1]}); r.status != http.StatusConflict || !strings.Contains(r.body, `value="same"`) {
 		t.Errorf("another Bruno is not asked whether it is him: %d", r.status)
@@ -157,6 +175,7 @@ func TestDates_SharedDeviceProtectsOtherAnswers(t *testing.T) {
 	if a := p.view.Dates.Answers; len(a) != 2 || len(a[0].Can) != 2 {
 		t.Fatalf("the answers are %v", a)
 	}
+
 	tablet.answers(url.Values{"name": {"Bruno"}, "can": p.days[:1], "do": {"same"}})
 	if a := p.view.Dates.Answers; len(a) != 2 || len(a[0].Can) != 1 {
 		t.Errorf("the answers are %v", a)
@@ -167,12 +186,15 @@ func TestDates_ParticipantHasOneAnswerOnAllDevices(t *testing.T) {
 	t.Parallel()
 	p := openPoll(t)
 	seat := &apiv1.Membership{Workspace: "dsm", Initiative: "orari", Grant: apiv1.Grant_GRANT_TAKE_PART, Participant: "ada-p"}
+
 	phone, laptop := &device{p, p.signIn("phone", seat)}, &device{p, p.signIn("laptop", seat)}
 	if r := p.do(http.MethodGet, datesLink, "", phone.cookie...); !strings.Contains(r.body, `value="Ada"`) {
 		t.Error("her name is not there")
 	}
+
 	phone.answers(url.Values{"name": {"Ada"}, "can": p.days})
 	laptop.answers(url.Values{"can": p.days[:1]})
+
 	if a := p.view.Dates.Answers; len(a) != 1 || a[0].Answer != "ada-p" || len(a[0].Can) != 1 {
 		t.Errorf("the answers are %v", a)
 	}
@@ -180,6 +202,7 @@ func TestDates_ParticipantHasOneAnswerOnAllDevices(t *testing.T) {
 
 func TestDates_InvalidAnswerReturnsWithItsInput(t *testing.T) {
 	t.Parallel()
+
 	p := openPoll(t)
 	phone := &device{datesRecord: p}
 	for name, form := range map[string]url.Values{
@@ -194,9 +217,11 @@ func TestDates_InvalidAnswerReturnsWithItsInput(t *testing.T) {
 			t.Errorf("%s: %d", name, r.status)
 		}
 	}
+
 	p.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("session/dates-over")
 	}
+
 	if r := phone.answers(url.Values{"name": {"Bruno"}, "can": p.days}); r.header.Get("Tavolo-Code") != "session/dates-over" {
 		t.Errorf("too late: %d %v", r.status, r.header)
 	}
@@ -210,6 +235,7 @@ func TestDates_UseItalianTimeAcrossClockChanges(t *testing.T) {
 	sunday = sunday.AddDate(0, 0, -int(sunday.Weekday())) // the last Sunday in March, when summer time begins
 	p.view.Dates.Dates = []*apiv1.DateView{{StartsAt: timestamppb.New(sunday.AddDate(0, 0, -1))}, {StartsAt: timestamppb.New(sunday)}}
 	r := p.do(http.MethodGet, datesLink, "", append([]string{"Accept-Language", "it"}, anonymous...)...)
+
 	for _, hour := range []string{"alle 09:00", "alle 10:00"} {
 		if !strings.Contains(r.body, hour) {
 			t.Errorf("%s is not in %s", hour, r.body)

@@ -33,6 +33,7 @@ func photo(t *testing.T) string {
 // form builds a multipart form like a browser.
 func form(t *testing.T, command, title, name, content string) (body, contentType string) {
 	t.Helper()
+
 	var b bytes.Buffer
 	w := multipart.NewWriter(&b)
 	if err := w.WriteField("command", command); err != nil {
@@ -41,13 +42,16 @@ func form(t *testing.T, command, title, name, content string) (body, contentType
 	if err := w.WriteField("text", title); err != nil {
 		t.Fatal(err)
 	}
+
 	f, err := w.CreateFormFile("file", name)
 	if err == nil {
 		_, err = f.Write([]byte(content))
 	}
+
 	if err != nil || w.Close() != nil {
 		t.Fatal(err)
 	}
+
 	return b.String(), w.FormDataContentType()
 }
 
@@ -65,6 +69,7 @@ func openAlbum(t *testing.T) *documentsRecord {
 	a := &documentsRecord{dir: filepath.Join(t.TempDir(), "files"), off: map[uint32]bool{}}
 	a.testServer = openWith(t, gateway.Options{Documents: documents.Open(a.dir, nil)})
 	seen := map[string]uint64{}
+
 	a.ledger = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		for _, c := range b.Commands {
 			if at := seen[c.Id]; at > 0 {
@@ -73,17 +78,21 @@ func openAlbum(t *testing.T) *documentsRecord {
 			if add := c.GetAddDocument(); add != nil {
 				a.all = append(a.all, add)
 			}
+
 			if w := c.GetWithdrawDocument(); w != nil {
 				if a.all[w.Number-1].By != c.Actor.Participant {
 					return nil, decider.Refuse("session/document-of-another")
 				}
 				a.off[w.Number] = true
 			}
+
 			a.sequence++
 			seen[c.Id] = a.sequence
 		}
+
 		return &commandv1.Receipt{Sequence: a.sequence, Commits: 1}, nil
 	}
+
 	a.respond("document", func(m proto.Message) (proto.Message, error) {
 		q, d := m.(*apiv1.DocumentRequest), &apiv1.DocumentResponse{}
 		for i, add := range a.all {
@@ -96,8 +105,10 @@ func openAlbum(t *testing.T) *documentsRecord {
 				d.Kind, d.File, d.Key = add.Kind, add.File, strings.TrimPrefix(string(add.Key.GetSealed().Ciphertext), "sealed:")
 			}
 		}
+
 		return d, nil
 	})
+
 	return a
 }
 
@@ -117,6 +128,7 @@ func (a *documentsRecord) add(t *testing.T, command, title, content string, who 
 
 func TestPhotosAreEncryptedAndServedToReaders(t *testing.T) {
 	t.Parallel()
+
 	a := openAlbum(t)
 	anna, elio, stranger := a.signIn("anna", in(takePart, "me")), a.signIn("elio", in(read, "elio")), a.signIn("stranger", in(facilitate, "x", "altro"))
 	picture := photo(t)
@@ -125,12 +137,14 @@ func TestPhotosAreEncryptedAndServedToReaders(t *testing.T) {
 			t.Fatalf("%d %s", r.status, r.body)
 		}
 	}
+
 	if len(a.all) != 1 || a.all[0].By != "me" || a.all[0].Kind != eventv1.DocumentKind_DOCUMENT_KIND_JPEG || a.all[0].Title.GetSealed() == nil || a.all[0].Key.GetSealed() == nil {
 		t.Fatalf("recorded is %v", a.all)
 	}
 	if n := a.files(); n != 1 {
 		t.Errorf("%d files lie there for one photo", n)
 	}
+
 	const page = "/w/dsm/s/orari:s/documents/1"
 	for name, who := range map[string][]string{"who added it": anna, "who reads": elio} {
 		r := a.do(http.MethodGet, page, "", who...)
@@ -144,6 +158,7 @@ func TestPhotosAreEncryptedAndServedToReaders(t *testing.T) {
 			}
 		}
 	}
+
 	for name, c := range map[string]struct {
 		who    []string
 		status int
@@ -155,6 +170,7 @@ func TestPhotosAreEncryptedAndServedToReaders(t *testing.T) {
 			t.Errorf("%s adds: %d", name, r.status)
 		}
 	}
+
 	if r := a.add(t, aCommand, "X", picture, elio...); code(t, r) != "gateway/not-permitted" {
 		t.Errorf("who only reads adds: %d", r.status)
 	}
@@ -165,9 +181,11 @@ func TestPhotosAreEncryptedAndServedToReaders(t *testing.T) {
 
 func TestWithdrawnDocumentsAreDeletedFromDisk(t *testing.T) {
 	t.Parallel()
+
 	a := openAlbum(t)
 	anna, giulia := a.signIn("anna", in(takePart, "me")), a.signIn("giulia", in(facilitate, "giulia"))
 	a.add(t, aCommand, "La lavagna", photo(t), anna...)
+
 	const withdraw = `{"workspace":"dsm","session":"orari:s","number":1}`
 	if r := a.post("SessionService/WithdrawDocument", withdraw, giulia...); code(t, r) != "session/document-of-another" || a.files() != 1 {
 		t.Errorf("who leads takes it away: %s", r.body)
@@ -185,6 +203,7 @@ func TestWithdrawnDocumentsAreDeletedFromDisk(t *testing.T) {
 
 func TestRefusedUploadsLeaveNoFile(t *testing.T) {
 	t.Parallel()
+
 	a := openAlbum(t)
 	anna := a.signIn("anna", in(takePart, "me"))
 	for name, c := range map[string]struct {
@@ -203,18 +222,23 @@ func TestRefusedUploadsLeaveNoFile(t *testing.T) {
 			t.Errorf("%s: %d %s, %d commands, %d files", name, r.status, r.body, len(a.commands), a.files())
 		}
 	}
+
 	if r := a.do(http.MethodPost, "/v1/workspaces/dsm/sessions/orari:s/documents", "text=x", append([]string{"Content-Type", "application/x-www-form-urlencoded"}, anna...)...); code(t, r) != "gateway/content-type" {
 		t.Errorf("another form: %s", r.body)
 	}
+
 	a.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("session/documents-too-many", "most", "30")
 	}
+
 	if r := a.add(t, aCommand, "La lavagna", photo(t), anna...); code(t, r) != "session/documents-too-many" || a.files() != 0 {
 		t.Errorf("refused it stays: %s, %d files", r.body, a.files())
 	}
+
 	a.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("eventlog/unavailable")
 	}
+
 	if r := a.add(t, aCommand, "La lavagna", photo(t), anna...); code(t, r) != "eventlog/unavailable" || a.files() != 1 {
 		t.Errorf("perhaps it is recorded, and %d files are there: %s", a.files(), r.body)
 	}
@@ -226,11 +250,14 @@ func TestRefusedUploadsLeaveNoFile(t *testing.T) {
 // The page has an upload form, which keeps its text if the file is refused.
 func TestAPhotoWithoutJavaScript(t *testing.T) {
 	t.Parallel()
+
 	a := openAlbum(t)
 	anna := a.signIn("anna", in(takePart, "me"))
+
 	a.respond("get_session", func(proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Lunedì"}, Documents: []*apiv1.DocumentView{{Number: 1, Title: "La lavagna", By: "me", Kind: eventv1.DocumentKind_DOCUMENT_KIND_JPEG}}}, nil
 	})
+
 	const page = "/w/dsm/s/orari:s/documents"
 	shown := a.do(http.MethodGet, page+"?lang=it", "", anna...)
 	for _, want := range []string{`action="/w/dsm/s/orari:s/documents/add"`, `enctype="multipart/form-data"`, `type="file"`, "al massimo di 8 MB", "Togli il documento 1"} {
@@ -238,15 +265,18 @@ func TestAPhotoWithoutJavaScript(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
+
 	command := slip.FindStringSubmatch(shown.body)[1]
 	body, kind := form(t, command, "Il cartellone", "a.html", "<p>")
 	if r := a.do(http.MethodPost, page+"/add", body, append([]string{"Content-Type", kind}, anna...)...); r.status != http.StatusUnsupportedMediaType || !strings.Contains(r.body, "Il cartellone") || !strings.Contains(r.body, "session/document-kind") {
 		t.Errorf("%d %s", r.status, r.body)
 	}
+
 	body, kind = form(t, command, "Il cartellone", "a.jpg", photo(t))
 	if r := a.do(http.MethodPost, page+"/add", body, append([]string{"Content-Type", kind}, anna...)...); r.status != http.StatusOK || len(a.all) != 1 {
 		t.Errorf("%d, recorded are %v", r.status, a.all)
 	}
+
 	for _, f := range slip.FindAllStringSubmatch(shown.body, -1) {
 		if f[2] == "document-withdraw" {
 			r := a.do(http.MethodPost, page, "command="+f[1]+"&do="+f[2]+"&who="+f[3], append([]string{"Content-Type", "application/x-www-form-urlencoded"}, anna...)...)
@@ -256,32 +286,39 @@ func TestAPhotoWithoutJavaScript(t *testing.T) {
 			return
 		}
 	}
+
 	t.Error("it cannot be taken back")
 }
 
 // A crash between recording and deleting leaves an unreadable file, which the next start removes.
 func TestStartDeletesFilesOfWithdrawnDocuments(t *testing.T) {
 	t.Parallel()
+
 	dir := filepath.Join(t.TempDir(), "files")
 	store := documents.Open(dir, nil)
 	gone, _, err := store.Put("dsm", "orari:s", []byte("x"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	kept, _, err := store.Put("dsm", "orari:s", []byte("y"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h := open(t)
 	h.respond("document", func(proto.Message) (proto.Message, error) {
 		return &apiv1.DocumentResponse{Withdrawn: []string{gone}}, nil
 	})
+
 	second, err := gateway.Start(gateway.Options{Conn: h.connect("gateway"), Listen: "127.0.0.1:0", Sentence: sentence, Documents: store})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	path := func(name string) string { return filepath.Join(dir, "dsm", "orari.s", name) }
 	eventually(t, "the file goes", func() bool { _, err := os.Stat(path(gone)); return os.IsNotExist(err) })
+
 	if _, err := os.Stat(path(kept)); err != nil {
 		t.Errorf("what the record does not call withdrawn went too: %v", err)
 	}

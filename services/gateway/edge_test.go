@@ -28,6 +28,7 @@ import (
 
 func TestGatewayListensOnLoopbackByDefault(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	for address, want := range map[string]string{
 		"0.0.0.0:0": "gateway/loopback-only", ":0": "gateway/loopback-only", "[::]:0": "gateway/loopback-only", "192.0.2.1:80": "gateway/loopback-only",
@@ -42,12 +43,14 @@ func TestGatewayListensOnLoopbackByDefault(t *testing.T) {
 			_ = g.Stop(t.Context())
 		}
 	}
+
 	for _, address := range []string{"localhost:0", "127.0.0.1:0", "127.9.9.9:0"} {
 		g, err := gateway.Start(gateway.Options{Conn: h.connect("gateway"), Listen: address, Sentence: sentence})
 		if err != nil {
 			t.Errorf("%q: %v", address, err)
 			continue
 		}
+
 		if err := g.Stop(t.Context()); err != nil {
 			t.Error(err)
 		}
@@ -60,6 +63,7 @@ func TestGatewayListensOnLoopbackByDefault(t *testing.T) {
 // Only Tavolo's own pages and local programs may send requests.
 func TestRequestHostsAndOrigins(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	here := h.gateway.Addr()
 	_, port, _ := net.SplitHostPort(here)
@@ -98,6 +102,7 @@ func TestRequestHostsAndOrigins(t *testing.T) {
 
 func TestRequests_WithWrongMethodOrTypeAreRefused(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	path := "/tavolo.api.v1.SessionService/OpenSession"
 	body := `{"workspace":"dsm","session":"orari:s"}`
@@ -125,6 +130,7 @@ func TestRequests_WithWrongMethodOrTypeAreRefused(t *testing.T) {
 			t.Errorf("%s: %d %s", c.name, r.status, r.body)
 		}
 	}
+
 	if r := h.post("SessionService/OpenSession", body, "Content-Encoding", "br"); r.status < 400 {
 		t.Errorf("an unknown packing: %d %s", r.status, r.body)
 	}
@@ -138,12 +144,14 @@ func TestRequests_WithWrongMethodOrTypeAreRefused(t *testing.T) {
 
 func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 	t.Parallel()
+
 	web := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/room.js" {
 			w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 		}
 		_, _ = io.WriteString(w, "web "+r.URL.Path)
 	})
+
 	h := openWith(t, gateway.Options{Web: web})
 	want := map[string]string{
 		"Content-Security-Policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'; manifest-src 'self'; " +
@@ -151,6 +159,7 @@ func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 		"X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cross-Origin-Opener-Policy": "same-origin",
 		"Cross-Origin-Resource-Policy": "same-origin", "Cache-Control": "no-store", "Strict-Transport-Security": "", "Access-Control-Allow-Origin": "",
 	}
+
 	for _, path := range []string{"/", "/docs", "/docs.css", "/openapi.json", "/livez", "/version", "/v1/workspaces", "/v1/nothing", "/tavolo.api.v1.No/No", "/v1/live"} {
 		r := h.do(http.MethodGet, path, "")
 		for name, value := range want {
@@ -159,6 +168,7 @@ func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 			}
 		}
 	}
+
 	if r := h.do(http.MethodGet, "/room.js", ""); r.body != "web /room.js" || !strings.Contains(r.header.Get("Cache-Control"), "immutable") {
 		t.Errorf("the client's own file: %q %q", r.body, r.header.Get("Cache-Control"))
 	}
@@ -172,10 +182,12 @@ func TestStrictTransportSecurityIsSentOnlyOverTLS(t *testing.T) {
 	h := open(t)
 	s := httptest.NewTLSServer(h.gateway.Handler())
 	defer s.Close()
+
 	answer, err := s.Client().Get(s.URL + "/livez")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = answer.Body.Close()
 	if got := answer.Header.Get("Strict-Transport-Security"); got != "max-age=31536000" {
 		t.Errorf("%q: other hosts below this one are no business of ours", got)
@@ -184,6 +196,7 @@ func TestStrictTransportSecurityIsSentOnlyOverTLS(t *testing.T) {
 
 func TestBodySizeIsLimited(t *testing.T) {
 	t.Parallel()
+
 	imported := 0
 	h := openWith(t, gateway.Options{Import: func(
 		_ context.Context, q *apiv1.ImportMinutesRequest, _ rpc.ImportPermit,
@@ -191,9 +204,11 @@ func TestBodySizeIsLimited(t *testing.T) {
 		imported = len(q.File)
 		return &commandv1.Receipt{}, nil
 	}})
+
 	long := func(n int) string {
 		return `{"workspace":"dsm","item":"orari:i","reason":{"clear":"` + strings.Repeat("a", n) + `"}}`
 	}
+
 	var bomb bytes.Buffer
 	z := gzip.NewWriter(&bomb)
 	if _, err := z.Write(make([]byte, 64<<20)); err != nil {
@@ -208,20 +223,25 @@ func TestBodySizeIsLimited(t *testing.T) {
 	if r := h.post("ItemService/RefuseItem", long(64<<10)); r.status != http.StatusRequestEntityTooLarge || code(t, r) != "gateway/too-large" {
 		t.Errorf("64 KiB and a little: %d %s", r.status, r.body)
 	}
+
 	chunked, err := http.NewRequestWithContext(t.Context(), http.MethodPost, h.url("/tavolo.api.v1.ItemService/RefuseItem"), io.MultiReader(strings.NewReader(long(1<<20))))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	chunked.Header.Set("Content-Type", "application/json")
 	addOperator(chunked.Header)
+
 	if answer, err := http.DefaultClient.Do(chunked); err != nil || answer.StatusCode != http.StatusRequestEntityTooLarge {
 		t.Errorf("1 MiB in chunks: %v %v", answer, err)
 	} else {
 		_ = answer.Body.Close()
 	}
+
 	if r := h.post("ItemService/RefuseItem", bomb.String(), "Content-Encoding", "gzip"); r.status != http.StatusTooManyRequests || len(h.commands) != 1 {
 		t.Errorf("64 MiB packed into %d bytes: %d %s", bomb.Len(), r.status, r.body)
 	}
+
 	file := base64.StdEncoding.EncodeToString(make([]byte, 10<<20))
 	if r := h.post("MinutesService/ImportMinutes", `{"name":"a","file":"`+file+`"}`); r.status != http.StatusOK || imported != 10<<20 {
 		t.Errorf("an import of 10 MiB: %d %s, %d bytes", r.status, r.body, imported)
@@ -237,23 +257,27 @@ func TestBodySizeIsLimited(t *testing.T) {
 // raw sends bytes unchanged and returns the status line; "" if the connection closed without a response.
 func (h *testServer) raw(request string) string {
 	h.t.Helper()
+
 	conn, err := net.Dial("tcp", h.gateway.Addr())
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
+
 	if err := conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
 		h.t.Fatal(err)
 	}
 	if _, err := io.WriteString(conn, request); err != nil {
 		return ""
 	}
+
 	line, _ := bufio.NewReader(conn).ReadString('\n')
 	return strings.TrimSpace(line)
 }
 
 func TestMalformedRequestsAreRejected(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.HeadersWithin(200*time.Millisecond))
 	head := "POST /tavolo.api.v1.SessionService/OpenSession HTTP/1.1\r\nHost: " + h.gateway.Addr() + "\r\nContent-Type: application/json\r\n"
 	body := `{"workspace":"dsm","session":"orari:s"}`
@@ -272,6 +296,7 @@ func TestMalformedRequestsAreRejected(t *testing.T) {
 			t.Errorf("%s: %s", name, status)
 		}
 	}
+
 	if len(h.commands) > 0 {
 		t.Errorf("the ledger got %v", h.commands)
 	}
@@ -279,22 +304,27 @@ func TestMalformedRequestsAreRejected(t *testing.T) {
 
 func TestSlowHeadersTimeOut(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.HeadersWithin(200*time.Millisecond))
 	conn, err := net.Dial("tcp", h.gateway.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
+
 	cut := make(chan struct{})
 	go func() {
 		defer close(cut)
 		_, _ = io.Copy(io.Discard, conn)
 	}()
+
 	if _, err := io.WriteString(conn, "GET /livez HTTP/1.1\r\nX-Slow: "); err != nil {
 		t.Fatal(err)
 	}
+
 	drip, end := time.NewTicker(20*time.Millisecond), time.After(time.Minute)
 	defer drip.Stop()
+
 	for {
 		select {
 		case <-cut:
@@ -314,6 +344,7 @@ func TestSlowBodyTimesOut(t *testing.T) {
 	if status := h.raw(head); !strings.Contains(status, "408") {
 		t.Errorf("half a body: %q", status)
 	}
+
 	elsewhere := strings.Replace(head, "/tavolo.api.v1.SessionService/OpenSession", "/v1/nothing", 1)
 	if status := h.raw(elsewhere); !strings.Contains(status, "404") {
 		t.Errorf("half a body that nobody reads: %q", status)
@@ -324,10 +355,12 @@ func TestSlowQueryOutlivesTheBodyTimeout(t *testing.T) {
 	t.Parallel()
 	const within = time.Second
 	h := open(t, gateway.BodyWithin(within))
+
 	h.respond("power", func(proto.Message) (proto.Message, error) {
 		<-time.After(within + within/5)
 		return &apiv1.PowerResponse{}, nil
 	})
+
 	if r := h.post("RoleService/Power", `{}`); r.status != http.StatusOK {
 		t.Errorf("a slow answer: %d %s", r.status, r.body)
 	}
@@ -335,8 +368,10 @@ func TestSlowQueryOutlivesTheBodyTimeout(t *testing.T) {
 
 func TestExcessRequestsGetBusyWhileLivezWorks(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.InFlight(2))
 	holding, release := make(chan struct{}, 2), make(chan struct{})
+
 	h.respond("power", func(proto.Message) (proto.Message, error) {
 		h.mu.Unlock() // allows concurrent calls
 		defer h.mu.Lock()
@@ -344,18 +379,22 @@ func TestExcessRequestsGetBusyWhileLivezWorks(t *testing.T) {
 		<-release
 		return &apiv1.PowerResponse{}, nil
 	})
+
 	done := make(chan int, 2)
 	for range 2 {
 		go func() { done <- h.post("RoleService/Power", `{}`).status }()
 	}
+
 	<-holding
 	<-holding
+
 	if r := h.post("RoleService/Power", `{}`); r.status != http.StatusServiceUnavailable || code(t, r) != "gateway/busy" || r.header.Get("Retry-After") != "1" {
 		t.Errorf("the third: %d %s", r.status, r.body)
 	}
 	if r := h.do(http.MethodGet, "/livez", ""); r.status != http.StatusOK {
 		t.Errorf("livez while busy: %d", r.status)
 	}
+
 	close(release)
 	if a, b := <-done, <-done; a != 200 || b != 200 {
 		t.Errorf("the first two: %d %d", a, b)
@@ -369,6 +408,7 @@ func TestRequestsPerAddressAreLimited(t *testing.T) {
 	for range 4 {
 		statuses = append(statuses, h.do(http.MethodGet, "/livez", "").status)
 	}
+
 	if !slices.Equal(statuses, []int{200, 200, 200, 429}) {
 		t.Errorf("%v", statuses)
 	}
@@ -376,8 +416,10 @@ func TestRequestsPerAddressAreLimited(t *testing.T) {
 
 func TestClientHeadersDoNotReachNATS(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	seen := make(chan *nats.Msg, 1)
+
 	spy := h.connect(bus.Ledger)
 	if _, err := spy.ChanSubscribe("cmd.*", seen); err != nil {
 		t.Fatal(err)
@@ -385,10 +427,12 @@ func TestClientHeadersDoNotReachNATS(t *testing.T) {
 	if err := spy.Flush(); err != nil {
 		t.Fatal(err)
 	}
+
 	r := h.post("SessionService/OpenSession", `{"workspace":"dsm","session":"orari:s"}`, "Nats-Msg-Id", "x", "Nats-Expected-Last-Sequence", "1", "Tavolo-Correlation", "mine", "Tavolo-Args", "{}")
 	if r.status != http.StatusOK {
 		t.Fatal(r.body)
 	}
+
 	m := <-seen
 	for name, values := range m.Header {
 		if ours := name == "Tavolo-Timeout" || name == "Tavolo-Correlation" && values[0] == r.header.Get("Tavolo-Correlation") && values[0] != "mine"; !ours && name != "Nats-Request-Info" {

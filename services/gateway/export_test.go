@@ -90,10 +90,12 @@ func TopicDocuments() map[string]string {
 	if err != nil {
 		panic(err)
 	}
+
 	documents := map[string]string{}
 	for word, k := range live.TopicKinds {
 		documents[word] = string(methods[k.Method].Descriptor.Output().FullName())
 	}
+
 	return documents
 }
 

@@ -27,6 +27,7 @@ var inAttribute = regexp.MustCompile(`data-copy="([a-z]+)"`)
 // and scripts, and has a text for each copy button.
 func TestFeedsPageIsPublic(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	for lang, title := range map[string]string{"it": "Seguire le decisioni", "en": "Follow the decisions", "it-x-facile": "Segui le decisioni"} {
 		r := h.do(http.MethodGet, "/feeds?lang="+lang, "", anonymous...)
@@ -36,23 +37,28 @@ func TestFeedsPageIsPublic(t *testing.T) {
 		if strings.Contains(r.body, "{{") || strings.Contains(r.body, "…") || strings.Contains(r.body, "page/") {
 			t.Errorf("%s: a word is missing", lang)
 		}
+
 		for _, at := range regexp.MustCompile(`<(script|link)[^>]*(src|href)="([^"]*)"`).FindAllStringSubmatch(r.body, -1) {
 			if !strings.HasPrefix(at[3], "/") {
 				t.Errorf("%s is loaded from elsewhere", at[3])
 			}
 		}
+
 		if strings.Contains(r.body, "onclick") || strings.Contains(r.body, "<script>") || strings.Contains(r.body, "style=") {
 			t.Error("something in the page runs or is styled, which its policy forbids")
 		}
+
 		buttons := inAttribute.FindAllStringSubmatch(r.body, -1)
 		for _, b := range buttons {
 			if strings.Count(r.body, `id="`+b[1]+`"`) != 1 {
 				t.Errorf("the button for %s has nothing of its own to copy", b[1])
 			}
 		}
+
 		if len(buttons) < 7 || !strings.Contains(r.body, "curl -N -H") || !strings.Contains(r.body, h.url("/v1/feeds/atom")) {
 			t.Errorf("%d buttons", len(buttons))
 		}
+
 		ids := map[string]bool{}
 		for _, at := range regexp.MustCompile(` id="([^"]*)"`).FindAllStringSubmatch(r.body, -1) {
 			if ids[at[1]] {
@@ -61,14 +67,17 @@ func TestFeedsPageIsPublic(t *testing.T) {
 			ids[at[1]] = true
 		}
 	}
+
 	script := h.do(http.MethodGet, "/pages.js", "", anonymous...)
 	if script.status != http.StatusOK || !strings.HasPrefix(script.header.Get("Content-Type"), "text/javascript") || strings.Contains(script.body, "innerHTML") {
 		t.Errorf("the script: %d %v", script.status, script.header)
 	}
+
 	atom := h.do(http.MethodGet, "/feeds/sample.atom", "", anonymous...)
 	if err := xml.Unmarshal([]byte(atom.body), &struct{ XMLName xml.Name }{}); err != nil || atom.header.Get("Content-Type") != "application/atom+xml; charset=utf-8" {
 		t.Errorf("the sample in Atom: %v %v", err, atom.header)
 	}
+
 	if feed := h.do(http.MethodGet, "/feeds/sample.json", "", anonymous...); feed.json(
 		t,
 	)["version"] != "https://jsonfeed.org/version/1.1" || feed.header.Get(
@@ -81,8 +90,10 @@ func TestFeedsPageIsPublic(t *testing.T) {
 // Each initiative is queried once for all calendars. Each token gets only its own public sessions.
 func TestCalendarsShareOneQueryPerInitiative(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	scopes := map[string]*feedv1.FeedScope{"all": nil, "altro": {Places: []*feedv1.FeedPlace{{Workspace: "dsm", Initiative: "altro"}}}}
+
 	h.serve(bus.Feeds, map[string]bus.Handler{"feeds.pull": func(_ context.Context, data []byte) ([]byte, error) {
 		q := &feedv1.PullRequest{}
 		if err := proto.Unmarshal(data, q); err != nil {
@@ -95,13 +106,16 @@ func TestCalendarsShareOneQueryPerInitiative(t *testing.T) {
 		}
 		return nil, decider.Refuse("feeds/token-unknown")
 	}})
+
 	h.respond("list_workspaces", func(proto.Message) (proto.Message, error) {
 		return &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: "dsm", Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Public: true}, {Id: "altro", Public: true}, {Id: "chiuso", Public: true}, {Id: "privato"}}}}}, nil
 	})
+
 	h.respond("get_initiative", func(m proto.Message) (proto.Message, error) {
 		id := m.(*apiv1.GetInitiativeRequest).Initiative
 		return &apiv1.InitiativeView{Public: id != "chiuso", Sessions: []*apiv1.SessionSummary{{Id: id + ":s", StartsAt: timestamppb.New(time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC))}}}, nil
 	})
+
 	for range 3 {
 		for token, want := range map[string]string{"all": "altro orari", "altro": "altro"} {
 			r := h.do(http.MethodGet, "/v1/feeds/calendar.ics", "", "Authorization", "Bearer "+token)
@@ -115,6 +129,7 @@ func TestCalendarsShareOneQueryPerInitiative(t *testing.T) {
 			}
 		}
 	}
+
 	if n := h.queryCount("get_initiative"); n != 3 {
 		t.Errorf("asked %d times for three initiatives", n)
 	}
@@ -134,6 +149,7 @@ func TestFeedReadersGetUnavailableWithoutTheService(t *testing.T) {
 // The page shows a NATS address only to readers who can reach it.
 func TestFeedsPage_ShowsOnlyReachableNATSAddresses(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct{ readers, public, want string }{
 		{"", "", ""},
 		{"nats://127.0.0.1:4333", "", "nats://127.0.0.1:4333"},
@@ -146,6 +162,7 @@ func TestFeedsPage_ShowsOnlyReachableNATSAddresses(t *testing.T) {
 		if c.public != "" {
 			host = []string{"Host", "tavolo.example.it"}
 		}
+
 		for lang, closed := range map[string]string{"it": "Qui NATS non è aperto.", "en": "NATS is not open here.", "it-x-facile": "Qui NATS non c&#39;è."} {
 			r := h.do(http.MethodGet, "/feeds?lang="+lang, "", append(host, anonymous...)...)
 			if r.status != http.StatusOK || strings.Contains(r.body, closed) != (c.want == "") || strings.Contains(r.body, "nats --server") != (c.want != "") {

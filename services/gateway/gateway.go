@@ -173,10 +173,12 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	if o.MaxPages > 0 {
 		l.topics.Sockets = o.MaxPages
 	}
+
 	g := &Gateway{options: o, limits: l}
 	g.replies = &reply.Replies{Sentence: o.Sentence, Logger: o.Logger, Refused: func(r *http.Request, err error) {
 		g.edge.LogProxyFault(r, err)
 	}}
+
 	g.ctx, g.cancel = context.WithCancel(context.Background())
 	var err error
 	if g.methods, err = access.Methods(); err != nil {
@@ -188,14 +190,17 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	if g.public, err = access.ParsePublicURL(o.PublicURL); err != nil {
 		return nil, err
 	}
+
 	proxies, err := access.ParseProxies(o.TrustedProxies)
 	if err != nil {
 		return nil, err
 	}
+
 	certificate, err := readCertificate(o)
 	if err != nil {
 		return nil, err
 	}
+
 	if g.listener, err = listen(o.Listen, g.public != nil); err != nil {
 		return nil, err
 	}
@@ -205,6 +210,7 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	if g.public != nil && g.public.Scheme == "http" && !access.IsLoopback(g.public.Hostname()) {
 		o.Logger.Warn("gateway: the public address is not encrypted: whoever is on the way can read names, words and votes, and take over a device; use https")
 	}
+
 	g.guard = &access.Guard{
 		Conn: o.Conn, Logger: o.Logger, Replies: g.replies, Methods: g.methods, OperatorToken: o.OperatorToken,
 		Public: g.public, Proxies: proxies,
@@ -213,6 +219,7 @@ func start(o Options, l allLimits) (*Gateway, error) {
 		Limits: l.Limits, Replies: g.replies, Guard: g.guard, Logger: o.Logger, Public: g.public, Client: o.Client,
 	})
 	g.guard.Identified = g.edge.NoteDevice
+
 	g.api = rpc.New(rpc.Config{Conn: o.Conn, Logger: o.Logger, Limits: l.Limits, Replies: g.replies, Guard: g.guard,
 		Edge: g.edge, Methods: g.methods,
 		Version: o.Version, Import: o.Import, Read: o.Read, Recorded: g.recorded, BlindVotes: o.BlindVotes})
@@ -222,6 +229,7 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	}); err != nil {
 		return nil, errors.Join(err, g.listener.Close())
 	}
+
 	g.guard.Sockets, g.api.Hub = g.hub, g.hub
 	if g.files, err = files.New(files.Config{Ctx: g.ctx, Conn: o.Conn, Logger: o.Logger, Replies: g.replies,
 		Guard: g.guard, Edge: g.edge, API: g.api, Methods: g.methods,
@@ -230,20 +238,24 @@ func start(o Options, l allLimits) (*Gateway, error) {
 		g.hub.Close(context.Background())
 		return nil, errors.Join(err, g.listener.Close())
 	}
+
 	g.site = site.New(site.Config{Conn: o.Conn, Limits: l.Limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
 		API: g.api, Files: g.files, Methods: g.methods,
 		Style: o.Style, ReadersURL: o.ReadersURL, Web: g.web})
+
 	handler, err := g.handler()
 	if err != nil {
 		g.hub.Close(context.Background())
 		return nil, errors.Join(err, g.listener.Close())
 	}
+
 	g.server = g.edge.Server(handler)
 	g.serving.Go(func() {
 		if err := g.server.Serve(g.listener); !errors.Is(err, http.ErrServerClosed) {
 			g.options.Logger.Error("gateway: stopped listening", "error", err)
 		}
 	})
+
 	g.serving.Go(g.files.RemoveAllWithdrawnDocuments)
 	return g, nil
 }
@@ -254,18 +266,22 @@ func listen(address string, public bool) (net.Listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: listen wants host:port, for example 127.0.0.1:8080", decider.Refuse("gateway/listen", "address", address))
 	}
+
 	if !public && !access.IsLoopback(host) {
 		return nil, fmt.Errorf("%w: without a public address the gateway listens on 127.0.0.1, [::1] or localhost only",
 			decider.Refuse("gateway/loopback-only", "address", address))
 	}
+
 	l, err := net.Listen("tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", decider.Refuse("gateway/listen", "address", address), err)
 	}
+
 	// Localhost may resolve to another address.
 	if at, ok := l.Addr().(*net.TCPAddr); !public && (!ok || !at.IP.IsLoopback()) {
 		return nil, errors.Join(decider.Refuse("gateway/loopback-only", "address", address), l.Close())
 	}
+
 	return l, nil
 }
 
@@ -274,10 +290,12 @@ func readCertificate(o Options) (*tls.Config, error) {
 	if o.TLSCert == "" && o.TLSKey == "" {
 		return nil, nil
 	}
+
 	pair, err := tls.LoadX509KeyPair(o.TLSCert, o.TLSKey)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", decider.Refuse("gateway/certificate"), err)
 	}
+
 	return &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12, NextProtos: []string{"http/1.1"}}, nil
 }
 
@@ -290,10 +308,12 @@ func (g *Gateway) Stop(ctx context.Context) error {
 	g.cancel()
 	g.files.StopListening()
 	g.hub.Close(ctx)
+
 	err := g.server.Shutdown(ctx)
 	if err != nil {
 		err = errors.Join(err, g.server.Close())
 	}
+
 	g.files.WaitForStreams() // Shutdown ignores hijacked connections; each ends within streamWriteTimeout
 	g.serving.Wait()
 	return err
@@ -305,6 +325,7 @@ func (g *Gateway) handler() (http.Handler, error) {
 	for _, m := range g.methods {
 		mux.Handle(m.Procedure, g.edge.Limited(g.guard.Authenticated(g.api.Rpc(m))))
 	}
+
 	for _, a := range rpc.Aliases {
 		h, err := g.api.Alias(a)
 		if err != nil {
@@ -315,24 +336,32 @@ func (g *Gateway) handler() (http.Handler, error) {
 		}
 		mux.Handle("GET "+a.Path, g.edge.Limited(g.guard.Authenticated(h)))
 	}
+
 	g.pageRoutes(mux)
 	g.feedRoutes(mux)
+
 	for path, h := range g.api.Reference() {
 		mux.Handle("GET "+path, g.edge.Limited(h))
 	}
+
 	mux.Handle("GET /v1/live", g.guard.Authenticated(http.HandlerFunc(g.hub.ServeHTTP)))
 	mux.Handle("POST /v1/ballot-box", g.edge.Limited(http.HandlerFunc(g.api.BallotBox))) // never authenticated
+
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 	})
+
 	mux.Handle("GET /readyz", g.edge.Limited(http.HandlerFunc(g.ready)))
+
 	mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"version": g.options.Version, "go": runtime.Version()})
 	})
+
 	mux.Handle("/v1/", http.HandlerFunc(g.notFound))
 	mux.Handle("GET /w/{workspace}/s/{session}", g.edge.Limited(http.HandlerFunc(g.site.SessionPage)))
 	mux.Handle("GET /w/{workspace}/s/{session}/projector", g.edge.Limited(http.HandlerFunc(g.site.SessionPage)))
 	mux.Handle("/", g.edge.Files(http.HandlerFunc(g.web)))
+
 	return g.edge.Wrap(mux), nil
 }
 
@@ -342,9 +371,11 @@ func (g *Gateway) web(w http.ResponseWriter, r *http.Request) {
 		g.notFound(w, r)
 		return
 	}
+
 	if site.RedirectChangedLink(w, r) {
 		return
 	}
+
 	g.options.Web.ServeHTTP(w, r)
 }
 

@@ -33,6 +33,7 @@ func TestManifest_SignsInOnlyOnIOS(t *testing.T) {
 		if m.Name != "Tavolo" || strings.Contains(r.body, "Ada") || strings.Contains(r.body, "rari") {
 			t.Errorf("%s: %s", name, r.body)
 		}
+
 		if got := strings.HasPrefix(m.Start, "/enter#icon-"); got != c.personal || !got && m.Start != "/" {
 			t.Errorf("%s opens %s", name, m.Start)
 		}

@@ -76,22 +76,26 @@ func open(t testing.TB, limits ...gateway.Limit) *testServer {
 
 func openWith(t testing.TB, o gateway.Options, limits ...gateway.Limit) *testServer {
 	t.Helper()
+
 	h := &testServer{
 		t: t, logged: &strings.Builder{}, queries: map[string][]proto.Message{},
 		devices: map[string]*peoplev1.IdentifyResponse{}, stops: map[string]func(){},
 		responses: map[string]func(proto.Message) (proto.Message, error){},
 	}
+
 	var err error
 	if h.server, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(h.server.Shutdown)
+
 	// Over the network, so that the requests are visible on the bus.
 	conn, err := bus.Dial(h.server.URL(), bus.Gateway, h.server.Password(bus.Gateway))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(conn.Close)
+
 	h.serve(bus.Ledger, map[string]bus.Handler{"cmd.*": h.command})
 	h.serve(bus.Ballots, map[string]bus.Handler{"ballots.do": h.ballot})
 	h.people = h.serve(bus.People, map[string]bus.Handler{"people.seal": h.seal, "people.enrol": h.enrol, "people.identify": h.identify, "people.belong": h.belong, "people.me": h.me,
@@ -106,6 +110,7 @@ func openWith(t testing.TB, o gateway.Options, limits ...gateway.Limit) *testSer
 		"people.invite":        h.replies("invite", &peoplev1.InviteRequest{}, &peoplev1.InviteResponse{}),
 		"people.confirm":       h.replies("confirm", &peoplev1.ConfirmRequest{}, &peoplev1.ConfirmResponse{}),
 		"people.keep_way_back": h.replies("keep_way_back", &peoplev1.KeepWayBackRequest{}, &peoplev1.KeepWayBackResponse{})})
+
 	h.views = h.serve(bus.Views, h.questions())
 	o.Conn, o.Listen, o.Sentence, o.Version, o.OperatorToken = conn, "127.0.0.1:0", sentence, "1.2.3", operator
 	o.Logger = slog.New(slog.NewTextHandler(&lock{w: h.logged}, nil))
@@ -120,6 +125,7 @@ func openWith(t testing.TB, o gateway.Options, limits ...gateway.Limit) *testSer
 		}
 		http.DefaultClient.CloseIdleConnections()
 	})
+
 	return h
 }
 
@@ -138,6 +144,7 @@ func (h *testServer) serve(service string, endpoints map[string]bus.Handler) *na
 		h.t.Fatal(err)
 	}
 	h.t.Cleanup(stop)
+
 	h.stops[service] = stop
 	return nc
 }
@@ -147,10 +154,12 @@ func sentence(code, lang string, args map[string]string) string {
 	if code == "panic/please" {
 		panic("secret words of Ada")
 	}
+
 	s := lang + ": " + code
 	for _, k := range slices.Sorted(maps.Keys(args)) {
 		s += " " + k + "=" + args[k]
 	}
+
 	return s
 }
 
@@ -162,11 +171,14 @@ func (h *testServer) command(_ context.Context, data []byte) ([]byte, error) {
 	if len(batch.Ballots) > 0 { // the gateway then sends them one by one
 		return nil, decider.Refuse("command/empty")
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if !batch.Trial { // a trial records nothing
 		h.commands = append(h.commands, batch)
 	}
+
 	if h.ledger != nil {
 		r, err := h.ledger(batch)
 		if err != nil {
@@ -174,9 +186,11 @@ func (h *testServer) command(_ context.Context, data []byte) ([]byte, error) {
 		}
 		return proto.Marshal(r)
 	}
+
 	if batch.Trial {
 		return nil, nil
 	}
+
 	h.sequence++
 	return proto.Marshal(&commandv1.Receipt{Sequence: h.sequence, Commits: 1})
 }
@@ -187,10 +201,12 @@ func (h *testServer) ballot(ctx context.Context, data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(data, cmd); err != nil {
 		return nil, err
 	}
+
 	batch, err := proto.Marshal(&commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
 	if err != nil {
 		return nil, err
 	}
+
 	return h.command(ctx, batch)
 }
 
@@ -199,12 +215,15 @@ func (h *testServer) seal(_ context.Context, data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(data, q); err != nil {
 		return nil, err
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	h.sealed = append(h.sealed, q)
 	for _, w := range q.Words {
 		a.Sealed = append(a.Sealed, &eventv1.Sealed{Version: 1, Ciphertext: []byte("sealed:" + w.Text)})
 	}
+
 	return proto.Marshal(a)
 }
 
@@ -213,12 +232,15 @@ func (h *testServer) enrol(_ context.Context, data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(data, q); err != nil {
 		return nil, err
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	h.enrolled = append(h.enrolled, q)
 	for _, r := range q.Refs {
 		a.Participants = append(a.Participants, "p-of-"+r)
 	}
+
 	return proto.Marshal(a)
 }
 
@@ -227,13 +249,16 @@ func (h *testServer) identify(_ context.Context, data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(data, q); err != nil {
 		return nil, err
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	for token, who := range h.devices {
 		if sum := sha256.Sum256([]byte(token)); string(sum[:]) == string(q.Token) {
 			return proto.Marshal(who)
 		}
 	}
+
 	return nil, nil
 }
 
@@ -242,13 +267,16 @@ func (h *testServer) me(_ context.Context, data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(data, q); err != nil {
 		return nil, err
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	for _, who := range h.devices {
 		if who.Device == q.Device {
 			a.Me = &apiv1.MeView{Account: who.Account, Memberships: who.Memberships}
 		}
 	}
+
 	return proto.Marshal(a)
 }
 
@@ -257,8 +285,10 @@ func (h *testServer) belong(_ context.Context, data []byte) ([]byte, error) {
 	if err := proto.Unmarshal(data, q); err != nil {
 		return nil, err
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	h.belongRequests = append(h.belongRequests, q)
 	return nil, nil
 }
@@ -297,11 +327,14 @@ func (h *testServer) replies(subject string, question, nothing proto.Message) bu
 		if err := proto.Unmarshal(data, q); err != nil {
 			return nil, err
 		}
+
 		h.mu.Lock()
 		defer h.mu.Unlock()
+
 		if subject != "standing" { // the gateway polls it continuously
 			h.queries[subject] = append(h.queries[subject], q)
 		}
+
 		h.known = bus.KnownSequence(ctx)
 		answer := nothing
 		if say := h.responses[subject]; say != nil {
@@ -310,6 +343,7 @@ func (h *testServer) replies(subject string, question, nothing proto.Message) bu
 				return nil, err
 			}
 		}
+
 		return proto.Marshal(answer)
 	}
 }
@@ -360,6 +394,7 @@ func (h *testServer) questions() map[string]bus.Handler {
 	} {
 		all["query."+subject] = h.replies(subject, pair[0], pair[1])
 	}
+
 	return all
 }
 
@@ -435,26 +470,31 @@ func addOperator(header http.Header) {
 // Authorization or Cookie, the operator sends it.
 func (h *testServer) do(method, path, body string, headers ...string) reply {
 	h.t.Helper()
+
 	r, err := http.NewRequestWithContext(h.t.Context(), method, h.url(path), strings.NewReader(body))
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	for p := range slices.Chunk(headers, 2) {
 		if p[0] == "Host" {
 			r.Host = p[1]
 		}
 		r.Header.Add(p[0], p[1])
 	}
+
 	addOperator(r.Header)
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	data, err := io.ReadAll(answer.Body)
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	return reply{answer.StatusCode, answer.Header, string(data)}
 }
 

@@ -27,6 +27,7 @@ func (s *socketClient) followLines(topic, since string) {
 
 func TestSubscription_WithLinesReceivesLineChanges(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.session("uno", 5)
 	lines, lists := h.dial(), h.dial()
@@ -38,6 +39,7 @@ func TestSubscription_WithLinesReceivesLineChanges(t *testing.T) {
 	h.announce("dsm", "orari", 6)
 	lines.expect("change", lineTopic, "6", patch("due", 6))
 	lists.expect("patch", lineTopic, "6", patch("due", 6))
+
 	// A new subscription in the other form replaces the first one.
 	lines.subscribe(lineTopic)
 	lines.expect("snapshot", lineTopic, "6", "")
@@ -51,9 +53,11 @@ func TestSubscription_WithLinesReceivesLineChanges(t *testing.T) {
 	lists.expect("patch", lineTopic, "8", patch("quattro", 8))
 	lines.subscribe("roles:orari")
 	lines.expect("snapshot", "roles:orari", "0", "")
+
 	h.respond("list_roles", func(proto.Message) (proto.Message, error) {
 		return &apiv1.ListRolesResponse{Rules: "roles/2"}, nil
 	})
+
 	h.announce("dsm", "orari", 9)
 	lines.expect("patch", "roles:orari", "9", "")
 }
@@ -72,6 +76,7 @@ func (h *testServer) announceCalm(sequence uint64) {
 // Calm changes are combined until the pause ends; any other change sends them at once.
 func TestCalmChangesAreCombined(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.Calm(time.Hour))
 	h.session("uno", 5)
 	s, program := h.dial(), h.dial()
@@ -83,11 +88,13 @@ func TestCalmChangesAreCombined(t *testing.T) {
 	h.announceCalm(6)
 	s.expect("change", lineTopic, "6", patch("una mano", 6)) // the first push does not wait
 	program.expect("patch", room, "6", "")
+
 	for sequence := uint64(7); sequence < 10; sequence++ {
 		h.session(fmt.Sprint(sequence, " mani"), sequence)
 		h.announceCalm(sequence)
 		program.expect("patch", room, fmt.Sprint(sequence), "") // topics without lines do not wait
 	}
+
 	h.session("chiuso", 10)
 	h.announce("dsm", "orari", 10)
 	s.expect("change", lineTopic, "10", patch("chiuso", 10))
@@ -100,10 +107,12 @@ func TestCalmChangesArriveAfterThePause(t *testing.T) {
 	s := h.dial()
 	s.followLines(lineTopic, "")
 	s.expect("snapshot", lineTopic, "5", "")
+
 	for sequence := uint64(6); sequence < 9; sequence++ {
 		h.session(fmt.Sprint(sequence), sequence)
 		h.announceCalm(sequence)
 	}
+
 	for sequence := ""; sequence != "8"; {
 		_, _, sequence, _ = s.nextMessage()
 	}
@@ -125,6 +134,7 @@ func (m countingConn) Read(p []byte) (int, error) {
 // their length could reveal which side a person sits for.
 func TestLongMessagesAreCompressedExceptForFacilitators(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.session(strings.Repeat("sempre lo stesso ", 4000), 5)
 	whole := int64(len(snapshot(strings.Repeat("sempre lo stesso ", 4000), 5)))
@@ -138,20 +148,25 @@ func TestLongMessagesAreCompressedExceptForFacilitators(t *testing.T) {
 			conn, err := net.Dial(network, address)
 			return countingConn{conn, &bytes}, err
 		}}
+
 		browser := h.signIn(c.who, in(c.grant, c.who))
 		header := http.Header{}
 		for i := 0; i < len(browser); i += 2 {
 			header.Set(browser[i], browser[i+1])
 		}
+
 		conn, answer, err := d.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", header)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_ = answer.Body.Close()
 		t.Cleanup(func() { _ = conn.Close() })
+
 		s := &socketClient{t, conn}
 		s.followLines(lineTopic, "")
 		s.expect("snapshot", lineTopic, "5", "")
+
 		if n := bytes.Load(); (n < whole/10) != c.packed {
 			t.Errorf("%s: %d bytes for %d", c.who, n, whole)
 		}
@@ -160,20 +175,25 @@ func TestLongMessagesAreCompressedExceptForFacilitators(t *testing.T) {
 
 func TestCompressedMessagesAreLimitedAfterDecompression(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	d := websocket.Dialer{EnableCompression: true}
 	header := http.Header{}
 	addOperator(header)
+
 	conn, answer, err := d.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", header)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = answer.Body.Close()
 	t.Cleanup(func() { _ = conn.Close() })
+
 	s := &socketClient{t, conn}
 	s.send(`{"subscribe":{"workspace":"dsm","topic":"roles:orari"}}` + strings.Repeat(" ", 10<<10))
 	s.expect("snapshot", "roles:orari", "0", "")
 	s.send(strings.Repeat(" ", 8<<20)) // some 8 KB when compressed
+
 	if code, _ := s.closed(); code != websocket.CloseMessageTooBig {
 		t.Errorf("closed with %d, want %d", code, websocket.CloseMessageTooBig)
 	}

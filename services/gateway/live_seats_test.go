@@ -13,6 +13,7 @@ import (
 // The views omit the seats whenever the gateway says that it knows them. Pages must not notice that.
 func TestSeatsAreReadAgainExceptAfterCalmChanges(t *testing.T) {
 	t.Parallel()
+
 	h := open(t, gateway.Calm(0))
 	show := func(title, name string, sequence uint64) {
 		h.respond("get_session", func(proto.Message) (proto.Message, error) {
@@ -24,6 +25,7 @@ func TestSeatsAreReadAgainExceptAfterCalmChanges(t *testing.T) {
 			return view, nil
 		})
 	}
+
 	show("uno", "Ada", 5)
 	s := h.dial()
 	s.followLines(lineTopic, "")
@@ -38,6 +40,7 @@ func TestSeatsAreReadAgainExceptAfterCalmChanges(t *testing.T) {
 	s.expect("change", lineTopic, "6", "")
 	late := h.dial()
 	late.followLines(lineTopic, "")
+
 	if _, _, _, document := late.nextMessage(); !strings.Contains(document, `"name":""`) || strings.Contains(document, "Ada") {
 		t.Errorf("the name is still shown: %s", document)
 	}

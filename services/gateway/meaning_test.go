@@ -19,6 +19,7 @@ import (
 // A refusal has the same status in an RPC, below /v1/ and on a page.
 func TestRefusalHasTheSameStatusEverywhere(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	for refused, want := range map[string]struct {
 		status int
@@ -48,9 +49,11 @@ func TestRefusalHasTheSameStatusEverywhere(t *testing.T) {
 // codes that allow it, and records the command once.
 func TestClientRetriesRecordACommandOnce(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	retry := []connect.Code{connect.CodeUnavailable, connect.CodeDeadlineExceeded, connect.CodeUnknown, connect.CodeAborted}
 	client := apiv1connect.NewDecisionServiceClient(programs{}, h.url(""), connect.WithProtoJSON())
+
 	send := func(id string) (tries int, err error) {
 		for tries = 1; tries <= 10; tries++ {
 			ctx, info := connect.NewClientContext(context.Background())
@@ -61,6 +64,7 @@ func TestClientRetriesRecordACommandOnce(t *testing.T) {
 		}
 		return tries, err
 	}
+
 	troubles := []string{"eventlog/storage", "eventlog/unknown-outcome", "bus/internal", "projection/stopped", "people/answer-incomplete", "eventlog/conflict"}
 	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		if len(troubles) == 0 {
@@ -70,20 +74,25 @@ func TestClientRetriesRecordACommandOnce(t *testing.T) {
 		troubles = troubles[1:]
 		return nil, decider.Refuse(code)
 	}
+
 	id := uuid.Must(uuid.NewV7()).String()
 	if tries, err := send(id); err != nil || tries != 7 {
 		t.Fatalf("%d tries: %v", tries, err)
 	}
+
 	ids := map[string]bool{}
 	for _, c := range h.commands {
 		ids[c.Commands[0].Id] = true
 	}
+
 	if got := slices.Collect(maps.Keys(ids)); len(h.commands) != 7 || len(got) != 1 || got[0] != id {
 		t.Errorf("%d commands under the ids %v", len(h.commands), got)
 	}
+
 	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("decision/not-open")
 	}
+
 	if tries, err := send(uuid.Must(uuid.NewV7()).String()); err == nil || tries != 1 {
 		t.Errorf("a refusal by a rule was sent %d times: %v", tries, err)
 	}

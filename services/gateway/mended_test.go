@@ -12,6 +12,7 @@ import (
 // A link that a mail program changed must redirect to the client's address, with the secret after the #.
 func TestLinksChangedByMailProgramsAreRedirected(t *testing.T) {
 	t.Parallel()
+
 	served := ""
 	web := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { served = r.URL.Path })
 	h := openWith(t, gateway.Options{Web: web})
@@ -33,21 +34,25 @@ func TestLinksChangedByMailProgramsAreRedirected(t *testing.T) {
 		served = ""
 		r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, h.url(asked), nil)
 		r.RequestURI = ""
+
 		answer, err := http.DefaultTransport.RoundTrip(r)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_ = answer.Body.Close()
 		got := answer.Header.Get("Location")
 		if got != want || (want == "") != (served != "") {
 			t.Errorf("%s leads to %q, want %q; the client was served for %q", asked, got, want, served)
 		}
+
 		head := answer.Header
 		quiet := head.Get("Cache-Control") == "no-store" && head.Get("Referrer-Policy") == "no-referrer"
 		if want != "" && (answer.StatusCode != http.StatusFound || !quiet) {
 			t.Errorf("%s: %s %v", asked, answer.Status, answer.Header)
 		}
 	}
+
 	if strings.Contains(h.logged.String(), "aB3") {
 		t.Errorf("the log has a secret: %s", h.logged)
 	}

@@ -69,10 +69,12 @@ var clearText = map[string]string{
 // others said, and the record shows who typed it.
 func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 	t.Parallel()
+
 	methods, err := gateway.Contract()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for full, grant := range methods {
 		name := full[strings.LastIndex(full, ".")+1:]
 		if grant != takePart {
@@ -85,10 +87,12 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 			t.Errorf("%s is not tried", name)
 		}
 	}
+
 	h := open(t)
 	h.respond("get_session", func(proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Seats: []*apiv1.ParticipantView{{Participant: "me", Present: true, Offices: []eventv1.Office{eventv1.Office_OFFICE_CHAIR}}}}, nil
 	})
+
 	anna, giulia := h.signIn("anna", in(takePart, "me")), h.signIn("giulia", in(facilitate, "giulia"))
 	stranger, looks := h.signIn("stranger", in(takePart, "", "orari"), in(takePart, "me", "altro")), h.signIn("looks", in(read, "me"))
 	for method, body := range clearText {
@@ -115,6 +119,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 				c.name == "giulia for another") {
 				c.code = "decision/claim-not-yours-to-answer" // not even a leader answers for a member
 			}
+
 			if slices.Contains([]string{"DecisionService/CastSecretBallot", "DecisionService/GiveProxy",
 				"DecisionService/TakeBackProxy", "DecisionService/TakeBallotPaper",
 				"QuestionnaireService/SubmitAnswers", "QuestionnaireService/SubmitSecretAnswers",
@@ -122,12 +127,14 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 				"JointDocumentService/StateEndorsement"}, method) && c.name == "giulia for another" {
 				c.code = "gateway/for-oneself" // no leader does these for a member
 			}
+
 			before := len(h.commands)
 			r := h.post(method, fmt.Sprintf(body, c.speaker), c.who...)
 			if got := r.header.Get("Tavolo-Code"); got != c.code || len(h.commands)-before != map[bool]int{true: 1}[c.code == ""] {
 				t.Errorf("%s, %s: %d %s, %d commands; want %q", method, c.name, r.status, r.body, len(h.commands)-before, c.code)
 				continue
 			}
+
 			if c.code == "" && strings.Contains(body, "forged") {
 				if got := enteredBy(h.commands[before].Commands[0].ProtoReflect()); got != c.entered {
 					t.Errorf("%s, %s: typed by %q, want %q", method, c.name, got, c.entered)
@@ -135,6 +142,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 			}
 		}
 	}
+
 	own, led := &eventv1.Actor{Participant: "me", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &eventv1.Actor{Participant: "giulia", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	times := map[string]int{}
 	for i, c := range h.commands {
@@ -143,6 +151,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 		}
 		times[c.Commands[0].Actor.Participant]++
 	}
+
 	// Except withdrawals, secret ballots, ballot papers, proxies, answers to a claim, answers to questions,
 	// perceived influence and endorsements.
 	if times["me"] != len(clearText) || times["giulia"] != 2*len(clearText)-10 {
@@ -170,22 +179,27 @@ func enteredBy(m protoreflect.Message) (found string) {
 		case f.Message() != nil && !f.IsMap():
 			found += enteredBy(v.Message())
 		}
+
 		return true
 	})
+
 	return found
 }
 
 // The secretary may enter what others say while present in the session, and nothing else for them.
 func TestPresentSecretaryMayWriteForOthers(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	seat := &apiv1.ParticipantView{Participant: "me"}
+
 	h.respond("get_session", func(q proto.Message) (proto.Message, error) {
 		if got := q.(*apiv1.GetSessionRequest).Session; got != "orari:s" {
 			t.Errorf("asked about %q", got)
 		}
 		return &apiv1.SessionView{Seats: []*apiv1.ParticipantView{{Participant: "other", Present: true, Offices: []eventv1.Office{eventv1.Office_OFFICE_SECRETARY}}, seat}}, nil
 	})
+
 	anna := h.signIn("anna", in(takePart, "me"))
 	for _, c := range []struct {
 		name, method string
@@ -202,11 +216,13 @@ func TestPresentSecretaryMayWriteForOthers(t *testing.T) {
 	} {
 		seat.Present, seat.Offices = c.present, c.offices
 		before := len(h.commands)
+
 		r := h.post(c.method, fmt.Sprintf(clearText[c.method], "other"), anna...)
 		if got := r.header.Get("Tavolo-Code"); got != c.code {
 			t.Errorf("%s, %s: %q, want %q", c.name, c.method, got, c.code)
 			continue
 		}
+
 		if c.code == "" {
 			if got := enteredBy(h.commands[before].Commands[0].ProtoReflect()); got != "me" {
 				t.Errorf("%s, %s: typed by %q, want me", c.name, c.method, got)
@@ -217,10 +233,12 @@ func TestPresentSecretaryMayWriteForOthers(t *testing.T) {
 
 func TestOnlyTheHolderCastsAProxy(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.respond("get_decision", func(proto.Message) (proto.Message, error) {
 		return &apiv1.DecisionView{Electors: []*eventv1.Elector{{Participant: "absent", Proxy: &eventv1.Proxy{To: "me"}}, {Participant: "other", Proxy: &eventv1.Proxy{To: "third"}}}}, nil
 	})
+
 	anna := h.signIn("anna", in(takePart, "me"))
 	for speaker, want := range map[string]string{"absent": "", "other": "gateway/for-oneself", "unknown": "gateway/for-oneself"} {
 		r := h.post("DecisionService/CastBallots", fmt.Sprintf(`{"workspace":"dsm","decision":"orari:s:d","ballots":[{"participant":"me"},{"participant":"%s","enteredBy":"forged"}]}`, speaker), anna...)
@@ -228,6 +246,7 @@ func TestOnlyTheHolderCastsAProxy(t *testing.T) {
 			t.Errorf("%s: %q, want %q", speaker, got, want)
 		}
 	}
+
 	if got := h.commands[0].Commands[0].GetCastBallots().Ballots[1]; len(h.commands) != 1 || got.Participant != "absent" || got.EnteredBy != "" {
 		t.Errorf("%d commands, the first casts %v", len(h.commands), got)
 	}
@@ -235,17 +254,21 @@ func TestOnlyTheHolderCastsAProxy(t *testing.T) {
 
 func TestParticipantsActOnlyOnTheirOwnItems(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.respond("get_initiative", func(proto.Message) (proto.Message, error) {
 		return &apiv1.InitiativeView{Items: []*apiv1.ItemView{{Id: "orari:mine", ProposedBy: "me"}, {Id: "orari:other", ProposedBy: "other"}, {Id: "orari:nobody"}}}, nil
 	})
+
 	h.respond("get_session", func(q proto.Message) (proto.Message, error) {
 		seats := map[string][]*apiv1.ParticipantView{"orari:s": {{Participant: "me", Present: true}}, "orari:left": {{Participant: "me"}}, "orari:absent": {{Participant: "me", Absent: true}}}
 		return &apiv1.SessionView{Seats: seats[q.(*apiv1.GetSessionRequest).Session]}, nil
 	})
+
 	h.respond("get_decision", func(proto.Message) (proto.Message, error) {
 		return &apiv1.DecisionView{Electors: []*eventv1.Elector{{Participant: "away", Proxy: &eventv1.Proxy{To: "me"}}, {Participant: "other"}}}, nil
 	})
+
 	anna, giulia, seatless := h.signIn("anna", in(takePart, "me")), h.signIn("giulia", in(facilitate, "giulia")), h.signIn("seatless", in(takePart, ""))
 	for _, c := range []struct{ name, method, body, anna, giulia string }{
 		{"offices", "SessionService/SeatParticipants", `{"workspace":"dsm","session":"orari:s","seats":[{"participant":"me","offices":["OFFICE_CHAIR"]}]}`, "gateway/not-permitted", ""},
@@ -285,6 +308,7 @@ func TestParticipantsActOnlyOnTheirOwnItems(t *testing.T) {
 			}
 		}
 	}
+
 	if r := h.post("ItemService/WithdrawItem", `{"workspace":"dsm","item":"orari:nobody"}`, seatless...); code(t, r) != "gateway/for-oneself" {
 		t.Errorf("somebody without a seat withdrew an item of nobody: %d", r.status)
 	}
@@ -294,6 +318,7 @@ func TestParticipantsActOnlyOnTheirOwnItems(t *testing.T) {
 // no program of the operator.
 func TestGetSignals_AllowsOnlyThePersonAndTutor(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	people := []string{"u1", "u2", "p1", "dir"}
 	readers := map[string][]string{
@@ -302,6 +327,7 @@ func TestGetSignals_AllowsOnlyThePersonAndTutor(t *testing.T) {
 		"elsewhere": h.signIn("elsewhere", in(takePart, "u1", "altro"), in(takePart, "", "orari")),
 		"operator":  {"Authorization", "Bearer " + operator},
 	}
+
 	rapid.Check(t, func(t *rapid.T) {
 		state := initiativeOf(people...)
 		last := map[string]string{}
@@ -317,6 +343,7 @@ func TestGetSignals_AllowsOnlyThePersonAndTutor(t *testing.T) {
 				initiative.Evolve(state, decider.Fact{Event: e})
 			}
 		}
+
 		h.respond("get_tutoring", func(q proto.Message) (proto.Message, error) {
 			who := q.(*apiv1.GetTutoringRequest)
 			if !who.CaughtUp || who.Workspace != "dsm" || who.Initiative != "orari" {
@@ -324,6 +351,7 @@ func TestGetSignals_AllowsOnlyThePersonAndTutor(t *testing.T) {
 			}
 			return &apiv1.GetTutoringResponse{Tutor: state.Tutor(who.Participant), ChosenBy: state.ChosenBy(who.Participant)}, nil
 		})
+
 		about := rapid.SampledFrom(append([]string{"", "stranger"}, people...)).Draw(t, "about")
 		for reader, browser := range readers {
 			want := "gateway/for-oneself"
@@ -350,6 +378,7 @@ func initiativeOf(people ...string) *initiative.State {
 // Programs of the operator can neither read what is personal nor choose for a person.
 func TestOperatorProgramsCannotActAsAPerson(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	for method, body := range map[string]string{
 		"EvidenceService/GetSignals":       `{"workspace":"dsm","initiative":"orari","participant":"me"}`,
@@ -367,6 +396,7 @@ func TestOperatorProgramsCannotActAsAPerson(t *testing.T) {
 			t.Errorf("%s: %d %s", method, r.status, r.body)
 		}
 	}
+
 	if len(h.commands) != 0 {
 		t.Errorf("%d commands", len(h.commands))
 	}
@@ -375,11 +405,13 @@ func TestOperatorProgramsCannotActAsAPerson(t *testing.T) {
 // A grant applies only to the initiative or workspace for which it was given.
 func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.respond("list_workspaces", func(proto.Message) (proto.Message, error) {
 		return &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{
 			{Id: "dsm", Initiatives: []*apiv1.InitiativeSummary{{Id: "altro"}, {Id: "orari"}}}, {Id: "sud", Initiatives: []*apiv1.InitiativeSummary{{Id: "orari"}}}, {Id: "vuoto"}}}, nil
 	})
+
 	browsers := map[string][]string{
 		"member": h.signIn("member", in(takePart, "me")), "runs": h.signIn("runs", in(facilitate, "r"), in(read, "", "altro")), "whole": h.signIn("whole", in(administer, "", "")),
 		"nowhere": h.signIn("nowhere"), "nobody": anonymous,
@@ -388,6 +420,7 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 	const (
 		out, no = "account/signed-out", "gateway/not-permitted"
 	)
+
 	for _, c := range []struct {
 		method, body                          string
 		member, runs, whole, nowhere, someone string
@@ -423,6 +456,7 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 			}
 		}
 	}
+
 	for name, want := range map[string]string{"member": "dsm:orari", "runs": "dsm:altro,orari", "whole": "dsm:altro,orari"} {
 		var seen []string
 		for _, w := range h.post("WorkspaceService/ListWorkspaces", `{}`, browsers[name]...).json(t)["workspaces"].([]any) {
@@ -432,6 +466,7 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 			}
 			seen = append(seen, w.(map[string]any)["id"].(string)+":"+strings.Join(initiatives, ","))
 		}
+
 		if got := strings.Join(seen, " "); got != want {
 			t.Errorf("%s sees %q, want %q", name, got, want)
 		}
@@ -440,18 +475,22 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 
 func TestOpenInitiative_GrantsItsFounder(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	first := h.signIn("first")
+
 	h.devices["first"].Administers = true
 	if r := h.post("WorkspaceService/FoundWorkspace", `{"workspace":"nuovo","name":{"clear":"N"}}`, first...); r.status != http.StatusOK {
 		t.Fatal(r.body)
 	}
+
 	// By the operator, who has no account.
 	if r := h.post(
 		"InitiativeService/OpenInitiative", `{"workspace":"nuovo","initiative":"i","title":{"clear":"I"}}`,
 	); r.status != http.StatusOK {
 		t.Fatal(r.body)
 	}
+
 	if len(h.belongRequests) != 1 || h.belongRequests[0].Account != "account-first" ||
 		h.belongRequests[0].Workspace != "nuovo" {
 		t.Errorf("belong was asked %v", h.belongRequests)

@@ -24,11 +24,13 @@ var ada = []string{"Cookie", "tavolo-device=of-ada"}
 // openPages starts a test server where Ada takes part and may vote for herself and for Bruno.
 func openPages(t *testing.T) *testServer {
 	t.Helper()
+
 	h := open(t)
 	h.devices["of-ada"] = &peoplev1.IdentifyResponse{Device: "d1", Account: "a1", Memberships: []*apiv1.Membership{
 		{Workspace: "dsm", Initiative: "orari", Participant: "p-ada", Grant: apiv1.Grant_GRANT_TAKE_PART},
 	}}
 	h.showInitiative(false)
+
 	h.respond("get_decision", func(proto.Message) (proto.Message, error) {
 		return &apiv1.DecisionView{Id: "orari:s:d", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN,
 			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Implementer: "p-bruno"},
@@ -37,9 +39,11 @@ func openPages(t *testing.T) *testServer {
 				{Participant: "p-bruno", Constituency: "user", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Proxy: &eventv1.Proxy{To: "p-ada"}},
 			}}, nil
 	})
+
 	h.respond("get_own_ballots", func(proto.Message) (proto.Message, error) {
 		return &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{{Decision: "orari:s:d", Participant: "p-ada", Open: true}, {Decision: "orari:s:d", Participant: "p-bruno", Open: true}}}, nil
 	})
+
 	return h
 }
 
@@ -72,6 +76,7 @@ func TestSlipWarnsThatObjectionsAppearAtOnce(t *testing.T) {
 				Phase:   apiv1.DecisionPhase_DECISION_PHASE_OPEN,
 				Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}}}, nil
 		})
+
 		for lang, note := range map[string]string{
 			"it":          "Un&#39;obiezione la leggono subito tutti, con nome e motivo.",
 			"it-x-facile": "tutti leggono subito il tuo nome e il motivo",
@@ -118,22 +123,26 @@ func TestAMemberReadsADecisionWithNames(t *testing.T) {
 
 func TestAnonymousReadersSeePublicDecisionsWithoutPersons(t *testing.T) {
 	t.Parallel()
+
 	h := openPages(t)
 	r := h.do(http.MethodGet, decisionPage, "", anonymous...)
 	if r.status != http.StatusUnauthorized || r.header.Get("Tavolo-Code") != "account/signed-out" ||
 		strings.Contains(r.body, "Aprire il sabato") || h.queryCount("get_decision") != 0 {
 		t.Errorf("not public: %d %s %s", r.status, r.header.Get("Tavolo-Code"), r.body)
 	}
+
 	h.showInitiative(true)
 	r = h.do(http.MethodGet, decisionPage, "", anonymous...)
 	if r.status != http.StatusOK || !strings.Contains(r.body, "Aprire il sabato") {
 		t.Fatalf("public: %d %s", r.status, r.body)
 	}
+
 	for _, person := range []string{"Ada", "Bruno", "p-ada", "p-bruno", "u1", ballotPage} {
 		if strings.Contains(r.body, person) {
 			t.Errorf("%s is on a public page", person)
 		}
 	}
+
 	for _, path := range []string{ballotPage, "/w/dsm/s/orari:s/minutes", "/v1/workspaces/dsm/sessions/orari:s/minutes.md", "/v1/workspaces/dsm/sessions/orari:s/minutes.json", "/v1/workspaces/dsm/sessions/orari:s.ics", "/pages"} {
 		if r := h.do(http.MethodGet, path, "", anonymous...); r.status != http.StatusUnauthorized {
 			t.Errorf("%s of a public initiative: %d", path, r.status)
@@ -160,25 +169,31 @@ func TestBallotFormCountsOnce(t *testing.T) {
 	if page.status != http.StatusOK || len(ids) != 2 || ids[0][1] == ids[1][1] {
 		t.Fatalf("%d, %d forms: %s", page.status, len(ids), page.body)
 	}
+
 	form := url.Values{"command": {ids[0][1]}, "participant": {"p-ada"}, "choice": {"for"}}
 	for range 2 {
 		if r := h.cast(form); r.status != http.StatusSeeOther || !strings.HasPrefix(r.header.Get("Location"), ballotPage+"/recorded?at=") {
 			t.Fatalf("%d %s %s", r.status, r.header.Get("Location"), r.body)
 		}
 	}
+
 	all := h.recorded()
 	if len(all) != 2 || all[0].Id != all[1].Id {
 		t.Fatalf("two of one form are not one command: %v", all)
 	}
+
 	b := all[0].GetCastBallots().GetBallots()
 	if len(b) != 1 || b[0].Participant != "p-ada" || b[0].Choice != eventv1.Choice_CHOICE_FOR || b[0].EnteredBy != "" || all[0].Actor.GetParticipant() != "p-ada" {
 		t.Errorf("%v", all[0])
 	}
+
 	form.Set("choice", "against")
 	h.cast(form)
+
 	if all = h.recorded(); all[2].Id == all[0].Id {
 		t.Error("another choice on the same form is taken for the first one sent twice")
 	}
+
 	h.cast(url.Values{"command": {ids[1][1]}, "participant": {"p-bruno"}, "choice": {"abstain"}})
 	if all = h.recorded(); len(all) != 4 || all[3].GetCastBallots().GetBallots()[0].GetParticipant() != "p-bruno" {
 		t.Error("the holder of a proxy cannot vote with it")
@@ -188,9 +203,11 @@ func TestBallotFormCountsOnce(t *testing.T) {
 func TestConfirmationShowsTheRecordedBallot(t *testing.T) {
 	t.Parallel()
 	h := openPages(t)
+
 	h.respond("get_own_ballots", func(proto.Message) (proto.Message, error) {
 		return &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{{Decision: "orari:s:d", Participant: "p-ada", Choice: eventv1.Choice_CHOICE_AGAINST, Open: true}}}, nil
 	})
+
 	r := h.do(http.MethodGet, ballotPage+"/recorded?at=7&lang=en", "", ada...)
 	if r.status != http.StatusOK || !strings.Contains(r.body, "Recorded: Against.") ||
 		h.lastMinimumSequence("get_own_ballots") != 7 {
@@ -201,9 +218,11 @@ func TestConfirmationShowsTheRecordedBallot(t *testing.T) {
 func TestLateBallotExplainsThatVotingClosed(t *testing.T) {
 	h := openPages(t)
 	id := commandField.FindStringSubmatch(h.do(http.MethodGet, ballotPage, "", ada...).body)[1]
+
 	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("decision/not-open")
 	}
+
 	r := h.cast(url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"for"}}, "Accept-Language", "en")
 	if r.status != http.StatusConflict || !strings.Contains(r.body, "Voting has closed already. This choice was not counted.") {
 		t.Errorf("%d %s", r.status, r.body)
@@ -213,6 +232,7 @@ func TestLateBallotExplainsThatVotingClosed(t *testing.T) {
 func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 	h := openPages(t)
 	id := commandField.FindStringSubmatch(h.do(http.MethodGet, ballotPage, "", ada...).body)[1]
+
 	good := func(changes ...string) url.Values {
 		v := url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"for"}}
 		for i := 0; i+1 < len(changes); i += 2 {
@@ -220,6 +240,7 @@ func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 		}
 		return v
 	}
+
 	for name, c := range map[string]struct {
 		got    reply
 		status int
@@ -243,6 +264,7 @@ func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 			t.Errorf("a form %s: %d, want %d: %s", name, c.got.status, c.status, c.got.body)
 		}
 	}
+
 	if n := len(h.recorded()); n != 0 {
 		t.Errorf("%d commands", n)
 	}
@@ -253,11 +275,13 @@ func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 
 func TestPageLanguage_PrefersQueryThenCookieThenBrowser(t *testing.T) {
 	t.Parallel()
+
 	h := openPages(t)
 	read := func(path string, headers ...string) (string, reply) {
 		r := h.do(http.MethodGet, path, "", append(headers, "Authorization", "Bearer "+operator)...)
 		return r.header.Get("Content-Language"), r
 	}
+
 	if lang, _ := read(decisionPage); lang != "it" {
 		t.Errorf("without a wish %s", lang)
 	}
@@ -267,6 +291,7 @@ func TestPageLanguage_PrefersQueryThenCookieThenBrowser(t *testing.T) {
 	if lang, _ := read(decisionPage, "Accept-Language", "en", "Cookie", "tavolo-language=it-x-facile"); lang != "it-x-facile" {
 		t.Errorf("kept: %s", lang)
 	}
+
 	lang, r := read(decisionPage+"?lang=en", "Cookie", "tavolo-language=it")
 	if lang != "en" || !strings.HasPrefix(r.header.Get("Set-Cookie"), "tavolo-language=en; Path=/; Max-Age=") || !strings.Contains(r.body, `<html lang="en">`) {
 		t.Errorf("chosen: %s, %s", lang, r.header.Get("Set-Cookie"))
@@ -285,6 +310,7 @@ func TestPagesLoadOnlyLocalStylesAndNoScript(t *testing.T) {
 			t.Errorf("%s is on the page", sign)
 		}
 	}
+
 	if css := h.do(http.MethodGet, "/pages.css", "", anonymous...); css.status != http.StatusOK ||
 		!strings.Contains(css.body, "@page") || css.header.Get("Content-Type") != "text/css; charset=utf-8" {
 		t.Errorf("%d %s", css.status, css.header.Get("Content-Type"))
@@ -293,14 +319,17 @@ func TestPagesLoadOnlyLocalStylesAndNoScript(t *testing.T) {
 
 func TestSessionCalendarFile(t *testing.T) {
 	t.Parallel()
+
 	h := openPages(t)
 	starts := timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
 	phase := apiv1.SessionPhase_SESSION_PHASE_PREPARED
+
 	h.respond("get_session", func(q proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: q.(*apiv1.GetSessionRequest).Session, Title: "Terzo",
 			StartsAt: starts,
 			Minutes:  90, Phase: phase}, Sequence: 3}, nil
 	})
+
 	r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s.ics", "", ada...)
 	if r.status != http.StatusOK || r.header.Get("Content-Type") != "text/calendar; charset=utf-8" || !strings.Contains(r.body, "UID:orari:s@dsm.tavolo\r\n") || !strings.Contains(r.body, "DTEND:20260305T163000Z\r\n") || !strings.Contains(r.body, h.gateway.Addr()) {
 		t.Errorf("%d %s", r.status, r.body)
@@ -308,6 +337,7 @@ func TestSessionCalendarFile(t *testing.T) {
 	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s", "", ada...); r.header.Get("Content-Type") != "application/json" {
 		t.Error("the session itself is no longer there")
 	}
+
 	phase = apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
 	// Outlook ignores the status.
 	for lang, title := range map[string]string{"it": "Annullato: Terzo", "en": "Cancelled: Terzo"} {
@@ -316,6 +346,7 @@ func TestSessionCalendarFile(t *testing.T) {
 			t.Errorf("%s: %s", lang, r.body)
 		}
 	}
+
 	starts = nil
 	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s.ics", "", ada...); r.status != http.StatusNotFound || code(t, r) != "gateway/no-day" {
 		t.Errorf("without a day: %d", r.status)
@@ -325,18 +356,21 @@ func TestSessionCalendarFile(t *testing.T) {
 // The minutes respect consents that the reader may not see.
 func TestMinutesRespectConsentsHiddenFromTheReader(t *testing.T) {
 	t.Parallel()
+
 	h := openPages(t)
 	h.respond("get_session", func(proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Terzo", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN}, Items: []*apiv1.ItemView{
 			{Id: "orari:i", Title: "Sabato", Contributions: []*apiv1.ContributionView{{Number: 1, By: "p-bruno", Text: "Parole di troppo"}}},
 		}}, nil
 	})
+
 	for _, path := range []string{"/w/dsm/s/orari:s/minutes", "/v1/workspaces/dsm/sessions/orari:s/minutes.md"} {
 		r := h.do(http.MethodGet, path, "", ada...)
 		if r.status != http.StatusOK || strings.Contains(r.body, "Bruno") || strings.Contains(r.body, "Parole di troppo") || !strings.Contains(r.body, "Parole non riportate.") {
 			t.Errorf("%s: %d %s", path, r.status, r.body)
 		}
 	}
+
 	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s/minutes.md", "", ada...); r.header.Get("Content-Type") != "text/markdown; charset=utf-8" || r.header.Get("Content-Disposition") != `attachment; filename="orari-s.md"` {
 		t.Errorf("%v", r.header)
 	}
@@ -345,9 +379,11 @@ func TestMinutesRespectConsentsHiddenFromTheReader(t *testing.T) {
 func TestTheMinutesFileIsAnAttachment(t *testing.T) {
 	t.Parallel()
 	h := openPages(t)
+
 	h.respond("export_minutes", func(proto.Message) (proto.Message, error) {
 		return &apiv1.ExportMinutesResponse{File: []byte(`{"format":"tavolo-minutes/1"}`), Sequence: 9}, nil
 	})
+
 	r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s/minutes.json", "", ada...)
 	if r.status != http.StatusOK || r.header.Get("Content-Type") != "application/json" || r.header.Get("Content-Disposition") != `attachment; filename="orari-s.json"` || r.header.Get("Tavolo-Sequence") != "9" || r.body != `{"format":"tavolo-minutes/1"}` {
 		t.Errorf("%d %v %s", r.status, r.header, r.body)
@@ -384,15 +420,18 @@ func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 		id := commandField.FindStringSubmatch(h.do(http.MethodGet, ballotPage, "", ada...).body)[1]
 		form := url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"against"}}
 		h.cast(form) // the sender does not know the result of the first attempt
+
 		h.mu.Lock()
 		first := h.commands[0].Commands[0].Id
 		h.mu.Unlock()
+
 		trouble.begin(h)
 		r := h.cast(form, "Accept-Language", "en")
 		kept := choiceField.FindStringSubmatch(r.body)
 		if r.status != trouble.status || !strings.Contains(r.body, "Your vote has not been sent yet") || !strings.Contains(r.body, `value="`+id+`"`) || kept == nil || kept[1] != "against" {
 			t.Errorf("%s: %d %s", name, r.status, r.body)
 		}
+
 		trouble.end(h)
 		if r := h.cast(form); r.status != http.StatusSeeOther {
 			t.Errorf("%s: sent again: %d %s", name, r.status, r.body)
@@ -400,8 +439,10 @@ func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 		if all := h.recorded(); all[len(all)-1].Id != first {
 			t.Errorf("%s: sent again it is another command", name)
 		}
+
 		form.Set("command", "<script>")
 		trouble.begin(h)
+
 		if r := h.cast(form); strings.Contains(r.body, "script&gt;") || strings.Contains(r.body, "<script>") {
 			t.Errorf("%s: a form that is none of ours comes back: %s", name, r.body)
 		}
@@ -410,6 +451,7 @@ func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 
 func TestBlindVoteShowsAFormOnlyWithoutAPaper(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		unlocked, paper bool
 		says            string
@@ -425,11 +467,13 @@ func TestBlindVoteShowsAFormOnlyWithoutAPaper(t *testing.T) {
 				Box: &apiv1.BoxView{Blind: &apiv1.BlindView{Unlocked: c.unlocked}},
 			}, nil
 		})
+
 		h.respond("get_own_ballots", func(proto.Message) (proto.Message, error) {
 			return &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{
 				{Decision: "orari:s:d", Participant: "p-ada", Open: true, PaperTaken: c.paper},
 			}}, nil
 		})
+
 		r := h.do(http.MethodGet, ballotPage+"?lang=en", "", ada...)
 		if !strings.Contains(r.body, c.says) || commandField.MatchString(r.body) != (c.unlocked && !c.paper) {
 			t.Errorf("%+v: %s", c, r.body)

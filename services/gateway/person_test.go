@@ -24,6 +24,7 @@ func TestPageOfAnotherPerson_IsRefused(t *testing.T) {
 			t.Errorf("%s: %d %s", method, r.status, r.body)
 		}
 	}
+
 	for _, path := range []string{"/me/data.html", "/me/data.json", "/me/words"} {
 		if r := h.do(http.MethodGet, path+"?person=a2", "", ada...); r.status != http.StatusUnauthorized ||
 			r.header.Get("Tavolo-Code") != "account/other-person" {
@@ -33,6 +34,7 @@ func TestPageOfAnotherPerson_IsRefused(t *testing.T) {
 			t.Errorf("%s refuses its own person", path)
 		}
 	}
+
 	const ballot = `{"workspace":"dsm","decision":"orari:s:d","ballots":[{"participant":"p-ada","choice":"CHOICE_FOR"}]}`
 	// Older clients without the header, and the page of the signed-in person.
 	for _, own := range [][]string{nil, {"Tavolo-Person", "a1"}} {
@@ -42,6 +44,7 @@ func TestPageOfAnotherPerson_IsRefused(t *testing.T) {
 			t.Errorf("%v: %d %s", own, r.status, r.body)
 		}
 	}
+
 	if got := len(h.recorded()); got != 2 {
 		t.Errorf("%d commands", got)
 	}
@@ -53,6 +56,7 @@ func TestFormOfAnotherPerson_IsRefused(t *testing.T) {
 	if !strings.Contains(page.body, `name="person" value="a1"`) {
 		t.Fatalf("the form does not name its person: %s", page.body)
 	}
+
 	form := map[string][]string{
 		"command": {commandField.FindStringSubmatch(page.body)[1]}, "participant": {"p-bruno"}, "choice": {"for"},
 		"person": {"a2"},
@@ -61,6 +65,7 @@ func TestFormOfAnotherPerson_IsRefused(t *testing.T) {
 		len(h.recorded()) != 0 {
 		t.Errorf("Bruno's ballot, cast by Ada as his proxy: %d %s %v", r.status, r.header.Get("Tavolo-Code"), h.recorded())
 	}
+
 	form["person"] = []string{"a1"}
 	if r := h.cast(form); r.status != http.StatusSeeOther {
 		t.Errorf("Ada's own form: %d %s", r.status, r.body)
@@ -70,11 +75,13 @@ func TestFormOfAnotherPerson_IsRefused(t *testing.T) {
 // The forms for paper codes name no person, because a code is valid on any device.
 func TestForms_ContainTheirAccount(t *testing.T) {
 	t.Parallel()
+
 	begin := regexp.MustCompile(`<form method="post"[^\n]*\n([^\n]*)`)
 	files, err := filepath.Glob("pages/*.html")
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}
+
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {

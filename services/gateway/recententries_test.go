@@ -18,17 +18,21 @@ import (
 // A department decided 130 times in a month. A feed reader that loads the newest page once a month gets all of it.
 func TestPublicFeed_CoversThirtyDays(t *testing.T) {
 	t.Parallel()
+
 	const recent, old = 130, 200
 	h := open(t)
+
 	h.serve(bus.Feeds, map[string]bus.Handler{"feeds.entries": func(_ context.Context, data []byte) ([]byte, error) {
 		q, page := &feedv1.EntriesRequest{}, &feedv1.PullResponse{Authority: "localhost"}
 		if err := proto.Unmarshal(data, q); err != nil {
 			return nil, err
 		}
+
 		from := uint64(recent + old)
 		if q.After > 0 {
 			from = q.After - 1
 		}
+
 		for n := from; n > 0 && len(page.Entries) < int(q.Limit); n-- {
 			at := time.Now().Add(-time.Duration(recent+old-n) * 5 * time.Hour)
 			if n <= old {
@@ -40,8 +44,10 @@ func TestPublicFeed_CoversThirtyDays(t *testing.T) {
 			}})
 			page.More = n > 1
 		}
+
 		return proto.Marshal(page)
 	}})
+
 	for path, want := range map[string]int{
 		"/public/feed.atom": 200, "/public/feed.atom?limit=10": 10, "/public/feed.atom?before=100": 50,
 	} {

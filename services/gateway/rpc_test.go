@@ -28,11 +28,13 @@ import (
 
 func TestCommandsAreEncryptedAndSentToTheirWorkspace(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	r := h.post("DecisionService/PoseDecision", `{"workspace":"dsm","decision":"orari:s:d","item":"orari:i1","question":{"clear":"Aprire?"}}`)
 	if r.status != http.StatusOK || r.body != `{"sequence":"1","commits":1}` {
 		t.Fatalf("answer %d %s", r.status, r.body)
 	}
+
 	cmd := h.commands[0].Commands[0]
 	if id, err := uuid.Parse(cmd.Id); err != nil || id.Version() != 7 || r.header.Get("Tavolo-Command-Id") != cmd.Id {
 		t.Errorf("command id %q, header %q; want the same UUIDv7", cmd.Id, r.header.Get("Tavolo-Command-Id"))
@@ -40,6 +42,7 @@ func TestCommandsAreEncryptedAndSentToTheirWorkspace(t *testing.T) {
 	if cmd.Correlation == "" || r.header.Get("Tavolo-Correlation") != cmd.Correlation {
 		t.Errorf("correlation %q, header %q; want the same", cmd.Correlation, r.header.Get("Tavolo-Correlation"))
 	}
+
 	want := &commandv1.Command{Id: cmd.Id, Correlation: cmd.Correlation, Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR},
 		Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Workspace: "dsm", Decision: "orari:s:d", Item: "orari:i1",
 			Question: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{Version: 1, Ciphertext: []byte("sealed:Aprire?")}}}}}}
@@ -50,6 +53,7 @@ func TestCommandsAreEncryptedAndSentToTheirWorkspace(t *testing.T) {
 
 func TestClientCommandIDIsKeptForRetries(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	id := uuid.Must(uuid.NewV7()).String()
 	for range 2 {
@@ -57,9 +61,11 @@ func TestClientCommandIDIsKeptForRetries(t *testing.T) {
 			t.Fatal(r.body)
 		}
 	}
+
 	if a, b := h.commands[0].Commands[0].Id, h.commands[1].Commands[0].Id; a != id || b != id {
 		t.Errorf("ids %s and %s, want %s", a, b, id)
 	}
+
 	for _, bad := range []string{"x", uuid.NewString(), strings.ToUpper(id), "urn:uuid:" + id} {
 		r := h.post("SessionService/OpenSession", `{"workspace":"dsm","session":"orari:s"}`, "Tavolo-Command-Id", bad)
 		if r.status != http.StatusBadRequest || code(t, r) != "gateway/command-id" {
@@ -70,11 +76,13 @@ func TestClientCommandIDIsKeptForRetries(t *testing.T) {
 
 func TestEnrol_AssignsParticipantIDs(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	r := h.post("InitiativeService/EnrolParticipants", `{"workspace":"dsm","initiative":"orari","enrolments":[{"ref":{"clear":"u1"},"name":{"clear":"Ada"}},{"participant":"p-of-u2","ref":{"clear":"u2"}}]}`)
 	if r.status != http.StatusOK {
 		t.Fatal(r.body)
 	}
+
 	got := h.commands[0].Commands[0].GetEnrolParticipants().Enrolments
 	if got[0].Participant != "p-of-u1" || got[1].Participant != "p-of-u2" {
 		t.Errorf("pseudonyms %v", got)
@@ -82,6 +90,7 @@ func TestEnrol_AssignsParticipantIDs(t *testing.T) {
 	if w := h.sealed[0].Words[0]; w.Subject != "p-of-u1" {
 		t.Errorf("the words belong to %q, want the pseudonym", w.Subject)
 	}
+
 	for body, want := range map[string]string{
 		`{"participant":"Ada Rossi","ref":{"clear":"u1"}}`: "command/pseudonym-by-client",
 		`{"participant":"p-of-u1"}`:                        "command/without-ref",
@@ -92,6 +101,7 @@ func TestEnrol_AssignsParticipantIDs(t *testing.T) {
 			t.Errorf("%s: %d %s, want %s", body, r.status, r.body, want)
 		}
 	}
+
 	if len(h.commands) != 1 {
 		t.Errorf("%d commands reached the ledger, want the first alone", len(h.commands))
 	}
@@ -100,8 +110,10 @@ func TestEnrol_AssignsParticipantIDs(t *testing.T) {
 // TestEveryMethodReachesItsService calls every RPC of the API in binary.
 func TestEveryMethodReachesItsService(t *testing.T) {
 	t.Parallel()
+
 	imported := 0
 	read := 0
+
 	h := openWith(t, gateway.Options{Read: func(context.Context, *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
 		read++
 		return &apiv1.ReadDocumentResponse{}, nil
@@ -112,8 +124,10 @@ func TestEveryMethodReachesItsService(t *testing.T) {
 		}
 		return &commandv1.Receipt{Sequence: 9}, nil
 	}})
+
 	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) { return &commandv1.Receipt{Sequence: 8}, nil }
 	calls := 0
+
 	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(f protoreflect.FileDescriptor) bool {
 		for i := range f.Services().Len() {
 			// The tests of services/tavolo call these methods with the real services.
@@ -125,15 +139,19 @@ func TestEveryMethodReachesItsService(t *testing.T) {
 				h.callMethod(t, f.Services().Get(i).Methods().Get(j))
 			}
 		}
+
 		return true
 	})
+
 	asked := -4 // AskToLead sends two queries first, SetStandingRule and PublishVersion one each
 	for _, a := range h.queries {
 		asked += len(a)
 	}
+
 	if len(h.commands)+asked+imported+read != calls || imported != 1 || read != 1 || calls < 43 {
 		t.Errorf("%d methods: %d commands, %d questions, %d imports", calls, len(h.commands), asked, imported)
 	}
+
 	for i, c := range h.commands {
 		if c.Commands[0].Of == nil {
 			t.Errorf("command %d is empty", i)
@@ -143,6 +161,7 @@ func TestEveryMethodReachesItsService(t *testing.T) {
 
 func (h *testServer) callMethod(t *testing.T, m protoreflect.MethodDescriptor) {
 	t.Helper()
+
 	in, _ := protoregistry.GlobalTypes.FindMessageByName(m.Input().FullName())
 	out, _ := protoregistry.GlobalTypes.FindMessageByName(m.Output().FullName())
 	req, answer := in.New(), out.New().Interface()
@@ -154,12 +173,14 @@ func (h *testServer) callMethod(t *testing.T, m protoreflect.MethodDescriptor) {
 			req.Set(f, protoreflect.ValueOfString(value))
 		}
 	}
+
 	if q, ok := req.Interface().(*commandv1.LinkAttachment); ok {
 		q.Url = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: "https://www.example.it/a.pdf"}}
 	}
 	if f := m.Input().Fields().ByName("file"); f != nil {
 		req.Set(f, protoreflect.ValueOfBytes([]byte("format: x")))
 	}
+
 	headers := []string{"Content-Type", "application/proto"}
 	// Programs of the operator may not call these.
 	if slices.Contains(
@@ -181,10 +202,12 @@ func (h *testServer) callMethod(t *testing.T, m protoreflect.MethodDescriptor) {
 		}
 		req.Set(whose, protoreflect.ValueOfString("me"))
 	}
+
 	data, err := proto.Marshal(req.Interface())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := h.do(http.MethodPost, "/"+string(m.Parent().FullName())+"/"+string(m.Name()), string(data), headers...)
 	if err := proto.Unmarshal([]byte(r.body), answer); err != nil || r.status != http.StatusOK {
 		t.Errorf("%s: %d %q %v", m.FullName(), r.status, r.body, err)
@@ -207,10 +230,12 @@ func (operatorTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestGeneratedClientWorksWithGETAndBothEncodings(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.respond("why", func(q proto.Message) (proto.Message, error) {
 		return &apiv1.WhyResponse{RuleSays: "about " + q.(*apiv1.WhyRequest).Who}, nil
 	})
+
 	for name, options := range map[string][]connect.ClientOption{
 		"binary": nil, "json": {connect.WithProtoJSON()}, "get": {connect.WithHTTPGet()}, "json get": {connect.WithHTTPGet(), connect.WithProtoJSON()},
 		"compressed": {connect.WithSendGzip()},
@@ -221,9 +246,11 @@ func TestGeneratedClientWorksWithGETAndBothEncodings(t *testing.T) {
 			t.Errorf("%s: %v %v", name, answer, err)
 		}
 	}
+
 	client := apiv1connect.NewRoleServiceClient(asOperator, h.url(""))
 	h.refuse("why", "decision/unknown", "decision", "orari:s:d")
 	_, err := client.Why(t.Context(), &apiv1.WhyRequest{})
+
 	var refused *connect.Error
 	if !errors.As(err, &refused) || refused.Code() != connect.CodeNotFound || refused.Message() != "it: decision/unknown decision=orari:s:d" || refused.Meta().Get("Tavolo-Code") != "decision/unknown" {
 		t.Errorf("error %v", err)
@@ -232,10 +259,12 @@ func TestGeneratedClientWorksWithGETAndBothEncodings(t *testing.T) {
 
 func TestJSONResponsesAreCompleteAndDeterministic(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.respond("get_session", func(proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, Sequence: 5}, nil
 	})
+
 	want := `{"session":{"id":"orari:s","title":"","kind":"SESSION_KIND_UNSPECIFIED","phase":"SESSION_PHASE_UNSPECIFIED","minutes":0,"place":"","movedFrom":[],"calledOffBecause":"","forgotten":false,"wholeDay":false,"dateFound":false,"datesOpen":false},"seats":[],"items":[],"sequence":"5",` +
 		`"currentItem":"","paused":false,"approvedBy":[],"talk":[],"minutesSequence":"0","sides":[],"waiting":[],"unnamed":{},"tasks":[],"unclear":0,"calls":0,"forms":[],"documents":[],"questionnaires":[],"smallCells":0}`
 	for _, r := range []reply{
@@ -251,6 +280,7 @@ func TestJSONResponsesAreCompleteAndDeterministic(t *testing.T) {
 
 func TestRefusalsHaveACodeAndASentence(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	for _, c := range []struct {
 		refusal *decider.Refusal
@@ -267,6 +297,7 @@ func TestRefusalsHaveACodeAndASentence(t *testing.T) {
 	} {
 		h.refuse("get_session", c.refusal.Code)
 		h.respond("get_session", func(proto.Message) (proto.Message, error) { return nil, c.refusal })
+
 		for lang, accept := range map[string]string{"it": "", "en": "en-GB,it;q=0.5"} {
 			for _, r := range []reply{
 				h.post("SessionService/GetSession", `{"workspace":"dsm"}`, "Accept-Language", accept),
@@ -286,11 +317,13 @@ func TestRefusalsHaveACodeAndASentence(t *testing.T) {
 
 func TestRequestsAreParsedStrictly(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	unknown, err := proto.Marshal(&commandv1.OpenSession{Workspace: "dsm", Session: "orari:s"})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	unknown = append(unknown, 0x7a, 3, 'A', 'd', 'a') // field 15, which the API does not define
 	for _, c := range []struct{ name, method, contentType, body, code, args string }{
 		{"a misspelt field", "SessionService/OpenSession", "application/json", "{\n \"workspace\":\"dsm\", \"sesion\":\"x\"}", "gateway/unreadable", "column=21 encoding=json field=sesion line=2"},
@@ -312,6 +345,7 @@ func TestRequestsAreParsedStrictly(t *testing.T) {
 		if r.status != http.StatusBadRequest || code(t, r) != c.code {
 			t.Errorf("%s: %d %s", c.name, r.status, r.body)
 		}
+
 		text := c.code
 		if strings.Contains(c.args, "field=") {
 			text = "gateway/unreadable-field" // the sentence names the field; the code stays
@@ -323,6 +357,7 @@ func TestRequestsAreParsedStrictly(t *testing.T) {
 			t.Errorf("%s: the answer quotes the request: %s", c.name, r.body)
 		}
 	}
+
 	if len(h.commands) > 0 {
 		t.Errorf("the ledger got %v", h.commands)
 	}
@@ -337,6 +372,7 @@ func TestIDsCannotChangeTheNATSSubject(t *testing.T) {
 			t.Errorf("%q: %d %s", ws, r.status, r.body)
 		}
 	}
+
 	if len(h.commands)+len(h.sealed) > 0 {
 		t.Errorf("%d commands, %d texts went through", len(h.commands), len(h.sealed))
 	}
@@ -353,6 +389,7 @@ func TestTextsEncryptedByAClientAreRefused(t *testing.T) {
 			t.Errorf("%s: %d %s", method, r.status, r.body)
 		}
 	}
+
 	if len(h.commands) > 0 {
 		t.Errorf("the ledger got %v", h.commands)
 	}
@@ -362,6 +399,7 @@ func TestReadyzFailsWhileViewsAreUnavailable(t *testing.T) {
 	t.Parallel()
 	h := open(t)
 	h.refuse("standing", "bus/unavailable", "service", "views")
+
 	if r := h.do(http.MethodGet, "/readyz", ""); r.status != http.StatusServiceUnavailable || code(t, r) != "bus/unavailable" {
 		t.Errorf("readyz %d %s", r.status, r.body)
 	}
@@ -375,6 +413,7 @@ func TestReadyzFailsWhileViewsAreUnavailable(t *testing.T) {
 
 func TestInternalErrorsAreLoggedButNotReturned(t *testing.T) {
 	t.Parallel()
+
 	h := openWith(t, gateway.Options{Import: func(
 		_ context.Context, q *apiv1.ImportMinutesRequest, _ rpc.ImportPermit,
 	) (*commandv1.Receipt, error) {
@@ -383,6 +422,7 @@ func TestInternalErrorsAreLoggedButNotReturned(t *testing.T) {
 		}
 		return nil, errors.New("secret words of Ada")
 	}})
+
 	for _, name := range []string{"panic", "error"} {
 		r := h.post("MinutesService/ImportMinutes", `{"name":"`+name+`"}`)
 		if r.status != http.StatusInternalServerError || code(t, r) != "gateway/internal" || strings.Contains(r.body, "Ada") || strings.Contains(r.body, "goroutine") {
@@ -392,6 +432,7 @@ func TestInternalErrorsAreLoggedButNotReturned(t *testing.T) {
 			t.Errorf("%s: the log does not have it under %s: %s", name, r.header.Get("Tavolo-Correlation"), h.logged)
 		}
 	}
+
 	if strings.Contains(strings.SplitN(h.logged.String(), "\n", 2)[0], "Ada") {
 		t.Errorf("the log quotes the panic: %s", h.logged)
 	}

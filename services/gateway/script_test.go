@@ -22,10 +22,12 @@ func asText(q proto.Message) string {
 // TestHTTPScripts runs testdata/*.http against views that echo their queries.
 func TestHTTPScripts(t *testing.T) {
 	t.Parallel()
+
 	files, err := filepath.Glob("testdata/*.http")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no scripts", err)
 	}
+
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			script, err := os.ReadFile(file)
@@ -43,19 +45,25 @@ func (h *testServer) echo() {
 	h.respond("list_workspaces", func(proto.Message) (proto.Message, error) {
 		return &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: "dsm", Name: "DSM-DP Bologna", Sequence: 7}}}, nil
 	})
+
 	h.respond("get_initiative", func(q proto.Message) (proto.Message, error) {
 		return &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Title: "asked: " + asText(q)}}, nil
 	})
+
 	h.respond("get_session", func(q proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: asText(q)}}, nil
 	})
+
 	h.respond("get_decision", func(q proto.Message) (proto.Message, error) {
 		return &apiv1.DecisionView{Id: asText(q)}, nil
 	})
+
 	h.respond("list_roles", func(q proto.Message) (proto.Message, error) {
 		return &apiv1.ListRolesResponse{Rules: asText(q)}, nil
 	})
+
 	h.respond("why", func(q proto.Message) (proto.Message, error) { return &apiv1.WhyResponse{RuleSays: asText(q)}, nil })
+
 	h.respond("export_minutes", func(proto.Message) (proto.Message, error) {
 		return &apiv1.ExportMinutesResponse{File: []byte(`{"format":"tavolo-minutes/1"}`), Sequence: 9}, nil
 	})
@@ -71,6 +79,7 @@ func (h *testServer) run(script string) {
 		answer           *reply
 		steps, assertion int
 	)
+
 	ask := func() reply {
 		if answer == nil {
 			r := h.do(method, path, body, headers...)
@@ -78,6 +87,7 @@ func (h *testServer) run(script string) {
 		}
 		return *answer
 	}
+
 	for i, line := range strings.Split(script, "\n") {
 		line = strings.TrimSpace(line)
 		word, rest, _ := strings.Cut(line, " ")
@@ -98,6 +108,7 @@ func (h *testServer) run(script string) {
 			}
 		}
 	}
+
 	if steps < 10 || assertion < 2*steps {
 		h.t.Errorf("%d steps with %d assertions: the script is not read as it is meant", steps, assertion)
 	}
@@ -126,5 +137,6 @@ func holds(r reply, word, rest string) string {
 	default:
 		return "there is no such assertion"
 	}
+
 	return ""
 }

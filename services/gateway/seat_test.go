@@ -25,18 +25,22 @@ type socketClient struct {
 // dial opens a socket; headers are pairs.
 func (h *testServer) dial(headers ...string) *socketClient {
 	h.t.Helper()
+
 	header := http.Header{}
 	for i := 0; i < len(headers); i += 2 {
 		header.Set(headers[i], headers[i+1])
 	}
+
 	addOperator(header)
 	d := websocket.Dialer{HandshakeTimeout: time.Minute}
 	conn, answer, err := d.DialContext(h.t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", header)
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	_ = answer.Body.Close()
 	h.t.Cleanup(func() { _ = conn.Close() })
+
 	return &socketClient{h.t, conn}
 }
 
@@ -60,17 +64,21 @@ func (s *socketClient) subscribe(topic string, since ...string) {
 // nextMessage waits for the next message and returns its kind, topic, sequence and data.
 func (s *socketClient) nextMessage() (what string, topic, sequence string, data string) {
 	s.t.Helper()
+
 	if err := s.conn.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		s.t.Fatal(err)
 	}
+
 	_, raw, err := s.conn.ReadMessage()
 	if err != nil {
 		s.t.Fatal(err)
 	}
+
 	var m gateway.Message
 	if err := json.Unmarshal(raw, &m); err != nil || len(m) != 1 {
 		s.t.Fatalf("%v in %s", err, raw)
 	}
+
 	for what, body := range m {
 		switch what {
 		case "error":
@@ -83,12 +91,14 @@ func (s *socketClient) nextMessage() (what string, topic, sequence string, data 
 		}
 		return what, body.Topic, body.Sequence, string(body.Data)
 	}
+
 	return
 }
 
 // expect waits for the next message and compares it; data is compared as JSON unless it is "".
 func (s *socketClient) expect(what, topic, sequence, data string) {
 	s.t.Helper()
+
 	w, to, seq, d := s.nextMessage()
 	if w != what || to != topic || seq != sequence {
 		s.t.Fatalf("heard %s of %s at %s (%s), want %s of %s at %s", w, to, seq, d, what, topic, sequence)
@@ -96,6 +106,7 @@ func (s *socketClient) expect(what, topic, sequence, data string) {
 	if data == "" {
 		return
 	}
+
 	var want, got any
 	if err := errors.Join(json.Unmarshal([]byte(data), &want), json.Unmarshal([]byte(d), &got)); err != nil {
 		s.t.Fatal(err)
@@ -108,9 +119,11 @@ func (s *socketClient) expect(what, topic, sequence, data string) {
 // closed waits for the close frame and returns its code and reason.
 func (s *socketClient) closed() (code int, reason string) {
 	s.t.Helper()
+
 	if err := s.conn.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		s.t.Fatal(err)
 	}
+
 	for {
 		_, _, err := s.conn.ReadMessage()
 		var end *websocket.CloseError

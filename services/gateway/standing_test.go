@@ -24,6 +24,7 @@ func (h *testServer) setProgress(s *apiv1.Standing) {
 
 func TestStaleViewsAreReportedToReaders(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.session("uno", 7)
 	room := h.dial()
@@ -35,14 +36,17 @@ func TestStaleViewsAreReportedToReaders(t *testing.T) {
 		CurrentUntil: timestamppb.New(time.Date(2026, 5, 4, 10, 0, 0, 0, time.UTC)),
 	})
 	room.expect("standing", "", "", "")
+
 	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s", ""); r.header.Get("Tavolo-Current-Until") != "2026-05-04T10:00:00Z" {
 		t.Errorf("no word of it: %d %v", r.status, r.header)
 	}
 	if r := h.post("SessionService/GetSession", `{"workspace":"dsm","session":"orari:s"}`); r.header.Get("Tavolo-Current-Until") != "2026-05-04T10:00:00Z" {
 		t.Errorf("no word of it: %d %v", r.status, r.header)
 	}
+
 	late := h.dial()
 	late.subscribe("session:orari:s")
+
 	if what, _, _, _ := late.nextMessage(); what != "standing" && what != "snapshot" {
 		t.Errorf("who comes later hears %s first", what)
 	}
@@ -52,17 +56,22 @@ func TestStaleViewsAreReportedToReaders(t *testing.T) {
 
 	h.setProgress(&apiv1.Standing{Workspace: "dsm", Sequence: 8, ClockBehindSeconds: 3600})
 	room.expect("standing", "", "", "")
+
 	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s", ""); r.header.Get("Tavolo-Current-Until") != "" {
 		t.Errorf("it is current again: %v", r.header)
 	}
 	if r := h.do(http.MethodGet, "/readyz", ""); r.status != http.StatusOK || !strings.Contains(r.body, "gateway/clock-behind") {
 		t.Errorf("with a wrong clock: %d %s", r.status, r.body)
 	}
+
 	h.mu.Lock()
+
 	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("eventlog/no-room")
 	}
+
 	h.mu.Unlock()
+
 	if r := h.do(http.MethodGet, "/readyz", ""); r.status != http.StatusServiceUnavailable || code(t, r) != "eventlog/no-room" {
 		t.Errorf("with a full disk: %d %s", r.status, r.body)
 	}

@@ -16,9 +16,11 @@ import (
 // group's facilitators.
 func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 	t.Parallel()
+
 	h := openEvidence(t)
 	facilitator := h.signIn("of-gino", in(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
 	anonymity := eventv1.Anonymity_ANONYMITY_ANONYMOUS
+
 	h.respond("list_questionnaires", func(proto.Message) (proto.Message, error) {
 		return &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{
 			Id: "orari:q1", Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED, Anonymity: anonymity, HasRows: true,
@@ -28,14 +30,17 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 			}},
 		}}}, nil
 	})
+
 	h.respond("questionnaire_rows", func(proto.Message) (proto.Message, error) {
 		return &apiv1.QuestionnaireRows{Rows: "q1\n4\n-7\n"}, nil
 	})
+
 	const path = "/v1/workspaces/dsm/questionnaires/orari:q1/answers."
 	readers := map[string][]string{
 		"the evaluator": evaluator, "the facilitator": facilitator, "a participant": ada, "another evaluator": other,
 		"a visitor": anonymous,
 	}
+
 	check := func(allowed, content string) {
 		t.Helper()
 		for who, headers := range readers {
@@ -47,14 +52,17 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 			}
 		}
 	}
+
 	check("the evaluator", "q1\r\n4\r\n-7\r\n")
 	h.mu.Lock()
 	logged := h.queries["opened"]
 	h.mu.Unlock()
+
 	if len(logged) == 0 || logged[0].(*peoplev1.OpenedRequest).Account != "a-dsm" ||
 		!strings.Contains(logged[0].(*peoplev1.OpenedRequest).String(), "dsm") {
 		t.Errorf("the access log has %v", logged)
 	}
+
 	anonymity = eventv1.Anonymity_ANONYMITY_NAMED
 	check("the facilitator", "q1\r\n3\r\n")
 }

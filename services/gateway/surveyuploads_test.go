@@ -23,6 +23,7 @@ import (
 // upload sends a form with a file as the facilitator of the group orari.
 func (h *testServer) upload(path, name, content string, fields ...string) reply {
 	h.t.Helper()
+
 	var body bytes.Buffer
 	w := multipart.NewWriter(&body)
 	for pair := range slices.Chunk(fields, 2) {
@@ -30,13 +31,16 @@ func (h *testServer) upload(path, name, content string, fields ...string) reply 
 			h.t.Fatal(err)
 		}
 	}
+
 	f, err := w.CreateFormFile("file", name)
 	if err == nil {
 		_, err = f.Write([]byte(content))
 	}
+
 	if err != nil || w.Close() != nil {
 		h.t.Fatal(err)
 	}
+
 	facilitator := h.signIn("of-gino", in(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
 	return h.do(http.MethodPost, "/w/dsm/i/orari/questions/"+path, body.String(),
 		append(facilitator, "Content-Type", w.FormDataContentType())...)
@@ -46,18 +50,22 @@ func (h *testServer) upload(path, name, content string, fields ...string) reply 
 // on the second one a title, formatted numbers and a total.
 func TestListOfOrganisations_FromExcel(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.responses["list_questionnaires"] = func(proto.Message) (proto.Message, error) {
 		return &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{}}}, nil
 	}
+
 	book := excelize.NewFile()
 	thousands, err := book.NewStyle(&excelize.Style{NumFmt: 3}) // #,##0
 	if err == nil {
 		err = book.SetCellStr("Sheet1", "A1", "Elenco del 2026")
 	}
+
 	if err == nil {
 		_, err = book.NewSheet("Dipartimenti")
 	}
+
 	for i, row := range [][]any{
 		{"Dipartimenti da invitare"}, nil, {"Nome", "E-mail", "Regione", "Residenti", "Territorio"},
 		{"DSM Bari", "bari@example.it", "Puglia", 1200000, "sì"}, {"Ospedale, sede 2", "bari@example.it", "Lazio", nil, "no"},
@@ -67,13 +75,16 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 			err = book.SetSheetRow("Dipartimenti", fmt.Sprint("A", i+1), &row)
 		}
 	}
+
 	if err == nil {
 		err = book.SetCellStyle("Dipartimenti", "D4", "D6", thousands)
 	}
+
 	var file bytes.Buffer
 	if err != nil || book.Write(&file) != nil {
 		t.Fatal(err)
 	}
+
 	r := h.upload("new", "lista.xlsx", file.String(), "do", "read")
 	for _, line := range []string{
 		"DSM Bari\tbari@example.it\tPuglia\t1,200,000\tsì", "Ospedale, sede 2\tbari@example.it\tLazio\t\tno",
@@ -82,6 +93,7 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 			t.Errorf("%d: the form lacks %q:\n%s", r.status, line, r.body)
 		}
 	}
+
 	command := uuid.Must(uuid.NewV7()).String()
 	fields := []string{
 		"do", "open", "command", command, "days", "45", "names", "yes", "text", "Che ruolo hanno gli utenti?", "kind", "3",
@@ -93,10 +105,12 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 	if r := h.upload("new", "lista.xlsx", file.String(), append(fields, "warned", "yes")...); r.status != http.StatusOK {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
+
 	var listed []string
 	for _, o := range h.commands[len(h.commands)-1].Commands[0].GetOpenQuestionnaire().GetRecipients().GetOrganisations() {
 		listed = append(listed, fmt.Sprint(o.Region, " ", o.Residents, " ", o.WithoutTerritory))
 	}
+
 	if !slices.Equal(listed, []string{"Puglia 1200000 false", "Lazio 0 true"}) {
 		t.Errorf("the survey asks %q", listed)
 	}
@@ -109,14 +123,17 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 // figures. It also has a number, a question of an unknown kind, a response without answers, and a list of participants.
 func limeSurvey2025(t *testing.T) string {
 	t.Helper()
+
 	data, err := os.ReadFile("../../pkg/domain/questionnaire/testdata/survey-answers.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lines, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	row := func(pairs ...any) string {
 		text := ""
 		for p := range slices.Chunk(pairs, 2) {
@@ -124,10 +141,12 @@ func limeSurvey2025(t *testing.T) string {
 		}
 		return "<row>" + text + "</row>"
 	}
+
 	question := func(qid, parent any, kind, code, text string) string {
 		return row("qid", qid, "parent_qid", parent, "sid", 7, "gid", 1, "type", kind, "title", code, "question_order", qid,
 			"question", text, "language", "it", "relevance", "a.NAOK > 3") // Tavolo does not understand the condition
 	}
+
 	var questions, parts, options string
 	responses := make([]string, len(lines)-1)
 	for i, q := range survey2025.Questions() {
@@ -135,6 +154,7 @@ func limeSurvey2025(t *testing.T) string {
 		if q.Kind == "several" {
 			kind = "M"
 		}
+
 		questions += question(i, 0, kind, code, q.It)
 		for j, o := range q.Options {
 			if kind == "M" {
@@ -143,6 +163,7 @@ func limeSurvey2025(t *testing.T) string {
 				options += row("qid", i, "code", fmt.Sprint("A", j), "answer", o.It, "sortorder", j, "language", "it")
 			}
 		}
+
 		for n, line := range lines[1:] {
 			cell := func(question string) []string { return strings.Fields(line[slices.Index(lines[0], question)]) }
 			if of := q.AskedIf; of.Question != "" && !slices.ContainsFunc(cell(of.Question), func(given string) bool {
@@ -150,6 +171,7 @@ func limeSurvey2025(t *testing.T) string {
 			}) {
 				continue // not shown: the element is missing
 			}
+
 			chosen := ""
 			for j, o := range q.Options {
 				switch given := slices.Contains(cell(q.Code), o.Code); {
@@ -161,17 +183,20 @@ func limeSurvey2025(t *testing.T) string {
 					chosen = fmt.Sprint("A", j)
 				}
 			}
+
 			if kind == "L" {
 				responses[n] += fmt.Sprintf("<%s>%s</%s>", code, chosen, code)
 			}
 		}
 	}
+
 	questions += question(90, 0, "N", "ore", "Quante ore?") + question(91, 0, "|", "allegato", "Un file")
 	responses[0] += "<ore>4.5000000000</ore>"
 	responses[1] += "<ore></ore>"
 	responses = append(responses, "<Q0></Q0><ore></ore>")
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
+
 	for name, content := range map[string]string{
 		"survey_7.lss": "<surveys><rows>" + row("sid", 7, "language", "it") + "</rows></surveys><questions><rows>" + questions +
 			"</rows></questions><subquestions><rows>" + parts + "</rows></subquestions><answers><rows>" + options +
@@ -187,29 +212,35 @@ func limeSurvey2025(t *testing.T) string {
 			t.Fatal(err)
 		}
 	}
+
 	if err := archive.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	return file.String()
 }
 
 // A research team that ran the survey of 2025 in LimeSurvey gets its published tables from the archive.
 func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	r := h.upload("import", "survey.lsa", limeSurvey2025(t), "do", "files")
 	if r.status != http.StatusOK || r.header.Get("Content-Type") != "application/zip" {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
+
 	files := unzip(t, r.body)
 	if len(files) != 13 || !strings.Contains(files["missing-questions.txt"]+files["domande-mancanti.txt"], "allegato") {
 		t.Errorf("%d files, missing questions %q", len(files), files["missing-questions.txt"])
 	}
+
 	read := func(name string) (rows []map[string]string) {
 		lines, err := csv.NewReader(strings.NewReader(files[name])).ReadAll()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, line := range lines[1:] {
 			row := map[string]string{}
 			for i, heading := range lines[0] {
@@ -217,8 +248,10 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 			}
 			rows = append(rows, row)
 		}
+
 		return rows
 	}
+
 	cells := 0
 	for _, row := range read("tables.csv") {
 		if row["published_n"] == "" {
@@ -229,16 +262,20 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 				row["published_n"], row["published_base"])
 		}
 	}
+
 	if cells != 104 {
 		t.Errorf("%d published cells, want 104", cells)
 	}
+
 	answers, hours := read("answers.csv"), []string(nil)
 	for _, row := range answers {
 		hours = append(hours, row["q26"])
 	}
+
 	if len(answers) != 61 || !slices.Equal(hours[:3], []string{"4.5", "-7", "-8"}) {
 		t.Errorf("%d answers, hours %q", len(answers), hours)
 	}
+
 	without := "<document><questions><rows><row><qid>1</qid><type>N</type><title>a</title></row></rows></questions></document>"
 	if r := h.upload("import", "survey.lss", without, "do", "files"); r.status != http.StatusUnprocessableEntity {
 		t.Errorf("a file without answers: %d", r.status)

@@ -35,6 +35,7 @@ func (g *Gateway) upkeepRoutes(mux *http.ServeMux, handle func(pattern string, h
 		}
 		return g.site.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Status(lang, s) })
 	})
+
 	handle("GET /v1/status", func(w http.ResponseWriter, r *http.Request) error {
 		s, err := g.stateFor(r)
 		if err != nil {
@@ -43,6 +44,7 @@ func (g *Gateway) upkeepRoutes(mux *http.ServeMux, handle func(pattern string, h
 		reply.WriteJSON(w, http.StatusOK, map[string][]string{"todo": pages.StatusTodo(access.PageLanguage(w, r), s)})
 		return nil
 	})
+
 	figures := upkeep.Metrics(func() upkeep.State { return g.state(context.Background()) })
 	mux.Handle("GET /metrics", g.edge.Limited(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
@@ -69,6 +71,7 @@ func (g *Gateway) stateFor(r *http.Request) (s upkeep.State, err error) {
 	case c.GrantIn(access.InitiativeRef{}) < apiv1.Grant_GRANT_ADMINISTER:
 		return s, decider.Refuse("gateway/not-permitted", "method", "Status")
 	}
+
 	return g.state(r.Context()), nil
 }
 
@@ -76,21 +79,26 @@ func (g *Gateway) stateFor(r *http.Request) (s upkeep.State, err error) {
 func (g *Gateway) state(ctx context.Context) upkeep.State {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), readyTimeout)
 	defer cancel()
+
 	s := g.options.Upkeep()
 	s.Pages = g.hub.Usage()
+
 	standing, err := g.viewProgress(ctx)
 	if err != nil {
 		s.Refused = g.replies.RefusalFor(ctx, err) // takes precedence, because without views nothing can be read
 	}
+
 	for _, one := range standing.GetStandings() {
 		s.ClockBehind = max(s.ClockBehind, time.Duration(one.ClockBehindSeconds)*time.Second)
 		if one.CurrentUntil != nil {
 			s.ViewsBehind = max(s.ViewsBehind, s.At.Sub(one.CurrentUntil.AsTime()), time.Second)
 		}
 	}
+
 	if err := g.checkLedger(ctx); err != nil && s.Refused == nil {
 		s.Refused = g.replies.RefusalFor(ctx, err)
 	}
+
 	return s
 }
 
@@ -109,21 +117,25 @@ func (g *Gateway) checkLedger(ctx context.Context) error {
 func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(r.Context(), uuid.Must(uuid.NewV7()).String()), readyTimeout)
 	defer cancel()
+
 	standing, err := g.viewProgress(ctx)
 	if err != nil {
 		g.replies.Refuse(w, r, err)
 		return
 	}
+
 	if err := g.checkLedger(ctx); err != nil {
 		g.replies.Refuse(w, r, err)
 		return
 	}
+
 	answer, lang := map[string]string{"status": "ready"}, reply.Language(r.Header)
 	if g.options.Warn != nil {
 		if err := g.options.Warn(); err != nil {
 			answer["warning"] = g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), lang)
 		}
 	}
+
 	for _, s := range standing.Standings {
 		if s.Unverified != "" || s.CurrentUntil != nil {
 			g.replies.Refuse(w, r, decider.Refuse("gateway/views-behind"))
@@ -135,6 +147,7 @@ func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) {
 			))
 		}
 	}
+
 	reply.WriteJSON(w, http.StatusOK, answer)
 }
 

@@ -16,6 +16,7 @@ import (
 // metrics and nothing else.
 func TestOnlyServerAdministratorsReadTheStatus(t *testing.T) {
 	t.Parallel()
+
 	const watching = "a-token-that-reads-figures"
 	h := openWith(t, gateway.Options{MetricsToken: watching, Upkeep: func() upkeep.State { return upkeep.State{At: time.Now()} }})
 	h.setProgress(&apiv1.Standing{Workspace: "dsm", Sequence: 8, ClockBehindSeconds: 3600})
@@ -24,6 +25,7 @@ func TestOnlyServerAdministratorsReadTheStatus(t *testing.T) {
 		Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: apiv1.Grant_GRANT_ADMINISTER}},
 	}
 	h.devices["of-root"] = &peoplev1.IdentifyResponse{Device: "d2", Account: "root", Administers: true}
+
 	for _, c := range []struct {
 		path, header, value string
 		status              int
@@ -47,6 +49,7 @@ func TestOnlyServerAdministratorsReadTheStatus(t *testing.T) {
 			t.Errorf("%s with %s %s: %d %.400s", c.path, c.header, c.value, r.status, r.body)
 		}
 	}
+
 	if r := open(t).do(http.MethodGet, "/metrics", "", "Authorization", "Bearer "); r.status != http.StatusNotFound {
 		t.Errorf("without a token of its own: %d", r.status)
 	}

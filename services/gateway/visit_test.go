@@ -33,6 +33,7 @@ import (
 // pages. A query typed into the address bar needs none.
 func TestCookieIsAcceptedOnlyFromTavolosPages(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	cookie := h.signIn("giulia", in(facilitate, "g"))[:2]
 	here := "http://" + h.gateway.Addr()
@@ -54,6 +55,7 @@ func TestCookieIsAcceptedOnlyFromTavolosPages(t *testing.T) {
 			t.Errorf("%s: %d %q, want %q", c.name, r.status, got, c.code)
 		}
 	}
+
 	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/initiatives/orari", "", cookie...); r.status != http.StatusOK {
 		t.Errorf("an address typed by the reader: %d %s", r.status, r.body)
 	}
@@ -65,9 +67,11 @@ func TestClientIsServedWithoutThePeopleService(t *testing.T) {
 	h := openWith(t, gateway.Options{Web: web})
 	giulia := h.signIn("giulia", in(facilitate, "g"))
 	h.stopPeople()
+
 	if r := h.post("SessionService/OpenSession", `{"workspace":"dsm","session":"orari:s"}`, giulia...); r.status != http.StatusServiceUnavailable || code(t, r) != "bus/unavailable" {
 		t.Errorf("a command: %d %s", r.status, r.body)
 	}
+
 	for _, path := range []string{"/", "/enter", "/livez", "/docs", "/openapi.json"} {
 		if r := h.do(http.MethodGet, path, "", slices.Concat(giulia, anonymous)...); r.status != http.StatusOK {
 			t.Errorf("%s: %d", path, r.status)
@@ -77,10 +81,13 @@ func TestClientIsServedWithoutThePeopleService(t *testing.T) {
 
 func TestPublicURLAdmitsItsHost(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	var logged bytes.Buffer
+
 	serve := func(o gateway.Options) *gateway.Gateway {
 		t.Helper()
+
 		o.Conn, o.Sentence, o.OperatorToken, o.Logger = h.connect(bus.Gateway), sentence, operator, slog.New(slog.NewTextHandler(&logged, nil))
 		g, err := gateway.Start(o)
 		if err != nil {
@@ -93,20 +100,25 @@ func TestPublicURLAdmitsItsHost(t *testing.T) {
 				t.Error(err)
 			}
 		})
+
 		return g
 	}
+
 	own := h.gateway
 	defer func() { h.gateway = own }()
+
 	h.gateway = serve(gateway.Options{Listen: "127.0.0.1:0", PublicURL: "https://Tavolo.example.it/"})
 	if logged.Len() > 0 {
 		t.Errorf("an encrypted address is warned of: %s", logged.String())
 	}
+
 	for host, want := range map[string]string{"tavolo.example.it": "", "TAVOLO.example.it:443": "", h.gateway.Addr(): "", "evil.example": "gateway/wrong-host",
 		"tavolo.example.it.evil.example": "gateway/wrong-host", "xtavolo.example.it": "gateway/wrong-host"} {
 		if r := h.do(http.MethodGet, "/v1/workspaces", "", "Host", host); r.header.Get("Tavolo-Code") != want {
 			t.Errorf("%s: %d %q, want %q", host, r.status, r.header.Get("Tavolo-Code"), want)
 		}
 	}
+
 	h.signIn("giulia", in(facilitate, "g"))
 	// Another page could have set the plain cookie over http.
 	for cookie, want := range map[string]int{"__Host-tavolo-device=giulia": 200, "tavolo-device=giulia": 401} {
@@ -114,10 +126,12 @@ func TestPublicURLAdmitsItsHost(t *testing.T) {
 			t.Errorf("%s: %d, want %d", cookie, r.status, want)
 		}
 	}
+
 	socket := func(origin string) (int, http.Header) {
 		return h.handshake([]string{"Connection", "Upgrade", "Upgrade", "websocket", "Sec-WebSocket-Version", "13", "Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ==",
 			"Host", "tavolo.example.it", "Origin", origin, "Cookie", "__Host-tavolo-device=giulia"})
 	}
+
 	if status, _ := socket("https://tavolo.example.it"); status != http.StatusSwitchingProtocols {
 		t.Errorf("a socket of the page behind the proxy: %d", status)
 	}
@@ -127,6 +141,7 @@ func TestPublicURLAdmitsItsHost(t *testing.T) {
 	if g := serve(gateway.Options{Listen: "0.0.0.0:0", PublicURL: "http://tavolo.example.it:8420"}); !strings.Contains(logged.String(), "not encrypted") {
 		t.Errorf("no warning for %s: %s", g.Addr(), logged.String())
 	}
+
 	for _, bad := range []string{"tavolo.example.it", "ftp://x", "https://", "https://x/path", "https://x?a", "https://a@x", "://"} {
 		_, err := gateway.Start(gateway.Options{Conn: h.connect(bus.Gateway), Listen: "127.0.0.1:0", Sentence: sentence, PublicURL: bad})
 		if decider.CodeOf(err) != "gateway/public-url" {
@@ -138,6 +153,7 @@ func TestPublicURLAdmitsItsHost(t *testing.T) {
 // Behind a trusted proxy each client has its own rate limit, which a forged X-Forwarded-For cannot escape.
 func TestTrustedProxyProvidesTheClientAddress(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name      string
 		trusted   []string
@@ -165,6 +181,7 @@ func TestTrustedProxyProvidesTheClientAddress(t *testing.T) {
 			}
 		})
 	}
+
 	h := open(t)
 	for _, bad := range []string{"", "proxy.example.it", "10.0.0.0/33", "10.0.0"} {
 		_, err := gateway.Start(gateway.Options{Conn: h.connect(bus.Gateway), Listen: "127.0.0.1:0", Sentence: sentence, TrustedProxies: []string{bad}})
@@ -176,47 +193,57 @@ func TestTrustedProxyProvidesTheClientAddress(t *testing.T) {
 
 func TestGatewayServesTLS(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
 	if _, err := gateway.Start(gateway.Options{Conn: h.connect(bus.Gateway), Listen: "127.0.0.1:0", Sentence: sentence, TLSCert: cert, TLSKey: key}); decider.CodeOf(err) != "gateway/certificate" {
 		t.Errorf("without the files: %v", err)
 	}
+
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), DNSNames: []string{"localhost"}, NotAfter: time.Now().Add(time.Hour)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &private.PublicKey, private)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	privateDER, err := x509.MarshalPKCS8PrivateKey(private)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name, block := range map[string]*pem.Block{cert: {Type: "CERTIFICATE", Bytes: der}, key: {Type: "PRIVATE KEY", Bytes: privateDER}} {
 		if err := os.WriteFile(name, pem.EncodeToMemory(block), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	g, err := gateway.Start(gateway.Options{Conn: h.connect(bus.Gateway), Listen: "127.0.0.1:0", Sentence: sentence, TLSCert: cert, TLSKey: key})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = g.Stop(context.Background()) }()
+
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "localhost"}}}
 	defer client.CloseIdleConnections()
+
 	answer, err := client.Get("https://" + g.Addr() + "/livez")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = answer.Body.Close()
 	if answer.StatusCode != http.StatusOK || answer.Header.Get("Strict-Transport-Security") == "" {
 		t.Errorf("%d %v", answer.StatusCode, answer.Header)
 	}
+
 	for version, accepted := range map[uint16]bool{
 		tls.VersionTLS11: false, tls.VersionTLS12: true, tls.VersionTLS13: true,
 	} {
@@ -233,6 +260,7 @@ func TestGatewayServesTLS(t *testing.T) {
 
 func TestSignOutTakesEffectAtOnce(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	h.session("uno", 5)
 	anna, giulia := h.signIn("anna", in(takePart, "me")), h.signIn("giulia", in(facilitate, "g"))
@@ -242,12 +270,14 @@ func TestSignOutTakesEffectAtOnce(t *testing.T) {
 	stays.subscribe("session:orari:s")
 	stays.expect("snapshot", "session:orari:s", "5", snapshot("uno", 5))
 	h.signOut("anna")
+
 	if code, _ := gone.closed(); code != 4001 {
 		t.Errorf("closed with %d, want 4001", code)
 	}
 	if r := h.do(http.MethodGet, "/v1/workspaces", "", anna...); r.status != http.StatusUnauthorized || code(t, r) != "account/signed-out" {
 		t.Errorf("the next request: %d %s", r.status, r.body)
 	}
+
 	h.session("due", 6)
 	h.announce("dsm", "orari", 6)
 	stays.expect("patch", "session:orari:s", "6", patch("due", 6))
@@ -257,10 +287,12 @@ func TestSignOutTakesEffectAtOnce(t *testing.T) {
 // of a shared device, which signs people out by itself.
 func TestCallersOfPersonalDevicesAreRemembered(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	status := func(name string) int {
 		return h.do(http.MethodGet, "/v1/workspaces", "", "Cookie", "tavolo-device="+name).status
 	}
+
 	for _, name := range []string{"anna", "shared"} {
 		h.signIn(name, in(takePart, "me"))
 		h.mu.Lock()
@@ -273,12 +305,14 @@ func TestCallersOfPersonalDevicesAreRemembered(t *testing.T) {
 		delete(h.devices, name) // without an announcement
 		h.mu.Unlock()
 	}
+
 	if anna, shared := status("anna"), status("shared"); anna != http.StatusOK || shared != http.StatusUnauthorized {
 		t.Errorf("without an announcement: personal device %d, shared device %d", anna, shared)
 	}
 	if err := h.people.Publish("left.none", nil); err != nil {
 		t.Fatal(err)
 	}
+
 	eventually(t, "the sign-out to take effect", func() bool { return status("anna") == http.StatusUnauthorized })
 }
 
@@ -288,9 +322,11 @@ func TestReconnectClosesSocketsOfSignedOutDevices(t *testing.T) {
 	h := open(t)
 	anna := h.dial(h.signIn("anna", in(takePart, "me"))...)
 	eventually(t, "she sits", func() bool { return h.gateway.SocketCount() == 1 })
+
 	h.mu.Lock()
 	delete(h.devices, "anna") // without a notification
 	h.mu.Unlock()
+
 	if err := h.gateway.Reconnect(); err != nil {
 		t.Fatal(err)
 	}
@@ -301,14 +337,17 @@ func TestReconnectClosesSocketsOfSignedOutDevices(t *testing.T) {
 
 func TestSocketShowsOnlyWhatItsPersonMaySee(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
 	anna := h.signIn("anna", in(takePart, "me"))
+
 	if _, answer, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", nil); err == nil || answer.StatusCode != http.StatusUnauthorized {
 		t.Errorf("nobody opened a socket: %v", err)
 	}
 	if _, answer, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+h.gateway.Addr()+"/v1/live", http.Header{"Cookie": {anna[1]}}); err == nil || answer.StatusCode != http.StatusForbidden {
 		t.Errorf("a cookie without an origin opened a socket: %v", err)
 	}
+
 	s := h.dial(anna...)
 	for topic, want := range map[string]string{"session:altro:s": "gateway/not-permitted", "roles:altro": "gateway/not-permitted"} {
 		s.subscribe(topic)
@@ -316,23 +355,29 @@ func TestSocketShowsOnlyWhatItsPersonMaySee(t *testing.T) {
 			t.Errorf("%s: %s %s %s", topic, what, to, code)
 		}
 	}
+
 	s.subscribe("roles:orari")
 	s.expect("snapshot", "roles:orari", "0", "")
 }
 
 func TestConsentsAreShownToWhoFacilitatesAndToOneself(t *testing.T) {
 	t.Parallel()
+
 	h := open(t)
+
 	people := func() []*apiv1.ParticipantView {
 		return []*apiv1.ParticipantView{{Participant: "me", Consents: []*eventv1.ConsentStated{{Consent: "research", Given: true}}},
 			{Participant: "other", Consents: []*eventv1.ConsentStated{{Consent: "research"}}}}
 	}
+
 	h.respond("get_initiative", func(proto.Message) (proto.Message, error) {
 		return &apiv1.InitiativeView{Participants: people(), Sequence: 3}, nil
 	})
+
 	h.respond("get_session", func(proto.Message) (proto.Message, error) {
 		return &apiv1.SessionView{Seats: people(), Sequence: 3}, nil
 	})
+
 	browsers := map[string][]string{"anna": h.signIn("anna", in(takePart, "me")), "giulia": h.signIn("giulia", in(facilitate, "g")), "looks": h.signIn("looks", in(read, ""))}
 	for name, want := range map[string]int{"anna": 1, "giulia": 2, "looks": 0} {
 		for _, path := range []string{"/v1/workspaces/dsm/initiatives/orari", "/v1/workspaces/dsm/sessions/orari:s"} {
@@ -341,11 +386,13 @@ func TestConsentsAreShownToWhoFacilitatesAndToOneself(t *testing.T) {
 			}
 		}
 	}
+
 	// An audience shares its documents, so they omit the reader's own data.
 	for name, want := range map[string]int{"anna": 0, "giulia": 2} {
 		s := h.dial(browsers[name]...)
 		s.subscribe("initiative:orari")
 		s.subscribe("session:orari:s")
+
 		for range 2 {
 			_, data, err := s.conn.ReadMessage()
 			if err != nil {

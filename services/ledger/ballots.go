@@ -14,6 +14,7 @@ func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatc
 	if len(batch.Commands) > 0 || len(batch.Ballots) > batchMax {
 		return nil, errNotACommand
 	}
+
 	all := make([]*queuedCommand, len(batch.Ballots))
 	var accepted []*queuedCommand
 	var vote aggregateRef
@@ -24,18 +25,22 @@ func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatc
 			all[i].finish(nil, err)
 			continue
 		}
+
 		at := aggregateRef{ws, keys[0]}
 		if cmd.GetCastBallots() == nil || accepted != nil && at != vote {
 			return nil, errNotACommand
 		}
+
 		vote, accepted = at, append(accepted, all[i])
 	}
+
 	if accepted != nil {
 		if err := l.checkDiskSpace(); err != nil {
 			return nil, err
 		}
 		l.enqueue(vote, accepted...)
 	}
+
 	response := &commandv1.BallotResults{}
 	for _, queued := range all {
 		receipt, err := queued.result()
@@ -47,5 +52,6 @@ func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatc
 		}
 		response.Results = append(response.Results, result)
 	}
+
 	return response, nil
 }

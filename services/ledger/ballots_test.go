@@ -18,18 +18,21 @@ func (d *testLedger) sendBatch(batch *commandv1.CommandBatch) ([]*commandv1.Ball
 
 func TestBallotsInOneRequestHaveSeparateResults(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	openLargeVote(d, 3)
 	before := uint64(len(d.commits()))
 	first, withoutID := ballot(0), ballot(2)
 	withoutID.Id = ""
 	batch := &commandv1.CommandBatch{Ballots: []*commandv1.Command{withoutID, first, ballot(3), first, ballot(1)}}
+
 	// The second time is the gateway's repetition after a lost response.
 	for _, commits := range []uint32{1, 0} {
 		results, err := d.sendBatch(batch)
 		if err != nil || len(results) != len(batch.Ballots) {
 			t.Fatalf("%v, %v", results, err)
 		}
+
 		for i, want := range []commandResult{
 			{code: "command/without-id"}, {before + 1, commits, ""}, {code: "decision/not-in-electorate"}, {before + 1, 0, ""},
 			{before + 2, commits, ""},
@@ -39,10 +42,12 @@ func TestBallotsInOneRequestHaveSeparateResults(t *testing.T) {
 				t.Errorf("ballot %d: got %v, want %v", i, got, want)
 			}
 		}
+
 		if who := results[2].Args["participant"]; who != "p3" {
 			t.Errorf("the refusal names %q", who)
 		}
 	}
+
 	if n := uint64(len(d.commits())); n != before+2 {
 		t.Errorf("%d commits, want %d", n, before+2)
 	}
@@ -50,12 +55,14 @@ func TestBallotsInOneRequestHaveSeparateResults(t *testing.T) {
 
 func TestRequestWithBallotsRefusesAnythingElse(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	openLargeVote(d, 2)
 	before := len(d.commits())
 	elsewhere := ballot(1)
 	elsewhere.GetCastBallots().Decision = "a:0:other"
 	closing := newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: theVote.ID})
+
 	for name, batch := range map[string]*commandv1.CommandBatch{
 		"another vote":    {Ballots: []*commandv1.Command{ballot(0), elsewhere}},
 		"another command": {Ballots: []*commandv1.Command{ballot(0), closing}},
@@ -65,6 +72,7 @@ func TestRequestWithBallotsRefusesAnythingElse(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	if n := len(d.commits()); n != before {
 		t.Errorf("%d commits, want %d", n, before)
 	}
@@ -73,6 +81,7 @@ func TestRequestWithBallotsRefusesAnythingElse(t *testing.T) {
 // Two gateways and two ledgers, and more voters than one request can hold.
 func TestEveryVoterOfACrowdGetsTheReceiptOfTheirOwnBallot(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	const people = 600
 	openLargeVote(d, people)
@@ -81,6 +90,7 @@ func TestEveryVoterOfACrowdGetsTheReceiptOfTheirOwnBallot(t *testing.T) {
 	recorders := []*bus.Recorder{bus.NewRecorder(d.operator), bus.NewRecorder(d.operator)}
 	ids, sequences := make([]string, people), make([]uint64, people)
 	var voting sync.WaitGroup
+
 	for i := range people + 20 {
 		voting.Go(func() {
 			cmd := ballot(i)
@@ -92,11 +102,13 @@ func TestEveryVoterOfACrowdGetsTheReceiptOfTheirOwnBallot(t *testing.T) {
 			}
 		})
 	}
+
 	voting.Wait()
 	log := d.commits()
 	if t.Failed() || len(log) != before+people {
 		t.Fatalf("%d commits, want %d", len(log), before+people)
 	}
+
 	for i, sequence := range sequences {
 		if log[sequence-1].Commit.Id != ids[i] {
 			t.Errorf("the receipt of voter %d names another ballot", i)

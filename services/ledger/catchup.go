@@ -12,19 +12,23 @@ import (
 func (l *Ledger) catchUp(ctx context.Context, at aggregateRef) (advanced bool) {
 	known := l.cache.get(at.workspace, at.Key)
 	l.cache.evict(at.workspace, []aggregate.Key{at.Key})
+
 	if known == nil {
 		return false
 	}
+
 	newer, err := l.log.LoadLatest(ctx, at.workspace, string(at.Kind), at.ID, known.Seq)
 	if err != nil { // the replay reports it
 		return false
 	}
+
 	current := known.Clone()
 	for _, r := range newer {
 		if current.Apply(r.Seq, r.Commit) != nil {
 			return false
 		}
 	}
+
 	l.cache.put(at.workspace, at.Key, current)
 	return len(newer) > 0
 }

@@ -9,9 +9,11 @@ import (
 // A ledger whose fold still has the pause must not take the next pause for a repetition.
 func TestTwoLedgersRecordEveryChange(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.openMeetings(1)
 	d.startSecondLedger()
+
 	for i := range 30 {
 		for _, cmd := range []*commandv1.Command{
 			newCommand(&commandv1.PauseSession{Workspace: "dsm", Session: "a:0"}),

@@ -54,6 +54,7 @@ func (f *folds) applyStored(ws string, known *aggregate.Aggregate, next []eventl
 	if len(stored) == 0 {
 		return
 	}
+
 	a := known.Clone()
 	for i, seq := range stored {
 		if a.Apply(seq, next[i].Commit) != nil {
@@ -61,6 +62,7 @@ func (f *folds) applyStored(ws string, known *aggregate.Aggregate, next []eventl
 			return
 		}
 	}
+
 	f.put(ws, a.Key, a)
 }
 
@@ -79,11 +81,14 @@ func (f *folds) applyBatch(ws string, pending []eventlog.Pending, last uint64) {
 				a = known.Clone()
 			}
 		}
+
 		if a != nil && a.Apply(last-uint64(len(pending)-1-i), p.Commit) != nil {
 			a = nil
 		}
+
 		next[k] = a
 	}
+
 	for k, a := range next {
 		if a == nil {
 			f.cache.Remove(k)

@@ -56,6 +56,7 @@ func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*co
 	if err != nil {
 		return nil, err
 	}
+
 	if len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0]) && keys[0].Kind != aggregate.Workspace {
 		if err := l.checkDiskSpace(); err != nil {
 			return nil, err
@@ -64,6 +65,7 @@ func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*co
 		l.enqueue(aggregateRef{ws, keys[0]}, queued)
 		return queued.result()
 	}
+
 	return l.handleBatch(ctx, ws, batch, keys)
 }
 
@@ -75,23 +77,28 @@ func (l *Ledger) handleBatch(
 	if err != nil {
 		return nil, err
 	}
+
 	names := make([]string, len(together))
 	for i, k := range together {
 		names[i] = lockKey(ws, k)
 	}
+
 	slices.Sort(names)
 	if err := l.checkDiskSpace(); err != nil {
 		return nil, err
 	}
 	defer l.writing.lock(slices.Compact(names))()
+
 	for try, first := 1, true; ; try, first = try+1, false {
 		receipt, err := l.decideAndAppend(ctx, ws, batch, keys, first)
+
 		// When another ledger has already accepted this command, the log reports its id as reused. Deciding again
 		// on a fresh fold returns the first receipt.
 		again := errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused
 		if !again || try == attempts {
 			return receipt, err
 		}
+
 		pause(ctx, try)
 		if len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0]) { // its queue waits meanwhile
 			if l.catchUp(ctx, aggregateRef{ws, keys[0]}) {
@@ -99,11 +106,13 @@ func (l *Ledger) handleBatch(
 			}
 			continue
 		}
+
 		l.cache.evict(ws, together)
 		// another ledger may have opened a vote meanwhile
 		if together, err = l.relatedAggregates(ctx, ws, batch, keys); err != nil {
 			return nil, err
 		}
+
 		l.cache.evict(ws, together)
 	}
 }
@@ -122,6 +131,7 @@ func (l *Ledger) relatedAggregates(
 		}
 		all = append(all, more...)
 	}
+
 	return all, nil
 }
 
@@ -139,11 +149,13 @@ func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv
 		}
 		return a, err
 	}
+
 	now, done, err := l.times.begin(ws, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, ws) })
 	if err != nil {
 		return nil, err
 	}
 	defer done()
+
 	var pending []eventlog.Pending
 	record := func(a *aggregate.Aggregate, cmd *commandv1.Command, id, causation string, events []*eventv1.Event) error {
 		if trial[a.Key] == nil {
@@ -155,15 +167,18 @@ func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv
 		pending = append(pending, eventlog.Pending{Commit: commit, After: after})
 		return a.Apply(after, commit) // the log assigns the sequence later: the next commit expects the same predecessor
 	}
+
 	receipt := &commandv1.Receipt{}
 	for i, cmd := range batch.Commands {
 		if hopeful && createsAggregate(cmd) && trial[keys[i]] == nil && l.cache.get(ws, keys[i]) == nil {
 			l.cache.put(ws, keys[i], aggregate.New(keys[i]))
 		}
+
 		a, err := load(keys[i])
 		if err != nil {
 			return nil, err
 		}
+
 		if seq, already := a.Holds(cmd.Id); already {
 			through, err := l.lastSequence(ctx, ws, cmd, seq)
 			if err != nil {
@@ -173,6 +188,7 @@ func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv
 			receipt.AwaitsAnswer = cmp.Or(commitAwaitsAnswer(a, seq), receipt.AwaitsAnswer)
 			continue
 		}
+
 		events, err := aggregate.Decide(a, cmd, load, now)
 		if len(events) == 0 && hopeful && len(batch.Commands) == 1 && l.evictStaleFolds(ctx, ws, seen) {
 			return nil, errConflict
@@ -180,18 +196,22 @@ func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv
 		if err != nil {
 			return nil, withCommandIndex(err, i)
 		}
+
 		if len(events) == 0 {
 			receipt.Sequence = max(receipt.Sequence, a.Seq)
 			continue
 		}
+
 		receipt.AwaitsAnswer = cmp.Or(awaitsAnswer(events), receipt.AwaitsAnswer)
 		besides, err := aggregate.Besides(a, cmd, events, load, now)
 		if err != nil {
 			return nil, withCommandIndex(err, i)
 		}
+
 		if err := record(a, cmd, cmd.Id, cmd.Causation, events); err != nil {
 			return nil, err
 		}
+
 		for n, b := range besides {
 			other, err := load(b.Key)
 			if err != nil {
@@ -202,21 +222,26 @@ func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv
 			}
 		}
 	}
+
 	if len(pending) == 0 {
 		return receipt, nil
 	}
+
 	if batch.Commands[0].GetFoundWorkspace() != nil {
 		if err := l.log.Create(ctx, ws); err != nil {
 			return nil, err
 		}
 	}
+
 	for _, p := range pending {
 		p.Commit.RecordedAt = timestamppb.New(now)
 	}
+
 	last, err := l.append(ctx, ws, pending)
 	if err != nil {
 		return nil, err
 	}
+
 	l.cache.applyBatch(ws, pending, last)
 	receipt.Sequence, receipt.Commits = max(receipt.Sequence, last), uint32(len(pending))
 	return receipt, nil
@@ -228,6 +253,7 @@ func (l *Ledger) lastSequence(ctx context.Context, ws string, cmd *commandv1.Com
 	if !aggregate.Spreads(cmd) {
 		return seq, nil
 	}
+
 	for r, err := range l.log.Read(ctx, ws, seq+1, 0) {
 		if err != nil {
 			return 0, err
@@ -237,6 +263,7 @@ func (l *Ledger) lastSequence(ctx context.Context, ws string, cmd *commandv1.Com
 		}
 		seq = r.Seq
 	}
+
 	return seq, nil
 }
 
@@ -268,6 +295,7 @@ func (l *Ledger) evictStaleFolds(ctx context.Context, ws string, seen map[aggreg
 			any = true
 		}
 	}
+
 	return any
 }
 
@@ -294,16 +322,19 @@ func (l *Ledger) fold(ctx context.Context, ws string, k aggregate.Key) (*aggrega
 	if a := l.cache.get(ws, k); a != nil {
 		return a, nil
 	}
+
 	a := aggregate.New(k)
 	commits, err := l.log.LoadLatest(ctx, ws, string(k.Kind), k.ID, 0)
 	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
 		return nil, err
 	}
+
 	for _, r := range commits {
 		if err := a.Apply(r.Seq, r.Commit); err != nil {
 			return nil, err
 		}
 	}
+
 	l.cache.put(ws, k, a)
 	return a, nil
 }
@@ -316,19 +347,23 @@ func check(batch *commandv1.CommandBatch) (ws string, keys []aggregate.Key, err 
 	if len(batch.Commands) > batchMax {
 		return "", nil, decider.Refuse("command/too-many", "count", strconv.Itoa(len(batch.Commands)), "most", strconv.Itoa(batchMax))
 	}
+
 	keys = make([]aggregate.Key, len(batch.Commands))
 	for i, cmd := range batch.Commands {
 		if len(cmd.Id) < 16 || len(cmd.Id) > 64 {
 			return "", nil, withCommandIndex(decider.Refuse("command/without-id"), i)
 		}
+
 		// The ballots service stores these: the log would reveal who voted or answered what.
 		if cmd.GetCastSecretBallot() != nil || cmd.GetSubmitSecretAnswers() != nil || cmd.GetSubmitInfluence() != nil {
 			return "", nil, withCommandIndex(decider.Refuse("command/not-for-the-log"), i)
 		}
+
 		of, key, err := aggregate.Of(cmd)
 		if err != nil {
 			return "", nil, withCommandIndex(err, i)
 		}
+
 		if ws == "" {
 			ws = of
 		}
@@ -338,8 +373,10 @@ func check(batch *commandv1.CommandBatch) (ws string, keys []aggregate.Key, err 
 		if hasClearText(cmd.ProtoReflect()) {
 			return "", nil, withCommandIndex(decider.Refuse("command/text-in-clear"), i)
 		}
+
 		keys[i] = key
 	}
+
 	return ws, keys, nil
 }
 
@@ -351,6 +388,7 @@ func hasClearText(m protoreflect.Message) bool {
 		t, ok := m.Interface().(*commandv1.Text)
 		return ok && t.GetSealed() == nil
 	}
+
 	found := false
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
@@ -364,6 +402,7 @@ func hasClearText(m protoreflect.Message) bool {
 		}
 		return !found
 	})
+
 	return found
 }
 
@@ -373,9 +412,11 @@ func withCommandIndex(err error, i int) error {
 	if !errors.As(err, &r) {
 		return err
 	}
+
 	with := &decider.Refusal{Code: r.Code, Args: map[string]string{"command": strconv.Itoa(i)}}
 	for k, v := range r.Args {
 		with.Args[k] = v
 	}
+
 	return with
 }

@@ -59,6 +59,7 @@ func Start(o Options) (*Ledger, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	l := &Ledger{
 		log: log, clock: o.Clock, logger: o.Logger, cache: newFolds(), checkDiskSpace: o.CheckDiskSpace,
 		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
@@ -69,6 +70,7 @@ func Start(o Options) (*Ledger, error) {
 	if l.clock == nil {
 		l.clock = time.Now
 	}
+
 	l.stop, err = bus.Serve(o.Conn, bus.Ledger, o.Version, map[string]bus.Handler{"cmd.*": l.handleRequest})
 	return l, err
 }
@@ -84,6 +86,7 @@ func (l *Ledger) handleRequest(ctx context.Context, data []byte) ([]byte, error)
 	if batch.Trial && len(batch.Commands) == 0 {
 		return nil, l.probeWrite(ctx)
 	}
+
 	if len(batch.Ballots) > 0 {
 		results, err := l.handleBallots(ctx, batch)
 		if err != nil {
@@ -91,10 +94,12 @@ func (l *Ledger) handleRequest(ctx context.Context, data []byte) ([]byte, error)
 		}
 		return proto.Marshal(results)
 	}
+
 	receipt, err := l.Handle(ctx, batch)
 	if err != nil {
 		return nil, err
 	}
+
 	return proto.Marshal(receipt)
 }
 
@@ -118,16 +123,20 @@ func (k *keyedMutex) lock(keys []string) (unlock func()) {
 		if k.held == nil {
 			k.held = map[string]*countedMutex{}
 		}
+
 		w := k.held[key]
 		if w == nil {
 			w = &countedMutex{}
 			k.held[key] = w
 		}
+
 		w.n++
 		k.mu.Unlock()
+
 		w.Lock()
 		taken = append(taken, w)
 	}
+
 	return func() {
 		k.mu.Lock()
 		defer k.mu.Unlock()

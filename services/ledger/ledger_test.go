@@ -34,30 +34,36 @@ type testLedger struct {
 
 func open(t *testing.T, clock func() time.Time) *testLedger {
 	t.Helper()
+
 	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Shutdown)
+
 	nc, err := server.Connect(bus.Ledger)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(nc.Close)
+
 	l, err := ledger.Start(ledger.Options{Conn: nc, Clock: clock, Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(l.Stop)
+
 	operator, err := server.Connect(bus.Operator)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(operator.Close)
+
 	log, err := eventlog.New(operator)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d := &testLedger{t: t, log: log, ledger: l, operator: operator}
 	d.startSecondLedger = func() {
 		other, err := server.Connect(bus.Ledger)
@@ -71,13 +77,16 @@ func open(t *testing.T, clock func() time.Time) *testLedger {
 		}
 		t.Cleanup(more.Stop)
 	}
+
 	d.probeWrite = func() error {
 		return bus.Request(context.Background(), operator, "cmd.trial", &commandv1.CommandBatch{Trial: true}, &commandv1.Receipt{})
 	}
+
 	d.send = func(commands ...*commandv1.Command) (*commandv1.Receipt, error) {
 		r := &commandv1.Receipt{}
 		return r, bus.Request(context.Background(), operator, "cmd.dsm", &commandv1.CommandBatch{Commands: commands}, r)
 	}
+
 	return d
 }
 
@@ -98,6 +107,7 @@ func (d *testLedger) commits() (all []eventlog.Recorded) {
 		}
 		all = append(all, r)
 	}
+
 	return all
 }
 
@@ -120,6 +130,7 @@ func TestRepeatedCommandReturnsFirstSequence(t *testing.T) {
 	d := open(t, nil)
 	c := foundWorkspace()
 	first := d.must(c)
+
 	again := d.must(c)
 	if first.Sequence != 1 || first.Commits != 1 || again.Sequence != 1 || again.Commits != 0 {
 		t.Errorf("first %v, again %v", first, again)
@@ -128,16 +139,20 @@ func TestRepeatedCommandReturnsFirstSequence(t *testing.T) {
 
 func TestBatchIsAcceptedOrRefusedAsAWhole(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.must(foundWorkspace())
+
 	if _, err := d.send(
 		initiative("a"), session("a:1"), initiative("a"),
 	); !errors.Is(err, decider.Refuse("initiative/already-open")) {
 		t.Fatalf("refused with %v", err)
 	}
+
 	if n := len(d.commits()); n != 1 {
 		t.Errorf("%d commits after a refused batch, want 1", n)
 	}
+
 	r := d.must(initiative("a"), session("a:1"), session("a:2"))
 	if r.Commits != 3 || r.Sequence != 4 {
 		t.Errorf("receipt %v", r)
@@ -149,6 +164,7 @@ func TestRefusalNamesTheCommandOfTheBatch(t *testing.T) {
 	d := open(t, nil)
 	d.must(foundWorkspace())
 	_, err := d.send(initiative("a"), session("b:1"))
+
 	var r *decider.Refusal
 	if !errors.As(err, &r) || r.Args["command"] != "1" {
 		t.Errorf("refused with %v", err)
@@ -159,10 +175,12 @@ func TestLedgerRefusesTextInClear(t *testing.T) {
 	t.Parallel()
 	d := open(t, nil)
 	c := foundWorkspace()
+
 	c.GetFoundWorkspace().Name = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: "DSM"}}
 	if _, err := d.send(c); !errors.Is(err, decider.Refuse("command/text-in-clear")) {
 		t.Errorf("refused with %v", err)
 	}
+
 	batch := &commandv1.Command{Id: newID(), Of: &commandv1.Command_CorrectDecision{CorrectDecision: &commandv1.CorrectDecision{Workspace: "dsm", Decision: "a:1:d", Steps: []*commandv1.Command{
 		{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Question: &commandv1.Text{Form: &commandv1.Text_Clear{Clear: "?"}}}}},
 	}}}}
@@ -173,8 +191,10 @@ func TestLedgerRefusesTextInClear(t *testing.T) {
 
 func TestLedgerRefusesMalformedCommands(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.must(foundWorkspace())
+
 	for code, c := range map[string]*commandv1.Command{
 		"command/empty":                {Id: newID()},
 		"command/without-id":           {Of: foundWorkspace().Of},
@@ -190,6 +210,7 @@ func TestLedgerRefusesMalformedCommands(t *testing.T) {
 			t.Errorf("want %s, refused with %v", code, err)
 		}
 	}
+
 	if n := len(d.commits()); n != 1 {
 		t.Errorf("%d commits, want 1", n)
 	}
@@ -197,19 +218,23 @@ func TestLedgerRefusesMalformedCommands(t *testing.T) {
 
 func TestRecordedTimeNeverDecreases(t *testing.T) {
 	t.Parallel()
+
 	now := time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC)
 	var mu sync.Mutex
+
 	clock := func() time.Time {
 		mu.Lock()
 		defer mu.Unlock()
 		now = now.Add(-time.Hour) // a clock that runs backwards
 		return now
 	}
+
 	d := open(t, clock)
 	d.must(foundWorkspace())
 	d.must(initiative("a"))
 	d.must(session("a:1"))
 	var last time.Time
+
 	for _, r := range d.commits() {
 		at := r.Commit.RecordedAt.AsTime()
 		if at.Before(last) {
@@ -222,11 +247,13 @@ func TestRecordedTimeNeverDecreases(t *testing.T) {
 // Sixteen writers enrol people in one initiative: the log has every accepted command once.
 func TestConcurrentCommandsToOneAggregateAreAllAccepted(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.must(foundWorkspace())
 	d.must(initiative("a"))
 	const writers, each = 16, 20
 	var wg sync.WaitGroup
+
 	for w := range writers {
 		wg.Go(func() {
 			for n := range each {
@@ -237,6 +264,7 @@ func TestConcurrentCommandsToOneAggregateAreAllAccepted(t *testing.T) {
 			}
 		})
 	}
+
 	wg.Wait()
 	enrolled := map[string]bool{}
 	for _, r := range d.commits() {
@@ -249,6 +277,7 @@ func TestConcurrentCommandsToOneAggregateAreAllAccepted(t *testing.T) {
 			}
 		}
 	}
+
 	if len(enrolled) != writers*each {
 		t.Errorf("%d enrolled, want %d", len(enrolled), writers*each)
 	}
@@ -257,11 +286,13 @@ func TestConcurrentCommandsToOneAggregateAreAllAccepted(t *testing.T) {
 // The log may store concurrent commands in any order; their recorded times must still not decrease (INV-07).
 func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.must(foundWorkspace())
 	d.must(initiative("a"))
 	const writers, each = 32, 25
 	var wg sync.WaitGroup
+
 	for w := range writers {
 		wg.Go(func() {
 			for n := range each {
@@ -271,6 +302,7 @@ func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 			}
 		})
 	}
+
 	wg.Wait()
 	var last time.Time
 	different := map[time.Time]bool{}
@@ -282,6 +314,7 @@ func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 		last = at
 		different[at] = true
 	}
+
 	if len(different) < 3 {
 		t.Errorf("only %d different times: the clock stood still", len(different))
 	}
@@ -290,10 +323,12 @@ func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 // Either of two ledgers may get a repeated command: the log has it once, and every receipt names the same sequence.
 func TestCommandRepeatedToAnotherLedgerIsAppendedOnce(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.startSecondLedger()
 	d.must(foundWorkspace())
 	d.must(initiative("a"))
+
 	for n := range 40 {
 		c := session(fmt.Sprintf("a:s%d", n))
 		want := d.must(c).Sequence
@@ -305,8 +340,10 @@ func TestCommandRepeatedToAnotherLedgerIsAppendedOnce(t *testing.T) {
 				}
 			})
 		}
+
 		wg.Wait()
 	}
+
 	if n := len(d.commits()); n != 42 {
 		t.Errorf("%d commits, want 42", n)
 	}

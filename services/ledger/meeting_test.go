@@ -25,6 +25,7 @@ func newCommand(body proto.Message) *commandv1.Command {
 // openMeetings opens n sessions and poses a question in each.
 func (d *testLedger) openMeetings(n int) {
 	d.t.Helper()
+
 	sealed := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
 	d.must(foundWorkspace())
 	d.must(initiative("a"))
@@ -35,6 +36,7 @@ func (d *testLedger) openMeetings(n int) {
 		}},
 	}),
 		newCommand(&commandv1.ProposeItem{Workspace: "dsm", Item: "a:i", Title: sealed}))
+
 	for i := range n {
 		s := fmt.Sprint("a:", i)
 		d.must(
@@ -63,6 +65,7 @@ func TestRepeatedCommandReturnsSequenceOfItsLastCommit(t *testing.T) {
 	t.Parallel()
 	d := open(t, nil)
 	d.openMeetings(2)
+
 	for _, c := range []*commandv1.Command{openVoting(0), openVoting(1), closeSession(0)} {
 		first := d.must(c)
 		d.must(session("a:" + c.Id)) // other commits follow
@@ -83,6 +86,7 @@ func (d *testLedger) sendConcurrently(commands ...*commandv1.Command) []string {
 			}
 		})
 	}
+
 	all.Wait()
 	return codes
 }
@@ -96,6 +100,7 @@ func (d *testLedger) eventNames(decision string) (names []string) {
 			}
 		}
 	}
+
 	return names
 }
 
@@ -103,10 +108,12 @@ const rounds = 25
 
 func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.startSecondLedger()
 	d.openMeetings(rounds)
 	in, late := 0, 0
+
 	for i := range rounds {
 		d.must(openVoting(i))
 		vote := fmt.Sprintf("a:%d:d", i)
@@ -117,6 +124,7 @@ func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 				Ballots: []*eventv1.BallotCast{{Participant: "u1", Choice: eventv1.Choice_CHOICE_FOR}},
 			}),
 		)
+
 		got := fmt.Sprint(codes, d.eventNames(vote)[2:])
 		switch got {
 		case "[ ] [ballot_cast voting_stopped]":
@@ -126,6 +134,7 @@ func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 		default:
 			t.Fatalf("round %d: %s", i, got)
 		}
+
 		if _, err := d.send(newCommand(&commandv1.CastBallots{
 			Workspace: "dsm", Decision: vote,
 			Ballots: []*eventv1.BallotCast{{Participant: "u2", Choice: eventv1.Choice_CHOICE_FOR}},
@@ -133,6 +142,7 @@ func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 			t.Fatalf("round %d: a ballot after the end: %v", i, err)
 		}
 	}
+
 	t.Logf("%d ballots came before the end and %d after it", in, late)
 }
 
@@ -141,6 +151,7 @@ func TestOpenVotingRacingWithEndOfMeeting(t *testing.T) {
 	d := open(t, nil)
 	d.startSecondLedger()
 	d.openMeetings(rounds)
+
 	for i := range rounds {
 		vote := fmt.Sprintf("a:%d:d", i)
 		codes := d.sendConcurrently(closeSession(i), openVoting(i))
@@ -156,10 +167,12 @@ func TestOpenVotingIsRecordedInTheSessionOnce(t *testing.T) {
 	d := open(t, nil)
 	d.openMeetings(1)
 	vote := openVoting(0)
+
 	first, again := d.must(vote), d.must(vote)
 	if first.Commits != 2 || again.Commits != 0 {
 		t.Errorf("first %v, again %v", first, again)
 	}
+
 	all := d.commits()
 	note := all[len(all)-1].Commit
 	if note.Events[0].GetVoteBegun().GetDecision() != "a:0:d" || note.Causation != vote.Id || note.Id == vote.Id {
@@ -171,12 +184,15 @@ func TestOpenVotingIsRecordedInTheSessionOnce(t *testing.T) {
 // settles it, nothing is left to wait for.
 func TestReceiptReportsThatASettlementAwaitsItsAnswer(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.openMeetings(1)
 	sealed := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
+
 	contest := func(by string) *commandv1.Command {
 		return newCommand(&commandv1.ContestMinutes{Workspace: "dsm", Decision: "a:0:d", By: by, Text: sealed})
 	}
+
 	settle := func(by string) *commandv1.Command {
 		c := newCommand(&commandv1.SettleDispute{
 			Workspace: "dsm", Decision: "a:0:d", By: by, ContestedBy: "u1", Text: sealed,
@@ -184,6 +200,7 @@ func TestReceiptReportsThatASettlementAwaitsItsAnswer(t *testing.T) {
 		c.Actor = &eventv1.Actor{Participant: by, Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 		return c
 	}
+
 	d.must(openVoting(0), newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: "a:0:d"}), contest("u1"))
 	proposal := settle("u2")
 	for range 2 { // a repeated command gets the same receipt
@@ -191,6 +208,7 @@ func TestReceiptReportsThatASettlementAwaitsItsAnswer(t *testing.T) {
 			t.Errorf("%v, %v", r, err)
 		}
 	}
+
 	if r, err := d.send(settle("u1")); err != nil || r.GetAwaitsAnswer() {
 		t.Errorf("settled by whoever raised it: %v, %v", r, err)
 	}

@@ -80,11 +80,14 @@ func (l *Ledger) enqueue(at aggregateRef, commands ...*queuedCommand) {
 		waiting = &[]*queuedCommand{}
 		l.queues.byAggregate[at] = waiting
 	}
+
 	*waiting = append(*waiting, commands...)
 	l.queues.mu.Unlock()
+
 	if working {
 		return
 	}
+
 	l.serve(at, l.takeQueued(at))
 	if more := l.takeQueued(at); more != nil {
 		go func() {
@@ -99,11 +102,13 @@ func (l *Ledger) enqueue(at aggregateRef, commands ...*queuedCommand) {
 func (l *Ledger) takeQueued(at aggregateRef) []*queuedCommand {
 	l.queues.mu.Lock()
 	defer l.queues.mu.Unlock()
+
 	waiting := l.queues.byAggregate[at]
 	if len(*waiting) == 0 {
 		delete(l.queues.byAggregate, at)
 		return nil
 	}
+
 	taken := *waiting
 	*waiting = nil
 	return taken
@@ -115,6 +120,7 @@ func (l *Ledger) serve(at aggregateRef, all []*queuedCommand) {
 	if len(all) > 1 && l.recoverPanic(func() { l.serveTogether(at, all) }) {
 		return
 	}
+
 	for _, a := range all {
 		if !a.finished && !l.recoverPanic(func() {
 			a.finish(l.handleBatch(
@@ -146,12 +152,15 @@ func (l *Ledger) serveTogether(at aggregateRef, all []*queuedCommand) {
 		}
 		return gone
 	})
+
 	if len(all) == 0 {
 		return
 	}
+
 	ctx, cancel := latestDeadline(all)
 	defer cancel()
 	defer l.writing.lock([]string{lockKey(at.workspace, at.Key)})()
+
 	for try, first := 1, true; len(all) > 0; try, first = try+1, false {
 		rest, err := l.decideRound(ctx, at, all, first)
 		if again := errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused; !again || try == attempts {
@@ -160,10 +169,12 @@ func (l *Ledger) serveTogether(at aggregateRef, all []*queuedCommand) {
 			}
 			return
 		}
+
 		pause(ctx, try)
 		if l.catchUp(ctx, at) { // no server lags: pauses would only let the other ledger win again
 			try = 0
 		}
+
 		all = rest
 	}
 }
@@ -180,6 +191,7 @@ func latestDeadline(all []*queuedCommand) (context.Context, context.CancelFunc) 
 			until = deadline
 		}
 	}
+
 	return context.WithDeadline(context.Background(), until)
 }
 
@@ -193,11 +205,13 @@ func (l *Ledger) decideRound(
 	if err != nil {
 		return all, err
 	}
+
 	now, done, err := l.times.begin(at.workspace, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, at.workspace) })
 	if err != nil {
 		return all, err
 	}
 	defer done()
+
 	trial, seen := known.Clone(), map[aggregate.Key]uint64{at.Key: known.Seq}
 	load := func(k aggregate.Key) (*aggregate.Aggregate, error) {
 		if k == at.Key {
@@ -209,6 +223,7 @@ func (l *Ledger) decideRound(
 		}
 		return a, err
 	}
+
 	var pending []eventlog.Pending
 	made := map[string]*queuedCommand{} // by command id: the command that made a commit in this round
 	unrecorded := false                 // a command was refused or changes nothing
@@ -219,45 +234,57 @@ func (l *Ledger) decideRound(
 			a.receipt.AwaitsAnswer = commitAwaitsAnswer(known, seq)
 			continue
 		}
+
 		if first := made[a.cmd.Id]; first != nil { // repeated while the first is in progress
 			a.commitsNeeded, a.receipt.AwaitsAnswer = first.commitsNeeded, first.receipt.AwaitsAnswer
 			continue
 		}
+
 		events, err := aggregate.Decide(trial, a.cmd, load, now)
 		if err != nil {
 			a.err, unrecorded = withCommandIndex(err, 0), true
 			continue
 		}
+
 		if len(events) == 0 {
 			unrecorded = true
 			continue
 		}
+
 		commit := commitOf(trial, a.cmd, a.cmd.Id, a.cmd.Causation, events)
 		commit.RecordedAt = timestamppb.New(now)
 		pending = append(pending, eventlog.Pending{Commit: commit, After: known.Seq})
+
 		if err := trial.Apply(known.Seq, commit); err != nil {
 			return all, err
 		}
+
 		a.receipt.Commits, a.receipt.AwaitsAnswer, a.commitsNeeded, made[a.cmd.Id] = 1, awaitsAnswer(events), len(pending), a
 	}
+
 	if unrecorded && first && l.evictStaleFolds(ctx, at.workspace, seen) {
 		return all, errConflict
 	}
+
 	stored, err := l.log.AppendEach(ctx, at.workspace, pending)
 	l.cache.applyStored(at.workspace, known, pending, stored)
+
 	for _, a := range all {
 		if a.commitsNeeded > len(stored) {
 			rest = append(rest, a)
 			continue
 		}
+
 		if a.commitsNeeded > 0 {
 			a.receipt.Sequence = stored[a.commitsNeeded-1]
 		}
 		if a.err != nil {
 			a.receipt = nil
 		}
+
 		a.finish(a.receipt, a.err)
 	}
+
 	return rest, err
 }
 

@@ -33,6 +33,7 @@ func (h *pausableClock) now() time.Time {
 // openLargeVote opens a vote with the given number of participants, named p0, p1 and so on, all present in the session.
 func openLargeVote(d *testLedger, people int) {
 	d.t.Helper()
+
 	sealed := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
 	enrol := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "a"}
 	seat, open := &commandv1.SeatParticipants{Workspace: "dsm", Session: "a:0"}, &commandv1.OpenVoting{Workspace: "dsm", Decision: theVote.ID}
@@ -42,6 +43,7 @@ func openLargeVote(d *testLedger, people int) {
 		seat.Seats = append(seat.Seats, &eventv1.ParticipantSeated{Participant: who})
 		open.Electors = append(open.Electors, &eventv1.Elector{Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 	}
+
 	d.must(foundWorkspace())
 	d.must(initiative("a"))
 	d.must(
@@ -71,16 +73,20 @@ type commandResult struct {
 // commands.
 func (d *testLedger) sendQueued(clock *pausableClock, commands ...*commandv1.Command) []commandResult {
 	d.t.Helper()
+
 	answers := make([]commandResult, len(commands))
 	var all sync.WaitGroup
+
 	ask := func(i int) {
 		all.Go(func() {
 			r, err := d.send(commands[i])
 			answers[i] = commandResult{r.Sequence, r.Commits, decider.CodeOf(err)}
 		})
 	}
+
 	gate := make(chan struct{})
 	clock.gate.Store(&gate)
+
 	for i := range commands {
 		ask(i)
 		for end := time.Now().Add(time.Minute); d.ledger.Waiting("dsm", theVote) != i; time.Sleep(time.Millisecond) {
@@ -89,34 +95,41 @@ func (d *testLedger) sendQueued(clock *pausableClock, commands ...*commandv1.Com
 			}
 		}
 	}
+
 	clock.gate.Store(nil)
 	close(gate)
 	all.Wait()
+
 	return answers
 }
 
 func TestQueuedBallotsAreStoredTogetherWithSeparateReceipts(t *testing.T) {
 	t.Parallel()
+
 	clock := &pausableClock{}
 	d := open(t, clock.now)
 	const people = 40
 	openLargeVote(d, people)
 	before := uint64(len(d.commits()))
 	var commands []*commandv1.Command
+
 	for i := range people {
 		commands = append(commands, ballot(i))
 	}
+
 	// a repeated ballot, and one of a participant who has no vote
 	commands = append(commands, commands[7], ballot(people))
 	answers := d.sendQueued(clock, commands...)
 	log := d.commits()
 	times := map[time.Time]int{}
+
 	for i, a := range answers[:people] {
 		if a != (commandResult{before + 1 + uint64(i), 1, ""}) || log[a.sequence-1].Commit.Id != commands[i].Id {
 			t.Errorf("ballot %d was answered %v", i, a)
 		}
 		times[log[a.sequence-1].Commit.RecordedAt.AsTime()]++
 	}
+
 	if len(times) != 2 { // the first ballot, and all that queued behind it
 		t.Errorf("stored in %d rounds, want 2", len(times))
 	}
@@ -134,6 +147,7 @@ func TestQueuedBallotsAreStoredTogetherWithSeparateReceipts(t *testing.T) {
 // The ledger decides queued commands in order of arrival, each on the result of those before it.
 func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 	t.Parallel()
+
 	clock := &pausableClock{}
 	d := open(t, clock.now)
 	openLargeVote(d, 20)
@@ -142,15 +156,18 @@ func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 		clock, ballot(0), ballot(1), ballot(2), closing, ballot(3), closing,
 		newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: theVote.ID}),
 	)
+
 	for i, want := range []string{"", "", "", "", "decision/not-open", "", ""} {
 		if answers[i].code != want {
 			t.Errorf("%d was answered %v, want %q", i, answers[i], want)
 		}
 	}
+
 	if last := answers[3].sequence; answers[5] != (commandResult{last, 0, ""}) ||
 		answers[6] != (commandResult{last, 0, ""}) {
 		t.Errorf("closed at %d, and again: %v, %v", last, answers[5], answers[6])
 	}
+
 	var tally *eventv1.Tally
 	for _, r := range d.commits() {
 		for _, e := range r.Commit.Events {
@@ -159,6 +176,7 @@ func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 			}
 		}
 	}
+
 	if tally.GetFor() != 3 {
 		t.Errorf("counted %v, want 3 for", tally)
 	}
@@ -167,6 +185,7 @@ func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 // After a conflict the slower of two ledgers reads the vote again: the log has every ballot exactly once.
 func TestTwoLedgersAcceptBallotsOfOneVote(t *testing.T) {
 	t.Parallel()
+
 	d := open(t, nil)
 	d.startSecondLedger()
 	const people = 150
@@ -174,6 +193,7 @@ func TestTwoLedgersAcceptBallotsOfOneVote(t *testing.T) {
 	before := len(d.commits())
 	var all sync.WaitGroup
 	var sent [people]*commandv1.Command
+
 	for i := range people {
 		sent[i] = ballot(i)
 		all.Go(func() {
@@ -188,11 +208,13 @@ func TestTwoLedgersAcceptBallotsOfOneVote(t *testing.T) {
 			}
 		})
 	}
+
 	all.Wait()
 	seen := map[string]int{}
 	for _, r := range d.commits()[before:] {
 		seen[r.Commit.Id]++
 	}
+
 	for i, c := range sent {
 		if seen[c.Id] != 1 {
 			t.Errorf("ballot %d is there %d times", i, seen[c.Id])

@@ -28,14 +28,17 @@ const staleAfter = 50 * time.Millisecond
 func (t *times) begin(ws string, clock func() time.Time, last func() (time.Time, error)) (at time.Time, done func(), err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.workspaces == nil {
 		t.workspaces = map[string]*workspaceClock{}
 	}
+
 	h := t.workspaces[ws]
 	if h == nil {
 		h = &workspaceClock{idle: sync.NewCond(&t.mu)}
 		t.workspaces[ws] = h
 	}
+
 	if !h.loaded {
 		t.mu.Unlock()
 		before, err := last()
@@ -48,13 +51,17 @@ func (t *times) begin(ws string, clock func() time.Time, last func() (time.Time,
 		}
 		h.loaded = true
 	}
+
 	for h.inFlight > 0 && clock().Sub(h.at) > staleAfter {
 		h.idle.Wait()
 	}
+
 	if now := clock().UTC(); h.inFlight == 0 && now.After(h.at) {
 		h.at = now
 	}
+
 	h.inFlight++
+
 	return h.at, func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()

@@ -21,11 +21,14 @@ func (l *Ledger) probeWrite(ctx context.Context) error {
 	if err := l.checkDiskSpace(); err != nil {
 		return err
 	}
+
 	l.lastProbe.mu.Lock()
 	defer l.lastProbe.mu.Unlock()
+
 	if time.Since(l.lastProbe.at) >= probeInterval {
 		l.lastProbe.err = l.log.Try(ctx)
 		l.lastProbe.at = time.Now()
 	}
+
 	return l.lastProbe.err
 }

@@ -139,19 +139,23 @@ func openAccounts(o Options, keys *keyStore, log *slog.Logger) (*accounts, error
 	if err != nil {
 		return nil, err
 	}
+
 	if err := checkEpochs(db, keys.kek); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	if err := db.Write(context.Background(), func(tx *sql.Tx) error {
 		_, err := tx.Exec(returningSchema + codingSchema + openedSchema + furtherWorkspacesSchema + leavingSchema + usedSchema + lookedSchema + calendarSchema + iconSchema + mergedSchema + tokenSchema + passkeySchema + rightSchema + loginSchema)
 		return err
 	}); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	now := o.Now
 	if now == nil {
 		now = time.Now
 	}
+
 	a := &accounts{db: db, keys: keys, nc: o.Conn, now: now, log: log}
 	if a.erasureList, err = openList(o.Dir, o.ErasureListCopy, o.Mirror); err != nil {
 		return nil, errors.Join(err, db.Close())
@@ -162,6 +166,7 @@ func openAccounts(o Options, keys *keyStore, log *slog.Logger) (*accounts, error
 	if err := a.forgetDevices(context.Background()); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	return a, nil
 }
 
@@ -206,6 +211,7 @@ func (a *accounts) identify(ctx context.Context, req *peoplev1.IdentifyRequest) 
 	if len(req.Token) != hashBytes {
 		return resp, nil
 	}
+
 	now := a.now()
 	var since, seen int64
 	var shared bool
@@ -215,6 +221,7 @@ func (a *accounts) identify(ctx context.Context, req *peoplev1.IdentifyRequest) 
 		now.Add(-limitedRightsFor).Unix(), req.Token).
 		Scan(&resp.Device, &resp.Account, &shared, &since, &seen, &resp.Administers, &resp.LetIn)
 	seen = max(seen, a.seen.of(resp.Device))
+
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return &peoplev1.IdentifyResponse{}, nil
@@ -228,6 +235,7 @@ func (a *accounts) identify(ctx context.Context, req *peoplev1.IdentifyRequest) 
 		}
 		resp.Account, resp.Administers, resp.LetIn = "", false, false
 	}
+
 	at := lastUse(shared, req.Acts, now)
 	switch {
 	case at <= seen:
@@ -242,6 +250,7 @@ func (a *accounts) identify(ctx context.Context, req *peoplev1.IdentifyRequest) 
 			return nil, err
 		}
 	}
+
 	resp.Personal = !shared
 	resp.Memberships, err = a.memberships(ctx, a.db.Read(), resp.Account)
 	return resp, err
@@ -274,6 +283,7 @@ func (a *accounts) forgetDevices(ctx context.Context) error {
 	if err := a.writeUses(ctx); err != nil {
 		return err
 	}
+
 	ago := func(d time.Duration) int64 { return a.now().Add(-d).Unix() }
 	return a.write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.Exec(
@@ -293,6 +303,7 @@ func (a *accounts) endTurn(ctx context.Context, device string, seen int64) error
 	if err == nil {
 		a.announceDeviceChange(device)
 	}
+
 	return err
 }
 
@@ -309,11 +320,13 @@ func each(ctx context.Context, r reader, scan func(*sql.Rows) error, query strin
 		return err
 	}
 	defer rows.Close()
+
 	for rows.Next() {
 		if err := scan(rows); err != nil {
 			return err
 		}
 	}
+
 	return rows.Err()
 }
 
@@ -323,6 +336,7 @@ func (a *accounts) memberships(ctx context.Context, r reader, account string) (a
 	if account == "" {
 		return nil, nil
 	}
+
 	err = each(ctx, r, func(rows *sql.Rows) error {
 		m := &apiv1.Membership{}
 		all = append(all, m)
@@ -334,6 +348,7 @@ func (a *accounts) memberships(ctx context.Context, r reader, account string) (a
 		FROM membership LEFT JOIN merged USING (workspace, initiative, participant) LEFT JOIN right_term USING (account, workspace, initiative) WHERE account = ? AND may > 0 ORDER BY workspace, initiative`, a.now().Add(
 		-limitedRightsFor,
 	).Unix(), account)
+
 	return all, err
 }
 
@@ -341,10 +356,12 @@ func (a *accounts) memberships(ctx context.Context, r reader, account string) (a
 func (a *accounts) ownView(ctx context.Context, req *peoplev1.MeRequest) (*peoplev1.MeResponse, error) {
 	me := &apiv1.MeView{}
 	resp := &peoplev1.MeResponse{Me: me}
+
 	db := a.db.Read()
 	if err := db.QueryRowContext(ctx, `SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&me.Empty); err != nil {
 		return nil, err
 	}
+
 	if a.loginLabel != "" {
 		me.Login = &apiv1.LoginView{Label: a.loginLabel}
 		if err := db.QueryRowContext(
@@ -353,20 +370,24 @@ func (a *accounts) ownView(ctx context.Context, req *peoplev1.MeRequest) (*peopl
 			return nil, err
 		}
 	}
+
 	err := db.QueryRowContext(ctx, `SELECT coalesce(account, ''), shared, coalesce(administers, 0) FROM device LEFT JOIN account ON account.id = account WHERE device.id = ?`,
 		req.Device).Scan(&me.Account, &me.Shared, &me.Administers)
 	if errors.Is(err, sql.ErrNoRows) {
 		return resp, nil
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	err = each(ctx, db, func(rows *sql.Rows) error {
 		var id string
 		var sealed []byte
 		if err := rows.Scan(&id, &sealed); err != nil {
 			return err
 		}
+
 		name := a.nameOf(id, sealed)
 		if id == me.Account {
 			me.Name = name
@@ -374,11 +395,13 @@ func (a *accounts) ownView(ctx context.Context, req *peoplev1.MeRequest) (*peopl
 		if me.Shared {
 			me.People = append(me.People, &apiv1.DevicePerson{Account: id, Name: name})
 		}
+
 		return nil
 	}, `SELECT account.id, name FROM device_person JOIN account ON account.id = account WHERE device = ? ORDER BY account.id`, req.Device)
 	if err != nil {
 		return nil, err
 	}
+
 	if me.Memberships, err = a.memberships(ctx, db, me.Account); err != nil {
 		return nil, err
 	}
@@ -391,6 +414,7 @@ func (a *accounts) ownView(ctx context.Context, req *peoplev1.MeRequest) (*peopl
 	if err := a.addPlannedErasure(ctx, db, me); err != nil {
 		return nil, err
 	}
+
 	resp.Owed, err = a.pendingFor(ctx, db, me.Account)
 	return resp, err
 }
@@ -403,6 +427,7 @@ func (a *accounts) encrypt(account, field, text string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	kept := binary.BigEndian.AppendUint32(nil, a.keys.kek.Epoch())
 	kept = append(kept, a.keys.kek.Wrap(vault.Owner{Subject: account, Record: field}, key.ID(), key)...)
 	return proto.MarshalOptions{}.MarshalAppend(kept, sealed)
@@ -419,12 +444,14 @@ func (a *accounts) decrypt(account, field string, kept []byte) (string, error) {
 		len(sealed.KeyId) != len(vault.KeyID{}) {
 		return "", decider.Refuse("vault/does-not-open")
 	}
+
 	key, err := a.keys.kek.Unwrap(
 		vault.Owner{Subject: account, Record: field}, vault.KeyID(sealed.KeyId), kept[4:encryptedHeaderBytes],
 	)
 	if err != nil {
 		return "", err
 	}
+
 	return vault.Open(key, vault.Place{Commit: account, Field: field}, sealed)
 }
 
@@ -444,6 +471,7 @@ func checkName(name string) (string, error) {
 	if !utf8.ValidString(name) {
 		return "", decider.Refuse("account/name-missing")
 	}
+
 	name = typed.Line(name)
 	if name == "" {
 		return "", decider.Refuse("account/name-missing")
@@ -451,6 +479,7 @@ func checkName(name string) (string, error) {
 	if over := typed.Over(name, nameCharactersMax); over > 0 {
 		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(over))
 	}
+
 	return name, nil
 }
 

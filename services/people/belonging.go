@@ -22,14 +22,17 @@ func (a *accounts) rename(ctx context.Context, req *peoplev1.RenameRequest) (*pe
 	if err != nil {
 		return nil, err
 	}
+
 	sealed, err := a.encrypt(req.Account, "name", name)
 	if err != nil {
 		return nil, err
 	}
+
 	err = a.write(ctx, func(tx *sql.Tx) error {
 		if _, err := tx.Exec(`UPDATE account SET name = ? WHERE id = ?`, sealed, req.Account); err != nil {
 			return err
 		}
+
 		var seats []membership
 		err := each(ctx, tx, func(rows *sql.Rows) error {
 			m := membership{account: req.Account}
@@ -40,21 +43,26 @@ func (a *accounts) rename(ctx context.Context, req *peoplev1.RenameRequest) (*pe
 		if err != nil {
 			return err
 		}
+
 		for _, m := range seats {
 			o, err := a.readPending(&m)
 			if err != nil {
 				return err
 			}
+
 			if o == nil || o.Ref == "" {
 				o = &peoplev1.Owed{}
 			}
+
 			o.Name = name
 			if err := errors.Join(a.storePending(&m, o), m.write(tx, a.now())); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
+
 	return &peoplev1.RenameResponse{}, err
 }
 
@@ -76,6 +84,7 @@ func (a *accounts) switchPerson(ctx context.Context, req *peoplev1.SwitchRequest
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(req.Device)
 	return &peoplev1.SwitchResponse{}, nil
 }
@@ -92,26 +101,31 @@ func (a *accounts) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*
 		if !theirs {
 			return decider.Refuse("account/device-unknown")
 		}
+
 		if req.Device != req.Here {
 			if err := a.requireKnownDevice(ctx, tx, req.Here, req.Account); err != nil {
 				return err
 			}
 		}
+
 		_, err := tx.Exec(`DELETE FROM device_person WHERE device = ? AND account = ?`, req.Device, req.Account)
 		if err != nil {
 			return err
 		}
+
 		if _, err := tx.Exec(`UPDATE device SET account = NULL WHERE id = ? AND account = ?`, req.Device, req.Account); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(`DELETE FROM device WHERE id = ? AND NOT EXISTS (SELECT 1 FROM device_person WHERE device = id)`, req.Device); err != nil {
 			return err
 		}
+
 		return tx.QueryRow(`SELECT NOT EXISTS (SELECT 1 FROM device WHERE id = ?)`, req.Here).Scan(&resp.Gone)
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(req.Device)
 	return resp, nil
 }
@@ -121,6 +135,7 @@ func (a *accounts) devices(ctx context.Context, req *peoplev1.DevicesRequest) (*
 	if err := a.writeUses(ctx); err != nil {
 		return nil, err
 	}
+
 	resp := &apiv1.ListDevicesResponse{}
 	err := each(ctx, a.db.Read(), func(rows *sql.Rows) error {
 		d := &apiv1.Device{}
@@ -131,6 +146,7 @@ func (a *accounts) devices(ctx context.Context, req *peoplev1.DevicesRequest) (*
 		return err
 	}, `SELECT device.id, kind, shared, since, seen, coalesce(how, 0) FROM device JOIN device_person ON device_person.device = device.id
 		LEFT JOIN returned ON returned.device = device.id AND returned.account = device_person.account WHERE device_person.account = ? ORDER BY seen DESC, device.id DESC`, req.Account)
+
 	return resp, err
 }
 
@@ -150,10 +166,12 @@ func (a *accounts) grants(ctx context.Context, req *apiv1.ListGrantsRequest) (*a
 	if err != nil {
 		return resp, err
 	}
+
 	waiting, err := a.recoveryRequests(ctx, &peoplev1.ReturnsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
 	for _, r := range waiting.GetReturns() {
 		resp.Returning = append(resp.Returning, &apiv1.Returning{ReturnId: r.Id, Name: r.Name, At: r.At})
 	}
+
 	return resp, err
 }
 
@@ -168,16 +186,19 @@ func (a *accounts) setGrant(ctx context.Context, req *peoplev1.SetGrantRequest) 
 	if !isID(q.GetWorkspace()) || q.Grant < 0 || q.Grant > apiv1.Grant_GRANT_ADMINISTER {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	var devices []string
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		here, err := readMembership(tx, q.Account, q.Workspace, q.Initiative)
 		if err != nil {
 			return err
 		}
+
 		whole, err := readMembership(tx, q.Account, q.Workspace, "")
 		if err != nil {
 			return err
 		}
+
 		var administers bool
 		err = tx.QueryRow(`SELECT administers FROM account WHERE id = ?`, q.Account).Scan(&administers)
 		has := max(here.grant, whole.grant)
@@ -191,6 +212,7 @@ func (a *accounts) setGrant(ctx context.Context, req *peoplev1.SetGrantRequest) 
 		case q.Grant > req.Own || has > req.Own:
 			return decider.Refuse("account/grant-beyond-own")
 		}
+
 		if whole.exists && whole.grant > q.Grant {
 			if whole.grant > req.OwnInWorkspace {
 				return decider.Refuse("account/grant-beyond-own")
@@ -203,22 +225,26 @@ func (a *accounts) setGrant(ctx context.Context, req *peoplev1.SetGrantRequest) 
 				return err
 			}
 		}
+
 		if q.Grant == apiv1.Grant_GRANT_UNSPECIFIED {
 			if _, err := tx.Exec(`DELETE FROM right_term WHERE account = ? AND workspace = ? AND initiative IN ('', ?)`,
 				q.Account, q.Workspace, q.Initiative); err != nil {
 				return err
 			}
 		}
+
 		here.grant = q.Grant
 		if err := here.write(tx, a.now()); err != nil {
 			return err
 		}
+
 		devices, err = devicesOf(ctx, tx, q.Account)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return a.grants(ctx, &apiv1.ListGrantsRequest{Workspace: q.Workspace, Initiative: q.Initiative})
 }
@@ -228,6 +254,7 @@ func keepAnAdministrator(tx *sql.Tx, m membership) error {
 	if m.grant < apiv1.Grant_GRANT_ADMINISTER {
 		return nil
 	}
+
 	var another bool
 	err := tx.QueryRow(`SELECT EXISTS (SELECT 1 FROM account WHERE administers) OR
 		EXISTS (SELECT 1 FROM membership WHERE workspace = ? AND initiative = '' AND may >= ? AND account <> ?)`,
@@ -235,6 +262,7 @@ func keepAnAdministrator(tx *sql.Tx, m membership) error {
 	if err == nil && !another {
 		return decider.Refuse("account/last-administrator")
 	}
+
 	return err
 }
 
@@ -245,6 +273,7 @@ func (a *accounts) makeAdministrator(
 	if !isUUID(req.Account) || !isID(req.Workspace) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	var devices []string
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		m, err := readMembership(tx, req.Account, req.Workspace, "")
@@ -258,6 +287,7 @@ func (a *accounts) makeAdministrator(
 		devices, err = devicesOf(ctx, tx, req.Account)
 		return err
 	})
+
 	a.announceDeviceChange(devices...)
 	return &peoplev1.BelongResponse{}, err
 }

@@ -51,6 +51,7 @@ func (a *accounts) erasuresPaused(ctx context.Context, now time.Time) (bool, err
 	c := &a.clockCheck
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	seen, held := c.seen, c.held
 	switch ahead := now.Sub(seen); {
 	case seen.IsZero() || ahead >= storeTimeEvery && ahead <= minClockJump:
@@ -63,12 +64,14 @@ func (a *accounts) erasuresPaused(ctx context.Context, now time.Time) (bool, err
 	default:
 		return now.Before(held), nil
 	}
+
 	if err := a.db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.Exec(`INSERT INTO calendar (one, seen, held) VALUES (1, ?, ?) ON CONFLICT (one) DO UPDATE SET seen = excluded.seen, held = excluded.held`, now.Unix(), max(held.Unix(), 0))
 		return err
 	}); err != nil {
 		return false, err
 	}
+
 	c.seen, c.held = now, held
 	return now.Before(held), nil
 }

@@ -10,9 +10,11 @@ import (
 // An incorrect year in the system clock must not erase the people of a whole department.
 func TestErasuresPauseAfterTheClockJumpsAhead(t *testing.T) {
 	t.Parallel()
+
 	const year = 365 * 24 * time.Hour
 	dir := t.TempDir()
 	d, _, dina := facilitatorAndParticipant(t, dir)
+
 	held := func() bool {
 		t.Helper()
 		r := must[*peoplev1.UnusedResponse](t)(ask[peoplev1.UnusedResponse](d, "unused", &peoplev1.UnusedRequest{Workspace: "dsm"}))
@@ -21,9 +23,11 @@ func TestErasuresPauseAfterTheClockJumpsAhead(t *testing.T) {
 		}
 		return r.Held
 	}
+
 	if held() {
 		t.Error("held at the first start")
 	}
+
 	must[time.Time](t)(d.askToForget(&peoplev1.AskToForgetRequest{Account: dina.Account, Here: dina.Device}))
 	if d.advanceClock(year); !held() {
 		t.Fatal("a year ahead in a moment, and nothing is held")
@@ -34,12 +38,14 @@ func TestErasuresPauseAfterTheClockJumpsAhead(t *testing.T) {
 	if d.advanceClock(-year); held() || len(d.leaving()) > 0 {
 		t.Error("the clock was set, and the leap still counts")
 	}
+
 	d.advanceClock(year)
 	held()
 	d.stop()
 	now := d.now
 	d = openDoor(t, dir)
 	d.advanceClock(now.Add(time.Hour).Sub(d.now))
+
 	if !held() {
 		t.Error("a restart ends it")
 	}

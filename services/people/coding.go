@@ -78,6 +78,7 @@ func (a *accounts) coding(ctx context.Context, req *peoplev1.CodingRequest) (*pe
 	if !isUUID(req.Account) || !isID(req.Workspace) || req.Sample == "" || len(req.Sample) > sampleBytesMax {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	if req.Put != nil || req.Finish {
 		if err := checkRole(req.Put); err != nil {
 			return nil, err
@@ -86,12 +87,14 @@ func (a *accounts) coding(ctx context.Context, req *peoplev1.CodingRequest) (*pe
 			return nil, err
 		}
 	}
+
 	db := a.db.Read()
 	own, err := a.readCoding(ctx, db, req.Account, req.Workspace, req.Sample)
 	resp := &peoplev1.CodingResponse{Own: own}
 	if err != nil || own.FinishedAt == nil {
 		return resp, err
 	}
+
 	var others []string
 	err = each(ctx, db, func(rows *sql.Rows) error {
 		var id string
@@ -99,10 +102,12 @@ func (a *accounts) coding(ctx context.Context, req *peoplev1.CodingRequest) (*pe
 		others = append(others, id)
 		return err
 	}, `SELECT account FROM coding WHERE workspace = ? AND sample = ? AND finished > 0 AND account <> ? ORDER BY finished, account`, req.Workspace, req.Sample, req.Account)
+
 	for _, id := range others {
 		other, failed := a.readCoding(ctx, db, id, req.Workspace, req.Sample)
 		resp.Others, err = append(resp.Others, other), errors.Join(err, failed)
 	}
+
 	return resp, err
 }
 
@@ -111,6 +116,7 @@ func checkRole(put *peoplev1.Coded) error {
 	if put == nil {
 		return nil
 	}
+
 	put.Reason = strings.TrimSpace(typed.Text(put.Reason))
 	switch over := typed.Over(put.Reason, reasonCharactersMax); {
 	case !isID(put.Decision) || !slices.Contains(codes, put.Role):
@@ -120,6 +126,7 @@ func checkRole(put *peoplev1.Coded) error {
 	case over > 0:
 		return decider.Refuse("coding/reason-too-long", "over", strconv.Itoa(over))
 	}
+
 	return nil
 }
 
@@ -133,6 +140,7 @@ func (a *accounts) storeCoding(ctx context.Context, req *peoplev1.CodingRequest)
 			return err
 		}
 	}
+
 	return a.db.Write(ctx, func(tx *sql.Tx) error {
 		var finished int64
 		err := tx.QueryRow(`SELECT finished FROM coding WHERE account = ? AND workspace = ? AND sample = ?`, req.Account, req.Workspace, req.Sample).Scan(&finished)
@@ -155,6 +163,7 @@ func (a *accounts) storeCoding(ctx context.Context, req *peoplev1.CodingRequest)
 		case finished > 0:
 			return nil // finishing again changes nothing
 		}
+
 		if put != nil {
 			var coded int
 			if err := tx.QueryRow(`SELECT count(*) FROM coded WHERE account = ? AND workspace = ? AND sample = ? AND decision <> ?`, req.Account, req.Workspace, req.Sample, put.Decision).Scan(&coded); err != nil {
@@ -168,10 +177,12 @@ func (a *accounts) storeCoding(ctx context.Context, req *peoplev1.CodingRequest)
 				return err
 			}
 		}
+
 		if req.Finish {
 			_, err := tx.Exec(`UPDATE coding SET finished = ? WHERE account = ? AND workspace = ? AND sample = ?`, now, req.Account, req.Workspace, req.Sample)
 			return err
 		}
+
 		return nil
 	})
 }
@@ -186,23 +197,29 @@ func (a *accounts) readCoding(
 	if errors.Is(err, sql.ErrNoRows) {
 		return c, nil
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	c.FinishedAt, c.BegunAt = toTimestamp(finished), toTimestamp(created)
 	err = each(ctx, r, func(rows *sql.Rows) error {
 		d := &peoplev1.Coded{}
 		var reason []byte
+
 		var at int64
 		if err := rows.Scan(&d.Decision, &d.Role, &reason, &at); err != nil {
 			return err
 		}
+
 		d.At = toTimestamp(at)
 		var err error
 		d.Reason, err = a.decrypt(account, "coding", reason)
 		c.Coded = append(c.Coded, d)
+
 		return err
 	}, `SELECT decision, role, reason, at FROM coded WHERE account = ? AND workspace = ? AND sample = ? ORDER BY decision`, account, workspace, sample)
+
 	c.Done = uint32(len(c.Coded))
 	return c, err
 }
@@ -227,5 +244,6 @@ func (a *accounts) codings(ctx context.Context, req *peoplev1.CodingsRequest) (*
 		return err
 	}, `SELECT sample, finished, created, (SELECT count(*) FROM coded WHERE coded.account = coding.account AND coded.workspace = coding.workspace AND coded.sample = coding.sample)
 		FROM coding WHERE account = ? AND workspace = ? AND sample NOT LIKE ? ORDER BY created DESC, sample`, req.Account, req.Workspace, themesPrefix+"%")
+
 	return resp, err
 }

@@ -16,14 +16,17 @@ func (d *testService) code(account, sample string, put *peoplev1.Coded, finish b
 
 func TestCodingsArePrivateUntilBothHaveFinished(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	d := openDoor(t, dir)
 	d.first()
 	d.invite("link", takePart, "", 0)
+
 	who := func(name string) string {
 		must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: name}))
 		return d.identify("token of " + name).Account
 	}
+
 	ada, bruno := who("Ada"), who("Bruno")
 	one := &peoplev1.Coded{Decision: "orari:s:a", Role: "decisive", Reason: "Il voto poteva cambiare l'esito"}
 	must[*peoplev1.CodingResponse](t)(d.code(ada, "n=1", one, false))
@@ -46,6 +49,7 @@ func TestCodingsArePrivateUntilBothHaveFinished(t *testing.T) {
 	if mine := must[*peoplev1.CodingResponse](t)(d.code(ada, "n=1", nil, true)); len(mine.Others) != 1 || mine.Others[0].Coded[0].Role != "decisive" {
 		t.Errorf("after the end: %v", mine)
 	}
+
 	_, err = d.code(ada, "n=1", one, false)
 	wantCode(t, err, "coding/finished")
 	must[*peoplev1.CodingResponse](t)(d.code(ada, "n=1", nil, true))
@@ -54,6 +58,7 @@ func TestCodingsArePrivateUntilBothHaveFinished(t *testing.T) {
 	if len(list.Codings) != 1 || list.Codings[0].Done != 1 || list.Codings[0].FinishedAt == nil {
 		t.Errorf("%v", list)
 	}
+
 	for _, file := range []string{"accounts.db", "accounts.db-wal"} {
 		if data, err := os.ReadFile(filepath.Join(dir, file)); err == nil && (strings.Contains(string(data), "ripensato") || strings.Contains(string(data), "poteva cambiare")) {
 			t.Errorf("%s holds a reason in clear", file)

@@ -51,27 +51,33 @@ type deliveries struct {
 func (d *deliveries) note(w channel, became outcome, err error, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	of := &d.mail
 	if w.browser {
 		of = &d.push
 	}
+
 	if became != later {
 		of.Sent = now
 		delete(d.failed, w.id)
 		return
 	}
+
 	of.Failed = now
 	f := d.failed[w.id]
 	f.browser, f.answer = w.browser, ""
 	f.next = now.Add(d.every * time.Duration(min(maxPause, 1<<min(f.tries, maxPause))))
 	f.tries++
+
 	var r serverRefusal
 	if errors.As(err, &r) && r.permanent {
 		f.answer = r.answer
 	}
+
 	if d.failed == nil {
 		d.failed = map[string]failedRecipient{}
 	}
+
 	d.failed[w.id] = f
 }
 
@@ -93,27 +99,32 @@ func (d *deliveries) clearFailures(id string) {
 func (d *deliveries) retainFailures(all []channel) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	kept := map[string]failedRecipient{}
 	for _, w := range all {
 		if f, failed := d.failed[w.id]; failed {
 			kept[w.id] = f
 		}
 	}
+
 	d.failed = kept
 }
 
 func (d *deliveries) state(browser bool) Deliveries {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	s := d.mail
 	if browser {
 		s = d.push
 	}
+
 	for _, f := range d.failed {
 		if f.browser == browser {
 			s.Answer = max(s.Answer, f.answer)
 		}
 	}
+
 	return s
 }
 
@@ -126,6 +137,7 @@ func (s *Service) Letters() Deliveries {
 	if surveys.Failed.After(d.Failed) {
 		d.Failed = surveys.Failed
 	}
+
 	d.Answer = max(d.Answer, surveys.Answer)
 	return d
 }

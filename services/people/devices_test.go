@@ -12,23 +12,28 @@ import (
 
 func TestPeopleTakeTurnsOnASharedDevice(t *testing.T) {
 	t.Parallel()
+
 	d := openDoor(t, t.TempDir())
 	d.first()
 	d.invite("link", takePart, "orari", 0)
 	device := must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Anna", newToken: "t", shared: true})).Device
 	anna := d.identify("t").Account
+
 	if r := must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Bruno", token: "t"})); r.TokenIsNew || r.Device != device {
 		t.Errorf("%v", r)
 	}
+
 	bruno := d.identify("t").Account
 	me := d.me(device).Me
 	if bruno == anna || me.Account != bruno || me.Name != "Bruno" || !me.Shared || len(me.People) != 2 || me.People[0].Name != "Anna" || me.People[1].Account != bruno {
 		t.Fatalf("%v", me)
 	}
+
 	turn := func(account string) error {
 		_, err := ask[peoplev1.SwitchResponse](d, "switch", &peoplev1.SwitchRequest{Device: device, Account: account})
 		return err
 	}
+
 	if err := turn(anna); err != nil || d.identify("t").Account != anna ||
 		d.me(device).Me.Memberships[0].Participant == me.Memberships[0].Participant {
 		t.Errorf("after Anna took it: %v %v", err, d.identify("t"))
@@ -37,16 +42,20 @@ func TestPeopleTakeTurnsOnASharedDevice(t *testing.T) {
 		len(d.identify("t").Memberships) != 0 {
 		t.Errorf("with nobody at it: %v %v", err, d.identify("t"))
 	}
+
 	must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Mario", newToken: "m"}))
 	wantCode(t, turn(d.identify("m").Account), "account/person-unknown")
 	_, err := ask[peoplev1.SwitchResponse](d, "switch", &peoplev1.SwitchRequest{Device: d.identify("m").Device})
 	wantCode(t, err, "account/person-unknown") // his device is not shared
+
 	if err := turn(bruno); err != nil {
 		t.Fatal(err)
 	}
+
 	out := func(account string) *peoplev1.SignOutResponse {
 		return must[*peoplev1.SignOutResponse](t)(ask[peoplev1.SignOutResponse](d, "sign_out", &peoplev1.SignOutRequest{Account: account, Here: device, Device: device}))
 	}
+
 	if r := out(bruno); r.Gone || d.identify("t").Account != "" {
 		t.Errorf("Bruno left: %v %v", r, d.identify("t"))
 	}
@@ -60,26 +69,34 @@ func TestPeopleTakeTurnsOnASharedDevice(t *testing.T) {
 
 func TestOnlyTheOwnerCanSignOutADevice(t *testing.T) {
 	t.Parallel()
+
 	d := openDoor(t, t.TempDir())
 	d.first()
 	d.invite("link", takePart, "orari", 0)
+
 	for _, name := range []string{"Anna", "Bruno"} {
 		must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: name, newToken: name}))
 	}
+
 	anna, bruno := d.identify("Anna"), d.identify("Bruno")
 	_, err := ask[peoplev1.SignOutResponse](d, "sign_out", &peoplev1.SignOutRequest{Account: bruno.Account, Here: bruno.Device, Device: anna.Device})
 	wantCode(t, err, "account/device-unknown")
+
 	if d.identify("Anna").Device == "" {
 		t.Fatal("Bruno signed Anna out")
 	}
+
 	d.advanceClock(3 * time.Hour)
 	d.identify("Anna")
+
 	devices := must[*apiv1.ListDevicesResponse](t)(ask[apiv1.ListDevicesResponse](d, "devices", &peoplev1.DevicesRequest{Account: anna.Account, Here: anna.Device})).Devices
 	if len(devices) != 1 || !devices[0].Here || devices[0].Kind != "phone" || devices[0].Shared || devices[0].SeenAt.AsTime().Format("15:04") != "12:00" || devices[0].Since.AsTime().Format("15:04") != "09:30" {
 		t.Errorf("%v", devices)
 	}
+
 	discardAnnouncements(t, d)
 	must[*peoplev1.SignOutResponse](t)(ask[peoplev1.SignOutResponse](d, "sign_out", &peoplev1.SignOutRequest{Account: anna.Account, Here: "elsewhere", Device: anna.Device}))
+
 	if m, err := d.nextLeft(); err != nil || m.Subject != "left."+anna.Device || len(m.Data) > 0 {
 		t.Errorf("announced %v, %v", m, err)
 	}
@@ -89,6 +106,7 @@ func TestOnlyTheOwnerCanSignOutADevice(t *testing.T) {
 // year at most, and a shared one from one monthly meeting to the next.
 func TestUnusedDeviceIsSignedOut(t *testing.T) {
 	t.Parallel()
+
 	const day = 24 * time.Hour
 	for name, c := range map[string]struct {
 		shared bool
@@ -104,10 +122,12 @@ func TestUnusedDeviceIsSignedOut(t *testing.T) {
 		d.invite("link", takePart, "orari", 0)
 		must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Anna", newToken: "a", shared: c.shared}))
 		var last *peoplev1.IdentifyResponse
+
 		for range c.times {
 			d.advanceClock(c.every)
 			last = d.identifyActive("a")
 		}
+
 		if (last.Device != "") != c.holds {
 			t.Errorf("%s: %v", name, last)
 		}
@@ -118,6 +138,7 @@ func TestUnusedDeviceIsSignedOut(t *testing.T) {
 // out after half an hour, even if an open page keeps polling.
 func TestSharedDeviceSignsOutAfterInactivity(t *testing.T) {
 	t.Parallel()
+
 	d := openDoor(t, t.TempDir())
 	d.first()
 	d.invite("link", takePart, "orari", 0)
@@ -125,17 +146,21 @@ func TestSharedDeviceSignsOutAfterInactivity(t *testing.T) {
 	must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Bruno", newToken: "tablet", shared: true}))
 	bruno := d.identify("tablet")
 	d.advanceClock(29 * time.Minute)
+
 	if d.identifyActive("tablet").Account != bruno.Account {
 		t.Fatal("Bruno is gone although he did something")
 	}
+
 	for range 3 {
 		d.advanceClock(10 * time.Minute)
 		if d.identify("tablet").Account != bruno.Account {
 			t.Fatal("Bruno is gone too soon")
 		}
 	}
+
 	discardAnnouncements(t, d)
 	d.advanceClock(2 * time.Minute)
+
 	if now := d.identifyActive("tablet"); now.Account != "" || len(now.Memberships) > 0 || now.Device != bruno.Device {
 		t.Errorf("at the tablet: %v", now)
 	}
@@ -145,6 +170,7 @@ func TestSharedDeviceSignsOutAfterInactivity(t *testing.T) {
 	if d.identify("own").Account == "" {
 		t.Error("Anna is gone from her own phone")
 	}
+
 	must[*peoplev1.SwitchResponse](t)(ask[peoplev1.SwitchResponse](d, "switch", &peoplev1.SwitchRequest{Device: bruno.Device, Account: bruno.Account}))
 	if d.identify("tablet").Account != bruno.Account {
 		t.Error("Bruno is back and is not at the tablet")
@@ -155,11 +181,13 @@ func TestSharedDeviceSignsOutAfterInactivity(t *testing.T) {
 // before an announcement, so both connections are flushed.
 func discardAnnouncements(t testing.TB, d *testService) {
 	t.Helper()
+
 	for _, nc := range []*nats.Conn{d.serviceConn, d.nc} {
 		if err := nc.Flush(); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	for {
 		if n, _, err := d.left.Pending(); err != nil || n == 0 {
 			return

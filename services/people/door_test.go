@@ -41,12 +41,15 @@ type testService struct {
 
 func openDoor(t testing.TB, dir string, configure ...func(*people.Options)) *testService {
 	t.Helper()
+
 	srv, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(srv.Shutdown)
+
 	d := &testService{t: t, log: &bytes.Buffer{}, now: time.Date(2026, 3, 5, 9, 30, 0, 0, time.UTC)}
+
 	connect := func(service string) *nats.Conn {
 		nc, err := srv.Connect(service)
 		if err != nil {
@@ -54,6 +57,7 @@ func openDoor(t testing.TB, dir string, configure ...func(*people.Options)) *tes
 		}
 		return nc
 	}
+
 	d.nc, d.op, d.serviceConn = connect(bus.Gateway), connect(bus.Operator), connect(bus.People)
 	if d.left, err = d.nc.SubscribeSync("left.*"); err != nil {
 		t.Fatal(err)
@@ -61,19 +65,23 @@ func openDoor(t testing.TB, dir string, configure ...func(*people.Options)) *tes
 	if err := d.nc.Flush(); err != nil {
 		t.Fatal(err)
 	}
+
 	o := people.Options{Conn: d.serviceConn, Dir: dir,
 		Logger: slog.New(slog.NewTextHandler(&lockedWriter{w: d.log}, nil)), Now: func() time.Time {
 			d.mu.Lock()
 			defer d.mu.Unlock()
 			return d.now
 		}}
+
 	for _, change := range configure {
 		change(&o)
 	}
+
 	s, err := people.Start(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d.service = s
 	d.stop = sync.OnceFunc(func() {
 		if err := s.Stop(); err != nil {
@@ -81,6 +89,7 @@ func openDoor(t testing.TB, dir string, configure ...func(*people.Options)) *tes
 		}
 	})
 	t.Cleanup(d.stop)
+
 	return d
 }
 
@@ -134,11 +143,13 @@ func (d *testService) enter(e entry) (*peoplev1.EnterResponse, error) {
 	if e.newToken == "" {
 		e.newToken = "token of " + e.name
 	}
+
 	q := &peoplev1.EnterRequest{Invitation: &peoplev1.LookRequest{Secret: hash(e.secret), Code: e.code}, NewToken: hash(e.newToken), Kind: "phone",
 		Entry: &apiv1.EnterRequest{Name: e.name, Id: e.id, Shared: e.shared, Constituency: e.constituency}}
 	if e.token != "" {
 		q.Token = hash(e.token)
 	}
+
 	return ask[peoplev1.EnterResponse](d, "enter", q)
 }
 

@@ -50,6 +50,7 @@ func (a *accounts) enter(ctx context.Context, req *peoplev1.EnterRequest) (*peop
 	if !isUUID(req.GetEntry().GetId()) || len(req.NewToken) != hashBytes {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	resp := &peoplev1.EnterResponse{}
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		e := &entering{a: a, ctx: ctx, tx: tx, req: req, now: a.now()}
@@ -57,30 +58,37 @@ func (a *accounts) enter(ctx context.Context, req *peoplev1.EnterRequest) (*peop
 		if err != nil {
 			return err
 		}
+
 		if err := e.recogniseDevice(`token = ?`, req.Token); err != nil {
 			return err
 		}
+
 		before, err := e.earlierAccount(i)
 		if err != nil {
 			return err
 		}
+
 		if before != "" {
 			resp.Device, resp.TokenIsNew, err = e.repeat(i, before)
 			return err
 		}
+
 		if err := i.checkValid(e.now); err != nil {
 			return err
 		}
+
 		account, err := e.findOrCreateAccount(i)
 		if err != nil {
 			return err
 		}
+
 		if err := e.addMembership(i, account, true); err != nil {
 			return err
 		}
 		if resp.Device, resp.TokenIsNew, err = e.signIn(account); err != nil {
 			return err
 		}
+
 		_, err = tx.Exec(`INSERT INTO entry (id, invitation, account, device, created) VALUES (?, ?, ?, ?, ?)`,
 			entryHash(req.Entry.Id), i.id, account, resp.Device, e.now.Unix())
 		return err
@@ -88,6 +96,7 @@ func (a *accounts) enter(ctx context.Context, req *peoplev1.EnterRequest) (*peop
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(resp.Device)
 	return resp, nil
 }
@@ -112,6 +121,7 @@ func (e *entering) earlierAccount(i invitation) (account string, err error) {
 	case err == nil && (of != i.id || i.revoked || e.now.Sub(time.Unix(created, 0)) > repeatWindow):
 		return "", decider.Refuse("account/invitation-ended")
 	}
+
 	return account, err
 }
 
@@ -123,18 +133,22 @@ func (e *entering) repeat(i invitation, account string) (device string, tokenIsN
 	if e.device.id != "" && e.device.account == account {
 		return e.device.id, false, nil
 	}
+
 	var first string
 	if err := e.tx.QueryRow(`SELECT device FROM entry WHERE id = ?`, entryHash(e.req.Entry.Id)).Scan(&first); err != nil {
 		return "", false, err
 	}
+
 	e.device = deviceRow{}
 	if err := e.recogniseDevice(`id = ?`, first); err != nil {
 		return "", false, err
 	}
+
 	if e.device.id == "" || e.device.account != account { // signed out or switched meanwhile
 		e.device = deviceRow{}
 		return e.signIn(account)
 	}
+
 	_, err = e.tx.Exec(`UPDATE device SET token = ? WHERE id = ?`, e.req.NewToken, first)
 	return first, true, err
 }
@@ -147,25 +161,31 @@ func (e *entering) findOrCreateAccount(i invitation) (account string, err error)
 		if err != nil {
 			return "", err
 		}
+
 		if e.req.Entry.AskIfKnown { // the gateway found the name in the group
 			return "", decider.Refuse("account/name-known")
 		}
+
 		id, err := uuid.NewV7()
 		if err != nil {
 			return "", err
 		}
+
 		account = id.String()
 		sealed, err := e.a.encrypt(account, "name", name)
 		if err != nil {
 			return "", err
 		}
+
 		if _, err := e.tx.Exec(`INSERT INTO account (id, name, administers, created) VALUES (?, ?, 0, ?)`, account, sealed, e.now.Unix()); err != nil {
 			return "", err
 		}
 	}
+
 	if i.workspace == "" {
 		_, err = e.tx.Exec(`UPDATE account SET administers = 1 WHERE id = ?`, account)
 	}
+
 	return account, err
 }
 
@@ -178,11 +198,14 @@ func (e *entering) addMembership(i invitation, account string, first bool) error
 		if err != nil {
 			return err
 		}
+
 		if err := m.checkNotBlocked(e.tx, may); err != nil {
 			return err
 		}
+
 		used = !m.exists
 		held := m.grant
+
 		m.grant = max(m.grant, may)
 		if i.initiative != "" && m.grant >= apiv1.Grant_GRANT_TAKE_PART {
 			q := e.req.Entry
@@ -192,6 +215,7 @@ func (e *entering) addMembership(i invitation, account string, first bool) error
 				return err
 			}
 		}
+
 		if err := errors.Join(m.write(e.tx, e.now), i.extendTerm(e.tx, m, held)); err != nil {
 			return err
 		}
@@ -199,9 +223,11 @@ func (e *entering) addMembership(i invitation, account string, first bool) error
 			return err
 		}
 	}
+
 	if !first || !used {
 		return nil
 	}
+
 	_, err := e.tx.Exec(`UPDATE invitation SET used = used + 1 WHERE id = ?`, i.id)
 	return err
 }
@@ -218,6 +244,7 @@ func (e *entering) addFurtherWorkspaces(i invitation, account string) error {
 		}
 		err = errors.Join(err, failed)
 	}
+
 	return err
 }
 
@@ -237,6 +264,7 @@ func (e *entering) signIn(account string) (device string, isNew bool, err error)
 	} else if _, err := e.tx.Exec(`UPDATE device SET account = ?, shared = max(shared, ?), seen = max(seen, ?) WHERE id = ?`, account, e.req.Entry.Shared, e.now.Unix(), device); err != nil {
 		return "", false, err
 	}
+
 	_, err = e.tx.Exec(`INSERT INTO device_person (device, account) VALUES (?, ?) ON CONFLICT DO NOTHING`, device, account)
 	return device, isNew, err
 }
@@ -250,15 +278,18 @@ func (a *accounts) becomeParticipant(
 	if !isUUID(req.Account) || !isID(q.GetWorkspace()) || !isID(q.GetInitiative()) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	var devices []string
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		m, err := readMembership(tx, req.Account, q.Workspace, q.Initiative)
 		if err != nil {
 			return err
 		}
+
 		if err := m.checkNotBlocked(tx, apiv1.Grant_GRANT_TAKE_PART); err != nil {
 			return err
 		}
+
 		m.grant = max(m.grant, apiv1.Grant_GRANT_TAKE_PART)
 		s := &peoplev1.Owed{Constituency: q.Constituency, EmployedByDepartment: q.EmployedByDepartment, ConsentsGiven: q.ConsentsGiven,
 			ConsentsRefused: q.ConsentsRefused, ConsentsUnasked: q.ConsentsUnasked, ConsentsVersion: q.ConsentsVersion}
@@ -268,12 +299,14 @@ func (a *accounts) becomeParticipant(
 		if err := m.write(tx, a.now()); err != nil {
 			return err
 		}
+
 		devices, err = devicesOf(ctx, tx, req.Account)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return &peoplev1.BecomeResponse{}, nil
 }
@@ -289,15 +322,18 @@ func (a *accounts) assignSeat(ctx context.Context, tx *sql.Tx, m *membership, s 
 		s.Participant, s.Id, s.Ref, s.Name = o.Participant, o.Id, o.Ref, o.Name
 		return a.storePending(m, s)
 	}
+
 	var err error
 	if s.Ref, s.Participant, err = a.keys.newParticipant(ctx, m.workspace, m.initiative, shortIDLetter); err != nil {
 		return err
 	}
+
 	m.participant = s.Participant
 	var sealed []byte
 	if err := tx.QueryRow(`SELECT name FROM account WHERE id = ?`, m.account).Scan(&sealed); err != nil {
 		return err
 	}
+
 	s.Name = a.nameOf(m.account, sealed)
 	return a.storePending(m, s)
 }
@@ -328,9 +364,11 @@ func (m membership) checkNotBlocked(tx *sql.Tx, may apiv1.Grant) error {
 	if err != nil {
 		return err
 	}
+
 	if m.blocked() || whole.blocked() && m.grant < may {
 		return decider.Refuse("account/shut-out")
 	}
+
 	return nil
 }
 
@@ -353,10 +391,12 @@ func (a *accounts) storePending(m *membership, o *peoplev1.Owed) error {
 		}
 		o.Id = id.String()
 	}
+
 	text, err := protojson.Marshal(o)
 	if err != nil {
 		return err
 	}
+
 	m.owed, err = a.encrypt(m.account, "owed", string(text))
 	return err
 }
@@ -366,10 +406,12 @@ func (a *accounts) readPending(m *membership) (*peoplev1.Owed, error) {
 	if len(m.owed) == 0 {
 		return nil, nil
 	}
+
 	text, err := a.decrypt(m.account, "owed", m.owed)
 	if err != nil {
 		return nil, err
 	}
+
 	o := &peoplev1.Owed{}
 	return o, protojson.Unmarshal([]byte(text), o)
 }
@@ -385,6 +427,7 @@ func (a *accounts) pendingFor(ctx context.Context, r reader, account string) (al
 		all = append(all, o)
 		return err
 	}, `SELECT owed FROM membership WHERE account = ? AND owed IS NOT NULL ORDER BY workspace, initiative`, account)
+
 	return all, err
 }
 
@@ -402,5 +445,6 @@ func (a *accounts) confirmRecorded(ctx context.Context, req *peoplev1.PaidReques
 		m.owed = nil
 		return m.write(tx, a.now())
 	})
+
 	return &peoplev1.PaidResponse{}, err
 }

@@ -90,6 +90,7 @@ func (a *accounts) requestErasure(
 	if q.AtOnce {
 		l.due = a.now().Unix()
 	}
+
 	reason := typed.Text(q.Reason)
 	switch {
 	case q.Account != "":
@@ -100,6 +101,7 @@ func (a *accounts) requestErasure(
 	case !isID(q.Workspace) || !isID(q.Initiative) || !isUUID(q.Participant):
 		return nil, decider.Refuse("account/person-unknown")
 	}
+
 	l.id = uuid.Must(uuid.NewV7()).String()
 	if q.Account == "" {
 		text, err := protojson.Marshal(&peoplev1.Leaving{Reason: reason, Actor: q.Actor})
@@ -110,6 +112,7 @@ func (a *accounts) requestErasure(
 			return nil, err
 		}
 	}
+
 	var devices []string
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		if q.Account == "" {
@@ -119,10 +122,12 @@ func (a *accounts) requestErasure(
 		} else if err := a.requireKnownDevice(ctx, tx, q.Here, q.Account); err != nil {
 			return err
 		}
+
 		accounts, err := signIns(ctx, tx, l.account)
 		if err != nil {
 			return err
 		}
+
 		runs := false
 		for _, account := range accounts {
 			var all bool
@@ -133,9 +138,11 @@ func (a *accounts) requestErasure(
 			}
 			runs = runs || all
 		}
+
 		if runs && !q.AtOnce {
 			return decider.Refuse("account/runs-everything")
 		}
+
 		before, err := a.erasures(
 			ctx, tx, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`, l.account, l.workspace,
 			l.initiative, l.participant,
@@ -143,21 +150,25 @@ func (a *accounts) requestErasure(
 		if err != nil {
 			return err
 		}
+
 		if len(before) > 0 {
 			l.due = min(l.due, before[0].due)
 			_, err := tx.Exec(`UPDATE leaving SET due = ? WHERE id = ?`, l.due, before[0].id)
 			return err
 		}
+
 		if _, err := tx.Exec(`INSERT INTO leaving (`+leavingColumns+`, asked) VALUES (?, ?, ?, ?, ?, ?, ?, 0, 0, ?)`,
 			l.id, l.account, l.workspace, l.initiative, l.participant, l.why, l.due, a.now().Unix()); err != nil {
 			return err
 		}
+
 		devices, err = devicesOf(ctx, tx, l.account)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...) // each device shows the planned erasure at once
 	return &peoplev1.AskToForgetResponse{DueAt: timestamppb.New(time.Unix(l.due, 0))}, nil
 }
@@ -185,15 +196,18 @@ func (a *accounts) cancelErasure(ctx context.Context, q *peoplev1.StayRequest) (
 		if begun || q.Account == "" {
 			return decider.Refuse("account/forgetting-begun")
 		}
+
 		_, err := tx.Exec(`DELETE FROM leaving WHERE account = ?`, q.Account)
 		if err == nil {
 			devices, err = devicesOf(ctx, tx, q.Account)
 		}
+
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return &peoplev1.StayResponse{}, nil
 }
@@ -203,6 +217,7 @@ func (a *accounts) addPlannedErasure(ctx context.Context, r reader, me *apiv1.Me
 	if me.Account == "" {
 		return nil
 	}
+
 	all, err := a.erasures(ctx, r, `account = ?`, me.Account)
 	for _, l := range all {
 		if me.ForgottenAt == nil || l.due < me.ForgottenAt.Seconds {
@@ -210,6 +225,7 @@ func (a *accounts) addPlannedErasure(ctx context.Context, r reader, me *apiv1.Me
 			me.ForgottenAt, me.ForgottenBecause, me.ForgottenUnused = timestamppb.New(time.Unix(l.due, 0)), why.Reason, why.Unused
 		}
 	}
+
 	return err
 }
 
@@ -219,13 +235,16 @@ func (a *accounts) erasureReason(l erasure) *peoplev1.Leaving {
 	if l.why == nil {
 		return why
 	}
+
 	text, err := a.decrypt(l.id, "why", l.why)
 	if err == nil {
 		err = protojson.Unmarshal([]byte(text), why)
 	}
+
 	if err != nil {
 		a.log.Error("people: a reason does not open: accounts.db or the key file was changed", "leaving", l.id)
 	}
+
 	return why
 }
 
@@ -237,35 +256,43 @@ func (a *accounts) beginErasures(ctx context.Context, _ *peoplev1.LeavingRequest
 	if held, err := a.erasuresPaused(ctx, now); err != nil || held {
 		return resp, err
 	}
+
 	// a begun erasure continues even if the clock was set back
 	all, err := a.erasures(ctx, a.db.Read(), `due <= ? OR begun`, now.Unix())
 	if err != nil || len(all) == 0 {
 		return resp, err
 	}
+
 	var devices []string
 	err = a.write(ctx, func(tx *sql.Tx) error {
 		for _, l := range all {
 			if _, err := tx.Exec(`UPDATE leaving SET begun = 1 WHERE id = ?`, l.id); err != nil {
 				return err
 			}
+
 			seats, err := a.erasedSeats(ctx, tx, l)
 			if err != nil {
 				return err
 			}
+
 			why := a.erasureReason(l)
 			resp.People = append(resp.People, &peoplev1.Leaving{Id: l.id, Seats: seats, Reason: why.Reason, Actor: why.Actor, Again: l.again, Unused: why.Unused})
+
 			if l.account == "" {
 				continue
 			}
+
 			accounts, err := signIns(ctx, tx, l.account)
 			if err != nil {
 				return err
 			}
+
 			for _, l.account = range accounts {
 				at, err := devicesOf(ctx, tx, l.account)
 				if err != nil {
 					return err
 				}
+
 				devices = append(devices, at...)
 				if _, err := tx.Exec(
 					`UPDATE membership SET may = 0, owed = NULL WHERE account = ? AND (? = '' OR workspace = ?)`, l.account,
@@ -273,16 +300,19 @@ func (a *accounts) beginErasures(ctx context.Context, _ *peoplev1.LeavingRequest
 				); err != nil {
 					return err
 				}
+
 				if err := signOutEverywhere(tx, l); err != nil {
 					return err
 				}
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return resp, nil
 }
@@ -293,6 +323,7 @@ func signOutEverywhere(tx *sql.Tx, l erasure) error {
 	if l.workspace != "" {
 		return nil
 	}
+
 	for _, do := range []string{
 		`UPDATE device SET account = NULL WHERE account = ?`,
 		`DELETE FROM device WHERE id IN (SELECT device FROM device_person WHERE account = ?) AND (SELECT count(*) FROM device_person WHERE device = id) = 1`,
@@ -302,6 +333,7 @@ func signOutEverywhere(tx *sql.Tx, l erasure) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -310,6 +342,7 @@ func (a *accounts) erasedSeats(ctx context.Context, r reader, l erasure) (seats 
 	if l.account == "" {
 		return []*peoplev1.Seat{{Workspace: l.workspace, Initiative: l.initiative, Participant: l.participant}}, nil
 	}
+
 	accounts, err := signIns(ctx, r, l.account)
 	for _, account := range accounts {
 		err = errors.Join(err, each(ctx, r, func(rows *sql.Rows) error {
@@ -318,9 +351,11 @@ func (a *accounts) erasedSeats(ctx context.Context, r reader, l erasure) (seats 
 			return rows.Scan(&s.Workspace, &s.Initiative, &s.Participant)
 		}, `SELECT workspace, initiative, participant FROM membership WHERE account = ? AND participant <> '' AND (? = '' OR workspace = ?) ORDER BY workspace, initiative`, account, l.workspace, l.workspace))
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	return secondSeats(ctx, r, seats)
 }
 
@@ -330,15 +365,18 @@ func (a *accounts) completeErasure(ctx context.Context, q *peoplev1.ForgetReques
 	if err != nil || len(all) == 0 { // already completed
 		return &peoplev1.ForgetResponse{}, err
 	}
+
 	l := all[0]
 	seats, err := a.erasedSeats(ctx, a.db.Read(), l)
 	if err != nil {
 		return nil, err
 	}
+
 	accounts, err := signIns(ctx, a.db.Read(), l.account)
 	if err != nil {
 		return nil, err
 	}
+
 	if !l.again { // a repeated erasure is already in the list
 		for _, account := range accounts {
 			if err := a.erasureList.add(account, l.workspace, seats); err != nil {
@@ -346,15 +384,18 @@ func (a *accounts) completeErasure(ctx context.Context, q *peoplev1.ForgetReques
 			}
 		}
 	}
+
 	if err := a.keys.destroyKeysOf(ctx, seats); err != nil {
 		return nil, err
 	}
+
 	err = a.write(ctx, func(tx *sql.Tx) error {
 		for _, account := range accounts {
 			if err := removeAccount(tx, account, l.workspace); err != nil {
 				return err
 			}
 		}
+
 		for _, s := range seats {
 			if _, err := tx.Exec(
 				`DELETE FROM merged WHERE workspace = ? AND initiative = ? AND ? IN (participant, first)`, s.Workspace,
@@ -363,12 +404,14 @@ func (a *accounts) completeErasure(ctx context.Context, q *peoplev1.ForgetReques
 				return err
 			}
 		}
+
 		_, err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, l.id)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	return &peoplev1.ForgetResponse{}, a.db.Rewrite(ctx)
 }
 
@@ -378,6 +421,7 @@ func removeAccount(tx *sql.Tx, account, workspace string) error {
 	if account == "" {
 		return nil
 	}
+
 	for _, table := range []string{"membership", "right_term"} {
 		if _, err := tx.Exec(
 			`DELETE FROM `+table+` WHERE account = ? AND (? = '' OR workspace = ?)`, account, workspace, workspace,
@@ -385,6 +429,7 @@ func removeAccount(tx *sql.Tx, account, workspace string) error {
 			return err
 		}
 	}
+
 	var belongs bool
 	if err := tx.QueryRow(`SELECT EXISTS (SELECT 1 FROM membership WHERE account = ?) OR coalesce((SELECT administers FROM account WHERE id = ?), 0)`, account, account).Scan(&belongs); err != nil {
 		return err
@@ -395,6 +440,7 @@ func removeAccount(tx *sql.Tx, account, workspace string) error {
 	if err := signOutEverywhere(tx, erasure{account: account}); err != nil {
 		return err
 	}
+
 	for _, do := range []string{
 		`DELETE FROM tiding WHERE way IN (SELECT id FROM way WHERE account = ?)`, `DELETE FROM way WHERE account = ?`,
 		`DELETE FROM opened WHERE account = ?`, `DELETE FROM coded WHERE account = ?`, `DELETE FROM coding WHERE account = ?`,
@@ -408,6 +454,7 @@ func removeAccount(tx *sql.Tx, account, workspace string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -418,24 +465,29 @@ func (a *accounts) repeatErasures(ctx context.Context) error {
 	if len(all) == 0 {
 		return nil
 	}
+
 	var seats []*peoplev1.Seat
 	for _, was := range all {
 		seats = append(seats, was.seats()...)
 	}
+
 	if err := a.keys.destroyKeysOf(ctx, seats); err != nil {
 		return err
 	}
+
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		for _, was := range all {
 			if err := removeAccount(tx, was.Account, was.Workspace); err != nil {
 				return err
 			}
+
 			// the erasure had begun when the backup was made
 			if _, err := tx.Exec(
 				`DELETE FROM leaving WHERE account <> '' AND account = ? AND workspace = ?`, was.Account, was.Workspace,
 			); err != nil {
 				return err
 			}
+
 			for _, s := range was.seats() {
 				if _, err := tx.Exec(`INSERT INTO leaving (`+leavingColumns+`, asked) SELECT ?, '', ?, ?, ?, NULL, 0, 1, 1, 0
 					WHERE NOT EXISTS (SELECT 1 FROM leaving WHERE account = '' AND workspace = ? AND initiative = ? AND participant = ?)`,
@@ -444,11 +496,13 @@ func (a *accounts) repeatErasures(ctx context.Context) error {
 				}
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	return a.db.Rewrite(ctx)
 }
 
@@ -458,6 +512,7 @@ func (k *keyStore) destroyKeysOf(ctx context.Context, seats []*peoplev1.Seat) er
 	// keys without a participant belong to the group
 	seats = slices.DeleteFunc(slices.Clone(seats), func(s *peoplev1.Seat) bool { return s.Participant == "" })
 	gone := false
+
 	err := k.db.Write(ctx, func(tx *sql.Tx) error {
 		// no index covers these columns: one scan handles many people at once
 		for some := range slices.Chunk(seats, lookupMax) {
@@ -465,19 +520,23 @@ func (k *keyStore) destroyKeysOf(ctx context.Context, seats []*peoplev1.Seat) er
 			for _, s := range some {
 				args = append(args, s.Workspace, s.Participant)
 			}
+
 			r, err := tx.Exec(destroyKey+`(workspace, subject) IN (VALUES (?, ?)`+strings.Repeat(", (?, ?)", len(some)-1)+`)`, args...)
 			if err != nil {
 				return err
 			}
+
 			n, err := r.RowsAffected()
 			if gone = gone || n > 0; err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err != nil || !gone {
 		return err
 	}
+
 	return k.db.Rewrite(ctx)
 }

@@ -42,15 +42,18 @@ func start(t testing.TB, dir string) *keyTestService {
 
 func tryStart(t testing.TB, dir string) (*keyTestService, error) {
 	t.Helper()
+
 	srv, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(srv.Shutdown)
+
 	own, err := srv.Connect(bus.People)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h := &keyTestService{log: &bytes.Buffer{}}
 	if h.nc, err = srv.Connect(bus.Gateway); err != nil {
 		t.Fatal(err)
@@ -58,16 +61,19 @@ func tryStart(t testing.TB, dir string) (*keyTestService, error) {
 	if h.nv, err = srv.Connect(bus.Views); err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := people.Start(people.Options{Conn: own, Dir: dir, Logger: slog.New(slog.NewTextHandler(&lockedWriter{w: h.log}, nil))})
 	if err != nil {
 		return nil, err
 	}
+
 	h.stop = sync.OnceFunc(func() {
 		if err := s.Stop(); err != nil {
 			t.Error(err)
 		}
 	})
 	t.Cleanup(h.stop)
+
 	return h, nil
 }
 
@@ -96,9 +102,11 @@ func (h *keyTestService) seal(t testing.TB, words ...*peoplev1.Words) []*eventv1
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(sealed) != len(words) {
 		t.Fatalf("%d answers for %d texts", len(sealed), len(words))
 	}
+
 	return sealed
 }
 
@@ -116,9 +124,11 @@ func (h *keyTestService) open(t testing.TB, words ...*peoplev1.SealedWords) []*p
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(opened) != len(words) {
 		t.Fatalf("%d answers for %d texts", len(opened), len(words))
 	}
+
 	return opened
 }
 
@@ -134,9 +144,11 @@ func (h *keyTestService) enrol(t testing.TB, initiative string, refs ...string) 
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(given) != len(refs) {
 		t.Fatalf("%d pseudonyms for %d short ids", len(given), len(refs))
 	}
+
 	return given
 }
 

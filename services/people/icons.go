@@ -45,27 +45,32 @@ func (a *accounts) makeIcon(ctx context.Context, req *peoplev1.MakeIconRequest) 
 	if !isUUID(req.Account) || !isUUID(req.Device) || len(req.Secret) != hashBytes {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	resp := &peoplev1.MakeIconResponse{}
 	return resp, a.db.Write(ctx, func(tx *sql.Tx) error {
 		isNew, err := a.limitedRights(ctx, tx, req.Device, req.Account)
 		if err != nil || isNew {
 			return err
 		}
+
 		now := a.now()
 		if _, err := tx.Exec(
 			`DELETE FROM icon WHERE NOT used AND created < ?`, now.Add(-unusedIconLifetime).Unix(),
 		); err != nil {
 			return err
 		}
+
 		if _, err := tx.Exec(`DELETE FROM icon WHERE secret IN (SELECT secret FROM icon WHERE device = ? AND NOT used ORDER BY created DESC LIMIT -1 OFFSET ?)`,
 			req.Device, maxUnusedIcons-1); err != nil {
 			return err
 		}
+
 		r, err := tx.Exec(`INSERT INTO icon (secret, account, device, used, created) SELECT ?, account, id, 0, ? FROM device WHERE id = ? AND account = ? AND NOT shared`,
 			req.Secret, now.Unix(), req.Device, req.Account)
 		if err != nil {
 			return err
 		}
+
 		n, err := r.RowsAffected()
 		resp.Made = n == 1
 		return err
@@ -79,15 +84,18 @@ func (a *accounts) signInByIcon(
 ) (*peoplev1.ComeBackResponse, error) {
 	resp := &peoplev1.ComeBackResponse{}
 	var others []string
+
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		e := a.newRecovery(ctx, tx, false, req.NewToken, req.Kind)
 		if err := e.recogniseDevice(`token = ?`, req.Token); err != nil {
 			return err
 		}
+
 		if e.device.account != "" {
 			resp.Device = e.device.id
 			return nil
 		}
+
 		var account, device string
 		var used bool
 		err := tx.QueryRow(`SELECT icon.account, device, used FROM icon JOIN device ON device.id = device AND device.account = icon.account
@@ -96,17 +104,21 @@ func (a *accounts) signInByIcon(
 		if errors.Is(err, sql.ErrNoRows) || err == nil && e.device.shared {
 			return decider.Refuse("account/words-unknown")
 		}
+
 		if err != nil {
 			return err
 		}
+
 		if used {
 			resp.Device, resp.TokenIsNew = device, true
 			_, err = tx.Exec(`UPDATE device SET token = ?, seen = max(seen, ?) WHERE id = ?`, req.NewToken, e.now.Unix(), device)
 			return err
 		}
+
 		if _, others, err = e.signInAs(account, apiv1.Returned_RETURNED_BY_ICON); err != nil {
 			return err
 		}
+
 		resp.Device, resp.TokenIsNew = e.device.id, e.isNew
 		_, err = tx.Exec(`UPDATE icon SET used = 1, device = ? WHERE secret = ?`, resp.Device, req.Secret)
 		return err
@@ -114,6 +126,7 @@ func (a *accounts) signInByIcon(
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(append(others, resp.Device)...)
 	return resp, nil
 }

@@ -25,12 +25,15 @@ func (d *testService) openIcon(secret, token, newToken string) (*peoplev1.ComeBa
 
 func TestIcon_SignsInItsOwner(t *testing.T) {
 	t.Parallel()
+
 	d, giulia, dina := facilitatorAndParticipant(t, t.TempDir())
 	if !d.makeIcon(dina, "icon") {
 		t.Fatal("no icon is made on her own phone")
 	}
+
 	d.advanceClock(30 * 24 * time.Hour) // the next meeting
 	must[*peoplev1.ComeBackResponse](t)(d.openIcon("icon", "", "app"))
+
 	app := d.identify("app")
 	if app.Account != dina.Account || app.Device == dina.Device ||
 		app.Memberships[0].Participant != dina.Memberships[0].Participant {
@@ -45,12 +48,14 @@ func TestIcon_SignsInItsOwner(t *testing.T) {
 	if again := d.identify("again"); again.Device != app.Device || d.identify("app").Account != "" {
 		t.Errorf("the icon makes another device: %v", again)
 	}
+
 	// Another person is signed in there.
 	if r := must[*peoplev1.ComeBackResponse](t)(d.openIcon(
 		"icon", "token of Elena", "unused",
 	)); r.Device != giulia.Device || r.TokenIsNew {
 		t.Errorf("the icon signs out another person: %v", r)
 	}
+
 	// She signs the icon out from her browser.
 	must[*peoplev1.SignOutResponse](t)(ask[peoplev1.SignOutResponse](
 		d, "sign_out", &peoplev1.SignOutRequest{Account: dina.Account, Here: dina.Device, Device: app.Device},
@@ -63,9 +68,11 @@ func TestIcon_ExpiresUnusedAndNeedsAPersonalDevice(t *testing.T) {
 	t.Parallel()
 	d, _, dina := facilitatorAndParticipant(t, t.TempDir())
 	must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Ugo", newToken: "tablet", shared: true}))
+
 	if ugo := d.identify("tablet"); ugo.Account == "" || d.makeIcon(ugo, "of all") {
 		t.Errorf("%v has an icon on a shared tablet", ugo)
 	}
+
 	d.makeIcon(dina, "forgotten")
 	d.advanceClock(40 * 24 * time.Hour)
 	_, err := d.openIcon("forgotten", "", "late")

@@ -58,6 +58,7 @@ func (a *accounts) first(ctx context.Context, req *peoplev1.FirstRequest) (*peop
 	if len(req.Secret) != hashBytes {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	resp := &peoplev1.FirstResponse{}
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		if err := tx.QueryRow(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&resp.Needed); err != nil || !resp.Needed {
@@ -69,6 +70,7 @@ func (a *accounts) first(ctx context.Context, req *peoplev1.FirstRequest) (*peop
 		i := invitation{may: apiv1.Grant_GRANT_ADMINISTER, expires: a.now().Add(firstLinkLifetime).Unix(), uses: 1}
 		return i.insert(tx, req.Secret, nil)
 	})
+
 	return resp, err
 }
 
@@ -77,9 +79,11 @@ func (i *invitation) insert(tx *sql.Tx, secret, code []byte) error {
 	if err != nil {
 		return err
 	}
+
 	i.id = id.String()
 	_, err = tx.Exec(`INSERT INTO invitation (id, secret, code, code_expires, workspace, initiative, session, may, expires, uses, used, revoked)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`, i.id, secret, code, i.codeExpires, i.workspace, i.initiative, i.session, i.may, i.expires, i.uses)
+
 	return err
 }
 
@@ -96,12 +100,14 @@ func (a *accounts) findInvitation(ctx context.Context, r reader, look *peoplev1.
 	if look.GetCode() {
 		where, args = `code = ? AND code_expires > ?`, []any{a.codeIndex(look.GetSecret()), a.now().Unix()}
 	}
+
 	err = r.QueryRowContext(ctx, `SELECT id, workspace, initiative, session, may, expires, uses, used, revoked, coalesce(ends, 0)
 		FROM invitation LEFT JOIN invitation_term ON invitation = id WHERE `+where, args...).
 		Scan(&i.id, &i.workspace, &i.initiative, &i.session, &i.may, &i.expires, &i.uses, &i.used, &i.revoked, &i.rightEnds)
 	if errors.Is(err, sql.ErrNoRows) {
 		err = decider.Refuse("account/invitation-unknown")
 	}
+
 	return i, err
 }
 
@@ -118,13 +124,16 @@ func (a *accounts) viewInvitation(ctx context.Context, req *peoplev1.LookRequest
 	if err == nil {
 		err = i.checkValid(a.now())
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	also, err := a.furtherWorkspaces(ctx, a.db.Read(), i.id)
 	if err != nil {
 		return nil, err
 	}
+
 	return &peoplev1.LookResponse{Invitation: &apiv1.InvitationView{Workspace: i.workspace, Initiative: i.initiative, Session: i.session, Grant: i.may, Also: uint32(len(also)),
 		ExpiresAt: timestamppb.New(time.Unix(i.expires, 0)), RightEndsAt: endOf(i.rightEnds)}}, nil
 }
@@ -143,22 +152,27 @@ func (a *accounts) invite(ctx context.Context, req *peoplev1.InviteRequest) (*pe
 	case (len(q.Also) > 0 || q.RightEndsAt != nil) && q.Initiative != "" || len(q.Also) > maxFurtherWorkspaces:
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	rightEnds, err := a.checkLastDay(q.RightEndsAt)
 	if err != nil {
 		return nil, err
 	}
+
 	now := a.now()
 	i := invitation{workspace: q.Workspace, initiative: q.Initiative, session: q.Session, may: q.Grant, uses: q.Uses,
 		expires: now.Add(time.Duration(q.Hours) * time.Hour).Unix()}
 	if rightEnds > 0 {
 		i.expires = min(i.expires, rightEnds)
 	}
+
 	i.codeExpires = min(i.expires, now.Add(firstLinkLifetime).Unix())
 	code := a.codeIndex(req.Code)
+
 	err = a.write(ctx, func(tx *sql.Tx) error {
 		if _, err := tx.Exec(`UPDATE invitation SET code = NULL WHERE code_expires <= ? OR revoked`, now.Unix()); err != nil {
 			return err
 		}
+
 		var taken bool
 		if err := tx.QueryRow(`SELECT EXISTS (SELECT 1 FROM invitation WHERE code = ?)`, code).Scan(&taken); err != nil {
 			return err
@@ -169,21 +183,25 @@ func (a *accounts) invite(ctx context.Context, req *peoplev1.InviteRequest) (*pe
 		if err := i.insert(tx, req.Secret, code); err != nil {
 			return err
 		}
+
 		if rightEnds > 0 {
 			if _, err := tx.Exec(`INSERT INTO invitation_term (invitation, ends) VALUES (?, ?)`, i.id, rightEnds); err != nil {
 				return err
 			}
 		}
+
 		for _, workspace := range q.Also {
 			if _, err := tx.Exec(`INSERT INTO invitation_place (invitation, workspace) VALUES (?, ?) ON CONFLICT DO NOTHING`, i.id, workspace); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	return &peoplev1.InviteResponse{Id: i.id, ExpiresAt: timestamppb.New(time.Unix(i.expires, 0))}, nil
 }
 
@@ -216,6 +234,7 @@ func (a *accounts) invitations(ctx context.Context, req *apiv1.ListInvitationsRe
 		return err
 	}, `SELECT id, session, may, expires, used, uses FROM invitation WHERE `+invitationsOfScope+` AND NOT revoked AND expires > ?3
 		AND (uses = 0 OR used < uses) ORDER BY id DESC`, req.Workspace, req.Initiative, a.now().Unix())
+
 	return resp, err
 }
 
@@ -229,14 +248,17 @@ func (a *accounts) revoke(ctx context.Context, req *apiv1.RevokeInvitationReques
 		if err != nil {
 			return err
 		}
+
 		if n, err := r.RowsAffected(); err != nil || n == 0 {
 			return errors.Join(err, decider.Refuse("account/invitation-unknown"))
 		}
+
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	return a.invitations(ctx, &apiv1.ListInvitationsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
 }
 

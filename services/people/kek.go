@@ -40,6 +40,7 @@ func makeKEK(dir string, epoch uint32, created time.Time) error {
 	if err := os.Rename(path+".new", path); err != nil {
 		return err
 	}
+
 	return syncFolder(dir)
 }
 
@@ -57,10 +58,12 @@ func writeSynced(path, line string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
+
 	_, err = f.WriteString(line)
 	return errors.Join(err, f.Sync(), f.Close())
 }
@@ -72,10 +75,12 @@ func readKEK(dir string) (*vault.KEK, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	retired, err := retiredKEKs(dir)
 	if err != nil {
 		return nil, err
 	}
+
 	var earlier []*vault.KEK
 	for _, r := range retired {
 		was, secret, err := readKEKFile(r.path)
@@ -89,6 +94,7 @@ func readKEK(dir string) (*vault.KEK, error) {
 			earlier = append(earlier, vault.NewKEK(was, secret))
 		}
 	}
+
 	return vault.NewKEK(epoch, secret, earlier...), nil
 }
 
@@ -98,22 +104,27 @@ func readKEKFile(path string) (epoch uint32, secret vault.Key, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, secret, decider.Refuse("people/kek-missing", "file", name)
 	}
+
 	if err != nil {
 		return 0, secret, err
 	}
 	if info.Mode().Perm()&0o077 != 0 {
 		return 0, secret, decider.Refuse("people/key-file-open", "file", name)
 	}
+
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return 0, secret, err
 	}
+
 	var digits string
 	n, err := fmt.Sscanf(string(content), "tavolo-kek %d %s\n", &epoch, &digits)
+
 	raw, hexErr := hex.DecodeString(digits)
 	if err != nil || n != 2 || hexErr != nil || len(raw) != len(secret) || epoch == 0 {
 		return 0, secret, decider.Refuse("people/kek-damaged", "file", name)
 	}
+
 	return epoch, vault.Key(raw), nil
 }
 
@@ -131,5 +142,6 @@ func retiredKEKs(dir string) (all []retiredKEK, err error) {
 			all = append(all, retiredKEK{path, last})
 		}
 	}
+
 	return all, err
 }

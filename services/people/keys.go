@@ -96,16 +96,19 @@ func openKeys(dir string, mirror sqlite.Mirror) (*keyStore, error) {
 	if missing(filepath.Join(dir, keysFile)) && !missing(filepath.Join(dir, kekFile)) {
 		return nil, decider.Refuse("people/keys-missing", "file", keysFile)
 	}
+
 	db, err := sqlite.Open(filepath.Join(dir, keysFile), sqlite.Options{
 		Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror,
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	k := &keyStore{db: db, dir: dir, mirror: mirror}
 	if err := db.Write(context.Background(), func(tx *sql.Tx) error { return k.unlock(tx, dir) }); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	return k, nil
 }
 
@@ -119,29 +122,35 @@ func missing(path string) bool {
 func (k *keyStore) unlock(tx *sql.Tx, dir string) error {
 	var id, wrapped []byte
 	var epoch uint32
+
 	var keys bool
 	if err := tx.QueryRow(`SELECT EXISTS (SELECT 1 FROM key)`).Scan(&keys); err != nil {
 		return err
 	}
+
 	err := tx.QueryRow(`SELECT key_id, wrapped, kek_epoch FROM index_key`).Scan(&id, &wrapped, &epoch)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return err
 	}
+
 	first := err != nil && !keys
 	if first && missing(filepath.Join(dir, kekFile)) {
 		if err := makeKEK(dir, firstEpoch, time.Time{}); err != nil {
 			return err
 		}
 	}
+
 	if k.kek, err = readKEK(dir); err != nil {
 		return err
 	}
+
 	if first {
 		k.index = vault.NewKey()
 		id := k.index.ID()
 		_, err := tx.Exec(`INSERT INTO index_key (only, key_id, wrapped, kek_epoch) VALUES (1, ?, ?, ?)`, id[:], k.kek.Wrap(indexOwner, id, k.index), k.kek.Epoch())
 		return err
 	}
+
 	if err == nil && epoch < k.kek.Epoch() && !k.kek.Has(epoch) {
 		return decider.Refuse("people/kek-expired", "file", keysFile)
 	}
@@ -151,6 +160,7 @@ func (k *keyStore) unlock(tx *sql.Tx, dir string) error {
 	if err != nil || k.index == (vault.Key{}) {
 		return decider.Refuse("people/kek-wrong", "file", kekFile)
 	}
+
 	return nil
 }
 
@@ -162,14 +172,17 @@ func (k *keyStore) add(ctx context.Context, keys []newKey) error {
 	if len(keys) == 0 {
 		return nil
 	}
+
 	slices.SortFunc(keys, func(a, b newKey) int { return bytes.Compare(a.id[:], b.id[:]) })
 	now := time.Now().Unix()
+
 	return k.db.Write(ctx, func(tx *sql.Tx) error {
 		insert, err := tx.Prepare(`INSERT INTO key (key_id, workspace, subject, record, wrapped_dek, kek_epoch, created) VALUES (?, ?, ?, ?, ?, ?, ?)`)
 		if err != nil {
 			return err
 		}
 		defer insert.Close()
+
 		for _, n := range keys {
 			epoch := k.kek.Epoch() // before Wrap: if the KEK changes in between, rewrap looks at the key again
 			wrapped := k.kek.Wrap(n.owner, n.id, n.key)
@@ -177,6 +190,7 @@ func (k *keyStore) add(ctx context.Context, keys []newKey) error {
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -190,11 +204,13 @@ func (k *keyStore) find(ctx context.Context, ids [][]byte) (map[string]storedKey
 		for i, id := range some {
 			args[i] = id
 		}
+
 		rows, err := k.db.Read().QueryContext(ctx, `SELECT key_id, workspace, subject, record, wrapped_dek FROM key
 			WHERE key_id IN (?`+strings.Repeat(", ?", len(some)-1)+`)`, args...)
 		if err != nil {
 			return nil, err
 		}
+
 		for rows.Next() {
 			var id []byte
 			var r storedKey
@@ -204,10 +220,12 @@ func (k *keyStore) find(ctx context.Context, ids [][]byte) (map[string]storedKey
 			}
 			kept[string(id)] = r
 		}
+
 		if err := rows.Err(); err != nil {
 			return nil, err
 		}
 	}
+
 	return kept, nil
 }
 
@@ -217,6 +235,7 @@ func (k *keyStore) destroy(ctx context.Context, ids [][]byte) error {
 	if len(ids) == 0 {
 		return nil
 	}
+
 	now := time.Now().Unix()
 	err := k.db.Write(ctx, func(tx *sql.Tx) error {
 		for _, id := range ids {
@@ -229,6 +248,7 @@ func (k *keyStore) destroy(ctx context.Context, ids [][]byte) error {
 	if err != nil {
 		return err
 	}
+
 	return k.db.EmptyLog(ctx)
 }
 
@@ -251,6 +271,7 @@ func (k *keyStore) pseudonyms(ctx context.Context, workspace, initiative string,
 			if _, seen := known[string(index)]; seen {
 				continue
 			}
+
 			var p string
 			err := tx.QueryRow(`SELECT pseudonym FROM participant WHERE workspace = ? AND initiative = ? AND blind_index = ?`, workspace, initiative, index).Scan(&p)
 			if errors.Is(err, sql.ErrNoRows) {
@@ -258,16 +279,21 @@ func (k *keyStore) pseudonyms(ctx context.Context, workspace, initiative string,
 			} else if err != nil {
 				return err
 			}
+
 			known[string(index)] = p
 		}
+
 		if err := register(tx, workspace, initiative, unknown, known); err != nil {
 			return err
 		}
+
 		for i, ref := range refs {
 			given[i] = known[string(vault.BlindIndex(k.index, workspace, initiative, ref))]
 		}
+
 		return nil
 	})
+
 	return given, err
 }
 
@@ -284,12 +310,15 @@ func (k *keyStore) newParticipant(
 				return err
 			}
 		}
+
 		index := string(vault.BlindIndex(k.index, workspace, initiative, ref))
 		given := map[string]string{}
 		err := register(tx, workspace, initiative, []string{index}, given)
 		pseudonym = given[index]
+
 		return err
 	})
+
 	return ref, pseudonym, err
 }
 
@@ -310,5 +339,6 @@ func register(tx *sql.Tx, workspace, initiative string, unknown []string, known 
 			return err
 		}
 	}
+
 	return nil
 }

@@ -31,6 +31,7 @@ const childDir = "TAVOLO_TEST_PEOPLE_DIR"
 // The test starts the service in a child process, kills it right after a response, and decrypts what it had sealed.
 func TestKeySurvivesAKillRightAfterTheResponse(t *testing.T) {
 	t.Parallel()
+
 	asked := words(anna, "text", "Detto un attimo prima.")
 	if dir := os.Getenv(childDir); dir != "" {
 		h := start(t, dir)
@@ -42,6 +43,7 @@ func TestKeySurvivesAKillRightAfterTheResponse(t *testing.T) {
 		fmt.Println("enrolled", h.enrol(t, "csm-orari", fmt.Sprint("u", os.Getpid()))[0], fmt.Sprint("u", os.Getpid()))
 		select {} // until the parent kills it
 	}
+
 	dir := filepath.Join(t.TempDir(), "people")
 	var sealed []*eventv1.Sealed
 	pseudonym := map[string]string{}
@@ -52,9 +54,11 @@ func TestKeySurvivesAKillRightAfterTheResponse(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := child.Start(); err != nil {
 			t.Fatal(err)
 		}
+
 		lines := bufio.NewScanner(out)
 		for lines.Scan() {
 			if text, ok := strings.CutPrefix(lines.Text(), "sealed "); ok {
@@ -68,26 +72,32 @@ func TestKeySurvivesAKillRightAfterTheResponse(t *testing.T) {
 					break // every other time, kill before it returns a pseudonym
 				}
 			}
+
 			if text, ok := strings.CutPrefix(lines.Text(), "enrolled "); ok {
 				p, ref, _ := strings.Cut(text, " ")
 				pseudonym[ref] = p
 				break
 			}
 		}
+
 		if err := child.Process.Kill(); err != nil {
 			t.Fatal(err)
 		}
+
 		child.Wait()
 	}
+
 	if len(sealed) != 5 || len(pseudonym) != 2 {
 		t.Fatalf("%d texts sealed and %d pseudonyms given before the kills", len(sealed), len(pseudonym))
 	}
+
 	h := start(t, dir)
 	for i, s := range sealed {
 		if o := h.open(t, sealedAt(asked, s))[0]; o.Text != asked.Text {
 			t.Errorf("after kill %d: %v", i+1, o)
 		}
 	}
+
 	for ref, p := range pseudonym {
 		if got := h.enrol(t, "csm-orari", ref)[0]; got != p {
 			t.Errorf("%s was %s and is %s", ref, p, got)
@@ -98,8 +108,10 @@ func TestKeySurvivesAKillRightAfterTheResponse(t *testing.T) {
 // Each case damages part of a good store. The service must refuse to start, and start again after the repair.
 func TestStartRefusesADamagedStore(t *testing.T) {
 	t.Parallel()
+
 	other := filepath.Join(t.TempDir(), "people")
 	start(t, other).stop()
+
 	for name, c := range map[string]struct {
 		harm func(t *testing.T, dir string)
 		code string
@@ -131,14 +143,17 @@ func TestStartRefusesADamagedStore(t *testing.T) {
 			h.stop()
 			kek, keys := read(t, dir, "kek"), read(t, dir, "keys.db")
 			c.harm(t, dir)
+
 			_, err := tryStart(t, dir)
 			if decider.CodeOf(err) != c.code {
 				t.Fatalf("got %v, want the refusal %s", err, c.code)
 			}
+
 			remove(t, dir, "kek")
 			remove(t, dir, "keys.db")
 			write(t, dir, "kek", kek)
 			write(t, dir, "keys.db", keys)
+
 			if o := start(t, dir).open(t, sealedAt(asked, sealed))[0]; o.Text != "Sì" {
 				t.Errorf("undone, it opens %v", o)
 			}
@@ -148,18 +163,22 @@ func TestStartRefusesADamagedStore(t *testing.T) {
 
 func TestFirstStartCreatesPrivateFiles(t *testing.T) {
 	t.Parallel()
+
 	dir := filepath.Join(t.TempDir(), "people")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	write(t, dir, "kek.new", "left by a crash")
 	chmod(t, dir, "kek.new", 0o644)
 	h := start(t, dir)
 	h.seal(t, words(anna, "text", "Sì"))
+
 	files, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var names []string
 	for _, f := range files {
 		names = append(names, f.Name())
@@ -167,6 +186,7 @@ func TestFirstStartCreatesPrivateFiles(t *testing.T) {
 			t.Errorf("%s has mode %o (%v)", f.Name(), info.Mode().Perm(), err)
 		}
 	}
+
 	if got := strings.Join(names, " "); got != "accounts.db accounts.db-shm accounts.db-wal kek keys.db keys.db-shm keys.db-wal" {
 		t.Errorf("files: %s", got)
 	}
@@ -175,6 +195,7 @@ func TestFirstStartCreatesPrivateFiles(t *testing.T) {
 // The service does not cache keys, so a destroyed key is gone with the next request.
 func TestDestroyedKeyIsGoneAtOnce(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	h := start(t, dir)
 	asked := words(anna, "text", "Vorrei che restasse tra noi.")
@@ -183,11 +204,13 @@ func TestDestroyedKeyIsGoneAtOnce(t *testing.T) {
 	change(t, dir, `UPDATE key SET wrapped_dek = NULL, destroyed_at = 1700000000 WHERE key_id = ?`, sealed[0].KeyId)
 	change(t, dir, `DELETE FROM key WHERE key_id = ?`, sealed[1].KeyId)
 	got := h.open(t, sealedAt(asked, sealed[0]), sealedAt(asked, sealed[1]), sealedAt(asked, sealed[2]))
+
 	for i, want := range []*peoplev1.OpenedWords{{Gone: true}, {Gone: true}, {Text: asked.Text}} {
 		if !proto.Equal(got[i], want) {
 			t.Errorf("text %d: got %v, want %v", i, got[i], want)
 		}
 	}
+
 	if h.log.Len() > 0 {
 		t.Errorf("logged %s", h.log)
 	}
@@ -199,6 +222,7 @@ func TestChangedKeyRowDecryptsNothing(t *testing.T) {
 	dir := t.TempDir()
 	h := start(t, dir)
 	asked := words(anna, "text", "Sì")
+
 	for _, column := range []string{"workspace", "subject", "record", "wrapped_dek"} {
 		sealed := h.seal(t, asked)[0]
 		change(t, dir, `UPDATE key SET `+column+` = CASE typeof(`+column+`) WHEN 'blob' THEN randomblob(60) ELSE `+column+` || 'x' END WHERE key_id = ?`, sealed.KeyId)
@@ -216,6 +240,7 @@ func TestNoTextReachesFilesLogsOrErrors(t *testing.T) {
 	before := slog.Default()
 	slog.SetDefault(slog.New(slog.NewTextHandler(&lockedWriter{w: &log}, nil)))
 	t.Cleanup(func() { slog.SetDefault(before) })
+
 	h := start(t, filepath.Join(root, "people"))
 
 	var errs []error
@@ -225,6 +250,7 @@ func TestNoTextReachesFilesLogsOrErrors(t *testing.T) {
 		}
 		errs = append(errs, err)
 	}
+
 	name, text, ref := words(anna, "name", canaries[0]), words(anna, "text", canaries[1]), words(anna, "ref", canaries[2])
 	sealed := h.seal(t, name, text, ref)
 	h.enrol(t, "csm-orari", canaries[2], canaries[2], "u2")
@@ -237,10 +263,12 @@ func TestNoTextReachesFilesLogsOrErrors(t *testing.T) {
 	fails(err)
 	_, err = h.tryEnrol(t.Context(), workspace, "csm-orari", strings.Repeat(canaries[3], 20))
 	fails(err)
+
 	m, err := h.nc.Request("people.seal", []byte(canaries[1]), bus.RequestTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	errs = append(errs, fmt.Errorf("%v %s", m.Header, m.Data))
 
 	look := func(when string) {
@@ -252,9 +280,11 @@ func TestNoTextReachesFilesLogsOrErrors(t *testing.T) {
 			}
 		}
 	}
+
 	look("while it runs")
 	h.stop()
 	look("after it stopped")
+
 	for _, c := range canaries {
 		for _, e := range errs {
 			if strings.Contains(e.Error(), c) {
@@ -265,6 +295,7 @@ func TestNoTextReachesFilesLogsOrErrors(t *testing.T) {
 			t.Errorf("%q is in the log", c)
 		}
 	}
+
 	if !strings.Contains(h.log.String(), "do not open") {
 		t.Error("the log that was searched is empty")
 	}
@@ -274,6 +305,7 @@ func TestNoTextReachesFilesLogsOrErrors(t *testing.T) {
 	for _, content := range files(t, root) {
 		found = found || bytes.Contains(content, []byte(anna)) && bytes.Contains(content, []byte(commit))
 	}
+
 	if !found {
 		t.Error("the search does not even find the pseudonym")
 	}
@@ -283,6 +315,7 @@ func TestNoTextReachesFilesLogsOrErrors(t *testing.T) {
 func files(t *testing.T, root string) map[string][]byte {
 	t.Helper()
 	all := map[string][]byte{}
+
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -293,16 +326,19 @@ func files(t *testing.T, root string) map[string][]byte {
 	if err != nil || len(all) < 2 {
 		t.Fatalf("%d files, %v", len(all), err)
 	}
+
 	return all
 }
 
 func change(t *testing.T, dir, query string, args ...any) {
 	t.Helper()
+
 	db, err := sqlite.Open(filepath.Join(dir, "keys.db"), sqlite.Options{Durable: true, SecureDelete: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
+
 	err = db.Write(t.Context(), func(tx *sql.Tx) error {
 		r, err := tx.Exec(query, args...)
 		if err != nil {
@@ -360,6 +396,7 @@ func TestDestroyedKeyIsInNoFile(t *testing.T) {
 func TestDestroyedKeyIsErasedFromDisk(t *testing.T) {
 	t.Parallel()
 	disk := faults.Mounted(t, 32)
+
 	destroyKeys(t, disk.Dir, func(needles [][]byte) (n int) {
 		raw := withoutEmptyBlocks(disk.Raw(t))
 		for _, needle := range needles {
@@ -374,6 +411,7 @@ func TestDestroyedKeyIsErasedFromDisk(t *testing.T) {
 // destroyKeys destroys some of many keys and checks with left how many of them can still be found.
 func destroyKeys(t *testing.T, dir string, left func(needles [][]byte) int) {
 	t.Helper()
+
 	h := start(t, dir)
 	said := words(anna, "text", "Il mio vicino beve.")
 	var sealed []*eventv1.Sealed
@@ -384,10 +422,12 @@ func destroyKeys(t *testing.T, dir string, left func(needles [][]byte) int) {
 		}
 		sealed = append(sealed, h.seal(t, some...)...)
 	}
+
 	db, err := sqlite.Open(filepath.Join(dir, "keys.db"), sqlite.Options{Durable: true, SecureDelete: true})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	destroy, wrapped := &peoplev1.DestroyRequest{}, [][]byte{}
 	for i := 0; i < len(sealed); i += 7 {
 		var w []byte
@@ -396,17 +436,20 @@ func destroyKeys(t *testing.T, dir string, left func(needles [][]byte) int) {
 		}
 		destroy.Keys, wrapped = append(destroy.Keys, sealed[i].KeyId), append(wrapped, w)
 	}
+
 	if err := db.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if left(wrapped) != len(wrapped) {
 		t.Fatal("the search does not find the keys that are there")
 	}
+
 	for range 2 { // repeating the request changes nothing
 		if err := bus.Request(t.Context(), h.nv, "people.destroy", destroy, &peoplev1.DestroyResponse{}); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if n := left(wrapped); n > 0 {
 		t.Errorf("%d of %d destroyed keys can still be read", n, len(wrapped))
 	}
@@ -416,6 +459,7 @@ func destroyKeys(t *testing.T, dir string, left func(needles [][]byte) int) {
 	if got := h.open(t, sealedAt(said, sealed[0]), sealedAt(said, sealed[1])); !got[0].Gone || got[1].Text != said.Text {
 		t.Errorf("the destroyed one opens as %v, its neighbour as %v", got[0], got[1])
 	}
+
 	h.stop()
 	if n := left(wrapped); n > 0 {
 		t.Errorf("after the end %d of %d destroyed keys can still be read", n, len(wrapped))
@@ -434,6 +478,7 @@ func dateFound(t *testing.T, dir string, needles [][]byte) (n int) {
 			}
 		}
 	}
+
 	return n
 }
 
@@ -448,5 +493,6 @@ func withoutEmptyBlocks(raw []byte) (rest []byte) {
 		}
 		afterEmpty = isEmpty
 	}
+
 	return rest
 }

@@ -32,6 +32,7 @@ func endedTerms(all []term, now int64) []term {
 	if slices.ContainsFunc(all, func(t term) bool { return administers(t) && !t.over(now) }) {
 		return ended
 	}
+
 	last := term{}
 	for _, t := range ended {
 		if administers(t) && (last.account == "" ||
@@ -39,6 +40,7 @@ func endedTerms(all []term, now int64) []term {
 			last = t
 		}
 	}
+
 	return slices.DeleteFunc(ended, func(t term) bool { return t == last })
 }
 
@@ -54,5 +56,6 @@ func endAfterInvitation(held, invited term) int64 {
 	case held.ends == 0 || invited.ends == 0:
 		return 0
 	}
+
 	return max(held.ends, invited.ends)
 }

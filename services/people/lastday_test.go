@@ -14,6 +14,7 @@ const (
 
 func TestEndedTerms_LeaveAnAdministrator(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		held  []term
 		ended []string
@@ -40,6 +41,7 @@ func TestEndedTerms_LeaveAnAdministrator(t *testing.T) {
 
 func TestEndAfterInvitation(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		held, invited term
 		want          int64

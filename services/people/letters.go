@@ -68,9 +68,11 @@ func (n *news) newsMessage(w channel, told []notice) message {
 	count := strconv.Itoa(len(told))
 	var lines []string
 	page := "/"
+
 	if len(told) == 1 && len(told[0].pages) > 0 {
 		page = told[0].pages[0]
 	}
+
 	for _, t := range told {
 		at := t.when
 		if t.kind == questionsWait { // people need the last day, not the day of the reminder
@@ -81,6 +83,7 @@ func (n *news) newsMessage(w channel, told []notice) message {
 			lines = append(lines, "  "+n.base+p)
 		}
 	}
+
 	return message{
 		title: say("news/title"), short: say("news/short", "n", count), page: page, stop: n.linkURL(w),
 		text: strings.Join(

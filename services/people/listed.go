@@ -57,12 +57,14 @@ func openList(dir, outside string, mirror sqlite.Mirror) (*erasureList, error) {
 	if outside != "" {
 		l.paths = append(l.paths, outside)
 	}
+
 	had := make([][]string, len(l.paths))
 	for i, path := range l.paths {
 		var err error
 		if had[i], err = readLines(path); err != nil {
 			return nil, err
 		}
+
 		for _, line := range had[i] {
 			if slices.Contains(l.lines, line) {
 				continue
@@ -74,6 +76,7 @@ func openList(dir, outside string, mirror sqlite.Mirror) (*erasureList, error) {
 			l.lines, l.erasures = append(l.lines, line), append(l.erasures, f)
 		}
 	}
+
 	for i, path := range l.paths {
 		missing := slices.DeleteFunc(slices.Clone(l.lines), func(line string) bool { return slices.Contains(had[i], line) })
 		// create the outside copy now, to find out at once whether it is writable
@@ -81,6 +84,7 @@ func openList(dir, outside string, mirror sqlite.Mirror) (*erasureList, error) {
 			return nil, err
 		}
 	}
+
 	return l, nil
 }
 
@@ -91,10 +95,12 @@ func readLines(path string) (lines []string, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("people: the list of who was forgotten: %w", err)
 	}
 	defer f.Close()
+
 	r := bufio.NewReader(f)
 	for {
 		line, err := r.ReadString('\n')
@@ -113,17 +119,21 @@ func appendLines(path string, lines []string, wanted bool) error {
 	if len(lines) == 0 && !wanted {
 		return nil
 	}
+
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_RDWR, 0o600)
 	if err != nil {
 		return fmt.Errorf("people: the list of who was forgotten: %w", err)
 	}
+
 	if err := dropIncompleteLine(f); err != nil {
 		return errors.Join(err, f.Close())
 	}
+
 	text := ""
 	for _, line := range lines {
 		text += line + "\n"
 	}
+
 	_, err = f.WriteString(text)
 	return errors.Join(err, f.Sync(), f.Close())
 }
@@ -158,29 +168,36 @@ func (l *erasureList) add(account, workspace string, seats []*peoplev1.Seat) err
 	if account == "" {
 		f.Workspace = ""
 	}
+
 	for _, s := range seats {
 		f.Seats = append(f.Seats, []string{s.Workspace, s.Initiative, s.Participant})
 	}
+
 	text, err := json.Marshal(f)
 	if err != nil {
 		return err
 	}
+
 	line := string(text)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if slices.Contains(l.lines, line) {
 		return nil
 	}
+
 	for _, path := range l.paths {
 		if err := appendLines(path, []string{line}, true); err != nil {
 			return err
 		}
 	}
+
 	if l.mirror != nil {
 		if err := l.mirror.File(l.paths[0]); err != nil {
 			return err
 		}
 	}
+
 	l.lines, l.erasures = append(l.lines, line), append(l.erasures, f)
 	return nil
 }

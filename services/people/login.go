@@ -83,6 +83,7 @@ func openLogins(o Options, a *accounts) *logins {
 		l.client = outside.NewClient(o.Loopback, errors.New("the provider's address is not public"), o.Login.Internal...)
 		a.loginLabel = o.Login.Label
 	}
+
 	return l
 }
 
@@ -101,18 +102,22 @@ func (l *logins) withProvider(
 	if l.client == nil {
 		return decider.Refuse("account/no-login")
 	}
+
 	select {
 	case l.calls <- struct{}{}:
 		defer func() { <-l.calls }()
 	default:
 		return l.down(errors.New("too many sign-ins wait for the provider"))
 	}
+
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, l.client), providerTimeout)
 	defer cancel()
+
 	provider, err := oidc.NewProvider(ctx, l.provider.Issuer)
 	if err != nil {
 		return l.down(err)
 	}
+
 	return do(ctx, provider, &oauth2.Config{
 		ClientID: l.provider.Client, ClientSecret: l.provider.Secret, Endpoint: provider.Endpoint(), RedirectURL: l.redirect,
 		Scopes: []string{oidc.ScopeOpenID},
@@ -133,8 +138,10 @@ func (l *logins) ask(ctx context.Context, req *peoplev1.AskLoginRequest) (*apiv1
 	if err := l.requireKnownDevice(ctx, l.db.Read(), req.Here, req.Account); err != nil {
 		return nil, err
 	}
+
 	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
 	resp := &apiv1.AskLoginResponse{}
+
 	err := l.withProvider(ctx, func(_ context.Context, _ *oidc.Provider, config *oauth2.Config) error {
 		resp.Address = config.AuthCodeURL(
 			state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier),
@@ -145,6 +152,7 @@ func (l *logins) ask(ctx context.Context, req *peoplev1.AskLoginRequest) (*apiv1
 	if err != nil {
 		return nil, err
 	}
+
 	return resp, l.db.Write(ctx, func(tx *sql.Tx) error {
 		if _, err := tx.Exec(`DELETE FROM login_attempt WHERE expires < ?`, l.now().Unix()); err != nil {
 			return err
@@ -166,6 +174,7 @@ func (l *logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*peopl
 	if err != nil || len(req.NewToken) != hashBytes {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	var nonce, verifier, account string
 	err = l.db.Write(ctx, func(tx *sql.Tx) error {
 		return tx.QueryRow(
@@ -176,9 +185,11 @@ func (l *logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*peopl
 	if errors.Is(err, sql.ErrNoRows) || err == nil && account != "" && account != req.Account {
 		return nil, decider.Refuse("account/login-expired")
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	switch reason := query.Get("error"); reason {
 	case "":
 	case "server_error", "temporarily_unavailable":
@@ -186,13 +197,16 @@ func (l *logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*peopl
 	default:
 		return nil, decider.Refuse("account/login-refused")
 	}
+
 	person, err := l.personOf(ctx, query.Get("code"), nonce, verifier)
 	if err != nil {
 		return nil, err
 	}
+
 	if account != "" {
 		return &peoplev1.ComeBackResponse{Device: req.Here}, l.link(ctx, account, person)
 	}
+
 	return l.signInBySecret(
 		ctx, &peoplev1.ComeBackRequest{Token: req.Token, NewToken: req.NewToken, Kind: req.Kind},
 		apiv1.Returned_RETURNED_BY_LOGIN, decider.Refuse("account/login-unknown"),
@@ -213,14 +227,17 @@ func (l *logins) personOf(ctx context.Context, code, nonce, verifier string) (pe
 		case err != nil:
 			return l.down(err)
 		}
+
 		signed, _ := tokens.Extra("id_token").(string)
 		token, err := provider.VerifierContext(ctx, &oidc.Config{ClientID: l.provider.Client}).Verify(ctx, signed)
 		if err != nil {
 			return l.down(err)
 		}
+
 		if token.Nonce != nonce || token.Subject == "" {
 			return l.down(errors.New("the provider answered for another sign-in"))
 		}
+
 		person = vault.BlindIndex(l.keys.index, "", "login "+token.Issuer, token.Subject)
 		return nil
 	})
@@ -235,9 +252,11 @@ func (l *logins) link(ctx context.Context, account string, person []byte) error 
 		).Scan(&taken); err != nil {
 			return err
 		}
+
 		if taken {
 			return decider.Refuse("account/login-taken")
 		}
+
 		_, err := tx.Exec(`INSERT INTO login (account, person) VALUES (?, ?)
 			ON CONFLICT (account) DO UPDATE SET person = excluded.person`, account, person)
 		return err

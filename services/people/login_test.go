@@ -27,7 +27,9 @@ func startProvider(t *testing.T) *people.Login {
 	mux.Handle("/", provider)
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
+
 	provider.SetIssuer(server.URL)
+
 	mux.HandleFunc("POST /token", func(w http.ResponseWriter, r *http.Request) {
 		person, nonce, _ := strings.Cut(r.FormValue("code"), " ")
 		claims := fmt.Sprintf(
@@ -39,6 +41,7 @@ func startProvider(t *testing.T) *people.Login {
 			"access_token": "-", "token_type": "Bearer", "id_token": oidctest.SignIDToken(key, "k", "RS256", claims),
 		})
 	})
+
 	return &people.Login{Issuer: server.URL, Client: "tavolo", Secret: "-", Label: "Login"}
 }
 
@@ -69,6 +72,7 @@ func (a loginAttempt) complete(person, browser string) error {
 
 func TestLoginSignsInOnlyThePersonWhoLinkedIt(t *testing.T) {
 	t.Parallel()
+
 	d := openDoor(t, t.TempDir(), func(o *people.Options) { o.Login, o.Loopback = startProvider(t), true })
 	d.first()
 	d.invite("link", takePart, "orari", 0)
@@ -79,6 +83,7 @@ func TestLoginSignsInOnlyThePersonWhoLinkedIt(t *testing.T) {
 	if err := d.beginLogin(giulia).complete("g", "browser"); err != nil {
 		t.Fatal(err)
 	}
+
 	wantCode(t, d.beginLogin(dina).complete("g", "browser"), "account/login-taken")
 
 	wantCode(t, d.beginLogin(nobody).complete("g", "another browser"), "account/login-expired")
@@ -95,6 +100,7 @@ func TestLoginSignsInOnlyThePersonWhoLinkedIt(t *testing.T) {
 	if err := d.withAuthenticator("token of Giulia").use(apiv1.PasskeyUse_PASSKEY_USE_CREATE, "-"); err != nil {
 		t.Fatal(err)
 	}
+
 	back := d.beginLogin(nobody)
 	if err := back.complete("g", "browser"); err != nil {
 		t.Fatal(err)
@@ -102,6 +108,7 @@ func TestLoginSignsInOnlyThePersonWhoLinkedIt(t *testing.T) {
 	if who := d.identify("new phone"); who.Account != giulia.Account {
 		t.Errorf("signed in as %v", who)
 	}
+
 	wantCode(t, back.complete("g", "browser"), "account/login-expired")                       // the same answer twice
 	wantCode(t, d.withAuthenticator("new phone").check("dsm", nil), "account/passkey-needed") // a login is no passkey
 }

@@ -45,15 +45,18 @@ func (m *Mail) parseServer() (secure bool, host string, port int, ok bool) {
 	if err != nil || u.Scheme != "smtp" && u.Scheme != "smtps" || u.User != nil || strings.Trim(u.Path, "/") != "" {
 		return false, "", 0, false
 	}
+
 	secure, port = u.Scheme == "smtps", 587
 	if secure {
 		port = 465
 	}
+
 	if u.Port() != "" {
 		if port, err = strconv.Atoi(u.Port()); err != nil {
 			return false, "", 0, false
 		}
 	}
+
 	return secure, u.Hostname(), port, true
 }
 
@@ -76,11 +79,13 @@ func (m *Mail) send(ctx context.Context, to string, what message, leaving func()
 	if !ok {
 		return later, errors.New("people: the address of the mail server is none")
 	}
+
 	_, domain, _ := strings.Cut(m.From, "@")
 	policy := gomail.TLSMandatory
 	if isLoopback(host) {
 		policy = gomail.TLSOpportunistic
 	}
+
 	// not the name of this machine
 	options := []gomail.Option{gomail.WithPort(port), gomail.WithTimeout(mailTimeout), gomail.WithTLSPolicy(policy),
 		gomail.WithHELO(domain),
@@ -91,23 +96,28 @@ func (m *Mail) send(ctx context.Context, to string, what message, leaving func()
 	if m.User != "" {
 		options = append(options, gomail.WithSMTPAuth(gomail.SMTPAuthAutoDiscover), gomail.WithUsername(m.User), gomail.WithPassword(m.Password))
 	}
+
 	client, err := gomail.NewClient(host, options...)
 	if err != nil {
 		return later, err
 	}
+
 	letter := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
 	if err := errors.Join(letter.FromFormat("Tavolo", m.From), letter.To(to)); err != nil {
 		// the library's error would quote the address
 		return refused, errors.New("people: the mail library takes no such address")
 	}
+
 	letter.Subject(what.title)
 	letter.SetDate()
 	letter.SetMessageIDWithValue(uuid.NewString() + "@" + domain)
 	letter.SetGenHeader("Auto-Submitted", "auto-generated")
+
 	if what.stop != "" { // RFC 8058: one-click unsubscribe
 		letter.SetGenHeader(gomail.HeaderListUnsubscribe, "<"+what.stop+">")
 		letter.SetGenHeader(gomail.HeaderListUnsubscribePost, "List-Unsubscribe=One-Click")
 	}
+
 	left, unrecorded := false, error(nil)
 	letter.SetBodyWriter(gomail.TypeTextPlain, func(w io.Writer) (int64, error) {
 		if unrecorded = leaving(); unrecorded != nil {
@@ -117,12 +127,15 @@ func (m *Mail) send(ctx context.Context, to string, what message, leaving func()
 		n, err := io.WriteString(w, what.text)
 		return int64(n), err
 	})
+
 	ctx, cancel := context.WithTimeout(ctx, 2*mailTimeout)
 	defer cancel()
+
 	session, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
 		return later, errors.New("people: the mail server does not answer, or takes neither TLS nor the sign-in")
 	}
+
 	err = client.SendWithSMTPClient(session, letter)
 	if unfinished(err) {
 		// the library's QUIT would complete the message, and the server would deliver it without its text
@@ -130,9 +143,11 @@ func (m *Mail) send(ctx context.Context, to string, what message, leaving func()
 	} else {
 		_ = client.CloseWithSMTPClient(session) // the server has responded: QUIT changes nothing
 	}
+
 	if unrecorded != nil {
 		return later, fmt.Errorf("people: record a letter before it leaves: %w", unrecorded)
 	}
+
 	return classifyMailError(err, left)
 }
 

@@ -53,10 +53,13 @@ func (d *lockedDelivery) Mail(from string, o *smtp.MailOptions) error {
 
 func TestMail_RequiresTLSAndSignIn(t *testing.T) {
 	t.Parallel()
+
 	certified := httptest.NewTLSServer(nil)
 	defer certified.Close()
+
 	known, nobody := x509.NewCertPool(), x509.NewCertPool()
 	known.AddCert(certified.Certificate())
+
 	for name, c := range map[string]struct {
 		scheme, password string
 		roots            *x509.CertPool
@@ -74,23 +77,29 @@ func TestMail_RequiresTLSAndSignIn(t *testing.T) {
 			p := &tlsMailServer{mailServer: &mailServer{}}
 			s := smtp.NewServer(p)
 			s.Domain, s.TLSConfig = "mail.example.it", &tls.Config{Certificates: certified.TLS.Certificates}
+
 			l, err := net.Listen("tcp", "127.0.0.1:0")
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			address, dialled := c.scheme+"://"+l.Addr().String(), &countingListener{Listener: l}
 			l = dialled
 			if c.scheme == "smtps" {
 				l = tls.NewListener(l, s.TLSConfig)
 			}
+
 			go func() { _ = s.Serve(l) }()
 			t.Cleanup(func() { _ = s.Close() })
+
 			g := openCircle(t)
 			stop := g.serve(people.Options{Mail: &people.Mail{Server: address, From: "avvisi@casa.example.it", User: "avvisi", Password: c.password, Roots: c.roots}})
+
 			account, _ := g.addPerson("Ada")
 			if _, err := g.news(account, &apiv1.AskForNewsRequest{Mail: "ada@posta.example.it", Language: "it"}, ""); err != nil {
 				t.Fatal(err)
 			}
+
 			if c.arrives {
 				g.until("the letter is there", func() bool { return len(p.all()) == 1 })
 				if to := p.all()[0].to; !strings.Contains(to, "ada@posta.example.it") {
@@ -98,8 +107,10 @@ func TestMail_RequiresTLSAndSignIn(t *testing.T) {
 				}
 				return
 			}
+
 			g.until("it was tried", func() bool { return dialled.n.Load() > 0 })
 			stop()
+
 			if n := len(p.all()); n != 0 {
 				t.Errorf("%d letters went", n)
 			}
@@ -125,14 +136,17 @@ func (l *countingListener) Accept() (net.Conn, error) {
 // nothing before it can write the record.
 func TestMail_SendsNothingWhileItCannotRecordIt(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	g.serve(people.Options{Mail: g.mail()})
 	account, _ := g.addPerson("Ada")
+
 	db, err := sqlite.Open(filepath.Join(g.dir, "accounts.db"), sqlite.Options{Durable: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
+
 	change := func(statement string) {
 		t.Helper()
 		err := db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec(statement); return err })
@@ -140,19 +154,24 @@ func TestMail_SendsNothingWhileItCannotRecordIt(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	change(`CREATE TRIGGER full BEFORE UPDATE ON way WHEN NEW.asked = 1
 		BEGIN SELECT RAISE(ABORT, 'database or disk is full'); END`)
 	var tries atomic.Int32
 	g.post.set(func() error { tries.Add(1); return nil }, nil)
+
 	if _, err := g.news(account, &apiv1.AskForNewsRequest{Mail: "ada@posta.example.it"}, ""); err != nil {
 		t.Fatal(err)
 	}
+
 	g.until("it was tried three times", func() bool { return tries.Load() >= 3 })
 	if all := g.post.all(); len(all) > 0 {
 		t.Fatalf("%d letters were delivered, the first is:\n%s", len(all), all[0].raw)
 	}
+
 	change(`DROP TRIGGER full`)
 	g.until("the letter arrives when there is room again", func() bool { return len(g.post.all()) > 0 })
+
 	if _, text := g.post.all()[0].words(t); aLink.FindString(text) == "" {
 		t.Errorf("it has no link:\n%s", text)
 	}

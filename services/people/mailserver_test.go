@@ -42,10 +42,12 @@ func (d *delivery) Data(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+
 	d.l.raw = string(raw)
 	d.p.mu.Lock()
 	d.p.letters = append(d.p.letters, d.l)
 	d.p.mu.Unlock()
+
 	return d.p.call(func(p *mailServer) func() error { return p.after })
 }
 func (d *delivery) Reset()        {}
@@ -78,12 +80,15 @@ func openPost(t testing.TB) *mailServer {
 	p := &mailServer{}
 	s := smtp.NewServer(p)
 	s.Domain = "mail.example.it"
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p.address = "smtp://" + l.Addr().String()
 	go func() { _ = s.Serve(l) }()
 	t.Cleanup(func() { _ = s.Close() })
+
 	return p
 }

@@ -38,6 +38,7 @@ func (a *accounts) setMerged(ctx context.Context, q *peoplev1.SetMergedRequest) 
 	if !isID(q.Workspace) || !isID(q.Initiative) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	var devices []string
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		was := map[string]string{}
@@ -50,6 +51,7 @@ func (a *accounts) setMerged(ctx context.Context, q *peoplev1.SetMergedRequest) 
 		if err != nil {
 			return err
 		}
+
 		changed := map[string]bool{}
 		for second, first := range was {
 			if q.Merged[second] == first {
@@ -62,11 +64,13 @@ func (a *accounts) setMerged(ctx context.Context, q *peoplev1.SetMergedRequest) 
 				return err
 			}
 		}
+
 		for second, first := range q.Merged {
 			proved := slices.Contains(q.Proved, second)
 			if was[second] == first && !proved {
 				continue
 			}
+
 			changed[second], changed[first] = true, true
 			_, err := tx.Exec(`INSERT INTO merged (workspace, initiative, participant, first, created, known)
 				VALUES (?1, ?2, ?3, ?4, ?5, ?6 OR NOT EXISTS (SELECT 1 FROM membership WHERE workspace = ?1 AND initiative = ?2 AND participant = ?4))
@@ -76,6 +80,7 @@ func (a *accounts) setMerged(ctx context.Context, q *peoplev1.SetMergedRequest) 
 				return err
 			}
 		}
+
 		devices = nil
 		for who := range changed {
 			err := each(ctx, tx, func(rows *sql.Rows) error {
@@ -88,11 +93,13 @@ func (a *accounts) setMerged(ctx context.Context, q *peoplev1.SetMergedRequest) 
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return &peoplev1.SetMergedResponse{}, nil
 }
@@ -104,24 +111,29 @@ func (a *accounts) setMerged(ctx context.Context, q *peoplev1.SetMergedRequest) 
 func (a *accounts) confirmSeat(ctx context.Context, q *peoplev1.KnowSeatRequest) (*peoplev1.KnowSeatResponse, error) {
 	s := q.GetSeat()
 	var devices []string
+
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		if err := a.requireKnownDevice(ctx, tx, q.Here, q.Account); err != nil {
 			return err
 		}
+
 		r, err := tx.Exec(`UPDATE merged SET known = 1 WHERE workspace = ?1 AND initiative = ?2 AND participant = ?3
 			AND first IN (SELECT participant FROM membership WHERE account = ?4 AND workspace = ?1 AND initiative = ?2)`, s.GetWorkspace(), s.GetInitiative(), s.GetParticipant(), q.Account)
 		if err != nil {
 			return err
 		}
+
 		if n, err := r.RowsAffected(); err != nil || n == 0 {
 			return errors.Join(err, decider.Refuse("account/person-unknown"))
 		}
+
 		devices, err = devicesOf(ctx, tx, q.Account)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return &peoplev1.KnowSeatResponse{}, nil
 }
@@ -146,6 +158,7 @@ func (a *accounts) mergedSeats(ctx context.Context, r reader, account string) (a
 		) AS pair
 		LEFT JOIN membership AS theirs ON theirs.workspace = pair.workspace AND theirs.initiative = pair.initiative AND theirs.participant = pair.other
 		LEFT JOIN account ON account.id = theirs.account ORDER BY pair.workspace, pair.initiative, pair.other`, account)
+
 	return all, err
 }
 
@@ -168,6 +181,7 @@ func signIns(ctx context.Context, r reader, account string) ([]string, error) {
 			return nil, err
 		}
 	}
+
 	return all, nil
 }
 
@@ -189,5 +203,6 @@ func secondSeats(ctx context.Context, r reader, seats []*peoplev1.Seat) ([]*peop
 			return nil, err
 		}
 	}
+
 	return seats, nil
 }

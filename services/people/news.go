@@ -116,6 +116,7 @@ func openNews(o Options, a *accounts, log *slog.Logger) (*news, error) {
 	if err := a.db.Write(context.Background(), func(tx *sql.Tx) error { _, err := tx.Exec(newsSchema + surveySchema); return err }); err != nil {
 		return nil, err
 	}
+
 	n := &news{
 		a: a, nc: o.Conn, log: log, mail: o.Mail, base: strings.TrimRight(o.PublicURL, "/"), every: o.NewsInterval,
 		wake: make(chan struct{}, 1), wakeSurveys: make(chan struct{}, 1), asks: map[string]*rate.Limiter{},
@@ -123,6 +124,7 @@ func openNews(o Options, a *accounts, log *slog.Logger) (*news, error) {
 	if n.every == 0 {
 		n.every = newsInterval
 	}
+
 	n.deliveries.every, n.surveys.every = n.every, n.every
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if strings.HasPrefix(n.base, "https://") || o.Loopback { // browsers offer push notifications only on https pages
@@ -131,6 +133,7 @@ func openNews(o Options, a *accounts, log *slog.Logger) (*news, error) {
 			return nil, err
 		}
 	}
+
 	return n, nil
 }
 
@@ -194,26 +197,31 @@ func (n *news) channels(ctx context.Context, q *peoplev1.NewsRequest) (*apiv1.Ne
 	if !isUUID(q.Account) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	if q.Stop != "" {
 		if err := n.forget(ctx, `id = ? AND account = ?`, q.Stop, q.Account); err != nil {
 			return nil, err
 		}
 	}
+
 	if q.Ask != nil {
 		if err := n.add(ctx, q.Account, q.Ask); err != nil {
 			return nil, err
 		}
 		n.nudge()
 	}
+
 	view := &apiv1.NewsView{Mail: n.mail != nil, PushKey: n.push.public}
 	err := each(ctx, n.a.db.Read(), func(rows *sql.Rows) error {
 		w := &apiv1.NewsWay{}
 		var browser bool
 		var address []byte
+
 		var confirmed, created int64
 		if err := rows.Scan(&w.Id, &browser, &address, &confirmed, &created); err != nil {
 			return err
 		}
+
 		w.Waits, w.Since = confirmed == 0, timestamppb.New(time.Unix(created, 0))
 		if !browser {
 			text, err := n.a.decrypt(q.Account, "way", address)
@@ -224,9 +232,11 @@ func (n *news) channels(ctx context.Context, q *peoplev1.NewsRequest) (*apiv1.Ne
 				w.Mail = text
 			}
 		}
+
 		view.Ways = append(view.Ways, w)
 		return nil
 	}, `SELECT id, browser, address, confirmed, created FROM way WHERE account = ? ORDER BY id`, q.Account)
+
 	return view, err
 }
 
@@ -259,43 +269,53 @@ func (n *news) add(ctx context.Context, account string, q *apiv1.AskForNewsReque
 			return decider.Refuse("account/news-too-fast")
 		}
 	}
+
 	sealed, err := n.a.encrypt(account, "way", address)
 	if err != nil {
 		return err
 	}
+
 	if browser && q.Renews != "" {
 		return n.renew(ctx, account, q.Renews, sealed)
 	}
+
 	language, now := q.Language, n.a.now().Unix()
 	if !isLanguage(language) {
 		language = catalogue.Italian
 	}
+
 	confirmed := int64(0)
 	if browser { // the person has just confirmed the notifications in the browser
 		confirmed = now
 	}
+
 	return n.a.db.Write(ctx, func(tx *sql.Tx) error {
 		var same []string
 		all := 0
+
 		err := each(ctx, tx, func(rows *sql.Rows) error {
 			var id string
 			var kept []byte
 			if err := rows.Scan(&id, &kept); err != nil {
 				return err
 			}
+
 			all++
 			if before, err := n.a.decrypt(account, "way", kept); err == nil && (before == address || browser &&
 				sameBrowser(before, address)) {
 				same = append(same, id)
 			}
+
 			return nil
 		}, `SELECT id, address FROM way WHERE account = ?`, account)
 		if err != nil {
 			return err
 		}
+
 		if all-len(same) >= maxChannels {
 			return decider.Refuse("account/news-too-many")
 		}
+
 		for _, id := range same { // a repeated request sends the confirmation link again
 			n.deliveries.clearFailures(id)
 			if _, err := tx.Exec(
@@ -305,9 +325,11 @@ func (n *news) add(ctx context.Context, account string, q *apiv1.AskForNewsReque
 				return err
 			}
 		}
+
 		if len(same) > 0 {
 			return nil
 		}
+
 		_, err = tx.Exec(`INSERT INTO way (id, account, browser, address, language, asked, confirmed, primed, told, failures, created) VALUES (?, ?, ?, ?, ?, 0, ?, 0, 0, 0, ?)`,
 			uuid.Must(uuid.NewV7()).String(), account, browser, sealed, language, confirmed, now)
 		return err
@@ -361,10 +383,12 @@ func (n *news) link(ctx context.Context, q *peoplev1.NewsLinkRequest) (*peoplev1
 	if err != nil || len(raw) != len(uuid.UUID{})+tokenMACBytes {
 		return resp, nil
 	}
+
 	id := uuid.UUID(raw[:len(uuid.UUID{})]).String()
 	if !hmac.Equal([]byte(n.token(id)), []byte(q.Token)) {
 		return resp, nil
 	}
+
 	switch {
 	case q.Stop:
 		err = n.forget(ctx, `id = ?`, id)
@@ -375,15 +399,18 @@ func (n *news) link(ctx context.Context, q *peoplev1.NewsLinkRequest) (*peoplev1
 		})
 		n.nudge()
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	err = n.a.db.Read().QueryRowContext(ctx, `SELECT confirmed > 0 FROM way WHERE id = ?`, id).Scan(&resp.Confirmed)
 	if errors.Is(err, sql.ErrNoRows) {
 		resp.Known, err = n.organisationLink(ctx, id, q.Stop)
 		resp.Confirmed = resp.Known
 		return resp, err
 	}
+
 	resp.Known = err == nil
 	return resp, err
 }

@@ -61,19 +61,23 @@ type newsTest struct {
 
 func openCircle(t testing.TB) *newsTest {
 	t.Helper()
+
 	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Shutdown)
+
 	g := &newsTest{
 		t: t, server: server, dir: t.TempDir(), post: openPost(t), view: &apiv1.InitiativeView{},
 		testService: &testService{t: t},
 	}
+
 	views, err := server.Connect(bus.Views)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stop, err := bus.Serve(views, bus.Views, "1.0.0", map[string]bus.Handler{"query.get_initiative": func(context.Context, []byte) ([]byte, error) {
 		g.mu.Lock()
 		defer g.mu.Unlock()
@@ -100,12 +104,14 @@ func openCircle(t testing.TB) *newsTest {
 		t.Fatal(err)
 	}
 	t.Cleanup(stop)
+
 	if g.testService.nc, err = server.Connect(bus.Gateway); err != nil {
 		t.Fatal(err)
 	}
 	if g.testService.op, err = server.Connect(bus.Operator); err != nil {
 		t.Fatal(err)
 	}
+
 	return g
 }
 
@@ -114,18 +120,22 @@ const lookOften = 20 * time.Millisecond
 // serve runs the service in this process.
 func (g *newsTest) serve(o people.Options) (stop func()) {
 	g.t.Helper()
+
 	nc, err := g.server.Connect(bus.People)
 	if err != nil {
 		g.t.Fatal(err)
 	}
+
 	o.Conn, o.Dir, o.NewsInterval, o.Loopback, o.PublicURL = nc, g.dir, lookOften, true, "https://casa.example.it"
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.NewTextHandler(io.Discard, nil))
 	}
+
 	s, err := people.Start(o)
 	if err != nil {
 		g.t.Fatal(err)
 	}
+
 	g.service = s
 	stop = sync.OnceFunc(func() {
 		if err := s.Stop(); err != nil {
@@ -133,6 +143,7 @@ func (g *newsTest) serve(o people.Options) (stop func()) {
 		}
 	})
 	g.t.Cleanup(stop)
+
 	return stop
 }
 
@@ -172,6 +183,7 @@ func (g *newsTest) addPerson(name string) (account, participant string) {
 		g.invite("link", takePart, "csm-orari", 0)
 		g.founded = true
 	}
+
 	must[*peoplev1.EnterResponse](g.t)(g.enter(entry{secret: "link", name: name}))
 	who := g.identify("token of " + name)
 	return who.Account, who.Memberships[0].Participant
@@ -186,18 +198,22 @@ var aLink = regexp.MustCompile(`https://casa\.example\.it/news/([A-Za-z0-9_-]+)`
 // words returns the headers and the decoded text of an e-mail.
 func (l shortIDLetter) words(t testing.TB) (h netmail.Header, text string) {
 	t.Helper()
+
 	m, err := netmail.ReadMessage(strings.NewReader(l.raw))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var body io.Reader = m.Body
 	if m.Header.Get("Content-Transfer-Encoding") == "quoted-printable" {
 		body = quotedprintable.NewReader(body)
 	}
+
 	data, err := io.ReadAll(body)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return m.Header, string(data)
 }
 
@@ -207,6 +223,7 @@ func viewWithNews(now time.Time, participant string) *apiv1.InitiativeView {
 	at := func(hours int) *timestamppb.Timestamp {
 		return timestamppb.New(now.Add(time.Duration(hours) * time.Hour))
 	}
+
 	return &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Title: "Salute mentale a Trieste"}, Sessions: []*apiv1.SessionSummary{
 		{Id: "csm-orari:s1", Title: "Gruppo utenti", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED, StartsAt: at(100), MovedFrom: []*timestamppb.Timestamp{at(50)}},
 		{Id: "csm-orari:s2", Title: "Gruppo utenti", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED, StartsAt: at(20)},
@@ -222,10 +239,12 @@ func viewWithNews(now time.Time, participant string) *apiv1.InitiativeView {
 
 func TestNewsAreSentOnceWithoutPersonalDetails(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	said := &lockedWriter{w: &bytes.Buffer{}}
 	stop := g.serve(people.Options{Mail: g.mail(), Logger: slog.New(slog.NewTextHandler(said, nil))})
 	ada, participant := g.addPerson("Ada")
+
 	for language, want := range map[string][]string{
 		"it": {"Ci sono 5 novità", "Un incontro è spostato: ora è", "è annullato", "Puoi ancora votare", "C'è il verbale", "L'incontro è"}, "en": {"There are 5 new things", "A meeting has moved", "is called off", "You can still vote", "The minutes"},
 	} {
@@ -235,6 +254,7 @@ func TestNewsAreSentOnceWithoutPersonalDetails(t *testing.T) {
 		if way := view.Ways[len(view.Ways)-1]; !way.Waits || way.Mail != "a…@posta.example.it" {
 			t.Errorf("it is shown as %v", way)
 		}
+
 		g.until("a letter asks whether the address is right", func() bool { return len(g.post.all()) == before+1 })
 		g.setView(viewWithNews(time.Now(), participant))
 		_, text := g.post.all()[before].words(t)
@@ -242,22 +262,27 @@ func TestNewsAreSentOnceWithoutPersonalDetails(t *testing.T) {
 		other := must[*apiv1.NewsView](t)(g.news(ada, &apiv1.AskForNewsRequest{Mail: "other." + address, Language: language}, "")).Ways
 		g.until("another address is asked after this one was passed over", func() bool { return len(g.post.all()) > before+1 })
 		must[*apiv1.NewsView](t)(g.news(ada, nil, other[len(other)-1].Id))
+
 		if before++; len(g.post.all()) != before+1 {
 			t.Fatal("something was sent to an address that nobody confirmed")
 		}
+
 		g.setView(&apiv1.InitiativeView{})
 		if r := must[*peoplev1.NewsLinkResponse](t)(ask[peoplev1.NewsLinkResponse](
 			g.testService, "news_link", &peoplev1.NewsLinkRequest{Token: token, Confirm: true},
 		)); !r.Confirmed {
 			t.Fatal("the link confirms nothing")
 		}
+
 		g.waitForNextCheck()
 		g.setView(viewWithNews(time.Now(), participant))
 		g.until("a letter tells what is new", func() bool { return len(g.post.all()) == before+2 })
 		g.waitForNextCheck()
+
 		if n := len(g.post.all()); n != before+2 {
 			t.Fatalf("%d letters instead of one", n-before-1)
 		}
+
 		l := g.post.all()[before+1]
 		head, text := l.words(t)
 		for _, w := range want {
@@ -265,24 +290,29 @@ func TestNewsAreSentOnceWithoutPersonalDetails(t *testing.T) {
 				t.Errorf("%s: the letter lacks %q:\n%s", language, w, text)
 			}
 		}
+
 		if head.Get("List-Unsubscribe") != "<https://casa.example.it/news/"+token+">" || head.Get("List-Unsubscribe-Post") != "List-Unsubscribe=One-Click" || l.to != address || l.from != "avvisi@casa.example.it" {
 			t.Errorf("%s: %v to %s", language, head, l.to)
 		}
+
 		host, _ := os.Hostname()
 		// The token and the random id may contain any short word by chance.
 		id, _, _ := strings.Cut(head.Get("Message-ID"), "@")
 		unwrapped := strings.NewReplacer("=\r\n", "", "=\n", "").Replace(l.raw)
 		rest := strings.NewReplacer(address, "", token, "", id, "").Replace(unwrapped)
+
 		for _, never := range []string{"Ada", "Giulia", "dsm", "csm", "orari", "utenti", "utente", "mental", "Trieste", "chiavi", "go-mail", host} {
 			if strings.Contains(rest, never) {
 				t.Errorf("%s: the letter says %q:\n%s", language, never, l.raw)
 			}
 		}
+
 		if r := must[*peoplev1.NewsLinkResponse](t)(ask[peoplev1.NewsLinkResponse](
 			g.testService, "news_link", &peoplev1.NewsLinkRequest{Token: token, Stop: true},
 		)); r.Known {
 			t.Error("one tap does not end it")
 		}
+
 		for _, forged := range []string{"", "x", token[:len(token)-2] + "AA", base64.RawURLEncoding.EncodeToString(make([]byte, 32))} {
 			if r := must[*peoplev1.NewsLinkResponse](t)(ask[peoplev1.NewsLinkResponse](
 				g.testService, "news_link", &peoplev1.NewsLinkRequest{Token: forged, Confirm: true},
@@ -291,12 +321,14 @@ func TestNewsAreSentOnceWithoutPersonalDetails(t *testing.T) {
 			}
 		}
 	}
+
 	stop()
 	for _, file := range []string{"accounts.db", "accounts.db-wal"} {
 		if data, err := os.ReadFile(g.dir + "/" + file); err == nil && bytes.Contains(data, []byte("posta.example")) {
 			t.Errorf("an address lies in clear in %s", file)
 		}
 	}
+
 	if strings.Contains(said.w.String(), "posta.example") {
 		t.Error("an address stands in the log")
 	}
@@ -306,11 +338,13 @@ func TestNewsAreSentOnceWithoutPersonalDetails(t *testing.T) {
 // reminder. The stored data must afterwards be the same for all.
 func TestSecretVoteReminderLeavesNoTrace(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	stop := g.serve(people.Options{Mail: g.mail()})
 	const vote, silent = "i-3f9a2c7b10:s-08d1e5a2c4:d-b7c0914fe2", "i-3f9a2c7b10:s-08d1e5a2c4:d-0000000001"
 	g.own = map[string]*apiv1.GetOwnBallotsResponse{}
 	who := map[string]string{}
+
 	for _, name := range []string{"Ada", "Bruno", "Carla", "Dina"} {
 		account, participant := g.addPerson(name)
 		who[name] = participant
@@ -323,13 +357,17 @@ func TestSecretVoteReminderLeavesNoTrace(t *testing.T) {
 			g.testService, "news_link", &peoplev1.NewsLinkRequest{Token: aLink.FindStringSubmatch(text)[1], Confirm: true},
 		))
 	}
+
 	g.waitForNextCheck()
 	asked := len(g.post.all())
+
 	line := func(name, receipt string) *apiv1.OwnBallot {
 		return &apiv1.OwnBallot{Decision: vote, Participant: who[name], Open: true, Receipt: receipt}
 	}
+
 	open := line("Carla", "") // an open vote in which everyone has voted
 	open.Choice = eventv1.Choice_CHOICE_FOR
+
 	g.mu.Lock()
 	g.own = map[string]*apiv1.GetOwnBallotsResponse{
 		who["Ada"]:   {Ballots: []*apiv1.OwnBallot{line("Ada", ""), line("Bruno", "5e1f")}}, // she also holds his proxy
@@ -337,12 +375,15 @@ func TestSecretVoteReminderLeavesNoTrace(t *testing.T) {
 		who["Carla"]: {Ballots: []*apiv1.OwnBallot{open}},
 		who["Dina"]:  {Ballots: []*apiv1.OwnBallot{line("Dina", "")}, ReceiptsUnknown: true},
 	}
+
 	ends := timestamppb.New(time.Now().Add(5 * time.Hour))
 	g.view = &apiv1.InitiativeView{Decisions: []*apiv1.DecisionSummary{{Id: vote, Question: "Chi ha le chiavi?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, ClosesAt: ends},
 		{Id: silent, Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, ClosesAt: ends, Stopped: true}}}
 	g.mu.Unlock()
+
 	g.until("a letter says that a vote ends", func() bool { return len(g.post.all()) > asked })
 	g.waitForNextCheck()
+
 	told := g.post.all()[asked:]
 	if len(told) != 1 || told[0].to != "ada@posta.example.it" {
 		t.Fatalf("told: %v", told)
@@ -350,12 +391,14 @@ func TestSecretVoteReminderLeavesNoTrace(t *testing.T) {
 	if _, text := told[0].words(t); !strings.Contains(text, "Puoi ancora votare") || strings.Contains(text, "chiavi") {
 		t.Errorf("she reads:\n%s", text)
 	}
+
 	stop()
 	db, err := sqlite.Open(filepath.Join(g.dir, "accounts.db"), sqlite.Options{Durable: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
+
 	var same int
 	if err := db.Read().QueryRow(`SELECT count(*) FROM way JOIN tiding ON way.id = tiding.way WHERE way.told > 0 AND tiding.told > 0`).Scan(&same); err != nil || same != 2 {
 		t.Errorf("%d people of two have the same behind them, %v", same, err)
@@ -364,6 +407,7 @@ func TestSecretVoteReminderLeavesNoTrace(t *testing.T) {
 
 func TestInvalidMailAddressesAreRefused(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	stop := g.serve(people.Options{Mail: g.mail()})
 	ada, _ := g.addPerson("Ada")
@@ -371,9 +415,11 @@ func TestInvalidMailAddressesAreRefused(t *testing.T) {
 		_, err := g.news(ada, &apiv1.AskForNewsRequest{Mail: wrong}, "")
 		refused(t, err, "account/mail-malformed")
 	}
+
 	for range 5 { // repeatedly to another person's mailbox
 		must[*apiv1.NewsView](t)(g.news(ada, &apiv1.AskForNewsRequest{Mail: "bruno@posta.example.it"}, ""))
 	}
+
 	_, err := g.news(ada, &apiv1.AskForNewsRequest{Mail: "bruno@posta.example.it"}, "")
 	refused(t, err, "account/news-too-fast")
 	stop()
@@ -384,21 +430,26 @@ func TestInvalidMailAddressesAreRefused(t *testing.T) {
 
 func TestRejectedMailIsRetriedAndUnknownAddressDeleted(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	g.serve(people.Options{Mail: g.mail()})
 	ada, _ := g.addPerson("Ada")
 	tries := 0
+
 	g.post.set(func() error {
 		if tries++; tries < 3 {
 			return &smtp.SMTPError{Code: 451, Message: "later"}
 		}
 		return nil
 	}, nil)
+
 	must[*apiv1.NewsView](t)(g.news(ada, &apiv1.AskForNewsRequest{Mail: "ada@posta.example.it"}, ""))
 	g.until("it arrives in the end", func() bool { return len(g.post.all()) == 1 })
+
 	g.post.set(nil, func() error {
 		return &smtp.SMTPError{Code: 550, EnhancedCode: smtp.EnhancedCode{5, 1, 1}, Message: "nobody of that name"}
 	})
+
 	must[*apiv1.NewsView](t)(g.news(ada, &apiv1.AskForNewsRequest{Mail: "nobody@posta.example.it"}, ""))
 	g.until("the address is forgotten", func() bool { v, err := g.news(ada, nil, ""); return err == nil && len(v.Ways) == 1 })
 }
@@ -415,33 +466,41 @@ func TestMain(m *testing.M) {
 				PublicURL: "https://casa.example.it",
 				Mail:      &people.Mail{Server: os.Getenv(childMail), From: "avvisi@casa.example.it"}})
 		}
+
 		if err != nil {
 			fmt.Println(err)
 			os.Exit(1)
 		}
+
 		fmt.Println("ready")
 		select {} // until the parent kills it
 	}
+
 	os.Exit(m.Run())
 }
 
 // process runs the service in another process. kill sends SIGKILL.
 func (g *newsTest) process() (kill func()) {
 	g.t.Helper()
+
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), childURL+"="+g.server.URL(), childPassword+"="+g.server.Password(bus.People), childFolder+"="+g.dir, childMail+"="+g.post.address)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
 	}
+
 	if err != nil {
 		g.t.Fatal(err)
 	}
+
 	kill = sync.OnceFunc(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
 	g.t.Cleanup(kill)
+
 	if line, err := bufio.NewReader(out).ReadString('\n'); line != "ready\n" {
 		g.t.Fatalf("the process says %q, %v", line, err)
 	}
+
 	return kill
 }
 
@@ -449,6 +508,7 @@ func (g *newsTest) process() (kill func()) {
 // it does not send it again.
 func TestNewsAreSentOnceDespiteKills(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	stop := g.serve(people.Options{Mail: g.mail()})
 	ada, participant := g.addPerson("Ada")
@@ -473,12 +533,15 @@ func TestNewsAreSentOnceDespiteKills(t *testing.T) {
 	<-reached // the server has the text but has not responded
 	kill()
 	close(gone)
+
 	if n := len(g.post.all()); n != 2 {
 		t.Fatalf("%d letters left before the second kill, want the question and one", n)
 	}
+
 	g.post.set(nil, nil)
 	g.process()
 	g.waitForNextCheck()
+
 	if n := len(g.post.all()); n != 2 {
 		t.Errorf("after the kill %d more letters tell the same", n-2)
 	}
@@ -492,23 +555,29 @@ type browser struct {
 
 func (b browser) open(t testing.TB, sealed []byte) string {
 	t.Helper()
+
 	salt, point, text := sealed[:16], sealed[21:86], sealed[86:]
 	of, err := ecdh.P256().NewPublicKey(point)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	shared := must[[]byte](t)(b.key.ECDH(of))
+
 	derive := func(secret, salt []byte, info string, n int) []byte {
 		return must[[]byte](t)(hkdf.Key(sha256.New, secret, salt, info, n))
 	}
+
 	ikm := derive(shared, b.secret, "WebPush: info\x00"+string(b.key.PublicKey().Bytes())+string(point), 32)
 	block := must[cipher.Block](t)(aes.NewCipher(derive(ikm, salt, "Content-Encoding: aes128gcm\x00", 16)))
 	plain := must[[]byte](t)(must[cipher.AEAD](t)(cipher.NewGCM(block)).Open(nil, derive(ikm, salt, "Content-Encoding: nonce\x00", 12), text, nil))
+
 	return string(bytes.TrimRight(plain, "\x00\x02"))
 }
 
 func TestBrowserNotificationIsEncrypted(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	g.serve(people.Options{})
 	ada, participant := g.addPerson("Ada")
@@ -519,12 +588,14 @@ func TestBrowserNotificationIsEncrypted(t *testing.T) {
 		body []byte
 	}
 	pushed, status := make(chan push, 9), http.StatusCreated
+
 	outside := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		w.WriteHeader(status)
 		pushed <- push{r.Header, body}
 	}))
 	defer outside.Close()
+
 	at := &apiv1.PushBrowser{Endpoint: outside.URL + "/push/1", P256Dh: base64.RawURLEncoding.EncodeToString(b.key.PublicKey().Bytes()), Auth: base64.RawURLEncoding.EncodeToString(b.secret)}
 	for name, wrong := range map[string]*apiv1.PushBrowser{
 		"no address": {Endpoint: "file:///etc/passwd", P256Dh: at.P256Dh, Auth: at.Auth},
@@ -534,12 +605,15 @@ func TestBrowserNotificationIsEncrypted(t *testing.T) {
 			t.Errorf("%s is taken", name)
 		}
 	}
+
 	view := must[*apiv1.NewsView](t)(g.news(ada, &apiv1.AskForNewsRequest{Browser: at, Language: "it"}, ""))
 	if len(view.Ways) != 1 || view.Ways[0].Waits || view.PushKey == "" || view.Mail {
 		t.Fatalf("%v", view)
 	}
+
 	g.waitForNextCheck()
 	g.setView(viewWithNews(time.Now(), participant))
+
 	p := <-pushed
 	if got, want := b.open(t, p.body), `{"body":"Hai 5 novità da leggere.","page":"/","title":"C'è una novità"}`; got != want {
 		t.Errorf("the browser reads %s", got)
@@ -547,10 +621,12 @@ func TestBrowserNotificationIsEncrypted(t *testing.T) {
 	if p.head.Get("Content-Encoding") != "aes128gcm" || !strings.HasPrefix(p.head.Get("Authorization"), "vapid ") || !strings.Contains(p.head.Get("Authorization"), view.PushKey) {
 		t.Errorf("%v", p.head)
 	}
+
 	g.waitForNextCheck()
 	if len(pushed) != 0 {
 		t.Error("it is told twice")
 	}
+
 	status = http.StatusGone // the browser has unsubscribed
 	next := viewWithNews(time.Now(), participant)
 	next.Sessions[1].StartsAt = timestamppb.New(time.Now().Add(time.Hour))

@@ -39,6 +39,7 @@ func (n *news) sendAll(ctx context.Context) error {
 	if err := n.forget(ctx, `confirmed = 0 AND created < ?`, now.Add(-unconfirmedLifetime).Unix()); err != nil {
 		return err
 	}
+
 	var all []channel
 	err := each(ctx, n.a.db.Read(), func(rows *sql.Rows) error {
 		var w channel
@@ -47,15 +48,18 @@ func (n *news) sendAll(ctx context.Context) error {
 		if err == nil {
 			w.address, err = n.a.decrypt(w.account, "way", sealed)
 		}
+
 		if decider.CodeOf(err) != "" { // the key was destroyed or changed, so the address is lost
 			return nil
 		}
+
 		all = append(all, w)
 		return err
 	}, `SELECT id, account, browser, address, language, asked, confirmed, primed, told FROM way ORDER BY account, id`)
 	if err != nil {
 		return err
 	}
+
 	n.deliveries.retainFailures(all)
 	views, kept := map[string]*apiv1.InitiativeView{}, map[string]*apiv1.RetentionView{}
 	var failed error
@@ -66,14 +70,17 @@ func (n *news) sendAll(ctx context.Context) error {
 		if w.browser && n.push.post == nil || !w.browser && n.mail == nil || !n.deliveries.due(w.id, time.Now()) {
 			continue
 		}
+
 		if w.confirmed == 0 {
 			if !w.asked {
 				failed = errors.Join(failed, n.sendConfirmation(ctx, w))
 			}
 			continue
 		}
+
 		failed = errors.Join(failed, n.sendNews(ctx, w, views, kept, now))
 	}
+
 	return failed
 }
 
@@ -95,20 +102,24 @@ func (n *news) sendNews(
 	if err != nil {
 		return err
 	}
+
 	own, err := n.a.erasures(ctx, n.a.db.Read(), `account = ? AND NOT begun`, w.account)
 	if err != nil {
 		return err
 	}
+
 	for _, l := range own {
 		if due := time.Unix(l.due, 0); due.After(now) && n.a.erasureReason(l).Unused {
 			t := notice{kind: accountDeleted, about: l.id, when: due, until: due}
 			current[t.key()] = t
 		}
 	}
+
 	for _, m := range seats {
 		if m.Initiative == "" || m.Participant == "" {
 			continue
 		}
+
 		if kept[m.Workspace] == nil {
 			v := &apiv1.RetentionView{}
 			ask := bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String())
@@ -119,9 +130,11 @@ func (n *news) sendNews(
 			}
 			kept[m.Workspace] = v
 		}
+
 		for _, t := range deletionNotices(kept[m.Workspace], now) {
 			current[m.Workspace+" "+t.key()] = t.withAddresses(m.Workspace)
 		}
+
 		place := m.Workspace + " " + m.Initiative
 		if views[place] == nil {
 			v := &apiv1.InitiativeView{}
@@ -133,6 +146,7 @@ func (n *news) sendNews(
 			}
 			views[place] = v
 		}
+
 		votes, err := voteNotices(views[place], m.Participant, now,
 			func(session string) (*apiv1.GetOwnBallotsResponse, error) {
 				answer := &apiv1.GetOwnBallotsResponse{}
@@ -145,28 +159,35 @@ func (n *news) sendNews(
 		if err != nil {
 			return err
 		}
+
 		questions := &apiv1.AwaitedAnswersResponse{}
 		ask := bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String())
+
 		req := &apiv1.AwaitedAnswersRequest{Workspace: m.Workspace, Initiative: m.Initiative, Participant: m.Participant}
 		if err := bus.Request(ask, n.nc, "query.awaited_answers", req, questions); err != nil {
 			return err
 		}
+
 		own := slices.Concat(
 			questionNotices(questions.Questionnaires, now), votes, proxyNotices(views[place], m.Participant),
 			ownNotices(views[place], m.Participant, now),
 		)
+
 		for _, t := range slices.Concat(meetingNotices(views[place], now), own) {
 			current[m.Workspace+" "+t.key()] = t.withAddresses(m.Workspace)
 		}
 	}
+
 	waiting, err := n.syncNotices(ctx, w, current, now)
 	if err != nil {
 		return err
 	}
+
 	if len(waiting) == 0 {
 		n.deliveries.clearFailures(w.id)
 		return nil
 	}
+
 	var told []notice
 	due := now.Sub(time.Unix(w.told, 0)) >= minMessageInterval
 	for _, key := range waiting {
@@ -175,25 +196,31 @@ func (n *news) sendNews(
 		}
 		due = due || current[key].urgent(now)
 	}
+
 	if !due {
 		return nil
 	}
+
 	note := func(tx *sql.Tx, sent bool) error {
 		at := int64(0)
 		if sent {
 			at = now.Unix()
 		}
+
 		for _, key := range waiting {
 			if _, err := tx.Exec(`UPDATE tiding SET told = ? WHERE way = ? AND key = ?`, at, w.id, key); err != nil {
 				return err
 			}
 		}
+
 		_, err := tx.Exec(`UPDATE way SET told = ? WHERE id = ?`, max(at, w.told), w.id)
 		return err
 	}
+
 	if len(told) == 0 {
 		return n.a.db.Write(ctx, func(tx *sql.Tx) error { return note(tx, true) })
 	}
+
 	return n.send(ctx, w, n.newsMessage(w, digest(told)), note)
 }
 
@@ -205,6 +232,7 @@ func (n *news) syncNotices(
 	err = n.a.db.Write(ctx, func(tx *sql.Tx) error {
 		waiting = nil
 		had := map[string]int64{}
+
 		err := each(ctx, tx, func(rows *sql.Rows) error {
 			var key string
 			var told int64
@@ -215,6 +243,7 @@ func (n *news) syncNotices(
 		if err != nil {
 			return err
 		}
+
 		for key, told := range had {
 			if _, still := current[key]; !still && told == 0 {
 				if _, err := tx.Exec(`DELETE FROM tiding WHERE way = ? AND key = ?`, w.id, key); err != nil {
@@ -222,6 +251,7 @@ func (n *news) syncNotices(
 				}
 			}
 		}
+
 		for key, t := range current {
 			told, is := had[key]
 			if !is {
@@ -234,18 +264,22 @@ func (n *news) syncNotices(
 					return err
 				}
 			}
+
 			if told == 0 {
 				waiting = append(waiting, key)
 			}
 		}
+
 		if _, err := tx.Exec(
 			`DELETE FROM tiding WHERE way = ? AND until < ?`, w.id, now.Add(-reminderLead).Unix(),
 		); err != nil {
 			return err
 		}
+
 		_, err = tx.Exec(`UPDATE way SET primed = 1 WHERE id = ? AND primed = 0`, w.id)
 		return err
 	})
+
 	return waiting, err
 }
 
@@ -265,6 +299,7 @@ func (n *news) send(ctx context.Context, w channel, m message, note func(tx *sql
 	write := func(sent bool) error {
 		return n.a.db.Write(context.WithoutCancel(ctx), func(tx *sql.Tx) error { return note(tx, sent) })
 	}
+
 	leaving := func() error { return write(true) }
 	var became outcome
 	var err error
@@ -273,6 +308,7 @@ func (n *news) send(ctx context.Context, w channel, m message, note func(tx *sql
 	} else {
 		became, err = n.mail.send(ctx, w.address, m, leaving)
 	}
+
 	n.deliveries.note(w, became, err, time.Now())
 	switch became {
 	case sent:
@@ -289,6 +325,7 @@ func (n *news) send(ctx context.Context, w channel, m message, note func(tx *sql
 		}
 		return errors.Join(write(false), n.forget(ctx, `id = ? AND failures >= ?`, w.id, maxFailures))
 	}
+
 	return errors.Join(err, write(false))
 }
 

@@ -58,26 +58,31 @@ func (a *accounts) recordAccess(ctx context.Context, req *peoplev1.OpenedRequest
 	if !isUUID(req.Account) || len(req.Opened) > maxTexts {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	now := a.now().UTC()
 	return &peoplev1.OpenedResponse{}, a.db.Write(ctx, func(tx *sql.Tx) error {
 		for _, o := range req.Opened {
 			if !isID(o.Workspace) || len(o.Initiative) > idBytesMax || len(o.About) > 3*idBytesMax || !isID(o.Kind) {
 				return decider.Refuse("people/request-unreadable")
 			}
+
 			if o.Administers {
 				if err := recordAdministratorAccess(tx, req.Account, o, now); err != nil {
 					return err
 				}
 				continue
 			}
+
 			r, err := tx.Exec(`INSERT INTO opened (workspace, account, day, initiative, kind, about) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
 				o.Workspace, req.Account, now.Format(time.DateOnly), o.Initiative, o.Kind, o.About)
 			if err != nil {
 				return err
 			}
+
 			if n, err := r.RowsAffected(); err != nil || n == 0 {
 				continue
 			}
+
 			if _, err := tx.Exec(
 				`DELETE FROM opened WHERE workspace = ? AND account = ? AND day < ?`, o.Workspace, req.Account,
 				now.Add(-accessRetention).Format(time.DateOnly),
@@ -85,6 +90,7 @@ func (a *accounts) recordAccess(ctx context.Context, req *peoplev1.OpenedRequest
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -94,6 +100,7 @@ func (a *accounts) recordAccess(ctx context.Context, req *peoplev1.OpenedRequest
 func (a *accounts) evaluators(ctx context.Context, req *peoplev1.EvaluatorsRequest) (*peoplev1.EvaluatorsResponse, error) {
 	resp := &peoplev1.EvaluatorsResponse{}
 	var ids []string
+
 	err := each(ctx, a.db.Read(), func(rows *sql.Rows) error {
 		e := &peoplev1.Evaluator{}
 		var id string
@@ -104,6 +111,7 @@ func (a *accounts) evaluators(ctx context.Context, req *peoplev1.EvaluatorsReque
 		return err
 	}, `SELECT id, name, coalesce(may, 0) > 0 FROM account LEFT JOIN membership ON account = id AND workspace = ?1 AND initiative = ''
 		WHERE NOT administers AND (may = ?2 OR EXISTS (SELECT 1 FROM opened WHERE workspace = ?1 AND opened.account = id)) ORDER BY id`, req.Workspace, apiv1.Grant_GRANT_READ)
+
 	for n, id := range ids {
 		if err != nil {
 			break
@@ -114,6 +122,7 @@ func (a *accounts) evaluators(ctx context.Context, req *peoplev1.EvaluatorsReque
 			return rows.Scan(&o.Day, &o.Initiative, &o.Kind, &o.About)
 		}, `SELECT day, initiative, kind, about FROM opened WHERE workspace = ? AND account = ? ORDER BY day DESC, initiative, kind, about LIMIT ?`, req.Workspace, id, maxListedAccesses)
 	}
+
 	return resp, err
 }
 
@@ -139,6 +148,7 @@ func (a *accounts) administratorAccesses(
 			args = append(args, i)
 		}
 	}
+
 	err := each(ctx, a.db.Read(), func(rows *sql.Rows) error {
 		x, id, sealed, at := &peoplev1.Looked{Opened: &peoplev1.Opened{Workspace: req.Workspace, Administers: true}}, "", []byte(nil), int64(0)
 		resp.Looked = append(resp.Looked, x)
@@ -149,10 +159,12 @@ func (a *accounts) administratorAccesses(
 		if names[id] == "" {
 			names[id] = a.nameOf(id, sealed)
 		}
+
 		x.Name = names[id]
 		return err
 	}, `SELECT looked.account, name, day, initiative, kind, about, at FROM looked LEFT JOIN account ON id = looked.account WHERE `+where+` ORDER BY at DESC, initiative, kind, about LIMIT `+strconv.Itoa(
 		maxListedAccesses,
 	), args...)
+
 	return resp, err
 }

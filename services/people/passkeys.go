@@ -92,6 +92,7 @@ func (a *accounts) passkeyOwner(ctx context.Context, r reader, account string) (
 	if err := r.QueryRowContext(ctx, `SELECT name FROM account WHERE id = ?`, account).Scan(&sealed); err != nil {
 		return o, err
 	}
+
 	o.name = a.nameOf(account, sealed)
 	return o, each(ctx, r, func(rows *sql.Rows) error {
 		var stored []byte
@@ -123,6 +124,7 @@ func (a *accounts) askPasskey(ctx context.Context, req *peoplev1.AskPasskeyReque
 	if err != nil {
 		return nil, err
 	}
+
 	var owner passkeyOwner
 	if req.Use != apiv1.PasskeyUse_PASSKEY_USE_SIGN_IN {
 		if req.Account == "" {
@@ -132,6 +134,7 @@ func (a *accounts) askPasskey(ctx context.Context, req *peoplev1.AskPasskeyReque
 			return nil, err
 		}
 	}
+
 	var options any
 	var session *webauthn.SessionData
 	verified := webauthn.WithUserVerification(protocol.VerificationRequired)
@@ -155,18 +158,22 @@ func (a *accounts) askPasskey(ctx context.Context, req *peoplev1.AskPasskeyReque
 	default:
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	challenge := &apiv1.PasskeyChallenge{}
 	sent, err := json.Marshal(options)
 	if err != nil {
 		return nil, err
 	}
+
 	stored, err := json.Marshal(session)
 	if err != nil {
 		return nil, err
 	}
+
 	challenge.Options = string(sent)
 	return challenge, a.db.Write(ctx, func(tx *sql.Tx) error {
 		if _, err := tx.Exec(`DELETE FROM passkey_challenge WHERE expires < ?`, a.now().Unix()); err != nil {
@@ -192,6 +199,7 @@ func (a *accounts) mayAddPasskey(ctx context.Context, r reader, here string, o p
 	if len(o.passkeys) == 0 {
 		return nil
 	}
+
 	return a.requireConfirmed(ctx, r, here, o.account)
 }
 
@@ -205,6 +213,7 @@ func (a *accounts) requireConfirmed(ctx context.Context, r reader, here, account
 	if err == nil && !is {
 		return decider.Refuse("account/passkey-needed")
 	}
+
 	return err
 }
 
@@ -218,16 +227,20 @@ func (a *accounts) usePasskey(
 	if err != nil {
 		return nil, err
 	}
+
 	resp := &peoplev1.ComeBackResponse{Device: req.Here}
 	var others []string
+
 	err = a.write(ctx, func(tx *sql.Tx) error {
 		use, account, session, err := a.takeChallenge(tx, req.Said.GetCredential())
 		if err != nil {
 			return err
 		}
+
 		if account != "" && account != req.Account {
 			return decider.Refuse("account/wrong-passkey")
 		}
+
 		answer := []byte(req.Said.GetCredential())
 		switch use {
 		case apiv1.PasskeyUse_PASSKEY_USE_CREATE:
@@ -245,9 +258,11 @@ func (a *accounts) usePasskey(
 			resp.LeftBehind, others, err = e.signInAs(account, apiv1.Returned_RETURNED_BY_PASSKEY)
 			resp.Device, resp.TokenIsNew = e.device.id, e.isNew
 		}
+
 		if err != nil {
 			return err
 		}
+
 		_, err = tx.Exec(`INSERT INTO passkey_confirmed (device, account, at) VALUES (?, ?, ?)
 			ON CONFLICT DO UPDATE SET account = excluded.account, at = excluded.at`, resp.Device, account, a.now().Unix())
 		return err
@@ -255,9 +270,11 @@ func (a *accounts) usePasskey(
 	if err != nil {
 		return nil, err
 	}
+
 	if len(others) > 0 || resp.TokenIsNew {
 		a.announceDeviceChange(append(others, resp.Device)...)
 	}
+
 	return resp, nil
 }
 
@@ -268,10 +285,12 @@ func (a *accounts) takeChallenge(
 	var sent struct {
 		Response struct{ ClientDataJSON protocol.URLEncodedBase64 }
 	}
+
 	var data protocol.CollectedClientData
 	if json.Unmarshal([]byte(credential), &sent) != nil || json.Unmarshal(sent.Response.ClientDataJSON, &data) != nil {
 		return 0, "", session, decider.Refuse("account/wrong-passkey")
 	}
+
 	var stored []byte
 	err = tx.QueryRow(
 		`DELETE FROM passkey_challenge WHERE challenge = ? AND expires >= ? RETURNING purpose, account, session`,
@@ -280,9 +299,11 @@ func (a *accounts) takeChallenge(
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, "", session, decider.Refuse("account/wrong-passkey")
 	}
+
 	if err == nil {
 		err = json.Unmarshal(stored, &session)
 	}
+
 	return use, account, session, err
 }
 
@@ -294,24 +315,30 @@ func (a *accounts) createPasskey(
 	if err != nil {
 		return err
 	}
+
 	if err := a.mayAddPasskey(ctx, tx, req.Here, owner); err != nil {
 		return err
 	}
+
 	parsed, err := protocol.ParseCredentialCreationResponseBytes(answer)
 	if err != nil {
 		return a.refusePasskey(err)
 	}
+
 	made, err := rp.CreateCredential(owner, session, parsed)
 	if err != nil {
 		return a.refusePasskey(err)
 	}
+
 	stored, err := json.Marshal(made)
 	if err != nil {
 		return err
 	}
+
 	now := a.now().Unix()
 	_, err = tx.Exec(`INSERT INTO passkey (id, account, credential, kind, created, used) VALUES (?, ?, ?, ?, ?, ?)`,
 		made.ID, req.Account, stored, req.Kind, now, now)
+
 	return err
 }
 
@@ -323,17 +350,21 @@ func (a *accounts) verifyPasskey(
 	if err != nil {
 		return "", a.refusePasskey(err)
 	}
+
 	err = tx.QueryRow(`SELECT account FROM passkey WHERE id = ?`, parsed.RawID).Scan(&account)
 	if errors.Is(err, sql.ErrNoRows) {
 		return "", decider.Refuse("account/wrong-passkey")
 	}
+
 	if err != nil {
 		return "", err
 	}
+
 	owner, err := a.passkeyOwner(ctx, tx, account)
 	if err != nil {
 		return "", err
 	}
+
 	var used *webauthn.Credential
 	if len(session.UserID) > 0 {
 		used, err = rp.ValidateLogin(owner, session, parsed)
@@ -342,16 +373,19 @@ func (a *accounts) verifyPasskey(
 			func(_, _ []byte) (webauthn.User, error) { return owner, nil }, session, parsed,
 		)
 	}
+
 	if err != nil {
 		return "", a.refusePasskey(err)
 	}
 	if used.Authenticator.CloneWarning {
 		return "", a.refusePasskey(errors.New("the authenticator's counter went back, so it may have been copied"))
 	}
+
 	stored, err := json.Marshal(used)
 	if err != nil {
 		return "", err
 	}
+
 	_, err = tx.Exec(`UPDATE passkey SET credential = ?, used = ? WHERE id = ?`, stored, a.now().Unix(), parsed.RawID)
 	return account, err
 }
@@ -378,6 +412,7 @@ func (a *accounts) passkeys(
 	if err != nil {
 		return nil, err
 	}
+
 	for _, w := range req.Workspaces {
 		r := &apiv1.PasskeyRule{Workspace: w}
 		if err := a.db.Read().QueryRowContext(
@@ -387,6 +422,7 @@ func (a *accounts) passkeys(
 		}
 		resp.Rules = append(resp.Rules, r)
 	}
+
 	return resp, nil
 }
 
@@ -406,6 +442,7 @@ func (a *accounts) removePasskey(
 	if err != nil {
 		return nil, err
 	}
+
 	return a.passkeys(ctx, &peoplev1.PasskeysRequest{Account: req.Account})
 }
 
@@ -424,6 +461,7 @@ func (a *accounts) checkPasskey(
 	).Scan(&has, &required); err != nil {
 		return nil, err
 	}
+
 	needed := required || req.Required != nil || has && !req.OnlyIfRequired
 	if needed && req.Account != "" {
 		if !has {
@@ -433,9 +471,11 @@ func (a *accounts) checkPasskey(
 			return nil, err
 		}
 	}
+
 	if req.Required == nil {
 		return &peoplev1.CheckPasskeyResponse{}, nil
 	}
+
 	return &peoplev1.CheckPasskeyResponse{}, a.db.Write(ctx, func(tx *sql.Tx) error {
 		if !req.GetRequired() {
 			_, err := tx.Exec(`DELETE FROM passkey_required WHERE workspace = ?`, req.Workspace)

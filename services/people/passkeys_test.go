@@ -38,10 +38,12 @@ func (h *keyHolder) answer(use apiv1.PasskeyUse, origin string) (string, error) 
 	if err != nil {
 		return "", err
 	}
+
 	if use == apiv1.PasskeyUse_PASSKEY_USE_CREATE {
 		options := must[*virtualwebauthn.AttestationOptions](h.d.t)(virtualwebauthn.ParseAttestationOptions(challenge.Options))
 		return virtualwebauthn.CreateAttestationResponse(passkeySite, h.authenticator, h.key, *options), nil
 	}
+
 	options := must[*virtualwebauthn.AssertionOptions](h.d.t)(virtualwebauthn.ParseAssertionOptions(challenge.Options))
 	return virtualwebauthn.CreateAssertionResponse(passkeySite, h.authenticator, h.key, *options), nil
 }
@@ -70,11 +72,13 @@ func (h *keyHolder) check(workspace string, set *bool) error {
 
 func TestAPasskeyIsAskedForOnEachDeviceAndAgain(t *testing.T) {
 	t.Parallel()
+
 	d, _, _ := facilitatorAndParticipant(t, t.TempDir())
 	giulia := d.withAuthenticator("token of Giulia")
 	if err := giulia.check("dsm", nil); err != nil {
 		t.Errorf("without a passkey everything works as before: %v", err)
 	}
+
 	wantCode(t, giulia.use(apiv1.PasskeyUse_PASSKEY_USE_CONFIRM, "-"), "account/passkey-missing")
 	if err := giulia.use(apiv1.PasskeyUse_PASSKEY_USE_CREATE, "-"); err != nil {
 		t.Fatal(err)
@@ -82,15 +86,18 @@ func TestAPasskeyIsAskedForOnEachDeviceAndAgain(t *testing.T) {
 	if err := giulia.check("dsm", nil); err != nil {
 		t.Errorf("just created: %v", err)
 	}
+
 	d.advanceClock(11 * time.Minute)
 	wantCode(t, giulia.check("dsm", nil), "account/passkey-needed")
 	_, err := giulia.answer(apiv1.PasskeyUse_PASSKEY_USE_CREATE, passkeyOrigin)
 	wantCode(t, err, "account/passkey-needed") // a copied cookie cannot add one
 	credential := must[string](t)(giulia.answer(apiv1.PasskeyUse_PASSKEY_USE_CONFIRM, passkeyOrigin))
 	must[*peoplev1.ComeBackResponse](t)(giulia.send(credential, "-"))
+
 	if err := giulia.check("dsm", nil); err != nil {
 		t.Errorf("confirmed: %v", err)
 	}
+
 	_, err = giulia.send(credential, "-")
 	wantCode(t, err, "account/wrong-passkey") // the same answer twice
 
@@ -106,30 +113,36 @@ func TestAPasskeyIsAskedForOnEachDeviceAndAgain(t *testing.T) {
 	if err := other.check("dsm", nil); err != nil {
 		t.Errorf("signed in with the passkey: %v", err)
 	}
+
 	d.advanceClock(11 * time.Minute)
 	wantCode(t, giulia.check("dsm", nil), "account/passkey-needed")
 }
 
 func TestAWorkspaceCanRequirePasskeys(t *testing.T) {
 	t.Parallel()
+
 	d, _, _ := facilitatorAndParticipant(t, t.TempDir())
 	giulia, elena := d.withAuthenticator("token of Giulia"), d.withAuthenticator("token of Elena")
 	wantCode(t, giulia.check("dsm", proto.Bool(true)), "account/passkey-missing") // she would lock herself out
+
 	if err := giulia.use(apiv1.PasskeyUse_PASSKEY_USE_CREATE, "-"); err != nil {
 		t.Fatal(err)
 	}
 	if err := giulia.check("dsm", proto.Bool(true)); err != nil {
 		t.Fatal(err)
 	}
+
 	wantCode(t, elena.check("dsm", nil), "account/passkey-missing")
 	if err := elena.check("another", nil); err != nil {
 		t.Errorf("another workspace: %v", err)
 	}
+
 	wantCode(t, elena.check("dsm", proto.Bool(false)), "account/passkey-missing")
 }
 
 func TestAPasskeyIsValidForItsPageAndPersonOnly(t *testing.T) {
 	t.Parallel()
+
 	d, _, _ := facilitatorAndParticipant(t, t.TempDir())
 	giulia, elena := d.withAuthenticator("token of Giulia"), d.withAuthenticator("token of Elena")
 	for _, h := range []*keyHolder{giulia, elena} {
@@ -137,6 +150,7 @@ func TestAPasskeyIsValidForItsPageAndPersonOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	_, err := giulia.answer(apiv1.PasskeyUse_PASSKEY_USE_CONFIRM, "http://192.168.1.20:8420")
 	wantCode(t, err, "account/no-passkeys-here")
 	forAnotherPage := must[string](t)(giulia.answer(apiv1.PasskeyUse_PASSKEY_USE_CONFIRM, "https://elsewhere.example.it"))

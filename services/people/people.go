@@ -107,6 +107,7 @@ func Start(o Options) (*Service, error) {
 	if s.log == nil {
 		s.log = slog.Default()
 	}
+
 	var err error
 	if s.keys, err = openKeys(o.Dir, o.Mirror); err != nil {
 		return nil, err
@@ -114,31 +115,37 @@ func Start(o Options) (*Service, error) {
 	if s.accounts, err = openAccounts(o, s.keys, s.log); err != nil {
 		return nil, errors.Join(err, s.keys.close())
 	}
+
 	endpoints := map[string]bus.Handler{
 		"people.seal":    typedHandler(s.seal),
 		"people.open":    typedHandler(s.open),
 		"people.enrol":   typedHandler(s.enrol),
 		"people.destroy": typedHandler(s.destroy),
 	}
+
 	maps.Copy(endpoints, s.accounts.endpoints())
 	maps.Copy(endpoints, s.accounts.evaluatorEndpoints())
 	maps.Copy(endpoints, s.accounts.tokenEndpoints())
 	maps.Copy(endpoints, s.accounts.rightEndpoints())
 	maps.Copy(endpoints, s.accounts.passkeyEndpoints())
 	maps.Copy(endpoints, openLogins(o, s.accounts).endpoints())
+
 	if s.news, err = openNews(o, s.accounts, s.log); err != nil {
 		return nil, errors.Join(err, s.accounts.close(), s.keys.close())
 	}
 	if err := s.accounts.repeatErasures(context.Background()); err != nil { // before the service handles requests
 		return nil, errors.Join(err, s.accounts.close(), s.keys.close())
 	}
+
 	maps.Copy(endpoints, s.news.endpoints())
 	for _, event := range securityEvents {
 		endpoints["people."+event] = s.logEvent(event, endpoints["people."+event])
 	}
+
 	if s.stop, err = bus.Serve(o.Conn, bus.People, "1.0.0", endpoints); err != nil {
 		return nil, errors.Join(err, s.accounts.close(), s.keys.close())
 	}
+
 	s.news.start()
 	s.news.repeat(nil, s.accounts.endRights, "people: rights did not end after their last day; tried again later")
 	return s, nil
@@ -192,6 +199,7 @@ func (s *Service) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev
 	if err := checkSeal(req); err != nil {
 		return nil, err
 	}
+
 	resp := &peoplev1.SealResponse{Sealed: make([]*eventv1.Sealed, len(req.Words))}
 	var keys []newKey
 	gone := map[string]bool{}
@@ -201,6 +209,7 @@ func (s *Service) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev
 		if err != nil {
 			return nil, err
 		}
+
 		resp.Sealed[i] = sealed
 		if _, looked := gone[w.Subject]; !looked {
 			gone[w.Subject] = s.accounts.erasureList.has(req.Workspace, w.Subject)
@@ -208,14 +217,17 @@ func (s *Service) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev
 		if gone[w.Subject] { // minutes from before the erasure may name the person again; the ledger refuses them later
 			continue
 		}
+
 		keys = append(keys, newKey{vault.KeyID(sealed.KeyId), key, vault.Owner{Workspace: req.Workspace, Subject: w.Subject, Record: w.Commit + "/" + strconv.Itoa(i)}})
 	}
+
 	if size := proto.Size(resp); size > bus.MaxPayload {
 		return nil, decider.Refuse("people/answer-too-large", "bytes", strconv.Itoa(size), "limit", strconv.Itoa(bus.MaxPayload))
 	}
 	if err := s.keys.add(ctx, keys); err != nil {
 		return nil, err
 	}
+
 	return resp, nil
 }
 
@@ -226,6 +238,7 @@ func checkSeal(req *peoplev1.SealRequest) error {
 	if !isID(req.Workspace) {
 		return malformed("workspace", 0)
 	}
+
 	for i, w := range req.Words {
 		switch {
 		case !isUUID(w.GetCommit()):
@@ -237,10 +250,12 @@ func checkSeal(req *peoplev1.SealRequest) error {
 		case w.Text == "": // in a response, an empty text means that it cannot be decrypted
 			return decider.Refuse("people/text-empty", "number", strconv.Itoa(i+1))
 		}
+
 		if over := typed.Over(w.Text, textCharactersMax); over > 0 {
 			return decider.Refuse("people/text-too-long", "over", strconv.Itoa(over), "number", strconv.Itoa(i+1), "limit", strconv.Itoa(textCharactersMax))
 		}
 	}
+
 	return nil
 }
 
@@ -256,14 +271,17 @@ func (s *Service) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev
 	if !isID(req.Workspace) {
 		return nil, malformed("workspace", 0)
 	}
+
 	ids := make([][]byte, len(req.Words))
 	for i, w := range req.Words {
 		ids[i] = w.GetSealed().GetKeyId()
 	}
+
 	kept, err := s.keys.find(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
+
 	resp := &peoplev1.OpenResponse{Words: make([]*peoplev1.OpenedWords, len(req.Words))}
 	var unopened []string
 	for i, w := range req.Words {
@@ -274,18 +292,22 @@ func (s *Service) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev
 			opened.Gone = true
 			continue
 		}
+
 		key, err := s.keys.unwrap(ids[i], k)
 		if err == nil {
 			opened.Text, err = vault.Open(key, vault.Place{Workspace: req.Workspace, Commit: w.GetCommit(), Field: w.GetField()}, w.GetSealed())
 		}
+
 		if err != nil {
 			unopened = append(unopened, hex.EncodeToString(ids[i]))
 		}
 	}
+
 	if len(unopened) > 0 {
 		s.log.ErrorContext(ctx, "people: texts do not open: the log or the key store was changed, or a newer program sealed them; compare with a backup",
 			"correlation", bus.Correlation(ctx), "texts", len(unopened), "keys", strings.Join(unopened[:min(len(unopened), loggedKeysMax)], " "))
 	}
+
 	return resp, nil
 }
 
@@ -309,15 +331,18 @@ func (s *Service) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peopl
 	if !isID(req.Initiative) {
 		return nil, malformed("initiative", 0)
 	}
+
 	for i, ref := range req.Refs {
 		if !isID(ref) {
 			return nil, malformed("ref", i+1)
 		}
 	}
+
 	participants, err := s.keys.pseudonyms(ctx, req.Workspace, req.Initiative, req.Refs)
 	if err != nil {
 		return nil, err
 	}
+
 	return &peoplev1.EnrolResponse{Participants: participants}, nil
 }
 

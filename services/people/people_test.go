@@ -22,23 +22,28 @@ import (
 
 func TestOpenKeepsTheOrderOfTheRequest(t *testing.T) {
 	t.Parallel()
+
 	h := start(t, t.TempDir())
 	asked := []*peoplev1.Words{words(anna, "text", "Non me la sento più."), words("", "title", "Orari del centro"), words(anna, "text", "Sì"), words(anna, "text", "Sì")}
 	sealed := h.seal(t, asked...)
 	keys := map[string]bool{}
 	var back []*peoplev1.SealedWords
+
 	for i := range slices.Backward(asked) {
 		keys[string(sealed[i].KeyId)] = true
 		back = append(back, sealedAt(asked[i], sealed[i]))
 	}
+
 	if len(keys) != len(asked) {
 		t.Errorf("%d keys for %d texts", len(keys), len(asked))
 	}
+
 	for i, o := range h.open(t, back...) {
 		if want := asked[len(asked)-1-i].Text; o.Text != want || o.Gone {
 			t.Errorf("answer %d is %v, want %q", i, o, want)
 		}
 	}
+
 	if got := h.open(t); len(got) != 0 {
 		t.Errorf("nothing asked, %d answers", len(got))
 	}
@@ -54,6 +59,7 @@ func TestLargeRequestIsOpenedCompletely(t *testing.T) {
 	for i, s := range h.seal(t, twoThousand...) {
 		all = append(all, sealedAt(twoThousand[i], s))
 	}
+
 	for i, o := range h.open(t, all...) {
 		if o.Text != twoThousand[i].Text || o.Gone {
 			t.Fatalf("text %d: %v", i, o)
@@ -63,11 +69,13 @@ func TestLargeRequestIsOpenedCompletely(t *testing.T) {
 
 func TestAnyTextOpensAfterARestart(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	h := start(t, dir)
 	var asked []*peoplev1.Words
 	var sealed []*eventv1.Sealed
 	text := rapid.OneOf(rapid.StringN(1, 80, -1), rapid.Just(strings.Repeat("è", 20_000)))
+
 	rapid.Check(t, func(rt *rapid.T) {
 		some := rapid.SliceOfN(rapid.Custom(func(rt *rapid.T) *peoplev1.Words {
 			return words(rapid.SampledFrom([]string{"", anna}).Draw(rt, "subject"), "text", text.Draw(rt, "text"))
@@ -75,6 +83,7 @@ func TestAnyTextOpensAfterARestart(t *testing.T) {
 		asked = append(asked, some...)
 		sealed = append(sealed, h.seal(t, some...)...)
 	})
+
 	pseudonyms := h.enrol(t, "csm-orari", "u1", "u2")
 	h.stop()
 	h = start(t, dir)
@@ -83,6 +92,7 @@ func TestAnyTextOpensAfterARestart(t *testing.T) {
 			t.Fatalf("text %d opened to %q, gone %v", i, o.Text, o.Gone)
 		}
 	}
+
 	if got := h.enrol(t, "csm-orari", "u1", "u2"); !slices.Equal(got, pseudonyms) {
 		t.Errorf("pseudonyms changed from %v to %v", pseudonyms, got)
 	}
@@ -91,15 +101,18 @@ func TestAnyTextOpensAfterARestart(t *testing.T) {
 // A text that cannot be decrypted does not affect others, does not appear as erased, and is logged as an error.
 func TestDamagedTextDoesNotHideOthers(t *testing.T) {
 	t.Parallel()
+
 	h := start(t, t.TempDir())
 	asked := words(anna, "text", "Vorrei che restasse tra noi.")
 	sealed := h.seal(t, asked, words(anna, "text", "Anch'io."))
 	good := sealedAt(asked, sealed[0])
+
 	bad := func(change func(*peoplev1.SealedWords)) *peoplev1.SealedWords {
 		w := proto.Clone(good).(*peoplev1.SealedWords)
 		change(w)
 		return w
 	}
+
 	cases := map[string]*peoplev1.SealedWords{
 		"changed":              bad(func(w *peoplev1.SealedWords) { w.Sealed.Ciphertext[40] ^= 1 }),
 		"cut":                  bad(func(w *peoplev1.SealedWords) { w.Sealed.Ciphertext = w.Sealed.Ciphertext[:30] }),
@@ -113,6 +126,7 @@ func TestDamagedTextDoesNotHideOthers(t *testing.T) {
 		"with another's key":   bad(func(w *peoplev1.SealedWords) { w.Sealed.KeyId = sealed[1].KeyId }),
 		"with an empty key id": bad(func(w *peoplev1.SealedWords) { w.Sealed.KeyId = nil }),
 	}
+
 	for name, w := range cases {
 		h.log.Reset()
 		got := h.open(t, good, w, good)
@@ -126,8 +140,10 @@ func TestDamagedTextDoesNotHideOthers(t *testing.T) {
 			t.Errorf("%s: logged %q", name, line)
 		}
 	}
+
 	h.log.Reset()
 	h.open(t, good)
+
 	if h.log.Len() > 0 {
 		t.Errorf("a good text logged %s", h.log)
 	}
@@ -149,6 +165,7 @@ func TestTextWithUnknownKeyIsGone(t *testing.T) {
 	asked := words(anna, "text", "Vorrei che restasse tra noi.")
 	sealed := h.seal(t, asked)[0]
 	elsewhere := start(t, t.TempDir())
+
 	got := elsewhere.open(t, sealedAt(asked, sealed))[0]
 	if !got.Gone || got.Text != "" {
 		t.Errorf("got %v", got)
@@ -162,10 +179,12 @@ func TestRepeatedSealCreatesNewKeys(t *testing.T) {
 	t.Parallel()
 	h := start(t, t.TempDir())
 	asked := words(anna, "text", "Sì")
+
 	one, two := h.seal(t, asked)[0], h.seal(t, asked)[0]
 	if bytes.Equal(one.KeyId, two.KeyId) {
 		t.Error("one key for two requests")
 	}
+
 	for _, o := range h.open(t, sealedAt(asked, one), sealedAt(asked, two)) {
 		if o.Text != "Sì" {
 			t.Errorf("got %v", o)
@@ -175,26 +194,32 @@ func TestRepeatedSealCreatesNewKeys(t *testing.T) {
 
 func TestShortIDKeepsItsPseudonym(t *testing.T) {
 	t.Parallel()
+
 	h := start(t, t.TempDir())
 	first := h.enrol(t, "csm-orari", "u1", "u2", "u1")
 	if first[0] != first[2] || first[0] == first[1] {
 		t.Errorf("u1, u2, u1 became %v", first)
 	}
+
 	for _, p := range first {
 		if id, err := uuid.Parse(p); err != nil || id.Version() != 7 || p != strings.ToLower(p) {
 			t.Errorf("%q is not a UUIDv7", p)
 		}
 	}
+
 	again := h.enrol(t, "csm-orari", "u3", "u2", "u1")
 	if again[1] != first[1] || again[2] != first[0] || slices.Contains(first, again[0]) {
 		t.Errorf("u3, u2, u1 became %v after %v", again, first)
 	}
+
 	seen := slices.Concat(first[:2], again[:1])
 	others := slices.Concat(h.enrol(t, "accoglienza", "u1"), h.enrol(t, "csm-orari", "U1", "u1 "))
+
 	sud, err := h.tryEnrol(t.Context(), "dsm-sud", "csm-orari", "u1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, p := range append(others, sud...) {
 		if slices.Contains(seen, p) {
 			t.Errorf("%s is given twice", p)
@@ -207,16 +232,19 @@ func TestShortIDKeepsItsPseudonym(t *testing.T) {
 // and the order of the pseudonyms differs from that of the ids.
 func TestPseudonymRevealsNothingAboutTheShortID(t *testing.T) {
 	t.Parallel()
+
 	var refs []string
 	for i := range 50 {
 		refs = append(refs, fmt.Sprintf("u%02d", i))
 	}
+
 	one, two := start(t, t.TempDir()).enrol(t, "csm-orari", refs...), start(t, t.TempDir()).enrol(t, "csm-orari", refs...)
 	for i := range refs {
 		if one[i] == two[i] {
 			t.Errorf("%s has the same pseudonym in two stores", refs[i])
 		}
 	}
+
 	if slices.IsSorted(one) || slices.IsSorted(two) { // by chance only once in 50! runs
 		t.Error("the pseudonyms stand in the order of the list")
 	}
@@ -224,11 +252,13 @@ func TestPseudonymRevealsNothingAboutTheShortID(t *testing.T) {
 
 func TestConcurrentRequestsAgree(t *testing.T) {
 	t.Parallel()
+
 	h := start(t, t.TempDir())
 	refs := []string{"u1", "u2", "u3", "u4", "u5"}
 	var mu sync.Mutex
 	var all sync.WaitGroup
 	given := map[string]map[string]bool{}
+
 	for i := range 20 {
 		all.Go(func() {
 			mine := slices.Concat(refs[i%5:], refs[:i%5])
@@ -237,8 +267,10 @@ func TestConcurrentRequestsAgree(t *testing.T) {
 				t.Error(err)
 				return
 			}
+
 			mu.Lock()
 			defer mu.Unlock()
+
 			for j, ref := range mine {
 				if given[ref] == nil {
 					given[ref] = map[string]bool{}
@@ -246,6 +278,7 @@ func TestConcurrentRequestsAgree(t *testing.T) {
 				given[ref][got[j]] = true
 			}
 		})
+
 		all.Go(func() {
 			w := words(anna, "text", "voce "+strconv.Itoa(i))
 			sealed, err := h.trySeal(t.Context(), workspace, w)
@@ -258,6 +291,7 @@ func TestConcurrentRequestsAgree(t *testing.T) {
 			}
 		})
 	}
+
 	all.Wait()
 	for _, ref := range refs {
 		if len(given[ref]) != 1 {
@@ -268,6 +302,7 @@ func TestConcurrentRequestsAgree(t *testing.T) {
 
 func TestSealRefusalNamesTheInvalidText(t *testing.T) {
 	t.Parallel()
+
 	h := start(t, t.TempDir())
 	good := words(anna, "text", "Sì")
 	for name, c := range map[string]struct {
@@ -291,10 +326,12 @@ func TestSealRefusalNamesTheInvalidText(t *testing.T) {
 			refused(t, err, c.code, c.args...)
 		})
 	}
+
 	many := make([]*peoplev1.Words, 5_001)
 	for i := range many {
 		many[i] = good
 	}
+
 	_, err := h.trySeal(t.Context(), workspace, many...)
 	refused(t, err, "people/too-many-words", "count", "5001", "limit", "5000")
 	h.seal(t, many[:5_000]...)
@@ -304,15 +341,18 @@ func TestSealRefusalNamesTheInvalidText(t *testing.T) {
 	for i := range many {
 		many[i] = long
 	}
+
 	_, err = h.trySeal(t.Context(), workspace, many[:4_900]...)
 	if decider.CodeOf(err) != "people/answer-too-large" {
 		t.Errorf("got %v", err)
 	}
+
 	h.seal(t, many[:4_800]...)
 }
 
 func TestInvalidRequestsAreRefused(t *testing.T) {
 	t.Parallel()
+
 	h := start(t, t.TempDir())
 	_, err := h.tryOpen(t.Context(), "")
 	refused(t, err, "people/id-malformed", "what", "workspace")
@@ -334,6 +374,7 @@ func TestInvalidRequestsAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, data := range [][]byte{bytes.Replace(req, []byte("caffe"), []byte("caff\xe9"), 1), req[:len(req)-1], []byte("{}")} {
 		m, err := h.nc.Request("people.seal", data, bus.RequestTimeout)
 		if err != nil {
@@ -358,6 +399,7 @@ func BenchmarkOpen2000Words(b *testing.B) {
 	for i, s := range h.seal(b, twoThousand...) {
 		all = append(all, sealedAt(twoThousand[i], s))
 	}
+
 	for b.Loop() {
 		h.open(b, all...)
 	}

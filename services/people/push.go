@@ -47,6 +47,7 @@ func (n *news) pushKey() error {
 			n.push.private, err = n.a.decrypt("", "push", sealed)
 			return err
 		}
+
 		if !errors.Is(err, sql.ErrNoRows) {
 			return err
 		}
@@ -56,6 +57,7 @@ func (n *news) pushKey() error {
 		if sealed, err = n.a.encrypt("", "push", n.push.private); err != nil {
 			return err
 		}
+
 		_, err = tx.Exec(`INSERT INTO push_key (only, public, private) VALUES (1, ?, ?)`, n.push.public, sealed)
 		return err
 	})
@@ -69,16 +71,20 @@ func (p pusher) address(b *apiv1.PushBrowser) (string, error) {
 	if err == nil {
 		_, err = ecdh.P256().NewPublicKey(point)
 	}
+
 	secret, wrong := base64.RawURLEncoding.DecodeString(strings.TrimRight(b.Auth, "="))
 	if malformed || inside || err != nil || wrong != nil || len(secret) != authBytes {
 		return "", decider.Refuse("account/browser-malformed")
 	}
+
 	if b.Worker != "" && !isUUID(b.Worker) {
 		return "", decider.Refuse("account/browser-malformed")
 	}
+
 	text, err := json.Marshal(pushAddress{
 		webpush.Subscription{Endpoint: b.Endpoint, Keys: webpush.Keys{Auth: b.Auth, P256dh: b.P256Dh}}, b.Worker,
 	})
+
 	return string(text), err
 }
 
@@ -111,16 +117,19 @@ func (n *news) renew(ctx context.Context, account, earlier string, sealed []byte
 			if err := rows.Scan(&candidate, &kept); err != nil {
 				return err
 			}
+
 			var was pushAddress
 			if text, err := n.a.decrypt(account, "way", kept); err == nil && json.Unmarshal([]byte(text), &was) == nil &&
 				was.hasName(earlier) {
 				id = candidate
 			}
+
 			return nil
 		}, `SELECT id, address FROM way WHERE account = ? AND browser = 1`, account)
 		if err != nil || id == "" {
 			return err
 		}
+
 		_, err = tx.Exec(`UPDATE way SET address = ?, failures = 0 WHERE id = ?`, sealed, id)
 		return err
 	})
@@ -144,15 +153,19 @@ func (p pusher) send(ctx context.Context, base, address string, what message, le
 	if err := json.Unmarshal([]byte(address), &to); err != nil {
 		return channelGone, nil
 	}
+
 	text, err := json.Marshal(map[string]string{"title": what.title, "body": what.short, "page": what.page})
 	if err != nil {
 		return later, err
 	}
+
 	if !strings.HasPrefix(base, "https:") { // the signed message names a contact for the operator of the push service
 		base = "https://localhost"
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, outside.Within)
 	defer cancel()
+
 	answer, err := webpush.SendNotificationWithContext(ctx, text, &to, &webpush.Options{HTTPClient: notifyingClient{
 		p.post, leaving,
 	}, Subscriber: base, TTL: pushTTL, Urgency: webpush.UrgencyNormal,
@@ -164,6 +177,7 @@ func (p pusher) send(ctx context.Context, base, address string, what message, le
 		}
 		return sent, errors.New("people: a push service did not answer") // the original error quotes the address
 	}
+
 	_, _ = io.CopyN(io.Discard, answer.Body, outside.AnswerMost) // read the body, so that the connection can be reused
 	_ = answer.Body.Close()
 	r := serverRefusal{server: "a push service", answer: strconv.Itoa(answer.StatusCode)}
@@ -176,5 +190,6 @@ func (p pusher) send(ctx context.Context, base, address string, what message, le
 	default:
 		r.permanent = status != http.StatusTooManyRequests && status < 500
 	}
+
 	return later, r
 }

@@ -24,6 +24,7 @@ const tooManyRefusals = 7
 
 func TestNews_KeepsAddressWhenSenderIsRefused(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	g.serve(people.Options{Mail: g.mail()})
 	ada, participant := g.addPerson("Ada")
@@ -35,23 +36,28 @@ func TestNews_KeepsAddressWhenSenderIsRefused(t *testing.T) {
 	g.waitForNextCheck()
 
 	var tries atomic.Int32
+
 	sender := func(answer func() error) {
 		g.post.mu.Lock()
 		defer g.post.mu.Unlock()
 		g.post.sender = answer
 	}
+
 	sender(func() error {
 		tries.Add(1)
 		return &smtp.SMTPError{Code: 553, EnhancedCode: smtp.EnhancedCode{5, 7, 1}, Message: "not your address"}
 	})
+
 	g.setView(viewWithNews(time.Now(), participant))
 	g.until("the server refuses the sender again and again", func() bool { return tries.Load() >= tooManyRefusals })
+
 	if v := must[*apiv1.NewsView](t)(g.news(ada, nil, "")); len(v.Ways) != 1 || v.Ways[0].Waits {
 		t.Fatalf("the confirmed address is gone: %v", v.Ways)
 	}
 	if d := g.service.Letters(); d.Answer != "553 5.7.1" || d.Failed.IsZero() {
 		t.Errorf("the operator reads %+v", d)
 	}
+
 	sender(nil)
 	g.until("the letter arrives once the server takes the sender", func() bool { return len(g.post.all()) == 2 })
 	g.until("the operator reads that letters go out", func() bool { return g.service.Letters().Answer == "" })
@@ -59,16 +65,19 @@ func TestNews_KeepsAddressWhenSenderIsRefused(t *testing.T) {
 
 func TestNews_KeepsBrowserWhenKeyIsRefused(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	g.serve(people.Options{})
 	ada, participant := g.addPerson("Ada")
 	var status, tries atomic.Int32
 	status.Store(http.StatusForbidden)
+
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		tries.Add(1)
 		w.WriteHeader(int(status.Load()))
 	}))
 	defer service.Close()
+
 	key := must[*ecdh.PrivateKey](t)(ecdh.P256().GenerateKey(rand.Reader))
 	must[*apiv1.NewsView](t)(g.news(ada, &apiv1.AskForNewsRequest{Browser: &apiv1.PushBrowser{Endpoint: service.URL + "/1",
 		P256Dh: base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes()),
@@ -76,12 +85,14 @@ func TestNews_KeepsBrowserWhenKeyIsRefused(t *testing.T) {
 	g.waitForNextCheck()
 	g.setView(viewWithNews(time.Now(), participant))
 	g.until("the service refuses again and again", func() bool { return tries.Load() >= tooManyRefusals })
+
 	if v := must[*apiv1.NewsView](t)(g.news(ada, nil, "")); len(v.Ways) != 1 {
 		t.Fatal("the browser is gone")
 	}
 	if d := g.service.Pushes(); d.Answer != "403" {
 		t.Errorf("the operator reads %+v", d)
 	}
+
 	status.Store(http.StatusCreated)
 	g.until("the notice arrives", func() bool { d := g.service.Pushes(); return d.Answer == "" && !d.Sent.IsZero() })
 }
@@ -89,22 +100,26 @@ func TestNews_KeepsBrowserWhenKeyIsRefused(t *testing.T) {
 // When a browser renews its subscription by itself, its service worker reports the new one.
 func TestNews_FollowsABrowserThatRenewsItsSubscription(t *testing.T) {
 	t.Parallel()
+
 	g := openCircle(t)
 	g.serve(people.Options{})
 	ada, participant := g.addPerson("Ada")
 	bruno, _ := g.addPerson("Bruno")
 	reached := make(chan string, 9)
+
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		reached <- r.URL.Path
 		w.WriteHeader(http.StatusCreated)
 	}))
 	defer service.Close()
+
 	key := must[*ecdh.PrivateKey](t)(ecdh.P256().GenerateKey(rand.Reader))
 	at := func(path, worker string) *apiv1.PushBrowser {
 		return &apiv1.PushBrowser{Endpoint: service.URL + path,
 			P256Dh: base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes()),
 			Auth:   base64.RawURLEncoding.EncodeToString(make([]byte, 16)), Worker: worker}
 	}
+
 	one, other := newID(), newID()
 	before := must[*apiv1.NewsView](t)(g.news(ada, &apiv1.AskForNewsRequest{Browser: at("/1", one)}, "")).Ways
 	for _, c := range []struct {
@@ -127,8 +142,10 @@ func TestNews_FollowsABrowserThatRenewsItsSubscription(t *testing.T) {
 			t.Errorf("%s: %v", c.path, v.Ways)
 		}
 	}
+
 	g.waitForNextCheck()
 	g.setView(viewWithNews(time.Now(), participant))
+
 	if path := <-reached; path != "/3" {
 		t.Errorf("the notice goes to %s", path)
 	}

@@ -80,11 +80,13 @@ func (a *accounts) setRecoveryWords(
 	if !isUUID(req.Account) || len(req.Secret) != hashBytes {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	secret := a.recoveryWordsHash(req.Secret)
 	return &peoplev1.KeepWayBackResponse{}, a.write(ctx, func(tx *sql.Tx) error {
 		if err := a.requireKnownDevice(ctx, tx, req.Here, req.Account); err != nil {
 			return err
 		}
+
 		var taken bool
 		if err := tx.QueryRow(`SELECT EXISTS (SELECT 1 FROM way_back WHERE secret = ? AND account <> ?)`, secret, req.Account).Scan(&taken); err != nil {
 			return err
@@ -92,6 +94,7 @@ func (a *accounts) setRecoveryWords(
 		if taken {
 			return decider.Refuse("account/code-taken")
 		}
+
 		_, err := tx.Exec(`INSERT INTO way_back (account, secret, created) VALUES (?, ?, ?) ON CONFLICT (account) DO UPDATE SET secret = excluded.secret, created = excluded.created`,
 			req.Account, secret, a.now().Unix())
 		return err
@@ -108,6 +111,7 @@ func (a *accounts) recoverAccount(
 	if req.Icon {
 		return a.signInByIcon(ctx, req)
 	}
+
 	return a.signInBySecret(
 		ctx, req, apiv1.Returned_RETURNED_BY_WORDS, decider.Refuse("account/words-unknown"),
 		`SELECT account FROM way_back WHERE secret = ?`, a.recoveryWordsHash(req.Secret),
@@ -120,19 +124,23 @@ func (a *accounts) signInBySecret(
 ) (*peoplev1.ComeBackResponse, error) {
 	resp := &peoplev1.ComeBackResponse{}
 	var others []string
+
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		var account string
 		err := tx.QueryRow(query, secret).Scan(&account)
 		if errors.Is(err, sql.ErrNoRows) {
 			return unknown
 		}
+
 		if err != nil {
 			return err
 		}
+
 		e := a.newRecovery(ctx, tx, req.Shared, req.NewToken, req.Kind)
 		if err := e.recogniseDevice(`token = ?`, req.Token); err != nil {
 			return err
 		}
+
 		resp.LeftBehind, others, err = e.signInAs(account, how)
 		resp.Device, resp.TokenIsNew = e.device.id, e.isNew
 		return err
@@ -140,6 +148,7 @@ func (a *accounts) signInBySecret(
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(append(others, resp.Device)...)
 	return resp, nil
 }
@@ -165,6 +174,7 @@ func (e *recovery) signInAs(
 	if others, err = devicesOf(e.ctx, e.tx, account); err != nil {
 		return nil, nil, err
 	}
+
 	if before := e.device.account; before == account {
 		return nil, others, nil // already signed in here
 	} else if before != "" && !e.device.shared && !e.req.Entry.Shared {
@@ -175,9 +185,11 @@ func (e *recovery) signInAs(
 			return nil, nil, err
 		}
 	}
+
 	if e.device.id, e.isNew, err = e.signIn(account); err != nil {
 		return nil, nil, err
 	}
+
 	_, err = e.tx.Exec(`INSERT INTO returned (device, account, how, known, created) VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET how = excluded.how, known = excluded.known, created = excluded.created`,
 		e.device.id, account, how, len(others) == 0, e.now.Unix())
 	return leftBehind, others, err
@@ -195,8 +207,10 @@ func (a *accounts) requestRecovery(
 	if err != nil {
 		return nil, err
 	}
+
 	resp := &peoplev1.ComeBackResponse{}
 	var i invitation
+
 	err = a.write(ctx, func(tx *sql.Tx) error {
 		var err error
 		if i, err = a.findInvitation(ctx, tx, req.Invitation); err != nil {
@@ -208,15 +222,18 @@ func (a *accounts) requestRecovery(
 		if i.initiative == "" {
 			return decider.Refuse("account/back-nowhere")
 		}
+
 		if _, err := tx.Exec(
 			`DELETE FROM asked_back WHERE created < ?`, a.now().Add(-recoveryRequestTTL).Unix(),
 		); err != nil {
 			return err
 		}
+
 		e := a.newRecovery(ctx, tx, false, req.NewToken, req.Kind)
 		if err := e.recogniseDevice(`token = ?`, req.Token); err != nil {
 			return err
 		}
+
 		var waiting int
 		if err := tx.QueryRow(`SELECT count(*) FROM asked_back WHERE workspace = ? AND initiative = ? AND NOT refused AND device <> ?`, i.workspace, i.initiative, e.device.id).Scan(&waiting); err != nil {
 			return err
@@ -224,24 +241,29 @@ func (a *accounts) requestRecovery(
 		if waiting >= maxRecoveryRequests {
 			return decider.Refuse("account/back-full")
 		}
+
 		if resp.Device = e.device.id; resp.Device == "" {
 			if resp.Device, err = e.createDevice(); err != nil {
 				return err
 			}
 			resp.TokenIsNew = true
 		}
+
 		sealed, err := a.encrypt(resp.Device, "asked", name)
 		if err != nil {
 			return err
 		}
+
 		_, err = tx.Exec(`INSERT INTO asked_back (device, workspace, initiative, name, refused, created) VALUES (?, ?, ?, ?, 0, ?)
 			ON CONFLICT DO UPDATE SET workspace = excluded.workspace, initiative = excluded.initiative, name = excluded.name, refused = 0, created = excluded.created`,
 			resp.Device, i.workspace, i.initiative, sealed, a.now().Unix())
+
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceChange(i.workspace, i.initiative)
 	return resp, nil
 }
@@ -272,6 +294,7 @@ func (a *accounts) recoveryRequests(
 		return err
 	}, `SELECT device, name, created FROM asked_back WHERE workspace = ? AND initiative = ? AND NOT refused AND created >= ? ORDER BY created, device`,
 		req.Workspace, req.Initiative, a.now().Add(-recoveryRequestTTL).Unix())
+
 	return resp, err
 }
 
@@ -287,6 +310,7 @@ func (a *accounts) confirmRecovery(
 	if !isID(q.GetWorkspace()) || !isID(q.GetInitiative()) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	var others []string
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		var sealed []byte
@@ -294,33 +318,40 @@ func (a *accounts) confirmRecovery(
 		if errors.Is(err, sql.ErrNoRows) {
 			return decider.Refuse("account/back-unknown")
 		}
+
 		if err != nil {
 			return err
 		}
+
 		if q.Participant == "" {
 			if !req.OnlyLook {
 				_, err = tx.Exec(`UPDATE asked_back SET refused = 1 WHERE device = ?`, q.ReturnId)
 			}
 			return err
 		}
+
 		var account string
 		err = tx.QueryRow(`SELECT account FROM membership WHERE workspace = ? AND initiative = ? AND participant = ?`, q.Workspace, q.Initiative, q.Participant).Scan(&account)
 		if err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return err
 		}
+
 		if account != "" {
 			if err := a.mayConfirm(ctx, tx, req, account); err != nil {
 				return err
 			}
 		}
+
 		if req.OnlyLook {
 			return nil
 		}
+
 		if account == "" { // a participant whom others added, and who has no account yet
 			if account, err = a.createAccountFor(tx, q, sealed); err != nil {
 				return err
 			}
 		}
+
 		e := a.newRecovery(ctx, tx, false, nil, "")
 		if err := e.recogniseDevice(`id = ?`, q.ReturnId); err != nil {
 			return err
@@ -328,12 +359,14 @@ func (a *accounts) confirmRecovery(
 		if resp.LeftBehind, others, err = e.signInAs(account, apiv1.Returned_RETURNED_CONFIRMED); err != nil {
 			return err
 		}
+
 		_, err = tx.Exec(`DELETE FROM asked_back WHERE device = ?`, q.ReturnId)
 		return err
 	})
 	if err != nil || req.OnlyLook {
 		return resp, err
 	}
+
 	a.announceDeviceChange(append(others, q.ReturnId)...)
 	a.announceChange(q.Workspace, q.Initiative)
 	return resp, nil
@@ -345,21 +378,26 @@ func (a *accounts) createAccountFor(tx *sql.Tx, q *apiv1.ConfirmReturnRequest, a
 	if err != nil {
 		return "", err
 	}
+
 	id, err := uuid.NewV7()
 	if err != nil {
 		return "", err
 	}
+
 	sealed, err := a.encrypt(id.String(), "name", name)
 	if err != nil {
 		return "", err
 	}
+
 	if _, err := tx.Exec(`INSERT INTO account (id, name, administers, created) VALUES (?, ?, 0, ?)`, id.String(), sealed, a.now().Unix()); err != nil {
 		return "", err
 	}
+
 	m := membership{
 		account: id.String(), workspace: q.Workspace, initiative: q.Initiative, participant: q.Participant,
 		grant: apiv1.Grant_GRANT_TAKE_PART,
 	}
+
 	return id.String(), m.write(tx, a.now())
 }
 
@@ -368,24 +406,29 @@ func (a *accounts) mayConfirm(ctx context.Context, tx *sql.Tx, req *peoplev1.Con
 	if req.By == "" {
 		return nil // the operator
 	}
+
 	runs := func(account string) (yes bool, err error) {
 		err = tx.QueryRow(`SELECT administers FROM account WHERE id = ?`, account).Scan(&yes)
 		return yes, err
 	}
+
 	if all, err := runs(req.By); err != nil || all {
 		return err
 	}
 	if all, err := runs(account); err != nil || all {
 		return errors.Join(err, decider.Refuse("account/back-beyond-own"))
 	}
+
 	own, err := a.memberships(ctx, tx, req.By)
 	if err != nil {
 		return err
 	}
+
 	theirs, err := a.memberships(ctx, tx, account)
 	if err != nil {
 		return err
 	}
+
 	for _, m := range theirs {
 		var may apiv1.Grant
 		for _, o := range own {
@@ -393,12 +436,14 @@ func (a *accounts) mayConfirm(ctx context.Context, tx *sql.Tx, req *peoplev1.Con
 				may = max(may, o.Grant)
 			}
 		}
+
 		// the facilitator may lead only this one meeting
 		here := m.Workspace == req.Said.Workspace && m.Initiative == req.Said.Initiative
 		if may < m.Grant || !here && may < apiv1.Grant_GRANT_FACILITATE {
 			return decider.Refuse("account/back-beyond-own")
 		}
 	}
+
 	return nil
 }
 
@@ -409,13 +454,16 @@ func (a *accounts) approveDevice(ctx context.Context, req *peoplev1.KnowRequest)
 		if err := a.requireKnownDevice(ctx, tx, req.Here, req.Account); err != nil {
 			return err
 		}
+
 		r, err := tx.Exec(`UPDATE returned SET known = 1 WHERE device = ? AND account = ?`, req.Device, req.Account)
 		if err != nil {
 			return err
 		}
+
 		if n, err := r.RowsAffected(); err != nil || n == 0 {
 			return errors.Join(err, decider.Refuse("account/device-unknown"))
 		}
+
 		return nil
 	})
 }
@@ -452,19 +500,23 @@ func (a *accounts) addRecoveryState(ctx context.Context, r reader, device string
 	if err == nil {
 		me.AskedBack = asked
 	}
+
 	if err != nil && !errors.Is(err, sql.ErrNoRows) || me.Account == "" {
 		return ignoreNoRows(err)
 	}
+
 	isNew, err := a.limitedRights(ctx, r, device, me.Account)
 	if err != nil {
 		return err
 	}
+
 	if me.HasWayBack = isNew; isNew {
 		return nil
 	}
 	if err := r.QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM way_back WHERE account = ?)`, me.Account).Scan(&me.HasWayBack); err != nil {
 		return err
 	}
+
 	return each(ctx, r, func(rows *sql.Rows) error {
 		d, since := &apiv1.Device{}, int64(0)
 		err := rows.Scan(&d.Id, &d.Kind, &d.Shared, &since, &d.Returned)

@@ -21,9 +21,11 @@ func facilitatorAndParticipant(t *testing.T, dir string) (d *testService, giulia
 	d.first()
 	d.invite("lead", facilitate, "orari", 0)
 	d.invite("link", takePart, "orari", 0)
+
 	for _, e := range []entry{{secret: "lead", name: "Elena"}, {secret: "link", name: "Dina"}} {
 		must[*peoplev1.EnterResponse](t)(d.enter(e))
 	}
+
 	return d, d.identify("token of Elena"), d.identify("token of Dina")
 }
 
@@ -62,6 +64,7 @@ func (d *testService) confirm(
 
 func TestWhoHasTheirWordsIsThemselvesOnANewDevice(t *testing.T) {
 	t.Parallel()
+
 	d, _, dina := facilitatorAndParticipant(t, t.TempDir())
 	if d.me(dina.Device).Me.HasWayBack {
 		t.Error("she has words that nobody made")
@@ -69,13 +72,16 @@ func TestWhoHasTheirWordsIsThemselvesOnANewDevice(t *testing.T) {
 	if err := d.keepWords(dina, "six words"); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err := d.recoverAccount("six wards", "", "new", false)
 	wantCode(t, err, "account/words-unknown")
 	r := must[*peoplev1.ComeBackResponse](t)(d.recoverAccount("six words", "", "new", false))
+
 	now := d.identify("new")
 	if !r.TokenIsNew || now.Account != dina.Account || now.Device == dina.Device || now.Memberships[0].Participant != dina.Memberships[0].Participant || now.LetIn {
 		t.Fatalf("%v came back as %v", dina, now)
 	}
+
 	// Her old phone asks whether it was her. The new one may sign the old one out at once.
 	if news := d.me(dina.Device).Me.NewDevices; len(news) != 1 || news[0].Id != now.Device || news[0].Returned != apiv1.Returned_RETURNED_BY_WORDS {
 		t.Errorf("her old phone is told %v", news)
@@ -83,35 +89,43 @@ func TestWhoHasTheirWordsIsThemselvesOnANewDevice(t *testing.T) {
 	if news := d.me(now.Device).Me.NewDevices; len(news) != 0 {
 		t.Errorf("her new phone is asked about %v", news)
 	}
+
 	must[*peoplev1.KnowResponse](t)(ask[peoplev1.KnowResponse](d, "know", &peoplev1.KnowRequest{Account: dina.Account, Here: dina.Device, Device: now.Device}))
 	if news := d.me(dina.Device).Me.NewDevices; len(news) != 0 {
 		t.Errorf("she is asked again about %v", news)
 	}
+
 	must[*peoplev1.SignOutResponse](t)(ask[peoplev1.SignOutResponse](d, "sign_out", &peoplev1.SignOutRequest{Account: now.Account, Here: now.Device, Device: dina.Device}))
 	if d.identify("token of Dina").Account != "" || d.identify("new").Account != dina.Account {
 		t.Error("the old phone is still signed in, or the new one is not")
 	}
+
 	// New words replace the old ones.
 	if err := d.keepWords(now, "others"); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err = d.recoverAccount("six words", "", "third", false)
 	wantCode(t, err, "account/words-unknown")
 }
 
 func TestRecoveryReplacesASecondAccount(t *testing.T) {
 	t.Parallel()
+
 	d, _, dina := facilitatorAndParticipant(t, t.TempDir())
 	if err := d.keepWords(dina, "six words"); err != nil {
 		t.Fatal(err)
 	}
+
 	must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Dina", newToken: "new"}))
 	second := d.identify("new")
+
 	r := must[*peoplev1.ComeBackResponse](t)(d.recoverAccount("six words", "new", "unused", false))
 	if now := d.identify("new"); r.TokenIsNew || now.Account != dina.Account || len(r.LeftBehind) != 1 ||
 		r.LeftBehind[0].Participant != second.Memberships[0].Participant {
 		t.Errorf("%v, and left behind %v of %v", now, r.LeftBehind, second)
 	}
+
 	// On a shared device both stay registered and take turns.
 	must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "link", name: "Carla", newToken: "tablet", shared: true}))
 	r = must[*peoplev1.ComeBackResponse](t)(d.recoverAccount("six words", "tablet", "unused", false))
@@ -122,9 +136,11 @@ func TestRecoveryReplacesASecondAccount(t *testing.T) {
 
 func TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs(t *testing.T) {
 	t.Parallel()
+
 	d, elena, dina := facilitatorAndParticipant(t, t.TempDir())
 	_, err := d.requestRecovery("nothing", "Dina", "new")
 	wantCode(t, err, "account/invitation-unknown")
+
 	r := must[*peoplev1.ComeBackResponse](t)(d.requestRecovery("link", "Dina", "new"))
 	if now := d.identify("new"); now.Device != r.Device || now.Account != "" {
 		t.Fatalf("before anybody said so she is %v", now)
@@ -132,24 +148,29 @@ func TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs(t *testing.T) {
 	if w := d.waiting("orari"); len(w) != 1 || w[0].Name != "Dina" || w[0].Id != r.Device || len(d.waiting("altro")) != 0 {
 		t.Fatalf("%v waits", w)
 	}
+
 	must[*peoplev1.ConfirmResponse](t)(d.confirm(elena, r.Device, dina.Memberships[0].Participant, true))
 	if d.identify("new").Account != "" {
 		t.Fatal("looking let her in")
 	}
+
 	must[*peoplev1.ConfirmResponse](t)(d.confirm(elena, r.Device, dina.Memberships[0].Participant, false))
 	now := d.identify("new")
 	if now.Account != dina.Account || !now.LetIn || len(d.waiting("orari")) != 0 || d.me(r.Device).Me.AskedBack != nil {
 		t.Fatalf("%v", now)
 	}
+
 	// While the device is new, it cannot lock out the other one, neither by signing it out nor with new words.
 	wantCode(t, d.keepWords(now, "mine now"), "account/device-new")
 	_, err = ask[peoplev1.SignOutResponse](d, "sign_out", &peoplev1.SignOutRequest{Account: now.Account, Here: now.Device, Device: dina.Device})
 	wantCode(t, err, "account/device-new")
 	_, err = ask[peoplev1.KnowResponse](d, "know", &peoplev1.KnowRequest{Account: now.Account, Here: now.Device, Device: now.Device})
 	wantCode(t, err, "account/device-new")
+
 	if news := d.me(dina.Device).Me.NewDevices; len(news) != 1 || news[0].Returned != apiv1.Returned_RETURNED_CONFIRMED {
 		t.Errorf("her own phone is told %v", news)
 	}
+
 	// It was not her: she signs the device out from her own phone.
 	must[*peoplev1.SignOutResponse](t)(ask[peoplev1.SignOutResponse](d, "sign_out", &peoplev1.SignOutRequest{Account: dina.Account, Here: dina.Device, Device: now.Device}))
 	if d.identify("new").Account != "" {
@@ -163,6 +184,7 @@ func TestADeviceThatWasLetInIsNewForADay(t *testing.T) {
 	r := must[*peoplev1.ComeBackResponse](t)(d.requestRecovery("link", "Dina", "new"))
 	must[*peoplev1.ConfirmResponse](t)(d.confirm(elena, r.Device, dina.Memberships[0].Participant, false))
 	d.advanceClock(24*time.Hour + time.Second)
+
 	now := d.identify("new")
 	if now.LetIn || d.me(now.Device).Me.HasWayBack {
 		t.Errorf("%v after a day", now)
@@ -174,11 +196,14 @@ func TestADeviceThatWasLetInIsNewForADay(t *testing.T) {
 
 func TestConfirmationNeedsTheSamePermissions(t *testing.T) {
 	t.Parallel()
+
 	d, elena, dina := facilitatorAndParticipant(t, t.TempDir())
 	r := must[*peoplev1.ComeBackResponse](t)(d.requestRecovery("link", "Elena", "new"))
+
 	// Dina may lead a single meeting. She can then confirm participants, but not the facilitator of the initiative.
 	_, err := d.confirm(dina, r.Device, elena.Memberships[0].Participant, false)
 	wantCode(t, err, "account/back-beyond-own")
+
 	// Dina now also belongs to a group that Elena does not lead.
 	d.invite("other", takePart, "altro", 0)
 	must[*peoplev1.EnterResponse](t)(d.enter(entry{secret: "other", token: "token of Dina"}))
@@ -192,16 +217,20 @@ func TestConfirmationNeedsTheSamePermissions(t *testing.T) {
 
 func TestRefusedPersonCanAskAgain(t *testing.T) {
 	t.Parallel()
+
 	d, elena, _ := facilitatorAndParticipant(t, t.TempDir())
 	r := must[*peoplev1.ComeBackResponse](t)(d.requestRecovery("link", "Dina", "new"))
 	must[*peoplev1.ConfirmResponse](t)(d.confirm(elena, r.Device, "", false))
+
 	if a := d.me(r.Device).Me.AskedBack; a == nil || !a.Refused || len(d.waiting("orari")) != 0 {
 		t.Errorf("%v", a)
 	}
+
 	again := must[*peoplev1.ComeBackResponse](t)(ask[peoplev1.ComeBackResponse](d, "ask_back", &peoplev1.AskBackRequest{Invitation: &peoplev1.LookRequest{Secret: hash("link")}, Name: "Dina Neri", Token: hash("new"), NewToken: hash("x"), Kind: "phone"}))
 	if w := d.waiting("orari"); again.Device != r.Device || len(w) != 1 || w[0].Name != "Dina Neri" {
 		t.Errorf("%v", w)
 	}
+
 	d.advanceClock(12*time.Hour + time.Second)
 	if len(d.waiting("orari")) != 0 || d.me(r.Device).Me.AskedBack != nil {
 		t.Error("she waits for ever")
@@ -214,6 +243,7 @@ func TestAtMostTwentyWaitToBeRecognised(t *testing.T) {
 	for i := range 20 {
 		must[*peoplev1.ComeBackResponse](t)(d.requestRecovery("link", "Dina", "new"+strconv.Itoa(i)))
 	}
+
 	_, err := d.requestRecovery("link", "Dina", "one more")
 	wantCode(t, err, "account/back-full")
 	_, err = d.requestRecovery("lead", "", "nameless")
@@ -227,6 +257,7 @@ func TestConfirmedParticipantWithoutAccountGetsTheSeat(t *testing.T) {
 	given := must[*peoplev1.EnrolResponse](t)(ask[peoplev1.EnrolResponse](d, "enrol", &peoplev1.EnrolRequest{Workspace: "dsm", Initiative: "orari", Refs: []string{"u9"}})).Participants[0]
 	r := must[*peoplev1.ComeBackResponse](t)(d.requestRecovery("link", "Bruno", "new"))
 	must[*peoplev1.ConfirmResponse](t)(d.confirm(elena, r.Device, given, false))
+
 	if now := d.identify("new"); len(now.Memberships) != 1 || now.Memberships[0].Participant != given ||
 		now.Memberships[0].Grant != takePart || d.me(r.Device).Me.Name != "Bruno" {
 		t.Errorf("%v", now)
@@ -237,19 +268,23 @@ func TestConfirmedParticipantWithoutAccountGetsTheSeat(t *testing.T) {
 // They are created, and existing accounts stay as they are.
 func TestRecoveryTablesAreAddedToOlderFiles(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	d, _, _ := facilitatorAndParticipant(t, dir)
 	d.stop()
+
 	db, err := sqlite.Open(filepath.Join(dir, "accounts.db"), sqlite.Options{Durable: true})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := errors.Join(db.Write(t.Context(), func(tx *sql.Tx) error {
 		_, err := tx.Exec("DROP TABLE way_back; DROP TABLE returned; DROP TABLE asked_back")
 		return err
 	}), db.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	d = openDoor(t, dir)
 	dina := d.identify("token of Dina")
 	if dina.Account == "" || d.me(dina.Device).Me.HasWayBack {
@@ -258,6 +293,7 @@ func TestRecoveryTablesAreAddedToOlderFiles(t *testing.T) {
 	if err := d.keepWords(dina, "six words"); err != nil {
 		t.Fatal(err)
 	}
+
 	if must[*peoplev1.ComeBackResponse](t)(d.recoverAccount(
 		"six words", "", "new", false,
 	)); d.identify("new").Account != dina.Account {

@@ -50,25 +50,30 @@ func (s *Service) ChangeKEK(ctx context.Context, others func(context.Context) er
 	if paused, err := s.accounts.erasuresPaused(ctx, now); err != nil || paused {
 		return err
 	}
+
 	due, err := s.keys.kekDue(now)
 	if err != nil {
 		return err
 	}
+
 	if due {
 		if err := s.keys.replaceKEK(now); err != nil {
 			return err
 		}
 		s.log.Info("people: the key that wraps all other keys was replaced, as every month", "epoch", s.keys.kek.Epoch())
 	}
+
 	lost, err := s.keys.rewrap(ctx)
 	if err != nil {
 		return err
 	}
+
 	crashPoint("keys")
 	lostNames, err := s.accounts.rewrap(ctx)
 	if err != nil {
 		return err
 	}
+
 	crashPoint("accounts")
 	if err := others(ctx); err != nil {
 		return err
@@ -76,6 +81,7 @@ func (s *Service) ChangeKEK(ctx context.Context, others func(context.Context) er
 	if due && lost+lostNames > 0 {
 		s.log.Error("people: some keys are damaged and cannot be wrapped again; compare keys/ with a backup", "keys", lost+lostNames)
 	}
+
 	return s.keys.destroyExpiredKEKs(now)
 }
 
@@ -85,10 +91,12 @@ func (k *keyStore) kekDue(now time.Time) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+
 	retired, err := retiredKEKs(k.dir)
 	if err != nil {
 		return false, err
 	}
+
 	this := now.Format("2006-01")
 	due := info.ModTime().UTC().Format("2006-01") != this
 	for _, r := range retired {
@@ -100,6 +108,7 @@ func (k *keyStore) kekDue(now time.Time) (bool, error) {
 		}
 		due = due && r.last.Format("2006-01") != this
 	}
+
 	return due, nil
 }
 
@@ -108,25 +117,31 @@ func (k *keyStore) kekDue(now time.Time) (bool, error) {
 func (k *keyStore) replaceKEK(now time.Time) error {
 	path := filepath.Join(k.dir, kekFile)
 	retired := path + "-" + now.Format(time.DateOnly)
+
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
 	}
+
 	if err := os.Chmod(path, 0o600); err != nil { // an operator may have removed the permission to write
 		return err
 	}
+
 	// A second name instead of a copy: otherwise the blocks of the first file would keep the secret.
 	if err := errors.Join(os.Link(path, retired), syncFolder(k.dir), k.copied(retired)); err != nil {
 		return err
 	}
+
 	crashPoint("retired")
 	if err := makeKEK(k.dir, k.kek.Epoch()+1, info.ModTime()); err != nil {
 		return err
 	}
+
 	crashPoint("made")
 	if err := k.copied(path); err != nil {
 		return err
 	}
+
 	return k.reloadKEK()
 }
 
@@ -158,6 +173,7 @@ func (k *keyStore) destroyExpiredKEKs(now time.Time) error {
 	if err != nil {
 		return err
 	}
+
 	for _, r := range retired {
 		if now.Sub(r.last).Abs() <= retiredFor { // a day far ahead comes from a wrong clock
 			continue
@@ -166,6 +182,7 @@ func (k *keyStore) destroyExpiredKEKs(now time.Time) error {
 			return err
 		}
 	}
+
 	return k.reloadKEK()
 }
 
@@ -177,26 +194,31 @@ func (k *keyStore) rewrap(ctx context.Context) (lost int, err error) {
 		OR EXISTS (SELECT 1 FROM index_key WHERE kek_epoch <> ?)`, epoch, epoch).Scan(&needed); err != nil || !needed {
 		return 0, err
 	}
+
 	changed := false
 	err = k.db.Write(ctx, func(tx *sql.Tx) error {
 		var id, wrapped []byte
 		if err := tx.QueryRow(`SELECT key_id, wrapped FROM index_key`).Scan(&id, &wrapped); err != nil {
 			return err
 		}
+
 		again, err := k.kek.Rewrap(indexOwner, vault.KeyID(id), wrapped)
 		if err != nil {
 			return err
 		}
+
 		if again != nil {
 			if _, err := tx.Exec(`UPDATE index_key SET wrapped = ?, kek_epoch = ?`, again, epoch); err != nil {
 				return err
 			}
 		}
+
 		for last := int64(0); ; {
 			some, err := keysOfOtherEpochs(ctx, tx, epoch, last)
 			if err != nil || len(some) == 0 {
 				return err
 			}
+
 			for _, r := range some {
 				last = r.row
 				again, err := k.kek.Rewrap(r.owner, vault.KeyID(r.id), r.wrapped)
@@ -204,20 +226,24 @@ func (k *keyStore) rewrap(ctx context.Context) (lost int, err error) {
 					lost++
 					continue
 				}
+
 				if again == nil {
 					again = r.wrapped
 				}
 				if _, err := tx.Exec(`UPDATE key SET wrapped_dek = ?, kek_epoch = ? WHERE rowid = ?`, again, epoch, r.row); err != nil {
 					return err
 				}
+
 				changed = true
 			}
+
 			crashPoint("half")
 		}
 	})
 	if err != nil || !changed {
 		return lost, err
 	}
+
 	return lost, k.db.Rewrite(ctx) // rows that grew may have left copies
 }
 
@@ -235,6 +261,7 @@ func keysOfOtherEpochs(ctx context.Context, tx *sql.Tx, epoch uint32, after int6
 		return err
 	}, `SELECT rowid, key_id, workspace, subject, record, wrapped_dek FROM key
 		WHERE rowid > ? AND wrapped_dek IS NOT NULL AND kek_epoch <> ? AND length(key_id) = 16 ORDER BY rowid LIMIT ?`, after, epoch, rewrapMax)
+
 	return some, err
 }
 
@@ -261,6 +288,7 @@ func (a *accounts) rewrap(ctx context.Context) (lost int, err error) {
 		account, field string
 		kept           []byte
 	}
+
 	err = a.db.Write(ctx, func(tx *sql.Tx) error {
 		for _, c := range encryptedColumns {
 			var old []value
@@ -273,6 +301,7 @@ func (a *accounts) rewrap(ctx context.Context) (lost int, err error) {
 				WHERE length(`+c.column+`) > ? AND substr(`+c.column+`, 1, 4) <> ?`, encryptedHeaderBytes, epoch); err != nil {
 				return err
 			}
+
 			for _, v := range old {
 				again, err := a.rewrapValue(v.account, v.field, v.kept)
 				if err != nil {
@@ -285,8 +314,10 @@ func (a *accounts) rewrap(ctx context.Context) (lost int, err error) {
 				}
 			}
 		}
+
 		return nil
 	})
+
 	return lost, err
 }
 
@@ -296,6 +327,7 @@ func (a *accounts) rewrapValue(account, field string, kept []byte) ([]byte, erro
 	if err := proto.Unmarshal(kept[encryptedHeaderBytes:], sealed); err != nil || len(sealed.KeyId) != len(vault.KeyID{}) {
 		return nil, decider.Refuse("vault/does-not-open")
 	}
+
 	epoch := a.keys.kek.Epoch()
 	wrapped, err := a.keys.kek.Rewrap(
 		vault.Owner{Subject: account, Record: field}, vault.KeyID(sealed.KeyId), kept[4:encryptedHeaderBytes],
@@ -303,9 +335,11 @@ func (a *accounts) rewrapValue(account, field string, kept []byte) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
+
 	if wrapped == nil {
 		wrapped = kept[4:encryptedHeaderBytes]
 	}
+
 	again := append(binary.BigEndian.AppendUint32(nil, epoch), wrapped...)
 	return append(again, kept[encryptedHeaderBytes:]...), nil
 }
@@ -318,12 +352,14 @@ func checkEpochs(db *sqlite.DB, kek *vault.KEK) error {
 		if err := rows.Scan(&epoch); err != nil || len(epoch) != 4 {
 			return err
 		}
+
 		switch was := binary.BigEndian.Uint32(epoch); {
 		case kek.Has(was):
 			return nil
 		case was < kek.Epoch():
 			return decider.Refuse("people/kek-expired", "file", accountsFile)
 		}
+
 		return decider.Refuse("people/kek-wrong", "file", kekFile)
 	}, `SELECT DISTINCT substr(name, 1, 4) FROM account`)
 }

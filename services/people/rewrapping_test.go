@@ -50,6 +50,7 @@ func (d *testService) wantReadable(text string, sealed *eventv1.Sealed, pseudony
 	opened := must[*peoplev1.OpenResponse](d.t)(ask[peoplev1.OpenResponse](d, "open", &peoplev1.OpenRequest{
 		Workspace: workspace, Words: []*peoplev1.SealedWords{sealedAt(words(anna, "text", text), sealed)},
 	})).Words[0]
+
 	name := d.me(d.identify("token of Giulia").Device).Me.Name
 	if opened.Text != text || name != "Giulia" || d.pseudonymOf("u1") != pseudonym {
 		d.t.Errorf("text %v, name %q, pseudonym %s instead of %s", opened, name, d.pseudonymOf("u1"), pseudonym)
@@ -65,21 +66,26 @@ func (d *testService) pseudonymOf(ref string) string {
 
 func TestKEKChangesMonthlyAndIsDestroyedAfter35Days(t *testing.T) {
 	t.Parallel()
+
 	dir := filepath.Join(t.TempDir(), "keys")
 	d := openDoor(t, dir) // on 5 March
 	if err := os.Chtimes(filepath.Join(dir, "kek"), d.now, d.now); err != nil {
 		t.Fatal(err)
 	}
+
 	d.first()
 	const text = "Vorrei orari più lunghi."
 	sealed, pseudonym := d.sealText(text), d.pseudonymOf("u1")
 	first := read(t, dir, "kek")
 	d.changeKEK()
+
 	if read(t, dir, "kek") != first {
 		t.Error("the KEK changed in its first month")
 	}
+
 	d.stop()
 	old := map[string]string{"keys.db": read(t, dir, "keys.db"), "accounts.db": read(t, dir, "accounts.db")}
+
 	putBack := func(name string) {
 		for _, end := range []string{"-wal", "-shm"} {
 			_ = os.Remove(filepath.Join(dir, name+end))
@@ -89,10 +95,12 @@ func TestKEKChangesMonthlyAndIsDestroyedAfter35Days(t *testing.T) {
 
 	d = d.reopen(dir, 27) // 1 April
 	d.changeKEK()
+
 	second := read(t, dir, "kek")
 	if second == first || read(t, dir, "kek-2026-04-01") != first {
 		t.Fatal("the KEK did not change on 1 April, or the first one was not kept")
 	}
+
 	d.wantReadable(text, sealed, pseudonym)
 
 	d.stop()
@@ -102,6 +110,7 @@ func TestKEKChangesMonthlyAndIsDestroyedAfter35Days(t *testing.T) {
 	d.wantReadable(text, sealed, pseudonym)
 	d.changeKEK()
 	d.wantReadable(text, sealed, pseudonym)
+
 	if read(t, dir, "kek-2026-04-01") != first {
 		t.Error("the first KEK was not kept for 35 days")
 	}
@@ -110,10 +119,12 @@ func TestKEKChangesMonthlyAndIsDestroyedAfter35Days(t *testing.T) {
 	d.changeKEK()
 	d.wantReadable(text, sealed, pseudonym)
 	d.stop()
+
 	files, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	secret := strings.Fields(first)[2]
 	for _, f := range files {
 		if strings.Contains(read(t, dir, f.Name()), secret) {
@@ -131,6 +142,7 @@ func TestKEKChangesMonthlyAndIsDestroyedAfter35Days(t *testing.T) {
 		}
 		write(t, dir, name, now)
 	}
+
 	d.reopen(dir, 0).wantReadable(text, sealed, pseudonym)
 }
 
@@ -148,9 +160,11 @@ func TestKeysSurviveAKillWhileTheKEKChanges(t *testing.T) {
 		openDoor(t, dir).changeKEK()
 		return
 	}
+
 	for _, step := range []string{"retired", "made", "half", "keys", "accounts"} {
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
+
 			dir := filepath.Join(t.TempDir(), "keys")
 			d := openDoor(t, dir)
 			d.first()
@@ -158,21 +172,26 @@ func TestKeysSurviveAKillWhileTheKEKChanges(t *testing.T) {
 			first := read(t, dir, "kek")
 			d.stop()
 			child := exec.Command(os.Args[0], "-test.run", "^TestKeysSurviveAKillWhileTheKEKChanges$")
+
 			child.Env = append(os.Environ(), childKEK+"="+dir, childStep+"="+step)
 			if out, err := child.CombinedOutput(); err == nil || !strings.Contains(err.Error(), "killed") {
 				t.Fatalf("the child was not killed: %v\n%s", err, out)
 			}
+
 			d = d.reopen(dir, 0)
 			d.wantReadable("Sì", sealed, pseudonym)
 			d.changeKEK()
 			d.wantReadable("Sì", sealed, pseudonym)
+
 			if read(t, dir, "kek") == first {
 				t.Error("the change was not finished")
 			}
+
 			// Nothing needs the first KEK any more.
 			if err := os.Remove(filepath.Join(dir, "kek-2026-03-05")); err != nil {
 				t.Fatal(err)
 			}
+
 			d.reopen(dir, 0).wantReadable("Sì", sealed, pseudonym)
 		})
 	}
@@ -181,18 +200,22 @@ func TestKeysSurviveAKillWhileTheKEKChanges(t *testing.T) {
 // A column that is missing from the list would become unreadable 35 days after a change.
 func TestEveryEncryptedColumnIsWrappedAgain(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	openDoor(t, dir).stop()
+
 	db, err := sqlite.Open(filepath.Join(dir, "accounts.db"), sqlite.Options{Durable: true, SecureDelete: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
+
 	// Hashes and public keys are not encrypted.
 	plain := []string{
 		"invitation.secret", "invitation.code", "device.token", "entry.id", "icon.secret", "passkey.id", "passkey.credential",
 		"passkey_challenge.session", "way_back.secret", "token.secret", "login.person", "login_attempt.browser",
 	}
+
 	var blobs []string
 	if err := db.Write(t.Context(), func(tx *sql.Tx) error {
 		rows, err := tx.Query(`SELECT m.name || '.' || c.name FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table' AND c.type = 'BLOB'`)
@@ -200,6 +223,7 @@ func TestEveryEncryptedColumnIsWrappedAgain(t *testing.T) {
 			return err
 		}
 		defer rows.Close()
+
 		for rows.Next() {
 			var column string
 			if err := rows.Scan(&column); err != nil {
@@ -209,13 +233,16 @@ func TestEveryEncryptedColumnIsWrappedAgain(t *testing.T) {
 				blobs = append(blobs, column)
 			}
 		}
+
 		return rows.Err()
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	want := people.EncryptedColumns()
 	slices.Sort(want)
 	slices.Sort(blobs)
+
 	if !slices.Equal(blobs, want) {
 		t.Errorf("encrypted columns:\n%s\nwrapped again:\n%s", blobs, want)
 	}

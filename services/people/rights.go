@@ -66,6 +66,7 @@ func (a *accounts) rights(ctx context.Context, req *apiv1.ListRightsRequest) (*a
 	if err := a.endRights(ctx); err != nil {
 		return nil, err
 	}
+
 	resp := &apiv1.ListRightsResponse{}
 	return resp, each(ctx, a.db.Read(), func(rows *sql.Rows) error {
 		r, sealed, ends := &apiv1.RightView{}, []byte(nil), int64(0)
@@ -97,11 +98,13 @@ func (a *accounts) withdrawRight(
 		if err != nil || !m.exists || m.blocked() || req.Initiative != "" && m.grant < apiv1.Grant_GRANT_FACILITATE {
 			return err
 		}
+
 		if req.Initiative == "" {
 			if err := keepAnAdministrator(tx, m); err != nil {
 				return err
 			}
 		}
+
 		if _, err := tx.Exec(
 			`UPDATE invitation SET revoked = 1, code = NULL WHERE may > ?4 AND `+invitationsOfScope+`
 				AND id IN (SELECT invitation FROM entry WHERE account = ?3)`,
@@ -109,15 +112,18 @@ func (a *accounts) withdrawRight(
 		); err != nil {
 			return err
 		}
+
 		if err := endMembership(tx, m, a.now()); err != nil {
 			return err
 		}
+
 		devices, err = devicesOf(ctx, tx, req.Account)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return a.rights(ctx, &apiv1.ListRightsRequest{Workspace: req.Workspace})
 }
@@ -135,6 +141,7 @@ func limitedMembership(tx *sql.Tx, account, workspace, initiative string) (membe
 	case everywhere:
 		return membership{}, decider.Refuse("account/last-administrator")
 	}
+
 	return readMembership(tx, account, workspace, initiative)
 }
 
@@ -153,12 +160,15 @@ func endMembership(tx *sql.Tx, m membership, now time.Time) error {
 	); err != nil {
 		return err
 	}
+
 	if m.grant = remainingGrant(m); m.grant > 0 {
 		return m.write(tx, now)
 	}
+
 	_, err := tx.Exec(
 		`DELETE FROM membership WHERE account = ? AND workspace = ? AND initiative = ?`, m.account, m.workspace, m.initiative,
 	)
+
 	return err
 }
 
@@ -169,24 +179,28 @@ func (a *accounts) renewRight(ctx context.Context, req *apiv1.RenewRightRequest)
 	if err != nil || ends == 0 {
 		return nil, errors.Join(err, decider.Refuse("account/last-day"))
 	}
+
 	var devices []string
 	err = a.write(ctx, func(tx *sql.Tx) error {
 		m, err := limitedMembership(tx, req.Account, req.Workspace, "")
 		if err != nil {
 			return err
 		}
+
 		if !m.exists || m.blocked() {
 			return decider.Refuse("account/person-unknown")
 		}
 		if err := setEnd(tx, m, ends); err != nil {
 			return err
 		}
+
 		devices, err = devicesOf(ctx, tx, req.Account)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return a.rights(ctx, &apiv1.ListRightsRequest{Workspace: req.Workspace})
 }
@@ -203,6 +217,7 @@ func (i invitation) extendTerm(tx *sql.Tx, m membership, grant apiv1.Grant) erro
 	if m.initiative != "" {
 		return nil
 	}
+
 	held := term{grant: grant}
 	err := tx.QueryRow(
 		`SELECT ends FROM right_term WHERE account = ? AND workspace = ? AND initiative = ''`, m.account, m.workspace,
@@ -210,9 +225,11 @@ func (i invitation) extendTerm(tx *sql.Tx, m membership, grant apiv1.Grant) erro
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return err
 	}
+
 	if ends := endAfterInvitation(held, term{grant: i.may, ends: i.rightEnds}); ends != held.ends {
 		return setEnd(tx, m, ends)
 	}
+
 	return nil
 }
 
@@ -235,12 +252,14 @@ func (a *accounts) endRights(ctx context.Context) error {
 	if ended, err := a.endedRights(ctx, a.db.Read()); err != nil || len(ended) == 0 {
 		return err
 	}
+
 	var devices []string
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		ended, err := a.endedRights(ctx, tx)
 		if err != nil {
 			return err
 		}
+
 		for _, m := range ended {
 			if err := endMembership(tx, m, a.now()); err != nil {
 				return err
@@ -250,11 +269,13 @@ func (a *accounts) endRights(ctx context.Context) error {
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err == nil {
 		a.announceDeviceChange(devices...)
 	}
+
 	return err
 }
 
@@ -262,6 +283,7 @@ func (a *accounts) endRights(ctx context.Context) error {
 func (a *accounts) endedRights(ctx context.Context, r reader) (ended []membership, err error) {
 	now := a.now().Unix()
 	held := map[string][]term{}
+
 	err = each(ctx, r, func(rows *sql.Rows) error {
 		var workspace string
 		var t term
@@ -271,10 +293,12 @@ func (a *accounts) endedRights(ctx context.Context, r reader) (ended []membershi
 	}, `SELECT workspace, account, may, coalesce(ends, 0), coalesce(used, '') FROM membership
 		LEFT JOIN right_term USING (account, workspace, initiative)
 		WHERE initiative = '' AND may > 0 AND workspace IN (SELECT workspace FROM right_term WHERE ends > 0 AND ends <= ?)`, now)
+
 	for workspace, all := range held {
 		for _, t := range endedTerms(all, now) {
 			ended = append(ended, membership{account: t.account, workspace: workspace, grant: t.grant, exists: true})
 		}
 	}
+
 	return ended, err
 }

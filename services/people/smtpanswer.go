@@ -27,6 +27,7 @@ func classifyMailError(err error, left bool) (outcome, error) {
 	if err == nil {
 		return sent, nil
 	}
+
 	var failed *gomail.SendError
 	step, code, enhanced := gomail.ErrAmbiguous, 0, ""
 	if errors.As(err, &failed) {
@@ -36,10 +37,12 @@ func classifyMailError(err error, left bool) (outcome, error) {
 			enhanced = reply[2]
 		}
 	}
+
 	r := serverRefusal{server: "the mail server", answer: strconv.Itoa(code), permanent: code >= 500}
 	if enhanced != "" {
 		r.answer += " " + enhanced
 	}
+
 	switch {
 	case left && step == gomail.ErrSMTPReset: // the server had accepted the message
 		return sent, nil
@@ -49,5 +52,6 @@ func classifyMailError(err error, left bool) (outcome, error) {
 		step == gomail.ErrSMTPRcptTo && code == mailboxUnavailable && enhanced == "":
 		return refused, r
 	}
+
 	return later, r
 }

@@ -21,6 +21,7 @@ func (refuser) Logout() error                                 { return nil }
 
 func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
 	t.Parallel()
+
 	answer := func(code int, enhanced ...int) error {
 		e := &smtp.SMTPError{Code: code, EnhancedCode: smtp.NoEnhancedCode, Message: "no"}
 		if enhanced != nil {
@@ -28,6 +29,7 @@ func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
 		}
 		return e
 	}
+
 	for name, c := range map[string]struct {
 		server refuser
 		want   outcome
@@ -51,14 +53,18 @@ func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			s := smtp.NewServer(c.server)
 			s.Domain = "mail.example.it"
+
 			l, err := net.Listen("tcp", "127.0.0.1:0")
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			go func() { _ = s.Serve(l) }()
 			defer func() { _ = s.Close() }()
+
 			m := &Mail{Server: "smtp://" + l.Addr().String(), From: "avvisi@casa.example.it"}
 			got, err := m.send(t.Context(), "ada@posta.example.it", message{title: "x", text: "x"}, func() error { return nil })
 			if got != c.want {

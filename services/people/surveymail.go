@@ -67,12 +67,14 @@ func (n *news) inviteOrganisations(
 	if !isID(q.Workspace) || !isID(q.Questionnaire) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	if len(q.Addresses) > 0 {
 		if err := n.storeAddresses(ctx, q); err != nil {
 			return nil, err
 		}
 		n.nudgeSurveys()
 	}
+
 	resp := &peoplev1.InviteOrganisationsResponse{Mail: n.mail != nil}
 	all, err := n.organisations(ctx, `workspace = ? AND questionnaire = ?`, q.Workspace, q.Questionnaire)
 	for _, o := range all {
@@ -80,6 +82,7 @@ func (n *news) inviteOrganisations(
 			Respondent: o.respondent, Address: o.address, Sent: uint32(o.sent), Wrong: o.wrong,
 		})
 	}
+
 	return resp, err
 }
 
@@ -87,30 +90,36 @@ func (n *news) storeAddresses(ctx context.Context, q *peoplev1.InviteOrganisatio
 	if n.mail == nil {
 		return decider.Refuse("account/news-unavailable")
 	}
+
 	language := q.Language
 	if !isLanguage(language) {
 		language = catalogue.Italian
 	}
+
 	known, err := n.organisations(ctx, `workspace = ? AND questionnaire = ?`, q.Workspace, q.Questionnaire)
 	if err != nil {
 		return err
 	}
+
 	type row struct {
 		id, respondent string
 		address, code  []byte
 	}
 	var rows []row
+
 	for _, a := range q.Addresses {
 		if slices.ContainsFunc(known, func(o organisation) bool { // the same form, sent again
 			return o.respondent == a.Respondent && o.address == a.Address && o.code == a.Code
 		}) {
 			continue
 		}
+
 		is, err := mail.ParseAddress(a.Address)
 		if err != nil || is.Address != a.Address || len(a.Address) > maxMailBytes || a.Code == "" ||
 			!questionnaire.IsOutside(a.Respondent) {
 			return decider.Refuse("account/mail-malformed")
 		}
+
 		r := row{id: uuid.Must(uuid.NewV7()).String(), respondent: a.Respondent}
 		if r.address, err = n.a.encrypt(q.Questionnaire, "address "+a.Respondent, a.Address); err != nil {
 			return err
@@ -118,8 +127,10 @@ func (n *news) storeAddresses(ctx context.Context, q *peoplev1.InviteOrganisatio
 		if r.code, err = n.a.encrypt(q.Questionnaire, "code "+a.Respondent, a.Code); err != nil {
 			return err
 		}
+
 		rows = append(rows, r)
 	}
+
 	return n.a.db.Write(ctx, func(tx *sql.Tx) error {
 		for _, r := range rows {
 			// A corrected address gets the invitation again.
@@ -133,6 +144,7 @@ func (n *news) storeAddresses(ctx context.Context, q *peoplev1.InviteOrganisatio
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -147,16 +159,19 @@ func (n *news) organisations(ctx context.Context, where string, args ...any) (al
 			&o.id, &o.workspace, &o.questionnaire, &o.respondent, &address, &code, &o.language, &o.sent, &sentAt, &o.wrong,
 		)
 		o.sentAt = time.Unix(sentAt, 0)
+
 		if err == nil && address != nil {
 			o.address, err = n.a.decrypt(o.questionnaire, "address "+o.respondent, address)
 		}
 		if err == nil {
 			o.code, err = n.a.decrypt(o.questionnaire, "code "+o.respondent, code)
 		}
+
 		all = append(all, o)
 		return err
 	}, `SELECT id, workspace, questionnaire, respondent, address, code, language, sent, sent_at, wrong FROM organisation
 		WHERE `+where+` ORDER BY workspace, questionnaire, id`, args...)
+
 	return all, err
 }
 
@@ -173,14 +188,17 @@ func (n *news) sendSurveys(ctx context.Context) error {
 	if err := n.forgetOrganisations(ctx, `created < ?`, now.Add(-longestSurvey).Unix()); err != nil {
 		return err
 	}
+
 	all, err := n.organisations(ctx, `1`)
 	if err != nil {
 		return err
 	}
+
 	channels := make([]channel, len(all))
 	for i, o := range all {
 		channels[i].id = o.id
 	}
+
 	n.surveys.retainFailures(channels)
 	var failed error
 	for len(all) > 0 && ctx.Err() == nil {
@@ -191,6 +209,7 @@ func (n *news) sendSurveys(ctx context.Context) error {
 		failed = errors.Join(failed, n.sendSurvey(ctx, all[:count], now))
 		all = all[count:]
 	}
+
 	return failed
 }
 
@@ -198,12 +217,14 @@ func (n *news) sendSurveys(ctx context.Context) error {
 func (n *news) sendSurvey(ctx context.Context, all []organisation, now time.Time) error {
 	ws, id := all[0].workspace, all[0].questionnaire
 	found := &apiv1.ListQuestionnairesResponse{}
+
 	request := bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String())
 	if err := bus.Request(request, n.nc, "query.list_questionnaires", &apiv1.ListQuestionnairesRequest{
 		Workspace: ws, Questionnaire: id,
 	}, found); err != nil {
 		return err
 	}
+
 	q := found.Questionnaires[0]
 	if q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 		cancelled := q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
@@ -212,19 +233,23 @@ func (n *news) sendSurvey(ctx context.Context, all []organisation, now time.Time
 		}
 		return nil
 	}
+
 	if n.mail == nil {
 		return nil
 	}
+
 	due := 1
 	for _, at := range questionnaire.Reminders(q.OpenedAt.AsTime(), q.ClosesAt.AsTime()) {
 		if !at.After(now) {
 			due++
 		}
 	}
+
 	recipients := map[string]*apiv1.RecipientView{}
 	for _, r := range q.Recipients {
 		recipients[r.Respondent] = r
 	}
+
 	var failed error
 	for _, o := range all {
 		r := recipients[o.respondent]
@@ -237,6 +262,7 @@ func (n *news) sendSurvey(ctx context.Context, all []organisation, now time.Time
 		}
 		failed = errors.Join(failed, n.sendInvitation(ctx, o, n.invitation(o, q, r.Organisation), due, now))
 	}
+
 	return failed
 }
 
@@ -250,8 +276,10 @@ func (n *news) sendInvitation(ctx context.Context, o organisation, m message, du
 			return err
 		})
 	}
+
 	became, err := n.mail.send(ctx, o.address, m, func() error { return note(due, now, false) })
 	n.surveys.note(channel{id: o.id}, became, err, time.Now())
+
 	switch became {
 	case sent:
 		if err != nil {
@@ -262,6 +290,7 @@ func (n *news) sendInvitation(ctx context.Context, o organisation, m message, du
 		n.log.Warn("people: the address of an organisation does not exist", "questionnaire", o.questionnaire)
 		return note(o.sent, o.sentAt, true)
 	}
+
 	return errors.Join(err, note(o.sent, o.sentAt, false))
 }
 
@@ -273,10 +302,12 @@ func (n *news) invitation(o organisation, q *apiv1.QuestionnaireView, name strin
 	if o.sent > 0 {
 		kind = "survey/reminder"
 	}
+
 	address := n.base + "/rispondi"
 	if o.language == catalogue.English {
 		address = n.base + "/answer"
 	}
+
 	stop := n.base + "/news/" + n.token(o.id)
 	return message{title: say(kind+"-title", "title", q.Title), stop: stop, text: strings.Join([]string{
 		say("survey/hello", "name", name), say(kind, "title", q.Title, "day", day(o.language, q.ClosesAt.AsTime())),
@@ -305,8 +336,10 @@ func (n *news) organisationLink(ctx context.Context, id string, stop bool) (know
 			return false, err
 		}
 	}
+
 	err = n.a.db.Read().QueryRowContext(
 		ctx, `SELECT EXISTS (SELECT 1 FROM organisation WHERE id = ? AND address IS NOT NULL)`, id,
 	).Scan(&known)
+
 	return known, err
 }

@@ -45,8 +45,10 @@ func (g *surveyTest) setSurvey(phase apiv1.QuestionnairePhase, answered string) 
 			Respondent: id, Organisation: name, HasCode: true, Answered: id == answered,
 		})
 	}
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	g.survey = q
 }
 
@@ -74,12 +76,14 @@ func (g *surveyTest) letters() string {
 
 func TestSurvey_InvitesAndRemindsThoseWhoHaveNotAnswered(t *testing.T) {
 	t.Parallel()
+
 	g := openSurveyTest(t)
 	all := []*peoplev1.OrganisationAddress{toDepartment("1", "perugia@example.it"), toDepartment("2", "trento@example.it")}
 	g.invite(all...)
 	g.until("two invitations", func() bool { return g.letters() == "perugia trento" })
 	g.invite(all...) // the same form, sent again
 	head, text := g.post.all()[0].words(t)
+
 	for _, want := range []string{
 		"DSM Perugia", "«Indagine 2025» entro venerdì 28 febbraio", "https://casa.example.it/rispondi?lang=it#ABCDEFG1",
 		"scrivi il codice ABCD EFG1",
@@ -88,6 +92,7 @@ func TestSurvey_InvitesAndRemindsThoseWhoHaveNotAnswered(t *testing.T) {
 			t.Errorf("the invitation lacks %q:\n%s", want, text)
 		}
 	}
+
 	if !strings.Contains(head.Get("List-Unsubscribe"), "https://casa.example.it/news/") {
 		t.Errorf("headers %v", head)
 	}
@@ -101,27 +106,33 @@ func TestSurvey_InvitesAndRemindsThoseWhoHaveNotAnswered(t *testing.T) {
 		want += " trento"
 		g.until("a reminder on day "+january(day).String(), func() bool { return g.letters() == want })
 	}
+
 	if _, text := g.post.all()[2].words(t); !strings.Contains(text, "Non abbiamo ancora le vostre risposte") {
 		t.Errorf("the reminder is\n%s", text)
 	}
 
 	g.setSurvey(apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED, "#1")
 	g.now.Store(january(59 + 29).Unix())
+
 	if state := g.invite(); len(state.Organisations) != 2 || state.Organisations[1].Address != "trento@example.it" {
 		t.Errorf("after 29 days there is %v", state)
 	}
+
 	files, err := filepath.Glob(filepath.Join(g.dir, "*"))
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}
+
 	for _, file := range files {
 		content, err := os.ReadFile(file)
 		if err != nil || bytes.Contains(content, []byte("trento@")) || bytes.Contains(content, []byte("ABCDEFG")) {
 			t.Errorf("%s has an address or a code in clear, %v", file, err)
 		}
 	}
+
 	g.now.Store(january(59 + 31).Unix())
 	g.until("the addresses are deleted", func() bool { return len(g.invite().Organisations) == 0 })
+
 	if g.letters() != want {
 		t.Errorf("messages went to %s, want %s", g.letters(), want)
 	}
@@ -130,15 +141,18 @@ func TestSurvey_InvitesAndRemindsThoseWhoHaveNotAnswered(t *testing.T) {
 // An address that does not exist shows as such, and gets no reminder. The corrected one is invited.
 func TestSurvey_ShowsWrongAddresses(t *testing.T) {
 	t.Parallel()
+
 	g := openSurveyTest(t)
 	g.post.set(func() error {
 		return &smtp.SMTPError{Code: 550, EnhancedCode: smtp.EnhancedCode{5, 1, 1}, Message: "nobody of that name"}
 	}, nil)
+
 	g.invite(toDepartment("3", "barri@example.it"))
 	g.until("the address is wrong", func() bool { return g.invite().Organisations[0].Wrong })
 	g.post.set(nil, nil)
 	g.invite(toDepartment("3", "bari@example.it"))
 	g.until("the corrected address is invited", func() bool { return g.letters() == "bari" })
+
 	if o := g.invite().Organisations[0]; o.Wrong || o.Sent != 1 {
 		t.Errorf("the state is %v", o)
 	}
@@ -149,14 +163,17 @@ func TestSurvey_ShowsWrongAddresses(t *testing.T) {
 	if link == nil {
 		t.Fatal(text)
 	}
+
 	if _, err := ask[peoplev1.NewsLinkResponse](
 		g.testService, "news_link", &peoplev1.NewsLinkRequest{Token: link[1], Stop: true},
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	if o := g.invite().Organisations[0]; o.Address != "" {
 		t.Errorf("the address is still there: %v", o)
 	}
+
 	if _, err := ask[peoplev1.InviteOrganisationsResponse](
 		g.testService, "invite_organisations", &peoplev1.InviteOrganisationsRequest{
 			Workspace: "ricerca", Questionnaire: "gruppo:q1",

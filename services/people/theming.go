@@ -35,11 +35,13 @@ func (a *accounts) theming(ctx context.Context, req *peoplev1.CodingRequest) (*p
 	if !isUUID(req.Account) || !isID(req.Workspace) || !isID(req.Sample) {
 		return nil, decider.Refuse("people/request-unreadable")
 	}
+
 	req.Sample = themesPrefix + req.Sample
 	finished, err := a.finishedCoders(ctx, req)
 	if err != nil {
 		return nil, err
 	}
+
 	if req.Put != nil || req.Finish {
 		if len(finished) >= coders && !slices.Contains(finished, req.Account) {
 			return nil, decider.Refuse("themes/done")
@@ -54,12 +56,14 @@ func (a *accounts) theming(ctx context.Context, req *peoplev1.CodingRequest) (*p
 			return nil, err
 		}
 	}
+
 	db := a.db.Read()
 	own, err := a.readCoding(ctx, db, req.Account, req.Workspace, req.Sample)
 	resp := &peoplev1.CodingResponse{Own: own, Finished: uint32(len(finished))}
 	if err != nil || len(finished) < coders {
 		return resp, err
 	}
+
 	for _, id := range finished {
 		one, err := a.readCoding(ctx, db, id, req.Workspace, req.Sample)
 		if err != nil {
@@ -67,6 +71,7 @@ func (a *accounts) theming(ctx context.Context, req *peoplev1.CodingRequest) (*p
 		}
 		resp.Compared = append(resp.Compared, one)
 	}
+
 	return resp, nil
 }
 
@@ -79,6 +84,7 @@ func (a *accounts) finishedCoders(ctx context.Context, req *peoplev1.CodingReque
 		return err
 	}, `SELECT account FROM coding WHERE workspace = ? AND sample = ? AND finished > 0
 		ORDER BY finished, account LIMIT ?`, req.Workspace, req.Sample, coders)
+
 	return all, err
 }
 
@@ -87,6 +93,7 @@ func checkTheme(put *peoplev1.Coded) error {
 	if put == nil {
 		return nil
 	}
+
 	put.Reason = typed.Line(put.Reason)
 	switch over := typed.Over(put.Reason, themeCharactersMax); {
 	case !isID(put.Decision) || put.Role != themed && put.Role != skipped:
@@ -96,5 +103,6 @@ func checkTheme(put *peoplev1.Coded) error {
 	case over > 0:
 		return decider.Refuse("themes/too-long", "over", strconv.Itoa(over))
 	}
+
 	return nil
 }

@@ -85,6 +85,7 @@ func ownNotices(v *apiv1.InitiativeView, participant string, now time.Time) (all
 			until := at.Add(answerNewFor)
 			all = append(all, notice{kind: proposalAnswered, about: i.Id, when: at, until: until, pages: pages})
 		}
+
 		if at := lastReply(i, participant); now.Sub(at) < answerNewFor {
 			until := at.Add(answerNewFor)
 			all = append(all, notice{
@@ -92,6 +93,7 @@ func ownNotices(v *apiv1.InitiativeView, participant string, now time.Time) (all
 			})
 		}
 	}
+
 	for _, d := range v.GetDecisions() {
 		at, own := d.GetClosedAt().AsTime(), slices.ContainsFunc(v.GetItems(), func(i *apiv1.ItemView) bool {
 			return i.Id == d.Item && i.ProposedBy == participant
@@ -103,6 +105,7 @@ func ownNotices(v *apiv1.InitiativeView, participant string, now time.Time) (all
 			all = append(all, decided)
 		}
 	}
+
 	for _, t := range v.GetTasks() {
 		day, err := time.Parse(time.DateOnly, t.Due)
 		over := t.End == eventv1.TaskEnd_TASK_END_DONE || t.End == eventv1.TaskEnd_TASK_END_DROPPED
@@ -113,6 +116,7 @@ func ownNotices(v *apiv1.InitiativeView, participant string, now time.Time) (all
 		about := group + ":t" + strconv.Itoa(int(t.Number))
 		all = append(all, notice{kind: taskDue, about: about, when: day, until: end, pages: pages})
 	}
+
 	return all
 }
 
@@ -144,6 +148,7 @@ func meetingNotices(v *apiv1.InitiativeView, now time.Time) (all []notice) {
 			last = s.Id
 		}
 	}
+
 	for _, s := range v.GetSessions() {
 		starts := s.GetStartsAt().AsTime()
 		awaited := s.StartsAt != nil && starts.After(now)
@@ -159,6 +164,7 @@ func meetingNotices(v *apiv1.InitiativeView, now time.Time) (all []notice) {
 					kind: dateFound, about: s.Id, when: starts, until: starts, pages: []string{meetingPage(s.Id)},
 				})
 			}
+
 			switch before := starts.Sub(now); {
 			case before <= reminderLead:
 				all = append(all, notice{
@@ -184,6 +190,7 @@ func meetingNotices(v *apiv1.InitiativeView, now time.Time) (all []notice) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -200,10 +207,12 @@ func (t notice) withAddresses(workspace string) notice {
 			return t
 		}
 	}
+
 	pages := make([]string, len(t.pages))
 	for i, p := range t.pages {
 		pages[i] = "/w/" + workspace + "/" + p
 	}
+
 	t.pages = pages
 	return t
 }
@@ -218,6 +227,7 @@ func deletionNotices(v *apiv1.RetentionView, now time.Time) (all []notice) {
 			})
 		}
 	}
+
 	return all
 }
 
@@ -233,6 +243,7 @@ func voteNotices(
 			ends.Sub(now) > reminderLead {
 			continue
 		}
+
 		t := notice{kind: voteEnds, about: d.Id, when: ends, until: ends, pages: []string{"d/" + d.Id}}
 		if slices.Contains(d.Awaited, participant) {
 			all = append(all, t)
@@ -240,10 +251,12 @@ func voteNotices(
 		if len(d.Awaited) > 0 {
 			continue
 		}
+
 		answer, err := own(d.Id[:max(0, strings.LastIndex(d.Id, ":"))])
 		if err != nil {
 			return nil, err
 		}
+
 		for _, b := range answer.GetBallots() {
 			openly := b.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || b.Selection != nil
 			// with unknown receipts, wait for the next check instead of reminding a person who has voted
@@ -253,6 +266,7 @@ func voteNotices(
 			}
 		}
 	}
+
 	return all, nil
 }
 
@@ -271,6 +285,7 @@ func questionNotices(all []*apiv1.AwaitedAnswers, now time.Time) (notices []noti
 			}
 		}
 	}
+
 	return notices
 }
 
@@ -285,6 +300,7 @@ func proxyNotices(v *apiv1.InitiativeView, participant string) (all []notice) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -292,6 +308,7 @@ func proxyNotices(v *apiv1.InitiativeView, participant string) (all []notice) {
 func digest(all []notice) (told []notice) {
 	all = slices.Clone(all)
 	slices.SortFunc(all, func(a, b notice) int { return cmp.Or(a.when.Compare(b.when), cmp.Compare(b.kind, a.kind)) })
+
 	for _, t := range all {
 		if !slices.ContainsFunc(told, func(x notice) bool {
 			return x.about == t.about && (x.kind == proxyRecorded) == (t.kind == proxyRecorded)
@@ -299,5 +316,6 @@ func digest(all []notice) (told []notice) {
 			told = append(told, t)
 		}
 	}
+
 	return told
 }

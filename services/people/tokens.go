@@ -70,11 +70,13 @@ func (a *accounts) keepToken(ctx context.Context, req *peoplev1.KeepTokenRequest
 	case (t.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES) != (t.Initiative != "") || t.Initiative != "" && !isID(t.Initiative):
 		return nil, decider.Refuse("token/group-missing")
 	}
+
 	id := uuid.Must(uuid.NewV7()).String()
 	sealed, err := a.encrypt(id, tokenField, name)
 	if err != nil {
 		return nil, err
 	}
+
 	err = a.db.Write(ctx, func(tx *sql.Tx) error {
 		var n int
 		if err := tx.QueryRow(
@@ -82,16 +84,20 @@ func (a *accounts) keepToken(ctx context.Context, req *peoplev1.KeepTokenRequest
 		).Scan(&n); err != nil {
 			return err
 		}
+
 		if n >= maxTokens {
 			return decider.Refuse("token/too-many")
 		}
+
 		_, err := tx.Exec(
 			`INSERT INTO token (id, secret, name, may, workspace, initiative, created, expires, used, withdrawn)
 			VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
 			id, req.Secret, sealed, t.Right, t.Workspace, t.Initiative, now.Unix(), expires.Unix(),
 		)
+
 		return err
 	})
+
 	return &apiv1.TokenView{
 		Id: id, Name: name, Right: t.Right, Workspace: t.Workspace, Initiative: t.Initiative,
 		CreatedAt: timestamppb.New(now), ExpiresAt: t.ExpiresAt,
@@ -107,6 +113,7 @@ func (a *accounts) identifyToken(ctx context.Context, req *peoplev1.IdentifyToke
 	err := a.db.Read().QueryRowContext(
 		ctx, `SELECT id, may, workspace, initiative, expires, used, withdrawn FROM token WHERE secret = ?`, req.Secret,
 	).Scan(&t.Id, &t.Right, &t.Workspace, &t.Initiative, &expires, &used, &withdrawn)
+
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return nil, decider.Refuse("account/token-unknown")
@@ -117,6 +124,7 @@ func (a *accounts) identifyToken(ctx context.Context, req *peoplev1.IdentifyToke
 	case expires <= now:
 		return nil, decider.Refuse("token/expired")
 	}
+
 	if hour := now - now%3600; used < hour {
 		err = a.db.Write(ctx, func(tx *sql.Tx) error {
 			_, err := tx.Exec(`UPDATE token SET used = ? WHERE id = ? AND used < ?`, hour, t.Id, hour)
@@ -126,29 +134,35 @@ func (a *accounts) identifyToken(ctx context.Context, req *peoplev1.IdentifyToke
 			a.log.Warn("people: that a token was used is not noted", "error", err)
 		}
 	}
+
 	return t, nil
 }
 
 // tokens lists the tokens of a workspace.
 func (a *accounts) tokens(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.ListTokensResponse, error) {
 	resp := &apiv1.ListTokensResponse{}
+
 	at := func(seconds int64) *timestamppb.Timestamp {
 		if seconds == 0 {
 			return nil
 		}
 		return timestamppb.New(time.Unix(seconds, 0))
 	}
+
 	return resp, each(ctx, a.db.Read(), func(rows *sql.Rows) error {
 		t := &apiv1.TokenView{Workspace: req.Workspace}
 		var name []byte
 		var created, expires, used, withdrawn int64
+
 		err := rows.Scan(&t.Id, &name, &t.Right, &t.Initiative, &created, &expires, &used, &withdrawn)
 		if err != nil {
 			return err
 		}
+
 		t.CreatedAt, t.ExpiresAt, t.UsedAt, t.WithdrawnAt = at(created), at(expires), at(used), at(withdrawn)
 		t.Name, err = a.decrypt(t.Id, tokenField, name)
 		resp.Tokens = append(resp.Tokens, t)
+
 		return err
 	}, `SELECT id, name, may, initiative, created, expires, used, withdrawn FROM token WHERE workspace = ?
 		ORDER BY id DESC`, req.Workspace)
@@ -166,12 +180,15 @@ func (a *accounts) withdrawToken(
 		if err != nil {
 			return err
 		}
+
 		if n, err := done.RowsAffected(); err != nil || n == 0 {
 			return errors.Join(err, decider.Refuse("token/unknown"))
 		}
+
 		return nil
 	}); err != nil {
 		return nil, err
 	}
+
 	return a.tokens(ctx, &apiv1.ListTokensRequest{Workspace: req.Workspace})
 }

@@ -41,12 +41,15 @@ func (a *accounts) scheduleInactive(ctx context.Context, q *peoplev1.UnusedReque
 	if err := a.writeUses(ctx); err != nil {
 		return nil, err
 	}
+
 	named := map[string]bool{}
 	for _, s := range q.Seats {
 		named[s.Initiative+" "+s.Participant] = true
 	}
+
 	resp := &peoplev1.UnusedResponse{}
 	var devices []string
+
 	err := a.write(ctx, func(tx *sql.Tx) error {
 		resp.Told, devices = 0, nil
 		gone, told := map[string]erasure{}, map[string]bool{}
@@ -59,19 +62,23 @@ func (a *accounts) scheduleInactive(ctx context.Context, q *peoplev1.UnusedReque
 			case err != nil:
 				return err
 			}
+
 			if _, known := gone[l.key()]; known || q.Since == nil {
 				continue
 			}
+
 			if away, err := a.inactive(ctx, tx, l, named, q.Since.AsTime()); err != nil {
 				return err
 			} else if away {
 				gone[l.key()] = l
 			}
 		}
+
 		before, err := a.erasures(ctx, tx, `workspace = ? OR workspace = ''`, q.Workspace)
 		if err != nil {
 			return err
 		}
+
 		for _, l := range before {
 			told[l.key()] = true
 			if _, still := gone[l.key()]; still || l.begun || !a.erasureReason(l).Unused {
@@ -80,11 +87,13 @@ func (a *accounts) scheduleInactive(ctx context.Context, q *peoplev1.UnusedReque
 			if _, err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, l.id); err != nil {
 				return err
 			}
+
 			at, err := devicesOf(ctx, tx, l.account)
 			if devices = append(devices, at...); err != nil {
 				return err
 			}
 		}
+
 		for key, l := range gone {
 			if told[key] {
 				continue
@@ -92,17 +101,20 @@ func (a *accounts) scheduleInactive(ctx context.Context, q *peoplev1.UnusedReque
 			if err := a.scheduleInactiveErasure(tx, l, q.Reason); err != nil {
 				return err
 			}
+
 			resp.Told++
 			at, err := devicesOf(ctx, tx, l.account)
 			if devices = append(devices, at...); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	a.announceDeviceChange(devices...)
 	return resp, nil
 }
@@ -121,9 +133,11 @@ func (a *accounts) scheduleInactiveErasure(tx *sql.Tx, l erasure, reason string)
 	if err == nil {
 		l.why, err = a.encrypt(l.id, "why", string(text))
 	}
+
 	if err != nil {
 		return err
 	}
+
 	_, err = tx.Exec(`INSERT INTO leaving (`+leavingColumns+`, asked) VALUES (?, ?, ?, ?, ?, ?, ?, 0, 0, ?)`,
 		l.id, l.account, l.workspace, l.initiative, l.participant, l.why, a.now().Add(returnPeriod).Unix(), a.now().Unix())
 	return err
@@ -138,21 +152,25 @@ func (a *accounts) inactive(
 	if l.account == "" {
 		return true, nil
 	}
+
 	accounts, err := signIns(ctx, tx, l.account)
 	if err != nil {
 		return false, err
 	}
+
 	for _, account := range accounts {
 		if here, err := wasHere(tx, account, l.workspace, since); err != nil || here {
 			return false, err
 		}
 	}
+
 	seats, err := a.erasedSeats(ctx, tx, l)
 	for _, s := range seats {
 		if !named[s.Initiative+" "+s.Participant] {
 			return false, err
 		}
 	}
+
 	return true, err
 }
 

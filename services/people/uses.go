@@ -28,6 +28,7 @@ func (s *deviceUses) of(device string) int64 {
 func (a *accounts) recordUse(device string, at int64) {
 	a.seen.mu.Lock()
 	defer a.seen.mu.Unlock()
+
 	if a.seen.at == nil {
 		a.seen.at = map[string]int64{}
 		time.AfterFunc(writeUsesDelay, func() {
@@ -36,6 +37,7 @@ func (a *accounts) recordUse(device string, at int64) {
 			}
 		})
 	}
+
 	a.seen.at[device] = at
 }
 
@@ -45,9 +47,11 @@ func (a *accounts) writeUses(ctx context.Context) error {
 	devices := a.seen.at
 	a.seen.at = nil
 	a.seen.mu.Unlock()
+
 	if len(devices) == 0 {
 		return nil
 	}
+
 	return a.db.Write(ctx, func(tx *sql.Tx) error {
 		for device, at := range devices {
 			if _, err := tx.Exec(`UPDATE device SET seen = ? WHERE id = ? AND seen < ?`, at, device, at); err != nil {

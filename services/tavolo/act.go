@@ -26,14 +26,17 @@ func (c *actCmd) Run(ctx context.Context, t *terminal) error {
 	if m == nil {
 		return refuse("tavolo: there is no act called %q. These there are: %s.", c.Act, strings.Join(all, ", "))
 	}
+
 	body, err := buildRequest(m.Input(), c.With)
 	if err != nil {
 		return err
 	}
+
 	receipt := &commandv1.Receipt{}
 	if err := c.operatorClient.call(ctx, string(m.Parent().FullName())+"/"+string(m.Name()), body, receipt); err != nil {
 		return err
 	}
+
 	switch {
 	case receipt.GetAwaitsAnswer():
 		_, err = say(t.out, "Proposed: number %d in the record. The dispute goes on until whoever raised it answers.\n", receipt.Sequence)
@@ -42,6 +45,7 @@ func (c *actCmd) Run(ctx context.Context, t *terminal) error {
 	default:
 		_, err = say(t.out, "Done: number %d in the record.\n", receipt.Sequence)
 	}
+
 	return err
 }
 
@@ -64,8 +68,10 @@ func findAct(name string) (found protoreflect.MethodDescriptor, all []string) {
 				}
 			}
 		}
+
 		return true
 	})
+
 	slices.Sort(all)
 	return found, all
 }
@@ -81,6 +87,7 @@ func buildRequest(of protoreflect.MessageDescriptor, typed []string) ([]byte, er
 		if f == nil {
 			f = of.Fields().ByJSONName(name)
 		}
+
 		if !ok || f == nil {
 			var names []string
 			for i := range of.Fields().Len() {
@@ -88,6 +95,7 @@ func buildRequest(of protoreflect.MessageDescriptor, typed []string) ([]byte, er
 			}
 			return nil, refuse("tavolo: %q is not understood. %s takes these, each as name=value: %s.", pair, of.Name(), strings.Join(names, ", "))
 		}
+
 		switch {
 		case f.Message() != nil && f.Message().FullName() == text:
 			request[f.JSONName()] = map[string]string{"clear": value}
@@ -99,5 +107,6 @@ func buildRequest(of protoreflect.MessageDescriptor, typed []string) ([]byte, er
 			return nil, refuse("tavolo: %s is no value for %s. Write it as JSON: a number, true, or [\"a\", \"b\"].", value, name)
 		}
 	}
+
 	return json.Marshal(request)
 }

@@ -11,9 +11,11 @@ import (
 // participant.
 func TestAct_RunsAPICommandsAsOperator(t *testing.T) {
 	t.Parallel()
+
 	s := &starter{t, program(t).Path, 0}
 	r := s.start(filepath.Join(t.TempDir(), "data"), "--demo")
 	defer r.stop()
+
 	const session, decision = "csm-orari:s-cli", "csm-orari:s-cli:d"
 	for _, c := range []struct {
 		typed, says string

@@ -38,6 +38,7 @@ func (a alerts) due(state upkeep.State) (now []upkeep.Matter, after alerts) {
 		}
 		after[m.Of] = last
 	}
+
 	return now, after
 }
 
@@ -59,6 +60,7 @@ func readAlerts(text string) alerts {
 			a[of] = last
 		}
 	}
+
 	return a
 }
 
@@ -78,6 +80,7 @@ func (h *node) sendAlerts(p nodeOptions, state upkeep.State) {
 			return
 		}
 	}
+
 	if text := after.String(); strings.TrimSpace(text) != was {
 		if err := writeNote(h.dir, alertNote, text); err != nil {
 			h.logger.Warn("serve: a warning by e-mail could not be noted and may be sent again", "error", err)

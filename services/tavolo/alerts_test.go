@@ -15,6 +15,7 @@ import (
 // The operator gets one e-mail about a problem, another one each week while it lasts, and one at once when it returns.
 func TestAlerts_ReportEachProblemOnce(t *testing.T) {
 	t.Parallel()
+
 	start := time.Date(2026, 12, 21, 3, 0, 0, 0, time.UTC)
 	reported := alerts{}
 	for _, c := range []struct {
@@ -41,12 +42,15 @@ func TestAlerts_ReportEachProblemOnce(t *testing.T) {
 		c.change(&s)
 		problems, next := reported.due(s)
 		var got []string
+
 		for _, m := range problems {
 			got = append(got, m.Says.Code)
 		}
+
 		if !slices.Equal(got, c.want) {
 			t.Errorf("after %v: %v, want %v", c.after, got, c.want)
 		}
+
 		reported = readAlerts(next.String())
 	}
 }
@@ -54,6 +58,7 @@ func TestAlerts_ReportEachProblemOnce(t *testing.T) {
 // A nightly backup fails because its disk is full of other files. The status page and the e-mail say so the same night.
 func TestBackup_NotesFailure(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	data := filepath.Join(dir, "data")
 	if err := writeNote(data, "anything", "x"); err != nil {
@@ -62,6 +67,7 @@ func TestBackup_NotesFailure(t *testing.T) {
 	if err := writeNote(filepath.Join(data, datadir.FilesFolder), "photo", "x"); err != nil {
 		t.Fatal(err)
 	}
+
 	// /dev/null is no folder, so nothing can be written below it.
 	status, said := runCommand(
 		"backup", "--data", data, "--to", "/dev/null/record", "--keys-to", filepath.Join(dir, "keys"),

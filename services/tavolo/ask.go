@@ -87,6 +87,7 @@ func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
 func openServerRecord(url, token string) *recordAccess {
 	client := &http.Client{Timeout: requestTimeout, Transport: bearer{token}}
 	files := apiv1connect.NewMinutesServiceClient(client, url)
+
 	return &recordAccess{
 		queries: httpQueries{
 			apiv1connect.NewRoleServiceClient(client, url), apiv1connect.NewEvidenceServiceClient(client, url),

@@ -30,6 +30,7 @@ import (
 // or in the logs of the services links an answer to its respondent.
 func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	t.Parallel()
+
 	said := &testServer{t: t, log: &bytes.Buffer{}}
 	logger := slog.New(slog.NewJSONHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	f := &feedTestServer{t: t, plan: nodeOptions{
@@ -37,10 +38,12 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	}}
 	f.open()
 	t.Cleanup(func() { f.stop() })
+
 	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 11, Items: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f.room = room
 	p := &exchangedVotes{feedTestServer: f, said: said}
 	p.enterEvaluatorAndMember()
@@ -58,6 +61,7 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 			},
 		},
 	}})
+
 	opened := p.last()
 	texts := make([]string, len(room.People))
 	for i, who := range room.People {
@@ -70,6 +74,7 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 			}
 			continue
 		}
+
 		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
 			Of: &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: &commandv1.SubmitSecretAnswers{
 				Workspace: room.Workspace, Questionnaire: id, Respondent: who, Answers: []*commandv1.SecretAnswer{
@@ -78,9 +83,11 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 			}},
 		})
 	}
+
 	if at := p.last(); at != opened {
 		t.Errorf("%d commits were recorded while people answered", at-opened)
 	}
+
 	stolen, during := p.take(id), p.backupAndRestore()
 	p.record(leads, &commandv1.Command{Of: &commandv1.Command_CloseQuestionnaire{
 		CloseQuestionnaire: &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id},
@@ -89,12 +96,15 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	if q := p.ownQuestionnaire(id); q.Answered != 12 || len(q.Questions[1].Texts) != 12 || q.YouAnswered {
 		t.Fatalf("the result is not released: %v", q)
 	}
+
 	p.checkClosingCommit(id)
 	after := p.backupAndRestore()
 	p.nothingOpens([]*stolenVote{stolen}, during, after)
+
 	for _, dir := range []string{during, after, p.plan.Dir} {
 		searchFiles(t, dir, id, texts)
 	}
+
 	logged := said.take()
 	for _, text := range texts {
 		if strings.Contains(logged, text) {
@@ -115,6 +125,7 @@ func (p *exchangedVotes) ownQuestionnaire(id string) *apiv1.QuestionnaireView {
 // answerOnPages answers both questions as the member, one page after the other.
 func (p *exchangedVotes) answerOnPages(id, text string) {
 	p.t.Helper()
+
 	address := "/ask/" + p.room.Workspace + "/" + id
 	body, _, _ := p.member.page(fmt.Sprint(address, "?at=", p.last()), nil)
 	for _, answer := range [][2]string{{"q1", "4"}, {"q2", text}} {
@@ -124,13 +135,16 @@ func (p *exchangedVotes) answerOnPages(id, text string) {
 				form.Set(carried, value[:strings.Index(value, `"`)])
 			}
 		}
+
 		form.Set(answer[0], answer[1])
 		form.Set("do", "next")
+
 		status := 0
 		if body, _, status = p.member.page(address, form); status != http.StatusOK {
 			p.t.Fatalf("%d %s", status, body)
 		}
 	}
+
 	if !strings.Contains(body, "Your answers have arrived") {
 		p.t.Fatal(body)
 	}
@@ -139,20 +153,24 @@ func (p *exchangedVotes) answerOnPages(id, text string) {
 // checkClosingCommit checks that neither the closing commit nor the keys of its texts name a respondent.
 func (p *exchangedVotes) checkClosingCommit(id string) {
 	p.t.Helper()
+
 	log, err := eventlog.New(p.room.Ledger)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	commits, err := log.Load(p.t.Context(), p.room.Workspace, "questionnaire", id, 0)
 	if err != nil || len(commits) != 2 {
 		p.t.Fatalf("%d commits, %v", len(commits), err)
 	}
+
 	closing := commits[1].Commit
 	for _, who := range p.room.People {
 		if strings.Contains(prototext.Format(closing), who) {
 			p.t.Errorf("the closing commit names %s", who)
 		}
 	}
+
 	keys, query := 0, `SELECT subject FROM key WHERE record LIKE '`+closing.Id+`/%'`
 	p.rows(filepath.Join(p.plan.Dir, datadir.KeysFolder, "keys.db"), query, func(scan func(...any) error) error {
 		var subject string
@@ -162,6 +180,7 @@ func (p *exchangedVotes) checkClosingCommit(id string) {
 		}
 		return err
 	})
+
 	if keys != len(p.room.People) {
 		p.t.Errorf("%d texts have a key of their own, want %d", keys, len(p.room.People))
 	}
@@ -170,6 +189,7 @@ func (p *exchangedVotes) checkClosingCommit(id string) {
 // searchFiles fails if a file below dir contains one of the texts, or if none contains the id of the questionnaire.
 func searchFiles(t *testing.T, dir, id string, texts []string) {
 	t.Helper()
+
 	found := false
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) { // the running program replaces some of its files
@@ -178,16 +198,19 @@ func searchFiles(t *testing.T, dir, id string, texts []string) {
 		if err != nil || !d.Type().IsRegular() {
 			return err
 		}
+
 		content, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
+
 		found = found || bytes.Contains(content, []byte(id))
 		for _, text := range texts {
 			if bytes.Contains(content, []byte(text)) {
 				t.Errorf("%s contains the answer %s", path, text)
 			}
 		}
+
 		return err
 	})
 	if err != nil || !found {
@@ -199,16 +222,19 @@ func searchFiles(t *testing.T, dir, id string, texts []string) {
 // then are there, the other people answer, and the result has all of them.
 func TestWholeAnswersAreInBackups(t *testing.T) {
 	t.Parallel()
+
 	said := &testServer{t: t, log: &bytes.Buffer{}}
 	f := &feedTestServer{t: t, plan: nodeOptions{
 		Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.NewJSONHandler(said, nil)),
 	}}
 	f.open()
 	t.Cleanup(func() { f.stop() })
+
 	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 12, Items: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f.room = room
 	p := &exchangedVotes{feedTestServer: f, said: said}
 	const id = "casa:ricerca"
@@ -221,6 +247,7 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clear("Va bene?")}},
 		},
 	}})
+
 	answer := func(who, degree string) {
 		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
 			Of: &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: &commandv1.SubmitSecretAnswers{
@@ -229,27 +256,34 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 			}},
 		})
 	}
+
 	for _, who := range room.People[:7] {
 		answer(who, "4")
 	}
+
 	restored := p.backupAndRestore()
 	if _, err := os.Stat(filepath.Join(restored, datadir.BallotsFolder)); !errors.Is(err, fs.ErrNotExist) {
 		t.Fatalf("the backup has the keys of the answers: %v", err)
 	}
+
 	f.stop()
 	f.plan.Dir = restored
 	f.open()
+
 	for _, who := range room.People[7:] {
 		answer(who, "2")
 	}
+
 	p.record(leads, &commandv1.Command{Of: &commandv1.Command_CloseQuestionnaire{
 		CloseQuestionnaire: &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id},
 	}})
 	all := &apiv1.ListQuestionnairesResponse{}
+
 	req := &apiv1.ListQuestionnairesRequest{Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: p.last()}
 	if err := bus.Request(t.Context(), room.Ledger, "query.list_questionnaires", req, all); err != nil {
 		t.Fatal(err)
 	}
+
 	q := all.Questionnaires[0]
 	others := uint32(len(room.People) - 7)
 	if o := q.Questions[0].Options; q.Answered != 7+others || o[3].People != 7 || o[1].People != others {

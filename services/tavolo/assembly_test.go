@@ -28,37 +28,47 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 			t.Error(err)
 		}
 	}()
+
 	r, err := bench.OpenMeeting(t.Context(), benchNode{h}, 0, bench.MeetingSize{People: people, Items: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	token, err := operatorToken(h.dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d := &bench.Device{Token: token}
 	defer d.Disconnect()
+
 	ask := func(method string, body proto.Message) (int, string) {
 		t.Helper()
+
 		data, err := protojson.Marshal(body)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := d.Connect(t.Context(), h.gateway.Addr()); err != nil {
 			t.Fatal(err)
 		}
+
 		began := time.Now()
 		status, answer, err := d.Post(method, bench.NewCommandID(), data)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		t.Logf("%s: %d KB, answered after %s with %d KB", method, len(data)>>10, time.Since(began).Round(time.Millisecond), len(answer)>>10)
 		return status, string(answer)
 	}
+
 	electors := r.Electors()
 	for i, e := range electors { // the longest form of an elector
 		e.Constituency = []string{"user", "family", "professional"}[i%3]
 	}
+
 	vote := r.Session + ":grande"
 	for _, step := range []struct {
 		method string
@@ -77,9 +87,11 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 			t.Fatalf("%s: %d %.300s", step.method, status, answer)
 		}
 	}
+
 	for len(electors) < 5*people { // more than any assembly: the refusal must name the limit
 		electors = append(electors, electors[:people]...)
 	}
+
 	body := &commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: electors}
 	status, answer := ask("DecisionService/OpenVoting", body)
 	if status != http.StatusRequestEntityTooLarge || !strings.Contains(answer, `"most":"1024"`) {

@@ -61,11 +61,13 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal) (err error) {
 	}()
 	defer shareWithService(c.Data, c.To, &err)()
 	defer shareWithService(c.Data, c.KeysTo, &err)()
+
 	record, err := backup.Make(c.To)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, record.Close()) }()
+
 	keys, err := backup.Make(c.KeysTo)
 	if err != nil {
 		return err
@@ -76,6 +78,7 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal) (err error) {
 	record.Added, keys.Added, keys.Erase = report, report, true
 	began := time.Now().UTC()
 	l := backup.List{Name: backup.Name(began), TakenAt: began}
+
 	for _, part := range datadir.Entries {
 		if part == datadir.LogFolder || part == datadir.KeysFolder || part == datadir.FilesFolder ||
 			slices.Contains(excludedFromBackup, part) {
@@ -85,6 +88,7 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal) (err error) {
 			return err
 		}
 	}
+
 	l.Logs, err = c.copyLogs(ctx, func(path string, content []byte) error {
 		f, err := record.AddBytes(filepath.Join(datadir.LogFolder, path), content)
 		l.Files = append(l.Files, f)
@@ -93,21 +97,26 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if err := copyPart(ctx, record, &l, c.Data, filepath.Join(datadir.LogFolder, datadir.ManifestFile)); err != nil {
 		return err
 	}
+
 	// Copy the photos after the record: a photo is stored before the record names it.
 	if err := copyPart(ctx, record, &l, c.Data, datadir.FilesFolder); err != nil {
 		return err
 	}
+
 	sealed := backup.List{Name: l.Name, TakenAt: began}
 	if err := copyKeys(ctx, keys, &sealed, c.Data); err != nil {
 		return err
 	}
+
 	// The record last, so that it never exists without its keys.
 	if err := errors.Join(keys.Finish(sealed), record.Finish(l)); err != nil {
 		return err
 	}
+
 	finished()
 	size, added := megabytes(l.Size()+sealed.Size()), megabytes(record.Written+keys.Written)
 	if c.hasLog() {
@@ -120,6 +129,7 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal) (err error) {
 		_, _ = say(t.out, "Backup %s, without the record: %d MB, of which %d MB are new.\n", l.Name, size, added)
 		_, _ = say(t.out, "The record is on an outside NATS server. To include it, add --nats URL --nats-secrets FILE.\n")
 	}
+
 	if c.Keep > 0 {
 		removed, err := record.Prune(c.Keep)
 		if _, keysErr := keys.Prune(c.Keep); err != nil || keysErr != nil {
@@ -129,6 +139,7 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal) (err error) {
 			_, _ = say(t.out, "Older backups removed: %d.\n", removed)
 		}
 	}
+
 	return nil
 }
 
@@ -139,19 +150,23 @@ func (c *backupCmd) copyLogs(
 	if c.NATS == "" {
 		return natsfiles.CopyLogs(filepath.Join(c.Data, datadir.LogFolder), put)
 	}
+
 	secrets, err := readSecrets(c.NATSSecrets)
 	if err != nil {
 		return nil, err
 	}
+
 	nc, err := bus.DialCluster(c.NATS, bus.Operator, secrets[bus.Operator], secrets[bus.CA])
 	if err != nil {
 		return nil, err
 	}
 	defer nc.Close()
+
 	log, err := eventlog.New(nc)
 	if err != nil {
 		return nil, err
 	}
+
 	return log.Copy(ctx, put)
 }
 
@@ -176,15 +191,18 @@ func (c *backupCmd) progress(t *terminal) (added func(backup.File), finished fun
 	if !ok || !term.IsTerminal(int(f.Fd())) {
 		return nil, func() {}
 	}
+
 	whole := int64(1)
 	for _, part := range datadir.Entries {
 		if slices.Contains(excludedFromBackup, part) {
 			continue
 		}
+
 		root, err := filepath.EvalSymlinks(filepath.Join(c.Data, part))
 		if err != nil {
 			continue
 		}
+
 		_ = filepath.WalkDir(root, func(_ string, d fs.DirEntry, err error) error {
 			if err == nil && d.Type().IsRegular() {
 				if info, err := d.Info(); err == nil {
@@ -194,6 +212,7 @@ func (c *backupCmd) progress(t *terminal) (added func(backup.File), finished fun
 			return nil // the total is an estimate
 		})
 	}
+
 	bar := progressbar.NewOptions64(whole, progressbar.OptionSetWriter(t.err), progressbar.OptionSetDescription("backup"), progressbar.OptionShowBytes(true), progressbar.OptionClearOnFinish(), progressbar.OptionThrottle(100*time.Millisecond))
 	return func(f backup.File) { _ = bar.Set64(min(whole, bar.State().CurrentNum+f.Size)) }, func() { _ = bar.Finish() }
 }
@@ -230,10 +249,12 @@ func copyKeys(ctx context.Context, to *backup.Store, l *backup.List, data string
 	if err := copyPart(ctx, to, l, data, datadir.KEKFile); err != nil {
 		return err
 	}
+
 	retired, err := filepath.Glob(filepath.Join(data, datadir.KEKFile+"-*"))
 	for _, path := range retired {
 		err = errors.Join(err, copyPart(ctx, to, l, data, filepath.Join(datadir.KeysFolder, filepath.Base(path))))
 	}
+
 	return err
 }
 
@@ -243,9 +264,11 @@ func copyPart(ctx context.Context, to *backup.Store, l *backup.List, data, part 
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if part == datadir.AnswersFolder && errors.Is(err, fs.ErrNotExist) { // the questionnaire closed meanwhile
 			return nil
@@ -259,10 +282,12 @@ func copyPart(ctx context.Context, to *backup.Store, l *backup.List, data, part 
 		if part == datadir.KeysFolder && strings.HasPrefix(d.Name(), filepath.Base(datadir.KEKFile)) { // see copyKeys
 			return nil
 		}
+
 		below, err := filepath.Rel(root, path)
 		if err != nil {
 			return err
 		}
+
 		f, err := to.Add(filepath.Join(part, below), func(copied string) error {
 			if filepath.Ext(path) == ".db" {
 				return sqlite.Copy(ctx, path, copied)
@@ -277,6 +302,7 @@ func copyPart(ctx context.Context, to *backup.Store, l *backup.List, data, part 
 		if (part == datadir.FilesFolder || part == datadir.AnswersFolder) && errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
+
 		l.Files = append(l.Files, f)
 		return err
 	})

@@ -32,12 +32,14 @@ func runCommand(args ...string) (status int, said string) {
 // acknowledged before the first backup began, with its title.
 func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	data, record, keys, restored := filepath.Join(dir, "data"), filepath.Join(dir, "record"), filepath.Join(dir, "keys"), filepath.Join(dir, "restored")
 	cmd, base := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 	operator := &http.Client{Transport: bearer{mustReadToken(t, data)}, Timeout: time.Minute}
 	title := func(n int64) string { return fmt.Sprint("Proposta numero ", n) }
 	var proposed atomic.Int64
+
 	propose := func() bool {
 		n := proposed.Load() + 1
 		refusal, ok := call(operator, base, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: fmt.Sprint(orari, ":p", n), Title: clear(title(n))}, &commandv1.Receipt{})
@@ -48,11 +50,14 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 		}
 		return ok
 	}
+
 	for range 20 {
 		propose()
 	}
+
 	end := make(chan struct{})
 	var writing sync.WaitGroup
+
 	writing.Go(func() {
 		for propose() {
 			select {
@@ -62,6 +67,7 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 			}
 		}
 	})
+
 	before := proposed.Load()
 	for range 3 { // backups within one second have the same name, and all but the first are refused
 		if status, said := runCommand("backup", "--data", data, "--to", record, "--keys-to", keys); status != 0 &&
@@ -69,21 +75,26 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 			t.Fatal(said)
 		}
 	}
+
 	close(end)
 	writing.Wait()
+
 	if status, said := runCommand(
 		"restore", "--from", record, "--keys-from", keys, "--data", data,
 	); status != exitRefused || !strings.Contains(said, "backup/folder-not-empty") {
 		t.Errorf("a restore over data that are in use: %d %s", status, said)
 	}
+
 	if status, said := runCommand(
 		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--drill",
 	); status != 0 {
 		t.Errorf("the drill: %s", said)
 	}
+
 	if left, _ := filepath.Glob(restored + "*"); len(left) > 0 {
 		t.Errorf("the drill left %v", left)
 	}
+
 	propose()
 	_ = cmd.Process.Signal(os.Interrupt)
 	_ = cmd.Wait()
@@ -93,17 +104,21 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	// Items that were signed after the backup are missing. The operator has to accept that.
 	if status, said := runCommand("restore", "--from", record, "--keys-from", keys, "--data", restored); status != 0 ||
 		!strings.Contains(said, "--accept-lost-log") {
 		t.Fatal(said)
 	}
+
 	_, base = serve(t, "--data", restored, "--listen", "127.0.0.1:0", "--accept-lost-log")
 	operator = &http.Client{Transport: bearer{mustReadToken(t, restored)}, Timeout: time.Minute}
+
 	view := &apiv1.InitiativeView{}
 	if refusal, ok := call(operator, base, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view); !ok {
 		t.Fatal(refusal)
 	}
+
 	there := view.String()
 	for n := int64(1); n <= before; n++ {
 		if !regexp.MustCompile(title(n) + `\b`).MatchString(there) {
@@ -115,23 +130,28 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 // A damaged backup is refused as a whole, and so is a folder for the keys inside the folder for the record.
 func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	data, record, keys, restored := filepath.Join(dir, "data"), filepath.Join(dir, "record"), filepath.Join(dir, "keys"), filepath.Join(dir, "restored")
 	cmd, _ := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 	_ = cmd.Process.Signal(os.Interrupt)
 	_ = cmd.Wait()
+
 	refuses := func(code string, args ...string) {
 		t.Helper()
 		if status, said := runCommand(args...); status != exitRefused || !strings.Contains(said, code) {
 			t.Errorf("%v: %d %s", args, status, said)
 		}
 	}
+
 	refuses("backup/same-place", "backup", "--data", data, "--to", record, "--keys-to", filepath.Join(record, "keys"))
 	refuses("backup/none", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+
 	const earlierKEK = datadir.KEKFile + "-2026-12-01"
 	if err := os.WriteFile(filepath.Join(data, earlierKEK), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	// An answer whose KEK was destroyed.
 	answers := filepath.Join(data, datadir.AnswersFolder, dsm, "csm:q1")
 	if err := errors.Join(os.MkdirAll(answers, 0o700), os.WriteFile(filepath.Join(answers, "old"), make([]byte, 100), 0o600)); err != nil {
@@ -143,6 +163,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(data, datadir.BallotsFolder, "votes.db")); err != nil {
 		t.Fatal(err)
 	}
+
 	// Together with the ballots, the keys of secret votes would reveal who voted how.
 	for _, folder := range []string{record, keys} {
 		lists, err := backup.Read(folder).Lists()
@@ -155,16 +176,19 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 			}
 		}
 	}
+
 	lists, err := backup.Read(keys).Lists()
 	if err != nil || !slices.ContainsFunc(lists[0].Files, func(f backup.File) bool { return f.Path == earlierKEK }) {
 		t.Errorf("the backup of the keys lacks an earlier KEK: %v, %v", lists, err)
 	}
+
 	refuses("backup/answers-expired", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 	if status, said := runCommand(
 		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--without-answers", "--drill",
 	); status != 0 {
 		t.Errorf("without answers: %d %s", status, said)
 	}
+
 	blocks := 0
 	err = filepath.WalkDir(filepath.Join(record, "parts"), func(path string, d os.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -181,6 +205,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	if err != nil || blocks == 0 {
 		t.Fatal(blocks, err)
 	}
+
 	refuses("backup/damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 	if left, err := os.ReadDir(restored); err != nil || len(left) > 0 {
 		t.Errorf("a refused restore left %v, %v", left, err)

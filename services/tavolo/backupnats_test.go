@@ -19,6 +19,7 @@ import (
 // minutes in it. passwords is the secrets file. The server stores its files in log/ of the folder store.
 func startWithOutsideServer(t *testing.T) (server *bus.Server, plan nodeOptions, passwords, store string) {
 	t.Helper()
+
 	dir := t.TempDir()
 	store = filepath.Join(dir, "nats")
 	server, err := bus.Start(bus.Options{
@@ -28,30 +29,37 @@ func startWithOutsideServer(t *testing.T) (server *bus.Server, plan nodeOptions,
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Shutdown)
+
 	secrets := map[string]string{}
 	for _, s := range bus.Services() {
 		secrets[s] = server.Password(s)
 	}
+
 	text, err := yaml.Marshal(secrets)
 	passwords = filepath.Join(dir, "secrets.yaml")
 	if err == nil {
 		err = os.WriteFile(passwords, text, 0o600)
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	plan = nodeOptions{
 		Dir: filepath.Join(dir, "data"), Services: allServices, NATS: server.URL(), Secrets: secrets, Listen: "127.0.0.1:0",
 		Logger: errorLogger(t.Output()),
 	}
+
 	h, err := startNode(t.Context(), plan)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = h.close() })
+
 	if err := demo(t.Context(), h); err != nil {
 		t.Fatal(err)
 	}
+
 	return server, plan, passwords, store
 }
 
@@ -59,6 +67,7 @@ func startWithOutsideServer(t *testing.T) (server *bus.Server, plan nodeOptions,
 // log does not count as one on the status page.
 func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	t.Parallel()
+
 	server, plan, passwords, _ := startWithOutsideServer(t)
 	dir, data := t.TempDir(), plan.Dir
 
@@ -66,10 +75,12 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 		folders := []string{"--to", filepath.Join(dir, name, "record"), "--keys-to", filepath.Join(dir, name, "keys")}
 		return append(append([]string{"backup"}, folders...), more...)
 	}
+
 	status, said := runCommand(to("without", "--data", data)...)
 	if status != 0 || !strings.Contains(said, "without the record") || !readTimeNote(data, backupNote).IsZero() {
 		t.Errorf("a backup without the log: %d %s, noted %v", status, said, readTimeNote(data, backupNote))
 	}
+
 	outside := []string{"--nats", server.URL(), "--nats-secrets", passwords}
 	status, said = runCommand(to("whole", append(outside, "--data", data)...)...)
 	if status != 0 || !strings.Contains(said, "1 workspace") || readTimeNote(data, backupNote).IsZero() {
@@ -88,6 +99,7 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if len(copies[0]) < 3 || !maps.EqualFunc(copies[0], copies[1], bytes.Equal) {
 		t.Error("two copies of an unchanged log differ")
 	}
@@ -97,11 +109,13 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 		"restore", "--from", filepath.Join(dir, "whole", "record"), "--keys-from", filepath.Join(dir, "whole", "keys"),
 		"--data", restored,
 	}
+
 	for _, args := range [][]string{append(from, "--drill"), from} {
 		if status, said := runCommand(args...); status != 0 {
 			t.Fatalf("%v: %d %s", args, status, said)
 		}
 	}
+
 	if status, said := runCommand("roles", "--data", restored); status != 0 || !strings.Contains(said, "Decisive") {
 		t.Errorf("the restored folder shows %d %s", status, said)
 	}
@@ -113,9 +127,11 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	if status, said := runCommand(to("of-gateway", append(outside, "--data", gateway)...)...); status != 0 {
 		t.Fatal(said)
 	}
+
 	from = []string{
 		"restore", "--from", filepath.Join(dir, "of-gateway", "record"), "--keys-from",
 		filepath.Join(dir, "of-gateway", "keys"), "--data", gateway, "--drill",

@@ -29,16 +29,19 @@ func explainPermission(err error, folders ...string) error {
 	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &at) {
 		return err
 	}
+
 	path := at.Path
 	for datadir.Owner(path) < 0 && path != filepath.Dir(path) { // in a folder that this user cannot read
 		path = filepath.Dir(path)
 	}
+
 	folder := path
 	for _, f := range folders {
 		if path == f || strings.HasPrefix(path, f+string(filepath.Separator)) {
 			folder = f
 		}
 	}
+
 	me := datadir.UserName(os.Geteuid())
 	return decider.Refuse("backup/not-permitted", "file", path, "owner", datadir.UserName(datadir.Owner(path)), "user", me,
 		"command", "sudo chown -R "+me+" "+datadir.ShellQuote(folder))

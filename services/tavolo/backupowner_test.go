@@ -14,14 +14,18 @@ import (
 // beside them. Root makes the first backup, and each night the user makes another one and tries it.
 func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 	t.Parallel()
+
 	s, home := unprivilegedStarter(t)
 	data, record, keys := filepath.Join(home, "data"), filepath.Join(home, "record"), filepath.Join(home, "keys")
 	s.start(data, "--demo").stop()
+
 	if err := os.Chown(home, 0, 0); err != nil { // like /var/lib
 		t.Fatal(err)
 	}
+
 	backup := []string{"backup", "--data", data, "--to", record, "--keys-to", keys, "--keep", "30"}
 	drill := []string{"restore", "--from", record, "--keys-from", keys, "--data", data, "--drill"}
+
 	asUser := func(args ...string) (string, error) {
 		cmd := exec.Command(s.program, args...)
 		cmd.Env, cmd.Dir = []string{"TAVOLO_LANG=en", inMemoryVariable + "=" + os.Getenv(inMemoryVariable)}, "/"
@@ -29,9 +33,11 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 		out, err := cmd.CombinedOutput()
 		return string(out), err
 	}
+
 	if status, said := runCommand(backup...); status != 0 {
 		t.Fatal(said)
 	}
+
 	// Backups of the same second have the same name.
 	for end := time.Now().Add(testTimeout); ; time.Sleep(100 * time.Millisecond) {
 		said, err := asUser(backup...)
@@ -42,6 +48,7 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 			t.Fatalf("the user's backup after one by root: %v %s", err, said)
 		}
 	}
+
 	if said, err := asUser(drill...); err != nil {
 		t.Errorf("the user's drill: %v %s", err, said)
 	}
@@ -53,9 +60,11 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 	if err != nil || len(lists) != 2 {
 		t.Fatal(lists, err)
 	}
+
 	if err := os.Chown(lists[0], 0, 0); err != nil {
 		t.Fatal(err)
 	}
+
 	said, err := asUser(drill...)
 	if err == nil || !strings.Contains(said, lists[0]+" belongs to root") || strings.Contains(said, "damaged:") {
 		t.Errorf("a file of root in the backup: %v %s", err, said)

@@ -31,18 +31,22 @@ func (c *benchCmd) Run(ctx context.Context, t *terminal) error {
 	if c.Child != "" {
 		return bench.RunChild(ctx, benchProgram{}, c.Child, c.Dir, t.out, t.err)
 	}
+
 	o := bench.Options{
 		Rounds: c.Rounds, Dir: c.Dir, Only: c.Only, Year: c.Year, Page: c.Page, Commits: c.Commits, Small: c.Small,
 	}
+
 	figures, err := bench.Run(ctx, benchProgram{}, o, t.err)
 	if err != nil {
 		return err
 	}
+
 	if c.JSON {
 		e := json.NewEncoder(t.out)
 		e.SetIndent("", " ")
 		return e.Encode(figures)
 	}
+
 	return bench.WriteTable(t.out, figures, c.Rounds)
 }
 

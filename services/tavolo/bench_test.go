@@ -39,28 +39,34 @@ func TestBench_EveryMeasurementRuns(t *testing.T) {
 // program, and so do the processes that it starts.
 func copyOfProgram(t *testing.T) string {
 	t.Helper()
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	name := filepath.Join(t.TempDir(), "tavolo")
 	if os.Link(self, name) == nil {
 		return name
 	}
+
 	from, err := os.Open(self) // a link does not work across disks
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = from.Close() }()
+
 	to, err := os.OpenFile(name, os.O_CREATE|os.O_WRONLY, 0o700)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := io.Copy(to, from); err != nil {
 		t.Fatal(err)
 	}
 	if err := to.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	return name
 }

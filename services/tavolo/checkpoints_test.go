@@ -18,6 +18,7 @@ import (
 // restoresIn returns the entries in which the record of a stopped Tavolo says that it continues from a copy.
 func restoresIn(t *testing.T, data string) (all []*eventv1.RestoreReported) {
 	t.Helper()
+
 	if _, err := natsfiles.Survey(filepath.Join(data, "log"), func(_ string, _ uint64, commit []byte) {
 		c := &eventv1.Commit{}
 		if err := proto.Unmarshal(commit, c); err != nil {
@@ -31,6 +32,7 @@ func restoresIn(t *testing.T, data string) (all []*eventv1.RestoreReported) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	return all
 }
 
@@ -39,12 +41,14 @@ func restoresIn(t *testing.T, data string) (all []*eventv1.RestoreReported) {
 // shows that permanently.
 func TestStart_RefusesRolledBackRecord(t *testing.T) {
 	t.Parallel()
+
 	s := &starter{t, program(t).Path, 0}
 	dir := t.TempDir()
 	data, older := filepath.Join(dir, "data"), filepath.Join(dir, "older")
 	s.start(data, "--demo").stop()
 	s.must("cp", "-a", data, older)
 	r := s.start(data)
+
 	for _, item := range []string{"parcheggio", "giardino"} {
 		if status, body := r.ask(
 			"/tavolo.api.v1.ItemService/ProposeItem",
@@ -53,11 +57,13 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 			t.Fatalf("%d %s", status, body)
 		}
 	}
+
 	r.stop()
 	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil {
 		t.Fatal(last, err)
 	}
+
 	had := last.Of["dsm-esempio"]
 
 	t.Run("an older copy", func(t *testing.T) {
@@ -69,10 +75,12 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		s.expectRefusal(copied, "folder/log-shorter", "--accept-lost-log")
 		s.start(copied, "--accept-lost-log").stop()
 		s.start(copied).stop() // an accepted loss is not reported again
+
 		if got := restoresIn(t, copied); len(got) != 1 || got[0].Kept != had.Size-2 || got[0].Checkpoint != had.Text {
 			t.Errorf("the record says %v; %d commits had been signed", got, had.Size)
 		}
 	})
+
 	t.Run("an older copy that grew again", func(t *testing.T) {
 		s := &starter{t, s.program, 0}
 		copied := filepath.Join(dir, "grown")
@@ -80,6 +88,7 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		s.must("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
 		s.must("cp", "-a", filepath.Join(older, datadir.CheckpointsFolder), copied)
 		r := s.start(copied)
+
 		for _, item := range []string{"orto", "cucina", "sala"} {
 			if status, body := r.ask(
 				"/tavolo.api.v1.ItemService/ProposeItem",
@@ -88,15 +97,18 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 				t.Fatalf("%d %s", status, body)
 			}
 		}
+
 		r.stop()
 		s.must("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
 		s.must("cp", "-a", filepath.Join(data, datadir.CheckpointsFolder), copied)
 		s.expectRefusal(copied, "folder/log-changed", "--accept-lost-log")
 		s.start(copied, "--accept-lost-log").stop()
+
 		if got := restoresIn(t, copied); len(got) != 1 || got[0].Checkpoint != had.Text {
 			t.Errorf("the record says %v", got)
 		}
 	})
+
 	t.Run("the checkpoints are taken away too", func(t *testing.T) {
 		s := &starter{t, s.program, 0}
 		copied := filepath.Join(dir, "without")
@@ -107,6 +119,7 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 			t.Errorf("the record says %v", got)
 		}
 	})
+
 	t.Run("the clock goes back and nothing is lost", func(t *testing.T) {
 		s := &starter{t, s.program, 0}
 		r := s.start(data, "--clock-behind", "9000h")
@@ -116,16 +129,19 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		); status != http.StatusOK {
 			t.Fatalf("%d %s", status, body)
 		}
+
 		r.stop()
 		now, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 		if err != nil || now.Of["dsm-esempio"].Size != had.Size+1 || now.Of["dsm-esempio"].At.Before(had.At) {
 			t.Errorf("%+v %v, after %+v", now, err, had)
 		}
+
 		s.start(data).stop()
 		if got := restoresIn(t, data); len(got) > 0 {
 			t.Errorf("nothing was lost, and the record says %v", got)
 		}
 	})
+
 	if info, err := os.Stat(filepath.Join(data, datadir.KeysFolder, datadir.SigningKeyFile)); err != nil ||
 		info.Mode().Perm() != 0o600 || !strings.HasPrefix(last.Public, "tavolo+") {
 		t.Error(info, err, last.Public)
@@ -143,6 +159,7 @@ func TestStart_SignsFirstCheckpointOfOldFolder(t *testing.T) {
 		filepath.Join(data, datadir.KeysFolder, datadir.SigningKeyFile),
 	)
 	s.start(data).stop()
+
 	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil || last.Of["dsm-esempio"].Size == 0 || len(restoresIn(t, data)) > 0 {
 		t.Errorf("%+v %v %v", last, err, restoresIn(t, data))

@@ -24,6 +24,7 @@ func parseNodes(options []string) (all []bus.ClusterServer, err error) {
 	if len(options) != 3 && len(options) != 5 {
 		return nil, refuse("tavolo: a cluster has 3 or 5 servers. Write --node NAME=HOST once for each.")
 	}
+
 	seen := map[string]bool{}
 	for _, o := range options {
 		name, host, found := strings.Cut(o, "=")
@@ -34,13 +35,16 @@ func parseNodes(options []string) (all []bus.ClusterServer, err error) {
 				found = false
 			}
 		}
+
 		valid := found && serverName.MatchString(name) && s.Host != "" && !strings.ContainsAny(s.Host, "\" \\/")
 		if !valid || seen[name] {
 			return nil, refuse("tavolo: --node takes a name of its own and an address, such as n1=10.0.0.1, not %q.", o)
 		}
+
 		seen[name] = true
 		all = append(all, s)
 	}
+
 	return all, nil
 }
 
@@ -50,23 +54,28 @@ func (c *natsConfigCmd) writeCluster(t *terminal, passwords map[string]string) e
 	if err != nil {
 		return err
 	}
+
 	var hosts, addresses []string
 	for _, s := range servers {
 		hosts, addresses = append(hosts, s.Host), append(addresses, "tls://"+s.Address())
 	}
+
 	authority, certificates, err := bus.NewCertificates(hosts)
 	if err != nil {
 		return err
 	}
+
 	passwords[bus.Replicas], passwords[bus.CA] = strconv.Itoa(len(servers)), string(authority)
 	secrets, err := yaml.Marshal(passwords)
 	if err != nil {
 		return err
 	}
+
 	dir, err := filepath.Abs(c.Dir)
 	if err != nil {
 		return err
 	}
+
 	files := map[string][]byte{filepath.Join(dir, "secrets.yaml"): secrets}
 	for i, s := range servers {
 		folder := filepath.Join(dir, s.Name)
@@ -79,6 +88,7 @@ func (c *natsConfigCmd) writeCluster(t *terminal, passwords map[string]string) e
 		files[filepath.Join(folder, "key.pem")] = certificates[i].Key
 		files[filepath.Join(folder, "ca.pem")] = authority
 	}
+
 	for name, data := range files {
 		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 			return err
@@ -87,13 +97,16 @@ func (c *natsConfigCmd) writeCluster(t *terminal, passwords map[string]string) e
 			return err
 		}
 	}
+
 	if err := standby.WriteKey(filepath.Join(dir, "standby.pem")); err != nil {
 		return err
 	}
+
 	for _, s := range servers {
 		_, _ = say(t.out, "On %s, with a copy of the folder %s at the same place:\n  nats-server -c %s -sd /var/lib/nats\n",
 			s.Host, filepath.Join(dir, s.Name), filepath.Join(dir, s.Name, "nats-server.conf"))
 	}
+
 	_, err = say(t.out, "The services, each with the server of its own machine first:\n  tavolo serve --nats %s --nats-secrets %s\n",
 		strings.Join(addresses, ","), filepath.Join(dir, "secrets.yaml"))
 	return err

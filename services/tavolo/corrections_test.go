@@ -16,9 +16,11 @@ import (
 // Programs may send corrections without a reason. Every reader then learns that there is none.
 func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	operator := &browser{h: h, client: &http.Client{Transport: bearer{mustReadToken(t, h.dir)}}}
 	session, decision := orari+":2026-03-05", orari+":2026-03-05:apertura"
+
 	correct := func(from, to, because string) uint64 {
 		file := do[apiv1.ExportMinutesResponse](operator, "MinutesService/ExportMinutes", &apiv1.ExportMinutesRequest{
 			Workspace: dsm, Session: session,
@@ -28,9 +30,11 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 			Name: "minutes", File: changed, Because: because,
 		}).Sequence
 	}
+
 	correct("Aprire", "Tenere aperto", "")
 	correct("Tenere aperto", "Aprire sempre", "La domanda era scritta male.")
 	last := correct(`"charter": {`, `"charter": {"ratification": "merit",`, "Mancava la ratifica.")
+
 	d := do[apiv1.DecisionView](operator, "DecisionService/GetDecision", &apiv1.GetDecisionRequest{
 		Workspace: dsm, Decision: decision, AtLeastSequence: last,
 	})
@@ -41,6 +45,7 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 		last.RatificationAfter != eventv1.Ratification_RATIFICATION_MERIT {
 		t.Errorf("a correction of the ratification alone: %v", last)
 	}
+
 	eva := giulia.evaluator("Eva")
 	for lang, sentence := range map[string]string{
 		"it": "Nessun motivo indicato.", "en": "No reason was given.", "it-x-facile": "Non si sa perché.",
@@ -54,12 +59,15 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 
 func TestImport_SaysThatACorrectionNeedsAReason(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	data, file := filepath.Join(dir, "data"), filepath.Join(dir, "minutes.yaml")
+
 	text, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		question string
 		because  []string

@@ -19,29 +19,36 @@ import (
 // page opens a page, or submits a form to it, and follows redirects. It returns the last page and its address.
 func (b *browser) page(address string, form url.Values) (body, at string, status int) {
 	b.h.t.Helper()
+
 	base := "http://" + b.h.node.gateway.Addr()
 	method, sent := http.MethodGet, io.Reader(nil)
 	if form != nil {
 		method, sent = http.MethodPost, strings.NewReader(form.Encode())
 	}
+
 	r, err := http.NewRequestWithContext(b.h.t.Context(), method, base+address, sent)
 	if err != nil {
 		b.h.t.Fatal(err)
 	}
+
 	r.Header.Set("Origin", base)
 	r.Header.Set("Accept-Language", "en")
+
 	if form != nil {
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	}
+
 	response, err := b.client.Do(r)
 	if err != nil {
 		b.h.t.Fatal(err)
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	data, err := io.ReadAll(response.Body)
 	if err != nil {
 		b.h.t.Fatal(err)
 	}
+
 	return string(data), response.Request.URL.RequestURI(), response.StatusCode
 }
 
@@ -63,8 +70,10 @@ var (
 // opens the same address judges the same sample.
 func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 	t.Parallel()
+
 	_, giulia := withExample(t)
 	eva, ugo := giulia.evaluator("Eva"), giulia.evaluator("Ugo")
+
 	start := "/w/" + dsm + "/coding"
 	if _, _, status := giulia.h.browser().page(start, nil); status != http.StatusUnauthorized {
 		t.Errorf("nobody in particular judges: %d", status)
@@ -72,6 +81,7 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 	if _, _, status := eva.page(start, url.Values{"do": {"begin"}, "n": {"0"}, "who": {"users:strict"}}); status != http.StatusUnprocessableEntity {
 		t.Errorf("a sample of nothing: %d", status)
 	}
+
 	body, sample, status := "", "", 0
 	// Retry: the sample uses the record of a moment ago, and this server is new.
 	for ; !strings.Contains(body, "Decision 1 of 3"); time.Sleep(pollPause) {
@@ -80,44 +90,54 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 		}
 		body, sample, status = eva.page(start, url.Values{"do": {"begin"}, "n": {"3"}, "who": {"users:strict"}})
 	}
+
 	if status != http.StatusOK || !strings.Contains(sample, "seed=") {
 		t.Fatalf("%d %s\n%s", status, sample, body)
 	}
+
 	var answers []string // the sentence for every reason
 	for _, code := range catalogue.Codes("en") {
 		if strings.HasPrefix(code, "reason/") {
 			answers = append(answers, catalogue.Sentence(code, "en", nil))
 		}
 	}
+
 	judge := func(who *browser, body, role string) (decisions []string) {
 		for range 3 {
 			found := toJudge.FindStringSubmatch(body)
 			if found == nil {
 				t.Fatalf("nothing to judge in\n%s", body)
 			}
+
 			read := html.UnescapeString(body)
 			for _, answer := range slices.Concat(answers, names) {
 				if len(answer) > 2 && strings.Contains(read, answer) {
 					t.Errorf("whoever judges reads %q", answer)
 				}
 			}
+
 			decisions = append(decisions, found[1])
 			body, _, _ = who.page(sample, url.Values{"do": {"judge"}, "decision": {found[1]}, "role": {role}, "reason": {"Said by <" + role + ">"}})
 		}
+
 		return decisions
 	}
+
 	file := strings.Replace(sample, start, "/v1/workspaces/"+dsm+"/coding.csv", 1)
 	if body, _, status := eva.page(sample, url.Values{"do": {"finish"}}); status != http.StatusUnprocessableEntity || !strings.Contains(body, `role="alert"`) {
 		t.Errorf("finished with nothing judged: %d", status)
 	}
+
 	first := judge(eva, body, "decisive")
 	if _, _, status := eva.page(file, nil); status == http.StatusOK {
 		t.Error("the answers can be had before the end")
 	}
+
 	body, _, _ = eva.page(sample, url.Values{"do": {"finish"}})
 	if !strings.Contains(body, "Decisions judged alike: ") || strings.Contains(body, "person 2") {
 		t.Errorf("the comparison is\n%s", body)
 	}
+
 	body, _, _ = ugo.page(sample, nil)
 	if second := judge(ugo, body, "none"); !slices.Equal(first, second) {
 		t.Errorf("Eva judged %v, Ugo %v", first, second)
@@ -128,12 +148,14 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 	if body, _, status = eva.page(file, nil); status != http.StatusOK || strings.Count(body, "\n") != 10 || strings.Count(body, "Said by <none>") != 3 {
 		t.Errorf("%d\n%s", status, body)
 	}
+
 	if _, _, status = eva.page(sample, url.Values{"do": {"judge"}, "decision": {first[0]}, "role": {"none"}, "reason": {"After all"}}); status == http.StatusOK {
 		body, _, _ = eva.page(file, nil)
 		if strings.Contains(body, "After all") {
 			t.Error("a judgement was changed after the comparison")
 		}
 	}
+
 	noa := giulia.evaluator("Noa") // skips one decision and changes one answer
 	for _, form := range []url.Values{{"decision": {first[0]}, "role": {"none"}, "reason": {"At first"}}, {"decision": {first[1]}, "leave": {"1"}}, {"decision": {first[2]}, "role": {"none"}, "reason": {"Silent"}}, {"decision": {first[0]}, "role": {"decisive"}, "reason": {"On second thoughts"}}} {
 		form.Set("do", "judge")
@@ -141,6 +163,7 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 			t.Fatalf("%v: %d\n%s", form, status, body)
 		}
 	}
+
 	if body, _, _ = noa.page(sample, url.Values{"do": {"finish"}}); !regexp.MustCompile(`judged alike: \d of 2\.`).MatchString(body) || strings.Contains(body, " of 3.") {
 		t.Errorf("what was left out is compared:\n%s", body)
 	}
@@ -152,13 +175,16 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 // Participants can read who evaluates their group and what each evaluator opened. Evaluators cannot read that list.
 func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	eva, carla := giulia.evaluator("Eva"), h.browser()
 	carla.enter(giulia.invite(apiv1.Grant_GRANT_TAKE_PART).Secret, "Carla")
+
 	readers := "/w/" + dsm + "/readers"
 	if body, _, status := carla.page(readers, nil); status != http.StatusOK || !strings.Contains(body, "Eva") || !strings.Contains(body, "Has not opened anything yet.") {
 		t.Errorf("before anything was opened: %d\n%s", status, body)
 	}
+
 	view := eva.initiative()
 	decision := view.Decisions[0]
 	if _, _, status := eva.page("/w/"+dsm+"/d/"+decision.Id+"/page", nil); status != http.StatusOK {
@@ -167,8 +193,10 @@ func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 	if _, _, status := eva.page("/v1/workspaces/"+dsm+"/export/decisions.csv", nil); status != http.StatusOK {
 		t.Fatal(status)
 	}
+
 	watched := view.Decisions[1] // over a live connection, like pages with a script
 	watchTopic(t, eva, "decision:"+watched.Id).until("snapshot", "")
+
 	for name, who := range map[string]*browser{"who takes part": carla, "who leads": giulia} {
 		body, _, status := who.page(readers, nil)
 		for _, want := range []string{decision.Question, watched.Question, "the figures", "the file decisions.csv", "the group " + view.Initiative.Title} {
@@ -177,6 +205,7 @@ func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 			}
 		}
 	}
+
 	if _, _, status := eva.page(readers, nil); status != http.StatusForbidden {
 		t.Errorf("an evaluator reads the list: %d", status)
 	}
@@ -189,15 +218,18 @@ func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 // an administrator of one can revoke it.
 func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	for _, id := range []string{"dsm-a", "dsm-b"} {
 		do[commandv1.Receipt](giulia, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: id, Name: &commandv1.Text{Form: &commandv1.Text_Clear{Clear: "Department " + id}}, Region: "03"})
 	}
+
 	q := &apiv1.InviteRequest{Workspace: dsm, Also: []string{"dsm-a", "dsm-b"}, Grant: apiv1.Grant_GRANT_READ}
 	made := do[apiv1.InvitationMade](giulia, "AccountService/Invite", q)
 	if look := do[apiv1.InvitationView](h.browser(), "AccountService/LookAtInvitation", &apiv1.LookAtInvitationRequest{Secret: made.Secret}); look.Also != 2 {
 		t.Errorf("%v", look)
 	}
+
 	eva := h.browser()
 	me := do[apiv1.MeView](eva, "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Eva", Id: newID()})
 	var reads []string
@@ -206,11 +238,14 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 			reads = append(reads, m.Workspace)
 		}
 	}
+
 	if slices.Sort(reads); !slices.Equal(reads, []string{"dsm-a", "dsm-b", dsm}) {
 		t.Errorf("Eva reads %v", reads)
 	}
+
 	only := h.browser()
 	do[apiv1.MeView](only, "AccountService/Enter", &apiv1.EnterRequest{Secret: do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: "dsm-a", Grant: apiv1.Grant_GRANT_FACILITATE}).Secret, Name: "Ugo", Id: newID()})
+
 	for _, file := range []string{"decisions.csv", "findings.csv", "tavolo.xlsx"} {
 		address := "/v1/export/" + file + "?departments=" + dsm + ",dsm-a"
 		if body, _, status := eva.page(address, nil); status != http.StatusOK || file == "decisions.csv" && strings.Count(body, "\n"+dsm+",") != 4 {
@@ -220,6 +255,7 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 			t.Errorf("%s for whoever may read one of them: %d", file, status)
 		}
 	}
+
 	for what, refused := range map[string]*apiv1.InviteRequest{
 		"another's department": {Workspace: "dsm-a", Also: []string{"dsm-b"}, Grant: apiv1.Grant_GRANT_READ},
 		"more than to read":    {Workspace: "dsm-a", Also: []string{"dsm-a"}, Grant: apiv1.Grant_GRANT_TAKE_PART},
@@ -228,6 +264,7 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 			t.Errorf("%s: %q", what, code)
 		}
 	}
+
 	if held := do[apiv1.ListInvitationsResponse](only, "AccountService/RevokeInvitation", &apiv1.RevokeInvitationRequest{Workspace: "dsm-a", Id: made.Id}); slices.ContainsFunc(held.Invitations, func(i *apiv1.Invitation) bool { return i.Id == made.Id }) {
 		t.Error("the invitation still holds")
 	}

@@ -27,10 +27,12 @@ func (c *explainCmd) Run(ctx context.Context, t *terminal) error {
 	}, receipt); err != nil {
 		return err
 	}
+
 	if receipt.Commits == 0 {
 		_, err := say(t.out, "It was so already.\n")
 		return err
 	}
+
 	_, err := say(t.out, "Explained. The entry stays, and readers see the explanation beside it.\n")
 	return err
 }

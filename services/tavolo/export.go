@@ -33,11 +33,13 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal) (err error) {
 	if err != nil {
 		return err
 	}
+
 	e, err := c.evaluation(ctx, d)
 	var votes *export.Published
 	if err == nil && c.Format == "popolo" {
 		votes, err = published(ctx, t, d, e)
 	}
+
 	if err == nil && c.countsPeople() {
 		err = c.release(ctx, t, e, votes)
 	}
@@ -47,22 +49,26 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal) (err error) {
 	if c.Out == "-" {
 		return c.write(t.out, e, votes)
 	}
+
 	name := c.Out
 	if name == "" {
 		name = map[string]string{"sav": "tavolo-" + c.Table + ".sav", "csv": "tavolo-" + c.Table + ".csv", "csv-it": "tavolo-" + c.Table + ".csv", "xlsx": "tavolo.xlsx", "zip": "tavolo-data.zip", "popolo": "tavolo-votes.json"}[c.Format]
 	}
+
 	// Write to a temporary file and rename it, so that a reader never finds a partial export.
 	f, err := os.CreateTemp(filepath.Dir(name), ".tavolo-export-")
 	if err != nil {
 		return err
 	}
 	defer func() { _ = os.Remove(f.Name()) }()
+
 	if err = errors.Join(c.write(f, e, votes), f.Sync(), f.Close()); err != nil {
 		return err
 	}
 	if err := os.Rename(f.Name(), name); err != nil {
 		return err
 	}
+
 	_, err = fmt.Fprintf(t.out, "%s: %s, %s.\n", name, count(len(e.Roles.Decisions), "decision"), count(len(e.Departments.Rows), "department"))
 	return err
 }
@@ -77,6 +83,7 @@ func (c *exportCmd) write(w io.Writer, e *export.Evaluation, votes *export.Publi
 	if strings.HasPrefix(language(), export.Italian) {
 		lang = export.Italian
 	}
+
 	one := &doc.Tables[slices.IndexFunc(doc.Tables, func(t export.Table) bool { return t.Name == c.Table })]
 	switch c.Format {
 	case "sav":
@@ -117,14 +124,17 @@ func (c *exportCmd) release(ctx context.Context, t *terminal, e *export.Evaluati
 		}
 		return nil
 	}
+
 	store, err := releases.Open(c.Data)
 	if err != nil {
 		return err
 	}
+
 	if votes != nil { // a file of votes contains no findings
 		err = votes.Release(ctx, store)
 	} else {
 		err = e.Release(ctx, store)
 	}
+
 	return errors.Join(err, store.Close())
 }

@@ -49,6 +49,7 @@ var faultKinds = []faultKind{
 		if err != nil {
 			return nil, err
 		}
+
 		draw, moments := rand.New(rand.NewPCG(seed, 1)), life.acknowledgements()
 		var all []trial
 		for i := range n {
@@ -58,6 +59,7 @@ var faultKinds = []faultKind{
 			}
 			all = append(all, l.cut(life, c))
 		}
+
 		return all, nil
 	}},
 	{"kill", 20, 60, func(l *laboratory, seed uint64, n int) ([]trial, error) {
@@ -77,6 +79,7 @@ var faultKinds = []faultKind{
 		if err != nil {
 			return nil, err
 		}
+
 		draw, moments := rand.New(rand.NewPCG(seed, 3)), first.acknowledgements()
 		var all []trial
 		for len(all) < n {
@@ -89,6 +92,7 @@ var faultKinds = []faultKind{
 				all = append(all, l.cut(second, faults.Cut{At: draw.IntN(second.disk.Now() + 1), Keep: faults.Keep(draw.IntN(3)), Seed: draw.Uint64()}))
 			}
 		}
+
 		return all, nil
 	}},
 	{"refused write or sync", 8, 20, func(l *laboratory, seed uint64, n int) (all []trial, _ error) {
@@ -102,14 +106,17 @@ var faultKinds = []faultKind{
 		if err != nil {
 			return nil, err
 		}
+
 		stopped, err := l.record(seed+3, 4, true)
 		if err != nil {
 			return nil, err
 		}
+
 		var all []trial
 		for i := range n {
 			all = append(all, l.bit([]*life{killed, stopped}[i%2], seed<<20+uint64(i)))
 		}
+
 		return all, nil
 	}},
 }
@@ -124,14 +131,17 @@ func (l *laboratory) bit(life *life, seed uint64) trial {
 	return trial{fmt.Sprint("bit ", seed), func() (wrong []string) {
 		dir := filepath.Join(l.dir, fmt.Sprint("bit-", l.n.Add(1)))
 		defer os.RemoveAll(dir)
+
 		c := faults.Cut{At: life.disk.Now(), Keep: faults.All, Seed: seed}
 		if err := errors.Join(os.Mkdir(dir, 0o700), life.disk.Leave(c, dir, reserved)); err != nil {
 			return []string{err.Error()}
 		}
+
 		where, err := flip(dir, seed)
 		if err != nil {
 			return []string{err.Error()}
 		}
+
 		data := filepath.Join(dir, "data")
 		s, _, err := l.serveOn(data, false)
 		if err != nil {
@@ -140,10 +150,13 @@ func (l *laboratory) bit(life *life, seed uint64) trial {
 			}
 			return wrong
 		}
+
 		defer s.kill()
+
 		for _, w := range l.wrongWith(life, c, s, data) {
 			wrong = append(wrong, where+": "+w)
 		}
+
 		return wrong
 	}}
 }
@@ -157,6 +170,7 @@ func namesDamage(said string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -177,15 +191,18 @@ func flip(dir string, seed uint64) (where string, err error) {
 	if err != nil {
 		return "", err
 	}
+
 	draw := rand.New(rand.NewPCG(seed, 4))
 	path := files[draw.IntN(len(files))]
 	data, err := os.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
+
 	at, bit := draw.IntN(len(data)), draw.IntN(8)
 	data[at] ^= 1 << bit
 	below, _ := filepath.Rel(dir, path)
+
 	return fmt.Sprintf("%s, byte %d of %d, bit %d", below, at, len(data), bit), os.WriteFile(path, data, 0o600)
 }
 
@@ -203,6 +220,7 @@ func (r *result) try(all []trial) {
 	var mu sync.Mutex
 	var workers sync.WaitGroup
 	next := atomic.Int64{}
+
 	for range sideBySide {
 		workers.Go(func() {
 			for i := int(next.Add(1)) - 1; i < len(all); i = int(next.Add(1)) - 1 {
@@ -215,11 +233,13 @@ func (r *result) try(all []trial) {
 			}
 		})
 	}
+
 	workers.Wait()
 }
 
 func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 	t.Parallel()
+
 	l := openLaboratory(t)
 	var results []result
 	for _, kind := range faultKinds {
@@ -230,29 +250,36 @@ func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 				if *faultsFor > 0 {
 					n = kind.more
 				}
+
 				all, err := kind.trials(l, seed, n)
 				if err != nil {
 					t.Fatalf("life %d: %v", seed, err)
 				}
+
 				r.lives++
 				before := len(r.wrong)
 				r.try(all)
+
 				for _, w := range r.wrong[before:] {
 					t.Errorf("life %d, %s", seed, w)
 				}
+
 				if time.Since(began) > *faultsFor/time.Duration(len(faultKinds)) {
 					break
 				}
 			}
+
 			results = append(results, r)
 			t.Logf("%d lives, %d trials, %d violations, %v", r.lives, r.trials, len(r.wrong), time.Since(began).Round(time.Second))
 		})
 	}
+
 	var used syscall.Rusage
 	// In the usual tests the time would include other tests.
 	if err := syscall.Getrusage(syscall.RUSAGE_CHILDREN, &used); err == nil && *faultsFor > 0 {
 		t.Logf("processor time: %v", time.Duration(used.Utime.Nano()+used.Stime.Nano()).Round(time.Second))
 	}
+
 	if *faultsTo != "" {
 		if err := writeFigures(*faultsTo, results, time.Now()); err != nil {
 			t.Error(err)
@@ -269,6 +296,7 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var all sync.WaitGroup
 	for store, told := range map[string]string{
 		"/LOG/streams/": "parole", "/keys.db": "parole", "/kek": "parole", "/keys/.new-": "parole", "/accounts.db": " is in",
@@ -285,6 +313,7 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 			t.Logf("%s: %.150s", store, wrong[0])
 		})
 	}
+
 	all.Wait()
 }
 
@@ -297,14 +326,17 @@ func writeFigures(path string, results []result, day time.Time) error {
 	if err != nil {
 		return err
 	}
+
 	before, rest, found := strings.Cut(string(text), figuresBegin)
 	_, after, ends := strings.Cut(rest, figuresEnd)
 	if !found || !ends {
 		return fmt.Errorf("%s has no place for figures", path)
 	}
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %s/%s, %d processors, lives from seed %d on:\n\n", day.Format(time.DateOnly), runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), *faultsSeed)
 	b.WriteString("| fault | lives | trials | something was lost | so it happens at most |\n|---|---|---|---|---|\n")
+
 	for _, r := range results {
 		bound := "see above"
 		if len(r.wrong) == 0 {
@@ -312,5 +344,6 @@ func writeFigures(path string, results []result, day time.Time) error {
 		}
 		fmt.Fprintf(&b, "| %s | %d | %d | %d | %s |\n", r.kind, r.lives, r.trials, len(r.wrong), bound)
 	}
+
 	return os.WriteFile(path, []byte(before+figuresBegin+b.String()+figuresEnd+after), 0o644)
 }

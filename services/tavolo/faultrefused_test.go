@@ -28,26 +28,32 @@ func (l *laboratory) refusing(seed uint64) trial {
 	no := []syscall.Errno{syscall.EIO, syscall.ENOSPC}[draw.IntN(2)]
 	kind := []faults.Kind{faults.Write, faults.Sync, faults.Make, faults.Rename}[min(3, draw.IntN(6)/2)]
 	nth, lasting := int64(1+draw.IntN(60)), draw.IntN(3) == 0
+
 	if kind == faults.Make || kind == faults.Rename {
 		nth = 1 + nth%6
 	}
+
 	how := fmt.Sprintf("life %d, %v number %d refused: %v, from then on %v", seed, kind, nth, no, lasting)
 	return trial{how, func() (wrong []string) {
 		dir := filepath.Join(l.dir, fmt.Sprint("refusing-", l.n.Add(1)))
 		data := filepath.Join(dir, "data")
 		defer os.RemoveAll(dir)
+
 		if err := os.Mkdir(dir, 0o700); err != nil {
 			return []string{err.Error()}
 		}
+
 		s, disk, err := l.serveOn(data, true, "--demo")
 		if err != nil {
 			return []string{err.Error()}
 		}
 		defer s.kill()
+
 		life := begin(disk, s.base, tokenIn(data), seed)
 		life.arrive(leastInBox + 1)
 		life.patient = true
 		seen := atomic.Int64{}
+
 		disk.Refuse(func(o faults.Op) syscall.Errno {
 			if o.Kind != kind || strings.HasPrefix(filepath.Base(o.Path), datadir.ReserveFile) {
 				return 0
@@ -57,14 +63,18 @@ func (l *laboratory) refusing(seed uint64) trial {
 			}
 			return 0
 		})
+
 		for range 3 {
 			life.round()
 		}
+
 		life.votes(0, seed%2 == 0)
 		disk.Refuse(nil)
+
 		if !s.recovers(life) {
 			wrong = append(wrong, fmt.Sprintf("a minute after the disk takes writes again nothing is recorded: %.2000s", s.said))
 		}
+
 		s.kill()
 		c := faults.Cut{At: disk.Now(), Keep: faults.Keep(draw.IntN(3)), Seed: seed}
 		return append(wrong, l.after(life, c)...)
@@ -85,5 +95,6 @@ func (s *started) recovers(life *life) bool {
 			return true
 		}
 	}
+
 	return false
 }

@@ -37,6 +37,7 @@ func benchDir(t *testing.T) string {
 			return dir
 		}
 	}
+
 	return t.TempDir()
 }
 
@@ -53,12 +54,14 @@ func openLaboratory(t *testing.T) *laboratory {
 	l := &laboratory{
 		t: t, dir: benchDir(t), program: testBinaryAs(t, "tavolo").Path, watched: testBinaryAs(t, "watched").Path,
 	}
+
 	trial := exec.Command(l.watched, "/bin/true")
 	if _, err := faults.Run(trial, l.dir); errors.Is(err, faults.ErrNowhere) {
 		t.Skipf("no power cut can be made here: it takes Linux 5.19 or newer on amd64, and a container that allows seccomp (%v)", err)
 	} else if err = errors.Join(err, trial.Wait()); err != nil {
 		t.Fatal(err)
 	}
+
 	return l
 }
 
@@ -78,22 +81,27 @@ func (l *laboratory) serveOn(data string, watch bool, args ...string) (s *starte
 	if watch {
 		s.cmd = exec.Command(l.watched, append([]string{l.program}, args...)...)
 	}
+
 	s.cmd.Env = append(os.Environ(), "TAVOLO_LANG=en")
 	s.cmd.Stderr = s.said
 	out, err := s.cmd.StdoutPipe()
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if watch {
 		disk, err = faults.Run(s.cmd, filepath.Dir(data))
 	} else {
 		err = s.cmd.Start()
 	}
+
 	if err != nil {
 		return nil, nil, err
 	}
+
 	late := time.AfterFunc(readyWithin, func() { _ = s.cmd.Process.Kill() })
 	defer late.Stop()
+
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
 			s.base = address.FindString(lines.Text())
@@ -101,6 +109,7 @@ func (l *laboratory) serveOn(data string, watch bool, args ...string) (s *starte
 			return s, disk, nil
 		}
 	}
+
 	err = s.cmd.Wait()
 	return nil, disk, fmt.Errorf("%w: %s", err, s.said)
 }
@@ -135,6 +144,7 @@ func (r *reopened) room() *apiv1.SessionView {
 			}
 		}
 	}
+
 	return r.seen
 }
 
@@ -159,6 +169,7 @@ func (r *reopened) seats() map[string]int {
 			r.members[p.Participant]++
 		}
 	}
+
 	return r.members
 }
 
@@ -171,6 +182,7 @@ func (r *reopened) history() (history.Found, error) {
 		}
 		r.found = &found
 	}
+
 	return *r.found, nil
 }
 
@@ -191,15 +203,18 @@ func (l *laboratory) after(life *life, c faults.Cut) (wrong []string) {
 			_ = os.RemoveAll(dir)
 		}
 	}()
+
 	if err := errors.Join(os.Mkdir(dir, 0o700), life.disk.Leave(c, dir, reserved)); err != nil {
 		return []string{err.Error()}
 	}
+
 	data := filepath.Join(dir, "data")
 	s, _, err := l.serveOn(data, false)
 	if err != nil {
 		return []string{"it does not start: " + err.Error()}
 	}
 	defer s.kill()
+
 	return l.wrongWith(life, c, s, data)
 }
 
@@ -207,26 +222,31 @@ func (l *laboratory) wrongWith(life *life, c faults.Cut, s *started, data string
 	facts, told, sequence := life.at(c.At)
 	r := &reopened{dir: data, base: s.base, operator: &http.Client{Transport: bearer{life.token}, Timeout: time.Minute}, sequence: sequence}
 	r.room() // the checks read this state of the record
+
 	for _, f := range facts {
 		if problem := f.holds(r); problem != "" {
 			wrong = append(wrong, f.what+": "+problem)
 		}
 	}
+
 	draw := rand.New(rand.NewPCG(c.Seed, uint64(c.At)))
 	for range min(3, len(told)) { // like phones that received no response
 		if problem := told[draw.IntN(len(told))].again(r.base); problem != "" {
 			wrong = append(wrong, problem)
 		}
 	}
+
 	wrong = append(wrong, life.entersAgain(c.At, r)...)
 	for _, u := range life.unanswered(c.At) {
 		if problem := u.retried(r.base); problem != "" {
 			wrong = append(wrong, problem)
 		}
 	}
+
 	if text := s.said.String(); strings.Contains(text, "goes on from a copy") {
 		wrong = append(wrong, "the record says that it lacks something: "+text)
 	}
+
 	return wrong
 }
 
@@ -243,15 +263,19 @@ func (l *laboratory) recorded(seed uint64, rounds int) (*life, error) {
 	if *faultsFor > 0 {
 		return l.record(seed, rounds, false)
 	}
+
 	sharedLife.Lock()
 	defer sharedLife.Unlock()
+
 	if sharedLife.life != nil {
 		return sharedLife.life, nil
 	}
+
 	life, err := l.record(*faultsSeed, 5, false)
 	if err == nil {
 		sharedLife.life = life
 	}
+
 	return life, err
 }
 
@@ -263,26 +287,34 @@ func (l *laboratory) record(seed uint64, rounds int, gently bool) (*life, error)
 		return nil, err
 	}
 	defer os.RemoveAll(filepath.Dir(data))
+
 	s, disk, err := l.serveOn(data, true, "--demo")
 	if err != nil {
 		return nil, err
 	}
+
 	life := begin(disk, s.base, tokenIn(data), seed)
 	life.arrive(leastInBox + 1) // one participant may leave
+
 	for range rounds {
 		life.round()
 	}
+
 	life.votes(0, seed%2 == 0)
 	life.votes(1, seed%2 == 1)
+
 	for range rounds {
 		life.round()
 	}
+
 	life.sendUnchecked()
 	if gently {
 		_ = s.cmd.Process.Signal(os.Interrupt)
 		_ = s.cmd.Wait()
 	}
+
 	s.kill()
+
 	return life, errors.Join(disk.Same(func(path string) bool {
 		return strings.HasSuffix(path, "-shm")
 	}), life.unexpectedRefusals())
@@ -293,13 +325,16 @@ func (l *laboratory) record(seed uint64, rounds int, gently bool) (*life, error)
 func (l *laboratory) again(before *life, c faults.Cut) (*life, error) {
 	dir := filepath.Join(l.dir, fmt.Sprint("again-", l.n.Add(1)))
 	defer os.RemoveAll(dir)
+
 	if err := errors.Join(os.Mkdir(dir, 0o700), before.disk.Leave(c, dir, reserved)); err != nil {
 		return nil, err
 	}
+
 	s, disk, err := l.serveOn(filepath.Join(dir, "data"), true)
 	if err != nil {
 		return nil, err
 	}
+
 	s.kill()
 	return before.continueOn(c.At, disk), nil
 }

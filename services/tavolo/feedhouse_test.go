@@ -43,12 +43,15 @@ func startFeedTestServer(t *testing.T) *feedTestServer {
 		Logger: slog.New(slog.DiscardHandler),
 	}}
 	f.open()
+
 	room, err := bench.OpenRoom(t.Context(), benchNode{f.h})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f.room = room
 	t.Cleanup(func() { f.stop() })
+
 	return f
 }
 
@@ -58,6 +61,7 @@ func (f *feedTestServer) open() {
 	if err != nil {
 		f.t.Fatal(err)
 	}
+
 	f.h, f.url = h, "http://"+h.gateway.Addr()
 	if f.room != nil {
 		if f.room.Ledger, err = h.dial("operator"); err != nil {
@@ -79,25 +83,31 @@ func (f *feedTestServer) stop() {
 // call calls a method of the API as the operator.
 func (f *feedTestServer) call(method, body string, into any) {
 	f.t.Helper()
+
 	token, err := operatorToken(f.plan.Dir)
 	if err != nil {
 		f.t.Fatal(err)
 	}
+
 	r, err := http.NewRequestWithContext(f.t.Context(), http.MethodPost, f.url+"/tavolo.api.v1."+method, strings.NewReader(body))
 	if err != nil {
 		f.t.Fatal(err)
 	}
+
 	r.Header.Set("Authorization", "Bearer "+token)
 	r.Header.Set("Content-Type", "application/json")
+
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		f.t.Fatal(err)
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	data, err := io.ReadAll(answer.Body)
 	if err != nil || answer.StatusCode != http.StatusOK {
 		f.t.Fatalf("%s: %s %s %v", method, answer.Status, data, err)
 	}
+
 	if err := json.Unmarshal(data, into); err != nil {
 		f.t.Fatal(err)
 	}
@@ -133,13 +143,16 @@ func (f *feedTestServer) do(commands ...*commandv1.Command) {
 // decide opens and closes a vote, which adds one entry to the feeds.
 func (f *feedTestServer) decide() {
 	f.t.Helper()
+
 	r := f.room
 	r.Votes++
 	id := r.Session + ":d" + strconv.Itoa(r.Votes)
 	var electors []*eventv1.Elector
+
 	for _, p := range r.People {
 		electors = append(electors, &eventv1.Elector{Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 	}
+
 	f.do(&commandv1.Command{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{
 		Workspace: r.Workspace, Decision: id, Item: r.Item, Question: clear("Tenere aperta la porta?"),
 	}}},
@@ -166,17 +179,21 @@ func fetch(ctx context.Context, url, token string, headers ...string) (*http.Res
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
+
 	for p := range slices.Chunk(headers, 2) {
 		r.Header.Set(p[0], p[1])
 	}
+
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	data, err := io.ReadAll(answer.Body)
 	return answer, data, err
 }
@@ -201,18 +218,22 @@ type entriesPage struct {
 // all reads every entry, page by page, along the addresses in the pages.
 func (f *feedTestServer) all(token string, limit int) (raw []string) {
 	f.t.Helper()
+
 	for path := fmt.Sprintf("/v1/feeds/entries?after=0&limit=%d", limit); ; {
 		answer, data := f.get(token, path)
 		var p entriesPage
 		if err := json.Unmarshal(data, &p); err != nil || answer.StatusCode != http.StatusOK {
 			f.t.Fatalf("%s: %s %s %v", path, answer.Status, data, err)
 		}
+
 		for _, e := range p.Entries {
 			raw = append(raw, string(e))
 		}
+
 		if !p.More {
 			return raw
 		}
+
 		path = strings.TrimPrefix(p.Next, f.url)
 	}
 }
@@ -226,6 +247,7 @@ func (f *feedTestServer) await(token string, n int) []string {
 			return got
 		}
 	}
+
 	f.t.Fatalf("%d entries, want %d", len(got), n)
 	return nil
 }

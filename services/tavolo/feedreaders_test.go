@@ -42,11 +42,13 @@ type readerStore struct {
 func (m *readerStore) notifyAfter(n int, done func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.stored = func() {
 		if len(m.ids) >= n {
 			done()
 		}
 	}
+
 	m.stored()
 }
 
@@ -54,19 +56,23 @@ func (m *readerStore) notifyAfter(n int, done func()) {
 func (m *readerStore) take(n numbered) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.seen == nil {
 		m.seen = map[string]bool{}
 	}
 	if rand.IntN(4) > 0 {
 		m.saved = max(m.saved, n.number())
 	}
+
 	if m.seen[n.Entry.ID] {
 		m.twice++
 		return
 	}
+
 	if n.number() <= m.last {
 		m.missedEntry = true // an earlier entry came later, so the reader had missed it
 	}
+
 	m.seen[n.Entry.ID], m.last = true, n.number()
 	m.ids = append(m.ids, n.Entry.ID)
 	if m.stored != nil {
@@ -95,6 +101,7 @@ func readEvents(r io.Reader, dispatch func(event) bool) error {
 	lines.Buffer(nil, 1<<20)
 	e := event{}
 	var data []string
+
 	for lines.Scan() {
 		line := lines.Text()
 		if line == "" {
@@ -107,6 +114,7 @@ func readEvents(r io.Reader, dispatch func(event) bool) error {
 			e, data = event{id: e.id}, nil
 			continue
 		}
+
 		field, value, _ := strings.Cut(line, ":")
 		value = strings.TrimPrefix(value, " ")
 		switch field {
@@ -121,6 +129,7 @@ func readEvents(r io.Reader, dispatch func(event) bool) error {
 			return fmt.Errorf("a field %q", field)
 		}
 	}
+
 	return lines.Err()
 }
 
@@ -130,18 +139,22 @@ func follow(ctx context.Context, url, token string, m *readerStore) error {
 	if err != nil {
 		return err
 	}
+
 	r.Header.Set("Authorization", "Bearer "+token)
 	if n := m.cursor(); n > 0 {
 		r.Header.Set("Last-Event-ID", strconv.FormatUint(n, 10))
 	}
+
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	if answer.StatusCode != http.StatusOK || answer.Header.Get("Content-Type") != "text/event-stream" || answer.Header.Get("X-Accel-Buffering") != "no" {
 		return fmt.Errorf("events: %s %v", answer.Status, answer.Header)
 	}
+
 	var wrong error
 	err = readEvents(answer.Body, func(e event) bool {
 		var n numbered
@@ -152,6 +165,7 @@ func follow(ctx context.Context, url, token string, m *readerStore) error {
 		m.take(n)
 		return true
 	})
+
 	return errors.Join(wrong, err)
 }
 
@@ -162,13 +176,16 @@ func verify(body []byte, h http.Header, secret, public string) error {
 	if err != nil {
 		return err
 	}
+
 	if err := w.Verify(body, h); err != nil {
 		return err
 	}
+
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(public, "whpk_"))
 	if err != nil || len(key) != ed25519.PublicKeySize {
 		return fmt.Errorf("public key %q: %w", public, err)
 	}
+
 	for _, s := range strings.Fields(h.Get("webhook-signature")) {
 		if version, signature, _ := strings.Cut(s, ","); version == "v1a" {
 			raw, err := base64.StdEncoding.DecodeString(signature)
@@ -178,6 +195,7 @@ func verify(body []byte, h http.Header, secret, public string) error {
 			return nil
 		}
 	}
+
 	return errors.New("no v1a signature")
 }
 
@@ -187,13 +205,17 @@ func followSocket(ctx context.Context, url, token string, m *readerStore, total 
 	if err != nil {
 		return err
 	}
+
 	_ = answer.Body.Close()
 	defer func() { _ = conn.Close() }()
+
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
+
 	if err := conn.WriteJSON(map[string]string{"after": strconv.FormatUint(m.cursor(), 10)}); err != nil {
 		return err
 	}
+
 	for m.has() < total {
 		var n numbered
 		if err := conn.ReadJSON(&n); err != nil {
@@ -201,6 +223,7 @@ func followSocket(ctx context.Context, url, token string, m *readerStore, total 
 		}
 		m.take(n)
 	}
+
 	return nil
 }
 
@@ -213,30 +236,37 @@ func followNATS(ctx context.Context, url string, s subscribed, m *readerStore, t
 		return err
 	}
 	defer nc.Close()
+
 	sub, err := nc.SubscribeSync(own + ".entries")
 	if err != nil {
 		return err
 	}
+
 	ask := func() error {
 		return nc.PublishRequest("ask."+s.Subscription.ID, sub.Subject, fmt.Appendf(nil, `{"after":"%d"}`, m.cursor()))
 	}
+
 	if err := ask(); err != nil {
 		return err
 	}
+
 	for m.has() < total {
 		message, err := sub.NextMsgWithContext(ctx)
 		if err != nil {
 			return err
 		}
+
 		if why := message.Header.Get("Nats-Service-Error-Code"); why != "" {
 			return errors.New(why)
 		}
+
 		if len(message.Data) == 0 { // the request is complete
 			if err := ask(); err != nil {
 				return err
 			}
 			continue
 		}
+
 		var c struct {
 			ID   string
 			Data numbered
@@ -244,26 +274,32 @@ func followNATS(ctx context.Context, url string, s subscribed, m *readerStore, t
 		if err := json.Unmarshal(message.Data, &c); err != nil || c.ID != c.Data.Entry.ID {
 			return fmt.Errorf("%s: %w", message.Data, err)
 		}
+
 		m.take(c.Data)
 	}
+
 	return nil
 }
 
 // onNATS returns the first messages of a subscription as text.
 func (f *feedTestServer) onNATS(s subscribed, many int) (all string) {
 	f.t.Helper()
+
 	nc, err := nats.Connect(f.h.server.URL(), nats.UserInfo("association", s.Token), nats.Timeout(testTimeout))
 	if err != nil {
 		f.t.Fatal(err)
 	}
 	defer nc.Close()
+
 	sub, err := nc.SubscribeSync("feed." + s.Subscription.ID + ".>")
 	if err != nil {
 		f.t.Fatal(err)
 	}
+
 	if err := nc.Publish("ask."+s.Subscription.ID, nil); err != nil {
 		f.t.Fatal(err)
 	}
+
 	for range many {
 		m, err := sub.NextMsg(testTimeout)
 		if err != nil {
@@ -271,9 +307,11 @@ func (f *feedTestServer) onNATS(s subscribed, many int) (all string) {
 		}
 		all += fmt.Sprintln(m.Subject, m.Header, string(m.Data))
 	}
+
 	if !strings.Contains(all, "zzquestion") {
 		f.t.Error("NATS does not have the question: the search below proves nothing")
 	}
+
 	return all
 }
 
@@ -282,9 +320,11 @@ func readEntries(m *readerStore, data []byte) error {
 	if err := json.Unmarshal(data, &p); err != nil {
 		return err
 	}
+
 	for _, e := range p.Entries {
 		m.take(e)
 	}
+
 	return nil
 }
 
@@ -297,9 +337,11 @@ func readJSONFeed(m *readerStore, data []byte) error {
 	if err := json.Unmarshal(data, &p); err != nil {
 		return err
 	}
+
 	for _, e := range slices.Backward(p.Items) {
 		m.take(e.Tavolo)
 	}
+
 	return nil
 }
 
@@ -313,11 +355,13 @@ func readAtom(m *readerStore, data []byte) error {
 	if err := xml.Unmarshal(data, &p); err != nil {
 		return err
 	}
+
 	for i, e := range slices.Backward(p.Entries) {
 		var n numbered
 		n.N = strconv.Itoa(len(p.Entries) - i)
 		n.Entry.ID = e.ID
 		m.take(n)
 	}
+
 	return nil
 }

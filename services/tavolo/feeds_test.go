@@ -35,13 +35,16 @@ import (
 // stored, so that the test proves as much on a slow machine as on a fast one.
 func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 	t.Parallel()
+
 	const lives, votes = 1000, 100
 	f := startFeedTestServer(t)
 	f.publish(true)
 	var tokens []string // a token allows few requests a second, and this reader sends many
+
 	for range 20 {
 		tokens = append(tokens, f.subscribe(`{}`).Token)
 	}
+
 	next, deciding := make(chan struct{}, votes), make(chan struct{})
 	go func() {
 		defer close(deciding)
@@ -49,37 +52,46 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 			f.decide()
 		}
 	}()
+
 	m, deaths, fed := &readerStore{}, 0, 0
 	for life := range lives {
 		had := m.has()
 		ctx, kill := context.WithCancel(t.Context())
 		longest := time.Duration(rand.Int64N(int64(20 * time.Millisecond)))
+
 		if life%10 == 0 {
 			next <- struct{}{}
 		}
+
 		if life%20 == 0 { // the decision that was just requested is still to come
 			longest = time.Minute
 			m.stored = func() { kill() }
 		}
+
 		timer := time.AfterFunc(longest, kill)
 		err := follow(ctx, f.url, tokens[life%len(tokens)], m)
 		timer.Stop()
+
 		m.stored = nil
 		if m.has() > had {
 			fed++
 		}
+
 		if ctx.Err() != nil {
 			deaths++
 		} else if err != nil && !strings.Contains(err.Error(), "429") {
 			t.Fatalf("life %d: %v", life, err)
 		}
+
 		kill()
 	}
+
 	close(next)
 	<-deciding
 	want := f.await(f.subscribe(`{}`).Token, votes+4) // the example minutes have four decisions
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
+
 	m.notifyAfter(len(want), cancel)
 	_ = follow(ctx, f.url, f.subscribe(`{}`).Token, m) // ends when m has all entries
 	var ids []string
@@ -90,9 +102,11 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 		}
 		ids = append(ids, n.Entry.ID)
 	}
+
 	if !slices.Equal(m.ids, ids) || m.missedEntry {
 		t.Errorf("the reader has %d entries, %d are there; missed something: %v", len(m.ids), len(ids), m.missedEntry)
 	}
+
 	t.Logf("%d lives, %d killed, %d got something new; %d entries, %d came again and were known", lives, deaths, fed, len(m.ids), m.twice)
 	if deaths < lives*8/10 || fed < 10 || m.twice == 0 {
 		t.Errorf("%d of %d readers were killed, %d got something, %d entries came again: the test proves little", deaths, lives, fed, m.twice)
@@ -103,29 +117,36 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 // reader.
 func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 	t.Parallel()
+
 	const readers, votes = 50, 12
 	const total = votes + 4
 	f := startFeedTestServer(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*testTimeout)
 	defer cancel()
+
 	var mu sync.Mutex
 	hooks := map[string]*readerStore{} // by path
 	secrets, publics := map[string]string{}, map[string]string{}
+
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		if err != nil {
 			return
 		}
+
 		mu.Lock()
 		m, secret, public := hooks[r.URL.Path], secrets[r.URL.Path], publics[r.URL.Path]
 		mu.Unlock()
+
 		if m == nil { // the test does not have the secret yet: the sender must retry
 			w.WriteHeader(http.StatusServiceUnavailable)
 			return
 		}
+
 		if err := verify(body, r.Header, secret, public); err != nil {
 			t.Errorf("%s: %v", r.URL.Path, err)
 		}
+
 		var c struct {
 			ID   string
 			Data numbered
@@ -133,13 +154,16 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		if err := json.Unmarshal(body, &c); err != nil || c.ID != c.Data.Entry.ID || !strings.HasSuffix(c.ID, ",2026:"+r.Header.Get("webhook-id")) || r.Header.Get("Content-Type") != "application/cloudevents+json; charset=utf-8" {
 			t.Errorf("%s: %v", body, err)
 		}
+
 		m.take(c.Data)
 	}))
 	defer receiver.Close()
+
 	kinds := map[string][]*readerStore{}
 	var reading, hooked sync.WaitGroup
 	for i := range readers {
 		s := f.subscribe(`{"places":[{"workspace":"dsm-esempio"}]}`)
+
 		begin := func(kind string, read func(m *readerStore) error) {
 			m := &readerStore{}
 			kinds[kind] = append(kinds[kind], m)
@@ -152,14 +176,17 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 				}
 			})
 		}
+
 		begin("events", func(m *readerStore) error {
 			ctx, done := context.WithCancel(ctx)
 			defer done()
 			m.notifyAfter(total, done)
 			return follow(ctx, f.url, s.Token, m)
 		})
+
 		begin("live", func(m *readerStore) error { return followSocket(ctx, f.url, s.Token, m, total) })
 		begin("nats", func(m *readerStore) error { return followNATS(ctx, f.h.server.URL(), s, m, total) })
+
 		poll := func(path string, read func(m *readerStore, data []byte) error) func(m *readerStore) error {
 			return func(m *readerStore) error {
 				time.Sleep(3 * pollPause) // three kinds of readers share the token
@@ -170,6 +197,7 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 				return read(m, data)
 			}
 		}
+
 		begin("entries", poll("/v1/feeds/entries?limit=500", readEntries))
 		begin("atom", poll("/v1/feeds/atom?limit=500", readAtom))
 		begin("json", poll("/v1/feeds/json?limit=500", readJSONFeed))
@@ -180,10 +208,12 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		kinds["webhook"] = append(kinds["webhook"], m)
 		hooked.Add(1)
 		m.notifyAfter(total, sync.OnceFunc(hooked.Done))
+
 		mu.Lock()
 		hooks[path], secrets[path], publics[path] = m, added.Secret, added.PublicKey
 		mu.Unlock()
 	}
+
 	deaf := f.subscribe(`{}`) // connects and reads nothing
 	for range 5 {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, f.url+"/v1/feeds/events", nil)
@@ -197,22 +227,28 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		}
 		defer func() { _ = answer.Body.Close() }()
 	}
+
 	began := time.Now()
 	f.publish(true)
+
 	for range votes {
 		f.decide()
 	}
+
 	reading.Wait()
 	delivered := make(chan struct{})
 	go func() { hooked.Wait(); close(delivered) }()
+
 	select {
 	case <-delivered:
 	case <-ctx.Done():
 	}
+
 	want := kinds["events"][0].ids
 	if len(want) != total || len(kinds) != 7 {
 		t.Fatalf("%d entries, want %d; %d kinds", len(want), total, len(kinds))
 	}
+
 	for kind, all := range kinds {
 		for i, m := range all {
 			if !slices.Equal(m.ids, want) || m.missedEntry {
@@ -220,22 +256,27 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 			}
 		}
 	}
+
 	t.Logf("%d entries at %d readers of each of %d kinds after %s", total, readers, len(kinds), time.Since(began).Round(time.Millisecond))
 }
 
 // Numbers, ids and contents of entries stay the same when the server restarts, and when the views are rebuilt.
 func TestFeedOrderSurvivesRestartAndRebuild(t *testing.T) {
 	t.Parallel()
+
 	f := startFeedTestServer(t)
 	s := f.subscribe(`{}`)
 	f.publish(true)
+
 	for range 5 {
 		f.decide()
 	}
+
 	want := f.await(s.Token, 9)
 	if paged := f.all(s.Token, 2); !slices.Equal(paged, want) {
 		t.Error("pages of two have other entries than one page")
 	}
+
 	for _, what := range []string{"restarted", "rebuilt"} {
 		f.stop()
 		if what == "rebuilt" {
@@ -243,25 +284,30 @@ func TestFeedOrderSurvivesRestartAndRebuild(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		f.open()
 		if got := f.await(s.Token, len(want)); !slices.Equal(got, want) {
 			t.Errorf("%s:\n%s\nwere\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
+
 		f.decide()
 		longer := f.await(s.Token, len(want)+1)
 		if !slices.Equal(longer[:len(want)], want) {
 			t.Errorf("%s: a new entry changed those before it", what)
 		}
+
 		want = longer
 	}
 }
 
 func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	t.Parallel()
+
 	f := startFeedTestServer(t)
 	f.publish(true)
 	all := f.subscribe(`{}`)
 	want := f.await(all.Token, 4)
+
 	for scope, n := range map[string]int{
 		`{"places":[{"workspace":"dsm-esempio","initiative":"csm-orari"}]}`: 4, `{"places":[{"workspace":"dsm-altro"}]}`: 0, `{"areas":["AREA_REHABILITATION"]}`: 4,
 		`{"areas":["AREA_STAFF_TRAINING"]}`: 0, `{"outcomes":["OUTCOME_REJECTED"]}`: 0, `{"outcomes":["OUTCOME_ADOPTED"]}`: 4,
@@ -270,6 +316,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 			t.Errorf("%s: %d entries, want %d", scope, len(got), n)
 		}
 	}
+
 	for path, headers := range map[string][]string{"/v1/feeds/entries": nil, "/v1/feeds/atom": nil, "/v1/feeds/json": nil, "/v1/feeds/events": nil, "/v1/feeds/calendar.ics": nil, "/v1/feeds/live": nil} {
 		for token, status := range map[string]int{"": http.StatusUnauthorized, "nobody's": http.StatusUnauthorized} {
 			answer, data := f.get(token, path, headers...)
@@ -281,15 +328,18 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 			t.Errorf("%s takes a token from the address", path)
 		}
 	}
+
 	for _, path := range []string{"/v1/workspaces", "/v1/workspaces/dsm-esempio/roles", "/w/dsm-esempio/s/csm-orari:2026-03-05/minutes"} {
 		if answer, _ := f.get(all.Token, path); answer.StatusCode == http.StatusOK {
 			t.Errorf("the token of a feed opens %s", path)
 		}
 	}
+
 	answer, data := f.get("", "/v1/feeds/entries?limit=1", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("whoever:"+all.Token)))
 	if answer.StatusCode != http.StatusOK {
 		t.Errorf("as the password of Basic: %s %s", answer.Status, data)
 	}
+
 	first, data := f.get(all.Token, "/v1/feeds/atom")
 	if again, rest := f.get(all.Token, "/v1/feeds/atom", "If-None-Match", first.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || len(rest) != 0 || len(data) == 0 {
 		t.Errorf("what is known is sent again: %s", again.Status)
@@ -297,22 +347,27 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	if answer, data := f.get(all.Token, "/v1/feeds/entries?aftr=1"); answer.StatusCode != http.StatusBadRequest {
 		t.Errorf("a misspelt parameter: %s %s", answer.Status, data)
 	}
+
 	// When a token is revoked, its stream ends and names the reason.
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
+
 	ended := make(chan event, 1)
 	seen := make(chan struct{}, 100)
+
 	go func() {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, f.url+"/v1/feeds/events", nil)
 		if err != nil {
 			return
 		}
+
 		r.Header.Set("Authorization", "Bearer "+all.Token)
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
 			return
 		}
 		defer func() { _ = answer.Body.Close() }()
+
 		_ = readEvents(answer.Body, func(e event) bool { // the server ends the stream, as the test expects
 			if e.kind == "end" {
 				ended <- e
@@ -321,6 +376,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 			return true
 		})
 	}()
+
 	for range want {
 		select {
 		case <-seen:
@@ -328,6 +384,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 			t.Fatal("the stream does not bring what is there")
 		}
 	}
+
 	f.call("FeedService/RevokeSubscription", fmt.Sprintf(`{"subscription":%q}`, all.Subscription.ID), &struct{}{})
 	select {
 	case e := <-ended:
@@ -337,21 +394,26 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	case <-ctx.Done():
 		t.Error("the stream goes on after its token was taken back")
 	}
+
 	if answer, data := f.get(all.Token, "/v1/feeds/entries"); answer.StatusCode != http.StatusForbidden {
 		t.Errorf("a revoked token: %s %s", answer.Status, data)
 	}
+
 	var list struct {
 		Subscriptions []struct{ ID, Label, Uses, RevokedAt string }
 	}
 	f.call("FeedService/ListSubscriptions", `{}`, &list)
+
 	for _, s := range list.Subscriptions {
 		if s.ID == all.Subscription.ID && (s.Uses == "0" || s.RevokedAt == "" || s.Label != "Associazione") {
 			t.Errorf("the use of the token is not visible: %+v", s)
 		}
 	}
+
 	if len(list.Subscriptions) != 7 {
 		t.Errorf("%d subscriptions", len(list.Subscriptions))
 	}
+
 	fast := f.subscribe(`{}`)
 	var added struct{ Webhook struct{ ID string } }
 	f.call("FeedService/AddWebhook", fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, f.url+"/nothing-is-here"), &added)
@@ -360,13 +422,16 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		Subscriptions []struct{ Webhooks []struct{ ID string } }
 	}
 	f.call("FeedService/ListSubscriptions", `{}`, &left)
+
 	for _, s := range left.Subscriptions {
 		if len(s.Webhooks) != 0 {
 			t.Errorf("a webhook that was ended is listed: %+v", s)
 		}
 	}
+
 	hurry, done := context.WithTimeout(t.Context(), testTimeout)
 	defer done()
+
 	var refused atomic.Bool
 	var hurrying sync.WaitGroup
 	for range 16 { // until the server refuses one request
@@ -378,16 +443,19 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 			}
 		})
 	}
+
 	hurrying.Wait()
 	if !refused.Load() {
 		t.Error("however fast one token is used, it is answered")
 	}
+
 	var noticed struct {
 		Subscriptions []struct {
 			ID      string
 			Notices []struct{ Kind, At, Times string }
 		}
 	}
+
 	f.call("FeedService/ListSubscriptions", `{}`, &noticed)
 	for _, s := range noticed.Subscriptions {
 		want := map[string]string{all.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST"}[s.ID]
@@ -401,10 +469,12 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 // a question.
 func TestFeedsHaveNoPersonalData(t *testing.T) {
 	t.Parallel()
+
 	text, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	replaced := [][2]string{{"name: Ada", "name: zzname"}, {"Il sabato siamo soli", "zzsaid"}, {"title: Apertura del sabato", "title: zzitem"}, {"title: Terzo incontro", "title: zzsession"},
 		{"Aprire il Centro diurno", "zzquestion"}, {"name: DSM Esempio", "name: zzdept"}, {"u3", "zzref"}, {"csm-orari", "csm-zz"}}
 	marked := string(text)
@@ -414,12 +484,14 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 		}
 		marked = strings.ReplaceAll(marked, r[0], r[1])
 	}
+
 	f := startFeedTestServer(t)
 	if _, err := (importer{nc: f.room.Ledger}).record(
 		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(marked)}, permitAll,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true}}},
 		&commandv1.Command{Of: &commandv1.Command_RecordAct{RecordAct: &commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura", Reason: clear("zzreason"),
 			Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}}}})
@@ -427,11 +499,13 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	f.await(s.Token, 3)
 	var hooked bytes.Buffer
 	arrived := make(chan struct{}, 100)
+
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = hooked.ReadFrom(r.Body) // one delivery at a time
 		arrived <- struct{}{}
 	}))
 	defer receiver.Close()
+
 	f.call("FeedService/AddWebhook", fmt.Sprintf(`{"subscription":%q,"url":%q}`, s.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
 	for range 3 {
 		select {
@@ -440,6 +514,7 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 			t.Fatal("the webhook is sent nothing")
 		}
 	}
+
 	out := hooked.String() + f.onNATS(s, 3)
 	for _, path := range []string{"/v1/feeds/entries", "/v1/feeds/atom", "/v1/feeds/json", "/v1/feeds/calendar.ics"} {
 		_, data := f.get(s.Token, path)
@@ -448,6 +523,7 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 		}
 		out += string(data)
 	}
+
 	view := &apiv1.InitiativeView{}
 	if err := bus.Request(
 		t.Context(), f.room.Ledger, "query.get_initiative",
@@ -455,16 +531,20 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	); err != nil || len(view.Participants) != 9 {
 		t.Fatalf("%d participants, %v", len(view.Participants), err)
 	}
+
 	canaries := []string{"zzname", "zzsaid", "zzitem", "zzsession", "zzref", "zzreason"}
 	for _, p := range view.Participants {
 		canaries = append(canaries, p.Participant)
 	}
+
 	for _, canary := range canaries {
 		if strings.Contains(out, canary) {
 			t.Errorf("%s came out", canary)
 		}
 	}
+
 	f.stop()
+
 	err = filepath.WalkDir(filepath.Join(f.plan.Dir, "feeds"), func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err

@@ -18,16 +18,20 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	public := []string{"/public/feed.atom", "/public/feed.json", "/public/calendar.ics"}
 	f.publish(true)
 	f.decide()
+
 	until(t, "the decision goes out", func() bool {
 		return strings.Contains(strings.Join(f.all(follows.Token, 500), ""), question)
 	})
+
 	was := f.all(follows.Token, 500)
+
 	read := func(token, path string) (*http.Response, []byte) {
 		if strings.HasPrefix(path, "/public/") { // needs no token
 			token = ""
 		}
 		return f.get(token, path)
 	}
+
 	for _, path := range append(public, "/v1/feeds/atom") { // the server may cache these responses
 		if r, body := read(follows.Token, path); r.StatusCode != http.StatusOK ||
 			!strings.Contains(string(body), "csm-orari") {
@@ -36,11 +40,13 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	}
 
 	f.publish(false)
+
 	until(t, "the group is closed", func() bool {
 		var now struct{ Public bool }
 		f.call("InitiativeService/GetInitiative", `{"workspace":"`+f.room.Workspace+`","initiative":"csm-orari"}`, &now)
 		return !now.Public
 	})
+
 	late := f.subscribe(`{}`)
 	for _, s := range []subscribed{follows, late} {
 		var p entriesPage
@@ -48,6 +54,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 		if err := json.Unmarshal(data, &p); err != nil || len(p.Entries) != 0 || p.More {
 			t.Errorf("%d entries, %v", len(p.Entries), err)
 		}
+
 		for _, path := range append(public, "/v1/feeds/atom", "/v1/feeds/json", "/v1/feeds/calendar.ics") {
 			if r, body := read(s.Token, path); r.StatusCode != http.StatusOK || strings.Contains(string(body), "csm-orari") ||
 				strings.Contains(string(body), question) {
@@ -55,20 +62,26 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 			}
 		}
 	}
+
 	for _, path := range []string{"/public/dsm/feed.atom", "/open-data/dsm/download", "/public/dsm"} {
 		if r, _ := f.get("", strings.Replace(path, "dsm", f.room.Workspace, 1)); r.StatusCode != http.StatusNotFound {
 			t.Errorf("%s: %s", path, r.Status)
 		}
 	}
+
 	var listed struct{ Entries []json.RawMessage }
 	f.call("FeedService/ListEntries", `{}`, &listed)
+
 	if len(listed.Entries) != 0 {
 		t.Errorf("who manages the feeds sees %d entries go out", len(listed.Entries))
 	}
+
 	var sent atomic.Int32
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { sent.Add(1) }))
 	defer hook.Close()
+
 	f.call("FeedService/AddWebhook", `{"subscription":"`+late.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
+
 	until(t, "the webhook is past the closed entries", func() bool {
 		var all struct {
 			Subscriptions []struct {
@@ -76,14 +89,17 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 				Webhooks []struct{ Cursor json.Number }
 			}
 		}
+
 		f.call("FeedService/ListSubscriptions", `{}`, &all)
 		for _, s := range all.Subscriptions {
 			if s.ID == late.Subscription.ID {
 				return s.Webhooks[0].Cursor != "" && s.Webhooks[0].Cursor != "0"
 			}
 		}
+
 		return false
 	})
+
 	if n := sent.Load(); n != 0 {
 		t.Errorf("the webhook got %d entries", n)
 	}
@@ -91,6 +107,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	f.publish(true)
 	f.decide()
 	until(t, "the next decision", func() bool { return len(f.all(follows.Token, 500)) > len(was) })
+
 	for i, e := range f.all(follows.Token, 500)[:len(was)] {
 		if e != was[i] {
 			t.Errorf("entry %d was\n%s\nand is\n%s", i, was[i], e)

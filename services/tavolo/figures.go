@@ -37,27 +37,33 @@ func (c *figuresWriteCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return refuse("%s: cannot be read (%v). Check the name and whether you may read it.", path, readErrorReason(err))
 	}
+
 	key, err := history.ReadKey(string(secret))
 	if err != nil {
 		return err
 	}
+
 	f, err := c.figures(ctx)
 	if err != nil {
 		return err
 	}
+
 	text, err := figurefiles.Sign(f, key)
 	if err != nil {
 		return err
 	}
+
 	err = history.WriteWhole(c.File, text)
 	if err == nil {
 		err = os.Chmod(c.File, 0o644) // other users must be able to read it, and it has only figures of departments
 	}
+
 	if err != nil {
 		return refuse(
 			"%s: cannot be written (%v). Check the name and whether you may write there.", c.File, readErrorReason(err),
 		)
 	}
+
 	_, err = say(t.out, "%s: figures of %s. On the other machine: `tavolo figures read FILE --key %s`.\n", c.File,
 		count(len(f.Departments), "workspace"), key.Public())
 	return err
@@ -69,11 +75,13 @@ func (c *figuresWriteCmd) figures(ctx context.Context) (f figurefiles.File, err 
 	if err := c.callMessage(ctx, "WorkspaceService/ListWorkspaces", &apiv1.ListWorkspacesRequest{}, all); err != nil {
 		return f, err
 	}
+
 	for _, id := range c.Without {
 		if !slices.ContainsFunc(all.Workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == id }) {
 			return f, refuse("tavolo: there is no department %s here. Its id is in the address of its pages: /w/ID.", id)
 		}
 	}
+
 	figures, departments := map[string]map[string]figurefiles.Figures{}, []figurefiles.Department{}
 	p := &apiv1.EvidencePeriod{CaughtUp: true, ForEvaluators: true} // nothing that evaluators may not read
 	for _, p.Who = range []string{evidence.Strict, evidence.Broad} {
@@ -82,6 +90,7 @@ func (c *figuresWriteCmd) figures(ctx context.Context) (f figurefiles.File, err 
 		if err != nil {
 			return f, err
 		}
+
 		p.AsOf, f.AsOf, f.Rules = ledger.AsOf, ledger.AsOf.AsTime(), ledger.Rules
 		for _, row := range ledger.Rows {
 			table := &apiv1.GetTable3Response{}
@@ -95,6 +104,7 @@ func (c *figuresWriteCmd) figures(ctx context.Context) (f figurefiles.File, err 
 			figures[row.Key][p.Who] = figurefiles.NewFigures(row, table)
 		}
 	}
+
 	for _, w := range all.Workspaces {
 		if !slices.Contains(c.Without, w.Id) {
 			departments = append(departments, figurefiles.Department{
@@ -102,6 +112,7 @@ func (c *figuresWriteCmd) figures(ctx context.Context) (f figurefiles.File, err 
 			})
 		}
 	}
+
 	f.Departments = departments
 	return f, nil
 }
@@ -116,15 +127,18 @@ func (c *figuresReadCmd) Run(_ context.Context, t *terminal) error {
 	if _, err := os.Stat(c.Data); err != nil {
 		return refuse("tavolo: there is nothing in %s. Name the data folder with --data DIR.", c.Data)
 	}
+
 	text, err := readStart(c.File, figurefiles.MaxBytes)
 	if err != nil {
 		return refuse("%s: cannot be read (%v). Check the name and whether you may read it.", c.File, readErrorReason(err))
 	}
+
 	dir := filepath.Join(c.Data, datadir.FiguresFolder)
 	f, err := figurefiles.Receive(dir, text, c.Key, time.Now())
 	if err != nil {
 		return err
 	}
+
 	for _, d := range f.Departments {
 		if _, err := os.Stat(filepath.Join(c.Data, "views", d.ID+".db")); err == nil {
 			_, _ = say(t.out, "%s: this Tavolo has the department itself, so its figures in the file do not count.\n", d.ID)
@@ -132,9 +146,11 @@ func (c *figuresReadCmd) Run(_ context.Context, t *terminal) error {
 		}
 		_, _ = say(t.out, "%s: figures of %s. They count from now on.\n", d.ID, formatMinute(f.AsOf))
 	}
+
 	if len(f.Departments) == 0 {
 		_, _ = say(t.out, "The file has no department, so none of this sender counts from now on.\n")
 	}
+
 	return chownToOwner(c.Data, dir)
 }
 

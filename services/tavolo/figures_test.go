@@ -13,8 +13,10 @@ import (
 // A department with its own machine sends its figures to the machine of the region, whose pages count both.
 func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	t.Parallel()
+
 	s, dir := &starter{t, program(t).Path, 0}, t.TempDir()
 	there, here, file := filepath.Join(dir, "there"), filepath.Join(dir, "here"), filepath.Join(dir, "figures.txt")
+
 	says := func(status int, words string, args ...string) string {
 		t.Helper()
 		got, said := runCommand(args...)
@@ -23,6 +25,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 		}
 		return said
 	}
+
 	page := func(r *running, path string, words ...string) {
 		t.Helper()
 		status, body := r.ask(path, "")
@@ -50,6 +53,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	page(receiver, "/report?place=region/01", " of 1 (", "!another machine")
 	page(receiver, "/report?place=region/08", "1 department of another machine counts too") // and none of this one
 	page(receiver, "/v1/export/table3.csv?place=nation", ",3,")
+
 	for method, request := range map[string]string{
 		"GetTable3":      `{"period":{"otherMachines":true}}`,
 		"ListRoleLedger": `{"level":"LEDGER_LEVEL_REGION","period":{"otherMachines":true,"regions":["08"]}}`,
@@ -59,6 +63,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 			t.Errorf("%s: %d %s", method, status, body)
 		}
 	}
+
 	says(0, "1 department of another machine counts too", "report", "--server", receiver.url, "--data", here)
 	says(0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data", there)
 
@@ -73,10 +78,12 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 // decisions.
 func checkNoPersonalData(t *testing.T, r *running, file string) {
 	t.Helper()
+
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	status, body := r.ask("/tavolo.api.v1.InitiativeService/GetInitiative", `{"workspace":"dsm-esempio","initiative":"csm-orari"}`)
 	var group struct {
 		Participants []struct{ Participant, Ref, Name string }
@@ -84,21 +91,26 @@ func checkNoPersonalData(t *testing.T, r *running, file string) {
 	if err := json.Unmarshal([]byte(body), &group); err != nil || status != http.StatusOK {
 		t.Fatalf("%v: %d %s", err, status, body)
 	}
+
 	var decisions []struct{ Initiative, Session, ID, Question string }
 	if err := json.Unmarshal([]byte(r.roles()), &decisions); err != nil {
 		t.Fatal(err)
 	}
+
 	var private []string
 	for _, p := range group.Participants {
 		private = append(private, p.Participant, `"`+p.Ref+`"`, p.Name)
 	}
+
 	for _, d := range decisions {
 		private = append(private, d.Initiative, d.Session, d.ID, d.Question)
 	}
+
 	private = slices.DeleteFunc(private, func(word string) bool { return word == "" }) // some have no name
 	if len(private) < 30 {
 		t.Fatalf("only %d words to search for: %q", len(private), private)
 	}
+
 	content, _, _ := strings.Cut(string(text), "\n\n— ") // a signature can contain any letters
 	_, content, _ = strings.Cut(content, "{")
 	for _, word := range private {

@@ -26,12 +26,14 @@ func (c *reportCmd) firstPage(ctx context.Context, w io.Writer, ask evaluator) e
 	if err != nil {
 		return err
 	}
+
 	p.AsOf, p.CaughtUp = rows.AsOf, false // all queries read the record at the same instant
 	in := pages.ReportInput{
 		From: c.From.dayText(), To: c.To.dayText(), Who: rows.Who, Rules: rows.Rules, AsOf: rows.AsOf, KnownAt: rows.KnownAt,
 	}
 	var doc pages.Doc
 	at := "/report"
+
 	if one := len(rows.Rows) == 1 && len(rows.Received) == 0 && len(c.Region) == 0; c.Workspace != "" || one {
 		if len(rows.Rows) > 0 {
 			in.Department = rows.Rows[0]
@@ -42,15 +44,18 @@ func (c *reportCmd) firstPage(ctx context.Context, w io.Writer, ask evaluator) e
 	} else {
 		doc, err = c.territoryFirstPage(ctx, ask, p, in)
 	}
+
 	if err != nil {
 		return err
 	}
 	if err := pages.Text(w, doc); err != nil {
 		return err
 	}
+
 	_, err = fmt.Fprintf(w, "\n%s\n", sentence("report/full", language(), map[string]string{
 		"address": strings.TrimRight(c.Server, "/") + at + c.query(),
 	}))
+
 	return err
 }
 
@@ -61,26 +66,31 @@ func departmentFirstPage(
 	if err != nil {
 		return doc, err
 	}
+
 	decisions, err := ask.ListRoles(ctx, &apiv1.ListRolesRequest{
 		Workspace: id, Who: p.Who, From: p.From, To: p.To, AsOf: p.AsOf, KnownAt: p.KnownAt,
 	})
 	if err != nil {
 		return doc, err
 	}
+
 	table3, err := ask.GetTable3(ctx, &apiv1.GetTable3Request{Workspace: id, Period: proto.CloneOf(p), Regional: true})
 	if err != nil {
 		return doc, err
 	}
+
 	all, err := ask.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
 		AsOf: export.PlacedAt(p, p.AsOf.AsTime()), KnownAt: p.KnownAt,
 	})
 	if err != nil {
 		return doc, err
 	}
+
 	in.Findings, in.Decisions, in.Workspace = found.Findings, decisions.Decisions, &apiv1.WorkspaceView{Id: id, Name: id}
 	if n := slices.IndexFunc(all.Workspaces, func(x *apiv1.WorkspaceView) bool { return x.Id == id }); n >= 0 {
 		in.Workspace = all.Workspaces[n]
 	}
+
 	return pages.FirstPage(language(), in, table3), nil
 }
 
@@ -93,18 +103,22 @@ func (c *reportCmd) territoryFirstPage(
 	if err != nil {
 		return doc, err
 	}
+
 	if len(whole.Rows) > 0 {
 		in.Department = whole.Rows[0]
 	}
+
 	p.OtherMachines = whole.ReceivedLeftOut == 0 // Table 3 has the same departments
 	table3, err := ask.GetTable3(ctx, &apiv1.GetTable3Request{Period: proto.CloneOf(p), Regional: len(c.Region) > 0})
 	if err != nil {
 		return doc, err
 	}
+
 	found, err := ask.ListFindings(ctx, &apiv1.ListFindingsRequest{Period: proto.CloneOf(p), Counted: true})
 	if err != nil {
 		return doc, err
 	}
+
 	return pages.TerritoryFirstPage(language(), pages.TerritoryInput{
 		ReportInput: in, Name: c.territoryName(), Table3: table3, Counts: found.Counts,
 		Received: whole.Received, ReceivedLeftOut: whole.ReceivedLeftOut,
@@ -123,14 +137,17 @@ func (c *reportCmd) territoryName() string {
 		}
 		return p.It
 	}
+
 	if len(c.Region) == 0 {
 		return named("", "")
 	}
+
 	var all []string
 	for _, written := range c.Region {
 		r, _ := territory.Find(written)
 		all = append(all, named("region/"+r.Code, written))
 	}
+
 	return strings.Join(all, ", ")
 }
 
@@ -144,17 +161,20 @@ func (c *reportCmd) query() string {
 			q.Set(name, value)
 		}
 	}
+
 	if len(c.Region) == 1 && c.Workspace == "" {
 		if r, known := territory.Find(c.Region[0]); known {
 			q.Set("place", "region/"+r.Code)
 		}
 	}
+
 	if c.Who == "users:broad" {
 		q.Set("who", c.Who)
 	}
 	if len(q) == 0 {
 		return ""
 	}
+
 	return "?" + q.Encode()
 }
 

@@ -27,15 +27,18 @@ func (h *node) checkFolder(accept datadir.AcceptedLosses, logger *slog.Logger) e
 	if err != nil {
 		return failure("the data folder cannot be read: %w", err)
 	}
+
 	h.previousManifest = datadir.ReadManifest(filepath.Join(h.dir, datadir.LogFolder, datadir.ManifestFile))
 	h.surveyed = c
 	missing, err := c.Verify(h.dir, h.previousManifest, accept)
 	for _, part := range missing {
 		logger.Warn("serve: this copy of the data folder lacks a part that the original had. It is begun anew; to have the old one, stop, put it back and start again", "part", part)
 	}
+
 	if err != nil || !accept.LostLog {
 		return err
 	}
+
 	h.previousManifest, err = c.ResetBaseline(h.dir, h.previousManifest, logger)
 	return err
 }
@@ -65,12 +68,14 @@ func (h *node) isNewGateway(p nodeOptions) bool {
 	if p.NATS == "" {
 		return false
 	}
+
 	manifest := filepath.Join(datadir.LogFolder, datadir.ManifestFile)
 	for _, trace := range []string{datadir.OperatorTokenFile, datadir.CheckpointsFolder, manifest} {
 		if _, err := os.Lstat(filepath.Join(h.dir, trace)); err == nil {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -89,10 +94,12 @@ func (h *node) reportLosses(ctx context.Context, nc *nats.Conn) error {
 		if err != nil && decider.CodeOf(err) != "workspace/unknown" {
 			return err
 		}
+
 		h.logger.Warn(
 			"serve: the record goes on from a copy, and says so from now on", "workspace", workspace, "kept", size,
 			"had", last.Size,
 		)
+
 		return nil
 	})
 }

@@ -37,19 +37,23 @@ type starter struct {
 // unprivilegedStarter returns a starter for a user without permissions, and a folder that this user owns.
 func unprivilegedStarter(t *testing.T) (s *starter, dir string) {
 	t.Helper()
+
 	if os.Geteuid() != 0 {
 		t.Skip("NOT TESTED: only root can start a program as another user")
 	}
+
 	dir = t.TempDir()
 	for _, d := range []string{dir, filepath.Dir(dir)} {
 		if err := os.Chmod(d, 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s = &starter{t, filepath.Join(dir, "bin", "tavolo"), unprivilegedUID}
 	home := filepath.Join(dir, "home")
 	for _, d := range []string{filepath.Dir(s.program), home} {
@@ -57,9 +61,11 @@ func unprivilegedStarter(t *testing.T) (s *starter, dir string) {
 			t.Fatal(err)
 		}
 	}
+
 	s.must("cp", self, s.program)
 	s.must("chmod", "755", s.program)
 	s.must("chown", fmt.Sprint(unprivilegedUID), home)
+
 	return s, home
 }
 
@@ -91,16 +97,19 @@ type running struct {
 
 func (s *starter) start(data string, args ...string) *running {
 	s.t.Helper()
+
 	r := &running{t: s.t, cmd: s.command(data, args...), data: data, said: &bytes.Buffer{}}
 	out, err := r.cmd.StdoutPipe()
 	if err != nil {
 		s.t.Fatal(err)
 	}
+
 	r.cmd.Stderr = r.said
 	if err := r.cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(func() { _ = r.cmd.Process.Kill(); _ = r.cmd.Wait() })
+
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
 			r.url = address.FindString(lines.Text())
@@ -108,6 +117,7 @@ func (s *starter) start(data string, args ...string) *running {
 			return r
 		}
 	}
+
 	_ = r.cmd.Wait()
 	s.t.Fatalf("the server did not get ready: %s", r.said)
 	return nil
@@ -128,22 +138,27 @@ func (r *running) kill() { _ = r.cmd.Process.Kill(); _ = r.cmd.Wait() }
 // ask sends a request as the operator, and returns the status and the body of the response.
 func (r *running) ask(path, body string) (int, string) {
 	r.t.Helper()
+
 	method := http.MethodGet
 	if body != "" {
 		method = http.MethodPost
 	}
+
 	q, err := http.NewRequestWithContext(r.t.Context(), method, r.url+path, strings.NewReader(body))
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	q.Header.Set("Content-Type", "application/json")
 	q.Header.Set("Accept-Language", "en")
 	q.Header.Set("Authorization", "Bearer "+mustReadToken(r.t, r.data))
+
 	a, err := (&http.Client{Timeout: time.Minute}).Do(q)
 	if err != nil {
 		return 0, err.Error()
 	}
 	defer func() { _ = a.Body.Close() }()
+
 	data, _ := io.ReadAll(a.Body)
 	return a.StatusCode, string(data)
 }
@@ -153,10 +168,12 @@ func (r *running) record() string {
 	r.t.Helper()
 	r.roles()
 	var all struct{ Workspaces []map[string]any }
+
 	status, body := r.ask("/v1/workspaces", "")
 	if err := json.Unmarshal([]byte(body), &all); err != nil || status != http.StatusOK {
 		r.t.Fatalf("%d %s", status, body)
 	}
+
 	out, _ := json.Marshal(all.Workspaces)
 	return string(out)
 }
@@ -165,10 +182,12 @@ func (r *running) record() string {
 func (r *running) roles() string {
 	r.t.Helper()
 	status, body := r.ask("/v1/workspaces/dsm-esempio/roles?caught_up=true", "")
+
 	var a struct{ Decisions []map[string]any }
 	if err := json.Unmarshal([]byte(body), &a); err != nil || status != http.StatusOK || len(a.Decisions) == 0 {
 		r.t.Fatalf("%v: %d %s", err, status, body)
 	}
+
 	out, _ := json.Marshal(a.Decisions)
 	return string(out)
 }
@@ -176,15 +195,18 @@ func (r *running) roles() string {
 // state lists every file with its owner, permissions and content.
 func state(t *testing.T, dir string) string {
 	t.Helper()
+
 	var all strings.Builder
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
+
 		info, err := d.Info()
 		if err != nil {
 			return err
 		}
+
 		sum := [32]byte{}
 		if info.Mode().IsRegular() {
 			data, err := os.ReadFile(path)
@@ -193,12 +215,14 @@ func state(t *testing.T, dir string) string {
 			}
 			sum = sha256.Sum256(data)
 		}
+
 		fmt.Fprintf(&all, "%s %v %d %x\n", strings.TrimPrefix(path, dir), info.Mode(), datadir.Owner(path), sum[:6])
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return all.String()
 }
 
@@ -206,17 +230,20 @@ func state(t *testing.T, dir string) string {
 // folder.
 func (s *starter) expectRefusal(data, code string, words ...string) {
 	s.t.Helper()
+
 	before := state(s.t, data)
 	out, err := s.command(data).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "("+code+")") {
 		s.t.Errorf("want %s, got %v\n%s", code, err, out)
 		return
 	}
+
 	for _, w := range words {
 		if !strings.Contains(string(out), w) {
 			s.t.Errorf("%s does not name %q:\n%s", code, w, out)
 		}
 	}
+
 	if after := state(s.t, data); after != before {
 		s.t.Errorf("%s changed the folder:\n%s\nwas\n%s", code, after, before)
 	}
@@ -226,20 +253,24 @@ const department = "log/jetstream/LOG/streams/LOG_dsm-esempio"
 
 func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 	t.Parallel()
+
 	s, home := unprivilegedStarter(t)
 	data := filepath.Join(home, "data")
 	first := s.start(data, "--demo")
 	first.stop()
 	oldKeys := filepath.Join(home, "old-keys")
 	s.must("cp", "-a", filepath.Join(data, "keys"), oldKeys)
+
 	second := s.start(data)
 	if status, body := second.ask("/tavolo.api.v1.ItemService/ProposeItem", `{"workspace":"dsm-esempio","item":"csm-orari:parcheggio","title":{"clear":"Il parcheggio"}}`); status != http.StatusOK {
 		t.Fatalf("%d %s", status, body)
 	}
+
 	until(t, "what was proposed is shown", func() bool {
 		_, body := second.ask("/v1/workspaces/dsm-esempio/initiatives/csm-orari", "")
 		return strings.Contains(body, "csm-orari:parcheggio")
 	})
+
 	want := second.record()
 	second.stop()
 
@@ -272,6 +303,7 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 			s.must("cp", "-a", data, copied)
 			c.harm(copied)
 			s.expectRefusal(copied, c.code, c.words...)
+
 			if c.accept != "" {
 				s.start(copied, c.accept).stop()
 				r := s.start(copied) // an accepted loss is not reported again
@@ -279,6 +311,7 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 				r.stop()
 				return
 			}
+
 			if c.code == "folder/not-permitted" { // the command in the message repairs the folder
 				s.must("chown", "-R", fmt.Sprint(unprivilegedUID), copied)
 				s.must("chmod", "-R", "u+rwX", copied)
@@ -298,10 +331,12 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 		s.must("cp", "-a", data, copied)
 		s.must("rm", "-r", filepath.Join(copied, "keys"))
 		s.must("cp", "-a", oldKeys, filepath.Join(copied, "keys"))
+
 		out, err := s.command(copied).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), "(folder/keys-older)") {
 			t.Fatalf("%v\n%s", err, out)
 		}
+
 		s.start(copied, "--accept-lost-keys").stop()
 		s.start(copied).stop() // an accepted loss is not reported again
 	})
@@ -327,16 +362,20 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 // A complete folder starts even with a wrong manifest or none.
 func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	t.Parallel()
+
 	s, home := unprivilegedStarter(t)
 	data := filepath.Join(home, "data")
 	r := s.start(data, "--demo", "--keep-every", "200ms")
 	want := r.record()
+
 	until(t, "it is signed what there is", func() bool {
 		last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 		return err == nil && last != nil && last.Of["dsm-esempio"].Size > 0
 	})
+
 	running := filepath.Join(home, "copied-while-running")
 	s.must("cp", "-a", data, running)
+
 	// Before there were checkpoints, the manifest had the sizes of the logs. The copy of a log may be older than the
 	// copy of its manifest, by the commits in between.
 	s.must(
@@ -344,18 +383,22 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 		filepath.Join(running, datadir.KeysFolder, datadir.SigningKeyFile),
 	)
 	path := filepath.Join(running, "log", datadir.ManifestFile)
+
 	m := datadir.ReadManifest(path)
 	if m == nil || m.Stopped || m.IsOriginal() || len(m.Logs) > 0 {
 		t.Fatalf("the manifest of a copy: %+v", m)
 	}
+
 	m.Logs = map[string]uint64{"dsm-esempio": 1000, "dsm-nuovo": 2}
 	newer, err := json.Marshal(m)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := os.WriteFile(path, newer, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	r.kill()
 
 	restored := filepath.Join(home, "restored")
@@ -366,14 +409,18 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	s.must("rm", filepath.Join(old, "log", datadir.ManifestFile), filepath.Join(old, "releases.db"))
 	garbled := filepath.Join(home, "garbled")
 	s.must("cp", "-a", data, garbled)
+
 	if err := os.WriteFile(filepath.Join(garbled, "log", datadir.ManifestFile), []byte(`{"logs":`), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	beside := filepath.Join(home, "with-others-files")
 	s.must("cp", "-a", data, beside)
+
 	// A separate disk has this folder, which belongs to root.
 	s.must("mkdir", "-m", "700", filepath.Join(beside, "lost+found"))
 	s.must("chown", "-R", fmt.Sprint(unprivilegedUID), restored)
+
 	for _, folder := range []string{data, running, restored, old, garbled, beside} {
 		again := s.start(folder)
 		got := again.record()
@@ -391,11 +438,13 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 // With the clock a year back the whole record can be read, and the operator is warned.
 func TestClockSetBackHidesNothing(t *testing.T) {
 	t.Parallel()
+
 	s := &starter{t, program(t).Path, 0}
 	data := filepath.Join(t.TempDir(), "data")
 	r := s.start(data, "--demo")
 	want := r.roles()
 	r.stop()
+
 	r = s.start(data, "--clock-behind", "9000h")
 	if got := r.roles(); got != want {
 		t.Errorf("a year back:\n%s\nwant\n%s", got, want)
@@ -403,6 +452,7 @@ func TestClockSetBackHidesNothing(t *testing.T) {
 	if status, body := r.ask("/readyz", ""); status != http.StatusOK || !strings.Contains(body, "The clock of this computer is wrong") {
 		t.Errorf("readyz: %d %s", status, body)
 	}
+
 	r.stop()
 	if !strings.Contains(r.said.String(), "clock") {
 		t.Errorf("the log says nothing of it: %s", r.said)

@@ -26,6 +26,7 @@ func (c *forgetCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	asked := &apiv1.ForgetPersonResponse{}
 	if err := c.callMessage(
 		ctx, "AccountService/ForgetPerson",
@@ -36,6 +37,7 @@ func (c *forgetCmd) Run(ctx context.Context, t *terminal) error {
 	); err != nil {
 		return err
 	}
+
 	if !c.AtOnce {
 		_, err = say(
 			t.out, "They will be forgotten on %s. Until then they can stop it on their own devices.\n",
@@ -43,9 +45,11 @@ func (c *forgetCmd) Run(ctx context.Context, t *terminal) error {
 		)
 		return err
 	}
+
 	c.Person = who
 	ctx, cancel := context.WithTimeout(ctx, forgetTimeout)
 	defer cancel()
+
 	for {
 		if _, forgotten, err := c.find(ctx); err != nil || forgotten {
 			if err == nil {
@@ -53,6 +57,7 @@ func (c *forgetCmd) Run(ctx context.Context, t *terminal) error {
 			}
 			return err
 		}
+
 		select {
 		case <-ctx.Done():
 			return failure("it was asked for and is not done yet. The log of the server says why")
@@ -70,10 +75,12 @@ func (c *forgetCmd) find(ctx context.Context) (participant string, forgotten boo
 	); err != nil {
 		return "", false, err
 	}
+
 	for _, p := range view.Participants {
 		if p.Participant == c.Person || p.Ref != "" && p.Ref == c.Person {
 			return p.Participant, p.Forgotten, nil
 		}
 	}
+
 	return "", false, refuse("tavolo: nobody has the short id %q in %s. `tavolo roles` shows the short ids.", c.Person, c.Initiative)
 }

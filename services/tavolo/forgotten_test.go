@@ -87,10 +87,12 @@ func (c *canary) enter(name string) (client *http.Client, me string) {
 	c.t.Helper()
 	made, view := &apiv1.InvitationMade{}, &apiv1.MeView{}
 	c.must(c.operator, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made)
+
 	jar, err := cookiejar.New(nil)
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	client = &http.Client{Jar: jar, Timeout: time.Minute}
 	c.must(client, "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: name, Constituency: "user", Id: newID()}, view)
 	return client, view.Memberships[0].Participant
@@ -116,9 +118,11 @@ func (c *canary) fillEveryField() {
 	run("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: birdSession})
 	run("SessionService/SeatParticipants", &commandv1.SeatParticipants{Workspace: dsm, Session: birdSession, Seats: []*eventv1.ParticipantSeated{{Participant: c.me}, {Participant: adaID}, {Participant: bobID}}})
 	mine("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":uovo", Title: clear(c.word("proposta")), ProposedBy: c.me})
+
 	said := func(kind eventv1.ContributionKind, text string) *commandv1.Contribution {
 		return &commandv1.Contribution{By: c.me, Kind: kind, Seconds: 40, Text: clear(text)}
 	}
+
 	mine("ItemService/RecordContributions", &commandv1.RecordContributions{Workspace: dsm, Item: birdItem, Session: birdSession, Contributions: []*commandv1.Contribution{
 		said(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, c.word("parole")), said(eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, c.word("consiglio")), said(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, "prima")}})
 	mine("ItemService/WordContribution", &commandv1.WordContribution{Workspace: dsm, Item: birdItem, Session: birdSession, Number: 3, By: c.me, Text: clear(c.word("correzione"))})
@@ -141,21 +145,26 @@ func (c *canary) fillEveryField() {
 // photo uploads a picture to the meeting, as the web page does.
 func (c *canary) photo(title string) {
 	c.t.Helper()
+
 	var body bytes.Buffer
 	w := multipart.NewWriter(&body)
 	_ = w.WriteField("command", newID())
 	_ = w.WriteField("text", title)
+
 	f, err := w.CreateFormFile("file", "foto.png")
 	if err == nil {
 		err = png.Encode(f, image.NewGray(image.Rect(0, 0, 8, 8)))
 	}
+
 	if err != nil || w.Close() != nil {
 		c.t.Fatal(err)
 	}
+
 	r, err := http.NewRequest(http.MethodPost, c.base+"/v1/workspaces/"+dsm+"/sessions/"+birdSession+"/documents", &body)
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	r.Header.Set("Content-Type", w.FormDataContentType())
 	r.Header.Set("Origin", c.base)
 	c.read(c.client.Do(r))
@@ -167,10 +176,12 @@ func (c *canary) read(r *http.Response, err error) string {
 		c.t.Fatal(err)
 	}
 	defer func() { _ = r.Body.Close() }()
+
 	body, err := io.ReadAll(r.Body)
 	if err != nil || r.StatusCode != http.StatusOK {
 		c.t.Fatalf("%s: %d %v %s", r.Request.URL.Path, r.StatusCode, err, body)
 	}
+
 	return string(body)
 }
 
@@ -178,6 +189,7 @@ func (c *canary) read(r *http.Response, err error) string {
 // JavaScript.
 func (c *canary) everything() string {
 	c.t.Helper()
+
 	c.caughtUp()
 	var all strings.Builder
 	for _, q := range []struct {
@@ -204,15 +216,18 @@ func (c *canary) everything() string {
 		}
 		all.Write(text)
 	}
+
 	for _, page := range []string{"/w/" + dsm + "/s/" + birdSession + "/minutes", "/w/" + dsm + "/d/" + birdDecision} {
 		all.WriteString(c.read(c.operator.Get(c.base + page)))
 	}
+
 	return all.String()
 }
 
 // checkOwnExport checks that the export of a person's own data has everything that they wrote, and nothing by others.
 func (c *canary) checkOwnExport() {
 	c.t.Helper()
+
 	for _, name := range []string{"data.html", "data.json"} {
 		own := html.UnescapeString(c.read(c.client.Get(c.base + "/me/" + name)))
 		for _, w := range append(c.planted, "zzcanarino@example.org", "Ramo", "Si canta?", "image/png") {
@@ -220,12 +235,14 @@ func (c *canary) checkOwnExport() {
 				c.t.Errorf("%s lacks %s", name, w)
 			}
 		}
+
 		for _, other := range []string{"Ada Seconda", "Bob Terzo", "Serve"} {
 			if strings.Contains(own, other) {
 				c.t.Errorf("%s has %s, of somebody else", name, other)
 			}
 		}
 	}
+
 	if r, err := http.Get(c.base + "/me/data.json"); err != nil || r.StatusCode == http.StatusOK {
 		c.t.Errorf("a stranger gets %v %v", r, err)
 	}
@@ -235,12 +252,14 @@ func (c *canary) checkOwnExport() {
 // alignments, and in compressed data.
 func (c *canary) inFiles(dir string) {
 	c.t.Helper()
+
 	needles := [][]byte{[]byte("zzcanarino")}
 	for shift := range 3 {
 		whole := base64.StdEncoding.EncodeToString([]byte("xxx"[:shift] + "zzcanarino"))
 		// Without the letters that depend on the surrounding bytes.
 		needles = append(needles, []byte(whole[4*min(shift, 1):12]))
 	}
+
 	look := func(name string, content []byte) {
 		if z, err := gzip.NewReader(bytes.NewReader(content)); err == nil {
 			if opened, err := io.ReadAll(z); err == nil {
@@ -253,6 +272,7 @@ func (c *canary) inFiles(dir string) {
 			}
 		}
 	}
+
 	files := 0
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) { // a running Tavolo renames temporary files
@@ -261,10 +281,12 @@ func (c *canary) inFiles(dir string) {
 		if err != nil || d.IsDir() {
 			return err
 		}
+
 		content, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
+
 		look(path, content)
 		files++
 		return err
@@ -281,10 +303,12 @@ func (c *canary) keysLeft(data string) (n int) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	err = db.Read().QueryRow(`SELECT count(*) FROM key WHERE subject = ? AND wrapped_dek IS NOT NULL`, c.me).Scan(&n)
 	if err = errors.Join(err, db.Close()); err != nil {
 		c.t.Fatal(err)
 	}
+
 	return n
 }
 
@@ -292,11 +316,13 @@ func (c *canary) keysLeft(data string) (n int) {
 // reason.
 func (c *canary) redactOneText() {
 	c.t.Helper()
+
 	forget := &commandv1.ForgetContribution{Workspace: dsm, Item: birdItem, Session: birdSession, Number: 2, Reason: clear("Nomina una persona")}
 	if code, ok := call(c.client, c.base, "ItemService/ForgetContribution", forget, &commandv1.Receipt{}); ok ||
 		code != "gateway/not-permitted" {
 		c.t.Errorf("somebody who takes part forgets words of others: %q", code)
 	}
+
 	c.tell(c.operator, "ItemService/ForgetContribution", forget)
 	c.caughtUp()
 	said := &apiv1.ListContributionsResponse{}
@@ -304,31 +330,37 @@ func (c *canary) redactOneText() {
 		c.client, "ItemService/ListContributions",
 		&apiv1.ListContributionsRequest{Workspace: dsm, Item: birdItem, Session: birdSession}, said,
 	)
+
 	if x := said.Contributions[1]; x.Text != "" || x.WordsGone != apiv1.WordsGone_WORDS_GONE_FORGOTTEN || x.HiddenReason != "Nomina una persona" {
 		c.t.Errorf("the words are %v", x)
 	}
 	if n := c.sealedFiles(); n != 1 {
 		c.t.Fatalf("%d documents lie sealed, not the one", n)
 	}
+
 	c.tell(c.operator, "SessionService/ForgetDocument", &commandv1.ForgetDocument{Workspace: dsm, Session: birdSession, Number: 1, Reason: clear("Si vede una persona")})
 	if n := c.sealedFiles(); n != 0 {
 		c.t.Errorf("%d files of the document are left", n)
 	}
+
 	c.checkRedacted("at once")
 }
 
 // checkRedacted checks that no response has the redacted text and document, and that the other texts of the person remain.
 func (c *canary) checkRedacted(where string) {
 	c.t.Helper()
+
 	all := c.everything()
 	for _, w := range []string{"zzcanarino-consiglio", "zzcanarino-foto"} {
 		if strings.Contains(all, w) {
 			c.t.Errorf("%s: %s is still told", where, w)
 		}
 	}
+
 	if !strings.Contains(all, "zzcanarino-parole") {
 		c.t.Errorf("%s: what nobody asked about is gone too", where)
 	}
+
 	if r, err := c.operator.Get(c.base + "/w/" + dsm + "/s/" + birdSession + "/documents/1"); err != nil || r.StatusCode == http.StatusOK {
 		c.t.Errorf("%s: the picture still opens: %v", where, err)
 	} else {
@@ -348,6 +380,7 @@ func (c *canary) sealedFiles() (n int) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	return n
 }
 
@@ -355,6 +388,7 @@ func (c *canary) sealedFiles() (n int) {
 // succeeds once name and texts are removed.
 func (c *canary) importOldMinutes(file []byte) {
 	c.t.Helper()
+
 	name := filepath.Join(c.t.TempDir(), "canto.yaml")
 	record := func() (int, string) {
 		c.t.Helper()
@@ -363,9 +397,11 @@ func (c *canary) importOldMinutes(file []byte) {
 		}
 		return runCommand("import", name, "--server", c.base, "--data", c.data)
 	}
+
 	if status, said := record(); status != exitRefused || !strings.Contains(said, "take out their name") {
 		c.t.Errorf("minutes that name them: %d %s", status, said)
 	}
+
 	file = regexp.MustCompile(`, "(name|text)": "zzcanarino[^"]*"`).ReplaceAll(file, nil)
 	file = regexp.MustCompile(`(?s)"documents": \[.*?\],\s*|,\s*"disputes": \[.*?\]`).ReplaceAll(file, nil)
 	if status, said := record(); status != 0 {
@@ -377,11 +413,13 @@ func (c *canary) importOldMinutes(file []byte) {
 func (c *canary) forgetDuringKills() {
 	c.t.Helper()
 	c.must(c.operator, "AccountService/ForgetPerson", &apiv1.ForgetPersonRequest{Workspace: dsm, Initiative: orari, Participant: c.me, Reason: "Chiesto per iscritto", AtOnce: true}, &apiv1.ForgetPersonResponse{})
+
 	for range 4 {
 		time.AfterFunc(time.Duration(rand.Int64N(int64(150*time.Millisecond))), func() { _ = c.cmd.Process.Kill() })
 		_ = c.cmd.Wait()
 		c.cmd, c.base = serve(c.t, c.args...)
 	}
+
 	c.waitUntilForgotten()
 }
 
@@ -403,6 +441,7 @@ func (c *canary) waitUntilForgotten() {
 // figures returns what evaluators read about the groups, as of one moment.
 func (c *canary) figures(at time.Time) string {
 	c.t.Helper()
+
 	roles := &apiv1.ListRolesResponse{}
 	c.must(c.operator, "RoleService/ListRoles", &apiv1.ListRolesRequest{Workspace: dsm, AsOf: timestamppb.New(at)}, roles)
 	var all strings.Builder
@@ -412,12 +451,15 @@ func (c *canary) figures(at time.Time) string {
 			fmt.Fprintln(&all, j.Participant, j.Role, j.Rule, j.Reason, j.Power, j.Shapley, j.Pivotal, j.Flags, j.Evidence)
 		}
 	}
+
 	for _, args := range [][]string{{"report", "--format", "json"}, {"export", "--format", "csv", "--out", "-"}} {
 		all.WriteString(output(c.t, append(args, "--server", c.base, "--data", c.data, "--as-of", at.Format(time.RFC3339))...))
 	}
+
 	decision := &apiv1.DecisionView{}
 	c.must(c.operator, "DecisionService/GetDecision", &apiv1.GetDecisionRequest{Workspace: dsm, Decision: birdDecision}, decision)
 	fmt.Fprintln(&all, decision.Outcome, decision.Tally, len(decision.Electors), len(decision.Ballots))
+
 	// The time of the request differs.
 	return regexp.MustCompile(`"known_at":[^\n]*`).ReplaceAllString(all.String(), "")
 }
@@ -434,23 +476,28 @@ func startCanary(t *testing.T, args ...string) *canary {
 // older backup does not bring the person back.
 func TestForgottenPersonStaysForgotten(t *testing.T) {
 	t.Parallel()
+
 	post, err := net.Listen("tcp", "127.0.0.1:0") // a mail server that never responds
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer post.Close()
+
 	outside := filepath.Join(t.TempDir(), "forgotten")
 	c := startCanary(t, "--forgotten", outside, "--smtp", "smtp://"+post.Addr().String(), "--smtp-from", "tavolo@example.org")
 	c.fillEveryField()
 	before := c.everything()
+
 	for _, w := range c.planted {
 		if w != "zzcanarino-nome" && !strings.Contains(before, w) { // the first name was replaced
 			t.Errorf("%s is in no answer: that it is gone later would prove nothing", w)
 		}
 	}
+
 	c.checkOwnExport()
 	c.redactOneText()
 	dir := t.TempDir()
+
 	backup := func(name string) []string {
 		record, keys := filepath.Join(dir, name), filepath.Join(dir, name+"-keys")
 		if status, said := runCommand("backup", "--data", c.data, "--to", record, "--keys-to", keys); status != 0 {
@@ -458,12 +505,14 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 		}
 		return []string{"restore", "--from", record, "--keys-from", keys, "--data"}
 	}
+
 	older := backup("older")
 	// A backup that is made after a text was redacted must not have it.
 	later := &canary{t: t, data: filepath.Join(dir, "one")}
 	if status, said := runCommand(append(older, later.data)...); status != 0 {
 		t.Fatal(said)
 	}
+
 	_, later.base = serve(t, "--data", later.data, "--listen", "127.0.0.1:0")
 	later.operator = &http.Client{Transport: bearer{mustReadToken(t, later.data)}, Timeout: time.Minute}
 	later.checkRedacted("in a later backup")
@@ -475,6 +524,7 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 	); status != 0 || !strings.Contains(said, "Until then") {
 		t.Errorf("%d %s", status, said)
 	}
+
 	minutes := &apiv1.ExportMinutesResponse{} // a participant has a copy of them
 	if c.must(c.operator, "MinutesService/ExportMinutes", &apiv1.ExportMinutesRequest{Workspace: dsm, Session: birdSession}, minutes); !bytes.Contains(minutes.File, []byte("zzcanarino-parole")) {
 		t.Fatalf("the minutes do not have what was said: %s", minutes.File)
@@ -482,7 +532,9 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 	if c.keysLeft(c.data) < 5 {
 		t.Fatal("there are no keys of the person: that they are gone later would prove nothing")
 	}
+
 	c.forgetDuringKills()
+
 	gone := func(c *canary, where string) {
 		t.Helper()
 		all := c.everything()
@@ -495,13 +547,16 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 			t.Errorf("%s: nothing says that somebody was there", where)
 		}
 	}
+
 	gone(c, "after it")
 	c.importOldMinutes(minutes.File)
 	gone(c, "after their old minutes were recorded again")
 	c.inFiles(c.data)
+
 	if n := c.keysLeft(c.data); n > 0 {
 		t.Errorf("%d keys still open what was theirs", n)
 	}
+
 	if now := c.figures(at); now != figures {
 		was := strings.Split(figures, "\n")
 		for n, line := range strings.Split(now, "\n") {
@@ -510,31 +565,38 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 			}
 		}
 	}
+
 	me := &apiv1.MeView{}
 	if c.must(c.client, "AccountService/GetMe", &apiv1.GetMeRequest{}, me); me.Account != "" {
 		t.Error("they are still signed in")
 	}
+
 	for name, restore := range map[string][]string{"an older backup": older, "a later backup": backup("later")} {
 		again := &canary{t: t, data: filepath.Join(dir, strings.ReplaceAll(name, " ", "-")), planted: c.planted}
 		if status, said := runCommand(append(restore, again.data)...); status != 0 {
 			t.Fatal(said)
 		}
+
 		args := []string{"--data", again.data, "--listen", "127.0.0.1:0"}
 		if name == "an older backup" {
 			args = append(args, "--forgotten", outside)
 		}
+
 		_, again.base = serve(t, args...)
 		again.operator = &http.Client{Transport: bearer{mustReadToken(t, again.data)}, Timeout: time.Minute}
 		again.waitUntilForgotten()
 		gone(again, name)
+
 		again.me = c.me
 		if n := again.keysLeft(again.data); n > 0 {
 			t.Errorf("%s: %d keys still open what was theirs", name, n)
 		}
 	}
+
 	c.inFiles(dir) // the backups, and the folders restored from them
 	_ = c.cmd.Process.Kill()
 	_ = c.cmd.Wait()
+
 	if logged := c.cmd.Stderr.(*bytes.Buffer).String(); strings.Contains(logged, "zzcanarino") {
 		t.Errorf("logged: %s", logged)
 	}

@@ -33,6 +33,7 @@ func fillDisk(t *testing.T, path string) {
 		t.Fatal(err)
 	}
 	defer func() { _ = f.Close() }()
+
 	for _, size := range []int{1 << 20, 4 << 10} {
 		for block := make([]byte, size); err == nil; _, err = f.Write(block) {
 		}
@@ -54,23 +55,28 @@ func until(t *testing.T, what string, holds func() bool) {
 // and a restart. Once there is space, everything continues by itself.
 func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 	t.Parallel()
+
 	disk := smallDisk(t, 128)
 	data, filler := filepath.Join(disk, "data"), filepath.Join(disk, "filler")
 	s := &starter{t, program(t).Path, 0}
 	r := s.start(data, "--data-in-memory", "--demo")
+
 	propose := func(id string) (int, string) {
 		return r.ask(
 			"/tavolo.api.v1.ItemService/ProposeItem",
 			fmt.Sprintf(`{"workspace":"dsm-esempio","item":"csm-orari:%s","title":{"clear":"Il cortile"}}`, id),
 		)
 	}
+
 	shown := func(id string) bool {
 		status, body := r.ask("/v1/workspaces/dsm-esempio/initiatives/csm-orari", "")
 		return status == http.StatusOK && strings.Contains(body, "csm-orari:"+id)
 	}
+
 	if status, body := propose("prima"); status != http.StatusOK {
 		t.Fatalf("%d %s", status, body)
 	}
+
 	for round, restart := range []bool{false, true} {
 		fillDisk(t, filler)
 		id := fmt.Sprint("durante-", round)
@@ -78,6 +84,7 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 			!strings.Contains(body, "The disk of the system is full") {
 			t.Errorf("with a full disk: %d %s", status, body)
 		}
+
 		if restart {
 			for range 2 { // the second start needs the space that the first one has left over
 				r.kill()
@@ -89,6 +96,7 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 				})
 			}
 		}
+
 		if !shown("prima") {
 			t.Error("what is recorded cannot be read")
 		}
@@ -100,16 +108,20 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 			!strings.Contains(body, "The disk of the system is full") {
 			t.Errorf("readyz: %d %s", status, body)
 		}
+
 		for _, f := range []string{"", "2"} {
 			_ = os.Remove(filler + f)
 		}
+
 		until(t, "with room again it is recorded", func() bool { status, _ := propose(id); return status == http.StatusOK })
 		until(t, "and shown", func() bool { return shown(id) })
 		until(t, "and Tavolo is ready", func() bool { status, _ := r.ask("/readyz", ""); return status == http.StatusOK })
+
 		until(t, "and the reserve is whole", func() bool {
 			info, err := os.Stat(filepath.Join(data, datadir.ReserveFile))
 			return err == nil && info.Size() == datadir.ReserveBytes
 		})
 	}
+
 	r.stop()
 }

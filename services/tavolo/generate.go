@@ -46,9 +46,11 @@ func (c *generateCmd) year() (sample.Year, error) {
 	default:
 		return y, refuse("tavolo: --roles takes four numbers, such as 21,35,4,1: no role, consultative, decisive, other.")
 	}
+
 	if least := c.Departments * sample.LeastPerDepartment; c.Departments < 1 || c.Decisions < least {
 		return y, refuse("tavolo: there must be a department, and %d decisions for each: for %d departments write --decisions %d or more.", sample.LeastPerDepartment, c.Departments, least)
 	}
+
 	return y, nil
 }
 
@@ -57,21 +59,26 @@ func (c *generateCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	if _, err := os.Stat(c.Data); err == nil {
 		return refuse("tavolo: %s is there already. Name a new folder with --data DIR.", c.Data)
 	}
+
 	h, err := startNode(ctx, nodeOptions{Dir: c.Data, Services: queryServices, Logger: errorLogger(t.err)})
 	if err != nil {
 		return err
 	}
+
 	nc, err := h.dial(bus.Operator)
 	sessions := 0
 	if err == nil {
 		sessions, err = recordYear(ctx, nc, y, t)
 	}
+
 	if err = errors.Join(err, h.close()); err != nil {
 		return err
 	}
+
 	_, err = say(t.out, "%s: %d decisions in %s of %s, all invented.\n", c.Data, y.Decisions, count(sessions, "session"), count(y.Departments, "department"))
 	return err
 }
@@ -87,12 +94,15 @@ func recordYear(ctx context.Context, nc *nats.Conn, y sample.Year, t *terminal) 
 		byDepartment[i.Workspace] = append(byDepartment[i.Workspace], i)
 		sessions += len(i.Meetings)
 	}
+
 	var bar *progressbar.ProgressBar
 	if f, ok := t.err.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		bar = progressbar.NewOptions(sessions, progressbar.OptionSetWriter(t.err), progressbar.OptionSetDescription("recording"), progressbar.OptionClearOnFinish(), progressbar.OptionThrottle(100*time.Millisecond))
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	work := make(chan []sample.Initiative)
 	var wg sync.WaitGroup
 	for range parallelInitiatives {
@@ -110,12 +120,14 @@ func recordYear(ctx context.Context, nc *nats.Conn, y sample.Year, t *terminal) 
 			}
 		})
 	}
+
 	for _, ws := range order {
 		select {
 		case work <- byDepartment[ws]:
 		case <-ctx.Done():
 		}
 	}
+
 	close(work)
 	wg.Wait()
 	return sessions, context.Cause(ctx)
@@ -126,15 +138,18 @@ func recordInitiative(ctx context.Context, nc *nats.Conn, i sample.Initiative, b
 		if err := recordProposals(ctx, nc, i, m.Ahead); err != nil {
 			return err
 		}
+
 		name := i.Workspace + "-" + i.ID + "-" + m.File.Session.ID + ".json"
 		data, err := json.Marshal(m.File)
 		if err != nil {
 			return err
 		}
+
 		f, err := minutes.Parse(name, data) // as an import reads it
 		if err != nil {
 			return err
 		}
+
 		if _, err := (importer{nc, m.Weave}).file(ctx, input{name: name, data: data, file: f}, permitAll); err != nil {
 			return err
 		}
@@ -142,6 +157,7 @@ func recordInitiative(ctx context.Context, nc *nats.Conn, i sample.Initiative, b
 			_ = bar.Add(1)
 		}
 	}
+
 	return nil
 }
 
@@ -150,20 +166,25 @@ func recordProposals(ctx context.Context, nc *nats.Conn, i sample.Initiative, ah
 	if len(ahead) == 0 {
 		return nil
 	}
+
 	var refs []string
 	for _, a := range ahead {
 		refs = append(refs, a.By)
 	}
+
 	enrolled := &peoplev1.EnrolResponse{}
 	if err := bus.Request(ctx, nc, "people.enrol", &peoplev1.EnrolRequest{Workspace: i.Workspace, Initiative: i.ID, Refs: refs}, enrolled); err != nil {
 		return err
 	}
+
 	text := func(s string) *commandv1.Text { return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: s}} }
 	batch := &commandv1.CommandBatch{}
+
 	add := func(at time.Time, c *commandv1.Command) {
 		c.Id, c.OccurredAt, c.Actor = uuid.Must(uuid.NewV7()).String(), timestamppb.New(at), &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 		batch.Commands = append(batch.Commands, c)
 	}
+
 	for n, a := range ahead {
 		item := i.ID + ":" + a.Item
 		add(a.Proposed, &commandv1.Command{Of: &commandv1.Command_ProposeItem{ProposeItem: &commandv1.ProposeItem{Workspace: i.Workspace, Item: item, Title: text(a.Title), ProposedBy: enrolled.Participants[n]}}})
@@ -173,8 +194,10 @@ func recordProposals(ctx context.Context, nc *nats.Conn, i sample.Initiative, ah
 			add(a.Decided, &commandv1.Command{Of: &commandv1.Command_AdmitItem{AdmitItem: &commandv1.AdmitItem{Workspace: i.Workspace, Item: item, Reason: text(a.Reason)}}})
 		}
 	}
+
 	if err := sealing.Seal(ctx, nc, i.Workspace, batch.Commands...); err != nil {
 		return err
 	}
+
 	return bus.Request(ctx, nc, "cmd."+i.Workspace, batch, &commandv1.Receipt{})
 }

@@ -46,6 +46,7 @@ func (h *testServer) take() string {
 func startTestServer(t *testing.T, dir string) *testServer {
 	t.Helper()
 	h := &testServer{t: t, dir: dir, log: &bytes.Buffer{}}
+
 	var err error
 	if h.node, err = startNode(t.Context(), nodeOptions{
 		Dir: dir, Services: allServices, Listen: "127.0.0.1:0", Temporary: true,
@@ -53,7 +54,9 @@ func startTestServer(t *testing.T, dir string) *testServer {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(h.close)
+
 	return h
 }
 
@@ -80,35 +83,43 @@ func (h *testServer) browser() *browser {
 // ask calls a method of the API. code is the error code of a refusal, or empty.
 func (b *browser) ask(method string, req, answer proto.Message) (code string) {
 	b.h.t.Helper()
+
 	data, err := protojson.Marshal(req)
 	if err != nil {
 		b.h.t.Fatal(err)
 	}
+
 	base := "http://" + b.h.node.gateway.Addr()
 	r, err := http.NewRequestWithContext(b.h.t.Context(), http.MethodPost, base+"/tavolo.api.v1."+method, bytes.NewReader(data))
 	if err != nil {
 		b.h.t.Fatal(err)
 	}
+
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("Origin", base)
+
 	response, err := b.client.Do(r)
 	if err != nil {
 		b.h.t.Fatal(err)
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
 		b.h.t.Fatal(err)
 	}
+
 	if response.StatusCode != http.StatusOK {
 		if response.Header.Get("Tavolo-Code") == "" {
 			b.h.t.Fatalf("%s: %d %s", method, response.StatusCode, body)
 		}
 		return response.Header.Get("Tavolo-Code")
 	}
+
 	if err := protojson.Unmarshal(body, answer); err != nil {
 		b.h.t.Fatalf("%s: %v in %s", method, err, body)
 	}
+
 	return ""
 }
 
@@ -139,11 +150,13 @@ func (h *testServer) inviteFirst() (secret string) {
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	secret, hash := rpc.NewInvitation()
 	var offered peoplev1.FirstResponse
 	if err := bus.Request(h.t.Context(), nc, "people.first", &peoplev1.FirstRequest{Secret: hash}, &offered); err != nil || !offered.Needed {
 		h.t.Fatal(err, "needed", offered.Needed)
 	}
+
 	return secret
 }
 
@@ -154,10 +167,12 @@ func withExample(t *testing.T) (*testServer, *browser) {
 	if err := demo(t.Context(), h.node); err != nil {
 		t.Fatal(err)
 	}
+
 	giulia := h.browser()
 	do[apiv1.MeView](giulia, "AccountService/Enter", &apiv1.EnterRequest{
 		Secret: h.inviteFirst(), Name: "Giulia", Id: newID(),
 	})
+
 	return h, giulia
 }
 
@@ -196,5 +211,6 @@ func seen(t *testing.T, b *browser, what string, holds func(*apiv1.InitiativeVie
 		}
 		do[apiv1.InitiativeView](b, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: view.Sequence})
 	}
+
 	t.Fatalf("never seen: %s", what)
 }

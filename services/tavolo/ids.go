@@ -38,27 +38,34 @@ func (c *idsCmd) Run(ctx context.Context, t *terminal) error {
 	if _, err := os.Stat(c.Data); err != nil {
 		return refuse("tavolo: there is nothing in %s. Name the data folder with --data DIR.", c.Data)
 	}
+
 	h, err := startNode(ctx, nodeOptions{Dir: c.Data, Logger: errorLogger(t.err)})
 	if err != nil {
 		return err
 	}
+
 	found, workspaces, commits, err := findRevealingIDs(ctx, h)
 	if err = errors.Join(err, h.close()); err != nil {
 		return err
 	}
+
 	_, _ = say(t.out, "Read %s: %s of %s.\n", c.Data, count(commits, "commit"), count(workspaces, "workspace"))
 	if len(found) == 0 {
 		_, err = say(t.out, "No id has a word in it.\n")
 		return err
 	}
+
 	table := tabwriter.NewWriter(t.out, 0, 0, 2, ' ', 0)
 	_, _ = say(table, "workspace\tkind\tid\tsince\tcommits\n")
+
 	for _, f := range found {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\n", f.workspace, f.kind, f.id, f.since.UTC().Format(time.DateOnly), f.commits)
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}
+
 	_, err = say(t.out, "%d have a word in them that may say what a title or a name says. They stand in clear in the log and its copies, in addresses, in feeds and in exports; SECURITY.md says what that means.\n", len(found))
 	return err
 }
@@ -69,14 +76,17 @@ func findRevealingIDs(ctx context.Context, h *node) (found []revealingID, worksp
 	if err != nil {
 		return nil, 0, 0, err
 	}
+
 	log, err := eventlog.New(nc)
 	if err != nil {
 		return nil, 0, 0, err
 	}
+
 	all, err := log.Workspaces(ctx)
 	if err != nil {
 		return nil, 0, 0, err
 	}
+
 	for _, ws := range all {
 		known := map[[2]string]*revealingID{}
 		note := func(kind, id string, c *eventv1.Commit) {
@@ -86,6 +96,7 @@ func findRevealingIDs(ctx context.Context, h *node) (found []revealingID, worksp
 			}
 			known[at].commits++
 		}
+
 		for r, err := range log.Read(ctx, ws, 1, 0) {
 			if err != nil {
 				return nil, 0, 0, err
@@ -98,13 +109,16 @@ func findRevealingIDs(ctx context.Context, h *node) (found []revealingID, worksp
 				findOwnCodes(e.ProtoReflect(), func(kind, code string) { note(kind, code, r.Commit) })
 			}
 		}
+
 		for _, one := range known {
 			found = append(found, *one)
 		}
 	}
+
 	slices.SortFunc(found, func(a, b revealingID) int {
 		return cmp.Or(cmp.Compare(a.workspace, b.workspace), a.since.Compare(b.since), cmp.Compare(a.kind, b.kind), cmp.Compare(a.id, b.id))
 	})
+
 	return found, len(all), commits, nil
 }
 
@@ -135,6 +149,7 @@ func findOwnCodes(m protoreflect.Message, take func(kind, code string)) {
 		default:
 			findOwnCodes(v.Message(), take)
 		}
+
 		return true
 	})
 }

@@ -46,16 +46,20 @@ func (c *importCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	if err := checkSessionIDs(files); err != nil && !c.Replace {
 		return err
 	}
+
 	for i := range files {
 		files[i].answers, files[i].because = minutes.Answers{SamePerson: c.SamePerson, Replace: c.Replace}, c.Because
 	}
+
 	d, err := c.open(ctx, t, true)
 	if err != nil {
 		return err
 	}
+
 	recorded, unchanged, corrected, kept := 0, 0, 0, 0
 	err = d.recordAll(ctx, t, files, func(r *commandv1.Receipt) {
 		kept += int(r.GetWordsKept())
@@ -71,12 +75,14 @@ func (c *importCmd) Run(ctx context.Context, t *terminal) error {
 	if err = errors.Join(err, d.close()); err != nil {
 		return err
 	}
+
 	if corrected > 0 && c.Because == "" && !slices.ContainsFunc(files, input.hasReason) {
 		_, _ = say(t.err, "If a decision was changed, readers see that no reason was given. State the reason of a correction with --because, or in the file with corrected_because.\n")
 	}
 	if _, err = say(t.out, "%s recorded, %d corrected, %d unchanged.\n", count(recorded, "session"), corrected, unchanged); err != nil || kept == 0 {
 		return err
 	}
+
 	_, err = fmt.Fprintln(t.out, sentence("minutes/words-kept", language(), map[string]string{"n": strconv.Itoa(kept)}))
 	return err
 }
@@ -109,6 +115,7 @@ func checkSessionIDs(files []input) error {
 		}
 		first[id] = f
 	}
+
 	return nil
 }
 
@@ -141,19 +148,24 @@ func readFiles(names []string, remarks io.Writer) ([]input, error) {
 				"%s: cannot be read (%v). Check the name and whether you may read it.", name, readErrorReason(err),
 			)
 		}
+
 		f, err := parseMinutes(name, data)
 		if err != nil {
 			sentences = append(sentences, err.Error())
 			continue
 		}
+
 		if found := f.Remarks(); len(found) > 0 {
 			_, _ = fmt.Fprintln(remarks, found.Text(language()))
 		}
+
 		files = append(files, input{name: name, data: data, file: f})
 	}
+
 	if len(sentences) > 0 {
 		return nil, refused{strings.Join(sentences, "\n")}
 	}
+
 	return files, nil
 }
 
@@ -181,26 +193,33 @@ func (d *recordAccess) recordAll(ctx context.Context, t *terminal, files []input
 	if f, ok := t.err.(*os.File); ok && len(files) >= progressBarMinimum && term.IsTerminal(int(f.Fd())) {
 		bar = progressbar.NewOptions(len(files), progressbar.OptionSetWriter(t.err), progressbar.OptionSetDescription("recording"), progressbar.OptionClearOnFinish(), progressbar.OptionThrottle(100*time.Millisecond))
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	var mu sync.Mutex
 	one := func(f input) bool {
 		if ctx.Err() != nil {
 			return false
 		}
+
 		r, err := d.record(ctx, f)
 		mu.Lock()
 		defer mu.Unlock()
+
 		if err != nil {
 			cancel(err)
 			return false
 		}
+
 		done(r)
 		if bar != nil {
 			_ = bar.Add(1)
 		}
+
 		return true
 	}
+
 	var order []string
 	byInitiative := map[string][]input{}
 	for _, f := range files {
@@ -210,6 +229,7 @@ func (d *recordAccess) recordAll(ctx context.Context, t *terminal, files []input
 		}
 		byInitiative[key] = append(byInitiative[key], f)
 	}
+
 	work := make(chan []input)
 	var wg sync.WaitGroup
 	for range parallelInitiatives {
@@ -223,6 +243,7 @@ func (d *recordAccess) recordAll(ctx context.Context, t *terminal, files []input
 			}
 		})
 	}
+
 	founded := map[string]bool{}
 	for _, key := range order {
 		group := byInitiative[key]
@@ -235,11 +256,14 @@ func (d *recordAccess) recordAll(ctx context.Context, t *terminal, files []input
 		}
 		work <- group
 	}
+
 	close(work)
 	wg.Wait()
+
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
 	}
+
 	return nil
 }
 
@@ -265,16 +289,20 @@ func (i importer) record(ctx context.Context, q *apiv1.ImportMinutesRequest, per
 	if errors.As(err, &problems) {
 		return nil, fileRefusal{problems.Text("it"), problems.Text("en")}.refusal()
 	}
+
 	if err := permit(f.Department.ID, f.Initiative.ID); err != nil {
 		return nil, err
 	}
+
 	r, err := i.file(
 		ctx, input{q.Name, q.File, f, minutes.Answers{SamePerson: q.SamePerson, Replace: q.Replace}, q.Because}, permit,
 	)
+
 	var place fileRefusal
 	if errors.As(err, &place) {
 		return nil, place.refusal()
 	}
+
 	return r, err
 }
 
@@ -296,19 +324,23 @@ func (i importer) tryImport(ctx context.Context, in input, permit gateway.Import
 	ws := f.Department.ID
 	answer := &apiv1.RecordedResponse{}
 	ask := &apiv1.RecordedRequest{Workspace: ws, Initiative: f.Initiative.ID, Session: f.Session.ID, CaughtUp: true}
+
 	look := func() (recorded *minutes.Recorded, err error) {
 		if err := bus.Request(ctx, i.nc, "query.recorded", ask, answer); err != nil {
 			return nil, err
 		}
 		return recorded, json.Unmarshal(answer.Recorded, &recorded)
 	}
+
 	recorded, err := look()
 	if err != nil {
 		return nil, err
 	}
+
 	if asked := minutes.Questions(f, recorded, in.answers); len(asked) > 0 {
 		return nil, questionsRefusal(asked)
 	}
+
 	var refs []string
 	pseudonyms, names := map[string]string{"": ""}, map[string]string{}
 	for _, p := range f.Participants {
@@ -319,11 +351,13 @@ func (i importer) tryImport(ctx context.Context, in input, permit gateway.Import
 		}
 		refs = append(refs, p.ID)
 	}
+
 	if len(refs) > 0 {
 		enrolled := &peoplev1.EnrolResponse{}
 		if err := bus.Request(ctx, i.nc, "people.enrol", &peoplev1.EnrolRequest{Workspace: ws, Initiative: f.Initiative.ID, Refs: refs}, enrolled); err != nil {
 			return nil, err
 		}
+
 		ask.KnownAs = map[string]string{}
 		for n, ref := range refs {
 			pseudonyms[ref], names[enrolled.Participants[n]] = enrolled.Participants[n], ref
@@ -334,18 +368,21 @@ func (i importer) tryImport(ctx context.Context, in input, permit gateway.Import
 				}
 			}
 		}
+
 		if len(ask.KnownAs) > 0 {
 			if recorded, err = look(); err != nil {
 				return nil, err
 			}
 		}
 	}
+
 	steps := minutes.Steps(f, recorded, pseudonyms)
 	minutes.Explain(steps, in.because)
 	receipt := &commandv1.Receipt{Sequence: answer.Sequence}
 	if kept := minutes.Kept(f, recorded); kept > 0 {
 		receipt.WordsKept = proto.Uint32(uint32(kept))
 	}
+
 	kept := receipt.WordsKept // the receipt of the ledger overwrites it
 	if len(steps) == 0 {
 		return receipt, nil
@@ -353,6 +390,7 @@ func (i importer) tryImport(ctx context.Context, in input, permit gateway.Import
 	if i.addSteps != nil {
 		steps = i.addSteps(steps, pseudonyms)
 	}
+
 	batch := &commandv1.CommandBatch{}
 	correlation := uuid.Must(uuid.NewV7()).String()
 	for _, s := range steps {
@@ -363,6 +401,7 @@ func (i importer) tryImport(ctx context.Context, in input, permit gateway.Import
 		s.Command.Correlation = correlation
 		batch.Commands = append(batch.Commands, s.Command)
 	}
+
 	if err := permit(ws, f.Initiative.ID, batch.Commands...); err != nil {
 		return receipt, err
 	}
@@ -372,6 +411,7 @@ func (i importer) tryImport(ctx context.Context, in input, permit gateway.Import
 	if err := bus.Request(ctx, i.nc, "cmd."+ws, batch, receipt); err != nil {
 		return receipt, addPosition(in.name, f, steps, names, err)
 	}
+
 	receipt.Correction, receipt.WordsKept = proto.Bool(recorded.Session != nil), kept
 	return receipt, nil
 }
@@ -385,6 +425,7 @@ func questionsRefusal(asked []minutes.Question) error {
 		}
 		return strings.Join(lines, "\n")
 	}
+
 	return decider.Refuse("minutes/questions", "questions", strconv.Itoa(len(asked))).Telling("questions@it", in("it"), "questions@en", in("en"))
 }
 
@@ -394,10 +435,12 @@ func addPosition(name string, f *minutes.File, steps []minutes.Step, names map[s
 	if !errors.As(err, &r) || r.Code == "eventlog/conflict" || r.Args["command"] == "" {
 		return err
 	}
+
 	n, convErr := strconv.Atoi(r.Args["command"])
 	if convErr != nil || n >= len(steps) {
 		return err
 	}
+
 	args := map[string]string{}
 	for k, v := range r.Args {
 		if ref, ok := names[v]; ok {
@@ -405,9 +448,11 @@ func addPosition(name string, f *minutes.File, steps []minutes.Step, names map[s
 		}
 		args[k] = v
 	}
+
 	line, column := f.Place(steps[n].Path)
 	in := func(lang string) string {
 		return fmt.Sprintf("%s:%d:%d %s: %s", name, line, column, steps[n].Path, sentence(r.Code, lang, args))
 	}
+
 	return fileRefusal{in("it"), in("en")}
 }

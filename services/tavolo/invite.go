@@ -28,13 +28,16 @@ func (c *inviteCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	made := &apiv1.InvitationMade{}
 	if err := c.call(ctx, "tavolo.api.v1.AccountService/Invite", body, made); err != nil {
 		return err
 	}
+
 	_, err = say(
 		t.out, "Whoever opens this link comes in, until %s:\n  %s\nOr the code %s, typed at %s/enter.\n",
 		formatMinute(made.ExpiresAt.AsTime()), made.Link, made.Code, c.Server,
 	)
+
 	return err
 }

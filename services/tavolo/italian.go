@@ -196,6 +196,7 @@ func count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + one
 	}
+
 	return strconv.Itoa(n) + " " + several
 }
 
@@ -212,6 +213,7 @@ func readErrorReason(err error) error {
 			return errors.New("è una cartella")
 		}
 	}
+
 	return cause
 }
 
@@ -229,10 +231,12 @@ func connectErrorReason(err error) string {
 			return "ci mette troppo"
 		}
 	}
+
 	var answered *connect.Error
 	if errors.As(err, &answered) {
 		return answered.Message()
 	}
+
 	return err.Error()
 }
 
@@ -260,10 +264,12 @@ func usageErrorText(err error) string {
 	if language() != "it" {
 		return text
 	}
+
 	for _, m := range usageErrors {
 		if m.english.MatchString(text) {
 			return m.english.ReplaceAllString(text, m.italian)
 		}
 	}
+
 	return text
 }

@@ -242,11 +242,13 @@ func translateHelp(n *kong.Node) {
 	if language() != "it" {
 		return
 	}
+
 	put := func(text *string) {
 		if it, known := italianHelp[*text]; known {
 			*text = it
 		}
 	}
+
 	put(&n.Help)
 	for _, f := range n.Flags {
 		put(&f.Help)
@@ -257,10 +259,12 @@ func translateHelp(n *kong.Node) {
 			f.PlaceHolder = it
 		}
 	}
+
 	for _, p := range n.Positional {
 		put(&p.Help)
 		p.Name = cmp.Or(italianPlaceholders[p.Name], p.Name)
 	}
+
 	for _, child := range n.Children {
 		translateHelp(child)
 	}
@@ -271,18 +275,22 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	if language() != "it" {
 		return kong.DefaultHelpPrinter(options, ctx)
 	}
+
 	out := ctx.Stdout
 	defer func() { ctx.Stdout = out }()
+
 	if f, ok := out.(*os.File); ok {
 		if width, _, err := term.GetSize(int(f.Fd())); err == nil && width > 0 {
 			options.WrapUpperBound = min(options.WrapUpperBound, width)
 		}
 	}
+
 	var text bytes.Buffer
 	ctx.Stdout = &text
 	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
 		return err
 	}
+
 	_, err := io.WriteString(out, italianFrame.Replace(text.String()))
 	return err
 }

@@ -23,19 +23,23 @@ var (
 
 func TestCommandLineSentencesHaveItalianTranslations(t *testing.T) {
 	t.Parallel()
+
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	used := map[string]bool{}
 	for _, name := range files {
 		if strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "bench") {
 			continue
 		}
+
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		text := func(e ast.Expr) string {
 			lit, ok := e.(*ast.BasicLit)
 			if !ok || lit.Kind != token.STRING {
@@ -44,21 +48,25 @@ func TestCommandLineSentencesHaveItalianTranslations(t *testing.T) {
 			s, _ := strconv.Unquote(lit.Value)
 			return s
 		}
+
 		ast.Inspect(file, func(n ast.Node) bool {
 			if made, ok := n.(*ast.CallExpr); ok && len(made.Args) > 0 {
 				if f, ok := made.Fun.(*ast.SelectorExpr); ok && (f.Sel.Name == "Errorf" || f.Sel.Name == "New") && word.MatchString(verb.ReplaceAllString(text(made.Args[0]), " ")) && name != "italian.go" {
 					t.Errorf("%s: %q is said in English alone: use failure", name, text(made.Args[0]))
 				}
 			}
+
 			if made, ok := n.(*ast.CompositeLit); ok && len(made.Elts) > 0 {
 				if id, ok := made.Type.(*ast.Ident); ok && id.Name == "refused" && text(made.Elts[0]) != "" {
 					t.Errorf("%s: %q is refused in English alone: use refuse", name, text(made.Elts[0]))
 				}
 			}
+
 			call, ok := n.(*ast.CallExpr)
 			if !ok {
 				return true
 			}
+
 			id, _ := call.Fun.(*ast.Ident)
 			format := ""
 			switch {
@@ -69,14 +77,17 @@ func TestCommandLineSentencesHaveItalianTranslations(t *testing.T) {
 			default:
 				return true
 			}
+
 			used[format] = true
 			plain := verb.ReplaceAllString(strings.TrimPrefix(format, "tavolo: "), " ")
 			if italian[format] == "" && word.MatchString(plain) && !strings.HasPrefix(format, "nats-server ") && !strings.HasPrefix(format, "tavolo serve ") {
 				t.Errorf("%s: no Italian for %q", name, format)
 			}
+
 			return true
 		})
 	}
+
 	for english, text := range italian {
 		if !used[english] {
 			t.Errorf("nothing says %q any more", english)
@@ -85,6 +96,7 @@ func TestCommandLineSentencesHaveItalianTranslations(t *testing.T) {
 			t.Errorf("%q has %v, its Italian %v", english, a, b)
 		}
 	}
+
 	if len(used) < 40 {
 		t.Errorf("only %d sentences were found", len(used))
 	}
@@ -97,6 +109,7 @@ func TestHelpHasItalianTranslations(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	used := map[string]bool{}
 	check := func(where, english string) {
 		used[english] = true
@@ -104,6 +117,7 @@ func TestHelpHasItalianTranslations(t *testing.T) {
 			t.Errorf("%s: no Italian for %q", where, english)
 		}
 	}
+
 	var commands [][]string
 	_ = kong.Visit(parser.Model, func(n kong.Visitable, next kong.Next) error {
 		switch n := n.(type) {
@@ -126,13 +140,16 @@ func TestHelpHasItalianTranslations(t *testing.T) {
 				}
 			}
 		}
+
 		return next(nil)
 	})
+
 	for english := range italianHelp {
 		if !used[english] {
 			t.Errorf("nothing is explained with %q any more", english)
 		}
 	}
+
 	t.Setenv("TAVOLO_LANG", "it")
 	for _, args := range append(commands, nil) {
 		var out bytes.Buffer

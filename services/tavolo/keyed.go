@@ -37,6 +37,7 @@ func checkKeys(
 	if err != nil {
 		return nil, err
 	}
+
 	type lastTexts struct {
 		last uint64
 		ids  [][]byte
@@ -44,8 +45,10 @@ func checkKeys(
 	found := make([]lastTexts, len(workspaces))
 	var reading sync.WaitGroup
 	slots := make(chan struct{}, logsReadAtOnce)
+
 	for i, ws := range workspaces {
 		slots <- struct{}{}
+
 		reading.Go(func() {
 			defer func() { <-slots }()
 			if ids := lastKeys(surveyed.Tails[ws]); len(ids) > 0 && before[ws] == 0 {
@@ -58,12 +61,14 @@ func checkKeys(
 			}
 		})
 	}
+
 	reading.Wait()
 	for i, ws := range workspaces {
 		last, ids := found[i].last, found[i].ids
 		if len(ids) == 0 {
 			continue
 		}
+
 		lacks, err := keys.Lacks(ctx, ids)
 		switch {
 		case err != nil:
@@ -78,6 +83,7 @@ func checkKeys(
 			unreadable[ws] = last
 		}
 	}
+
 	return unreadable, nil
 }
 
@@ -95,6 +101,7 @@ func lastKeys(commits [][]byte) (ids [][]byte) {
 			return ids
 		}
 	}
+
 	return nil
 }
 
@@ -104,6 +111,7 @@ func lastSealed(ctx context.Context, log *eventlog.Log, ws string, after uint64)
 	if last, err = log.Last(ctx, ws); err != nil {
 		return 0, nil, err
 	}
+
 	for to := last; to > after && last-to < textSearchLimit; {
 		from := max(after+1, to-min(to, textSearchStep)+1)
 		for r, err := range log.Read(ctx, ws, from, to) {
@@ -114,11 +122,14 @@ func lastSealed(ctx context.Context, log *eventlog.Log, ws string, after uint64)
 				ids = found
 			}
 		}
+
 		if len(ids) > 0 {
 			return last, ids, nil
 		}
+
 		to = from - 1
 	}
+
 	return last, nil, nil
 }
 
@@ -132,6 +143,7 @@ func keyIDs(m protoreflect.Message, ids [][]byte) [][]byte {
 		}
 		return ids
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.Message() == nil || f.IsMap():
@@ -144,6 +156,7 @@ func keyIDs(m protoreflect.Message, ids [][]byte) [][]byte {
 		}
 		return true
 	})
+
 	return ids
 }
 
@@ -155,11 +168,13 @@ func checkOutsideLog(
 	if err != nil || accept.LostLog {
 		return err
 	}
+
 	for _, ws := range was.Workspaces() {
 		if found[ws] == 0 {
 			return decider.Refuse("folder/outside-log-missing", "workspace", ws, "stream", eventlog.Stream(ws))
 		}
 	}
+
 	return nil
 }
 
@@ -172,16 +187,20 @@ func (h *node) readLog(p nodeOptions) (*eventlog.Log, datadir.LastSequences, err
 			return nil, nil, nil
 		}
 	}
+
 	nc, err := h.dial(user)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	log, err := eventlog.New(nc)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if user == bus.Ledger {
 		return log, log.LastsByName, nil
 	}
+
 	return log, log.Lasts, nil
 }

@@ -37,14 +37,17 @@ type stolenVote struct {
 // repeats the decryption in its own code, as an attacker would.
 func countOpened(t *testing.T, key vault.Key, votes []*stolenVote, ballots int) (n int) {
 	t.Helper()
+
 	seed, err := hkdf.Key(sha256.New, key[:], nil, "tavolo/box/1 key pair", 64)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	private, err := hpke.MLKEM768X25519().DeriveKeyPair(seed)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, v := range votes {
 		for _, s := range v.sealed[:ballots] {
 			if _, err := hpke.Open(private, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte("tavolo/ballot/1\x00"+v.workspace+"\x00"+v.decision+"\x00"+v.box), s); err == nil {
@@ -52,6 +55,7 @@ func countOpened(t *testing.T, key vault.Key, votes []*stolenVote, ballots int) 
 			}
 		}
 	}
+
 	return n
 }
 
@@ -59,34 +63,42 @@ func countOpened(t *testing.T, key vault.Key, votes []*stolenVote, ballots int) 
 // would prove nothing.
 func (p *exchangedVotes) take(decision string) *stolenVote {
 	p.t.Helper()
+
 	v, id := &stolenVote{workspace: p.room.Workspace, decision: decision}, []byte(nil)
 	p.rows(filepath.Join(p.plan.Dir, datadir.BallotsFolder, "votes.db"),
 		`SELECT box, key_id, wrapped FROM vote WHERE decision = '`+decision+`'`, func(scan func(...any) error) error {
 			return scan(&v.box, &id, &v.wrapped)
 		})
+
 	kek, err := people.KEK(filepath.Join(p.plan.Dir, datadir.KeysFolder))
 	if err == nil {
 		v.key, err = kek.Unwrap(vault.Owner{Workspace: v.workspace, Record: "vote " + decision + " " + v.box}, vault.KeyID(id), v.wrapped)
 	}
+
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	nc, err := p.h.dial(bus.Box)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	js, err := jetstream.New(nc)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	s, err := js.Stream(p.t.Context(), "BOX")
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	info, err := s.Info(p.t.Context(), jetstream.WithSubjectFilter("box."+v.box+".b.*"))
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	for subject := range info.State.Subjects {
 		m, err := s.GetLastMsgForSubject(p.t.Context(), subject)
 		if err != nil {
@@ -94,34 +106,41 @@ func (p *exchangedVotes) take(decision string) *stolenVote {
 		}
 		v.sealed = append(v.sealed, m.Data)
 	}
+
 	if n := countOpened(p.t, v.key, []*stolenVote{v}, len(v.sealed)); n != len(p.room.People) || n != len(v.sealed) {
 		p.t.Fatalf("%s: of %d ballots its key opens %d", decision, len(v.sealed), n)
 	}
+
 	return v
 }
 
 // rows queries a copy of a database that is in use.
 func (p *exchangedVotes) rows(path, query string, each func(scan func(...any) error) error) {
 	p.t.Helper()
+
 	copied := filepath.Join(p.t.TempDir(), filepath.Base(path))
 	if err := sqlite.Copy(p.t.Context(), path, copied); err != nil {
 		p.t.Fatal(err)
 	}
+
 	db, err := sqlite.Open(copied, sqlite.Options{})
 	if err != nil {
 		p.t.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
+
 	var rows *sql.Rows
 	if rows, err = db.Read().QueryContext(p.t.Context(), query); err != nil {
 		p.t.Fatal(err)
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		if err := each(rows.Scan); err != nil {
 			p.t.Fatal(err)
 		}
 	}
+
 	if err := rows.Err(); err != nil {
 		p.t.Fatal(err)
 	}
@@ -138,6 +157,7 @@ func (p *exchangedVotes) backupAndRestore() string {
 	if status, said := runCommand("restore", "--from", record, "--keys-from", keys, "--data", restored); status != 0 {
 		p.t.Fatal(said)
 	}
+
 	return restored
 }
 
@@ -148,12 +168,14 @@ const keyFileMost = 256
 // key. It also searches every file for that key.
 func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 	p.t.Helper()
+
 	left := map[vault.Key]bool{}
 	for _, dir := range append(copies, p.plan.Dir) {
 		kek, err := people.KEK(filepath.Join(dir, datadir.KeysFolder))
 		if err != nil {
 			p.t.Fatal(err)
 		}
+
 		p.rows(filepath.Join(dir, datadir.KeysFolder, "keys.db"),
 			`SELECT key_id, workspace, subject, record, wrapped_dek FROM key WHERE wrapped_dek IS NOT NULL`,
 			func(scan func(...any) error) error {
@@ -166,6 +188,7 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 				left[key] = true
 				return err
 			})
+
 		files := 0
 		err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			if errors.Is(err, fs.ErrNotExist) { // the running program replaces some of its files
@@ -174,16 +197,19 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 			if err != nil || !d.Type().IsRegular() {
 				return err
 			}
+
 			content, err := os.ReadFile(path)
 			if errors.Is(err, fs.ErrNotExist) {
 				return nil
 			}
+
 			files++
 			for _, v := range votes {
 				if bytes.Contains(content, v.key[:]) || bytes.Contains(content, v.wrapped) {
 					p.t.Errorf("the key of %s is still in %s", v.decision, path)
 				}
 			}
+
 			for i := 0; len(content) <= keyFileMost && i+len(vault.Key{}) <= len(content); i++ {
 				left[vault.Key(content[i:])] = true
 				if digits := content[i:]; len(digits) >= 2*len(vault.Key{}) {
@@ -192,16 +218,19 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 					}
 				}
 			}
+
 			return err
 		})
 		if err != nil || files < 10 {
 			p.t.Fatalf("%s: %d files, %v", dir, files, err)
 		}
 	}
+
 	p.t.Logf("%d keys were tried", len(left))
 	if len(left) < 20 {
 		p.t.Errorf("only %d keys were tried", len(left))
 	}
+
 	for key := range left {
 		if n := countOpened(p.t, key, votes, 1); n > 0 {
 			p.t.Errorf("a key that is left opens ballots of %d votes", n)

@@ -21,28 +21,36 @@ import (
 // of each change.
 func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	t.Parallel()
+
 	data, dir := t.TempDir(), t.TempDir()
 	_, url := serve(t, "--data", data, "--listen", "127.0.0.1:0")
 	token := mustReadToken(t, data)
+
 	ask := func(method, address, body string) []byte {
 		t.Helper()
+
 		r, err := http.NewRequestWithContext(t.Context(), method, address, strings.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		r.Header.Set("Authorization", "Bearer "+token)
 		r.Header.Set("Content-Type", "application/json")
+
 		answer, err := http.DefaultClient.Do(r)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer func() { _ = answer.Body.Close() }()
+
 		all, err := io.ReadAll(answer.Body)
 		if err != nil || answer.StatusCode != http.StatusOK {
 			t.Fatalf("%s: %d %v %s", address, answer.StatusCode, err, all)
 		}
+
 		return all
 	}
+
 	record := func(name string, change ...string) {
 		t.Helper()
 		text, err := examples.Minutes.ReadFile(name)
@@ -55,6 +63,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 		}
 		output(t, "import", path, "--server", url, "--token", token)
 	}
+
 	const first, second = "1-apertura-del-sabato.yaml", "2-trasporto.yaml"
 	record(first)
 
@@ -62,10 +71,12 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	if err := json.Unmarshal(ask(http.MethodGet, url+"/v1/workspaces/dsm-esempio/snapshot", ""), &s); err != nil {
 		t.Fatal(err)
 	}
+
 	before := ask(http.MethodGet, s.File, "")
 	if sum := sha256.Sum256(before); hex.EncodeToString(sum[:]) != s.SHA256 || bytes.Count(before, []byte("\n")) != 3 || !strings.Contains(s.Citation, s.Name) {
 		t.Fatalf("%+v of\n%s", s, before)
 	}
+
 	ofLedger := `{"workspace":"dsm-esempio","level":"LEDGER_LEVEL_INITIATIVE","withDecisions":true,"period":{"knownAt":"` + s.KnownAt + `"}}`
 	ledger := ask(http.MethodPost, url+"/tavolo.api.v1.EvidenceService/ListRoleLedger", ofLedger)
 
@@ -82,12 +93,14 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	if now := ask(http.MethodGet, url+"/v1/workspaces/dsm-esempio/export/decisions.csv", ""); bytes.Equal(before, now) {
 		t.Error("today's figures are those of then, though much was recorded since")
 	}
+
 	events := string(ask(http.MethodGet, url+"/v1/workspaces/dsm-esempio/export/events.csv", ""))
 	for _, once := range []string{"csm-orari:2026-03-05,session_opened,,2026-03-05T15:00:00Z", "csm-orari:2026-03-05,session_closed,,2026-03-05T17:30:00Z", "csm-orari:2026-03-05:apertura,csm-orari:2026-03-05,voting_closed"} {
 		if strings.Count(events, once) != 1 || strings.Count(events, "csm-orari:2026-03-05,session_closed") != 1 {
 			t.Errorf("%s is there %d times in\n%s", once, strings.Count(events, once), events)
 		}
 	}
+
 	if told := output(t, "roles", "--server", url, "--token", token, "--known-at", s.KnownAt, "--who", "users:strict"); strings.Count(told, "csm-orari:") != 2 || !strings.Contains(told, "known on "+s.KnownAt) {
 		t.Errorf("on the command line the record of then is\n%s", told)
 	}
@@ -102,6 +115,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	if err := json.Unmarshal(ask(http.MethodPost, url+"/tavolo.api.v1.EvidenceService/ListRevisions", `{"workspace":"dsm-esempio","since":"`+s.KnownAt+`"}`), &since); err != nil {
 		t.Fatal(err)
 	}
+
 	var late, corrected int
 	for _, r := range since.Revisions {
 		switch {
@@ -111,6 +125,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 			corrected++
 		}
 	}
+
 	if late != 2 || corrected != 1 || len(since.Revisions) != 3 {
 		t.Errorf("since then: %+v", since.Revisions)
 	}
@@ -119,6 +134,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 // A department may import its old minutes in any order: the figures and the findings are the same.
 func TestImportOrderDoesNotChangeFindings(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	older := strings.NewReplacer("2026-05-07", "2025-11-06", "+02:00", "+01:00", "id: navetta", "id: navetta25", "id: turni", "id: turni25", "id: sabato", "id: sabato25", "item: sabato", "item: sabato25")
 	var files []string
@@ -133,8 +149,10 @@ func TestImportOrderDoesNotChangeFindings(t *testing.T) {
 		}
 		files = append(files, path)
 	}
+
 	slices.Sort(files)
 	told := regexp.MustCompile(`"(as_of|known_at|at|evidence)":\s*("[^"]*"|\[[^\]]*\])`)
+
 	report := func(order []string) string {
 		data := filepath.Join(t.TempDir(), "data")
 		for _, path := range order {
@@ -142,8 +160,10 @@ func TestImportOrderDoesNotChangeFindings(t *testing.T) {
 		}
 		return told.ReplaceAllString(output(t, "report", "--data", data, "--format", "json"), "")
 	}
+
 	first := report(files)
 	slices.Reverse(files)
+
 	if last := report(files); first != last || !strings.Contains(first, "advice_unanswered") {
 		t.Errorf("recorded in order\n%s\nin the other\n%s", first, last)
 	}

@@ -98,6 +98,7 @@ func (c cookie) RoundTrip(r *http.Request) (*http.Response, error) {
 func begin(disk *faults.Disk, base, token string, seed uint64) *life {
 	l := &life{disk: disk, base: base, token: token, operator: &http.Client{Transport: bearer{token}, Timeout: time.Minute}, draw: rand.New(rand.NewPCG(seed, 0)), session: lifeSession}
 	l.fact("the operator's token", func(r *reopened) string { return differ("token", tokenIn(r.dir), token) })
+
 	l.fact("the imported minutes", func(r *reopened) string {
 		for _, id := range []string{orari + ":2026-03-05", orari + ":2026-05-07"} {
 			if n := r.sessions()[id]; n != 1 {
@@ -106,11 +107,13 @@ func begin(disk *faults.Disk, base, token string, seed uint64) *life {
 		}
 		return ""
 	})
+
 	l.do(l.operator, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clear("Laboratorio")})
 	for i := range 2 {
 		l.items = append(l.items, fmt.Sprint(orari, ":punto-", i))
 		l.do(l.operator, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clear(fmt.Sprint("Punto ", i))})
 	}
+
 	l.do(l.operator, "SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: l.session, Items: l.items})
 	l.do(l.operator, "SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: l.session})
 	return l
@@ -147,14 +150,17 @@ func (l *life) do(client *http.Client, method string, request proto.Message) (re
 	receipt = &commandv1.Receipt{}
 	code, ok := call(client, l.base, method, request, receipt, "Tavolo-Command-Id", id)
 	at := l.disk.Now()
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if !ok {
 		if !l.patient {
 			l.faults = append(l.faults, fmt.Sprintf("%s: %q", method, code))
 		}
 		return receipt, false
 	}
+
 	l.acknowledged = append(l.acknowledged, acknowledgedCommand{begun, at, client, method, id, request, receipt.Sequence})
 	l.last = max(l.last, receipt.Sequence)
 	return receipt, true
@@ -165,6 +171,7 @@ func (l *life) repeatOldCommand() {
 	l.mu.Lock()
 	s := l.acknowledged[l.draw.IntN(len(l.acknowledged))]
 	l.mu.Unlock()
+
 	if wrong := s.again(l.base); wrong != "" && !l.patient {
 		l.mu.Lock()
 		l.faults = append(l.faults, wrong)
@@ -176,11 +183,13 @@ func (l *life) repeatOldCommand() {
 func (l *life) unanswered(cut int) (all []acknowledgedCommand) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	for _, s := range l.acknowledged {
 		if s.begun <= cut && cut < s.from {
 			all = append(all, s)
 		}
 	}
+
 	return all
 }
 
@@ -189,10 +198,12 @@ func (l *life) unanswered(cut int) (all []acknowledgedCommand) {
 func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	for _, e := range l.entries {
 		if e.begun > cut || cut >= e.from {
 			continue
 		}
+
 		accounts := map[string]bool{}
 		for range 2 {
 			jar, _ := cookiejar.New(nil) // never returns an error
@@ -202,17 +213,21 @@ func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
 			}
 			accounts[me.Account] = true
 		}
+
 		view, seats := &apiv1.InitiativeView{}, 0
 		call(r.operator, r.base, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view)
+
 		for _, p := range view.Participants {
 			if p.Name == e.request.Name {
 				seats++
 			}
 		}
+
 		if len(accounts) != 1 || seats > 1 {
 			wrong = append(wrong, fmt.Sprintf("%s had no answer, tried again, and is %d people with %d seats", e.request.Name, len(accounts), seats))
 		}
 	}
+
 	return wrong
 }
 
@@ -236,6 +251,7 @@ func (s acknowledgedCommand) again(base string) string {
 	if !ok || receipt.Sequence != s.sequence {
 		return fmt.Sprintf("%s sent again is answered with %d %q, and was with %d", s.method, receipt.Sequence, code, s.sequence)
 	}
+
 	return ""
 }
 
@@ -244,16 +260,19 @@ func (s acknowledgedCommand) again(base string) string {
 func (l *life) at(cut int) (facts []*fact, told []acknowledgedCommand, sequence uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	for _, f := range l.facts {
 		if f.from <= cut && (f.until == 0 || cut <= f.until) {
 			facts = append(facts, f)
 		}
 	}
+
 	for _, s := range l.acknowledged {
 		if s.from <= cut {
 			told, sequence = append(told, s), max(sequence, s.sequence)
 		}
 	}
+
 	return facts, told, sequence
 }
 
@@ -273,11 +292,13 @@ func (l *life) sendUnchecked() {
 func (l *life) after(what string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	for _, f := range l.facts {
 		if strings.Contains(f.what, what) {
 			return f.from
 		}
 	}
+
 	return 0
 }
 
@@ -288,10 +309,12 @@ func (l *life) continueOn(cut int, disk *faults.Disk) *life {
 	for _, f := range facts {
 		next.facts = append(next.facts, &fact{what: f.what, holds: f.holds})
 	}
+
 	for _, s := range told {
 		s.from = 0
 		next.acknowledged = append(next.acknowledged, s)
 	}
+
 	return next
 }
 
@@ -309,13 +332,16 @@ func (l *life) unexpectedRefusals() error {
 func (l *life) acknowledgements() []int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	var all []int
 	for _, f := range l.facts {
 		all = append(all, f.from)
 	}
+
 	for _, s := range l.acknowledged {
 		all = append(all, s.from)
 	}
+
 	slices.Sort(all)
 	return slices.Compact(all)
 }

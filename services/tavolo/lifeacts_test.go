@@ -30,12 +30,14 @@ func (l *life) round() {
 				free = append(free, p)
 			}
 		}
+
 		if len(free) < 3 || l.draw.IntN(6) == 0 {
 			l.strangers++
 			// A unique name, so that the checks can count its seats.
 			acts = append(acts, l.enters(fmt.Sprint("Persona ", l.strangers)))
 			continue
 		}
+
 		p := free[l.draw.IntN(len(free))]
 		busy[p] = true
 		switch l.draw.IntN(12) {
@@ -52,6 +54,7 @@ func (l *life) round() {
 			acts = append(acts, func() { l.speaks(p, item, back) })
 		}
 	}
+
 	runTogether(acts)
 }
 
@@ -72,27 +75,33 @@ func (l *life) enters(name string) func() {
 			l.refused("AccountService/Invite", code)
 			return
 		}
+
 		jar, _ := cookiejar.New(nil) // never returns an error
 		client := &http.Client{Jar: jar, Timeout: time.Minute}
+
 		came := entry{begun: l.disk.Now(), request: &apiv1.EnterRequest{Secret: made.Secret, Name: name, Constituency: "user", Id: newID()}}
 		if code, ok := call(client, l.base, "AccountService/Enter", came.request, me); !ok {
 			l.refused("AccountService/Enter", code)
 			return
 		}
+
 		came.from = l.disk.Now()
 		base, _ := url.Parse(l.base)
 		var kept []string
 		for _, c := range jar.Cookies(base) {
 			kept = append(kept, c.Name+"="+c.Value)
 		}
+
 		p := &person{name: name, me: me.Memberships[0].Participant, client: &http.Client{Transport: cookie{strings.Join(kept, "; ")}, Timeout: time.Minute}}
 		p.here = l.named(p, name)
+
 		l.fact("the seat of "+name, func(r *reopened) string {
 			if n := r.seats()[p.me]; n != 1 {
 				return fmt.Sprintf("%d seats", n)
 			}
 			return ""
 		})
+
 		l.mu.Lock()
 		l.entries = append(l.entries, came)
 		l.people = append(l.people, p)
@@ -146,6 +155,7 @@ func (l *life) leaves(p *person) {
 		l.refused("AccountService/SignOut", code)
 		return
 	}
+
 	l.fact(p.name+" signed out", func(r *reopened) string {
 		me := &apiv1.MeView{}
 		call(p.client, r.base, "AccountService/GetMe", &apiv1.GetMeRequest{}, me)
@@ -159,26 +169,31 @@ func (l *life) speaks(p *person, item string, back bool) {
 	l.words++
 	text := fmt.Sprintf("parole %d di %s", l.words, p.me)
 	l.mu.Unlock()
+
 	said := &commandv1.RecordContributions{Workspace: dsm, Session: l.session, Item: item, Contributions: []*commandv1.Contribution{
 		{By: p.me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clear(text)}}}
 	receipt, ok := l.do(p.client, "ItemService/RecordContributions", said)
 	if !ok {
 		return
 	}
+
 	there := l.fact(text, func(r *reopened) string {
 		if n := len(r.said(text)); n != 1 {
 			return fmt.Sprintf("there %d times", n)
 		}
 		return ""
 	})
+
 	if !back {
 		return
 	}
+
 	room := &apiv1.SessionView{}
 	if code, ok := call(l.operator, l.base, "SessionService/GetSession", &apiv1.GetSessionRequest{Workspace: dsm, Session: l.session, AtLeastSequence: receipt.Sequence}, room); !ok {
 		l.refused("SessionService/GetSession", code)
 		return
 	}
+
 	for _, c := range contributionsWithText(room, text) {
 		l.endFact(there)
 		if _, ok := l.do(l.operator, "ItemService/ForgetContribution", &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clear("Nomina qualcuno")}); ok {
@@ -200,6 +215,7 @@ func contributionsWithText(room *apiv1.SessionView, text string) (all []*apiv1.C
 			}
 		}
 	}
+
 	return all
 }
 
@@ -216,6 +232,7 @@ func (l *life) keepsCheckpoint() {
 		l.refused("checkpoint", fmt.Sprint(status, " ", err, " ", body))
 		return
 	}
+
 	l.fact(fmt.Sprint("checkpoint of ", found.Checkpoint.Size), func(r *reopened) string {
 		now, err := r.history()
 		if err == nil {
@@ -246,20 +263,25 @@ func (l *life) votes(nth int, secret bool) {
 			voters = append(voters, p)
 		}
 	}
+
 	for len(voters) < leastInBox {
 		l.arrive(1)
 		voters = append(voters, l.people[len(l.people)-1])
 	}
+
 	decision, rule := fmt.Sprint(l.session, ":voto-", nth), &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
 	l.do(l.operator, "DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clear("Si fa?")})
 	l.do(l.operator, "DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret}})
 	open := &commandv1.OpenVoting{Workspace: dsm, Decision: decision}
+
 	for _, p := range voters {
 		open.Electors = append(open.Electors, &eventv1.Elector{Participant: p.me, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1})
 	}
+
 	if _, ok := l.do(l.operator, "DecisionService/OpenVoting", open); !ok {
 		return
 	}
+
 	var acts []func()
 	for i, p := range voters {
 		choice := eventv1.Choice_CHOICE_FOR
@@ -268,13 +290,16 @@ func (l *life) votes(nth int, secret bool) {
 		}
 		acts = append(acts, func() { l.casts(p, decision, choice, secret) })
 	}
+
 	runTogether(acts)
 	for _, p := range voters {
 		l.endFact(p.own) // after the close a secret ballot cannot be attributed
 	}
+
 	if _, ok := l.do(l.operator, "DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: decision}); !ok {
 		return
 	}
+
 	against := uint64((len(voters) + 2) / 3)
 	l.fact("the count of "+decision, func(r *reopened) string {
 		for _, i := range r.room().Items {
@@ -296,13 +321,16 @@ func (l *life) casts(p *person, decision string, choice eventv1.Choice, secret b
 	} else {
 		receipt, ok = l.do(p.client, "DecisionService/CastBallots", &commandv1.CastBallots{Workspace: dsm, Decision: decision, Ballots: []*eventv1.BallotCast{{Participant: p.me, Choice: choice}}})
 	}
+
 	if !ok {
 		return
 	}
+
 	what := "the ballot of "
 	if secret {
 		what = "the secret ballot of "
 	}
+
 	p.own = l.fact(what+p.name+" in "+decision, func(r *reopened) string {
 		own := &apiv1.GetOwnBallotsResponse{}
 		if code, ok := call(p.client, r.base, "DecisionService/GetOwnBallots", &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: l.session, Participant: p.me, AtLeastSequence: r.sequence}, own); !ok {

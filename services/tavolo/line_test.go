@@ -11,6 +11,7 @@ import (
 // however long the record is.
 func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 	t.Parallel()
+
 	h, err := startBenchNode(t.Context(), t.TempDir(), io.Discard, allServices...)
 	if err != nil {
 		t.Fatal(err)
@@ -20,6 +21,7 @@ func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 			t.Error(err)
 		}
 	})
+
 	for i, g := range bench.MeetingSizes {
 		costs, err := bench.MeasureGestures(t.Context(), benchNode{h}, i, g)
 		if err != nil {

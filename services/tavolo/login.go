@@ -23,6 +23,7 @@ func (o loginOptions) login(publicURL string, loopback bool) (*people.Login, err
 	if o.Issuer == "" && o.Client == "" && o.Secret == "" && o.Label == "" {
 		return nil, nil
 	}
+
 	l := &people.Login{Issuer: o.Issuer, Client: o.Client, Label: strings.TrimSpace(o.Label)}
 	for _, a := range o.Internal {
 		at, err := netip.ParseAddrPort(a)
@@ -31,10 +32,12 @@ func (o loginOptions) login(publicURL string, loopback bool) (*people.Login, err
 		}
 		l.Internal = append(l.Internal, at)
 	}
+
 	malformed, _ := outside.Check(o.Issuer, loopback, l.Internal...)
 	if malformed || l.Client == "" || o.Secret == "" || l.Label == "" || publicURL == "" && !loopback {
 		return nil, refuse("tavolo: the department's login needs --login-issuer https://…, --login-client, --login-secret, --login-label and --public-url.")
 	}
+
 	secret, err := readPrivateFile(o.Secret)
 	l.Secret = strings.TrimSpace(secret)
 	return l, err
@@ -46,12 +49,15 @@ func readPrivateFile(name string) (string, error) {
 	if err == nil && info.Mode().Perm()&0o077 != 0 {
 		return "", refuse("tavolo: others can read %s. Write `chmod 600 %s` and start again.", name, name)
 	}
+
 	var data []byte
 	if err == nil {
 		data, err = os.ReadFile(name)
 	}
+
 	if err != nil {
 		return "", refuse("%s: cannot be read (%v). Check the name and whether you may read it.", name, readErrorReason(err))
 	}
+
 	return string(data), nil
 }

@@ -31,6 +31,7 @@ const (
 
 func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	me := do[apiv1.MeView](giulia, "AccountService/BecomeParticipant", &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "user"})
 	who := ""
@@ -39,11 +40,14 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 			who = m.Participant
 		}
 	}
+
 	seen(t, giulia, "her seat", func(v *apiv1.InitiativeView) bool { return find(v, who).Participant == who })
+
 	tell := func(method string, command proto.Message) uint64 {
 		t.Helper()
 		return do[commandv1.Receipt](giulia, method, command).Sequence
 	}
+
 	tell("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: longItem, Title: clear("Lungo"), ProposedBy: who})
 	tell("ItemService/AdmitItem", &commandv1.AdmitItem{Workspace: dsm, Item: longItem, Reason: clear("Sì")})
 	tell("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: longSession, Title: clear("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
@@ -52,10 +56,12 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	seated := tell("SessionService/SeatParticipants", &commandv1.SeatParticipants{
 		Workspace: dsm, Session: longSession, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
 	})
+
 	// Like the client, read the session before following it: a subscription does not wait for the views.
 	do[apiv1.SessionView](giulia, "SessionService/GetSession", &apiv1.GetSessionRequest{
 		Workspace: dsm, Session: longSession, AtLeastSequence: seated,
 	})
+
 	say := func(texts ...string) uint64 {
 		t.Helper()
 		record := &commandv1.RecordContributions{Workspace: dsm, Item: longItem, Session: longSession}
@@ -66,6 +72,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		}
 		return tell("ItemService/RecordContributions", record)
 	}
+
 	looking := watchTopic(t, giulia, "session:"+longSession)
 	looking.until("snapshot", longSession)
 	var last uint64
@@ -86,11 +93,13 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	if len(said) != longTexts {
 		t.Fatalf("%d contributions are shown", len(said))
 	}
+
 	for i, c := range said {
 		if latest := i >= longTexts-4; c.TextLeftOut == latest || (c.Text != "") != latest {
 			t.Fatalf("number %d of %d: left out %v, %d bytes of text", c.Number, longTexts, c.TextLeftOut, len(c.Text))
 		}
 	}
+
 	say("Basta così")
 	looking.until("patch", "Basta così")
 	watchTopic(t, giulia, "session:"+longSession).until("snapshot", "Basta così")
@@ -99,6 +108,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	if len(one.Contributions) != 1 || one.Next != 8 || !strings.HasPrefix(one.Contributions[0].Text, "007 €") || len(one.Contributions[0].Text) < 59_000 {
 		t.Errorf("number 7 alone: %d contributions, next %d", len(one.Contributions), one.Next)
 	}
+
 	for _, path := range []string{"/w/" + dsm + "/s/" + longSession + "/minutes", "/v1/workspaces/" + dsm + "/sessions/" + longSession + "/minutes.md"} {
 		answer, err := giulia.client.Get("http://" + h.node.gateway.Addr() + path)
 		if err != nil {
@@ -125,29 +135,36 @@ func watchTopic(t *testing.T, b *browser, topic string) *liveConnection {
 
 func watchTopicIn(t *testing.T, b *browser, workspace, topic string) *liveConnection {
 	t.Helper()
+
 	base := "http://" + b.h.node.gateway.Addr()
 	header := http.Header{"Origin": {base}}
 	for _, c := range b.client.Jar.Cookies(mustURL(t, b.h)) {
 		header.Add("Cookie", c.String())
 	}
+
 	dial := func() (*websocket.Conn, *http.Response, error) {
 		return websocket.DefaultDialer.DialContext(t.Context(), strings.Replace(base, "http", "ws", 1)+"/v1/live", header)
 	}
+
 	conn, answer, err := dial()
 	for err != nil && answer != nil && answer.StatusCode == http.StatusTooManyRequests {
 		time.Sleep(pollPause)
 		conn, answer, err = dial()
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = answer.Body.Close()
 	t.Cleanup(func() { _ = conn.Close() })
+
 	if err := conn.WriteMessage(
 		websocket.TextMessage, fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q}}`, workspace, topic),
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	return &liveConnection{t, conn}
 }
 
@@ -155,14 +172,17 @@ func watchTopicIn(t *testing.T, b *browser, workspace, topic string) *liveConnec
 // because a patch may include later changes.
 func (w *liveConnection) until(sort, words string) string {
 	w.t.Helper()
+
 	for {
 		if err := w.conn.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 			w.t.Fatal(err)
 		}
+
 		_, raw, err := w.conn.ReadMessage()
 		if err != nil {
 			w.t.Fatal(err)
 		}
+
 		var m map[string]json.RawMessage
 		if err := json.Unmarshal(raw, &m); err != nil {
 			w.t.Fatalf("%v in %.200s", err, raw)

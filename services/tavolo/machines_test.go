@@ -44,13 +44,16 @@ type wire struct {
 
 func newWire(t *testing.T, to string) *wire {
 	t.Helper()
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	w := &wire{listen: l, to: to, open: make(chan struct{}), closed: make(chan struct{})}
 	close(w.open)
 	t.Cleanup(func() { _ = l.Close(); w.drop() })
+
 	go func() {
 		for {
 			c, err := l.Accept()
@@ -60,6 +63,7 @@ func newWire(t *testing.T, to string) *wire {
 			go w.forward(c)
 		}
 	}()
+
 	return w
 }
 
@@ -93,24 +97,29 @@ func (w *wire) drop() {
 
 func (w *wire) forward(in net.Conn) {
 	defer in.Close()
+
 	open, closed := w.state()
 	select {
 	case <-open:
 	case <-closed:
 		return
 	}
+
 	w.mu.Lock()
 	to := w.to
 	w.mu.Unlock()
+
 	out, err := net.DialTimeout("tcp", to, time.Second)
 	if err != nil {
 		return
 	}
 	defer out.Close()
+
 	ended := make(chan struct{}, 2)
 	for _, pair := range [][2]net.Conn{{in, out}, {out, in}} {
 		go func() {
 			defer func() { ended <- struct{}{} }()
+
 			buffer := make([]byte, 32<<10)
 			for {
 				n, err := pair[0].Read(buffer)
@@ -120,17 +129,20 @@ func (w *wire) forward(in net.Conn) {
 				case <-closed:
 					return
 				}
+
 				if n > 0 {
 					if _, err := pair[1].Write(buffer[:n]); err != nil {
 						return
 					}
 				}
+
 				if err != nil {
 					return
 				}
 			}
 		}()
 	}
+
 	select {
 	case <-ended:
 	case <-closed:
@@ -189,6 +201,7 @@ func (l *lines) last(text string) int {
 func (s *service) start() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.stopped = false
 	s.running.Go(func() {
 		for {
@@ -197,21 +210,27 @@ func (s *service) start() {
 				s.mu.Unlock()
 				return
 			}
+
 			cmd := exec.Command(s.program, s.args...)
 			cmd.Stdout, cmd.Stderr = io.MultiWriter(s.said, s.log), s.log
 			err := cmd.Start()
 			s.cmd = cmd
 			s.mu.Unlock()
+
 			if err == nil {
 				err = cmd.Wait()
 			}
+
 			_, _ = fmt.Fprintln(s.log, time.Now().Format(time.StampMilli), "ended:", err)
 			s.mu.Lock()
+
 			if cmd.ProcessState != nil {
 				s.used += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 			}
+
 			again := !s.stopped
 			s.mu.Unlock()
+
 			if again {
 				time.Sleep(time.Second)
 			}
@@ -280,12 +299,14 @@ func (s *site) leader() *machine {
 // connections, because a server that is killed needs its port again.
 func freePorts(t *testing.T, many int) (all []int) {
 	t.Helper()
+
 	var held []net.Listener
 	defer func() {
 		for _, l := range held {
 			_ = l.Close()
 		}
 	}()
+
 	for len(all) < many {
 		port := 10_000 + rand.N(18_000)
 		l, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
@@ -298,28 +319,34 @@ func freePorts(t *testing.T, many int) (all []int) {
 			all = append(all, port)
 		}
 	}
+
 	return all
 }
 
 // startSite starts three machines as docs/operations.md says.
 func startSite(t *testing.T) *site {
 	t.Helper()
+
 	s := &site{t: t, dir: t.TempDir(), ended: make(chan struct{})}
 	ports := freePorts(t, 7)
 	fixed := func(n int) string { return fmt.Sprint("127.0.0.1:", ports[n]) }
 	args := []string{"nats-config", s.dir}
+
 	for i, p := range ports[:3] {
 		args = append(args, "--node", fmt.Sprintf("n%d=127.0.0.1:%d", i+1, p))
 	}
+
 	output(t, args...)
 	for i := range 3 {
 		s.machines = append(s.machines, &machine{t: t, n: i + 1})
 	}
+
 	between := func(a, b *machine, to string) *wire {
 		w := newWire(t, to)
 		a.wires, b.wires = append(a.wires, w), append(b.wires, w)
 		return w
 	}
+
 	s.nats = "tls://" + fixed(0)
 	standbys := []string{fixed(3), fixed(4)}
 	s.address = newWire(t, "")
@@ -329,6 +356,7 @@ func startSite(t *testing.T) *site {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		servers := []string{fmt.Sprint("tls://127.0.0.1:", ports[i])}
 		// Servers tell each other their addresses. A direct connection would bypass the wires.
 		changed := strings.Replace(string(text), "  name: tavolo\n", "  name: tavolo\n  advertise: \"127.0.0.1:1\"\n", 1)
@@ -340,14 +368,18 @@ func startSite(t *testing.T) *site {
 			changed = strings.Replace(changed, fmt.Sprint("127.0.0.1:", ports[j]+2000), route.address(), 1)
 			servers = append(servers, "tls://"+between(m, other, fmt.Sprint("127.0.0.1:", ports[j])).address())
 		}
+
 		if err := os.WriteFile(config, []byte(changed), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		folder := filepath.Join(s.dir, fmt.Sprint("machine", i+1))
 		m.add("nats-server", folder, "nats", "-c", config, "-sd", filepath.Join(folder, "nats"))
+
 		if i == 2 {
 			continue
 		}
+
 		m.gateway = fixed(5 + i)
 		m.phones = newWire(t, m.gateway)
 		m.wires = append(m.wires, m.phones)
@@ -364,12 +396,14 @@ func startSite(t *testing.T) *site {
 			"--standby-key", filepath.Join(s.dir, "standby.pem"),
 		)...)
 	}
+
 	t.Cleanup(func() {
 		close(s.ended)
 		for _, m := range s.machines {
 			m.resume()
 			m.kill()
 		}
+
 		var used time.Duration
 		for _, m := range s.machines {
 			for _, p := range m.starts {
@@ -377,36 +411,45 @@ func startSite(t *testing.T) *site {
 				used += p.used
 			}
 		}
+
 		t.Logf("all machines used %v of processor time", used.Round(time.Second))
 		if t.Failed() {
 			s.showLogs()
 		}
 	})
+
 	for _, m := range s.machines {
 		m.starts[0].start()
 	}
+
 	s.machines[0].starts[1].start()
 	s.machines[0].starts[2].start()
+
 	s.until("the first machine is ready", time.Minute, func() bool {
 		return s.machines[0].starts[1].said.has("Tavolo is ready") && s.machines[0].starts[2].said.has("Tavolo is ready")
 	})
+
 	// As documented, the second gateway gets the signing key of the first.
 	key, err := os.ReadFile(filepath.Join(s.dir, "machine1", "front", datadir.KeysFolder, datadir.SigningKeyFile))
 	second := filepath.Join(s.dir, "machine2", "front", datadir.KeysFolder)
 	if err == nil {
 		err = os.MkdirAll(second, 0o700)
 	}
+
 	if err == nil {
 		err = os.WriteFile(filepath.Join(second, datadir.SigningKeyFile), key, 0o600)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s.machines[1].starts[1].start()
 	s.machines[1].starts[2].start()
+
 	s.until("the second machine is ready", time.Minute, func() bool {
 		return s.machines[1].starts[1].said.has("Tavolo is ready") && s.machines[1].starts[2].said.has("Tavolo stands by")
 	})
+
 	go s.balance()
 	s.untilComplete()
 	return s
@@ -417,10 +460,12 @@ func (m *machine) add(program, folder, name string, args ...string) {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		m.t.Fatal(err)
 	}
+
 	log, err := os.Create(filepath.Join(folder, name+".log"))
 	if err != nil {
 		m.t.Fatal(err)
 	}
+
 	m.starts = append(m.starts, &service{program: testBinaryAs(m.t, program).Path, args: args, log: log, said: &lines{}})
 }
 
@@ -446,18 +491,21 @@ func (s *site) balance() {
 			_ = r.Body.Close()
 			return r.StatusCode == http.StatusOK
 		}
+
 		var next string
 		for _, m := range s.machines[:2] {
 			if m.phones.address() == current && healthy(m) {
 				next = current
 			}
 		}
+
 		for _, m := range s.machines[:2] {
 			if next == "" && healthy(m) {
 				next = m.phones.address()
 				break
 			}
 		}
+
 		if next != "" && next != current {
 			current = next
 			s.address.mu.Lock()
@@ -465,6 +513,7 @@ func (s *site) balance() {
 			s.address.mu.Unlock()
 			s.address.drop()
 		}
+
 		select {
 		case <-s.ended:
 			return
@@ -505,6 +554,7 @@ func (s *site) untilComplete() {
 			return status == http.StatusOK
 		})
 	}
+
 	s.until("the standby has a complete copy, and all servers follow", 2*time.Minute, func() bool {
 		page := s.status(s.machines[0])
 		return strings.Contains(page, "can take over") && !strings.Contains(page, serverAwayText)
@@ -545,6 +595,7 @@ func (s *site) takeover(fault time.Time) string {
 			}
 		}
 	}
+
 	slices.Sort(all)
 	return strings.Join(all, "\n")
 }
@@ -558,6 +609,7 @@ func logTime(line string) time.Time {
 			return at
 		}
 	}
+
 	text, _, _ := strings.Cut(strings.TrimPrefix(line, "time="), " ")
 	at, _ := time.Parse(time.RFC3339, text)
 	return at

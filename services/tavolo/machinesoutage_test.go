@@ -51,11 +51,13 @@ func (k *requests) refuse(r *repeatedRequest, code string) {
 func (k *requests) confirmedAfter(at time.Time) (found []repeatedRequest) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	for _, r := range k.all {
 		if r.confirmed.After(at) {
 			found = append(found, *r)
 		}
 	}
+
 	return found
 }
 
@@ -65,12 +67,14 @@ func (k *requests) confirmed() int { return len(k.confirmedAfter(time.Time{})) }
 func (k *requests) resumed(at time.Time) (later bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	for _, r := range k.all {
 		if r.begun.Before(at) && r.confirmed.IsZero() {
 			return false
 		}
 		later = later || r.begun.After(at) && !r.confirmed.IsZero()
 	}
+
 	return later
 }
 
@@ -78,11 +82,13 @@ func (k *requests) resumed(at time.Time) (later bool) {
 func (k *requests) waiting() (refusals [][]string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	for _, r := range k.all {
 		if r.confirmed.IsZero() {
 			refusals = append(refusals, r.refusals)
 		}
 	}
+
 	return refusals
 }
 
@@ -116,6 +122,7 @@ func (k *requests) delays(fault time.Time) string {
 			slow[int(r.confirmed.Sub(fault).Seconds())]++
 		}
 	}
+
 	return fmt.Sprint("refused ", counts, ", slow ", slow)
 }
 
@@ -138,10 +145,12 @@ func (o outage) row() string {
 	if o.led {
 		machine += ", which led"
 	}
+
 	cells := []string{machine, o.fault}
 	for _, d := range []time.Duration{o.open, o.secret, o.screen, o.afterReturn} {
 		cells = append(cells, fmt.Sprintf("%.1f s", d.Seconds()))
 	}
+
 	return "| " + strings.Join(cells, " | ") + " |"
 }
 
@@ -153,19 +162,23 @@ func writeMachines(path string, outages []outage, ballots int) error {
 	if err != nil {
 		return err
 	}
+
 	before, rest, found := strings.Cut(string(text), machinesBegin)
 	_, after, ends := strings.Cut(rest, machinesEnd)
 	if !found || !ends {
 		return fmt.Errorf("%s has no place for machines", path)
 	}
+
 	lines := []string{
 		fmt.Sprintf("%s, %d processors for all three machines, %d departments, %d phones, %d confirmed ballots:\n",
 			time.Now().Format(time.DateOnly), runtime.NumCPU(), 1+otherDepartments, phonesMeasured, ballots),
 		"| machine | fault | open ballots | secret ballots | screen | longest wait during its return |",
 		"|---|---|---|---|---|---|",
 	}
+
 	for _, o := range outages {
 		lines = append(lines, o.row())
 	}
+
 	return os.WriteFile(path, []byte(before+machinesBegin+strings.Join(lines, "\n")+"\n"+machinesEnd+after), 0o644)
 }

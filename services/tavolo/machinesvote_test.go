@@ -77,10 +77,12 @@ func (v *vote) send(p *voter, kind *requests, method string, request, response p
 			kind.confirm(r)
 			return
 		}
+
 		kind.refuse(r, code)
 		if strings.HasPrefix(code, "decision/") { // a real phone would not send the ballot again
 			v.s.t.Errorf("%s was refused by a rule although the vote is open: %s", method, code)
 		}
+
 		select {
 		case <-v.s.ended:
 			return
@@ -106,17 +108,20 @@ func (s *site) must(client *http.Client, method string, request, response proto.
 			return
 		}
 	}
+
 	s.t.Fatalf("%s: %q", method, code)
 }
 
 // openVote lets people enter, and opens an open and a secret vote for them.
 func (s *site) openVote(phones int) *vote {
 	s.t.Helper()
+
 	operator := s.operator(s.machines[0])
 	output(s.t, "import", "--server", "http://"+s.machines[0].gateway, "--token", tokenIn(s.dir+"/machine1/front"),
 		"../../examples/1-apertura-del-sabato.yaml")
 	v := &vote{s: s, openID: lifeSession + ":aperto", secret: lifeSession + ":segreto", end: make(chan struct{})}
 	item, receipt := orari+":punto", &commandv1.Receipt{}
+
 	for _, step := range []struct {
 		method  string
 		request proto.Message
@@ -130,6 +135,7 @@ func (s *site) openVote(phones int) *vote {
 	} {
 		s.must(operator, step.method, step.request, receipt)
 	}
+
 	var electors []*eventv1.Elector
 	for i := range phones {
 		made, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
@@ -144,6 +150,7 @@ func (s *site) openVote(phones int) *vote {
 			Participant: p.me, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1,
 		})
 	}
+
 	for _, decision := range []string{v.openID, v.secret} {
 		s.must(operator, "DecisionService/PoseDecision", &commandv1.PoseDecision{
 			Workspace: dsm, Decision: decision, Item: item, Question: clear("Si fa?"),
@@ -157,6 +164,7 @@ func (s *site) openVote(phones int) *vote {
 			Workspace: dsm, Decision: decision, Electors: electors,
 		}, receipt)
 	}
+
 	return v
 }
 
@@ -171,6 +179,7 @@ func (v *vote) run() {
 			p.open = choice
 			v.recorded.Store(receipt.Sequence)
 		})
+
 		changes := 0
 		v.loop(secretPause, func() {
 			if changes++; changes > secretChanges {
@@ -179,11 +188,13 @@ func (v *vote) run() {
 			v.castSecret(p)
 		})
 	}
+
 	v.loop(screenPause, func() {
 		v.send(v.voters[0], &v.screen, "SessionService/GetSession", &apiv1.GetSessionRequest{
 			Workspace: dsm, Session: lifeSession, AtLeastSequence: v.recorded.Load(),
 		}, &apiv1.SessionView{})
 	})
+
 	renamed := 0
 	v.loop(time.Second, func() {
 		p := v.voters[renamed%len(v.voters)]
@@ -223,21 +234,26 @@ func (v *vote) loop(pause time.Duration, act func()) {
 func (v *vote) check() {
 	s := v.s
 	s.t.Helper()
+
 	close(v.end)
 	v.running.Wait()
+
 	for _, p := range v.voters { // the totals of fewer than ten secret ballots may be withheld
 		if p.secret == eventv1.Choice_CHOICE_UNSPECIFIED {
 			v.castSecret(p)
 		}
 	}
+
 	operator := s.operator(s.machines[0])
 	closed := &commandv1.Receipt{}
 	for _, decision := range []string{v.openID, v.secret} {
 		s.must(operator, "DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: decision}, closed)
 	}
+
 	if got, want := s.ballotsInLog(v.openID), v.openBallots.confirmed(); got != want {
 		s.t.Errorf("the log has %d open ballots, and %d were confirmed", got, want)
 	}
+
 	open, secret := map[eventv1.Choice]uint64{}, map[eventv1.Choice]uint64{}
 	for _, p := range v.voters {
 		open[p.open]++
@@ -248,10 +264,12 @@ func (v *vote) check() {
 			s.t.Errorf("a confirmed name is lost: %q is %q", p.name, me.Name)
 		}
 	}
+
 	last := &apiv1.SessionView{}
 	s.must(operator, "SessionService/GetSession", &apiv1.GetSessionRequest{
 		Workspace: dsm, Session: lifeSession, AtLeastSequence: closed.Sequence,
 	}, last)
+
 	for _, d := range last.Items[0].Decisions {
 		want := open
 		if d.Id == v.secret {
@@ -267,20 +285,24 @@ func (v *vote) check() {
 // ballotsInLog counts the ballots of a decision in the log, including replaced ones.
 func (s *site) ballotsInLog(decision string) (n int) {
 	s.t.Helper()
+
 	secrets := map[string]string{}
 	data, err := os.ReadFile(filepath.Join(s.dir, "secrets.yaml"))
 	if err := errors.Join(err, yaml.Unmarshal(data, &secrets)); err != nil {
 		s.t.Fatal(err)
 	}
+
 	nc, err := bus.DialCluster(s.nats, bus.Operator, secrets[bus.Operator], secrets[bus.CA])
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	defer nc.Close()
+
 	log, err := eventlog.New(nc)
 	if err != nil {
 		s.t.Fatal(err)
 	}
+
 	for r, err := range log.Read(s.t.Context(), dsm, 1, 0) {
 		if err != nil {
 			s.t.Fatal(err)
@@ -291,6 +313,7 @@ func (s *site) ballotsInLog(decision string) (n int) {
 			}
 		}
 	}
+
 	return n
 }
 
@@ -334,6 +357,7 @@ func (v *vote) awaitResumed() {
 func (v *vote) suffer(m *machine, f fault, away, back time.Duration) outage {
 	s := v.s
 	s.t.Helper()
+
 	o := outage{machine: m.n, led: s.leader() == m, fault: f.name}
 	failed := time.Now()
 	f.begin(m)
@@ -342,9 +366,11 @@ func (v *vote) suffer(m *machine, f fault, away, back time.Duration) outage {
 	v.awaitResumed()
 	o.open, o.secret = v.openBallots.delayedUntil(failed), v.secretBallots.delayedUntil(failed)
 	o.screen = v.screen.delayedUntil(failed)
+
 	s.until("/status reports the server that is away", time.Minute, func() bool {
 		return strings.Contains(s.status(s.machines[m.n%2]), serverAwayText)
 	})
+
 	returned := time.Now()
 	f.end(m)
 	s.untilComplete()
@@ -352,10 +378,12 @@ func (v *vote) suffer(m *machine, f fault, away, back time.Duration) outage {
 	v.awaitResumed()
 	o.afterReturn = max(v.openBallots.longestWait(returned), v.secretBallots.longestWait(returned))
 	s.t.Log(o.row())
+
 	if testing.Verbose() {
 		s.t.Logf("open ballots: %s\nsecret ballots: %s\nscreen: %s\n%s",
 			v.openBallots.delays(failed), v.secretBallots.delays(failed), v.screen.delays(failed), s.takeover(failed))
 	}
+
 	return o
 }
 
@@ -368,11 +396,14 @@ func TestVoteSurvivesLossOfMachine(t *testing.T) {
 		measureMachines(s)
 		return
 	}
+
 	v := s.openVote(phonesUsual)
 	v.run()
+
 	if o := v.suffer(s.leader(), machineFaults[0], 0, 0); o.longest() > busyResumeLimit {
 		t.Errorf("voting was interrupted for %v", o.longest())
 	}
+
 	v.check()
 }
 
@@ -381,6 +412,7 @@ func measureMachines(s *site) {
 	v := s.openVote(phonesMeasured)
 	v.run()
 	var all []outage
+
 	for _, f := range machineFaults {
 		if !strings.Contains(*machinesFaults, f.name) {
 			continue
@@ -392,9 +424,11 @@ func measureMachines(s *site) {
 			}
 		}
 	}
+
 	v.check()
 	ballots := v.openBallots.confirmed() + v.secretBallots.confirmed()
 	s.t.Logf("%d ballots confirmed", ballots)
+
 	if *machinesReport != "" {
 		if err := writeMachines(*machinesReport, all, ballots); err != nil {
 			s.t.Error(err)

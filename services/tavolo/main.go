@@ -72,6 +72,7 @@ func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 func run(args []string, stdout, stderr io.Writer) (status int) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+
 	g := &grammar{}
 	exited := -1
 	parser, err := newParser(g, stdout, stderr, func(code int) { exited = code })
@@ -79,20 +80,24 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 		_, _ = fmt.Fprintln(stderr, "tavolo:", err)
 		return exitFailed
 	}
+
 	if kongcompletion.Register(parser); exited >= 0 { // the shell requested completions and has them
 		return exited
 	}
 	if len(args) == 0 {
 		args = []string{"--help"}
 	}
+
 	k, err := parser.Parse(args)
 	if exited >= 0 { // the help was printed
 		return exited
 	}
+
 	if err != nil {
 		_, _ = say(stderr, "tavolo: %v. Write `tavolo --help` to see what there is.\n", usageErrorText(err))
 		return exitRefused
 	}
+
 	k.BindTo(ctx, (*context.Context)(nil))
 	err = k.Run(&terminal{stdout, stderr})
 	var r refused
@@ -121,6 +126,7 @@ func newParser(g *grammar, stdout, stderr io.Writer, exit func(int)) (*kong.Kong
 	if err == nil {
 		translateHelp(parser.Model.Node)
 	}
+
 	return parser, err
 }
 

@@ -89,6 +89,7 @@ func (m *meeting) begin() (items []string) {
 		side := m.any("user", "user", "professional", "professional", "family", "psw", "")
 		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clear(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: side, EmployedByDepartment: m.r.IntN(5) == 0})
 	}
+
 	sequence := m.must("InitiativeService/EnrolParticipants", enrol).Sequence
 	view := do[apiv1.InitiativeView](m.chair, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: m.initiative, AtLeastSequence: sequence})
 	for _, p := range view.Participants {
@@ -101,6 +102,7 @@ func (m *meeting) begin() (items []string) {
 			}
 		}
 	}
+
 	m.must("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: m.session, Title: m.clear("Incontro")})
 	for i := range 1 + m.r.IntN(2) {
 		items = append(items, fmt.Sprint(m.initiative, ":i", i))
@@ -110,13 +112,16 @@ func (m *meeting) begin() (items []string) {
 		}
 		m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: ws, Item: items[i], Title: m.clear("Punto"), ProposedBy: by})
 	}
+
 	m.must("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: ws, Session: m.session, Items: items})
 	m.must("SessionService/OpenSession", &commandv1.OpenSession{Workspace: ws, Session: m.session})
+
 	for _, p := range m.people {
 		if m.often(5) { // the others are absent
 			m.must("SessionService/SeatParticipants", &commandv1.SeatParticipants{Workspace: ws, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p}}})
 		}
 	}
+
 	return items
 }
 
@@ -130,6 +135,7 @@ func (m *meeting) talk(item string) {
 		m.try("ItemService/ReturnFloor", &commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.r.IntN(60)), Kind: kind, Text: m.clear("Detto a voce")})
 		return
 	}
+
 	c := &commandv1.Contribution{By: who, Kind: kind, Text: m.clear("Scritto"), Seconds: uint32(m.r.IntN(60))}
 	switch m.r.IntN(4) {
 	case 0:
@@ -139,6 +145,7 @@ func (m *meeting) talk(item string) {
 	case 2:
 		c.Amends = uint32(m.r.IntN(3))
 	}
+
 	m.try("ItemService/RecordContributions", &commandv1.RecordContributions{Workspace: dsm, Item: item, Session: m.session, Contributions: []*commandv1.Contribution{c}})
 }
 
@@ -165,6 +172,7 @@ func (m *meeting) rule() *eventv1.Rule {
 		r.Threshold = &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}}
 		r.Quorum = &eventv1.Quorum{Count: uint32(1 + m.r.IntN(4))}
 	}
+
 	r.Method = eventv1.Method_METHOD_MAJORITY
 	return r
 }
@@ -174,24 +182,29 @@ func (m *meeting) decide(item string) {
 	m.decisions++
 	id := fmt.Sprint(m.session, ":d", m.decisions)
 	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: item, Question: m.clear("Si fa?")})
+
 	if !m.often(8) {
 		m.met["only posed"]++
 		return
 	}
+
 	charter := &eventv1.Charter{Rule: m.rule(), Ratification: eventv1.Ratification(m.r.IntN(3))}
 	if m.often(2) {
 		charter.Implementer, charter.Due = m.one(), "2099-01-01"
 	}
+
 	standing := eventv1.Standing_STANDING_BINDING_VOTE
 	if charter.Rule.Method == eventv1.Method_METHOD_CONSENT || charter.Rule.Method == eventv1.Method_METHOD_CONSENSUS {
 		standing = eventv1.Standing_STANDING_CONSENT
 	}
+
 	var electors []*eventv1.Elector
 	for _, p := range m.people {
 		e := &eventv1.Elector{Participant: p, Standing: standing, Present: m.often(6), Weight: 1 + uint64(m.r.IntN(8)/7)}
 		if standing == eventv1.Standing_STANDING_BINDING_VOTE && m.paste.IntN(10) == 0 {
 			e.Mandate = []string{"sole", "Associazione Sole", "Associazióne sole"}[m.paste.IntN(3)]
 		}
+
 		switch m.r.IntN(10) {
 		case 0:
 			e.Standing, e.Mandate = eventv1.Standing_STANDING_CONSULTED, ""
@@ -202,26 +215,32 @@ func (m *meeting) decide(item string) {
 		case 2:
 			e.Recused = true
 		}
+
 		if m.often(12) {
 			electors = append(electors, e)
 		}
 	}
+
 	write := m.try("DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: id, Charter: charter, Electors: electors})
 	if !write || !m.often(10) {
 		m.met["never opened"]++
 		return
 	}
+
 	if !m.try("DecisionService/OpenVoting", &commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors}) {
 		m.met["never opened"]++
 		return
 	}
+
 	for range 4 + m.r.IntN(12) {
 		m.vote(id)
 	}
+
 	if !m.often(12) {
 		m.met["left open"]++
 		return
 	}
+
 	if !m.try("DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
 		m.try("DecisionService/BeginRound", &commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
 		if !m.try("DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
@@ -229,6 +248,7 @@ func (m *meeting) decide(item string) {
 			return
 		}
 	}
+
 	m.met["closed"]++
 	m.after(id)
 }
@@ -278,17 +298,21 @@ func (m *meeting) after(id string) {
 
 func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	t.Parallel()
+
 	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
 	// The meetings are the same in every run, so that a different result has its cause in the code. TAVOLO_MEETINGS
 	// is a seed for other meetings.
 	seed, meetings := uint64(1), meetings
+
 	if other, err := strconv.ParseUint(os.Getenv("TAVOLO_MEETINGS"), 10, 64); err == nil {
 		seed, meetings = other, meetingsMore
 	}
+
 	t.Logf("seed %d", seed)
 	met, contested := map[string]int{}, map[string]bool{}
 	dir := t.TempDir()
 	var files []string
+
 	// The operator may enter things for others.
 	operator := &browser{h: h, client: &http.Client{Transport: bearer{mustReadToken(t, h.dir)}}}
 	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clear("DSM Esempio")})
@@ -300,37 +324,47 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 			paste: rand.New(rand.NewPCG(seed, uint64(meetingsMore+n))), typed: map[string]bool{}, contested: contested,
 		}
 		items := m.begin()
+
 		for range m.r.IntN(6) { // before any decision, because contributions have no time in a file
 			m.talk(m.any(items...))
 		}
+
 		for range 1 + m.r.IntN(3) {
 			m.decide(m.any(items...))
 		}
+
 		if m.often(4) {
 			m.try("SessionService/CloseSession", &commandv1.CloseSession{Workspace: dsm, Session: m.session})
 		}
+
 		response, err := operator.client.Get(base + "/v1/workspaces/" + dsm + "/sessions/" + m.session + "/minutes.json?at=" + strconv.FormatUint(m.last, 10))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		body, err := io.ReadAll(response.Body)
 		_ = response.Body.Close()
+
 		if err != nil || response.StatusCode != http.StatusOK {
 			t.Fatalf("%v %s %s", err, response.Status, body)
 		}
+
 		m.readAgain(body)
 		name := filepath.Join(dir, m.initiative+".json")
 		if err := os.WriteFile(name, body, 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		files = append(files, name)
 	}
+
 	t.Log(met)
 	audited, recorded := rolesByDecision(
 		t, output(t, append([]string{"audit", "--format", "json"}, files...)...),
 	), rolesByDecision(
 		t, output(t, "roles", "--server", base, "--data", h.dir, "--format", "json"),
 	)
+
 	// The file seats people who spoke from outside the room or who are to implement a decision. So they have lines
 	// there, and count in the lines of their group.
 	outside := map[string]bool{}
@@ -339,25 +373,30 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 			outside[strings.Fields(which)[0]] = true
 		}
 	}
+
 	compared := 0
 	for which, want := range recorded {
 		if of := strings.Fields(which); len(of) == 2 && strings.Contains(of[1], ":") && outside[of[0]] {
 			continue
 		}
+
 		if contested[strings.Fields(which)[0]] {
 			if strings.Contains(which, " ") && !strings.Contains(want, "minutes_disputed") {
 				t.Errorf("%s has a role, though somebody contests the minutes: %s", which, want)
 			}
 			continue
 		}
+
 		compared++
 		if got := audited[which]; got != want {
 			t.Errorf("%s: audited %q, recorded %q", which, got, want)
 		}
 	}
+
 	if compared < len(recorded)/2 {
 		t.Errorf("only %d lines of %d were compared", compared, len(recorded))
 	}
+
 	for _, what := range []string{"closed", "contested", "struck", "only posed", "never opened", "left open"} {
 		if met[what] < meetings/40 {
 			t.Errorf("%s: %d times; the meetings drawn prove too little", what, met[what])
@@ -369,14 +408,17 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 func (m *meeting) readAgain(file []byte) {
 	t := m.chair.h.t
 	t.Helper()
+
 	f, err := minutes.Parse(m.initiative, file)
 	if err != nil {
 		t.Fatalf("the meeting's own file is refused: %v", err)
 	}
+
 	words := []string{f.Initiative.Title, f.Session.Title}
 	for _, p := range f.Participants {
 		words = append(words, p.Name)
 	}
+
 	for _, i := range f.Items {
 		words = append(words, i.Title)
 		for _, c := range i.Contributions {
@@ -386,6 +428,7 @@ func (m *meeting) readAgain(file []byte) {
 			words = append(words, d.Question)
 		}
 	}
+
 	for _, w := range words {
 		if w != "" && !m.typed[w] {
 			t.Errorf("%s: nobody typed %q", m.initiative, w)
@@ -397,10 +440,12 @@ func (m *meeting) readAgain(file []byte) {
 // session.
 func rolesByDecision(t *testing.T, raw string) map[string]string {
 	t.Helper()
+
 	var a minutes.Answer
 	if err := json.Unmarshal([]byte(raw), &a); err != nil {
 		t.Fatal(err)
 	}
+
 	all := map[string]string{}
 	for _, d := range a.Decisions {
 		id := d.Initiative + ":" + d.Session + ":" + d.ID
@@ -414,6 +459,7 @@ func rolesByDecision(t *testing.T, raw string) map[string]string {
 			all[id+" "+r.Who] = string(line)
 		}
 	}
+
 	return all
 }
 
@@ -421,6 +467,7 @@ func rolesByDecision(t *testing.T, raw string) map[string]string {
 // the same meeting must match the same people.
 func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	t.Parallel()
+
 	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
 	operator := &browser{h: h, client: &http.Client{Transport: bearer{mustReadToken(t, h.dir)}}}
 	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clear("DSM")})
@@ -433,36 +480,45 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clear("Punto")})
 	m.must("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: m.session, Items: []string{"orari:i"}})
 	m.must("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: m.session})
+
 	of := func() *apiv1.InitiativeView {
 		return do[apiv1.InitiativeView](operator, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: m.initiative, AtLeastSequence: m.last})
 	}
+
 	var electors []*eventv1.Elector
 	for i, p := range of().Participants {
 		m.must("SessionService/SeatParticipants", &commandv1.SeatParticipants{Workspace: dsm, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p.Participant}}})
 		electors = append(electors, &eventv1.Elector{Participant: p.Participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1, Mandate: []string{"", "Associazione Sole", "Associazione Luna"}[i]})
 	}
+
 	id := m.session + ":d"
 	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: "orari:i", Question: clear("Si fa?")})
 	m.must("DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: id, Electors: electors, Charter: &eventv1.Charter{Rule: &eventv1.Rule{
 		Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}}, Ratification: eventv1.Ratification_RATIFICATION_NONE}})
 	m.must("DecisionService/OpenVoting", &commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors})
+
 	for _, e := range electors {
 		m.must("DecisionService/CastBallots", &commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}}})
 	}
+
 	m.must("DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: id})
 	m.must("SessionService/CloseSession", &commandv1.CloseSession{Workspace: dsm, Session: m.session})
 	file := do[apiv1.ExportMinutesResponse](operator, "MinutesService/ExportMinutes", &apiv1.ExportMinutesRequest{Workspace: dsm, Session: m.session, AtLeastSequence: m.last}).File
+
 	f, err := minutes.Parse("orari", file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var ids []string
 	for _, p := range f.Participants {
 		ids = append(ids, p.ID)
 	}
+
 	for _, e := range f.Items[0].Decisions[0].Electorate {
 		ids = append(ids, e.Mandate)
 	}
+
 	if got, want := strings.Join(ids, " "), "Ada-Neri-2 Ada-Neri x  Associazione-Sole Associazione-Luna"; got != want {
 		t.Errorf("ids %q, want %q", got, want)
 	}

@@ -28,6 +28,7 @@ type evening struct {
 
 func openEvening(t *testing.T) *evening {
 	t.Helper()
+
 	h, giulia := withExample(t)
 	e := &evening{t, h, giulia, orari + ":sera", orari + ":sera:d1", 0}
 	do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{
@@ -43,6 +44,7 @@ func openEvening(t *testing.T) *evening {
 	do[commandv1.Receipt](giulia, "DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: e.decision, Charter: &eventv1.Charter{
 		Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
 		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
+
 	return e
 }
 
@@ -67,6 +69,7 @@ func (e *evening) vote(b *browser, participant string, choice eventv1.Choice) (c
 		}}},
 		receipt,
 	)
+
 	e.voted = max(e.voted, receipt.Sequence)
 	return code
 }
@@ -77,11 +80,13 @@ func (e *evening) own(b *browser, participant string) *apiv1.OwnBallot {
 		b, "DecisionService/GetOwnBallots",
 		&apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: e.session, Participant: participant, AtLeastSequence: e.voted},
 	)
+
 	for _, x := range answer.Ballots {
 		if x.Decision == e.decision {
 			return x
 		}
 	}
+
 	return &apiv1.OwnBallot{}
 }
 
@@ -101,26 +106,32 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 	do[commandv1.Receipt](e.giulia, "DecisionService/OpenVoting", &commandv1.OpenVoting{
 		Workspace: dsm, Decision: e.decision,
 	})
+
 	for _, code := range []string{e.vote(whatsapp, first, yes), e.vote(wall, second, no), e.vote(bruno, his, yes)} {
 		if code != "" {
 			t.Fatal(code)
 		}
 	}
+
 	// Only the facilitator sees that the two may be one person.
 	seen(t, e.giulia, "the likely duplicate", func(v *apiv1.InitiativeView) bool {
 		return len(find(v, second).Alike) == 1 && find(v, second).Alike[0] == first
 	})
+
 	if len(find(bruno.initiative(), second).Alike) != 0 {
 		t.Error("others read who may be one person")
 	}
+
 	both := &apiv1.MergeSeatsRequest{Workspace: dsm, Initiative: orari, Participant: second, With: first}
 	if code := bruno.ask("AccountService/MergeSeats", both, &apiv1.MergeSeatsResponse{}); code != "gateway/not-permitted" {
 		t.Errorf("Bruno merges others: %q", code)
 	}
+
 	do[apiv1.MergeSeatsResponse](e.giulia, "AccountService/MergeSeats", both)
 	if v := e.shown(0); len(v.Electors) != 2 || len(v.Ballots) != 2 {
 		t.Fatalf("%d voters, %d ballots", len(v.Electors), len(v.Ballots))
 	}
+
 	me := do[apiv1.MeView](wall, "AccountService/GetMe", &apiv1.GetMeRequest{})
 	if m := me.Memberships[0]; m.Participant != first || m.Second != second || !m.Unconfirmed ||
 		len(me.MergedSeats) != 1 || !me.MergedSeats[0].First {
@@ -130,6 +141,7 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 		told[0].Participant != second || told[0].Name != "anna" || told[0].First {
 		t.Errorf("the first browser is told %v", told)
 	}
+
 	// Anna chooses which ballot counts. Until she confirms the merge, the second browser cannot replace a ballot
 	// that the first one cast.
 	if b := e.own(whatsapp, first); b.Choice != yes || b.OtherChoice != no {
@@ -138,31 +150,38 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 	if code := e.vote(wall, second, no); code != "gateway/voted-elsewhere" {
 		t.Errorf("the second browser replaces the ballot of the first: %q", code)
 	}
+
 	do[apiv1.MeView](whatsapp, "AccountService/KnowSeat", &apiv1.KnowSeatRequest{
 		Workspace: dsm, Initiative: orari, Participant: second,
 	})
+
 	if code := e.vote(wall, first, no); code != "" {
 		t.Errorf("after she confirmed it: %q", code)
 	}
 	if b := e.own(whatsapp, first); b.Choice != no || b.OtherChoice != 0 {
 		t.Errorf("after she chose: %v", b)
 	}
+
 	// Either of the two can undo a wrong merge. Then both have a vote again.
 	undo := &apiv1.SplitSeatsRequest{Workspace: dsm, Initiative: orari, Participant: second, From: first}
 	if code := bruno.ask("AccountService/SplitSeats", undo, &apiv1.MergeSeatsResponse{}); code != "gateway/for-oneself" {
 		t.Errorf("Bruno undoes it: %q", code)
 	}
+
 	do[apiv1.MergeSeatsResponse](wall, "AccountService/SplitSeats", undo)
 	if m := do[apiv1.MeView](
 		wall, "AccountService/GetMe", &apiv1.GetMeRequest{},
 	).Memberships[0]; m.Participant != second || m.Second != "" {
 		t.Errorf("the second browser is still %v", m)
 	}
+
 	if v := e.shown(0); len(v.Electors) != 3 || len(v.Ballots) != 3 {
 		t.Errorf("after the undoing: %d voters, %d ballots", len(v.Electors), len(v.Ballots))
 	}
+
 	seen(t, e.giulia, "the two names again", func(v *apiv1.InitiativeView) bool { return len(find(v, second).Alike) == 1 })
 	do[apiv1.MergeSeatsResponse](e.giulia, "AccountService/MergeSeats", both)
+
 	closed := do[commandv1.Receipt](e.giulia, "DecisionService/CloseVoting", &commandv1.CloseVoting{
 		Workspace: dsm, Decision: e.decision,
 	})
@@ -175,17 +194,20 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 	e := openEvening(t)
 	made := e.giulia.invite(0)
 	first, anna := e.sit(made.Secret, "Anna Rossi")
+
 	ask := func(b *browser, secret, name string, askIfKnown bool) string {
 		return b.ask(
 			"AccountService/Enter", &apiv1.EnterRequest{Secret: secret, Name: name, Id: newID(), AskIfKnown: askIfKnown},
 			&apiv1.MeView{},
 		)
 	}
+
 	seen(t, e.giulia, "Anna", func(v *apiv1.InitiativeView) bool { return find(v, anna).Name != "" })
 	again, stranger := e.h.browser(), e.h.browser()
 	if code := ask(again, made.Secret, "anna  rossi", true); code != "account/name-known" {
 		t.Errorf("at the door: %q", code)
 	}
+
 	// Only an invitation to take part reveals that a name exists.
 	if code := ask(stranger, "no-such-invitation-0000", "Anna Rossi", true); code != "account/invitation-unknown" {
 		t.Errorf("without an invitation: %q", code)
@@ -193,20 +215,24 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 	if code := ask(stranger, e.giulia.invite(apiv1.Grant_GRANT_READ).Secret, "Anna Rossi", true); code != "" {
 		t.Errorf("an invitation to read: %q", code)
 	}
+
 	// Her recovery words restore her first participant, and the seat that she took meanwhile is merged into it.
 	if code := ask(again, made.Secret, "Anna Rossi", false); code != "" {
 		t.Fatalf("somebody else of that name: %q", code)
 	}
+
 	second := do[apiv1.MeView](again, "AccountService/GetMe", &apiv1.GetMeRequest{}).Memberships[0].Participant
 	way := do[apiv1.WayBack](first, "AccountService/MakeWayBack", &apiv1.MakeWayBackRequest{})
 	var words []string
 	for _, w := range way.Words {
 		words = append(words, w.It)
 	}
+
 	back := do[apiv1.MeView](again, "AccountService/ComeBack", &apiv1.ComeBackRequest{Words: strings.Join(words, " ")})
 	if back.Memberships[0].Participant != anna {
 		t.Errorf("she came back as %v", back.Memberships[0])
 	}
+
 	seen(t, e.giulia, "one person", func(v *apiv1.InitiativeView) bool { return find(v, second).MergedInto == anna })
 }
 
@@ -222,11 +248,13 @@ func TestTwoAnswersOfOnePersonAboutADayCountOnce(t *testing.T) {
 	asked := do[commandv1.Receipt](giulia, "SessionService/AskDates", &commandv1.AskDates{
 		Workspace: dsm, Session: session, StartsAt: []*timestamppb.Timestamp{day, other},
 	})
+
 	dates := func(after uint64) *apiv1.DatesView {
 		return do[apiv1.SessionView](giulia, "SessionService/GetSession", &apiv1.GetSessionRequest{
 			Workspace: dsm, Session: session, AtLeastSequence: after,
 		}).Dates
 	}
+
 	link := "/when/" + dsm + "/" + session + "/" + dates(asked.Sequence).Link
 	for _, can := range []*timestamppb.Timestamp{day, other} { // in two browsers
 		b := h.browser()
@@ -235,17 +263,21 @@ func TestTwoAnswersOfOnePersonAboutADayCountOnce(t *testing.T) {
 			"name": {"Anna"}, "can": {can.AsTime().UTC().Format(time.RFC3339)}, "command": {fieldOf(t, body, "command")},
 		})
 	}
+
 	before := dates(0) // both responses are visible
 	if before.Answered != 2 || len(before.Answers) != 2 || len(before.Answers[1].Alike) != 1 {
 		t.Fatalf("before: %v", before)
 	}
+
 	merge := &commandv1.MergeDatesAnswers{
 		Workspace: dsm, Session: session, Answer: before.Answers[1].Answer, Into: before.Answers[0].Answer,
 	}
+
 	merged := do[commandv1.Receipt](giulia, "SessionService/MergeDatesAnswers", merge)
 	if d := dates(merged.Sequence); d.Answered != 1 || d.Dates[0].Can != 0 || d.Dates[1].Can != 1 {
 		t.Errorf("one person counts as %v", d)
 	}
+
 	split := do[commandv1.Receipt](
 		giulia, "SessionService/MergeDatesAnswers",
 		&commandv1.MergeDatesAnswers{Workspace: dsm, Session: session, Answer: merge.Answer},

@@ -127,6 +127,7 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 			h = nil
 		}
 	}()
+
 	if p.Dir != "" {
 		if err := os.MkdirAll(p.Dir, 0o700); err != nil {
 			return h, err
@@ -138,6 +139,7 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 			return h, err
 		}
 	}
+
 	if p.NATS == "" && !p.Temporary {
 		accept := p.Accept
 		if !slices.Contains(p.Services, bus.People) { // only the log is read, as from a copy of it
@@ -149,9 +151,11 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 			return h, err
 		}
 	}
+
 	if p.NATS == "" && slices.Contains(p.Services, bus.Gateway) {
 		h.disk = datadir.NewDiskSpace(p.Dir, p.Logger)
 	}
+
 	if p.NATS != "" {
 		h.connect = p.dial
 		if p.leadership != nil {
@@ -169,12 +173,14 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 		h.stop(func() error { h.server.Shutdown(); return nil })
 		h.connect, h.issuer = h.server.Connect, h.server.Password(bus.Issuer)
 	}
+
 	order := []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway}
 	checkAfter := bus.People // the keys are open, and nothing writes the log yet
 	if p.takenOver() {
 		// The lease proves that the keys are complete. The check waits for the log of every department, and a vote must not.
 		order, checkAfter = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds}, bus.Views
 	}
+
 	for _, service := range order {
 		if slices.Contains(p.Services, service) {
 			if service == bus.Ballots && p.NATS != "" && p.Secrets[bus.Box] == "" {
@@ -183,6 +189,7 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 				return h, fmt.Errorf("%s: %w", service, err)
 			}
 		}
+
 		if service == checkAfter && !p.Temporary {
 			if p.leadership != nil {
 				p.leadership.awaitStreams(ctx, p.Logger)
@@ -190,24 +197,28 @@ func startNode(ctx context.Context, p nodeOptions) (h *node, err error) {
 			if err := h.checkLogAndKeys(ctx, p); err != nil {
 				return h, err
 			}
+
 			if p.NATS != "" && slices.Contains(p.Services, bus.Gateway) {
 				if err := h.signOutside(ctx, p); err != nil {
 					return h, err
 				}
 			}
 		}
+
 		if service == bus.Ledger && h.signer != nil {
 			if err := h.signCheckpoints(ctx, p); err != nil {
 				return h, err
 			}
 		}
 	}
+
 	if h.disk != nil {
 		h.watchDisk()
 	}
 	if slices.Contains(p.Services, bus.Gateway) {
 		releaseMemoryAfterStart()
 	}
+
 	return h, nil
 }
 
@@ -216,16 +227,19 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 	if err != nil {
 		return err
 	}
+
 	if p.NATS != "" && service == bus.Ledger {
 		if err := bus.CheckServer(nc); err != nil {
 			return err
 		}
 	}
+
 	var mirror sqlite.Mirror
 	if p.leadership != nil {
 		mirror = p.leadership.leader
 		bus.Guard(nc, p.leadership.leader.Check)
 	}
+
 	switch service {
 	case bus.People:
 		o := people.Options{
@@ -236,12 +250,15 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 		if o.PublicURL == "" {
 			o.PublicURL = "http://" + p.Listen
 		}
+
 		s, err := people.Start(o)
 		if err != nil {
 			return err
 		}
+
 		h.people = s
 		h.stop(s.Stop)
+
 		if p.leadership != nil {
 			stop, err := serveStandbyState(nc, p.leadership.leader)
 			if err != nil {
@@ -265,26 +282,31 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 			bus.Guard(p.leadership.conn, p.leadership.lease.Valid)
 			return p.leadership.views.Serve(ctx)
 		}
+
 		reader, err := h.dial(bus.Reader)
 		if err != nil {
 			return err
 		}
+
 		s, err := views.Start(ctx, p.viewsOptions(nc, reader))
 		if err != nil {
 			return err
 		}
+
 		h.stop(s.Stop)
 	case bus.Ballots:
 		box, err := h.dial(bus.Box)
 		if err != nil {
 			return err
 		}
+
 		var kek *vault.KEK
 		if h.people != nil {
 			kek = h.people.KEK()
 		} else if kek, err = people.KEK(filepath.Join(p.Dir, datadir.KeysFolder)); err != nil {
 			return err
 		}
+
 		s, err := ballots.Start(ctx, ballots.Options{
 			Conn: nc, Box: box, Dir: filepath.Join(p.Dir, datadir.BallotsFolder),
 			AnswersDir: filepath.Join(p.Dir, datadir.AnswersFolder), KEK: kek, Clock: p.Clock, Version: version,
@@ -293,6 +315,7 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 		if err != nil {
 			return err
 		}
+
 		h.stop(s.Stop)
 		if h.people != nil && !p.Temporary {
 			h.runPeriodically(kekInterval, func() {
@@ -312,40 +335,49 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 			Conn: nc, Issuer: h.issuer, Dir: filepath.Join(p.Dir, "feeds"), PublicURL: p.PublicURL, Version: version,
 			Loopback: p.Loopback, Receivers: p.Receivers, Logger: p.Logger, Mirror: mirror,
 		}
+
 		if p.RetryImmediately {
 			o.Retry = func(int) time.Duration { return time.Millisecond }
 		}
+
 		if h.issuer != "" {
 			if o.Herald, err = h.dialHerald(p); err != nil {
 				return err
 			}
 		}
+
 		s, err := feeds.Start(ctx, o)
 		if err != nil {
 			return err
 		}
+
 		h.stop(s.Stop)
 	case bus.Gateway:
 		token, err := operatorToken(p.Dir)
 		if err != nil {
 			return err
 		}
+
 		metrics, err := readOrCreateToken(p.Dir, datadir.MetricsTokenFile)
 		if err != nil {
 			return err
 		}
+
 		readers, err := readersURL(p, h.server)
 		if err != nil {
 			return err
 		}
+
 		remembered, err := h.releases(p)
 		if err != nil {
 			return err
 		}
+
 		var enough func() error
 		if h.disk != nil {
 			enough = h.disk.Check
 		}
+
 		o := gateway.Options{
 			Documents: documents.Open(filepath.Join(p.Dir, datadir.FilesFolder), enough),
 			Conn:      nc, Listen: p.Listen, PublicURL: p.PublicURL, TrustedProxies: p.Proxies, TLSCert: p.TLSCert,
@@ -354,16 +386,19 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 			Releases: remembered, Web: web.Handler(), Style: web.Style(), Client: web.Script(), ReadersURL: readers,
 			Upkeep: h.upkeep(p), MetricsToken: metrics, MaxPages: p.MaxPages,
 		}
+
 		if h.disk != nil {
 			o.Warn = h.disk.CheckLow
 		}
 		if h.signer != nil {
 			o.Checkpoint, o.History = h.signer.ProveCurrent, h.signer.WriteHistory
 		}
+
 		g, err := gateway.Start(o)
 		if err != nil {
 			return err
 		}
+
 		h.gateway = g
 		h.stop(func() error {
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
@@ -377,6 +412,7 @@ func (h *node) start(ctx context.Context, service string, p nodeOptions) error {
 			return err
 		})
 	}
+
 	return nil
 }
 
@@ -399,6 +435,7 @@ func (h *node) checkLogAndKeys(ctx context.Context, p nodeOptions) error {
 	if err != nil || log == nil {
 		return err
 	}
+
 	path := filepath.Join(h.dir, "log", datadir.ManifestFile)
 	if p.NATS != "" {
 		path = filepath.Join(h.dir, datadir.OutsideFile)
@@ -408,21 +445,25 @@ func (h *node) checkLogAndKeys(ctx context.Context, p nodeOptions) error {
 			return err
 		}
 	}
+
 	if p.NATS == "" && h.people != nil {
 		if h.signer, err = h.newSigner(log, p); err != nil {
 			return err
 		}
 		lasts = nil // the checkpoints record the sequences
 	}
+
 	var unreadable map[string]uint64
 	if h.previousManifest != nil {
 		unreadable = h.previousManifest.Unreadable
 	}
+
 	if h.people != nil {
 		if unreadable, err = checkKeys(ctx, log, h.people, unreadable, p.Accept, h.surveyed); err != nil {
 			return err
 		}
 	}
+
 	h.maintainManifest(lasts, path, unreadable, p.CheckpointInterval)
 	return nil
 }
@@ -439,6 +480,7 @@ func (h *node) signCheckpoints(ctx context.Context, p nodeOptions) error {
 			return err
 		}
 	}
+
 	h.runPeriodically(p.CheckpointInterval, h.signer.SignAll)
 	return nil
 }
@@ -448,10 +490,13 @@ func (h *node) runPeriodically(pause time.Duration, do func()) {
 	do()
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan struct{})
+
 	go func() {
 		defer close(ended)
+
 		tick := time.NewTicker(pause)
 		defer tick.Stop()
+
 		for {
 			select {
 			case <-ctx.Done():
@@ -461,6 +506,7 @@ func (h *node) runPeriodically(pause time.Duration, do func()) {
 			}
 		}
 	}()
+
 	h.stop(func() error { cancel(); <-ended; do(); return nil })
 }
 
@@ -481,10 +527,12 @@ func (h *node) releases(p nodeOptions) (*releases.Store, error) {
 		)
 		return nil, nil
 	}
+
 	store, err := releases.Open(p.Dir)
 	if err != nil {
 		return nil, err
 	}
+
 	h.stop(store.Close)
 	return store, nil
 }
@@ -503,10 +551,12 @@ func (h *node) dialHerald(p nodeOptions) (*nats.Conn, error) {
 	if p.NATSReaders == "" {
 		return h.dial(bus.Herald)
 	}
+
 	nc, err := bus.DialCluster(p.NATSReaders, bus.Herald, p.Secrets[bus.Herald], p.Secrets[bus.CA])
 	if err == nil {
 		h.conns = append(h.conns, nc)
 	}
+
 	return nc, err
 }
 
@@ -523,6 +573,7 @@ func (h *node) close() error {
 		}
 		all = errors.Join(all, h.stops[i]())
 	}
+
 	h.stops = nil
 	return all
 }
@@ -533,6 +584,7 @@ func (h *node) lock() error {
 	if err != nil {
 		return err
 	}
+
 	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		_ = f.Close()
 		return refuse(
@@ -540,6 +592,7 @@ func (h *node) lock() error {
 			h.dir,
 		)
 	}
+
 	h.stops = append([]func() error{f.Close}, h.stops...)
 	return nil
 }

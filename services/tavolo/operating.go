@@ -41,23 +41,29 @@ func (o operatorClient) send(ctx context.Context, how, path string, body []byte,
 	if err != nil {
 		return nil, err
 	}
+
 	r, err := http.NewRequestWithContext(ctx, how, strings.TrimRight(o.Server, "/")+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, refuse("tavolo: %s is no address of a server. Write one such as http://127.0.0.1:8420.", o.Server)
 	}
+
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("Tavolo-Command-Id", uuid.Must(uuid.NewV7()).String())
+
 	response, err := (&http.Client{Timeout: requestTimeout, Transport: bearer{token}}).Do(r)
 	if err != nil {
 		return nil, failure(
 			"the server does not answer (%s). Check the address and that it is running", connectErrorReason(err),
 		)
 	}
+
 	defer func() { _ = response.Body.Close() }()
+
 	said, err := io.ReadAll(io.LimitReader(response.Body, most))
 	if err != nil {
 		return nil, err
 	}
+
 	if response.StatusCode != http.StatusOK {
 		var why struct{ Message string }
 		if json.Unmarshal(said, &why) != nil || why.Message == "" {
@@ -68,6 +74,7 @@ func (o operatorClient) send(ctx context.Context, how, path string, body []byte,
 		}
 		return nil, refused{"tavolo: " + why.Message}
 	}
+
 	return said, nil
 }
 

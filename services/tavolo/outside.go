@@ -21,18 +21,22 @@ func (h *node) signOutside(ctx context.Context, p nodeOptions) error {
 	if err != nil {
 		return err
 	}
+
 	log, err := eventlog.New(nc)
 	if err != nil {
 		return err
 	}
+
 	if h.surveyed, err = datadir.SurveyServer(
 		ctx, log, filepath.Join(h.dir, datadir.CheckpointsFolder), p.Accept.LostLog,
 	); err != nil {
 		return err
 	}
+
 	if err := os.MkdirAll(filepath.Join(h.dir, datadir.KeysFolder), 0o700); err != nil {
 		return err
 	}
+
 	h.signer, err = h.newSigner(log, p)
 	return err
 }

@@ -31,14 +31,17 @@ func natsServer() {
 	if err != nil {
 		server.PrintAndDie(err.Error())
 	}
+
 	s, err := server.NewServer(o)
 	if err != nil {
 		server.PrintAndDie(err.Error())
 	}
+
 	s.ConfigureLogger()
 	if err := server.Run(s); err != nil {
 		server.PrintAndDie(err.Error())
 	}
+
 	s.WaitForShutdown()
 }
 
@@ -58,34 +61,41 @@ var servicePasswords = map[string][]string{
 
 func startOutsideTestServer(t *testing.T, apart bool) *outsideTestServer {
 	t.Helper()
+
 	h := &outsideTestServer{feedTestServer: feedTestServer{t: t}, dir: t.TempDir(), running: map[string]*exec.Cmd{}}
 	h.plan.Dir = filepath.Join(h.dir, bus.Gateway)
 	h.nats = freeAddress(t)
 	h.readers = h.nats
 	args := []string{"nats-config", h.dir}
+
 	if apart {
 		args, h.readers = append(args, "--readers-apart"), freeAddress(t)
 	}
 	if said := output(t, args...); !strings.Contains(said, "nats-server -c "+filepath.Join(h.dir, "nats-server.conf")) || strings.Contains(said, "readers-server.conf") != apart {
 		t.Errorf("nats-config says %q", said)
 	}
+
 	all, err := readSecrets(filepath.Join(h.dir, "secrets.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for service, users := range servicePasswords {
 		own := map[string]string{}
 		for _, u := range users {
 			own[u] = all[u]
 		}
+
 		data, err := yaml.Marshal(own)
 		if err == nil {
 			err = os.WriteFile(filepath.Join(h.dir, service+".yaml"), data, 0o600)
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	h.startNATS()
 	h.startServices()
 	return h
@@ -112,6 +122,7 @@ func (h *outsideTestServer) startNATS() {
 
 func (h *outsideTestServer) startServer(name, address string, args ...string) {
 	h.t.Helper()
+
 	host, port, _ := net.SplitHostPort(address)
 	cmd := testBinaryAs(h.t, "nats-server", append(
 		args, "-c", filepath.Join(h.dir, name+".conf"), "-a", host, "-p", port, "-l", filepath.Join(h.dir, name+".log"),
@@ -119,8 +130,10 @@ func (h *outsideTestServer) startServer(name, address string, args ...string) {
 	if err := cmd.Start(); err != nil {
 		h.t.Fatal(err)
 	}
+
 	h.running[name] = cmd
 	h.t.Cleanup(func() { h.kill(name) })
+
 	h.until(name+" listens", func() bool {
 		c, err := net.Dial("tcp", address)
 		if err == nil {
@@ -179,6 +192,7 @@ func (h *outsideTestServer) record(file string) {
 func (h *outsideTestServer) connectReader(s subscribed) <-chan struct{} {
 	h.t.Helper()
 	out := make(chan struct{})
+
 	nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.NoReconnect(), nats.Timeout(
 		testTimeout,
 	), nats.ClosedHandler(func(*nats.Conn) {
@@ -188,6 +202,7 @@ func (h *outsideTestServer) connectReader(s subscribed) <-chan struct{} {
 		h.t.Fatal(err)
 	}
 	h.t.Cleanup(nc.Close)
+
 	return out
 }
 
@@ -201,6 +216,7 @@ func (h *outsideTestServer) revoke(s subscribed) {
 // the same.
 func (h *outsideTestServer) compare(s subscribed, m *readerStore, many int) {
 	h.t.Helper()
+
 	var want, told []string // told: the entries in Atom and JSON Feed, which show an update together with its decision
 	for _, raw := range h.await(s.Token, many) {
 		var n numbered
@@ -212,12 +228,14 @@ func (h *outsideTestServer) compare(s subscribed, m *readerStore, many int) {
 		}
 		want = append(want, n.Entry.ID)
 	}
+
 	if err := followNATS(h.t.Context(), "nats://"+h.readers, s, m, len(want)); err != nil {
 		h.t.Fatal(err)
 	}
 	if m.missedEntry || !slices.Equal(m.ids, want) {
 		h.t.Errorf("NATS has %v, want %v", m.ids, want)
 	}
+
 	for path, read := range map[string]func(*readerStore, []byte) error{
 		"/v1/feeds/atom": readAtom, "/v1/feeds/json": readJSONFeed,
 	} {
@@ -241,12 +259,14 @@ func readOutside(t *testing.T, h *outsideTestServer) {
 	var receipt map[string]any
 	h.call("InitiativeService/SetPublication", `{"workspace":"`+dsm+`","initiative":"`+orari+`","public":true}`, &receipt)
 	s, other := h.subscribe(`{}`), h.subscribe(`{}`)
+
 	if _, page := h.get("", "/feeds"); strings.Count(string(page), "nats --server nats://"+h.readers+" --user association") != 1 {
 		t.Errorf("the page of the feeds does not show %s: %s", h.readers, page)
 	}
 	if _, page := h.get(s.Token, "/v1/feeds/entries"); !strings.Contains(string(page), `"subscription":"`+s.Subscription.ID+`"`) {
 		t.Errorf("who has the token is not told the id that is in its subjects: %s", page)
 	}
+
 	m := &readerStore{}
 	h.compare(s, m, 2)
 	before := m.has()
@@ -264,22 +284,27 @@ func readOutside(t *testing.T, h *outsideTestServer) {
 	} else if err == nil {
 		nc.Close()
 	}
+
 	gone, stays := h.connectReader(s), h.connectReader(other)
 	h.revoke(s)
+
 	select {
 	case <-gone:
 	case <-time.After(testTimeout):
 		t.Error("a reader whose token was revoked is still there")
 	}
+
 	if nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.Timeout(testTimeout)); err == nil {
 		nc.Close()
 		t.Error("a revoked token lets in")
 	}
+
 	select {
 	case <-stays:
 		t.Error("another reader was cut off too")
 	default:
 	}
+
 	h.compare(other, &readerStore{}, before+2)
 }
 
@@ -288,22 +313,28 @@ func readOutside(t *testing.T, h *outsideTestServer) {
 // back all of them start.
 func TestStart_RefusesOutsideServerWithoutLog(t *testing.T) {
 	t.Parallel()
+
 	h := startOutsideTestServer(t, false)
 	h.record("../../examples/1-apertura-del-sabato.yaml")
 	stream := filepath.Join(h.dir, "store", "jetstream", "LOG", "streams", "LOG_"+dsm)
+
 	known := func(service string) bool {
 		m := datadir.ReadManifest(filepath.Join(h.dir, service, datadir.OutsideFile))
 		return m != nil && m.Logs[dsm] > 0
 	}
+
 	if said := output(t, "witness", "write", filepath.Join(h.dir, "witness.zip"), "--server", h.url, "--data", h.plan.Dir); !strings.Contains(said, "1 workspace") {
 		t.Errorf("nothing is signed: %s", said)
 	}
+
 	h.until("both remember the log", func() bool { return known(bus.Ledger) && known(bus.Views) })
 	h.kill(slices.Collect(maps.Keys(h.running))...)
+
 	aside := filepath.Join(h.dir, "elsewhere")
 	if err := os.Rename(stream, aside); err != nil {
 		t.Fatal(err)
 	}
+
 	h.startNATS()
 	for _, service := range []string{bus.Ledger, bus.Views} {
 		said, err := program(t, append([]string{"serve"}, h.flags(service)...)...).CombinedOutput()
@@ -311,13 +342,16 @@ func TestStart_RefusesOutsideServerWithoutLog(t *testing.T) {
 			t.Errorf("%s starts without the log of a department, or does not name it (%v): %s", service, err, said)
 		}
 	}
+
 	if said, err := program(t, append([]string{"serve"}, h.flags(bus.Gateway)...)...).CombinedOutput(); err == nil || !strings.Contains(string(said), "folder/outside-log-changed") {
 		t.Errorf("the gateway shows a record that lacks what it signed (%v): %s", err, said)
 	}
+
 	h.kill("nats-server")
 	if err := os.Rename(aside, stream); err != nil {
 		t.Fatal(err)
 	}
+
 	h.startNATS()
 	h.startServices()
 	h.record("../../examples/2-trasporto.yaml")

@@ -17,11 +17,13 @@ func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	list := strings.NewReplacer("macro3", "bacini", "Sud e Isole", "Più a sud", `"01"`, `"Piemonte"`, "\n", "\r\n").Replace(string(shipped))
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(list)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	name := filepath.Join(t.TempDir(), "bacini.json")
 	write := func(text string) {
 		t.Helper()
@@ -29,6 +31,7 @@ func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for how, text := range map[string]string{"UTF-8": list, "with a mark": "\ufeff" + list, "UTF-16": wide, "Windows": strings.ReplaceAll(list, "ù", "\xf9")} {
 		write(text)
 		all, err := readPartitions([]string{name})
@@ -41,8 +44,10 @@ func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
 			t.Errorf("%s: Sicily lies in %q", how, area.It)
 		}
 	}
+
 	t.Setenv("TAVOLO_LANG", "it")
 	write(strings.Replace(list, `"version": 1,`, `"version": 1`, 1))
+
 	var said bytes.Buffer
 	if status := run([]string{"serve", "--data", t.TempDir(), "--partition", name}, &said, &said); status != exitRefused || !strings.Contains(said.String(), "bacini.json: L'elenco delle aree non è un JSON: si interrompe alla riga 4") {
 		t.Errorf("%d, %s", status, said.String())

@@ -43,18 +43,23 @@ import (
 //   - sequences in the log, even in entries that cite commits; the distance from opening to close stays
 func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	t.Parallel()
+
 	noon := time.Now().UTC().Truncate(time.Second)
 	said := &testServer{t: t, log: &bytes.Buffer{}}
+
 	f := &feedTestServer{t: t, plan: nodeOptions{Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0",
 		Clock: func() time.Time {
 			return noon
 		}, Logger: slog.New(slog.NewTextHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug}))}}
+
 	f.open()
 	t.Cleanup(func() { f.stop() })
+
 	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 11, Items: 4})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f.room = room
 	p := &exchangedVotes{feedTestServer: f, said: said}
 	p.enterEvaluatorAndMember()
@@ -66,6 +71,7 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 0))
+
 	// The total is published, because the twelve people did not all choose the same.
 	choices := slices.Concat(slices.Repeat([]int{0}, 7), slices.Repeat([]int{1}, 4), []int{2})
 	for nth, options := range [][]string{nil, {"sab", "dom"}} {
@@ -77,15 +83,18 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 				t.Errorf("%s says nothing: %q", place, text)
 			}
 		}
+
 		if diff := cmp.Diff(a, b); diff != "" {
 			t.Errorf("options %v: %s", options, diff)
 		}
+
 		for place, text := range a { // nothingOpens searches the exports for keys, too
 			if err := os.WriteFile(filepath.Join(p.during, strings.ReplaceAll(place, " ", "-")), []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
+
 	p.nothingOpens(p.taken, p.during, p.backupAndRestore())
 }
 
@@ -117,15 +126,18 @@ func (p *exchangedVotes) enterEvaluatorAndMember() {
 // enter admits a person on a device of their own, and seats them if they are a participant.
 func (p *exchangedVotes) enter(grant, name string) *browser {
 	p.t.Helper()
+
 	made := &apiv1.InvitationMade{}
 	var raw json.RawMessage
 	p.call(
 		"AccountService/Invite", fmt.Sprintf(`{"workspace":%q,"initiative":"casa","grant":%q}`, p.room.Workspace, grant),
 		&raw,
 	)
+
 	if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(raw, made); err != nil {
 		p.t.Fatal(err)
 	}
+
 	b := (&testServer{t: p.t, node: p.h, dir: p.plan.Dir}).browser()
 	me := b.enter(made.Secret, name)
 	if who := me.Memberships[0].Participant; who != "" {
@@ -136,6 +148,7 @@ func (p *exchangedVotes) enter(grant, name string) *browser {
 			},
 		}})
 	}
+
 	return b
 }
 
@@ -146,6 +159,7 @@ func (p *exchangedVotes) record(actor *eventv1.Actor, c *commandv1.Command) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	c.Id, c.Actor = newID(), actor
 	if err = sealing.Seal(p.t.Context(), p.room.Ledger, p.room.Workspace, c); err == nil {
 		_, err = bus.Record(p.t.Context(), nc, p.room.Workspace, c)
@@ -162,10 +176,12 @@ func (p *exchangedVotes) last() uint64 {
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	at, err := log.Last(p.t.Context(), p.room.Workspace)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	return at
 }
 
@@ -180,6 +196,7 @@ type heldVote struct {
 // them.
 func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote {
 	p.t.Helper()
+
 	v := heldVote{decision: fmt.Sprint(p.room.Session, ":voto-", nth), item: fmt.Sprint("casa:punto-", nth)}
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	record := p.record
@@ -192,10 +209,12 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
 		},
 	}
+
 	for _, o := range options {
 		charter.Charter.Rule.Method = eventv1.Method_METHOD_ONE
 		charter.Options = append(charter.Options, &commandv1.Option{Id: o, Title: clear("Il giorno " + o)})
 	}
+
 	record(leads, &commandv1.Command{Of: &commandv1.Command_PoseDecision{
 		PoseDecision: &commandv1.PoseDecision{
 			Workspace: p.room.Workspace, Decision: v.decision, Item: v.item, Question: clear("Tenere aperta la porta?"),
@@ -205,6 +224,7 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 	record(leads, &commandv1.Command{Of: &commandv1.Command_OpenVoting{
 		OpenVoting: &commandv1.OpenVoting{Workspace: p.room.Workspace, Decision: v.decision},
 	}})
+
 	for i, who := range p.room.People {
 		b := &commandv1.CastSecretBallot{Workspace: p.room.Workspace, Decision: v.decision, Participant: who}
 		if options == nil {
@@ -214,31 +234,38 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 		}
 		record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{Of: &commandv1.Command_CastSecretBallot{CastSecretBallot: b}})
 	}
+
 	p.taken = append(p.taken, p.take(v.decision))
 	if nth == 0 {
 		p.during = p.backupAndRestore()
 	}
+
 	record(leads, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
 		CloseVoting: &commandv1.CloseVoting{Workspace: p.room.Workspace, Decision: v.decision},
 	}})
 	v.to, v.said = p.last(), p.said.take()
+
 	return v
 }
 
 // read returns everything that can be read about a vote, by source, without what the test removes.
 func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 	p.t.Helper()
+
 	out := []string{v.decision, "DECISION", v.item, "ITEM", v.decision[strings.LastIndex(v.decision, ":")+1:], "DECISION", strings.TrimPrefix(v.item, "casa:"), "ITEM"}
 	log, err := eventlog.New(p.room.Ledger)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	commits, err := log.Load(p.t.Context(), p.room.Workspace, "decision", v.decision, 0)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	opened, last := commits[len(commits)-2], commits[len(commits)-1]
 	closed := proto.CloneOf(last.Commit)
+
 	for _, r := range commits {
 		out = append(out, r.Commit.Id, "COMMAND")
 		for _, e := range r.Commit.Events {
@@ -251,11 +278,13 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 			}
 		}
 	}
+
 	numbers := regexp.MustCompile(
 		`"(sequence|n|roomAsOf|version)": ?"?\d+"?|"proof":\[[^]]*\]|` + p.room.Workspace + `:\d+`,
 	)
 	without := strings.NewReplacer(out...)
 	clean := func(text string) string { return numbers.ReplaceAllString(without.Replace(text), "NUMBER") }
+
 	text := func(m proto.Message) string {
 		data, err := protojson.MarshalOptions{}.Marshal(m)
 		if err != nil {
@@ -268,6 +297,7 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 		data, _ = json.Marshal(parsed)
 		return clean(string(data))
 	}
+
 	all := map[string]string{"closing commit": fmt.Sprint(last.Seq-opened.Seq, " after the opening: ", text(closed))}
 	sealed := regexp.MustCompile(`"(ciphertext|keyId)":"[^"]*"`) // questions and options, each with a key of its own
 	for r, err := range log.Read(p.t.Context(), p.room.Workspace, v.from, v.to) {
@@ -276,16 +306,20 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 		}
 		all["everything recorded meanwhile"] += sealed.ReplaceAllString(text(r.Commit), "SEALED") + "\n"
 	}
+
 	lines := strings.Split(regexp.MustCompile(`time=\S+|(took|duration|correlation|id)=\S+`).ReplaceAllString(clean(v.said), ""), "\n")
 	slices.Sort(lines) // several services log at the same time
+
 	lines = slices.DeleteFunc(lines, func(l string) bool {
 		// The clerk learns of the workspace at a random moment.
 		return l == "" || regexp.MustCompile(`"clerk: watermill: (Adding|Running|Starting)`).MatchString(l)
 	})
+
 	all["what the services say"] = strings.Join(lines, "\n")
 	asked := &apiv1.GetDecisionRequest{Workspace: p.room.Workspace, Decision: v.decision, AtLeastSequence: last.Seq}
 	all["to a participant"] = text(do[apiv1.DecisionView](p.member, "DecisionService/GetDecision", asked))
 	all["to an evaluator"] = text(do[apiv1.DecisionView](p.evaluator, "DecisionService/GetDecision", asked))
+
 	for _, d := range do[apiv1.InitiativeView](
 		p.member, "InitiativeService/GetInitiative",
 		&apiv1.GetInitiativeRequest{Workspace: p.room.Workspace, Initiative: "casa", AtLeastSequence: last.Seq},
@@ -298,10 +332,12 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 			p.t.Errorf("the list does not say what was chosen: %v", d)
 		}
 	}
+
 	token, err := operatorToken(p.plan.Dir)
 	if err != nil {
 		p.t.Fatal(err)
 	}
+
 	get := func(path string) string {
 		answer, data := p.get(token, path)
 		if answer.StatusCode != http.StatusOK {
@@ -309,12 +345,14 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 		}
 		return string(data)
 	}
+
 	var minutes struct{ Items []map[string]any }
 	if err := json.Unmarshal(
 		[]byte(get("/v1/workspaces/"+p.room.Workspace+"/sessions/"+p.room.Session+"/minutes.json")), &minutes,
 	); err != nil {
 		p.t.Fatal(err)
 	}
+
 	for _, item := range minutes.Items {
 		if id, _ := item["id"].(string); strings.HasSuffix(v.item, ":"+id) {
 			delete(item, "title")
@@ -325,6 +363,7 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 			all["minutes file"] = clean(string(data))
 		}
 	}
+
 	for _, table := range []string{"decisions", "roles", "events"} {
 		rows, err := csv.NewReader(strings.NewReader(get(
 			"/v1/workspaces/" + p.room.Workspace + "/export/" + table + ".csv",
@@ -332,6 +371,7 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 		if err != nil {
 			p.t.Fatal(err)
 		}
+
 		for _, row := range rows {
 			if table == "events" {
 				// Positions in the log.
@@ -342,18 +382,22 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 			}
 		}
 	}
+
 	for _, e := range entries {
 		if strings.Contains(e, v.decision) {
 			all["feed entry"] += clean(e) + "\n"
 		}
 	}
+
 	written := get("/v1/workspaces/" + p.room.Workspace + "/sessions/" + p.room.Session + "/minutes.md")
 	// First one line for each vote, then one section for each.
 	parts := strings.Split(written, "Tenere aperta la porta?")
+
 	nth, err := strconv.Atoi(v.decision[strings.LastIndex(v.decision, "-")+1:])
 	if err != nil || len(parts)%2 != 1 || len(parts)/2 <= nth {
 		p.t.Fatalf("vote %d is not in the minutes: %s", nth, written)
 	}
+
 	about, _, _ := strings.Cut(parts[len(parts)/2+1+nth], "\n#")
 	all["minutes in words"] = clean(about)
 	all["page"] = clean(get("/w/" + p.room.Workspace + "/d/" + v.decision + "/page?lang=en"))
@@ -362,5 +406,6 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 			p.t.Errorf("%s: nothing of %s", place, v.decision)
 		}
 	}
+
 	return all
 }

@@ -46,14 +46,17 @@ func (c *powerCmd) Run(_ context.Context, t *terminal) error {
 	case c.File == "":
 		return refuse("tavolo: write a minutes file, or weights: `tavolo power --weights 4,4,4,2,2,1 --threshold 12`.")
 	}
+
 	data, err := os.ReadFile(c.File)
 	if err != nil {
 		return err
 	}
+
 	f, err := parseMinutes(c.File, data)
 	if err != nil {
 		return err
 	}
+
 	return c.printCharters(t.out, f)
 }
 
@@ -64,17 +67,21 @@ func (c *powerCmd) printWeights(w io.Writer) error {
 		g.Players = append(g.Players, power.Player{Weights: []int64{weight}})
 		total += weight
 	}
+
 	if c.Threshold == 0 {
 		g.Quotas[0] = total/2 + 1
 	}
+
 	all, err := power.All(g)
 	var bad *power.Error
 	if errors.As(err, &bad) {
 		return refused{"tavolo: " + bad.Text + "."}
 	}
+
 	if err != nil {
 		return err
 	}
+
 	normalised := power.Normalised(all)
 	if c.Format == "json" {
 		type seat struct {
@@ -85,23 +92,29 @@ func (c *powerCmd) printWeights(w io.Writer) error {
 			Prevent    string `json:"prevent"`
 			Initiate   string `json:"initiate"`
 		}
+
 		out := struct {
 			Threshold int64  `json:"threshold"`
 			Seats     []seat `json:"seats"`
 		}{g.Quotas[0], nil}
+
 		for i, x := range all {
 			out.Seats = append(out.Seats, seat{c.Weights[i], x.Banzhaf.RatString(), normalised[i].RatString(), x.Shapley.RatString(), x.Prevent().RatString(), x.Initiate().RatString()})
 		}
+
 		e := json.NewEncoder(w)
 		e.SetIndent("", " ")
 		return e.Encode(out)
 	}
+
 	_, _ = fmt.Fprintln(w, sentence("power/explained", language(), map[string]string{"threshold": strconv.FormatInt(g.Quotas[0], 10), "total": strconv.FormatInt(total, 10)}))
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
 	_, _ = say(table, "weight\tpower\t\tnormalised\tShapley-Shubik\tprevent\tinitiate\t\n")
+
 	for i, x := range all {
 		_, _ = fmt.Fprintf(table, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t\n", c.Weights[i], x.Banzhaf.RatString(), percent(x.Banzhaf), percent(normalised[i]), percent(x.Shapley), percent(x.Prevent()), percent(x.Initiate()))
 	}
+
 	return table.Flush()
 }
 
@@ -120,20 +133,25 @@ func (c *powerCmd) printCharters(w io.Writer, f *minutes.File) error {
 	}
 	var answers []answer
 	lang, found := language(), false
+
 	for _, x := range minutes.Charters(f) {
 		if x.Rule == nil {
 			continue
 		}
+
 		found = true
 		p, err := role.LookAhead(x.Rule, x.Electors)
+
 		var r *decider.Refusal
 		if errors.As(err, &r) {
 			line, column := f.Place(x.Path)
 			return refuse("%s:%d:%d %s: %s", c.File, line, column, x.Path, sentence(r.Code, lang, r.Args))
 		}
+
 		if err != nil {
 			return err
 		}
+
 		m := views.PowerMessage(p)
 		if c.Format == "json" {
 			raw, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(m)
@@ -143,18 +161,22 @@ func (c *powerCmd) printCharters(w io.Writer, f *minutes.File) error {
 			answers = append(answers, answer{x.Decision, raw})
 			continue
 		}
+
 		if err := printPower(w, x.Decision, m); err != nil {
 			return err
 		}
 	}
+
 	if c.Format == "json" {
 		e := json.NewEncoder(w)
 		e.SetIndent("", " ")
 		return e.Encode(answers)
 	}
+
 	if !found {
 		_, _ = fmt.Fprintln(w, sentence("power/no-charter", lang, nil))
 	}
+
 	return nil
 }
 
@@ -163,6 +185,7 @@ func printPower(w io.Writer, decision string, m *apiv1.PowerResponse) error {
 	_, _ = fmt.Fprintf(w, "%s\n", decision)
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	estimated := false
+
 	for _, s := range append(m.Seats, m.Groups...) {
 		share := decimals(s.Power)
 		if s.Estimated {
@@ -172,17 +195,20 @@ func printPower(w io.Writer, decision string, m *apiv1.PowerResponse) error {
 			table, "  %s\t%s\t%s\t%s\n", s.Who, s.Power, share, cmp.Or(powerAmongBlocs(s.PowerAmongBlocs, lang), ""),
 		)
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	if estimated {
 		_, _ = fmt.Fprintln(w, sentence("power/estimated", lang, nil))
 	}
+
 	for _, s := range m.Groups {
 		if role.Headline(s.Who) {
 			_, _ = fmt.Fprintln(w, sentence("power/users", lang, map[string]string{"voters": strconv.Itoa(int(s.Voters)), "hundred": outOfHundred(s.Power), "hundred_blocs": outOfHundred(s.PowerAmongBlocs)}))
 		}
 	}
+
 	if len(m.Proposals) > 0 {
 		_, _ = fmt.Fprintln(w, sentence("power/proposals", lang, nil))
 		for _, p := range m.Proposals {
@@ -194,6 +220,7 @@ func printPower(w io.Writer, decision string, m *apiv1.PowerResponse) error {
 			)
 		}
 	}
+
 	_, err := fmt.Fprintln(w)
 	return err
 }

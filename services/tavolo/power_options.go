@@ -29,6 +29,7 @@ func (c *powerCmd) printOptions(w io.Writer) error {
 	if c.Side < 1 || c.Voters < c.Side {
 		return refused{sentence("power/side", lang, nil)}
 	}
+
 	p := options.PowerOf(rule, c.Voters, c.Side, rand.New(rand.NewPCG(estimateSeed, 0)).Uint64)
 	if c.Format == "json" {
 		out := struct {
@@ -40,18 +41,22 @@ func (c *powerCmd) printOptions(w io.Writer) error {
 			Share   float64 `json:"share"`
 			Error   float64 `json:"standard_error,omitempty"`
 		}{Method: c.Method, Options: c.Options, Voters: c.Voters, Side: c.Side, Share: p.Share, Error: p.Error}
+
 		if p.Exact != nil {
 			out.Power = p.Exact.RatString()
 		}
+
 		e := json.NewEncoder(w)
 		e.SetIndent("", " ")
 		return e.Encode(out)
 	}
+
 	args := map[string]string{"side": strconv.Itoa(c.Side), "voters": strconv.Itoa(c.Voters), "options": strconv.Itoa(c.Options), "hundred": strconv.Itoa(int(p.Share*100 + 0.5))}
 	code := "power/options"
 	if p.Exact == nil {
 		code = "power/options-estimated"
 	}
+
 	_, err := fmt.Fprintln(w, sentence(code, lang, args))
 	return err
 }

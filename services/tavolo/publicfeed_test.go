@@ -12,6 +12,7 @@ import (
 // address.
 func TestPublicFeedsNeedNoToken(t *testing.T) {
 	t.Parallel()
+
 	f := startFeedTestServer(t)
 	own := "/public/" + f.room.Workspace + "/"
 	for _, file := range []string{"feed.atom", "feed.json", "calendar.ics"} {
@@ -19,10 +20,12 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 			t.Errorf("%s of a department with nothing public: %d %s", file, r.StatusCode, data)
 		}
 	}
+
 	f.publish(true)
 	f.decide()
 	token := f.subscribe(`{}`).Token
 	f.await(token, 3) // two of the example minutes and this one; more may follow
+
 	for _, path := range []string{own, "/public/"} {
 		r, data := f.get("", path+"feed.atom", "Accept-Language", "en")
 		var atom struct {
@@ -32,12 +35,14 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 		if err := xml.Unmarshal(data, &atom); err != nil || r.StatusCode != http.StatusOK || len(atom.Entry) == 0 {
 			t.Fatalf("%s: %d %v, %d entries\n%s", path, r.StatusCode, err, len(atom.Entry), data)
 		}
+
 		_, subscribed := f.get(token, "/v1/feeds/atom")
 		for _, id := range atom.Entry {
 			if !strings.Contains(string(subscribed), id) {
 				t.Errorf("%s: %s is an id of no subscription", path, id)
 			}
 		}
+
 		if !strings.HasPrefix(atom.Title, "Decisions") || path == own && !strings.HasPrefix(atom.Title, "Decisions of ") {
 			t.Errorf("%s is called %q", path, atom.Title)
 		}
@@ -45,9 +50,11 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 			t.Errorf("%d %s", r.StatusCode, data)
 		}
 	}
+
 	if r, data := f.get("", strings.TrimSuffix(own, "/")); r.StatusCode != http.StatusOK || !strings.Contains(string(data), `<link rel="alternate" type="application/atom+xml" href="`+own+`feed.atom">`) || strings.Count(string(data), own+"calendar.ics") != 1 {
 		t.Errorf("the page of the department: %d %s", r.StatusCode, data)
 	}
+
 	f.publish(false)
 	for status := 0; status != http.StatusNotFound; time.Sleep(pollPause) { // the views learn of it a moment later
 		if t.Context().Err() != nil {
@@ -56,6 +63,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 		r, _ := f.get("", own+"feed.atom")
 		status = r.StatusCode
 	}
+
 	// With another limit, because the previous pages may be cached.
 	for _, path := range []string{"/public/feed.atom?limit=49", "/public/feed.json?limit=49"} {
 		if r, data := f.get("", path); r.StatusCode != http.StatusOK || strings.Contains(string(data), f.room.Workspace+":") {

@@ -14,6 +14,7 @@ import (
 // would fail with an internal error.
 func TestQueriesTreatInputAsValues(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	view := giulia.initiative()
 	valid := map[string]string{
@@ -21,6 +22,7 @@ func TestQueriesTreatInputAsValues(t *testing.T) {
 		"item": view.Items[0].Id,
 	}
 	tried := 0
+
 	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(file protoreflect.FileDescriptor) bool {
 		for i := range file.Services().Len() {
 			service := file.Services().Get(i)
@@ -30,6 +32,7 @@ func TestQueriesTreatInputAsValues(t *testing.T) {
 				if options.GetIdempotencyLevel() != descriptorpb.MethodOptions_NO_SIDE_EFFECTS {
 					continue
 				}
+
 				for _, req := range quotedRequests(t, m.Input(), valid) {
 					tried++
 					answer, err := protoregistry.GlobalTypes.FindMessageByName(m.Output().FullName())
@@ -43,8 +46,10 @@ func TestQueriesTreatInputAsValues(t *testing.T) {
 				}
 			}
 		}
+
 		return true
 	})
+
 	if tried < 100 || strings.Contains(h.log.String(), "SQL") {
 		t.Errorf("%d queries were tried; the log says %s", tried, h.log)
 	}
@@ -54,10 +59,12 @@ func TestQueriesTreatInputAsValues(t *testing.T) {
 // this field and valid ids in the others.
 func quotedRequests(t *testing.T, d protoreflect.MessageDescriptor, valid map[string]string) (all []proto.Message) {
 	t.Helper()
+
 	kind, err := protoregistry.GlobalTypes.FindMessageByName(d.FullName())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	filled := func() protoreflect.Message {
 		m := kind.New()
 		for i := range d.Fields().Len() {
@@ -68,6 +75,7 @@ func quotedRequests(t *testing.T, d protoreflect.MessageDescriptor, valid map[st
 		}
 		return m
 	}
+
 	const quoted = `x' OR "x`
 	for i := range d.Fields().Len() {
 		switch f := d.Fields().Get(i); {
@@ -88,5 +96,6 @@ func quotedRequests(t *testing.T, d protoreflect.MessageDescriptor, valid map[st
 			}
 		}
 	}
+
 	return all
 }

@@ -14,17 +14,21 @@ func readersURL(p nodeOptions, server *bus.Server) (string, error) {
 	if p.FeedsNATSURL != "" || p.FeedsNATS == "" || server == nil {
 		return p.FeedsNATSURL, nil
 	}
+
 	u, err := url.Parse(server.URL()) // has the actual port, even if port 0 was configured
 	if err != nil {
 		return "", err
 	}
+
 	host, _, err := net.SplitHostPort(p.FeedsNATS)
 	if err != nil {
 		return "", err
 	}
+
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
 		host = ""
 	}
+
 	u.Host = net.JoinHostPort(host, u.Port())
 	return u.String(), nil
 }

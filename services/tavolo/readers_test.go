@@ -18,6 +18,7 @@ func TestFeedsPageShowsAddressOfEmbeddedNATS(t *testing.T) {
 
 func TestReadersURL(t *testing.T) {
 	t.Parallel()
+
 	f := startFeedTestServer(t)
 	_, port, _ := strings.Cut(f.h.server.URL(), "127.0.0.1:")
 	for _, c := range []struct {
@@ -35,6 +36,7 @@ func TestReadersURL(t *testing.T) {
 			t.Errorf("%+v: %q, %v", c.p, got, err)
 		}
 	}
+
 	if got, err := readersURL(nodeOptions{FeedsNATSURL: "tls://nats.example.it"}, nil); got != "tls://nats.example.it" ||
 		err != nil {
 		t.Errorf("an outside server: %q, %v", got, err)
@@ -48,9 +50,11 @@ func TestCheckReadersURL_RefusesUnusableAddresses(t *testing.T) {
 			t.Errorf("%s is taken", address)
 		}
 	}
+
 	if err := checkReadersURL("tls://nats.example.it:4222"); err != nil {
 		t.Error(err)
 	}
+
 	err := (&serveCmd{Data: t.TempDir(), Listen: "127.0.0.1:0", LogFormat: "text", FeedsURL: "tls://nats.example.it:4222"}).Run(t.Context(), &terminal{io.Discard, io.Discard})
 	if err == nil || !strings.Contains(err.Error(), "--feeds-nats HOST:PORT") {
 		t.Errorf("nothing opens it: %v", err)

@@ -32,13 +32,16 @@ type readDocumentCmd struct{}
 func (readDocumentCmd) Run(t *terminal) error {
 	limitMemory(readMemory)
 	q := &apiv1.ReadDocumentRequest{}
+
 	in, err := io.ReadAll(io.LimitReader(os.Stdin, 2*draft.MaxBytes))
 	if err == nil {
 		err = proto.Unmarshal(in, q)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	d, err := draft.Answer(q)
 	if said := draft.Said(err); said != "" {
 		return refused{said}
@@ -46,10 +49,12 @@ func (readDocumentCmd) Run(t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	out, err := proto.Marshal(d)
 	if err == nil {
 		_, err = t.out.Write(out)
 	}
+
 	return err
 }
 
@@ -61,30 +66,36 @@ func readDocument(ctx context.Context, q *apiv1.ReadDocumentRequest) (*apiv1.Rea
 	if len(q.File) > draft.MaxBytes {
 		return nil, draft.TooLarge(len(q.File), draft.MaxBytes)
 	}
+
 	select {
 	case readSlots <- struct{}{}:
 		defer func() { <-readSlots }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+
 	in, err := proto.Marshal(q)
 	if err != nil {
 		return nil, err
 	}
+
 	self := "/proc/self/exe" // this executable, even if its file was replaced meanwhile
 	if _, err := os.Stat(self); err != nil {
 		if self, err = os.Executable(); err != nil {
 			return nil, err
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	var out, errs bytes.Buffer
 	c := exec.CommandContext(ctx, self, "read-document")
 	c.Args[0], c.Env = "tavolo", []string{} // the parser needs no secrets of this process
 	c.Stdin, c.Stdout, c.Stderr = bytes.NewReader(in), &out, &errs
 	err = c.Run()
 	var exit *exec.ExitError
+
 	switch because := draft.Refusal(strings.TrimSpace(errs.String())); {
 	case because != nil:
 		return nil, because
@@ -93,6 +104,7 @@ func readDocument(ctx context.Context, q *apiv1.ReadDocumentRequest) (*apiv1.Rea
 	case err != nil:
 		return nil, err
 	}
+
 	d := &apiv1.ReadDocumentResponse{}
 	return d, proto.Unmarshal(out.Bytes(), d)
 }

@@ -11,35 +11,43 @@ import (
 // examples/recompute.py shares no code with Tavolo.
 func TestExportedFiguresAreRecomputedByAScript(t *testing.T) {
 	t.Parallel()
+
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		t.Skip("python3 is not installed here (Debian: apt-get install python3)")
 	}
+
 	script, err := filepath.Abs("../../examples/recompute.py")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	data := filepath.Join(dir, "data")
 	output(t, "generate", "--data", data, "--departments", "12", "--decisions", "240", "--seed", "7")
+
 	for _, table := range []string{"roles", "departments", "table3"} {
 		output(t, "export", "--data", data, "--format", "csv", "--table", table, "--out", filepath.Join(dir, table+".csv"))
 	}
+
 	recompute := func() (string, error) {
 		cmd := exec.Command(python, script)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()
 		return string(out), err
 	}
+
 	if out, err := recompute(); err != nil || !strings.Contains(out, "10 figures recomputed, 0 differ") {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	// The script must notice a single changed role.
 	roles := filepath.Join(dir, "roles.csv")
 	text, err := os.ReadFile(roles)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	changed := strings.Replace(string(text), "users:strict,none", "users:strict,decisive", 1)
 	if err := os.WriteFile(roles, []byte(changed), 0o600); err != nil {
 		t.Fatal(err)

@@ -27,13 +27,16 @@ import (
 // differently in at least one department.
 func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	t.Parallel()
+
 	now := time.Now().UTC().Truncate(time.Second)
 	f := &feedTestServer{t: t, plan: nodeOptions{Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0",
 		Clock: func() time.Time {
 			return now
 		}, Logger: slog.New(slog.DiscardHandler)}}
+
 	f.open()
 	t.Cleanup(func() { f.stop() })
+
 	e := &reconstruction{feedTestServer: f, departments: []string{"dsm-uno", "dsm-due", "dsm-tre"}}
 	for n, votes := range [][]string{
 		// Choices of u1 to u3 and p1 to p6 in the first three votes and in a nearly unanimous one, the objector, and
@@ -44,6 +47,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	} {
 		e.record(e.departments[n], votes)
 	}
+
 	e.enter()
 	first := e.read(e.departments[0])
 	for place, text := range first {
@@ -51,6 +55,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 			t.Errorf("%s says nothing: %q", place, text)
 		}
 	}
+
 	for place, want := range map[string]string{
 		"DecisionService/GetDecision 0": `"for": "5"`, "RoleService/Why 0": `"prevent"`,
 		"page of " + reconstructed + ":maggioranza": "For 5, against 4", "roles.csv": "decisive",
@@ -59,6 +64,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 			t.Errorf("%s does not say %s, which reveals no ballot:\n%s", place, want, first[place])
 		}
 	}
+
 	for _, department := range e.departments[1:] {
 		if diff := cmp.Diff(first, e.read(department)); diff != "" {
 			t.Errorf("%s: %s", department, diff)
@@ -79,28 +85,35 @@ const reconstructed = "gruppo:2026-03-05"
 // record imports the meeting. F and A in votes are choices for and against, in the order of u1 to u3 and p1 to p6.
 func (e *reconstruction) record(department string, votes []string) {
 	e.t.Helper()
+
 	voters := []string{"u1", "u2", "u3", "p1", "p2", "p3", "p4", "p5", "p6"}
 	says := map[byte]string{'F': "for", 'A': "against"}
+
 	electorate := func(standing, pattern string, vote func(byte) string) (lines string) {
 		for i, who := range voters[:len(pattern)] {
 			lines += fmt.Sprintf("        - {participant: %s, standing: %s, %s}\n", who, standing, vote(pattern[i]))
 		}
 		return lines
 	}
+
 	ballot := func(c byte) string { return "ballot: " + says[c] }
+
 	item := func(id, charter, rest, electorate string) string {
 		return fmt.Sprintf(
 			"  - id: %s\n    title: Punto\n    proposed_by: p1\n    decision:\n      id: %[1]s\n      question: Si fa?\n      charter: {rule: %s}\n%s      electorate:\n%s",
 			id, charter, rest, electorate,
 		)
 	}
+
 	sides := "{method: constituencies, constituencies: [{of: [user], threshold: majority, base: cast}, {of: [professional], threshold: majority, base: cast}]}"
 	file := "format: tavolo-minutes/1\ndepartment: {id: " + department + ", name: DSM, region: Emilia-Romagna}\n" +
 		"initiative: {id: gruppo, title: Orari, scope: area, area: rehabilitation, stage: design}\n" +
 		"session: {id: 2026-03-05, title: Incontro, kind: meeting, opened_at: 2026-03-05T16:00:00+01:00, closed_at: 2026-03-05T18:00:00+01:00}\nparticipants:\n"
+
 	for _, who := range voters {
 		file += "  - {id: " + who + ", constituency: " + map[byte]string{'u': "user", 'p': "professional"}[who[0]] + "}\n"
 	}
+
 	file += "items:\n" + item("maggioranza", "{method: majority}", "", electorate("binding_vote", votes[0], ballot)) +
 		item("lati", sides, "", electorate("binding_vote", votes[0], ballot)) +
 		item("scelta", "{method: one}", "      options: [{id: o1, title: Sabato}, {id: o2, title: Domenica}]\n",
@@ -115,10 +128,12 @@ func (e *reconstruction) record(department string, votes []string) {
 			return "advice: " + says[c]
 		})+
 			"        - {participant: p6, standing: binding_vote, ballot: for}\n")
+
 	nc, err := e.h.dial("operator")
 	if err != nil {
 		e.t.Fatal(err)
 	}
+
 	if _, err := (importer{nc: nc}).record(
 		e.t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(file)}, permitAll,
 	); err != nil {
@@ -129,6 +144,7 @@ func (e *reconstruction) record(department string, votes []string) {
 // enter admits the evaluator to the three departments, and maps the ids of each department to common names.
 func (e *reconstruction) enter() {
 	e.t.Helper()
+
 	made := &apiv1.InvitationMade{}
 	var raw json.RawMessage
 	e.call(
@@ -138,9 +154,11 @@ func (e *reconstruction) enter() {
 		),
 		&raw,
 	)
+
 	if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(raw, made); err != nil {
 		e.t.Fatal(err)
 	}
+
 	e.evaluator = (&testServer{t: e.t, node: e.h, dir: e.plan.Dir}).browser()
 	e.evaluator.enter(made.Secret, "Eva")
 	var ids []string
@@ -150,16 +168,19 @@ func (e *reconstruction) enter() {
 			Participants []struct{ Participant string }
 			Decisions    []struct{ Phase string }
 		}
+
 		until(e.t, "the meeting of "+department+" is known", func() bool {
 			e.call("InitiativeService/GetInitiative", `{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
 			return len(group.Decisions) == 6 && !slices.ContainsFunc(group.Decisions, func(d struct{ Phase string }) bool {
 				return d.Phase != "DECISION_PHASE_CLOSED"
 			})
 		})
+
 		for n, p := range group.Participants {
 			ids = append(ids, p.Participant, fmt.Sprint("PERSON-", n+1))
 		}
 	}
+
 	e.alike = strings.NewReplacer(ids...)
 }
 
@@ -167,9 +188,11 @@ func (e *reconstruction) enter() {
 // allows must be there, or the test fails.
 func (e *reconstruction) questions(department string) map[string][]proto.Message {
 	decisions := []string{"maggioranza", "lati", "scelta", "quasi-tutti", "consenso", "parere"}
+
 	day := func(n int) *timestamppb.Timestamp {
 		return timestamppb.New(time.Date(2026, 3, n, 0, 0, 0, 0, time.UTC))
 	}
+
 	var periods []*apiv1.EvidencePeriod
 	for _, who := range []string{"users:strict", "users:broad"} {
 		periods = append(
@@ -177,6 +200,7 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 			&apiv1.EvidencePeriod{Who: who, AsOf: day(7)},
 		)
 	}
+
 	q := map[string][]proto.Message{
 		"WorkspaceService/ListWorkspaces": {&apiv1.ListWorkspacesRequest{}},
 		"WorkspaceService/GetRetention":   {&apiv1.GetRetentionRequest{Workspace: department}},
@@ -220,6 +244,7 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 		"EvidenceService/GetFigures":         nil,
 		"EvidenceService/ListTrends":         nil,
 	}
+
 	add := func(method string, m proto.Message) { q[method] = append(q[method], m) }
 	for _, id := range decisions {
 		full := reconstructed + ":" + id
@@ -230,6 +255,7 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 		add("RoleService/Power", &apiv1.PowerRequest{Recorded: &apiv1.GetDecisionRequest{
 			Workspace: department, Decision: full,
 		}})
+
 		for _, who := range slices.Concat(
 			[]string{"users:strict", "users:broad", "constituency:user", "constituency:professional"}, e.people(department),
 		) {
@@ -237,6 +263,7 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 			add("RoleService/ListRoles", &apiv1.ListRolesRequest{Workspace: department, Decision: full, Who: who})
 		}
 	}
+
 	for _, p := range periods {
 		add("EvidenceService/GetTable3", &apiv1.GetTable3Request{Workspace: department, Period: p})
 		add("EvidenceService/ListFindings", &apiv1.ListFindingsRequest{Workspace: department, Period: p})
@@ -245,14 +272,17 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 		add("EvidenceService/GetFigures", &apiv1.GetFiguresRequest{Period: &apiv1.EvidencePeriod{
 			Who: p.Who, Departments: []string{department},
 		}})
+
 		for _, step := range []apiv1.TrendStep{apiv1.TrendStep_TREND_STEP_MONTH, apiv1.TrendStep_TREND_STEP_QUARTER} {
 			add("EvidenceService/ListTrends", &apiv1.ListTrendsRequest{Workspace: department, Period: p, Step: step})
 		}
+
 		add("EvidenceService/ListRoleLedger", &apiv1.ListRoleLedgerRequest{
 			Workspace: department, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 100, WithRoles: true,
 			WithDecisions: true,
 		})
 	}
+
 	return q
 }
 
@@ -265,9 +295,11 @@ func (e *reconstruction) people(department string) (all []string) {
 	); refusal != "" {
 		e.t.Fatal(refusal)
 	}
+
 	for _, p := range group.Participants {
 		all = append(all, p.Participant)
 	}
+
 	return all
 }
 
@@ -285,6 +317,7 @@ func (e *reconstruction) patientlyAsk(method string, question, answer proto.Mess
 // read returns everything that an evaluator can read about a department, by source.
 func (e *reconstruction) read(department string) map[string]string {
 	e.t.Helper()
+
 	all, asked := map[string]string{}, e.questions(department)
 	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(file protoreflect.FileDescriptor) bool {
 		for i := range file.Services().Len() {
@@ -294,55 +327,66 @@ func (e *reconstruction) read(department string) map[string]string {
 		}
 		return true
 	})
+
 	for _, path := range []string{
 		"/pages?workspace=%s&initiative=gruppo", "/w/%s/report", "/report?departments=%s", "/w/%s/coding", "/w/%s/readers",
 		"/w/%s/data", "/w/%s/s/" + reconstructed + "/minutes",
 	} {
 		all[path] = e.page(fmt.Sprintf(path, department))
 	}
+
 	for _, d := range asked["DecisionService/GetDecision"] {
 		id := d.(*apiv1.GetDecisionRequest).Decision
 		all["page of "+id] = e.page("/w/" + department + "/d/" + id + "/page")
 		all["live decision:"+id] = e.live(department, "decision:"+id)
 	}
+
 	for _, name := range []string{
 		"roles.csv", "departments.csv", "table3.csv", "findings.csv", "decisions.csv", "events.csv", "decisions-it.csv",
 		"roles-it.csv", "events.xes", "tavolo-votes.json",
 	} {
 		all[name] = e.page("/v1/workspaces/" + department + "/export/" + name)
 	}
+
 	for _, topic := range []string{
 		"initiative:gruppo", "group:gruppo", "roles:gruppo", "session:" + reconstructed, "room:" + reconstructed,
 	} {
 		all["live "+topic] = e.live(department, topic)
 	}
+
 	signed := regexp.MustCompile(`"tavolo:checkpoints": ".*"`)
 	for place, text := range all {
 		all[place] = signed.ReplaceAllString(e.alike.Replace(text), "CHECKPOINTS")
 	}
+
 	return all
 }
 
 // ask sends the requests of one method, if evaluators may call it.
 func (e *reconstruction) ask(m protoreflect.MethodDescriptor, asked map[string][]proto.Message, all map[string]string) {
 	e.t.Helper()
+
 	access, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
 	name := string(m.Parent().Name()) + "/" + string(m.Name())
 	if access.GetAnyone() && m.Parent().Name() != "AccountService" {
 		e.t.Errorf("%s is for anyone: what it tells of ballots is not looked at", name)
 	}
+
 	// a command answers nothing about the record
 	if access.GetGrant() != apiv1.Grant_GRANT_READ || m.Output().Name() == "Receipt" {
 		return
 	}
+
 	questions, known := asked[name]
 	if !known || len(questions) == 0 {
 		e.t.Errorf("%s: evaluators may call it, and the test has no question for it", name)
 	}
+
 	answer, err := protoregistry.GlobalTypes.FindMessageByName(m.Output().FullName())
 	if err != nil {
 		e.t.Fatal(err)
 	}
+
 	for n, q := range questions {
 		got := answer.New().Interface()
 		text := e.patientlyAsk(name, q, got)
@@ -367,13 +411,16 @@ func (e *reconstruction) live(department, topic string) string {
 	e.t.Helper()
 	watch := watchTopicIn(e.t, e.evaluator, department, topic)
 	defer func() { _ = watch.conn.Close() }() // a device may have only 20 sockets
+
 	var parsed any
 	if err := json.Unmarshal([]byte(watch.until("snapshot", "")), &parsed); err != nil {
 		e.t.Fatal(err)
 	}
+
 	data, err := json.MarshalIndent(parsed, "", " ")
 	if err != nil {
 		e.t.Fatal(err)
 	}
+
 	return string(data)
 }

@@ -37,12 +37,14 @@ func (s source) open(ctx context.Context, t *terminal, create bool) (*recordAcce
 		token, err := s.token()
 		return openServerRecord(strings.TrimRight(s.Server, "/"), token), err
 	}
+
 	if _, err := os.Stat(s.Data); err != nil && !create {
 		return nil, refuse(
 			"tavolo: there is nothing in %s. Name the data folder with --data DIR, or a running server with --server URL.",
 			s.Data,
 		)
 	}
+
 	collectMoreOften()
 	return openLocalRecord(ctx, nodeOptions{Dir: s.Data, Services: queryServices, Logger: errorLogger(t.err)})
 }
@@ -65,10 +67,12 @@ func openLocalRecord(ctx context.Context, p nodeOptions) (*recordAccess, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	nc, err := h.dial(bus.Operator)
 	if err != nil {
 		return nil, errors.Join(err, h.close())
 	}
+
 	record := func(ctx context.Context, in input) (*commandv1.Receipt, error) {
 		r, err := importer{nc: nc}.file(ctx, in, permitAll)
 		var place fileRefusal
@@ -77,6 +81,7 @@ func openLocalRecord(ctx context.Context, p nodeOptions) (*recordAccess, error) 
 		}
 		return r, err
 	}
+
 	return &recordAccess{queries: natsQueries{nc}, record: record, close: h.close}, nil
 }
 

@@ -31,10 +31,12 @@ var answerTimes = []string{"asOf", "next"}
 
 func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 	t.Parallel()
+
 	folders, err := os.ReadDir(releasedFolders)
 	if err != nil || len(folders) == 0 {
 		t.Fatalf("no released folder: %v", err)
 	}
+
 	for _, folder := range folders {
 		t.Run(folder.Name(), func(t *testing.T) {
 			dir := t.TempDir()
@@ -42,6 +44,7 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			data := filepath.Join(dir, "data")
 			_, base := serve(t, "--data", data, "--listen", "127.0.0.1:0")
 			operator := &http.Client{Transport: bearer{mustReadToken(t, data)}, Timeout: time.Minute}
+
 			var released map[string]any
 			if err := json.Unmarshal(packed(t, filepath.Join(releasedFolders, folder.Name(), "answers.json.gz")), &released); err != nil {
 				t.Fatal(err)
@@ -49,6 +52,7 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			if len(released) < 100 {
 				t.Fatalf("only %d answers to compare", len(released))
 			}
+
 			for _, path := range slices.Sorted(maps.Keys(released)) {
 				differences(released[path], document(t, operator, base+path), path, func(at, what string) { t.Errorf("%s: %s", at, what) })
 			}
@@ -64,12 +68,14 @@ func document(t *testing.T, client *http.Client, url string) (answer any) {
 		t.Fatal(err)
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	if response.StatusCode != http.StatusOK {
 		return map[string]any{"status": float64(response.StatusCode)}
 	}
 	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil {
 		t.Fatalf("%s: %v", url, err)
 	}
+
 	return answer
 }
 
@@ -88,6 +94,7 @@ func differences(released, now any, at string, tell func(at, what string)) {
 					tell(at+"."+name, fmt.Sprintf("gone, was %.80v", value))
 				}
 			}
+
 			return
 		}
 	case []any:
@@ -101,6 +108,7 @@ func differences(released, now any, at string, tell func(at, what string)) {
 			return
 		}
 	}
+
 	if !reflect.DeepEqual(released, now) {
 		tell(at, fmt.Sprintf("%.80v, was %.80v", now, released))
 	}
@@ -136,33 +144,40 @@ func TestDifferences_ReportsMissingContent(t *testing.T) {
 
 func packed(t *testing.T, name string) []byte {
 	t.Helper()
+
 	file, err := os.Open(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = file.Close() }()
+
 	r, err := gzip.NewReader(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	data, err := io.ReadAll(r)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return data
 }
 
 func unpack(t *testing.T, archive, dir string) {
 	t.Helper()
+
 	r := tar.NewReader(strings.NewReader(string(packed(t, archive))))
 	for {
 		entry, err := r.Next()
 		if errors.Is(err, io.EOF) {
 			return
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		name := filepath.Join(dir, filepath.FromSlash(entry.Name))
 		if entry.FileInfo().IsDir() {
 			err = os.MkdirAll(name, 0o700)
@@ -172,6 +187,7 @@ func unpack(t *testing.T, archive, dir string) {
 				err = os.WriteFile(name, data, 0o600)
 			}
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}

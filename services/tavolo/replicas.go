@@ -25,23 +25,27 @@ func (c *natsConfigCmd) raiseReplicas(ctx context.Context, t *terminal, secretsF
 	if err != nil {
 		return err
 	}
+
 	if secrets[bus.Keeper] == "" {
 		return refuse(
 			"tavolo: %s is of an older version. Take another folder, and give its files to the servers and services first.",
 			secretsFile,
 		)
 	}
+
 	logs, err := bus.RaiseReplicas(ctx, func(keeper string) (*nats.Conn, error) {
 		return bus.DialCluster(c.NATS, keeper, secrets[keeper], secrets[bus.CA])
 	}, c.Replicas)
 	if err != nil {
 		return err
 	}
+
 	secrets[bus.Replicas] = strconv.Itoa(c.Replicas)
 	text, err := yaml.Marshal(secrets)
 	if err != nil {
 		return err
 	}
+
 	next := filepath.Join(filepath.Dir(secretsFile), ".secrets.yaml.new")
 	if err := os.WriteFile(next, text, 0o600); err != nil {
 		return err
@@ -49,9 +53,11 @@ func (c *natsConfigCmd) raiseReplicas(ctx context.Context, t *terminal, secretsF
 	if err := os.Rename(next, secretsFile); err != nil {
 		return err
 	}
+
 	_, err = say(
 		t.out, "%s now on %d servers. Copy the line replicas of %s to the services, and restart them.\n",
 		count(logs, "workspace"), c.Replicas, secretsFile,
 	)
+
 	return err
 }

@@ -33,9 +33,11 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	if c.Format == "table" && !c.Full && !c.All {
 		return errors.Join(c.firstPage(ctx, t.out, d.queries), d.close())
 	}
+
 	e, err := c.evaluation(ctx, d)
 	var figures *apiv1.GetFiguresResponse
 	if err == nil && len(e.Departments.Rows) == 1 {
@@ -43,6 +45,7 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal) error {
 		p.AsOf = e.Departments.AsOf
 		figures, err = d.queries.GetFigures(ctx, &apiv1.GetFiguresRequest{Workspace: e.Departments.Rows[0].Key, Period: p})
 	}
+
 	if err = errors.Join(err, d.close()); err != nil {
 		return err
 	}
@@ -52,6 +55,7 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal) error {
 	if c.Format == "document" {
 		return writeReportDocument(t.out, e, figures)
 	}
+
 	return printEvaluation(t.out, e, figures, c.All)
 }
 
@@ -70,6 +74,7 @@ func writeReportDocument(w io.Writer, e *export.Evaluation, figures *apiv1.GetFi
 		}
 		parts[name] = part.Bytes()
 	}
+
 	out := json.NewEncoder(w)
 	out.SetIndent("", " ")
 	return out.Encode(parts)
@@ -91,6 +96,7 @@ func printEvaluation(w io.Writer, e *export.Evaluation, figures *apiv1.GetFigure
 		sentence("cli/known-at", lang, map[string]string{"when": e.Departments.KnownAt.AsTime().Format(time.RFC3339)}))
 	heading("departments")
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+
 	for _, r := range e.Departments.Rows {
 		excluded := 0
 		for _, n := range r.Excluded {
@@ -99,9 +105,11 @@ func printEvaluation(w io.Writer, e *export.Evaluation, figures *apiv1.GetFigure
 		few := headline(r, lang)
 		_, _ = say(table, "  %s\t%s\tn=%d\t%s\texcluded %d\t%s\n", r.Key, label("role", r.Role, lang), r.Included, distribution(r.Distribution, lang), excluded, few)
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}
+
 	heading("table3")
 	table = tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	asked := ""
@@ -109,32 +117,39 @@ func printEvaluation(w io.Writer, e *export.Evaluation, figures *apiv1.GetFigure
 		if r.Evidenced == nil {
 			continue
 		}
+
 		question, answer := export.Table3Words(r.Item, r.Option, lang)
 		if question != asked {
 			asked = question
 			_, _ = fmt.Fprintf(table, "  %s\n", question)
 		}
+
 		_, _ = fmt.Fprintf(
 			table, "    %s\t%d/%d\t%s%%\t%s–%s\t%s\t%s%%\t\n", answer, r.Evidenced.N, r.Evidenced.Of, shownPercent(r.Evidenced),
 			r.Sampled.Low, r.Sampled.High, finite(r), shownPercent(r.Published),
 		)
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	if n := e.Table3.Silent; n > 0 {
 		_, _ = fmt.Fprintln(w, sentence("report/silent", lang, map[string]string{"n": fmt.Sprint(n)}))
 	}
+
 	for _, d := range e.Table3.Received {
 		_, _ = say(w, "  %s: as of %s, from another machine\n", d.Name, d.AsOf.AsTime().Format(time.DateOnly))
 	}
+
 	_, _ = fmt.Fprintln(w, sentence("report/columns", lang, nil))
 	heading("findings")
 	printFindings(w, e.Findings.Findings, all, lang)
+
 	if figures != nil {
 		heading("figures")
 		return printFigures(w, figures, lang)
 	}
+
 	return nil
 }
 
@@ -147,10 +162,12 @@ func printFindings(w io.Writer, findings []*apiv1.FindingView, all bool, lang st
 		_, _ = fmt.Fprintln(w, "  "+sentence("report/no-findings", lang, nil))
 		return
 	}
+
 	by := map[string][]*apiv1.FindingView{}
 	for _, f := range findings {
 		by[f.Code] = append(by[f.Code], f)
 	}
+
 	for _, code := range slices.SortedFunc(maps.Keys(by), func(a, b string) int {
 		return cmp.Or(len(by[b])-len(by[a]), strings.Compare(a, b))
 	}) {
@@ -165,6 +182,7 @@ func printFindings(w io.Writer, findings []*apiv1.FindingView, all bool, lang st
 			)
 		}
 	}
+
 	if !all && slices.ContainsFunc(slices.Collect(maps.Values(by)), func(f []*apiv1.FindingView) bool {
 		return len(f) > examplesShown
 	}) {
@@ -178,6 +196,7 @@ func headline(r *apiv1.LedgerRow, lang string) string {
 	if r.Included == 0 && len(r.Excluded) == 0 {
 		return sentence("report/nothing-recorded", lang, nil)
 	}
+
 	parts := []string{sentence("report/too-few", lang, nil)}
 	if !r.TooFew {
 		var roles []string
@@ -186,9 +205,11 @@ func headline(r *apiv1.LedgerRow, lang string) string {
 		}
 		parts = []string{sentence("report/median-"+r.Role, lang, nil), sentence("report/frequent", lang, map[string]string{"roles": strings.Join(roles, ", ")})}
 	}
+
 	if r.Missing > 0 {
 		parts = append(parts, sentence("report/missing", lang, map[string]string{"n": fmt.Sprint(r.Missing)}))
 	}
+
 	return strings.Join(parts, "; ")
 }
 
@@ -221,19 +242,24 @@ func printFigures(w io.Writer, f *apiv1.GetFiguresResponse, lang string) error {
 			table, "  %s\t%d/%d\t%s%%\n", sentence("figure/"+code, lang, nil), s.GetN(), s.GetOf(), shownPercent(s),
 		)
 	}
+
 	if f.Enough {
 		share("conditional-success", f.ConditionalSuccess)
 	} else {
 		_, _ = fmt.Fprintf(table, "  %s\t%d\t%s\n", sentence("figure/conditional-success", lang, nil), f.ConditionalSuccess.GetOf(), sentence("figure/not-enough", lang, nil))
 	}
+
 	share("agenda", f.Agenda)
 	share("refused", f.Refused)
 	share("turns", f.Turns)
+
 	if f.Voice != nil {
 		_, _ = fmt.Fprintf(table, "  %s\t%.2f\t\n", sentence("figure/voice", lang, nil), *f.Voice)
 	}
+
 	share("answered", f.Answered)
 	share("changed", f.Changed)
 	share("implemented", f.Implemented)
+
 	return table.Flush()
 }

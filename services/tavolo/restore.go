@@ -37,11 +37,13 @@ const restorePrefix = ".restoring-"
 
 func (c *restoreCmd) Run(ctx context.Context, t *terminal) (err error) {
 	defer func() { err = explainPermission(err, c.From, c.KeysFrom, c.Data) }()
+
 	record, keys := backup.Read(c.From), backup.Read(c.KeysFrom)
 	l, sealed, err := c.selectBackups(record, keys)
 	if err != nil {
 		return err
 	}
+
 	if c.WithoutAnswers {
 		l.Files = slices.DeleteFunc(l.Files, func(f backup.File) bool { return strings.HasPrefix(f.Path, datadir.AnswersFolder+"/") })
 	}
@@ -51,35 +53,42 @@ func (c *restoreCmd) Run(ctx context.Context, t *terminal) (err error) {
 	if err := prepareFolder(c.Data); err != nil {
 		return err
 	}
+
 	folder, err := os.MkdirTemp(c.Data, restorePrefix)
 	if err != nil {
 		return err
 	}
 	defer removeRestored(folder)
+
 	if err := restoreInto(record, keys, l, sealed, folder); err != nil {
 		return err
 	}
 	if err := chownToOwner(c.Data, folder); err != nil {
 		return err
 	}
+
 	parts, err := os.ReadDir(folder)
 	if err != nil {
 		return err
 	}
+
 	// The log last: without it a start does not take the folder for complete.
 	slices.SortFunc(parts, func(a, b fs.DirEntry) int {
 		return int(oneIf(a.Name() == datadir.LogFolder)) - int(oneIf(b.Name() == datadir.LogFolder))
 	})
+
 	for _, part := range parts {
 		if err := os.Rename(filepath.Join(folder, part.Name()), filepath.Join(c.Data, part.Name())); err != nil {
 			return err
 		}
 	}
+
 	_, _ = say(
 		t.out, "Restored the backup of %s into %s: %s of %s.\n", formatMinute(l.TakenAt), c.Data,
 		count(countCommits(l), "commit"), count(len(l.Logs), "workspace"),
 	)
 	accept := ""
+
 	if last, err := history.ReadLast(filepath.Join(c.Data, datadir.CheckpointsFolder)); err != nil {
 		return err
 	} else if last != nil {
@@ -89,10 +98,12 @@ func (c *restoreCmd) Run(ctx context.Context, t *terminal) (err error) {
 			}
 		}
 	}
+
 	_, err = say(
 		t.out, "What was recorded after that moment is not in it. Start with `tavolo serve --data %s`.\n",
 		datadir.ShellQuote(c.Data)+accept,
 	)
+
 	return err
 }
 
@@ -118,9 +129,11 @@ func (c *restoreCmd) selectBackups(record, keys *backup.Store) (l, sealed backup
 	if err != nil {
 		return l, sealed, err
 	}
+
 	if len(all) == 0 {
 		return l, sealed, decider.Refuse("backup/none", "folder", c.From)
 	}
+
 	l = all[0]
 	if c.Backup != "" {
 		at := slices.IndexFunc(all, func(l backup.List) bool { return l.Name == c.Backup })
@@ -133,16 +146,19 @@ func (c *restoreCmd) selectBackups(record, keys *backup.Store) (l, sealed backup
 		}
 		l = all[at]
 	}
+
 	locked, err := keys.Lists()
 	if err != nil {
 		return l, sealed, err
 	}
+
 	if len(locked) == 0 {
 		return l, sealed, decider.Refuse("backup/none", "folder", c.KeysFrom)
 	}
 	if locked[0].Name < l.Name {
 		return l, sealed, decider.Refuse("backup/keys-older", "folder", c.KeysFrom, "keys", locked[0].Name, "backup", l.Name)
 	}
+
 	return l, locked[0], nil
 }
 
@@ -152,10 +168,12 @@ func prepareFolder(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
+
 	for _, e := range entries {
 		switch {
 		case strings.HasPrefix(e.Name(), restorePrefix):
@@ -166,6 +184,7 @@ func prepareFolder(dir string) error {
 			return decider.Refuse("backup/folder-not-empty", "folder", dir)
 		}
 	}
+
 	return nil
 }
 
@@ -180,6 +199,7 @@ func restoreInto(record, keys *backup.Store, l, sealed backup.List, to string) e
 	if err := errors.Join(record.Restore(l, to), keys.Restore(sealed, to)); err != nil {
 		return err
 	}
+
 	if hasNameKeys(sealed) { // the keys can be much newer than the answers
 		kek, err := people.KEK(filepath.Join(to, datadir.KeysFolder))
 		if err != nil {
@@ -189,6 +209,7 @@ func restoreInto(record, keys *backup.Store, l, sealed backup.List, to string) e
 			return err
 		}
 	}
+
 	path := filepath.Join(to, datadir.LogFolder, datadir.ManifestFile)
 	m := datadir.Manifest{Stopped: true, Logs: l.Logs, Parts: datadir.ExistingParts(to)}
 	if was := datadir.ReadManifest(path); was != nil {
@@ -200,10 +221,12 @@ func restoreInto(record, keys *backup.Store, l, sealed backup.List, to string) e
 	if err := m.Write(path); err != nil {
 		return err
 	}
+
 	there, err := datadir.Survey(to, people.HasSealed)
 	if err == nil {
 		_, err = there.Verify(to, &m, datadir.AcceptedLosses{LostKeys: !hasNameKeys(sealed)})
 	}
+
 	return err
 }
 
@@ -219,6 +242,7 @@ func chownToOwner(data, folder string) error {
 	if os.Geteuid() != 0 || uid <= 0 {
 		return nil
 	}
+
 	return filepath.WalkDir(folder, func(path string, _ fs.DirEntry, err error) error {
 		if err == nil {
 			err = os.Lchown(path, uid, -1)
@@ -240,10 +264,12 @@ func drillFolder(data string) (string, error) {
 	if _, err := os.Stat(data); errors.Is(err, fs.ErrNotExist) {
 		parent = filepath.Dir(data)
 	}
+
 	left, err := filepath.Glob(filepath.Join(parent, drillPrefix+"*"))
 	if err != nil {
 		return "", err
 	}
+
 	for _, folder := range left {
 		if info, err := os.Stat(folder); err == nil && time.Since(info.ModTime()) > maxDrill {
 			if err := removeRestored(folder); err != nil {
@@ -251,6 +277,7 @@ func drillFolder(data string) (string, error) {
 			}
 		}
 	}
+
 	return os.MkdirTemp(parent, drillPrefix)
 }
 
@@ -262,37 +289,45 @@ func (c *restoreCmd) drill(ctx context.Context, t *terminal, record, keys *backu
 		return err
 	}
 	defer func() { err = errors.Join(err, removeRestored(folder)) }()
+
 	began := time.Now()
 	if err := restoreInto(record, keys, l, sealed, folder); err != nil {
 		return err
 	}
+
 	services := queryServices
 	if !hasNameKeys(sealed) { // without names, as the record is in the backup of a gateway of its own
 		services = []string{bus.Ledger, bus.Views}
 	}
+
 	h, err := startNode(ctx, nodeOptions{Dir: folder, Services: services, Logger: errorLogger(t.err)})
 	if err != nil {
 		return err
 	}
+
 	nc, err := h.dial(bus.Operator)
 	if err == nil { // the views respond after they have read everything
 		_, err = natsQueries{nc}.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
 			Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: &apiv1.EvidencePeriod{CaughtUp: true},
 		})
 	}
+
 	if err = errors.Join(err, h.close()); err != nil {
 		return err
 	}
+
 	// A drill on another machine has no data folder to note it in.
 	if _, there := os.Stat(filepath.Join(c.Data, datadir.KeysFolder)); there == nil {
 		if err := writeTimeNote(c.Data, drillNote, began.UTC()); err != nil {
 			_, _ = say(t.err, "tavolo: the backup is good; that it was tried could not be noted for the status page: %v\n", err)
 		}
 	}
+
 	_, err = say(
 		t.out, "The backup of %s can be restored: %s of %s, read in %d seconds. Nothing was changed.\n",
 		formatMinute(l.TakenAt), count(countCommits(l), "commit"), count(len(l.Logs), "workspace"),
 		int(time.Since(began).Seconds()+1),
 	)
+
 	return err
 }

@@ -32,9 +32,11 @@ func (c *retentionCmd) Run(ctx context.Context, t *terminal) error {
 		}
 		ask.Data, ask.AtLeastSequence = eventv1.PersonalData_PERSONAL_DATA_UNSPECIFIED, receipt.Sequence
 	}
+
 	if err := c.callMessage(ctx, "WorkspaceService/GetRetention", ask, view); err != nil {
 		return err
 	}
+
 	if r := view.Tried; r != nil {
 		_, err := say(
 			t.out, "Decided today, at most %d would be deleted on %s. Nothing was changed: add --basis to decide it.\n", r.Due,
@@ -42,6 +44,7 @@ func (c *retentionCmd) Run(ctx context.Context, t *terminal) error {
 		)
 		return err
 	}
+
 	for _, r := range view.Rules {
 		_, name := catalogue.Coded(r.Data)
 		var err error
@@ -53,10 +56,12 @@ func (c *retentionCmd) Run(ctx context.Context, t *terminal) error {
 				formatMinute(r.BeginsAt.AsTime()), r.Due, r.Gone,
 			)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 

@@ -34,6 +34,7 @@ type retained struct {
 // come are deleted a month after a notice. The record shows both.
 func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	t.Parallel()
+
 	var ahead atomic.Int64
 	begin := time.Now()
 	clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
@@ -44,12 +45,14 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	}}
 	f.open()
 	t.Cleanup(func() { f.stop() })
+
 	var err error
 	if f.room, err = bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{
 		People: 3, Items: 1, Contributions: 2,
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	ws, author := f.room.Workspace, f.room.People[0]
 	f.do(commandv1.NewCommand(&commandv1.OpenQuestionnaire{
 		Workspace: ws, Questionnaire: "casa:q1", Title: clear("Il sabato"), ClosesAt: timestamppb.New(begin.Add(time.Hour)),
@@ -59,35 +62,44 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 		Workspace: ws, Questionnaire: "casa:q1", Respondent: author,
 		Answers: []*commandv1.GivenAnswer{{Question: "q1", Text: clear("Un pulmino"), By: author}},
 	}))
+
 	see := func() (kept retained, words, people int) {
 		t.Helper()
+
 		f.call("WorkspaceService/GetRetention", fmt.Sprintf(`{"workspace":%q}`, ws), &kept)
 		var said struct{ Contributions []struct{ Text string } }
 		f.call(
 			"ItemService/ListContributions",
 			fmt.Sprintf(`{"workspace":%q,"item":%q,"session":%q}`, ws, f.room.Item, f.room.Session), &said,
 		)
+
 		for _, c := range said.Contributions {
 			if c.Text != "" {
 				words++
 			}
 		}
+
 		var asked struct {
 			Questionnaires []struct{ Questions []struct{ Texts []string } }
 		}
 		f.call("QuestionnaireService/ListQuestionnaires", fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &asked)
+
 		for _, q := range asked.Questionnaires {
 			words += len(q.Questions[0].Texts)
 		}
+
 		var group struct{ Participants []struct{ Forgotten bool } }
 		f.call("InitiativeService/GetInitiative", fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
+
 		for _, p := range group.Participants {
 			if !p.Forgotten {
 				people++
 			}
 		}
+
 		return kept, words, people
 	}
+
 	until := func(what string, is func() bool) {
 		t.Helper()
 		for deadline := time.Now().Add(time.Minute); !is(); time.Sleep(100 * time.Millisecond) {
@@ -97,6 +109,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 			}
 		}
 	}
+
 	for _, args := range [][]string{{"words", "--months", "6"}, {}} { // neither a trial nor a list changes anything
 		if status, said := runCommand(append([]string{
 			"retention", ws, "--server", f.url, "--data", f.plan.Dir,
@@ -105,32 +118,41 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 			t.Errorf("%v: %d %s", args, status, said)
 		}
 	}
+
 	if status, said := runCommand(
 		"retention", ws, "words", "--months", "3", "--server", f.url, "--data", f.plan.Dir,
 	); status != exitRefused || !strings.Contains(said, "6") {
 		t.Errorf("a period that nobody can decide is tried: %d %s", status, said)
 	}
+
 	for _, data := range []string{"WORDS", "PEOPLE"} {
 		f.call("WorkspaceService/StateRetention", fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_%s","months":6,"basis":{"clear":"Registro dei trattamenti, n. 7"}}`, ws, data), &struct{}{})
 	}
+
 	until("all words are there", func() bool { _, words, people := see(); return words == 3 && people == 3 })
+
 	jump := func(to time.Time) {
 		t.Helper()
 		f.stop()
 		ahead.Store(int64(to.Sub(begin)))
 		f.open()
 	}
+
 	jump(begin.AddDate(0, 7, 0))
 	until("the clock is doubted", func() bool { return strings.Contains(said.String(), "the clock is far ahead") })
+
 	if _, words, people := see(); words != 3 || people != 3 {
 		t.Fatalf("a clock that leapt leaves %d words and %d people", words, people)
 	}
+
 	jump(begin.AddDate(0, 7, 8)) // after a week without a correction the clock counts as right
 	until("the words go, people are told first", func() bool { _, words, people := see(); return words == 0 && people == 3 })
 	until("it is on record", func() bool { kept, _, _ := see(); return kept.Rules[0].Gone == 3 && kept.Rules[0].Due == 0 })
+
 	if kept, _, _ := see(); !strings.Contains(kept.Rules[0].Basis, "n. 7") || kept.Rules[2].Due != 3 {
 		t.Errorf("it says %+v", kept)
 	}
+
 	ahead.Add(int64(workspace.RetentionWarning))
 	until("people who did not come back go", func() bool { kept, _, people := see(); return people == 0 && kept.Rules[2].Gone == 3 })
 }
@@ -145,6 +167,7 @@ func (b *browser) press(address, do, who, text string) (body string, status int)
 	if found == nil {
 		b.h.t.Fatalf("%s has no form:\n%s", address, page)
 	}
+
 	body, _, status = b.page(address, url.Values{"command": {found[1]}, "do": {do}, "who": {who}, "text": {text}})
 	return body, status
 }
@@ -153,23 +176,28 @@ func (b *browser) press(address, do, who, text string) (body string, status int)
 // period, and redact texts that name a person, on pages that first explain the consequences.
 func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	ada := h.browser()
 	me := ada.enter(giulia.invite(apiv1.Grant_GRANT_TAKE_PART).Secret, "Ada Terza").Memberships[0].Participant
+
 	data := "/w/" + dsm + "/data"
 	if _, _, status := h.browser().page(data, nil); status != http.StatusUnauthorized {
 		t.Errorf("a stranger reads it: %d", status)
 	}
+
 	session := giulia.initiative().Sessions[0].Id // Giulia opens a group of which she is no member
 	item := do[apiv1.SessionView](giulia, "SessionService/GetSession", &apiv1.GetSessionRequest{Workspace: dsm, Session: session}).Items[0].Id
 	do[apiv1.ListGrantsResponse](giulia, "AccountService/ListGrants", &apiv1.ListGrantsRequest{Workspace: dsm, Initiative: orari})
 	ada.initiative() // and Ada opens her own
 	body, _, _ := ada.page(data, nil)
+
 	for _, want := range []string{"Giulia", "the list of people", "the meeting", "Nobody decided an end"} {
 		if !strings.Contains(body, want) {
 			t.Errorf("Ada does not read %q in\n%s", want, body)
 		}
 	}
+
 	if strings.Contains(body, "Ada Terza") || strings.Contains(body, "Change the period") {
 		t.Errorf("her own group is listed, or she can change it:\n%s", body)
 	}
@@ -203,6 +231,7 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 		!strings.Contains(body, "no number of fewer than 7 people") {
 		t.Errorf("%d\n%s", status, body)
 	}
+
 	if body, _, _ := giulia.page(data+"/small-cells/4", nil); !strings.Contains(
 		body, "only to groups that begin from now on",
 	) {
@@ -214,10 +243,12 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	said := do[apiv1.ListContributionsResponse](ada, "ItemService/ListContributions", &apiv1.ListContributionsRequest{Workspace: dsm, Item: item, Session: session, AtLeastSequence: receipt.Sequence}).Contributions
 	last := said[len(said)-1]
 	words := "/w/" + dsm + "/s/" + session + "/words"
+
 	// Screens that stay open meanwhile.
 	meeting, group := watchTopic(t, giulia, "session:"+session), watchTopic(t, giulia, "initiative:"+orari)
 	meeting.until("snapshot", "Of Ivo")
 	group.until("snapshot", "Ada Terza")
+
 	if body, _, _ := ada.page("/me/words", nil); !strings.Contains(body, words) {
 		t.Errorf("her own page does not lead to her words:\n%s", body)
 	}
@@ -230,18 +261,22 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	if body, _, _ := ada.page("/w/"+dsm+"/s/"+session+"/minutes", nil); strings.Contains(body, "Of Ivo") {
 		t.Error("the minutes still have them")
 	}
+
 	if patch := meeting.until("patch", "WORDS_GONE_FORGOTTEN"); strings.Contains(patch, "Of Ivo") {
 		t.Errorf("the open screen is told %s", patch)
 	}
+
 	if status, said := runCommand(
 		"forget", dsm, orari, me, "--reason", "Asked on paper", "--at-once", "--server", "http://"+h.node.gateway.Addr(),
 		"--data", h.dir,
 	); status != 0 {
 		t.Fatal(said)
 	}
+
 	if patch := group.until("patch", `"forgotten":true`); strings.Contains(patch, "Ada Terza") {
 		t.Errorf("the open screen is told %s", patch)
 	}
+
 	if again := watchTopic(
 		t, giulia, "initiative:"+orari,
 	).until("snapshot", "forgotten"); strings.Contains(again, "Ada Terza") {
@@ -252,10 +287,12 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 // A new department keeps everything until an administrator decides. One button accepts what Tavolo suggests.
 func TestDataPageOffersSuggestedPeriods(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	ada := h.browser()
 	ada.enter(giulia.invite(apiv1.Grant_GRANT_TAKE_PART).Secret, "Ada")
 	data := "/w/" + dsm + "/data"
+
 	periods := func() (all string) {
 		view := do[apiv1.RetentionView](giulia, "WorkspaceService/GetRetention", &apiv1.GetRetentionRequest{Workspace: dsm})
 		for _, r := range view.Rules {
@@ -263,6 +300,7 @@ func TestDataPageOffersSuggestedPeriods(t *testing.T) {
 		}
 		return all
 	}
+
 	const button = "Accept the suggested periods"
 	body, _, _ := giulia.page(data, nil)
 	for _, want := range []string{button, "6 months", "2 years", "1 year", "art. 2-septies", "data protection officer"} {
@@ -270,6 +308,7 @@ func TestDataPageOffersSuggestedPeriods(t *testing.T) {
 			t.Errorf("the offer lacks %q:\n%s", want, body)
 		}
 	}
+
 	if got := periods(); got != `0 "" 0 "" 0 "" ` {
 		t.Errorf("decided without a tap: %s", got)
 	}
@@ -281,6 +320,7 @@ func TestDataPageOffersSuggestedPeriods(t *testing.T) {
 		strings.Contains(body, button) || !strings.Contains(body, "They are kept for 2 years") {
 		t.Errorf("%d\n%s", status, body)
 	}
+
 	basis := workspace.Suggested().Basis
 	if got, want := periods(), fmt.Sprintf("6 %[1]q 24 %[1]q 12 %[1]q ", basis); got != want {
 		t.Errorf("%s, want %s", got, want)

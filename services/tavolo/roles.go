@@ -56,6 +56,7 @@ func (m *moment) UnmarshalText(text []byte) error {
 		}
 		t, m.day = day.AddDate(0, 0, 1).Add(-time.Second), true
 	}
+
 	m.Time = t
 	return nil
 }
@@ -79,25 +80,30 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	dir, err := os.MkdirTemp(inMemory(), "tavolo-audit-")
 	if err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
+
 	d, err := openLocalRecord(ctx, nodeOptions{
 		Dir: dir, Services: queryServices, Temporary: true, Logger: errorLogger(t.err),
 	})
 	if err != nil {
 		return err
 	}
+
 	err = d.recordAll(ctx, t, files, func(*commandv1.Receipt) {})
 	var list *apiv1.ListRolesResponse
 	if err == nil {
 		list, err = d.queries.roles(ctx, &apiv1.ListRolesRequest{AsOf: c.AsOf.message()})
 	}
+
 	if err = errors.Join(err, d.close()); err != nil {
 		return err
 	}
+
 	list.KnownAt = nil // a temporary record has no earlier state to compare with
 	return c.write(t.out, list)
 }
@@ -145,10 +151,12 @@ func (c *rolesCmd) question(zone *time.Location) *apiv1.ListRolesRequest {
 		from, _ := c.From.in(zone)
 		q.From = timestamppb.New(from)
 	}
+
 	if c.To != nil {
 		_, to := c.To.in(zone)
 		q.To = timestamppb.New(to)
 	}
+
 	return q
 }
 
@@ -157,6 +165,7 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	if c.Summary {
 		s, err := d.queries.summary(ctx, &apiv1.SummariseRolesRequest{Decisions: c.question(italy)})
 		if err = errors.Join(err, d.close()); err != nil {
@@ -164,6 +173,7 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal) error {
 		}
 		return c.writeSummary(t.out, s)
 	}
+
 	list, err := d.queries.roles(ctx, c.question(italy))
 	if err = errors.Join(err, d.close()); err != nil {
 		return err
@@ -172,6 +182,7 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal) error {
 		// The default is the current time, which would differ each time a program compares two outputs.
 		list.KnownAt = nil
 	}
+
 	return c.write(t.out, list)
 }
 
@@ -183,18 +194,22 @@ func (f outputFormat) write(w io.Writer, list *apiv1.ListRolesResponse) error {
 	case "csv":
 		return answer.WriteCSV(w)
 	}
+
 	lang := language()
 	for i, d := range answer.Decisions {
 		if i > 0 {
 			_, _ = fmt.Fprintln(w)
 		}
+
 		_, _ = fmt.Fprintf(w, "%s:%s:%s  %s\n", d.Initiative, d.Session, d.ID, typed.Own(list.Decisions[i].Question))
 		_, _ = fmt.Fprintf(
 			w, "%s, %s\n", outcomeText(list.Decisions[i], string(d.Outcome), lang), d.ClosedAt.Format(time.DateOnly),
 		)
+
 		if d.StatedOutcome != "" && d.StatedOutcome != d.Outcome {
 			_, _ = fmt.Fprintln(w, sentence("cli/stated-otherwise", lang, map[string]string{"outcome": label("outcome", string(d.StatedOutcome), lang)}))
 		}
+
 		table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 		for _, r := range d.Roles {
 			_, _ = fmt.Fprintf(
@@ -202,20 +217,24 @@ func (f outputFormat) write(w io.Writer, list *apiv1.ListRolesResponse) error {
 				strings.Join(r.Flags, " "),
 			)
 		}
+
 		if err := table.Flush(); err != nil {
 			return err
 		}
 	}
+
 	if err := printReasons(w, answer, lang); err != nil {
 		return err
 	}
 	if len(answer.Decisions) == 0 {
 		_, _ = fmt.Fprintln(w, sentence("cli/no-decisions", lang, nil))
 	}
+
 	known := ""
 	if answer.KnownAt != nil {
 		known = ", " + sentence("cli/known-at", lang, map[string]string{"when": answer.KnownAt.Format(time.RFC3339)})
 	}
+
 	_, err := fmt.Fprintf(w, "\n%s, %s%s\n", answer.Rules, answer.AsOf.Format(time.RFC3339), known)
 	return err
 }
@@ -229,6 +248,7 @@ func outcomeText(d *apiv1.DecisionRoles, outcome, lang string) string {
 		}
 		return map[string]string{"what": strings.Join(names, ", ")}
 	}
+
 	switch {
 	case len(d.Winners) > 0:
 		return sentence("cli/chosen", lang, titles(d.Winners, d.WinnerTitles))
@@ -237,6 +257,7 @@ func outcomeText(d *apiv1.DecisionRoles, outcome, lang string) string {
 	case d.Options > 0 && d.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
 		return sentence("cli/chosen-nothing", lang, nil)
 	}
+
 	return label("outcome", outcome, lang)
 }
 
@@ -258,14 +279,18 @@ func printReasons(w io.Writer, a *minutes.Answer, lang string) error {
 			}
 		}
 	}
+
 	if len(codes) == 0 {
 		return nil
 	}
+
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table)
+
 	for _, code := range codes {
 		_, _ = fmt.Fprintf(table, "%s\t%s\n", code, sentence("reason/"+code, lang, nil))
 	}
+
 	return table.Flush()
 }
 
@@ -276,6 +301,7 @@ func (f outputFormat) writeSummary(w io.Writer, s *apiv1.SummariseRolesResponse)
 	case "csv":
 		return refuse("tavolo: a summary is written as table or json. Leave --summary out for a csv of every role.")
 	}
+
 	lang := language()
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, x := range s.Summaries {
@@ -283,15 +309,18 @@ func (f outputFormat) writeSummary(w io.Writer, s *apiv1.SummariseRolesResponse)
 		for _, r := range []string{"decisive", "consultative", "none"} {
 			parts = append(parts, fmt.Sprintf("%s %d", label("role", r, lang), x.Distribution[r]))
 		}
+
 		excluded := 0
 		for _, n := range x.Excluded {
 			excluded += int(n)
 		}
+
 		_, _ = say(
 			table, "%s\t%s\tn=%d\t%s\texcluded %d\tbest %s, worst %s\n", x.Who, label("role", x.Role, lang), x.Included,
 			strings.Join(parts, ", "), excluded, roleLabel(x.Best, lang), roleLabel(x.Worst, lang),
 		)
 	}
+
 	return table.Flush()
 }
 
@@ -319,6 +348,7 @@ func (c *whyCmd) Run(ctx context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	answer, id, err := c.answer(ctx, d)
 	if err = errors.Join(err, d.close()); err != nil {
 		return err
@@ -326,6 +356,7 @@ func (c *whyCmd) Run(ctx context.Context, t *terminal) error {
 	if c.Format == "json" {
 		return writeWhy(t.out, answer)
 	}
+
 	return printWhy(t.out, id, answer)
 }
 
@@ -335,16 +366,19 @@ func (c *whyCmd) answer(ctx context.Context, d *recordAccess) (*apiv1.WhyRespons
 	if strings.Count(c.Decision, ":") == 2 {
 		q.Decision = c.Decision
 	}
+
 	list, err := d.queries.roles(ctx, q)
 	if err != nil {
 		return nil, "", err
 	}
+
 	var found []*apiv1.DecisionRoles
 	for _, x := range list.Decisions {
 		if q.Decision != "" || x.Id == c.Decision {
 			found = append(found, x)
 		}
 	}
+
 	switch {
 	case len(found) == 0:
 		return nil, "", refuse("tavolo: no closed decision is called %q. `tavolo roles` lists them.", c.Decision)
@@ -356,11 +390,13 @@ func (c *whyCmd) answer(ctx context.Context, d *recordAccess) (*apiv1.WhyRespons
 		slices.Sort(ids)
 		return nil, "", refuse("tavolo: several decisions are called %q. Write one of them in full (and --workspace where departments share it): %s", c.Decision, strings.Join(slices.Compact(ids), ", "))
 	}
+
 	x := found[0]
 	id := x.Initiative + ":" + x.Session + ":" + x.Id
 	answer, err := d.queries.why(ctx, &apiv1.WhyRequest{
 		Workspace: x.Workspace, Decision: id, Who: c.Who, AsOf: c.AsOf.message(), KnownAt: c.KnownAt.message(),
 	})
+
 	return answer, id, err
 }
 
@@ -392,12 +428,15 @@ func writeWhy(w io.Writer, a *apiv1.WhyResponse) error {
 	for _, p := range a.Proof {
 		out.Proof = append(out.Proof, whyProof{p.Sequence, p.Events, p.OccurredAt.AsTime(), p.RecordedAt.AsTime()})
 	}
+
 	for _, o := range a.Obstacles {
 		out.Obstacles = append(out.Obstacles, whyObstacle{o.Rule, o.Reason, o.Remedy})
 	}
+
 	e := json.NewEncoder(w)
 	e.SetIndent("", " ")
 	e.SetEscapeHTML(false)
+
 	return e.Encode(out)
 }
 
@@ -413,9 +452,11 @@ func printCalculations(w io.Writer, a *apiv1.WhyResponse, lang string) {
 			}
 			of = " (" + strings.Join(sides, ", ") + ")"
 		}
+
 		_, _ = fmt.Fprintln(w, sentence("why/votes", lang, map[string]string{
 			"votes": fmt.Sprint(c.Votes), "all": fmt.Sprint(c.All) + of, "needed": fmt.Sprint(c.Needed),
 		}))
+
 		if c.People > 0 {
 			_, _ = fmt.Fprintln(w, sentence("why/votes-others", lang, map[string]string{
 				"n": fmt.Sprint(c.People), "side": side(c.Constituency), "have": fmt.Sprint(c.Have),
@@ -429,6 +470,7 @@ func printWhy(w io.Writer, id string, a *apiv1.WhyResponse) error {
 	lang, j := language(), a.Judgement
 	_, _ = fmt.Fprintf(w, "%s  %s: %s\n", id, j.Who, label("role", j.Role, lang))
 	_, _ = fmt.Fprintf(w, "R%d %s: %s\n", j.Rule, j.Reason, sentence("reason/"+j.Reason, lang, nil))
+
 	if a.Call == decision.SecondCall {
 		_, _ = fmt.Fprintln(w, sentence("outcome_reason/second_call", lang, nil)+".")
 	}
@@ -441,27 +483,33 @@ func printWhy(w io.Writer, id string, a *apiv1.WhyResponse) error {
 	if j.Power != "" {
 		_, _ = fmt.Fprintln(w, sentence("why/power", lang, map[string]string{"power": j.Power}))
 	}
+
 	for _, f := range role.Observations(j.Flags, j.CanStop) {
 		_, _ = fmt.Fprintf(w, "%s: %s\n", f, sentence("flag/"+f, lang, nil))
 	}
+
 	printCalculations(w, a, lang)
 	if len(a.Obstacles) > 0 {
 		var remedies []string
 		for _, o := range a.Obstacles {
 			remedies = append(remedies, sentence("remedy/"+o.Remedy, lang, nil))
 		}
+
 		_, _ = fmt.Fprintf(w, "\n%s\n", sentence("why/in-the-way", lang, nil))
 		for i, o := range a.Obstacles {
 			_, _ = fmt.Fprintf(w, "  R%d %s: %s\n", o.Rule, o.Reason, remedies[i])
 		}
+
 		if a.DecisiveWithout {
 			_, _ = fmt.Fprintln(w, sentence("why/otherwise-decisive", lang, nil))
 		}
 	}
+
 	_, _ = fmt.Fprintf(w, "\n%s\n", sentence("why/proof", lang, nil))
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, p := range a.Proof {
 		_, _ = fmt.Fprintf(table, "  %d\t%s\t%s\n", p.Sequence, p.OccurredAt.AsTime().Format(time.RFC3339), strings.Join(p.Events, ", "))
 	}
+
 	return table.Flush()
 }

@@ -29,6 +29,7 @@ func (c *rulesCmd) Run(_ context.Context, t *terminal) error {
 	if lang == "" {
 		lang = language()
 	}
+
 	_, _ = fmt.Fprintf(t.out, "%s\n", sentence("rules/intro", lang, map[string]string{"version": role.Version}))
 	table := tabwriter.NewWriter(t.out, 0, 0, 2, ' ', 0)
 	for _, r := range role.Rules {
@@ -40,5 +41,6 @@ func (c *rulesCmd) Run(_ context.Context, t *terminal) error {
 			_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", id, label("role", string(g.Role), lang), g.Reason, sentence("reason/"+string(g.Reason), lang, nil))
 		}
 	}
+
 	return table.Flush()
 }

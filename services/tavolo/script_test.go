@@ -31,10 +31,12 @@ func TestMain(m *testing.M) {
 // Each file of testdata/script is a series of commands, as users type them.
 func TestTheCommandLine(t *testing.T) {
 	t.Parallel()
+
 	examples, err := filepath.Abs("../../examples")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {

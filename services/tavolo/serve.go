@@ -75,12 +75,14 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 		CheckpointInterval: c.KeepEvery, Forgotten: c.Forgotten, Accept: c.Accept, InMemory: c.Memory, MaxPages: c.MaxPages,
 		AlertTo: c.AlertTo, BlindVotes: c.BlindVotes,
 	}
+
 	if c.AlertTo != "" && c.SMTP == "" {
 		return refuse("tavolo: --alert-to sends e-mail and needs a mail server. Add --smtp URL and --smtp-from ADDRESS.")
 	}
 	if c.MaxPages < 0 {
 		return refuse("tavolo: --max-pages takes a number from 1, not %d.", c.MaxPages)
 	}
+
 	for _, r := range c.Receivers {
 		at, err := netip.ParseAddrPort(r)
 		if err != nil || at.Port() == 0 {
@@ -88,6 +90,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 		}
 		p.Receivers = append(p.Receivers, at)
 	}
+
 	if len(c.Services) > 0 {
 		for _, s := range c.Services {
 			if !slices.Contains(allServices, s) {
@@ -99,6 +102,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 			return refuse("tavolo: --services runs some services only and needs --nats URL, the server where the others are.")
 		}
 	}
+
 	if c.NATS != "" && c.FeedsNATS != "" {
 		return refuse("tavolo: --feeds-nats opens the NATS server inside. With --nats readers come to the outside server, at its own address.")
 	}
@@ -108,6 +112,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 	if c.Behind > 0 {
 		p.Clock = func() time.Time { return time.Now().Add(-c.Behind) }
 	}
+
 	var err error
 	if p.Mail, err = c.mail(); err != nil {
 		return err
@@ -118,6 +123,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 	if p.Partitions, err = readPartitions(c.Partitions); err != nil {
 		return err
 	}
+
 	if c.FeedsURL != "" {
 		if err := checkReadersURL(c.FeedsURL); err != nil {
 			return err
@@ -126,6 +132,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 			return refuse("tavolo: --feeds-nats-url says where NATS is found, and nothing opens it. Add --feeds-nats HOST:PORT.")
 		}
 	}
+
 	if c.NATS != "" {
 		secrets, err := readSecrets(c.NATSSecrets)
 		if err != nil {
@@ -133,6 +140,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 		}
 		p.Secrets = secrets
 	}
+
 	options := &slog.HandlerOptions{Level: slog.LevelInfo}
 	p.Logger = slog.New(slog.NewTextHandler(t.err, options))
 	if c.LogFormat == "json" {
@@ -147,18 +155,22 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 	if c.Standby.Peer != "" {
 		return c.serveWithStandby(ctx, t, p)
 	}
+
 	h, err := startNode(ctx, p)
 	if err != nil {
 		return err
 	}
+
 	if c.Demo {
 		if err := demo(ctx, h); err != nil {
 			return errors.Join(err, h.close())
 		}
 	}
+
 	if h.gateway != nil {
 		_, _ = say(t.out, "Tavolo is ready: %s\n", c.base(h))
 		reportMissingPages(t, web.Script())
+
 		if err := c.printFirstInvitation(ctx, t, h); err != nil {
 			p.Logger.Warn("serve: whether the first facilitator is still to come is not known; start again once the part people runs", "error", err)
 		}
@@ -168,10 +180,12 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal) error {
 		if c.PublicURL == "" {
 			_, _ = say(t.out, "Only this machine can reach it; --public-url lets others in.\n")
 		}
+
 		_, _ = say(t.out, "Stop with Ctrl-C; everything is kept in %s.\n", c.Data)
 	} else {
 		_, _ = say(t.out, "Tavolo is ready: %s.\n", strings.Join(p.Services, ", "))
 	}
+
 	return serveUntilDone(ctx, p, h)
 }
 
@@ -198,33 +212,39 @@ func serveUntilDone(ctx context.Context, p nodeOptions, h *node) error {
 	if h.gateway != nil {
 		p.Listen = h.gateway.Addr()
 	}
+
 	for attempt := 1; ; attempt++ {
 		began := time.Now()
 		broken := make(<-chan error)
 		if h.server != nil {
 			broken = h.server.Broken()
 		}
+
 		var reason error
 		select {
 		case <-ctx.Done():
 			return h.close()
 		case reason = <-broken:
 		}
+
 		if time.Since(began) > stableRunTime {
 			attempt = 1
 		}
 		if attempt > maxReopens {
 			return errors.Join(reason, h.close())
 		}
+
 		p.Logger.Error("serve: the disk refused a write of the log; everything is opened anew", "attempt", attempt, "error", reason)
 		if err := h.close(); err != nil {
 			p.Logger.Warn("serve: not everything closed as it should", "error", err)
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(time.Duration(attempt) * time.Second):
 		}
+
 		var err error
 		if h, err = startNode(ctx, p); err != nil {
 			return err
@@ -250,11 +270,13 @@ func (c *serveCmd) printFirstInvitation(ctx context.Context, t *terminal, h *nod
 	if err != nil {
 		return err
 	}
+
 	secret, hash := rpc.NewInvitation()
 	var offered peoplev1.FirstResponse
 	if err := bus.Request(ctx, nc, "people.first", &peoplev1.FirstRequest{Secret: hash}, &offered); err != nil || !offered.Needed {
 		return err
 	}
+
 	_, err = say(t.out, "Nobody has entered yet. Open this link to be the first facilitator; it holds for 24 hours and for one person:\n  %s\n",
 		rpc.EnterLink(c.base(h), secret))
 	return err
@@ -266,10 +288,12 @@ func demo(ctx context.Context, h *node) error {
 	if err != nil {
 		return err
 	}
+
 	names, err := examples.Minutes.ReadDir(".")
 	if err != nil {
 		return err
 	}
+
 	for _, e := range names {
 		data, err := examples.Minutes.ReadFile(e.Name())
 		if err != nil {
@@ -281,6 +305,7 @@ func demo(ctx context.Context, h *node) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -289,21 +314,26 @@ func readSecrets(name string) (map[string]string, error) {
 	if name == "" {
 		return nil, refuse("tavolo: an outside NATS server needs --nats-secrets FILE, the passwords of its users. `tavolo nats-config` makes both.")
 	}
+
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil, refuse("tavolo: %s cannot be read. `tavolo nats-config` makes it.", name)
 	}
+
 	if info.Mode().Perm()&0o077 != 0 {
 		return nil, refuse("tavolo: others can read %s. Write `chmod 600 %s` and start again.", name, name)
 	}
+
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
+
 	secrets := map[string]string{}
 	if err := yaml.Unmarshal(data, &secrets); err != nil {
 		return nil, refuse("tavolo: %s is not a list of `service: password`. `tavolo nats-config` makes it.", name)
 	}
+
 	return secrets, nil
 }
 
@@ -317,13 +347,16 @@ func readPartitions(files []string) (territory.Partitions, error) {
 				"%s: cannot be read (%v). Check the name and whether you may read it.", name, readErrorReason(err),
 			)
 		}
+
 		p, err := territory.Parse(minutes.Text(data))
 		var r *decider.Refusal
 		if errors.As(err, &r) {
 			return nil, refused{name + ": " + sentence(r.Code, language(), r.Args)}
 		}
+
 		more = append(more, p)
 	}
+
 	return territory.With(more...)
 }
 
@@ -348,10 +381,12 @@ func (c *natsConfigCmd) Run(ctx context.Context, t *terminal) error {
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return err
 	}
+
 	passwords := map[string]string{}
 	for _, s := range bus.Services() {
 		passwords[s] = rand.Text()
 	}
+
 	var err error
 	if passwords[bus.Issuer], err = bus.NewIssuer(); err != nil {
 		return err
@@ -359,16 +394,19 @@ func (c *natsConfigCmd) Run(ctx context.Context, t *terminal) error {
 	if c.Replicas > 1 {
 		passwords[bus.Replicas] = strconv.Itoa(c.Replicas)
 	}
+
 	if len(c.Nodes) > 0 {
 		if _, err := os.Stat(filepath.Join(c.Dir, "secrets.yaml")); err == nil || c.Apart {
 			return refuse("tavolo: --node needs a folder without secrets.yaml, and does not go with --readers-apart.")
 		}
 		return c.writeCluster(t, passwords)
 	}
+
 	secrets, err := yaml.Marshal(passwords)
 	if err != nil {
 		return err
 	}
+
 	secretsFile, configFile, readersFile := filepath.Join(c.Dir, "secrets.yaml"), filepath.Join(c.Dir, "nats-server.conf"), filepath.Join(c.Dir, "readers-server.conf")
 	if _, err := os.Stat(secretsFile); err == nil {
 		return refuse("tavolo: %s exists already. Take another folder, or remove it to make new passwords.", secretsFile)
@@ -376,6 +414,7 @@ func (c *natsConfigCmd) Run(ctx context.Context, t *terminal) error {
 	if err := os.WriteFile(secretsFile, secrets, 0o600); err != nil {
 		return err
 	}
+
 	readers := ""
 	if c.Apart {
 		if err := writeNATSConfig(readersFile, passwords, bus.WriteReadersConfig); err != nil {
@@ -384,15 +423,18 @@ func (c *natsConfigCmd) Run(ctx context.Context, t *terminal) error {
 		delete(passwords, bus.Issuer) // the first server admits no feed readers
 		readers = " --nats-readers nats://127.0.0.1:4223"
 	}
+
 	if err := writeNATSConfig(configFile, passwords, bus.WriteConfig); err != nil {
 		return err
 	}
+
 	// Without -sd the log would lie in a temporary folder. Without -a every machine in the network could try
 	// passwords.
 	_, _ = say(t.out, "nats-server -c %s -a 127.0.0.1 -sd %s\n", configFile, filepath.Join(c.Dir, "log"))
 	if c.Apart {
 		_, _ = say(t.out, "nats-server -c %s -a 127.0.0.1 -p 4223\n", readersFile)
 	}
+
 	_, err = say(t.out, "tavolo serve --nats nats://127.0.0.1:4222%s --nats-secrets %s\n", readers, secretsFile)
 	return err
 }

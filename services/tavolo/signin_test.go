@@ -31,15 +31,18 @@ import (
 
 func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	me := do[apiv1.MeView](giulia, "AccountService/GetMe", &apiv1.GetMeRequest{})
 	if me.Name != "Giulia" || !me.Administers || len(me.Memberships) != 1 || me.Memberships[0].Workspace != dsm || me.Memberships[0].Grant != apiv1.Grant_GRANT_ADMINISTER {
 		t.Fatalf("%v", me)
 	}
+
 	made := giulia.invite(0)
 	if made.Link != "http://"+h.node.gateway.Addr()+"/enter#"+made.Secret || !strings.HasPrefix(made.QrSvg, "<svg ") {
 		t.Errorf("link %s", made.Link)
 	}
+
 	anna := h.browser()
 	looked := do[apiv1.InvitationView](anna, "AccountService/LookAtInvitation", &apiv1.LookAtInvitationRequest{Secret: strings.ToLower(made.Code[:3]) + "-" + made.Code[3:]})
 	if looked.Department != "DSM Esempio" || looked.Title != "Orari del Centro diurno" || looked.Grant != apiv1.Grant_GRANT_TAKE_PART {
@@ -48,14 +51,18 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 	if code := anna.ask("InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, &apiv1.InitiativeView{}); code != "account/signed-out" {
 		t.Errorf("before entering: %q", code)
 	}
+
 	me = anna.enter(made.Code, "Anna")
 	p := me.Memberships[0].Participant
+
 	seen(t, anna, "Anna in the initiative", func(v *apiv1.InitiativeView) bool {
 		a := find(v, p)
 		return a.Name == "Anna" && a.Ref == "t1" && a.Constituency == "user"
 	})
+
 	do[apiv1.MeView](anna, "AccountService/Rename", &apiv1.RenameRequest{Name: "Anna B."})
 	seen(t, anna, "her new name", func(v *apiv1.InitiativeView) bool { return find(v, p).Name == "Anna B." })
+
 	for method, req := range map[string]proto.Message{
 		"AccountService/Invite":     &apiv1.InviteRequest{Workspace: dsm, Initiative: orari},
 		"AccountService/ListGrants": &apiv1.ListGrantsRequest{Workspace: dsm, Initiative: orari},
@@ -65,21 +72,26 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 			t.Errorf("%s: %q", method, code)
 		}
 	}
+
 	grants := do[apiv1.ListGrantsResponse](giulia, "AccountService/SetGrant", &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account, Grant: apiv1.Grant_GRANT_FACILITATE}).Grants
 	if len(grants) != 2 || grants[1].Name != "Anna B." || grants[1].Grant != apiv1.Grant_GRANT_FACILITATE || grants[1].Participant != p {
 		t.Errorf("%v", grants)
 	}
+
 	bruno := h.browser()
 	bruno.enter(anna.invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Bruno")
+
 	if code := anna.ask("AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: apiv1.Grant_GRANT_ADMINISTER}, &apiv1.InvitationMade{}); code != "account/grant-beyond-own" {
 		t.Errorf("Anna invites an administrator: %q", code)
 	}
+
 	for req, want := range map[*apiv1.InviteRequest]string{{Workspace: dsm, Initiative: "none"}: "initiative/unknown", {Workspace: "none"}: "workspace/unknown",
 		{Workspace: dsm, Initiative: orari, Session: orari + ":none"}: "session/unknown", {Workspace: dsm, Initiative: orari, Hours: 2000}: "account/hours-out-of-range"} {
 		if code := giulia.ask("AccountService/Invite", req, &apiv1.InvitationMade{}); code != want {
 			t.Errorf("%v: %q, want %s", req, code, want)
 		}
 	}
+
 	if me := do[apiv1.MeView](giulia, "AccountService/BecomeParticipant", &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "professional"}); len(me.Memberships) != 2 {
 		t.Errorf("%v", me)
 	}
@@ -88,11 +100,13 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 // A person who founds a department, or opens an initiative or a session, can invite people to it immediately.
 func TestFounderCanInviteImmediately(t *testing.T) {
 	t.Parallel()
+
 	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
 	giulia := h.browser()
 	do[apiv1.MeView](giulia, "AccountService/Enter", &apiv1.EnterRequest{
 		Secret: h.inviteFirst(), Name: "Giulia", Id: newID(),
 	})
+
 	for i := range 20 { // more requests would exceed the limit for one device
 		ws, initiative := fmt.Sprintf("dsm-%d", i), "orari"
 		do[commandv1.Receipt](giulia, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: ws, Name: clear("Dipartimento"), Region: "emilia-romagna"})
@@ -102,6 +116,7 @@ func TestFounderCanInviteImmediately(t *testing.T) {
 		do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: initiative + ":s", Title: clear("Incontro"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
 		do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Session: initiative + ":s", Grant: apiv1.Grant_GRANT_TAKE_PART})
 	}
+
 	if code := giulia.ask("AccountService/Invite", &apiv1.InviteRequest{Workspace: "dsm-none", Grant: apiv1.Grant_GRANT_READ}, &apiv1.InvitationMade{}); code != "workspace/unknown" {
 		t.Errorf("into a workspace that nobody founded: %q", code)
 	}
@@ -110,6 +125,7 @@ func TestFounderCanInviteImmediately(t *testing.T) {
 // The consents that a person gives when entering are recorded with their seat, and shown to them and to facilitators.
 func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	made := giulia.invite(0)
 	anna, bruno := h.browser(), h.browser()
@@ -119,10 +135,12 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 			t.Errorf("%v: %q", bad, code)
 		}
 	}
+
 	me := do[apiv1.MeView](anna, "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Constituency: "user", Id: newID(),
 		ConsentsGiven: []string{"research", "words_in_minutes"}, ConsentsRefused: []string{"name_in_minutes"}, ConsentsVersion: 1})
 	bruno.enter(made.Secret, "Bruno")
 	p := me.Memberships[0].Participant
+
 	for name, c := range map[string]struct {
 		who  *browser
 		want int
@@ -131,11 +149,13 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 		if c.who == bruno {
 			shown = "" // she refused to show her name to other participants; facilitators see it
 		}
+
 		seen(t, c.who, "Anna", func(v *apiv1.InitiativeView) bool { return find(v, p).Participant == p && find(v, p).Name == shown })
 		consents := find(c.who.initiative(), p).Consents
 		if len(consents) != c.want {
 			t.Errorf("%s sees %v", name, consents)
 		}
+
 		for _, s := range consents {
 			if s.Given != (s.Consent != "name_in_minutes") || s.Version != 1 {
 				t.Errorf("%s sees %v", name, s)
@@ -147,6 +167,7 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 // The cookie of a device is its only credential. It survives a restart, and ends when the device is signed out.
 func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 	t.Parallel()
+
 	dir := filepath.Join(t.TempDir(), "data")
 	h := startTestServer(t, dir)
 	giulia := h.browser()
@@ -157,9 +178,11 @@ func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 	h.close()
 	h = startTestServer(t, dir)
 	again, thief := h.browser(), h.browser()
+
 	for _, b := range []*browser{again, thief} {
 		b.client.Jar.SetCookies(mustURL(t, h), cookies)
 	}
+
 	if me := do[apiv1.MeView](again, "AccountService/GetMe", &apiv1.GetMeRequest{}); me.Name != "Giulia" {
 		t.Fatalf("after a restart: %v", me)
 	}
@@ -172,6 +195,7 @@ func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 	if len(again.client.Jar.Cookies(mustURL(t, h))) != 0 {
 		t.Error("the cookie was left")
 	}
+
 	if code := thief.ask("WorkspaceService/ListWorkspaces", &apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{}); code != "account/signed-out" {
 		t.Errorf("a copy of the cookie: %q", code)
 	}
@@ -190,22 +214,27 @@ func mustURL(t *testing.T, h *testServer) *url.URL {
 // and so does entering again.
 func TestGetMe_RecordsMissingSeat(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	made := giulia.invite(0)
+
 	nc, err := h.node.dial(bus.Gateway)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	sum := func(secret string) []byte {
 		h := sha256.Sum256([]byte(secret))
 		return h[:]
 	}
+
 	enter := &peoplev1.EnterRequest{Invitation: &peoplev1.LookRequest{Secret: sum(made.Secret)}, NewToken: sum("cookie"),
 		Entry: &apiv1.EnterRequest{Name: "Anna", Constituency: "family", Id: newID()}}
 	// The crash: no command to the record follows.
 	if err := bus.Request(t.Context(), nc, "people.enter", enter, &peoplev1.EnterResponse{}); err != nil {
 		t.Fatal(err)
 	}
+
 	anna := h.browser()
 	anna.client.Jar.SetCookies(mustURL(t, h), []*http.Cookie{{Name: "tavolo-device", Value: "cookie", Path: "/"}})
 	p := ""
@@ -213,10 +242,12 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 		me := do[apiv1.MeView](anna, "AccountService/GetMe", &apiv1.GetMeRequest{})
 		p = me.Memberships[0].Participant
 	}
+
 	again := do[apiv1.MeView](h.browser(), "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Constituency: "family", Id: enter.Entry.Id})
 	if again.Memberships[0].Participant != p {
 		t.Errorf("entering again gave another seat: %v", again)
 	}
+
 	seen(t, giulia, "Anna, once", func(v *apiv1.InitiativeView) bool {
 		n := 0
 		for _, x := range v.Participants {
@@ -230,29 +261,36 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 
 func TestSharedDeviceActsForActivePersonOnly(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	made := giulia.invite(0)
 	tablet := h.browser()
 	anna := do[apiv1.MeView](tablet, "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Shared: true, Id: newID()})
+
 	bruno := tablet.enter(made.Secret, "Bruno")
 	if len(bruno.People) != 2 || bruno.Account == anna.Account || !bruno.Shared {
 		t.Fatalf("%v", bruno)
 	}
+
 	propose := func(item, by string) string {
 		r, err := http.NewRequest(http.MethodPost, "http://"+h.node.gateway.Addr()+"/tavolo.api.v1.ItemService/ProposeItem",
 			strings.NewReader(fmt.Sprintf(`{"workspace":%q,"item":%q,"title":{"clear":"T"},"proposedBy":%q}`, dsm, orari+":"+item, by)))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		r.Header.Set("Content-Type", "application/json")
 		r.Header.Set("Origin", "http://"+r.Host)
+
 		answer, err := tablet.client.Do(r)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_ = answer.Body.Close()
 		return answer.Header.Get("Tavolo-Code")
 	}
+
 	a, b := anna.Memberships[0].Participant, bruno.Memberships[0].Participant
 	if code := propose("b1", b); code != "" {
 		t.Errorf("Bruno for himself: %q", code)
@@ -260,10 +298,12 @@ func TestSharedDeviceActsForActivePersonOnly(t *testing.T) {
 	if code := propose("b2", a); code != "gateway/for-oneself" {
 		t.Errorf("Bruno for Anna: %q", code)
 	}
+
 	do[apiv1.MeView](tablet, "AccountService/SwitchPerson", &apiv1.SwitchPersonRequest{Account: anna.Account})
 	if code := propose("a1", a); code != "" {
 		t.Errorf("Anna for herself: %q", code)
 	}
+
 	do[apiv1.MeView](tablet, "AccountService/SwitchPerson", &apiv1.SwitchPersonRequest{})
 	if code := propose("n1", a); code != "account/signed-out" {
 		t.Errorf("nobody for Anna: %q", code)
@@ -272,23 +312,28 @@ func TestSharedDeviceActsForActivePersonOnly(t *testing.T) {
 
 func TestWrongCodesAreLimitedAndLinksAreNot(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	made := giulia.invite(0)
 	stranger := h.browser()
+
 	look := func(secret string) string {
 		return stranger.ask("AccountService/LookAtInvitation", &apiv1.LookAtInvitationRequest{Secret: secret}, &apiv1.InvitationView{})
 	}
+
 	for range 30 {
 		if code := look(made.Code); code != "" { // valid codes do not count
 			t.Fatalf("a right code: %q", code)
 		}
 	}
+
 	for i := range 10 {
 		wrong := "ZZZZZ" + string("23456789AB"[i])
 		if code := look(wrong); code != "account/invitation-unknown" {
 			t.Fatalf("wrong code %d: %q", i+1, code)
 		}
 	}
+
 	if code := look("ZZZZZZ"); code != "account/too-many-tries" {
 		t.Errorf("the eleventh: %q", code)
 	}
@@ -298,26 +343,32 @@ func TestWrongCodesAreLimitedAndLinksAreNot(t *testing.T) {
 	if code := look("a-link-that-nobody-made"); code != "account/invitation-unknown" {
 		t.Errorf("a wrong link: %q", code)
 	}
+
 	stranger.enter(made.Secret, "Anna")
 }
 
 func TestImportMinutes_NeedsGrantForInitiative(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	anna := h.browser()
 	anna.enter(giulia.invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Anna")
+
 	file, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	elsewhere := bytes.ReplaceAll(file, []byte("id: csm-orari"), []byte("id: altrove"))
 	// A facilitator of one initiative does not administer the department, so their import may not change its name or
 	// region.
 	region := bytes.Replace(file, []byte("region: Emilia-Romagna"), []byte("region: Sicilia"), 1)
+
 	name := bytes.Replace(file, []byte("name: "), []byte("name: Altro "), 1)
 	if bytes.Equal(elsewhere, file) || bytes.Equal(region, file) || bytes.Equal(name, file) {
 		t.Fatal("the file was not changed")
 	}
+
 	for name, c := range map[string]struct {
 		who  *browser
 		data []byte
@@ -333,42 +384,52 @@ func TestImportMinutes_NeedsGrantForInitiative(t *testing.T) {
 // operator's token is in a file of its own.)
 func TestSignInStoresNoPlaintext(t *testing.T) {
 	t.Parallel()
+
 	h, giulia := withExample(t)
 	made := giulia.invite(0)
 	anna := h.browser()
 	me := anna.enter(made.Secret, "zzcanaryname")
 	do[apiv1.MeView](anna, "AccountService/Rename", &apiv1.RenameRequest{Name: "zzcanaryother"})
+
 	seen(t, anna, "her name", func(v *apiv1.InitiativeView) bool {
 		return find(v, me.Memberships[0].Participant).Name == "zzcanaryother"
 	})
+
 	canaries := []string{"zzcanaryname", "zzcanaryother", made.Secret, made.Code}
 	for _, c := range anna.client.Jar.Cookies(mustURL(t, h)) {
 		canaries = append(canaries, c.Value)
 	}
+
 	if len(canaries) != 5 {
 		t.Fatalf("%d things to look for", len(canaries))
 	}
+
 	anna.ask("AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: strings.Repeat("zzcanaryname", 9), Id: newID()}, &apiv1.MeView{})
 	anna.ask("AccountService/Rename", &apiv1.RenameRequest{Name: strings.Repeat("zzcanaryname", 9)}, &apiv1.MeView{})
 	anna.ask("AccountService/SetGrant", &apiv1.SetGrantRequest{Workspace: "zzcanaryname"}, &apiv1.MeView{})
 	h.close()
 	searched := 0
+
 	err := filepath.WalkDir(h.dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
+
 		content, err := os.ReadFile(path)
 		searched += len(content)
+
 		for i, c := range canaries {
 			if bytes.Contains(content, []byte(c)) {
 				t.Errorf("thing %d is in %s", i, path)
 			}
 		}
+
 		return err
 	})
 	if err != nil || searched < 100_000 {
 		t.Errorf("searched %d bytes, %v", searched, err)
 	}
+
 	for i, c := range canaries {
 		if bytes.Contains(h.log.Bytes(), []byte(c)) {
 			t.Errorf("thing %d was logged: %s", i, h.log)
@@ -381,14 +442,18 @@ var firstLink = regexp.MustCompile(`http://[0-9.:]+/enter#\S+`)
 // Each start prints a link until a person has entered, and revokes the link printed before. Later starts print none.
 func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 	t.Parallel()
+
 	data := filepath.Join(t.TempDir(), "data")
 	start := func() (base, link string, stop func()) {
 		ctx, cancel := context.WithCancel(t.Context())
 		out, ended := &watched{more: make(chan struct{}, 1)}, make(chan error, 1)
+
 		go func() {
 			ended <- (&serveCmd{Data: data, Listen: "127.0.0.1:0", LogFormat: "text"}).Run(ctx, &terminal{out, io.Discard})
 		}()
+
 		out.until(t, "Stop with Ctrl-C")
+
 		return address.FindString(out.String()), firstLink.FindString(out.String()), func() {
 			cancel()
 			if err := <-ended; err != nil {
@@ -396,21 +461,26 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 			}
 		}
 	}
+
 	enter := func(base, link string) string {
 		_, secret, _ := strings.Cut(link, "#")
 		body, err := json.Marshal(map[string]string{"secret": secret, "name": "Giulia", "id": newID()})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		r, err := http.Post(base+"/tavolo.api.v1.AccountService/Enter", "application/json", bytes.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_ = r.Body.Close()
 		return r.Header.Get("Tavolo-Code")
 	}
+
 	_, one, stop := start()
 	stop()
+
 	base, two, stop := start()
 	if one == "" || two == "" || one == two {
 		t.Errorf("links %q and %q", one, two)
@@ -421,9 +491,11 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 	if code := enter(base, two); code != "" {
 		t.Errorf("the second link: %q", code)
 	}
+
 	stop()
 	_, three, stop := start()
 	stop()
+
 	if three != "" {
 		t.Errorf("a link is printed although somebody has entered: %s", three)
 	}
@@ -465,25 +537,30 @@ func (w *watched) until(t *testing.T, what string) {
 
 func TestOperatorToken_GoesToLocalServersOnly(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	one, err := operatorToken(dir)
 	if err != nil || len(one) < 43 {
 		t.Fatalf("%q %v", one, err)
 	}
+
 	if again, err := operatorToken(dir); err != nil || again != one {
 		t.Errorf("%q then %q, %v", one, again, err)
 	}
+
 	for server, want := range map[string]string{"http://127.0.0.1:8420": one, "http://localhost:8420": one, "http://[::1]:8420": one, "https://tavolo.example.it": "", "http://127.0.0.1.example.it": "", "127.0.0.1:8420": ""} {
 		if got, err := (source{Data: dir, Server: server}).token(); err != nil || got != want {
 			t.Errorf("%s is shown %q, want %q (%v)", server, got, want, err)
 		}
 	}
+
 	if got, err := (source{Data: dir, Server: "https://tavolo.example.it", Token: "given"}).token(); err != nil || got != "given" {
 		t.Errorf("%q %v", got, err)
 	}
 	if got, err := (source{Data: t.TempDir(), Server: "http://127.0.0.1:1"}).token(); err != nil || got != "" {
 		t.Errorf("%q %v", got, err)
 	}
+
 	path := filepath.Join(dir, datadir.OperatorTokenFile)
 	if err := os.Chmod(path, 0o644); err != nil {
 		t.Fatal(err)
@@ -497,6 +574,7 @@ func TestOperatorToken_GoesToLocalServersOnly(t *testing.T) {
 	if err := os.Chmod(path, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := operatorToken(dir); err == nil {
 		t.Error("an empty token was taken: everybody would be the operator")
 	}

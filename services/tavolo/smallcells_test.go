@@ -36,16 +36,19 @@ func groupMinutesOf(initiative, day string) []byte {
 	b.WriteString("format: tavolo-minutes/1\ndepartment: {id: dsm-esempio, name: DSM Esempio, region: Emilia-Romagna}\n" +
 		"initiative: {id: " + initiative + ", title: Gruppi, scope: area, area: rehabilitation, stage: design}\n" +
 		"session: {id: " + day + ", title: Incontro, kind: meeting, opened_at: " + day + "T16:00:00Z, closed_at: " + day + "T18:00:00Z}\nparticipants:\n")
+
 	for _, g := range groups {
 		for n := range g.people {
 			fmt.Fprintf(&b, "  - {id: %s%d, constituency: %s}\n", g.letter, n, g.code)
 		}
 	}
+
 	b.WriteString("items:\n")
 	for _, own := range []string{"tutti", "assenti", "pesi", "due"} {
 		fmt.Fprintf(&b,
 			"  - id: i-%s-%s\n    title: Punto\n    proposed_by: f0\n    decision:\n      id: %s\n      question: Aprire il sabato?\n"+
 				"      charter: {rule: {method: majority, threshold: majority, base: cast}, ratification: none}\n      electorate:\n", own, day, own)
+
 		for _, g := range groups {
 			for n := range g.people {
 				weight, ballot := "", "ballot: for"
@@ -57,19 +60,23 @@ func groupMinutesOf(initiative, day string) []byte {
 				case n%3 == 0:
 					ballot = "ballot: against"
 				}
+
 				if own == "pesi" && g.code == "family" && n == 1 {
 					weight = "weight: 2, "
 				}
+
 				fmt.Fprintf(&b, "        - {participant: %s%d, standing: binding_vote, %s%s}\n", g.letter, n, weight, ballot)
 			}
 		}
 	}
+
 	return []byte(b.String())
 }
 
 // feedCells reads the counts in a feed entry.
 func feedCells(t *testing.T, raw string) (decision string, all cells) {
 	t.Helper()
+
 	var n struct {
 		Entry struct {
 			Decision string
@@ -84,29 +91,35 @@ func feedCells(t *testing.T, raw string) (decision string, all cells) {
 	if err := json.Unmarshal([]byte(raw), &n); err != nil {
 		t.Fatal(err)
 	}
+
 	f := n.Entry.Figures
 	all = cells{}
 	if f.Voters != nil {
 		all["voters"] = *f.Voters
 	}
+
 	for code, n := range f.VotersByConstituency {
 		all["voters "+code] = n
 	}
+
 	tally := func(of string, counts map[string]string) {
 		for choice, n := range counts {
 			all[of+choice], _ = strconv.Atoi(n)
 		}
 	}
+
 	tally("", f.Tally)
 	for code, counts := range f.TallyByConstituency {
 		tally(code+" ", counts)
 	}
+
 	return n.Entry.Decision, all
 }
 
 // pageCells reads the counts on the public page of a decision.
 func pageCells(t *testing.T, page string) cells {
 	t.Helper()
+
 	all := cells{}
 	for words, name := range map[string]string{"Family members": "voters family", "Professionals": "voters professional", "People who use the services": "voters user", "<strong>In all</strong>": "voters"} {
 		row := regexp.MustCompile(regexp.QuoteMeta(words) + `</th><td role="cell"><span class="of" aria-hidden="true">With a vote</span>(?:<strong>)?([^<]+)<`).FindStringSubmatch(page)
@@ -117,17 +130,20 @@ func pageCells(t *testing.T, page string) cells {
 			all[name] = n
 		}
 	}
+
 	if x := regexp.MustCompile(`For (\d+), against (\d+), abstained (\d+)\.`).FindStringSubmatch(page); x != nil {
 		for i, choice := range []string{"for", "against", "abstain"} {
 			all[choice], _ = strconv.Atoi(x[i+1])
 		}
 	}
+
 	return all
 }
 
 // popoloCells reads the counts in a file of votes, by decision.
 func popoloCells(t *testing.T, data []byte) map[string]cells {
 	t.Helper()
+
 	var file struct {
 		VoteEvents []struct {
 			ID     string
@@ -141,6 +157,7 @@ func popoloCells(t *testing.T, data []byte) map[string]cells {
 	if err := json.Unmarshal(data, &file); err != nil {
 		t.Fatal(err)
 	}
+
 	votes := map[string]cells{}
 	for _, v := range file.VoteEvents {
 		all := cells{}
@@ -150,6 +167,7 @@ func popoloCells(t *testing.T, data []byte) map[string]cells {
 		}
 		votes[strings.TrimPrefix(v.ID, "dsm-esempio/")] = all
 	}
+
 	return votes
 }
 
@@ -164,26 +182,31 @@ func (c cells) only(room func(name string) bool) cells {
 // another hides.
 func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 	t.Parallel()
+
 	f := startFeedTestServer(t)
 	if _, err := (importer{nc: f.room.Ledger}).record(
 		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: groupMinutes()}, permitAll,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true}}})
 	fed := map[string]cells{}
 	for _, raw := range f.await(f.subscribe(`{}`).Token, 4) {
 		decision, all := feedCells(t, raw)
 		fed[decision] = all
 	}
+
 	operator, err := operatorToken(f.plan.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_, open := f.get("", "/open-data/dsm-esempio/download?format=popolo")
 	_, read := f.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
 	files := map[string]map[string]cells{"open data": popoloCells(t, open), "the file of votes": popoloCells(t, read)}
 	ballots := func(name string) bool { return !strings.HasPrefix(name, "voters") }
+
 	for own, want := range map[string]cells{
 		// 3 users are too few to be shown. The relatives are hidden too, because the total would reveal the users.
 		"tutti":   {"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0},
@@ -196,24 +219,28 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 		if got := fed[id]; !maps.Equal(got, want) {
 			t.Errorf("%s: the feed tells %v, want %v", own, got, want)
 		}
+
 		_, page := f.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
 		if got := pageCells(t, string(page)); !maps.Equal(got, want.only(func(name string) bool {
 			return !ballots(name) || !strings.Contains(name, " ")
 		})) {
 			t.Errorf("%s: the page tells %v, want %v", own, got, want)
 		}
+
 		for place, votes := range files {
 			if got, known := votes[id]; !known || !maps.Equal(got, want.only(ballots)) {
 				t.Errorf("%s: %s tells %v, want %v", own, place, got, want.only(ballots))
 			}
 		}
 	}
+
 	checkOpenTables(t, f)
 	for name, data := range map[string][]byte{"open data": open, "the file of votes": read} {
 		if checkPopolo(t, data) == 0 {
 			t.Errorf("%s: no group has a result", name)
 		}
 	}
+
 	for at, token := range map[string]string{"/open-data/dsm-esempio/download": "", "/v1/workspaces/dsm-esempio/export/tavolo-data.zip": operator} {
 		if _, data := f.get(token, at); checkDataPackage(t, data) < 50 {
 			t.Errorf("%s is nearly empty", at)
@@ -225,30 +252,37 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 // rules.
 func checkOpenTables(t *testing.T, f *feedTestServer) {
 	t.Helper()
+
 	_, data := f.get("", "/open-data/dsm-esempio/download")
 	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var tables []string
 	for _, x := range z.File {
 		if !strings.HasPrefix(x.Name, "data/") {
 			continue
 		}
+
 		r, err := x.Open()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		text, err := io.ReadAll(r)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		head, rows, _ := strings.Cut(string(text), "\r\n")
 		tables = append(tables, x.Name)
+
 		if head != "workspace,region,initiative,session,decision,scope,area,stage,closed_on,outcome,who,role,rule,reason" || !strings.Contains(rows, ",tutti,") {
 			t.Errorf("%s: %s\n%s", x.Name, head, rows)
 		}
 	}
+
 	if !slices.Equal(tables, []string{"data/roles.csv"}) {
 		t.Errorf("tables %v", tables)
 	}
@@ -258,12 +292,15 @@ func checkOpenTables(t *testing.T, f *feedTestServer) {
 // votes, a lower one only to new groups, and no earlier vote changes.
 func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 	t.Parallel()
+
 	f := startFeedTestServer(t)
 	feed := f.subscribe(`{}`).Token
+
 	operator, err := operatorToken(f.plan.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	set := func(threshold int) {
 		t.Helper()
 		status, said := runCommand(
@@ -274,6 +311,7 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 			t.Fatalf("%d: %d %s", threshold, status, said)
 		}
 	}
+
 	record := func(initiative, day string) {
 		t.Helper()
 		if _, err := (importer{nc: f.room.Ledger}).record(
@@ -285,12 +323,14 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 			SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true},
 		}})
 	}
+
 	hidden := cells{"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0}
 	all := cells{"voters": 22, "voters family": 12, "voters professional": 7, "voters user": 3, "for": 14, "against": 8,
 		"abstain":    0,
 		"family for": 8, "family against": 4, "family abstain": 0, "professional for": 4, "professional against": 3,
 		"professional abstain": 0,
 		"user for":             2, "user against": 1, "user abstain": 0}
+
 	// 3 users and 7 professionals are below 10, and their sum may be known.
 	large := cells{"voters": 22, "voters family": 12, "for": 14, "against": 8, "abstain": 0}
 	want := map[string]cells{}
@@ -313,26 +353,31 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 		decision, told := feedCells(t, raw)
 		fed[decision] = told
 	}
+
 	_, open := f.get("", "/open-data/dsm-esempio/download?format=popolo")
 	_, read := f.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
 	public, file := popoloCells(t, open), popoloCells(t, read)
 	ballots := func(name string) bool { return !strings.HasPrefix(name, "voters") }
+
 	for id, want := range want {
 		if !maps.Equal(fed[id], want) {
 			t.Errorf("%s: the feed tells %v, want %v", id, fed[id], want)
 		}
+
 		_, page := f.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
 		if got, want := pageCells(t, string(page)), want.only(func(name string) bool {
 			return !ballots(name) || !strings.Contains(name, " ")
 		}); !maps.Equal(got, want) {
 			t.Errorf("%s: the page tells %v, want %v", id, got, want)
 		}
+
 		for place, votes := range map[string]map[string]cells{"open data": public, "the file of votes": file} {
 			if !maps.Equal(votes[id], want.only(ballots)) {
 				t.Errorf("%s: %s tells %v, want %v", id, place, votes[id], want.only(ballots))
 			}
 		}
 	}
+
 	if status, said := runCommand(
 		"act", "SetSmallCells", "workspace=dsm-esempio", "threshold=2", "--server", f.url, "--data", f.plan.Dir,
 	); status != exitRefused || !strings.Contains(said, "from 3 to 10") {

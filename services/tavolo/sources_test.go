@@ -71,10 +71,12 @@ func (s sourcesServer) auditOfExport(session string) string {
 	if commits := s.importFile(file); commits != 0 {
 		s.t.Errorf("the export changes the record in %d commits:\n%s", commits, file)
 	}
+
 	name := filepath.Join(s.t.TempDir(), "minutes.json")
 	if err := os.WriteFile(name, file, 0o600); err != nil {
 		s.t.Fatal(err)
 	}
+
 	return output(s.t, "audit", name, "--format", "json")
 }
 
@@ -85,28 +87,34 @@ func rolesIn(t *testing.T, response string) map[string]string {
 	if err := json.Unmarshal([]byte(response), &a); err != nil {
 		t.Fatal(err)
 	}
+
 	roles := map[string]string{}
 	for _, r := range a.Decisions[0].Roles {
 		roles[r.Who] = fmt.Sprint(r.Role, " ", r.Reason)
 	}
+
 	return roles
 }
 
 func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	t.Parallel()
+
 	s := startSourcesServer(t)
 	file, err := os.ReadFile(exampleWithSources)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if first, second := s.importFile(file), s.importFile(file); first == 0 || second != 0 {
 		t.Errorf("the file gives %d commits, and then %d", first, second)
 	}
+
 	const session, decision = "/v1/workspaces/dsm-esempio/sessions/mensa:2026-04-09", "/w/dsm-esempio/d/mensa:2026-04-09:d1"
 	s.mustShow(s.token, session+"/minutes.md?lang=en", "Tre domande sul pranzo – 17 of 20 people answered.",
 		"Most chosen: Alle 13 (11 of 17)", "Da maggio si pranza alle 13", "Focus group, I familiari e il pranzo – 5 people spoke.")
 	s.mustShow(s.token, decision+"/page?lang=en", "Where it comes from", "Tre domande sul pranzo", "17 of 20 people answered.",
 		"Advice was asked for and given")
+
 	audit := output(t, "audit", exampleWithSources, "--format", "json")
 	if got := rolesIn(t, audit)["users:strict"]; got != "consultative advice_given" ||
 		answer(t, audit) != answer(t, s.auditOfExport("mensa:2026-04-09")) {
@@ -116,17 +124,21 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	s.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{
 		SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true},
 	}})
+
 	entry := strings.ReplaceAll(s.await(s.subscribe(`{}`).Token, 1)[0], " ", "")
 	if !strings.Contains(entry, `"asked":["family","professional","user"]`) || strings.Contains(entry, "Tredomande") {
 		t.Errorf("the feed has %s", entry)
 	}
+
 	s.mustShow("", decision+"/page?lang=en", "Where it comes from", "Focus group", "!Tre domande", "!17 of")
 
 	replied := s.findings()
 	s.importFile([]byte(strings.Replace(string(file), "reply: {", "# {", 1)))
+
 	if found := s.findings(); strings.Contains(replied, "reply_missing") || !strings.Contains(found, "reply_missing") {
 		t.Errorf("findings with a reply: %s\nand without: %s", replied, found)
 	}
+
 	searchFiles(t, s.plan.Dir, "mensa:q1", []string{"Tre domande sul pranzo", "Che cosa manca", "Più verdura", "Da maggio si pranza"})
 }
 
@@ -134,6 +146,7 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 // they have no voice.
 func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	t.Parallel()
+
 	s := startSourcesServer(t)
 	r, id := s.room, "csm-orari:q1"
 	who := r.People[0]
@@ -149,6 +162,7 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	}}, &commandv1.Command{Of: &commandv1.Command_LinkSource{
 		LinkSource: &commandv1.LinkSource{Workspace: r.Workspace, Item: r.Item, Questionnaire: id},
 	}})
+
 	vote := r.Session + ":d1"
 	voter := &eventv1.Elector{Participant: r.People[1], Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true}
 	s.do(decidertest.Command(&commandv1.PoseDecision{Workspace: r.Workspace, Decision: vote, Item: r.Item}),
@@ -160,10 +174,12 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 			{Participant: voter.Participant, Choice: eventv1.Choice_CHOICE_FOR},
 		}}),
 		decidertest.Command(&commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote}))
+
 	s.findings()
 	s.mustShow(s.token, "/v1/workspaces/dsm-esempio/sessions/"+r.Session+"/minutes.md?lang=en", "La porta", "Fa freddo. – Fewer than 5")
 	s.mustShow(s.token, "/w/dsm-esempio/d/"+vote+"/page?lang=en", "/q/"+id)
 	recorded := output(t, "roles", "--server", s.url, "--data", s.plan.Dir, "--session", r.Session, "--format", "json")
+
 	here, there := rolesIn(t, recorded), rolesIn(t, s.auditOfExport(r.Session))
 	if !maps.Equal(here, there) || here["u1"] != "consultative advice_given" || here["u3"] != "none not_invited" {
 		t.Errorf("the record says\n%v\nand its file\n%v", here, there)

@@ -55,10 +55,12 @@ var validText = map[string]func(text string) bool{
 // that are not empty.
 func checkDataPackage(t *testing.T, data []byte) (cells int) {
 	t.Helper()
+
 	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	read := func(name string) []byte {
 		f, err := z.Open(name)
 		if err != nil {
@@ -71,19 +73,23 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 		}
 		return text
 	}
+
 	var d descriptor
 	if err := json.Unmarshal(read("datapackage.json"), &d); err != nil {
 		t.Fatal(err)
 	}
+
 	name := regexp.MustCompile(`^[a-z0-9._-]+$`)
 	if d.Schema != "https://datapackage.org/profiles/2.0/datapackage.json" || d.Profile != "tabular-data-package" || !name.MatchString(d.Name) || d.Created.IsZero() || len(d.Resources) == 0 {
 		t.Errorf("the package: %q %q %q %v, %d resources", d.Schema, d.Profile, d.Name, d.Created, len(d.Resources))
 	}
+
 	for _, l := range d.Licenses {
 		if l.Name == "" && l.Path == "" {
 			t.Error("a licence has neither name nor path")
 		}
 	}
+
 	names := map[string]bool{}
 	for _, r := range d.Resources {
 		if !name.MatchString(r.Name) || names[r.Name] || r.Type != "table" || r.Profile != "tabular-data-resource" || r.Encoding != "utf-8" || r.Data != nil || !r.Dialect.Header || r.Dialect.LineTerminator != "\r\n" {
@@ -92,17 +98,20 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 		if names[r.Name] = true; path.IsAbs(r.Path) || path.Clean(r.Path) != r.Path || strings.HasPrefix(r.Path, ".") {
 			t.Errorf("%q is no path inside the package", r.Path)
 		}
+
 		in := csv.NewReader(bytes.NewReader(read(r.Path)))
 		in.Comma = []rune(r.Dialect.Delimiter)[0]
 		rows, err := in.ReadAll()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for i, f := range r.Schema.Fields {
 			codes := slices.Sorted(slices.Values(f.Constraints.Enum))
 			if rows[0][i] != f.Name || validText[f.Type] == nil || len(slices.Compact(codes)) != len(f.Constraints.Enum) {
 				t.Fatalf("%s: the field %+v of the column %q", r.Name, f, rows[0][i])
 			}
+
 			for _, row := range rows[1:] {
 				cell := row[i]
 				if slices.Contains(r.Schema.MissingValues, cell) {
@@ -114,6 +123,7 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 			}
 		}
 	}
+
 	return cells
 }
 
@@ -121,6 +131,7 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 // required fields exist, and every id refers to an object in the file. It returns the number of group results.
 func checkPopolo(t *testing.T, data []byte) (results int) {
 	t.Helper()
+
 	type object = map[string]any
 	var file struct {
 		Organizations, Events, Motions []object
@@ -129,6 +140,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 	if err := json.Unmarshal(data, &file); err != nil {
 		t.Fatal(err)
 	}
+
 	known := map[string]bool{}
 	for class, all := range map[string][]object{"organization": file.Organizations, "legislative_session": file.Events, "motion": file.Motions, "vote_event": file.VoteEvents} {
 		for _, o := range all {
@@ -139,16 +151,19 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 			known[class+" "+id] = true
 		}
 	}
+
 	leads := func(o object, field, class string) {
 		if id, there := o[field]; there && !known[class+" "+id.(string)] {
 			t.Errorf("%s %v leads nowhere", field, id)
 		}
 	}
+
 	for _, o := range slices.Concat(file.Organizations, file.Events, file.Motions, file.VoteEvents) {
 		leads(o, "parent_id", "organization")
 		leads(o, "organization_id", "organization")
 		leads(o, "legislative_session_id", "legislative_session")
 		leads(o, "motion_id", "motion")
+
 		for _, field := range []string{"date", "start_date", "end_date"} {
 			if text, there := o[field].(string); there {
 				if at, err := time.Parse(time.RFC3339, text); err != nil || at.Year() < 1900 {
@@ -157,6 +172,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 			}
 		}
 	}
+
 	for _, v := range file.VoteEvents {
 		for _, x := range v["group_results"].([]any) {
 			leads(x.(object), "group_id", "organization")
@@ -165,6 +181,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 			}
 			results++
 		}
+
 		for _, x := range v["counts"].([]any) {
 			leads(x.(object), "group_id", "organization")
 			n, counted := x.(object)["value"].(float64)
@@ -173,5 +190,6 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 			}
 		}
 	}
+
 	return results
 }

@@ -85,6 +85,7 @@ func (o standbyOptions) check(p nodeOptions) error {
 	if o.Key == "" {
 		return refuse("tavolo: --standby needs --standby-key FILE, the file standby.pem that `tavolo nats-config` makes.")
 	}
+
 	return nil
 }
 
@@ -94,6 +95,7 @@ func (c *serveCmd) serveWithStandby(ctx context.Context, t *terminal, p nodeOpti
 	if err != nil {
 		return err
 	}
+
 	led, err := c.Standby.acquire(ctx, t, p, config)
 	if err != nil {
 		if ctx.Err() != nil {
@@ -101,6 +103,7 @@ func (c *serveCmd) serveWithStandby(ctx context.Context, t *terminal, p nodeOpti
 		}
 		return err
 	}
+
 	p.leadership = led
 	h, err := startNode(ctx, p)
 	switch {
@@ -112,20 +115,25 @@ func (c *serveCmd) serveWithStandby(ctx context.Context, t *terminal, p nodeOpti
 		time.Sleep(standbyRetry)
 		return restart()
 	}
+
 	running, stop := context.WithCancel(context.Background())
 	defer stop()
+
 	go led.leader.Run(running)
 	p.Logger.Info("serve: this machine runs the services that run once")
 	_, _ = say(t.out, "Tavolo is ready: %s.\n", strings.Join(p.Services, ", "))
+
 	select {
 	case <-led.lease.Lost():
 		p.Logger.Warn("serve: another machine leads; this one is its standby from now on")
 		return restart()
 	case <-ctx.Done():
 	}
+
 	err = h.close()
 	release, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
+
 	return errors.Join(err, led.lease.Release(release))
 }
 
@@ -150,10 +158,12 @@ func (o standbyOptions) acquire(
 		return nil, err
 	}
 	defer h.close() // only the lock, which the services take next
+
 	id, created, err := standby.ID(p.Dir)
 	if err != nil {
 		return nil, err
 	}
+
 	follower := standby.NewFollower(p.Dir, id, o.Listen, config, p.Logger)
 	start := func() {
 		if err := follower.Start(); err != nil {
@@ -161,11 +171,13 @@ func (o standbyOptions) acquire(
 		}
 	}
 	defer follower.Stop()
+
 	led := &leadership{dialed: map[string]*nats.Conn{}}
 	nc, err := connectPatiently(ctx, p, bus.Standby)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, service := range append(slices.Clone(p.Services), bus.Reader, bus.Box) {
 		if p.Secrets[service] == "" {
 			continue
@@ -174,11 +186,13 @@ func (o standbyOptions) acquire(
 			return nil, err
 		}
 	}
+
 	if slices.Contains(p.Services, bus.Views) {
 		if led.conn, led.views, err = followPatiently(ctx, p); err != nil {
 			return nil, err
 		}
 	}
+
 	led.lease, err = standby.Candidate{
 		Conn: nc, ID: id, Replicas: p.replicas(), TakeOver: o.TakeOver, Logger: p.Logger,
 		Begin: func(led bool) error {
@@ -186,14 +200,18 @@ func (o standbyOptions) acquire(
 			if led && created && err == nil && !o.TakeOver { // a copy would replace the accounts of this machine
 				return decider.Refuse("standby/own-accounts", "folder", p.Dir)
 			}
+
 			if err := standby.SaveID(p.Dir, id); err != nil {
 				return err
 			}
+
 			created = false
 			start()
+
 			if led {
 				_, _ = say(t.out, "Tavolo stands by for %s.\n", o.Peer)
 			}
+
 			return nil
 		},
 		Prepare: follower.Stop, Resume: start, Silent: follower.Silent,
@@ -201,6 +219,7 @@ func (o standbyOptions) acquire(
 	if err != nil {
 		return nil, err
 	}
+
 	led.leader = standby.NewLeader(led.lease, p.Dir, o.Peer, config, p.Logger)
 	return led, nil
 }
@@ -212,9 +231,11 @@ func connectPatiently(ctx context.Context, p nodeOptions, service string) (*nats
 		if err == nil || decider.CodeOf(err) != "" {
 			return nc, err
 		}
+
 		if !reported {
 			p.Logger.Warn("serve: no NATS server responds; trying again", "error", err)
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
@@ -229,10 +250,12 @@ func followPatiently(ctx context.Context, p nodeOptions) (*nats.Conn, *views.Vie
 	if err != nil {
 		return nil, nil, err
 	}
+
 	reader, err := connectPatiently(ctx, p, bus.Reader)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	for {
 		v, err := views.Follow(ctx, p.viewsOptions(conn, reader))
 		if err == nil || ctx.Err() != nil {
@@ -258,8 +281,10 @@ func restart() error {
 	if err != nil {
 		return err
 	}
+
 	const option, variable = "--standby-take-over", "TAVOLO_STANDBY_TAKE_OVER="
 	args := slices.DeleteFunc(slices.Clone(os.Args), func(a string) bool { return strings.HasPrefix(a, option) })
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, variable) })
+
 	return syscall.Exec(program, args, env)
 }

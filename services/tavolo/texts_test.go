@@ -42,6 +42,7 @@ var passagesOf2021 = []struct{ item, line, text, status string }{
 // minutes do not show is stated: a minority view, and a consent without recorded votes.
 func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	t.Parallel()
+
 	data := filepath.Join(t.TempDir(), "data")
 	files := "../../pkg/minutes/testdata/conference-2021-"
 	output(t, "import", "--data", data, files+"09-27.json", files+"11-10.json")
@@ -50,6 +51,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	}}
 	f.open()
 	t.Cleanup(f.stop)
+
 	ask := func(method string, req, into proto.Message) {
 		t.Helper()
 		body, err := protojson.Marshal(req)
@@ -62,10 +64,12 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	receipt, group := &commandv1.Receipt{}, &apiv1.InitiativeView{}
 	ask("InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: conference, Initiative: charter}, group)
 	var organisations []string
 	authors := map[string]string{}
+
 	for _, p := range group.Participants {
 		if authors[p.Ref] = p.Participant; strings.HasPrefix(p.Ref, "org") {
 			organisations = append(organisations, p.Participant)
@@ -75,6 +79,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			}, receipt)
 		}
 	}
+
 	ask("JointDocumentService/CreateJointDocument", &commandv1.CreateJointDocument{
 		Workspace: conference, Jointdocument: consensusText, Title: clear("Documento di consenso"),
 		Source: clear("Prima conferenza nazionale, 2021"),
@@ -88,6 +93,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 		}, all)
 		return all.Documents[0]
 	}
+
 	status := func(p *apiv1.PassageView) string { return strings.TrimPrefix(p.Status.String(), "PASSAGE_STATUS_") }
 	byHand := 0
 	for i, p := range passagesOf2021 {
@@ -95,9 +101,11 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			Workspace: conference, Jointdocument: consensusText, Text: clear(p.text), By: authors["u01"],
 			Item: charter + ":" + p.item,
 		}
+
 		if i > 0 {
 			write.By = authors["u21"]
 		}
+
 		ask("JointDocumentService/WritePassage", write, receipt)
 		if now := version(0).Passages[i]; status(now) != p.status {
 			byHand++
@@ -107,9 +115,11 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			ask("JointDocumentService/WritePassage", write, receipt)
 		}
 	}
+
 	if byHand != 2 {
 		t.Errorf("%d of %d statuses were entered by hand, want 2", byHand, len(passagesOf2021))
 	}
+
 	ask("JointDocumentService/PublishVersion", &commandv1.PublishVersion{
 		Workspace: conference, Jointdocument: consensusText, Change: version(0).Change, EndorsedBy: organisations,
 	}, receipt)
@@ -120,16 +130,19 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			t.Errorf("%s: %v, want %s", want.item, p, want.status)
 		}
 	}
+
 	yes := 0
 	for _, e := range document.Versions[0].Endorsements {
 		if e.Endorsement == eventv1.Endorsement_ENDORSEMENT_YES {
 			yes++
 		}
 	}
+
 	vote := &apiv1.DecisionView{}
 	ask("DecisionService/GetDecision", &apiv1.GetDecisionRequest{
 		Workspace: conference, Decision: charter + ":2021-11-10:adesione", AtLeastSequence: receipt.Sequence,
 	}, vote)
+
 	if yes != 43 || len(vote.Ballots) != 43 {
 		t.Errorf("%d organisations endorse the document, and %d consented", yes, len(vote.Ballots))
 	}
@@ -138,11 +151,13 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	ask("AccountService/ForgetPerson", &apiv1.ForgetPersonRequest{
 		Workspace: conference, Initiative: charter, Participant: authors["u01"], Reason: "Chiesto per iscritto", AtOnce: true,
 	}, &apiv1.ForgetPersonResponse{})
+
 	for end := time.Now().Add(testTimeout); version(1).Passages[0].Texts[0].Text != ""; time.Sleep(pollPause) {
 		if time.Now().After(end) {
 			t.Fatal("the words of an erased person remain in the published version")
 		}
 	}
+
 	if p := version(1).Passages[1]; p.Texts[0].Text == "" || status(p) != "REFUSED" {
 		t.Errorf("the next passage is %v", p)
 	}

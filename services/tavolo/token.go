@@ -40,10 +40,12 @@ func createToken(path string) error {
 		return err
 	}
 	defer os.Remove(f.Name())
+
 	token := rpc.NewToken()
 	for strings.HasPrefix(token, "-") { // the command line would read it as a flag
 		token = rpc.NewToken()
 	}
+
 	_, err = fmt.Fprintln(f, token)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
@@ -51,6 +53,7 @@ func createToken(path string) error {
 	if err = os.Link(f.Name(), path); err == nil || errors.Is(err, fs.ErrExist) {
 		return nil
 	}
+
 	return os.Rename(f.Name(), path) // some file systems have no links
 }
 
@@ -61,17 +64,21 @@ func readToken(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	if info.Mode().Perm()&0o077 != 0 {
 		return "", refuse("tavolo: others can read %s. Write `chmod 600 %s` and start again.", path, path)
 	}
+
 	data, err := os.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
+
 	token := strings.TrimSpace(string(data))
 	if len(token) < 20 {
 		return "", refuse("tavolo: %s holds no token. Remove it; the next start makes another one.", path)
 	}
+
 	return token, nil
 }
 
@@ -81,13 +88,16 @@ func (s source) token() (string, error) {
 	if s.Token != "" {
 		return s.Token, nil
 	}
+
 	u, err := url.Parse(s.Server)
 	if err != nil || u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback() {
 		return "", nil
 	}
+
 	token, err := readToken(filepath.Join(s.Data, datadir.OperatorTokenFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
+
 	return token, err
 }

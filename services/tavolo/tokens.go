@@ -38,16 +38,19 @@ func (c *tokenCmd) Run(ctx context.Context, t *terminal) error {
 		if !c.Until.IsZero() {
 			until = time.Date(c.Until.Year(), c.Until.Month(), c.Until.Day(), 23, 59, 59, 0, time.Local)
 		}
+
 		made := &apiv1.CreateTokenResponse{}
 		if err := c.callMessage(ctx, "AccountService/CreateToken", &apiv1.CreateTokenRequest{
 			Workspace: c.Workspace, Initiative: c.Group, Name: c.Name, Right: right, ExpiresAt: timestamppb.New(until),
 		}, made); err != nil {
 			return err
 		}
+
 		_, err := say(
 			t.out, "This token is shown only now. It holds until %s:\n  %s\n", formatMinute(made.Token.ExpiresAt.AsTime()),
 			made.Secret,
 		)
+
 		return err
 	default:
 		if err := c.callMessage(
@@ -56,12 +59,14 @@ func (c *tokenCmd) Run(ctx context.Context, t *terminal) error {
 			return err
 		}
 	}
+
 	for _, x := range all.Tokens {
 		_, code := catalogue.Coded(x.Right)
 		_, _ = say(
 			t.out, "%s  %s: %s. Until %s.", x.Id, x.Name, label("token_right", code, language()),
 			formatMinute(x.ExpiresAt.AsTime()),
 		)
+
 		if x.UsedAt != nil {
 			_, _ = say(t.out, " Last used on %s.", formatMinute(x.UsedAt.AsTime()))
 		}
@@ -72,9 +77,11 @@ func (c *tokenCmd) Run(ctx context.Context, t *terminal) error {
 			return err
 		}
 	}
+
 	if len(all.Tokens) == 0 {
 		_, err := say(t.out, "No program has a token here.\n")
 		return err
 	}
+
 	return nil
 }

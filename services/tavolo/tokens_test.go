@@ -23,17 +23,21 @@ import (
 // request sends a request with a token and returns the status, the code of a refusal, and the body.
 func (r *running) request(method, path, token, body string) (status int, code, said string) {
 	r.t.Helper()
+
 	q, err := http.NewRequestWithContext(r.t.Context(), method, r.url+path, strings.NewReader(body))
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	q.Header.Set("Content-Type", "application/json")
 	q.Header.Set("Authorization", "Bearer "+token)
+
 	a, err := (&http.Client{Timeout: time.Minute}).Do(q)
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	defer func() { _ = a.Body.Close() }()
+
 	data, _ := io.ReadAll(a.Body)
 	return a.StatusCode, a.Header.Get("Tavolo-Code"), string(data)
 }
@@ -41,22 +45,27 @@ func (r *running) request(method, path, token, body string) (status int, code, s
 // Each token of a program allows the methods in access.ProgramMethods and nothing else. A withdrawn one allows nothing.
 func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	t.Parallel()
+
 	s := &starter{t, program(t).Path, 0}
 	data := filepath.Join(t.TempDir(), "data")
 	r := s.start(data, "--demo")
+
 	methods, err := access.Methods()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	tokens := map[apiv1.TokenRight]*apiv1.CreateTokenResponse{}
 	for _, right := range []apiv1.TokenRight{1, 2, 3} {
 		group := ""
 		if right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
 			group = `"initiative":"csm-orari",`
 		}
+
 		until := time.Now().AddDate(0, 1, 0).UTC().Format(time.RFC3339)
 		status, body := r.ask("/tavolo.api.v1.AccountService/CreateToken",
 			`{"workspace":"dsm-esempio",`+group+`"name":"Gestionale","right":"`+right.String()+`","expiresAt":"`+until+`"}`)
+
 		made := &struct {
 			Token  struct{ ID string }
 			Secret string
@@ -64,8 +73,10 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 		if err := json.Unmarshal([]byte(body), made); err != nil || status != http.StatusOK {
 			t.Fatalf("%v: %d %s", right, status, body)
 		}
+
 		tokens[right] = &apiv1.CreateTokenResponse{Secret: made.Secret, Token: &apiv1.TokenView{Id: made.Token.ID}}
 	}
+
 	tried := 0
 	for right, token := range tokens {
 		for name, m := range methods {
@@ -77,6 +88,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			}
 			tried++
 		}
+
 		for _, path := range []string{
 			"/v1/live", "/v1/workspaces", "/v1/workspaces/dsm-esempio/roles", "/w/dsm-esempio/data", "/status",
 			"/v1/workspaces/dsm-esempio/export/history.txt", "/v1/feeds/live", "/v1/feeds/events",
@@ -85,6 +97,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 				t.Errorf("%v reads %s: %d %.200s", right, path, status, body)
 			}
 		}
+
 		for _, feed := range access.ProgramFeeds {
 			status, _, body := r.request(http.MethodGet, "/v1/feeds/"+feed, token.Secret, "")
 			if (status == http.StatusOK) != (right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS) {
@@ -92,15 +105,18 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			}
 		}
 	}
+
 	if tried < 3*130 {
 		t.Errorf("only %d requests were tried", tried)
 	}
+
 	figures, minutes := tokens[1], tokens[3]
 	if status, _, body := r.request(
 		http.MethodPost, "/tavolo.api.v1.EvidenceService/GetTable3", figures.Secret, `{"workspace":"dsm-esempio"}`,
 	); status != http.StatusOK {
 		t.Errorf("figures: %d %s", status, body)
 	}
+
 	for _, body := range []string{`{}`, `{"workspace":"another"}`} {
 		if status, _, said := r.request(
 			http.MethodPost, "/tavolo.api.v1.EvidenceService/GetTable3", figures.Secret, body,
@@ -108,14 +124,17 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			t.Errorf("figures of other departments, %s: %s", body, said)
 		}
 	}
+
 	names, err := examples.Minutes.ReadDir(".")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	file, err := examples.Minutes.ReadFile(names[0].Name())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	imports := func(text string) (int, string) {
 		body, err := json.Marshal(map[string]any{"name": "a.yaml", "file": []byte(text)})
 		if err != nil {
@@ -126,6 +145,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 		)
 		return status, said
 	}
+
 	later := strings.Replace(string(file), "id: 2026-", "id: n2026-", 1)
 	if later == string(file) {
 		t.Fatalf("the example has another format: %.600s", file)
@@ -140,18 +160,21 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 		strings.Contains(body, minutes.Secret) {
 		t.Errorf("the page says: %s", body)
 	}
+
 	for _, token := range tokens {
 		if status, body := r.ask("/tavolo.api.v1.AccountService/WithdrawToken",
 			`{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`); status != http.StatusOK {
 			t.Fatal(status, body)
 		}
 	}
+
 	if status, said := imports(later); status == http.StatusOK || !strings.Contains(said, "withdrawn") {
 		t.Errorf("a withdrawn token: %d %s", status, said)
 	}
 	if status, _, _ := r.request(http.MethodGet, "/v1/feeds/atom", tokens[2].Secret, ""); status == http.StatusOK {
 		t.Error("a withdrawn token reads the feed")
 	}
+
 	r.stop()
 	if !recordedBy(t, data, minutes.Token.Id) {
 		t.Error("no entry in the record names the token")
@@ -176,5 +199,6 @@ func recordedBy(t *testing.T, data, token string) (found bool) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	return found
 }

@@ -54,6 +54,7 @@ func writeNote(data, what, text string) error {
 	if err := history.WriteWhole(filepath.Join(dir, what), text); err != nil {
 		return err
 	}
+
 	return chownToOwner(data, dir)
 }
 
@@ -79,25 +80,30 @@ func (h *node) upkeep(p nodeOptions) func() upkeep.State {
 	if h.disk != nil && !p.Temporary {
 		h.runPeriodically(freeSpaceInterval, h.noteFreeSpace)
 	}
+
 	var singleCopy atomic.Bool
 	var operator *nats.Conn // nil: no other machines to ask
 	if p.NATS != "" {
 		operator, _ = h.dial(bus.Operator)
 		h.runPeriodically(copiesInterval, func() { singleCopy.Store(h.hasSingleCopy()) })
 	}
+
 	ends := certificateEnds(p.TLSCert)
 	state := func() upkeep.State {
 		s := upkeep.State{
 			At: time.Now(), Backup: readTimeNote(h.dir, backupNote), Drill: readTimeNote(h.dir, drillNote),
 			BackupFailed: readTimeNote(h.dir, backupFailedNote), Certificate: ends, SingleCopy: singleCopy.Load(),
 		}
+
 		if operator != nil {
 			s.Standby, s.ServerAway = standbyState(operator), serverAway(operator)
 		}
+
 		// Written once, at the first start.
 		if info, err := os.Stat(filepath.Join(h.dir, datadir.KeysFolder, "kek")); err == nil {
 			s.Since = info.ModTime()
 		}
+
 		if h.disk != nil {
 			s.Disk.Low = h.disk.CheckLow()
 			if free, whole, err := datadir.DiskUsage(h.dir); err == nil {
@@ -105,18 +111,22 @@ func (h *node) upkeep(p nodeOptions) func() upkeep.State {
 				s.Disk.Lasts = upkeep.ReadRooms(readNote(h.dir, freeSpaceNote)).Lasts(s.At, free)
 			}
 		}
+
 		if s.Mail.Set = p.Mail != nil; s.Mail.Set && h.people != nil {
 			s.Mail = mailState(h.people.Letters())
 		}
 		if h.people != nil {
 			s.Push = mailState(h.people.Pushes())
 		}
+
 		s.Witness = h.witness()
 		return s
 	}
+
 	if p.AlertTo != "" {
 		h.runPeriodically(alertInterval, func() { h.sendAlerts(p, state()) })
 	}
+
 	return state
 }
 
@@ -143,15 +153,18 @@ func serverAway(nc *nats.Conn) bool {
 func (h *node) hasSingleCopy() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), datadir.ManifestTimeout)
 	defer cancel()
+
 	nc, err := h.connect(bus.Operator)
 	if err != nil {
 		return false
 	}
 	defer nc.Close()
+
 	log, err := eventlog.New(nc)
 	if err != nil {
 		return false
 	}
+
 	single, err := log.SingleCopy(ctx)
 	return err == nil && single
 }
@@ -167,6 +180,7 @@ func (h *node) witness() (w upkeep.Witness) {
 	if err != nil {
 		h.logger.Warn("serve: what is kept for other departments cannot be read", "error", err)
 	}
+
 	for _, k := range all {
 		if w.Kept++; k.Other != "" {
 			w.Broken++
@@ -175,6 +189,7 @@ func (h *node) witness() (w upkeep.Witness) {
 			w.Oldest = k.Newest.At
 		}
 	}
+
 	return w
 }
 
@@ -184,6 +199,7 @@ func (h *node) noteFreeSpace() {
 	if err != nil {
 		return
 	}
+
 	if all, more := upkeep.ReadRooms(readNote(h.dir, freeSpaceNote)).With(time.Now(), free); more {
 		if err := writeNote(h.dir, freeSpaceNote, all.String()); err != nil {
 			h.logger.Debug("serve: how full the disk is today could not be noted", "error", err)

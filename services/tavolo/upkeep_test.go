@@ -18,6 +18,7 @@ import (
 // label, which could contain an id.
 func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 	t.Parallel()
+
 	s, dir := &starter{t, program(t).Path, 0}, t.TempDir()
 	data, record, keys := filepath.Join(dir, "data"), filepath.Join(dir, "record"), filepath.Join(dir, "keys")
 	for _, args := range [][]string{
@@ -29,8 +30,10 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 			t.Fatalf("%v: %d %s", args, status, said)
 		}
 	}
+
 	r := s.start(data)
 	defer r.stop()
+
 	today := time.Now().Format("2 January 2006")
 	if status, body := r.ask("/status", ""); status != http.StatusOK || !strings.Contains(body, "The last backup is of "+today) || !strings.Contains(body, "went well on "+today) {
 		t.Errorf("%d %s", status, body)
@@ -40,20 +43,24 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	q, err := http.NewRequestWithContext(t.Context(), http.MethodGet, r.url+"/metrics", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	q.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
 	answer, err := http.DefaultClient.Do(q)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer answer.Body.Close()
+
 	body, err := io.ReadAll(answer.Body)
 	if err != nil || answer.StatusCode != http.StatusOK {
 		t.Fatal(answer.Status, err)
 	}
+
 	figures := regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(string(body), -1)
 	for _, line := range figures {
 		// Pkg/upkeep tests the names.
@@ -61,13 +68,16 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 			t.Errorf("%q is no figure without a label", line)
 		}
 	}
+
 	if len(figures) < 15 || strings.Contains(string(body), "_backup_timestamp_seconds 0") {
 		t.Errorf("%s", body)
 	}
+
 	var all struct{ Workspaces []struct{ ID string } }
 	if _, list := r.ask("/v1/workspaces", ""); json.Unmarshal([]byte(list), &all) != nil || len(all.Workspaces) != 3 {
 		t.Fatal(list)
 	}
+
 	for _, w := range all.Workspaces {
 		if strings.Contains(string(body), w.ID) {
 			t.Errorf("%s stands in the figures", w.ID)

@@ -27,14 +27,17 @@ func (c *userCmd) Run(ctx context.Context, t *terminal) error {
 	); err != nil {
 		return err
 	}
+
 	if c.Name != "" {
 		return c.devices(ctx, t, all.Grants)
 	}
+
 	if c.SignOut != "" {
 		return refuse(
 			"tavolo: --sign-out needs the name of the person: `tavolo user %s NAME --sign-out %s`.", c.Workspace, c.SignOut,
 		)
 	}
+
 	w := tabwriter.NewWriter(t.out, 0, 0, 2, ' ', 0)
 	for _, g := range all.Grants {
 		may := ""
@@ -45,6 +48,7 @@ func (c *userCmd) Run(ctx context.Context, t *terminal) error {
 		}
 		_, _ = say(w, "%s\t%s\t%s\n", g.Name, may, g.Participant)
 	}
+
 	return w.Flush()
 }
 
@@ -65,6 +69,7 @@ func (c *userCmd) devices(ctx context.Context, t *terminal, people []*apiv1.Gran
 			"tavolo: more than one person is called %q. Whoever leads the group can tell them apart, in the meeting.", c.Name,
 		)
 	}
+
 	if c.RemovePasskeys {
 		if err := c.callMessage(
 			ctx, "AccountService/RemovePasskey", &apiv1.RemovePasskeyRequest{Account: people[0].Account},
@@ -75,12 +80,14 @@ func (c *userCmd) devices(ctx context.Context, t *terminal, people []*apiv1.Gran
 		_, err := say(t.out, "%s has no passkey now, and can create another one on their own page.\n", people[0].Name)
 		return err
 	}
+
 	all := &apiv1.ListDevicesResponse{}
 	if err := c.callMessage(
 		ctx, "AccountService/ListDevices", &apiv1.ListDevicesRequest{Account: people[0].Account}, all,
 	); err != nil {
 		return err
 	}
+
 	out := 0
 	for _, d := range all.Devices {
 		id := d.Id[max(0, len(d.Id)-shownDeviceDigits):]
@@ -93,13 +100,16 @@ func (c *userCmd) devices(ctx context.Context, t *terminal, people []*apiv1.Gran
 			}
 			continue
 		}
+
 		if err := c.callMessage(
 			ctx, "AccountService/SignOut", &apiv1.SignOutRequest{Account: people[0].Account, Device: d.Id}, &apiv1.MeView{},
 		); err != nil {
 			return err
 		}
+
 		out++
 	}
+
 	switch {
 	case len(all.Devices) == 0:
 		_, _ = say(
@@ -110,6 +120,7 @@ func (c *userCmd) devices(ctx context.Context, t *terminal, people []*apiv1.Gran
 	case out > 0:
 		_, _ = say(t.out, "%s is signed out of %s. What they said and voted stays.\n", people[0].Name, count(out, "device"))
 	}
+
 	return nil
 }
 
@@ -134,6 +145,7 @@ func (c *resetCmd) Run(ctx context.Context, t *terminal) error {
 	); err != nil {
 		return err
 	}
+
 	seats := slices.DeleteFunc(all.Grants, func(g *apiv1.GrantLine) bool { return g.Participant == "" || !called(g.Name) })
 	waiting := slices.DeleteFunc(all.Returning, func(w *apiv1.Returning) bool { return !called(w.Name) })
 	switch {
@@ -149,6 +161,7 @@ func (c *resetCmd) Run(ctx context.Context, t *terminal) error {
 			"tavolo: more than one person is called %q. Whoever leads the group can tell them apart, in the meeting.", c.Name,
 		)
 	}
+
 	if err := c.callMessage(
 		ctx, "AccountService/ConfirmReturn",
 		&apiv1.ConfirmReturnRequest{
@@ -158,10 +171,12 @@ func (c *resetCmd) Run(ctx context.Context, t *terminal) error {
 	); err != nil {
 		return err
 	}
+
 	_, err := say(
 		t.out,
 		"%s has their seat back on the new phone. The record says that it was by your word, and their other devices ask them whether it is true.\n",
 		seats[0].Name,
 	)
+
 	return err
 }

@@ -29,10 +29,12 @@ func (c *verifyCmd) Run(_ context.Context, t *terminal) error {
 			key = kept.Key
 		}
 	}
+
 	now, err := checkpointIn(c.File, key)
 	if err != nil {
 		return err
 	}
+
 	at := formatMinute(now.Checkpoint.At)
 	switch {
 	case c.Earlier != "":
@@ -55,12 +57,14 @@ func (c *verifyCmd) Run(_ context.Context, t *terminal) error {
 				count(int(c.Size), "commit"),
 			)
 		}
+
 		_, _ = say(
 			t.out,
 			"Keep it. With history.txt of a later day, `tavolo verify history.txt --earlier %s` says whether anything was changed since.\n",
 			datadir.ShellQuote(c.File),
 		)
 	}
+
 	for _, r := range now.Restores {
 		_, _ = say(
 			t.out, "On %s the record went on from a copy with %s; what came after that may be missing.\n", formatMinute(r.At),
@@ -70,9 +74,11 @@ func (c *verifyCmd) Run(_ context.Context, t *terminal) error {
 			_, _ = say(t.out, "Explained by the operator: %s\n", sentence("restore_explanation/"+r.Explanation, language(), nil))
 		}
 	}
+
 	if c.Key == "" && (c.Earlier == "" || kept.Key == "") {
 		_, err = say(t.out, "The key came with the file. Compare it with the one that whoever runs Tavolo gave you: %s\n", now.Key)
 	}
+
 	return err
 }
 
@@ -81,9 +87,11 @@ func checkpointIn(name, key string) (f history.Found, err error) {
 	if err != nil {
 		return f, refuse("%s: cannot be read (%v). Check the name and whether you may read it.", name, readErrorReason(err))
 	}
+
 	f, err = history.Find(data, key)
 	if decider.CodeOf(err) == history.CodeNoCheckpoint {
 		return f, decider.Refuse(history.CodeNoCheckpoint, "file", name)
 	}
+
 	return f, err
 }

@@ -15,10 +15,12 @@ import (
 // An evaluator keeps the minutes of a meeting, and later checks from files alone whether the record was changed.
 func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	t.Parallel()
+
 	s := &starter{t, program(t).Path, 0}
 	dir := t.TempDir()
 	data := filepath.Join(dir, "data")
 	r := s.start(data, "--demo")
+
 	get := func(name, path string) string {
 		t.Helper()
 		status, body := r.ask(path, "")
@@ -31,18 +33,21 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 		}
 		return file
 	}
+
 	propose := func(item string) {
 		t.Helper()
 		if status, body := r.ask("/tavolo.api.v1.ItemService/ProposeItem", `{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`); status != http.StatusOK {
 			t.Fatalf("%d %s", status, body)
 		}
 	}
+
 	says := func(status int, words string, args ...string) {
 		t.Helper()
 		if got, said := runCommand(append([]string{"verify"}, args...)...); got != status || !strings.Contains(said, words) {
 			t.Errorf("verify %v: %d %s\nwant %d %s", args, got, said, status, words)
 		}
 	}
+
 	const history = "/v1/workspaces/dsm-esempio/export/history.txt"
 	minutes := get("minutes.html", "/w/dsm-esempio/s/csm-orari:2026-03-05/minutes")
 	older := filepath.Join(dir, "older")
@@ -53,9 +58,11 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	now := get("history.txt", history)
 	csv := get("decisions.csv", "/v1/workspaces/dsm-esempio/export/decisions.csv")
 	var kept []string
+
 	for _, name := range []string{"tavolo.xlsx", "tavolo-data.zip", "tavolo-votes.json"} {
 		kept = append(kept, get(name, "/v1/workspaces/dsm-esempio/export/"+name))
 	}
+
 	status, body := r.ask("/tavolo.api.v1.FeedService/CreateSubscription", `{"label":"Associazione","scope":{}}`)
 	var made struct{ Token string }
 	if err := json.Unmarshal([]byte(body), &made); err != nil || status != http.StatusOK || made.Token == "" {
@@ -64,6 +71,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	if status, body := r.ask("/tavolo.api.v1.InitiativeService/SetPublication", `{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`); status != http.StatusOK {
 		t.Fatal(status, body)
 	}
+
 	for _, name := range []string{"atom", "json"} {
 		file := filepath.Join(dir, "feed."+name)
 		kept = append(kept, file)
@@ -72,9 +80,11 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 			return strings.Contains(text, "tavolo/dsm-esempio") && os.WriteFile(file, []byte(text), 0o600) == nil
 		})
 	}
+
 	propose("cortile")
 	later := get("tomorrow.txt", history)
 	r.stop()
+
 	for _, file := range kept {
 		says(0, "The checkpoint is genuine", file)
 		says(0, "Nothing was changed: the record of dsm-esempio", later, "--earlier", file)
@@ -91,6 +101,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	changed := filepath.Join(dir, "changed.txt")
 	for i := 0; i < len(text); i += 7 {
 		other := append([]byte{}, text...)
@@ -130,19 +141,23 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 // follow reads a feed as a subscriber does.
 func (r *running) follow(name, token string) string {
 	r.t.Helper()
+
 	q, err := http.NewRequestWithContext(r.t.Context(), http.MethodGet, r.url+"/v1/feeds/"+name, nil)
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	q.Header.Set("Authorization", "Bearer "+token)
 	answer, err := http.DefaultClient.Do(q)
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	defer answer.Body.Close()
+
 	body, err := io.ReadAll(answer.Body)
 	if err != nil || answer.StatusCode != http.StatusOK {
 		r.t.Fatal(answer.Status, err)
 	}
+
 	return string(body)
 }

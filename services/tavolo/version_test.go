@@ -11,14 +11,17 @@ import (
 // The package manager replaces an installed program only if the version of the new package is higher.
 func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 	t.Parallel()
+
 	script, err := filepath.Abs("../../deploy/package/version.sh")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	source, err := os.ReadFile("rules.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	do := func(name string, args ...string) string {
 		t.Helper()
@@ -30,6 +33,7 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 		}
 		return strings.TrimSpace(string(out))
 	}
+
 	write := func(name string, text []byte) {
 		t.Helper()
 		path := filepath.Join(dir, name)
@@ -40,20 +44,24 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	do("git", "init", "--quiet")
 	do("git", "config", "user.name", "test")
 	do("git", "config", "user.email", "test@localhost")
 	write("services/tavolo/rules.go", source)
 	versions := []string{version} // packages before commits were counted had this one
+
 	for _, text := range []string{"one", "two"} {
 		write("file", []byte(text))
 		do("git", "add", ".")
 		do("git", "commit", "--quiet", "--message", text)
 		versions = append(versions, do(script))
 	}
+
 	if again := do(script); again != versions[2] {
 		t.Errorf("the same source has the versions %s and %s", versions[2], again)
 	}
+
 	write("file", []byte("three"))
 	versions = append(versions, do(script))
 	for i := 1; i < len(versions); i++ { // as nfpm writes them: a hyphen becomes a tilde

@@ -42,10 +42,12 @@ func testBinaryAs(t *testing.T, name string, args ...string) *exec.Cmd {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	link := filepath.Join(t.TempDir(), name) // testscript.Main selects the program by this name
 	if err := os.Symlink(self, link); err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.Command(link, args...)
 	cmd.Env = append(os.Environ(), "TAVOLO_LANG=en")
 	return cmd
@@ -55,10 +57,12 @@ func output(t *testing.T, args ...string) string {
 	t.Helper()
 	var out, errs bytes.Buffer
 	cmd := program(t, args...)
+
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("tavolo %s: %v\n%s", strings.Join(args[:min(3, len(args))], " "), err, errs.String())
 	}
+
 	return out.String()
 }
 
@@ -66,10 +70,12 @@ func output(t *testing.T, args ...string) string {
 // the log.
 func answer(t *testing.T, raw string) string {
 	t.Helper()
+
 	var a minutes.Answer
 	if err := json.Unmarshal([]byte(raw), &a); err != nil {
 		t.Fatal(err)
 	}
+
 	a.AsOf = time.Time{}
 	for d := range a.Decisions {
 		for r := range a.Decisions[d].Roles {
@@ -79,23 +85,28 @@ func answer(t *testing.T, raw string) string {
 			a.Decisions[d].Roles[r].Evidence = nil
 		}
 	}
+
 	slices.SortFunc(a.Decisions, func(x, y minutes.AnswerDecision) int {
 		return strings.Compare(x.Initiative+x.Session+x.ID, y.Initiative+y.Session+y.ID)
 	})
+
 	var b bytes.Buffer
 	if err := a.WriteJSON(&b); err != nil {
 		t.Fatal(err)
 	}
+
 	return b.String()
 }
 
 // cases writes the worked examples of the role rules to files.
 func cases(t *testing.T) []string {
 	t.Helper()
+
 	raw, err := os.ReadFile("../../pkg/domain/role/testdata/role-cases.json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var all []struct {
 		ID      string          `json:"id"`
 		Minutes json.RawMessage `json:"minutes"`
@@ -103,6 +114,7 @@ func cases(t *testing.T) []string {
 	if err := json.Unmarshal(raw, &all); err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	var files []string
 	for _, c := range all {
@@ -112,11 +124,13 @@ func cases(t *testing.T) []string {
 		}
 		files = append(files, name)
 	}
+
 	return files
 }
 
 func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 	t.Parallel()
+
 	got := output(t, "audit", "../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml", "--format", "json", "--as-of", "2026-11-22")
 	const golden = "testdata/examples.golden.json"
 	if *update {
@@ -124,10 +138,12 @@ func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(golden)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got != string(want) {
 		t.Errorf("the answer changed; look at the difference and run with -update if it is right:\n%s", got)
 	}
@@ -137,10 +153,12 @@ func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 // assent, and forty-three organisations that joined.
 func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 	t.Parallel()
+
 	var a minutes.Answer
 	if err := json.Unmarshal([]byte(output(t, "audit", "../../pkg/minutes/testdata/conference-2021-09-27.json", "../../pkg/minutes/testdata/conference-2021-11-10.json", "--format", "json")), &a); err != nil {
 		t.Fatal(err)
 	}
+
 	statements, adhesions := 0, 0
 	for _, d := range a.Decisions {
 		for _, r := range d.Roles {
@@ -161,6 +179,7 @@ func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 			}
 		}
 	}
+
 	if statements != 12 || adhesions != 43 {
 		t.Errorf("%d statements, %d adhesions", statements, adhesions)
 	}
@@ -170,6 +189,7 @@ func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 // duplicates.
 func TestKilledImportCanBeRepeated(t *testing.T) {
 	t.Parallel()
+
 	files := cases(t)
 	clean := filepath.Join(t.TempDir(), "data")
 	start := time.Now()
@@ -179,23 +199,28 @@ func TestKilledImportCanBeRepeated(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	killed := 0
 	const rounds = 6
+
 	for round := range rounds {
 		if round%3 == 0 { // a new folder at times, so that early kills also happen on an empty one
 			data = filepath.Join(t.TempDir(), fmt.Sprintf("data-%d", round))
 		}
+
 		cmd := program(t, append([]string{"import", "--data", data}, files...)...)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
+
 		// Kill at six moments within the first seven tenths of the shortest import so far. An import that completes
 		// before its kill shows that the machine has become faster.
 		began := time.Now()
 		timer := time.AfterFunc(whole*time.Duration(round*5%rounds)*7/(10*rounds), func() { _ = cmd.Process.Kill() })
+
 		if cmd.Wait() != nil {
 			killed++
 		} else {
 			whole = min(whole, time.Since(began))
 		}
+
 		timer.Stop()
 		if round%3 == 2 {
 			output(t, append([]string{"import", "--data", data}, files...)...)
@@ -210,6 +235,7 @@ func TestKilledImportCanBeRepeated(t *testing.T) {
 			}
 		}
 	}
+
 	if killed < rounds/3 {
 		t.Errorf("only %d of %d imports were killed: the test proves little", killed, rounds)
 	}
@@ -230,11 +256,13 @@ func mustReadToken(t *testing.T, data string) string {
 // serve starts a server, and returns its address once it is ready.
 func serve(t *testing.T, args ...string) (cmd *exec.Cmd, url string) {
 	t.Helper()
+
 	cmd = program(t, append([]string{"serve"}, args...)...)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var errs bytes.Buffer
 	cmd.Stderr = &errs
 	if err := cmd.Start(); err != nil {
@@ -244,12 +272,14 @@ func serve(t *testing.T, args ...string) (cmd *exec.Cmd, url string) {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	})
+
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
 		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
 			return cmd, address.FindString(lines.Text())
 		}
 	}
+
 	t.Fatalf("the server did not get ready: %s", errs.String())
 	return nil, ""
 }
@@ -257,25 +287,31 @@ func serve(t *testing.T, args ...string) (cmd *exec.Cmd, url string) {
 // Services in separate processes, on an outside NATS server, respond like a single process.
 func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 	t.Parallel()
+
 	files := []string{"../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml"}
 	want := answer(t, output(t, append([]string{"audit", "--format", "json"}, files...)...))
+
 	outside, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(outside.Shutdown)
+
 	passwords := map[string]string{}
 	for _, s := range bus.Services() {
 		passwords[s] = outside.Password(s)
 	}
+
 	secrets, err := yaml.Marshal(passwords)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	file := filepath.Join(t.TempDir(), "secrets.yaml")
 	if err := os.WriteFile(file, secrets, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	url, data := "", ""
 	for _, s := range []string{bus.People, bus.Ledger, bus.Views, bus.Clerk, bus.Feeds, bus.Gateway} {
 		dir := filepath.Join(t.TempDir(), s)
@@ -284,6 +320,7 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 			url, data = at, dir
 		}
 	}
+
 	if out := output(t, append([]string{"import", "--server", url, "--data", data}, files...)...); !strings.Contains(out, "2 sessions recorded") {
 		t.Errorf("import says %q", out)
 	}
@@ -299,29 +336,36 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 // same roles.
 func TestExportedSessionHasTheSameRoles(t *testing.T) {
 	t.Parallel()
+
 	data := filepath.Join(t.TempDir(), "data")
 	_, url := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 	want := answer(t, output(t, "roles", "--server", url, "--data", data, "--format", "json"))
 	client := &http.Client{Transport: bearer{mustReadToken(t, data)}}
 	dir := t.TempDir()
 	var files []string
+
 	for _, session := range []string{"csm-orari:2026-03-05", "csm-orari:2026-05-07"} {
 		r, err := client.Get(url + "/v1/workspaces/dsm-esempio/sessions/" + session + "/minutes")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var b bytes.Buffer
 		_, err = b.ReadFrom(r.Body)
 		_ = r.Body.Close()
+
 		if err != nil || r.StatusCode != http.StatusOK {
 			t.Fatalf("%s: %s %v %s", session, r.Status, err, b.String())
 		}
+
 		name := filepath.Join(dir, strings.ReplaceAll(session, ":", "-")+".json")
 		if err := os.WriteFile(name, b.Bytes(), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		files = append(files, name)
 	}
+
 	if got := answer(t, output(t, append([]string{"audit", "--format", "json"}, files...)...)); got != want {
 		t.Errorf("exported:\n%s\nrecorded:\n%s", got, want)
 	}
@@ -330,10 +374,12 @@ func TestExportedSessionHasTheSameRoles(t *testing.T) {
 // No name, text or short id is in clear in a stored file or in the log output.
 func TestStoredFilesHaveNoPlaintext(t *testing.T) {
 	t.Parallel()
+
 	text, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	canaries := []string{"zzcanaryname", "zzcanarytext", "zzcanarytitle", "zzcanaryquestion", "zzcanarydept", "zzcanaryref"}
 	marked := strings.NewReplacer("name: Ada", "name: zzcanaryname", "Il sabato siamo soli", "zzcanarytext", "title: Apertura del sabato", "title: zzcanarytitle",
 		"Aprire il Centro", "zzcanaryquestion", "name: DSM Esempio", "name: zzcanarydept", "u3", "zzcanaryref").Replace(string(text))
@@ -342,35 +388,44 @@ func TestStoredFilesHaveNoPlaintext(t *testing.T) {
 			t.Fatalf("%s was not planted", c)
 		}
 	}
+
 	file := filepath.Join(t.TempDir(), "m.yaml")
 	if err := os.WriteFile(file, []byte(marked), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	data := filepath.Join(t.TempDir(), "data")
 	cmd, url := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--log-format", "json")
 	output(t, "import", "--server", url, "--data", data, file)
+
 	if out := output(t, "roles", "--server", url, "--data", data); !strings.Contains(out, "zzcanaryref") || !strings.Contains(out, "zzcanaryquestion") {
 		t.Fatal("the answer does not show what was recorded: the search below would prove nothing")
 	}
+
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
 	searched := 0
+
 	err = filepath.WalkDir(data, func(path string, d os.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
+
 		content, err := os.ReadFile(path)
 		searched += len(content)
+
 		for _, c := range canaries {
 			if bytes.Contains(content, []byte(c)) {
 				t.Errorf("%s is in %s", c, path)
 			}
 		}
+
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if logged := cmd.Stderr.(*bytes.Buffer).String(); slices.ContainsFunc(canaries, func(c string) bool { return strings.Contains(logged, c) }) {
 		t.Errorf("logged: %s", logged)
 	}

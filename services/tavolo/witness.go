@@ -38,6 +38,7 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal) error {
 	if err := c.callMessage(ctx, "WorkspaceService/ListWorkspaces", &apiv1.ListWorkspacesRequest{}, all); err != nil {
 		return err
 	}
+
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	for _, w := range all.Workspaces {
@@ -45,26 +46,32 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal) error {
 		if err != nil {
 			return err
 		}
+
 		f, err := z.Create(w.Id + "-history.txt")
 		if err == nil {
 			_, err = f.Write(data)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	if err := z.Close(); err != nil {
 		return err
 	}
+
 	err := history.WriteWhole(c.File, b.String()) // written atomically: a concurrent reader gets the previous file
 	if err == nil {
 		err = os.Chmod(c.File, 0o644) // other users must be able to read it, and it contains no texts
 	}
+
 	if err != nil {
 		return refuse(
 			"%s: cannot be written (%v). Check the name and whether you may write there.", c.File, readErrorReason(err),
 		)
 	}
+
 	_, err = say(t.out, "%s: what your record is now, of %s. Whoever keeps it sees later whether it was changed. They type `tavolo witness keep FILE`.\n", c.File, count(len(all.Workspaces), "workspace"))
 	return err
 }
@@ -79,10 +86,12 @@ func (c *witnessKeepCmd) Run(_ context.Context, t *terminal) error {
 	if _, err := os.Stat(c.Data); err != nil {
 		return refuse("tavolo: there is nothing in %s. Name the data folder with --data DIR.", c.Data)
 	}
+
 	parts, err := readHistories(c.File)
 	if err != nil {
 		return err
 	}
+
 	dir := filepath.Join(c.Data, datadir.WitnessFolder)
 	var broken error
 	for _, data := range parts {
@@ -107,6 +116,7 @@ func (c *witnessKeepCmd) Run(_ context.Context, t *terminal) error {
 			_, _ = say(t.out, "%s: nothing new since %s.\n", k.Workspace, formatMinute(k.Newest.At))
 		}
 	}
+
 	return errors.Join(broken, chownToOwner(c.Data, dir))
 }
 
@@ -116,10 +126,12 @@ func readHistories(name string) (all [][]byte, err error) {
 	if err != nil {
 		return nil, refuse("%s: cannot be read (%v). Check the name and whether you may read it.", name, readErrorReason(err))
 	}
+
 	all, err = history.Parts(data, maxWitnessBytes)
 	if err == nil && len(all) == 0 {
 		err = decider.Refuse(history.CodeNoCheckpoint, "file", name)
 	}
+
 	return all, err
 }
 
@@ -132,10 +144,12 @@ func (c *witnessListCmd) Run(_ context.Context, t *terminal) error {
 	if err != nil {
 		return err
 	}
+
 	if len(all) == 0 {
 		_, err = say(t.out, "Nothing is kept here for anybody. `tavolo witness keep FILE` begins.\n")
 		return err
 	}
+
 	for _, k := range all {
 		_, _ = say(
 			t.out, "%s: %s, of %s, in %s\n", k.Workspace, count(int(k.Newest.Size), "commit"), formatMinute(k.Newest.At), k.File,
@@ -144,5 +158,6 @@ func (c *witnessListCmd) Run(_ context.Context, t *terminal) error {
 			_, _ = say(t.out, "  ATTENTION: a later record does not continue it: %s\n", k.Other)
 		}
 	}
+
 	return nil
 }

@@ -17,6 +17,7 @@ func language() string {
 			return "en"
 		}
 	}
+
 	return "en"
 }
 

@@ -14,6 +14,7 @@ import (
 // After an upgrade with other tables, or with a damaged file, the views show the same data as before.
 func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	want := h.session()
 	for name, spoil := range map[string]func(path string) error{
@@ -22,6 +23,7 @@ func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 			if err != nil {
 				return err
 			}
+
 			err = db.Write(context.Background(), func(tx *sql.Tx) error {
 				_, err := tx.Exec(`INSERT INTO aggregate VALUES (1, 'session', 'csm:s1')`)
 				return err
@@ -29,6 +31,7 @@ func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 			if err != nil {
 				return err
 			}
+
 			return db.Close()
 		},
 		"another fold": func(path string) error {
@@ -44,11 +47,13 @@ func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 		if err := spoil(filepath.Join(dir, "dsm.db")); err != nil {
 			t.Fatal(name, err)
 		}
+
 		v := h.another(dir)
 		got, err := v.getSession(context.Background(), &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: h.seq})
 		if err != nil || len(got.Seats) != len(want.Seats) || len(got.Items) != len(want.Items) || got.Sequence != want.Sequence {
 			t.Errorf("%s: %v, %v; want %v", name, got, err, want)
 		}
+
 		if err := v.Stop(); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -13,6 +13,7 @@ func TestDepartmentsOfOneName_AreToldApart(t *testing.T) {
 		{Id: "c", Name: "DSM Nord", Region: "Lazio"}, {Id: "d", Name: "DSM Sud", Region: "Lazio"},
 	}
 	tellApart(all)
+
 	for i, want := range []string{"Umbria", "b", "c", ""} {
 		if all[i].Apart != want {
 			t.Errorf("%s is told apart by %q, want %q", all[i].Id, all[i].Apart, want)

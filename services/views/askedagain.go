@@ -13,14 +13,17 @@ func askedAgain(d *decision.State, open opener) *apiv1.AskedAgainView {
 	if again == nil {
 		return nil
 	}
+
 	view := &apiv1.AskedAgainView{}
 	if again.Changed {
 		view.Before = open(again.Before)
 		view.Removed, view.Added = changed(view.Before, open(d.Proposal))
 	}
+
 	for _, a := range again.Objections {
 		view.Objections = append(view.Objections, &apiv1.ObjectionView{By: a.Objector, Reason: open(a.Words)})
 	}
+
 	return view
 }
 
@@ -30,8 +33,10 @@ func changed(before, now string) (removed, added string) {
 	for len(was) > 0 && len(is) > 0 && was[0] == is[0] {
 		was, is = was[1:], is[1:]
 	}
+
 	for len(was) > 0 && len(is) > 0 && was[len(was)-1] == is[len(is)-1] {
 		was, is = was[:len(was)-1], is[:len(is)-1]
 	}
+
 	return strings.Join(was, " "), strings.Join(is, " ")
 }

@@ -20,14 +20,17 @@ func (v *Views) listQuestionnaires(
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	key := aggregate.Key{Kind: aggregate.Questionnaire, ID: q.Questionnaire}
 	if home, _ := key.InitiativeKey(); q.Initiative == "" {
 		q.Initiative = home.ID
 	}
+
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	var all []*aggregate.Aggregate
 	if q.Questionnaire == "" {
 		all, err = v.folds(ctx, q.Workspace, aggregate.Questionnaire, q.Initiative+":")
@@ -36,11 +39,14 @@ func (v *Views) listQuestionnaires(
 		one, err = v.mustFold(ctx, q.Workspace, aggregate.Questionnaire, q.Questionnaire)
 		all = append(all, one)
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	slices.Reverse(all)
 	out, now := &apiv1.ListQuestionnairesResponse{}, v.clock()
+
 	err = v.words(q.Workspace).withConsents(home.Initiative).forGroup().twice(ctx, func(open func(decider.Words) string) {
 		out.Questionnaires = nil
 		for _, a := range all {
@@ -50,10 +56,12 @@ func (v *Views) listQuestionnaires(
 	if err != nil {
 		return nil, err
 	}
+
 	smallCells, err := v.smallCells(ctx, q.Workspace, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	for i, view := range out.Questionnaires {
 		view.SmallCells = smallCells
 		v.addProgress(ctx, q.Workspace, view, all[i].Questionnaire)
@@ -61,6 +69,7 @@ func (v *Views) listQuestionnaires(
 			v.addOwnAnswer(ctx, q.Workspace, view, all[i].Questionnaire, home, q.Participant)
 		}
 	}
+
 	return out, nil
 }
 
@@ -75,13 +84,16 @@ func (v *Views) addOwnAnswer(
 	case eventv1.Respondents_RESPONDENTS_GROUP, eventv1.Respondents_RESPONDENTS_LISTED:
 		view.AsksYou = s.MayAnswer(participant, aggregate.GroupOf(home.Initiative, nil, s.OpenedAt))
 	}
+
 	if !view.AsksYou || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 		return
 	}
+
 	if s.Named() {
 		view.YouAnswered = len(s.Answers[participant]) > 0
 		return
 	}
+
 	receipts := v.boxTurnout(ctx, ws, view.Id, participant).GetReceipts()
 	view.YouAnswered = len(receipts) > 0 && receipts[0] != ""
 }
@@ -91,6 +103,7 @@ func (v *Views) addProgress(ctx context.Context, ws string, view *apiv1.Question
 	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || s.Named() {
 		return
 	}
+
 	var organisations []*apiv1.RecipientView
 	var ids []string
 	for _, r := range view.Recipients {
@@ -98,6 +111,7 @@ func (v *Views) addProgress(ctx context.Context, ws string, view *apiv1.Question
 			organisations, ids = append(organisations, r), append(ids, r.Respondent)
 		}
 	}
+
 	if len(ids) > 0 {
 		for i, receipt := range v.boxTurnout(ctx, ws, view.Id, ids...).GetReceipts() {
 			organisations[i].Answered = receipt != ""
@@ -113,27 +127,33 @@ func (v *Views) awaitedAnswers(
 	if err := v.readyIn(ctx, q.Workspace, 0, false); err != nil {
 		return nil, err
 	}
+
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	all, err := v.folds(ctx, q.Workspace, aggregate.Questionnaire, q.Initiative+":")
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.AwaitedAnswersResponse{}
 	for _, a := range all {
 		s := a.Questionnaire
 		if s.Phase != questionnaire.Open || s.Over(v.clock()) || s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
 			continue
 		}
+
 		group, err := v.groupOf(ctx, q.Workspace, s, home)
 		if err != nil {
 			return nil, err
 		}
+
 		if !s.MayAnswer(q.Participant, group) {
 			continue
 		}
+
 		one := &apiv1.AwaitedAnswers{
 			Questionnaire: a.ID, OpenedAt: timestamp(s.OpenedAt), ClosesAt: timestamp(s.ClosesAt),
 			Answered: len(s.Answers[q.Participant]) > 0 || !s.BoxReplacedAt.IsZero(),
@@ -142,8 +162,10 @@ func (v *Views) awaitedAnswers(
 			receipts := v.boxTurnout(ctx, q.Workspace, a.ID, q.Participant).GetReceipts()
 			one.Answered = len(receipts) == 0 || receipts[0] != ""
 		}
+
 		out.Questionnaires = append(out.Questionnaires, one)
 	}
+
 	return out, nil
 }
 
@@ -153,10 +175,12 @@ func (v *Views) ownAnswers(ctx context.Context, q *apiv1.OwnAnswersRequest) (*ap
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	a, err := v.mustFold(ctx, q.Workspace, aggregate.Questionnaire, q.Questionnaire)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.OwnAnswersResponse{}
 	return out, v.words(q.Workspace).forGroup().twice(ctx, func(open func(decider.Words) string) {
 		out.Answers = nil
@@ -175,10 +199,12 @@ func (v *Views) groupOf(
 	if s.Session == "" {
 		return aggregate.GroupOf(home.Initiative, nil, s.OpenedAt), nil
 	}
+
 	in, err := v.mustFold(ctx, ws, aggregate.Session, s.Session)
 	if err != nil {
 		return questionnaire.Group{}, err
 	}
+
 	return aggregate.GroupOf(home.Initiative, in.Session, s.OpenedAt), nil
 }
 
@@ -189,13 +215,16 @@ func (v *Views) questionnaireRows(
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	a, err := v.mustFold(ctx, q.Workspace, aggregate.Questionnaire, q.Questionnaire)
 	if err != nil {
 		return nil, err
 	}
+
 	if a.Questionnaire.Rows.Sealed == nil {
 		return nil, decider.Refuse("questionnaire/no-rows")
 	}
+
 	out := &apiv1.QuestionnaireRows{}
 	return out, v.words(q.Workspace).forGroup().twice(ctx, func(open func(decider.Words) string) {
 		out.Rows = open(a.Questionnaire.Rows)
@@ -212,6 +241,7 @@ func (v *Views) askedInSession(
 		if s.Session != session || s.Phase == questionnaire.Cancelled {
 			continue
 		}
+
 		line := &apiv1.ItemSource{
 			Questionnaire: a.ID, Title: open[a.ID], Open: !s.Over(now), Answered: uint32(len(s.Answers)),
 		}
@@ -222,8 +252,10 @@ func (v *Views) askedInSession(
 		default:
 			line.Answered = v.boxTurnout(ctx, ws, a.ID).GetBallots()
 		}
+
 		lines = append(lines, line)
 	}
+
 	return lines
 }
 
@@ -241,14 +273,17 @@ func questionnaireOf(a *aggregate.Aggregate, only string, open opener, now time.
 		HasRows: s.Rows.Sealed != nil, AskedBy: s.AskedBy(), BoxReplacedAt: timestamp(s.BoxReplacedAt),
 		EvidencedRoles: s.Terms.EvidencedRoles,
 	}
+
 	if only == "" { // the gateway needs all recipients to decide who may read them
 		view.Roles = s.Closing.GetRoles()
 	}
+
 	for _, participant := range s.Participants {
 		view.Recipients = append(view.Recipients, &apiv1.RecipientView{
 			Respondent: participant, HasCode: s.Codes[participant] > 0,
 		})
 	}
+
 	for i, r := range s.Outside {
 		id := questionnaire.OutsideID(i)
 		if only != "" && only != id {
@@ -260,17 +295,20 @@ func questionnaireOf(a *aggregate.Aggregate, only string, open opener, now time.
 			Department: r.Department,
 		})
 	}
+
 	switch {
 	case s.Over(now):
 		view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED
 	case s.Phase == questionnaire.Cancelled:
 		view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
 	}
+
 	view.Link = open(s.Link) // the same link leads to the result
 	view.Answered = s.Closing.GetAnswered()
 	if s.Named() {
 		view.Answered = uint32(len(s.Answers))
 	}
+
 	for _, q := range s.Questions {
 		one := &apiv1.QuestionView{
 			Code: q.Code, Kind: q.Kind, Text: open(q.Text), AskedIf: q.AskedIf, AnyOf: q.AnyOf, SameAs: q.SameAs,
@@ -278,6 +316,7 @@ func questionnaireOf(a *aggregate.Aggregate, only string, open opener, now time.
 		for _, o := range q.Options {
 			one.Options = append(one.Options, &apiv1.OptionResult{Code: o.Code, Title: open(o.Title), SameAs: o.SameAs})
 		}
+
 		switch {
 		case s.Phase == questionnaire.Cancelled:
 		case s.OfOrganisations() && !s.Over(now): // the research team reads who has answered, not what
@@ -286,12 +325,15 @@ func questionnaireOf(a *aggregate.Aggregate, only string, open opener, now time.
 		default:
 			addReleased(one, s, open)
 		}
+
 		one.Themes = themesOf(s.Themes[q.Code], open)
 		view.Questions = append(view.Questions, one)
 	}
+
 	if r := s.Reply; r != nil {
 		view.Reply = &apiv1.ReplyView{Reply: r.Reply, Text: open(s.ReplyText), Due: r.Due, At: timestamp(s.RepliedAt)}
 	}
+
 	return view
 }
 
@@ -303,6 +345,7 @@ func addNamedAnswers(q *apiv1.QuestionView, s *questionnaire.State, open opener)
 			if a.Question != q.Code {
 				continue
 			}
+
 			q.Answered++
 			if text := open(a.Text); text != "" {
 				q.Texts, q.Authors = append(q.Texts, text), append(q.Authors, who)
@@ -310,6 +353,7 @@ func addNamedAnswers(q *apiv1.QuestionView, s *questionnaire.State, open opener)
 			if a.Number != nil {
 				q.Numbers, q.Authors = append(q.Numbers, *a.Number), append(q.Authors, who)
 			}
+
 			for _, o := range q.Options {
 				if slices.Contains(a.Options, o.Code) {
 					o.People, o.ChosenBy = o.People+1, append(o.ChosenBy, who)
@@ -317,6 +361,7 @@ func addNamedAnswers(q *apiv1.QuestionView, s *questionnaire.State, open opener)
 			}
 		}
 	}
+
 	q.Median = questionnaire.Quantile(q.Numbers, 1, 2)
 }
 
@@ -326,6 +371,7 @@ func addReleased(q *apiv1.QuestionView, s *questionnaire.State, open opener) {
 		if r.Question != q.Code {
 			continue
 		}
+
 		q.Telling, q.Answered, q.Constituencies = r.Telling, r.Answered, r.Constituencies
 		q.Median, q.LowerQuartile, q.UpperQuartile = r.Median, r.LowerQuartile, r.UpperQuartile
 		for i, text := range s.Texts[q.Code] {
@@ -333,6 +379,7 @@ func addReleased(q *apiv1.QuestionView, s *questionnaire.State, open opener) {
 				q.Texts, q.TextNumbers = append(q.Texts, words), append(q.TextNumbers, uint32(i+1))
 			}
 		}
+
 		for _, o := range q.Options {
 			o.AlmostAll = o.Code == r.AlmostAll
 			for _, c := range r.Counts {
@@ -349,9 +396,11 @@ func themesOf(t *questionnaire.Themes, open opener) *apiv1.ThemesView {
 	if t == nil {
 		return nil
 	}
+
 	view := &apiv1.ThemesView{Agreement: t.Agreement}
 	for _, theme := range t.List {
 		view.Themes = append(view.Themes, &apiv1.ThemeView{Text: open(theme.Text), Texts: theme.Texts})
 	}
+
 	return view
 }

@@ -23,22 +23,27 @@ func (v *Views) getBallotPapers(ctx context.Context, q *apiv1.GetBallotPapersReq
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	a, err := v.mustFold(ctx, q.Workspace, aggregate.Decision, q.Decision)
 	if err != nil {
 		return nil, err
 	}
+
 	if a, err = v.inRoom(ctx, q.Workspace, a); err != nil {
 		return nil, err
 	}
+
 	d := a.Decision
 	if !d.Blind() {
 		return nil, decider.Refuse("decision/not-blind")
 	}
+
 	out := &apiv1.GetBallotPapersResponse{
 		Box: d.Box.Id, Modulus: d.Box.PaperKey.Modulus, WithoutPaper: d.WithoutPaper(), Cast: d.Opened.GetPapers(),
 	}
 	for _, p := range d.Papers {
 		out.Taken = append(out.Taken, d.Person(p.Participant))
 	}
+
 	return out, nil
 }

@@ -22,20 +22,24 @@ func optionViews(d *decision.State, open opener) []*apiv1.OptionView {
 	if len(d.Options) == 0 {
 		return nil
 	}
+
 	var all []*apiv1.OptionView
 	for _, o := range d.Options {
 		all = append(all, &apiv1.OptionView{Id: o.ID, Title: open(o.Title)})
 	}
+
 	all = append(all, &apiv1.OptionView{Id: decision.NoneOfThese})
 	if d.Phase != decision.Closed {
 		return all
 	}
+
 	winners, tied := standingWinners(d)
 	count, advised := d.Chosen(), d.Advised(func(string) bool { return true })
 	for i, o := range all {
 		o.Votes, o.Advised = count.Figure(i), advised.Figure(i)
 		o.Place, o.Tied = uint32(slices.Index(winners, o.Id)+1), slices.Contains(tied, o.Id)
 	}
+
 	return all
 }
 
@@ -52,10 +56,12 @@ func (v *Views) lot(ctx context.Context, q *apiv1.LotRequest) (*apiv1.LotRespons
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	a, err := v.mustFold(ctx, q.Workspace, aggregate.Decision, q.Decision)
 	if err != nil || !a.Decision.AwaitsLot() {
 		return &apiv1.LotResponse{}, err
 	}
+
 	answer := &apiv1.LotResponse{}
 	return answer, v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) { answer.Seed = open(a.Decision.Lot.Seed) })
 }
@@ -80,6 +86,7 @@ func sealedTitles(d *decision.State) (all optionTitles) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -92,6 +99,7 @@ func (t optionTitles) decrypted(winners int, open opener) (won, level []string) 
 			level = append(level, says)
 		}
 	}
+
 	return won, level
 }
 
@@ -100,10 +108,12 @@ func (t optionTitles) encode() ([]byte, error) {
 	if len(t) == 0 {
 		return nil, nil
 	}
+
 	all := &peoplev1.OpenRequest{}
 	for _, words := range t {
 		all.Words = append(all.Words, &peoplev1.SealedWords{Commit: words.Commit, Field: words.Field, Sealed: words.Sealed})
 	}
+
 	return proto.MarshalOptions{Deterministic: true}.Marshal(all)
 }
 
@@ -112,9 +122,11 @@ func decodeTitles(data []byte) (t optionTitles, err error) {
 	if err := proto.Unmarshal(data, all); err != nil {
 		return nil, err
 	}
+
 	for _, words := range all.Words {
 		t = append(t, decider.Words{Commit: words.Commit, Field: words.Field, Sealed: words.Sealed})
 	}
+
 	return t, nil
 }
 

@@ -14,6 +14,7 @@ func claimView(d *decision.State, x decision.Dispute) *apiv1.BallotClaimView {
 	if !d.Answerable(x) {
 		return nil
 	}
+
 	r, counted := d.Recount(x.By, x.Claim), d.Ballots[x.By]
 	return &apiv1.BallotClaimView{
 		Counted: counted.Choice, CountedSelection: counted.Selection, Choice: x.Claim.Choice, Selection: x.Claim.Selection,
@@ -43,5 +44,6 @@ func correctedBallots(d *decision.State) (all []*apiv1.CorrectedBallotView) {
 			At: timestamp(c.At), Sequence: c.Seq,
 		})
 	}
+
 	return all
 }

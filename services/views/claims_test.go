@@ -21,6 +21,7 @@ func viewAfter(facts ...proto.Message) (*apiv1.DecisionView, *aggregate.Aggregat
 			Seq: uint64(n + 1), Commit: "c", Event: decidertest.At(decidertest.Now.Add(time.Duration(n)*time.Minute), e),
 		})
 	}
+
 	open := func(w decider.Words) string { return string(w.Sealed.GetCiphertext()) }
 	return decisionView(a, open, uint64(len(facts)), countView(a.Decision)), a
 }
@@ -29,6 +30,7 @@ func text(s string) *eventv1.Sealed { return &eventv1.Sealed{Ciphertext: []byte(
 
 func TestAskedAgain_ShowsChangesAndObjections(t *testing.T) {
 	t.Parallel()
+
 	facts := []proto.Message{
 		&eventv1.DecisionPosed{Question: text("Open on Saturday until six?")},
 		&eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}},
@@ -41,10 +43,12 @@ func TestAskedAgain_ShowsChangesAndObjections(t *testing.T) {
 	if view, _ := viewAfter(facts...); view.AskedAgain != nil {
 		t.Error("nobody was asked again yet")
 	}
+
 	again := append(facts, &eventv1.RoundBegun{Round: eventv1.Round_ROUND_CONSENT})
 	want := &apiv1.AskedAgainView{Before: "Open on Saturday until six?", Removed: "six?",
 		Added:      "two, with a key for Ada?",
 		Objections: []*apiv1.ObjectionView{{By: "p1", Reason: "Nobody has the keys."}}}
+
 	// While voting and with the result.
 	for _, then := range [][]proto.Message{nil, {ballot("u1", yes), &eventv1.VotingClosed{
 		Outcome: eventv1.Outcome_OUTCOME_ADOPTED,
@@ -55,6 +59,7 @@ func TestAskedAgain_ShowsChangesAndObjections(t *testing.T) {
 			t.Errorf("%q; wanted (-) and got (+):\n%s", view.Proposal, diff)
 		}
 	}
+
 	// The next round compares with the text of the round before it.
 	view, _ := viewAfter(append(
 		again, &eventv1.ProposalAmended{Text: text("Open on Saturday until two?")},
@@ -67,6 +72,7 @@ func TestAskedAgain_ShowsChangesAndObjections(t *testing.T) {
 
 func TestACorrectedBallotIsShownWithBothCounts(t *testing.T) {
 	t.Parallel()
+
 	facts := []proto.Message{
 		&eventv1.DecisionPosed{Question: text("A bench?")},
 		&eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}}},
@@ -77,6 +83,7 @@ func TestACorrectedBallotIsShownWithBothCounts(t *testing.T) {
 		},
 		&eventv1.MinutesContested{By: "p1", Ballot: &eventv1.BallotClaim{Choice: yes}},
 	}
+
 	view, a := viewAfter(facts...)
 	claim := &apiv1.BallotClaimView{
 		Counted: no, Choice: yes, ChangesOutcome: true, Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Needed: 1,
@@ -88,17 +95,20 @@ func TestACorrectedBallotIsShownWithBothCounts(t *testing.T) {
 	if s := summaryOfDecision(a); len(s.ClaimAsks) != 1 || s.ClaimAsks[0] != "u1" {
 		t.Errorf("the first page asks %v", s.ClaimAsks)
 	}
+
 	counted := &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Tally: &eventv1.Tally{For: 2}}
 	view, a = viewAfter(append(facts,
 		&eventv1.BallotCorrected{
 			Participant: "p1", Choice: yes, Count: counted, Agreed: []string{"u1"}, CorrectedAt: timestamp(decidertest.Now),
 		},
 		&eventv1.DisputeSettled{By: "p1", ContestedBy: "p1", End: eventv1.DisputeEnd_DISPUTE_END_AGREED})...)
+
 	c := view.CorrectedBallots
 	if len(c) != 1 || c[0].Counted != no || c[0].TallyBefore.Against != 1 ||
 		c[0].OutcomeBefore != eventv1.Outcome_OUTCOME_REJECTED || c[0].Agreed[0] != "u1" {
 		t.Errorf("the old count cannot be read: %v", c)
 	}
+
 	row := view.Ballots[len(view.Ballots)-1]
 	if view.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || view.Tally.For != 2 || view.Count.Conditions[0].For != 2 ||
 		row.Participant != "p1" || row.Choice != yes || view.Contested {

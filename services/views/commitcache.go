@@ -26,6 +26,7 @@ func (c *commitCache) get(seq uint64, key string) (any, bool) {
 func (c *commitCache) put(seq uint64, key string, x any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.seq > seq {
 		return
 	}
@@ -35,6 +36,7 @@ func (c *commitCache) put(seq uint64, key string, x any) {
 	if c.results == nil {
 		c.results = map[string]any{}
 	}
+
 	c.results[key] = x
 }
 
@@ -44,17 +46,21 @@ func cached[T any](v *Views, ws, key string, read func() (T, error)) (T, error) 
 	v.mu.RLock()
 	s := v.stores[ws]
 	v.mu.RUnlock()
+
 	if s.runner == nil { // an earlier state of knowledge, which exists for one request
 		return read()
 	}
+
 	// The tables contain at least this commit. If they already contain a later one, the next call reads again.
 	seq, _ := s.runner.Position(ws)
 	if x, found := s.results.get(seq, key); found {
 		return x.(T), nil
 	}
+
 	x, err := read()
 	if err == nil {
 		s.results.put(seq, key, x)
 	}
+
 	return x, err
 }

@@ -19,6 +19,7 @@ func (v *Views) compareShares(_ context.Context, q *apiv1.CompareSharesRequest) 
 			"evidence/too-many-pairs", "most", strconv.Itoa(maxPairs), "found", strconv.Itoa(len(q.Pairs)),
 		)
 	}
+
 	out := &apiv1.CompareSharesResponse{}
 	for _, p := range q.Pairs {
 		first, second := evidence.Share{Part: int(p.First.GetN()), Whole: int(p.First.GetOf())}, evidence.Share{Part: int(p.Second.GetN()), Whole: int(p.Second.GetOf())}
@@ -28,5 +29,6 @@ func (v *Views) compareShares(_ context.Context, q *apiv1.CompareSharesRequest) 
 		d, ok := first.Less(second)
 		out.Differences = append(out.Differences, differenceOf(d, first, second, ok))
 	}
+
 	return out, nil
 }

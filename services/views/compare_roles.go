@@ -21,37 +21,46 @@ func (v *Views) compareRoles(ctx context.Context, q *apiv1.CompareRolesRequest) 
 	if q.First == nil || q.Second == nil {
 		return nil, decider.Refuse("command/malformed")
 	}
+
 	first, err := v.newEvidenceQuery(ctx, q.First)
 	if err != nil {
 		return nil, err
 	}
+
 	second, err := v.newEvidenceQuery(ctx, q.Second)
 	if err != nil {
 		return nil, err
 	}
+
 	second.asOf = first.asOf
 	if q.Second.Period.GetAsOf() != nil {
 		second.asOf = q.Second.Period.AsOf.AsTime()
 	}
+
 	out := &apiv1.CompareRolesResponse{AsOf: timestamppb.New(first.asOf), KnownAt: v.knownAt()}
 	if sameDecisions(q.First, q.Second) {
 		return out, v.comparePaired(ctx, first, second, out)
 	}
+
 	others := slices.DeleteFunc(slices.Clone(second.departments), func(d department) bool {
 		return slices.ContainsFunc(first.departments, func(x department) bool { return x.workspace == d.workspace })
 	})
+
 	if len(others) > 0 || len(second.departments) > len(first.departments) {
 		second.departments = others
 	}
+
 	out.Departments = uint32(len(second.departments))
 	one, err := v.rolesByDepartment(ctx, first)
 	if err != nil {
 		return nil, err
 	}
+
 	other, err := v.rolesByDepartment(ctx, second)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, r := range comparedRoles {
 		a, b := sharesOf(one, r), sharesOf(other, r)
 		d, method, ok := evidence.Apart(a, b)
@@ -59,6 +68,7 @@ func (v *Views) compareRoles(ctx context.Context, q *apiv1.CompareRolesRequest) 
 		y, _, _ := evidence.Clustered(b)
 		out.Differences, out.Method = append(out.Differences, differenceOf(d, x, y, ok)), method
 	}
+
 	return out, nil
 }
 
@@ -67,10 +77,12 @@ func sameDecisions(a, b *apiv1.ListRoleLedgerRequest) bool {
 	if a.Period.GetWho() == b.Period.GetWho() {
 		return false
 	}
+
 	other := proto.CloneOf(b)
 	if other.Period == nil {
 		other.Period = &apiv1.EvidencePeriod{}
 	}
+
 	other.Period.Who = a.Period.GetWho()
 	return a.Period != nil && proto.Equal(a, other)
 }
@@ -93,6 +105,7 @@ func sharesOf(departments []map[role.Role]int, r role.Role) []evidence.Share {
 			all[i].Whole += n
 		}
 	}
+
 	return all
 }
 
@@ -105,26 +118,31 @@ func (v *Views) comparePaired(
 		if err != nil {
 			return nil, err
 		}
+
 		other, err := v.ledgerOf(ctx, second, d)
 		if err != nil {
 			return nil, err
 		}
+
 		was, both := map[string]role.Role{}, map[[2]role.Role]int{}
 		for _, l := range one {
 			if !l.Reason.Excludes() {
 				was[l.Decision] = l.Role
 			}
 		}
+
 		for _, l := range other {
 			if r, counts := was[l.Decision]; counts && !l.Reason.Excludes() {
 				both[[2]role.Role{r, l.Role}]++
 			}
 		}
+
 		return both, nil
 	})
 	if err != nil {
 		return err
 	}
+
 	out.Departments = uint32(len(second.departments))
 	for _, r := range comparedRoles {
 		counted := make([]evidence.Pairs, len(pairs))
@@ -143,9 +161,11 @@ func (v *Views) comparePaired(
 				}
 			}
 		}
+
 		d, a, b, method, ok := evidence.PairedApart(counted)
 		out.Differences, out.Method = append(out.Differences, differenceOf(d, a, b, ok)), method
 	}
+
 	return nil
 }
 
@@ -154,8 +174,10 @@ func differenceOf(d evidence.Difference, first, second evidence.Share, ok bool) 
 		Low: evidence.InPoints(d.Low), High: evidence.InPoints(d.High),
 	}, CanBeChance: d.CanBeChance(),
 		First: shareOf(first), Second: shareOf(second)}
+
 	if ok {
 		x.Points = evidence.InPoints(d.By)
 	}
+
 	return x
 }

@@ -27,6 +27,7 @@ func decisionView(a *aggregate.Aggregate, open opener, upTo uint64, count *apiv1
 	if d.Phase == decision.Posed {
 		view.PlannedElectors = d.Planned
 	}
+
 	view.Ballots, view.Advice = ballotViews(d, d.Electors)
 	return view
 }
@@ -42,12 +43,14 @@ func ballotViews(
 				Origin: b.Origin,
 			})
 		}
+
 		if b, ok := d.Advice[e.Participant]; ok {
 			advice = append(advice, &eventv1.AdviceGiven{
 				Participant: e.Participant, Advice: visibleChoice(d, b), Selection: visibleSelection(d, b),
 			})
 		}
 	}
+
 	return ballots, advice
 }
 
@@ -62,6 +65,7 @@ func turnoutView(d *decision.State) *apiv1.TurnoutView {
 	default:
 		return nil
 	}
+
 	t := &apiv1.TurnoutView{Advised: uint32(len(d.Advice)), Voted: uint32(len(d.Ballots))}
 	for _, e := range electors {
 		switch b, voted := d.Ballots[e.Participant]; {
@@ -79,6 +83,7 @@ func turnoutView(d *decision.State) *apiv1.TurnoutView {
 			}
 		}
 	}
+
 	return t
 }
 
@@ -91,6 +96,7 @@ func ownEntries(id, participant string, d *decision.State) *apiv1.OwnLines {
 			own.Electors = append(own.Electors, e)
 		}
 	}
+
 	own.Ballots, own.Advice = ballotViews(d, own.Electors)
 	return own
 }
@@ -106,25 +112,31 @@ func historyView(a *aggregate.Aggregate, open opener, upTo uint64, count *apiv1.
 		}
 		view.QuorumsNow = append(view.QuorumsNow, now)
 	}
+
 	for _, x := range d.Amendments {
 		view.Amendments = append(view.Amendments, &apiv1.AmendmentView{Text: open(x.Text), TakesUp: x.TakesUp, Objector: x.Objector, At: timestamp(x.At), Sequence: x.Seq})
 	}
+
 	for _, x := range d.Settled {
 		view.Disputes = append(view.Disputes, &apiv1.DisputeView{By: x.By, Text: open(x.Text), SettledBy: x.SettledBy, How: open(x.How), At: timestamp(x.At), End: x.End})
 	}
+
 	for _, x := range d.Disputes {
 		view.OpenDisputes = append(view.OpenDisputes, &apiv1.OpenDisputeView{By: x.By, Text: open(x.Text), At: timestamp(x.Since), ProposedBy: x.ProposedBy, Proposal: open(x.Proposal),
 			ProposedAt: timestamp(x.ProposedAt), LapsesAt: timestamp(x.LapsesAt()), Declined: x.Declined, Answer: open(x.Answer),
 			Ballot: claimView(d, x)})
 	}
+
 	view.CorrectedBallots, view.AskedAgain = correctedBallots(d), askedAgain(d, open)
 	view.Inquiries, view.RecordCorrections = inquiryViews(d, open), correctionViews(d, open)
 	for _, c := range d.PaperCodes {
 		view.PaperCodes = append(view.PaperCodes, &apiv1.PaperCodeView{Participant: c.Participant, GivenBy: c.GivenBy, At: timestamp(c.At), Ended: c.Ended})
 	}
+
 	for _, act := range d.Acts {
 		view.Acts = append(view.Acts, &apiv1.ActView{Act: act.ActRecorded, At: timestamp(act.At), Reason: open(act.Words), Sequence: act.Seq})
 	}
+
 	return view
 }
 
@@ -150,12 +162,14 @@ func sidesOfVoters(d *decision.State) []*apiv1.SideView {
 	if d.Phase == decision.Posed {
 		electors = d.Planned
 	}
+
 	var codes []string
 	for _, e := range electors {
 		if decision.Binding(e.Standing) && !e.Recused {
 			codes = append(codes, e.Constituency)
 		}
 	}
+
 	return sidesOf(codes)
 }
 
@@ -175,13 +189,16 @@ func countView(d *decision.State) *apiv1.CountView {
 	if c == nil {
 		return nil
 	}
+
 	hide := d.Secret != nil && d.Charter.GetSecret() && !role.NewCase(d, nil, nil, d.ClosedAt).Publishable()
 	view := &apiv1.CountView{
 		QuorumNeeded: bounded(c.Needed), QuorumPresent: bounded(c.Present), Quorate: c.Quorate, Tie: c.Tie,
 	}
+
 	for _, q := range c.Quorums {
 		view.Quorums = append(view.Quorums, &apiv1.QuorumView{Constituency: q.Constituency, Needed: uint32(q.Needed), Present: uint32(q.Present)})
 	}
+
 	for _, x := range c.Conditions {
 		line := &apiv1.ConditionView{Of: x.Of, Passed: x.Passed}
 		if !hide || len(x.Of) == 0 {
@@ -189,6 +206,7 @@ func countView(d *decision.State) *apiv1.CountView {
 		}
 		view.Conditions = append(view.Conditions, line)
 	}
+
 	return view
 }
 
@@ -206,9 +224,11 @@ func summaryOfDecision(a *aggregate.Aggregate) *apiv1.DecisionSummary {
 	line.Options = uint32(len(d.Options))
 	line.Winners, line.Tied = standingWinners(d)
 	line.Implementer, line.Due = d.Implementation()
+
 	if n := len(d.CorrectedBallots); n > 0 {
 		line.BallotCorrectedAt = timestamp(d.CorrectedBallots[n-1].At)
 	}
+
 	line.RecordedProxies, line.InquiryOpen = recordedProxies(d), d.InquiryOpen()
 	for _, x := range d.Disputes {
 		line.ClaimAsks = append(line.ClaimAsks, unansweredBy(d, x)...)
@@ -217,6 +237,7 @@ func summaryOfDecision(a *aggregate.Aggregate) *apiv1.DecisionSummary {
 			line.AnswerAwaited = append(line.AnswerAwaited, x.By)
 		}
 	}
+
 	return line
 }
 
@@ -229,11 +250,13 @@ func recordedProxies(d *decision.State) (all []*apiv1.RecordedProxy) {
 	case d.Phase != decision.Open:
 		return nil
 	}
+
 	for _, e := range lines {
 		if e.Proxy.GetEnteredAt() != nil && e.Proxy.EnteredBy != e.Participant {
 			all = append(all, &apiv1.RecordedProxy{Participant: e.Participant, At: e.Proxy.EnteredAt})
 		}
 	}
+
 	return all
 }
 
@@ -259,6 +282,7 @@ func (v *Views) listDecisions(ctx context.Context, ws, initiative string) (lines
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		var question, kept, summary []byte
 		line := listedDecision{summary: &apiv1.DecisionSummary{}, question: decider.Words{Field: "question"}}
@@ -271,14 +295,17 @@ func (v *Views) listDecisions(ctx context.Context, ws, initiative string) (lines
 		if line.titles, err = decodeTitles(kept); err != nil {
 			return nil, err
 		}
+
 		if question != nil {
 			line.question.Sealed = &eventv1.Sealed{}
 			if err := proto.Unmarshal(question, line.question.Sealed); err != nil {
 				return nil, err
 			}
 		}
+
 		lines = append(lines, line)
 	}
+
 	return lines, rows.Err()
 }
 
@@ -309,10 +336,12 @@ func followUp(d *decision.State) apiv1.FollowUp {
 				x = apiv1.FollowUp_FOLLOW_UP_REVERSED
 			}
 		}
+
 		if weight[x] > weight[became] {
 			became = x
 		}
 	}
+
 	return became
 }
 
@@ -323,20 +352,24 @@ func (v *Views) getOwnBallots(ctx context.Context, q *apiv1.GetOwnBallotsRequest
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.GetOwnBallotsResponse{Sequence: v.sequence(q.Workspace)}
 	s, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
 	if err != nil {
 		return nil, err
 	}
+
 	homeKey, _ := s.InitiativeKey()
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, homeKey.ID)
 	if err != nil {
 		return nil, err
 	}
+
 	decisions, err := v.folds(ctx, q.Workspace, aggregate.Decision, q.Session+":")
 	if err != nil {
 		return nil, err
 	}
+
 	now, room := v.clock(), aggregate.RoomOf(home, s)
 	var secret []*apiv1.OwnBallot
 	for _, a := range decisions {
@@ -347,6 +380,7 @@ func (v *Views) getOwnBallots(ctx context.Context, q *apiv1.GetOwnBallotsRequest
 		if d.Charter.GetSecret() && (d.Box == nil || d.Phase != decision.Open) {
 			continue
 		}
+
 		for _, e := range d.Electors {
 			own := e.Participant == q.Participant && q.Participant != ""
 			line := &apiv1.OwnBallot{Decision: a.ID, Participant: e.Participant}
@@ -367,18 +401,22 @@ func (v *Views) getOwnBallots(ctx context.Context, q *apiv1.GetOwnBallotsRequest
 				if other, asked := d.OtherBallot(e.Participant); own && asked {
 					line.OtherChoice, line.OtherSelection = other.Choice, other.Selection
 				}
+
 				line.WasMerged = own && d.Box != nil && slices.ContainsFunc(d.Merged, func(m decision.Merged) bool {
 					return m.Into == e.Participant
 				})
+
 				line.CastAs, line.PaperTaken = b.As, d.HasPaper(e.Participant)
 				line.Selection = b.Selection
 				line.Choice, line.EnteredBy, line.Origin, line.Open = b.Choice, b.EnteredBy, b.Origin, d.MayVote(e.Participant, now)
 			}
+
 			if out.Ballots = append(out.Ballots, line); d.Box != nil && decision.Binding(e.Standing) {
 				secret = append(secret, line)
 			}
 		}
 	}
+
 	out.ReceiptsUnknown = !v.receipts(ctx, q.Workspace, secret)
 	return out, nil
 }

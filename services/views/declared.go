@@ -19,17 +19,20 @@ func (v *Views) declaredShares(
 	if q.Workspace != "" {
 		return nil, nil
 	}
+
 	// The research team can belong to another region than the organisations.
 	workspaces, err := v.ready(ctx, "", 0, false)
 	if err != nil {
 		return nil, err
 	}
+
 	most, in := 0, declaredIn(q, s, len(workspaces))
 	for _, ws := range workspaces {
 		all, err := v.folds(ctx, ws, aggregate.Questionnaire, "")
 		if err != nil {
 			return nil, err
 		}
+
 		for _, a := range all {
 			x := a.Questionnaire
 			ended := x.Over(s.asOf) && !x.ClosesAt.After(s.asOf) && !x.ClosesAt.Before(s.from) &&
@@ -37,15 +40,18 @@ func (v *Views) declaredShares(
 			if !ended {
 				continue
 			}
+
 			shares, answers := evidence.Declared(x, in), 0
 			for _, share := range shares {
 				answers = max(answers, share.Whole)
 			}
+
 			if answers > most {
 				best, most = shares, answers
 			}
 		}
 	}
+
 	return best, nil
 }
 
@@ -59,10 +65,12 @@ func declaredIn(q *apiv1.GetTable3Request, s *evidenceQuery, all int) func(quest
 			return slices.ContainsFunc(s.departments, func(d department) bool { return d.workspace == r.Department })
 		}
 	}
+
 	regions := slices.Clone(q.Period.GetRegions())
 	for _, d := range s.departments {
 		regions = append(regions, d.region)
 	}
+
 	return func(r questionnaire.Recipient) bool {
 		region, known := territory.Find(r.Region)
 		return known && slices.ContainsFunc(regions, func(written string) bool {

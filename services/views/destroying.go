@@ -41,6 +41,7 @@ func (d *pendingKeys) add(keys ...[]byte) {
 func (v *Views) destroy(ctx context.Context, ws string, d *pendingKeys) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	for len(d.keys) > 0 {
 		some := d.keys[:min(len(d.keys), maxDestroyedKeys)]
 		if err := bus.Request(ctx, v.conn, "people.destroy", &peoplev1.DestroyRequest{Keys: some}, &peoplev1.DestroyResponse{}); err != nil {
@@ -63,6 +64,7 @@ func (p *projector) storeDestroyedKeys(ctx context.Context, tx *sql.Tx, c *event
 			p.destroyedKeys = append(p.destroyedKeys, key)
 		}
 	}
+
 	return nil
 }
 
@@ -73,6 +75,7 @@ func allDestroyedKeys(ctx context.Context, db *sql.DB) (keys [][]byte, err error
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		var key []byte
 		if err := rows.Scan(&key); err != nil {
@@ -80,5 +83,6 @@ func allDestroyedKeys(ctx context.Context, db *sql.DB) (keys [][]byte, err error
 		}
 		keys = append(keys, key)
 	}
+
 	return keys, rows.Err()
 }

@@ -27,8 +27,10 @@ func documentViews(s *session.State, home *initiative.State, open opener) (all [
 		default:
 			view.Title = open(d.Title)
 		}
+
 		all = append(all, view)
 	}
+
 	return all
 }
 
@@ -38,21 +40,26 @@ func (v *Views) document(ctx context.Context, q *apiv1.DocumentRequest) (*apiv1.
 	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
 		return nil, err
 	}
+
 	ctx, _, end, err := v.beginRead(ctx, q.Workspace)
 	if err != nil {
 		return nil, err
 	}
 	defer end()
+
 	a, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
 	if err != nil {
 		return nil, err
 	}
+
 	answer := &apiv1.DocumentResponse{}
 	var wanted session.Document
+
 	home, err := v.homeOf(ctx, q.Workspace, a.Key)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, d := range a.Session.Documents {
 		if d.Withdrawn = d.Withdrawn || home.Forgot(d.By); d.Withdrawn {
 			answer.Withdrawn = append(answer.Withdrawn, d.File)
@@ -63,15 +70,19 @@ func (v *Views) document(ctx context.Context, q *apiv1.DocumentRequest) (*apiv1.
 			wanted = d
 		}
 	}
+
 	if wanted.Number == 0 {
 		return answer, nil
 	}
+
 	answer.Kind = wanted.Kind
 	err = v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) {
 		answer.Title, answer.Key = open(wanted.Title), open(wanted.Key)
 	})
+
 	if answer.Key != "" { // the documents of an erased person have no key
 		answer.File = wanted.File
 	}
+
 	return answer, err
 }

@@ -38,25 +38,31 @@ func (p *projector) enrol(ctx context.Context, tx *sql.Tx, initiative string, se
 				continue
 			}
 		}
+
 		if _, err := tx.ExecContext(ctx, `INSERT OR IGNORE INTO enrolment (initiative, at, seq, participant, sits_for) VALUES (?, ?, ?, ?, ?)`, initiative, e.At.UnixNano(), int64(seq), e.Participant, e.For); err != nil {
 			return err
 		}
+
 		p.roll.Remove(initiative + "/" + e.Participant)
 		delete(p.lastEnrolments, initiative)
+
 		var next sql.NullInt64
 		if err := tx.QueryRowContext(ctx, `SELECT min(at) FROM enrolment WHERE initiative = ? AND participant = ? AND at > ?`, initiative, e.Participant, e.At.UnixNano()).Scan(&next); err != nil {
 			return err
 		}
+
 		since := []time.Time{e.At}
 		if next.Valid {
 			since = append(since, time.Unix(0, next.Int64))
 		}
+
 		for _, at := range since {
 			if err := collect(ctx, tx, dirty, `SELECT aggregate FROM decision WHERE initiative = ? AND opened_at BETWEEN ? AND ?`, initiative, at.UnixMilli(), at.Add(evidence.Shortly).UnixMilli()); err != nil {
 				return err
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -73,9 +79,11 @@ func (p *projector) constituencyAt(
 		}
 		p.roll.Add(name, last)
 	}
+
 	if last.at <= e.At.UnixNano() {
 		return last.constituency, nil
 	}
+
 	last, err := lastDeclared(ctx, tx, initiative, e.Participant, e.At.UnixNano()) // the entry was recorded late
 	return last.constituency, err
 }
@@ -85,11 +93,13 @@ func (p *projector) lastEnrolment(ctx context.Context, tx *sql.Tx, initiative st
 	if at, known := p.lastEnrolments[initiative]; known {
 		return at, nil
 	}
+
 	var at sql.NullInt64
 	err := tx.QueryRowContext(ctx, `SELECT max(at) FROM enrolment WHERE initiative = ?`, initiative).Scan(&at)
 	if err == nil {
 		p.lastEnrolments[initiative] = at.Int64
 	}
+
 	return at.Int64, err
 }
 
@@ -103,5 +113,6 @@ func lastDeclared(ctx context.Context, tx *sql.Tx, initiative, participant strin
 	if errors.Is(err, sql.ErrNoRows) {
 		err = nil
 	}
+
 	return last, err
 }

@@ -34,6 +34,7 @@ func (p *projector) storeEntry(
 			return release(ctx, tx, id, int64(r.Seq))
 		}
 	}
+
 	return nil
 }
 
@@ -44,10 +45,12 @@ func (p *projector) storeDecisionEntry(
 	if kind == feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED {
 		return nil
 	}
+
 	var before int
 	if err := tx.QueryRowContext(ctx, `SELECT count(*) FROM entry WHERE decision = ?`, id).Scan(&before); err != nil {
 		return err
 	}
+
 	stands := a.Decision.Phase == decision.Closed
 	switch {
 	case before == 0 && !stands: // corrected or struck before the first close, so it was never published
@@ -55,11 +58,13 @@ func (p *projector) storeDecisionEntry(
 	case before == 0:
 		kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
 	}
+
 	home, _ := a.InitiativeKey()
 	initiative, i, err := p.existing(ctx, tx, home)
 	if err != nil {
 		return err
 	}
+
 	if _, err := tx.ExecContext(ctx, `INSERT INTO entry (seq, decision, initiative, kind, stands, released, about) VALUES (?, ?, ?, ?, ?, 0, 0)`,
 		int64(r.Seq), id, initiative, int(kind), stands); err != nil {
 		return err
@@ -67,6 +72,7 @@ func (p *projector) storeDecisionEntry(
 	if !i.Initiative.Public {
 		return nil
 	}
+
 	return releaseDecision(ctx, tx, id, int64(r.Seq))
 }
 
@@ -91,6 +97,7 @@ func entryKind(c *eventv1.Commit) (kind feedv1.EntryKind) {
 			kind = max(kind, entryKindOfAct(f.ActRecorded))
 		}
 	}
+
 	return kind
 }
 
@@ -109,6 +116,7 @@ func entryKindOfAct(a *eventv1.ActRecorded) feedv1.EntryKind {
 		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
 		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
 	}
+
 	return feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 }
 
@@ -118,11 +126,13 @@ func release(ctx context.Context, tx *sql.Tx, initiative, by int64) error {
 	if err := collect(ctx, tx, ids, `SELECT DISTINCT decision FROM entry WHERE initiative = ?`, initiative); err != nil {
 		return err
 	}
+
 	for _, id := range sorted(ids) {
 		if err := releaseDecision(ctx, tx, id, by); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -136,6 +146,7 @@ func releaseDecision(ctx context.Context, tx *sql.Tx, id, by int64) error {
 	if err != nil || released > 0 || about == 0 && !stands {
 		return err
 	}
+
 	_, err = tx.ExecContext(ctx, `UPDATE entry SET released = ?, about = ? WHERE seq = ?`, by, cmp.Or(about, seq), seq)
 	return err
 }
@@ -158,18 +169,22 @@ func (v *Views) feedEntries(ctx context.Context, q *feedv1.FeedEntriesRequest) (
 	if err := v.readyIn(ctx, q.Workspace, 0, false); err != nil {
 		return nil, err
 	}
+
 	out := &feedv1.FeedEntriesResponse{Sequence: v.sequence(q.Workspace)}
 	lines, err := v.entryRows(ctx, q)
 	if err != nil || len(lines) == 0 {
 		return out, err
 	}
+
 	withheld, err := v.withheld(ctx, q.Workspace, lines)
 	if err != nil {
 		return nil, err
 	}
+
 	lines = slices.DeleteFunc(lines, func(l entryRow) bool {
 		return !withheld[l.seq] && slices.Contains(q.Cached, uint64(l.seq))
 	})
+
 	w := v.words(q.Workspace)
 	for range 2 { // the first run collects the words to decrypt
 		out.Entries = nil
@@ -178,20 +193,24 @@ func (v *Views) feedEntries(ctx context.Context, q *feedv1.FeedEntriesRequest) (
 			if err != nil {
 				return nil, err
 			}
+
 			if withheld[l.seq] {
 				e = &feedv1.Entry{
 					Id: e.Id, About: e.About, Workspace: e.Workspace, Initiative: e.Initiative, Sequence: e.Sequence, Area: e.Area,
 					Outcome: e.Outcome,
 				}
 			}
+
 			out.Entries = append(out.Entries, &feedv1.ReleasedEntry{
 				Released: uint64(l.released), Entry: e, Withheld: withheld[l.seq],
 			})
 		}
+
 		if err := w.open(ctx); err != nil {
 			return nil, err
 		}
 	}
+
 	return out, nil
 }
 
@@ -207,10 +226,12 @@ func (v *Views) withheld(ctx context.Context, ws string, lines []entryRow) (map[
 			}
 			public[id] = a.Initiative.Public
 		}
+
 		if !public[id] {
 			out[l.seq] = true
 		}
 	}
+
 	return out, nil
 }
 
@@ -218,10 +239,12 @@ func (v *Views) withheld(ctx context.Context, ws string, lines []entryRow) (map[
 func (v *Views) entryRows(ctx context.Context, q *feedv1.FeedEntriesRequest) (lines []entryRow, err error) {
 	where, args := `released > 0 AND (released, seq) > (?, ?) ORDER BY released, seq LIMIT ?`,
 		[]any{int64(q.AfterReleased), int64(q.AfterSequence), min(cmp.Or(int64(q.Limit), defaultEntries), maxEntries)}
+
 	wanted := slices.Concat(q.Sequences, q.Cached)
 	if len(wanted) > maxEntries {
 		return nil, decider.Refuse("query/too-many", "found", strconv.Itoa(len(wanted)), "most", strconv.Itoa(maxEntries))
 	}
+
 	if len(wanted) > 0 {
 		args = nil
 		for _, s := range wanted {
@@ -229,11 +252,13 @@ func (v *Views) entryRows(ctx context.Context, q *feedv1.FeedEntriesRequest) (li
 		}
 		where = `released > 0 AND seq IN (` + strings.TrimSuffix(strings.Repeat("?,", len(args)), ",") + `) ORDER BY seq`
 	}
+
 	rows, err := v.read(q.Workspace).QueryContext(ctx, `SELECT entry.seq, decision, entry.kind, released, about, key FROM entry JOIN aggregate ON aggregate.id = decision WHERE `+where, args...)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
+
 	for rows.Next() {
 		var l entryRow
 		if err := rows.Scan(&l.seq, &l.decision, &l.kind, &l.released, &l.about, &l.key); err != nil {
@@ -244,10 +269,12 @@ func (v *Views) entryRows(ctx context.Context, q *feedv1.FeedEntriesRequest) (li
 		}
 		lines = append(lines, l)
 	}
+
 	if len(wanted) > 0 {
 		slices.SortStableFunc(lines, func(a, b entryRow) int {
 			return cmp.Compare(slices.Index(wanted, uint64(a.seq)), slices.Index(wanted, uint64(b.seq)))
 		})
 	}
+
 	return lines, rows.Err()
 }

@@ -33,6 +33,7 @@ func electing(t *testing.T, electors []*eventv1.Elector) *house {
 	for _, e := range electors {
 		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: e.Participant, Constituency: e.Constituency})
 	}
+
 	h.do(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm", Scope: eventv1.Scope_SCOPE_AREA, Area: eventv1.Area_AREA_STAFF_TRAINING}, enrol,
 		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"}, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"})
 	return h
@@ -56,6 +57,7 @@ func (h *house) decide(own string, rule *eventv1.Rule, electors []*eventv1.Elect
 			cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: e.Participant, Choice: choice})
 		}
 	}
+
 	h.do(&commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1"}, &commandv1.WriteCharter{Workspace: "dsm", Decision: id, Charter: &eventv1.Charter{Rule: rule}},
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: id, Electors: electors}, cast, &commandv1.CloseVoting{Workspace: "dsm", Decision: id})
 }
@@ -71,18 +73,22 @@ func act(own string, kind eventv1.ActKind, same bool) *commandv1.RecordAct {
 // entries returns all released entries, page by page.
 func (h *house) entries() (all []*feedv1.Entry) {
 	h.t.Helper()
+
 	if _, err := h.views.ready(context.Background(), "dsm", h.seq, false); err != nil {
 		h.t.Fatal(err)
 	}
+
 	q := &feedv1.FeedEntriesRequest{Workspace: "dsm", Limit: 2}
 	for {
 		page, err := h.views.feedEntries(context.Background(), q)
 		if err != nil {
 			h.t.Fatal(err)
 		}
+
 		if len(page.Entries) == 0 {
 			return all
 		}
+
 		for _, e := range page.Entries {
 			all = append(all, e.Entry)
 			q.AfterReleased, q.AfterSequence = e.Released, e.Entry.Sequence
@@ -101,11 +107,13 @@ func lines(entries []*feedv1.Entry, ids map[string]string) (all []string) {
 		ids[e.Id] = own
 		all = append(all, own+" "+strings.ToLower(strings.TrimPrefix(e.Kind.String(), "ENTRY_KIND_"))+" of "+about)
 	}
+
 	return all
 }
 
 func TestFeedEntries_FollowPublicDecisions(t *testing.T) {
 	t.Parallel()
+
 	electors := pseudonyms(map[string]int{"director": 1, "professional": 2, "user": 3})
 	h := electing(t, electors)
 	h.decide("before", majority(), electors, nil)
@@ -113,9 +121,11 @@ func TestFeedEntries_FollowPublicDecisions(t *testing.T) {
 	h.decide("struck", majority(), electors, nil)
 	strike := &commandv1.StrikeDecision{Workspace: "dsm", Decision: "csm:s1:struck", Reason: sealedText()}
 	h.do(strike)
+
 	if got := h.entries(); len(got) != 0 {
 		t.Fatalf("nothing is public and %d entries are out", len(got))
 	}
+
 	h.do(publish(true)) // releases one entry for "before", and none for decisions that were never closed
 	h.decide("after", majority(), electors, nil)
 	h.do(act("after", eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, false), act("after", eventv1.ActKind_ACT_KIND_FINAL_ACT, true), act("after", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false),
@@ -129,6 +139,7 @@ func TestFeedEntries_FollowPublicDecisions(t *testing.T) {
 		{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:hidden", Item: "csm:i1"}}}}},
 		&commandv1.StrikeDecision{Workspace: "dsm", Decision: "csm:s1:hidden", Reason: sealedText()})
 	got := lines(h.entries(), map[string]string{})
+
 	want := []string{"before recorded of itself", "after recorded of itself", "after followed_up of after", "after followed_up of after", "after contested of after", "after settled of after",
 		"after reversed of after", "before followed_up of before", "hidden recorded of itself", "hidden corrected of hidden", "hidden struck of hidden"}
 	if !slices.Equal(got, want) {
@@ -143,24 +154,30 @@ func sealedText() *commandv1.Text {
 // Later events do not change an entry.
 func TestFeedEntriesIgnoreLaterCommits(t *testing.T) {
 	t.Parallel()
+
 	electors := pseudonyms(map[string]int{"director": 1, "professional": 3, "user": 6})
 	h := electing(t, electors)
 	h.do(publish(true))
 	h.decide("d", majority(), electors, nil)
+
 	first := h.entries()[0]
 	if first.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || first.Roles[0].Role != "decisive" || len(first.Became) != 0 {
 		t.Fatalf("the first entry says %v", first)
 	}
+
 	h.do(act("d", eventv1.ActKind_ACT_KIND_REVERSED, false))
 	h.do(&commandv1.DescribeInitiative{Workspace: "dsm", Initiative: "csm", Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING})
+
 	all := h.entries()
 	if diff := decidertest.Differ(first, all[0]); diff != "" {
 		t.Errorf("the first entry changed:\n%s", diff)
 	}
+
 	last := all[1]
 	if last.Roles[0].Reason != "overridden" || last.Roles[0].RoleAtDecision != "decisive" || len(last.Became) != 1 || last.Scope != eventv1.Scope_SCOPE_AREA || last.About != first.Id {
 		t.Errorf("the second says %v", last)
 	}
+
 	some, err := h.views.feedEntries(context.Background(), &feedv1.FeedEntriesRequest{Workspace: "dsm", Sequences: []uint64{last.Sequence, 3, first.Sequence}})
 	if err != nil || len(some.Entries) != 2 || !proto.Equal(some.Entries[0].Entry, last) || !proto.Equal(some.Entries[1].Entry, first) {
 		t.Errorf("asked by sequence: %v, %v", some, err)
@@ -170,6 +187,7 @@ func TestFeedEntriesIgnoreLaterCommits(t *testing.T) {
 // An entry omits figures of few people, and figures from which they could be computed.
 func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 	t.Parallel()
+
 	against, abstain, absent := eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN, eventv1.Choice_CHOICE_UNSPECIFIED
 	for _, c := range []struct {
 		name    string
@@ -197,14 +215,17 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 			for _, e := range electors {
 				e.Weight = max(1, c.weights[e.Participant])
 			}
+
 			h := electing(t, electors)
 			h.do(publish(true))
 			h.decide("d", majority(), electors, c.choices)
 			e := h.entries()[0]
+
 			want := &feedv1.Figures{}
 			if err := prototext.Unmarshal([]byte(c.want), want); err != nil {
 				t.Fatal(err)
 			}
+
 			got := e.Figures
 			if got == nil {
 				got = &feedv1.Figures{}
@@ -212,6 +233,7 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 			if diff := decidertest.Differ(want, got); diff != "" {
 				t.Errorf("wanted (-) and got (+):\n%s", diff)
 			}
+
 			for _, r := range e.Roles {
 				if (r.Power != "") != c.power && strings.HasPrefix(r.Who, "users:") {
 					t.Errorf("%s: power %q, told is %v", r.Who, r.Power, c.power)
@@ -223,6 +245,7 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 					t.Errorf("%s: %v say how somebody voted", r.Who, r.Flags)
 				}
 			}
+
 			h.do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false))
 			if later := h.entries()[1]; later.Figures != nil || slices.ContainsFunc(later.Roles, func(r *feedv1.GroupRole) bool { return r.Power != "" }) {
 				t.Errorf("figures are told twice: %v", later)
@@ -235,16 +258,19 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 // same.
 func TestFeedEntriesRevealNoIndividuals(t *testing.T) {
 	t.Parallel()
+
 	electors := pseudonyms(map[string]int{"director": 1, "professional": 5, "user": 6})
 	rule := majority()
 	rule.Tie, rule.Chair, rule.Veto, rule.RequiresFor = eventv1.Tie_TIE_CHAIR, "zz-director-1", []string{"zz-user-3", "zz-user-4"}, []string{"zz-professional-1"}
 	var told []string
+
 	for _, against := range []string{"zz-user-1", "zz-user-6"} {
 		h := electing(t, electors)
 		h.do(publish(true))
 		h.decide("d", rule, electors, map[string]eventv1.Choice{against: eventv1.Choice_CHOICE_AGAINST})
 		h.do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, false), &commandv1.ContestMinutes{Workspace: "dsm", Decision: "csm:s1:d", By: "zz-user-2", Text: sealedText()})
 		all := ""
+
 		for _, e := range h.entries() {
 			data, err := proto.MarshalOptions{Deterministic: true}.Marshal(e)
 			if err != nil {
@@ -252,16 +278,20 @@ func TestFeedEntriesRevealNoIndividuals(t *testing.T) {
 			}
 			all += string(data)
 		}
+
 		if strings.Contains(all, "zz-") {
 			t.Errorf("somebody or their words are in an entry: %q", all)
 		}
+
 		for _, code := range []string{"director", "user", "professional"} {
 			if !strings.Contains(all, code) {
 				t.Errorf("the rule does not say %s: the search above proves little", code)
 			}
 		}
+
 		told = append(told, all)
 	}
+
 	if told[0] != told[1] {
 		t.Error("the entry depends on who it was that voted against")
 	}

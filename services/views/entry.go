@@ -43,6 +43,7 @@ func (v *Views) entryContent(ctx context.Context, ws string, l entryRow, open op
 	if err != nil {
 		return nil, err
 	}
+
 	home, in, _ := decision.Split(l.key)
 	at := m.commit.Events[0].OccurredAt
 	for _, e := range m.commit.Events {
@@ -50,15 +51,18 @@ func (v *Views) entryContent(ctx context.Context, ws string, l entryRow, open op
 			at = e.OccurredAt
 		}
 	}
+
 	e := &feedv1.Entry{
 		Id: feed.ID(ws, uint64(l.seq)), About: feed.ID(ws, uint64(l.about)), Kind: l.kind, Workspace: ws, Initiative: home, Session: in, Decision: l.key,
 		Scope: m.initiative.Scope, Area: m.initiative.Area, Stage: m.initiative.Stage, OccurredAt: at, RecordedAt: m.commit.RecordedAt,
 		Sequence: uint64(l.seq), Proof: []uint64{uint64(l.seq)}, Page: feed.Page(ws, l.key),
 		Department: open(m.workspace.Name), Group: open(m.initiative.Title),
 	}
+
 	if m.d.Phase == decision.Closed {
 		m.fillIn(e, l.seq == l.about, at.AsTime(), open)
 	}
+
 	slices.Sort(e.Proof)
 	e.Proof = slices.Compact(e.Proof)
 	return e, nil
@@ -74,32 +78,39 @@ func (v *Views) stateAfter(ctx context.Context, ws string, l entryRow) (*recordS
 		}
 		return foldUpTo(ctx, q, id, k, l.seq, nil)
 	}
+
 	d, err := fold(aggregate.Decision, l.key)
 	if err != nil {
 		return nil, err
 	}
+
 	home, in, _ := decision.Split(l.key)
 	i, err := fold(aggregate.Initiative, home)
 	if err != nil {
 		return nil, err
 	}
+
 	s, err := fold(aggregate.Session, in)
 	if err != nil {
 		return nil, err
 	}
+
 	x, err := fold(aggregate.Item, d.Decision.Item)
 	if err != nil {
 		return nil, err
 	}
+
 	w, err := fold(aggregate.Workspace, ws)
 	if err != nil {
 		return nil, err
 	}
+
 	m.d, m.initiative, m.session, m.item, m.workspace = d.Decision, i.Initiative, s.Session, x.Item, w.Workspace
 	var body []byte
 	if err := q.QueryRowContext(ctx, `SELECT body FROM record WHERE aggregate = ? AND seq = ?`, l.decision, l.seq).Scan(&body); err != nil {
 		return nil, err
 	}
+
 	return m, proto.Unmarshal(body, m.commit)
 }
 
@@ -108,6 +119,7 @@ func (m *recordState) fillIn(e *feedv1.Entry, first bool, asOf time.Time, open o
 	d := m.d
 	e.Question, e.Outcome, e.OutcomeReason = open(d.Question), d.Final(), d.OutcomeReason
 	e.Undecided, e.Asked = d.Undecided(), d.AskedBefore(d.SmallCells.Current())
+
 	e.ClosedAt, e.Contested = timestamp(d.ClosedAt), d.Disputed
 	if e.Rule = m.rule(); e.Rule != nil {
 		e.RuleInWords = map[string]string{}
@@ -115,16 +127,19 @@ func (m *recordState) fillIn(e *feedv1.Entry, first bool, asOf time.Time, open o
 			e.RuleInWords[lang] = feed.RuleInWords(lang, e.Rule)
 		}
 	}
+
 	for _, o := range optionViews(d, open) {
 		if o.Place > 0 {
 			e.Chosen = append(e.Chosen, o.Title)
 		}
 	}
+
 	for _, seq := range []uint64{d.PosedSeq, d.CharterSeq, d.OpenedSeq, d.ClosedSeq, d.DisputedSeq} {
 		if seq > 0 {
 			e.Proof = append(e.Proof, seq)
 		}
 	}
+
 	for _, a := range d.Acts {
 		if entryKindOfAct(a.ActRecorded) == feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED || !a.Late &&
 			a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED {
@@ -133,6 +148,7 @@ func (m *recordState) fillIn(e *feedv1.Entry, first bool, asOf time.Time, open o
 		e.Became = append(e.Became, &feedv1.Became{Kind: a.Kind, At: timestamppb.New(a.At), Due: a.Due, ByElectorate: a.ByElectorate, SameAsOutcome: a.SameAsOutcome})
 		e.Proof = append(e.Proof, a.Seq)
 	}
+
 	c := role.NewCase(d, m.item, m.session, asOf)
 	e.RoleRules = c.Version()
 	shown := &figures{}
@@ -140,6 +156,7 @@ func (m *recordState) fillIn(e *feedv1.Entry, first bool, asOf time.Time, open o
 		shown = m.figures()
 		e.Figures = shown.message()
 	}
+
 	parties := c.Parties()
 	for n, j := range role.Judge(c) {
 		if p := parties[n]; p.Group && isPublishable(&p, d.SmallCells.Current()) {
@@ -179,6 +196,7 @@ func (m *recordState) rule() *feedv1.DecisionRule {
 	if r == nil {
 		return nil
 	}
+
 	return &feedv1.DecisionRule{
 		Method: r.Method, Threshold: r.Threshold, Base: r.Base, Tie: r.Tie, Quorum: r.Quorum, Constituencies: r.Constituencies,
 		Veto: m.constituencies(r.Veto...), RequiresFor: m.constituencies(r.RequiresFor...), MinMembersFor: r.MinMembersFor,
@@ -195,17 +213,21 @@ func (m *recordState) constituencies(people ...string) (codes []string) {
 		if p == "" {
 			continue
 		}
+
 		code := ""
 		if e := m.d.Standing(p); e != nil {
 			code = e.Constituency
 		} else if known, ok := m.initiative.Roll(p); ok {
 			code = known.Constituency
 		}
+
 		if code == "" {
 			code = undeclared
 		}
+
 		codes = append(codes, code)
 	}
+
 	slices.Sort(codes)
 	return slices.Compact(codes)
 }
@@ -233,30 +255,37 @@ func (m *recordState) figures() *figures {
 			f.strict++
 		}
 	}
+
 	all, parts := m.tallies()
 	told := disclosure.Vote{Voters: f.allSizes, Weighted: !heads, All: all, Parts: parts}.FiguresUnder(m.d.SmallCells)
 	if len(m.d.Options) > 0 { // only the group sees how often each option was chosen
 		told.Tally, told.Parts = nil, nil
 	}
+
 	if told.Voters != nil {
 		count := uint32(*told.Voters)
 		f.voters = &count
 	}
+
 	if told.Sizes != nil {
 		f.sizes = map[string]uint32{}
 	}
+
 	for code, n := range told.Sizes {
 		f.sizes[code] = uint32(n)
 	}
+
 	if told.Tally != nil {
 		f.tally = tallyMessage(*told.Tally)
 	}
 	if told.Parts != nil {
 		f.parts = map[string]*eventv1.Tally{}
 	}
+
 	for code, t := range told.Parts {
 		f.parts[code] = tallyMessage(t)
 	}
+
 	return f
 }
 
@@ -280,6 +309,7 @@ func (m *recordState) tallies() (all disclosure.Tally, parts map[string]disclosu
 		}
 		return all, parts
 	}
+
 	for _, v := range voters {
 		t := parts[v.Constituency]
 		for _, into := range []*disclosure.Tally{&all, &t} {
@@ -292,8 +322,10 @@ func (m *recordState) tallies() (all disclosure.Tally, parts map[string]disclosu
 				into.Abstain++
 			}
 		}
+
 		parts[v.Constituency] = t
 	}
+
 	return all, parts
 }
 
@@ -311,13 +343,16 @@ func (f *figures) power(p *role.Party, power *big.Rat) string {
 	if power == nil || f.sizes == nil {
 		return ""
 	}
+
 	for _, code := range p.Sits {
 		if _, told := f.sizes[code]; !told && f.allSizes[code] > 0 {
 			return ""
 		}
 	}
+
 	if employed := f.allSizes[role.User] - f.strict; role.Headline(p.Who) && employed > 0 && employed < f.threshold {
 		return ""
 	}
+
 	return fraction(power)
 }

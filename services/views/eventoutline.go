@@ -62,15 +62,18 @@ func outline(commit []byte) (recordedAt *timestamppb.Timestamp, events []eventOu
 			}); err != nil || e.name == "" {
 				return err
 			}
+
 			e.occurredAt = &timestamppb.Timestamp{}
 			events = append(events, e)
 			return proto.Unmarshal(occurred, e.occurredAt)
 		}
+
 		return nil
 	})
 	if err != nil || len(events) == 0 {
 		return nil, nil, err
 	}
+
 	recordedAt = &timestamppb.Timestamp{}
 	return recordedAt, events, proto.Unmarshal(recorded, recordedAt)
 }
@@ -82,10 +85,12 @@ func eachField(message []byte, read func(number protowire.Number, content []byte
 		if n < 0 {
 			return protowire.ParseError(n)
 		}
+
 		size := protowire.ConsumeFieldValue(number, kind, message[n:])
 		if size < 0 {
 			return protowire.ParseError(size)
 		}
+
 		var content []byte
 		if kind == protowire.BytesType {
 			content, _ = protowire.ConsumeBytes(message[n:])
@@ -93,7 +98,9 @@ func eachField(message []byte, read func(number protowire.Number, content []byte
 		if err := read(number, content); err != nil {
 			return err
 		}
+
 		message = message[n+size:]
 	}
+
 	return nil
 }

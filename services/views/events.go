@@ -43,17 +43,21 @@ func (v *Views) listEvents(ctx context.Context, q *apiv1.ListEventsRequest) (*ap
 	if err := v.readyIn(ctx, q.Workspace, 0, q.Period.GetCaughtUp()); err != nil {
 		return nil, err
 	}
+
 	asOf := v.clock().UTC()
 	if at := q.Period.GetAsOf(); at != nil {
 		asOf = at.AsTime()
 	}
+
 	within := func(at time.Time) bool {
 		return !at.After(asOf) && (q.Period.GetFrom() == nil || !at.Before(q.Period.From.AsTime())) && (q.Period.GetTo() == nil || at.Before(q.Period.To.AsTime()))
 	}
+
 	subjects, err := v.eventSubjects(ctx, q.Workspace, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	rows, err := v.read(q.Workspace).QueryContext(ctx, `SELECT aggregate, seq, body FROM record
 		WHERE ?1 = '' OR aggregate IN (SELECT id FROM aggregate WHERE key > ?1 || ':' AND key < ?1 || ';')
 		ORDER BY aggregate, seq`, q.Initiative)
@@ -61,11 +65,13 @@ func (v *Views) listEvents(ctx context.Context, q *apiv1.ListEventsRequest) (*ap
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var all, own []*apiv1.EventView // own are those of one aggregate
 	var last int64
 	for rows.Next() {
 		var id int64
 		var seq uint64
+
 		var body sql.RawBytes
 		if err := rows.Scan(&id, &seq, &body); err != nil {
 			return nil, err
@@ -73,20 +79,24 @@ func (v *Views) listEvents(ctx context.Context, q *apiv1.ListEventsRequest) (*ap
 		if id != last {
 			all, own, last = append(all, own...), nil, id
 		}
+
 		of := subjects[id]
 		if of == nil {
 			continue
 		}
+
 		recordedAt, events, err := outline(body)
 		if err != nil {
 			return nil, err
 		}
+
 		add := func(name string, at *timestamppb.Timestamp, act eventv1.ActKind) {
 			if at != nil && within(at.AsTime()) {
 				own = append(own, &apiv1.EventView{Name: name, Act: act, Initiative: of.Initiative, Item: of.Item,
 					Decision: of.Decision, Session: of.Session, OccurredAt: at, RecordedAt: recordedAt, Sequence: seq})
 			}
 		}
+
 		for _, e := range events {
 			switch e.name {
 			case decisionCorrected, decisionStruck:
@@ -112,9 +122,11 @@ func (v *Views) listEvents(ctx context.Context, q *apiv1.ListEventsRequest) (*ap
 			}
 		}
 	}
+
 	if err := rows.Err(); err != nil {
 		return nil, err
 	}
+
 	all = slices.DeleteFunc(append(all, own...), func(s *apiv1.EventView) bool { return s.Sequence <= q.After })
 	slices.SortStableFunc(all, func(a, b *apiv1.EventView) int { return cmp.Compare(a.Sequence, b.Sequence) })
 	out := &apiv1.ListEventsResponse{AsOf: timestamppb.New(asOf), KnownAt: v.knownAt(), Events: all}
@@ -125,6 +137,7 @@ func (v *Views) listEvents(ctx context.Context, q *apiv1.ListEventsRequest) (*ap
 		}
 		out.Events, out.More = all[:end], true
 	}
+
 	return out, nil
 }
 
@@ -137,14 +150,17 @@ func (v *Views) eventSubjects(ctx context.Context, ws, initiative string) (map[i
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	all := map[int64]*apiv1.EventView{}
 	for rows.Next() {
 		var id int64
 		var key aggregate.Key
+
 		of := &apiv1.EventView{}
 		if err := rows.Scan(&id, &key.Kind, &key.ID, &of.Item); err != nil {
 			return nil, err
 		}
+
 		home, _ := key.InitiativeKey()
 		switch of.Initiative = home.ID; key.Kind {
 		case aggregate.Item:
@@ -155,7 +171,9 @@ func (v *Views) eventSubjects(ctx context.Context, ws, initiative string) (map[i
 			of.Decision = key.ID
 			_, of.Session, _ = decision.Split(key.ID)
 		}
+
 		all[id] = of
 	}
+
 	return all, rows.Err()
 }

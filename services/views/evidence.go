@@ -26,39 +26,48 @@ func (v *Views) getTable3(ctx context.Context, q *apiv1.GetTable3Request) (*apiv
 	if err != nil {
 		return nil, err
 	}
+
 	if !evidence.UserView(s.who) {
 		return nil, decider.Refuse("evidence/users-only")
 	}
+
 	departments, err := forEachDepartment(s.departments, func(d department) (evidence.Department, error) {
 		return v.surveyAnswers(ctx, s, d)
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	received, leftOut, err := v.received(s, q.Least != 0 && q.Least != role.LeastIncluded)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, d := range received {
 		departments = append(departments, evidence.Department{Workspace: d.ID, Region: d.Region, Answers: &d.Table3})
 	}
+
 	population := int(q.Population)
 	if population == 0 && !q.Regional && len(q.Period.GetRegions()) == 0 {
 		population = evidence.Departments
 	}
+
 	t, err := evidence.Table3(departments, population, int(q.Least))
 	if err != nil {
 		return nil, err
 	}
+
 	declared, err := v.declaredShares(ctx, q, s)
 	if err != nil {
 		return nil, err
 	}
+
 	t.Declare(declared)
 	rules, err := s.rules(ctx, v)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.GetTable3Response{
 		Rules: rules, AsOf: timestamppb.New(s.asOf), KnownAt: v.knownAt(), Who: s.who, Departments: uint32(len(departments)),
 		Population: uint32(population), TooFew: uint32(t.TooFew), Silent: uint32(t.Silent),
@@ -70,12 +79,14 @@ func (v *Views) getTable3(ctx context.Context, q *apiv1.GetTable3Request) (*apiv
 			return d.Table3.Role
 		}),
 	}
+
 	for _, r := range t.Rows {
 		r.Departments = slices.DeleteFunc(r.Departments, func(id string) bool {
 			return slices.ContainsFunc(received, func(d receivedDepartment) bool { return d.ID == id })
 		})
 		out.Rows = append(out.Rows, table3Row(&r))
 	}
+
 	return out, nil
 }
 
@@ -86,6 +97,7 @@ func (v *Views) surveyAnswers(ctx context.Context, s *evidenceQuery, d departmen
 	if one.Planning, err = v.talliesOf(ctx, s, d); err != nil {
 		return one, err
 	}
+
 	where, args := []string{"f.opened_at > 0", "f.opened_at <= ?"}, []any{s.asOf.UnixMilli()}
 	if !s.from.IsZero() {
 		where, args = append(where, "f.opened_at >= ?"), append(args, s.from.UnixMilli())
@@ -93,18 +105,22 @@ func (v *Views) surveyAnswers(ctx context.Context, s *evidenceQuery, d departmen
 	if !s.to.IsZero() {
 		where, args = append(where, "f.opened_at < ?"), append(args, s.to.UnixMilli())
 	}
+
 	rows, err := v.read(d.workspace).QueryContext(ctx, `SELECT DISTINCT f.kind, f.strict, f.broad, f.unsaid, coalesce(g.area, 0) FROM facet f LEFT JOIN facet g ON g.key = f.initiative WHERE `+strings.Join(where, " AND "), args...)
 	if err != nil {
 		return one, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		var kind eventv1.SessionKind
 		var area eventv1.Area
+
 		var strict, broad, unsaid bool
 		if err := rows.Scan(&kind, &strict, &broad, &unsaid, &area); err != nil {
 			return one, err
 		}
+
 		one.Met = true
 		one.Tools = one.Tools || kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
 		if s.who == evidence.Broad && broad || s.who == evidence.Strict && strict {
@@ -116,10 +132,12 @@ func (v *Views) surveyAnswers(ctx context.Context, s *evidenceQuery, d departmen
 			one.Unsaid = one.Unsaid || unsaid
 		}
 	}
+
 	slices.Sort(one.Areas)
 	if err := rows.Err(); err != nil || one.Tools {
 		return one, err
 	}
+
 	least, from, to := evidence.AskedStrict, int64(1), s.asOf.UnixMilli()
 	if s.who == evidence.Broad {
 		least = evidence.AskedBroad
@@ -130,6 +148,7 @@ func (v *Views) surveyAnswers(ctx context.Context, s *evidenceQuery, d departmen
 	if !s.to.IsZero() {
 		to = min(to, s.to.UnixMilli()-1)
 	}
+
 	asked := `SELECT EXISTS (SELECT 1 FROM decision WHERE closed_at BETWEEN ? AND ? AND asked >= ?)`
 	return one, v.read(d.workspace).QueryRowContext(ctx, asked, from, to, least).Scan(&one.Tools)
 }
@@ -145,6 +164,7 @@ func table3Row(r *evidence.Row) *apiv1.Table3Row {
 	if r.Published != nil {
 		m.Published, m.Printed = shareOf(r.Published.Share), r.Published.Printed
 	}
+
 	m.Departments = r.Departments
 	if r.FromSurvey != nil {
 		m.Difference = differenceOf(*r.FromSurvey, *r.Evidenced, r.Published.Share, true)
@@ -155,6 +175,7 @@ func table3Row(r *evidence.Row) *apiv1.Table3Row {
 	if r.Worst != nil {
 		m.WorstCase = boundsOf(*r.Worst)
 	}
+
 	return m
 }
 
@@ -180,25 +201,30 @@ func (v *Views) listFindings(ctx context.Context, q *apiv1.ListFindingsRequest) 
 	if err != nil {
 		return nil, err
 	}
+
 	rules, err := s.rules(ctx, v)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.ListFindingsResponse{Rules: rules, AsOf: timestamppb.New(s.asOf), KnownAt: v.knownAt()}
 	readings, err := v.readingsOf(ctx, s)
 	if err != nil {
 		return nil, err
 	}
+
 	for n, d := range s.departments {
 		found := readings[n].Findings(s.from, s.to, s.asOf)
 		if q.Counted {
 			out.Counts = append(out.Counts, countsOf(d.workspace, found)...)
 			continue
 		}
+
 		replaced, err := v.replacements(ctx, d.workspace, found)
 		if err != nil {
 			return nil, err
 		}
+
 		thresholds := map[string]uint32{} // by initiative
 		for i, f := range found {
 			threshold, known := thresholds[f.Initiative]
@@ -208,15 +234,18 @@ func (v *Views) listFindings(ctx context.Context, q *apiv1.ListFindingsRequest) 
 				}
 				thresholds[f.Initiative] = threshold
 			}
+
 			out.Findings = append(out.Findings, &apiv1.FindingView{Replacement: replaced[i], Workspace: d.workspace,
 				Code: string(f.Code), Decisions: f.Decisions, Item: f.Item, Initiative: f.Initiative, Groups: f.Groups,
 				People: uint32(f.People), At: timestamp(f.At), Evidence: f.Evidence,
 				SmallCells: threshold})
 		}
 	}
+
 	slices.SortStableFunc(out.Counts, func(a, b *apiv1.FindingCount) int {
 		return cmp.Or(cmp.Compare(slices.Index(evidence.Codes, evidence.Code(a.Code)), slices.Index(evidence.Codes, evidence.Code(b.Code))), cmp.Compare(b.N, a.N))
 	})
+
 	return out, nil
 }
 
@@ -236,6 +265,7 @@ func (v *Views) getFigures(ctx context.Context, q *apiv1.GetFiguresRequest) (*ap
 	if q.Workspace == "" && len(q.Period.GetDepartments()) == 0 {
 		return nil, decider.Refuse("evidence/workspace-missing")
 	}
+
 	s, err := v.newEvidenceQuery(ctx, &apiv1.ListRoleLedgerRequest{
 		Workspace: q.Workspace, Period: q.Period, Initiative: q.Initiative, Scope: q.Scope, Area: q.Area, Stage: q.Stage,
 		Kind: q.Kind,
@@ -243,21 +273,26 @@ func (v *Views) getFigures(ctx context.Context, q *apiv1.GetFiguresRequest) (*ap
 	if err != nil {
 		return nil, err
 	}
+
 	if !evidence.UserView(s.who) {
 		return nil, decider.Refuse("evidence/users-only")
 	}
+
 	readings, err := v.readingsOf(ctx, s)
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range readings {
 		readings[i] = s.visibleReading(readings[i], true)
 	}
+
 	f := evidence.JoinDepartments(readings...).Figures(s.who, s.from, s.to, s.asOf)
 	var divergent []evidence.Share
 	for _, r := range readings {
 		divergent = append(divergent, r.Success(s.who, s.from, s.to).Divergent)
 	}
+
 	_, interval, method := evidence.Clustered(divergent)
 	out := &apiv1.GetFiguresResponse{ConditionalMethod: method,
 		AsOf: timestamppb.New(s.asOf), KnownAt: v.knownAt(), Success: shareOf(f.Success.All),
@@ -269,6 +304,7 @@ func (v *Views) getFigures(ctx context.Context, q *apiv1.GetFiguresRequest) (*ap
 		Implemented: shareOf(f.Implementation.Done), Overdue: f.Implementation.Overdue, ImplementationRefused: f.Implementation.Refused, MedianDelay: f.Implementation.MedianDelay, WithDate: uint32(f.Implementation.WithDate), DueLater: uint32(f.Implementation.Pending),
 		Changed: shareOf(f.Changes.Traced), ChangedDecisions: f.Changes.Decisions,
 	}
+
 	out.Pivotal, out.MedianPower, out.WithPower, out.WithoutPower = shareOf(f.Reach.Pivotal), f.Reach.MedianPower, uint32(f.Reach.WithPower), uint32(f.Reach.WithoutPower)
 	out.MedianMargin, out.WithMargin = f.Reach.MedianMargin, uint32(f.Reach.WithMargin)
 	out.DaysToAdmission, out.Admitted, out.DaysToAdmissionOthers, out.AdmittedOthers = f.Agenda.DaysToAdmission, uint32(f.Agenda.Admitted), f.Agenda.DaysToAdmissionOthers, uint32(f.Agenda.AdmittedOthers)
@@ -281,5 +317,6 @@ func (v *Views) getFigures(ctx context.Context, q *apiv1.GetFiguresRequest) (*ap
 	if q.Workspace == "" { // ids are unique only within a workspace
 		out.Divergent, out.RefusedItems, out.Overdue, out.ImplementationRefused, out.ChangedDecisions = nil, nil, nil, nil, nil
 	}
+
 	return out, nil
 }

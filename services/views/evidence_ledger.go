@@ -50,6 +50,7 @@ func (s *evidenceQuery) visibleReading(r *evidence.Reading, quarters bool) *evid
 	case part || !quarters:
 		return r.ForEvaluators(s.from, s.to, time.Time{})
 	}
+
 	return r.ForEvaluators(s.from, s.to, s.asOf)
 }
 
@@ -59,6 +60,7 @@ func (v *Views) newEvidenceQuery(ctx context.Context, q *apiv1.ListRoleLedgerReq
 	if f == nil {
 		f = &apiv1.EvidencePeriod{}
 	}
+
 	s := &evidenceQuery{ListRoleLedgerRequest: q, who: cmp.Or(f.Who, evidence.Strict), asOf: v.clock().UTC()}
 	if !role.IsGroup(s.who) {
 		return nil, decider.Refuse("evidence/groups-only")
@@ -72,15 +74,18 @@ func (v *Views) newEvidenceQuery(ctx context.Context, q *apiv1.ListRoleLedgerReq
 	if f.To != nil {
 		s.to = f.To.AsTime()
 	}
+
 	workspaces, err := v.ready(ctx, q.Workspace, 0, f.CaughtUp)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, ws := range f.Departments {
 		if !slices.Contains(workspaces, ws) && !v.foundedLater(ws) {
 			return nil, decider.Refuse("workspace/unknown", "workspace", ws)
 		}
 	}
+
 	var regions []string
 	for _, written := range f.Regions {
 		r, known := territory.Find(written)
@@ -89,23 +94,28 @@ func (v *Views) newEvidenceQuery(ctx context.Context, q *apiv1.ListRoleLedgerReq
 		}
 		regions = append(regions, r.Code)
 	}
+
 	for _, ws := range workspaces {
 		if len(f.Departments) > 0 && !slices.Contains(f.Departments, ws) {
 			continue
 		}
+
 		a, err := cached(v, ws, "workspace", func() (*aggregate.Aggregate, error) {
 			return v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Workspace, ID: ws}, nil)
 		})
 		if err != nil {
 			return nil, err
 		}
+
 		if a == nil {
 			continue // its log exists, but the first commit failed
 		}
+
 		place := a.Workspace.At(s.placedAt())
 		if place.Closed && !place.From.After(s.from) && q.Workspace == "" && !s.from.IsZero() {
 			continue // it closed before the period began
 		}
+
 		if q.Workspace == "" && a.Workspace.FoundedAt().After(s.placedAt()) {
 			if met, err := v.metBy(ctx, ws, s.placedAt()); err != nil {
 				return nil, err
@@ -113,12 +123,15 @@ func (v *Views) newEvidenceQuery(ctx context.Context, q *apiv1.ListRoleLedgerReq
 				continue // it did not exist then; one with older minutes counts
 			}
 		}
+
 		r, _ := territory.Find(place.Region)
 		if len(regions) > 0 && !slices.Contains(regions, r.Code) && (r.Within == "" || !slices.Contains(regions, r.Within)) {
 			continue
 		}
+
 		s.departments = append(s.departments, department{ws, place.Region})
 	}
+
 	slices.SortFunc(s.departments, func(a, b department) int { return cmp.Compare(a.workspace, b.workspace) })
 	return s, nil
 }
@@ -152,6 +165,7 @@ func (s *evidenceQuery) where() (string, []any) {
 			where, args = append(where, condition), append(args, value)
 		}
 	}
+
 	add(s.Initiative != "", "d.initiative = ?", s.Initiative)
 	add(s.Session != "", "d.session = ?", s.Session)
 	add(!s.from.IsZero(), "d.closed_at >= ?", s.from.UnixMilli())
@@ -160,6 +174,7 @@ func (s *evidenceQuery) where() (string, []any) {
 	add(s.Area != 0, "g.area = ?", int32(s.Area))
 	add(s.Stage != 0, "g.stage = ?", int32(s.Stage))
 	add(s.Kind != 0, "f.kind = ?", int32(s.Kind))
+
 	return strings.Join(where, " AND "), args
 }
 
@@ -174,30 +189,37 @@ func (v *Views) ledgerOf(ctx context.Context, s *evidenceQuery, d department) ([
 	if s.Kind != 0 {
 		facets += " LEFT JOIN facet f ON f.key = d.session"
 	}
+
 	rows, err := v.read(d.workspace).QueryContext(ctx, `SELECT d.initiative, d.session, d.own, d.closed_at, d.last_at, d.aggregate, r.role, r.reason
 		FROM decision d JOIN ledger r ON r.who = ? AND r.closed_at = d.closed_at AND r.decision = d.aggregate`+facets+` WHERE `+where+` ORDER BY d.closed_at, d.first_seq`, append([]any{s.who}, args...)...)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var lines []evidence.Line
 	var again []outdatedRow
 	for rows.Next() {
 		l := evidence.Line{Workspace: d.workspace, Region: d.region, Who: s.who}
 		var own string
+
 		var closedAt, lastAt, id int64
 		if err := rows.Scan(&l.Initiative, &l.Session, &own, &closedAt, &lastAt, &id, &l.Role, &l.Reason); err != nil {
 			return nil, err
 		}
+
 		l.Decision, l.ClosedAt = l.Session+":"+own, time.UnixMilli(closedAt).UTC()
 		if lastAt > s.asOf.UnixMilli() {
 			again = append(again, outdatedRow{len(lines), id})
 		}
+
 		lines = append(lines, l)
 	}
+
 	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
 		return nil, err
 	}
+
 	return v.judgeAgain(ctx, s, d, lines, again)
 }
 
@@ -218,21 +240,26 @@ func (v *Views) listRoleLedger(ctx context.Context, q *apiv1.ListRoleLedgerReque
 	if !known {
 		return nil, decider.Refuse("evidence/no-such-partition")
 	}
+
 	if q.WithRoles && (q.Level != apiv1.LedgerLevel_LEDGER_LEVEL_DECISION || q.Limit == 0 || q.Limit > maxRolesByPage) {
 		return nil, decider.Refuse(
 			"evidence/roles-by-page", "found", strconv.Itoa(int(q.Limit)), "most", strconv.Itoa(maxRolesByPage),
 		)
 	}
+
 	s, err := v.newEvidenceQuery(ctx, q)
 	if err != nil {
 		return nil, err
 	}
+
 	rules, err := s.rules(ctx, v)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.ListRoleLedgerResponse{Rules: rules, AsOf: timestamppb.New(s.asOf), KnownAt: v.knownAt(), Who: s.who}
 	level, below := levels[q.Level]
+
 	least := int(q.Least)
 	if !below && least > 0 { // a territory rests on departments with enough decisions, whatever is asked for
 		least = max(least, role.LeastIncluded)
@@ -240,6 +267,7 @@ func (v *Views) listRoleLedger(ctx context.Context, q *apiv1.ListRoleLedgerReque
 	if level == evidence.ByDecision && least == 0 {
 		least = 1
 	}
+
 	if level == evidence.ByDecision && q.Limit > 0 && least == 1 {
 		rows, decisions, total, ok, err := v.pageOf(ctx, s)
 		if err != nil {
@@ -250,12 +278,14 @@ func (v *Views) listRoleLedger(ctx context.Context, q *apiv1.ListRoleLedgerReque
 			return out, v.withRoles(ctx, s, out)
 		}
 	}
+
 	found, err := forEachDepartment(s.departments, func(d department) (aggregated, error) {
 		return v.aggregates(ctx, s, d, cmp.Or(level, evidence.ByWorkspace), least, below)
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	var all []ranked
 	territories, place := map[string][]evidence.Aggregate{}, map[string]ledgerPosition{}
 	for n, d := range s.departments {
@@ -263,48 +293,59 @@ func (v *Views) listRoleLedger(ctx context.Context, q *apiv1.ListRoleLedgerReque
 		for _, l := range found[n].lines {
 			place[l.Workspace+"/"+l.Decision] = ledgerPosition{l.ClosedAt, len(place)}
 		}
+
 		for _, a := range aggregates {
 			out.Decisions += uint32(a.Total())
 		}
+
 		// A department without decisions has a row, too.
 		if level == evidence.ByWorkspace && len(aggregates) == 0 || !below && len(aggregates) == 0 {
 			aggregates = append(aggregates, evidence.Over(d.workspace, nil, least))
 		}
+
 		if !below {
 			at := territoryOf(q.Level, partition, d.region)
 			territories[at] = append(territories[at], aggregates...)
 			continue
 		}
+
 		for _, a := range aggregates {
 			all = append(all, ranked{Aggregate: a})
 		}
 	}
+
 	if !below {
 		part := q.Initiative != "" || q.Session != "" || q.Scope != 0 || q.Area != 0 || q.Stage != 0 || q.Kind != 0
 		received, left, err := v.received(s, part || least > role.LeastIncluded)
 		if err != nil {
 			return nil, err
 		}
+
 		out.ReceivedLeftOut = uint32(left)
 		out.Received = receivedMessages(received, func(d receivedDepartment) string { return string(d.Median) })
+
 		for _, d := range received {
 			at := territoryOf(q.Level, partition, d.Region)
 			territories[at] = append(territories[at], d.aggregate())
 		}
 	}
+
 	for key, departments := range territories {
 		a, tooFew := evidence.OverDepartments(key, departments)
 		all = append(all, ranked{a, tooFew})
 	}
+
 	if q.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
 		out.Partition = partition.Label()
 	}
+
 	slices.SortStableFunc(all, func(a, b ranked) int {
 		if q.Limit > 0 && level == evidence.ByDecision {
 			return cmp.Or(place[b.Key].at.Compare(place[a.Key].at), cmp.Compare(place[a.Key].n, place[b.Key].n))
 		}
 		return cmp.Compare(a.Key, b.Key)
 	})
+
 	s.page(out, all)
 	return out, v.withRoles(ctx, s, out)
 }
@@ -337,12 +378,15 @@ func (v *Views) aggregates(
 	if err != nil || ok {
 		return aggregated{aggregates: all}, err
 	}
+
 	if level != evidence.ByWorkspace || s.WithDecisions {
 		lines, err := v.ledgerOf(ctx, s, d)
 		return aggregated{evidence.By(level, lines, least), lines}, err
 	}
+
 	key := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(), least,
 		s.Scope, s.Area, s.Stage, s.Kind, s.Initiative, " ", s.Session)
+
 	return cached(v, d.workspace, key, func() (aggregated, error) {
 		lines, err := v.ledgerOf(ctx, s, d)
 		found := evidence.By(level, lines, least)
@@ -381,6 +425,7 @@ func (s *evidenceQuery) page(out *apiv1.ListRoleLedgerResponse, all []ranked) {
 	if s.Limit > 0 {
 		all = all[:min(int(s.Limit), len(all))]
 	}
+
 	for _, r := range all {
 		written := row(r.Aggregate, s.WithDecisions)
 		if r.tooFew > 0 {
@@ -395,6 +440,7 @@ func (v *Views) withRoles(ctx context.Context, s *evidenceQuery, out *apiv1.List
 	if !s.WithRoles {
 		return nil
 	}
+
 	for _, r := range out.Rows {
 		workspace, decision, _ := strings.Cut(r.Key, "/")
 		list, err := v.listRoles(ctx, &apiv1.ListRolesRequest{Workspace: workspace, Decision: decision, AsOf: out.AsOf, ForResearch: true})
@@ -405,6 +451,7 @@ func (v *Views) withRoles(ctx context.Context, s *evidenceQuery, out *apiv1.List
 			r.Roles = list.Decisions[0]
 		}
 	}
+
 	return nil
 }
 
@@ -420,6 +467,7 @@ func territoryOf(level apiv1.LedgerLevel, p *territory.Partition, region string)
 		a, _ := p.Of(region)
 		return cmp.Or(a.Code, unknownPlace)
 	}
+
 	return ""
 }
 
@@ -428,6 +476,7 @@ func row(a evidence.Aggregate, withDecisions bool) *apiv1.LedgerRow {
 		Distribution: counts(a.Distribution), Excluded: counts(a.Excluded), Reasons: counts(a.Reasons)}
 	r.BestDecision, r.WorstDecision = a.BestDecision, a.WorstDecision
 	missing := a.Missing()
+
 	for _, x := range []role.Role{role.Decisive, role.Consultative, role.None, role.Other} {
 		share := a.Share(x)
 		s := &apiv1.LedgerShare{Role: string(x), Share: shareOf(share), Interval: intervalOf(share.Wilson())}
@@ -436,16 +485,20 @@ func row(a evidence.Aggregate, withDecisions bool) *apiv1.LedgerRow {
 		}
 		r.Shares = append(r.Shares, s)
 	}
+
 	for _, x := range a.Frequent() {
 		r.Frequent = append(r.Frequent, string(x))
 	}
+
 	if r.Missing = uint32(missing); missing > 0 && !a.TooFew {
 		lowest, highest := a.Span()
 		r.Lowest, r.Highest = string(lowest), string(highest)
 	}
+
 	if withDecisions {
 		r.Decisions = a.Decisions
 	}
+
 	return r
 }
 

@@ -18,6 +18,7 @@ func BenchmarkRoleLedger(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
+
 	const decisions = 20_000
 	err = db.Write(context.Background(), func(tx *sql.Tx) error {
 		for n := range decisions {
@@ -34,6 +35,7 @@ func BenchmarkRoleLedger(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	v := &Views{stores: map[string]*workspaceStore{"dsm": {db: db}}}
 	s := &evidenceQuery{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, who: evidence.Strict}
 	s.asOf = s.asOf.AddDate(3000, 0, 0)

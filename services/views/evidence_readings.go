@@ -84,11 +84,13 @@ func (v *Views) readingOf(ctx context.Context, s *evidenceQuery, ws string) (*ev
 			where, args = where+" AND g."+column+" = ?", append(args, wanted)
 		}
 	}
+
 	rows, err := v.read(ws).QueryContext(ctx, `SELECT p.initiative, p.seq, p.last_at FROM pulse p LEFT JOIN facet g ON g.key = p.initiative WHERE `+where+` ORDER BY p.initiative`, args...)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var order []string
 	pulses := map[string]progress{}
 	for rows.Next() {
@@ -99,9 +101,11 @@ func (v *Views) readingOf(ctx context.Context, s *evidenceQuery, ws string) (*ev
 		}
 		order, pulses[initiative] = append(order, initiative), x
 	}
+
 	if err := rows.Err(); err != nil {
 		return nil, err
 	}
+
 	var all []*evidence.Reading
 	for _, initiative := range order {
 		r, err := v.readingIn(ctx, initiativeRef{ws, initiative}, pulses[initiative], s.asOf)
@@ -110,6 +114,7 @@ func (v *Views) readingOf(ctx context.Context, s *evidenceQuery, ws string) (*ev
 		}
 		all = append(all, r)
 	}
+
 	key := joinedKey{ws, s.Initiative, int32(s.Scope), int32(s.Area), int32(s.Stage)}
 	return v.join(key, all).In(s.Kind), nil
 }
@@ -125,10 +130,12 @@ func (v *Views) readingIn(
 	if k, ok := v.readings.Get(key); ok && k.seq == x.seq {
 		return k.reading, nil
 	}
+
 	parts, err := v.partsOf(ctx, at, asOf)
 	if err != nil {
 		return nil, err
 	}
+
 	r := evidence.Assemble(parts)
 	v.readings.Add(key, cachedReading{x.seq, r})
 	return r, nil
@@ -143,42 +150,52 @@ func (v *Views) partsOf(ctx context.Context, at initiativeRef, asOf time.Time) (
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	type stale struct {
 		id      int64
 		session string
 	}
 	var parts []evidence.Part
 	var again []stale
+
 	for rows.Next() {
 		var id int64
 		var session string
 		var later bool
+
 		var body sql.RawBytes
 		if err := rows.Scan(&id, &session, &later, &body); err != nil {
 			return nil, err
 		}
+
 		if later {
 			again = append(again, stale{id, session})
 			continue
 		}
+
 		p, err := evidence.ReadPart(body)
 		if err != nil {
 			return nil, err
 		}
+
 		parts = append(parts, p)
 	}
+
 	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
 		return nil, err
 	}
+
 	then := v.past(at.workspace, asOf)
 	for some := range slices.Chunk(again, pastMax) {
 		ids := make([]int64, len(some))
 		for n, x := range some {
 			ids[n] = x.id
 		}
+
 		if err := then.gather(ctx, ids); err != nil {
 			return nil, err
 		}
+
 		for _, x := range some {
 			p, err := then.part(ctx, x.id, x.session)
 			if err != nil {
@@ -187,6 +204,7 @@ func (v *Views) partsOf(ctx context.Context, at initiativeRef, asOf time.Time) (
 			parts = append(parts, p)
 		}
 	}
+
 	return parts, nil
 }
 
@@ -209,6 +227,7 @@ func forEachDepartment[T any](departments []department, ask func(department) (T,
 			all[n], failed[n] = ask(d)
 		})
 	}
+
 	wg.Wait()
 	return all, errors.Join(failed...)
 }
@@ -221,28 +240,35 @@ func (v *Views) recordOf(ctx context.Context, ws, initiative string, asOf time.T
 		return nil, nil, 0, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var folds []*aggregate.Aggregate
 	var a *aggregate.Aggregate
 	keep, last, timeline := keepUntil(asOf), int64(0), &evidence.Timeline{}
 	for rows.Next() {
 		var key aggregate.Key
 		var seq int64
+
 		var body []byte
 		if err := rows.Scan(&key.Kind, &key.ID, &seq, &body); err != nil {
 			return nil, nil, 0, err
 		}
+
 		if a == nil || a.Key != key {
 			a = aggregate.ToRead(key)
 			folds = append(folds, a)
 		}
+
 		c, err := applyStored(a, uint64(seq), body, keep)
 		if err != nil {
 			return nil, nil, 0, err
 		}
+
 		for _, f := range decider.FactsOf(uint64(seq), c) {
 			timeline.Note(key, f)
 		}
+
 		last = max(last, seq)
 	}
+
 	return evidence.NewRecord(ws, asOf, folds), timeline, last, rows.Err()
 }

@@ -53,15 +53,18 @@ func storedContent(ctx context.Context, tx *sql.Tx, id int64) (ledgerContent, er
 	if errors.Is(err, sql.ErrNoRows) {
 		return p, nil
 	}
+
 	judged := &apiv1.DecisionRoles{}
 	if err = errors.Join(err, proto.Unmarshal(stored, judged)); err != nil {
 		return p, err
 	}
+
 	for _, j := range judged.Roles {
 		if role.IsGroup(j.Who) {
 			p.groups[j.Who] = groupRole{role.Role(j.Role), role.Reason(j.Reason)}
 		}
 	}
+
 	return p, nil
 }
 
@@ -86,6 +89,7 @@ func (c changes) write(ctx context.Context, tx *sql.Tx) error {
 		if n == 0 {
 			continue
 		}
+
 		at := []any{l.who, l.initiative, l.month, l.kind, string(l.role), string(l.reason)}
 		if _, err := tx.ExecContext(ctx, `INSERT INTO tally (who, initiative, month, kind, role, reason, n) VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET n = n + excluded.n`, append(at, n)...); err != nil {
 			return err
@@ -97,6 +101,7 @@ func (c changes) write(ctx context.Context, tx *sql.Tx) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -114,6 +119,7 @@ func updateLedger(ctx context.Context, tx *sql.Tx, id int64, was, now ledgerCont
 		}
 		c.add(who, was, s, -1)
 	}
+
 	var rows []any
 	for _, who := range slices.Sorted(maps.Keys(now.groups)) {
 		s := now.groups[who]
@@ -123,9 +129,11 @@ func updateLedger(ctx context.Context, tx *sql.Tx, id int64, was, now ledgerCont
 		rows = append(rows, who, now.closedAt, id, now.initiative, now.kind, string(s.role), string(s.reason))
 		c.add(who, now, s, 1)
 	}
+
 	if rows == nil {
 		return nil
 	}
+
 	const row = "(?, ?, ?, ?, ?, ?, ?)"
 	_, err := tx.ExecContext(ctx, `INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason) VALUES `+row+strings.Repeat(", "+row, len(rows)/7-1), rows...)
 	return err
@@ -165,12 +173,14 @@ func (v *Views) countQueryFor(ctx context.Context, s *evidenceQuery, d departmen
 	if s.Session != "" || s.WithDecisions {
 		return st, false, nil
 	}
+
 	f, err := cached(v, d.workspace, "count facts "+s.who, func() (countFacts, error) {
 		return v.countFacts(ctx, d.workspace, s.who)
 	})
 	if err != nil {
 		return st, false, err
 	}
+
 	asOf, last := s.asOf.UnixMilli(), f.lastClosed
 	if f.lastChanged > asOf {
 		// The query names the index, because SQLite has no statistics on how few rows are later than asOf.
@@ -180,6 +190,7 @@ func (v *Views) countQueryFor(ctx context.Context, s *evidenceQuery, d departmen
 			return st, false, err
 		}
 	}
+
 	for _, i := range f.initiatives {
 		matches := func(asked, is int32) bool { return asked == 0 || asked == is }
 		if (s.Initiative == "" || s.Initiative == i.id) && matches(int32(s.Scope), i.scope) &&
@@ -189,6 +200,7 @@ func (v *Views) countQueryFor(ctx context.Context, s *evidenceQuery, d departmen
 			st.filtered = true
 		}
 	}
+
 	if last > asOf {
 		st.to = asOf + 1
 	}
@@ -201,6 +213,7 @@ func (v *Views) countQueryFor(ctx context.Context, s *evidenceQuery, d departmen
 	if st.to > last {
 		st.to = farFuture
 	}
+
 	return st, true, nil
 }
 
@@ -226,6 +239,7 @@ func (v *Views) countFacts(ctx context.Context, ws, who string) (f countFacts, e
 		return f, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		var i initiativeFacets
 		if err := rows.Scan(&i.id, &i.scope, &i.area, &i.stage, &f.lastChanged, &f.lastClosed); err != nil {
@@ -233,6 +247,7 @@ func (v *Views) countFacts(ctx context.Context, ws, who string) (f countFacts, e
 		}
 		f.initiatives = append(f.initiatives, i)
 	}
+
 	return f, rows.Err()
 }
 
@@ -251,28 +266,34 @@ func (v *Views) count(ctx context.Context, ws string, st countQuery, apart group
 	if len(st.initiatives) == 0 || st.from >= st.to {
 		return nil, nil
 	}
+
 	first, after := int64(0), farFuture
 	if st.from > 0 {
 		if first = monthNumber(st.from); monthStart(first) < st.from {
 			first++
 		}
 	}
+
 	if st.to < farFuture {
 		after = max(monthNumber(st.to), first)
 	}
+
 	initiative, month, rows := "''", "0", " AND initiative <> ''"
 	if apart.initiative {
 		initiative = "initiative"
 	} else if !st.filtered {
 		rows = " AND initiative = ''"
 	}
+
 	if apart.month {
 		month = "month"
 	}
+
 	all, err := v.sums(ctx, ws, st, `SELECT `+initiative+`, `+month+`, role, reason, sum(n) FROM tally WHERE who = ?`+rows+` AND month >= ? AND month < ?`, st.who, first, after)
 	if err != nil {
 		return nil, err
 	}
+
 	edge := func(from, to int64) error {
 		if from >= to {
 			return nil
@@ -285,14 +306,17 @@ func (v *Views) count(ctx context.Context, ws string, st countQuery, apart group
 		all = slices.Concat(all, more) // sums are shared
 		return err
 	}
+
 	if st.from > 0 {
 		if err := edge(st.from, min(st.to, monthStart(first))); err != nil {
 			return nil, err
 		}
 	}
+
 	if st.to < farFuture {
 		err = edge(max(st.from, monthStart(after)), st.to)
 	}
+
 	return all, err
 }
 
@@ -308,6 +332,7 @@ func (v *Views) countRows(ctx context.Context, ws, query string, args []any) ([]
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var all []counted
 	for rows.Next() {
 		var c counted
@@ -316,6 +341,7 @@ func (v *Views) countRows(ctx context.Context, ws, query string, args []any) ([]
 		}
 		all = append(all, c)
 	}
+
 	return all, rows.Err()
 }
 
@@ -328,9 +354,11 @@ func (st *countQuery) among() (string, []any) {
 			args = append(args, i)
 		}
 	}
+
 	if st.kind != 0 {
 		where, args = where+" AND kind = ?", append(args, st.kind)
 	}
+
 	return where, args
 }
 
@@ -353,16 +381,19 @@ func (v *Views) fromCounts(
 	if level != evidence.ByWorkspace && level != evidence.ByInitiative && level != evidence.ByQuarter {
 		return nil, false, nil
 	}
+
 	st, ok, err := v.countQueryFor(ctx, s, d)
 	if err != nil || !ok {
 		return nil, false, err
 	}
+
 	counts, err := v.count(ctx, d.workspace, st, grouping{
 		initiative: level == evidence.ByInitiative, month: level == evidence.ByQuarter,
 	})
 	if err != nil {
 		return nil, false, err
 	}
+
 	groups, months := map[string][]evidence.Tally{}, map[string][]int64{}
 	for _, c := range counts {
 		key := c.aggregateKey(level, d.workspace)
@@ -371,6 +402,7 @@ func (v *Views) fromCounts(
 			months[key] = append(months[key], c.month)
 		}
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
 		a := evidence.OverTallies(key, groups[key], least)
 		if examples {
@@ -382,14 +414,18 @@ func (v *Views) fromCounts(
 				within.from = max(st.from, monthStart(slices.Min(months[key])))
 				within.to = min(st.to, monthStart(slices.Max(months[key])+1))
 			}
+
 			latest, err := v.latestWith(ctx, d.workspace, within, a.Best, a.Worst)
 			if err != nil {
 				return nil, false, err
 			}
+
 			a.BestDecision, a.WorstDecision = latest[a.Best], latest[a.Worst]
 		}
+
 		all = append(all, a)
 	}
+
 	return all, true, nil
 }
 
@@ -400,13 +436,16 @@ func (v *Views) latestWith(
 	if best == "" || len(st.initiatives) == 0 {
 		return nil, nil
 	}
+
 	kind, args := "", []any{st.who, st.from, st.to, string(best), string(worst)}
 	if st.kind != 0 {
 		kind, args = " AND ledger.kind = ?6", append(args, st.kind)
 	}
+
 	for _, i := range st.initiatives {
 		args = append(args, i)
 	}
+
 	return cached(v, ws, fmt.Sprint("latest with ", kind, args), func() (map[role.Role]string, error) {
 		return v.readLatest(ctx, ws, kind, len(st.initiatives), args)
 	})
@@ -430,6 +469,7 @@ func (v *Views) readLatest(
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		var of role.Role
 		var key string
@@ -440,6 +480,7 @@ func (v *Views) readLatest(
 			latest[of] = ws + "/" + key
 		}
 	}
+
 	return latest, rows.Err()
 }
 
@@ -454,16 +495,19 @@ func (v *Views) pageOf(
 		key          string
 		evidence.Tally
 	}
+
 	var places []place
 	for _, d := range s.departments {
 		st, ok, err := v.countQueryFor(ctx, s, d)
 		if err != nil || !ok {
 			return nil, 0, 0, false, err
 		}
+
 		counts, err := v.count(ctx, d.workspace, st, grouping{month: true})
 		if err != nil {
 			return nil, 0, 0, false, err
 		}
+
 		before := 0 // decisions in later months, which OFFSET does not need to skip one by one
 		byMonth, wanted := map[int64]int{}, map[groupRole]bool{}
 		for _, c := range counts {
@@ -474,9 +518,11 @@ func (v *Views) pageOf(
 				wanted[groupRole{c.Role, c.Reason}] = true
 			}
 		}
+
 		if len(wanted) == 0 {
 			continue
 		}
+
 		if len(s.departments) == 1 {
 			for _, m := range slices.Backward(slices.Sorted(maps.Keys(byMonth))) {
 				if before+byMonth[m] > int(s.Skip) {
@@ -486,6 +532,7 @@ func (v *Views) pageOf(
 				st.to = min(st.to, monthStart(m))
 			}
 		}
+
 		more, args := st.among()
 		if s.ListRoleLedgerRequest.Role != "" {
 			more += " AND (role, reason) IN (VALUES (?, ?)" + strings.Repeat(", (?, ?)", len(wanted)-1) + ")"
@@ -493,15 +540,18 @@ func (v *Views) pageOf(
 				args = append(args, string(x.role), string(x.reason))
 			}
 		}
+
 		args = append(append([]any{st.who, st.from, st.to}, args...), int(s.Skip)+int(s.Limit)-before, 0)
 		if len(s.departments) == 1 {
 			args[len(args)-2], args[len(args)-1] = int(s.Limit), int(s.Skip)-before
 		}
+
 		found, err := v.read(d.workspace).QueryContext(ctx, `SELECT l.closed_at, l.decision, a.key, l.role, l.reason
 			FROM (SELECT * FROM ledger WHERE who = ? AND closed_at >= ? AND closed_at < ?`+more+` ORDER BY closed_at DESC, decision LIMIT ? OFFSET ?) l JOIN aggregate a ON a.id = l.decision ORDER BY l.closed_at DESC, l.decision`, args...)
 		if err != nil {
 			return nil, 0, 0, false, err
 		}
+
 		for found.Next() {
 			p := place{workspace: d.workspace, Tally: evidence.Tally{N: 1}}
 			if err := found.Scan(&p.closedAt, &p.id, &p.key, &p.Role, &p.Reason); err != nil {
@@ -509,16 +559,20 @@ func (v *Views) pageOf(
 			}
 			places = append(places, p)
 		}
+
 		if err := cmp.Or(found.Err(), found.Close()); err != nil {
 			return nil, 0, 0, false, err
 		}
 	}
+
 	slices.SortStableFunc(places, func(a, b place) int {
 		return cmp.Or(cmp.Compare(b.closedAt, a.closedAt), cmp.Compare(a.workspace, b.workspace), cmp.Compare(a.id, b.id))
 	})
+
 	if len(s.departments) > 1 {
 		places = places[min(int(s.Skip), len(places)):]
 	}
+
 	for _, p := range places[:min(int(s.Limit), len(places))] {
 		a := evidence.OverTallies(p.workspace+"/"+p.key, []evidence.Tally{p.Tally}, 1)
 		if a.Best != "" {
@@ -526,6 +580,7 @@ func (v *Views) pageOf(
 		}
 		rows = append(rows, row(a, false))
 	}
+
 	return rows, decisions, total, true, nil
 }
 
@@ -535,19 +590,23 @@ func (v *Views) countsOf(ctx context.Context, s *evidenceQuery, d department, ap
 	if err != nil {
 		return nil, err
 	}
+
 	if ok {
 		return v.count(ctx, d.workspace, st, apart)
 	}
+
 	lines, err := v.ledgerOf(ctx, s, d)
 	if err != nil {
 		return nil, err
 	}
+
 	all := make([]counted, len(lines))
 	for i, l := range lines {
 		all[i] = counted{l.Initiative, monthNumber(l.ClosedAt.UnixMilli()), evidence.Tally{
 			Role: l.Role, Reason: l.Reason, N: 1,
 		}}
 	}
+
 	return all, nil
 }
 
@@ -557,9 +616,11 @@ func (v *Views) talliesOf(ctx context.Context, s *evidenceQuery, d department) (
 	if err != nil {
 		return nil, err
 	}
+
 	var all []evidence.Tally
 	for _, c := range counts {
 		all = append(all, c.Tally)
 	}
+
 	return evidence.Add(all), nil
 }

@@ -17,6 +17,7 @@ func writeFacet(ctx context.Context, tx *sql.Tx, id int64, a *aggregate.Aggregat
 	var scope, area, stage, kind int32
 	var openedAt int64
 	var strict, broad, unsaid bool
+
 	switch a.Kind {
 	case aggregate.Initiative:
 		scope, area, stage = int32(a.Initiative.Scope), int32(a.Initiative.Area), int32(a.Initiative.Stage)
@@ -30,6 +31,7 @@ func writeFacet(ctx context.Context, tx *sql.Tx, id int64, a *aggregate.Aggregat
 	default:
 		return nil
 	}
+
 	_, err := tx.ExecContext(ctx, `INSERT OR REPLACE INTO facet (aggregate, key, initiative, scope, area, stage, kind, opened_at, strict, broad, unsaid) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 		id, a.ID, home.ID, scope, area, stage, kind, openedAt, strict, broad, unsaid)
 	return err

@@ -31,20 +31,25 @@ func measureSpeaking(s *aggregate.Aggregate, home *initiative.State, items []*ag
 		},
 		contributions: map[string]uint32{}, contributionsByConstituency: map[string]uint32{},
 	}
+
 	var order []string
 	place := func(participant, code string, here int) {
 		if _, known := t.Perspective[participant]; known {
 			return
 		}
+
 		t.Perspective[participant] = code
 		order = append(order, participant)
+
 		if !slices.Contains(t.perspectives, code) {
 			t.perspectives = append(t.perspectives, code)
 		}
+
 		h := t.Heard[code]
 		h.People += here
 		t.Heard[code] = h
 	}
+
 	for _, seat := range s.Session.Seats {
 		if seat.MergedInto != "" {
 			continue
@@ -55,9 +60,11 @@ func measureSpeaking(s *aggregate.Aggregate, home *initiative.State, items []*ag
 		}
 		place(seat.Participant, seat.Constituency, here)
 	}
+
 	for _, m := range home.Members {
 		place(m.Participant, m.Constituency, 0)
 	}
+
 	for _, i := range items {
 		for _, c := range i.Item.In(s.ID) {
 			by := home.Person(c.By)
@@ -70,14 +77,17 @@ func measureSpeaking(s *aggregate.Aggregate, home *initiative.State, items []*ag
 			t.contributionsByConstituency[code]++
 		}
 	}
+
 	for _, p := range order {
 		if t.contributions[p] > 0 {
 			t.people = append(t.people, p)
 		}
 	}
+
 	t.perspectives = slices.DeleteFunc(t.perspectives, func(code string) bool {
 		return t.Heard[code].People == 0 && t.contributionsByConstituency[code] == 0
 	})
+
 	return t
 }
 
@@ -91,6 +101,7 @@ func (t *speakingTime) view() []*apiv1.TalkTime {
 			Who: p, Seconds: clampSeconds(t.Seconds[p]), Contributions: t.contributions[p], People: 1,
 		})
 	}
+
 	for _, code := range t.perspectives {
 		h := t.Heard[code]
 		line := &apiv1.TalkTime{
@@ -102,6 +113,7 @@ func (t *speakingTime) view() []*apiv1.TalkTime {
 		}
 		view = append(view, line)
 	}
+
 	return view
 }
 
@@ -115,6 +127,7 @@ func floorView(
 	if at < 0 {
 		return nil
 	}
+
 	f := items[at].Item.Floor(s.ID)
 	if len(home.Merged()) > 0 {
 		var hands []string
@@ -125,6 +138,7 @@ func floorView(
 		}
 		f.Speaking, f.Hands = home.Person(f.Speaking), hands
 	}
+
 	who, because := item.Suggest(f.Hands, t.Spoken)
 	return &apiv1.FloorView{Speaking: f.Speaking, Since: timestamp(f.Since), Hands: f.Hands, Suggested: who, SuggestedBecause: string(because)}
 }
@@ -136,9 +150,11 @@ func minutesSequence(s *aggregate.Aggregate, items, decisions []*aggregate.Aggre
 	for _, i := range items {
 		last = max(last, i.Item.SaidSeq[s.ID])
 	}
+
 	for _, d := range decisions {
 		last = max(last, d.Seq)
 	}
+
 	return last
 }
 

@@ -46,11 +46,13 @@ func (v *Views) beginRead(ctx context.Context, ws string) (within context.Contex
 	if err != nil {
 		return nil, 0, nil, err
 	}
+
 	end = func() { _ = tx.Rollback() } // the transaction only reads
 	if err := tx.QueryRowContext(ctx, `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`, viewName, ws).Scan(&upTo); err != nil && !errors.Is(err, sql.ErrNoRows) {
 		end()
 		return nil, 0, nil, err
 	}
+
 	return context.WithValue(ctx, transactionKey{}, tx), upTo, end, nil
 }
 
@@ -86,6 +88,7 @@ func (v *Views) foldOf(ctx context.Context, ws string, key aggregate.Key, keep k
 	case keep != nil:
 		return foldRecord(ctx, v.rows(ctx, ws), id, key, keep)
 	}
+
 	return v.cachedFold(ctx, ws, id, key, last.Int64)
 }
 
@@ -95,9 +98,11 @@ func (v *Views) mustFold(ctx context.Context, ws string, kind aggregate.Kind, id
 	if err != nil {
 		return nil, err
 	}
+
 	if a == nil || a.Version == 0 {
 		return nil, decider.Refuse(string(kind)+"/unknown", string(kind), id)
 	}
+
 	return a, nil
 }
 
@@ -110,11 +115,13 @@ func (v *Views) folds(ctx context.Context, ws string, kind aggregate.Kind, prefi
 	if err != nil {
 		return nil, err
 	}
+
 	type line struct {
 		id, last int64
 		key      string
 	}
 	var lines []line
+
 	for rows.Next() {
 		var l line
 		var last sql.NullInt64
@@ -125,9 +132,11 @@ func (v *Views) folds(ctx context.Context, ws string, kind aggregate.Kind, prefi
 		l.last = last.Int64
 		lines = append(lines, l)
 	}
+
 	if err := rows.Err(); err != nil {
 		return nil, err
 	}
+
 	var all []*aggregate.Aggregate
 	for _, l := range lines {
 		a, err := v.cachedFold(ctx, ws, l.id, aggregate.Key{Kind: kind, ID: l.key}, l.last)
@@ -136,6 +145,7 @@ func (v *Views) folds(ctx context.Context, ws string, kind aggregate.Kind, prefi
 		}
 		all = append(all, a)
 	}
+
 	return all, nil
 }
 
@@ -146,10 +156,12 @@ func (v *Views) cachedFold(
 	v.mu.RLock()
 	kept := v.stores[ws].folds
 	v.mu.RUnlock()
+
 	cached, large := v.largeFolds.Get(largeFoldKey{ws, id})
 	if !large {
 		cached, _ = kept.Get(id)
 	}
+
 	a := aggregate.ToRead(key)
 	switch {
 	case cached == nil:
@@ -158,9 +170,11 @@ func (v *Views) cachedFold(
 	case int64(cached.Seq) < last && key.Kind == aggregate.Decision: // during a vote only the new ballots are folded
 		a = cached.Clone()
 	}
+
 	if err := applyRecord(ctx, v.rows(ctx, ws), id, a, math.MaxInt64, nil); err != nil {
 		return nil, err
 	}
+
 	if !large {
 		var size int64
 		if err := v.rows(ctx, ws).QueryRowContext(ctx, `SELECT coalesce(sum(length(body)), 0) FROM record WHERE aggregate = ?`, id).Scan(&size); err != nil {
@@ -168,12 +182,14 @@ func (v *Views) cachedFold(
 		}
 		large = size > maxFoldBytes
 	}
+
 	if large {
 		kept.Remove(id)
 		v.largeFolds.Add(largeFoldKey{ws, id}, a)
 	} else {
 		kept.Add(id, a)
 	}
+
 	return a, nil
 }
 

@@ -17,14 +17,17 @@ func (v *Views) wordsOf(ctx context.Context, q *apiv1.WordsOfRequest) (*apiv1.Wo
 	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
 		return nil, err
 	}
+
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	answer := &apiv1.WordsOfResponse{Forgotten: home.Initiative.Forgot(q.Participant)}
 	if q.OnlyKnown {
 		return answer, nil
 	}
+
 	return answer, v.forEachInInitiative(ctx, q.Workspace, q.Initiative,
 		func(_ aggregate.Key, _ []uint64, commits []*eventv1.Commit) error {
 			answer.Keys = append(answer.Keys, aggregate.WordsOf(q.Participant, commits)...)
@@ -53,32 +56,40 @@ func (v *Views) forEachAggregate(
 		return err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var last int64
 	var key aggregate.Key
 	var seqs []uint64
 	var commits []*eventv1.Commit
+
 	for rows.Next() {
 		var of, seq int64
 		var at aggregate.Key
+
 		var body sql.RawBytes
 		if err := rows.Scan(&of, &at.Kind, &at.ID, &seq, &body); err != nil {
 			return err
 		}
+
 		if of != last && len(commits) > 0 {
 			if err := with(key, seqs, commits); err != nil {
 				return err
 			}
 			seqs, commits = nil, nil
 		}
+
 		last, key = of, at
 		c := &eventv1.Commit{}
 		if err := proto.Unmarshal(body, c); err != nil {
 			return err
 		}
+
 		seqs, commits = append(seqs, uint64(seq)), append(commits, c)
 	}
+
 	if err := rows.Err(); err != nil || len(commits) == 0 {
 		return err
 	}
+
 	return with(key, seqs, commits)
 }

@@ -16,28 +16,34 @@ func (v *Views) getMeetingInfluence(
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	in, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
 	if err != nil {
 		return nil, err
 	}
+
 	w, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
 	if err != nil {
 		return nil, err
 	}
+
 	load := func(k aggregate.Key) (*aggregate.Aggregate, error) { return v.mustFold(ctx, q.Workspace, k.Kind, k.ID) }
 	decisions, err := aggregate.ClosedDecisions(in, load)
 	if err != nil {
 		return nil, err
 	}
+
 	now := v.clock()
 	evidenced, err := aggregate.EvidencedRole(in, load, now)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.MeetingInfluence{Role: string(evidenced)}
 	for _, d := range decisions {
 		out.Decisions = append(out.Decisions, d.ID)
 	}
+
 	if period := w.Workspace.Influence(); period != nil && now.Before(period.ClosesAt) {
 		until := influence.AsksUntil(in.Session, len(decisions) > 0, now)
 		if until.After(period.ClosesAt) {
@@ -45,6 +51,7 @@ func (v *Views) getMeetingInfluence(
 		}
 		out.AsksUntil = timestamp(until)
 	}
+
 	return out, nil
 }
 
@@ -55,15 +62,18 @@ func (v *Views) listInfluence(
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	w, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.ListInfluenceResponse{}
 	for _, p := range slices.Backward(w.Workspace.InfluencePeriods) {
 		out.Periods = append(out.Periods, &apiv1.InfluencePeriodView{
 			OpenedAt: timestamp(p.OpenedAt), ClosesAt: timestamp(p.ClosesAt), Result: p.Result,
 		})
 	}
+
 	return out, nil
 }

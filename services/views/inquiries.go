@@ -27,10 +27,12 @@ func correctionViews(d *decision.State, open opener) (all []*apiv1.CorrectionVie
 		if n+1 < len(d.Corrected) {
 			now = d.Corrected[n+1].Was
 		}
+
 		c := &apiv1.CorrectionView{
 			RecordedAt: timestamppb.New(r.At), By: r.Actor.GetParticipant(), Capacity: r.Actor.GetCapacity(),
 			Reason: open(r.Because), WithoutReason: r.Because.Sealed == nil,
 		}
+
 		if before, after := open(was.Question), open(now.Question); before != after {
 			c.QuestionBefore, c.QuestionAfter = before, after
 		}
@@ -43,14 +45,17 @@ func correctionViews(d *decision.State, open opener) (all []*apiv1.CorrectionVie
 		if before, after := was.Charter.GetRule(), now.Charter.GetRule(); !proto.Equal(before, after) {
 			c.RuleChanged, c.RuleBefore, c.RuleAfter = true, before, after
 		}
+
 		if before, after := ratification(was.Charter), ratification(now.Charter); before != after {
 			c.RatificationBefore, c.RatificationAfter = before, after
 		}
 		if before, after := was.Charter.GetPrecommittedBy(), now.Charter.GetPrecommittedBy(); before != after {
 			c.PrecommittedBefore, c.PrecommittedAfter = before, after
 		}
+
 		all = append(all, c)
 	}
+
 	return all
 }
 

@@ -29,14 +29,17 @@ func (v *Views) listJointDocuments(
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	key := aggregate.Key{Kind: aggregate.JointDocument, ID: q.Jointdocument}
 	if home, _ := key.InitiativeKey(); q.Jointdocument != "" {
 		q.Initiative = home.ID
 	}
+
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	read, out := &jointDocumentRead{home: home.Initiative}, &apiv1.ListJointDocumentsResponse{}
 	var all []*aggregate.Aggregate
 	if q.Jointdocument == "" {
@@ -48,9 +51,11 @@ func (v *Views) listJointDocuments(
 		}
 		all = append(all, one)
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	words := v.words(q.Workspace).withConsents(home.Initiative).forGroup()
 	return out, words.twice(ctx, func(open func(decider.Words) string) {
 		out.Documents = nil
@@ -71,6 +76,7 @@ func (v *Views) addDiscussions(
 	if max(int(q.Version), int(q.Since)) > len(s.Versions) {
 		return decider.Refuse("jointdocument/version-unknown")
 	}
+
 	read.decisions, read.withdrawn = map[string]*decision.State{}, map[string]bool{}
 	items := map[string]bool{}
 	for _, p := range s.Passages {
@@ -78,6 +84,7 @@ func (v *Views) addDiscussions(
 			items[id] = true
 		}
 	}
+
 	for id := range items {
 		x, err := v.mustFold(ctx, q.Workspace, aggregate.Item, id)
 		if err != nil {
@@ -85,21 +92,25 @@ func (v *Views) addDiscussions(
 		}
 		read.withdrawn[id] = x.Item.Phase == item.Withdrawn
 	}
+
 	published := map[string]bool{}
 	for _, version := range s.Versions {
 		for _, p := range version.Passages {
 			published[p.Decision] = true
 		}
 	}
+
 	if len(items) == 0 && len(published) == 0 {
 		return nil
 	}
+
 	all, err := v.folds(ctx, q.Workspace, aggregate.Decision, q.Initiative+":")
 	for _, a := range all {
 		if items[a.Decision.Item] || published[a.ID] {
 			read.decisions[a.ID] = a.Decision
 		}
 	}
+
 	return err
 }
 
@@ -108,6 +119,7 @@ func jointDocumentOf(a *aggregate.Aggregate, open opener) *apiv1.JointDocumentVi
 	view := &apiv1.JointDocumentView{
 		Id: a.ID, Title: open(s.Title), Source: open(s.Source), Change: s.Change, Changed: len(s.Draft()) > 0,
 	}
+
 	for i, version := range s.Versions {
 		one := &apiv1.VersionView{Version: uint32(i + 1), At: timestamp(version.At)}
 		for _, e := range version.Endorsements {
@@ -118,6 +130,7 @@ func jointDocumentOf(a *aggregate.Aggregate, open opener) *apiv1.JointDocumentVi
 		view.Versions = append(view.Versions, one)
 		view.Changed = !slices.Equal(draftTexts(s), versionTexts(s, uint32(i+1)))
 	}
+
 	return view
 }
 
@@ -148,6 +161,7 @@ func (r *jointDocumentRead) addPassages(
 		for id := range r.decisions {
 			view.Decisions = append(view.Decisions, id)
 		}
+
 		slices.Sort(view.Decisions)
 		for _, p := range s.Draft() {
 			one := r.passage(s, p.Texts, s.DecidedBy(p, r.decisions), open)
@@ -157,9 +171,11 @@ func (r *jointDocumentRead) addPassages(
 					Item: t.Item, By: t.By, Disputes: t.Disputes, Objection: open(t.Objection), Withdrawn: r.withdrawn[t.Item],
 				})
 			}
+
 			if one.Disputed {
 				one.Status = eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 			}
+
 			view.Passages = append(view.Passages, one)
 		}
 	} else {
@@ -167,13 +183,16 @@ func (r *jointDocumentRead) addPassages(
 			view.Passages = append(view.Passages, r.passage(s, []uint32{p.Text}, p.Decision, open))
 		}
 	}
+
 	if q.Since == 0 {
 		return
 	}
+
 	passages := map[uint32]*apiv1.PassageView{}
 	for _, p := range view.Passages {
 		passages[p.Passage] = p
 	}
+
 	view.Passages = nil
 	for _, c := range s.Compare(versionTexts(s, q.Since), versionTexts(s, q.Version)) {
 		p := passages[c.Passage]
@@ -189,9 +208,11 @@ func (r *jointDocumentRead) addPassages(
 		default:
 			p.Change = apiv1.PassageChange_PASSAGE_CHANGE_CHANGED
 		}
+
 		if c.Before != 0 && p.Change != apiv1.PassageChange_PASSAGE_CHANGE_SAME {
 			p.Before = r.text(s, c.Before, open)
 		}
+
 		view.Passages = append(view.Passages, p)
 	}
 }
@@ -208,6 +229,7 @@ func (r *jointDocumentRead) passage(
 			view.Status, view.StatedIn, view.Decision = text.Stated, open(text.StatedIn), ""
 		}
 	}
+
 	return view
 }
 
@@ -217,6 +239,7 @@ func votedText(documents []*aggregate.Aggregate, d *decision.State, home *initia
 	if d.Proposal.Sealed != nil || len(d.Options) > 0 {
 		return open(d.Proposal)
 	}
+
 	var texts []string
 	for _, a := range documents {
 		for _, number := range a.JointDocument.VotedOn(d) {
@@ -225,6 +248,7 @@ func votedText(documents []*aggregate.Aggregate, d *decision.State, home *initia
 			}
 		}
 	}
+
 	return strings.Join(texts, "\n\n")
 }
 

@@ -16,12 +16,14 @@ import (
 // change.
 func (h *house) passages(version, since uint32) string {
 	h.t.Helper()
+
 	all, err := h.views.listJointDocuments(context.Background(), &apiv1.ListJointDocumentsRequest{
 		Workspace: "dsm", Jointdocument: "csm:t1", Version: version, Since: since, AtLeastSequence: h.seq,
 	})
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	var short []string
 	for _, p := range all.Documents[0].Passages {
 		one := strings.TrimPrefix(p.Status.String(), "PASSAGE_STATUS_")
@@ -31,13 +33,16 @@ func (h *house) passages(version, since uint32) string {
 		if p.Disputed {
 			one += " disputed"
 		}
+
 		for _, text := range p.Texts {
 			if one += " -"; text.Text != "" {
 				one = strings.TrimSuffix(one, "-") + text.Text
 			}
 		}
+
 		short = append(short, one)
 	}
+
 	return strings.Join(short, "; ")
 }
 
@@ -50,8 +55,10 @@ func write(by string, passage uint32, replaces ...uint32) *commandv1.WritePassag
 // People in a meeting read the text that they vote on, even if a person changes the passage during the vote.
 func TestVotersReadThePassage(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	h.servePeople("No smoking.")
+
 	expect := func(when, want string) {
 		t.Helper()
 		room := h.session().Items[0].Decisions[0].Proposal
@@ -59,6 +66,7 @@ func TestVotersReadThePassage(t *testing.T) {
 			t.Errorf("%s: the meeting shows %q and the decision %q, want %q", when, room, own, want)
 		}
 	}
+
 	h.do(&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"})
 	expect("about no text", "")
 	table := &commandv1.TablePassage{Workspace: "dsm", Jointdocument: "csm:t1", Passage: 1, Item: "csm:i1", By: "p1"}
@@ -76,6 +84,7 @@ func TestVotersReadThePassage(t *testing.T) {
 		}},
 		write("u2", 1, 1),
 	)
+
 	expect("changed during the vote", "No smoking.")
 	h.do(&commandv1.ForgetParticipant{
 		Workspace: "dsm", Initiative: "csm", Participant: "u1", Keys: [][]byte{[]byte("u1")},
@@ -86,17 +95,21 @@ func TestVotersReadThePassage(t *testing.T) {
 // The status in a version stays that of its own decision, whatever the group decides later about other texts.
 func TestPublishedVersionsKeepTheirStatus(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	h.servePeople("ok")
+
 	expect := func(version, since uint32, want string) {
 		t.Helper()
 		if got := h.passages(version, since); got != want {
 			t.Errorf("version %d since %d: %s\nwant %s", version, since, got, want)
 		}
 	}
+
 	publish := func(change uint32, decisions ...string) proto.Message {
 		return &commandv1.PublishVersion{Workspace: "dsm", Jointdocument: "csm:t1", Change: change, Decisions: decisions}
 	}
+
 	electors := []*eventv1.Elector{
 		{Participant: "u1", Constituency: "user", Standing: binding, Present: true},
 		{Participant: "p1", Constituency: "professional", Standing: binding, Present: true},
@@ -108,6 +121,7 @@ func TestPublishedVersionsKeepTheirStatus(t *testing.T) {
 			Workspace: "dsm", Jointdocument: "csm:t1", Passage: 1, Item: "csm:i1", By: "p1", Objection: sealedUnder("o"),
 		},
 	)
+
 	expect(0, 0, "OPEN disputed ok; OPEN ok")
 	h.decide("d1", majority(), electors, nil)
 	expect(0, 0, "UNANIMOUS ok; OPEN ok")

@@ -66,8 +66,10 @@ func (p *projector) judge(ctx context.Context, tx *sql.Tx, ids []int64, parts ma
 			return err
 		}
 	}
+
 	changed := changes{}
 	defer deriveConcurrently(matters)()
+
 	for _, m := range matters {
 		if m.once.Do(m.derive); !m.derived {
 			m.derive()
@@ -78,12 +80,14 @@ func (p *projector) judge(ctx context.Context, tx *sql.Tx, ids []int64, parts ma
 		if err := m.write(ctx, tx, parts, changed); err != nil {
 			return err
 		}
+
 		if len(m.judgements) == 0 && len(p.open) < maxProjectorFolds {
 			p.open[m.id] = true
 		} else {
 			delete(p.open, m.id)
 		}
 	}
+
 	return changed.write(ctx, tx)
 }
 
@@ -98,6 +102,7 @@ func deriveConcurrently(matters []*decisionInput) (stop func()) {
 			}
 		})
 	}
+
 	return func() { next.Store(int64(len(matters))); helping.Wait() }
 }
 
@@ -107,26 +112,32 @@ func (p *projector) gather(ctx context.Context, tx *sql.Tx, id int64) (*decision
 		id: id, games: p.games, withoutRoles: p.created[id] || p.open[id], key: aggregate.Key{Kind: aggregate.Decision},
 		item: aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}),
 	}
+
 	if kept, ok := p.folds.Get(id); ok {
 		m.key = kept.Key
 	} else if err := tx.QueryRowContext(ctx, `SELECT key FROM aggregate WHERE id = ?`, id).Scan(&m.key.ID); err != nil {
 		return nil, err
 	}
+
 	a, err := p.folded(ctx, tx, id, m.key)
 	if err != nil {
 		return nil, err
 	}
+
 	m.decision, m.current = a.Aggregate, a.Aggregate
 	m.initiative, m.session, m.own = decision.Split(m.key.ID)
+
 	d := a.Decision
 	if d.Item != "" { // a struck decision has no item
 		if m.itemID, m.item, err = p.existing(ctx, tx, aggregate.Key{Kind: aggregate.Item, ID: d.Item}); err != nil {
 			return nil, err
 		}
 	}
+
 	if _, m.meeting, err = p.existing(ctx, tx, aggregate.Key{Kind: aggregate.Session, ID: m.session}); err != nil {
 		return nil, err
 	}
+
 	if d.Phase == decision.Open && m.meeting.Session != nil {
 		_, home, err := p.existing(ctx, tx, aggregate.Key{Kind: aggregate.Initiative, ID: m.initiative})
 		if err != nil {
@@ -134,20 +145,24 @@ func (p *projector) gather(ctx context.Context, tx *sql.Tx, id int64) (*decision
 		}
 		m.current = m.current.In(aggregate.RoomOf(home, m.meeting))
 	}
+
 	if d.Phase == decision.Closed {
 		var came int64
 		if came, err = p.lastEnrolment(ctx, tx, m.initiative); err != nil {
 			return nil, err
 		}
+
 		// The common case: no person joined the roll shortly before the vote.
 		if came < d.OpenedAt.Add(-evidence.Shortly).UnixNano() {
 			m.before.Rule = a.charters.Changed(d.OpenedAt)
 			return m, nil
 		}
+
 		m.before, err = recentChanges(ctx, tx, m.initiative, d, a.charters, func() (int64, error) {
 			return p.firstVote(ctx, tx, m.initiative)
 		})
 	}
+
 	return m, err
 }
 
@@ -161,10 +176,12 @@ func (m *decisionInput) derive() {
 			return
 		}
 	}
+
 	if m.titles, m.err = sealedTitles(d).encode(); m.err != nil {
 		m.derived = true
 		return
 	}
+
 	m.summary, m.err = written.Marshal(summaryOfDecision(m.current))
 	m.lastAt = lastAt(d, m.session, m.item, m.meeting)
 	if d.Phase == decision.Closed {
@@ -178,6 +195,7 @@ func (m *decisionInput) derive() {
 	} else {
 		m.part = evidence.OfUndecided(m.decision).Append(nil)
 	}
+
 	m.derived = true
 }
 
@@ -197,10 +215,12 @@ func (m *decisionInput) write(ctx context.Context, tx *sql.Tx, parts map[partKey
 			return err
 		}
 	}
+
 	kind := int32(0)
 	if m.meeting.Session != nil {
 		kind = int32(m.meeting.Session.Kind)
 	}
+
 	_, err = tx.ExecContext(ctx,
 		`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq, rules, posed_at, opened_at, question, question_commit, titles, summary, asked)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
@@ -214,14 +234,17 @@ func (m *decisionInput) write(ctx context.Context, tx *sql.Tx, parts map[partKey
 	if err != nil {
 		return err
 	}
+
 	if len(m.judgements) > 0 {
 		_, err = tx.ExecContext(ctx, `INSERT INTO judged (decision, roles) VALUES (?, ?) ON CONFLICT DO UPDATE SET roles = excluded.roles`, m.id, m.roles)
 	} else if !m.withoutRoles {
 		_, err = tx.ExecContext(ctx, `DELETE FROM judged WHERE decision = ?`, m.id)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	at := partKey{m.initiative, m.id, "", m.key}
 	when, touched := parts[at]
 	if !touched {
@@ -230,6 +253,7 @@ func (m *decisionInput) write(ctx context.Context, tx *sql.Tx, parts map[partKey
 	if err := writePart(ctx, tx, at, when, m.lastAt, m.part); err != nil {
 		return err
 	}
+
 	return updateLedger(
 		ctx, tx, m.id, was, ledgerContent{m.initiative, unixMilli(d.ClosedAt), kind, groupsOf(m.judgements)}, changed,
 	)

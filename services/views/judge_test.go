@@ -14,5 +14,6 @@ func TestFindAhead_RecoversFromPanic(t *testing.T) {
 			t.Error("whoever writes did not meet the panic")
 		}
 	}()
+
 	m.derive()
 }

@@ -74,6 +74,7 @@ func newEarlier(dir string) (*pastTables, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	dir = filepath.Join(dir, "known")
 	return &pastTables{
 		dir: dir, slots: make(chan struct{}, runtime.GOMAXPROCS(0)), lastCommits: cuts, kept: map[cutoff]*knownTables{},
@@ -105,6 +106,7 @@ func requestedKnowledge(q proto.Message) (ws string, at *timestamppb.Timestamp) 
 	}:
 		return q.GetWorkspace(), q.GetPeriod().GetKnownAt()
 	}
+
 	return "", nil
 }
 
@@ -150,19 +152,23 @@ func (v *Views) asKnownAt(ctx context.Context, ws string, at time.Time) (then *V
 			return nil, nil, ctx.Err()
 		}
 	}
+
 	workspaces, err := v.ready(ctx, ws, 0, false)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	then = &Views{conn: v.conn, log: v.log, logger: v.logger, ctx: v.ctx, partitions: v.partitions, readings: v.readings,
 		joined: v.joined, judged: v.judged, largeFolds: v.largeFolds,
 		clock: func() time.Time { return at }, present: v, stores: map[string]*workspaceStore{}, upTo: map[string]uint64{}}
 	var taken []cutoff
+
 	done = func() {
 		for _, e := range taken {
 			v.earlier.release(e)
 		}
 	}
+
 	for _, ws := range workspaces {
 		upTo, err := v.lastCommitBy(ctx, ws, at)
 		if err != nil {
@@ -175,6 +181,7 @@ func (v *Views) asKnownAt(ctx context.Context, ws string, at time.Time) (then *V
 			v.acquire(cutoff{ws, upTo}) // all table sets are built concurrently
 		}
 	}
+
 	for _, e := range taken {
 		t := v.earlier.of(e)
 		select {
@@ -183,12 +190,15 @@ func (v *Views) asKnownAt(ctx context.Context, ws string, at time.Time) (then *V
 			done()
 			return nil, nil, decider.Refuse("evidence/being-prepared")
 		}
+
 		if t.err != nil {
 			done()
 			return nil, nil, t.err
 		}
+
 		then.stores[e.workspace] = t.shelf
 	}
+
 	return then, done, nil
 }
 
@@ -200,9 +210,11 @@ func (v *Views) readyPast(ws string) ([]string, error) {
 			all = append(all, known)
 		}
 	}
+
 	if ws != "" && len(all) == 0 {
 		return nil, decider.Refuse("evidence/nothing-known", "when", v.clock().UTC().Format(time.RFC3339))
 	}
+
 	slices.Sort(all)
 	return all, nil
 }
@@ -214,10 +226,12 @@ func (v *Views) lastCommitBy(ctx context.Context, ws string, at time.Time) (uint
 	if seq, ok := v.earlier.lastCommits.Get(key); ok {
 		return seq, nil
 	}
+
 	last, err := v.log.Last(ctx, ws)
 	if err != nil {
 		return 0, err
 	}
+
 	upTo := uint64(sort.Search(int(last), func(n int) bool {
 		for r, cannot := range v.log.Read(ctx, ws, uint64(n)+1, uint64(n)+1) {
 			if err = errors.Join(err, cannot); cannot == nil {
@@ -226,9 +240,11 @@ func (v *Views) lastCommitBy(ctx context.Context, ws string, at time.Time) (uint
 		}
 		return false
 	}))
+
 	if err == nil {
 		v.earlier.lastCommits.Add(key, upTo)
 	}
+
 	return upTo, err
 }
 
@@ -243,6 +259,7 @@ func (v *Views) acquire(key cutoff) {
 	e := v.earlier
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	t := e.kept[key]
 	if t == nil {
 		t = &knownTables{made: make(chan struct{})}
@@ -254,6 +271,7 @@ func (v *Views) acquire(key cutoff) {
 			close(t.made)
 		})
 	}
+
 	t.readers++
 	t.asked = time.Now()
 }
@@ -261,6 +279,7 @@ func (v *Views) acquire(key cutoff) {
 func (e *pastTables) release(key cutoff) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	e.kept[key].readers--
 	for {
 		var oldest *cutoff
@@ -276,9 +295,11 @@ func (e *pastTables) release(key cutoff) {
 				oldest = &k
 			}
 		}
+
 		if len(e.kept) <= maxKnownTables || oldest == nil {
 			return
 		}
+
 		_ = e.kept[*oldest].shelf.db.Close() // unused, and the log still has all of its data
 		_ = removeTables(e.dir, oldest.file())
 		delete(e.kept, *oldest)
@@ -298,12 +319,14 @@ func (t *knownTables) done() bool {
 func (e *pastTables) close() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	var all error
 	for _, t := range e.kept {
 		if t.done() && t.err == nil {
 			all = errors.Join(all, t.shelf.db.Close())
 		}
 	}
+
 	clear(e.kept)
 	return errors.Join(all, os.RemoveAll(e.dir))
 }
@@ -317,6 +340,7 @@ func (v *Views) makeTables(ctx context.Context, key cutoff) (*workspaceStore, er
 	if err != nil {
 		return nil, err
 	}
+
 	if db == nil {
 		if db, err = openDB(v.earlier.dir, key.file()); err != nil {
 			return nil, err
@@ -325,10 +349,12 @@ func (v *Views) makeTables(ctx context.Context, key cutoff) (*workspaceStore, er
 			return nil, errors.Join(err, db.Close(), removeTables(v.earlier.dir, key.file()))
 		}
 	}
+
 	folds, err := lru.New[int64, *aggregate.Aggregate](maxFolds / 8)
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	return &workspaceStore{db: db, folds: folds}, nil
 }
 
@@ -343,14 +369,17 @@ func (v *Views) copyTables(ctx context.Context, key cutoff) (*sqlite.DB, error) 
 	if err := sqlite.Copy(ctx, filepath.Join(v.dir, key.workspace+".db"), filepath.Join(v.earlier.dir, key.file()+".db")); err != nil {
 		return nil, err
 	}
+
 	db, err := openDB(v.earlier.dir, key.file())
 	if err != nil {
 		return nil, errors.Join(err, removeTables(v.earlier.dir, key.file()))
 	}
+
 	var at uint64
 	err = db.Read().QueryRowContext(ctx, `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`, viewName, key.workspace).Scan(&at)
 	if err == nil && at == key.upTo {
 		return db, nil
 	}
+
 	return nil, errors.Join(err, db.Close(), removeTables(v.earlier.dir, key.file()))
 }

@@ -13,6 +13,7 @@ import (
 
 func TestGetSession_OmitsOnlySeatsThatTheCallerKnows(t *testing.T) {
 	t.Parallel()
+
 	h := assembly(t, 6)
 	read := func(known uint64) *apiv1.SessionView {
 		q := &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: h.seq, WithoutLists: true}
@@ -22,12 +23,14 @@ func TestGetSession_OmitsOnlySeatsThatTheCallerKnows(t *testing.T) {
 		}
 		return view
 	}
+
 	first := read(0)
 	late := first.Seats[5].Participant
 	h.do(&commandv1.CastBallots{Workspace: "dsm", Decision: "csm:s1:d2", Ballots: []*eventv1.BallotCast{
 		{Participant: late, Choice: eventv1.Choice_CHOICE_AGAINST},
 	}})
 	whole := read(0)
+
 	whole.Seats = nil
 	if got := read(first.Sequence); !proto.Equal(got, whole) {
 		t.Errorf("after a ballot: got %v, want %v", got, whole)
@@ -35,6 +38,7 @@ func TestGetSession_OmitsOnlySeatsThatTheCallerKnows(t *testing.T) {
 	if got := read(h.seq + 1); len(got.Seats) != 6 {
 		t.Errorf("a caller from before a restore got %d seats", len(got.Seats))
 	}
+
 	for what, change := range map[string]proto.Message{
 		"the session": &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{
 			{Participant: late, Offices: []eventv1.Office{eventv1.Office_OFFICE_FACILITATOR}},

@@ -69,6 +69,7 @@ func (v *Views) addLatePower(
 	if !slices.ContainsFunc(all, func(j *apiv1.Judgement) bool { return slices.Contains(j.Flags, role.PowerLater) }) {
 		return nil
 	}
+
 	late, key := v.today().late, latePowerKey{workspace: ws, decision: id}
 	if then == nil {
 		then = v.past(ws, v.clock().UTC())
@@ -82,6 +83,7 @@ func (v *Views) addLatePower(
 	} else if d != nil {
 		key.last = int64(d.Seq)
 	}
+
 	if figures, known := late.figures.Get(key); known {
 		for _, j := range all {
 			if at := slices.Index(j.Flags, role.PowerLater); at >= 0 {
@@ -91,15 +93,19 @@ func (v *Views) addLatePower(
 		}
 		return nil
 	}
+
 	late.mu.Lock()
 	defer late.mu.Unlock()
+
 	if late.waiting[key] || len(late.waiting) >= maxLateRequests {
 		return nil
 	}
+
 	c, err := then.caseOf(ctx, id)
 	if err != nil || c == nil {
 		return err
 	}
+
 	late.waiting[key] = true
 	late.requests <- latePowerRequest{key, c} // has space, because waiting is as long
 	return nil
@@ -119,17 +125,21 @@ func (v *Views) computeLatePowers() {
 					return f != role.PowerEstimated && f != role.Weak
 				})}
 			}
+
 			if v.ctx.Err() != nil {
 				return
 			}
+
 			v.late.figures.Add(r.latePowerKey, figures)
 			v.late.mu.Lock()
 			delete(v.late.waiting, r.latePowerKey)
 			v.late.mu.Unlock()
+
 			initiative, _, _ := decision.Split(r.decision)
 			m := nats.NewMsg("changed." + r.workspace + "." + initiative)
 			m.Data = strconv.AppendUint(nil, v.sequence(r.workspace), 10)
 			m.Header.Set(bus.HeaderCalm, "1")
+
 			if err := v.conn.PublishMsg(m); err != nil {
 				v.logger.Warn("views: late power could not be announced", "workspace", r.workspace, "error", err)
 			}

@@ -24,16 +24,19 @@ func (v *Views) ledSessions(ctx context.Context, q *apiv1.LeadsRequest) (*apiv1.
 	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
 		return nil, err
 	}
+
 	sessions, err := v.folds(ctx, q.Workspace, aggregate.Session, q.Initiative+":")
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.LeadsResponse{Sequence: v.sequence(q.Workspace)}
 	for _, s := range sessions {
 		if q.Participant != "" && s.Session.Lead == q.Participant {
 			out.Sessions = append(out.Sessions, s.ID)
 		}
 	}
+
 	return out, nil
 }
 
@@ -42,14 +45,17 @@ func leadView(s *session.State) *apiv1.LeadView {
 	if s.Lead == "" && len(s.Asks) == 0 && len(s.Leads) == 0 {
 		return nil
 	}
+
 	view := &apiv1.LeadView{Participant: s.Lead}
 	for _, a := range s.Asks {
 		present, agreed, needed := s.Count(a)
 		view.Asks = append(view.Asks, &apiv1.LeadAsk{Participant: a.Participant, Among: present, Agreed: agreed, Needed: uint32(needed)})
 	}
+
 	for _, c := range s.Leads {
 		view.Changes = append(view.Changes, &apiv1.LeadChange{Participant: c.Participant, At: timestamp(c.At), Agreed: c.Agreed, Present: c.Present, Sequence: c.Seq})
 	}
+
 	return view
 }
 
@@ -62,11 +68,13 @@ func (v *Views) waitingItems(
 	if s.Session.Phase == session.Closed {
 		return raisedHands(s, items) // shown to the people who were not heard; nothing else waits after the close
 	}
+
 	var list []*apiv1.Waiting
 	home, _ := s.InitiativeKey()
 	for _, r := range v.waitingReturns(ctx, ws, home.ID) {
 		list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_RETURN, ReturnId: r.Id, Name: r.Name, At: r.At})
 	}
+
 	list = append(list, raisedHands(s, items)...)
 	list = append(list, aroundVotes(s.Session, here)...)
 	var proposed []*aggregate.Aggregate
@@ -76,15 +84,18 @@ func (v *Views) waitingItems(
 			proposed = append(proposed, i)
 		}
 	}
+
 	slices.SortStableFunc(proposed, func(a, b *aggregate.Aggregate) int { return cmp.Compare(a.Item.ProposedSeq, b.Item.ProposedSeq) })
 	for _, i := range proposed {
 		list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_PROPOSAL, Item: i.ID, Participant: i.Item.ProposedBy, At: timestamp(i.Item.ProposedAt)})
 	}
+
 	for _, d := range decisions {
 		if d.summary.Contested {
 			list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_DISPUTE, Decision: d.summary.Id, Item: d.summary.Item})
 		}
 	}
+
 	return list
 }
 
@@ -96,21 +107,25 @@ func aroundVotes(s *session.State, decisions []*aggregate.Aggregate) (list []*ap
 		if d.Decision.Phase != decision.Open || d.Decision.Stopped {
 			continue
 		}
+
 		about := func(kind apiv1.WaitingKind, who string) {
 			list = append(list, &apiv1.Waiting{Kind: kind, Decision: d.ID, Item: d.Decision.Item, Participant: who})
 		}
+
 		asked := map[string]bool{}
 		for _, e := range d.Decision.Electors {
 			if asked[e.Participant] = true; d.Decision.Ballots[e.Participant].Refuted {
 				about(apiv1.WaitingKind_WAITING_KIND_ENTERED_REFUSED, e.Participant)
 			}
 		}
+
 		for _, seat := range s.Seats {
 			if !seat.Left && !asked[seat.Participant] {
 				about(apiv1.WaitingKind_WAITING_KIND_WITHOUT_VOTE, seat.Participant)
 			}
 		}
 	}
+
 	return list
 }
 
@@ -129,6 +144,7 @@ func raisedHands(s *aggregate.Aggregate, items []*aggregate.Aggregate) (list []*
 			}
 		}
 	}
+
 	return list
 }
 
@@ -151,6 +167,7 @@ func namesakes(home *initiative.State, open opener, among func(participant strin
 		number      uint32
 	}
 	count, listed := map[string]uint32{}, map[string][]namesake{}
+
 	for _, m := range home.Members {
 		name := sameName(open(m.Name))
 		if name == "" {
@@ -160,6 +177,7 @@ func namesakes(home *initiative.State, open opener, among func(participant strin
 			listed[name] = append(listed[name], namesake{m.Participant, count[name]})
 		}
 	}
+
 	numbers := map[string]uint32{}
 	for _, people := range listed {
 		for _, p := range people {
@@ -168,6 +186,7 @@ func namesakes(home *initiative.State, open opener, among func(participant strin
 			}
 		}
 	}
+
 	return numbers
 }
 

@@ -47,15 +47,18 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	r, err := v.readSession(ctx, q)
 	if err != nil {
 		return nil, err
 	}
+
 	upTo, s, home, items, decisions := r.upTo, r.session, r.home, r.items, r.decisions
 	room := aggregate.RoomOf(home, s)
 	for i, d := range decisions {
 		decisions[i] = d.In(room)
 	}
+
 	talk := measureSpeaking(s, home.Initiative, items)
 	floor := floorView(s, home.Initiative, items, talk)
 	standing := minutesSequence(s, items, decisions)
@@ -64,9 +67,11 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 	now := v.clock()
 	var view *apiv1.SessionView
 	titles := map[string]string{}
+
 	// Names are most of the cost in a large room, and ballots do not change them.
 	known := bus.KnownSequence(ctx)
 	withSeats := known < max(s.Seq, home.Seq) || known > upTo
+
 	err = v.words(q.Workspace).withConsents(home.Initiative).forGroup().atMost(openedBytes).twice(ctx,
 		func(open func(decider.Words) string) {
 			view = &apiv1.SessionView{Session: sessionOf(s, open, now),
@@ -79,6 +84,7 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 				Calls: uint32(len(s.Session.Calls)), Forms: formsOf(s.Session),
 				WithoutBreakSince: timestamp(s.Session.WithoutBreakSince()),
 				SmallCells:        r.smallCells, Themes: themesOf(s.Session.Themes, open)}
+
 			for _, w := range waiting {
 				if at := slices.IndexFunc(items, func(i *aggregate.Aggregate) bool {
 					return i.ID == w.Item
@@ -86,15 +92,18 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 					w.Name = open(items[at].Item.Title)
 				}
 			}
+
 			if withSeats {
 				view.Seats = participantViews(s.Session, home.Initiative, open)
 				view.Waiting = append(slices.Clip(waiting), duplicatesInRoom(s.Session, home.Initiative, open)...)
 			}
+
 			for _, a := range r.questionnaires {
 				if a.Questionnaire.Session == s.ID {
 					titles[a.ID] = open(a.Questionnaire.Title)
 				}
 			}
+
 			for _, p := range agenda {
 				one := itemOf(p.item, open)
 				one.EarlierContributions = p.earlier
@@ -102,9 +111,11 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 				if at, reached := s.Session.ReachedAt(one.Id); reached {
 					one.ReachedAt = timestamp(at)
 				}
+
 				for _, c := range p.said {
 					one.Contributions = append(one.Contributions, c.view(home.Initiative, open))
 				}
+
 				for _, d := range p.decided {
 					show, at := decisionView, upTo
 					switch {
@@ -113,27 +124,33 @@ func (v *Views) getSession(ctx context.Context, q *apiv1.GetSessionRequest) (*ap
 					case d.withoutPeople:
 						show = historyView
 					}
+
 					// Clients reload these lists only after a change of the decision, not after every raised hand.
 					if q.WithoutLists {
 						at = d.Seq
 					}
+
 					shown := show(d.Aggregate, open, at, d.count)
 					if q.WithoutLists {
 						shown.Turnout = turnoutView(d.Decision)
 					}
+
 					shown.Proposal = votedText(r.documents, d.Decision, home.Initiative, open)
 					shown.StandingRule = standingRuleOf(restsOn(d.Decision, home.Initiative), open)
 					one.Decisions = append(one.Decisions, shown)
 				}
+
 				view.Items = append(view.Items, one)
 			}
 		})
 	if len(titles) > 0 && err == nil {
 		view.Questionnaires = v.askedInSession(ctx, q.Workspace, s.ID, r.questionnaires, titles, now)
 	}
+
 	for _, i := range view.GetItems() {
 		v.boxes(ctx, q.Workspace, i.Decisions...)
 	}
+
 	return view, err
 }
 
@@ -156,10 +173,12 @@ func (v *Views) readSession(ctx context.Context, q *apiv1.GetSessionRequest) (r 
 		return r, err
 	}
 	defer end()
+
 	r.upTo = upTo
 	if r.session, err = v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session); err != nil {
 		return r, err
 	}
+
 	key, _ := r.session.InitiativeKey()
 	if r.home, err = v.mustFold(ctx, q.Workspace, aggregate.Initiative, key.ID); err != nil {
 		return r, err
@@ -173,12 +192,14 @@ func (v *Views) readSession(ctx context.Context, q *apiv1.GetSessionRequest) (r 
 	if r.decisions, err = v.folds(ctx, q.Workspace, aggregate.Decision, q.Session+":"); err != nil {
 		return r, err
 	}
+
 	if r.questionnaires, err = v.folds(ctx, q.Workspace, aggregate.Questionnaire, key.ID+":"); err != nil {
 		return r, err
 	}
 	if r.documents, err = v.folds(ctx, q.Workspace, aggregate.JointDocument, key.ID+":"); err != nil {
 		return r, err
 	}
+
 	for _, i := range r.items {
 		for _, source := range i.Item.Sources {
 			if source.Session != "" {
@@ -190,6 +211,7 @@ func (v *Views) readSession(ctx context.Context, q *apiv1.GetSessionRequest) (r 
 			}
 		}
 	}
+
 	r.listed, err = v.listDecisions(ctx, q.Workspace, key.ID)
 	return r, err
 }
@@ -222,6 +244,7 @@ func (c *contribution) view(home *initiative.State, open opener) *apiv1.Contribu
 		Amends: c.Amends, TakesUp: c.TakesUp, Corrections: c.Corrections, CorrectedAt: timestamp(c.CorrectedAt),
 		WordsGone: wordsGone(&c.Contribution, home),
 	}
+
 	switch {
 	case view.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN, c.Forgotten:
 		view.HiddenReason = open(c.Reason)
@@ -231,6 +254,7 @@ func (c *contribution) view(home *initiative.State, open opener) *apiv1.Contribu
 	default:
 		view.Text = open(c.Words)
 	}
+
 	return view
 }
 
@@ -246,6 +270,7 @@ func wordsGone(c *item.Contribution, home *initiative.State) apiv1.WordsGone {
 	case c.Text != nil && home.SaysNo(c.By, initiative.WordsInMinutes):
 		return apiv1.WordsGone_WORDS_GONE_WITHHELD
 	}
+
 	return apiv1.WordsGone_WORDS_GONE_UNSPECIFIED
 }
 
@@ -278,6 +303,7 @@ func sidesOf(codes []string) (sides []*apiv1.SideView) {
 		}
 		sides[at].People++
 	}
+
 	return sides
 }
 
@@ -297,6 +323,7 @@ func agendaOf(
 		}
 		agenda, on[id] = append(agenda, p), p
 	}
+
 	for _, d := range decisions {
 		if p := on[d.Decision.Item]; p != nil {
 			p.decided = append(p.decided, &agendaDecision{
@@ -304,6 +331,7 @@ func agendaOf(
 			})
 		}
 	}
+
 	limitContributions(agenda)
 	limitDecisions(agenda)
 	return agenda
@@ -315,9 +343,11 @@ func limitContributions(agenda []*agendaItem) {
 	for _, p := range agenda {
 		all = append(all, p.said...)
 	}
+
 	slices.SortStableFunc(all, func(a, b *contribution) int {
 		return cmp.Or(cmp.Compare(b.Seq, a.Seq), cmp.Compare(b.Number, a.Number))
 	})
+
 	room, gone := maxWordBytes, map[*contribution]bool{}
 	for i, c := range all {
 		size := len(c.Words.Sealed.GetCiphertext())
@@ -328,6 +358,7 @@ func limitContributions(agenda []*agendaItem) {
 			room -= size
 		}
 	}
+
 	for _, p := range agenda {
 		before := len(p.said)
 		p.said = slices.DeleteFunc(p.said, func(c *contribution) bool { return gone[c] })
@@ -341,15 +372,18 @@ func limitDecisions(agenda []*agendaItem) {
 	for _, p := range agenda {
 		all = append(all, p.decided...)
 	}
+
 	over := func(d *agendaDecision) int {
 		if d.Decision.Phase == decision.Closed {
 			return 1
 		}
 		return 0
 	}
+
 	slices.SortStableFunc(all, func(a, b *agendaDecision) int {
 		return cmp.Or(cmp.Compare(over(a), over(b)), cmp.Compare(b.Decision.FirstSeq, a.Decision.FirstSeq))
 	})
+
 	room := maxDecisionBytes
 	for _, d := range all {
 		size := courseSize(d.Decision)
@@ -377,13 +411,16 @@ func courseSize(d *decision.State) (size int) {
 	for _, x := range d.Amendments {
 		size += len(x.Text.Sealed.GetCiphertext()) + perElector
 	}
+
 	for _, a := range d.Acts {
 		size += proto.Size(a.ActRecorded) + perElector
 	}
+
 	for _, x := range append(slices.Clone(d.Disputes), d.Settled...) {
 		size += len(x.Proposal.Sealed.GetCiphertext()) + len(x.Answer.Sealed.GetCiphertext())
 		size += len(x.Text.Sealed.GetCiphertext()) + len(x.How.Sealed.GetCiphertext()) + perElector
 	}
+
 	return size
 }
 
@@ -392,11 +429,13 @@ func (v *Views) listContributions(ctx context.Context, q *apiv1.ListContribution
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	upTo := v.sequence(q.Workspace)
 	i, err := v.mustFold(ctx, q.Workspace, aggregate.Item, q.Item)
 	if err != nil {
 		return nil, err
 	}
+
 	var page []*contribution
 	next, room := uint32(0), pageBytes
 	for _, c := range i.Item.In(q.Session) {
@@ -410,10 +449,12 @@ func (v *Views) listContributions(ctx context.Context, q *apiv1.ListContribution
 		}
 		page, room = append(page, &contribution{Contribution: c}), room-size
 	}
+
 	home, err := v.homeOf(ctx, q.Workspace, i.Key)
 	if err != nil {
 		return nil, err
 	}
+
 	var out *apiv1.ListContributionsResponse
 	err = v.words(q.Workspace).withConsents(home).forGroup().twice(ctx, func(open func(decider.Words) string) {
 		out = &apiv1.ListContributionsResponse{Next: next, Sequence: upTo}
@@ -421,6 +462,7 @@ func (v *Views) listContributions(ctx context.Context, q *apiv1.ListContribution
 			out.Contributions = append(out.Contributions, c.view(home, open))
 		}
 	})
+
 	return out, err
 }
 
@@ -430,20 +472,24 @@ func participantViews(s *session.State, home *initiative.State, open opener) []*
 	for n := range home.Members {
 		number[home.Members[n].Participant] = n + 1
 	}
+
 	var out []*apiv1.ParticipantView
 	seated := make(map[string]bool, len(s.Seats))
 	for _, seat := range s.Seats {
 		seated[seat.Participant] = seat.MergedInto == ""
 	}
+
 	alike := namesakes(home, open, func(who string) bool { return seated[who] })
 	for _, seat := range s.Seats {
 		if seat.MergedInto != "" { // the person's first participant has the seat
 			continue
 		}
+
 		var member initiative.Member
 		if n := number[seat.Participant]; n > 0 {
 			member = home.Members[n-1]
 		}
+
 		p := participantOf(member, open)
 		p.Participant, p.Constituency, p.EmployedByDepartment, p.SpeaksFor = seat.Participant, seat.Constituency, seat.EmployedByDepartment, seat.Sides()
 		p.Offices, p.Present, p.Absent, p.Namesake = seat.Offices, !seat.Left, seat.Absent, alike[seat.Participant]
@@ -451,6 +497,7 @@ func participantViews(s *session.State, home *initiative.State, open opener) []*
 		p.Excused, p.CameAt, p.LeftAt, p.Elsewhere = seat.Excused, timestamp(seat.CameAt), timestamp(seat.LeftAt), seat.Elsewhere
 		out = append(out, p)
 	}
+
 	return out
 }
 

@@ -25,6 +25,7 @@ func possibleDuplicates(home *initiative.State, open opener) map[string][]string
 	for i := range home.Members {
 		names[i] = open(home.Members[i].Name)
 	}
+
 	for i, others := range initiative.AlikeAmong(names) {
 		for _, j := range others {
 			if one, other := home.Members[i], home.Members[j]; maybeSamePerson(home, one, other) {
@@ -32,6 +33,7 @@ func possibleDuplicates(home *initiative.State, open opener) map[string][]string
 			}
 		}
 	}
+
 	return alike
 }
 
@@ -47,9 +49,11 @@ func duplicatesInRoom(s *session.State, home *initiative.State, open opener) (li
 	if s.Phase != session.Open {
 		return nil
 	}
+
 	came := func(who string) int {
 		return slices.IndexFunc(s.Seats, func(x session.Seat) bool { return x.Participant == who && x.MovedSeq != 0 })
 	}
+
 	for second, others := range possibleDuplicates(home, open) {
 		if i := came(second); i < 0 || s.Seats[i].Left {
 			continue
@@ -61,11 +65,13 @@ func duplicatesInRoom(s *session.State, home *initiative.State, open opener) (li
 			}
 		}
 	}
+
 	slices.SortFunc(list, func(a, b *apiv1.Waiting) int {
 		if home.First(a.Participant, b.Participant) {
 			return -1
 		}
 		return 1
 	})
+
 	return list
 }

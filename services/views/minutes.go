@@ -21,30 +21,36 @@ func (v *Views) exportMinutes(ctx context.Context, q *apiv1.ExportMinutesRequest
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	initiative, own, _ := strings.Cut(q.Session, ":")
 	r, err := v.minutesRecord(ctx, q.Workspace, initiative, own)
 	if err != nil {
 		return nil, err
 	}
+
 	if r.Session == nil {
 		return nil, decider.Refuse("session/unknown", "session", q.Session)
 	}
 	if r.Session.Phase == session.Prepared {
 		return nil, decider.Refuse("session/not-open")
 	}
+
 	var f *minutes.File
 	if err := v.words(q.Workspace).withConsents(r.Initiative).twice(ctx, func(open func(decider.Words) string) {
 		f = r.File(open)
 	}); err != nil {
 		return nil, err
 	}
+
 	if q.WithoutCapacities {
 		f.RemoveCapacities()
 	}
+
 	var out bytes.Buffer
 	if err := minutes.Write(&out, f, "json"); err != nil {
 		return nil, err
 	}
+
 	return &apiv1.ExportMinutesResponse{File: out.Bytes(), Sequence: v.sequence(q.Workspace)}, nil
 }
 
@@ -58,16 +64,19 @@ func (v *Views) recorded(ctx context.Context, q *apiv1.RecordedRequest) (*apiv1.
 		body, err := json.Marshal(none)
 		return &apiv1.RecordedResponse{Recorded: body}, err
 	}
+
 	r, err := v.minutesRecord(ctx, q.Workspace, q.Initiative, q.Session)
 	if err != nil {
 		return nil, err
 	}
+
 	r.KnownAs = q.KnownAs
 	if err := v.words(q.Workspace).unrestricted().twice(ctx, func(open func(decider.Words) string) {
 		none = r.Recorded(open)
 	}); err != nil {
 		return nil, err
 	}
+
 	body, err := json.Marshal(none)
 	return &apiv1.RecordedResponse{Recorded: body, Sequence: v.sequence(q.Workspace)}, err
 }
@@ -80,50 +89,61 @@ func (v *Views) minutesRecord(ctx context.Context, ws, initiative, own string) (
 	} else if a != nil {
 		r.Workspace = a.Workspace
 	}
+
 	home, err := v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Initiative, ID: initiative}, nil)
 	if err != nil || home == nil {
 		return r, err
 	}
+
 	r.Initiative = home.Initiative
 	all, err := v.listDecisions(ctx, ws, initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, d := range all {
 		r.Decided = append(r.Decided, d.summary.Id)
 	}
+
 	full := initiative + ":" + own
 	if a, err := v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Session, ID: full}, nil); err != nil {
 		return nil, err
 	} else if a != nil {
 		r.Session = a.Session
 	}
+
 	items, err := v.folds(ctx, ws, aggregate.Item, initiative+":")
 	if err != nil {
 		return nil, err
 	}
+
 	r.Sources = map[string][]minutes.SourceRecord{}
 	for _, a := range items {
 		r.Items = append(r.Items, minutes.ItemRecord{ID: a.ID, State: a.Item})
 		if r.Session == nil || !slices.Contains(r.Session.Items, a.ID) {
 			continue
 		}
+
 		closed, err := aggregate.ClosedSources(a.Item, home.Initiative, v.loader(ctx, ws), v.clock())
 		if err != nil {
 			return nil, err
 		}
+
 		for _, s := range closed {
 			r.Sources[a.ID] = append(r.Sources[a.ID], minutes.SourceRecord{
 				People: s.People, Title: s.Title(), ClosedAt: s.ClosedAt, Result: s.Questionnaire,
 			})
 		}
 	}
+
 	decisions, err := v.folds(ctx, ws, aggregate.Decision, full+":")
 	if err != nil {
 		return nil, err
 	}
+
 	for _, a := range decisions {
 		r.Decisions = append(r.Decisions, minutes.DecisionRecord{ID: a.ID, State: a.Decision})
 	}
+
 	return r, nil
 }

@@ -20,17 +20,21 @@ func (v *Views) personalRecord(ctx context.Context, q *apiv1.OfOneRequest) (*api
 	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
 		return nil, err
 	}
+
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	others := map[string]bool{}
 	for _, m := range home.Initiative.Members {
 		others[m.Participant] = m.Participant != q.Participant
 	}
+
 	if _, member := others[q.Participant]; !member {
 		return nil, decider.Refuse("initiative/not-enrolled", "participant", q.Participant)
 	}
+
 	type entry struct {
 		*apiv1.OfOneEntry
 		seq   uint64
@@ -40,6 +44,7 @@ func (v *Views) personalRecord(ctx context.Context, q *apiv1.OfOneRequest) (*api
 		of      *questionnaire.State
 		answers []*eventv1.NamedAnswer
 	}
+
 	var all []*entry
 	err = v.forEachInInitiative(ctx, q.Workspace, q.Initiative,
 		func(key aggregate.Key, seqs []uint64, commits []*eventv1.Commit) error {
@@ -52,36 +57,45 @@ func (v *Views) personalRecord(ctx context.Context, q *apiv1.OfOneRequest) (*api
 					if !involved {
 						continue
 					}
+
 					facts, err := protojson.Marshal(fact)
 					if err != nil {
 						return err
 					}
+
 					x := &entry{
 						OfOneEntry: &apiv1.OfOneEntry{
 							At: e.OccurredAt, Event: e.Name(), Kind: string(key.Kind), Id: key.ID, Facts: string(facts),
 						},
 						seq: seqs[i], texts: texts,
 					}
+
 					if answers := e.GetAnswersSubmitted(); answers != nil {
 						x.of, x.answers = a.Questionnaire, answers.Answers
 					}
+
 					here = append(here, x)
 				}
+
 				if err := a.Apply(seqs[i], c); err != nil {
 					return err
 				}
 			}
+
 			for _, x := range here {
 				x.title = a.Title()
 			}
+
 			all = append(all, here...)
 			return nil
 		})
 	if err != nil {
 		return nil, err
 	}
+
 	slices.SortStableFunc(all, func(a, b *entry) int { return int(int64(a.seq) - int64(b.seq)) })
 	answer := &apiv1.OfOneResponse{}
+
 	err = v.words(q.Workspace).unrestricted().twice(ctx, func(open func(decider.Words) string) {
 		answer.Title, answer.Entries = open(home.Initiative.Title), nil
 		for _, x := range all {
@@ -92,6 +106,7 @@ func (v *Views) personalRecord(ctx context.Context, q *apiv1.OfOneRequest) (*api
 			answer.Entries = append(answer.Entries, x.OfOneEntry)
 		}
 	})
+
 	return answer, err
 }
 
@@ -104,6 +119,7 @@ func answeredTexts(q *questionnaire.State, answers []*eventv1.NamedAnswer, open 
 		if at < 0 {
 			continue
 		}
+
 		add("question", open(q.Questions[at].Text))
 		for _, o := range q.Questions[at].Options {
 			switch {
@@ -116,9 +132,11 @@ func answeredTexts(q *questionnaire.State, answers []*eventv1.NamedAnswer, open 
 				add("degree", o.Code)
 			}
 		}
+
 		if a.Number != nil {
 			add("number", strconv.Itoa(int(*a.Number)))
 		}
 	}
+
 	return texts
 }

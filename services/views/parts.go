@@ -63,8 +63,10 @@ func (s *batchChanges) note(id int64, a *aggregate.Aggregate, seq uint64, c *eve
 	if !ok {
 		return
 	}
+
 	x := s.pulses[home.ID]
 	s.pulses[home.ID] = progress{int64(seq), max(x.lastAt, emptySpan.with(c).last), x.votedAt}
+
 	add := func(session string) {
 		k := partKey{home.ID, id, session, a.Key}
 		if _, there := s.parts[k]; !there {
@@ -72,6 +74,7 @@ func (s *batchChanges) note(id int64, a *aggregate.Aggregate, seq uint64, c *eve
 		}
 		s.parts[k] = s.parts[k].with(c)
 	}
+
 	switch a.Kind {
 	case aggregate.Initiative, aggregate.Decision, aggregate.Questionnaire:
 		add("")
@@ -107,22 +110,27 @@ func (p *projector) noteVote(
 		if e.GetVotingOpened() == nil {
 			continue
 		}
+
 		at := e.OccurredAt.AsTime().UnixNano()
 		first, err := p.firstVote(ctx, tx, initiative)
 		if err != nil {
 			return err
 		}
+
 		if first != 0 && first <= at {
 			continue
 		}
+
 		p.votes[initiative] = at
 		x := s.pulses[initiative]
 		x.votedAt = at
+
 		s.pulses[initiative] = x
 		if err := collect(ctx, tx, s.dirty, `SELECT aggregate FROM decision WHERE initiative = ? AND opened_at >= ?`, initiative, e.OccurredAt.AsTime().UnixMilli()); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -153,6 +161,7 @@ func writePulses(ctx context.Context, tx *sql.Tx, pulses map[string]progress) er
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -161,6 +170,7 @@ func (p *projector) writeParts(ctx context.Context, tx *sql.Tx, parts map[partKe
 	order := slices.SortedFunc(maps.Keys(parts), func(a, b partKey) int {
 		return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.session, b.session))
 	})
+
 	for _, k := range order {
 		if k.key.Kind == aggregate.Decision {
 			continue
@@ -173,6 +183,7 @@ func (p *projector) writeParts(ctx context.Context, tx *sql.Tx, parts map[partKe
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -188,6 +199,7 @@ func partOf(a *aggregate.Aggregate, session string) evidence.Part {
 	case session != "":
 		return evidence.OfTalk(a, session)
 	}
+
 	return evidence.OfItem(a)
 }
 
@@ -212,6 +224,7 @@ func recentChanges(
 		return b, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var roll []evidence.Entered
 	for rows.Next() {
 		var e evidence.Entered
@@ -222,13 +235,16 @@ func recentChanges(
 		e.At = time.Unix(0, at).UTC()
 		roll = append(roll, e)
 	}
+
 	if err := rows.Err(); err != nil || len(roll) == 0 {
 		return b, err
 	}
+
 	first, err := firstVote()
 	if err != nil || first == 0 {
 		return b, err
 	}
+
 	b.Came = evidence.Came(roll, d.OpenedAt, time.Unix(0, first).UTC())
 	return b, nil
 }

@@ -48,10 +48,12 @@ func keepUntil(asOf time.Time) keeping {
 func (p *pastRecord) gather(ctx context.Context, ids []int64) error {
 	clear(p.folds)
 	clear(p.keys)
+
 	list, err := json.Marshal(ids)
 	if err != nil {
 		return err
 	}
+
 	rows, err := p.v.read(p.ws).QueryContext(ctx, `WITH wanted (id) AS (SELECT value FROM json_each(?)), on_what (item, session) AS (SELECT d.item, d.session FROM wanted w JOIN decision d ON d.aggregate = w.id)
 		SELECT a.id, a.kind, a.key, r.seq, r.body
 		FROM (SELECT id FROM wanted UNION SELECT item FROM on_what UNION SELECT s.id FROM on_what o JOIN aggregate s ON s.kind = 'session' AND s.key = o.session) n
@@ -60,6 +62,7 @@ func (p *pastRecord) gather(ctx context.Context, ids []int64) error {
 		return err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var f folded
 	keep, last := keepUntil(p.asOf), int64(0)
 	for rows.Next() {
@@ -68,19 +71,23 @@ func (p *pastRecord) gather(ctx context.Context, ids []int64) error {
 		if err := rows.Scan(&id, &kind, &key, &seq, &body); err != nil {
 			return err
 		}
+
 		if id != last {
 			k := aggregate.Key{Kind: aggregate.Kind(kind), ID: string(key)}
 			f, last = folded{aggregate.ToRead(k), &evidence.Charters{}}, id
 			p.folds[k], p.keys[id] = f, k
 		}
+
 		c, err := applyStored(f.Aggregate, uint64(seq), body, keep)
 		if err != nil {
 			return err
 		}
+
 		for _, e := range c.Events {
 			f.charters.Note(uint64(seq), e)
 		}
 	}
+
 	return rows.Err()
 }
 
@@ -89,10 +96,12 @@ func (p *pastRecord) fold(ctx context.Context, key aggregate.Key) (*aggregate.Ag
 	if f, done := p.folds[key]; done {
 		return f.Aggregate, nil
 	}
+
 	a, err := p.v.foldOf(ctx, p.ws, key, keepUntil(p.asOf))
 	if err == nil {
 		p.folds[key] = folded{Aggregate: a}
 	}
+
 	return a, err
 }
 
@@ -102,10 +111,12 @@ func (p *pastRecord) caseOf(ctx context.Context, id string) (*role.Case, error) 
 	if err != nil || a == nil || a.Decision.Phase != decision.Closed {
 		return nil, err
 	}
+
 	i, s, err := p.itemAndSession(ctx, id, a.Decision)
 	if err != nil {
 		return nil, err
 	}
+
 	return role.NewCase(a.Decision, i, s, p.asOf), nil
 }
 
@@ -117,9 +128,11 @@ func (p *pastRecord) itemAndSession(
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if x != nil {
 		i = x.Item
 	}
+
 	_, in, _ := decision.Split(id)
 	if x, err = p.fold(ctx, aggregate.Key{Kind: aggregate.Session, ID: in}); err != nil {
 		return nil, nil, err
@@ -127,6 +140,7 @@ func (p *pastRecord) itemAndSession(
 	if x != nil {
 		s = x.Session
 	}
+
 	return i, s, nil
 }
 
@@ -142,22 +156,27 @@ func (p *pastRecord) part(ctx context.Context, id int64, session string) (eviden
 	if f.Decision.Phase != decision.Closed {
 		return evidence.OfUndecided(f.Aggregate), nil
 	}
+
 	c, err := p.caseOf(ctx, f.ID)
 	if err != nil || c == nil {
 		return evidence.Part{}, err
 	}
+
 	i, s, err := p.itemAndSession(ctx, f.ID, f.Decision)
 	if err != nil {
 		return evidence.Part{}, err
 	}
+
 	home, _, _ := strings.Cut(f.ID, ":")
 	db := p.v.read(p.ws)
+
 	b, err := recentChanges(ctx, db, home, f.Decision, f.charters, func() (int64, error) {
 		return firstVote(ctx, db, home)
 	})
 	if err != nil {
 		return evidence.Part{}, err
 	}
+
 	return evidence.OfDecision(f.Aggregate, i, s, c, role.Judge(c), b), nil
 }
 
@@ -200,11 +219,14 @@ func (v *Views) judgeAgain(
 	if len(again) == 0 {
 		return lines, nil
 	}
+
 	seq, then, gone := v.sequence(d.workspace), v.past(d.workspace, s.asOf), map[string]bool{}
 	key := func(n int) pastRoleKey { return pastRoleKey{d.workspace, lines[n].Decision, s.who, s.asOf.UnixMilli()} }
+
 	take := func(n int, k pastRole) {
 		lines[n].Role, lines[n].Reason, gone[lines[n].Decision] = k.role, k.reason, !k.known
 	}
+
 	again = slices.DeleteFunc(again, func(x outdatedRow) bool {
 		k, ok := v.judged.Get(key(x.line))
 		if ok = ok && k.seq == seq; ok {
@@ -212,28 +234,34 @@ func (v *Views) judgeAgain(
 		}
 		return ok
 	})
+
 	for some := range slices.Chunk(again, pastMax) {
 		ids := make([]int64, len(some))
 		for n, x := range some {
 			ids[n] = x.id
 		}
+
 		if err := then.gather(ctx, ids); err != nil {
 			return nil, err
 		}
+
 		for _, x := range some {
 			k := pastRole{seq: seq}
 			c, err := then.caseOf(ctx, lines[x.line].Decision)
 			if err != nil {
 				return nil, err
 			}
+
 			if c != nil {
 				var j role.Judgement
 				j, k.known = role.JudgeOf(c, s.who)
 				k.groupRole = groupRole{j.Role, j.Reason}
 			}
+
 			v.judged.Add(key(x.line), k)
 			take(x.line, k)
 		}
 	}
+
 	return slices.DeleteFunc(lines, func(l evidence.Line) bool { return gone[l.Decision] }), nil
 }

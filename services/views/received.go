@@ -28,6 +28,7 @@ func (v *Views) received(s *evidenceQuery, part bool) (all []receivedDepartment,
 	if !s.Period.GetOtherMachines() || s.Workspace != "" || v.figures == "" {
 		return nil, 0, nil
 	}
+
 	files, damaged, err := figurefiles.Received(v.figures)
 	if len(damaged) > 0 {
 		v.logger.Warn("views: figures of other machines are damaged and not counted", "files", damaged)
@@ -35,6 +36,7 @@ func (v *Views) received(s *evidenceQuery, part bool) (all []receivedDepartment,
 	if err != nil {
 		return nil, 0, err
 	}
+
 	// A later file replaces an earlier one, so it cannot answer for the record as it was known earlier.
 	part = part || !s.from.IsZero() || !s.to.IsZero() || v.present != nil
 	for _, f := range files {
@@ -49,9 +51,11 @@ func (v *Views) received(s *evidenceQuery, part bool) (all []receivedDepartment,
 			}
 		}
 	}
+
 	slices.SortFunc(all, func(a, b receivedDepartment) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
 	})
+
 	return all, leftOut, nil
 }
 
@@ -87,5 +91,6 @@ func receivedMessages(
 			Id: d.ID, Name: name, Region: region, AsOf: timestamppb.New(d.asOf), Rules: d.rules, Role: counted(d),
 		})
 	}
+
 	return all
 }

@@ -67,14 +67,17 @@ func newProjector() *projector {
 	if err != nil {
 		panic(err) // only for a size that is not positive
 	}
+
 	ids, err := lru.New[string, int64](4 * maxProjectorFolds)
 	if err != nil {
 		panic(err)
 	}
+
 	roll, err := lru.New[string, lastConstituency](4 * maxProjectorFolds)
 	if err != nil {
 		panic(err)
 	}
+
 	return &projector{
 		folds: folds, ids: ids, votes: map[string]int64{}, lastEnrolments: map[string]int64{}, open: map[int64]bool{},
 		roll: roll, games: &power.Memo{},
@@ -115,6 +118,7 @@ func (p *projector) apply(asked context.Context, tx *sql.Tx, _ string, batch []e
 			p.clearCaches()
 		}
 	}()
+
 	// The driver starts a goroutine for each statement with a cancellable context, which costs more than most
 	// statements. So the loop checks for cancellation instead.
 	ctx := context.WithoutCancel(asked)
@@ -123,10 +127,12 @@ func (p *projector) apply(asked context.Context, tx *sql.Tx, _ string, batch []e
 	var last aggregate.Key // the previous commit's aggregate; most commits have the same one
 	var id int64
 	var a folded
+
 	for _, r := range batch {
 		if err := asked.Err(); err != nil {
 			return err
 		}
+
 		key := aggregate.Key{Kind: aggregate.Kind(r.Commit.Aggregate), ID: r.Commit.AggregateId}
 		if key != last {
 			if id, err = p.rowID(ctx, tx, key, r); err != nil {
@@ -137,13 +143,16 @@ func (p *projector) apply(asked context.Context, tx *sql.Tx, _ string, batch []e
 			}
 			last = key
 		}
+
 		p.unwritten = append(p.unwritten, id, int64(r.Seq), r.Data)
 		if err := a.Apply(r.Seq, r.Commit); err != nil {
 			return err
 		}
+
 		for _, e := range r.Commit.Events {
 			a.charters.Note(r.Seq, e)
 		}
+
 		if home, ok := key.InitiativeKey(); ok {
 			if !slices.Contains(p.touched, home.ID) {
 				p.touched = append(p.touched, home.ID)
@@ -151,9 +160,11 @@ func (p *projector) apply(asked context.Context, tx *sql.Tx, _ string, batch []e
 			p.notable[home.ID] = p.notable[home.ID] || !slices.ContainsFunc(r.Commit.Events, isFrequent) ||
 				entryKind(r.Commit) != feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 		}
+
 		if err := p.storeDestroyedKeys(ctx, tx, r.Commit); err != nil {
 			return err
 		}
+
 		stirred.note(id, a.Aggregate, r.Seq, r.Commit)
 		if err := p.collectChanged(ctx, tx, id, a.Aggregate, r.Commit, stirred); err != nil {
 			return err
@@ -165,12 +176,14 @@ func (p *projector) apply(asked context.Context, tx *sql.Tx, _ string, batch []e
 			return err
 		}
 	}
+
 	if err := p.writeRecord(ctx, tx); err != nil {
 		return err
 	}
 	if err := errors.Join(writePulses(ctx, tx, stirred.pulses), p.writeParts(ctx, tx, stirred.parts)); err != nil {
 		return err
 	}
+
 	return p.judge(ctx, tx, sorted(stirred.dirty), stirred.parts)
 }
 
@@ -190,6 +203,7 @@ func (p *projector) writeRecord(ctx context.Context, tx *sql.Tx) error {
 	const columns = 3
 	rows := p.unwritten
 	p.unwritten = p.unwritten[:0]
+
 	for _, some := range recordsAtOnce {
 		for ; len(rows) >= some.commits*columns; rows = rows[some.commits*columns:] {
 			if _, err := tx.ExecContext(ctx, some.statement, rows[:some.commits*columns]...); err != nil {
@@ -197,6 +211,7 @@ func (p *projector) writeRecord(ctx context.Context, tx *sql.Tx) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -216,19 +231,23 @@ func (p *projector) rowID(ctx context.Context, tx *sql.Tx, key aggregate.Key, r 
 	if id, ok := p.ids.Get(name); ok {
 		return id, nil
 	}
+
 	id, err := int64(0), sql.ErrNoRows
 	if r.Commit.GetVersion() != 1 { // an aggregate's first commit needs no lookup
 		err = tx.QueryRowContext(ctx, `SELECT id FROM aggregate WHERE kind = ? AND key = ?`, string(key.Kind), key.ID).Scan(&id)
 	}
+
 	if errors.Is(err, sql.ErrNoRows) && r.Seq > 0 {
 		id = int64(r.Seq)
 		_, err = tx.ExecContext(ctx, `INSERT INTO aggregate (id, kind, key) VALUES (?, ?, ?)`, id, string(key.Kind), key.ID)
 		p.created[id] = true
 		p.folds.Add(id, folded{aggregate.ToRead(key), &evidence.Charters{}})
 	}
+
 	if err == nil {
 		p.ids.Add(name, id)
 	}
+
 	return id, err
 }
 
@@ -237,16 +256,19 @@ func (p *projector) folded(ctx context.Context, tx *sql.Tx, id int64, key aggreg
 	if a, ok := p.folds.Get(id); ok {
 		return a, nil
 	}
+
 	f, err := folded{charters: &evidence.Charters{}}, p.writeRecord(ctx, tx)
 	if err != nil {
 		return f, err
 	}
+
 	if f.Aggregate, err = foldRecord(ctx, tx, id, key, func(seq uint64, e *eventv1.Event) bool {
 		f.charters.Note(seq, e)
 		return true
 	}); err == nil {
 		p.folds.Add(id, f)
 	}
+
 	return f, err
 }
 
@@ -287,6 +309,7 @@ func applyRecord(ctx context.Context, q querier, id int64, a *aggregate.Aggregat
 		return err
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		var seq int64
 		var body []byte
@@ -297,6 +320,7 @@ func applyRecord(ctx context.Context, q querier, id int64, a *aggregate.Aggregat
 			return err
 		}
 	}
+
 	return rows.Err()
 }
 
@@ -309,6 +333,7 @@ func applyStored(a *aggregate.Aggregate, seq uint64, body []byte, keep keeping) 
 	if keep != nil {
 		c.Events = slices.DeleteFunc(c.Events, func(e *eventv1.Event) bool { return !keep(seq, e) })
 	}
+
 	return c, a.Apply(seq, c)
 }
 
@@ -370,6 +395,7 @@ func (p *projector) collectChanged(
 					return err
 				}
 			}
+
 			if in == "" {
 				continue
 			}
@@ -378,6 +404,7 @@ func (p *projector) collectChanged(
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -390,6 +417,7 @@ func affectsRoles(e *eventv1.Event) bool {
 		*eventv1.Event_DatesAsked, *eventv1.Event_DatesAnswered, *eventv1.Event_DatesAnswerTakenBack, *eventv1.Event_DatesAnswerMerged, *eventv1.Event_DateChosen, *eventv1.Event_DatesEnded:
 		return false
 	}
+
 	return true
 }
 
@@ -409,6 +437,7 @@ func collect(ctx context.Context, tx *sql.Tx, into map[int64]bool, query string,
 		return err
 	}
 	defer func() { _ = rows.Close() }()
+
 	for rows.Next() {
 		var id int64
 		if err := rows.Scan(&id); err != nil {
@@ -416,6 +445,7 @@ func collect(ctx context.Context, tx *sql.Tx, into map[int64]bool, query string,
 		}
 		into[id] = true
 	}
+
 	return rows.Err()
 }
 

@@ -24,13 +24,16 @@ func (v *Views) replacements(
 		if r == nil {
 			continue
 		}
+
 		m := &apiv1.Replacement{
 			RecordedAt: timestamppb.New(r.RecordedAt), Capacity: r.Capacity, Rule: r.Rule, Votes: r.Votes,
 			WithoutReason: r.Because.Sealed == nil,
 		}
+
 		for _, c := range r.Roles {
 			m.Roles = append(m.Roles, &apiv1.RoleChange{Who: c.Who, Before: string(c.Before), After: string(c.After)})
 		}
+
 		if r.By != "" {
 			home, err := v.today().foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Initiative, ID: f.Initiative}, nil)
 			if err != nil {
@@ -42,15 +45,19 @@ func (v *Views) replacements(
 				}))
 			}
 		}
+
 		out[i] = m
 	}
+
 	if len(out) == 0 {
 		return out, nil
 	}
+
 	err := v.words(ws).twice(ctx, func(open func(decider.Words) string) {
 		for i, m := range out {
 			m.Reason = open(found[i].Rewrite.Because)
 		}
 	})
+
 	return out, err
 }

@@ -37,31 +37,38 @@ func Replay(ctx context.Context, nc *nats.Conn, dir string) (ReplayReport, error
 	if err != nil {
 		return report, err
 	}
+
 	temp, err := os.MkdirTemp("", "tavolo-replay-")
 	if err != nil {
 		return report, err
 	}
 	defer func() { _ = os.RemoveAll(temp) }()
+
 	workspaces, err := log.Workspaces(ctx)
 	if err != nil {
 		return report, err
 	}
+
 	report.Equal = true
 	for _, ws := range workspaces {
 		last, err := log.Last(ctx, ws)
 		if err != nil {
 			return report, err
 		}
+
 		difference, err := replayOne(ctx, nc, log, ws, dir, temp)
 		if err != nil {
 			return report, err
 		}
+
 		if difference != "" && report.Equal {
 			report.Equal, report.Difference = false, ws+", "+difference
 		}
+
 		report.Workspaces = append(report.Workspaces, ReplayedWorkspace{ws, last})
 		report.Commits += last
 	}
+
 	return report, nil
 }
 
@@ -72,18 +79,22 @@ func replayOne(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws, dir, t
 		return "", err
 	}
 	defer func() { _ = fresh.Close() }()
+
 	if err := projection.Rebuild(ctx, nc, log, ws, fresh, viewOf(newProjector())); err != nil {
 		return "", err
 	}
+
 	live, err := openDB(dir, ws)
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = live.Close() }()
+
 	var a, b bytes.Buffer
 	if err := errors.Join(live.Dump(&a), fresh.Dump(&b)); err != nil {
 		return "", err
 	}
+
 	return firstDifference(a.Bytes(), b.Bytes()), nil
 }
 
@@ -92,6 +103,7 @@ func firstDifference(a, b []byte) string {
 	const lineMax = 64 << 20
 	x.Buffer(nil, lineMax)
 	y.Buffer(nil, lineMax)
+
 	for n := 1; ; n++ {
 		more, other := x.Scan(), y.Scan()
 		if !more && !other {
@@ -109,16 +121,20 @@ func Rebuild(ctx context.Context, nc *nats.Conn, dir, ws string) (uint64, error)
 	if err != nil {
 		return 0, err
 	}
+
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return 0, err
 	}
+
 	db, err := openDB(dir, ws)
 	if err != nil {
 		return 0, err
 	}
+
 	n, err := log.Last(ctx, ws)
 	if err == nil {
 		err = projection.Rebuild(ctx, nc, log, ws, db, viewOf(newProjector()))
 	}
+
 	return n, errors.Join(err, db.Close())
 }

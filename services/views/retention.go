@@ -53,6 +53,7 @@ func (v *Views) retained(ctx context.Context, ws string, kinds ...eventv1.Person
 	type seat struct{ initiative, participant string }
 	heard := map[seat]time.Time{}
 	var members []retained
+
 	err = v.forEachAggregate(ctx, ws, func(key aggregate.Key, seqs []uint64, commits []*eventv1.Commit) error {
 		a, recorded := aggregate.ToRead(key), map[uint64]time.Time{}
 		home, _ := key.InitiativeKey()
@@ -61,6 +62,7 @@ func (v *Views) retained(ctx context.Context, ws string, kinds ...eventv1.Person
 			if err := a.Apply(seqs[i], c); err != nil {
 				return err
 			}
+
 			for _, e := range c.Events {
 				for _, who := range activePeople(c, e) {
 					if at := e.OccurredAt.AsTime(); at.After(heard[seat{home.ID, who}]) {
@@ -69,6 +71,7 @@ func (v *Views) retained(ctx context.Context, ws string, kinds ...eventv1.Person
 				}
 			}
 		}
+
 		switch key.Kind {
 		case aggregate.Item:
 			for _, c := range a.Item.Contributions {
@@ -93,12 +96,15 @@ func (v *Views) retained(ctx context.Context, ws string, kinds ...eventv1.Person
 				}
 			}
 		}
+
 		return nil
 	}, `kind IN (?, ?, ?, ?)`, aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Questionnaire)
+
 	for _, m := range members {
 		m.at = heard[seat{m.id, m.participant}]
 		all = append(all, m)
 	}
+
 	return slices.DeleteFunc(all, func(r retained) bool { return !slices.Contains(kinds, r.data) }), err
 }
 
@@ -119,10 +125,12 @@ func (v *Views) getRetention(ctx context.Context, q *apiv1.GetRetentionRequest) 
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	of, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
 	if err != nil {
 		return nil, err
 	}
+
 	now := v.clock()
 	answer := &apiv1.RetentionView{}
 	var asked []eventv1.PersonalData
@@ -138,19 +146,23 @@ func (v *Views) getRetention(ctx context.Context, q *apiv1.GetRetentionRequest) 
 			answer.Tried = &apiv1.RetentionRule{Data: data, Months: q.Months, BeginsAt: timestamppb.New(now.Add(workspace.RetentionWarning))}
 		}
 	}
+
 	if len(asked) > 0 && !q.WithoutCounts {
 		all, err := v.retained(ctx, q.Workspace, asked...)
 		if err != nil {
 			return nil, err
 		}
+
 		for _, rule := range append(slices.Clone(answer.Rules), answer.Tried) {
 			if rule.GetMonths() == 0 {
 				continue
 			}
+
 			at := now
 			if begins := rule.BeginsAt.AsTime(); begins.After(now) {
 				at = begins
 			}
+
 			for _, r := range all {
 				if r.data == rule.Data && r.isOverdue(rule.Months, at) {
 					rule.Due++
@@ -158,6 +170,7 @@ func (v *Views) getRetention(ctx context.Context, q *apiv1.GetRetentionRequest) 
 			}
 		}
 	}
+
 	return answer, v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) {
 		for _, rule := range answer.Rules {
 			rule.Basis = open(of.Workspace.Retention[rule.Data].Basis)
@@ -170,10 +183,12 @@ func (v *Views) overdue(ctx context.Context, q *apiv1.OverdueRequest) (*apiv1.Ov
 	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
 		return nil, err
 	}
+
 	of, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
 	if err != nil {
 		return nil, err
 	}
+
 	now, answer := v.clock(), &apiv1.OverdueResponse{Basis: map[int32]string{}}
 	var asked []eventv1.PersonalData
 	for _, data := range workspace.Retained() {
@@ -184,13 +199,16 @@ func (v *Views) overdue(ctx context.Context, q *apiv1.OverdueRequest) (*apiv1.Ov
 			}
 		}
 	}
+
 	if len(asked) == 0 {
 		return answer, nil
 	}
+
 	all, err := v.retained(ctx, q.Workspace, asked...)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, r := range all {
 		switch {
 		case !r.isOverdue(of.Workspace.Retention[r.data].Months, now):
@@ -205,6 +223,7 @@ func (v *Views) overdue(ctx context.Context, q *apiv1.OverdueRequest) (*apiv1.Ov
 			answer.Seats = append(answer.Seats, &apiv1.OverdueSeat{Initiative: r.id, Participant: r.participant})
 		}
 	}
+
 	return answer, v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) {
 		for _, data := range asked {
 			if answer.Basis[int32(data)] = open(of.Workspace.Retention[data].Basis); answer.Basis[int32(data)] == "" {

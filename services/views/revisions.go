@@ -32,19 +32,23 @@ func (v *Views) listRevisions(ctx context.Context, q *apiv1.ListRevisionsRequest
 	if err := v.readyIn(ctx, q.Workspace, 0, q.Period.GetCaughtUp()); err != nil {
 		return nil, err
 	}
+
 	ask := &apiv1.ListRolesRequest{Workspace: q.Workspace, Who: cmp.Or(q.Period.GetWho(), evidence.Strict), From: q.Period.GetFrom(), To: q.Period.GetTo()}
 	if !evidence.UserView(ask.Who) {
 		return nil, decider.Refuse("evidence/users-only")
 	}
+
 	asOf := q.Since.AsTime()
 	if at := q.Period.GetAsOf(); at != nil {
 		asOf = at.AsTime()
 	}
+
 	then, done, err := v.asKnownAt(ctx, q.Workspace, q.Since.AsTime())
 	if err != nil {
 		return nil, err
 	}
 	defer done()
+
 	now := v
 	if at := q.Period.GetKnownAt(); at != nil {
 		var done func()
@@ -53,23 +57,28 @@ func (v *Views) listRevisions(ctx context.Context, q *apiv1.ListRevisionsRequest
 		}
 		defer done()
 	}
+
 	before, err := then.reading(ctx, ask, asOf)
 	if err != nil {
 		return nil, err
 	}
+
 	after, err := now.reading(ctx, ask, asOf)
 	if err != nil {
 		return nil, err
 	}
+
 	rules, err := now.rules(ctx, q.Workspace)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.ListRevisionsResponse{
 		Rules: rules, AsOf: timestamppb.New(asOf), Since: then.knownAt(), KnownAt: now.knownAt(), Who: ask.Who,
 	}
 	all := maps.Clone(after.lines)
 	maps.Copy(all, before.lines)
+
 	for _, id := range slices.SortedFunc(maps.Keys(all), func(a, b int64) int {
 		return cmp.Or(cmp.Compare(all[a].closedAt, all[b].closedAt), cmp.Compare(a, b))
 	}) {
@@ -82,6 +91,7 @@ func (v *Views) listRevisions(ctx context.Context, q *apiv1.ListRevisionsRequest
 		}
 		out.Revisions = append(out.Revisions, r)
 	}
+
 	return out, nil
 }
 
@@ -90,10 +100,12 @@ func (v *Views) reading(ctx context.Context, q *apiv1.ListRolesRequest, asOf tim
 	if v.present != nil && v.upTo[q.Workspace] == 0 {
 		return r, nil // the workspace did not exist yet
 	}
+
 	lines, err := v.lines(ctx, q.Workspace, q, asOf)
 	for _, l := range lines {
 		r.lines[l.id] = l
 	}
+
 	return r, err
 }
 
@@ -121,5 +133,6 @@ func (v *Views) since(ctx context.Context, ws string, id int64, seq uint64) ([]*
 			return causes, err
 		}
 	}
+
 	return nil, nil
 }

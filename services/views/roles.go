@@ -44,6 +44,7 @@ func lastAt(d *decision.State, in string, i, s *aggregate.Aggregate) int64 {
 	for _, a := range d.Acts {
 		last = max(last, unixMilli(a.At))
 	}
+
 	if i.Item != nil {
 		last = max(last, unixMilli(i.Item.ProposedAt))
 		for _, c := range i.Item.Contributions {
@@ -52,9 +53,11 @@ func lastAt(d *decision.State, in string, i, s *aggregate.Aggregate) int64 {
 			}
 		}
 	}
+
 	if s.Session != nil {
 		last = max(last, unixMilli(s.Session.OpenedAt))
 	}
+
 	return last
 }
 
@@ -64,6 +67,7 @@ func dueEnd(d *decision.State) int64 {
 	if d.Final() != eventv1.Outcome_OUTCOME_ADOPTED {
 		return 0
 	}
+
 	due := int64(0)
 	for _, a := range d.Acts {
 		switch a.Kind {
@@ -75,6 +79,7 @@ func dueEnd(d *decision.State) int64 {
 			return 0
 		}
 	}
+
 	return due
 }
 
@@ -102,30 +107,37 @@ func (v *Views) listRoles(ctx context.Context, q *apiv1.ListRolesRequest) (*apiv
 	if err != nil {
 		return nil, err
 	}
+
 	asOf := v.clock().UTC()
 	if q.AsOf != nil {
 		asOf = q.AsOf.AsTime()
 	}
+
 	rules, err := v.rules(ctx, workspaces...)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.ListRolesResponse{Rules: rules, AsOf: timestamppb.New(asOf), KnownAt: v.knownAt()}
 	for _, ws := range workspaces {
 		lines, err := v.lines(ctx, ws, q, asOf)
 		if err != nil {
 			return nil, err
 		}
+
 		if wanted := wantedRoles(q); wanted != nil && !role.IsGroup(q.Who) {
 			out.Decisions = append(out.Decisions, withoutWords(lines, wanted)...)
 			continue
 		}
+
 		decisions, err := v.withWords(ctx, ws, lines, q.Who, q.ForResearch)
 		if err != nil {
 			return nil, err
 		}
+
 		out.Decisions = append(out.Decisions, decisions...)
 	}
+
 	return out, nil
 }
 
@@ -136,6 +148,7 @@ func (v *Views) lines(ctx context.Context, ws string, q *apiv1.ListRolesRequest,
 	if q.Initiative != "" {
 		add("d.initiative = ?", q.Initiative)
 	}
+
 	if q.Session != "" {
 		if strings.Contains(q.Session, ":") {
 			add("d.session = ?", q.Session)
@@ -143,6 +156,7 @@ func (v *Views) lines(ctx context.Context, ws string, q *apiv1.ListRolesRequest,
 			add("d.session = d.initiative || ':' || ?", q.Session)
 		}
 	}
+
 	if q.Decision != "" {
 		add("d.session || ':' || d.own = ?", q.Decision)
 	}
@@ -152,11 +166,13 @@ func (v *Views) lines(ctx context.Context, ws string, q *apiv1.ListRolesRequest,
 	if q.To != nil {
 		add("d.closed_at < ?", q.To.AsTime().UnixMilli())
 	}
+
 	for column, wanted := range map[string]int32{"g.scope": int32(q.Scope), "g.area": int32(q.Area), "g.stage": int32(q.Stage), "d.kind": int32(q.Kind)} {
 		if wanted != 0 {
 			add(column+" = ?", wanted)
 		}
 	}
+
 	rows, err := v.read(ws).QueryContext(ctx, `SELECT d.aggregate, d.initiative, d.session, d.own, d.outcome, d.stated, d.closed_at, d.last_at, d.due_end, d.kind, d.question, d.question_commit, d.titles, d.summary, j.roles
 		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate LEFT JOIN facet g ON g.key = d.initiative WHERE `+strings.Join(
 		where, " AND ",
@@ -165,6 +181,7 @@ func (v *Views) lines(ctx context.Context, ws string, q *apiv1.ListRolesRequest,
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var lines []*line
 	for rows.Next() {
 		l, called, kept, summary := &line{workspace: ws}, []byte(nil), []byte(nil), &apiv1.DecisionSummary{}
@@ -174,24 +191,29 @@ func (v *Views) lines(ctx context.Context, ws string, q *apiv1.ListRolesRequest,
 		); err != nil {
 			return nil, err
 		}
+
 		if err := proto.Unmarshal(kept, summary); err != nil {
 			return nil, err
 		}
 		if l.titles, err = decodeTitles(called); err != nil {
 			return nil, err
 		}
+
 		l.winners, l.tied, l.options = summary.Winners, summary.Tied, summary.Options
 		lines = append(lines, l)
 	}
+
 	if err := rows.Err(); err != nil {
 		return nil, err
 	}
+
 	then := v.past(ws, asOf)
 	for _, l := range lines {
 		if err := v.roles(ctx, l, wantedRoles(q), then); err != nil {
 			return nil, err
 		}
 	}
+
 	return slices.DeleteFunc(lines, func(l *line) bool { return l.judgements == nil }), nil
 }
 
@@ -216,6 +238,7 @@ func decodeRoles(stored []byte, wanted func(who string) bool) ([]*apiv1.Judgemen
 		if n < 0 {
 			return nil, protowire.ParseError(n)
 		}
+
 		if number != rolesField || kind != protowire.BytesType {
 			skip := protowire.ConsumeFieldValue(number, kind, stored[n:])
 			if skip < 0 {
@@ -224,20 +247,25 @@ func decodeRoles(stored []byte, wanted func(who string) bool) ([]*apiv1.Judgemen
 			stored = stored[n+skip:]
 			continue
 		}
+
 		one, size := protowire.ConsumeBytes(stored[n:])
 		if size < 0 {
 			return nil, protowire.ParseError(size)
 		}
+
 		stored = stored[n+size:]
 		if wanted != nil && !wanted(firstText(one)) {
 			continue
 		}
+
 		j := &apiv1.Judgement{}
 		if err := proto.Unmarshal(one, j); err != nil {
 			return nil, err
 		}
+
 		all = append(all, j)
 	}
+
 	return all, nil
 }
 
@@ -250,10 +278,12 @@ func firstText(message []byte) string {
 	if n < 0 || number != 1 || kind != protowire.BytesType {
 		return ""
 	}
+
 	text, size := protowire.ConsumeBytes(message[n:])
 	if size < 0 {
 		return ""
 	}
+
 	return string(text)
 }
 
@@ -270,10 +300,12 @@ func (v *Views) roles(ctx context.Context, l *line, wanted func(who string) bool
 		l.judgements = messages(role.Judge(c))
 		return v.addLatePower(ctx, l.workspace, l.in+":"+l.own, l.judgements, then)
 	}
+
 	judged, err := decodeRoles(l.judged, wanted)
 	if err != nil {
 		return err
 	}
+
 	l.judged = nil
 	late := l.dueEnd != 0 && l.dueEnd <= then.asOf.UnixMilli()
 	for _, j := range judged {
@@ -282,6 +314,7 @@ func (v *Views) roles(ctx context.Context, l *line, wanted func(who string) bool
 		}
 		l.judgements = append(l.judgements, j)
 	}
+
 	return v.addLatePower(ctx, l.workspace, l.in+":"+l.own, l.judgements, nil)
 }
 
@@ -329,6 +362,7 @@ func withoutWords(lines []*line, wanted func(who string) bool) (all []*apiv1.Dec
 			all = append(all, d)
 		}
 	}
+
 	return all
 }
 
@@ -356,6 +390,7 @@ func (v *Views) withWords(ctx context.Context, ws string, lines []*line, only st
 				w.request(m.Ref)
 			}
 		}
+
 		questions[n] = decider.Words{Commit: l.questionCommit, Field: "question"}
 		if l.question != nil {
 			questions[n].Sealed = &eventv1.Sealed{}
@@ -363,12 +398,15 @@ func (v *Views) withWords(ctx context.Context, ws string, lines []*line, only st
 				return nil, err
 			}
 		}
+
 		w.request(questions[n])
 		w.request(l.titles...)
 	}
+
 	if err := w.open(ctx); err != nil {
 		return nil, err
 	}
+
 	refs, numbers := map[string]map[string]string{}, map[string]map[string]uint32{}
 	for id, home := range homes {
 		refs[id], numbers[id] = map[string]string{}, map[string]uint32{}
@@ -376,6 +414,7 @@ func (v *Views) withWords(ctx context.Context, ws string, lines []*line, only st
 			refs[id][m.Participant], numbers[id][m.Participant] = w.get(m.Ref), uint32(n+1)
 		}
 	}
+
 	var out []*apiv1.DecisionRoles
 	for n, l := range lines {
 		d := l.message()
@@ -391,14 +430,17 @@ func (v *Views) withWords(ctx context.Context, ws string, lines []*line, only st
 					j.Who = ref
 				}
 			}
+
 			if only == "" || only == j.Who || only == j.Participant {
 				d.Roles = append(d.Roles, j)
 			}
 		}
+
 		if len(d.Roles) > 0 {
 			out = append(out, d)
 		}
 	}
+
 	return out, nil
 }
 
@@ -408,9 +450,11 @@ func (v *Views) summariseRoles(ctx context.Context, q *apiv1.SummariseRolesReque
 	if ask == nil {
 		ask = &apiv1.ListRolesRequest{}
 	}
+
 	list, err := v.listRoles(ctx, ask)
 	if err != nil {
 		return nil, err
 	}
+
 	return Summarise(list, int(q.Least)), nil
 }

@@ -21,6 +21,7 @@ func (v *Views) rules(ctx context.Context, workspaces ...string) (string, error)
 		}
 		version = max(version, newest.String)
 	}
+
 	return version, nil
 }
 

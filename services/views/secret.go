@@ -20,11 +20,13 @@ func boxView(d *decision.State) *apiv1.BoxView {
 	if d.Box == nil || d.Phase != decision.Open && d.Opened == nil {
 		return nil
 	}
+
 	view := &apiv1.BoxView{Ballots: uint32(len(d.Opened.GetReceipts())), Telling: d.Opened.GetTelling(), TookPart: d.Opened.GetTookPart()}
 	view.Blind = blindView(d)
 	for _, r := range d.Opened.GetReceipts() {
 		view.Receipts = append(view.Receipts, hex.EncodeToString(r))
 	}
+
 	return view
 }
 
@@ -48,12 +50,15 @@ func (v *Views) comparable(ctx context.Context, ws string, d *apiv1.DecisionView
 	if err != nil {
 		return nil
 	}
+
 	lines = slices.DeleteFunc(lines, func(l listedDecision) bool {
 		return l.summary.Item != d.Item || l.summary.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || l.summary.Id == d.Id
 	})
+
 	if len(lines) == 0 {
 		return nil
 	}
+
 	this, err := v.mustFold(ctx, ws, aggregate.Decision, d.Id)
 	for _, l := range lines {
 		if err != nil {
@@ -65,6 +70,7 @@ func (v *Views) comparable(ctx context.Context, ws string, d *apiv1.DecisionView
 			ids = append(ids, l.summary.Id)
 		}
 	}
+
 	return ids
 }
 
@@ -88,6 +94,7 @@ func (v *Views) receipts(ctx context.Context, ws string, lines []*apiv1.OwnBallo
 		}
 		at[l.Decision] = append(at[l.Decision], l)
 	}
+
 	for _, id := range order {
 		var who []string
 		for _, l := range at[id] {
@@ -99,5 +106,6 @@ func (v *Views) receipts(ctx context.Context, ws string, lines []*apiv1.OwnBallo
 			at[id][i].Receipt = receipt
 		}
 	}
+
 	return known
 }

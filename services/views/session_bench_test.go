@@ -18,6 +18,7 @@ func BenchmarkSession(b *testing.B) {
 	h := crowded(b, 1000)
 	q := &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: h.seq}
 	b.ResetTimer()
+
 	for b.Loop() {
 		if _, err := h.views.getSession(context.Background(), q); err != nil {
 			b.Fatal(err)
@@ -31,10 +32,12 @@ func crowded(t testing.TB, decisions int) *house {
 	rule := &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}, Base: eventv1.Base_BASE_CAST}}
 	var electors []*eventv1.Elector
 	var ballots []*eventv1.BallotCast
+
 	for _, who := range []string{"u1", "u2", "p1"} {
 		electors = append(electors, &eventv1.Elector{Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 		ballots = append(ballots, &eventv1.BallotCast{Participant: who, Choice: eventv1.Choice_CHOICE_FOR})
 	}
+
 	for i := range decisions {
 		d := fmt.Sprintf("csm:s1:d%d", i)
 		h.do(
@@ -45,6 +48,7 @@ func crowded(t testing.TB, decisions int) *house {
 			&commandv1.CloseVoting{Workspace: "dsm", Decision: d},
 		)
 	}
+
 	h.session()
 	return h
 }
@@ -55,9 +59,11 @@ func BenchmarkRoom(b *testing.B) {
 		b.Run(fmt.Sprint(voters), func(b *testing.B) {
 			h := assembly(b, voters)
 			q := &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: h.seq, WithoutLists: true}
+
 			// Projecting a large meeting takes a while.
 			for decider.CodeOf(h.views.readyIn(context.Background(), "dsm", h.seq, false)) == projection.CodeNotYet {
 			}
+
 			for name, known := range map[string]uint64{"whole": 0, "seats-known": h.seq} {
 				b.Run(name, func(b *testing.B) {
 					for b.Loop() {
@@ -80,6 +86,7 @@ func assembly(t testing.TB, voters int) *house {
 	seats := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
 	var electors []*eventv1.Elector
 	var ballots []*eventv1.BallotCast
+
 	for i := range voters {
 		who := fmt.Sprintf("p-%08x", i*2654435761%(1<<32))
 		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: who, Constituency: []string{"user", "family", "professional"}[i%3]})
@@ -87,6 +94,7 @@ func assembly(t testing.TB, voters int) *house {
 		electors = append(electors, &eventv1.Elector{Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 		ballots = append(ballots, &eventv1.BallotCast{Participant: who, Choice: eventv1.Choice_CHOICE_FOR})
 	}
+
 	h.do(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"}, enrol, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"}, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}}, seats, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
 	rule := &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}, Base: eventv1.Base_BASE_CAST}}
@@ -97,5 +105,6 @@ func assembly(t testing.TB, voters int) *house {
 			h.do(&commandv1.CloseVoting{Workspace: "dsm", Decision: d})
 		}
 	}
+
 	return h
 }

@@ -35,19 +35,23 @@ func (v *Views) listShares(ctx context.Context, q *apiv1.ListSharesRequest) (*ap
 	if err != nil {
 		return nil, err
 	}
+
 	if !evidence.UserView(s.who) {
 		return nil, decider.Refuse("evidence/users-only")
 	}
+
 	rules, err := s.rules(ctx, v)
 	if err != nil {
 		return nil, err
 	}
+
 	each, err := forEachDepartment(s.departments, func(d department) (map[shareGroup]*departmentRoles, error) {
 		return v.sharesIn(ctx, s, d)
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	groups := map[shareGroup][]map[role.Role]int{{by: shareBy[0]}: nil}
 	excluded := map[shareGroup]int{}
 	for _, of := range each {
@@ -55,6 +59,7 @@ func (v *Views) listShares(ctx context.Context, q *apiv1.ListSharesRequest) (*ap
 			groups[g], excluded[g] = append(groups[g], n.roles), excluded[g]+n.excluded
 		}
 	}
+
 	out := &apiv1.ListSharesResponse{Rules: rules, AsOf: timestamppb.New(s.asOf), KnownAt: v.knownAt(), Who: s.who}
 	for g, departments := range groups {
 		m := &apiv1.ShareGroup{By: g.by, Key: g.key, Excluded: uint32(excluded[g])}
@@ -63,16 +68,20 @@ func (v *Views) listShares(ctx context.Context, q *apiv1.ListSharesRequest) (*ap
 				m.Departments++
 			}
 		}
+
 		for _, r := range comparedRoles {
 			sum, interval, method := evidence.Clustered(sharesOf(departments, r))
 			m.Included, m.Method = uint32(sum.Whole), method
 			m.Shares = append(m.Shares, &apiv1.LedgerShare{Role: string(r), Share: shareOf(sum), Interval: intervalOf(interval)})
 		}
+
 		out.Groups = append(out.Groups, m)
 	}
+
 	slices.SortFunc(out.Groups, func(a, b *apiv1.ShareGroup) int {
 		return cmp.Or(cmp.Compare(slices.Index(shareBy, a.By), slices.Index(shareBy, b.By)), cmp.Compare(a.Key, b.Key))
 	})
+
 	return out, nil
 }
 
@@ -84,10 +93,12 @@ func (v *Views) sharesIn(ctx context.Context, s *evidenceQuery, d department) (m
 	if err != nil {
 		return nil, err
 	}
+
 	counts, err := v.countsOf(ctx, s, d, grouping{initiative: true, month: true})
 	if err != nil {
 		return nil, err
 	}
+
 	groups := map[shareGroup]*departmentRoles{}
 	region := territoryOf(apiv1.LedgerLevel_LEDGER_LEVEL_REGION, nil, d.region)
 	for _, c := range counts {
@@ -107,6 +118,7 @@ func (v *Views) sharesIn(ctx context.Context, s *evidenceQuery, d department) (m
 			}
 		}
 	}
+
 	return groups, nil
 }
 
@@ -117,14 +129,17 @@ func (v *Views) subjectsOf(ctx context.Context, ws string) (map[string]string, e
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	subjects := map[string]string{}
 	for rows.Next() {
 		var key string
 		var scope eventv1.Scope
+
 		var area eventv1.Area
 		if err := rows.Scan(&key, &scope, &area); err != nil {
 			return nil, err
 		}
+
 		switch {
 		case area != eventv1.Area_AREA_UNSPECIFIED:
 			subjects[key] = area.String()
@@ -132,5 +147,6 @@ func (v *Views) subjectsOf(ctx context.Context, ws string) (map[string]string, e
 			subjects[key] = scope.String()
 		}
 	}
+
 	return subjects, rows.Err()
 }

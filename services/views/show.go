@@ -28,6 +28,7 @@ func (v *Views) listWorkspaces(ctx context.Context, q *apiv1.ListWorkspacesReque
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.ListWorkspacesResponse{}
 	if q.WithPartitions {
 		for _, p := range v.partitions {
@@ -38,25 +39,31 @@ func (v *Views) listWorkspaces(ctx context.Context, q *apiv1.ListWorkspacesReque
 			out.Partitions = append(out.Partitions, view)
 		}
 	}
+
 	for _, ws := range workspaces {
 		a, err := v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Workspace, ID: ws}, nil)
 		if err != nil {
 			return nil, err
 		}
+
 		if a == nil {
 			continue // its log exists, but the first commit failed
 		}
+
 		at := v.clock()
 		if q.AsOf != nil {
 			at = q.AsOf.AsTime()
 		}
+
 		place := a.Workspace.At(at)
 		initiatives, err := v.folds(ctx, ws, aggregate.Initiative, "")
 		if err != nil {
 			return nil, err
 		}
+
 		view := &apiv1.WorkspaceView{}
 		region, _ := territory.Find(place.Region)
+
 		err = v.words(ws).twice(ctx, func(open func(decider.Words) string) {
 			view = &apiv1.WorkspaceView{
 				Id: ws, Name: open(a.Workspace.Name), Region: place.Region, RegionCode: region.Code, MergedInto: place.MergedInto,
@@ -67,6 +74,7 @@ func (v *Views) listWorkspaces(ctx context.Context, q *apiv1.ListWorkspacesReque
 			if place.Closed {
 				view.ClosedAt = timestamppb.New(place.From)
 			}
+
 			for _, i := range initiatives {
 				view.Initiatives = append(view.Initiatives, summaryOf(i, open))
 			}
@@ -74,10 +82,12 @@ func (v *Views) listWorkspaces(ctx context.Context, q *apiv1.ListWorkspacesReque
 		if err != nil {
 			return nil, err
 		}
+
 		standing := v.workspaceProgress(ws)
 		view.Sequence, view.Unverified, view.CurrentUntil = standing.Sequence, standing.Unverified, standing.CurrentUntil
 		out.Workspaces = append(out.Workspaces, view)
 	}
+
 	tellApart(out.Workspaces)
 	return out, nil
 }
@@ -89,6 +99,7 @@ func tellApart(all []*apiv1.WorkspaceView) {
 		named[w.Name]++
 		placed[[2]string{w.Name, w.Region}]++
 	}
+
 	for _, w := range all {
 		switch {
 		case w.Name == "" || named[w.Name] == 1:
@@ -110,11 +121,13 @@ func (v *Views) getInitiative(ctx context.Context, q *apiv1.GetInitiativeRequest
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	upTo := v.sequence(q.Workspace)
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	if len(q.People) > 0 {
 		view := &apiv1.InitiativeView{Sequence: upTo, MinutesWithoutNames: home.Initiative.MinutesWithoutNames}
 		return view, v.words(q.Workspace).withConsents(home.Initiative).forGroup().atMost(openedBytes).twice(ctx,
@@ -122,20 +135,25 @@ func (v *Views) getInitiative(ctx context.Context, q *apiv1.GetInitiativeRequest
 				view.Participants = rollOf(home.Initiative, open, q.People)
 			})
 	}
+
 	sessions, err := v.folds(ctx, q.Workspace, aggregate.Session, q.Initiative+":")
 	if err != nil {
 		return nil, err
 	}
+
 	items, err := v.folds(ctx, q.Workspace, aggregate.Item, q.Initiative+":")
 	if err != nil {
 		return nil, err
 	}
+
 	decisions, err := v.listDecisions(ctx, q.Workspace, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	now := v.clock()
 	var view *apiv1.InitiativeView
+
 	err = v.words(q.Workspace).withConsents(home.Initiative).forGroup().atMost(openedBytes).twice(ctx,
 		func(open func(decider.Words) string) {
 			view = &apiv1.InitiativeView{
@@ -143,14 +161,17 @@ func (v *Views) getInitiative(ctx context.Context, q *apiv1.GetInitiativeRequest
 				MinutesWithoutNames: home.Initiative.MinutesWithoutNames, Sides: sidesOfRoll(home.Initiative),
 			}
 			view.Participants = rollOf(home.Initiative, open, nil)
+
 			for _, s := range sessions {
 				view.Sessions = append(view.Sessions, sessionOf(s, open, now))
 			}
+
 			for _, i := range items {
 				line := itemOf(i, open)
 				line.Replies = repliesOf(i.Item)
 				view.Items = append(view.Items, line)
 			}
+
 			for _, d := range decisions {
 				line := d.opened(open)
 				if q.WithoutLists { // clients that follow a group do not get an update for every ballot
@@ -158,9 +179,11 @@ func (v *Views) getInitiative(ctx context.Context, q *apiv1.GetInitiativeRequest
 				}
 				view.Decisions = append(view.Decisions, line)
 			}
+
 			for _, r := range home.Initiative.StandingRules {
 				view.StandingRules = append(view.StandingRules, standingRuleOf(&r, open))
 			}
+
 			view.Tasks = tasksOf(home.Initiative, home.Initiative.Tasks, open)
 			for _, u := range home.Initiative.Unlogged {
 				view.Unlogged = append(view.Unlogged, &apiv1.UnloggedView{
@@ -168,6 +191,7 @@ func (v *Views) getInitiative(ctx context.Context, q *apiv1.GetInitiativeRequest
 				})
 			}
 		})
+
 	return view, err
 }
 
@@ -186,6 +210,7 @@ func rollOf(s *initiative.State, open func(decider.Words) string, some []string)
 		p.Namesake, p.MergedInto, p.Alike = alike[m.Participant], mergedInto(s, m.Participant), twice[m.Participant]
 		roll = append(roll, p)
 	}
+
 	return roll
 }
 
@@ -194,24 +219,29 @@ func (v *Views) getTutoring(ctx context.Context, q *apiv1.GetTutoringRequest) (*
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, q.CaughtUp); err != nil {
 		return nil, err
 	}
+
 	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
 	if err != nil {
 		return nil, err
 	}
+
 	out := &apiv1.GetTutoringResponse{Tutor: home.Initiative.Tutor(q.Participant), ChosenBy: home.Initiative.ChosenBy(q.Participant)}
 	if q.Session == "" {
 		return out, nil
 	}
+
 	in, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
 	if err != nil {
 		return nil, err
 	}
+
 	out.Calls = slices.Contains(in.Session.Calls, q.Participant)
 	for _, who := range out.ChosenBy {
 		if slices.Contains(in.Session.Calls, who) {
 			out.CalledBy = append(out.CalledBy, who)
 		}
 	}
+
 	return out, nil
 }
 
@@ -222,9 +252,11 @@ func participantOf(m initiative.Member, open opener) *apiv1.ParticipantView {
 		view.Forgotten, view.ForgottenBecause = true, open(m.ForgottenBecause)
 		return view
 	}
+
 	for _, c := range m.Consents {
 		view.Consents = append(view.Consents, &eventv1.ConsentStated{Participant: m.Participant, Consent: c.Code, Version: c.Version, Given: c.Given, Unasked: c.Unasked})
 	}
+
 	return view
 }
 
@@ -234,10 +266,12 @@ func sessionOf(a *aggregate.Aggregate, open opener, now time.Time) *apiv1.Sessio
 	for _, day := range s.MovedFrom {
 		moved = append(moved, timestamppb.New(day))
 	}
+
 	var partOf *string
 	if s.PartOf != "" {
 		partOf = &s.PartOf
 	}
+
 	return &apiv1.SessionSummary{PartOf: partOf, MovedFrom: moved, CalledOffAt: timestamp(s.CalledOffAt),
 		CalledOffBecause: open(s.CalledOffBecause), Forgotten: s.Forgotten(now),
 		Id: a.ID, Title: open(s.Title), Kind: s.Kind, Phase: apiv1.SessionPhase(s.Phase), StartsAt: timestamp(s.StartsAt), OpenedAt: timestamp(s.OpenedAt), ClosedAt: timestamp(s.ClosedAt), Minutes: s.Minutes, Place: open(s.Place),
@@ -277,6 +311,7 @@ func repliesOf(i *item.State) (replies []*apiv1.ReceivedReply) {
 			}
 		}
 	}
+
 	return replies
 }
 
@@ -289,6 +324,7 @@ func wordingsOf(i *item.State, open opener) []*apiv1.WordingView {
 			views, next = append(views, &apiv1.WordingView{Title: title, Until: timestamp(w.Until)}), title
 		}
 	}
+
 	slices.Reverse(views)
 	return views
 }
@@ -315,28 +351,34 @@ func (v *Views) getDecision(ctx context.Context, q *apiv1.GetDecisionRequest) (*
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	upTo := v.sequence(q.Workspace)
 	d, err := v.mustFold(ctx, q.Workspace, aggregate.Decision, q.Decision)
 	if err != nil {
 		return nil, err
 	}
+
 	if d, err = v.inRoom(ctx, q.Workspace, d); err != nil {
 		return nil, err
 	}
+
 	count := countView(d.Decision)
 	home, err := v.homeOf(ctx, q.Workspace, d.Key)
 	if err != nil {
 		return nil, err
 	}
+
 	group, _ := d.InitiativeKey()
 	documents, err := v.folds(ctx, q.Workspace, aggregate.JointDocument, group.ID+":")
 	if err != nil {
 		return nil, err
 	}
+
 	sources, err := v.consultedSources(ctx, q.Workspace, d)
 	if err != nil {
 		return nil, err
 	}
+
 	var view *apiv1.DecisionView
 	err = v.words(q.Workspace).withConsents(home).forGroup().atMost(openedBytes).twice(ctx,
 		func(open func(decider.Words) string) {
@@ -344,6 +386,7 @@ func (v *Views) getDecision(ctx context.Context, q *apiv1.GetDecisionRequest) (*
 			view.Proposal, view.Sources = votedText(documents, d.Decision, home, open), consultedViews(sources, open)
 			view.StandingRule = standingRuleOf(restsOn(d.Decision, home), open)
 		})
+
 	v.boxes(ctx, q.Workspace, view)
 	return view, err
 }
@@ -355,9 +398,11 @@ func (v *Views) inRoom(ctx context.Context, ws string, d *aggregate.Aggregate) (
 	if err != nil {
 		return nil, err
 	}
+
 	s, err := v.mustFold(ctx, ws, aggregate.Session, in)
 	if err != nil {
 		return nil, err
 	}
+
 	return d.In(aggregate.RoomOf(home, s)), nil
 }

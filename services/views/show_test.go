@@ -41,29 +41,35 @@ type house struct {
 
 func newHouse(t testing.TB) *house {
 	t.Helper()
+
 	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Shutdown)
+
 	writer, err := server.Connect(bus.Ledger)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(writer.Close)
+
 	reader, err := server.Connect(bus.Views)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(reader.Close)
+
 	log, err := eventlog.New(writer)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h := &house{t: t, server: server, log: log, all: map[aggregate.Key]*aggregate.Aggregate{}, now: decidertest.Now}
 	if err := log.Create(context.Background(), "dsm"); err != nil {
 		t.Fatal(err)
 	}
+
 	h.another = func(dir string) *Views {
 		t.Helper()
 		v, err := Start(context.Background(), Options{Conn: reader, Reader: reader, Dir: dir, Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
@@ -72,8 +78,10 @@ func newHouse(t testing.TB) *house {
 		}
 		return v
 	}
+
 	h.views = h.another(t.TempDir())
 	t.Cleanup(func() { _ = h.views.Stop() })
+
 	return h
 }
 
@@ -87,21 +95,25 @@ func (h *house) load(k aggregate.Key) (*aggregate.Aggregate, error) {
 // do decides commands with these bodies and appends their events, one minute apart.
 func (h *house) do(bodies ...proto.Message) {
 	h.t.Helper()
+
 	for _, body := range bodies {
 		h.now = h.now.Add(time.Minute)
 		cmd, whole := body.(*commandv1.Command)
 		if !whole {
 			cmd = decidertest.Command(body)
 		}
+
 		_, key, err := aggregate.Of(cmd)
 		if err != nil {
 			h.t.Fatal(err)
 		}
+
 		a, _ := h.load(key)
 		events, err := aggregate.Decide(a, cmd, h.load, h.now)
 		if err != nil || len(events) == 0 {
 			h.t.Fatalf("%v gives %v, %v", cmd, events, err)
 		}
+
 		c := &eventv1.Commit{Id: uuid.Must(uuid.NewV7()).String(), Aggregate: string(key.Kind), AggregateId: key.ID, Version: a.Version + 1, Actor: cmd.Actor, RecordedAt: timestamppb.New(h.now), Schema: 1, Events: events}
 		if h.seq, err = h.log.Append(context.Background(), "dsm", c, a.Seq); err != nil {
 			h.t.Fatal(err)
@@ -141,6 +153,7 @@ func gathered(t testing.TB) *house {
 		&commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u1"}, {Participant: "u2"}, {Participant: "p1"}, {Participant: "x1"}}},
 		&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "u2"},
 		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
+
 	return h
 }
 
@@ -155,19 +168,23 @@ func raise(who string) *commandv1.RaiseHand {
 
 func TestSessionShowsCurrentItemAndSpeaker(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	if view := h.session(); view.CurrentItem != "" || view.Floor != nil || view.Session.Minutes != 90 || view.Items[0].Minutes != 20 {
 		t.Errorf("before anything: %v", view)
 	}
+
 	h.do(&commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: "csm:i1"}, &commandv1.PauseSession{Workspace: "dsm", Session: "csm:s1"})
 	h.do(turn("p1", 60)...)
 	h.do(raise("p1"), raise("x1"), raise("u1"), &commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "x1"})
 	since := h.now
 	view := h.session()
+
 	want := &apiv1.FloorView{Speaking: "x1", Since: timestamppb.New(since), Hands: []string{"p1", "u1"}, Suggested: "u1", SuggestedBecause: string(item.PerspectiveHeardLess)}
 	if diff := decidertest.Differ(want, view.Floor); diff != "" || view.CurrentItem != "csm:i1" || !view.Paused {
 		t.Errorf("at %q, paused %v; the floor, wanted (-) and got (+):\n%s", view.CurrentItem, view.Paused, diff)
 	}
+
 	h.do(&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"})
 	if view := h.session(); view.CurrentItem != "" || view.Paused || view.Floor != nil {
 		t.Errorf("after the close: %v", view)
@@ -176,10 +193,12 @@ func TestSessionShowsCurrentItemAndSpeaker(t *testing.T) {
 
 func TestSpeakingTimeByPersonAndConstituency(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	h.do(turn("p1", 60)...)
 	h.do(turn("u2", 30)...) // people who left keep their speaking time
 	h.do(turn("p1", 15)...)
+
 	want := []*apiv1.TalkTime{
 		{Who: "u2", Seconds: 30, Contributions: 1, People: 1},
 		{Who: "p1", Seconds: 75, Contributions: 2, People: 1},
@@ -190,6 +209,7 @@ func TestSpeakingTimeByPersonAndConstituency(t *testing.T) {
 	if diff := decidertest.Differ(want, h.session().Talk); diff != "" {
 		t.Errorf("wanted (-) and got (+):\n%s", diff)
 	}
+
 	h.do(turn("f1", 10)...) // a person outside the room
 	if talk := h.session().Talk; !slices.ContainsFunc(talk, func(l *apiv1.TalkTime) bool {
 		return l.Who == "constituency:family" && l.Seconds == 10 && l.People == 0
@@ -200,23 +220,29 @@ func TestSpeakingTimeByPersonAndConstituency(t *testing.T) {
 
 func TestMinutesApprovalEndsWhenMinutesChange(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	pose := &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"}
+
 	approve := func(who string) *commandv1.ApproveMinutes {
 		return &commandv1.ApproveMinutes{Workspace: "dsm", Session: "csm:s1", Participant: who}
 	}
+
 	h.do(append(turn("p1", 60), pose, &commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"})...)
 	closed := h.seq
+
 	stands := func(what string, since uint64, by ...string) {
 		t.Helper()
 		if view := h.session(); view.MinutesSequence != since || !slices.Equal(view.ApprovedBy, by) {
 			t.Errorf("%s: minutes since %d approved by %v, want since %d by %v", what, view.MinutesSequence, view.ApprovedBy, since, by)
 		}
 	}
+
 	h.do(approve("u2"), approve("p1"))
 	stands("approved", closed, "u2", "p1")
 	h.do(&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i2"})
 	stands("after something else", closed, "u2", "p1")
+
 	for _, change := range []proto.Message{
 		&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "p1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE},
 		&commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{}},
@@ -227,6 +253,7 @@ func TestMinutesApprovalEndsWhenMinutesChange(t *testing.T) {
 		h.do(approve("p1"))
 		stands("approved again", h.seq-1, "p1")
 	}
+
 	h.do(&commandv1.CorrectSession{Workspace: "dsm", Session: "csm:s1", OpenedAt: timestamppb.New(h.now), ClosedAt: timestamppb.New(h.now)})
 	stands("the session corrected", h.seq)
 }
@@ -237,10 +264,12 @@ func TestInitiativeShowsConsentsAndPublication(t *testing.T) {
 	h.do(&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u2", Consents: []*eventv1.ConsentStated{{Consent: "research", Version: 1, Given: true}, {Consent: "name_in_minutes", Version: 1}}},
 		&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u2", Consents: []*eventv1.ConsentStated{{Consent: "research", Version: 2}}},
 		&commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: true})
+
 	view, err := h.views.getInitiative(context.Background(), &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: h.seq})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := []*eventv1.ConsentStated{{Participant: "u2", Consent: "research", Version: 2}, {Participant: "u2", Consent: "name_in_minutes", Version: 1}}
 	if diff := decidertest.Differ(want, view.Participants[1].Consents); diff != "" || !view.Public || len(view.Participants[0].Consents) != 0 {
 		t.Errorf("public %v; consents, wanted (-) and got (+):\n%s", view.Public, diff)
@@ -253,6 +282,7 @@ func TestRepliesOf_ListsRepliesToAdvice(t *testing.T) {
 		c := &eventv1.ContributionRecorded{Session: "csm:s1", Number: number, By: by, Kind: kind, Answers: answers}
 		return item.Contribution{ContributionRecorded: c, At: decidertest.Now}
 	}
+
 	advice, statement := eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT
 	replies := repliesOf(&item.State{Contributions: []item.Contribution{
 		said(1, "u1", advice, 0), said(2, "u2", statement, 0),
@@ -265,6 +295,7 @@ func TestRepliesOf_ListsRepliesToAdvice(t *testing.T) {
 
 func TestEarlierWordingsOmitUnchangedTitles(t *testing.T) {
 	t.Parallel()
+
 	i := &item.State{}
 	// Each description encrypts the title again.
 	for n, title := range []string{"bus", "bus", "shuttle", "shuttle", "taxi", "taxi"} {
@@ -275,6 +306,7 @@ func TestEarlierWordingsOmitUnchangedTitles(t *testing.T) {
 		}
 		item.Evolve(i, decider.Fact{Event: decidertest.At(decidertest.Now.Add(time.Duration(n)*time.Hour), fact)})
 	}
+
 	open := func(w decider.Words) string { return strings.ToUpper(string(w.Sealed.GetCiphertext())) }
 	want := []*apiv1.WordingView{{Title: "BUS", Until: timestamppb.New(decidertest.Now.Add(2 * time.Hour))}, {Title: "SHUTTLE", Until: timestamppb.New(decidertest.Now.Add(4 * time.Hour))}}
 	if diff := decidertest.Differ(want, wordingsOf(i, open)); diff != "" {
@@ -285,6 +317,7 @@ func TestEarlierWordingsOmitUnchangedTitles(t *testing.T) {
 // The kind of a contribution can change later. A past instant shows the role as it was then.
 func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	decision := "csm:s1:d1"
 	h.do(append(turn("u1", 60), &commandv1.PoseDecision{Workspace: "dsm", Decision: decision, Item: "csm:i1"},
@@ -294,6 +327,7 @@ func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
 		&commandv1.CloseVoting{Workspace: "dsm", Decision: decision})...)
 	before := h.now
 	h.do(&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE})
+
 	for asOf, reason := range map[time.Time]string{before: string(role.VoiceOnly), h.now: string(role.AdviceGiven)} {
 		list, err := h.views.listRoles(context.Background(), &apiv1.ListRolesRequest{Workspace: "dsm", Decision: decision, Who: "u1", AsOf: timestamppb.New(asOf), AtLeastSequence: h.seq})
 		if err != nil || len(list.Decisions) != 1 {
@@ -309,6 +343,7 @@ func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
 // A query that requires a workspace but names none is refused.
 func TestQueryWithoutWorkspaceIsRefused(t *testing.T) {
 	t.Parallel()
+
 	h, ctx := newHouse(t), context.Background()
 	for name, ask := range map[string]func() error{
 		"initiative":    func() error { _, err := h.views.getInitiative(ctx, &apiv1.GetInitiativeRequest{}); return err },
@@ -323,6 +358,7 @@ func TestQueryWithoutWorkspaceIsRefused(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	if none, err := h.views.recorded(ctx, &apiv1.RecordedRequest{CaughtUp: true}); err != nil || none.Sequence != 0 {
 		t.Errorf("what an import compares with: %v, %v", none, err)
 	}

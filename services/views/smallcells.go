@@ -13,13 +13,16 @@ func (v *Views) smallCells(ctx context.Context, ws, initiative string) (uint32, 
 	if err != nil || of == nil || len(of.Workspace.SmallCells) == 0 {
 		return 0, err
 	}
+
 	home, err := v.mustFold(ctx, ws, aggregate.Initiative, initiative)
 	if err != nil {
 		return 0, err
 	}
+
 	threshold := of.Workspace.ThresholdsSince(home.Initiative.BegunSeq).Current()
 	if threshold == disclosure.People {
 		return 0, nil
 	}
+
 	return uint32(threshold), nil
 }

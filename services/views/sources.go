@@ -21,11 +21,13 @@ func sourcesOf(
 	item, of *aggregate.Aggregate, all, sessions []*aggregate.Aggregate, open opener, now time.Time,
 ) (sources []*apiv1.ItemSource) {
 	in := of.Session
+
 	linked := func(questionnaire, session string) bool {
 		return slices.ContainsFunc(item.Item.Sources, func(s *eventv1.SourceLinked) bool {
 			return s.Questionnaire == questionnaire && s.Session == session
 		})
 	}
+
 	for i, a := range sessions {
 		if slices.ContainsFunc(sessions[:i], func(b *aggregate.Aggregate) bool { return b.ID == a.ID }) {
 			continue // it prepared several items
@@ -37,6 +39,7 @@ func sourcesOf(
 			})
 		}
 	}
+
 	for _, a := range all {
 		s := a.Questionnaire
 		later := !in.ClosedAt.IsZero() && s.OpenedAt.After(in.ClosedAt)
@@ -45,6 +48,7 @@ func sourcesOf(
 			sources = append(sources, source)
 		}
 	}
+
 	for _, s := range item.Item.StatedSources(of.ID) {
 		if s.In == of.ID || in.ClosedAt.IsZero() || !s.At.After(in.ClosedAt) {
 			source := statedSource(s, open)
@@ -52,6 +56,7 @@ func sourcesOf(
 			sources = append(sources, source)
 		}
 	}
+
 	return sources
 }
 
@@ -78,10 +83,12 @@ func (v *Views) consultedSources(ctx context.Context, ws string, d *aggregate.Ag
 		} else if source.Session != "" {
 			key = aggregate.Key{Kind: aggregate.Session, ID: source.Session}
 		}
+
 		a, err := load(key)
 		if err != nil {
 			return nil, err
 		}
+
 		one := consultedSource{source, a.Title(), source.Session}
 		if source.FromMinutes {
 			one.title, one.session = decider.Words{}, in
@@ -91,8 +98,10 @@ func (v *Views) consultedSources(ctx context.Context, ws string, d *aggregate.Ag
 				}
 			}
 		}
+
 		all = append(all, one)
 	}
+
 	return all, nil
 }
 
@@ -107,6 +116,7 @@ func consultedViews(all []consultedSource, open opener) (views []*apiv1.ItemSour
 		}
 		views = append(views, view)
 	}
+
 	return views
 }
 

@@ -47,11 +47,14 @@ func (v *Views) withClock(
 func (v *Views) pollProgress() {
 	ctx, cancel := context.WithTimeout(v.ctx, behindAfter)
 	defer cancel()
+
 	lasts, err := v.log.Lasts(ctx)
 	now := time.Now()
+
 	v.mu.RLock()
 	shelves := maps.Clone(v.stores)
 	v.mu.RUnlock()
+
 	for ws, s := range shelves {
 		seq, why := s.runner.Position(ws)
 		if err == nil && why == "" && seq >= lasts[ws] {
@@ -60,6 +63,7 @@ func (v *Views) pollProgress() {
 			v.lagging.note(ws, lag{v.firstMissed(ctx, ws, seq, now), now})
 		}
 	}
+
 	v.warnOfClock()
 }
 
@@ -101,10 +105,12 @@ func (v *Views) warnOfClock() {
 	behind := v.steady.Behind()
 	v.lagging.mu.Lock()
 	defer v.lagging.mu.Unlock()
+
 	if behind > 0 && !v.lagging.warned {
 		v.logger.Error("views: the clock of this machine is behind the last moment in the record; until it gets there, that moment is taken for now. Set the clock",
 			"behind", behind.Round(time.Second))
 	}
+
 	v.lagging.warned = behind > 0
 }
 
@@ -113,13 +119,17 @@ func (v *Views) workspaceProgress(ws string) *apiv1.Standing {
 	if v.present != nil {
 		return &apiv1.Standing{Workspace: ws, Sequence: v.upTo[ws]}
 	}
+
 	s := &apiv1.Standing{Workspace: ws, ClockBehindSeconds: int64(v.steady.Behind() / time.Second)}
 	s.Sequence, s.Unverified = v.runner(ws).Position(ws)
+
 	v.lagging.mu.Lock()
 	defer v.lagging.mu.Unlock()
+
 	if l, late := v.lagging.late[ws]; late && time.Since(l.noticed) > behindAfter {
 		s.CurrentUntil = timestamppb.New(l.until)
 	}
+
 	return s
 }
 
@@ -128,9 +138,11 @@ func (v *Views) standings(_ context.Context, _ *apiv1.StandingRequest) (*apiv1.S
 	v.mu.RLock()
 	workspaces := slices.Sorted(maps.Keys(v.stores))
 	v.mu.RUnlock()
+
 	out := &apiv1.StandingResponse{}
 	for _, ws := range workspaces {
 		out.Standings = append(out.Standings, v.workspaceProgress(ws))
 	}
+
 	return out, nil
 }

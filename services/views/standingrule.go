@@ -13,10 +13,12 @@ func restsOn(d *decision.State, home *initiative.State) *initiative.StandingRule
 	if !d.Charter.GetStandingRule() {
 		return nil
 	}
+
 	var since time.Time
 	if d.StandingSince != nil {
 		since = d.StandingSince.AsTime()
 	}
+
 	return home.StandingRuleSince(since)
 }
 

@@ -12,6 +12,7 @@ import (
 // Open tasks appear at the next meeting until they are done. Closed minutes keep their own tasks.
 func TestOpenTasksAppearAtTheNextMeeting(t *testing.T) {
 	t.Parallel()
+
 	home := &initiative.State{Tasks: []initiative.Task{
 		{Number: 1, Session: "csm:s1", End: eventv1.TaskEnd_TASK_END_DONE}, {Number: 2, Session: "csm:s1"}, {Number: 3, Session: "csm:s2"},
 	}}

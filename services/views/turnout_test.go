@@ -29,14 +29,17 @@ func (h *house) lines(who string) *apiv1.OwnLines {
 	if err != nil {
 		h.t.Fatal(err)
 	}
+
 	if len(answer.Lines) != 1 {
 		h.t.Fatalf("lines of %d votes", len(answer.Lines))
 	}
+
 	return answer.Lines[0]
 }
 
 func TestSessionHasTurnoutAndPeopleTheirOwnEntry(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	figures := func(when string, want *apiv1.TurnoutView) {
 		t.Helper()
@@ -48,6 +51,7 @@ func TestSessionHasTurnoutAndPeopleTheirOwnEntry(t *testing.T) {
 			t.Errorf("%s, wanted (-) and got (+):\n%s", when, diff)
 		}
 	}
+
 	h.do(pose(d1), writeFor(d1, &eventv1.Charter{Rule: halfOrMore}, voters()...))
 	figures("before the vote", &apiv1.TurnoutView{Voters: 3, Awaited: 3, Consulted: 1, Proxies: 1})
 	h.do(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, castIn(d1, ballot("u2", no), &eventv1.BallotCast{Participant: "p1", Choice: no, EnteredBy: "x1"}),
@@ -67,15 +71,18 @@ func TestSessionHasTurnoutAndPeopleTheirOwnEntry(t *testing.T) {
 			t.Errorf("lines of %q, wanted (-) and got (+):\n%s", who, diff)
 		}
 	}
+
 	if whole.Turnout != nil || h.session().Items[0].Decisions[0].Turnout != nil {
 		t.Error("who is told the lists is told the figures besides")
 	}
+
 	h.do(castIn(d1, ballot("u1", yes)), &commandv1.CloseVoting{Workspace: "dsm", Decision: d1})
 	figures("after the close", nil)
 }
 
 func TestInitiativeWithoutListsIsUnchangedByBallots(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	group := func(without bool) *apiv1.InitiativeView {
 		t.Helper()
@@ -86,11 +93,13 @@ func TestInitiativeWithoutListsIsUnchangedByBallots(t *testing.T) {
 		view.Sequence = 0 // live updates do not count it as a change
 		return view
 	}
+
 	h.do(pose(d1), writeFor(d1, &eventv1.Charter{Rule: halfOrMore}, voters()...), &commandv1.OpenVoting{Workspace: "dsm", Decision: d1})
 	followed, whole := group(true), group(false)
 	if n := len(whole.Decisions[0].Awaited); n != 3 {
 		t.Fatalf("%d people are awaited, want 3", n)
 	}
+
 	h.do(castIn(d1, ballot("u2", no)))
 	if diff := decidertest.Differ(proto.Message(followed), group(true)); diff != "" {
 		t.Errorf("a ballot changed what everybody follows, before (-) and after (+):\n%s", diff)
@@ -102,8 +111,10 @@ func TestInitiativeWithoutListsIsUnchangedByBallots(t *testing.T) {
 
 func TestGetInitiative_ReturnsOnlyRequestedPeople(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	h.do(pose(d1))
+
 	ask := func(people ...string) *apiv1.InitiativeView {
 		t.Helper()
 		view, err := h.views.getInitiative(context.Background(), &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: h.seq, People: people})
@@ -112,6 +123,7 @@ func TestGetInitiative_ReturnsOnlyRequestedPeople(t *testing.T) {
 		}
 		return view
 	}
+
 	whole := ask()
 	third := whole.Participants[2]
 	want := &apiv1.InitiativeView{Sequence: whole.Sequence, Participants: []*apiv1.ParticipantView{third}}

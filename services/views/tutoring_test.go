@@ -30,16 +30,19 @@ func (h *house) tutoring(who string) *apiv1.GetTutoringResponse {
 
 func TestGetTutoring_ShowsTheCurrentChoiceToBoth(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	choose := func(who, tutor string) {
 		h.do(&commandv1.ChooseTutor{Workspace: "dsm", Initiative: "csm", Participant: who, Tutor: tutor})
 	}
+
 	for _, c := range []struct{ who, tutor string }{{"u1", "p1"}, {"u2", "p1"}, {"u1", "x1"}, {"u2", ""}} {
 		choose(c.who, c.tutor)
 		if got := h.tutoring(c.who).Tutor; got != c.tutor {
 			t.Errorf("%s chose %q, told %q", c.who, c.tutor, got)
 		}
 	}
+
 	if p1, x1 := h.tutoring("p1"), h.tutoring("x1"); len(p1.ChosenBy) != 0 || len(x1.ChosenBy) != 1 || x1.ChosenBy[0] != "u1" {
 		t.Errorf("p1 is told %v, x1 %v", p1, x1)
 	}
@@ -50,6 +53,7 @@ func TestGetTutoring_ShowsTheCurrentChoiceToBoth(t *testing.T) {
 
 func TestOtherQueriesDoNotRevealTutors(t *testing.T) {
 	t.Parallel()
+
 	h := gathered(t)
 	electors := []*eventv1.Elector{{Participant: "u1", Constituency: "user", Standing: binding, Present: true}, {Participant: "p1", Constituency: "professional", Standing: binding, Present: true}}
 	h.do(publish(true))
@@ -65,9 +69,11 @@ func TestOtherQueriesDoNotRevealTutors(t *testing.T) {
 		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:g1", PartOf: "csm:s1"})
 	before := h.everything(electors)
 	h.do(&commandv1.ChooseTutor{Workspace: "dsm", Initiative: "csm", Participant: "u1", Tutor: "p1"})
+
 	if told := h.tutoring("p1"); len(told.ChosenBy) != 1 { // this also waits for the views
 		t.Fatalf("the tutor is told %v", told)
 	}
+
 	for subject, after := range h.everything(electors) {
 		if !proto.Equal(before[subject], after) {
 			t.Errorf("%s was\n%v\nand is\n%v", subject, before[subject], after)
@@ -79,9 +85,11 @@ func TestOtherQueriesDoNotRevealTutors(t *testing.T) {
 // missing here fails the test.
 func (h *house) everything(electors []*eventv1.Elector) map[string]proto.Message {
 	h.t.Helper()
+
 	if _, err := h.views.ready(context.Background(), "dsm", 0, true); err != nil {
 		h.t.Fatal(err)
 	}
+
 	period := &apiv1.EvidencePeriod{Departments: []string{"dsm"}, AsOf: timestamppb.New(h.now.AddDate(1, 0, 0))}
 	answers := map[string]proto.Message{}
 	for subject, handler := range h.views.handlers() {
@@ -92,6 +100,7 @@ func (h *house) everything(electors []*eventv1.Elector) map[string]proto.Message
 			strings.HasSuffix(subject, "_influence") || subject == "query.overdue" || subject == "query.get_ballot_papers" {
 			continue
 		}
+
 		x, ok := map[string]struct{ q, a proto.Message }{
 			"query.list_roles":         {&apiv1.ListRolesRequest{Workspace: "dsm"}, &apiv1.ListRolesResponse{}},
 			"query.summarise_roles":    {&apiv1.SummariseRolesRequest{Decisions: &apiv1.ListRolesRequest{Workspace: "dsm"}}, &apiv1.SummariseRolesResponse{}},
@@ -155,20 +164,25 @@ func (h *house) everything(electors []*eventv1.Elector) map[string]proto.Message
 			h.t.Errorf("%s is not tried: may it tell who chose whom?", subject)
 			continue
 		}
+
 		data, err := proto.Marshal(x.q)
 		if err != nil {
 			h.t.Fatal(err)
 		}
+
 		answer, err := handler(context.Background(), data)
 		if err != nil || len(answer) == 0 && subject != "query.overdue" { // no data is overdue yet
 			h.t.Fatalf("%s: %d bytes, %v", subject, len(answer), err)
 		}
+
 		if err := proto.Unmarshal(answer, x.a); err != nil {
 			h.t.Fatal(err)
 		}
+
 		withoutPosition(x.a.ProtoReflect())
 		answers[subject] = x.a
 	}
+
 	return answers
 }
 
@@ -187,6 +201,7 @@ func withoutPosition(m protoreflect.Message) {
 		default:
 			withoutPosition(v.Message())
 		}
+
 		return true
 	})
 }

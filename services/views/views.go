@@ -131,9 +131,11 @@ func Start(ctx context.Context, o Options) (*Views, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := v.Serve(ctx); err != nil {
 		return nil, errors.Join(err, v.close())
 	}
+
 	return v, nil
 }
 
@@ -143,9 +145,11 @@ func Follow(ctx context.Context, o Options) (*Views, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, err
 	}
+
 	v := &Views{
 		conn: o.Conn, reader: o.Reader, log: log, dir: o.Dir, logger: o.Logger, readings: newReadings(), joined: newJoined(),
 		judged: newJudged(), partitions: o.Partitions, stores: map[string]*workspaceStore{}, late: newLatePowers(),
@@ -160,12 +164,14 @@ func Follow(ctx context.Context, o Options) (*Views, error) {
 	if v.partitions == nil {
 		v.partitions, _ = territory.With() // without arguments it cannot fail
 	}
+
 	v.ctx, v.end = context.WithCancel(context.WithoutCancel(ctx))
 	v.steady = clock.New(o.Clock)
 	v.clock = v.steady.Now
 	if err := v.begin(ctx); err != nil {
 		return nil, errors.Join(err, v.close())
 	}
+
 	v.tasks.Go(v.discoverWorkspaces)
 	return v, nil
 }
@@ -174,23 +180,29 @@ func Follow(ctx context.Context, o Options) (*Views, error) {
 func (v *Views) Serve(ctx context.Context) (err error) {
 	v.serving.Store(true)
 	v.mu.RLock()
+
 	// The operator may have restored an older key store, so destroy withdrawn words again before the first response.
 	for ws, s := range v.stores {
 		ctx, cancel := context.WithTimeout(ctx, destroyTimeout)
 		v.destroy(ctx, ws, s.doomed)
 		cancel()
 	}
+
 	v.mu.RUnlock()
+
 	if v.stop, err = bus.Serve(v.conn, bus.Views, v.version, v.countQueries(v.handlers())); err != nil {
 		return err
 	}
+
 	v.unannounced.Range(func(subject, upTo any) bool {
 		v.publishChange(subject.(string), upTo.(uint64), false)
 		return true
 	})
+
 	v.unannounced.Clear()
 	v.warmUp.Go(v.warm)
 	v.tasks.Go(v.computeLatePowers)
+
 	return nil
 }
 
@@ -212,9 +224,11 @@ func (v *Views) openAnyway(ws string) (*sqlite.DB, error) {
 	default:
 		return db, err
 	}
+
 	if err := removeTables(v.dir, ws); err != nil {
 		return nil, err
 	}
+
 	return openDB(v.dir, ws)
 }
 
@@ -263,13 +277,16 @@ func (v *Views) close() error {
 	v.end()
 	v.tasks.Wait()
 	v.warmUp.Wait()
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	var all error
 	for _, s := range v.stores {
 		s.runner.Stop()
 		all = errors.Join(all, s.db.Close())
 	}
+
 	clear(v.stores)
 	return errors.Join(all, v.earlier.close())
 }
@@ -277,6 +294,7 @@ func (v *Views) close() error {
 func (v *Views) discoverWorkspaces() {
 	tick := time.NewTicker(discoveryInterval)
 	defer tick.Stop()
+
 	for {
 		v.pollProgress()
 		select {
@@ -287,14 +305,17 @@ func (v *Views) discoverWorkspaces() {
 			if _, err := v.follow(ctx); err != nil && v.ctx.Err() == nil {
 				v.logger.Warn("views: cannot look for new workspaces", "error", err)
 			}
+
 			v.mu.RLock()
 			shelves := maps.Clone(v.stores)
 			v.mu.RUnlock()
+
 			for ws, s := range shelves {
 				if v.serving.Load() {
 					v.destroy(ctx, ws, s.doomed)
 				}
 			}
+
 			cancel()
 		}
 	}
@@ -310,6 +331,7 @@ func (v *Views) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	slots := make(chan struct{}, storesOpenedAtOnce*runtime.GOMAXPROCS(0))
 	var opening sync.WaitGroup
 	failed := make([]error, len(workspaces))
@@ -320,6 +342,7 @@ func (v *Views) begin(ctx context.Context) error {
 			opening.Wait()
 			return ctx.Err()
 		}
+
 		opening.Go(func() {
 			s, err := v.openStore(ws)
 			if err != nil {
@@ -327,15 +350,18 @@ func (v *Views) begin(ctx context.Context) error {
 				<-slots
 				return
 			}
+
 			v.mu.Lock()
 			v.stores[ws] = s
 			v.mu.Unlock()
+
 			v.tasks.Go(func() {
 				defer func() { <-slots }()
 				v.waitForCatchUp(ws, s)
 			})
 		})
 	}
+
 	opening.Wait()
 	return errors.Join(failed...)
 }
@@ -344,10 +370,12 @@ func (v *Views) begin(ctx context.Context) error {
 func (v *Views) waitForCatchUp(ws string, s *workspaceStore) {
 	ctx, cancel := context.WithTimeout(v.ctx, startTimeout)
 	defer cancel()
+
 	last, err := v.log.Last(ctx, ws)
 	if err == nil {
 		err = s.runner.Wait(ctx, ws, last)
 	}
+
 	if err == nil { // a stopped view has logged its own error
 		s.projector.shrink(idleFolds)
 	}
@@ -363,14 +391,18 @@ func (v *Views) follow(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	v.mu.RLock()
 	known := len(v.stores) == len(workspaces)
 	v.mu.RUnlock()
+
 	if known { // logs are never removed
 		return workspaces, nil
 	}
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	for _, ws := range workspaces {
 		if v.stores[ws] != nil || v.ctx.Err() != nil {
 			continue
@@ -381,6 +413,7 @@ func (v *Views) follow(ctx context.Context) ([]string, error) {
 		}
 		v.stores[ws] = s
 	}
+
 	return workspaces, nil
 }
 
@@ -389,25 +422,32 @@ func (v *Views) openStore(ws string) (*workspaceStore, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	kept, err := lru.New[int64, *aggregate.Aggregate](maxFolds)
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	s := &workspaceStore{db: db, projector: newProjector(), folds: kept, doomed: &pendingKeys{}}
 	if s.doomed.keys, err = allDestroyedKeys(v.ctx, db.Read()); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	// Include commits from before this start, because the clock may have been set back since.
 	ctx, cancel := context.WithTimeout(v.ctx, readTimeout)
 	defer cancel()
+
 	s.found, _ = v.log.Last(ctx, ws)
 	s.until = time.Now().Add(readTimeout)
+
 	// An unreadable log shows up as a stopped view.
 	if recorded, err := v.log.Recorded(ctx, ws); err == nil && !recorded.IsZero() {
 		v.steady.Saw(recorded)
 	}
+
 	view := viewOf(s.projector)
 	view.Apply = v.withClock(view.Apply)
+
 	view.After = func(ws string, upTo uint64) {
 		if s.doomed.add(s.projector.destroyedKeys...); len(s.projector.destroyedKeys) > 0 && v.serving.Load() {
 			ctx, cancel := context.WithTimeout(v.ctx, destroyTimeout)
@@ -416,13 +456,16 @@ func (v *Views) openStore(ws string) (*workspaceStore, error) {
 		}
 		v.announce(ws, s.projector, upTo)
 	}
+
 	if s.runner, err = projection.Start(v.ctx, v.reader, v.log, db, view, v.logger); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	if err := s.runner.Follow(ws); err != nil {
 		s.runner.Stop()
 		return nil, errors.Join(err, db.Close())
 	}
+
 	return s, nil
 }
 
@@ -456,8 +499,10 @@ func (v *Views) ready(ctx context.Context, ws string, atLeast uint64, caughtUp b
 	if v.present != nil {
 		return v.readyPast(ws)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	workspaces := []string{ws}
 	var err error
 	if ws == "" || v.runner(ws) == nil {
@@ -471,6 +516,7 @@ func (v *Views) ready(ctx context.Context, ws string, atLeast uint64, caughtUp b
 			workspaces = []string{ws}
 		}
 	}
+
 	for _, w := range workspaces {
 		until := atLeast
 		if caughtUp {
@@ -483,6 +529,7 @@ func (v *Views) ready(ctx context.Context, ws string, atLeast uint64, caughtUp b
 		}
 		v.waitForStart(ctx, w)
 	}
+
 	return workspaces, nil
 }
 
@@ -493,11 +540,14 @@ func (v *Views) waitForStart(ctx context.Context, ws string) {
 	v.mu.RLock()
 	s := v.stores[ws]
 	v.mu.RUnlock()
+
 	if seq, _ := s.runner.Position(ws); seq >= s.found {
 		return
 	}
+
 	ctx, cancel := context.WithDeadline(ctx, s.until)
 	defer cancel()
+
 	_ = s.runner.Wait(ctx, ws, s.found) // after the deadline, use what has been read
 }
 

@@ -24,6 +24,7 @@ func (v *Views) warm() {
 	v.mu.RLock()
 	workspaces := slices.Sorted(maps.Keys(v.stores))
 	v.mu.RUnlock()
+
 	s := &evidenceQuery{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, who: evidence.Strict, asOf: v.clock()}
 	for _, ws := range workspaces {
 		v.running.waitForIdle(v.ctx, maxWarmUpDelay)
@@ -31,6 +32,7 @@ func (v *Views) warm() {
 		if err == nil {
 			_, err = v.aggregates(v.ctx, s, department{workspace: ws}, evidence.ByWorkspace, 0, true)
 		}
+
 		if err != nil {
 			if v.ctx.Err() == nil {
 				v.logger.Warn("views: the readings of a workspace could not be made after the start", "workspace", ws, "error", err)
@@ -74,13 +76,17 @@ func (a *queryCounter) waitForIdle(ctx context.Context, most time.Duration) {
 		a.mu.Unlock()
 		return
 	}
+
 	if a.rest == nil {
 		a.rest = make(chan struct{})
 	}
+
 	rest := a.rest
 	a.mu.Unlock()
+
 	late := time.NewTimer(most)
 	defer late.Stop()
+
 	select {
 	case <-rest:
 	case <-late.C:

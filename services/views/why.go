@@ -30,32 +30,39 @@ func (v *Views) why(ctx context.Context, q *apiv1.WhyRequest) (*apiv1.WhyRespons
 	if _, err := v.mustFold(ctx, q.Workspace, aggregate.Decision, q.Decision); err != nil {
 		return nil, err
 	}
+
 	asOf := v.clock().UTC()
 	if q.AsOf != nil {
 		asOf = q.AsOf.AsTime()
 	}
+
 	then := v.past(q.Workspace, asOf)
 	c, err := then.caseOf(ctx, q.Decision)
 	if err != nil {
 		return nil, err
 	}
+
 	if c == nil {
 		return nil, decider.Refuse("decision/not-closed")
 	}
+
 	home, _, _ := decision.Split(q.Decision)
 	a, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, home)
 	if err != nil {
 		return nil, err
 	}
+
 	who, refs, err := v.participant(ctx, q.Workspace, a.Initiative, q.Who)
 	if err != nil {
 		return nil, err
 	}
+
 	parties := c.Parties()
 	at := slices.IndexFunc(parties, func(p role.Party) bool { return p.Who == who })
 	if at < 0 {
 		return nil, decider.Refuse("role/not-judged")
 	}
+
 	judgement := role.Judge(c)[at]
 	out := &apiv1.WhyResponse{
 		Judgement: message(&judgement, &fractionCache{}, &fractionCache{}), Undecided: c.Decision.Undecided(),
@@ -63,16 +70,19 @@ func (v *Views) why(ctx context.Context, q *apiv1.WhyRequest) (*apiv1.WhyRespons
 	if err := v.addLatePower(ctx, q.Workspace, q.Decision, []*apiv1.Judgement{out.Judgement}, then); err != nil {
 		return nil, err
 	}
+
 	out.Call = c.Decision.Charter.GetRule().GetCall()
 	if !parties[at].Group {
 		out.Judgement.Participant, out.Judgement.Who = who, refs[who]
 		out.Judgement.Number = uint32(1 + slices.IndexFunc(a.Initiative.Members, func(m initiative.Member) bool { return m.Participant == who }))
 	}
+
 	ruled := c
 	if settled := c.Settled(); settled != nil && slices.Contains(judgement.Flags, role.RuleRewritten) &&
 		role.Judge(settled)[at].Role == judgement.Role {
 		ruled = settled
 	}
+
 	if parties[at].Group {
 		for _, x := range ruled.Calculations(parties[at]) {
 			out.Calculations = append(out.Calculations, &apiv1.Calculation{
@@ -81,19 +91,23 @@ func (v *Views) why(ctx context.Context, q *apiv1.WhyRequest) (*apiv1.WhyRespons
 			})
 		}
 	}
+
 	if at := c.Decision.RuleRecordedAt; c.Decision.Charter.GetRule() != nil && !at.IsZero() {
 		out.RuleRecordedAt, out.RuleRecordedAfter = timestamppb.New(at), at.After(c.Decision.OpenedAt)
 	}
+
 	for _, r := range role.Rules {
 		if slices.ContainsFunc(r.Gives, func(g role.Given) bool { return g.Reason == judgement.Reason }) && r.ID == judgement.Rule {
 			out.RuleSays = r.Says
 		}
 	}
+
 	obstacles, free := ruled.Obstacles(parties[at])
 	out.DecisiveWithout = free
 	for _, o := range obstacles {
 		out.Obstacles = append(out.Obstacles, &apiv1.Obstacle{Rule: uint32(o.Rule), Reason: string(o.Reason), Remedy: o.Remedy})
 	}
+
 	out.Strength = strengthOf(ruled.Strength(parties[at]))
 	evidence := judgement.Evidence
 	if rests := restsOn(c.Decision, a.Initiative); rests != nil {
@@ -102,9 +116,11 @@ func (v *Views) why(ctx context.Context, q *apiv1.WhyRequest) (*apiv1.WhyRespons
 			return nil, err
 		}
 	}
+
 	if out.Proof, err = v.proof(ctx, q.Workspace, evidence); err != nil {
 		return nil, err
 	}
+
 	for _, p := range out.Proof {
 		for _, member := range parties[at].Members {
 			b := c.Decision.Ballots[member]
@@ -113,6 +129,7 @@ func (v *Views) why(ctx context.Context, q *apiv1.WhyRequest) (*apiv1.WhyRespons
 			}
 		}
 	}
+
 	return out, nil
 }
 
@@ -127,11 +144,13 @@ func (v *Views) participant(ctx context.Context, ws string, i *initiative.State,
 	if err != nil || role.IsGroup(who) {
 		return who, refs, err
 	}
+
 	for pseudonym, ref := range refs {
 		if who == ref || who == pseudonym {
 			return pseudonym, refs, nil
 		}
 	}
+
 	return "", nil, decider.Refuse("role/not-judged")
 }
 
@@ -147,11 +166,13 @@ func (v *Views) proof(ctx context.Context, ws string, seqs []uint64) ([]*apiv1.P
 	if len(seqs) == 0 {
 		return nil, nil
 	}
+
 	marks, args := make([]string, len(seqs)), []any(nil)
 	for i, s := range seqs {
 		marks[i] = "?"
 		args = append(args, int64(s))
 	}
+
 	out, err := v.proofs(ctx, ws, `SELECT seq, body FROM record WHERE seq IN (`+strings.Join(marks, ",")+`)`, args...)
 	sort.Slice(out, func(i, j int) bool { return out[i].Sequence < out[j].Sequence })
 	return out, err
@@ -164,6 +185,7 @@ func (v *Views) proofs(ctx context.Context, ws, query string, args ...any) ([]*a
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
+
 	var out []*apiv1.Proof
 	for rows.Next() {
 		var seq int64
@@ -177,6 +199,7 @@ func (v *Views) proofs(ctx context.Context, ws, query string, args ...any) ([]*a
 		}
 		out = append(out, proofOf(uint64(seq), c))
 	}
+
 	return out, rows.Err()
 }
 
@@ -204,19 +227,24 @@ func Summarise(list *apiv1.ListRolesResponse, least int) *apiv1.SummariseRolesRe
 				}
 			}
 		}
+
 		m := role.Median(weighed, least)
 		s.Role, s.Best, s.Worst, s.Included = string(m.Role), string(m.Best), string(m.Worst), uint32(m.Included)
 		for _, r := range m.Frequent() {
 			s.Frequent = append(s.Frequent, string(r))
 		}
+
 		for r, n := range m.Distribution {
 			s.Distribution[string(r)] = uint32(n)
 		}
+
 		for r, n := range m.Excluded {
 			s.Excluded[string(r)] = uint32(n)
 		}
+
 		out.Summaries = append(out.Summaries, s)
 	}
+
 	return out
 }
 
@@ -225,14 +253,17 @@ func (v *Views) power(ctx context.Context, q *apiv1.PowerRequest) (*apiv1.PowerR
 	if q.Recorded != nil {
 		return v.powerIn(ctx, q.Recorded)
 	}
+
 	p, err := role.LookAhead(q.Rule, q.Electors)
 	if err != nil {
 		return nil, err
 	}
+
 	out := PowerMessage(p)
 	if q.Once {
 		out.Seats = withoutRepeatedPower(out.Seats)
 	}
+
 	return out, nil
 }
 
@@ -245,6 +276,7 @@ func withoutRepeatedPower(seats []*apiv1.SeatPower) []*apiv1.SeatPower {
 	}
 	first := map[figures]uint32{}
 	out := make([]*apiv1.SeatPower, len(seats))
+
 	for i, s := range seats {
 		its := figures{s.Power, s.Shapley, s.PowerAmongBlocs, s.Prevent, s.Initiate, s.Estimated}
 		if at := first[its]; at > 0 {
@@ -253,6 +285,7 @@ func withoutRepeatedPower(seats []*apiv1.SeatPower) []*apiv1.SeatPower {
 		}
 		first[its], out[i] = uint32(i+1), s
 	}
+
 	return out
 }
 
@@ -262,21 +295,26 @@ func (v *Views) powerIn(ctx context.Context, q *apiv1.GetDecisionRequest) (*apiv
 	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
 		return nil, err
 	}
+
 	d, err := v.mustFold(ctx, q.Workspace, aggregate.Decision, q.Decision)
 	if err != nil {
 		return nil, err
 	}
+
 	if d, err = v.inRoom(ctx, q.Workspace, d); err != nil {
 		return nil, err
 	}
+
 	electors := d.Decision.Electors
 	if len(electors) == 0 {
 		electors = d.Decision.Planned
 	}
+
 	p, err := role.LookAhead(d.Decision.Charter.GetRule(), electors)
 	if err != nil {
 		return nil, err
 	}
+
 	out := PowerMessage(p)
 	out.Seats = nil
 	return out, nil
@@ -285,6 +323,7 @@ func (v *Views) powerIn(ctx context.Context, q *apiv1.GetDecisionRequest) (*apiv
 // PowerMessage converts a prospect to its API message.
 func PowerMessage(p *role.Prospect) *apiv1.PowerResponse {
 	out := &apiv1.PowerResponse{}
+
 	// Voters with the same power share one message; with two thousand of them, each fraction has 1,200 digits.
 	alike := map[*big.Int]*apiv1.SeatPower{}
 	for _, s := range p.Seats {
@@ -298,12 +337,15 @@ func PowerMessage(p *role.Prospect) *apiv1.PowerResponse {
 		m := alike[s.Index.Swings]
 		out.Seats = append(out.Seats, &apiv1.SeatPower{Who: s.Who, Voters: uint32(s.Voters), Power: m.Power, Shapley: m.Shapley, Prevent: m.Prevent, Initiate: m.Initiate})
 	}
+
 	for _, s := range p.Groups {
 		out.Groups = append(out.Groups, seatMessage(s))
 	}
+
 	for _, a := range p.Alternatives {
 		out.Proposals = append(out.Proposals, &apiv1.Proposal{Kind: a.Kind, Rule: a.Rule, Power: fraction(a.Users.Index.Banzhaf), PowerAmongBlocs: fraction(a.Users.AmongBlocs.Banzhaf)})
 	}
+
 	return out
 }
 
@@ -312,10 +354,12 @@ func seatMessage(s role.Seat) *apiv1.SeatPower {
 	if s.AmongOptions {
 		m.Prevent, m.Initiate, m.Estimated = "", "", s.Estimated
 	}
+
 	if s.AmongBlocs != nil {
 		m.PowerAmongBlocs = fraction(s.AmongBlocs.Banzhaf)
 	} else {
 		m.Shapley = fraction(s.Index.Shapley)
 	}
+
 	return m
 }

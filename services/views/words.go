@@ -68,10 +68,12 @@ func (w *decrypter) withheld(t decider.Words) bool {
 	if w.all || t.Of == "" && !t.Hidden {
 		return false
 	}
+
 	refuses := (*initiative.State).Refuses
 	if w.group {
 		refuses = (*initiative.State).SaysNo
 	}
+
 	return t.Hidden || w.home == nil || refuses(w.home, t.Of, initiative.WordsInMinutes)
 }
 
@@ -109,6 +111,7 @@ func (w *decrypter) open(ctx context.Context) error {
 	for len(w.opened) < len(w.wanted) {
 		part := w.wanted[len(w.opened):]
 		part = part[:fitting(part)]
+
 		answer := &peoplev1.OpenResponse{}
 		if err := bus.Request(ctx, w.v.conn, "people.open", &peoplev1.OpenRequest{Workspace: w.ws, Words: part}, answer); err != nil {
 			return err
@@ -116,11 +119,13 @@ func (w *decrypter) open(ctx context.Context) error {
 		if len(answer.Words) != len(part) {
 			return decider.Refuse("people/answer-incomplete")
 		}
+
 		for _, o := range answer.Words {
 			// Texts stored before the gateway removed control characters may still have some.
 			w.opened = append(w.opened, w.truncate(typed.Text(o.Text)))
 		}
 	}
+
 	return nil
 }
 

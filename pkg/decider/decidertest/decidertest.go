@@ -73,6 +73,7 @@ func (s Scenario[S]) Given(facts ...proto.Message) Scenario[S] {
 		}
 		s.history = append(s.history, c)
 	}
+
 	return s
 }
 
@@ -102,38 +103,46 @@ func (s Scenario[S]) State() *S {
 			s.rules.Evolve(state, f)
 		}
 	}
+
 	return state
 }
 
 // When sends a command: its body, or a whole *commandv1.Command.
 func (s Scenario[S]) When(asked proto.Message) Outcome {
 	s.t.Helper()
+
 	cmd, ok := asked.(*commandv1.Command)
 	if !ok {
 		cmd = Command(asked)
 	}
+
 	cmd = wire(s.t, cmd)
 	kept, state := proto.CloneOf(cmd), s.State()
 	o := Outcome{t: s.t, scenario: s.describe(cmd)}
 	o.events, o.err = s.rules.Decide(state, cmd)
+
 	if diff := Differ(s.State(), state); diff != "" {
 		s.t.Fatalf("%sDecide changed the state:\n%s", o.scenario, diff)
 	}
 	if diff := Differ(kept, cmd); diff != "" {
 		s.t.Fatalf("%sDecide changed the command:\n%s", o.scenario, diff)
 	}
+
 	for i, e := range o.events {
 		o.events[i] = wire(s.t, e)
 	}
+
 	return o
 }
 
 // Then expects exactly these facts, or none. It compares the time only of facts that state one.
 func (o Outcome) Then(facts ...proto.Message) {
 	o.t.Helper()
+
 	if o.err != nil {
 		o.t.Fatalf("%srefused: %v", o.scenario, o.err)
 	}
+
 	var want []*eventv1.Event
 	for i, f := range facts {
 		e := event(f)
@@ -142,6 +151,7 @@ func (o Outcome) Then(facts ...proto.Message) {
 		}
 		want = append(want, wire(o.t, e))
 	}
+
 	if diff := Differ(want, o.events); diff != "" {
 		o.t.Fatalf("%swant (-) and got (+) differ:\n%s", o.scenario, diff)
 	}
@@ -208,10 +218,12 @@ func wire[M proto.Message](t testing.TB, m M) M {
 	if err != nil {
 		t.Fatalf("%v: %v", m, err)
 	}
+
 	back := m.ProtoReflect().New().Interface()
 	if err := proto.Unmarshal(raw, back); err != nil {
 		t.Fatalf("%v: %v", m, err)
 	}
+
 	return back.(M)
 }
 
@@ -219,11 +231,13 @@ func wire[M proto.Message](t testing.TB, m M) M {
 func (s Scenario[S]) describe(cmd *commandv1.Command) string {
 	var b strings.Builder
 	b.WriteString("\n")
+
 	for i, c := range s.history {
 		for _, e := range c.Events {
 			fmt.Fprintf(&b, "%-6s%v %v\n", map[bool]string{true: "given"}[i == 0], e, c.Actor)
 		}
 	}
+
 	fmt.Fprintf(&b, "%-6s%v\n", "when", cmd)
 	return b.String()
 }
@@ -232,9 +246,11 @@ func names(events []*eventv1.Event) string {
 	if len(events) == 0 {
 		return "nothing"
 	}
+
 	var all []string
 	for _, e := range events {
 		all = append(all, e.Name())
 	}
+
 	return strings.Join(all, ", ")
 }

@@ -30,9 +30,11 @@ func rules(flaw string) decidertest.Rules[door] {
 			case "fails otherwise":
 				return nil, fmt.Errorf("no door")
 			}
+
 			if s.Opened > 0 {
 				return nil, decider.Refuse("door/open")
 			}
+
 			return []*eventv1.Event{decidertest.At(decidertest.Now.Add(time.Hour), &eventv1.SessionOpened{})}, nil
 		},
 		Evolve: func(s *door, _ decider.Fact) { s.Opened++ },
@@ -61,12 +63,14 @@ func run(flaw string, scenario func(decidertest.Scenario[door])) (said string) {
 		}
 		said = p.said
 	}()
+
 	scenario(decidertest.For(p, rules(flaw)))
 	return ""
 }
 
 func TestScenario_DetectsBrokenDeciders(t *testing.T) {
 	t.Parallel()
+
 	open, opened := &commandv1.OpenSession{Session: "a:b"}, &eventv1.SessionOpened{}
 	cases := []struct {
 		name, flaw string
@@ -90,6 +94,7 @@ func TestScenario_DetectsBrokenDeciders(t *testing.T) {
 		{"a changed state", "changes the state", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, "changed the state"},
 		{"a changed command", "changes the command", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, "changed the command"},
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			said := run(c.flaw, c.scenario)

@@ -25,9 +25,11 @@ func Draws(t *testing.T, rounds int, property func(*rapid.T), lacking func() str
 	if lacking == nil {
 		lacking = func() string { return "" }
 	}
+
 	for n := 0; n < rounds || n < maxRounds && lacking() != ""; n++ {
 		rapid.Check(t, property)
 	}
+
 	if what := lacking(); what != "" {
 		t.Errorf("the cases drawn prove too little: %s", what)
 	}
@@ -37,10 +39,12 @@ func Draws(t *testing.T, rounds int, property func(*rapid.T), lacking func() str
 // environment variable TAVOLO_DRAWS it draws as many as Draws does.
 func Few(t *testing.T, n int, property func(*rapid.T)) {
 	t.Helper()
+
 	if os.Getenv("TAVOLO_DRAWS") != "" {
 		Draws(t, 1, property, nil)
 		return
 	}
+
 	// Only a flag of the whole program sets rapid's number of cases, so the remaining ones are left empty. After a case
 	// that did not pass, every call counts, because rapid repeats and shrinks that case.
 	begun, passed := 0, 0

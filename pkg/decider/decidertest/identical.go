@@ -18,6 +18,7 @@ func identical(a, b reflect.Value, depth int) bool {
 	if depth++; depth > maxDepth || a.Type() != b.Type() {
 		return false
 	}
+
 	switch a.Kind() {
 	case reflect.Pointer:
 		return a.Pointer() == b.Pointer() || identical(a.Elem(), b.Elem(), depth)

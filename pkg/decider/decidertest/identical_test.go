@@ -11,19 +11,23 @@ import (
 
 func TestIdentical_IgnoresOnlyCachesOfMessages(t *testing.T) {
 	t.Parallel()
+
 	type state struct {
 		voters map[string]*eventv1.Elector
 		order  []string
 		extra  any
 	}
+
 	fresh := func() *state {
 		return &state{map[string]*eventv1.Elector{"u1": {Participant: "u1", Weight: 1}}, []string{}, 1}
 	}
+
 	same := func(s *state) bool { return identical(reflect.ValueOf(fresh()), reflect.ValueOf(s), 0) }
 	encoded := fresh()
 	if _, err := proto.Marshal(encoded.voters["u1"]); err != nil || !same(encoded) {
 		t.Errorf("a message differs after it was encoded: %v", err)
 	}
+
 	for name, change := range map[string]func(*state){
 		"a field":         func(s *state) { s.voters["u1"].Weight++ },
 		"unknown fields":  func(s *state) { s.voters["u1"].ProtoReflect().SetUnknown([]byte{0xf8, 0x7f, 1}) },

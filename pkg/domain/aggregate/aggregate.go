@@ -105,6 +105,7 @@ func New(key Key) *Aggregate {
 	case JointDocument:
 		a.JointDocument = &jointdocument.State{}
 	}
+
 	return a
 }
 
@@ -135,6 +136,7 @@ func (a *Aggregate) Clone() *Aggregate {
 	case JointDocument:
 		c.JointDocument = a.JointDocument.Clone()
 	}
+
 	return &c
 }
 
@@ -151,18 +153,22 @@ func (a *Aggregate) Apply(seq uint64, c *eventv1.Commit) error {
 	if c.Version != a.Version+1 {
 		return decider.Refuse("eventlog/version-gap", "aggregate", string(a.Kind), "id", a.ID)
 	}
+
 	for _, e := range c.Events {
 		if e.GetFact() == nil {
 			return decider.Refuse("eventlog/unknown-event", "aggregate", string(a.Kind), "id", a.ID)
 		}
 	}
+
 	for _, f := range decider.FactsOf(seq, c) {
 		a.Evolve(f)
 	}
+
 	a.Version, a.Seq = c.Version, seq
 	if a.commits != nil {
 		a.commits[c.Id] = seq
 	}
+
 	return nil
 }
 
@@ -213,6 +219,7 @@ func isPart(s string) bool {
 			return false
 		}
 	}
+
 	return s != "" && len(s) <= maxPartLength
 }
 
@@ -226,9 +233,11 @@ func (k Key) check() error {
 	for id := range strings.SplitSeq(k.ID, ":") {
 		n, ok = n+1, ok && isPart(id)
 	}
+
 	if !ok || n != partCount[k.Kind] {
 		return decider.Refuse("id/malformed", "kind", string(k.Kind))
 	}
+
 	return nil
 }
 
@@ -265,12 +274,14 @@ func Of(cmd *commandv1.Command) (ws string, key Key, err error) {
 	default:
 		ws, key = target(cmd)
 	}
+
 	if key.Kind == "" {
 		return "", Key{}, decider.Refuse("command/empty")
 	}
 	if !isPart(ws) {
 		return "", Key{}, decider.Refuse("id/malformed", "kind", string(Workspace))
 	}
+
 	return ws, key, key.check()
 }
 
@@ -282,9 +293,11 @@ func target(cmd *commandv1.Command) (string, Key) {
 	if f == nil {
 		return "", Key{}
 	}
+
 	body := m.Get(f).Message()
 	fields := body.Descriptor().Fields()
 	id := fields.ByNumber(2) // by convention, field 1 is the workspace, and field 2 the aggregate, named after its kind
+
 	return body.Get(fields.ByNumber(1)).String(), Key{Kind(id.Name()), body.Get(id).String()}
 }
 
@@ -306,11 +319,13 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 	if a.Kind == Initiative {
 		return initiative.Decide(a.Initiative, cmd, now)
 	}
+
 	key, _ := a.InitiativeKey()
 	home, err := load(key)
 	if err != nil {
 		return nil, err
 	}
+
 	if !home.Initiative.Opened {
 		return nil, decider.Refuse("initiative/unknown", "initiative", key.ID)
 	}
@@ -323,6 +338,7 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 	if home.Initiative.AnyForgotten() && hasTextsOf(cmd.ProtoReflect(), home.Initiative.Forgot) {
 		return nil, decider.Refuse("initiative/forgotten")
 	}
+
 	switch a.Kind {
 	case Session:
 		if c := cmd.GetSubmitInfluence(); c != nil {
@@ -349,29 +365,35 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 		if err != nil {
 			return nil, err
 		}
+
 		if err := decision.During(a.Decision, s.Session.Meeting(), cmd); err != nil {
 			return nil, err
 		}
 		if cmd, err = onSecondCall(a, cmd, load, now); err != nil {
 			return nil, err
 		}
+
 		room := RoomOf(home, s)
 		if room.SmallCells, err = thresholdsOf(cmd, home, load); err != nil {
 			return nil, err
 		}
+
 		events, err := decision.DecideIn(a.Decision, cmd, room, now)
 		imported := cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
 		if err != nil || len(events) == 0 || cmd.GetOpenVoting() == nil || a.Decision.Item == "" || imported {
 			return events, err
 		}
+
 		x, err := load(Key{Item, a.Decision.Item})
 		if err != nil {
 			return nil, err
 		}
+
 		consulted, err := consultedSources(x.Item, home.Initiative, load, now)
 		if consulted != nil {
 			events = append(events, eventv1.NewEvent(timestamppb.New(now), consulted))
 		}
+
 		return events, err
 	}
 }
@@ -382,10 +404,12 @@ func thresholdsOf(cmd *commandv1.Command, home *Aggregate, load Load) (disclosur
 	if err != nil {
 		return nil, err
 	}
+
 	w, err := load(Key{Workspace, ws})
 	if err != nil {
 		return nil, err
 	}
+
 	return w.Workspace.ThresholdsSince(home.Initiative.BegunSeq), nil
 }
 
@@ -394,6 +418,7 @@ func RoomOf(home, in *Aggregate) decision.Room {
 	home.told.once.Do(func() {
 		home.told.members = home.Initiative.Present()
 	})
+
 	in.told.once.Do(func() {
 		in.told.seats, in.told.places = in.Session.Attendance(), decision.Places{}
 		for i, a := range in.told.seats {
@@ -406,6 +431,7 @@ func RoomOf(home, in *Aggregate) decision.Room {
 			}
 		}
 	})
+
 	return decision.Room{
 		Roll: home.Initiative.Roll, Members: home.told.members, StandingRule: home.Initiative.StandingRuleAt,
 		Merged: home.Initiative.Merged(), Split: home.Initiative.Split(),
@@ -419,6 +445,7 @@ func wellFormed(m protoreflect.Message) bool {
 	if at, ok := m.Interface().(*timestamppb.Timestamp); ok {
 		return at.IsValid()
 	}
+
 	ok := true
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
@@ -434,8 +461,10 @@ func wellFormed(m protoreflect.Message) bool {
 		default:
 			ok = wellFormedValue(f, v)
 		}
+
 		return ok
 	})
+
 	return ok
 }
 

@@ -20,6 +20,7 @@ import (
 // newFilledTable returns a table with a workspace, an initiative with the participant u1, a session and an item.
 func newFilledTable(t *testing.T) *table {
 	t.Helper()
+
 	x := newTable()
 	for _, body := range []proto.Message{
 		&commandv1.FoundWorkspace{Workspace: "dsm"},
@@ -33,6 +34,7 @@ func newFilledTable(t *testing.T) *table {
 	} {
 		x.when(t, body).Accepted()
 	}
+
 	return x
 }
 
@@ -57,22 +59,27 @@ func bodies() []proto.Message {
 
 func TestEveryCommandHasAnAggregate(t *testing.T) {
 	t.Parallel()
+
 	kinds := map[aggregate.Kind]int{}
 	for _, body := range bodies() {
 		m := body.ProtoReflect()
 		fields := m.Descriptor().Fields()
 		m.Set(fields.ByNumber(1), protoreflect.ValueOfString("dsm"))
 		kind := aggregate.Kind(fields.ByNumber(1).Name())
+
 		if second := aggregate.Kind(fieldName(fields.ByNumber(2))); exampleIDs[second] != "" {
 			kind = second
 			m.Set(fields.ByNumber(2), protoreflect.ValueOfString(exampleIDs[second]))
 		}
+
 		ws, key, err := aggregate.Of(decidertest.Command(body))
 		if err != nil || ws != "dsm" || key != (aggregate.Key{Kind: kind, ID: exampleIDs[kind]}) {
 			t.Errorf("%s is for %s in %q, %v", m.Descriptor().Name(), key, ws, err)
 		}
+
 		kinds[kind]++
 	}
+
 	if len(kinds) != len(exampleIDs) {
 		t.Errorf("commands by kind: %v", kinds)
 	}
@@ -93,14 +100,17 @@ func TestEmptyCommandIsRefused(t *testing.T) {
 
 func TestIDsAllowOnlySafeCharacters(t *testing.T) {
 	t.Parallel()
+
 	for _, id := range []string{"", ":", "csm", "csm:", ":s1", "csm:s1:d1", "csm:s 1", "csm:s.1", "csm:*", "csm:>", "csm:-s", "csm:_s", "csm:è", "csm:" + strings.Repeat("s", 65)} {
 		_, _, err := aggregate.Of(decidertest.Command(&commandv1.OpenSession{Workspace: "dsm", Session: id}))
 		outcome{t, err}.Refused("id/malformed")
 	}
+
 	for _, id := range []string{"csm:s1", "csm:2026-03-05", "A:b_c", "csm:" + strings.Repeat("s", 64)} {
 		_, _, err := aggregate.Of(decidertest.Command(&commandv1.OpenSession{Workspace: "dsm", Session: id}))
 		outcome{t, err}.Accepted()
 	}
+
 	_, _, err := aggregate.Of(decidertest.Command(&commandv1.OpenSession{Workspace: "d.s.m", Session: "csm:s1"}))
 	outcome{t, err}.Refused("id/malformed")
 	_, _, err = aggregate.Of(decidertest.Command(&commandv1.FoundWorkspace{Workspace: ""}))
@@ -141,9 +151,11 @@ func TestContributionsNeedAnExistingSession(t *testing.T) {
 
 func TestOnceTheMinutesAreApprovedOnlyWhoSaidTheWordsCorrectsThem(t *testing.T) {
 	t.Parallel()
+
 	mend := func(number uint32, typed string) *commandv1.WordContribution {
 		return &commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: number, By: "u1", Text: reason, EnteredBy: typed}
 	}
+
 	x := newFilledTable(t)
 	for _, body := range []proto.Message{
 		&commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "p1"}}},
@@ -157,6 +169,7 @@ func TestOnceTheMinutesAreApprovedOnlyWhoSaidTheWordsCorrectsThem(t *testing.T) 
 	} {
 		x.when(t, body).Accepted()
 	}
+
 	x.when(t, mend(1, "p1")).Refused("item/minutes-approved")
 	x.when(t, mend(2, "p1")).Accepted() // there was no text before
 	x.when(t, mend(1, "")).Accepted()
@@ -164,16 +177,20 @@ func TestOnceTheMinutesAreApprovedOnlyWhoSaidTheWordsCorrectsThem(t *testing.T) 
 
 func TestAmendmentRefersToAContributionInTheSession(t *testing.T) {
 	t.Parallel()
+
 	said := func(session string) *commandv1.RecordContributions {
 		return &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: session, Contributions: []*commandv1.Contribution{{By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT}}}
 	}
+
 	takingUp := func(number uint32) *commandv1.AmendProposal {
 		return &commandv1.AmendProposal{Workspace: "dsm", Decision: d1, Text: reason, TakesUp: number}
 	}
+
 	x := newTable()
 	for _, body := range tour[:6] { // up to the question
 		x.when(t, body).Accepted()
 	}
+
 	x.when(t, takingUp(0)).Accepted()
 	x.when(t, takingUp(1)).Refused("decision/takes-up-nothing")
 	x.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"}).Accepted()
@@ -186,7 +203,9 @@ func TestAmendmentRefersToAContributionInTheSession(t *testing.T) {
 
 func TestHandsNeedAnOpenSession(t *testing.T) {
 	t.Parallel()
+
 	x := newFilledTable(t)
+
 	at := func(session string) (raise, give, lower, back, word proto.Message) {
 		return &commandv1.RaiseHand{Workspace: "dsm", Item: "csm:i1", Session: session, Participant: "u1"},
 			&commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: session, Participant: "u1"},
@@ -194,14 +213,17 @@ func TestHandsNeedAnOpenSession(t *testing.T) {
 			&commandv1.ReturnFloor{Workspace: "dsm", Item: "csm:i1", Session: session, Participant: "u1"},
 			&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: session, Number: 1, By: "u1", Text: reason}
 	}
+
 	raise, give, lower, back, word := at("csm:s9")
 	for _, body := range []proto.Message{raise, give, lower, back, word} {
 		x.when(t, body).Refused("session/unknown")
 	}
+
 	raise, give, lower, back, word = at("other:s1")
 	for _, body := range []proto.Message{raise, give, lower, back, word} {
 		x.when(t, body).Refused("id/of-another-initiative")
 	}
+
 	raise, give, lower, back, word = at("csm:s1")
 	x.when(t, raise).Refused("session/not-open")
 	x.when(t, give).Refused("session/not-open")
@@ -221,9 +243,11 @@ func TestCurrentItemMustBelongToTheInitiative(t *testing.T) {
 	x := newFilledTable(t)
 	x.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}).Accepted()
 	x.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}}).Accepted()
+
 	turn := func(id string) outcome {
 		return x.when(t, &commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: id})
 	}
+
 	turn("other:i1").Refused("id/of-another-initiative")
 	turn("csm").Refused("id/malformed")
 	turn("csm:i1").Accepted()
@@ -243,11 +267,13 @@ func TestCommandsCannotReferToAnotherInitiative(t *testing.T) {
 
 func TestUnknownEnumValuesAreRefused(t *testing.T) {
 	t.Parallel()
+
 	x := newFilledTable(t)
 	x.when(t, pose).Accepted()
 	stranger := decidertest.Command(&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
 	stranger.Actor = &eventv1.Actor{Capacity: 99}
 	outcome{t, x.do(stranger)}.Refused("command/malformed")
+
 	for _, body := range []proto.Message{
 		&commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: 99}}},
 		&commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}, Base: 99}}}}},
@@ -261,6 +287,7 @@ func TestUnknownEnumValuesAreRefused(t *testing.T) {
 		m.Set(m.Descriptor().Fields().ByNumber(2), protoreflect.ValueOfString("csm:s1:d1"))
 		x.when(t, body).Refused("command/malformed")
 	}
+
 	x.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u1", Offices: []eventv1.Office{1, 99}}}}).Refused("command/malformed")
 }
 
@@ -268,11 +295,13 @@ func TestUnknownEnumValuesAreRefused(t *testing.T) {
 func TestTextsOfErasedParticipantsAreRefused(t *testing.T) {
 	t.Parallel()
 	x := newFilledTable(t)
+
 	says := func(who string) outcome {
 		return x.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{
 			{By: who, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: reason},
 		}})
 	}
+
 	x.when(t, &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "u2", Constituency: "user"}}}).Accepted()
 	says("u1").Accepted()
 	x.when(t, &commandv1.ForgetParticipant{Workspace: "dsm", Initiative: "csm", Participant: "u1"}).Accepted()
@@ -282,6 +311,7 @@ func TestTextsOfErasedParticipantsAreRefused(t *testing.T) {
 
 func TestAggregatesRefuseCommandsOfOtherKinds(t *testing.T) {
 	t.Parallel()
+
 	x := newFilledTable(t)
 	x.when(t, pose).Accepted()
 	codes := map[string]bool{}
@@ -290,19 +320,23 @@ func TestAggregatesRefuseCommandsOfOtherKinds(t *testing.T) {
 		for _, body := range bodies() {
 			m := body.ProtoReflect()
 			m.Set(m.Descriptor().Fields().ByNumber(1), protoreflect.ValueOfString("dsm"))
+
 			own := string(fieldName(m.Descriptor().Fields().ByNumber(2))) == string(kind)
 			if own || kind == aggregate.Workspace &&
 				exampleIDs[aggregate.Kind(fieldName(m.Descriptor().Fields().ByNumber(2)))] == "" {
 				continue
 			}
+
 			events, err := aggregate.Decide(a, decidertest.Command(body), x.load, decidertest.Now)
 			if err == nil || len(events) > 0 {
 				t.Errorf("%s accepts %s", kind, m.Descriptor().Name())
 				continue
 			}
+
 			codes[err.Error()] = true
 		}
 	}
+
 	if !codes["decision/not-its-command"] || !codes["session/not-its-command"] {
 		t.Errorf("refused with %v", codes)
 	}
@@ -310,18 +344,22 @@ func TestAggregatesRefuseCommandsOfOtherKinds(t *testing.T) {
 
 func TestApplyRefusesGapsAndUnknownEvents(t *testing.T) {
 	t.Parallel()
+
 	a := aggregate.New(aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"})
 	prepared := []*eventv1.Event{decidertest.At(decidertest.Now, &eventv1.SessionPrepared{})}
 	outcome{t, a.Apply(7, &eventv1.Commit{Id: "c1", Version: 1, Events: prepared})}.Accepted()
 	before := a.Clone()
 	opened := []*eventv1.Event{decidertest.At(decidertest.Now, &eventv1.SessionOpened{})}
+
 	for _, version := range []uint64{0, 1, 3} {
 		outcome{t, a.Apply(8, &eventv1.Commit{Id: "c2", Version: version, Events: opened})}.Refused("eventlog/version-gap")
 	}
+
 	newer := &eventv1.Event{}
 	if err := proto.Unmarshal(protowire.AppendBytes(protowire.AppendTag(nil, 999, protowire.BytesType), nil), newer); err != nil {
 		t.Fatal(err)
 	}
+
 	outcome{t, a.Apply(8, &eventv1.Commit{Id: "c2", Version: 2, Events: append(opened, newer)})}.Refused("eventlog/unknown-event")
 	if diff := decidertest.Differ(before, a, "told"); diff != "" {
 		t.Errorf("a refused commit left a trace:\n%s", diff)
@@ -330,6 +368,7 @@ func TestApplyRefusesGapsAndUnknownEvents(t *testing.T) {
 
 func TestHoldsFindsCommitIDs(t *testing.T) {
 	t.Parallel()
+
 	x := newFilledTable(t)
 	a, _ := x.load(aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"})
 	if seq, ok := a.Holds("c5"); !ok || seq != 5 || a.Seq != 5 || a.Version != 1 {
@@ -338,8 +377,10 @@ func TestHoldsFindsCommitIDs(t *testing.T) {
 	if _, ok := a.Holds("c6"); ok {
 		t.Error("it holds a commit of another session")
 	}
+
 	c := a.Clone()
 	outcome{t, c.Apply(99, &eventv1.Commit{Id: "new", Version: 2, Events: []*eventv1.Event{decidertest.At(decidertest.Now, &eventv1.SessionOpened{})}})}.Accepted()
+
 	if _, ok := a.Holds("new"); ok || a.Version != 1 {
 		t.Error("a commit of the clone reached the original")
 	}
@@ -350,6 +391,7 @@ func TestDecideUsesTheGivenTime(t *testing.T) {
 	x := newFilledTable(t)
 	a, _ := x.load(aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"})
 	at := decidertest.Now.Add(time.Minute)
+
 	events, err := aggregate.Decide(a, decidertest.Command(&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}), x.load, at)
 	if err != nil || len(events) != 1 || !events[0].OccurredAt.AsTime().Equal(at) {
 		t.Errorf("%v, %v", events, err)
@@ -358,6 +400,7 @@ func TestDecideUsesTheGivenTime(t *testing.T) {
 
 func TestDecideReturnsErrorsOfTheLog(t *testing.T) {
 	t.Parallel()
+
 	broken := errors.New("the log cannot be read")
 	for fails := range 4 {
 		x, calls := newFilledTable(t), 0
@@ -367,6 +410,7 @@ func TestDecideReturnsErrorsOfTheLog(t *testing.T) {
 			}
 			return x.load(k)
 		}
+
 		a, _ := x.load(aggregate.Key{Kind: aggregate.Decision, ID: "csm:s1:d1"})
 		if _, err := aggregate.Decide(a, decidertest.Command(pose), load, decidertest.Now); !errors.Is(err, broken) {
 			t.Errorf("when reading %d fails: %v", fails+1, err)

@@ -21,10 +21,12 @@ func questionnaireFor(
 	if id == "" {
 		return GroupOf(home, nil, opened), nil
 	}
+
 	in, err := load(Key{Session, id})
 	if err != nil {
 		return questionnaire.Group{}, err
 	}
+
 	return GroupOf(home, in.Session, opened), nil
 }
 
@@ -36,6 +38,7 @@ func GroupOf(home *initiative.State, in *session.State, opened time.Time) questi
 		_, enrolled := home.Roll(participant)
 		return enrolled && !home.Forgot(participant)
 	}
+
 	if in != nil {
 		for _, seat := range in.Seats {
 			gone := seat.Left && !seat.MovedAt.After(opened)
@@ -44,6 +47,7 @@ func GroupOf(home *initiative.State, in *session.State, opened time.Time) questi
 			}
 		}
 	}
+
 	return group
 }
 
@@ -56,5 +60,6 @@ func checkDepartments(recipients *commandv1.NewRecipients) error {
 			}
 		}
 	}
+
 	return nil
 }

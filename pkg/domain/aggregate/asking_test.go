@@ -17,6 +17,7 @@ import (
 // A group asks users about an item. The answers count as evidence of advice only in votes that open after the close.
 func TestSourcesCountOnlyIfClosedBeforeTheVote(t *testing.T) {
 	t.Parallel()
+
 	const second = "csm:s1:d2"
 	x := meetingWith(t)
 	ask := &commandv1.OpenQuestionnaire{
@@ -28,14 +29,17 @@ func TestSourcesCountOnlyIfClosedBeforeTheVote(t *testing.T) {
 		{Question: "q1", Options: []string{"5"}, By: "u1"},
 	}}).Accepted()
 	x.when(t, openVoting).Accepted()
+
 	if sources := x.decision().Sources; sources != nil {
 		t.Errorf("an open questionnaire is evidence: %v", sources)
 	}
+
 	x.when(t, &commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"}).Accepted()
 	x.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: second, Item: "csm:i1", Question: reason}).Accepted()
 	x.when(t, &commandv1.OpenVoting{
 		Workspace: "dsm", Decision: second, Electors: []*eventv1.Elector{voter("p1")},
 	}).Accepted()
+
 	sources := x.all[aggregate.Key{Kind: aggregate.Decision, ID: second}].Decision.Sources
 	if len(sources) != 1 || sources[0].Questionnaire != "csm:q1" || sources[0].Answered != 1 ||
 		sources[0].Respondents[0] != "u1" {
@@ -49,6 +53,7 @@ func TestSourcesCountOnlyIfClosedBeforeTheVote(t *testing.T) {
 // Only people who spoke in a focus group gave advice. Another meeting is no source.
 func TestFocusGroupIsASource(t *testing.T) {
 	t.Parallel()
+
 	const focus = "csm:f1"
 	x := meetingWith(t)
 	link := &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Session: focus}
@@ -69,6 +74,7 @@ func TestFocusGroupIsASource(t *testing.T) {
 	x.when(t, &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Session: s1}).Refused("item/source-kind")
 	x.when(t, &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1"}).Refused("command/malformed")
 	x.when(t, openVoting).Accepted()
+
 	sources := x.decision().Sources
 	if len(sources) != 1 || sources[0].Answered != 1 || sources[0].Respondents[0] != "u2" ||
 		sources[0].Asked[0].People != 2 {
@@ -79,6 +85,7 @@ func TestFocusGroupIsASource(t *testing.T) {
 // A department asks its participants about a meeting with a decision, for as long as a period is open.
 func TestInfluence_IsAskedAfterAMeetingWithADecision(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
 	x.when(t, &commandv1.LinkSource{
 		Workspace: "dsm", Item: "csm:i1", Questionnaire: "csm:q9",
@@ -89,9 +96,11 @@ func TestInfluence_IsAskedAfterAMeetingWithADecision(t *testing.T) {
 	x.when(t, openVoting).Accepted()
 	x.when(t, closeVoting).Accepted()
 	x.when(t, closeSession).Accepted()
+
 	submit := func(who string) *commandv1.SubmitInfluence {
 		return &commandv1.SubmitInfluence{Workspace: "dsm", Session: s1, Participant: who, Extent: 3}
 	}
+
 	begin := &commandv1.OpenInfluencePeriod{Workspace: "dsm", ClosesAt: tomorrow}
 	withKey := withBox(begin, &commandv1.BoxWork{Box: &eventv1.Box{Id: "b1"}})
 	x.when(t, submit("u1")).Refused("influence/not-asked-now")
@@ -100,15 +109,18 @@ func TestInfluence_IsAskedAfterAMeetingWithADecision(t *testing.T) {
 	x.when(t, withKey).Accepted()
 	x.when(t, withKey).Refused("influence/already-open")
 	x.when(t, submit("u2")).Refused("influence/not-at-the-meeting")
+
 	if _, events, err := x.decide(decidertest.Command(submit("u1"))); err != nil || events != nil {
 		t.Errorf("answers about the meeting give %v, %v", events, err)
 	}
+
 	x.when(t, &commandv1.CloseInfluencePeriod{Workspace: "dsm"}).Refused("decision/box-closed")
 }
 
 // Two people leave a meeting: one before a questionnaire opens, and one while it is open. Only the second one is asked.
 func TestPeopleWhoLeftBeforeTheQuestionsAreNotAsked(t *testing.T) {
 	t.Parallel()
+
 	opened := decidertest.Now
 	in := &session.State{Seats: []session.Seat{
 		{Participant: "u1", Left: true, MovedAt: opened.Add(-time.Minute)},
@@ -116,10 +128,12 @@ func TestPeopleWhoLeftBeforeTheQuestionsAreNotAsked(t *testing.T) {
 		{Participant: "p1", MovedAt: opened.Add(-time.Hour)},
 		{Participant: "p2", Absent: true},
 	}}
+
 	home := &initiative.State{}
 	for _, who := range []string{"u1", "u2", "p1", "p2"} {
 		initiative.Evolve(home, decider.Fact{Event: decidertest.At(opened, &eventv1.ParticipantEnrolled{Participant: who})})
 	}
+
 	if got := aggregate.GroupOf(home, in, opened).Present; !slices.Equal(got, []string{"u2", "p1"}) {
 		t.Errorf("%v are asked", got)
 	}
@@ -140,6 +154,7 @@ func TestStatedSourcesCountForLaterVotes(t *testing.T) {
 	x.when(t, paperSource(func(*eventv1.ConsultedSource) {})).Accepted()
 	x.when(t, openVoting).Accepted()
 	x.when(t, &commandv1.StateSources{Workspace: "dsm", Item: "csm:i1", Session: s1}).Accepted()
+
 	if sources := x.decision().Sources; len(sources) != 1 || sources[0].Answered != 7 {
 		t.Errorf("the sources are %v", sources)
 	}
@@ -148,6 +163,7 @@ func TestStatedSourcesCountForLaterVotes(t *testing.T) {
 // The log stores the ids, codes and pseudonyms of a source in clear.
 func TestStatedSourcesContainNoTextInClear(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
 	for _, change := range []func(*eventv1.ConsultedSource){
 		func(s *eventv1.ConsultedSource) { s.Questionnaire = "csm:Ada Rossi" },
@@ -165,6 +181,7 @@ func TestStatedSourcesContainNoTextInClear(t *testing.T) {
 			Sources: &eventv1.SourcesConsulted{Sources: []*eventv1.ConsultedSource{stated.Sources[0].People}},
 		}).Refused("command/malformed")
 	}
+
 	x.when(t, &commandv1.StateSources{
 		Workspace: "dsm", Item: "csm:i1", Session: s1, Sources: []*commandv1.NewSource{{}},
 	}).Refused("command/malformed")

@@ -42,25 +42,31 @@ func Besides(a *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load
 	if c := cmd.GetSetStandingRule(); c != nil {
 		return applyStandingRule(a, c, events, load)
 	}
+
 	at := timestamppb.New(now)
 	if cmd.GetMergeSeats() != nil || cmd.GetSplitSeats() != nil {
 		return mergeInSessions(a, cmd, events, load, at)
 	}
+
 	var all []Beside
 	add := func(k Key, fact proto.Message) {
 		all = append(all, Beside{k, []*eventv1.Event{eventv1.NewEvent(at, fact)}})
 	}
+
 	switch cmd.Of.(type) {
 	case *commandv1.Command_DeclareCapacity:
 		d := cmd.GetDeclareCapacity()
 		capacity := decision.Capacity{Constituency: d.Constituency, EmployedByDepartment: d.EmployedByDepartment}
+
 		in, err := loadSession(a, d.Session, load)
 		if err != nil {
 			return nil, err
 		}
+
 		if fact := in.Session.Note(d.Participant, capacity); fact != nil {
 			add(in.Key, fact)
 		}
+
 		for _, id := range in.Session.Votes {
 			vote, err := load(Key{Decision, id})
 			if err != nil {
@@ -87,6 +93,7 @@ func Besides(a *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load
 			if err != nil {
 				return nil, err
 			}
+
 			fact := vote.Decision.Stop()
 			if cmd.GetReopenSession() != nil {
 				fact = vote.Decision.Resume()
@@ -96,6 +103,7 @@ func Besides(a *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load
 			}
 		}
 	}
+
 	return all, nil
 }
 
@@ -108,28 +116,34 @@ func applyStandingRule(
 	for _, e := range events {
 		home.Evolve(decider.Fact{Event: e})
 	}
+
 	seen := map[string]bool{}
 	for _, id := range c.Decisions {
 		k := Key{Decision, id}
 		if of, _ := k.InitiativeKey(); k.check() != nil || of != a.Key || seen[id] {
 			continue
 		}
+
 		seen[id] = true
 		d, err := load(k)
 		if err != nil {
 			return nil, err
 		}
+
 		if d.Decision.Phase != decision.Closed {
 			continue
 		}
+
 		in, err := load(sessionKey(d))
 		if err != nil {
 			return nil, err
 		}
+
 		if rests := d.Decision.Rest(RoomOf(home, in)); rests != nil {
 			all = append(all, Beside{k, []*eventv1.Event{eventv1.NewEvent(timestamppb.New(d.Decision.OpenedAt), rests)}})
 		}
 	}
+
 	return all, nil
 }
 
@@ -146,6 +160,7 @@ func Spreads(cmd *commandv1.Command) bool {
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting, *commandv1.Command_CloseSession, *commandv1.Command_ReopenSession, *commandv1.Command_CallOffSession:
 		return cmd.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT
 	}
+
 	return false
 }
 
@@ -155,6 +170,7 @@ func Together(k Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 	if !Spreads(cmd) {
 		return nil, nil
 	}
+
 	switch cmd.Of.(type) {
 	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
 		sessions := sessionsOfMerge(&Aggregate{Key: k}, cmd)
@@ -168,6 +184,7 @@ func Together(k Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 				all = append(all, x)
 			}
 		}
+
 		return all, nil
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting:
 		return []Key{sessionKey(&Aggregate{Key: k})}, nil
@@ -203,6 +220,7 @@ func Together(k Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 		}
 		return votes, nil
 	}
+
 	return nil, nil
 }
 
@@ -215,6 +233,7 @@ func loadSession(home *Aggregate, id string, load Load) (*Aggregate, error) {
 	if of, _ := k.InitiativeKey(); of != home.Key {
 		return nil, decider.Refuse("id/of-another-initiative", "kind", string(Session))
 	}
+
 	return load(k)
 }
 
@@ -228,18 +247,23 @@ func checkRepeated(c *commandv1.PoseDecision, load Load) error {
 	if c.Repeats == "" {
 		return nil
 	}
+
 	k := Key{Decision, c.Repeats}
 	refused := decider.Refuse("decision/repeats-nothing")
+
 	home, _, _ := strings.Cut(c.Decision, ":")
 	if of, _ := k.InitiativeKey(); k.check() != nil || of.ID != home {
 		return refused
 	}
+
 	was, err := load(k)
 	if err != nil {
 		return err
 	}
+
 	if over := was.Decision.Phase == decision.Cancelled || was.Decision.Phase == decision.Closed; !over || was.Decision.Item != c.Item {
 		return refused
 	}
+
 	return nil
 }

@@ -27,6 +27,7 @@ func meetingWith(t *testing.T) *table {
 	x.when(t, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i2"}).Accepted()
 	x.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: s1}).Accepted()
 	x.when(t, pose).Accepted()
+
 	return x
 }
 
@@ -41,20 +42,25 @@ var (
 
 func TestTheEndOfAMeetingStopsItsVotesInTheSameBatch(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
 	x.when(t, openVoting).Accepted()
+
 	if votes := x.all[aggregate.Key{Kind: aggregate.Session, ID: s1}].Session.Votes; len(votes) != 1 || votes[0] != d1 {
 		t.Fatalf("the meeting knows of the votes %v", votes)
 	}
+
 	x.when(t, closeSession).Accepted()
 	if !x.decision().Stopped {
 		t.Fatal("the vote goes on")
 	}
+
 	x.when(t, castOne).Refused("decision/meeting-over")
 	x.when(t, &commandv1.ReopenSession{Workspace: "dsm", Session: s1}).Accepted()
 	x.when(t, castOne).Accepted()
 	x.when(t, closeVoting).Accepted()
 	x.when(t, closeSession).Accepted()
+
 	if x.decision().Stopped {
 		t.Error("a closed vote is stopped")
 	}
@@ -75,10 +81,12 @@ func TestEarlierVersionsVoteEndsWithTheMeeting(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// earlier versions did not add the vote to the session
 	if err := x.append(aggregate.Key{Kind: aggregate.Decision, ID: d1}, events); err != nil {
 		t.Fatal(err)
 	}
+
 	x.when(t, closeSession).Accepted()
 	x.when(t, castOne).Refused("decision/meeting-over")
 	x.when(t, closeVoting).Accepted()
@@ -101,10 +109,13 @@ func TestNoDecisionIsPosedInAClosedMeeting(t *testing.T) {
 
 func TestAQuestionIsPutAgainOnceItsVoteWasCancelled(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
+
 	again := func(of, item string) *commandv1.PoseDecision {
 		return &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d2", Item: item, Question: reason, Repeats: of}
 	}
+
 	x.when(t, openVoting).Accepted()
 	x.when(t, again(d1, "csm:i1")).Refused("decision/repeats-nothing") // the vote is still open
 	x.when(t, &commandv1.CancelVoting{Workspace: "dsm", Decision: d1, Reason: reason}).Accepted()
@@ -113,6 +124,7 @@ func TestAQuestionIsPutAgainOnceItsVoteWasCancelled(t *testing.T) {
 	x.when(t, again("other:s1:d1", "csm:i1")).Refused("decision/repeats-nothing")
 	x.when(t, again("no id", "csm:i1")).Refused("decision/repeats-nothing")
 	x.when(t, again(d1, "csm:i1")).Accepted()
+
 	if got := x.all[aggregate.Key{Kind: aggregate.Decision, ID: "csm:s1:d2"}].Decision.Repeats; got != d1 {
 		t.Errorf("it repeats %q", got)
 	}
@@ -120,8 +132,10 @@ func TestAQuestionIsPutAgainOnceItsVoteWasCancelled(t *testing.T) {
 
 func TestTogetherReturnsTheAffectedAggregates(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
 	x.when(t, openVoting).Accepted()
+
 	for _, c := range []struct {
 		cmd  *commandv1.Command
 		want aggregate.Key
@@ -140,6 +154,7 @@ func TestTogetherReturnsTheAffectedAggregates(t *testing.T) {
 // one may choose how to count them afterwards.
 func TestStandingRuleAppliesOnlyToOldMinutes(t *testing.T) {
 	t.Parallel()
+
 	importer := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 	for _, held := range []bool{false, true} {
 		x := meetingWith(t)
@@ -149,14 +164,17 @@ func TestStandingRuleAppliesOnlyToOldMinutes(t *testing.T) {
 			}
 			x.when(t, c).Accepted()
 		}
+
 		if d := x.decision(); d.OutcomeReason != eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE {
 			t.Fatalf("without a rule it came out as %v, %v", d.Outcome, d.OutcomeReason)
 		}
+
 		x.when(t, setStandingRule).Accepted()
 		d := x.decision()
 		if adopted := d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED; adopted == held || d.Charter.GetStandingRule() == held || d.Stated.GetRule() != nil {
 			t.Errorf("held here: %v; then it is %v under %v", held, d.Outcome, d.Charter)
 		}
+
 		if !held { // the group withdraws the rule: the only vote was in favour, so the outcome stays
 			x.when(t, &commandv1.SetStandingRule{Workspace: "dsm", Initiative: "csm", Decisions: []string{d1}}).Accepted()
 			if d := x.decision(); d.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || d.OutcomeReason != eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE || d.Charter.GetRule() != nil {
@@ -173,6 +191,7 @@ func TestVoteWithoutARuleUsesTheStandingRule(t *testing.T) {
 	x.when(t, openVoting).Accepted()
 	x.when(t, castOne).Accepted()
 	x.when(t, closeVoting).Accepted()
+
 	if d := x.decision(); d.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || !d.Charter.StandingRule {
 		t.Errorf("it is %v under %v", d.Outcome, d.Charter)
 	}
@@ -181,6 +200,7 @@ func TestVoteWithoutARuleUsesTheStandingRule(t *testing.T) {
 // A participant can join with a name only, and declare a constituency just before the first vote.
 func TestWhoSaysLateForWhomTheySitCountsThereAtOnceUntilTheyHaveVoted(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
 	x.when(t, &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "n1"}, {Participant: "n2"}}}).Accepted()
 	x.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: s1, Seats: []*eventv1.ParticipantSeated{{Participant: "n1"}, {Participant: "n2"}, {Participant: "p1"}}}).Accepted()
@@ -188,9 +208,11 @@ func TestWhoSaysLateForWhomTheySitCountsThereAtOnceUntilTheyHaveVoted(t *testing
 		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE, Constituencies: []string{"user", "professional"}}}}).Accepted()
 	binding, informed := eventv1.Standing_STANDING_BINDING_VOTE, eventv1.Standing_STANDING_INFORMED
 	x.when(t, &commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{{Participant: "n1", Standing: informed, Present: true}, {Participant: "n2", Standing: informed, Present: true}, {Participant: "p1", Standing: binding, Present: true}}}).Accepted()
+
 	says := func(who, side, in string) *commandv1.DeclareCapacity {
 		return &commandv1.DeclareCapacity{Workspace: "dsm", Initiative: "csm", Participant: who, Constituency: side, Session: in}
 	}
+
 	sits := func(who, seat, vote string, standing eventv1.Standing) {
 		t.Helper()
 		for _, s := range x.all[aggregate.Key{Kind: aggregate.Session, ID: s1}].Session.Seats {
@@ -202,6 +224,7 @@ func TestWhoSaysLateForWhomTheySitCountsThereAtOnceUntilTheyHaveVoted(t *testing
 			t.Errorf("%s votes for %q as %v", who, e.Constituency, e.Standing)
 		}
 	}
+
 	sits("n1", "", "", informed)
 	x.when(t, says("n1", "family", s1)).Accepted() // a mistake, corrected below
 	sits("n1", "family", "family", informed)

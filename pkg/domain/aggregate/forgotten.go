@@ -67,6 +67,7 @@ func WordsOf(participant string, commits []*eventv1.Commit) (keys [][]byte) {
 	}
 	speakers, proposed, admitted := map[place]string{}, "", false
 	var titles [][]byte
+
 	for _, c := range commits {
 		for _, e := range c.Events {
 			switch f := e.Fact.(type) {
@@ -81,6 +82,7 @@ func WordsOf(participant string, commits []*eventv1.Commit) (keys [][]byte) {
 			case *eventv1.Event_ItemAdmitted:
 				admitted = true
 			}
+
 			eachSealedText(e.ProtoReflect(), func(of owner, m protoreflect.Message, key []byte) {
 				who := ""
 				switch of {
@@ -104,15 +106,18 @@ func WordsOf(participant string, commits []*eventv1.Commit) (keys [][]byte) {
 						who = c.Actor.GetParticipant()
 					}
 				}
+
 				if who == participant && who != "" {
 					keys = append(keys, key)
 				}
 			})
 		}
 	}
+
 	if !admitted {
 		keys = append(keys, titles...)
 	}
+
 	return keys
 }
 
@@ -134,6 +139,7 @@ func eachSealedText(m protoreflect.Message, found func(of owner, m protoreflect.
 			}
 			eachSealedText(v.Message(), found)
 		}
+
 		return true
 	})
 }
@@ -154,7 +160,9 @@ func hasTextsOf(m protoreflect.Message, is func(participant string) bool) (any b
 				any = any || is(m.Get(m.Descriptor().Fields().ByName(protoreflect.Name(of))).String())
 			}
 		}
+
 		return !any
 	})
+
 	return any
 }

@@ -14,12 +14,15 @@ import (
 // A new sealed field without an owner would survive the erasure of its author.
 func TestEverySealedFieldHasAnOwner(t *testing.T) {
 	t.Parallel()
+
 	found, seen := map[protoreflect.FullName]bool{}, map[protoreflect.FullName]bool{}
 	var walk func(protoreflect.MessageDescriptor)
+
 	walk = func(d protoreflect.MessageDescriptor) {
 		if seen[d.FullName()] {
 			return
 		}
+
 		seen[d.FullName()] = true
 		for i := range d.Fields().Len() {
 			f := d.Fields().Get(i)
@@ -39,6 +42,7 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 			}
 		}
 	}
+
 	walk((&eventv1.Event{}).ProtoReflect().Descriptor())
 	for name := range owners {
 		if !found[name] {
@@ -49,7 +53,9 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 
 func TestTextsBelongToTheSpeakerNotTheTypist(t *testing.T) {
 	t.Parallel()
+
 	key := func(s string) *eventv1.Sealed { return &eventv1.Sealed{KeyId: []byte(s)} }
+
 	commit := func(actor string, facts ...proto.Message) *eventv1.Commit {
 		c := &eventv1.Commit{Actor: &eventv1.Actor{Participant: actor}}
 		for _, f := range facts {
@@ -57,6 +63,7 @@ func TestTextsBelongToTheSpeakerNotTheTypist(t *testing.T) {
 		}
 		return c
 	}
+
 	item := []*eventv1.Commit{
 		commit("u1", &eventv1.ItemProposed{Title: key("proposal"), ProposedBy: "u1"}),
 		commit("p1", &eventv1.ContributionRecorded{Session: "s", Number: 1, By: "u1", EnteredBy: "p1", Text: key("typed by p1")}),
@@ -65,6 +72,7 @@ func TestTextsBelongToTheSpeakerNotTheTypist(t *testing.T) {
 		commit("u1", &eventv1.ContributionHidden{Session: "s", Number: 2, Reason: key("reason of u1")}),
 		commit("p1", &eventv1.ContributionsCorrected{Session: "s", Contributions: []*eventv1.ContributionRecorded{{Number: 1, By: "u1", Text: key("corrected")}}}),
 	}
+
 	for _, c := range []struct {
 		name, want string
 		commits    []*eventv1.Commit
@@ -78,6 +86,7 @@ func TestTextsBelongToTheSpeakerNotTheTypist(t *testing.T) {
 			t.Errorf("%s: %q, not %q", c.name, got, c.want)
 		}
 	}
+
 	if keys := WordsOf("", item); len(keys) > 0 {
 		t.Errorf("nobody's words are %q", keys)
 	}

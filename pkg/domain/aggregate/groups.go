@@ -19,6 +19,7 @@ func inDealingOrder(s *session.State, cmd *commandv1.Command, home *initiative.S
 	if cmd.GetAssignWorkingGroups() == nil {
 		return cmd
 	}
+
 	type person struct{ constituency, organisation, who string }
 	sentBy := map[string]string{}
 	for organisation, delegation := range home.Delegations {
@@ -26,20 +27,24 @@ func inDealingOrder(s *session.State, cmd *commandv1.Command, home *initiative.S
 			sentBy[who] = organisation
 		}
 	}
+
 	var people []person
 	for _, seat := range s.Seats {
 		if !seat.Left && !seat.Absent && seat.MergedInto == "" {
 			people = append(people, person{seat.Constituency, sentBy[seat.Participant], seat.Participant})
 		}
 	}
+
 	slices.SortStableFunc(people, func(a, b person) int {
 		return cmp.Or(cmp.Compare(a.constituency, b.constituency), cmp.Compare(a.organisation, b.organisation))
 	})
+
 	cmd = proto.CloneOf(cmd)
 	cmd.GetAssignWorkingGroups().People = nil
 	for _, p := range people {
 		cmd.GetAssignWorkingGroups().People = append(cmd.GetAssignWorkingGroups().People, p.who)
 	}
+
 	return cmd
 }
 
@@ -48,10 +53,12 @@ func checkGroup(plenary *Aggregate, id string, ours func(Key) error, load Load) 
 	if err := ours(Key{Session, id}); err != nil {
 		return err
 	}
+
 	group, err := load(Key{Session, id})
 	if err == nil && group.Session.PartOf != plenary.ID {
 		err = decider.Refuse("session/not-working-group")
 	}
+
 	return err
 }
 
@@ -64,13 +71,16 @@ func checkReports(c *commandv1.RecordContributions, ours func(Key) error, load L
 		if err := checkGroup(&Aggregate{Key: Key{Session, c.Session}}, x.ReportsOn, ours, load); err != nil {
 			return err
 		}
+
 		group, err := load(Key{Session, x.ReportsOn})
 		if err != nil {
 			return err
 		}
+
 		if x.Kind != eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT || x.By != group.Session.Speaker() {
 			return decider.Refuse("session/not-speaker")
 		}
 	}
+
 	return nil
 }

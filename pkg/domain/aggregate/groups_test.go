@@ -11,6 +11,7 @@ import (
 // A plenary deals people out to its working group, and the speaker of the group reports back.
 func TestSpeakersReportToThePlenary(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
 	group := &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:g1", PartOf: s1}
 	x.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:g1", PartOf: "csm:s9"}).Refused("session/unknown")
@@ -22,6 +23,7 @@ func TestSpeakersReportToThePlenary(t *testing.T) {
 	choose := &commandv1.ChooseWorkingGroup{Workspace: "dsm", Session: s1, Participant: "u1", Group: "csm:s2"}
 	x.when(t, choose).Refused("session/not-working-group")
 	x.when(t, &commandv1.AssignWorkingGroups{Workspace: "dsm", Session: s1, Groups: []string{"csm:g1"}}).Accepted()
+
 	if groups := x.all[aggregate.Key{Kind: aggregate.Session, ID: s1}].Session.Groups; len(groups) != 3 {
 		t.Errorf("the working groups are %v", groups)
 	}
@@ -31,6 +33,7 @@ func TestSpeakersReportToThePlenary(t *testing.T) {
 			{By: by, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT, Text: reason, ReportsOn: "csm:g1"},
 		}}
 	}
+
 	x.when(t, report("u1")).Refused("session/not-speaker")
 	x.when(t, &commandv1.HandOverLead{Workspace: "dsm", Session: "csm:g1", Participant: "u1"}).Accepted()
 	x.when(t, report("u2")).Refused("session/not-speaker")

@@ -17,13 +17,16 @@ func checkInfluence(in *Aggregate, c *commandv1.SubmitInfluence, load Load, now 
 	if err != nil {
 		return err
 	}
+
 	decisions, err := ClosedDecisions(in, load)
 	if err != nil {
 		return err
 	}
+
 	if open := w.Workspace.Influence(); open == nil || !now.Before(open.ClosesAt) {
 		return decider.Refuse("influence/not-asked-now")
 	}
+
 	return influence.Check(c, in.Session, len(decisions) > 0, now)
 }
 
@@ -38,6 +41,7 @@ func ClosedDecisions(in *Aggregate, load Load) (all []*Aggregate, err error) {
 			all = append(all, d)
 		}
 	}
+
 	return all, nil
 }
 
@@ -47,6 +51,7 @@ func EvidencedRole(in *Aggregate, load Load, now time.Time) (role.Role, error) {
 	if err != nil {
 		return "", err
 	}
+
 	var roles []role.Role
 	for _, d := range decisions {
 		var x *item.State
@@ -57,9 +62,11 @@ func EvidencedRole(in *Aggregate, load Load, now time.Time) (role.Role, error) {
 			}
 			x = a.Item
 		}
+
 		if j, known := role.JudgeOf(role.NewCase(d.Decision, x, in.Session, now), role.StrictUsers); known {
 			roles = append(roles, j.Role)
 		}
 	}
+
 	return influence.MeetingRole(roles), nil
 }

@@ -24,10 +24,12 @@ func writingGroup(
 		Withdrawn: func(item string) bool { return withdrawn[item] },
 		Decisions: map[string]*decision.State{},
 	}
+
 	c := cmd.GetPublishVersion()
 	if c == nil {
 		return group, nil
 	}
+
 	for _, p := range a.JointDocument.Passages {
 		for _, t := range p.Tabled {
 			x, err := load(Key{Item, t.Item})
@@ -37,6 +39,7 @@ func writingGroup(
 			withdrawn[t.Item] = x.Item.Phase == item.Withdrawn
 		}
 	}
+
 	own, _ := a.InitiativeKey()
 	for _, id := range c.Decisions {
 		key := Key{Decision, id}
@@ -46,11 +49,14 @@ func writingGroup(
 		if of, _ := key.InitiativeKey(); of != own {
 			return group, decider.Refuse("id/of-another-initiative", "kind", string(Decision))
 		}
+
 		d, err := load(key)
 		if err != nil {
 			return group, err
 		}
+
 		group.Decisions[id] = d.Decision
 	}
+
 	return group, nil
 }

@@ -22,12 +22,14 @@ func sessionsOfMerge(home *Aggregate, cmd *commandv1.Command) (sessions []Key) {
 	if ids == nil {
 		ids = cmd.GetSplitSeats().GetSessions()
 	}
+
 	for _, id := range ids {
 		k := Key{Session, id}
 		if of, _ := k.InitiativeKey(); k.check() == nil && of == home.Key && !slices.Contains(sessions, k) {
 			sessions = append(sessions, k)
 		}
 	}
+
 	return sessions
 }
 
@@ -41,6 +43,7 @@ func mergeInSessions(
 		if err != nil {
 			return nil, err
 		}
+
 		room := in.Clone()
 		var facts []*eventv1.Event
 		for _, e := range events {
@@ -55,14 +58,17 @@ func mergeInSessions(
 			} else if m := e.GetSeatsSplit(); m != nil {
 				more = room.Session.Split(m.Participant)
 			}
+
 			for _, fact := range more {
 				facts = append(facts, eventv1.NewEvent(at, fact))
 			}
 		}
+
 		if len(facts) > 0 {
 			all = append(all, Beside{k, facts})
 		}
 	}
+
 	return all, nil
 }
 
@@ -72,14 +78,17 @@ func lowerSecondHand(in *Aggregate, m *eventv1.SeatsMerged, load Load, at *times
 	if k.check() != nil {
 		return nil, nil
 	}
+
 	x, err := load(k)
 	if err != nil {
 		return nil, err
 	}
+
 	floor := x.Item.Floor(in.ID)
 	if !slices.Contains(floor.Hands, m.Participant) || !slices.Contains(floor.Hands, m.Into) && floor.Speaking != m.Into {
 		return nil, nil
 	}
+
 	return []Beside{{k, []*eventv1.Event{eventv1.NewEvent(at, &eventv1.HandLowered{
 		Session: in.ID, Participant: m.Participant,
 	})}}}, nil
@@ -91,6 +100,7 @@ func asRecorded(i *item.State, cmd *commandv1.Command, home *initiative.State) *
 	if len(home.Merged()) == 0 {
 		return cmd
 	}
+
 	is := func(recorded, who string) bool { return recorded != who && home.Person(recorded) == who }
 	said := func(session string, number uint32, by *string) {
 		for _, c := range i.In(session) {
@@ -99,6 +109,7 @@ func asRecorded(i *item.State, cmd *commandv1.Command, home *initiative.State) *
 			}
 		}
 	}
+
 	hand := func(session string, who *string) {
 		floor := i.Floor(session)
 		if floor.Speaking == *who || slices.Contains(floor.Hands, *who) {
@@ -111,6 +122,7 @@ func asRecorded(i *item.State, cmd *commandv1.Command, home *initiative.State) *
 			}
 		}
 	}
+
 	cmd = proto.CloneOf(cmd)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WordContribution:
@@ -126,5 +138,6 @@ func asRecorded(i *item.State, cmd *commandv1.Command, home *initiative.State) *
 	case *commandv1.Command_ReturnFloor:
 		hand(c.ReturnFloor.Session, &c.ReturnFloor.Participant)
 	}
+
 	return cmd
 }

@@ -40,10 +40,12 @@ func TestMergeSeats_KeepsThePersonInTheRoomOnce(t *testing.T) {
 	x := meetingWith(t)
 	x.when(t, sit("u2", eventv1.Office_OFFICE_SECRETARY)).Accepted()
 	x.when(t, mergeSeats).Accepted()
+
 	if first, second := x.seat("u1"), x.seat("u2"); first.Left || len(first.Offices) != 1 || !second.Left ||
 		second.MergedInto != "u1" {
 		t.Fatalf("first %+v, second %+v", first, second)
 	}
+
 	x.when(t, splitSeats).Accepted()
 	if first, second := x.seat("u1"), x.seat("u2"); !first.Left || second.Left || second.MergedInto != "" {
 		t.Errorf("after the undoing: first %+v, second %+v", first, second)
@@ -52,10 +54,12 @@ func TestMergeSeats_KeepsThePersonInTheRoomOnce(t *testing.T) {
 
 func TestMergeSeats_KeepsWordsAndTurn(t *testing.T) {
 	t.Parallel()
+
 	x := meetingWith(t)
 	for _, who := range []string{"u1", "u2"} {
 		x.when(t, sit(who)).Accepted()
 	}
+
 	x.when(t, &commandv1.AdmitItem{Workspace: "dsm", Item: "csm:i1", Reason: reason}).Accepted()
 	x.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: s1, Items: []string{"csm:i1"}}).Accepted()
 	x.when(t, &commandv1.SetCurrentItem{Workspace: "dsm", Session: s1, Item: "csm:i1"}).Accepted()
@@ -63,15 +67,19 @@ func TestMergeSeats_KeepsWordsAndTurn(t *testing.T) {
 		Contributions: []*commandv1.Contribution{{
 			By: "u2", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: reason,
 		}}}).Accepted()
+
 	for _, who := range []string{"u1", "u2"} {
 		x.when(t, &commandv1.RaiseHand{Workspace: "dsm", Item: "csm:i1", Session: s1, Participant: who}).Accepted()
 	}
+
 	withdraw := &commandv1.WithdrawContribution{Workspace: "dsm", Item: "csm:i1", Session: s1, Number: 1, By: "u1"}
 	x.when(t, withdraw).Refused("item/not-their-words")
 	x.when(t, mergeSeats).Accepted()
+
 	if hands := x.all[aggregate.Key{Kind: aggregate.Item, ID: "csm:i1"}].Item.Floor(s1).Hands; len(hands) != 1 ||
 		hands[0] != "u1" {
 		t.Errorf("one person has the hands %v", hands)
 	}
+
 	x.when(t, withdraw).Accepted()
 }

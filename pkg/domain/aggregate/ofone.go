@@ -40,18 +40,23 @@ func OfOne(participant string, c *eventv1.Commit, e *eventv1.Event, own [][]byte
 	if field == nil {
 		return nil, nil, false
 	}
+
 	involved = c.Actor.GetParticipant() == participant || containsValue(whole, func(value string) bool {
 		return value == participant
 	})
+
 	if !involved {
 		return nil, nil, false
 	}
+
 	m := whole.Mutable(field).Message()
 	prune(m, participant, others)
+
 	eachSealedText(m, func(of owner, holder protoreflect.Message, key []byte) {
 		if !slices.ContainsFunc(own, func(k []byte) bool { return string(k) == string(key) }) && of != ofGroup {
 			return
 		}
+
 		holder.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 			if f.Message() == nil || f.IsList() || f.IsMap() {
 				return true
@@ -63,6 +68,7 @@ func OfOne(participant string, c *eventv1.Commit, e *eventv1.Event, own [][]byte
 			return true
 		})
 	})
+
 	removeSealed(m)
 	return m.Interface(), texts, true
 }
@@ -91,8 +97,10 @@ func containsValue(m protoreflect.Message, is func(string) bool) (any bool) {
 		case f.Kind() == protoreflect.StringKind:
 			any = is(v.String())
 		}
+
 		return !any
 	})
+
 	return any
 }
 
@@ -117,15 +125,18 @@ func prune(m protoreflect.Message, participant string, others map[string]bool) {
 				case f.Kind() == protoreflect.StringKind && others[x.String()]:
 					continue
 				}
+
 				list.Set(kept, x)
 				kept++
 			}
+
 			list.Truncate(kept)
 		case f.Message() != nil:
 			prune(m.Mutable(f).Message(), participant, others)
 		case f.Kind() == protoreflect.StringKind && others[v.String()]:
 			m.Clear(f)
 		}
+
 		return true
 	})
 }
@@ -150,6 +161,7 @@ func removeSealed(m protoreflect.Message) {
 				removeSealed(m.Mutable(f).Message())
 			}
 		}
+
 		return true
 	})
 }

@@ -17,13 +17,16 @@ func checkFounded(cmd *commandv1.Command, load Load) error {
 	if err != nil {
 		return err
 	}
+
 	w, err := load(Key{Workspace, ws})
 	if err != nil {
 		return err
 	}
+
 	if !w.Workspace.Founded {
 		return decider.Refuse("workspace/unknown", "workspace", ws)
 	}
+
 	return nil
 }
 
@@ -40,10 +43,12 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 		}
 		return nil
 	}
+
 	has := func(key Key) error {
 		if err := ours(key); err != nil {
 			return err
 		}
+
 		x, err := load(key)
 		switch {
 		case err != nil:
@@ -58,10 +63,12 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 			return decider.Refuse("item/unknown", "item", key.ID)
 		}
 	}
+
 	going := func(id string) error { // checks that the session is open
 		if err := has(Key{Session, id}); err != nil {
 			return err
 		}
+
 		in, err := load(Key{Session, id})
 		switch {
 		case err != nil:
@@ -73,8 +80,10 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 		case in.Session.Phase == session.CalledOff:
 			return decider.Refuse("session/called-off")
 		}
+
 		return nil
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PrepareSession:
 		if c.PrepareSession.PartOf != "" {
@@ -93,16 +102,19 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 		if err := checkDepartments(q.Recipients); err != nil {
 			return err
 		}
+
 		if q.Respondents == eventv1.Respondents_RESPONDENTS_PRESENT {
 			if err := going(q.Session); err != nil {
 				return err
 			}
 		}
+
 		if q.Repeats != "" {
 			if err := has(Key{Questionnaire, q.Repeats}); err != nil {
 				return err
 			}
 		}
+
 		if q.Item != "" {
 			return has(Key{Item, q.Item})
 		}
@@ -158,6 +170,7 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 		if c.PoseDecision.Reword {
 			return nil // the decision exists, with its item
 		}
+
 		_, in, _ := decision.Split(c.PoseDecision.Decision)
 		if err := has(Key{Session, in}); err != nil {
 			return err
@@ -165,6 +178,7 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 		if err := has(Key{Item, c.PoseDecision.Item}); err != nil {
 			return err
 		}
+
 		return checkRepeated(c.PoseDecision, load)
 	case *commandv1.Command_AmendProposal:
 		return checkTakenUp(a, c.AmendProposal.TakesUp, load)
@@ -175,6 +189,7 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -184,13 +199,16 @@ func checkTypist(a *Aggregate, c *commandv1.WordContribution, load Load) error {
 	if c.EnteredBy == "" || c.EnteredBy == c.By || c.Text.GetSealed() == nil {
 		return nil
 	}
+
 	in, err := load(Key{Session, c.Session})
 	if err != nil {
 		return err
 	}
+
 	if len(in.Session.Approvals) > 0 && slices.ContainsFunc(a.Item.In(c.Session), func(x item.Contribution) bool { return x.Number == c.Number && x.Text != nil }) {
 		return decider.Refuse("item/minutes-approved")
 	}
+
 	return nil
 }
 
@@ -200,14 +218,17 @@ func checkTakenUp(a *Aggregate, number uint32, load Load) error {
 	if number == 0 || a.Decision.Item == "" {
 		return nil
 	}
+
 	x, err := load(Key{Item, a.Decision.Item})
 	if err != nil {
 		return err
 	}
+
 	_, in, _ := decision.Split(a.ID)
 	if !slices.ContainsFunc(x.Item.In(in), func(c item.Contribution) bool { return c.Number == number }) {
 		return decider.Refuse("decision/takes-up-nothing", "number", strconv.FormatUint(uint64(number), 10))
 	}
+
 	return nil
 }
 

@@ -18,34 +18,42 @@ func onSecondCall(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time
 	if cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT {
 		return cmd, nil
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WriteCharter:
 		if c.WriteCharter.Charter.GetRule().GetCall() == 0 || a.Decision.Phase != decision.Posed {
 			return cmd, nil
 		}
+
 		first, err := firstCall(a, load)
 		if err != nil {
 			return nil, err
 		}
+
 		charter, err := first.SecondCharter(c.WriteCharter.Charter, now)
 		if err != nil {
 			return nil, err
 		}
+
 		if !first.SameOptions(c.WriteCharter.Options) {
 			return nil, decider.Refuse("decision/second-call-differs")
 		}
+
 		cmd = proto.CloneOf(cmd)
 		cmd.GetWriteCharter().Charter = charter
 	case *commandv1.Command_OpenVoting:
 		rule := a.Decision.Charter.GetElectorate().GetRule()
 		open := rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE || rule == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
+
 		if !a.Decision.OnSecondCall() || a.Decision.Phase != decision.Posed {
 			return cmd, nil
 		}
+
 		first, err := firstCall(a, load)
 		if err != nil {
 			return nil, err
 		}
+
 		lines := c.OpenVoting.Electors
 		if len(lines) == 0 {
 			lines = a.Decision.Planned
@@ -54,6 +62,7 @@ func onSecondCall(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time
 			return nil, decider.Refuse("decision/second-call-differs")
 		}
 	}
+
 	return cmd, nil
 }
 
@@ -64,16 +73,19 @@ func firstCall(a *Aggregate, load Load) (*decision.State, error) {
 	if k.ID == "" {
 		return nil, decider.Refuse("decision/no-second-call")
 	}
+
 	first, err := load(k)
 	if err != nil {
 		return nil, err
 	}
+
 	sessions := []Key{sessionKey(first), sessionKey(a)}
 	for _, in := range slices.Compact(sessions) {
 		s, err := load(in)
 		if err != nil {
 			return nil, err
 		}
+
 		for _, id := range s.Session.Votes {
 			x, err := load(Key{Decision, id})
 			if err != nil {
@@ -85,5 +97,6 @@ func firstCall(a *Aggregate, load Load) (*decision.State, error) {
 			}
 		}
 	}
+
 	return first.Decision, nil
 }

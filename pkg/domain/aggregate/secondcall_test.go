@@ -24,10 +24,12 @@ func assembly(t *testing.T) *table {
 		SecondCall: &eventv1.SecondCall{Quorum: &eventv1.Quorum{Count: 1}, AfterMinutes: 60}}
 	x.when(t, &commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{Rule: rule}}).Accepted()
 	opened := decidertest.Command(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: members(false)})
+
 	opened.OccurredAt = timestamppb.New(decidertest.Now.Add(-time.Hour))
 	if err := x.do(opened); err != nil {
 		t.Fatal(err)
 	}
+
 	return x
 }
 
@@ -51,28 +53,33 @@ func secondCall(id string) *commandv1.WriteCharter {
 
 func TestSecondCallTakesOverFirstCharter(t *testing.T) {
 	t.Parallel()
+
 	x := assembly(t)
 	x.when(t, closeVoting).Accepted()
 	x.when(t, again(d2)).Accepted()
 	x.when(t, secondCall(d2)).Accepted()
 	got := x.all[aggregate.Key{Kind: aggregate.Decision, ID: d2}].Decision.Charter.Rule
+
 	want := &eventv1.Rule{
 		Method: eventv1.Method_METHOD_MAJORITY, Quorum: &eventv1.Quorum{Count: 1}, Call: decision.SecondCall,
 	}
 	if !proto.Equal(got, want) {
 		t.Errorf("the rule of the second call is %v, want %v", got, want)
 	}
+
 	x.when(t, &commandv1.OpenVoting{
 		Workspace: "dsm", Decision: d2, Electors: members(false)[:1],
 	}).Refused("decision/second-call-differs")
 	x.when(t, &commandv1.OpenVoting{Workspace: "dsm", Decision: d2, Electors: members(false)}).Accepted()
 	x.when(t, &commandv1.CloseVoting{Workspace: "dsm", Decision: d2}).Accepted()
+
 	for _, id := range []string{d1, d2} {
 		if s := x.all[aggregate.Key{Kind: aggregate.Decision, ID: id}].Decision; s.Phase != decision.Closed ||
 			len(s.Rewrites) > 0 {
 			t.Errorf("%s is in phase %v with %d replaced rules, want closed with none", id, s.Phase, len(s.Rewrites))
 		}
 	}
+
 	x.when(t, again(d3)).Accepted()
 	x.when(t, secondCall(d3)).Refused("decision/no-third-call")
 }

@@ -51,9 +51,11 @@ func ClosedSources(x *item.State, home *initiative.State, load Load, now time.Ti
 			}
 			found.ClosedAt = found.Session.ClosedAt
 		}
+
 		found.People.Questionnaire, found.People.Session = link.Questionnaire, link.Session
 		all = append(all, found)
 	}
+
 	return all, nil
 }
 
@@ -66,16 +68,20 @@ func consultedSources(
 	if err != nil {
 		return nil, err
 	}
+
 	consulted := &eventv1.SourcesConsulted{}
 	for _, source := range closed {
 		consulted.Sources = append(consulted.Sources, source.People)
 	}
+
 	for _, source := range x.StatedSources("") {
 		consulted.Sources = append(consulted.Sources, source.People)
 	}
+
 	if len(consulted.Sources) == 0 {
 		return nil, nil
 	}
+
 	return consulted, nil
 }
 
@@ -91,6 +97,7 @@ func focusGroupSource(in *Aggregate, load Load) (*eventv1.ConsultedSource, error
 			spoke[c.By] = true
 		}
 	}
+
 	heard := &eventv1.ConsultedSource{}
 	for _, seat := range in.Session.Seats {
 		if seat.Absent || seat.MergedInto != "" {
@@ -103,6 +110,7 @@ func focusGroupSource(in *Aggregate, load Load) (*eventv1.ConsultedSource, error
 			heard.AnsweredBy = questionnaire.AddPerson(heard.AnsweredBy, seat.Capacity)
 		}
 	}
+
 	return heard, nil
 }
 
@@ -117,10 +125,12 @@ func checkSource(c *commandv1.LinkSource, has func(Key) error, load Load) error 
 	if err := has(Key{Session, c.Session}); err != nil {
 		return err
 	}
+
 	in, err := load(Key{Session, c.Session})
 	if err == nil && in.Session.Kind != eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
 		err = decider.Refuse("item/source-kind")
 	}
+
 	return err
 }
 
@@ -139,14 +149,17 @@ func checkStatedSources(home *Aggregate, cmd *commandv1.Command) error {
 	for _, source := range cmd.GetStateSources().GetSources() {
 		sources = append(sources, source.People)
 	}
+
 	for _, step := range cmd.GetCorrectDecision().GetSteps() {
 		if err := checkStatedSources(home, step); err != nil {
 			return err
 		}
 	}
+
 	if len(sources) > questionnaire.MostSources {
 		return decider.Refuse("command/malformed")
 	}
+
 	for i, source := range sources {
 		twice := slices.ContainsFunc(sources[:i], func(earlier *eventv1.ConsultedSource) bool {
 			return decision.SourceID(earlier) == decision.SourceID(source)
@@ -155,6 +168,7 @@ func checkStatedSources(home *Aggregate, cmd *commandv1.Command) error {
 			return decider.Refuse("command/malformed")
 		}
 	}
+
 	return nil
 }
 
@@ -163,13 +177,16 @@ func isStatedSource(home *Aggregate, source *eventv1.ConsultedSource) bool {
 	if of, _ := key.InitiativeKey(); key.check() != nil || of != home.Key {
 		return false
 	}
+
 	malformed := func(c *eventv1.ConstituencyCount) bool {
 		return !initiative.IsConstituency(c.Constituency) || c.Employed > c.People || c.People > decision.MaxUnnamed
 	}
+
 	unknown := func(participant string) bool {
 		_, enrolled := home.Initiative.Roll(participant)
 		return !enrolled
 	}
+
 	return source.FromMinutes && (source.Questionnaire == "" || source.Session == "") &&
 		!slices.ContainsFunc(slices.Concat(source.Asked, source.AnsweredBy), malformed) &&
 		!slices.ContainsFunc(source.Respondents, unknown)

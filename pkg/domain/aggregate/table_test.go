@@ -41,9 +41,11 @@ func (x *table) clone() *table {
 	for key, a := range c.all {
 		c.all[key] = a.Clone()
 	}
+
 	for key, commits := range c.log {
 		c.log[key] = slices.Clip(commits)
 	}
+
 	return c
 }
 
@@ -64,31 +66,37 @@ func (x *table) do(cmd *commandv1.Command) error {
 	if err != nil || len(events) == 0 {
 		return err
 	}
+
 	x.by = cmd.Actor
 	a, _ := x.load(key)
 	besides, err := aggregate.Besides(a, cmd, events, x.load, decidertest.Now)
 	if err != nil {
 		return err
 	}
+
 	for _, b := range append([]aggregate.Beside{{Key: key, Events: events}}, besides...) {
 		if err := x.append(b.Key, b.Events); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
 func (x *table) append(key aggregate.Key, events []*eventv1.Event) error {
 	a, _ := x.load(key)
 	x.seq++
+
 	raw, err := proto.Marshal(&eventv1.Commit{Id: fmt.Sprint("c", x.seq), Version: a.Version + 1, Actor: x.by, RecordedAt: timestamppb.New(decidertest.Now), Events: events})
 	if err != nil {
 		return err
 	}
+
 	c := &eventv1.Commit{}
 	if err := proto.Unmarshal(raw, c); err != nil {
 		return err
 	}
+
 	x.log[key] = append(x.log[key], raw)
 	return a.Apply(x.seq, c)
 }

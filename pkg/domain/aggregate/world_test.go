@@ -119,12 +119,14 @@ func fill(t *rapid.T, m protoreflect.Message, depth int) {
 		at.Seconds = decidertest.Now.Add(time.Duration(rapid.IntRange(-2, 2).Draw(t, "hours")) * time.Hour).Unix()
 		return
 	}
+
 	fields := m.Descriptor().Fields()
 	for i := range fields.Len() {
 		f := fields.Get(i)
 		if o := f.ContainingOneof(); o != nil && rapid.IntRange(0, o.Fields().Len()-1).Draw(t, "of") != f.Index()-o.Fields().Get(0).Index() {
 			continue
 		}
+
 		switch {
 		case f.IsMap():
 			codes := m.Mutable(f).Map()
@@ -208,10 +210,12 @@ func randomCommand(t *rapid.T, about string, depth int) *commandv1.Command {
 			kinds[name] = commandFields.Get(i)
 		}
 	}
+
 	cmd := &commandv1.Command{}
 	if rapid.Bool().Draw(t, "dated") {
 		cmd.OccurredAt = timestamppb.New(decidertest.Now.Add(time.Duration(rapid.IntRange(-2, 2).Draw(t, "hours")) * time.Hour))
 	}
+
 	f := kinds[rapid.SampledFrom(slices.Sorted(maps.Keys(kinds))).Draw(t, "command")]
 	fill(t, cmd.ProtoReflect().Mutable(f).Message(), depth)
 	return cmd
@@ -233,26 +237,31 @@ func (x *table) check(t rapid.TB, cmd *commandv1.Command) {
 		a, _ := x.load(target)
 		before = a.Clone()
 	}
+
 	key, events, err := x.decide(cmd)
 	if !proto.Equal(kept, cmd) {
 		t.Fatalf("Decide changed the command %v", cmd)
 	}
+
 	if before != nil {
 		if diff := decidertest.Differ(before, x.all[target], "told"); diff != "" {
 			t.Fatalf("%v\nDecide changed the state:\n%s", cmd, diff)
 		}
 	}
+
 	if err != nil {
 		if !code.MatchString(decider.CodeOf(err)) || len(events) > 0 {
 			t.Fatalf("%v\nrefused with %v, and gives %v", cmd, err, events)
 		}
 		return
 	}
+
 	a, _ := x.load(key)
 	besides, err := aggregate.Besides(a, cmd, events, x.load, decidertest.Now)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, b := range append([]aggregate.Beside{{Key: key, Events: events}}, besides...) {
 		a, _ := x.load(b.Key)
 		trial := a.Clone()
@@ -262,6 +271,7 @@ func (x *table) check(t rapid.TB, cmd *commandv1.Command) {
 			}
 			trial.Evolve(decider.Fact{Event: e})
 		}
+
 		if len(b.Events) > 0 {
 			if err := x.append(b.Key, b.Events); err != nil {
 				t.Fatal(err)
@@ -278,6 +288,7 @@ func (x *table) replayed(t rapid.TB, key aggregate.Key) *aggregate.Aggregate {
 		if err := proto.Unmarshal(raw, c); err != nil {
 			t.Fatal(err)
 		}
+
 		var seq uint64
 		if _, err := fmt.Sscanf(c.Id, "c%d", &seq); err != nil {
 			t.Fatal(err)
@@ -286,6 +297,7 @@ func (x *table) replayed(t rapid.TB, key aggregate.Key) *aggregate.Aggregate {
 			t.Fatal(err)
 		}
 	}
+
 	return a
 }
 
@@ -378,6 +390,7 @@ func TestTourContainsEveryCommandAndIsAccepted(t *testing.T) {
 		x.when(t, body).Accepted()
 		names[commandName(decidertest.Command(body))] = true
 	}
+
 	if len(names) != commandFields.Len() {
 		t.Errorf("the tour tries %d commands of %d", len(names), commandFields.Len())
 	}
@@ -393,15 +406,18 @@ const stepsMax = 200
 
 func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 	t.Parallel()
+
 	anywhere := make([]int, len(tour))
 	for i := range tour {
 		anywhere[i] = i
 	}
+
 	rapid.Check(t, func(t *rapid.T) {
 		x := newTable()
 		for _, body := range tour[:rapid.SampledFrom(anywhere).Draw(t, "beginning")] {
 			x.check(t, proto.CloneOf(decidertest.Command(body)))
 		}
+
 		about := rapid.SampledFrom([]string{"", "decision", "decision", "session", "item"})
 		for range rapid.SampledFrom([]int{1, 5, 20, 100, stepsMax}).Draw(t, "steps") {
 			cmd := randomCommand(t, about.Draw(t, "about"), 0)
@@ -410,6 +426,7 @@ func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 			}
 			x.check(t, cmd)
 		}
+
 		for key, a := range x.all {
 			if diff := decidertest.Differ(x.replayed(t, key), a, "told"); diff != "" {
 				t.Fatalf("%v: the fold of the bytes is another state:\n%s", key, diff)
@@ -421,6 +438,7 @@ func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 // Random runs may miss some pairs. This test tries every command in every phase of a decision.
 func TestEveryCommandInEveryPhaseOfADecision(t *testing.T) {
 	t.Parallel()
+
 	begun := map[string]*table{} // the workspace when the tour first reaches each phase
 	x := newTable()
 	for _, body := range tour {
@@ -430,12 +448,14 @@ func TestEveryCommandInEveryPhaseOfADecision(t *testing.T) {
 		}
 		x.check(t, proto.CloneOf(decidertest.Command(body)))
 	}
+
 	for _, phase := range []string{"unknown", "posed", "open", "closed", "struck", "cancelled"} {
 		before := begun["decision "+phase]
 		if before == nil {
 			t.Errorf("the tour has no decision that is %s", phase)
 			continue
 		}
+
 		tried := map[string]bool{}
 		for _, body := range tour {
 			cmd := proto.CloneOf(decidertest.Command(body))

@@ -44,6 +44,7 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll
 			return nil, err
 		}
 	}
+
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_UNSPECIFIED:
 		return nil, decider.Refuse("decision/act-without-kind")
@@ -60,23 +61,27 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll
 			return nil, err
 		}
 	}
+
 	if err := s.checkActPhase(act.Kind); err != nil {
 		return nil, err
 	}
 	if err := s.checkRound(c.ConsentRound); err != nil {
 		return nil, err
 	}
+
 	if who, seated := actorParticipant(actor); seated {
 		if err := s.checkActOwner(act, who); err != nil {
 			return nil, err
 		}
 	}
+
 	if s.settlesOwnBallot(act, actor.GetParticipant()) {
 		return nil, decider.Refuse("decision/own-objection", "participant", act.Objector)
 	}
 	if act.Kind == raised && inLiveMeeting(actor) && !s.mayObject(act.Objector) {
 		return nil, decider.Refuse("decision/objection-without-vote", "participant", act.Objector)
 	}
+
 	return event(act), nil
 }
 
@@ -116,6 +121,7 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 			return decider.Refuse("decision/not-closed")
 		}
 	}
+
 	return nil
 }
 
@@ -130,12 +136,14 @@ func (s *State) checkActOwner(a *eventv1.ActRecorded, who string) error {
 	case raised, withdrawn:
 		mine = s.mayCastFor(who, a.Objector)
 	}
+
 	if !mine || who == "" {
 		return decider.Refuse("decision/not-yours-to-record")
 	}
 	if a.Kind == raised && a.Reason == nil {
 		return decider.Refuse("decision/objection-without-reason")
 	}
+
 	return nil
 }
 
@@ -151,6 +159,7 @@ func (s *State) Implementation() (owner, due string) {
 			}
 		}
 	}
+
 	return owner, due
 }
 
@@ -171,12 +180,14 @@ func (s *State) Choice(participant string) eventv1.Choice {
 	if c != eventv1.Choice_CHOICE_AGAINST || !ByObjection(s.Charter.GetRule()) {
 		return c
 	}
+
 	for _, a := range s.Acts {
 		inTime := !a.Late && (s.ClosedAt.IsZero() || !a.At.After(s.ClosedAt))
 		if endsObjection(a.Kind) && a.Objector == participant && inTime && !s.Superseded(a) {
 			return eventv1.Choice_CHOICE_ABSTAIN
 		}
 	}
+
 	return c
 }
 
@@ -193,6 +204,7 @@ func (s *State) Superseded(a Act) bool {
 	if !IsObjection(a.Kind) || !cast || a.Number >= b.Acts {
 		return false
 	}
+
 	switch {
 	case a.Round < s.ConsentRound:
 		return true
@@ -223,6 +235,7 @@ func checkDue(due string, at time.Time) error {
 	case !end.After(at):
 		return decider.Refuse("decision/due-date-past")
 	}
+
 	return nil
 }
 

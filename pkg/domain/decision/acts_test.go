@@ -28,9 +28,11 @@ func TestRecordAct_RequiresItsDetails(t *testing.T) {
 	over := given(t, open(), closed)
 	over.When(&commandv1.RecordAct{}).Refused("decision/act-without-kind")
 	over.When(record(act(0))).Refused("decision/act-without-kind")
+
 	for _, kind := range []eventv1.ActKind{raised, integrated, takenBack, dismissed} {
 		over.When(record(act(kind))).Refused("decision/act-without-objector")
 	}
+
 	over.When(record(act(reversed))).Refused("decision/act-without-author")
 	over.When(record(act(due))).Refused("decision/due-date-missing")
 	over.When(record(&eventv1.ActRecorded{Kind: due, Due: "1 aprile"})).Refused("decision/due-date-missing")
@@ -51,6 +53,7 @@ func TestAnActIsRecordedWithItsReason(t *testing.T) {
 	over.When(&commandv1.RecordAct{Act: &eventv1.ActRecorded{Kind: reversed, By: "dir"}, Reason: words}).Then(want)
 	over.When(record(&eventv1.ActRecorded{Kind: reversed, ByElectorate: true})).Then(&eventv1.ActRecorded{Kind: reversed, ByElectorate: true})
 	over.When(record(&eventv1.ActRecorded{Kind: due, Due: "2026-04-01"})).Then(&eventv1.ActRecorded{Kind: due, Due: "2026-04-01"})
+
 	if s := over.Given(want).State(); len(s.Acts) != 1 || s.Acts[0].Seq != 4 || s.Acts[0].Words.Field != "reason" {
 		t.Errorf("the act is %+v", s.Acts)
 	}
@@ -58,6 +61,7 @@ func TestAnActIsRecordedWithItsReason(t *testing.T) {
 
 func TestRecordAct_RequiresTheRightPhase(t *testing.T) {
 	t.Parallel()
+
 	everything := map[eventv1.ActKind]*eventv1.ActRecorded{
 		finalAct: {Kind: finalAct}, putOff: {Kind: putOff}, reversed: {Kind: reversed, ByElectorate: true}, due: {Kind: due, Due: "2026-04-01"},
 		raised: {Kind: raised, Objector: "u1"}, integrated: {Kind: integrated, Objector: "u1"}, takenBack: {Kind: takenBack, Objector: "u1"},
@@ -66,6 +70,7 @@ func TestRecordAct_RequiresTheRightPhase(t *testing.T) {
 	if len(everything) != len(eventv1.ActKind_name)-1 {
 		t.Fatalf("%d kinds of act are tried, there are %d", len(everything), len(eventv1.ActKind_name)-1)
 	}
+
 	for kind, a := range everything {
 		given(t, open(), closed).When(record(a)).Then(a)
 		beforehand, inVoting := given(t).When(record(a)), given(t, open()).When(record(a))
@@ -94,9 +99,11 @@ func TestDeferredQuestionHasNoDecision(t *testing.T) {
 
 func TestChoice_ObjectionStaysUntilSettledBeforeClose(t *testing.T) {
 	t.Parallel()
+
 	asked := given(t, charter(&eventv1.Rule{Method: consent}), open(all("u1", "u2", "u3")...), ballot("u1", yes), ballot("u2", yes), ballot("u3", no))
 	asked.When(end).Then(closedWith(rejected, 0, 2, 1))
 	asked.Given(&eventv1.ActRecorded{Kind: raised, Objector: "u3"}).When(end).Then(closedWith(rejected, 0, 2, 1))
+
 	for _, kind := range []eventv1.ActKind{integrated, takenBack, dismissed} {
 		asked.Given(&eventv1.ActRecorded{Kind: kind, Objector: "u3"}).When(end).Then(closedWith(adopted, 0, 2, 0, 1))
 		asked.Given(&eventv1.ActRecorded{Kind: kind, Objector: "u2"}).When(end).Then(closedWith(rejected, 0, 2, 1))
@@ -105,6 +112,7 @@ func TestChoice_ObjectionStaysUntilSettledBeforeClose(t *testing.T) {
 			t.Errorf("%v after the close changed the ballot that was counted", kind)
 		}
 	}
+
 	counted := given(t, charter(simple), open(all("u1", "u2", "u3")...), ballot("u3", no), &eventv1.ActRecorded{Kind: takenBack, Objector: "u3"})
 	counted.When(end).Then(closedWith(rejected, 0, 0, 1))
 }
@@ -117,6 +125,7 @@ func TestDueEnd_OfDaysAndMoments(t *testing.T) {
 			t.Errorf("%s is late from %v, %v; want %s", due, at, err, want)
 		}
 	}
+
 	for _, due := range []string{"", "2026-02-30", "tomorrow"} {
 		if at, err := decision.DueEnd(due); err == nil {
 			t.Errorf("%q is taken for %v", due, at)

@@ -67,6 +67,7 @@ func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (o eve
 	case s.Standing(b.Participant).GetProxy().GetTo() == who:
 		return byProxy, true
 	}
+
 	return entered, false
 }
 
@@ -83,18 +84,21 @@ func castBallots(s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roll 
 	if s.Charter.GetSecret() {
 		return nil, decider.Refuse("decision/ballots-are-secret")
 	}
+
 	if !s.ClosesAt.IsZero() && at.AsTime().After(s.ClosesAt) {
 		return nil, decider.Refuse("decision/too-late")
 	}
 	if len(c.Ballots) == 0 {
 		return nil, decider.Refuse("decision/no-ballot")
 	}
+
 	var events []*eventv1.Event
 	for _, b := range c.Ballots {
 		b := proto.CloneOf(b)
 		if err := s.checkChoice(b.Participant, b.Choice, &b.Selection); err != nil {
 			return nil, err
 		}
+
 		origin, _ := s.ballotOrigin(b, actor)
 		if err := s.checkMayVote(b.Participant, inPerson(origin)); err != nil {
 			return nil, err
@@ -108,6 +112,7 @@ func castBallots(s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roll 
 		if err := enrolled(roll, b.EnteredBy); err != nil {
 			return nil, err
 		}
+
 		cast := b
 		if inLiveMeeting(actor) { // the commit names the actor; only entered ballots repeat the name in the event
 			cast.Origin = eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED
@@ -118,11 +123,14 @@ func castBallots(s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roll 
 				cast.EnteredBy = actor.Participant
 			}
 		}
+
 		if inPerson(origin) {
 			events = append(events, s.inPersonEvents(b.Participant, at)...)
 		}
+
 		events = append(events, eventv1.NewEvent(at, cast))
 	}
+
 	return events, nil
 }
 
@@ -144,6 +152,7 @@ func (s *State) checkChoice(participant string, choice eventv1.Choice, selection
 	case len(s.Options) > 0:
 		return decider.Refuse("decision/choose-an-option", "participant", participant)
 	}
+
 	return nil
 }
 
@@ -171,6 +180,7 @@ func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 	if s.Ballots == nil {
 		s.Ballots = make(map[string]Ballot, min(len(s.Electors), maxBallotCapacity))
 	}
+
 	s.clearOtherBallot(b.Participant)
 	was := s.Ballots[b.Participant]
 	refuted := was.Refuted || was.Origin == entered && origin == own
@@ -203,5 +213,6 @@ func (s *State) checkSignedBallots(corrected *State) error {
 			return decider.Refuse("decision/own-advice", "participant", e.Participant)
 		}
 	}
+
 	return nil
 }

@@ -42,8 +42,10 @@ func originOf(t *testing.T, s decidertest.Scenario[decision.State], id string, w
 
 func TestAnEnteredBallotNeverReplacesAnOwnOneWhoeverEntersIt(t *testing.T) {
 	t.Parallel()
+
 	voted := given(t, charter(simple), open(who("u1"), who("u2"), who("p1"))).Given(castBy("u1", ballot("u1", yes)))
 	originOf(t, voted, "u1", byThemself)
+
 	for _, c := range []eventv1.Choice{yes, no, abstain} {
 		voted.When(running(castFor(typed("u1", c)))).Refused("decision/own-ballot")
 		voted.When(running(castFor(ballot("u1", c)))).Refused("decision/own-ballot")
@@ -52,6 +54,7 @@ func TestAnEnteredBallotNeverReplacesAnOwnOneWhoeverEntersIt(t *testing.T) {
 			voted.When(from(capacity, "", castFor(ballot("u1", c)))).Refused("decision/own-ballot")
 		}
 	}
+
 	// One refused ballot refuses the whole show of hands, and the error names the voter.
 	voted.When(running(castFor(typed("u2", no), typed("u1", no)))).Refused("decision/own-ballot")
 	voted.When(running(castFor(typed("u2", no)))).Then(typed("u2", no))
@@ -63,6 +66,7 @@ func TestAnEnteredBallotNeverReplacesAnOwnOneWhoeverEntersIt(t *testing.T) {
 
 func TestAnOwnBallotReplacesAnEnteredOneOrConfirmsIt(t *testing.T) {
 	t.Parallel()
+
 	room := given(t, charter(simple), open(who("u1"), who("u2"))).Given(wrote("u1", yes))
 	originOf(t, room, "u1", writtenDown)
 	room.When(running(castFor(typed("u1", no)))).Then(typed("u1", no)) // an entry mistake is corrected
@@ -75,6 +79,7 @@ func TestAnOwnBallotReplacesAnEnteredOneOrConfirmsIt(t *testing.T) {
 
 	changed := room.Given(castBy("u1", ballot("u1", no)))
 	originOf(t, changed, "u1", byThemself)
+
 	if s := changed.State(); s.Choice("u1") != no || s.Ballots["u1"].EnteredBy != "" {
 		t.Errorf("after she changed it: %+v", s.Ballots["u1"])
 	}
@@ -82,9 +87,11 @@ func TestAnOwnBallotReplacesAnEnteredOneOrConfirmsIt(t *testing.T) {
 
 func TestWhoGaveAProxyAndVotesTakesTheVoteBack(t *testing.T) {
 	t.Parallel()
+
 	room := given(t, charter(simple), open(who("u1"), who("u2", away, proxyTo("u1")), who("p1")))
 	carried := room.Given(castBy("u1", ballot("u2", no)))
 	originOf(t, carried, "u2", byProxy)
+
 	// The proxy holder changes their mind.
 	carried.When(seated("u1", castFor(ballot("u2", yes)))).Then(ballot("u2", yes))
 	carried.When(running(castFor(typed("u2", yes)))).Refused("decision/own-ballot")
@@ -94,9 +101,11 @@ func TestWhoGaveAProxyAndVotesTakesTheVoteBack(t *testing.T) {
 	taken := carried.Given(decidertest.By(seated("u2", end).Actor, back, ballot("u2", yes)))
 	originOf(t, taken, "u2", byThemself)
 	taken.When(seated("u1", castFor(ballot("u2", no)))).Refused("decision/own-ballot")
+
 	if e := taken.State().Standing("u2"); e.Proxy != nil || !e.Present {
 		t.Errorf("her line still says %v", e)
 	}
+
 	// The member can also vote after the holder left.
 	room.Given(&eventv1.PresenceNoted{Participant: "u1"}).When(seated("u2", castFor(ballot("u2", yes)))).Then(back, ballot("u2", yes))
 	// A facilitator who holds a proxy casts the ballot as its holder; it is not an entered one.
@@ -106,13 +115,17 @@ func TestWhoGaveAProxyAndVotesTakesTheVoteBack(t *testing.T) {
 
 func TestEnteredAdviceNeverReplacesOwnAdvice(t *testing.T) {
 	t.Parallel()
+
 	asked := given(t, charter(simple), open(who("u1"), who("f1", with(consulted))))
+
 	advice := func(c eventv1.Choice) *eventv1.AdviceGiven {
 		return &eventv1.AdviceGiven{Participant: "f1", Advice: c}
 	}
+
 	give := func(c eventv1.Choice) *commandv1.GiveAdvice {
 		return &commandv1.GiveAdvice{Advice: []*eventv1.AdviceGiven{advice(c)}}
 	}
+
 	heard := asked.Given(decidertest.By(running(end).Actor, advice(yes)))
 	heard.When(running(give(no))).Then(advice(no))
 	heard.When(seated("f1", give(no))).Then(advice(no))
@@ -123,6 +136,7 @@ func TestEnteredAdviceNeverReplacesOwnAdvice(t *testing.T) {
 
 func TestObjectingBallotIsWithdrawnOnlyByItsVoter(t *testing.T) {
 	t.Parallel()
+
 	asked := given(t, charter(&eventv1.Rule{Method: consent}), open(all("u1", "u2")...))
 	objects := asked.Given(castBy("u2", ballot("u2", no)))
 	for _, kind := range []eventv1.ActKind{takenBack, integrated} {
@@ -130,16 +144,19 @@ func TestObjectingBallotIsWithdrawnOnlyByItsVoter(t *testing.T) {
 		objects.When(from(eventv1.Capacity_CAPACITY_OPERATOR, "", record(objection(kind, "u2")))).Refused("decision/own-objection")
 		asked.Given(wrote("u2", no)).When(running(record(objection(kind, "u2")))).Then(objection(kind, "u2"))
 	}
+
 	objects.When(seated("u2", record(objection(takenBack, "u2")))).Then(objection(takenBack, "u2"))
 	// The record shows that the group dismissed it.
 	objects.When(running(record(objection(dismissed, "u2")))).Then(objection(dismissed, "u2"))
 	text := &commandv1.AmendProposal{Text: words, Objector: "u2"}
+
 	// Then everyone is asked again.
 	objects.When(running(text)).Then(&eventv1.ProposalAmended{Text: sealed, Objector: "u2"}, objection(integrated, "u2"))
 }
 
 func TestACorrectionKeepsWhatPeopleVotedThemselves(t *testing.T) {
 	t.Parallel()
+
 	steps := func(u1, u2 eventv1.Choice) *commandv1.CorrectDecision {
 		cast := castFor(ballot("u2", u2))
 		if u1 != none {
@@ -151,11 +168,13 @@ func TestACorrectionKeepsWhatPeopleVotedThemselves(t *testing.T) {
 		}
 		return c
 	}
+
 	before := given(t, charter(simple), open(all("u1", "u2")...)).Given(castBy("u1", ballot("u1", yes)), wrote("u2", yes), closed)
 	for _, capacity := range []eventv1.Capacity{eventv1.Capacity_CAPACITY_FACILITATOR, eventv1.Capacity_CAPACITY_OPERATOR, eventv1.Capacity_CAPACITY_IMPORT} {
 		before.When(from(capacity, "", steps(no, yes))).Refused("decision/own-ballot")
 		before.When(from(capacity, "", steps(none, yes))).Refused("decision/own-ballot")
 	}
+
 	corrected := []proto.Message{&eventv1.DecisionCorrected{Reason: sealed}, posed, charter(simple), open(all("u1", "u2")...), ballot("u1", yes), ballot("u2", no), closedWith(rejected, eventv1.OutcomeReason_OUTCOME_REASON_TIE_STATUS_QUO, 1, 1)}
 	before.When(from(eventv1.Capacity_CAPACITY_IMPORT, "", steps(yes, no))).Then(corrected...)
 	after := before.Given(decidertest.By(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}, corrected...))

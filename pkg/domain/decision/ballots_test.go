@@ -69,9 +69,11 @@ func TestTheLastBallotOfAParticipantCounts(t *testing.T) {
 	t.Parallel()
 	changed := given(t, charter(simple), open(all("u1", "u2")...), ballot("u1", no), ballot("u2", yes), ballot("u1", yes))
 	changed.When(end).Then(closedWith(adopted, 0, 2))
+
 	if s := changed.State(); len(s.Ballots) != 2 || s.Choice("u1") != yes || s.Ballots["u1"].Seq != 6 {
 		t.Errorf("the ballots are %v", s.Ballots)
 	}
+
 	given(t, charter(simple), open(who("u1"))).When(castFor(ballot("u1", yes), ballot("u1", no))).Then(ballot("u1", yes), ballot("u1", no))
 	given(t, charter(simple), open(who("u1")), ballot("u1", yes), ballot("u1", no)).When(end).Then(closedWith(rejected, 0, 0, 1))
 }
@@ -79,9 +81,11 @@ func TestTheLastBallotOfAParticipantCounts(t *testing.T) {
 func TestGiveAdvice_OnlyFromConsultedPeople(t *testing.T) {
 	t.Parallel()
 	opened := given(t, charter(simple), open(who("u1", with(consulted)), who("p1")))
+
 	advice := func(id string) *commandv1.GiveAdvice {
 		return &commandv1.GiveAdvice{Advice: []*eventv1.AdviceGiven{{Participant: id, Advice: no}}}
 	}
+
 	opened.When(advice("u1")).Then(&eventv1.AdviceGiven{Participant: "u1", Advice: no})
 	opened.When(advice("p1")).Refused("decision/not-asked")
 	opened.When(advice("u2")).Refused("decision/not-in-electorate")
@@ -104,10 +108,13 @@ func TestSecretBallotsAreReportedAsTotals(t *testing.T) {
 
 func TestReportTally_RefusesMoreVotesThanVoters(t *testing.T) {
 	t.Parallel()
+
 	opened := given(t, secretly(simple), open(who("u1", weighing(3)), who("u2"), who("p1"), who("p2", away), who("p3", with(informed))))
+
 	report := func(total *eventv1.Tally, by map[string]*eventv1.Tally, took ...string) *commandv1.ReportTally {
 		return &commandv1.ReportTally{Tally: &eventv1.TallyReported{Total: total, ByConstituency: by, TookPart: took}}
 	}
+
 	five := &eventv1.Tally{For: 3, Against: 2}
 	opened.When(report(five, nil, "u1", "u2")).Refused("decision/more-ballots-than-voters")
 	opened.When(report(&eventv1.Tally{For: 1 << 63, Against: 1 << 63}, nil, "u1")).Refused("decision/more-ballots-than-voters")
@@ -189,6 +196,7 @@ func TestPresenceChangesDoNotModifyEvents(t *testing.T) {
 	s := given(t).State()
 	rules.Evolve(s, fact(opened))
 	rules.Evolve(s, fact(later(0, &eventv1.PresenceNoted{Participant: "u2"})))
+
 	if s.Standing("u2").Present {
 		t.Error("the fold does not know that u2 left")
 	}

@@ -51,6 +51,7 @@ func takeBallotPaper(
 	if err := s.checkBlindOpen(at.AsTime()); err != nil {
 		return nil, err
 	}
+
 	who, modulus := actor.GetParticipant(), s.Box.PaperKey.Modulus
 	switch {
 	case !inLiveMeeting(actor) || !s.mayCastFor(who, c.Participant):
@@ -67,13 +68,16 @@ func takeBallotPaper(
 	case len(c.Blinded) != len(modulus) || bytes.Compare(c.Blinded, modulus) >= 0:
 		return nil, decider.Refuse("decision/paper-malformed")
 	}
+
 	if err := s.checkMayVote(c.Participant, who == c.Participant); err != nil {
 		return nil, err
 	}
+
 	var events []*eventv1.Event
 	if who == c.Participant {
 		events = s.inPersonEvents(who, at)
 	}
+
 	hash := sha256.Sum256(c.Blinded)
 	return append(events, eventv1.NewEvent(at, &eventv1.BallotPaperTaken{Participant: c.Participant, RequestHash: hash[:]})), nil
 }
@@ -90,6 +94,7 @@ func (s *State) checkBlindOpen(now time.Time) error {
 	case !s.ClosesAt.IsZero() && now.After(s.ClosesAt):
 		return decider.Refuse("decision/too-late")
 	}
+
 	return nil
 }
 
@@ -109,11 +114,13 @@ func (s *State) WithoutPaper() (who []string) {
 	if !s.takesBallots() {
 		return nil
 	}
+
 	for _, e := range s.Electors {
 		if s.checkElector(e, true) == nil && !s.HasPaper(e.Participant) {
 			who = append(who, e.Participant)
 		}
 	}
+
 	return who
 }
 
@@ -126,13 +133,16 @@ func unlockBox(s *State, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if err := s.checkOnePaperEach(); err != nil {
 		return nil, err
 	}
+
 	people := map[string]bool{}
 	for _, p := range s.Papers {
 		people[s.Person(p.By)] = true
 	}
+
 	if len(people) < FewestInSecret {
 		return nil, decider.Refuse("decision/papers-too-few", "there_are", strconv.Itoa(len(people)), "needs", strconv.Itoa(FewestInSecret))
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.BoxUnlocked{})}, nil
 }
 
@@ -146,6 +156,7 @@ func (s *State) checkOnePaperEach() error {
 		}
 		seen[who] = true
 	}
+
 	return nil
 }
 
@@ -158,6 +169,7 @@ func (s *State) CheckPaperBallot(choice eventv1.Choice, selection *eventv1.Selec
 	if !s.Unlocked {
 		return nil, decider.Refuse("decision/box-locked")
 	}
+
 	err := s.checkChoice("", choice, &selection)
 	return selection, err
 }
@@ -196,11 +208,13 @@ func (s *State) drawPapers(d *commandv1.Drawn, ballots []SecretBallot) (named []
 			named = append(named, b)
 		}
 	}
+
 	for _, p := range s.Papers {
 		if who := s.Person(p.Participant); !slices.Contains(d.TookPart, who) {
 			d.TookPart = append(d.TookPart, who)
 		}
 	}
+
 	slices.SortFunc(d.Papers, func(a, b *eventv1.BallotPaper) int { return bytes.Compare(a.Serial, b.Serial) })
 	return named
 }

@@ -55,14 +55,17 @@ func withPapers(choices ...eventv1.Choice) (ballots []decision.SecretBallot) {
 
 func TestBlindVote_RefusesRulesThatCountSides(t *testing.T) {
 	t.Parallel()
+
 	openBlind := func(b *eventv1.Box) *commandv1.Command {
 		cmd := opening(all(eleven...)...)
 		cmd.GetOpenVoting().Blind, cmd.Box.Box = true, b
 		return cmd
 	}
+
 	under := func(r *eventv1.Rule) decidertest.Scenario[decision.State] {
 		return given(t, &eventv1.CharterWritten{Charter: boxed(r)})
 	}
+
 	under(simple).When(openBlind(blindBox)).Then(&eventv1.VotingOpened{Electors: all(eleven...), Box: blindBox})
 	under(simple).When(openBlind(box)).Refused("decision/box-missing") // an older ballots service made no key for papers
 	given(t, charter(simple)).When(openBlind(blindBox)).Refused("decision/no-box")
@@ -75,18 +78,22 @@ func TestBlindVote_RefusesRulesThatCountSides(t *testing.T) {
 
 func TestTakeBallotPaper_GivesEachVoterOne(t *testing.T) {
 	t.Parallel()
+
 	s := blindVote(t, append(all(eleven[:10]...), who("u6", away)), "u1")
 	s.When(seated("u2", takePaper("u2"))).Then(paperTaken("u2"))
 	s.When(running(takePaper("u2"))).Refused("decision/not-your-ballot")
 	s.When(seated("u6", takePaper("u6"))).Refused("decision/absent")
 	s.When(seated("u9", takePaper("u9"))).Refused("decision/not-in-electorate")
+
 	asks := func(id, blinded string) *commandv1.Command {
 		return seated(id, &commandv1.TakeBallotPaper{Participant: id, Blinded: []byte(blinded)})
 	}
+
 	s.When(asks("u1", "aa")).Refused("decision/paper-taken")
 	for _, blinded := range []string{"", "a", "aaa", "zz", "u1"} {
 		s.When(asks("u2", blinded)).Refused("decision/paper-malformed")
 	}
+
 	// A device that lost the response repeats its request, perhaps only after the box was unlocked.
 	s.When(seated("u1", takePaper("u1"))).Then()
 	s.Given(unlocked).When(seated("u1", takePaper("u1"))).Then()
@@ -97,6 +104,7 @@ func TestTakeBallotPaper_GivesEachVoterOne(t *testing.T) {
 	for i := range decision.MostBallotPapers {
 		many = append(many, paperTaken("x"+strconv.Itoa(i)))
 	}
+
 	s.Given(decidertest.By(nil, many...)).When(seated("u2", takePaper("u2"))).Refused("decision/papers-over")
 }
 
@@ -123,6 +131,7 @@ func TestUnlockBox_NeedsFivePeopleWithPapers(t *testing.T) {
 	five := four.Given(takenBy("u5", "u5"))
 	five.When(unlock).Then(unlocked)
 	five.Given(unlocked).When(unlock).Then()
+
 	if got := five.State().WithoutPaper(); !slices.Equal(got, []string{"p1", "p2", "p3", "p4", "p5", "u6"}) {
 		t.Errorf("without a paper: %v", got)
 	}
@@ -130,6 +139,7 @@ func TestUnlockBox_NeedsFivePeopleWithPapers(t *testing.T) {
 
 func TestLockedBoxTakesNoBallot(t *testing.T) {
 	t.Parallel()
+
 	locked := blindVote(t, all(eleven...), eleven[:5]...)
 	named := seated("u1", &commandv1.CastSecretBallot{Participant: "u1", Choice: yes})
 	locked.When(named).Refused("decision/box-locked")
@@ -168,7 +178,9 @@ func TestBlindVote_CountsOnePersonOnce(t *testing.T) {
 
 func TestBlindClose_PublishesPapersWithoutChoices(t *testing.T) {
 	t.Parallel()
+
 	s := blindVote(t, all(eleven...), eleven[:6]...).Given(unlocked)
+
 	published := func(telling eventv1.Telling, papers int, tookPart []string, named ...string) *eventv1.BoxOpened {
 		b := &eventv1.BoxOpened{Telling: telling, TookPart: tookPart}
 		for _, x := range slices.Backward(withPapers(make([]eventv1.Choice, papers)...)) {
@@ -177,6 +189,7 @@ func TestBlindClose_PublishesPapersWithoutChoices(t *testing.T) {
 		b.Receipts = append(b.Receipts, receipts(named)...)
 		return b
 	}
+
 	// Six people took a paper and five cast it. A seventh voted without one.
 	s.When(counting(s, append(withPapers(yes, no, yes, no, yes), secret([]string{"u2"}, yes)...)...)).Then(&eventv1.VotingClosed{
 		Outcome: adopted, Tally: &eventv1.Tally{For: 4, Against: 2}, Box: published(allTotals, 5, eleven[:7], "u2"),

@@ -33,6 +33,7 @@ func (p *Poll) Calculations(who []int) (all []Calculation) {
 	case m == eventv1.Method_METHOD_SOLE:
 		return nil
 	}
+
 	for _, c := range p.conditions {
 		x := Calculation{Of: c.of}
 		others := map[string][]uint64{}
@@ -47,6 +48,7 @@ func (p *Poll) Calculations(who []int) (all []Calculation) {
 				others[v.Constituency] = append(others[v.Constituency], v.Weight)
 			}
 		}
+
 		x.Needed = c.needed(x.All)
 		for _, code := range slices.Sorted(maps.Keys(others)) {
 			weights, have := others[code], uint64(0)
@@ -60,7 +62,9 @@ func (p *Poll) Calculations(who []int) (all []Calculation) {
 				}
 			}
 		}
+
 		all = append(all, x)
 	}
+
 	return all
 }

@@ -22,11 +22,13 @@ func writeCharter(
 	if s.Phase != Posed {
 		return nil, decider.Refuse("decision/charter-frozen")
 	}
+
 	charter := proto.CloneOf(c.Charter)
 	if charter != nil {
 		charter.StandingRule = false // derived from the record
 		charter.Secret = charter.Secret || charter.Boxed
 	}
+
 	if charter.GetRule() != nil {
 		charter.Rule.Options = 0 // derived from the options
 	}
@@ -39,32 +41,39 @@ func writeCharter(
 	if err := checkSecret(charter); err != nil {
 		return nil, err
 	}
+
 	for _, id := range []string{charter.GetPrecommittedBy(), charter.GetImplementer()} {
 		if err := enrolled(roll, id); err != nil {
 			return nil, err
 		}
 	}
+
 	if err := checkDue(charter.GetDue(), at); charter.GetDue() != "" && err != nil {
 		return nil, err
 	}
+
 	lines := withoutAbsentHolders(s.keepOwnProxies(charter, c.Electors, actor), &Room{})
 	planned, err := checkedElectors(charter, lines, nil, roll, true)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := s.enterProxies(planned, actor, at); err != nil {
 		return nil, err
 	}
 	if c.Ratifier != nil && !ratified(charter) {
 		return nil, decider.Refuse("decision/ratifier-without-ratification")
 	}
+
 	written := &eventv1.CharterWritten{Charter: charter, Electors: planned, Ratifier: c.Ratifier.GetSealed()}
 	for _, o := range c.Options {
 		written.Options = append(written.Options, &eventv1.Option{Id: o.Id, Title: o.Title.GetSealed()})
 	}
+
 	if charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT {
 		written.Lot, written.LotHash = c.Lot.GetSealed(), c.LotHash
 	}
+
 	return event(written), nil
 }
 
@@ -82,18 +91,22 @@ func checkedElectors(
 	if len(lines) == 0 {
 		return nil, nil
 	}
+
 	electors := make([]*eventv1.Elector, len(lines))
 	for i, e := range lines {
 		electors[i] = proto.CloneOf(e)
 	}
+
 	if err := checkElectors(electors, roll); err != nil {
 		return nil, err
 	}
+
 	if !foreseen || !admitsArrivals(c) { // before the vote, people who arrive later may still make the rule achievable
 		if err := checkFulfillable(c.GetRule(), slices.Concat(electors, unnamed)); err != nil {
 			return nil, err
 		}
 	}
+
 	return electors, checkSecretElectors(c, electors)
 }
 
@@ -112,6 +125,7 @@ func checkRule(r *eventv1.Rule) error {
 	if r == nil {
 		return nil
 	}
+
 	switch r.Method {
 	case eventv1.Method_METHOD_UNSPECIFIED:
 		return decider.Refuse("decision/rule-without-method")
@@ -124,6 +138,7 @@ func checkRule(r *eventv1.Rule) error {
 			return decider.Refuse("decision/no-constituency-named")
 		}
 	}
+
 	if r.Method != eventv1.Method_METHOD_SOLE && r.Holder != "" {
 		return decider.Refuse("decision/holder-only-with-sole")
 	}
@@ -133,6 +148,7 @@ func checkRule(r *eventv1.Rule) error {
 	if r.Tie == eventv1.Tie_TIE_CHAIR && r.Chair == "" {
 		return decider.Refuse("decision/tie-without-chair")
 	}
+
 	thresholds := []*eventv1.Threshold{r.Threshold}
 	for _, c := range r.Constituencies {
 		if len(c.Of) == 0 || slices.Contains(c.Of, "") {
@@ -140,19 +156,23 @@ func checkRule(r *eventv1.Rule) error {
 		}
 		thresholds = append(thresholds, c.Threshold)
 	}
+
 	for _, t := range thresholds {
 		if err := checkThreshold(t); err != nil {
 			return err
 		}
 	}
+
 	for _, f := range []*eventv1.Fraction{r.GetQuorum().GetFraction(), r.MinSupport} {
 		if err := checkFraction(f); err != nil {
 			return err
 		}
 	}
+
 	if err := checkSecondCall(r); err != nil {
 		return err
 	}
+
 	return checkOptionRule(r)
 }
 
@@ -182,6 +202,7 @@ func checkSecret(c *eventv1.Charter) error {
 	if needsNames(r) {
 		return decider.Refuse("decision/secret-needs-no-names")
 	}
+
 	return checkBoxed(c)
 }
 
@@ -196,12 +217,15 @@ func checkSecretElectors(c *eventv1.Charter, electors []*eventv1.Elector) error 
 	if !c.GetSecret() || c.Rule == nil {
 		return nil
 	}
+
 	named := func(e *eventv1.Elector) bool {
 		return e.Standing == eventv1.Standing_STANDING_VETO && !e.Recused || c.Rule.MinMembersFor > 0 && e.Weight > 1
 	}
+
 	if slices.ContainsFunc(electors, named) {
 		return decider.Refuse("decision/secret-needs-no-names")
 	}
+
 	return nil
 }
 
@@ -211,10 +235,12 @@ func checkFulfillable(r *eventv1.Rule, electors []*eventv1.Elector) error {
 	if r == nil {
 		return nil
 	}
+
 	p := NewPoll(r, electors)
 	if len(p.Voters) == 0 {
 		return decider.Refuse("decision/nobody-votes")
 	}
+
 	for _, named := range [][]string{r.Veto, r.RequiresFor, nonEmpty(r.Chair), nonEmpty(r.Holder)} {
 		for _, id := range named {
 			if p.Index(id) < 0 {
@@ -222,9 +248,11 @@ func checkFulfillable(r *eventv1.Rule, electors []*eventv1.Elector) error {
 			}
 		}
 	}
+
 	if int(r.MinMembersFor) > len(p.Voters) {
 		return decider.Refuse("decision/out-of-reach", "needs", strconv.Itoa(int(r.MinMembersFor)), "there_are", strconv.Itoa(len(p.Voters)))
 	}
+
 	for _, c := range p.conditions {
 		if c.members == 0 {
 			return decider.Refuse("decision/constituency-without-voters", "constituency", strings.Join(c.of, "+"))
@@ -236,14 +264,17 @@ func checkFulfillable(r *eventv1.Rule, electors []*eventv1.Elector) error {
 			return decider.Refuse("decision/out-of-reach", "needs", strconv.Itoa(c.minPresent), "there_are", strconv.Itoa(c.members))
 		}
 	}
+
 	for _, q := range []*eventv1.Quorum{r.Quorum, r.SecondCall.GetQuorum()} {
 		if err := p.checkQuorum(q); err != nil {
 			return err
 		}
 	}
+
 	if AmongOptions(r.Method) {
 		return checkOptionVoters(r, electors)
 	}
+
 	return nil
 }
 
@@ -256,15 +287,18 @@ func (p *Poll) checkQuorum(q *eventv1.Quorum) error {
 			has += int(v.Weight)
 		}
 	}
+
 	if needs := int(q.GetCount()); needs > has {
 		return decider.Refuse("decision/quorum-out-of-reach", "needs", strconv.Itoa(needs), "there_are", strconv.Itoa(has))
 	}
+
 	for code, n := range q.GetConstituencies() {
 		if has := p.heads(code); int(n) > has {
 			return decider.Refuse("decision/quorum-out-of-reach", "needs", strconv.Itoa(int(n)), "there_are", strconv.Itoa(has),
 				"constituency", code)
 		}
 	}
+
 	return nil
 }
 
@@ -275,10 +309,12 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 		if _, twice := byID[e.Participant]; twice {
 			return decider.Refuse("decision/elector-twice", "participant", e.Participant)
 		}
+
 		capacity, known := roll(e.Participant)
 		if !known {
 			return decider.Refuse("decision/not-enrolled", "participant", e.Participant)
 		}
+
 		e.Constituency, e.EmployedByDepartment, e.SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
 		if e.Weight == 0 {
 			e.Weight = 1
@@ -286,8 +322,10 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 		if e.Weight > maxWeight {
 			return decider.Refuse("decision/weight-too-large", "participant", e.Participant, "found", strconv.FormatUint(uint64(e.Weight), 10), "most", strconv.FormatUint(maxWeight, 10))
 		}
+
 		byID[e.Participant] = e
 	}
+
 	for _, e := range electors {
 		if e.Mandate != "" && !Binding(e.Standing) {
 			return decider.Refuse("decision/mandate-without-vote", "participant", e.Participant)
@@ -298,6 +336,7 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 		if capacity, known := roll(e.Proxy.To); known {
 			e.Proxy.Constituency = capacity.Constituency
 		}
+
 		switch holder := byID[e.Proxy.To]; {
 		case !Binding(e.Standing):
 			return decider.Refuse("decision/proxy-without-vote", "participant", e.Participant)
@@ -313,6 +352,7 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 			return decider.Refuse("decision/proxy-chain", "participant", e.Participant)
 		}
 	}
+
 	return nil
 }
 

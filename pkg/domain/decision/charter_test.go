@@ -10,18 +10,22 @@ import (
 
 func TestARuleThatContradictsItselfIsRefused(t *testing.T) {
 	t.Parallel()
+
 	inFavour := []*eventv1.ConstituencyRule{{Of: []string{"user"}}}
 	given(t).When(write(&eventv1.Rule{})).Refused("decision/rule-without-method")
 	given(t).When(write(&eventv1.Rule{Method: soleCondition})).Refused("decision/sole-without-holder")
 	given(t).When(write(&eventv1.Rule{Method: majority, Holder: "dir"})).Refused("decision/holder-only-with-sole")
 	given(t).When(write(&eventv1.Rule{Method: constituencies})).Refused("decision/no-constituency-named")
+
 	for _, nobody := range []*eventv1.ConstituencyRule{{}, {Of: []string{""}}, {Of: []string{"user", ""}}} {
 		given(t).When(write(&eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{nobody}})).Refused("decision/no-constituency-named")
 	}
+
 	given(t).When(write(&eventv1.Rule{Method: majority, Constituencies: inFavour})).Refused("decision/constituencies-only-with-their-method")
 	given(t).When(write(&eventv1.Rule{Method: majority, Tie: chair})).Refused("decision/tie-without-chair")
 	given(t).When(write(&eventv1.Rule{Method: majority, Threshold: votesFor(0)})).Refused("decision/threshold-zero")
 	given(t).When(write(&eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}, Threshold: votesFor(0)}}})).Refused("decision/threshold-zero")
+
 	for _, f := range []*eventv1.Threshold{share(0, 3), share(2, 0), share(4, 3)} {
 		given(t).When(write(&eventv1.Rule{Method: majority, Threshold: f})).Refused("decision/fraction-out-of-range")
 		given(t).When(write(&eventv1.Rule{Method: majority, Quorum: &eventv1.Quorum{Fraction: f.GetFraction()}})).Refused("decision/fraction-out-of-range")
@@ -36,6 +40,7 @@ func TestSecretVoteRefusesRulesWithNamedVoters(t *testing.T) {
 	} {
 		given(t).When(&commandv1.WriteCharter{Charter: secretly(r).Charter}).Refused("decision/secret-needs-no-names")
 	}
+
 	given(t, secretly(simple)).When(openWith(who("u1", with(vetoing)), who("p1"))).Refused("decision/secret-needs-no-names")
 	given(t, secretly(simple)).When(openWith(who("u1", with(vetoing), recused), who("p1"))).Then(open(who("u1", with(vetoing), recused), who("p1")))
 	heads := &eventv1.Rule{Method: majority, MinMembersFor: 2}
@@ -46,23 +51,28 @@ func TestSecretVoteRefusesRulesWithNamedVoters(t *testing.T) {
 
 func TestRuleOutOfReachIsRefused(t *testing.T) {
 	t.Parallel()
+
 	of := func(c *eventv1.ConstituencyRule) *eventv1.Rule {
 		return &eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{c}}
 	}
+
 	given(t, charter(simple)).When(openWith()).Refused("decision/nobody-votes")
 	given(t, charter(simple)).When(openWith(who("u1", with(consulted)))).Refused("decision/nobody-votes")
+
 	for _, r := range []*eventv1.Rule{
 		{Method: majority, Veto: []string{"p1"}}, {Method: majority, RequiresFor: []string{"p1"}},
 		{Method: soleCondition, Holder: "p1"}, {Method: majority, Tie: chair, Chair: "p1"},
 	} {
 		given(t, charter(r)).When(openWith(who("u1"), who("p1", with(informed)))).Refused("decision/named-without-vote")
 	}
+
 	for _, r := range []*eventv1.Rule{
 		{Method: majority, Threshold: votesFor(4)}, {Method: majority, MinMembersFor: 3},
 		of(&eventv1.ConstituencyRule{Of: []string{"user"}, Threshold: votesFor(3)}), of(&eventv1.ConstituencyRule{Of: []string{"user"}, MinPresent: 2}),
 	} {
 		given(t, charter(r)).When(openWith(who("u1", weighing(2)), who("p1"))).Refused("decision/out-of-reach")
 	}
+
 	given(t, charter(of(&eventv1.ConstituencyRule{Of: []string{"user", "family"}}))).When(openWith(who("p1"))).Refused("decision/constituency-without-voters")
 	for _, q := range []*eventv1.Quorum{{Count: 3}, {Constituencies: map[string]uint32{"user": 2}}, {Constituencies: map[string]uint32{"family": 1}}} {
 		given(t, charter(&eventv1.Rule{Method: majority, Quorum: q})).When(openWith(all("u1", "p1")...)).Refused("decision/quorum-out-of-reach")
@@ -75,6 +85,7 @@ func TestFulfillableRuleCountsAbsentButNotRecusedVoters(t *testing.T) {
 		given(t, charter(r)).When(openWith(who("u1"), who("p1", away))).Then(open(who("u1"), who("p1", away)))
 		given(t, charter(r)).When(openWith(who("u1"), who("p1", recused))).Refused("decision/out-of-reach")
 	}
+
 	for _, r := range []*eventv1.Rule{{Method: majority, Tie: chair, Chair: "p1"}, {Method: majority, RequiresFor: []string{"p1"}}} {
 		given(t, charter(r)).When(openWith(who("u1"), who("p1", away))).Then(open(who("u1"), who("p1", away)))
 		given(t, charter(r)).When(openWith(who("u1"), who("p1", recused))).Refused("decision/named-without-vote")

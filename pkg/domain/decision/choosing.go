@@ -44,6 +44,7 @@ func Choosing(r *eventv1.Rule, among int) options.Rule {
 	if f := r.GetMinSupport(); f != nil {
 		x.MinSupport = options.Fraction{Num: int64(f.Numerator), Of: int64(f.Denominator)}
 	}
+
 	x.Method = cmp.Or(x.Method, options.Approval)
 	return x
 }
@@ -57,6 +58,7 @@ func checkOptions(c *eventv1.Charter, among []*commandv1.Option, past bool) erro
 		}
 		return nil
 	}
+
 	seen := map[string]bool{"": true, NoneOfThese: true}
 	for _, o := range among {
 		if seen[o.Id] {
@@ -66,6 +68,7 @@ func checkOptions(c *eventv1.Charter, among []*commandv1.Option, past bool) erro
 			return decider.Refuse("decision/option-without-title", "option", o.Id)
 		}
 	}
+
 	switch {
 	case r != nil && !AmongOptions(r.Method):
 		return decider.Refuse("decision/options-need-their-method")
@@ -74,6 +77,7 @@ func checkOptions(c *eventv1.Charter, among []*commandv1.Option, past bool) erro
 	case r != nil:
 		r.Options = uint32(len(among))
 	}
+
 	return Choosing(r, len(among)).Validate()
 }
 
@@ -86,6 +90,7 @@ func checkOptionRule(r *eventv1.Rule) error {
 		}
 		return nil
 	}
+
 	yesAndNo := r.Threshold != nil || r.Base != 0 || len(r.Veto)+len(r.RequiresFor)+len(r.Constituencies) > 0 || r.MinMembersFor > 0 || r.Chair != "" || r.Holder != ""
 	if yesAndNo || r.Tie == eventv1.Tie_TIE_CHAIR || r.Tie == eventv1.Tie_TIE_STATUS_QUO {
 		return decider.Refuse("decision/not-among-options")
@@ -93,6 +98,7 @@ func checkOptionRule(r *eventv1.Rule) error {
 	if r.Counting != 0 && (r.Method != eventv1.Method_METHOD_RANKED || (r.Counting != eventv1.Counting_COUNTING_STV && r.Places > 1)) {
 		return decider.Refuse("decision/counting")
 	}
+
 	return nil
 }
 
@@ -105,11 +111,13 @@ func checkOptionVoters(r *eventv1.Rule, electors []*eventv1.Elector) error {
 			return decider.Refuse("decision/no-objection-among-options", "participant", e.Participant)
 		}
 	}
+
 	for _, code := range r.Requires {
 		if p.heads(code) == 0 {
 			return decider.Refuse("decision/constituency-without-voters", "constituency", code)
 		}
 	}
+
 	return nil
 }
 
@@ -119,6 +127,7 @@ func (s *State) checkSelection(given *eventv1.Selection) (*eventv1.Selection, er
 	if len(s.Options) == 0 {
 		return nil, decider.Refuse("decision/nothing-to-select")
 	}
+
 	number := map[string]uint32{}
 	for _, m := range given.GetMarks() {
 		if m.Option != NoneOfThese && s.optionIndex(m.Option) < 0 {
@@ -129,6 +138,7 @@ func (s *State) checkSelection(given *eventv1.Selection) (*eventv1.Selection, er
 		}
 		number[m.Option] = m.Number
 	}
+
 	rule := Choosing(s.Charter.GetRule(), len(s.Options))
 	switch {
 	case len(number) == 0:
@@ -146,12 +156,14 @@ func (s *State) checkSelection(given *eventv1.Selection) (*eventv1.Selection, er
 			number[id] = uint32(at + 1)
 		}
 	}
+
 	kept := &eventv1.Selection{}
 	for _, id := range append(s.OptionIDs(), NoneOfThese) {
 		if number[id] > 0 {
 			kept.Marks = append(kept.Marks, &eventv1.Mark{Option: id, Number: number[id]})
 		}
 	}
+
 	return kept, rule.Check(s.countableBallot(kept, rule.Method))
 }
 
@@ -165,6 +177,7 @@ func (s *State) countableBallot(x *eventv1.Selection, method options.Method) opt
 			b.None = int(m.Number)
 		}
 	}
+
 	return b
 }
 
@@ -192,6 +205,7 @@ func (s *State) Selected(p *Poll) (r options.Rule, ballots []options.Ballot, of 
 			ballots, of = append(ballots, x), append(of, i)
 		}
 	}
+
 	return r, ballots, of
 }
 
@@ -214,6 +228,7 @@ func (s *State) Advised(of func(participant string) bool) *options.Result {
 			ballots = append(ballots, s.countableBallot(a.Selection, r.Method))
 		}
 	}
+
 	return options.Count(r, ballots)
 }
 
@@ -254,6 +269,7 @@ func (s *State) optionOutcome(p *Poll) Result {
 	default:
 		r.Outcome = eventv1.Outcome_OUTCOME_REJECTED
 	}
+
 	return r
 }
 

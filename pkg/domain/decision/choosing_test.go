@@ -69,11 +69,13 @@ func TestAGroupChoosesAmongOptions(t *testing.T) {
 	rule := &eventv1.Rule{Method: approval}
 	given(t).When(days(rule)).Then(amongDays(rule))
 	voting := given(t, amongDays(rule), open(all("u1", "u2", "p1")...))
+
 	// Stored in the order of the options.
 	voting.When(casting(picks("u1", "sun", "sat"))).Then(picks("u1", "sat", "sun"))
 	three := voting.Given(picks("u1", "sat", "sun"), picks("u2", "sat"), picks("p1", "mon"))
 	three.When(end).Then(&eventv1.VotingClosed{Outcome: adopted, Winners: []string{"sat"}})
 	three.Given(picks("u2", "mon")).When(end).Then(&eventv1.VotingClosed{Outcome: adopted, Winners: []string{"mon"}}) // the last ballot counts
+
 	s := three.Given(&eventv1.VotingClosed{Outcome: adopted, Winners: []string{"sat"}}).State()
 	if got := s.Chosen().Scores; !slices.Equal(got, []int64{2, 1, 1}) || !slices.Equal(s.Winners, []string{"sat"}) || s.Options[0].Title.Field != "title" {
 		t.Errorf("%v approvals, %v won, %+v", got, s.Winners, s.Options)
@@ -128,22 +130,28 @@ func TestRankedSelectionIsStoredWithoutGaps(t *testing.T) {
 
 func TestEnteredSelectionNeverReplacesAnOwnOne(t *testing.T) {
 	t.Parallel()
+
 	voting := given(t, amongDays(&eventv1.Rule{Method: approval}), open(all("u1", "p1")...))
+
 	ask := func(actor *eventv1.Actor, b *eventv1.BallotCast) *commandv1.Command {
 		return decidertest.Asked(actor, casting(b))
 	}
+
 	own, lead := &eventv1.Actor{Participant: "u1", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	written := picks("u1", "sat")
 	written.EnteredBy = "p1"
 	voting.When(ask(lead, picks("u1", "sat"))).Then(written)
+
 	entered := voting.Given(decidertest.By(lead, written))
 	if got := entered.Given(decidertest.By(own, picks("u1", "sat"))).State().Ballots["u1"]; got.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_CONFIRMED {
 		t.Errorf("the same selection is no confirmation: %+v", got)
 	}
+
 	cast := entered.Given(decidertest.By(own, picks("u1", "sun")))
 	if got := cast.State().Ballots["u1"]; got.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_OWN || !got.Refuted {
 		t.Errorf("another selection is no ballot of one's own: %+v", got)
 	}
+
 	cast.When(ask(lead, picks("u1", "sat"))).Refused("decision/own-ballot")
 	cast.When(decidertest.Asked(lead, &commandv1.CorrectDecision{Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Command(days(&eventv1.Rule{Method: approval})),
 		decidertest.Command(openWith(all("u1", "p1")...)), decidertest.Command(casting(picks("u1", "sat")))}})).Refused("decision/own-ballot")
@@ -157,6 +165,7 @@ func TestLateArrivalsChooseAndCancellationDropsSelections(t *testing.T) {
 	voting := given(t, c, open(all("u1")...), picks("u1", "sat"))
 	s := voting.Given(&eventv1.ElectorJoined{Elector: who("p1")}, picks("p1", "mon"))
 	s.When(end).Then(&eventv1.VotingClosed{Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, Tied: []string{"sat", "mon"}})
+
 	if got := s.Given(&eventv1.VotingCancelled{Reason: sealed}).State(); len(got.Ballots) > 0 || got.Phase != decision.Cancelled {
 		t.Errorf("a cancelled vote remembers %v", got.Ballots)
 	}
@@ -185,6 +194,7 @@ func TestAdviceCanBeASelection(t *testing.T) {
 	advice := &eventv1.AdviceGiven{Participant: "u1", Selection: marks("sun", 1)}
 	voting.When(&commandv1.GiveAdvice{Advice: []*eventv1.AdviceGiven{advice}}).Then(advice)
 	voting.When(&commandv1.GiveAdvice{Advice: []*eventv1.AdviceGiven{{Participant: "u1", Advice: yes}}}).Refused("decision/choose-an-option")
+
 	if got := voting.Given(advice).State().Advised(func(string) bool { return true }).Winners; !slices.Equal(got, []int{1}) {
 		t.Errorf("advised: %v", got)
 	}
@@ -203,6 +213,7 @@ func TestWithoutRuleOnlyUnanimousOptionIsAdopted(t *testing.T) {
 
 func TestInvalidOptionsAndSelectionsAreRefused(t *testing.T) {
 	t.Parallel()
+
 	approve := &eventv1.Rule{Method: approval}
 	given(t).When(write(approve)).Refused("decision/options-missing")
 	given(t).When(days(simple)).Refused("decision/options-need-their-method")
@@ -215,12 +226,15 @@ func TestInvalidOptionsAndSelectionsAreRefused(t *testing.T) {
 	secret := days(approve)
 	secret.Charter.Secret = true
 	given(t).When(secret).Refused("decision/options-in-the-open")
+
 	for _, r := range []*eventv1.Rule{{Method: approval, Chair: "u1"}, {Method: byOne, Tie: statusQuo}, {Method: ranked, Threshold: votesFor(2)}} {
 		given(t).When(days(r)).Refused("decision/not-among-options")
 	}
+
 	for _, r := range []*eventv1.Rule{{Method: majority, Dots: 3}, {Method: majority, Tie: eventv1.Tie_TIE_RUNOFF}, {Method: consent, Requires: []string{"user"}}} {
 		given(t).When(write(r)).Refused("decision/only-among-options")
 	}
+
 	given(t).When(days(&eventv1.Rule{Method: approval, Counting: eventv1.Counting_COUNTING_IRV})).Refused("decision/counting")
 	given(t).When(days(&eventv1.Rule{Method: ranked, Places: 2, Counting: eventv1.Counting_COUNTING_SCHULZE})).Refused("decision/counting")
 	given(t).When(days(&eventv1.Rule{Method: approval, MinSupport: &eventv1.Fraction{Numerator: 3, Denominator: 2}})).Refused("decision/fraction-out-of-range")

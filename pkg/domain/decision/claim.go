@@ -51,6 +51,7 @@ func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*
 	if c.Ballot == nil {
 		return nil, nil
 	}
+
 	claim := proto.CloneOf(c.Ballot)
 	counted, voted := s.Ballots[c.By]
 	switch {
@@ -61,12 +62,14 @@ func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*
 	case counted.Signed && actor.GetParticipant() != c.By:
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.By)
 	}
+
 	if err := s.checkChoice(c.By, claim.Choice, &claim.Selection); err != nil {
 		return nil, err
 	}
 	if counted.Same(Ballot{Choice: claim.Choice, Selection: claim.Selection}) {
 		return nil, decider.Refuse("decision/claim-says-the-same", "participant", c.By)
 	}
+
 	return claim, s.mayRecount(s.Recount(c.By, &Claim{Choice: claim.Choice, Selection: claim.Selection}))
 }
 
@@ -75,6 +78,7 @@ func (s *State) mayRecount(r Recount) error {
 	if !r.Changes {
 		return nil
 	}
+
 	for _, a := range s.Acts {
 		switch a.Kind {
 		case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT, eventv1.ActKind_ACT_KIND_REVERSED,
@@ -84,11 +88,13 @@ func (s *State) mayRecount(r Recount) error {
 			}
 		}
 	}
+
 	byLot := s.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT &&
 		r.Result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
 	if byLot || s.Lot.Seq > 0 {
 		return decider.Refuse("decision/outcome-by-lot")
 	}
+
 	return nil
 }
 
@@ -99,10 +105,12 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 	b := trial.Ballots[voter]
 	b.Choice, b.Selection = claim.Choice, claim.Selection
 	trial.Ballots[voter] = b
+
 	r := Recount{Result: trial.outcome(s.StatedOutcome)}
 	if s.Lot.Seq > 0 && r.Result.Among == nil && r.Result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED {
 		r.Result.Outcome, r.Result.Reason = s.Outcome, s.OutcomeReason // still a tie, so the drawn lot still decides
 	}
+
 	if s.Lot.Seq > 0 && r.Result.Among != nil {
 		// The same options are tied, so the drawn lot still decides.
 		if was, now := s.Chosen(), trial.Chosen(); slices.Equal(was.Winners, now.Winners) &&
@@ -110,10 +118,12 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 			r.Result.Outcome, r.Result.Reason, r.Result.Among = s.Outcome, s.OutcomeReason, &Among{Winners: s.Winners}
 		}
 	}
+
 	r.Changes = r.Result.Outcome != s.Outcome
 	if among := r.Result.Among; among != nil {
 		r.Changes = r.Changes || !slices.Equal(among.Winners, s.Winners) || !slices.Equal(among.Tied, s.Tied)
 	}
+
 	var voted []string
 	for _, e := range s.Electors {
 		if e.Participant == voter || e.Participant == claim.WrittenBy {
@@ -126,10 +136,12 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 		}
 		r.Asked = append(r.Asked, e.Participant)
 	}
+
 	r.Needed = 1
 	if r.Changes && len(voted) > 0 {
 		r.Asked, r.Needed = voted, len(voted)/2+1
 	}
+
 	return r
 }
 
@@ -156,6 +168,7 @@ func answerBallotClaim(
 	if i < 0 {
 		return nil, decider.Refuse("decision/no-claim")
 	}
+
 	claim := s.Disputes[i].Claim
 	r := s.Recount(c.ClaimedBy, claim)
 	leads := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && !r.Changes && who != c.ClaimedBy &&
@@ -166,11 +179,14 @@ func answerBallotClaim(
 	if err := s.mayRecount(r); err != nil {
 		return nil, err
 	}
+
 	answer := &eventv1.BallotClaimAnswered{By: who, ClaimedBy: c.ClaimedBy, Agreed: c.Agreed}
 	events := []*eventv1.Event{eventv1.NewEvent(at, answer)}
+
 	agreed := slices.DeleteFunc(claim.withAnswer(answer).Agreed, func(id string) bool {
 		return id != who && !slices.Contains(r.Asked, id)
 	})
+
 	holder := "" // the holder of the proxy that cast the ballot must agree, too
 	if s.Ballots[c.ClaimedBy].Origin == byProxy {
 		holder = s.Standing(c.ClaimedBy).GetProxy().GetTo()
@@ -178,21 +194,25 @@ func answerBallotClaim(
 	if len(agreed) < r.Needed || holder != "" && !slices.Contains(agreed, holder) {
 		return events, nil
 	}
+
 	counted := &eventv1.VotingClosed{Outcome: r.Result.Outcome, Reason: r.Result.Reason, Stated: s.StatedOutcome}
 	if among := r.Result.Among; among != nil {
 		counted.Winners, counted.Tied = among.Winners, among.Tied
 	} else {
 		counted.Tally = r.Result.Tally.message()
 	}
+
 	events = append(events,
 		eventv1.NewEvent(timestamppb.New(s.ClosedAt), &eventv1.BallotCorrected{Participant: c.ClaimedBy, Choice: claim.Choice,
 			Selection: claim.Selection, Count: counted, Agreed: agreed, CorrectedAt: at}),
 		eventv1.NewEvent(at, &eventv1.DisputeSettled{
 			By: c.ClaimedBy, ContestedBy: c.ClaimedBy, End: eventv1.DisputeEnd_DISPUTE_END_AGREED,
 		}))
+
 	if counted.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && s.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		events = append(events, s.dueWhenAdopted(at)...)
 	}
+
 	return events, nil
 }
 
@@ -206,6 +226,7 @@ func (c *Claim) withAnswer(e *eventv1.BallotClaimAnswered) *Claim {
 	} else {
 		now.Disagreed = append(now.Disagreed, e.By)
 	}
+
 	return &now
 }
 
@@ -220,6 +241,7 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 	if s.Ballots == nil {
 		s.Ballots = map[string]Ballot{}
 	}
+
 	s.Ballots[e.Participant] = after
 	was := &eventv1.VotingClosed{
 		Outcome: s.Outcome, Reason: s.OutcomeReason, Tally: s.Tally, Winners: s.Winners, Tied: s.Tied,
@@ -227,6 +249,7 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 	s.CorrectedBallots = append(slices.Clone(s.CorrectedBallots), CorrectedBallot{
 		e.Participant, before, after, was, e.Count, e.Agreed, e.CorrectedAt.AsTime(), f.Seq,
 	})
+
 	s.Outcome, s.OutcomeReason, s.Tally, s.Winners, s.Tied = e.Count.GetOutcome(), e.Count.GetReason(), e.Count.GetTally(), e.Count.GetWinners(), e.Count.GetTied()
 	if i := s.openClaimIndex(e.Participant); i >= 0 && len(e.Agreed) > 0 {
 		open := slices.Clone(s.Disputes)

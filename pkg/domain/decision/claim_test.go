@@ -61,11 +61,13 @@ func voted(t *testing.T, o eventv1.Outcome, choices ...eventv1.Choice) deciderte
 			tally.Against++
 		}
 	}
+
 	return s.Given(&eventv1.VotingClosed{Outcome: o, Tally: tally})
 }
 
 func TestAWrongBallotIsCorrectedWithOneWitnessWhileTheOutcomeStays(t *testing.T) {
 	t.Parallel()
+
 	vote := voted(t, adopted, yes, yes, yes, no, no)
 	vote.When(seated("p1", claims("p1", yes))).Then(&eventv1.MinutesContested{
 		By: "p1", Text: sealed, Ballot: &eventv1.BallotClaim{Choice: yes},
@@ -77,6 +79,7 @@ func TestAWrongBallotIsCorrectedWithOneWitnessWhileTheOutcomeStays(t *testing.T)
 	)
 	s := asked.Given(answered("u1", "p1", true), corrected("p1", yes, adopted, 4, 1, "u1"), over("p1")).State()
 	c := s.CorrectedBallots
+
 	switch {
 	case s.Choice("p1") != yes || s.Tally.For != 4 || s.Outcome != adopted || s.Disputed:
 		t.Errorf("the count still says the old vote: %v %v", s.Choice("p1"), s.Tally)
@@ -90,28 +93,34 @@ func TestAWrongBallotIsCorrectedWithOneWitnessWhileTheOutcomeStays(t *testing.T)
 
 func TestAnotherOutcomeNeedsMoreThanHalfOfTheOtherVoters(t *testing.T) {
 	t.Parallel()
+
 	// 3 to 2 against would become 3 to 2 for
 	asked := voted(t, rejected, yes, yes, no, no, no).Given(claimed("u3", yes))
 	asked.When(running(answers("p1", "u3", true))).Then(answered("p1", "u3", true))
+
 	two := asked.Given(answered("p1", "u3", true), answered("u1", "u3", true), answered("u1", "u3", true))
 	if s := two.State(); s.Choice("u3") != no || s.Outcome != rejected || !s.Disputed {
 		t.Error("two of four others are enough to change the outcome")
 	}
+
 	two.When(seated("u2", answers("u2", "u3", true))).Then(
 		answered("u2", "u3", true), corrected("u3", yes, adopted, 3, 2, "p1", "u1", "u2"), over("u3"),
 	)
+
 	// u1 changed their mind
 	two.Given(answered("u1", "u3", false)).When(seated("u2", answers("u2", "u3", true))).Then(answered("u2", "u3", true))
 }
 
 func TestAFacilitatorAloneChangesNoBallot(t *testing.T) {
 	t.Parallel()
+
 	vote := voted(t, adopted, yes, yes, yes, no, no)
 	vote.When(running(claims("u1", no))).Refused("decision/own-ballot")
 	own := vote.Given(decidertest.By(running(end).Actor, &eventv1.MinutesContested{
 		By: "p1", Text: sealed, Ballot: &eventv1.BallotClaim{Choice: yes},
 	}))
 	own.When(running(answers("p1", "p1", true))).Refused("decision/claim-not-yours-to-answer")
+
 	// On behalf of another person.
 	own.When(running(answers("u1", "p1", true))).Refused("decision/claim-not-yours-to-answer")
 	own.When(from(
@@ -144,6 +153,7 @@ func TestAFacilitatorAloneChangesNoBallot(t *testing.T) {
 		}
 		return c
 	}
+
 	for _, capacity := range []eventv1.Capacity{
 		eventv1.Capacity_CAPACITY_FACILITATOR, eventv1.Capacity_CAPACITY_OPERATOR, eventv1.Capacity_CAPACITY_IMPORT,
 	} {
@@ -155,6 +165,7 @@ func TestAFacilitatorAloneChangesNoBallot(t *testing.T) {
 
 func TestOnlyPeopleWhoWereThereAnswerForThemselves(t *testing.T) {
 	t.Parallel()
+
 	vote := given(t, charter(simple), open(who("u1"), who("u2"), who("u3", away), who("p1"))).Given(
 		castBy("u1", ballot("u1", yes)), castBy("u2", ballot("u2", yes)), closedWith(adopted, 0, 2, 0),
 	)
@@ -162,6 +173,7 @@ func TestOnlyPeopleWhoWereThereAnswerForThemselves(t *testing.T) {
 	vote.When(seated("u1", claims("u1", yes))).Refused("decision/claim-says-the-same")
 	vote.When(seated("u1", claims("u1", none))).Refused("decision/ballot-without-choice")
 	vote.When(seated("u2", answers("u2", "u1", true))).Refused("decision/no-claim")
+
 	// A dispute without a claimed ballot.
 	vote.Given(contested).When(seated("u2", answers("u2", "u1", true))).Refused("decision/no-claim")
 
@@ -190,14 +202,17 @@ func TestAnOutcomeThatPeopleActedOnStays(t *testing.T) {
 
 func TestNoCorrectionLeavesTheOutcomeToALot(t *testing.T) {
 	t.Parallel()
+
 	_, written := lotOnDays()
 	people := []string{"u1", "u2", "u3"}
 	vote := given(
 		t, written, decidertest.By(lead, &eventv1.VotingOpened{Electors: all(people...), LotHash: written.LotHash}),
 	)
+
 	for i, day := range []string{"sat", "mon", "sat"} {
 		vote = vote.Given(castBy(people[i], picks(people[i], day)))
 	}
+
 	vote = vote.Given(&eventv1.VotingClosed{Outcome: adopted, Winners: []string{"sat"}})
 	level := &eventv1.BallotClaim{Selection: picks("u3", "sun").Selection}
 	vote.When(seated("u3", &commandv1.ContestMinutes{
@@ -232,9 +247,11 @@ func TestCorrectionThatAdoptsSetsTheDueDate(t *testing.T) {
 
 func TestACorrectedBallotOutlastsALaterCorrectionOfTheDecision(t *testing.T) {
 	t.Parallel()
+
 	vote := voted(t, adopted, yes, yes, yes, no, no).Given(
 		claimed("p1", yes), corrected("p1", yes, adopted, 4, 1, "u1"), over("p1"),
 	)
+
 	steps := func(p1 eventv1.Choice) *commandv1.CorrectDecision {
 		c := &commandv1.CorrectDecision{Reason: words}
 		for _, step := range []proto.Message{
@@ -245,8 +262,10 @@ func TestACorrectedBallotOutlastsALaterCorrectionOfTheDecision(t *testing.T) {
 		}
 		return c
 	}
+
 	vote.When(running(steps(no))).Refused("decision/own-ballot")
 	again := vote.Given(claimed("p2", yes), &eventv1.DecisionCorrected{Reason: sealed, KeepsDisputes: true}, posed)
+
 	// The disputed ballot no longer counts.
 	again.When(seated("u1", answers("u1", "p2", true))).Refused("decision/no-claim")
 	if s := vote.Given(&eventv1.DecisionCorrected{Reason: sealed}, posed).State(); len(s.CorrectedBallots) != 1 {

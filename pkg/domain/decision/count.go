@@ -53,6 +53,7 @@ func (s *State) Count() *Count {
 	if s.Phase != Closed || s.Charter.GetRule() == nil {
 		return nil
 	}
+
 	p := s.Poll()
 	var c *Count
 	if s.Secret != nil {
@@ -60,10 +61,12 @@ func (s *State) Count() *Count {
 	} else {
 		c = p.Count(func(i int) eventv1.Choice { return s.Choice(p.Voters[i].Participant) })
 	}
+
 	if s.Opened != nil { // omit lines that would reveal unpublished totals
 		c.Conditions = slices.DeleteFunc(c.Conditions, func(x ConditionCount) bool { return !s.Told() || len(x.Of) > 0 && s.Opened.ByConstituency == nil })
 		c.Tie = c.Tie && s.Told()
 	}
+
 	c.applyOpening(NewPoll(s.Charter.Rule, s.withUnnamed(s.AtOpening)))
 	return c
 }
@@ -74,6 +77,7 @@ func (c *Count) applyOpening(opening *Poll) {
 	if there, needed := opening.attendance(nil), opening.quorumNeeded(); there-needed < c.Present-c.Needed {
 		c.Present, c.Needed = there, needed
 	}
+
 	c.Quorate = c.Present >= c.Needed
 	for i, q := range opening.quorums() {
 		c.Quorums[i].Present = min(c.Quorums[i].Present, q.Present)
@@ -95,6 +99,7 @@ func (p *Poll) Count(choice func(i int) eventv1.Choice) *Count {
 			p.addTo(abstain, i, v.Weight)
 		}
 	}
+
 	return p.explain(p.sum(choice), abstain, unheard)
 }
 
@@ -107,6 +112,7 @@ func (p *Poll) CountOfTotals(t *eventv1.TallyReported) *Count {
 			unheard += v.Weight
 		}
 	}
+
 	abstain := make([]uint64, len(p.conditions))
 	for k, c := range p.conditions {
 		if c.of == nil {
@@ -116,6 +122,7 @@ func (p *Poll) CountOfTotals(t *eventv1.TallyReported) *Count {
 			abstain[k] += t.GetByConstituency()[code].GetAbstain()
 		}
 	}
+
 	return p.explain(s, abstain, unheard)
 }
 
@@ -138,8 +145,10 @@ func (p *Poll) explain(s *sums, abstain []uint64, unheard uint64) *Count {
 			how := c.passes(s.yes[k], s.no[k])
 			line.Passed, tie, fails = how == passed, tie || how == tied, fails || how == failed
 		}
+
 		out.Conditions = append(out.Conditions, line)
 	}
+
 	out.Tie = tie && !fails
 	if n := p.rule.GetMinMembersFor(); n > 0 {
 		out.Conditions = append(out.Conditions, ConditionCount{For: uint64(s.headsFor), Base: uint64(len(p.Voters)), Needed: uint64(n), Passed: s.headsFor >= int(n)})
@@ -147,6 +156,7 @@ func (p *Poll) explain(s *sums, abstain []uint64, unheard uint64) *Count {
 	if n := p.mustFor; n > 0 {
 		out.Conditions = append(out.Conditions, ConditionCount{For: uint64(s.requiredFor), Base: uint64(n), Needed: uint64(n), Passed: s.requiredFor >= n})
 	}
+
 	return out
 }
 
@@ -181,15 +191,18 @@ func (p *Poll) quorums() []QuorumCount {
 	for code := range by {
 		codes = append(codes, code)
 	}
+
 	slices.Sort(codes)
 	for _, code := range codes {
 		lines = append(lines, QuorumCount{code, int(by[code]), p.present(func(i int) bool { return p.Voters[i].Constituency == code })})
 	}
+
 	for k := range p.conditions {
 		if c := &p.conditions[k]; c.minPresent > 0 {
 			lines = append(lines, QuorumCount{strings.Join(c.of, "+"), c.minPresent, p.present(func(i int) bool { return c.in[i] })})
 		}
 	}
+
 	return lines
 }
 
@@ -205,11 +218,13 @@ func (s *State) QuorumsNow() []QuorumCount {
 	case s.Phase != Open:
 		return nil
 	}
+
 	p := NewPoll(s.Charter.Rule, s.withUnnamed(electors))
 	lines := p.quorums()
 	if needed := p.quorumNeeded(); needed > 0 {
 		lines = append([]QuorumCount{{Needed: needed, Present: p.attendance(nil)}}, lines...)
 	}
+
 	return lines
 }
 
@@ -241,6 +256,7 @@ func (p *Poll) measure(of func(i int) bool) (n int) {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -253,5 +269,6 @@ func (p *Poll) quorumNeeded() int {
 			needed = max(needed, int(shareOf(uint64(f.Numerator), uint64(all), uint64(f.Denominator))))
 		}
 	}
+
 	return needed
 }

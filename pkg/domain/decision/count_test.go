@@ -28,11 +28,13 @@ func board(n, inFavour, against, abstaining int) ([]*eventv1.Elector, map[string
 			b[id] = abstain
 		}
 	}
+
 	return electors, b
 }
 
 func TestThresholdsAreComparedOnWholeNumbers(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name                string
 		rule                *eventv1.Rule
@@ -74,6 +76,7 @@ func TestThresholdsAreComparedOnWholeNumbers(t *testing.T) {
 
 func TestLargeWeightsAndFractionsDoNotOverflow(t *testing.T) {
 	t.Parallel()
+
 	heavy := []*eventv1.Elector{who("u1", weighing(1<<32)), who("u2", weighing(1<<32)), who("u3", weighing(1<<32))}
 	const den = 1<<32 - 1
 	b := map[string]eventv1.Choice{"u1": yes, "u2": yes, "u3": no}
@@ -96,6 +99,7 @@ func TestLargeWeightsAndFractionsDoNotOverflow(t *testing.T) {
 // INV-10, INV-13.
 func TestPollMatchesNaiveCount(t *testing.T) {
 	t.Parallel()
+
 	met := map[string]bool{}
 	decidertest.Draws(t, 40, func(t *rapid.T) {
 		electors := checkedElectors(t, 8, 1, 1, 2, 3, 5, 1<<32)
@@ -103,10 +107,12 @@ func TestPollMatchesNaiveCount(t *testing.T) {
 		r := ruleFor(t, electors)
 		b := ballots(t, electors)
 		p := decision.NewPoll(r, electors)
+
 		got, want := p.Outcome(chosen(p, b)), count{r, electors, b}
 		if o := want.outcome(); got.Outcome != o {
 			t.Fatalf("%v\n%v\n%v\ngives %v, the table says %v", r, electors, b, got, o)
 		}
+
 		for _, x := range []struct {
 			got  uint64
 			what eventv1.Choice
@@ -115,6 +121,7 @@ func TestPollMatchesNaiveCount(t *testing.T) {
 				t.Fatalf("%v in %v: %d", x.what, b, x.got)
 			}
 		}
+
 		met[fmt.Sprint(r.Method, got.Outcome)], met[got.Reason.String()] = true, true
 	}, func() string {
 		for _, m := range methods() {
@@ -124,6 +131,7 @@ func TestPollMatchesNaiveCount(t *testing.T) {
 				}
 			}
 		}
+
 		for number, name := range eventv1.OutcomeReason_name {
 			if why := eventv1.OutcomeReason(number); why != eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE &&
 				why != eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED &&
@@ -132,6 +140,7 @@ func TestPollMatchesNaiveCount(t *testing.T) {
 				return "no vote ended with " + name
 			}
 		}
+
 		return ""
 	})
 }
@@ -139,6 +148,7 @@ func TestPollMatchesNaiveCount(t *testing.T) {
 // INV-13: the order of the electorate and of the rule's lists does not matter.
 func TestTheOutcomeDoesNotDependOnAnyOrder(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		electors := checkedElectors(t, 7, 1, 2, 3)
 		troubled(t, electors)
@@ -149,6 +159,7 @@ func TestTheOutcomeDoesNotDependOnAnyOrder(t *testing.T) {
 		turned.Veto = rapid.Permutation(r.Veto).Draw(t, "veto")
 		turned.RequiresFor = rapid.Permutation(r.RequiresFor).Draw(t, "requires_for")
 		turned.Constituencies = rapid.Permutation(r.Constituencies).Draw(t, "constituencies")
+
 		q := decision.NewPoll(turned, rapid.Permutation(electors).Draw(t, "electors"))
 		if one, other := p.Outcome(chosen(p, b)), q.Outcome(chosen(q, b)); one != other {
 			t.Fatalf("%v and, in another order, %v", one, other)
@@ -158,26 +169,31 @@ func TestTheOutcomeDoesNotDependOnAnyOrder(t *testing.T) {
 
 func TestOutcomeOfTotalsMatchesOutcomeOfBallots(t *testing.T) {
 	t.Parallel()
+
 	counted := 0
 	decidertest.Draws(t, 10, func(t *rapid.T) {
 		electors := checkedElectors(t, 8, 1, 2, 3)
 		troubled(t, electors)
+
 		for _, e := range electors {
 			if e.Standing == vetoing {
 				e.Standing = binding
 			}
 		}
+
 		r := ruleFor(t, electors)
 		r.Veto, r.RequiresFor, r.MinMembersFor = nil, nil, 0
 		if r.Method == soleCondition || r.Tie == chair {
 			t.Skip("hangs on a name")
 		}
+
 		b := ballots(t, electors)
 		p := decision.NewPoll(r, electors)
 		secret, open := p.OutcomeOfTotals(totals(p, b)), p.Outcome(chosen(p, b))
 		if secret != open {
 			t.Fatalf("%v\n%v\n%v\nin secret %v, in the open %v", r, electors, b, secret, open)
 		}
+
 		counted++
 	}, func() string {
 		if counted == 0 {

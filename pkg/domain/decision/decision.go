@@ -238,11 +238,13 @@ func DecideIn(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*even
 	if s.Phase != Open || !isLive(cmd.Actor) {
 		return decide(s, cmd, in, now)
 	}
+
 	moved := s.attendanceEvents(in, at)
 	events, err := decide(s.withEvents(moved, in), cmd, in, now)
 	if err != nil || len(events) == 0 {
 		return nil, err
 	}
+
 	return append(moved, events...), nil
 }
 
@@ -251,9 +253,11 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 	if at == nil {
 		at = timestamppb.New(now)
 	}
+
 	event := func(fact proto.Message) []*eventv1.Event {
 		return []*eventv1.Event{eventv1.NewEvent(at, fact)}
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision:
 		if c.PoseDecision.Reword {
@@ -266,12 +270,14 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 	case *commandv1.Command_CorrectDecision:
 		return correct(s, c.CorrectDecision, cmd.Actor, in, now, event)
 	}
+
 	if s.Phase == Unknown || s.Phase == Struck {
 		return nil, decider.Refuse("decision/unknown")
 	}
 	if s.Stopped && affectsOutcome(cmd) {
 		return nil, decider.Refuse("decision/meeting-over")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SettleDispute, *commandv1.Command_AnswerSettlement, *commandv1.Command_WithdrawDispute, *commandv1.Command_LapseDispute:
 		return settleDispute(s, cmd, roll, now, event)
@@ -280,9 +286,11 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 	case *commandv1.Command_StrikeDecision:
 		return strike(s, c.StrikeDecision, event)
 	}
+
 	if s.Phase == Cancelled {
 		return nil, decider.Refuse("decision/cancelled")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WriteCharter:
 		return writeCharter(s, c.WriteCharter, cmd.Actor, roll, at.AsTime(), event)
@@ -336,6 +344,7 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 		if o := c.ClaimConsensus.Outcome; o != eventv1.Outcome_OUTCOME_ADOPTED && o != eventv1.Outcome_OUTCOME_REJECTED {
 			return nil, decider.Refuse("decision/claim-without-outcome")
 		}
+
 		return event(&eventv1.ConsensusClaimed{Outcome: c.ClaimConsensus.Outcome}), nil
 	case *commandv1.Command_CloseVoting:
 		return closeVoting(s, c.CloseVoting, cmd.Box.GetDrawn(), cmd.Actor, at)
@@ -350,6 +359,7 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 	case *commandv1.Command_AnswerInquiry:
 		return answerInquiry(s, c.AnswerInquiry, event)
 	}
+
 	return nil, decider.Refuse("decision/not-its-command")
 }
 
@@ -390,6 +400,7 @@ func Evolve(s *State, f decider.Fact) {
 		if s.Lot = (Lot{Hash: e.CharterWritten.LotHash}); e.CharterWritten.Lot != nil {
 			s.Lot.Seed = f.Words("lot", e.CharterWritten.Lot)
 		}
+
 		s.Ratifier = decider.Words{}
 		if r := e.CharterWritten.Ratifier; r != nil {
 			s.Ratifier = f.Words("ratifier", r)
@@ -411,6 +422,7 @@ func Evolve(s *State, f decider.Fact) {
 		s.fromMinutes, s.heldHere = f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT, s.heldHere || isLive(f.Actor)
 		s.unnamed = Unnamed(e.VotingOpened.Unnamed)
 		s.SmallCells = disclosure.ThresholdsOf(e.VotingOpened.SmallCells)
+
 		s.ShortAtOpening = asksPresence(s.Charter.GetRule()) && !s.Poll().Quorate(nil)
 		if ByObjection(s.Charter.GetRule()) {
 			s.Round, s.ConsentRound = eventv1.Round_ROUND_CONSENT, 1
@@ -451,6 +463,7 @@ func Evolve(s *State, f decider.Fact) {
 			s.foldClosedByLot(e.VotingClosed, f.Seq)
 			return
 		}
+
 		s.Phase, s.Outcome, s.OutcomeReason, s.Tally = Closed, e.VotingClosed.Outcome, e.VotingClosed.Reason, e.VotingClosed.Tally
 		s.StatedOutcome, s.Winners, s.Tied = e.VotingClosed.Stated, e.VotingClosed.Winners, e.VotingClosed.Tied
 		s.ClosedAt, s.ClosedSeq, s.Stopped = at, f.Seq, false
@@ -459,6 +472,7 @@ func Evolve(s *State, f decider.Fact) {
 		} else if len(s.Options) > 0 && s.Charter.GetSecret() {
 			s.optionCount = s.countFromFigures(s.Secret.GetOptions(), e.VotingClosed, len(s.Secret.GetTookPart()))
 		}
+
 		s.replaced()
 	case *eventv1.Event_SourcesConsulted:
 		s.Sources = e.SourcesConsulted.Sources
@@ -490,12 +504,14 @@ func Evolve(s *State, f decider.Fact) {
 			CorrectedBecause: was.CorrectedBecause, Settled: was.Settled, PaperCodes: was.PaperCodes, Sources: was.Sources,
 			CorrectedBallots: was.CorrectedBallots, heldHere: was.heldHere, Rewrites: was.Rewrites, Corrected: was.Corrected,
 			Inquiries: was.Inquiries, replacing: was.replace(f)}
+
 		if e.DecisionCorrected.Reason != nil {
 			s.CorrectedBecause = append(slices.Clone(was.CorrectedBecause), f.Words("reason", e.DecisionCorrected.Reason))
 			if s.replacing != nil {
 				s.replacing.Because = s.CorrectedBecause[len(s.CorrectedBecause)-1]
 			}
 		}
+
 		if e.DecisionCorrected.KeepsDisputes {
 			s.setDisputes(was.Disputes)
 		}
@@ -526,6 +542,7 @@ func (s *State) Poll() *Poll {
 			p.countDeparted(i)
 		}
 	}
+
 	return p
 }
 
@@ -547,10 +564,12 @@ func (s *State) Standing(participant string) *eventv1.Elector {
 	if i := s.indexOfElector(participant); i >= 0 {
 		return s.Electors[i]
 	}
+
 	if IsUnnamed(participant) {
 		if i := slices.IndexFunc(s.unnamed, func(e *eventv1.Elector) bool { return e.Participant == participant }); i >= 0 {
 			return s.unnamed[i]
 		}
 	}
+
 	return nil
 }

@@ -92,10 +92,12 @@ func contestMinutes(
 	if s.disputeIndex(c.By) >= 0 {
 		return nil, decider.Refuse("decision/already-contested")
 	}
+
 	claim, err := s.checkClaim(c, actor)
 	if err != nil {
 		return nil, err
 	}
+
 	return event(&eventv1.MinutesContested{By: c.By, Text: c.Text.GetSealed(), Ballot: claim}), nil
 }
 
@@ -107,6 +109,7 @@ func settleDispute(s *State, cmd *commandv1.Command, roll Roll, now time.Time, e
 	if written != "" {
 		who = written
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SettleDispute:
 		x := c.SettleDispute
@@ -114,6 +117,7 @@ func settleDispute(s *State, cmd *commandv1.Command, roll Roll, now time.Time, e
 			x = proto.CloneOf(x)
 			x.ContestedBy = who // a participant with an open dispute means their own
 		}
+
 		at := s.disputeIndex(x.ContestedBy)
 		if at < 0 {
 			return nil, decider.Refuse("decision/not-contested")
@@ -121,14 +125,17 @@ func settleDispute(s *State, cmd *commandv1.Command, roll Roll, now time.Time, e
 		if err := enrolled(roll, x.By); err != nil {
 			return nil, err
 		}
+
 		d := s.Disputes[at]
 		if who == "" || d.By != who {
 			return event(&eventv1.SettlementProposed{By: x.By, Text: x.Text.GetSealed(), ContestedBy: d.By}), nil
 		}
+
 		end := eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK
 		if !d.ProposedAt.IsZero() {
 			end = eventv1.DisputeEnd_DISPUTE_END_AGREED
 		}
+
 		return event(&eventv1.DisputeSettled{By: d.By, Text: x.Text.GetSealed(), ContestedBy: d.By, End: end}), nil
 	case *commandv1.Command_AnswerSettlement:
 		x := c.AnswerSettlement
@@ -141,6 +148,7 @@ func settleDispute(s *State, cmd *commandv1.Command, roll Roll, now time.Time, e
 		case !x.Agreed:
 			return event(&eventv1.SettlementDeclined{By: x.By, Text: x.Text.GetSealed()}), nil
 		}
+
 		return event(&eventv1.DisputeSettled{By: x.By, Text: x.Text.GetSealed(), ContestedBy: x.By, End: eventv1.DisputeEnd_DISPUTE_END_AGREED}), nil
 	case *commandv1.Command_WithdrawDispute:
 		x := c.WithdrawDispute
@@ -159,6 +167,7 @@ func settleDispute(s *State, cmd *commandv1.Command, roll Roll, now time.Time, e
 		}
 		return event(&eventv1.DisputeSettled{ContestedBy: d.By, End: eventv1.DisputeEnd_DISPUTE_END_LAPSED}), nil
 	}
+
 	return nil, decider.Refuse("decision/not-its-command")
 }
 
@@ -179,10 +188,12 @@ func (s *State) importedAuthor(cmd *commandv1.Command) string {
 	case *commandv1.Command_LapseDispute:
 		by = c.LapseDispute.ContestedBy
 	}
+
 	if at := s.disputeIndex(by); by != "" && at >= 0 && s.Disputes[at].fromMinutes &&
 		cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT {
 		return by
 	}
+
 	return ""
 }
 
@@ -195,6 +206,7 @@ func (s *State) ownDispute(by, who string) (Dispute, error) {
 	case at < 0:
 		return Dispute{}, decider.Refuse("decision/not-contested")
 	}
+
 	return s.Disputes[at], nil
 }
 
@@ -235,6 +247,7 @@ func (s *State) foldDispute(f decider.Fact) {
 			open = slices.Delete(open, i, i+1)
 		}
 	}
+
 	s.setDisputes(open)
 }
 
@@ -242,18 +255,21 @@ func (s *State) foldDispute(f decider.Fact) {
 func (d Dispute) withSettlement(e *eventv1.DisputeSettled, f decider.Fact) Dispute {
 	d.At, d.End = f.Event.OccurredAt.AsTime(), e.End
 	said := f.Words("text", e.Text)
+
 	if d.Declined {
 		d.archiveProposal() // the earlier reply does not refer to the final settlement
 		if e.End != eventv1.DisputeEnd_DISPUTE_END_AGREED {
 			d.ProposedBy, d.Proposal, d.ProposedAt, d.ProposedSeq = "", decider.Words{}, time.Time{}, 0
 		}
 	}
+
 	switch e.End {
 	case eventv1.DisputeEnd_DISPUTE_END_AGREED, eventv1.DisputeEnd_DISPUTE_END_LAPSED:
 		d.SettledBy, d.How, d.Answer = d.ProposedBy, d.Proposal, said
 	default:
 		d.SettledBy, d.How = e.By, said
 	}
+
 	return d
 }
 

@@ -72,10 +72,12 @@ func (r *Room) here(participant string) bool {
 	}) {
 		return true
 	}
+
 	if r.Places != nil {
 		i, came := r.Places[participant]
 		return came && r.Seats[i].Here
 	}
+
 	return slices.ContainsFunc(r.Seats, func(a Attendance) bool { return a.Participant == participant && a.Here })
 }
 
@@ -105,6 +107,7 @@ func (s *State) electorFor(participant string, present bool, roll Roll) *eventv1
 	if !known {
 		return nil
 	}
+
 	line := &eventv1.Elector{
 		Participant: participant, Standing: defaultStanding(s.Charter, capacity.Constituency), Weight: 1,
 	}
@@ -112,9 +115,11 @@ func (s *State) electorFor(participant string, present bool, roll Roll) *eventv1
 		line = proto.CloneOf(s.Planned[i])
 		line.Proxy = nil // the proxy was for their absence
 	}
+
 	if isExcluded(line) {
 		return nil
 	}
+
 	line.Constituency, line.EmployedByDepartment, line.SpeaksFor, line.Present = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides(), present
 	return line
 }
@@ -135,6 +140,7 @@ func defaultStanding(c *eventv1.Charter, constituency string) eventv1.Standing {
 	case ByObjection(c.GetRule()):
 		return eventv1.Standing_STANDING_CONSENT
 	}
+
 	return eventv1.Standing_STANDING_BINDING_VOTE
 }
 
@@ -145,6 +151,7 @@ func (s *State) expectedElectorate(lines []*eventv1.Elector, in Room) []*eventv1
 	if in.AsOf == 0 || !admitsArrivals(s.Charter) {
 		return lines
 	}
+
 	var all []*eventv1.Elector
 	stated := map[string]bool{}
 	for _, e := range lines {
@@ -155,6 +162,7 @@ func (s *State) expectedElectorate(lines []*eventv1.Elector, in Room) []*eventv1
 		all = append(all, line)
 		stated[e.Participant] = true
 	}
+
 	add := func(participant string) {
 		if stated[participant] {
 			return
@@ -164,16 +172,19 @@ func (s *State) expectedElectorate(lines []*eventv1.Elector, in Room) []*eventv1
 			all = append(all, line)
 		}
 	}
+
 	for _, a := range in.Seats {
 		if a.Here {
 			add(in.firstParticipant(a.Participant))
 		}
 	}
+
 	if s.Charter.Electorate.Rule == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP {
 		for _, m := range in.Members {
 			add(m)
 		}
 	}
+
 	return all
 }
 
@@ -183,6 +194,7 @@ func (s *State) openingElectorate(lines []*eventv1.Elector, in Room) []*eventv1.
 	if in.AsOf == 0 || !admitsArrivals(s.Charter) {
 		return all
 	}
+
 	here := s.Charter.Electorate.Rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE
 	return slices.DeleteFunc(all, func(e *eventv1.Elector) bool {
 		return isExcluded(e) || here && !e.Present && e.Proxy == nil
@@ -195,6 +207,7 @@ func (s *State) attendanceEvents(in Room, at *timestamppb.Timestamp) (events []*
 	if events = s.mergeEvents(in, at); len(events) > 0 {
 		s = s.withEvents(events, in)
 	}
+
 	since, followed := s.recordedAtOpening(), map[string]bool{}
 	for i := range in.Seats {
 		a := &in.Seats[i]
@@ -205,9 +218,11 @@ func (s *State) attendanceEvents(in Room, at *timestamppb.Timestamp) (events []*
 			}
 			here = in.here(who)
 		}
+
 		if a.Seq <= since || a.Seq <= s.recordedPresence(who) || !s.ClosesAt.IsZero() && a.At.After(s.ClosesAt) {
 			continue
 		}
+
 		switch e := s.Standing(who); {
 		case e != nil && e.Present != here:
 			events, followed[who] = append(
@@ -221,6 +236,7 @@ func (s *State) attendanceEvents(in Room, at *timestamppb.Timestamp) (events []*
 			}
 		}
 	}
+
 	return append(events, s.splitEvents(in, followed, at)...)
 }
 
@@ -230,6 +246,7 @@ func (s *State) splitEvents(in Room, followed map[string]bool, at *timestamppb.T
 	if len(in.Split) == 0 || s.Charter.GetElectorate().GetRule() != eventv1.ElectorateRule_ELECTORATE_RULE_GROUP {
 		return nil
 	}
+
 	for _, who := range in.Members {
 		if in.Split[who] <= s.OpenedSeq || followed[who] || s.Standing(who) != nil {
 			continue
@@ -238,6 +255,7 @@ func (s *State) splitEvents(in Room, followed map[string]bool, at *timestamppb.T
 			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: line}))
 		}
 	}
+
 	return events
 }
 
@@ -263,6 +281,7 @@ func (s *State) In(room Room) *State {
 	case s.Phase == Open:
 		return s.withEvents(s.attendanceEvents(room, nil), room)
 	}
+
 	return s
 }
 
@@ -273,10 +292,12 @@ func (s *State) withEvents(moved []*eventv1.Event, in Room) *State {
 	if len(moved) > 0 {
 		c = s.Clone()
 	}
+
 	c.room = &in
 	for _, e := range moved {
 		Evolve(c, decider.Fact{Event: e})
 	}
+
 	return c
 }
 
@@ -285,16 +306,19 @@ func (s *State) Arrived() []string {
 	if s.Phase != Open {
 		return nil
 	}
+
 	there := map[string]bool{}
 	for _, e := range s.AtOpening {
 		there[e.Participant] = e.Present
 	}
+
 	var who []string
 	for _, e := range s.Electors {
 		if e.Present && !there[e.Participant] && Binding(e.Standing) && !e.Recused {
 			who = append(who, e.Participant)
 		}
 	}
+
 	return who
 }
 
@@ -305,9 +329,11 @@ func (s *State) Moved(participant string) (late, left bool) {
 	if e == nil || e.Proxy != nil || s.Charter.GetElectorate() == nil && !s.tracksPresence {
 		return false, false
 	}
+
 	there := slices.ContainsFunc(s.AtOpening, func(o *eventv1.Elector) bool { return o.Participant == participant && represented(s.AtOpening, o) })
 	_, voted := s.Ballots[participant]
 	came := e.Present || voted || slices.ContainsFunc(s.Joined, func(j Joined) bool { return j.Participant == participant && j.Was == nil })
+
 	return !there && came, !e.Present && (there || came)
 }
 
@@ -324,11 +350,13 @@ func (s *State) Note(participant string, capacity Capacity) *eventv1.CapacityNot
 		slices.Contains(s.Secret.GetTookPart(), participant) {
 		return nil
 	}
+
 	standing := e.Standing
 	// Keep a standing that the charter states for this person.
 	if admitsArrivals(s.Charter) && standing == defaultStanding(s.Charter, e.Constituency) {
 		standing = defaultStanding(s.Charter, capacity.Constituency)
 	}
+
 	return &eventv1.CapacityNoted{Participant: participant, Constituency: capacity.Constituency, EmployedByDepartment: capacity.EmployedByDepartment, Standing: standing}
 }
 
@@ -346,9 +374,11 @@ func (s *State) foldCapacity(e *eventv1.CapacityNoted, f decider.Fact) {
 	if i < 0 {
 		return
 	}
+
 	was := s.Electors[i]
 	now := proto.CloneOf(was)
 	now.Constituency, now.EmployedByDepartment, now.Standing = e.Constituency, e.EmployedByDepartment, e.Standing
+
 	s.Electors[i] = now
 	if !slices.ContainsFunc(s.Joined, func(j Joined) bool { return j.Participant == e.Participant && j.Was != nil }) {
 		s.Joined = append(s.Joined, Joined{e.Participant, f.Seq, was})
@@ -361,6 +391,7 @@ func (s *State) foldPresence(participant string, present bool, roomAsOf uint64, 
 	if s.presenceSeq == nil {
 		s.presenceSeq, s.departed = map[string]uint64{}, map[string]bool{}
 	}
+
 	s.presenceSeq[participant] = cmp.Or(roomAsOf, f.Seq)
 	known := roomAsOf != 0 || f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
 	s.departed[participant], s.tracksPresence = !present && known, s.tracksPresence || known
@@ -380,5 +411,6 @@ func (s *State) foldArrival(e *eventv1.ElectorJoined, f decider.Fact) {
 		}
 		s.Joined = append(s.Joined, Joined{Participant: e.Elector.GetParticipant(), Seq: f.Seq})
 	}
+
 	s.foldPresence(e.Elector.GetParticipant(), e.Elector.GetPresent(), e.RoomAsOf, f)
 }

@@ -19,11 +19,13 @@ func decided(c *decision.Count, chairFor, answered, vetoed bool, names int) bool
 	if !c.Quorate || !answered || vetoed {
 		return false
 	}
+
 	thresholds, named := c.Conditions[:len(c.Conditions)-names], c.Conditions[len(c.Conditions)-names:]
 	fails := func(x decision.ConditionCount) bool { return !x.Passed }
 	if slices.ContainsFunc(named, fails) {
 		return false
 	}
+
 	return !slices.ContainsFunc(thresholds, fails) || c.Tie && chairFor
 }
 
@@ -41,6 +43,7 @@ func namesOf(r *eventv1.Rule) (n int) {
 // A vote is adopted if the quorum was met, no veto was used, and every condition passed or the chair broke the tie.
 func TestCount_ExplainsTheOutcome(t *testing.T) {
 	t.Parallel()
+
 	met := map[string]int{}
 	decidertest.Draws(t, 40, func(t *rapid.T) {
 		electors := checkedElectors(t, 8, 1, 1, 2, 3, 5, 1<<32)
@@ -50,13 +53,16 @@ func TestCount_ExplainsTheOutcome(t *testing.T) {
 		p := decision.NewPoll(r, electors)
 		got, c := p.Outcome(chosen(p, b)), p.Count(chosen(p, b))
 		vetoed := false
+
 		for i, v := range p.Voters {
 			mine := slices.IndexFunc(electors, func(e *eventv1.Elector) bool { return e.Participant == v.Participant })
 			vetoed = vetoed || b[p.Voters[i].Participant] == no && (electors[mine].Standing == vetoing || slices.Contains(r.Veto, v.Participant))
 		}
+
 		if want := decided(c, r.Tie == chair && b[r.Chair] == yes, len(b) > 0, vetoed, namesOf(r)); (got.Outcome == adopted) != want {
 			t.Fatalf("%v\n%v\n%v\ngives %v, the explanation %+v", r, electors, b, got, c)
 		}
+
 		tied := got.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_CHAIR || got.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_STATUS_QUO || got.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
 		if tied && !c.Tie {
 			t.Fatalf("%v without a tie: %+v", got.Reason, c)
@@ -64,6 +70,7 @@ func TestCount_ExplainsTheOutcome(t *testing.T) {
 		if (got.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM) == c.Quorate {
 			t.Fatalf("%v, quorate: %v", got.Reason, c.Quorate)
 		}
+
 		met[fmt.Sprint(r.Method, got.Outcome)]++
 		met[fmt.Sprint("tie ", c.Tie)]++
 		met[fmt.Sprint("quorate ", c.Quorate)]++
@@ -76,9 +83,11 @@ func TestCount_ExplainsTheOutcome(t *testing.T) {
 				}
 			}
 		}
+
 		if met["tie true"] == 0 || met["quorate false"] == 0 {
 			return fmt.Sprint(met)
 		}
+
 		return ""
 	})
 }
@@ -88,6 +97,7 @@ func lines(t *rapid.T, r *eventv1.Rule, c *decision.Count) {
 	if c.Quorate != (c.Present >= c.Needed && !slices.ContainsFunc(c.Quorums, func(q decision.QuorumCount) bool { return q.Present < q.Needed })) {
 		t.Fatalf("the quorum is said to be met and is not, or the other way: %+v", c)
 	}
+
 	if r.Method == consent || r.Method == consensus {
 		x := c.Conditions[0]
 		if x.Needed != 0 || x.Passed != (x.Against == 0 && x.For+x.Abstain == x.Base && x.Base > 0) {
@@ -95,6 +105,7 @@ func lines(t *rapid.T, r *eventv1.Rule, c *decision.Count) {
 		}
 		return
 	}
+
 	for _, x := range c.Conditions {
 		// A voter who left after voting no longer counts as present, so the base can be smaller than the votes cast.
 		if x.Needed == 0 || x.Passed != (x.For >= x.Needed) && x.For <= x.Base {
@@ -105,6 +116,7 @@ func lines(t *rapid.T, r *eventv1.Rule, c *decision.Count) {
 
 func TestCountOfTotals_MatchesCountOfBallots(t *testing.T) {
 	t.Parallel()
+
 	explained := 0
 	decidertest.Draws(t, 10, func(t *rapid.T) {
 		electors := checkedElectors(t, 8, 1)
@@ -113,11 +125,13 @@ func TestCountOfTotals_MatchesCountOfBallots(t *testing.T) {
 		if r.Method == soleCondition || r.Tie == chair {
 			t.Skip("hangs on a name")
 		}
+
 		b := ballots(t, electors)
 		p := decision.NewPoll(r, electors)
 		if secret, open := fmt.Sprintf("%+v", p.CountOfTotals(totals(p, b))), fmt.Sprintf("%+v", p.Count(chosen(p, b))); secret != open {
 			t.Fatalf("in secret %s, in the open %s", secret, open)
 		}
+
 		explained++
 	}, func() string {
 		if explained == 0 {
@@ -129,13 +143,16 @@ func TestCountOfTotals_MatchesCountOfBallots(t *testing.T) {
 
 func TestACountIsExplained(t *testing.T) {
 	t.Parallel()
+
 	quarter := &eventv1.Rule{Method: constituencies, Threshold: share(2, 3), Base: members, Quorum: &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: 1, Denominator: 2}, Constituencies: map[string]uint32{"user": 2}},
 		Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}, Base: cast, MinPresent: 1}, {Of: []string{"family", "professional"}, Base: present}}}
 	electors := []*eventv1.Elector{who("u1"), who("u2"), who("u3", away), who("p1", weighing(2)), who("p2")}
+
 	room := given(t, charter(quarter), open(electors...), ballot("u1", yes), ballot("u2", abstain), ballot("p1", yes), ballot("p2", no))
 	if c := room.State().Count(); c != nil {
 		t.Errorf("a count is told before the close: %+v", c)
 	}
+
 	c := room.Given(&eventv1.PresenceNoted{Participant: "u3", Present: true}, closedWith(rejected, 0, 3, 1, 1)).State().Count()
 	want := &decision.Count{Needed: 3, Present: 4, Quorate: true,
 		Quorums: []decision.QuorumCount{{"user", 2, 2}, {"user", 1, 2}},
@@ -151,10 +168,13 @@ func TestACountIsExplained(t *testing.T) {
 
 func TestCount_UsesLowerQuorumOfOpeningAndClose(t *testing.T) {
 	t.Parallel()
+
 	rule := &eventv1.Rule{Method: majority, Quorum: &eventv1.Quorum{Count: 2, Constituencies: map[string]uint32{"user": 2}}}
+
 	moved := func(id string, here bool) *eventv1.PresenceNoted {
 		return &eventv1.PresenceNoted{Participant: id, Present: here}
 	}
+
 	full := given(t, charter(rule), open(all("u1", "u2", "u3")...), ballot("u1", yes), ballot("u2", yes))
 	short := given(t, charter(rule), open(who("u1"), who("u2", away)), moved("u2", true), ballot("u1", yes), ballot("u2", yes))
 	for name, c := range map[string]struct {
@@ -171,6 +191,7 @@ func TestCount_UsesLowerQuorumOfOpeningAndClose(t *testing.T) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
+
 	noQuorum := eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
 	full.When(end).Then(closedWith(adopted, 0, 2))
 	full.Given(moved("u1", false), moved("u2", false)).When(end).Then(closedWith(undecided, noQuorum, 2))

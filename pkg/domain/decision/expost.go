@@ -23,6 +23,7 @@ func (p *Poll) pivotalFrom(s *sums, was eventv1.Outcome, choice func(i int) even
 	for _, i := range who {
 		p.add(s, i, choice(i), -1)
 	}
+
 	pivotal := false
 	for _, c := range anyChoice {
 		for _, i := range who {
@@ -35,9 +36,11 @@ func (p *Poll) pivotalFrom(s *sums, was eventv1.Outcome, choice func(i int) even
 			p.add(s, i, c, -1)
 		}
 	}
+
 	for _, i := range who {
 		p.add(s, i, choice(i), +1)
 	}
+
 	return pivotal
 }
 
@@ -64,6 +67,7 @@ func (p *Poll) PivotalEach(choice func(i int) eventv1.Choice) []bool {
 	known := map[voterClass]bool{}
 	each := make([]bool, len(p.Voters))
 	one := make([]int, 1)
+
 	for i := range p.Voters {
 		key := p.classify(i, choice(i))
 		answer, asked := known[key]
@@ -74,6 +78,7 @@ func (p *Poll) PivotalEach(choice func(i int) eventv1.Choice) []bool {
 		}
 		each[i] = answer
 	}
+
 	return each
 }
 
@@ -87,6 +92,7 @@ func (p *Poll) PivotalOfTotals(t *eventv1.TallyReported, codes []string) bool {
 				moved.ByConstituency[code] = part
 				continue
 			}
+
 			weight := part.For + part.Against + part.Abstain
 			now := &eventv1.Tally{}
 			switch c {
@@ -97,15 +103,18 @@ func (p *Poll) PivotalOfTotals(t *eventv1.TallyReported, codes []string) bool {
 			default:
 				now.Abstain = weight
 			}
+
 			moved.ByConstituency[code] = now
 			moved.Total.For += now.For - part.For
 			moved.Total.Against += now.Against - part.Against
 			moved.Total.Abstain += now.Abstain - part.Abstain
 		}
+
 		if p.OutcomeOfTotals(moved).Outcome != was {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -134,6 +143,7 @@ func (p *Poll) Margin(choice func(i int) eventv1.Choice, who []int) int {
 			}
 		}
 	}
+
 	return fewest
 }
 
@@ -156,18 +166,22 @@ func (m *margin) group(who []int) {
 		if c := m.choice(i); c == m.newChoice || c == eventv1.Choice_CHOICE_UNSPECIFIED {
 			continue
 		}
+
 		ballot := eventv1.Choice_CHOICE_UNSPECIFIED
 		if m.p.stepwise() {
 			ballot = m.choice(i)
 		}
+
 		key := m.p.classify(i, ballot)
 		if _, ok := at[key]; !ok {
 			at[key] = len(m.groups)
 			m.groups = append(m.groups, nil)
 		}
+
 		m.groups[at[key]] = append(m.groups[at[key]], i)
 		m.changeable++
 	}
+
 	for _, g := range m.groups {
 		slices.SortStableFunc(g, func(i, j int) int { return abstentionRank(m.choice(i)) - abstentionRank(m.choice(j)) })
 	}
@@ -197,6 +211,7 @@ func (m *margin) changes(g, n int) bool {
 	if g == len(m.groups) || m.tries > marginTries {
 		return false
 	}
+
 	changed, found := 0, false
 	for {
 		if found = m.changes(g+1, n-changed); found || changed == min(n, len(m.groups[g])) {
@@ -207,9 +222,11 @@ func (m *margin) changes(g, n int) bool {
 		m.p.add(m.s, i, m.newChoice, +1)
 		changed++
 	}
+
 	for _, i := range m.groups[g][:changed] {
 		m.p.add(m.s, i, m.newChoice, -1)
 		m.p.add(m.s, i, m.choice(i), +1)
 	}
+
 	return found
 }

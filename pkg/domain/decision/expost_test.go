@@ -19,12 +19,14 @@ func every(p *decision.Poll, b map[string]eventv1.Choice, group []int, do func(o
 	for id, c := range b {
 		otherwise[id] = c
 	}
+
 	var next func(k, changed int)
 	next = func(k, changed int) {
 		if k == len(group) {
 			do(otherwise, changed)
 			return
 		}
+
 		id := p.Voters[group[k]].Participant
 		for _, c := range []eventv1.Choice{yes, no, abstain} {
 			otherwise[id] = c
@@ -35,6 +37,7 @@ func every(p *decision.Poll, b map[string]eventv1.Choice, group []int, do func(o
 			}
 		}
 	}
+
 	next(0, 0)
 }
 
@@ -63,6 +66,7 @@ func vote(t *rapid.T, most int) (*decision.Poll, map[string]eventv1.Choice) {
 // Pivotal only tries equal ballots. For yes/no rules the result is the same as for all combinations.
 func TestPivotal_MatchesExhaustiveSearch(t *testing.T) {
 	t.Parallel()
+
 	met := map[bool]int{}
 	decidertest.Draws(t, 5, func(t *rapid.T) {
 		p, b := vote(t, 7)
@@ -98,6 +102,7 @@ func TestPivotalEach_MatchesPivotal(t *testing.T) {
 
 func TestMargin_MatchesExhaustiveSearch(t *testing.T) {
 	t.Parallel()
+
 	met := map[int]int{}
 	decidertest.Draws(t, 10, func(t *rapid.T) {
 		p, b := vote(t, 7)
@@ -140,18 +145,22 @@ func TestMargin_AbstentionPreventsTieBrokenByChair(t *testing.T) {
 
 func TestMargin_LimitsSearchOfLargeElectorates(t *testing.T) {
 	t.Parallel()
+
 	electors, b := board(120, 70, 50, 0)
 	p := decision.NewPoll(simple, electors)
 	var everyone []int
 	for i := range p.Voters {
 		everyone = append(everyone, i)
 	}
+
 	if got := p.Margin(chosen(p, b), everyone); got != 10 {
 		t.Errorf("70 against 50: margin %d, want 10", got)
 	}
+
 	for i, e := range electors { // sixty different weights, so no two voters are interchangeable
 		e.Weight = uint64(i + 1)
 	}
+
 	p = decision.NewPoll(&eventv1.Rule{Method: majority, Threshold: share(1, 100)}, electors)
 	if got := p.Margin(chosen(p, b), everyone); got != 0 {
 		t.Errorf("a search that is too long says %d instead of nothing", got)
@@ -160,6 +169,7 @@ func TestMargin_LimitsSearchOfLargeElectorates(t *testing.T) {
 
 func TestPivotalOfTotals_MatchesPivotal(t *testing.T) {
 	t.Parallel()
+
 	met := map[bool]int{}
 	decidertest.Draws(t, 10, func(t *rapid.T) {
 		electors := checkedElectors(t, 7, 1, 2)
@@ -168,22 +178,27 @@ func TestPivotalOfTotals_MatchesPivotal(t *testing.T) {
 		if r.Method == soleCondition || r.Tie == chair {
 			t.Skip("hangs on a name")
 		}
+
 		b := ballots(t, electors)
 		p := decision.NewPoll(r, electors)
 		code := rapid.SampledFrom(codes).Draw(t, "code")
 		var group []int
+
 		for i, v := range p.Voters {
 			if v.Constituency == code && b[v.Participant] != none {
 				group = append(group, i)
 			}
 		}
+
 		if len(group) == 0 {
 			t.Skip("nobody")
 		}
+
 		got, want := p.PivotalOfTotals(totals(p, b), []string{code}), p.Pivotal(chosen(p, b), group)
 		if got != want {
 			t.Fatalf("%s of %+v with %v: in secret %v, in the open %v", code, p.Voters, b, got, want)
 		}
+
 		met[got]++
 	}, func() string {
 		if met[true] == 0 || met[false] == 0 {

@@ -20,6 +20,7 @@ import (
 func (p *Poll) Game(blocs ...[]int) (g power.Game, player []int) {
 	count, player := p.Contract(blocs...)
 	g.Players = make([]power.Player, count)
+
 	add := func(quota int64, weight func(i int) int64) {
 		g.Quotas = append(g.Quotas, quota)
 		for n := range g.Players {
@@ -30,6 +31,7 @@ func (p *Poll) Game(blocs ...[]int) (g power.Game, player []int) {
 			g.Players[player[i]].Weights[k] += weight(i)
 		}
 	}
+
 	if p.rule.GetMethod() == eventv1.Method_METHOD_SOLE {
 		add(1, func(i int) int64 { return oneIf(i == p.holder) })
 	} else {
@@ -37,27 +39,33 @@ func (p *Poll) Game(blocs ...[]int) (g power.Game, player []int) {
 			p.addToGame(&p.conditions[k], add)
 		}
 	}
+
 	if m := p.rule.GetMinMembersFor(); m > 0 {
 		add(int64(m), func(int) int64 { return 1 })
 	}
+
 	must := int64(p.mustFor)
 	for i := range p.Voters {
 		must += oneIf(p.veto[i] && !p.required[i])
 	}
+
 	if must > 0 { // the required vote of a person outside these voters stays out of reach
 		add(must, func(i int) int64 { return oneIf(p.veto[i] || p.required[i]) })
 	}
+
 	return g, player
 }
 
 func (p *Poll) addToGame(c *condition, add func(quota int64, weight func(i int) int64)) {
 	total := int64(c.memberWeight)
+
 	weight := func(i int) int64 {
 		if !c.in[i] {
 			return 0
 		}
 		return int64(p.Voters[i].Weight)
 	}
+
 	switch c.kind {
 	case all:
 		add(max(total, 1), weight)
@@ -97,17 +105,20 @@ func (p *Poll) contract(blocs [][]int) []int {
 	for i := range root {
 		root[i] = i
 	}
+
 	find := func(i int) int {
 		for root[i] != i {
 			i = root[i]
 		}
 		return i
 	}
+
 	for _, b := range blocs {
 		for _, i := range b {
 			root[find(i)] = find(b[0])
 		}
 	}
+
 	number, player := map[int]int{}, make([]int, len(p.Voters))
 	for i := range p.Voters {
 		r := find(i)
@@ -116,6 +127,7 @@ func (p *Poll) contract(blocs [][]int) []int {
 		}
 		player[i] = number[r]
 	}
+
 	return player
 }
 
@@ -151,6 +163,7 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 		among.veto = append(among.veto, p.veto[i] && voted(i)) // a person who did not vote used no veto
 		among.required = append(among.required, p.required[i])
 	}
+
 	among.chair, among.holder = among.Index(p.rule.GetChair()), among.Index(p.rule.GetHolder())
 	for _, c := range p.conditions {
 		whole := c.memberWeight
@@ -163,11 +176,14 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 				c.memberWeight += p.Voters[i].Weight
 			}
 		}
+
 		if c.base == eventv1.Base_BASE_MEMBERS && c.memberWeight < whole {
 			c.memberWeight, c.partial = whole, true
 		}
+
 		among.conditions = append(among.conditions, c)
 	}
+
 	return among
 }
 
@@ -176,6 +192,7 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 func (p *Poll) Sways(side func(v Voter) bool) (passes, stops bool) {
 	all := *p
 	all.quorate = true
+
 	against := func(with, without eventv1.Choice) eventv1.Outcome {
 		return all.Outcome(func(i int) eventv1.Choice {
 			if side(p.Voters[i]) {
@@ -184,6 +201,7 @@ func (p *Poll) Sways(side func(v Voter) bool) (passes, stops bool) {
 			return without
 		}).Outcome
 	}
+
 	yes, no := eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST
 	return against(yes, no) == eventv1.Outcome_OUTCOME_ADOPTED, against(no, yes) != eventv1.Outcome_OUTCOME_ADOPTED
 }

@@ -29,6 +29,7 @@ func wins(g power.Game, coalition int) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -44,6 +45,7 @@ func sides(player []int, coalition int) func(i int) eventv1.Choice {
 
 func TestGame_MatchesPollForEveryCoalition(t *testing.T) {
 	t.Parallel()
+
 	met := map[string]bool{}
 	decidertest.Draws(t, 10, func(t *rapid.T) {
 		electors := checkedElectors(t, 7, 1, 2, 3, 5)
@@ -51,20 +53,24 @@ func TestGame_MatchesPollForEveryCoalition(t *testing.T) {
 			e.Standing = rapid.SampledFrom([]eventv1.Standing{binding, binding, binding, vetoing, consulted}).Draw(t, "standing")
 			e.Recused = rapid.IntRange(0, 9).Draw(t, "recused") == 0
 		}
+
 		r := ruleFor(t, electors)
 		r.Quorum = nil // every voter is present; a quorum that counts recused voters does not affect power
 		for _, part := range r.Constituencies {
 			part.MinPresent = 0
 		}
+
 		p := decision.NewPoll(r, electors)
 		if len(p.Voters) == 0 {
 			t.Skip("nobody votes")
 		}
+
 		var blocs [][]int
 		if rapid.Bool().Draw(t, "blocs") {
 			blocs = append(blocs, rapid.SliceOfN(rapid.IntRange(0, len(p.Voters)-1), 0, 3).Draw(t, "bloc"))
 			blocs = append(blocs, rapid.SliceOfN(rapid.IntRange(0, len(p.Voters)-1), 0, 3).Draw(t, "bloc"))
 		}
+
 		g, player := p.Game(blocs...)
 		for _, b := range blocs {
 			for _, i := range b {
@@ -73,12 +79,14 @@ func TestGame_MatchesPollForEveryCoalition(t *testing.T) {
 				}
 			}
 		}
+
 		for coalition := range 1 << len(g.Players) {
 			got := p.Outcome(sides(player, coalition))
 			if wins(g, coalition) != (got.Outcome == adopted) {
 				t.Fatalf("%v\n%+v\ncoalition %b of %v: the game says %v, the poll %v", r, p.Voters, coalition, player, wins(g, coalition), got)
 			}
 		}
+
 		met[r.Method.String()], met[r.Tie.String()] = true, true
 		met[fmt.Sprint("impossible ", decision.OutOfReach(g.Validate()))] = true
 	}, func() string {
@@ -96,34 +104,41 @@ func TestGame_MatchesPollForEveryCoalition(t *testing.T) {
 // A group has the power of one player with all its votes. Here it is counted with the poll itself.
 func TestPower_MatchesCountOfDecisiveVotes(t *testing.T) {
 	t.Parallel()
+
 	decidertest.Draws(t, 10, func(t *rapid.T) {
 		electors := checkedElectors(t, 6, 1, 2, 3)
 		r := ruleFor(t, electors)
 		p := decision.NewPoll(r, electors)
 		var group []int
+
 		for i := range p.Voters {
 			if i == 0 || rapid.Bool().Draw(t, "in") {
 				group = append(group, i)
 			}
 		}
+
 		index, err := p.Power(group, nil)
 		if decision.OutOfReach(err) {
 			return
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_, player := p.Game(group)
 		me, others := 1<<player[group[0]], 0
 		for _, at := range player {
 			others = max(others, at+1)
 		}
+
 		swings := int64(0)
 		for coalition := range 1 << others {
 			if coalition&me == 0 && p.Outcome(sides(player, coalition)).Outcome != adopted && p.Outcome(sides(player, coalition|me)).Outcome == adopted {
 				swings++
 			}
 		}
+
 		if want := big.NewRat(swings, 1<<(others-1)); index.Banzhaf.Cmp(want) != 0 {
 			t.Fatalf("%v of %+v under %v: power %v, counted %v", group, p.Voters, r, index.Banzhaf, want)
 		}
@@ -141,6 +156,7 @@ func TestPower_ReportsRuleOutOfReach(t *testing.T) {
 			t.Errorf("%v, p1 stays out: %v", r, err)
 		}
 	}
+
 	if decision.OutOfReach(nil) || decision.OutOfReach(errors.New("another")) {
 		t.Error("another error is taken for a rule out of reach")
 	}
@@ -150,6 +166,7 @@ func TestPower_ReportsRuleOutOfReach(t *testing.T) {
 // as present.
 func TestAmong_CountsOthersOnlyAsMembers(t *testing.T) {
 	t.Parallel()
+
 	decidertest.Draws(t, 10, func(t *rapid.T) {
 		electors := checkedElectors(t, 7, 1, 2, 3, 5)
 		r := ruleFor(t, electors)
@@ -157,19 +174,23 @@ func TestAmong_CountsOthersOnlyAsMembers(t *testing.T) {
 		for _, part := range r.Constituencies {
 			part.MinPresent = 0
 		}
+
 		if r.Method == consent || r.Method == consensus { // under these methods, silence is not a way to take part
 			t.Skip("everyone has to answer")
 		}
+
 		out := map[string]bool{}
 		for _, e := range electors {
 			out[e.Participant] = rapid.IntRange(0, 2).Draw(t, "out") == 0
 		}
+
 		kept := decision.NewPoll(r, electors)
 		for i, v := range kept.Voters { // voters left out are absent
 			if out[v.Participant] {
 				electors[i].Present = false
 			}
 		}
+
 		p := decision.NewPoll(r, electors)
 		among := p.Among(func(i int) bool { return !out[p.Voters[i].Participant] })
 		g, _ := among.Game()
@@ -184,6 +205,7 @@ func TestAmong_CountsOthersOnlyAsMembers(t *testing.T) {
 				}
 				return no
 			})
+
 			if wins(g, coalition) != (full.Outcome == adopted) {
 				t.Fatalf("%v\n%+v\nwithout %v, coalition %b of %+v: the game says %v, the vote %v", r, p.Voters, out, coalition, among.Voters, wins(g, coalition), full)
 			}

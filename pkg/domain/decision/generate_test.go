@@ -28,6 +28,7 @@ func checkedElectors(t *rapid.T, most int, weights ...uint64) []*eventv1.Elector
 		}
 		electors = append(electors, e)
 	}
+
 	return electors
 }
 
@@ -87,9 +88,11 @@ func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 			whole += e.Weight
 		}
 	}
+
 	if len(ids) == 0 {
 		t.Skip("nobody votes")
 	}
+
 	anyone := rapid.SampledFrom(ids)
 	r := &eventv1.Rule{
 		Base: bases.Draw(t, "base"),
@@ -97,6 +100,7 @@ func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 			majority, majority, constituencies, constituencies, unanimity, consent, consensus, soleCondition,
 		}).Draw(t, "method"),
 	}
+
 	switch r.Method {
 	case soleCondition:
 		r.Holder = anyone.Draw(t, "holder")
@@ -106,6 +110,7 @@ func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 			r.Chair = anyone.Draw(t, "chair")
 		}
 	}
+
 	if r.Method == constituencies {
 		for range rapid.IntRange(1, 3).Draw(t, "conditions") {
 			part := &eventv1.ConstituencyRule{Base: bases.Draw(t, "base")}
@@ -119,19 +124,23 @@ func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 					}
 				}
 			}
+
 			if len(part.Of) == 0 {
 				t.Skip("a condition about nobody")
 			}
 			if rapid.IntRange(0, 5).Draw(t, "twice") == 0 {
 				part.Of = append(part.Of, part.Of[0])
 			}
+
 			part.Threshold = threshold(t, weight)
 			if rapid.IntRange(0, 3).Draw(t, "demanding") == 0 {
 				part.MinPresent = uint32(rapid.IntRange(1, heads).Draw(t, "min_present"))
 			}
+
 			r.Constituencies = append(r.Constituencies, part)
 		}
 	}
+
 	switch rapid.IntRange(0, 7).Draw(t, "quorum") {
 	case 0:
 		r.Quorum = &eventv1.Quorum{Count: uint32(rapid.IntRange(1, len(ids)).Draw(t, "count"))}
@@ -143,11 +152,13 @@ func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 			r.Quorum.Constituencies[code] = uint32(rapid.IntRange(1, len(of)).Draw(t, "count"))
 		}
 	}
+
 	if rapid.IntRange(0, 3).Draw(t, "names") == 0 {
 		r.Veto = some(t, ids)
 		r.RequiresFor = some(t, ids)
 		r.MinMembersFor = uint32(rapid.IntRange(0, len(ids)).Draw(t, "min_members"))
 	}
+
 	return r
 }
 
@@ -158,9 +169,11 @@ func some(t *rapid.T, ids []string) []string {
 			list = append(list, id)
 		}
 	}
+
 	if len(list) > 0 && rapid.IntRange(0, 3).Draw(t, "twice") == 0 {
 		list = append(list, list[0])
 	}
+
 	return list
 }
 
@@ -174,6 +187,7 @@ func ballots(t *rapid.T, electors []*eventv1.Elector) map[string]eventv1.Choice 
 			}
 		}
 	}
+
 	return b
 }
 
@@ -190,10 +204,12 @@ func totals(p *decision.Poll, b map[string]eventv1.Choice) *eventv1.TallyReporte
 		if c == none {
 			continue
 		}
+
 		r.TookPart = append(r.TookPart, v.Participant)
 		if r.ByConstituency[v.Constituency] == nil {
 			r.ByConstituency[v.Constituency] = &eventv1.Tally{}
 		}
+
 		for _, t := range []*eventv1.Tally{r.Total, r.ByConstituency[v.Constituency]} {
 			switch c {
 			case yes:
@@ -205,6 +221,7 @@ func totals(p *decision.Poll, b map[string]eventv1.Choice) *eventv1.TallyReporte
 			}
 		}
 	}
+
 	return r
 }
 

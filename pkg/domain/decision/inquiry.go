@@ -34,6 +34,7 @@ func makeInquiry(
 	case len(s.Inquiries) >= MaxInquiries:
 		return nil, decider.Refuse("decision/inquiries-full")
 	}
+
 	return event(&eventv1.InquiryMade{Number: uint32(len(s.Inquiries) + 1), Text: c.Text.GetSealed()}), nil
 }
 
@@ -49,6 +50,7 @@ func answerInquiry(
 	case c.Text.GetSealed() == nil:
 		return nil, decider.Refuse("decision/inquiry-empty")
 	}
+
 	return event(&eventv1.InquiryAnswered{Number: c.Number, Text: c.Text.GetSealed()}), nil
 }
 
@@ -58,6 +60,7 @@ func (s *State) foldInquiry(f decider.Fact) {
 		s.Inquiries = append(slices.Clip(s.Inquiries), Inquiry{Text: f.Words("text", e.Text), AskedAt: at})
 		return
 	}
+
 	e := f.Event.GetInquiryAnswered()
 	if n := int(e.Number); n >= 1 && n <= len(s.Inquiries) {
 		s.Inquiries = slices.Clone(s.Inquiries)

@@ -90,6 +90,7 @@ func TestDeadlineIsStoredWithTheVote(t *testing.T) {
 
 func TestMinutesAreContestedByAMemberOnceVotingIsClosed(t *testing.T) {
 	t.Parallel()
+
 	settled := &eventv1.DisputeSettled{By: "p1", Text: sealed}
 	over := given(t, open(), closed)
 	given(t, open()).When(contest).Refused("decision/not-closed")
@@ -100,6 +101,7 @@ func TestMinutesAreContestedByAMemberOnceVotingIsClosed(t *testing.T) {
 	over.When(propose).Refused("decision/not-contested")
 	over.Given(contested).When(&commandv1.SettleDispute{By: "x9"}).Refused("decision/not-enrolled")
 	over.Given(contested, settled).When(contest).Then(contested)
+
 	if s := over.Given(contested).State(); !s.Disputed || s.DisputedSeq != 4 {
 		t.Errorf("the contest is not noted: %v %d", s.Disputed, s.DisputedSeq)
 	}
@@ -117,6 +119,7 @@ func TestStruckDecisionCanBePosedAgain(t *testing.T) {
 	struck.When(end).Refused("decision/unknown")
 	struck.When(&commandv1.SettleDispute{}).Refused("decision/unknown")
 	struck.When(pose).Then(posed)
+
 	s := struck.Given(posed).State()
 	if s.Phase != decision.Posed || s.Charter != nil || s.Ballots != nil || s.Outcome != 0 || s.Disputed || s.FirstSeq != 1 || s.PosedSeq != 8 {
 		t.Errorf("something of the struck decision came back: %+v", s)
@@ -130,6 +133,7 @@ func TestADecisionTakesNoOtherCommands(t *testing.T) {
 
 func TestCorrectionReplacesTheWholeRecord(t *testing.T) {
 	t.Parallel()
+
 	steps := []*commandv1.Command{decidertest.Command(pose), decidertest.Command(write(simple)), decidertest.Command(openWith(who("u1"))),
 		decidertest.Command(castFor(ballot("u1", no))), decidertest.Command(end)}
 	before := given(t, charter(&eventv1.Rule{Method: consent}), open(all("u1", "u2")...), ballot("u2", yes), closed)
@@ -137,9 +141,11 @@ func TestCorrectionReplacesTheWholeRecord(t *testing.T) {
 	before.When(&commandv1.CorrectDecision{Reason: words, Steps: steps}).Then(corrected...)
 	s := before.Given(corrected...).State()
 	fresh := decidertest.For(t, rules).Given(corrected[1:]...).State()
+
 	if s.Corrections != 1 || s.FirstSeq != 1 || len(s.CorrectedBecause) != 1 || s.CorrectedBecause[0].Commit != "c6" {
 		t.Errorf("corrections %d because of %v, first posed %d", s.Corrections, s.CorrectedBecause, s.FirstSeq)
 	}
+
 	s.CorrectedBecause, s.Rewrites, s.Corrected = nil, nil, nil
 	s.Corrections, s.FirstSeq, fresh.FirstSeq = 0, 0, 0
 	for _, x := range []*decision.State{s, fresh} { // only the positions in the log may differ
@@ -149,6 +155,7 @@ func TestCorrectionReplacesTheWholeRecord(t *testing.T) {
 			x.Ballots[id] = b
 		}
 	}
+
 	if diff := decidertest.Differ(fresh, s); diff != "" {
 		t.Errorf("something of the old record survived the correction:\n%s", diff)
 	}
@@ -157,9 +164,11 @@ func TestCorrectionReplacesTheWholeRecord(t *testing.T) {
 func TestCorrectionWithInvalidStepIsRefused(t *testing.T) {
 	t.Parallel()
 	step := decidertest.Command
+
 	correct := func(steps ...*commandv1.Command) *commandv1.CorrectDecision {
 		return &commandv1.CorrectDecision{Steps: steps}
 	}
+
 	given(t).When(correct()).Refused("decision/correction-empty")
 	given(t).When(correct(step(end))).Refused("decision/unknown")
 	given(t).When(correct(step(pose), step(openWith(who("x9"))))).Refused("decision/not-enrolled")
@@ -181,6 +190,7 @@ func TestAnIDNamesInitiativeSessionAndDecision(t *testing.T) {
 	if initiative != "csm" || session != "csm:2026-03-05" || own != "d1" {
 		t.Errorf("taken apart: %s %s %s", initiative, session, own)
 	}
+
 	for _, id := range []string{"", "d1", "csm:d1"} {
 		if i, s, own := decision.Split(id); i != "" || s != "" || own != id {
 			t.Errorf("%q is no full id, taken apart: %q %q %q", id, i, s, own)

@@ -48,6 +48,7 @@ func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*even
 	if !s.AwaitsLot() {
 		return nil, nil
 	}
+
 	if len(s.Options) == 0 {
 		drawn, err := s.drawn(c, yesAndNo, 1)
 		if err != nil {
@@ -55,11 +56,13 @@ func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*even
 		}
 		return s.closedByLot(&eventv1.LotDrawn{Seed: c.Seed, Winners: drawn}, at), nil
 	}
+
 	count := s.Chosen()
 	drawn, err := s.drawn(c, s.Tied, max(1, int(s.Charter.Rule.Places))-len(count.Winners))
 	if err != nil {
 		return nil, err
 	}
+
 	lot := &eventv1.LotDrawn{Seed: c.Seed, Winners: append(s.Names(count.Winners), drawn...)}
 	return append([]*eventv1.Event{eventv1.NewEvent(at, lot)}, s.dueWhenAdopted(at)...), nil
 }
@@ -78,6 +81,7 @@ func (s *State) drawn(c *commandv1.DrawLot, tied []string, places int) ([]string
 	case c.Seed == "" || !s.fromMinutes && !bytes.Equal(options.SeedHash(c.Seed), s.Lot.Hash):
 		return nil, decider.Refuse("decision/lot-seed")
 	}
+
 	return options.Drawn(c.Seed, tied)[:places], nil
 }
 
@@ -88,9 +92,11 @@ func (s *State) closedByLot(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []
 		Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
 		Tally:  s.Tally, Stated: s.StatedOutcome, Box: s.Opened, Lot: lot}
 	var due []*eventv1.Event
+
 	if lot.Winners[0] == yesAndNo[0] {
 		closed.Outcome, due = eventv1.Outcome_OUTCOME_ADOPTED, s.dueWhenAdopted(at)
 	}
+
 	return append([]*eventv1.Event{eventv1.NewEvent(timestamppb.New(s.ClosedAt), closed)}, due...)
 }
 

@@ -29,6 +29,7 @@ func lotOnDays() (*commandv1.WriteCharter, *eventv1.CharterWritten) {
 
 func TestDrawLot_RequiresTheCommittedSeed(t *testing.T) {
 	t.Parallel()
+
 	asked, written := lotOnDays()
 	given(t).When(asked).Then(written)
 	opened := open(all("u1", "u2")...)
@@ -44,13 +45,16 @@ func TestDrawLot_RequiresTheCommittedSeed(t *testing.T) {
 	closed := level.Given(undecidedYet)
 	closed.When(&commandv1.DrawLot{Seed: seed}).Then(drawn)
 	closed.When(&commandv1.DrawLot{Seed: "another"}).Refused("decision/lot-seed")
+
 	// Only imported minutes may report a draw by hand.
 	closed.When(&commandv1.DrawLot{Drawn: []string{"sat"}}).Refused("decision/lot-seed")
 	closed.Given(drawn).When(&commandv1.DrawLot{Seed: seed}).Then()
+
 	s := closed.Given(drawn).State()
 	if s.Outcome != adopted || len(s.Winners) != 1 || s.Winners[0] != first || len(s.Tied) != 0 || len(s.Lot.Among) != 2 || s.Lot.Seq == 0 {
 		t.Errorf("%v, won %v, level %v, %+v", s.Outcome, s.Winners, s.Tied, s.Lot)
 	}
+
 	// Without a tie.
 	level.Given(picks("u2", "sat"), &eventv1.VotingClosed{
 		Outcome: adopted, Winners: []string{"sat"},
@@ -72,10 +76,12 @@ func TestImportedMinutesStateLotsDrawnByHand(t *testing.T) {
 // vote, which cannot be counted again.
 func TestDrawLot_KeepsOptionsAlreadyWon(t *testing.T) {
 	t.Parallel()
+
 	_, written := lotOnDays()
 	written.Charter.Rule.Method, written.Charter.Rule.Places = approval, 2
 	written.Charter.Secret, written.Charter.Boxed = true, true
 	s := given(t, written, &eventv1.VotingOpened{Electors: all(eleven...), Box: box, LotHash: written.LotHash})
+
 	// With six ballots the figures are published, with two they are not.
 	for _, among := range [][]string{eleven[:2], eleven[:6]} {
 		var ballots []decision.SecretBallot
@@ -86,12 +92,14 @@ func TestDrawLot_KeepsOptionsAlreadyWon(t *testing.T) {
 			}
 			ballots = append(ballots, decision.SecretBallot{Participant: who, Selection: chosen.Selection, InPerson: true, Receipt: []byte("r-" + who)})
 		}
+
 		closed := &eventv1.VotingClosed{Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, Winners: []string{"sat"}, Tied: []string{"sun", "mon"},
 			Box: &eventv1.BoxOpened{Telling: outcome, Receipts: receipts(among)}}
 		if len(among) >= decision.FewestInSecret {
 			closed.Box.Telling, closed.Box.TookPart = allTotals, among
 			closed.Box.Options = []*eventv1.OptionFigure{{Option: "sat", Votes: 4}, {Option: "sun", Votes: 3}, {Option: "mon", Votes: 3}, {Option: "none"}}
 		}
+
 		s.When(counting(s, ballots...)).Then(closed)
 		s.Given(closed).When(&commandv1.DrawLot{Seed: seed}).Then(&eventv1.LotDrawn{Seed: seed, Winners: []string{"sat", options.Drawn(seed, []string{"sun", "mon"})[0]}})
 	}
@@ -100,12 +108,14 @@ func TestDrawLot_KeepsOptionsAlreadyWon(t *testing.T) {
 // Corrected minutes cannot claim that no decision was made after a lot decided.
 func TestCorrectionKeepsLotOfSecretVote(t *testing.T) {
 	t.Parallel()
+
 	_, written := lotOnDays()
 	written.Charter.Secret, written.Charter.Boxed = true, true
 	drawn := options.Drawn(seed, []string{"sat", "mon"})[0]
 	done := given(t, written, &eventv1.VotingOpened{Electors: all(eleven...), Box: box, LotHash: written.LotHash},
 		&eventv1.VotingClosed{Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, Tied: []string{"sat", "mon"}, Box: &eventv1.BoxOpened{Telling: outcome}},
 		&eventv1.LotDrawn{Seed: seed, Winners: []string{drawn}})
+
 	// As a corrected minutes file does.
 	correct := func(stated eventv1.Outcome, winners ...string) *commandv1.Command {
 		rule := days(&eventv1.Rule{Method: byOne})
@@ -113,8 +123,10 @@ func TestCorrectionKeepsLotOfSecretVote(t *testing.T) {
 		return decidertest.Asked(importer, &commandv1.CorrectDecision{Reason: words, Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Asked(importer, rule), decidertest.Asked(importer, openWith(all(eleven...)...)),
 			decidertest.Asked(importer, &commandv1.ReportTally{Tally: &eventv1.TallyReported{TookPart: eleven}}), decidertest.Asked(importer, &commandv1.CloseVoting{Stated: stated, Winners: winners})}})
 	}
+
 	done.When(correct(undecided)).Refused("decision/secret-as-counted")
 	done.When(correct(adopted, "sun")).Refused("decision/secret-as-counted")
+
 	if _, err := decision.Decide(done.State(), correct(adopted, drawn), roll, decidertest.Now); err != nil {
 		t.Errorf("what came out cannot be written down: %v", err)
 	}
@@ -123,6 +135,7 @@ func TestCorrectionKeepsLotOfSecretVote(t *testing.T) {
 // tiedByLot is a closed vote, two for and two against, in which a lot decides.
 func tiedByLot(t *testing.T, opener *eventv1.Actor) decidertest.Scenario[decision.State] {
 	t.Helper()
+
 	written := charter(&eventv1.Rule{Method: majority, Tie: eventv1.Tie_TIE_LOT})
 	written.Lot, written.LotHash, written.Charter.Due = sealed, options.SeedHash(seed), "2030-01-01"
 	opened := open(all("u1", "u2", "p1", "p2")...)
@@ -135,6 +148,7 @@ func tiedByLot(t *testing.T, opener *eventv1.Actor) decidertest.Scenario[decisio
 		Tally: &eventv1.Tally{For: 2, Against: 2},
 	}
 	voting.When(end).Then(closed)
+
 	return voting.Given(closed)
 }
 
@@ -148,28 +162,34 @@ func smallest(seed string, among ...string) string {
 
 func TestDrawLot_DecidesBetweenYesAndNo(t *testing.T) {
 	t.Parallel()
+
 	level := tiedByLot(t, lead)
 	if s := level.State(); !s.AwaitsLot() || s.Undecided() != "lot_awaited" {
 		t.Errorf("no lot is awaited: %s", s.Undecided())
 	}
+
 	level.When(&commandv1.DrawLot{Seed: "another"}).Refused("decision/lot-seed")
 	level.When(&commandv1.DrawLot{Drawn: []string{"for"}}).Refused("decision/lot-seed")
+
 	events, err := decision.Decide(
 		level.State(), decidertest.Command(&commandv1.DrawLot{Seed: seed}), roll, decidertest.Now,
 	)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	closed := events[0].GetVotingClosed()
 	if closed.GetLot().GetSeed() != seed || !slices.Equal(closed.Lot.Winners, []string{smallest(seed, "for", "against")}) {
 		t.Fatalf("%v", events)
 	}
+
 	level.Given(closed).When(&commandv1.DrawLot{Seed: seed}).Then()
 }
 
 // Both results occur, and programs that do not know the field `lot` read the same outcome.
 func TestDrawLot_ClosesTheVoteAgain(t *testing.T) {
 	t.Parallel()
+
 	level := tiedByLot(t, importer)
 	for drawn, want := range map[string]eventv1.Outcome{"for": adopted, "against": rejected} {
 		events, err := decision.Decide(
@@ -178,11 +198,13 @@ func TestDrawLot_ClosesTheVoteAgain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		// Only an adopted decision has a day by which it is due.
 		if closed := events[0].GetVotingClosed(); closed.GetOutcome() != want || closed.Tally.GetFor() != 2 ||
 			len(events) != map[string]int{"for": 2, "against": 1}[drawn] {
 			t.Errorf("%s: %v", drawn, events)
 		}
+
 		without := proto.CloneOf(events[0])
 		without.GetVotingClosed().Lot = nil
 		for name, e := range map[string]*eventv1.Event{"knows lots": events[0], "does not": without} {
@@ -195,6 +217,7 @@ func TestDrawLot_ClosesTheVoteAgain(t *testing.T) {
 			}
 		}
 	}
+
 	for _, drawn := range [][]string{{"abstain"}, {"for", "against"}} {
 		level.When(decidertest.Asked(importer, &commandv1.DrawLot{Drawn: drawn})).Refused("decision/lot-among-others")
 	}

@@ -56,22 +56,27 @@ func (m *machine) ask(t *rapid.T, body proto.Message) bool {
 	cmd := decidertest.Command(body)
 	before := m.replay(t)
 	events, err := decision.Decide(m.state, cmd, roll, decidertest.Now)
+
 	if diff := decidertest.Differ(before, m.state); diff != "" {
 		t.Fatalf("Decide changed the state, or the fold is not that of the bytes:\n%s", diff)
 	}
+
 	if err != nil {
 		if decider.CodeOf(err) == "" || len(events) > 0 {
 			t.Fatalf("refused with %v, and gives %v", err, events)
 		}
 		return false
 	}
+
 	if len(events) == 0 {
 		return true
 	}
+
 	raw, err := proto.Marshal(&eventv1.Commit{Version: uint64(len(m.log) + 1), Events: events})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m.log = append(m.log, raw)
 	fold(t, m.state, raw, len(m.log))
 	return true
@@ -123,8 +128,10 @@ func (m *machine) write(t *rapid.T) {
 	case "consent":
 		c.Rule = byConsent
 	}
+
 	ok := m.ask(t, &commandv1.WriteCharter{Charter: c})
 	want(t, "a charter", ok, m.phase == decision.Posed && !(c.Secret && c.Rule.GetMethod() == soleCondition))
+
 	if ok {
 		m.charter = c
 	}
@@ -145,6 +152,7 @@ func (m *machine) open(t *rapid.T) {
 	if m.phase == decision.Posed && m.charter == nil && rapid.Bool().Draw(t, "first a charter") {
 		m.write(t)
 	}
+
 	electors := table(t)
 	for _, e := range electors {
 		switch rapid.SampledFrom([]string{"", "", "", "", "", "", "away", "advises", "recused"}).Draw(t, "trouble") {
@@ -156,9 +164,11 @@ func (m *machine) open(t *rapid.T) {
 			e.Recused = true
 		}
 	}
+
 	if !m.ask(t, openWith(electors...)) {
 		return // the rule may be out of reach of these electors, which has its own test
 	}
+
 	want(t, "an opening", true, m.phase == decision.Posed)
 	m.phase = decision.Open
 	m.asked = b2i(m.byObjection())
@@ -184,8 +194,10 @@ func (m *machine) cast(t *rapid.T) {
 		c.Ballots = append(c.Ballots, b)
 		fine = fine && m.mayVote(b.Participant)
 	}
+
 	ok := m.ask(t, c)
 	want(t, "ballots", ok, m.phase == decision.Open && !m.charter.GetSecret() && !m.reworded && fine)
+
 	if ok {
 		for _, b := range c.Ballots {
 			m.ballots[b.Participant] = b.Choice
@@ -215,6 +227,7 @@ func (m *machine) objections() (stand, were bool) {
 			were = were || m.ballots[id] == no
 		}
 	}
+
 	return stand, were
 }
 
@@ -223,9 +236,11 @@ func (m *machine) round(t *rapid.T) {
 	stand, were := m.objections()
 	ok := m.ask(t, begin(r))
 	may := m.phase == decision.Posed && r != toConsent
+
 	if m.phase == decision.Open {
 		may = r == toAmend && were || r == toConsent && (m.reworded || !stand)
 	}
+
 	want(t, "a round", ok, m.byObjection() && may)
 	if ok && r == toConsent {
 		m.asked++
@@ -239,9 +254,11 @@ func (m *machine) amend(t *rapid.T) {
 	settles := m.phase == decision.Open && m.byObjection() && (m.ballots[whose] == no && !m.settled[whose] || m.raised[whose] && m.votes(whose))
 	ok := m.ask(t, &commandv1.AmendProposal{Text: words, Objector: whose})
 	want(t, "an amendment", ok, m.phase == decision.Posed || m.phase == decision.Open && m.byObjection() && were)
+
 	if !ok {
 		return
 	}
+
 	m.reworded = m.phase == decision.Open
 	if settles {
 		m.settled[whose], m.raised[whose], m.objected = true, false, true
@@ -258,6 +275,7 @@ func (m *machine) move(t *rapid.T) {
 	p := &commandv1.NotePresence{Participant: rapid.SampledFrom([]string{"u1", "u2", "p1", "u9"}).Draw(t, "who"), Present: rapid.Bool().Draw(t, "present")}
 	ok := m.ask(t, p)
 	want(t, "a presence", ok, m.phase == decision.Open && p.Participant != "u9")
+
 	if ok {
 		for _, e := range m.now {
 			if e.Participant == p.Participant {
@@ -273,6 +291,7 @@ func (m *machine) act(t *rapid.T) {
 	ok := m.ask(t, record(a))
 	exists := m.phase == decision.Posed || m.phase == decision.Open || m.phase == decision.Closed
 	want(t, "an act", ok, exists && (a.Kind == putOff || objection && m.phase != decision.Posed || m.phase == decision.Closed))
+
 	if ok && m.phase != decision.Closed {
 		m.putOff = m.putOff || a.Kind == putOff
 		if objection {
@@ -287,9 +306,11 @@ func (m *machine) close(t *rapid.T) {
 	before := m.state.Clone()
 	ok := m.ask(t, end)
 	want(t, "a close", ok, m.phase == decision.Open && !m.reworded || m.phase == decision.Closed)
+
 	if !ok || m.phase == decision.Closed {
 		return
 	}
+
 	m.phase = decision.Closed
 	m.closes++
 	m.outcome = m.counted()
@@ -304,10 +325,12 @@ func (m *machine) counted() eventv1.Outcome {
 			standing[id] = abstain
 		}
 	}
+
 	atOpen, now := count{m.charter.GetRule(), m.atOpen, standing}, count{m.charter.GetRule(), m.now, standing}
 	if m.putOff || !atOpen.quorum() {
 		return undecided
 	}
+
 	return now.outcome()
 }
 
@@ -320,6 +343,7 @@ func (m *machine) reorder(t *rapid.T, before *decision.State) {
 			ids = append(ids, e.Participant)
 		}
 	}
+
 	cast := before.Ballots
 	before.Ballots = nil
 	for _, id := range rapid.Permutation(ids).Draw(t, "order") {
@@ -329,10 +353,12 @@ func (m *machine) reorder(t *rapid.T, before *decision.State) {
 		b.Acts = cast[id].Acts // acts recorded after a ballot still come after it
 		before.Ballots[id] = b
 	}
+
 	events, err := decision.Decide(before, decidertest.Command(end), roll, decidertest.Now)
 	if err != nil || len(events) != 1 {
 		t.Fatalf("closing again: %v, %v", events, err)
 	}
+
 	c := &eventv1.Commit{}
 	if err := proto.Unmarshal(m.log[len(m.log)-1], c); err != nil {
 		t.Fatal(err)
@@ -372,15 +398,18 @@ func (m *machine) correct(t *rapid.T) {
 		steps = append(steps, decidertest.Command(write(simple)), decidertest.Command(openWith(all("u1", "p1")...)),
 			decidertest.Command(castFor(ballot("u1", yes), ballot("p1", no), ballot("p1", yes))), decidertest.Command(end))
 	}
+
 	was := m.state.Corrections
 	ok := m.ask(t, &commandv1.CorrectDecision{Steps: steps})
 	want(t, "a correction", ok, m.phase != decision.Unknown)
+
 	if !ok {
 		return
 	}
 	if m.state.Corrections != was+1 {
 		t.Fatalf("%d corrections after %d", m.state.Corrections, was)
 	}
+
 	disputed := m.disputed
 	m.void(decision.Posed)
 	m.disputed = disputed
@@ -406,11 +435,13 @@ func (m *machine) check(t *rapid.T) {
 	if len(s.Ballots) != len(m.ballots) {
 		t.Fatalf("ballots %v, the model says %v", s.Ballots, m.ballots)
 	}
+
 	for id, c := range m.ballots {
 		if s.Ballots[id].Choice != c {
 			t.Fatalf("ballots %v, the model says %v", s.Ballots, m.ballots)
 		}
 	}
+
 	if !slices.EqualFunc(m.now, s.Electors, func(a, b *eventv1.Elector) bool { return proto.Equal(a, b) }) {
 		t.Fatalf("the electorate is %v, the model says %v", s.Electors, m.now)
 	}
@@ -421,10 +452,12 @@ func (m *machine) check(t *rapid.T) {
 
 func TestInvariantsHoldForAnySequenceOfCommands(t *testing.T) {
 	t.Parallel()
+
 	closed := map[eventv1.Outcome]int{}
 	decidertest.Draws(t, 1, func(t *rapid.T) {
 		m := &machine{state: &decision.State{}}
 		m.void(decision.Unknown)
+
 		t.Repeat(map[string]func(*rapid.T){
 			"": m.check, "pose": m.pose, "write": m.write, "open": m.open, "cast": m.cast, "cast more": m.cast, "cast again": m.cast, "cast on": m.cast, "move": m.move, "round": m.round,
 			"close": func(t *rapid.T) {
@@ -445,16 +478,19 @@ func TestInvariantsHoldForAnySequenceOfCommands(t *testing.T) {
 
 func TestInvariantsHoldForAnyOrderOfRounds(t *testing.T) {
 	t.Parallel()
+
 	anew, closed := 0, map[eventv1.Outcome]int{}
 	decidertest.Draws(t, 1, func(t *rapid.T) {
 		m := &machine{state: &decision.State{}}
 		m.void(decision.Unknown)
 		m.pose(t)
 		m.charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: rapid.SampledFrom([]eventv1.Method{consent, consensus}).Draw(t, "method")}}
+
 		electors := all("u1", "u2", "p1")
 		if !m.ask(t, &commandv1.WriteCharter{Charter: m.charter}) || !m.ask(t, openWith(electors...)) {
 			t.Fatal("a vote by consent does not open")
 		}
+
 		m.phase, m.asked, m.atOpen, m.now = decision.Open, 1, all("u1", "u2", "p1"), electors
 		everyone := func(t *rapid.T) {
 			for _, e := range m.now {
@@ -467,6 +503,7 @@ func TestInvariantsHoldForAnyOrderOfRounds(t *testing.T) {
 				}
 			}
 		}
+
 		t.Repeat(map[string]func(*rapid.T){
 			"": m.check, "everyone answers": everyone, "cast": m.cast, "act": m.act, "amend": m.amend, "move": m.move,
 			"round": func(t *rapid.T) {

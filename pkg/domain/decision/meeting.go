@@ -25,6 +25,7 @@ func During(s *State, in Meeting, cmd *commandv1.Command) error {
 	if !in.Over || cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT {
 		return nil
 	}
+
 	late := false
 	switch cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting:
@@ -34,9 +35,11 @@ func During(s *State, in Meeting, cmd *commandv1.Command) error {
 	default:
 		late = s.Phase == Open && s.ClosesAt.IsZero() && affectsOutcome(cmd)
 	}
+
 	if late {
 		return decider.Refuse("decision/meeting-over")
 	}
+
 	return nil
 }
 
@@ -50,6 +53,7 @@ func affectsOutcome(cmd *commandv1.Command) bool {
 	case *commandv1.Command_RecordAct:
 		return IsObjection(c.RecordAct.GetAct().GetKind())
 	}
+
 	return false
 }
 
@@ -85,6 +89,7 @@ func cancelVoting(s *State, c *commandv1.CancelVoting, keyLost bool, event func(
 	case c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("decision/reason-missing")
 	}
+
 	return event(&eventv1.VotingCancelled{Reason: c.Reason.GetSealed()}), nil
 }
 

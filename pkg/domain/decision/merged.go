@@ -64,6 +64,7 @@ func (s *State) mergeEvents(in Room, at *timestamppb.Timestamp) (events []*event
 	if in.AsOf == 0 || len(in.Merged) == 0 && len(s.Merged) == 0 { // without a room, merges are unknown
 		return nil
 	}
+
 	if i := slices.IndexFunc(s.Merged, func(m Merged) bool { return in.Merged[m.Participant] != m.Into }); i >= 0 {
 		// In reverse, because each merge stores the state that the earlier ones left.
 		for _, m := range slices.Backward(s.Merged[i:]) {
@@ -71,13 +72,16 @@ func (s *State) mergeEvents(in Room, at *timestamppb.Timestamp) (events []*event
 		}
 		return append(events, s.withEvents(events, in).mergeEvents(in, at)...)
 	}
+
 	var seconds []string
 	for _, e := range s.Electors {
 		seconds = append(seconds, e.Participant)
 	}
+
 	for _, a := range in.Seats {
 		seconds = append(seconds, a.Participant)
 	}
+
 	c, seen := s, map[string]bool{}
 	for _, who := range seconds {
 		first := in.Merged[who]
@@ -90,6 +94,7 @@ func (s *State) mergeEvents(in Room, at *timestamppb.Timestamp) (events []*event
 		})
 		events, c = append(events, merged), c.withEvents([]*eventv1.Event{merged}, in)
 	}
+
 	return events
 }
 
@@ -99,6 +104,7 @@ func (s *State) mergedElector(second, first string, in Room) *eventv1.Elector {
 	if was == nil {
 		return own
 	}
+
 	line := proto.CloneOf(cmp.Or(own, was))
 	if own == nil {
 		line.Participant = first
@@ -106,10 +112,12 @@ func (s *State) mergedElector(second, first string, in Room) *eventv1.Elector {
 			line.Constituency, line.EmployedByDepartment, line.SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
 		}
 	}
+
 	line.Present = line.Present || was.Present
 	if was.Present || line.Proxy.GetTo() == second || line.Proxy.GetTo() == first {
 		line.Proxy = nil
 	}
+
 	return line
 }
 
@@ -119,16 +127,19 @@ func mergeElectors(lines []*eventv1.Elector, in Room) []*eventv1.Elector {
 	if len(in.Merged) == 0 {
 		return lines
 	}
+
 	listed := map[string]bool{}
 	for _, e := range lines {
 		listed[e.Participant] = true
 	}
+
 	var all []*eventv1.Elector
 	for _, e := range lines {
 		first := in.Merged[e.Participant]
 		if first != "" && listed[first] {
 			continue
 		}
+
 		if holder := in.Merged[e.Proxy.GetTo()]; first != "" || holder != "" {
 			e = proto.CloneOf(e)
 			e.Participant = cmp.Or(first, e.Participant)
@@ -137,8 +148,10 @@ func mergeElectors(lines []*eventv1.Elector, in Room) []*eventv1.Elector {
 			}
 			listed[first] = true
 		}
+
 		all = append(all, e)
 	}
+
 	return all
 }
 
@@ -149,11 +162,13 @@ func (s *State) collectSeat(participant string) (x voterState) {
 	x.advice, x.advised = s.Advice[participant]
 	x.moved, x.hasMoved = s.presenceSeq[participant]
 	x.left = s.departed[participant]
+
 	for _, j := range s.Joined {
 		if j.Participant == participant {
 			x.joined = append(x.joined, j)
 		}
 	}
+
 	for i, a := range s.Acts {
 		if a.Objector == participant {
 			x.objections = append(x.objections, i)
@@ -162,6 +177,7 @@ func (s *State) collectSeat(participant string) (x voterState) {
 			x.authors = append(x.authors, i)
 		}
 	}
+
 	return x
 }
 
@@ -173,6 +189,7 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 	}
 	var lines []*eventv1.Elector
 	placed := false
+
 	for _, l := range s.Electors {
 		switch {
 		case l.Participant == e.Into || l.Participant == e.Participant && m.first.line == nil:
@@ -189,6 +206,7 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 			lines = append(lines, l)
 		}
 	}
+
 	s.setElectors(lines, mergeElectors(s.AtOpening, Room{Merged: map[string]string{e.Participant: e.Into}}))
 	s.Joined = slices.DeleteFunc(slices.Clone(s.Joined), func(j Joined) bool { return j.Participant == e.Participant })
 	s.renameInActs(m.second, e.Into)
@@ -196,12 +214,14 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 	m.Other = other
 	s.setBallot(e.Into, ballot, m.first.voted || m.second.voted)
 	delete(s.Ballots, e.Participant)
+
 	if m.second.advised {
 		if !m.first.advised {
 			s.Advice[e.Into] = m.second.advice
 		}
 		delete(s.Advice, e.Participant)
 	}
+
 	s.Merged = append(slices.Clone(s.Merged), m)
 }
 
@@ -222,6 +242,7 @@ func (s *State) countingBallot(first, second voterState) (counts Ballot, other *
 		b.Choice == eventv1.Choice_CHOICE_AGAINST:
 		return b, &a
 	}
+
 	return a, &b
 }
 
@@ -230,9 +251,11 @@ func (s *State) setBallot(participant string, b Ballot, voted bool) {
 		delete(s.Ballots, participant)
 		return
 	}
+
 	if s.Ballots == nil {
 		s.Ballots = map[string]Ballot{}
 	}
+
 	s.Ballots[participant] = b
 }
 
@@ -249,12 +272,14 @@ func (s *State) renameInActs(x voterState, to string) {
 	if len(x.objections)+len(x.authors) == 0 {
 		return
 	}
+
 	s.Acts = slices.Clone(s.Acts)
 	for i := range s.Acts {
 		objects, writes := slices.Contains(x.objections, i), slices.Contains(x.authors, i)
 		if !objects && !writes {
 			continue
 		}
+
 		s.Acts[i].ActRecorded = proto.CloneOf(s.Acts[i].ActRecorded)
 		if objects {
 			s.Acts[i].Objector = to
@@ -271,6 +296,7 @@ func (s *State) foldSplit(participant string) {
 	if i < 0 {
 		return
 	}
+
 	m := s.Merged[i]
 	s.Merged = slices.Delete(slices.Clone(s.Merged), i, i+1)
 	var lines []*eventv1.Elector
@@ -289,18 +315,23 @@ func (s *State) foldSplit(participant string) {
 			l = proto.CloneOf(l)
 			l.Proxy.To = participant
 		}
+
 		lines = append(lines, l)
 	}
+
 	if m.second.line != nil {
 		lines = append(lines, m.second.line)
 	}
+
 	s.setElectors(lines, m.electorsAtOpening)
 	s.Joined = append(slices.Clone(s.Joined), m.second.joined...)
 	s.renameInActs(m.second, participant)
+
 	// No ballot was cast since the merge.
 	if counted, _ := s.countingBallot(m.first, m.second); s.Ballots[m.Into].Seq == counted.Seq {
 		s.setBallot(m.Into, m.first.ballot, m.first.voted)
 	}
+
 	s.setBallot(participant, m.second.ballot, m.second.voted)
 	if m.second.advised {
 		if !m.first.advised && s.Advice[m.Into].Seq == m.second.advice.Seq {
@@ -308,6 +339,7 @@ func (s *State) foldSplit(participant string) {
 		}
 		s.Advice[participant] = m.second.advice
 	}
+
 	if m.second.hasMoved {
 		s.presenceSeq = maps.Clone(s.presenceSeq)
 		s.presenceSeq[participant] = m.second.moved
@@ -329,10 +361,12 @@ func (s *State) dropSecondBallots(ballots []SecretBallot) []SecretBallot {
 	if len(s.Merged) == 0 {
 		return ballots
 	}
+
 	voted := map[string]bool{}
 	for _, b := range ballots {
 		voted[b.Participant] = true
 	}
+
 	var all []SecretBallot
 	for _, b := range ballots {
 		if first := s.mergeTarget(b.Participant); first != "" {
@@ -343,6 +377,7 @@ func (s *State) dropSecondBallots(ballots []SecretBallot) []SecretBallot {
 		}
 		all = append(all, b)
 	}
+
 	return all
 }
 

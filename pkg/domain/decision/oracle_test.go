@@ -27,6 +27,7 @@ func (c count) voters() []*eventv1.Elector {
 			}
 		}
 	}
+
 	return v
 }
 
@@ -114,12 +115,14 @@ func (c count) quorum() bool {
 		if q.Fraction != nil && (all > 0 && big.NewRat(here, all).Cmp(ratio(q.Fraction)) < 0) {
 			return false
 		}
+
 		for code, n := range q.Constituencies {
 			if c.heads(c.there, sitsFor(code)) < int64(n) {
 				return false
 			}
 		}
 	}
+
 	if c.rule.GetMethod() == constituencies {
 		for _, part := range c.rule.Constituencies {
 			if c.heads(c.there, sitsFor(part.Of...)) < int64(part.MinPresent) {
@@ -127,6 +130,7 @@ func (c count) quorum() bool {
 			}
 		}
 	}
+
 	return true
 }
 
@@ -165,9 +169,11 @@ func (c count) threshold(t *eventv1.Threshold, b eventv1.Base, codes ...string) 
 		}
 		passes = inFavour.Cmp(half) > 0
 	}
+
 	if passes {
 		return holdy
 	}
+
 	return fails
 }
 
@@ -180,6 +186,7 @@ func (c count) outcome() eventv1.Outcome {
 	if c.heads(c.chose(no), func(e *eventv1.Elector) bool { return e.Standing == vetoing }) > 0 || c.heads(c.chose(no), named(c.rule.Veto...)) > 0 {
 		return rejected
 	}
+
 	return c.byMethod()
 }
 
@@ -249,6 +256,7 @@ func (c count) decide(verdicts ...string) eventv1.Outcome {
 		}
 		tied = tied || v == ties
 	}
+
 	switch {
 	case !tied, c.rule.Tie == chair && c.heads(named(c.rule.Chair), c.chose(yes)) > 0, !c.names():
 		return c.passed()

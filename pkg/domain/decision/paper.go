@@ -34,6 +34,7 @@ func givePaperCodes(s *State, c *commandv1.GivePaperCodes, roll Roll, at *timest
 	case len(c.Participants) == 0:
 		return nil, decider.Refuse("decision/no-ballot")
 	}
+
 	for i, who := range c.Participants {
 		if slices.Contains(c.Participants[:i], who) {
 			return nil, decider.Refuse("decision/elector-twice", "participant", who)
@@ -41,6 +42,7 @@ func givePaperCodes(s *State, c *commandv1.GivePaperCodes, roll Roll, at *timest
 		if err := enrolled(roll, who); err != nil {
 			return nil, err
 		}
+
 		if s.Phase == Open { // before the opening the electorate is not final
 			if e := s.Standing(who); e == nil {
 				return nil, decider.Refuse("decision/not-in-electorate", "participant", who)
@@ -48,8 +50,10 @@ func givePaperCodes(s *State, c *commandv1.GivePaperCodes, roll Roll, at *timest
 				return nil, decider.Refuse("decision/no-vote", "participant", who)
 			}
 		}
+
 		events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeGiven{Participant: who}))
 	}
+
 	return events, nil
 }
 
@@ -68,11 +72,13 @@ func (s *State) PaperCodeOf(participant string) uint64 {
 	if s.Phase != Posed && s.Phase != Open {
 		return 0
 	}
+
 	for _, c := range slices.Backward(s.PaperCodes) {
 		if c.Participant == participant && !c.Ended {
 			return c.Seq
 		}
 	}
+
 	return 0
 }
 

@@ -9,6 +9,7 @@ import (
 
 func TestPaperCodesRequireASecretVote(t *testing.T) {
 	t.Parallel()
+
 	give := func(who ...string) *commandv1.GivePaperCodes { return &commandv1.GivePaperCodes{Participants: who} }
 	u1, u2 := &eventv1.PaperCodeGiven{Participant: "u1"}, &eventv1.PaperCodeGiven{Participant: "u2"}
 

@@ -20,9 +20,11 @@ func indexElectors(electors []*eventv1.Elector) Places {
 	for i, e := range slices.Backward(electors) {
 		p[e.Participant] = i
 	}
+
 	if len(p) < len(electors) {
 		return nil
 	}
+
 	return p
 }
 
@@ -35,10 +37,12 @@ func (s *State) indexOfElector(participant string) int {
 	} else if ok || n > len(s.Electors) || n > 0 && s.electorIndex[s.Electors[n-1].Participant] != n-1 {
 		n = 0
 	}
+
 	for i := n; i < len(s.Electors); i++ {
 		if s.Electors[i].Participant == participant {
 			return i
 		}
 	}
+
 	return -1
 }

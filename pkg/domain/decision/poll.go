@@ -72,6 +72,7 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		p.veto = append(p.veto, e.Standing == eventv1.Standing_STANDING_VETO || slices.Contains(r.GetVeto(), e.Participant))
 		p.required = append(p.required, slices.Contains(r.GetRequiresFor(), e.Participant))
 	}
+
 	p.chair, p.holder, p.mustFor = p.Index(r.GetChair()), p.Index(r.GetHolder()), len(distinct(r.GetRequiresFor()))
 	switch r.GetMethod() {
 	case eventv1.Method_METHOD_CONSTITUENCIES:
@@ -88,6 +89,7 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		p.addCondition(nil, r.GetBase(), 0)
 		p.conditions[0].kind = all
 	}
+
 	p.quorate = p.Quorate(nil)
 	return p
 }
@@ -123,12 +125,14 @@ func (p *Poll) addCondition(t *eventv1.Threshold, base eventv1.Base, minPresent 
 	if c.base == eventv1.Base_BASE_UNSPECIFIED {
 		c.base = eventv1.Base_BASE_CAST
 	}
+
 	switch x := t.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
 		c.kind, c.num = votes, x.Votes
 	case *eventv1.Threshold_Fraction:
 		c.kind, c.num, c.den = share, uint64(x.Fraction.Numerator), uint64(x.Fraction.Denominator)
 	}
+
 	for i, v := range p.Voters {
 		if len(of) > 0 && !slices.Contains(of, v.Constituency) {
 			continue
@@ -140,6 +144,7 @@ func (p *Poll) addCondition(t *eventv1.Threshold, base eventv1.Base, minPresent 
 			c.presentWeight += v.Weight
 		}
 	}
+
 	p.conditions = append(p.conditions, c)
 }
 
@@ -149,6 +154,7 @@ func (p *Poll) countDeparted(i int) {
 	if p.votedAndLeft == nil {
 		p.votedAndLeft = make([]bool, len(p.Voters))
 	}
+
 	p.votedAndLeft[i] = true
 	for k := range p.conditions {
 		if p.conditions[k].in[i] {
@@ -190,6 +196,7 @@ func (p *Poll) DependsOnTurnout() bool {
 			return true
 		}
 	}
+
 	return slices.Contains(p.veto, true)
 }
 
@@ -233,6 +240,7 @@ func (p *Poll) newSums() *sums {
 			s.silent++
 		}
 	}
+
 	return s
 }
 
@@ -241,6 +249,7 @@ func (p *Poll) add(s *sums, i int, c eventv1.Choice, sign int) {
 	if c == eventv1.Choice_CHOICE_UNSPECIFIED {
 		return
 	}
+
 	w := uint64(sign) * p.Voters[i].Weight // two's complement: adding the negative weight subtracts
 	switch c {
 	case eventv1.Choice_CHOICE_FOR:
@@ -252,19 +261,23 @@ func (p *Poll) add(s *sums, i int, c eventv1.Choice, sign int) {
 	default:
 		s.total.Abstain += w
 	}
+
 	s.answered += sign
 	if p.Voters[i].Here {
 		s.silent -= sign
 	}
+
 	if c == eventv1.Choice_CHOICE_FOR {
 		s.headsFor += sign
 		if p.required[i] {
 			s.requiredFor += sign
 		}
 	}
+
 	if c == eventv1.Choice_CHOICE_AGAINST && p.veto[i] {
 		s.vetoes += sign
 	}
+
 	mine := c
 	if sign < 0 {
 		mine = eventv1.Choice_CHOICE_UNSPECIFIED
@@ -313,11 +326,13 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
 			s.no[k] += t.GetByConstituency()[code].GetAgainst()
 		}
 	}
+
 	for _, id := range t.GetTookPart() {
 		if i := p.Index(id); i >= 0 && p.Voters[i].Here {
 			s.silent--
 		}
 	}
+
 	// Totals give the number of people in favour only if every ballot weighs one; secret votes refuse
 	// min_members_for with weights.
 	s.headsFor, s.answered = int(s.total.For), len(t.GetTookPart())
@@ -325,6 +340,7 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
 		s.answered = int(min(sum(t.GetTotal()), uint64(len(p.Voters))))
 		s.silent = max(0, s.silent-s.answered)
 	}
+
 	return s
 }
 
@@ -335,18 +351,22 @@ func (p *Poll) applyRule(s *sums) Result {
 		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
 		return r
 	}
+
 	if !p.quorate {
 		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
 		return r
 	}
+
 	if s.answered == 0 {
 		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 		return r
 	}
+
 	if s.vetoes > 0 {
 		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_VETO
 		return r
 	}
+
 	switch p.rule.Method {
 	case eventv1.Method_METHOD_SOLE:
 		switch s.holder {
@@ -370,9 +390,11 @@ func (p *Poll) applyRule(s *sums) Result {
 	default:
 		r.Outcome, r.Reason = p.thresholds(s)
 	}
+
 	if r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && p.lacksRequired(s) {
 		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	}
+
 	return r
 }
 
@@ -386,6 +408,7 @@ func (p *Poll) thresholds(s *sums) (eventv1.Outcome, eventv1.OutcomeReason) {
 	if p.lacksRequired(s) { // rejected in any case, so a tie must not defer it
 		return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	}
+
 	tie := false
 	for k := range p.conditions {
 		switch p.conditions[k].passes(s.yes[k], s.no[k]) {
@@ -395,6 +418,7 @@ func (p *Poll) thresholds(s *sums) (eventv1.Outcome, eventv1.OutcomeReason) {
 			tie = true
 		}
 	}
+
 	switch {
 	case !tie:
 		return eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
@@ -435,9 +459,11 @@ func (c *condition) passes(yes, no uint64) verdict {
 		}
 		ok = 2*yes > base
 	}
+
 	if ok {
 		return passed
 	}
+
 	return failed
 }
 
@@ -468,33 +494,40 @@ func (p *Poll) Quorate(without func(i int) bool) bool {
 		if c.minPresent == 0 {
 			continue
 		}
+
 		here := 0
 		for i, v := range p.Voters {
 			if c.in[i] && v.Here && (without == nil || !without(i)) {
 				here++
 			}
 		}
+
 		if here < c.minPresent {
 			return false
 		}
 	}
+
 	q := p.rule.GetQuorum()
 	if q == nil {
 		return true
 	}
+
 	byConstituency := map[string]int{}
 	for i, v := range p.Voters {
 		if v.Here && (without == nil || !without(i)) {
 			byConstituency[v.Constituency]++
 		}
 	}
+
 	if p.attendance(without) < p.quorumNeeded() {
 		return false
 	}
+
 	for code, n := range q.Constituencies {
 		if byConstituency[code] < int(n) {
 			return false
 		}
 	}
+
 	return true
 }

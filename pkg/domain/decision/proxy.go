@@ -29,10 +29,12 @@ func (s *State) enterProxies(lines []*eventv1.Elector, actor *eventv1.Actor, at 
 	if !isLive(actor) { // imported minutes describe the past
 		return nil
 	}
+
 	before := map[string]*eventv1.Proxy{}
 	for _, e := range s.Planned {
 		before[e.Participant] = e.Proxy
 	}
+
 	for _, e := range lines {
 		if e.Proxy == nil {
 			continue
@@ -40,6 +42,7 @@ func (s *State) enterProxies(lines []*eventv1.Elector, actor *eventv1.Actor, at 
 		if s.proxiesEnded[e.Participant] {
 			return decider.Refuse("decision/proxy-ended", "participant", e.Participant)
 		}
+
 		e.Proxy.EnteredBy, e.Proxy.EnteredAt = actor.GetParticipant(), timestamppb.New(at)
 		if was := before[e.Participant]; was.GetTo() == e.Proxy.To {
 			e.Proxy.EnteredBy, e.Proxy.EnteredAt = was.EnteredBy, was.EnteredAt // unset in older records
@@ -48,6 +51,7 @@ func (s *State) enterProxies(lines []*eventv1.Elector, actor *eventv1.Actor, at 
 			return decider.Refuse("decision/proxy-to-recorder", "participant", e.Participant)
 		}
 	}
+
 	return nil
 }
 
@@ -56,10 +60,12 @@ func (s *State) keepOwnProxies(c *eventv1.Charter, lines []*eventv1.Elector, act
 	if !isLive(actor) {
 		return lines
 	}
+
 	for _, was := range s.Planned {
 		if !givenBySelf(was) {
 			continue
 		}
+
 		line := proto.CloneOf(was)
 		if i := lineOf(lines, was.Participant); i >= 0 {
 			line = proto.CloneOf(lines[i])
@@ -67,10 +73,12 @@ func (s *State) keepOwnProxies(c *eventv1.Charter, lines []*eventv1.Elector, act
 		} else if line.Standing = defaultStanding(c, was.Constituency); !admitsArrivals(c) {
 			continue
 		}
+
 		if !line.Present && Binding(line.Standing) {
 			lines = withLine(lines, line)
 		}
 	}
+
 	return lines
 }
 
@@ -89,6 +97,7 @@ func withoutAbsentHolders(lines []*eventv1.Elector, in *Room) []*eventv1.Elector
 			lines = withoutProxy(lines, e.Participant)
 		}
 	}
+
 	return lines
 }
 
@@ -105,23 +114,28 @@ func giveProxy(
 	if err != nil {
 		return nil, err
 	}
+
 	if s.Phase == Posed {
 		lines = s.expectedElectorate(lines, in)
 	}
+
 	var line *eventv1.Elector
 	if i := lineOf(lines, c.Participant); i >= 0 {
 		line = proto.CloneOf(lines[i])
 	} else if s.Phase == Posed && admitsArrivals(s.Charter) {
 		line = s.electorFor(c.Participant, in.here(c.Participant), in.Roll)
 	}
+
 	var holder *eventv1.Elector
 	if i := lineOf(lines, c.To); i >= 0 {
 		holder = lines[i]
 	}
+
 	holderHere := in.here(c.To)
 	if in.AsOf == 0 {
 		holderHere = holder == nil || holder.Present
 	}
+
 	capacity, enrolled := in.Roll(c.To)
 	switch {
 	case line == nil:
@@ -147,12 +161,15 @@ func giveProxy(
 	case holder.GetProxy() != nil:
 		return nil, decider.Refuse("decision/proxy-chain", "participant", c.Participant)
 	}
+
 	if givenBySelf(line) && line.Proxy.To == c.To && line.Proxy.Instructed == c.Instructed {
 		return nil, nil
 	}
+
 	line.Proxy = &eventv1.Proxy{
 		To: c.To, Instructed: c.Instructed, Constituency: capacity.Constituency, EnteredBy: c.Participant, EnteredAt: at,
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProxyGiven{Elector: line})}, nil
 }
 
@@ -166,6 +183,7 @@ func (s *State) proxyGiven(e *eventv1.Elector) {
 		}
 		s.Electors = withLine(s.Electors, e)
 	}
+
 	if s.proxiesEnded[e.Participant] {
 		s.proxiesEnded = maps.Clone(s.proxiesEnded)
 		delete(s.proxiesEnded, e.Participant)
@@ -185,9 +203,11 @@ func (s *State) linesForProxy(
 	case !s.ClosesAt.IsZero() && at.AsTime().After(s.ClosesAt):
 		return nil, decider.Refuse("decision/too-late")
 	}
+
 	if actor.GetParticipant() != participant {
 		return nil, decider.Refuse("decision/not-your-ballot")
 	}
+
 	return lines, nil
 }
 
@@ -199,14 +219,17 @@ func takeBackProxy(
 	if err != nil {
 		return nil, err
 	}
+
 	if !slices.ContainsFunc(lines, func(e *eventv1.Elector) bool {
 		return e.Participant == c.Participant && e.Proxy != nil
 	}) {
 		return nil, nil
 	}
+
 	if s.HasPaper(c.Participant) { // no one can tell which ballot the holder cast with it
 		return nil, decider.Refuse("decision/paper-taken")
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProxyTakenBack{
 		Participant: c.Participant, WithoutVote: true,
 	})}, nil
@@ -219,14 +242,17 @@ func (s *State) foldProxyEnd(e *eventv1.ProxyTakenBack, f decider.Fact) {
 	} else {
 		s.Electors = withoutProxy(s.Electors, e.Participant)
 	}
+
 	if !e.WithoutVote {
 		s.foldPresence(e.Participant, true, 0, f)
 		return
 	}
+
 	s.proxiesEnded = maps.Clone(s.proxiesEnded)
 	if s.proxiesEnded == nil {
 		s.proxiesEnded = map[string]bool{}
 	}
+
 	s.proxiesEnded[e.Participant] = true
 	delete(s.Ballots, e.Participant)
 }
@@ -252,8 +278,10 @@ func withoutProxy(lines []*eventv1.Elector, participant string) []*eventv1.Elect
 	if i < 0 || lines[i].Proxy == nil {
 		return lines
 	}
+
 	lines = slices.Clone(lines)
 	lines[i] = proto.CloneOf(lines[i])
 	lines[i].Proxy = nil
+
 	return lines
 }

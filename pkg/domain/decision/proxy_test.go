@@ -38,6 +38,7 @@ func TestProxy_NamesItsRecorder(t *testing.T) {
 	asked.When(running(plans(who("u1"), who("u2", away, forged)))).Then(planned(
 		who("u1"), who("u2", away, writtenBy("p1", "u1")),
 	))
+
 	// If another facilitator opens the vote, the proxy keeps its recorder.
 	asked.Given(planned(who("u1"), who("u2", away, writtenBy("p1", "u1")))).
 		When(from(eventv1.Capacity_CAPACITY_FACILITATOR, "u1", openWith(who("u1"), who("u2", away, proxyTo("u1"))))).
@@ -56,6 +57,7 @@ func TestProxy_NeverGoesToItsRecorder(t *testing.T) {
 
 func TestTakeBackProxy(t *testing.T) {
 	t.Parallel()
+
 	back := &commandv1.TakeBackProxy{Participant: "u2"}
 	ended := &eventv1.ProxyTakenBack{Participant: "u2", WithoutVote: true}
 	lines := []*eventv1.Elector{who("u1"), who("p1"), who("u2", away, writtenBy("p1", "u1"))}
@@ -73,9 +75,11 @@ func TestTakeBackProxy(t *testing.T) {
 	voted.When(seated("u2", back)).Then(ended)
 	voted.Given(ended).When(end).Then(closedWith(rejected, 0, 0, 1)) // the ballot cast by proxy no longer counts
 	voted.Given(ended).When(seated("u1", castFor(ballot("u2", yes)))).Refused("decision/absent")
+
 	if e := voted.State().Standing("u2"); e.Proxy == nil {
 		t.Error("the fold changed the event of the log")
 	}
+
 	voted.Given(closed).When(seated("u2", back)).Refused("decision/not-open")
 }
 
@@ -97,10 +101,13 @@ func TestTakeBackProxy_InSecret(t *testing.T) {
 
 func TestGiveProxy(t *testing.T) {
 	t.Parallel()
+
 	give := func(to string) *commandv1.GiveProxy { return &commandv1.GiveProxy{Participant: "u2", To: to} }
+
 	given2 := func(to string) *eventv1.ProxyGiven {
 		return &eventv1.ProxyGiven{Elector: who("u2", away, writtenBy("u2", to))}
 	}
+
 	voting := given(t, charter(simple), open(who("u1"), who("p1"), who("u2", away)))
 	voting.When(seated("u2", give("u1"))).Then(given2("u1"))
 	voting.When(running(give("u1"))).Refused("decision/not-your-ballot")
@@ -115,6 +122,7 @@ func TestGiveProxy(t *testing.T) {
 	ended := &eventv1.ProxyTakenBack{Participant: "u2", WithoutVote: true}
 	held.When(seated("u2", &commandv1.TakeBackProxy{Participant: "u2"})).Then(ended)
 	held.Given(ended).When(seated("u2", give("u1"))).Then(given2("u1")) // the member can change their mind
+
 	// A ballot cast by the first holder is void once the proxy has another holder.
 	changed := held.Given(castBy("u1", ballot("u2", yes))).Given(given2("p1"))
 	if _, cast := changed.State().Ballots["u2"]; cast {
@@ -132,6 +140,7 @@ func TestGiveProxy_LeadersDoNotChangeIt(t *testing.T) {
 		before.When(running(plans(who("u1"), who("p1"), line))).Then(planned(who("u1"), who("p1"), own))
 		before.When(running(openWith(who("u1"), who("p1"), line))).Then(open(who("u1"), who("p1"), own))
 	}
+
 	// If the holder is absent, the vote can still open, and the member has no proxy.
 	before.When(running(openWith(
 		who("u1", away), who("p1"), who("u2", away),

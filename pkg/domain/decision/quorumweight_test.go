@@ -9,11 +9,14 @@ import (
 // The example of the rule book: weights 5, 1 and 1, and at least half of the weight must be present.
 func TestQuorumByWeight(t *testing.T) {
 	t.Parallel()
+
 	half, heavy := &eventv1.Fraction{Numerator: 1, Denominator: 2}, weighing(5)
 	const missed = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
+
 	rule := func(q *eventv1.Quorum) *eventv1.CharterWritten {
 		return charter(&eventv1.Rule{Method: majority, Quorum: q})
 	}
+
 	byWeight := rule(&eventv1.Quorum{Fraction: half, ByWeight: true})
 	alone := open(who("u1", heavy), who("u2", away), who("p1", away))
 	without := open(who("u1", heavy, away), who("u2"), who("p1"))

@@ -43,9 +43,11 @@ func (s *State) replace(f decider.Fact) *Rewrite {
 func (s *State) replaced() {
 	r := s.replacing
 	s.replacing = nil
+
 	if r == nil {
 		return
 	}
+
 	s.Corrected = append(slices.Clip(s.Corrected), *r)
 	if rule, votes := r.Changed(s); rule || votes {
 		s.Rewrites = append(slices.Clip(s.Rewrites), *r)
@@ -87,6 +89,7 @@ func (s *State) SettledCharter() (charter *eventv1.Charter, late bool) {
 		}
 		return was, true
 	}
+
 	return nil, false
 }
 
@@ -96,11 +99,13 @@ func (s *State) Under(charter *eventv1.Charter) *State {
 	if rule != nil && AmongOptions(rule.Method) != (len(s.Options) > 0) {
 		return nil
 	}
+
 	c := s.Clone()
 	c.Rewrites, c.Charter = nil, &eventv1.Charter{}
 	if s.Charter != nil {
 		c.Charter = proto.CloneOf(s.Charter)
 	}
+
 	c.Charter.Rule, c.Charter.Ratification = rule, charter.GetRatification()
 	c.Charter.PrecommittedBy = charter.GetPrecommittedBy()
 	c.ShortAtOpening = asksPresence(rule) && !NewPoll(rule, c.withUnnamed(c.AtOpening)).Quorate(nil)
@@ -108,5 +113,6 @@ func (s *State) Under(charter *eventv1.Charter) *State {
 		r := c.outcome(c.StatedOutcome)
 		c.Outcome, c.OutcomeReason, c.Tally = r.Outcome, r.Reason, r.Tally.message()
 	}
+
 	return c
 }

@@ -39,6 +39,7 @@ func beginRound(s *State, c *commandv1.BeginRound, at *timestamppb.Timestamp, ev
 	if c.Round == eventv1.Round_ROUND_UNSPECIFIED {
 		return nil, decider.Refuse("decision/round-without-name")
 	}
+
 	consent := c.Round == eventv1.Round_ROUND_CONSENT
 	switch {
 	case s.Phase == Closed:
@@ -54,6 +55,7 @@ func beginRound(s *State, c *commandv1.BeginRound, at *timestamppb.Timestamp, ev
 	case s.Phase == Open && !s.objected():
 		return nil, decider.Refuse("decision/nobody-objects")
 	}
+
 	return event(&eventv1.RoundBegun{Round: c.Round}), nil
 }
 
@@ -69,6 +71,7 @@ func (s *State) checkNewRound(at time.Time) error {
 	if !s.ClosesAt.IsZero() && at.After(s.ClosesAt) {
 		return decider.Refuse("decision/too-late")
 	}
+
 	return nil
 }
 
@@ -81,13 +84,16 @@ func amendProposal(s *State, c *commandv1.AmendProposal, roll Roll, at *timestam
 	case c.Text.GetSealed() == nil:
 		return nil, decider.Refuse("decision/text-missing")
 	}
+
 	if err := enrolled(roll, c.Objector); err != nil {
 		return nil, err
 	}
+
 	events := []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProposalAmended{Text: c.Text.GetSealed(), TakesUp: c.TakesUp, Objector: c.Objector})}
 	if slices.Contains(s.Objectors(), c.Objector) {
 		events = append(events, eventv1.NewEvent(at, &eventv1.ActRecorded{Kind: integrated, Objector: c.Objector}))
 	}
+
 	return events, nil
 }
 
@@ -97,12 +103,14 @@ func (s *State) Objectors() []string {
 	if s.Phase != Open || !ByObjection(s.Charter.GetRule()) {
 		return nil
 	}
+
 	var who []string
 	for _, v := range s.Poll().Voters {
 		if s.Choice(v.Participant) == eventv1.Choice_CHOICE_AGAINST || s.objectsWithoutBallot(v.Participant) {
 			who = append(who, v.Participant)
 		}
 	}
+
 	return who
 }
 
@@ -144,10 +152,12 @@ func (s *State) foldRound(r eventv1.Round, at time.Time) {
 	if s.Phase != Open || r != eventv1.Round_ROUND_CONSENT {
 		return
 	}
+
 	s.ConsentRound++
 	s.Reworded = false
 	s.Ballots, s.Secret, s.SecretSeq = nil, nil, 0
 	s.clearMergedBallots()
+
 	s.Claimed, s.ClaimedSeq = eventv1.Outcome_OUTCOME_UNSPECIFIED, 0
 	if !s.ClosesAt.IsZero() && at.After(s.ClosesAt) {
 		s.ClosesAt = time.Time{}
@@ -179,6 +189,7 @@ func (s *State) AskedAgain() *Again {
 	if last < 1 {
 		return nil
 	}
+
 	again := &Again{Before: s.Question}
 	for _, a := range s.Amendments {
 		if a.Round < last {
@@ -186,6 +197,7 @@ func (s *State) AskedAgain() *Again {
 		}
 		again.Changed = again.Changed || a.Round == last
 	}
+
 	for _, a := range s.Acts {
 		if a.Round != last || a.Kind != raised && a.Kind != withdrawn {
 			continue
@@ -195,5 +207,6 @@ func (s *State) AskedAgain() *Again {
 			again.Objections = append(again.Objections, a)
 		}
 	}
+
 	return again
 }

@@ -68,6 +68,7 @@ func TestRoundsAreForConsentOnly(t *testing.T) {
 func TestTheFirstConsentRoundBeginsWithTheVote(t *testing.T) {
 	t.Parallel()
 	given(t, charter(byConsent)).When(begin(toConsent)).Refused("decision/open-voting-first")
+
 	if s := asked(t).State(); s.Round != toConsent || s.ConsentRound != 1 {
 		t.Errorf("round %v, consent round %d", s.Round, s.ConsentRound)
 	}
@@ -81,13 +82,16 @@ func TestAmendmentDuringVoteRequiresAnObjection(t *testing.T) {
 	for _, r := range []eventv1.Round{toPresent, toClarify, toReact} {
 		asked(t).When(begin(r)).Refused("decision/everyone-is-asked")
 	}
+
 	agreed := asked(t, ballot("u1", yes))
 	agreed.When(begin(toAmend)).Refused("decision/nobody-objects")
 	agreed.When(amend).Refused("decision/nobody-objects")
+
 	for _, o := range []proto.Message{ballot("u2", no), objection(raised, "u2")} {
 		agreed.Given(o).When(begin(toAmend)).Then(begun(toAmend))
 		agreed.Given(o).When(amend).Then(reworded)
 	}
+
 	agreed.Given(ballot("u2", no), objection(takenBack, "u2")).When(amend).Then(reworded)
 	agreed.Given(closed).When(begin(toAmend)).Refused("decision/not-open")
 }
@@ -102,6 +106,7 @@ func TestTextCanChangeBeforeAnyVote(t *testing.T) {
 	given(t, charter(simple), open(who("u1"))).When(amend).Refused("decision/text-frozen")
 	given(t, charter(simple), open(who("u1")), closed).When(amend).Refused("decision/text-frozen")
 	asked(t, ballot("u1", no), closed).When(amend).Refused("decision/text-frozen")
+
 	s := given(t, reworded, &eventv1.ProposalAmended{Text: sealed, TakesUp: 3}).State()
 	if len(s.Amendments) != 2 || s.Amendments[1].TakesUp != 3 || s.Amendments[1].Seq != 3 || s.Proposal.Field != "text" || s.Proposal.Commit != "c3" || s.Reworded {
 		t.Errorf("the text is %+v after %+v", s.Proposal, s.Amendments)
@@ -121,17 +126,21 @@ func TestAmendmentSettlesTheObjectionItIntegrates(t *testing.T) {
 
 func TestAmendmentRequiresANewConsentRound(t *testing.T) {
 	t.Parallel()
+
 	changed := asked(t, ballot("u1", yes), ballot("u2", no), ballot("p1", yes), reworded, objection(integrated, "u2"))
 	changed.When(end).Refused("decision/amended-since-asked")
 	changed.When(castFor(ballot("u2", yes))).Refused("decision/amended-since-asked")
 	changed.When(begin(toConsent)).Then(begun(toConsent))
 	anew := changed.Given(begun(toConsent))
+
 	s := anew.State()
 	if s.ConsentRound != 2 || len(s.Ballots) != 0 || s.Reworded || !slices.Equal(s.Awaited(), []string{"u1", "u2", "p1"}) {
 		t.Errorf("round %d, ballots %v, awaited %v", s.ConsentRound, s.Ballots, s.Awaited())
 	}
+
 	anew.When(end).Then(closedWith(undecided, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED))
 	anew.Given(ballot("u1", yes), ballot("u2", yes), ballot("p1", abstain)).When(end).Then(closedWith(adopted, 0, 2, 0, 1))
+
 	// An objection of the first round that was settled does not settle one of the second.
 	anew.Given(ballot("u1", yes), ballot("u2", no), ballot("p1", yes)).When(end).Then(closedWith(rejected, 0, 2, 1))
 }
@@ -139,6 +148,7 @@ func TestAmendmentRequiresANewConsentRound(t *testing.T) {
 // A phone without a connection keeps a ballot and an objection until the text has changed and everyone is asked again.
 func TestResponsesToAnEarlierRoundAreRefused(t *testing.T) {
 	t.Parallel()
+
 	anew := asked(t, ballot("u2", no), reworded, begun(toConsent))
 	for _, round := range []uint32{0, 1, 2} {
 		cast := castFor(ballot("u1", yes))
@@ -157,6 +167,7 @@ func TestResponsesToAnEarlierRoundAreRefused(t *testing.T) {
 func TestNewConsentRoundRequiresAnsweredObjections(t *testing.T) {
 	t.Parallel()
 	asked(t, ballot("u1", yes)).When(begin(toConsent)).Then(begun(toConsent))
+
 	for _, o := range []proto.Message{ballot("u2", no), objection(raised, "u2")} {
 		objected := asked(t, ballot("u1", yes), o)
 		objected.When(begin(toConsent)).Refused("decision/objections-unanswered")
@@ -167,6 +178,7 @@ func TestNewConsentRoundRequiresAnsweredObjections(t *testing.T) {
 		objected.Given(reworded).When(begin(toConsent)).Then(begun(toConsent))
 		objected.Given(objection(takenBack, "u2"), objection(raised, "u2")).When(begin(toConsent)).Refused("decision/objections-unanswered")
 	}
+
 	asked(t, objection(raised, "u2"), ballot("u2", yes)).When(begin(toConsent)).Then(begun(toConsent))
 }
 
@@ -192,6 +204,7 @@ func TestOnlyLaterActsSettleAnObjectingBallot(t *testing.T) {
 
 func TestSuperseded_ByLaterBallotOfObjector(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name  string
 		facts []proto.Message
@@ -224,23 +237,29 @@ func TestAClaimOfAnEarlierRoundIsVoid(t *testing.T) {
 
 func TestNewConsentRoundRemovesAPassedDeadline(t *testing.T) {
 	t.Parallel()
+
 	deadline := decidertest.Now.Add(time.Hour)
 	by := given(t, charter(byConsent), &eventv1.VotingOpened{Electors: all("u1", "u2"), ClosesAt: timestamppb.New(deadline)})
+
 	late := func(body proto.Message) *commandv1.Command {
 		cmd := decidertest.Command(body)
 		cmd.OccurredAt = timestamppb.New(deadline.Add(time.Minute))
 		return cmd
 	}
+
 	by.Given(ballot("u1", yes)).When(late(begin(toConsent))).Refused("decision/too-late")
 	changed := by.Given(ballot("u1", no), reworded)
 	changed.When(late(end)).Refused("decision/amended-since-asked")
 	changed.When(late(begin(toConsent))).Then(begun(toConsent))
+
 	if s := changed.Given(later(time.Minute, begun(toConsent))).State(); !s.ClosesAt.Equal(deadline) {
 		t.Errorf("a round before the deadline moves it to %v", s.ClosesAt)
 	}
+
 	again := changed.Given(later(time.Hour+time.Minute, begun(toConsent)))
 	if s := again.State(); !s.ClosesAt.IsZero() {
 		t.Errorf("the deadline that has passed is still %v", s.ClosesAt)
 	}
+
 	again.When(late(castFor(ballot("u1", yes)))).Then(ballot("u1", yes))
 }

@@ -55,6 +55,7 @@ func roll(participant string) (decision.Capacity, bool) {
 	if participant == "" {
 		return decision.Capacity{}, false
 	}
+
 	code, ok := map[byte]string{'u': "user", 'f': "family", 'p': "professional", 'd': "director"}[participant[0]]
 	return decision.Capacity{Constituency: code}, ok
 }

@@ -36,14 +36,17 @@ func (s *State) SecondCharter(wanted *eventv1.Charter, now time.Time) (*eventv1.
 		s.OutcomeReason != eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM {
 		return nil, decider.Refuse("decision/no-second-call")
 	}
+
 	from := s.OpenedAt.Add(time.Duration(second.AfterMinutes) * time.Minute)
 	if now.Before(from) {
 		minutes := int((from.Sub(now) + time.Minute - 1) / time.Minute)
 		return nil, decider.Refuse("decision/second-call-early", "minutes", strconv.Itoa(minutes))
 	}
+
 	c := proto.CloneOf(s.Charter)
 	c.Rule.Quorum, c.Rule.SecondCall, c.Rule.Call = proto.CloneOf(second.Quorum), nil, SecondCall
 	c.Implementer, c.Due = wanted.GetImplementer(), wanted.GetDue()
+
 	return c, nil
 }
 
@@ -55,6 +58,7 @@ func (s *State) SameVoters(electors []*eventv1.Elector) bool {
 		standing eventv1.Standing
 		weight   uint64
 	}
+
 	votes := func(of []*eventv1.Elector) (all []vote) {
 		for _, e := range of {
 			if Binding(e.Standing) && !e.Recused {
@@ -64,6 +68,7 @@ func (s *State) SameVoters(electors []*eventv1.Elector) bool {
 		slices.SortFunc(all, func(a, b vote) int { return cmp.Compare(a.who, b.who) })
 		return all
 	}
+
 	return slices.Equal(votes(s.AtOpening), votes(electors))
 }
 
@@ -87,6 +92,7 @@ func checkSecondCall(r *eventv1.Rule) error {
 	if !LowerQuorum(r.SecondCall.Quorum, r.Quorum) {
 		return decider.Refuse("decision/second-quorum-not-lower")
 	}
+
 	return nil
 }
 
@@ -103,10 +109,12 @@ func LowerQuorum(second, first *eventv1.Quorum) bool {
 		was != nil && uint64(f.Numerator)*uint64(was.Denominator) > uint64(was.Numerator)*uint64(f.Denominator)) {
 		return false
 	}
+
 	for code, n := range second.GetConstituencies() {
 		if n > first.Constituencies[code] {
 			return false
 		}
 	}
+
 	return true
 }

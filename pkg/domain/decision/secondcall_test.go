@@ -13,9 +13,11 @@ var halfOfAll = &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: 1, Denomi
 
 func TestRuleRefusesSecondCallWithoutLowerQuorum(t *testing.T) {
 	t.Parallel()
+
 	with := func(first, second *eventv1.Quorum) *eventv1.Rule {
 		return &eventv1.Rule{Method: majority, Quorum: first, SecondCall: &eventv1.SecondCall{Quorum: second}}
 	}
+
 	five, users := &eventv1.Quorum{Count: 5}, &eventv1.Quorum{Constituencies: map[string]uint32{"user": 2}}
 	for _, r := range []*eventv1.Rule{
 		with(nil, nil), with(nil, five), with(five, five), with(five, &eventv1.Quorum{Count: 6}), with(five, users),
@@ -23,9 +25,11 @@ func TestRuleRefusesSecondCallWithoutLowerQuorum(t *testing.T) {
 	} {
 		given(t).When(write(r)).Refused("decision/second-quorum-not-lower")
 	}
+
 	for _, r := range []*eventv1.Rule{with(five, nil), with(five, &eventv1.Quorum{Count: 3}), with(halfOfAll, five)} {
 		given(t).When(write(r)).Then(charter(r))
 	}
+
 	third := with(five, nil)
 	third.Call = decision.SecondCall
 	given(t).When(write(third)).Refused("decision/no-third-call")

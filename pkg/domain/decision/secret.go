@@ -36,13 +36,16 @@ func checkBoxed(c *eventv1.Charter) error {
 	if !c.GetBoxed() || r == nil {
 		return nil
 	}
+
 	switch r.Method {
 	case eventv1.Method_METHOD_UNANIMITY, eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS:
 		return decider.Refuse("decision/secret-needs-everyone")
 	}
+
 	if r.Tie == eventv1.Tie_TIE_CHAIR {
 		return decider.Refuse("decision/secret-needs-no-names")
 	}
+
 	return nil
 }
 
@@ -54,10 +57,12 @@ func checkBoxedElectors(c *eventv1.Charter, r *eventv1.Rule, electors []*eventv1
 	if r == nil {
 		return decider.Refuse("decision/secret-without-rule")
 	}
+
 	// The rule may be the group's standing rule, which is unchecked so far.
 	if err := checkBoxed(&eventv1.Charter{Rule: r, Secret: true, Boxed: true}); err != nil {
 		return err
 	}
+
 	p := NewPoll(r, electors)
 	if len(p.Voters) < FewestInSecret {
 		return decider.Refuse("decision/secret-too-few", "there_are", strconv.Itoa(len(p.Voters)), "needs", strconv.Itoa(FewestInSecret))
@@ -65,11 +70,13 @@ func checkBoxedElectors(c *eventv1.Charter, r *eventv1.Rule, electors []*eventv1
 	if slices.ContainsFunc(p.Voters, func(v Voter) bool { return v.Weight != 1 }) {
 		return decider.Refuse("decision/secret-weights")
 	}
+
 	for _, code := range r.Requires {
 		if has := p.heads(code); has < FewestInSecret {
 			return smallSide(code, has)
 		}
 	}
+
 	for k := range p.conditions {
 		c := &p.conditions[k]
 		if c.of != nil && c.members < FewestInSecret {
@@ -79,9 +86,11 @@ func checkBoxedElectors(c *eventv1.Charter, r *eventv1.Rule, electors []*eventv1
 			return decider.Refuse("decision/secret-needs-everyone")
 		}
 	}
+
 	if int(r.MinMembersFor) >= len(p.Voters) {
 		return decider.Refuse("decision/secret-needs-everyone")
 	}
+
 	return nil
 }
 
@@ -102,13 +111,16 @@ func castSecretBallot(s *State, c *commandv1.CastSecretBallot, actor *eventv1.Ac
 	case !inLiveMeeting(actor) || !s.mayCastFor(who, c.Participant):
 		return decider.Refuse("decision/not-your-ballot")
 	}
+
 	if err := s.checkNamedBallot(c.Participant); err != nil {
 		return err
 	}
+
 	selection := c.Selection
 	if err := s.checkChoice(c.Participant, c.Choice, &selection); err != nil {
 		return err
 	}
+
 	return s.checkMayVote(c.Participant, actor.Participant == c.Participant)
 }
 
@@ -149,15 +161,18 @@ func (s *State) Draw(ballots []SecretBallot) *commandv1.Drawn {
 			d.CameForward = append(d.CameForward, b.Participant)
 		}
 	}
+
 	said := func(b *commandv1.DrawnBallot) []byte {
 		// Cannot fail: the message has no required fields.
 		data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(b)
 		return data
 	}
+
 	slices.SortFunc(d.Ballots, func(a, b *commandv1.DrawnBallot) int { return bytes.Compare(said(a), said(b)) })
 	slices.SortFunc(d.Receipts, bytes.Compare)
 	slices.Sort(d.TookPart)
 	slices.Sort(d.CameForward)
+
 	return d
 }
 
@@ -177,11 +192,13 @@ func (s *State) countBox(
 			Evolve(c, decider.Fact{Event: e})
 		}
 	}
+
 	c.Secret = tallyBallots(d.Ballots)
 	c.Secret.TookPart = told.TookPart
 	if len(s.Options) > 0 {
 		c.optionCount = s.countOptions(d.Ballots)
 	}
+
 	r = c.outcome(eventv1.Outcome_OUTCOME_UNSPECIFIED)
 	if len(d.Ballots) < FewestInSecret {
 		if r.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION {
@@ -189,6 +206,7 @@ func (s *State) countBox(
 		}
 		return before, r, told
 	}
+
 	backing, with := s.largestAgreement(c, d.Ballots)
 	switch {
 	case !nearlyUnanimous(backing, len(d.Ballots)):
@@ -203,6 +221,7 @@ func (s *State) countBox(
 	case with(r):
 		told.Telling = eventv1.Telling_TELLING_LARGE_MAJORITY
 	}
+
 	return before, r, told
 }
 
@@ -219,6 +238,7 @@ func (s *State) largestAgreement(c *State, ballots []*commandv1.DrawnBallot) (mo
 			return r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && t.For > t.Against+t.Abstain || r.Outcome == eventv1.Outcome_OUTCOME_REJECTED && t.Against > t.For+t.Abstain
 		}
 	}
+
 	ranked, backed := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_RANKED, map[string]int{}
 	for _, b := range ballots {
 		for _, m := range b.Selection.GetMarks() {
@@ -227,12 +247,14 @@ func (s *State) largestAgreement(c *State, ballots []*commandv1.DrawnBallot) (mo
 			}
 		}
 	}
+
 	first := ""
 	for _, id := range append(s.OptionIDs(), NoneOfThese) {
 		if backed[id] > most {
 			most, first = backed[id], id
 		}
 	}
+
 	return most, func(r Result) bool {
 		if first == NoneOfThese {
 			return r.Outcome == eventv1.Outcome_OUTCOME_REJECTED
@@ -248,6 +270,7 @@ func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
 		if t.ByConstituency[b.Constituency] == nil {
 			t.ByConstituency[b.Constituency] = &eventv1.Tally{}
 		}
+
 		for _, to := range []*eventv1.Tally{t.Total, t.ByConstituency[b.Constituency]} {
 			switch b.Choice {
 			case eventv1.Choice_CHOICE_FOR:
@@ -259,6 +282,7 @@ func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
 			}
 		}
 	}
+
 	return t
 }
 
@@ -282,6 +306,7 @@ func (s *State) countOptions(ballots []*commandv1.DrawnBallot) *options.Result {
 		x.Side = b.Constituency
 		all = append(all, x)
 	}
+
 	return options.Count(r, all)
 }
 
@@ -316,6 +341,7 @@ func (s *State) countFromFigures(told []*eventv1.OptionFigure, e *eventv1.Voting
 			r.NoneScore = int64(o.Votes)
 		}
 	}
+
 	for i, o := range s.Options {
 		if slices.Contains(e.Winners, o.ID) {
 			r.Winners = append(r.Winners, i)
@@ -324,6 +350,7 @@ func (s *State) countFromFigures(told []*eventv1.OptionFigure, e *eventv1.Voting
 			r.Tied = append(r.Tied, i)
 		}
 	}
+
 	return r
 }
 
@@ -336,12 +363,14 @@ func (s *State) statedResult(c *commandv1.CloseVoting) (Result, error) {
 			return r, decider.Refuse("decision/option-unknown", "option", id)
 		}
 	}
+
 	if c.Stated == eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 	}
 	if (r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED) != (len(c.Winners) > 0) {
 		return r, decider.Refuse("decision/winners-and-outcome")
 	}
+
 	return r, nil
 }
 
@@ -361,6 +390,7 @@ func (s *State) checkSecretCount(corrected *State) error {
 	if was == nil {
 		return nil
 	}
+
 	same := corrected.Outcome == was.Outcome && slices.Equal(corrected.Winners, was.Winners)
 	if was.Tally != nil {
 		same = same && proto.Equal(corrected.Tally, was.Tally)
@@ -368,6 +398,7 @@ func (s *State) checkSecretCount(corrected *State) error {
 	if !same {
 		return decider.Refuse("decision/secret-as-counted")
 	}
+
 	return nil
 }
 
@@ -377,14 +408,17 @@ func (s *State) Comparable(earlier *State) bool {
 	if !s.Charter.GetBoxed() || earlier.Opened == nil || earlier.Item != s.Item || s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq {
 		return false
 	}
+
 	electors := s.Electors
 	if s.Phase == Posed {
 		electors = s.Planned
 	}
+
 	had := map[string]bool{}
 	for _, e := range earlier.Electors {
 		had[e.Participant] = Binding(e.Standing) && !e.Recused
 	}
+
 	voters, others := 0, 0
 	for _, e := range electors {
 		if Binding(e.Standing) && !e.Recused {
@@ -395,11 +429,13 @@ func (s *State) Comparable(earlier *State) bool {
 			had[e.Participant] = false
 		}
 	}
+
 	for _, left := range had {
 		if left {
 			others++
 		}
 	}
+
 	return voters > 0 && others < FewestInSecret
 }
 

@@ -68,6 +68,7 @@ func receipts(among []string) (all [][]byte) {
 
 func TestOpenVoting_RequiresThatSecrecyIsPossible(t *testing.T) {
 	t.Parallel()
+
 	given(t).When(&commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: simple, Boxed: true}}).Then(&eventv1.CharterWritten{Charter: boxed(simple)})
 	ready := given(t, &eventv1.CharterWritten{Charter: boxed(simple)})
 	ready.When(opening(all(eleven...)...)).Then(&eventv1.VotingOpened{Electors: all(eleven...), Box: box})
@@ -81,6 +82,7 @@ func TestOpenVoting_RequiresThatSecrecyIsPossible(t *testing.T) {
 	write := func(r *eventv1.Rule) *commandv1.WriteCharter {
 		return &commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: r, Boxed: true}}
 	}
+
 	given(t).When(write(&eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY})).Refused("decision/secret-needs-everyone")
 	given(t).When(write(&eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT})).Refused("decision/secret-needs-everyone")
 	given(t).When(write(&eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Tie: eventv1.Tie_TIE_CHAIR, Chair: "p1"})).Refused("decision/secret-needs-no-names")
@@ -105,12 +107,16 @@ func TestCorrectDecision_RefusesAnInventedBallotBox(t *testing.T) {
 
 func TestCastSecretBallot_ProducesNoEvents(t *testing.T) {
 	t.Parallel()
+
 	s := inSecret(t, eleven)
+
 	cast := func(whose string, c eventv1.Choice) *commandv1.CastSecretBallot {
 		return &commandv1.CastSecretBallot{Participant: whose, Choice: c}
 	}
+
 	s.When(decidertest.Asked(as("u1"), cast("u1", yes))).Then()
 	s.When(decidertest.Asked(as("u2"), cast("u1", yes))).Refused("decision/not-your-ballot")
+
 	// Not even the facilitator can enter a secret ballot.
 	s.When(decidertest.Asked(lead, cast("u1", yes))).Refused("decision/not-your-ballot")
 	s.When(decidertest.Asked(importer, cast("u1", yes))).Refused("decision/not-your-ballot")
@@ -123,6 +129,7 @@ func TestCastSecretBallot_ProducesNoEvents(t *testing.T) {
 	given(t, charter(simple), open(all(eleven...)...)).When(decidertest.Asked(as("u1"), cast("u1", yes))).Refused("decision/no-box")
 	given(t, &eventv1.CharterWritten{Charter: boxed(simple)}).When(decidertest.Asked(as("u1"), cast("u1", yes))).Refused("decision/not-open")
 	given(t, &eventv1.CharterWritten{Charter: boxed(simple)}, &eventv1.VotingOpened{Electors: all(eleven...), Box: box, ClosesAt: timestamppb.New(decidertest.Now.Add(-time.Minute))}).When(decidertest.Asked(as("u1"), cast("u1", yes))).Refused("decision/too-late")
+
 	if !s.State().MayVote("u1", decidertest.Now) || len(s.State().Awaited()) > 0 {
 		t.Error("they may vote, and who has not yet is not known")
 	}
@@ -137,6 +144,7 @@ func TestCastSecretBallot_ProducesNoEvents(t *testing.T) {
 
 func TestSecretResultsRevealNoIndividualVotes(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		among   []string
 		choices []eventv1.Choice
@@ -171,6 +179,7 @@ func TestSecretResultsRevealNoIndividualVotes(t *testing.T) {
 // Totals by constituency are published if the rule counts them, each has five ballots, and none is nearly unanimous.
 func TestSecretTotalsByConstituencyRequireSuchARule(t *testing.T) {
 	t.Parallel()
+
 	sides := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}, {Of: []string{"professional"}}}}
 	s := given(t, &eventv1.CharterWritten{Charter: boxed(sides)}, &eventv1.VotingOpened{Electors: all(eleven...), Box: box})
 	for _, c := range []struct {
@@ -190,8 +199,10 @@ func TestSecretTotalsByConstituencyRequireSuchARule(t *testing.T) {
 				tally.Against++
 			}
 		}
+
 		closed := &eventv1.VotingClosed{Outcome: c.want, Tally: tally, Box: &eventv1.BoxOpened{Telling: allTotals, TookPart: eleven, Receipts: receipts(eleven), ByConstituency: c.told}}
 		s.When(counting(s, secret(eleven, c.choices...)...)).Then(closed)
+
 		if n := len(s.Given(closed).State().Count().Conditions); n != 2*min(1, len(c.told)) {
 			t.Errorf("%d thresholds are explained, and told is %v", n, c.told)
 		}
@@ -200,25 +211,30 @@ func TestSecretTotalsByConstituencyRequireSuchARule(t *testing.T) {
 
 func TestSecretOptionFiguresRevealNoIndividualVotes(t *testing.T) {
 	t.Parallel()
+
 	rule := amongDays(&eventv1.Rule{Method: approval})
 	rule.Charter.Secret, rule.Charter.Boxed = true, true
 	written := days(&eventv1.Rule{Method: approval})
 	written.Charter.Boxed = true
 	given(t).When(written).Then(rule)
 	s := given(t, rule, &eventv1.VotingOpened{Electors: all(eleven...), Box: box})
+
 	marked := func(all ...*eventv1.BallotCast) (ballots []decision.SecretBallot) {
 		for _, b := range all {
 			ballots = append(ballots, decision.SecretBallot{Participant: b.Participant, Selection: b.Selection, InPerson: true, Receipt: []byte("r-" + b.Participant)})
 		}
 		return ballots
 	}
+
 	mixed := marked(picks("u1", "sat"), picks("u2", "sat", "mon"), picks("u3", "mon"), picks("u4", "sun"), picks("u5", "none"), picks("u6", "sat"))
 	closed := &eventv1.VotingClosed{Outcome: adopted, Winners: []string{"sat"}, Box: &eventv1.BoxOpened{Telling: allTotals, TookPart: eleven[5:], Receipts: receipts(eleven[5:]),
 		Options: []*eventv1.OptionFigure{{Option: "sat", Votes: 3}, {Option: "sun", Votes: 1}, {Option: "mon", Votes: 2}, {Option: "none", Votes: 1}}}}
 	s.When(counting(s, mixed...)).Then(closed)
+
 	if got := s.Given(closed).State().Chosen(); !slices.Equal(got.Scores, []int64{3, 1, 2}) || got.NoneScore != 1 || !slices.Equal(got.Winners, []int{0}) {
 		t.Errorf("%+v", got)
 	}
+
 	nearly := marked(picks("u1", "sat"), picks("u2", "sat", "mon"), picks("u3", "sat"), picks("u4", "sun"), picks("u5", "sat"))
 	s.When(counting(s, nearly...)).Then(&eventv1.VotingClosed{Outcome: adopted, Winners: []string{"sat"}, Box: &eventv1.BoxOpened{Telling: large, TookPart: eleven[5:10], Receipts: receipts(eleven[5:10])}})
 	s.When(counting(s, nearly[:4]...)).Then(&eventv1.VotingClosed{Outcome: adopted, Winners: []string{"sat"}, Box: &eventv1.BoxOpened{Telling: outcome, Receipts: receipts(eleven[5:9])}})
@@ -237,18 +253,21 @@ func TestSecretVoteInPersonCountsAsPresence(t *testing.T) {
 
 func TestCorrectionKeepsCountOfSecretVote(t *testing.T) {
 	t.Parallel()
+
 	correct := func(outcome eventv1.Outcome, yes, no uint64) *commandv1.CorrectDecision {
 		rule := write(simple)
 		rule.Charter.Secret = true
 		return &commandv1.CorrectDecision{Reason: words, Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Command(rule), decidertest.Asked(importer, openWith(all(eleven...)...)),
 			decidertest.Asked(importer, &commandv1.ReportTally{Tally: &eventv1.TallyReported{Total: &eventv1.Tally{For: yes, Against: no}, TookPart: eleven}}), decidertest.Asked(importer, &commandv1.CloseVoting{Stated: outcome})}}
 	}
+
 	s := inSecret(t, eleven)
 	s.When(correct(adopted, 7, 4)).Refused("decision/secret-open")
 	done := s.Given(&eventv1.VotingClosed{Outcome: adopted, Tally: &eventv1.Tally{For: 7, Against: 4}, Box: &eventv1.BoxOpened{Telling: allTotals, TookPart: eleven}})
 	done.When(correct(adopted, 4, 7)).Refused("decision/secret-as-counted")
 	done.When(correct(adopted, 8, 3)).Refused("decision/secret-as-counted")
 	again := done.Given(&eventv1.DecisionCorrected{Reason: sealed}, posed)
+
 	// Correcting it twice does not change that.
 	again.When(correct(adopted, 8, 3)).Refused("decision/secret-as-counted")
 	lost := decidertest.Command(&commandv1.CancelVoting{})
@@ -261,9 +280,11 @@ func TestCorrectionKeepsCountOfSecretVote(t *testing.T) {
 // The record does not depend on who made which choice (INV-14).
 func TestSecretRecordIsIndependentOfIndividualChoices(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(rt *rapid.T) {
 		choices := rapid.SliceOfN(rapid.SampledFrom([]eventv1.Choice{yes, no, abstain}), 0, 11).Draw(rt, "choices")
 		s := inSecret(t, append([]string{"f1"}, eleven...))
+
 		record := func(choices []eventv1.Choice) string {
 			events, err := decision.Decide(s.State(), counting(s, secret(eleven, choices...)...), roll, decidertest.Now)
 			if err != nil {
@@ -271,6 +292,7 @@ func TestSecretRecordIsIndependentOfIndividualChoices(t *testing.T) {
 			}
 			return fmt.Sprint(events)
 		}
+
 		if one, other := record(choices), record(rapid.Permutation(choices).Draw(rt, "permuted")); one != other {
 			rt.Fatalf("%s\n%s", one, other)
 		}
@@ -281,12 +303,14 @@ func TestSecretRecordIsIndependentOfIndividualChoices(t *testing.T) {
 // their votes.
 func TestComparable_DetectsNearlyEqualElectorates(t *testing.T) {
 	t.Parallel()
+
 	voters := func(from, to int) (all []*eventv1.Elector) {
 		for i := from; i < to; i++ {
 			all = append(all, &eventv1.Elector{Participant: "u" + strconv.Itoa(i), Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 		}
 		return all
 	}
+
 	boxed := &eventv1.Charter{Boxed: true}
 	earlier := &decision.State{Phase: decision.Closed, Item: "i1", Charter: boxed, Opened: &eventv1.BoxOpened{}, Electors: voters(0, 10), ClosedSeq: 5}
 	for _, c := range []struct {

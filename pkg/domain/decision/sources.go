@@ -30,6 +30,7 @@ func AskedIn(source *eventv1.ConsultedSource) (all []*eventv1.ConstituencyCount)
 			all[at].People = max(all[at].People, c.People)
 		}
 	}
+
 	return all
 }
 
@@ -51,6 +52,7 @@ func (s *State) AskedBefore(fewest int) (codes []string) {
 			}
 		}
 	}
+
 	slices.Sort(codes)
 	return slices.Compact(codes)
 }

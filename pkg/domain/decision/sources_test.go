@@ -13,6 +13,7 @@ import (
 // Only imported minutes state the sources of a vote. A live vote has those of its item, and keeps them.
 func TestOnlyImportsStateTheSourcesOfAVote(t *testing.T) {
 	t.Parallel()
+
 	opening := openWith(who("u1"))
 	opening.Sources = &eventv1.SourcesConsulted{Sources: []*eventv1.ConsultedSource{{Questionnaire: "a:q", FromMinutes: true}}}
 	for capacity, want := range map[eventv1.Capacity]bool{
@@ -26,6 +27,7 @@ func TestOnlyImportsStateTheSourcesOfAVote(t *testing.T) {
 			t.Errorf("%v opens a vote with %v, %v", capacity, events, err)
 		}
 	}
+
 	given(t, decidertest.By(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, open(all("u1")...))).
 		When(&commandv1.CorrectDecision{Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Command(opening)}}).
 		Refused("decision/sources-fixed")
@@ -33,14 +35,17 @@ func TestOnlyImportsStateTheSourcesOfAVote(t *testing.T) {
 
 func TestAskedBefore_OmitsSmallConstituencies(t *testing.T) {
 	t.Parallel()
+
 	count := func(code string, people uint32) *eventv1.ConstituencyCount {
 		return &eventv1.ConstituencyCount{Constituency: code, People: people}
 	}
+
 	s := &decision.State{Sources: []*eventv1.ConsultedSource{
 		{Asked: []*eventv1.ConstituencyCount{count("user", 5), count("family", 4), count("", 30)}},
 		{Asked: []*eventv1.ConstituencyCount{count("user", 9), count("family", 4)}}, // perhaps the same four
 		{AnsweredBy: []*eventv1.ConstituencyCount{count("citizen", 6)}},
 	}}
+
 	for threshold, want := range map[int][]string{5: {"citizen", "user"}, 7: {"user"}, 10: nil} {
 		if got := s.AskedBefore(threshold); !slices.Equal(got, want) {
 			t.Errorf("from %d people on: %v, want %v", threshold, got, want)

@@ -38,6 +38,7 @@ func CheckStandingRule(r *eventv1.Rule) error {
 	if r.Tie == eventv1.Tie_TIE_LOT {
 		return decider.Refuse("decision/lot-in-usual-rule") // the charter of each vote commits to a seed
 	}
+
 	return checkRule(withChair(r, "somebody"))
 }
 
@@ -51,6 +52,7 @@ func withChair(r *eventv1.Rule, chair string) *eventv1.Rule {
 	default:
 		r.Chair = chair
 	}
+
 	return r
 }
 
@@ -66,18 +68,22 @@ func (s *State) standingRuleEvent(
 	if e := elector(electors, chair); e == nil || !Binding(e.Standing) || e.Recused {
 		chair = ""
 	}
+
 	charter := proto.CloneOf(s.Stated)
 	if charter == nil {
 		charter = &eventv1.Charter{}
 	}
+
 	charter.Rule = withChair(standing.Rule, chair)
 	if checkSecret(charter) != nil || checkFulfillable(charter.Rule, electors) != nil || checkSecretElectors(charter, electors) != nil {
 		return nil
 	}
+
 	applied := &eventv1.StandingRuleApplied{Rule: charter.Rule}
 	if !standing.Since.IsZero() {
 		applied.Since = timestamppb.New(standing.Since)
 	}
+
 	return applied
 }
 
@@ -96,6 +102,7 @@ func (s *State) Rest(in Room) *eventv1.StandingRuleApplied {
 	if !s.fromMinutes || s.Phase != Closed || s.Stated.GetRule() != nil {
 		return nil
 	}
+
 	applied := s.standingRuleEvent(in.standingRule(s.OpenedAt), s.withUnnamed(s.Electors), in.Chair)
 	if applied == nil {
 		if s.Charter.GetRule() == nil {
@@ -103,9 +110,11 @@ func (s *State) Rest(in Room) *eventv1.StandingRuleApplied {
 		}
 		return &eventv1.StandingRuleApplied{}
 	}
+
 	if proto.Equal(applied.Rule, s.Charter.GetRule()) && proto.Equal(applied.Since, s.StandingSince) {
 		return nil
 	}
+
 	return applied
 }
 
@@ -122,6 +131,7 @@ func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact)
 		s.replacing = s.replace(f)
 		defer s.replaced()
 	}
+
 	s.RuleRecordedAt = f.RecordedAt
 	if e.Rule == nil {
 		s.Charter, s.StandingSince = s.Stated, nil
@@ -130,10 +140,12 @@ func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact)
 		proto.Merge(s.Charter, s.Stated)
 		s.Charter.Rule, s.Charter.StandingRule, s.StandingSince = e.Rule, true, e.Since
 	}
+
 	s.CharterSeq = f.Seq
 	if s.Phase != Closed {
 		return
 	}
+
 	s.ShortAtOpening = !NewPoll(s.Charter.GetRule(), s.withUnnamed(s.AtOpening)).Quorate(nil)
 	r := s.outcome(s.StatedOutcome)
 	s.Outcome, s.OutcomeReason, s.Tally = r.Outcome, r.Reason, r.Tally.message()

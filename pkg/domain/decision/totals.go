@@ -29,6 +29,7 @@ func Unnamed(count map[string]uint32) []*eventv1.Elector {
 				Standing:     eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 		}
 	}
+
 	return lines
 }
 
@@ -41,9 +42,11 @@ func CheckUnnamed(count map[string]uint32) error {
 	for _, n := range count {
 		all += uint64(n)
 	}
+
 	if all > MaxUnnamed {
 		return decider.Refuse("decision/too-many-unnamed", "found", strconv.FormatUint(all, 10), "most", strconv.Itoa(MaxUnnamed))
 	}
+
 	return nil
 }
 
@@ -56,6 +59,7 @@ func (s *State) Unnamed() map[string]uint32 {
 		}
 		count[e.Constituency]++
 	}
+
 	return count
 }
 
@@ -78,6 +82,7 @@ func (s *State) OnlyTotals() bool {
 	case s.Secret != nil:
 		return sum(s.Secret.Total) > 0
 	}
+
 	return s.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
 }
 
@@ -87,6 +92,7 @@ func (s *State) MustHaveVoted(p *Poll, of []int) uint64 {
 	if s.Secret == nil {
 		return 0
 	}
+
 	here, theirs, byCode, theirsBy := uint64(0), uint64(0), map[string]uint64{}, map[string]uint64{}
 	for _, v := range p.Voters {
 		if v.Here {
@@ -94,16 +100,19 @@ func (s *State) MustHaveVoted(p *Poll, of []int) uint64 {
 			byCode[v.Constituency] += v.Weight
 		}
 	}
+
 	for _, i := range of {
 		if v := p.Voters[i]; v.Here {
 			theirs += v.Weight
 			theirsBy[v.Constituency] += v.Weight
 		}
 	}
+
 	certain, parts := certainWeight(theirs, here, sum(s.Secret.Total)), uint64(0)
 	for code, part := range s.Secret.ByConstituency {
 		parts += certainWeight(theirsBy[code], byCode[code], sum(part))
 	}
+
 	return max(certain, parts)
 }
 

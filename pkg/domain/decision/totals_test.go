@@ -16,6 +16,7 @@ func TestUnnamedVotersRequireImportedMinutes(t *testing.T) {
 	ask := func(n uint32) *commandv1.OpenVoting {
 		return &commandv1.OpenVoting{Electors: all("p1"), Unnamed: map[string]uint32{"user": n}}
 	}
+
 	put := given(t, charter(simple))
 	put.When(decidertest.Asked(importer, ask(decision.MaxUnnamed+1))).Refused("decision/too-many-unnamed")
 	put.When(decidertest.Asked(importer, ask(4))).Then(&eventv1.VotingOpened{Electors: all("p1"), Unnamed: map[string]uint32{"user": 4}})
@@ -38,20 +39,24 @@ func TestTotalsOfOpenVotesRequireImportedMinutes(t *testing.T) {
 
 func TestStatedOutcomeAppliesWithoutACount(t *testing.T) {
 	t.Parallel()
+
 	said := func(stated, outcome eventv1.Outcome, why eventv1.OutcomeReason, tally ...uint64) *eventv1.VotingClosed {
 		c := closedWith(outcome, why, tally...)
 		c.Stated = stated
 		return c
 	}
+
 	says := &commandv1.CloseVoting{Stated: rejected}
 	open := decidertest.By(importer, &eventv1.VotingOpened{Electors: all("u1", "p1")})
 	const stated, noRule = eventv1.OutcomeReason_OUTCOME_REASON_STATED, eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
 	given(t).Given(open).When(says).Then(said(rejected, rejected, stated))
 	given(t, charter(simple)).Given(open).When(says).Then(said(rejected, rejected, stated))
+
 	// The rule and the votes give another outcome.
 	given(t, charter(simple)).Given(open, ballot("u1", yes)).When(says).Then(said(rejected, adopted, 0, 1))
 	given(t).Given(open, ballot("u1", yes)).When(end).Then(closedWith(adopted, noRule, 1))
 	given(t).Given(open, ballot("u1", yes), ballot("p1", no)).When(end).Then(closedWith(undecided, noRule, 1, 1))
+
 	// A live meeting cannot state the outcome.
 	given(t, &eventv1.VotingOpened{Electors: all("u1")}).When(says).Then(closedWith(undecided, noRule))
 }
@@ -61,6 +66,7 @@ func TestImportedMinutesStateSecretWinners(t *testing.T) {
 	rule := amongDays(&eventv1.Rule{Method: approval})
 	rule.Charter.Secret = true
 	opened := given(t, rule).Given(decidertest.By(importer, &eventv1.VotingOpened{Electors: all("u1", "p1")}))
+
 	// Adopted without a winner.
 	opened.When(&commandv1.CloseVoting{Stated: adopted}).Refused("decision/winners-and-outcome")
 	opened.When(&commandv1.CloseVoting{Stated: rejected, Winners: []string{"sat"}}).Refused("decision/winners-and-outcome")

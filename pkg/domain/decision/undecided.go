@@ -17,6 +17,7 @@ func (s *State) Undecided() string {
 	if slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED }) {
 		return "put_off"
 	}
+
 	switch s.OutcomeReason {
 	case eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED:
 		return "unsaid"
@@ -36,6 +37,7 @@ func (s *State) Undecided() string {
 			return "nobody_voted"
 		}
 	}
+
 	return strings.ToLower(strings.TrimPrefix(s.OutcomeReason.String(), "OUTCOME_REASON_"))
 }
 

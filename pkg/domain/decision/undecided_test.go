@@ -13,6 +13,7 @@ import (
 // Every way to end a vote without a decision has its own reason. The close is recorded as in earlier versions.
 func TestUndecided_NamesTheActualReason(t *testing.T) {
 	t.Parallel()
+
 	const (
 		noQuorum    = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
 		tie         = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
@@ -22,6 +23,7 @@ func TestUndecided_NamesTheActualReason(t *testing.T) {
 	users := &eventv1.Quorum{Constituencies: map[string]uint32{"user": 2}}
 	putOff := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_DEFERRED}
 	three := all("u1", "u2", "p1")
+
 	for want, facts := range map[string][]proto.Message{
 		"": {charter(&eventv1.Rule{Method: majority}), open(three...), ballot("u1", yes), closedWith(adopted, 0, 1)},
 		"no_quorum": {charter(&eventv1.Rule{Method: majority, Quorum: half}),
@@ -54,14 +56,17 @@ func TestUndecided_NamesTheActualReason(t *testing.T) {
 // The quorum is reported with the current presence until the close; afterwards the count reports it.
 func TestQuorumsNow_FollowPresence(t *testing.T) {
 	t.Parallel()
+
 	rule := &eventv1.Rule{Method: majority, Quorum: &eventv1.Quorum{
 		Fraction: &eventv1.Fraction{Numerator: 1, Denominator: 2}, Constituencies: map[string]uint32{"user": 1},
 	}}
 	vote := given(t, charter(rule), open(who("u1"), who("p1"), who("p2", away)))
+
 	want := []decision.QuorumCount{{Needed: 2, Present: 2}, {Constituency: "user", Needed: 1, Present: 1}}
 	if got := vote.State().QuorumsNow(); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
+
 	if got := vote.Given(closedWith(
 		undecided, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED,
 	)).State().QuorumsNow(); got != nil {

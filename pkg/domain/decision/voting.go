@@ -20,15 +20,18 @@ func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *even
 	if s.Phase != Posed {
 		return nil, decider.Refuse("decision/already-opened")
 	}
+
 	if due := s.Charter.GetDue(); due != "" {
 		if err := checkDue(due, at.AsTime()); err != nil { // the date may have passed since the charter was written
 			return nil, err
 		}
 	}
+
 	lines := c.Electors
 	if len(lines) == 0 {
 		lines = s.Planned
 	}
+
 	lines = mergeElectors(s.keepOwnProxies(s.Charter, lines, actor), in)
 	opened := &eventv1.VotingOpened{ClosesAt: c.ClosesAt}
 	if actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT { // in a live meeting everyone has a name or a seat
@@ -37,24 +40,29 @@ func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *even
 		}
 		opened.Unnamed = c.Unnamed
 	}
+
 	unnamed := Unnamed(opened.Unnamed)
 	if isLive(actor) && admitsArrivals(s.Charter) { // minutes say who was there
 		lines, opened.RoomAsOf = s.openingElectorate(lines, in), in.AsOf
 	} else if isLive(actor) {
 		lines = withoutAbsentHolders(lines, &in)
 	}
+
 	electors, err := checkedElectors(s.Charter, lines, unnamed, in.Roll, false)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := s.enterProxies(electors, actor, at.AsTime()); err != nil {
 		return nil, err
 	}
+
 	if len(electors) == 0 {
 		if err := checkFulfillable(s.Charter.GetRule(), unnamed); err != nil {
 			return nil, err
 		}
 	}
+
 	opened.Electors, opened.LotHash, opened.SmallCells = electors, s.Lot.Hash, in.SmallCells.Numbers()
 	events := []*eventv1.Event{eventv1.NewEvent(at, opened)}
 	rule := s.Charter.GetRule()
@@ -63,11 +71,13 @@ func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *even
 	); rests != nil {
 		events, rule = append([]*eventv1.Event{eventv1.NewEvent(at, rests)}, events...), rests.Rule
 	}
+
 	if c.Blind {
 		if err := checkBlind(s.Charter, rule); err != nil {
 			return nil, err
 		}
 	}
+
 	if s.Charter.GetBoxed() {
 		if err := checkBoxedElectors(s.Charter, rule, electors); err != nil {
 			return nil, err
@@ -77,9 +87,11 @@ func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *even
 		}
 		opened.Box = box
 	}
+
 	if c.Sources != nil && !isLive(actor) { // a live vote gets them from its item
 		events = append(events, eventv1.NewEvent(at, c.Sources))
 	}
+
 	return events, nil
 }
 
@@ -100,6 +112,7 @@ func (s *State) notePresence(c *commandv1.NotePresence, roll Roll) (proto.Messag
 		}
 		return nil, decider.Refuse("decision/not-in-electorate", "participant", c.Participant)
 	}
+
 	return &eventv1.PresenceNoted{Participant: c.Participant, Present: c.Present}, nil
 }
 
@@ -127,6 +140,7 @@ func (s *State) checkElector(e *eventv1.Elector, inPerson bool) error {
 	case !e.Present && !s.HolderThere(e):
 		return decider.Refuse("decision/proxy-holder-left", "participant", participant)
 	}
+
 	return nil
 }
 
@@ -158,12 +172,14 @@ func (s *State) Awaited() []string {
 	if !s.takesBallots() || s.Box != nil {
 		return nil
 	}
+
 	var who []string
 	for _, e := range s.Electors {
 		if _, cast := s.Ballots[e.Participant]; !cast && s.checkElector(e, true) == nil {
 			who = append(who, e.Participant)
 		}
 	}
+
 	return who
 }
 
@@ -174,6 +190,7 @@ func giveAdvice(s *State, c *commandv1.GiveAdvice, actor *eventv1.Actor, at *tim
 	if len(c.Advice) == 0 {
 		return nil, decider.Refuse("decision/no-ballot")
 	}
+
 	var events []*eventv1.Event
 	for _, a := range c.Advice {
 		e := s.Standing(a.Participant)
@@ -186,6 +203,7 @@ func giveAdvice(s *State, c *commandv1.GiveAdvice, actor *eventv1.Actor, at *tim
 		if who, seated := actorParticipant(actor); seated && a.Participant != who {
 			return nil, decider.Refuse("decision/not-your-ballot")
 		}
+
 		a := proto.CloneOf(a)
 		if err := s.checkChoice(a.Participant, a.Advice, &a.Selection); err != nil {
 			return nil, err
@@ -193,8 +211,10 @@ func giveAdvice(s *State, c *commandv1.GiveAdvice, actor *eventv1.Actor, at *tim
 		if s.Advice[a.Participant].Signed && actor.GetParticipant() != a.Participant {
 			return nil, decider.Refuse("decision/own-advice", "participant", a.Participant)
 		}
+
 		events = append(events, eventv1.NewEvent(at, a))
 	}
+
 	return events, nil
 }
 
@@ -213,10 +233,12 @@ func reportTally(s *State, c *commandv1.ReportTally, event func(proto.Message) [
 	case s.Secret != nil:
 		return nil, decider.Refuse("decision/already-counted")
 	}
+
 	t := &eventv1.TallyReported{Total: &eventv1.Tally{}}
 	proto.Merge(t, c.Tally)
 	weight, byConstituency := uint64(0), map[string]uint64{}
 	seen := map[string]bool{}
+
 	for _, id := range t.GetTookPart() {
 		if err := s.checkMayVote(id, false); err != nil {
 			return nil, err
@@ -229,6 +251,7 @@ func reportTally(s *State, c *commandv1.ReportTally, event func(proto.Message) [
 		weight += e.Weight
 		byConstituency[e.Constituency] += e.Weight
 	}
+
 	if len(t.GetTookPart()) == 0 && sum(t.Total) > 0 { // old minutes may not name the people who took part
 		for _, v := range s.Poll().Voters {
 			if v.Here {
@@ -237,14 +260,17 @@ func reportTally(s *State, c *commandv1.ReportTally, event func(proto.Message) [
 			}
 		}
 	}
+
 	if !fitsWeight(t.Total, weight) {
 		return nil, decider.Refuse("decision/more-ballots-than-voters")
 	}
+
 	for code, part := range t.GetByConstituency() {
 		if !fitsWeight(part, byConstituency[code]) {
 			return nil, decider.Refuse("decision/more-ballots-than-voters", "constituency", code)
 		}
 	}
+
 	if s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_CONSTITUENCIES {
 		for _, rule := range s.Charter.Rule.Constituencies {
 			for _, code := range rule.Of {
@@ -254,9 +280,11 @@ func reportTally(s *State, c *commandv1.ReportTally, event func(proto.Message) [
 			}
 		}
 	}
+
 	if !partsMatchTotal(t, byConstituency) {
 		return nil, decider.Refuse("decision/tally-parts-differ")
 	}
+
 	return event(t), nil
 }
 
@@ -266,18 +294,22 @@ func partsMatchTotal(t *eventv1.TallyReported, tookPart map[string]uint64) bool 
 	if len(t.ByConstituency) == 0 {
 		return true
 	}
+
 	complete := true
 	for code := range tookPart {
 		complete = complete && t.ByConstituency[code] != nil
 	}
+
 	parts := Tally{}
 	for _, part := range t.ByConstituency {
 		parts = Tally{parts.For + part.For, parts.Against + part.Against, parts.Abstain + part.Abstain}
 	}
+
 	whole := Tally{t.Total.For, t.Total.Against, t.Total.Abstain}
 	if complete {
 		return parts == whole
 	}
+
 	return parts.For <= whole.For && parts.Against <= whole.Against && parts.Abstain <= whole.Abstain
 }
 
@@ -296,16 +328,19 @@ func closeVoting(s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, act
 	case s.Reworded:
 		return nil, decider.Refuse("decision/amended-since-asked")
 	}
+
 	if s.Box != nil && drawn.GetBox() != s.Box.Id {
 		if err := s.checkBlindClose(actor); err != nil {
 			return nil, err
 		}
 		return nil, decider.Refuse("decision/box-closed")
 	}
+
 	stated := eventv1.Outcome_OUTCOME_UNSPECIFIED
 	if s.fromMinutes { // a live meeting cannot state the outcome
 		stated = c.GetStated()
 	}
+
 	var r Result
 	var before []*eventv1.Event
 	var told *eventv1.BoxOpened
@@ -320,6 +355,7 @@ func closeVoting(s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, act
 	default:
 		r = s.outcome(stated)
 	}
+
 	byDeadline := actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK
 	closed := &eventv1.VotingClosed{Outcome: r.Outcome, Reason: r.Reason, ByDeadline: byDeadline, Stated: stated, Box: told}
 	switch {
@@ -328,10 +364,12 @@ func closeVoting(s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, act
 	case told == nil || told.Telling == eventv1.Telling_TELLING_TOTALS:
 		closed.Tally = r.Tally.message()
 	}
+
 	events := append(before, eventv1.NewEvent(at, closed))
 	if r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
 		events = append(events, s.dueWhenAdopted(at)...)
 	}
+
 	return events, nil
 }
 
@@ -342,10 +380,12 @@ func (s *State) outcome(stated eventv1.Outcome) Result {
 	if slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED }) {
 		return r
 	}
+
 	noRule := s.Charter.GetRule() == nil
 	noVotes := r.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED && len(s.Ballots) == 0 && s.Secret == nil ||
 		// People voted in secret, and their choices are unknown.
 		s.fromMinutes && len(s.Secret.GetTookPart()) > 0 && sum(s.Secret.Total) == 0
+
 	switch {
 	case stated != eventv1.Outcome_OUTCOME_UNSPECIFIED && (noRule || noVotes):
 		r.Outcome, r.Reason = stated, eventv1.OutcomeReason_OUTCOME_REASON_STATED
@@ -357,6 +397,7 @@ func (s *State) outcome(stated eventv1.Outcome) Result {
 	case r.Tally.Against > 0 && r.Tally.For == 0:
 		r.Outcome = eventv1.Outcome_OUTCOME_REJECTED
 	}
+
 	return r
 }
 
@@ -376,11 +417,13 @@ func (s *State) count() Result {
 			r.Outcome, r.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
 		}
 	}
+
 	if deferred {
 		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 		if r.Among != nil {
 			r.Among = &Among{}
 		}
 	}
+
 	return r
 }

@@ -46,6 +46,7 @@ func TestPeopleVoteForThemselvesAndForWhoGaveThemAProxy(t *testing.T) {
 
 func TestLateProxyBallotIsRefused(t *testing.T) {
 	t.Parallel()
+
 	by := decidertest.Now.Add(time.Hour)
 	room := given(t, charter(simple), &eventv1.VotingOpened{Electors: []*eventv1.Elector{who("u1"), who("u2", away, proxyTo("u1"))}, ClosesAt: timestamppb.New(by)})
 	for _, b := range []*eventv1.BallotCast{ballot("u1", yes), ballot("u2", yes)} {
@@ -55,6 +56,7 @@ func TestLateProxyBallotIsRefused(t *testing.T) {
 		cmd.OccurredAt = timestamppb.New(by.Add(time.Nanosecond))
 		room.When(cmd).Refused("decision/too-late")
 	}
+
 	s := room.State()
 	if !s.MayVote("u2", by) || s.MayVote("u2", by.Add(time.Nanosecond)) {
 		t.Error("MayVote and the decider see another deadline")
@@ -63,6 +65,7 @@ func TestLateProxyBallotIsRefused(t *testing.T) {
 
 func TestImplementerRecordsTheImplementation(t *testing.T) {
 	t.Parallel()
+
 	over := given(t, &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: simple, Implementer: "p2"}}, open(who("u1")), closed)
 	for _, kind := range []eventv1.ActKind{done, explained} {
 		over.When(seated("p2", record(act(kind)))).Then(act(kind))
@@ -73,8 +76,10 @@ func TestImplementerRecordsTheImplementation(t *testing.T) {
 		handed.When(seated("p2", record(act(kind)))).Refused("decision/not-yours-to-record")
 		over.Given(&eventv1.ActRecorded{Kind: due, Due: "2026-05-01"}).When(seated("p2", record(act(kind)))).Then(act(kind))
 	}
+
 	nobody := given(t, charter(simple), open(who("u1")), closed)
 	nobody.When(seated("", record(act(done)))).Refused("decision/not-yours-to-record")
+
 	for _, a := range []*eventv1.ActRecorded{{Kind: finalAct, By: "p2"}, {Kind: putOff}, {Kind: reversed, By: "p2"}, {Kind: due, Due: "2026-04-01", Owner: "p2"}, {Kind: notDone}, objection(integrated, "p2"), objection(dismissed, "p2")} {
 		over.When(seated("p2", record(a))).Refused("decision/not-yours-to-record")
 		over.When(running(record(a))).Then(a)
@@ -84,23 +89,29 @@ func TestImplementerRecordsTheImplementation(t *testing.T) {
 func TestParticipantsRecordOnlyTheirOwnObjections(t *testing.T) {
 	t.Parallel()
 	room := asked(t)
+
 	because := func(kind eventv1.ActKind, of string) *commandv1.RecordAct {
 		return &commandv1.RecordAct{Act: objection(kind, of), Reason: words}
 	}
+
 	room.When(seated("u2", because(raised, "u2"))).Then(&eventv1.ActRecorded{Kind: raised, Objector: "u2", Reason: sealed})
 	room.When(seated("u2", record(objection(raised, "u2")))).Refused("decision/objection-without-reason")
 	room.When(seated("u2", record(objection(takenBack, "u2")))).Then(objection(takenBack, "u2"))
+
 	for _, kind := range []eventv1.ActKind{raised, takenBack} {
 		room.When(seated("u1", because(kind, "u2"))).Refused("decision/not-yours-to-record")
 	}
+
 	room.When(running(record(objection(raised, "u2")))).Then(objection(raised, "u2"))
 }
 
 func TestPlannedElectorateFollowsTheRulesOfOpening(t *testing.T) {
 	t.Parallel()
+
 	plan := func(r *eventv1.Rule, lines ...*eventv1.Elector) *commandv1.WriteCharter {
 		return &commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: r}, Electors: lines}
 	}
+
 	bare := &eventv1.Elector{Participant: "u1", Standing: binding, Present: true}
 	given(t).When(plan(simple, bare)).Then(&eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: simple}, Electors: []*eventv1.Elector{who("u1")}})
 	given(t).When(plan(simple, who("x9"))).Refused("decision/not-enrolled")
@@ -113,21 +124,26 @@ func TestPlannedElectorateFollowsTheRulesOfOpening(t *testing.T) {
 	planned := given(t, &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: simple}, Electors: all("u1", "u2")})
 	planned.When(openWith()).Then(open(all("u1", "u2")...))
 	planned.When(openWith(who("p1"))).Then(open(who("p1")))
+
 	// A charter without planned electors leaves the electorate empty.
 	planned.Given(charter(simple)).When(openWith()).Refused("decision/nobody-votes")
 }
 
 func TestCharterNamesImplementerAndDueDate(t *testing.T) {
 	t.Parallel()
+
 	by := func(who, day string) *eventv1.Charter {
 		return &eventv1.Charter{Rule: simple, Implementer: who, Due: day}
 	}
+
 	for _, day := range []string{"", "2026-04-01", "2026-04-01T10:00:00+02:00"} {
 		given(t).When(&commandv1.WriteCharter{Charter: by("p1", day)}).Then(&eventv1.CharterWritten{Charter: by("p1", day)})
 	}
+
 	given(t).When(&commandv1.WriteCharter{Charter: by("x9", "")}).Refused("decision/not-enrolled")
 	given(t).When(&commandv1.WriteCharter{Charter: by("p1", "soon")}).Refused("decision/due-date-missing")
 	given(t).When(&commandv1.WriteCharter{Charter: by("p1", "2025-04-01")}).Refused("decision/due-date-past")
+
 	// The date passed after the charter was written.
 	given(t, &eventv1.CharterWritten{Charter: by(
 		"p1", "2025-04-01",
@@ -136,6 +152,7 @@ func TestCharterNamesImplementerAndDueDate(t *testing.T) {
 	vote := func(c *eventv1.Charter) []proto.Message {
 		return []proto.Message{&eventv1.CharterWritten{Charter: c}, open(who("u1"))}
 	}
+
 	isDue := &eventv1.ActRecorded{Kind: due, Owner: "p1", Due: "2026-04-01"}
 	passed := given(t, vote(by("p1", "2026-04-01"))...).Given(ballot("u1", yes))
 	passed.When(end).Then(closed, isDue)
@@ -144,6 +161,7 @@ func TestCharterNamesImplementerAndDueDate(t *testing.T) {
 	given(t, vote(by("p1", "2026-04-01"))...).Given(ballot("u1", no)).When(end).Then(closedWith(rejected, 0, 0, 1))
 	given(t, vote(by("p1", ""))...).Given(ballot("u1", yes)).When(end).Then(closed)
 	given(t, vote(by("", "2026-04-01"))...).Given(ballot("u1", yes)).When(end).Then(closed, &eventv1.ActRecorded{Kind: due, Due: "2026-04-01"})
+
 	if owner, day := passed.State().Implementation(); owner != "p1" || day != "2026-04-01" {
 		t.Errorf("to be carried out by %q until %q", owner, day)
 	}
@@ -183,6 +201,7 @@ func TestObjectionRequiresAVote(t *testing.T) {
 		room.When(from(eventv1.Capacity_CAPACITY_IMPORT, "", command)).Then(said)
 		room.Given(said).When(seated(outside, record(objection(takenBack, outside)))).Then(objection(takenBack, outside))
 	}
+
 	room.When(running(record(objection(raised, "u1")))).Then(objection(raised, "u1"))
 }
 
@@ -200,6 +219,7 @@ func TestProxyHolderObjectsForTheMember(t *testing.T) {
 
 func TestCharterNamesTheRatifier(t *testing.T) {
 	t.Parallel()
+
 	for _, r := range []eventv1.Ratification{eventv1.Ratification_RATIFICATION_LEGALITY, eventv1.Ratification_RATIFICATION_MERIT} {
 		c := &eventv1.Charter{Rule: simple, Ratification: r}
 		named := &eventv1.CharterWritten{Charter: c, Ratifier: sealed}
@@ -212,6 +232,7 @@ func TestCharterNamesTheRatifier(t *testing.T) {
 			t.Errorf("%v: a charter without a ratifier has %+v", r, got)
 		}
 	}
+
 	for _, r := range []eventv1.Ratification{0, eventv1.Ratification_RATIFICATION_NONE} {
 		given(t).When(&commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: simple, Ratification: r}, Ratifier: words}).Refused("decision/ratifier-without-ratification")
 	}

@@ -130,9 +130,11 @@ func OneWay(names []string, counts []int, structural ...string) *Table {
 		l.parts = append(l.parts, i)
 		sum += counts[i]
 	}
+
 	t.add(Total, Cell{Count: sum})
 	t.lines = []line{l}
 	t.markStructuralTotals()
+
 	return t
 }
 
@@ -153,9 +155,11 @@ func TwoWay(rows, columns []string, counts [][]int, structural ...string) *Table
 		down[len(columns)] += sum
 		t.add(row+"/"+Total, Cell{Count: sum})
 	}
+
 	for j, column := range append(slices.Clone(columns), Total) {
 		t.add(Total+"/"+column, Cell{Count: down[j]})
 	}
+
 	for i := range len(rows) + 1 {
 		l := line{total: i*width + len(columns), side: i < len(rows)}
 		for j := range columns {
@@ -163,6 +167,7 @@ func TwoWay(rows, columns []string, counts [][]int, structural ...string) *Table
 		}
 		t.lines = append(t.lines, l)
 	}
+
 	for j := range width {
 		l := line{total: len(rows)*width + j, side: j == len(columns)}
 		for i := range rows {
@@ -170,6 +175,7 @@ func TwoWay(rows, columns []string, counts [][]int, structural ...string) *Table
 		}
 		t.lines = append(t.lines, l)
 	}
+
 	t.markStructuralTotals()
 	return t
 }
@@ -206,12 +212,15 @@ func (t *Table) Protect(threshold int) *Table {
 	if threshold <= 0 {
 		return p
 	}
+
 	for i := range p.Cells {
 		c := &p.Cells[i]
 		c.Hidden = c.Hidden || !c.Structural && c.Count < threshold
 	}
+
 	for p.hideOneMore(threshold) {
 	}
+
 	return p
 }
 
@@ -222,6 +231,7 @@ func (t *Table) hideOneMore(threshold int) bool {
 			return true
 		}
 	}
+
 	for i := range t.Cells {
 		if !t.Cells[i].Hidden || !t.determined(i) {
 			continue
@@ -234,6 +244,7 @@ func (t *Table) hideOneMore(threshold int) bool {
 			}
 		}
 	}
+
 	return false
 }
 
@@ -248,9 +259,11 @@ func (t *Table) lineIsSafe(l *line, threshold int) bool {
 			sum += t.Cells[i].Count
 		}
 	}
+
 	if t.Cells[l.total].Hidden {
 		return hidden > 0
 	}
+
 	return hidden == 0 || hidden > 1 && sum >= threshold && sum != hidden*(threshold-1)
 }
 
@@ -266,10 +279,12 @@ func (t *Table) hideIn(l *line) bool {
 			return true
 		}
 	}
+
 	if c := &t.Cells[l.total]; !c.Hidden && !c.Structural {
 		c.Hidden = true
 		return true
 	}
+
 	return false
 }
 
@@ -306,6 +321,7 @@ func (t *Table) linesAround(cell int) (grows, shrinks int) {
 			shrinks = n
 		}
 	}
+
 	return grows, shrinks
 }
 
@@ -317,23 +333,28 @@ func (t *Table) canPassSurplus(from, to, without int) bool {
 	for len(next) > 0 {
 		at := next[0]
 		next = next[1:]
+
 		if at == to {
 			return true
 		}
+
 		for i, c := range t.Cells {
 			if !c.Hidden || i == without {
 				continue
 			}
+
 			grows, shrinks := t.linesAround(i)
 			if at == shrinks && !seen[grows] {
 				seen[grows] = true
 				next = append(next, grows)
 			}
+
 			if at == grows && t.canLower(i) && !seen[shrinks] {
 				seen[shrinks] = true
 				next = append(next, shrinks)
 			}
 		}
 	}
+
 	return false
 }

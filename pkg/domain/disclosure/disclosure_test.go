@@ -22,6 +22,7 @@ func seen(t *disclosure.Table) string {
 			words = append(words, fmt.Sprint(c.Count))
 		}
 	}
+
 	return strings.Join(words, " ")
 }
 
@@ -31,6 +32,7 @@ func oneWay(counts ...int) *disclosure.Table { return disclosure.OneWay(letters[
 
 func TestProtect_ExamplesOfTheRules(t *testing.T) {
 	t.Parallel()
+
 	roles := disclosure.OneWay([]string{"none", "consultative", "decisive", "other"}, []int{21, 35, 4, 1}).Protect(disclosure.People)
 	if got := seen(roles); got != "21 35 . . 61" {
 		t.Errorf("roles: %s", got)
@@ -41,12 +43,14 @@ func TestProtect_ExamplesOfTheRules(t *testing.T) {
 	if n, ok := roles.Shown(disclosure.Total); !ok || n != 61 {
 		t.Errorf("total %d %v", n, ok)
 	}
+
 	var decisive, other []int
 	for _, counts := range tables(roles) {
 		if seen(disclosure.OneWay(roles.Names[:4], counts).Protect(disclosure.People)) == seen(roles) {
 			decisive, other = append(decisive, counts[2]), append(other, counts[3])
 		}
 	}
+
 	// Their sum is 5, and nothing more precise follows.
 	if !slices.Equal(decisive, []int{0, 1, 2, 3, 4}) || !slices.Equal(other, []int{5, 4, 3, 2, 1}) {
 		t.Errorf("what can be derived: %v and %v", decisive, other)
@@ -58,6 +62,7 @@ func TestProtect_ExamplesOfTheRules(t *testing.T) {
 
 func TestSmallCellsAreHiddenAndCovered(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name   string
 		counts []int
@@ -77,6 +82,7 @@ func TestSmallCellsAreHiddenAndCovered(t *testing.T) {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}
 	}
+
 	if got := seen(disclosure.OneWay(letters[:3], []int{30, 0, 40}, "b", "c").Protect(disclosure.People)); got != "30 0 40 70" {
 		t.Errorf("a structural zero: %s", got)
 	}
@@ -89,6 +95,7 @@ func TestSmallCellsAreHiddenAndCovered(t *testing.T) {
 	if got := seen(oneWay(2, 3, 9).Protect(disclosure.RegionalDepartments)); got != ". . 9 14" {
 		t.Errorf("departments of a region: %s", got)
 	}
+
 	if got := seen(disclosure.TwoWay(letters[:2], letters[:3], [][]int{{20, 3, 30}, {21, 22, 23}}).Protect(disclosure.People)); got != "20 . . 53 21 . . 66 41 25 53 119" {
 		t.Errorf("two ways: %s", got)
 	}
@@ -111,6 +118,7 @@ func TestCheckThreshold(t *testing.T) {
 // tables up to a total by what they show. In each group every hidden cell must have several values.
 func TestHiddenCellsCannotBeComputedFromTotal(t *testing.T) {
 	t.Parallel()
+
 	for _, threshold := range []int{disclosure.ThresholdLeast, disclosure.People} {
 		for categories, most := range map[int]int{1: 40, 2: 40, 3: 36, 4: 32, 5: 22} {
 			alike := map[string][]map[int]bool{}
@@ -120,6 +128,7 @@ func TestHiddenCellsCannotBeComputedFromTotal(t *testing.T) {
 				if alike[looks] == nil {
 					alike[looks] = make([]map[int]bool, len(p.Cells))
 				}
+
 				for i, c := range p.Cells {
 					switch {
 					case !c.Hidden && c.Count < threshold:
@@ -133,6 +142,7 @@ func TestHiddenCellsCannotBeComputedFromTotal(t *testing.T) {
 					}
 				}
 			})
+
 			for looks, cells := range alike {
 				for i, possible := range cells {
 					if len(possible) == 1 {
@@ -148,6 +158,7 @@ func TestHiddenCellsCannotBeComputedFromTotal(t *testing.T) {
 func rows(categories, most int, with func(counts []int)) {
 	counts := make([]int, categories)
 	var try func(i, left int)
+
 	try = func(i, left int) {
 		if i == categories {
 			with(counts)
@@ -157,6 +168,7 @@ func rows(categories, most int, with func(counts []int)) {
 			try(i+1, left-counts[i])
 		}
 	}
+
 	try(0, most)
 }
 
@@ -164,18 +176,21 @@ func rows(categories, most int, with func(counts []int)) {
 // possible value.
 func TestHiddenCellsCannotBeComputedFromMargins(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		rows, columns := rapid.IntRange(1, 3).Draw(t, "rows"), rapid.IntRange(1, 3).Draw(t, "columns")
 		counts := make([][]int, rows)
 		for i := range counts {
 			counts[i] = rapid.SliceOfN(rapid.SampledFrom([]int{0, 0, 1, 2, 4, 5, 6, 9, 30}), columns, columns).Draw(t, "row")
 		}
+
 		p := disclosure.TwoWay(letters[:rows], letters[:columns], counts).Protect(disclosure.People)
 		for i, c := range p.Cells {
 			if !c.Hidden && c.Count < disclosure.People {
 				t.Fatalf("%v: %s is shown as %d", counts, p.Names[i], c.Count)
 			}
 		}
+
 		possible := margins(p, rows, columns)
 		for i, c := range p.Cells {
 			if c.Hidden && len(possible[i]) < 2 {
@@ -192,14 +207,17 @@ func margins(p *disclosure.Table, rows, columns int) []map[int]bool {
 	for i := range possible {
 		possible[i] = map[int]bool{}
 	}
+
 	var inner []int
 	for i := range rows {
 		for j := range columns {
 			inner = append(inner, i*(columns+1)+j)
 		}
 	}
+
 	counts := make([]int, len(p.Cells))
 	var try func(n int)
+
 	try = func(n int) {
 		if n < len(inner) {
 			c := p.Cells[inner[n]]
@@ -211,12 +229,15 @@ func margins(p *disclosure.Table, rows, columns int) []map[int]bool {
 			}
 			return
 		}
+
 		for i := range rows {
 			counts[i*(columns+1)+columns] = 0
 		}
+
 		for j := range columns + 1 {
 			counts[rows*(columns+1)+j] = 0
 		}
+
 		for i := range rows {
 			for j := range columns {
 				c := counts[i*(columns+1)+j]
@@ -225,21 +246,25 @@ func margins(p *disclosure.Table, rows, columns int) []map[int]bool {
 				counts[rows*(columns+1)+columns] += c
 			}
 		}
+
 		for i, c := range p.Cells {
 			if !c.Hidden && counts[i] != c.Count {
 				return
 			}
 		}
+
 		for i, c := range counts {
 			possible[i][c] = true
 		}
 	}
+
 	try(0)
 	return possible
 }
 
 func TestNext_RefusesReleasesThatIsolatePeople(t *testing.T) {
 	t.Parallel()
+
 	first := oneWay(20, 30, 40).Protect(disclosure.People)
 	for _, c := range []struct {
 		name   string
@@ -265,14 +290,17 @@ func TestNext_RefusesReleasesThatIsolatePeople(t *testing.T) {
 			t.Errorf("%s: %s", c.name, seen(got))
 		}
 	}
+
 	if _, err := disclosure.Next(oneWay(20, 30), []*disclosure.Table{first}, disclosure.People); err == nil {
 		t.Error("another table")
 	} else {
 		decidertest.Answer{T: t, Err: err}.Refused("disclosure/other-table")
 	}
+
 	if _, err := disclosure.Next(oneWay(1, 2), []*disclosure.Table{oneWay(1, 1)}, 0); err != nil {
 		t.Errorf("departments of the nation: %v", err)
 	}
+
 	old := oneWay(2, 30, 40).Protect(disclosure.People) // . . 40 72
 	if _, err := disclosure.Next(oneWay(6, 31, 40), []*disclosure.Table{old}, disclosure.People); err != nil {
 		t.Errorf("five came to cells that were hidden: %v", err)
@@ -289,29 +317,35 @@ func TestNext_RefusesReleasesThatIsolatePeople(t *testing.T) {
 // revealed.
 func TestReleasingTwiceDoesNotAllowDifferencing(t *testing.T) {
 	t.Parallel()
+
 	accepted := 0
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(2, 3).Draw(t, "cells")
 		before := rapid.SliceOfN(rapid.IntRange(0, 9), n, n).Draw(t, "before")
 		more := rapid.SliceOfN(rapid.SampledFrom([]int{0, 0, 0, 1, 4, 5, 6, 8}), n, n).Draw(t, "more")
 		after := make([]int, n)
+
 		for i := range after {
 			after[i] = before[i] + more[i]
 		}
+
 		old := oneWay(before...).Protect(disclosure.People)
 		now, err := disclosure.Next(oneWay(after...), []*disclosure.Table{old}, disclosure.People)
 		if err != nil {
 			return
 		}
+
 		accepted++
 		if old.Cells[n].Hidden || now.Cells[n].Hidden {
 			return // one of the two shows nothing
 		}
+
 		// Every pair of tables that looks like these two, if people only joined.
 		was, is, came := make([]map[int]bool, n), make([]map[int]bool, n), make([]map[int]bool, n)
 		for i := range n {
 			was[i], is[i], came[i] = map[int]bool{}, map[int]bool{}, map[int]bool{}
 		}
+
 		for _, x := range tables(old) {
 			for _, y := range tables(now) {
 				if slices.ContainsFunc(positions(n), func(i int) bool { return y[i] < x[i] }) {
@@ -322,6 +356,7 @@ func TestReleasingTwiceDoesNotAllowDifferencing(t *testing.T) {
 				}
 			}
 		}
+
 		for i := range n {
 			if old.Cells[i].Hidden && len(was[i]) < 2 || now.Cells[i].Hidden && len(is[i]) < 2 {
 				t.Fatalf("%v then %v: %q then %q tell cell %d", before, after, seen(old), seen(now), i)
@@ -331,6 +366,7 @@ func TestReleasingTwiceDoesNotAllowDifferencing(t *testing.T) {
 			}
 		}
 	})
+
 	if accepted == 0 {
 		t.Error("every second release was refused")
 	}
@@ -350,6 +386,7 @@ func tables(p *disclosure.Table) [][]int {
 	var all [][]int
 	counts := make([]int, n)
 	var try func(i, left int)
+
 	try = func(i, left int) {
 		if i == n {
 			if left == 0 {
@@ -357,21 +394,25 @@ func tables(p *disclosure.Table) [][]int {
 			}
 			return
 		}
+
 		low, high := 0, left
 		if c := p.Cells[i]; !c.Hidden {
 			low, high = c.Count, min(c.Count, left)
 		}
+
 		for c := low; c <= high; c++ {
 			counts[i] = c
 			try(i+1, left-c)
 		}
 	}
+
 	try(0, p.Cells[n].Count)
 	return all
 }
 
 func TestTallies_ShowsAllConstituenciesOrNone(t *testing.T) {
 	t.Parallel()
+
 	fine := disclosure.Tally{For: 4, Against: 1}
 	for _, c := range []struct {
 		name string

@@ -13,6 +13,7 @@ import (
 // only that choice in a constituency.
 func TestCountsForEvaluatorsRevealNoBallot(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		users, professionals := rapid.IntRange(0, 7).Draw(t, "users"), rapid.IntRange(2, 8).Draw(t, "professionals")
 		of := [2][]disclosure.Tally{tallies(users), tallies(professionals)}
@@ -21,6 +22,7 @@ func TestCountsForEvaluatorsRevealNoBallot(t *testing.T) {
 		}
 		told := reading(vote)
 		var could [2]disclosure.Tally // number of votes that look the same and have each choice, by constituency
+
 		for _, u := range of[0] {
 			for _, p := range of[1] {
 				if reading([2]disclosure.Tally{u, p}) == told {
@@ -32,6 +34,7 @@ func TestCountsForEvaluatorsRevealNoBallot(t *testing.T) {
 				}
 			}
 		}
+
 		for side, size := range []int{users, professionals} {
 			c := could[side]
 			if size > 0 && min(c.For, 1)+min(c.Against, 1)+min(c.Abstain, 1) < 2 {
@@ -66,6 +69,7 @@ func reading(sides [2]disclosure.Tally) (out read) {
 			v.Parts[[]string{"user", "professional"}[i]] = t
 		}
 	}
+
 	out.adopted = v.All.For > v.All.Against
 	if out.counts = v.ForEvaluators(disclosure.People); out.counts.Total {
 		out.all = v.All
@@ -73,11 +77,13 @@ func reading(sides [2]disclosure.Tally) (out read) {
 	if out.counts.Sides {
 		out.users = sides[0]
 	}
+
 	return out
 }
 
 func TestTallyOpen(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		tally disclosure.Tally
 		group int

@@ -21,6 +21,7 @@ func Next(t *Table, earlier []*Table, threshold int) (*Table, error) {
 	if err := Compare(p, earlier, threshold); err != nil {
 		return nil, err
 	}
+
 	return p, nil
 }
 
@@ -35,6 +36,7 @@ func Compare(t *Table, earlier []*Table, threshold int) error {
 			return decider.Refuse("disclosure/difference")
 		}
 	}
+
 	return nil
 }
 
@@ -53,6 +55,7 @@ func (t *Table) isolates(old *Table, threshold int) bool {
 			return true
 		}
 	}
+
 	for _, l := range d.lines {
 		hidden, sum := 0, 0
 		for _, i := range l.parts {
@@ -65,6 +68,7 @@ func (t *Table) isolates(old *Table, threshold int) bool {
 			return true
 		}
 	}
+
 	for i, c := range d.Cells {
 		if !c.Hidden || !d.determined(i) {
 			continue
@@ -73,5 +77,6 @@ func (t *Table) isolates(old *Table, threshold int) bool {
 			return true
 		}
 	}
+
 	return false
 }

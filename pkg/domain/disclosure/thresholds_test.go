@@ -41,6 +41,7 @@ func TestProtect_ContinuesWithAHigherThreshold(t *testing.T) {
 // know exactly how this package works.
 func TestRisingThresholdsRevealNothing(t *testing.T) {
 	t.Parallel()
+
 	for _, thresholds := range [][]int{{3, 5}, {3, 10}, {5, 10}, {4, 6, 9}} {
 		for categories, most := range map[int]int{2: 40, 3: 30, 4: 22} {
 			alike := map[string][]map[int]bool{}
@@ -49,6 +50,7 @@ func TestRisingThresholdsRevealNothing(t *testing.T) {
 				if alike[looks] == nil {
 					alike[looks] = make([]map[int]bool, len(last.Cells))
 				}
+
 				first := oneWay(counts...).Protect(thresholds[0])
 				for i := range last.Cells {
 					if !last.Cells[i].Hidden && first.Cells[i].Hidden {
@@ -62,6 +64,7 @@ func TestRisingThresholdsRevealNothing(t *testing.T) {
 					}
 				}
 			})
+
 			for looks, cells := range alike {
 				for i, possible := range cells {
 					if len(possible) == 1 {
@@ -87,6 +90,7 @@ func cellOf(counts []int, i int) (n int) {
 // Of any vote, a group with a further, higher threshold publishes only a part of what it published without it.
 func TestFiguresUnder_OnlyShrinkWithAHigherThreshold(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		v := disclosure.Vote{Voters: map[string]int{}, Parts: map[string]disclosure.Tally{}}
 		for _, code := range []string{"family", "professional", "user"} {
@@ -99,10 +103,12 @@ func TestFiguresUnder_OnlyShrinkWithAHigherThreshold(t *testing.T) {
 				For: v.All.For + part.For, Against: v.All.Against + part.Against, Abstain: v.All.Abstain + part.Abstain,
 			}
 		}
+
 		thresholds := disclosure.Thresholds{
 			rapid.IntRange(disclosure.ThresholdLeast, disclosure.ThresholdMost).Draw(t, "first"),
 		}
 		before := v.FiguresUnder(thresholds)
+
 		for range 3 {
 			thresholds = thresholds.AtLeast(rapid.IntRange(disclosure.ThresholdLeast, disclosure.ThresholdMost).Draw(t, "next"))
 			now := v.FiguresUnder(thresholds)
@@ -110,11 +116,13 @@ func TestFiguresUnder_OnlyShrinkWithAHigherThreshold(t *testing.T) {
 				before.Parts == nil {
 				t.Fatalf("%+v under %v shows more than before: %+v", now, thresholds, before)
 			}
+
 			for code, n := range now.Sizes {
 				if _, shown := before.Sizes[code]; !shown || n < thresholds.Current() {
 					t.Fatalf("%s appears as %d under %v", code, n, thresholds)
 				}
 			}
+
 			before = now
 		}
 	})
@@ -122,6 +130,7 @@ func TestFiguresUnder_OnlyShrinkWithAHigherThreshold(t *testing.T) {
 
 func TestThresholds(t *testing.T) {
 	t.Parallel()
+
 	none := disclosure.Thresholds{}
 	if none.Current() != disclosure.People || none.Numbers() != nil ||
 		disclosure.ThresholdsOf([]uint32{disclosure.People}).Numbers() != nil {
@@ -130,6 +139,7 @@ func TestThresholds(t *testing.T) {
 	if got := none.AtLeast(4).AtLeast(7).AtLeast(6); !slices.Equal(got, disclosure.Thresholds{disclosure.People, 7}) {
 		t.Errorf("%v", got)
 	}
+
 	v := disclosure.Vote{Voters: map[string]int{"family": 12, "professional": 7, "user": 3}}
 	for _, c := range []struct {
 		thresholds disclosure.Thresholds

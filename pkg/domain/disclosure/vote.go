@@ -39,18 +39,22 @@ func (v Vote) FiguresUnder(thresholds Thresholds) (told Figures) {
 	for _, n := range v.Voters {
 		voters += n
 	}
+
 	if voters == 0 {
 		return told
 	}
+
 	codes := slices.Sorted(maps.Keys(v.Voters))
 	names, counts := make([]string, len(codes)), make([]int, len(codes))
 	for i, code := range codes {
 		names[i], counts[i] = "of "+code, v.Voters[code] // a department may call a constituency "total"
 	}
+
 	table, may := OneWay(names, counts), publishable{true, true, true}
 	for _, threshold := range thresholds.orPeople() {
 		table, may = table.Protect(threshold), may.and(v.publishable(threshold, voters))
 	}
+
 	if may.tally {
 		told.Tally = &v.All
 	}
@@ -63,12 +67,14 @@ func (v Vote) FiguresUnder(thresholds Thresholds) (told Figures) {
 	if n, ok := table.Shown(Total); ok {
 		told.Voters = &n
 	}
+
 	told.Sizes = map[string]int{}
 	for i, code := range codes {
 		if n, ok := table.Shown(names[i]); ok {
 			told.Sizes[code] = n
 		}
 	}
+
 	return told
 }
 

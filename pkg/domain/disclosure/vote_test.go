@@ -9,6 +9,7 @@ import (
 
 func TestVoteFigures(t *testing.T) {
 	t.Parallel()
+
 	divided, united := disclosure.Tally{For: 4, Against: 2}, disclosure.Tally{For: 6}
 	for name, c := range map[string]struct {
 		vote                 disclosure.Vote

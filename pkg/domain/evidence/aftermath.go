@@ -48,6 +48,7 @@ func (r *Reading) Responsiveness(view string, from, to, asOf time.Time) Responsi
 		if !a.users.of(view) || !inPeriod(a.At, from, to) {
 			continue
 		}
+
 		switch {
 		case a.answered:
 			out.Answered.count(true)
@@ -67,6 +68,7 @@ func (r *Reading) Responsiveness(view string, from, to, asOf time.Time) Responsi
 			out.Unanswered = append(out.Unanswered, a.Advice)
 		}
 	}
+
 	out.MedianDays = median(days)
 	return out
 }
@@ -87,6 +89,7 @@ func timelyAnswer(i *item.State, said item.Contribution) (reply eventv1.Reply, a
 		}
 		reply = cmp.Or(c.Reply, reply)
 	}
+
 	return reply, after, answered
 }
 
@@ -95,11 +98,13 @@ func isUser(view string, s *session.State, participant string) bool {
 	if s == nil {
 		return false
 	}
+
 	for _, seat := range s.Seats {
 		if seat.Participant == participant {
 			return InView(view, seat.Capacity)
 		}
 	}
+
 	return false
 }
 
@@ -107,11 +112,13 @@ func median(values []float64) float64 {
 	if len(values) == 0 {
 		return 0
 	}
+
 	slices.Sort(values)
 	m := len(values) / 2
 	if len(values)%2 == 1 {
 		return values[m]
 	}
+
 	return (values[m-1] + values[m]) / 2
 }
 
@@ -132,8 +139,10 @@ func (r *Reading) Changes(view string, from, to time.Time) Changes {
 		if !d.adopted || !inPeriod(d.at, from, to) {
 			continue
 		}
+
 		traced := d.users.of(view).traced
 		out.Traced.count(traced)
+
 		if traced {
 			out.Decisions = append(out.Decisions, d.id)
 		}
@@ -141,6 +150,7 @@ func (r *Reading) Changes(view string, from, to time.Time) Changes {
 			out.Amended++
 		}
 	}
+
 	return out
 }
 
@@ -177,6 +187,7 @@ func (r *Reading) Implementation(from, to, asOf time.Time) Implementation {
 		if !d.adopted || !inPeriod(d.at, from, to) {
 			continue
 		}
+
 		fate := d.implementation
 		switch {
 		case fate.done:
@@ -198,6 +209,7 @@ func (r *Reading) Implementation(from, to, asOf time.Time) Implementation {
 			out.Overdue = append(out.Overdue, d.id)
 		}
 	}
+
 	out.MedianDelay, out.WithDate = median(delays), len(delays)
 	return out
 }
@@ -224,5 +236,6 @@ func implementationState(d *decision.State) fate {
 			f.explained = true
 		}
 	}
+
 	return f
 }

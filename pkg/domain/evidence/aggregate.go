@@ -40,10 +40,12 @@ func Over(key string, lines []Line, least int) Aggregate {
 		weighed[i] = role.Weighted{Role: l.Role, Reason: l.Reason, Weight: l.Weight}
 		ids[i] = l.Workspace + "/" + l.Decision
 	}
+
 	slices.Sort(ids)
 	if least <= 0 {
 		least = role.LeastIncluded
 	}
+
 	s := role.Median(weighed, least)
 	return Aggregate{Summary: s, Key: key, BestDecision: latest(lines, s.Best), WorstDecision: latest(lines, s.Worst), Decisions: slices.Compact(ids), Reasons: reasons, TooFew: s.Included < least}
 }
@@ -56,9 +58,11 @@ func latest(lines []Line, r role.Role) string {
 			last = l
 		}
 	}
+
 	if last == nil {
 		return ""
 	}
+
 	return last.Workspace + "/" + last.Decision
 }
 
@@ -99,11 +103,13 @@ func By(level Level, lines []Line, least int) []Aggregate {
 		}
 		groups[key] = append(groups[key], l)
 	}
+
 	slices.Sort(keys)
 	out := make([]Aggregate, len(keys))
 	for i, key := range keys {
 		out[i] = Over(key, groups[key], least)
 	}
+
 	return out
 }
 
@@ -142,6 +148,7 @@ func OverDepartments(key string, departments []Aggregate) (a Aggregate, tooFew i
 		weighed = append(weighed, role.Weighted{Role: d.Role})
 		a.Decisions = append(a.Decisions, d.Decisions...)
 	}
+
 	a.Key, a.Summary = key, role.Median(weighed, 1)
 	a.TooFew, a.Unjudged = len(weighed) == 0, tooFew
 	return a, tooFew

@@ -34,16 +34,19 @@ func Agree(table [][]int) Agreement {
 		}
 		a.Same += row[i]
 	}
+
 	all := float64(a.Cases)
 	chance := 0.0
 	for i := range k {
 		rows[i], columns[i] = rows[i]/all, columns[i]/all
 		chance += rows[i] * columns[i]
 	}
+
 	// Otherwise kappa would always be 0 with an interval of no width.
 	if a.Cases == 0 || slices.Max(rows) == 1 || slices.Max(columns) == 1 {
 		return a
 	}
+
 	a.Defined = true
 	same := float64(a.Same) / all
 	a.Kappa = (same - chance) / (1 - chance)
@@ -51,6 +54,7 @@ func Agree(table [][]int) Agreement {
 		a.Interval = Interval{(Share{a.Same, a.Cases}.Wilson().Low - chance) / (1 - chance), 1}
 		return a
 	}
+
 	on, off := 0.0, 0.0
 	for i, row := range table {
 		for j, n := range row {
@@ -62,8 +66,10 @@ func Agree(table [][]int) Agreement {
 			}
 		}
 	}
+
 	rest := math.Pow(a.Kappa-chance*(1-a.Kappa), 2)
 	half := normalQuantile * math.Sqrt(max(on+math.Pow(1-a.Kappa, 2)*off-rest, 0)/all) / (1 - chance)
 	a.Interval = Interval{max(a.Kappa-half, -1), min(a.Kappa+half, 1)}
+
 	return a
 }

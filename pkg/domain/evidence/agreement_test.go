@@ -14,6 +14,7 @@ import (
 // data.
 func TestAgree_MatchesPublishedValues(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		table [][]int
 		want  string
@@ -26,14 +27,17 @@ func TestAgree_MatchesPublishedValues(t *testing.T) {
 			t.Errorf("%s: %s, published is %s", name, got, c.want)
 		}
 	}
+
 	second, third := []int{3, 6, 4, 6, 2, 4, 2, 4, 3, 3, 2, 3, 3, 3, 2, 2, 1, 3, 3, 4}, []int{2, 1, 4, 4, 3, 2, 1, 6, 1, 1, 1, 2, 3, 3, 1, 1, 3, 3, 2, 2}
 	anxiety := make([][]int, 7)
 	for i := range anxiety {
 		anxiety[i] = make([]int, 7)
 	}
+
 	for i := range second {
 		anxiety[second[i]][third[i]]++
 	}
+
 	if a := Agree(anxiety); math.Abs(a.Kappa - -0.006289308) > 1e-9 {
 		t.Errorf("irr: %.9f", a.Kappa)
 	}
@@ -59,6 +63,7 @@ func TestAgree_UndefinedKappaAndFullAgreement(t *testing.T) {
 // in its range.
 func TestAgree_IsSymmetric(t *testing.T) {
 	t.Parallel()
+
 	r := rand.New(rand.NewPCG(15, 1))
 	for range 2000 {
 		table, turned, other := [][]int{make([]int, 4), make([]int, 4), make([]int, 4), make([]int, 4)}, [][]int{make([]int, 4), make([]int, 4), make([]int, 4), make([]int, 4)}, [][]int{make([]int, 4), make([]int, 4), make([]int, 4), make([]int, 4)}
@@ -69,6 +74,7 @@ func TestAgree_IsSymmetric(t *testing.T) {
 				table[i][j], turned[j][i], other[order[i]][order[j]] = n, n, n
 			}
 		}
+
 		a, b, c := Agree(table), Agree(turned), Agree(other)
 		if a.Defined != b.Defined || math.Abs(a.Kappa-b.Kappa) > 1e-9 || math.Abs(a.Low-b.Low) > 1e-9 || math.Abs(a.Kappa-c.Kappa) > 1e-9 || math.Abs(a.High-c.High) > 1e-9 {
 			t.Fatalf("%v: %+v, %+v, %+v", table, a, b, c)
@@ -81,21 +87,25 @@ func TestAgree_IsSymmetric(t *testing.T) {
 
 func TestDraw_IsReproducibleAndProportionalByGroup(t *testing.T) {
 	t.Parallel()
+
 	var all []string
 	for group, n := range map[string]int{"orari": 50, "cucina": 30, "casa": 20} {
 		for i := range n {
 			all = append(all, fmt.Sprintf("%s:s:%d", group, i))
 		}
 	}
+
 	slices.Sort(all)
 	one := Draw(all, "seed", 20)
 	slices.Reverse(all)
+
 	if again := Draw(all, "seed", 20); !slices.Equal(one, again) {
 		t.Errorf("%v, then %v", one, again)
 	}
 	if other := Draw(all, "another", 20); slices.Equal(one, other) {
 		t.Error("the seed changes nothing")
 	}
+
 	for seed := range 200 {
 		got, parts := Draw(all, fmt.Sprint(seed), 20), map[string]int{}
 		for _, id := range got {
@@ -106,6 +116,7 @@ func TestDraw_IsReproducibleAndProportionalByGroup(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, parts)
 		}
 	}
+
 	if got := Draw(all[:3], "seed", 20); len(got) != 3 {
 		t.Errorf("of three: %v", got)
 	}
@@ -114,16 +125,19 @@ func TestDraw_IsReproducibleAndProportionalByGroup(t *testing.T) {
 // All decisions are equally likely: over many seeds, each is drawn about equally often.
 func TestDraw_SelectsDecisionsEquallyOften(t *testing.T) {
 	t.Parallel()
+
 	all, times := []string{}, map[string]int{}
 	for i := range 37 {
 		all = append(all, fmt.Sprintf("%d:s:%d", i%3, i))
 	}
+
 	const seeds = 4000
 	for seed := range seeds {
 		for _, id := range Draw(all, fmt.Sprint("s", seed), 10) {
 			times[id]++
 		}
 	}
+
 	want := seeds * 10.0 / 37
 	for _, id := range all {
 		if math.Abs(float64(times[id])-want) > 6*math.Sqrt(want) {

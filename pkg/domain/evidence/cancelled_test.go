@@ -18,6 +18,7 @@ import (
 // Evaluators see a cancelled vote as a finding, but no figure includes it.
 func TestACancelledVoteIsAFindingAndInNoFigure(t *testing.T) {
 	t.Parallel()
+
 	d := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: "csm:s1:d1"})
 	for i, fact := range []*eventv1.Event{
 		decidertest.At(decidertest.Now, &eventv1.DecisionPosed{Item: "csm:i1"}),
@@ -26,14 +27,17 @@ func TestACancelledVoteIsAFindingAndInNoFigure(t *testing.T) {
 	} {
 		d.Evolve(decider.Fact{Seq: uint64(i + 1), Event: fact})
 	}
+
 	r := evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
 	if len(r.Decisions) != 0 || len(r.Lines()) != 0 {
 		t.Errorf("%d decisions and %d roles follow from it", len(r.Decisions), len(r.Lines()))
 	}
+
 	stored, err := evidence.ReadPart(evidence.OfUndecided(d).Append(nil))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := []evidence.Finding{{Code: evidence.VoteCancelled, Decisions: []string{"csm:s1:d1"}, Item: "csm:i1", Initiative: "csm", At: decidertest.Now, Evidence: []uint64{2, 3}}}
 	for name, reading := range map[string]*evidence.Reading{"of the record": r.Reading(nil), "of what is stored": evidence.Assemble([]evidence.Part{stored})} {
 		if diff := decidertest.Differ(want, reading.Findings(decidertest.Now.AddDate(0, 0, -1), decidertest.Now.AddDate(0, 0, 1), r.AsOf)); diff != "" {
@@ -46,6 +50,7 @@ func TestACancelledVoteIsAFindingAndInNoFigure(t *testing.T) {
 // posed again under the same id.
 func TestAVoteThatIsStruckIsAFinding(t *testing.T) {
 	t.Parallel()
+
 	voter := []*eventv1.Elector{{Participant: "u1", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true}}
 	posed, opened, struck := &eventv1.DecisionPosed{Item: "csm:i1"}, &eventv1.VotingOpened{Electors: voter}, &eventv1.DecisionStruck{Reason: &eventv1.Sealed{}}
 	closed := &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_REJECTED}
@@ -65,6 +70,7 @@ func TestAVoteThatIsStruckIsAFinding(t *testing.T) {
 		for i, fact := range c.facts {
 			d.Evolve(decider.Fact{Seq: uint64(i + 1), Actor: &eventv1.Actor{Capacity: c.by}, Event: decidertest.At(decidertest.Now, fact)})
 		}
+
 		r := evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
 		var got []uint64
 		for _, f := range r.Findings(nil, decidertest.Now.AddDate(0, 0, -1), decidertest.Now.AddDate(0, 0, 1)) {
@@ -72,6 +78,7 @@ func TestAVoteThatIsStruckIsAFinding(t *testing.T) {
 				got = append(got, f.Evidence...)
 			}
 		}
+
 		if !slices.Equal(got, c.want) {
 			t.Errorf("a vote struck %s: found %v, want %v", name, got, c.want)
 		}
@@ -80,6 +87,7 @@ func TestAVoteThatIsStruckIsAFinding(t *testing.T) {
 
 func TestFindings_ReportVotesClosedEarly(t *testing.T) {
 	t.Parallel()
+
 	closes := decidertest.Now.Add(time.Hour)
 	for name, c := range map[string]struct {
 		closed time.Time
@@ -89,6 +97,7 @@ func TestFindings_ReportVotesClosedEarly(t *testing.T) {
 		voter := []*eventv1.Elector{{
 			Participant: "u1", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
 		}}
+
 		for i, fact := range []*eventv1.Event{
 			decidertest.At(decidertest.Now, &eventv1.DecisionPosed{Item: "csm:i1"}),
 			decidertest.At(decidertest.Now, &eventv1.VotingOpened{Electors: voter, ClosesAt: timestamppb.New(closes)}),
@@ -96,6 +105,7 @@ func TestFindings_ReportVotesClosedEarly(t *testing.T) {
 		} {
 			d.Evolve(decider.Fact{Seq: uint64(i + 1), Event: fact})
 		}
+
 		r := evidence.NewRecord("dsm", closes.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
 		found := 0
 		for _, f := range r.Reading(nil).Findings(decidertest.Now.AddDate(0, 0, -1), closes.AddDate(0, 0, 1), r.AsOf) {
@@ -103,6 +113,7 @@ func TestFindings_ReportVotesClosedEarly(t *testing.T) {
 				found++
 			}
 		}
+
 		if found != c.want {
 			t.Errorf("closed %s: %d findings", name, found)
 		}

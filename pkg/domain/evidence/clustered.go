@@ -20,9 +20,11 @@ func Clustered(departments []Share) (sum Share, i Interval, method string) {
 			seen, sum = append(seen, d), sum.plus(d)
 		}
 	}
+
 	if len(seen) < 2 {
 		return sum, sum.Wilson(), MethodWilson
 	}
+
 	n, k := float64(sum.Whole), float64(len(seen))
 	p := float64(sum.Part) / n
 	effective := k // if all or none have the property, each department counts once
@@ -37,6 +39,7 @@ func Clustered(departments []Share) (sum Share, i Interval, method string) {
 			effective = min(n, p*(1-p)/variance)
 		}
 	}
+
 	return sum, wilson(sum, effective), MethodDepartments
 }
 
@@ -52,6 +55,7 @@ func Apart(first, second []Share) (d Difference, method string, ok bool) {
 	if a.Whole == 0 || b.Whole == 0 {
 		return Difference{Interval: Interval{-1, 1}}, method, false
 	}
+
 	p, q := float64(a.Part)/float64(a.Whole), float64(b.Part)/float64(b.Whole)
 	return Difference{p - q, Interval{
 		p - q - math.Hypot(p-i.Low, j.High-q), p - q + math.Hypot(i.High-p, q-j.Low),
@@ -75,6 +79,7 @@ func (p Pairs) Less() (d Difference, ok bool) {
 	if first.Whole == 0 {
 		return Difference{Interval: Interval{-1, 1}}, false
 	}
+
 	n, a, b := float64(first.Whole), first.Wilson(), second.Wilson()
 	x, y := float64(first.Part)/n, float64(second.Part)/n
 	phi, cross := 0.0, float64(p.Both*p.Neither-p.First*p.Second)
@@ -86,6 +91,7 @@ func (p Pairs) Less() (d Difference, ok bool) {
 		}
 		phi = cross / math.Sqrt(margins)
 	}
+
 	width := func(u, v float64) float64 { return math.Sqrt(max(u*u-2*phi*u*v+v*v, 0)) }
 	return Difference{x - y, Interval{x - y - width(x-a.Low, b.High-y), x - y + width(a.High-x, y-b.Low)}}, true
 }
@@ -100,16 +106,19 @@ func PairedApart(departments []Pairs) (d Difference, first, second Share, method
 			sum = Pairs{sum.Both + p.Both, sum.First + p.First, sum.Second + p.Second, sum.Neither + p.Neither}
 		}
 	}
+
 	first, second = sum.Shares()
 	d, ok = sum.Less()
 	if len(seen) < 2 || !ok {
 		return d, first, second, MethodPaired, ok
 	}
+
 	n, k, squares := float64(first.Whole), float64(len(seen)), 0.0
 	for _, p := range seen {
 		f, _ := p.Shares()
 		squares += math.Pow(float64(p.First-p.Second)-d.By*float64(f.Whole), 2)
 	}
+
 	half := normalQuantile * math.Sqrt(k/(k-1)*squares) / n
 	d.Low, d.High = min(d.Low, d.By-half), max(d.High, d.By+half)
 	return d, first, second, MethodPaired, true

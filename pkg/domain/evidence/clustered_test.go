@@ -16,16 +16,19 @@ func near(t *testing.T, what string, got evidence.Interval, low, high float64) {
 
 func TestClustered_DepartmentIsTheUnit(t *testing.T) {
 	t.Parallel()
+
 	// Two kinds of departments, of 100 decisions each: half of them decide nearly everything with users, half nearly
 	// nothing.
 	var all []evidence.Share
 	for range 10 {
 		all = append(all, evidence.Share{Part: 90, Whole: 100}, evidence.Share{Part: 10, Whole: 100})
 	}
+
 	sum, i, method := evidence.Clustered(all)
 	if sum != (evidence.Share{Part: 1000, Whole: 2000}) || method != evidence.MethodDepartments {
 		t.Errorf("%v by %s", sum, method)
 	}
+
 	// variance = 20/19 * 20*40^2 / 2000^2 = 0.0084211; effective = 0.25/0.0084211 = 29.6875; Wilson of a half with that
 	near(t, "departments", i, 0.3307, 0.6693)
 	near(t, "decisions", sum.Wilson(), 0.4781, 0.5219)
@@ -33,6 +36,7 @@ func TestClustered_DepartmentIsTheUnit(t *testing.T) {
 
 func TestPairs_SameDecisionsAreNoIndependentSamples(t *testing.T) {
 	t.Parallel()
+
 	// Newcombe (1998), paired shares, table II: 36 both, 12 and 2 apart, 0 neither: 0.2000, from 0.0569 to 0.3404 by
 	// method 10.
 	d, _ := evidence.Pairs{Both: 36, First: 12, Second: 2}.Less()
@@ -40,6 +44,7 @@ func TestPairs_SameDecisionsAreNoIndependentSamples(t *testing.T) {
 	p := evidence.Pairs{Both: 70, Second: 8, Neither: 122}
 	first, second := p.Shares()
 	independent, _ := first.Less(second)
+
 	paired, _ := p.Less()
 	if !independent.CanBeChance() || paired.CanBeChance() || paired.High >= 0 {
 		t.Errorf("independent %+v, paired %+v", independent, paired)

@@ -37,11 +37,14 @@ func ReadPart(data []byte) (Part, error) {
 	if len(data) == 0 {
 		return p, nil
 	}
+
 	c := &coder{reading: true, in: string(data)}
 	c.part(&p)
+
 	if c.invalid || c.in != "" {
 		return Part{}, decider.Refuse("evidence/part-unreadable")
 	}
+
 	return p, nil
 }
 
@@ -66,9 +69,11 @@ func (c *coder) decided(d *decisionFacts) {
 	)
 	c.moment(&d.implementation.due)
 	c.moment(&d.implementation.at)
+
 	for n := range d.users {
 		c.effect(&d.users[n])
 	}
+
 	list(c, &d.found, (*coder).finding)
 	list(c, &d.actsSeqs, number[uint64])
 }
@@ -103,14 +108,17 @@ func (c *coder) replacement(r *Replacement) {
 	c.text(&r.Because.Commit)
 	c.text(&r.Because.Field)
 	sealed := ""
+
 	if r.Because.Sealed != nil {
 		written, err := proto.MarshalOptions{Deterministic: true}.Marshal(r.Because.Sealed)
 		c.invalid, sealed = c.invalid || err != nil, string(written)
 	}
+
 	if c.text(&sealed); c.reading && sealed != "" {
 		r.Because.Sealed = &eventv1.Sealed{}
 		c.invalid = c.invalid || proto.Unmarshal([]byte(sealed), r.Because.Sealed) != nil
 	}
+
 	list(c, &r.Roles, func(c *coder, x *RoleChange) {
 		c.text(&x.Who)
 		c.text((*string)(&x.Before))
@@ -173,6 +181,7 @@ func number[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, x *T) {
 		c.out = binary.AppendUvarint(c.out, uint64(*x))
 		return
 	}
+
 	var all uint64
 	for shift := 0; shift < 64 && len(c.in) > 0; shift += 7 {
 		b := c.in[0]
@@ -183,20 +192,24 @@ func number[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, x *T) {
 			return
 		}
 	}
+
 	c.invalid, c.in = true, ""
 }
 
 func (c *coder) text(s *string) {
 	n := len(*s)
 	number(c, &n)
+
 	if !c.reading {
 		c.out = append(c.out, *s...)
 		return
 	}
+
 	if n < 0 || n > len(c.in) {
 		c.invalid, c.in = true, ""
 		return
 	}
+
 	*s, c.in = c.in[:n], c.in[n:]
 }
 
@@ -206,10 +219,12 @@ func (c *coder) moment(t *time.Time) {
 	if !t.IsZero() {
 		seconds, nanos = t.Unix(), t.Nanosecond()+1
 	}
+
 	number(c, &nanos)
 	if nanos == 0 {
 		return
 	}
+
 	number(c, &seconds)
 	if c.reading {
 		*t = time.Unix(seconds, int64(nanos-1)).UTC()
@@ -224,6 +239,7 @@ func (c *coder) flags(all ...*bool) {
 			bits |= 1 << n
 		}
 	}
+
 	number(c, &bits)
 	for n, f := range all {
 		*f = bits&(1<<n) != 0
@@ -233,6 +249,7 @@ func (c *coder) flags(all ...*bool) {
 func list[T any](c *coder, all *[]T, one func(*coder, *T)) {
 	n := len(*all)
 	number(c, &n)
+
 	if c.reading && n != 0 {
 		if n < 0 || n > len(c.in) {
 			c.invalid, c.in = true, ""
@@ -240,6 +257,7 @@ func list[T any](c *coder, all *[]T, one func(*coder, *T)) {
 		}
 		*all = make([]T, n)
 	}
+
 	for i := range *all {
 		one(c, &(*all)[i])
 	}
@@ -248,11 +266,13 @@ func list[T any](c *coder, all *[]T, one func(*coder, *T)) {
 func optional[T any](c *coder, p **T, one func(*coder, *T)) {
 	there := *p != nil
 	c.flags(&there)
+
 	if !there {
 		return
 	}
 	if c.reading {
 		*p = new(T)
 	}
+
 	one(c, *p)
 }

@@ -50,6 +50,7 @@ func TestReadPart_RefusesTruncatedData(t *testing.T) {
 			t.Fatalf("%d of %d bytes are read as %+v", n, len(bytes), p)
 		}
 	}
+
 	_, err := ReadPart(append(bytes, 0))
 	decidertest.Answer{T: t, Err: err}.Refused("evidence/part-unreadable")
 }
@@ -57,6 +58,7 @@ func TestReadPart_RefusesTruncatedData(t *testing.T) {
 func FuzzReadPart(f *testing.F) {
 	f.Add([]byte{})
 	f.Add(whole().Append(nil))
+
 	f.Fuzz(func(t *testing.T, data []byte) {
 		p, err := ReadPart(data)
 		if err != nil {

@@ -18,22 +18,26 @@ func Declared(q *questionnaire.State, in func(questionnaire.Recipient) bool) map
 	if !q.OfOrganisations() || in != nil && !q.Named() {
 		return nil
 	}
+
 	all := map[DeclaredKey]Share{}
 	for i := range q.Questions {
 		of := &q.Questions[i]
 		if _, known := survey2025.Find(of.SameAs); !known {
 			continue
 		}
+
 		base, chose := countDeclared(q, of.Code, in)
 		if base < fewestDeclared {
 			continue
 		}
+
 		for _, o := range of.Options {
 			if o.SameAs != "" {
 				all[DeclaredKey{of.SameAs, o.SameAs}] = Share{chose[o.Code], base}
 			}
 		}
 	}
+
 	return all
 }
 
@@ -53,10 +57,12 @@ func countDeclared(
 		}
 		return base, chose
 	}
+
 	for i, r := range q.Outside {
 		if in != nil && !in(r) {
 			continue
 		}
+
 		for _, a := range q.Answers[questionnaire.OutsideID(i)] {
 			if a.Question == question && len(a.Options) > 0 {
 				base++
@@ -66,6 +72,7 @@ func countDeclared(
 			}
 		}
 	}
+
 	return base, chose
 }
 

@@ -11,6 +11,7 @@ import (
 // Medicine 17 (1998), table II, method 10.
 func TestLess_MatchesPublishedValues(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		a, b      evidence.Share
 		low, high float64
@@ -33,9 +34,11 @@ func TestLess_MatchesPublishedValues(t *testing.T) {
 			t.Errorf("%v and %v differ otherwise the other way round", c.a, c.b)
 		}
 	}
+
 	if _, ok := (evidence.Share{Part: 1, Whole: 2}).Less(evidence.Share{}); ok {
 		t.Error("a share is compared with nothing")
 	}
+
 	for difference, want := range map[float64]string{0.15: "15.0", -0.0325: "-3.3", -0.0001: "0.0", 1: "100.0"} {
 		if got := evidence.InPoints(difference); got != want {
 			t.Errorf("%v is %s, want %s", difference, got, want)

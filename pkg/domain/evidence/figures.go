@@ -43,6 +43,7 @@ func (r *Reading) Success(view string, from, to time.Time) Success {
 			s.Decisions = append(s.Decisions, d.id)
 		}
 	}
+
 	s.Interval, s.Enough = s.Divergent.Wilson(), s.Divergent.Whole >= LeastDivergent
 	return s
 }
@@ -95,15 +96,18 @@ func (r *Reading) Voice(view string, from, to time.Time) Voice {
 		if !inPeriod(s.at, from, to) {
 			continue
 		}
+
 		v.Turns = v.Turns.plus(Share{s.usersTurns.of(view), s.turns})
 		if s.seconds == 0 {
 			continue
 		}
+
 		v.Sessions++
 		v.Seconds = v.Seconds.plus(Share{s.usersSeconds.of(view), s.seconds})
 		v.Expected += float64(s.seconds) * float64(s.users.of(view)) / float64(s.seats)
 		spoken = append(spoken, s.spoken...)
 	}
+
 	v.Gini = gini(spoken)
 	return v
 }
@@ -116,9 +120,11 @@ func gini(amounts []int) float64 {
 		weighted += (2*(i+1) - len(amounts) - 1) * x
 		sum += x
 	}
+
 	if sum == 0 {
 		return 0
 	}
+
 	return float64(weighted) / (float64(len(amounts)) * float64(sum))
 }
 
@@ -152,20 +158,24 @@ func AgendaOver(readings []*Reading, view string, from, to time.Time) Agenda {
 			if !inPeriod(i.at, from, to) {
 				continue
 			}
+
 			if i.by == "" {
 				if i.decided {
 					a.Unattributed++
 				}
 				continue
 			}
+
 			users := i.users.of(view)
 			if i.decided {
 				a.Decided.count(users)
 			}
+
 			refused, waits := &a.RefusedOthers, &daysOthers
 			if users {
 				refused, waits = &a.Refused, &days
 			}
+
 			refused.count(i.refused)
 			if !i.admitted.IsZero() {
 				*waits = append(*waits, i.admitted.Sub(i.at).Hours()/24)
@@ -175,6 +185,7 @@ func AgendaOver(readings []*Reading, view string, from, to time.Time) Agenda {
 			}
 		}
 	}
+
 	a.DaysToAdmission, a.Admitted = median(days), len(days)
 	a.DaysToAdmissionOthers, a.AdmittedOthers = median(daysOthers), len(daysOthers)
 	return a
@@ -204,6 +215,7 @@ func (r *Reading) Reach(view string, from, to time.Time) Reach {
 		if !inPeriod(d.at, from, to) {
 			continue
 		}
+
 		e := d.users.of(view)
 		if e.pivotal == role.IsPivotal || e.pivotal == role.NotPivotal {
 			out.Pivotal.count(e.pivotal == role.IsPivotal)
@@ -218,6 +230,7 @@ func (r *Reading) Reach(view string, from, to time.Time) Reach {
 			margins = append(margins, float64(e.margin))
 		}
 	}
+
 	out.MedianPower, out.WithPower, out.MedianMargin, out.WithMargin = median(powers), len(powers), median(margins), len(margins)
 	return out
 }

@@ -99,27 +99,32 @@ func (r *Reading) Findings(from, to, asOf time.Time) []Finding {
 			found = append(found, d.found...)
 		}
 	}
+
 	found = append(found, r.adviceFindings(from, to, asOf)...)
 	for _, f := range r.reports {
 		if inPeriod(f.At, from, to) && (f.Code != ReplyMissing || asOf.Sub(f.At) > AnswerWithin) {
 			found = append(found, f)
 		}
 	}
+
 	late := r.Implementation(from, to, asOf)
 	for _, d := range r.decisions {
 		if slices.Contains(late.Refused, d.id) || slices.Contains(late.Overdue, d.id) {
 			found = append(found, Finding{Code: NotCarriedOut, Decisions: []string{d.id}, Item: d.item, At: d.at, Evidence: d.actsSeqs})
 		}
 	}
+
 	for i := range found {
 		found[i].Evidence = slices.Compact(slices.Sorted(slices.Values(found[i].Evidence)))
 		if found[i].Initiative == "" {
 			found[i].Initiative, _, _ = strings.Cut(found[i].Item, ":")
 		}
 	}
+
 	slices.SortStableFunc(found, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(slices.Index(Codes, a.Code), slices.Index(Codes, b.Code)), a.At.Compare(b.At), slices.Compare(a.Decisions, b.Decisions), cmp.Compare(a.Item, b.Item))
 	})
+
 	return found
 }
 
@@ -139,37 +144,45 @@ func roleFindings(d *aggregate.Aggregate, c *role.Case, judged []role.Judgement)
 		user := slices.ContainsFunc(c.Participants, func(p role.Participant) bool {
 			return p.ID == j.Who && InView(Broad, decision.Capacity{Constituency: p.Constituency})
 		})
+
 		if !user && !UserView(j.Who) {
 			continue
 		}
+
 		codes := []Code{findingsByReason[j.Reason]}
 		if slices.Contains(j.Flags, "entitled_absent") && j.Role != role.Other {
 			codes = append(codes, EntitledAbsent)
 		}
+
 		for _, code := range codes {
 			if code == "" {
 				continue
 			}
+
 			f := by[code]
 			if f == nil {
 				made := newFinding(code, d)
 				f = &made
 				by[code] = f
 			}
+
 			if user {
 				f.People++
 			} else {
 				f.Groups = append(f.Groups, j.Who)
 			}
+
 			f.Evidence = append(f.Evidence, j.Evidence...)
 		}
 	}
+
 	var found []Finding
 	for _, code := range Codes {
 		if by[code] != nil {
 			found = append(found, *by[code])
 		}
 	}
+
 	return found
 }
 
@@ -181,6 +194,7 @@ func preparationFindings(d *aggregate.Aggregate, b Before) []Finding {
 		f.Evidence = append(slices.Clone(b.Rule), d.Decision.OpenedSeq)
 		found = append(found, f)
 	}
+
 	added := newFinding(PeopleAdded, d)
 	for _, e := range d.Decision.Electors {
 		came, is := b.Came[e.Participant]
@@ -193,10 +207,12 @@ func preparationFindings(d *aggregate.Aggregate, b Before) []Finding {
 			added.Groups = append(added.Groups, group)
 		}
 	}
+
 	if added.People > 0 {
 		slices.Sort(added.Groups)
 		found = append(found, added)
 	}
+
 	return found
 }
 
@@ -229,6 +245,7 @@ func ballotFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 		}
 		return isStaff(who[id])
 	}
+
 	f, cast := newFinding(EnteredByStaff, d), 0
 	for _, e := range d.Decision.Electors {
 		b, voted := d.Decision.Ballots[e.Participant]
@@ -241,9 +258,11 @@ func ballotFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 			f.Evidence = append(f.Evidence, b.Seq)
 		}
 	}
+
 	if 2*f.People <= cast {
 		return nil
 	}
+
 	f.Groups = []string{Broad}
 	return []Finding{f}
 }
@@ -255,6 +274,7 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	if len(s.Joined) == 0 || s.Charter.GetRule() == nil {
 		return nil
 	}
+
 	var before []*eventv1.Elector
 	for _, e := range s.Electors {
 		was, came := e, false
@@ -267,11 +287,13 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 			before = append(before, was)
 		}
 	}
+
 	with, without := decision.NewPoll(s.Charter.Rule, s.Electors), decision.NewPoll(s.Charter.Rule, before)
 	sides := map[string]func(decision.Voter) bool{Broad: func(v decision.Voter) bool { return InView(Broad, decision.Capacity{Constituency: v.Constituency}) }}
 	for _, v := range with.Voters {
 		sides["constituency:"+cmp.Or(v.Constituency, "undeclared")] = func(o decision.Voter) bool { return o.Constituency == v.Constituency }
 	}
+
 	f := newFinding(ArrivalTipped, d)
 	for _, name := range slices.Sorted(maps.Keys(sides)) {
 		passes, stops := with.Sways(sides[name])
@@ -280,15 +302,18 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 			f.Groups = append(f.Groups, name)
 		}
 	}
+
 	if len(f.Groups) == 0 {
 		return nil
 	}
+
 	for _, j := range s.Joined {
 		if with.Index(j.Participant) >= 0 {
 			f.People++
 			f.Evidence = append(f.Evidence, j.Seq)
 		}
 	}
+
 	f.Evidence = append(f.Evidence, s.OpenedSeq, s.ClosedSeq)
 	return []Finding{f}
 }
@@ -304,9 +329,11 @@ func (d *decisionFacts) rerun(onItem []*decisionFacts) (f Finding, again bool) {
 			last = e
 		}
 	}
+
 	if last == nil || !d.settled() || last.outcome == d.outcome {
 		return Finding{}, false
 	}
+
 	return Finding{Code: Rerun, Decisions: []string{last.id, d.id}, Item: d.item, At: d.at, Evidence: []uint64{last.closedSeq, d.openedSeq, d.closedSeq}}, true
 }
 
@@ -331,6 +358,7 @@ func OfUndecided(a *aggregate.Aggregate) Part {
 	if len(found) == 0 {
 		return Part{}
 	}
+
 	return Part{initiative: &initiativePart{id: home.ID, reports: found}}
 }
 
@@ -360,6 +388,7 @@ func OfQuestionnaire(a *aggregate.Aggregate) Part {
 	if q.Reply != nil || !answered || q.Phase == questionnaire.Cancelled || q.Phase == questionnaire.Open && !q.Named() {
 		return Part{}
 	}
+
 	home, _ := a.InitiativeKey()
 	return Part{initiative: &initiativePart{id: home.ID, reports: []Finding{{
 		Code: ReplyMissing, Initiative: home.ID, Item: q.Item, At: q.ClosesAt, Evidence: []uint64{q.ClosedSeq},
@@ -382,9 +411,11 @@ func repliesMissing(a *aggregate.Aggregate) *initiativePart {
 			})
 		}
 	}
+
 	if found == nil {
 		return nil
 	}
+
 	return &initiativePart{id: home.ID, reports: found}
 }
 
@@ -396,20 +427,25 @@ func (r *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
 		if !a.users.of(Broad) || a.answered || !inPeriod(a.At, from, to) || asOf.Sub(a.At) <= AnswerWithin {
 			continue
 		}
+
 		at := place{a.Item, a.Session}
 		if by[at] == nil {
 			order = append(order, at)
 			by[at] = &Finding{Code: AdviceUnanswered, Item: a.Item, At: a.At, Decisions: slices.Clone(a.decisions)}
 		}
+
 		if who := (Advice{Item: a.Item, Session: a.Session, By: a.By}); !counted[who] {
 			counted[who] = true
 			by[at].People++
 		}
+
 		by[at].Evidence = append(by[at].Evidence, a.Seq)
 	}
+
 	var found []Finding
 	for _, at := range order {
 		found = append(found, *by[at])
 	}
+
 	return found
 }

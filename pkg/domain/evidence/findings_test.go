@@ -75,14 +75,17 @@ var circledCases = []struct {
 
 func TestFindingsListTheirDecisions(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range circledCases {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t)
 			w.hold(meeting("2026-03-05", "meeting", c.people, c.items...))
+
 			found := w.findings()
 			if got := told(found); !slices.Equal(got, c.want) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
+
 			for _, f := range found {
 				if len(f.Evidence) == 0 || !slices.IsSorted(f.Evidence) {
 					t.Errorf("%s is proved by %v", f.Code, f.Evidence)
@@ -94,9 +97,11 @@ func TestFindingsListTheirDecisions(t *testing.T) {
 
 func TestFindingsIgnoreLaterEvents(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "meeting", "u1 u2 p1 dir",
 		vote("i1", "d1", majority, "u1:for u2:for p1:against", "acts:\n  - {kind: implementation_due, due: 2026-03-31}\n  - {kind: reversed, by: dir, at: 2026-03-20T10:00:00Z}")))
+
 	for at, want := range map[string][]string{
 		"2026-03-19": nil,
 		"2026-03-21": {"overridden [csm:s2026-03-05:d1] users:strict users:broad 2"},
@@ -114,12 +119,15 @@ func TestFindingsIgnoreLaterEvents(t *testing.T) {
 
 func TestFindings_ChangesShortlyBeforeAVote(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	// In a first meeting all people are new.
 	w.hold(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
+
 	if got := told(w.findings()); got != nil {
 		t.Errorf("a first meeting: %q", got)
 	}
+
 	at := timestamppb.New
 	id := full("2026-04-09", "d1")
 	w.do(&commandv1.Command{OccurredAt: at(day("2026-03-20")), Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm",
@@ -129,28 +137,35 @@ func TestFindings_ChangesShortlyBeforeAVote(t *testing.T) {
 		Enrolments: []*commandv1.Enrolment{{Participant: "p2", Constituency: "professional"}, {Participant: "p3", Constituency: "professional"}, {Participant: "p4", Constituency: "professional"}}}}})
 	w.do(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_PrepareSession{PrepareSession: &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2026-04-09"}}})
 	w.do(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1"}}})
+
 	charter := func(on string, rule *eventv1.Rule) {
 		w.do(&commandv1.Command{OccurredAt: at(day(on)), Of: &commandv1.Command_WriteCharter{WriteCharter: &commandv1.WriteCharter{Workspace: "dsm", Decision: id, Charter: &eventv1.Charter{Rule: rule}}}})
 	}
+
 	charter("2026-03-06", &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY})
 	charter("2026-04-08", &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY})
 	open := &commandv1.OpenVoting{Workspace: "dsm", Decision: id}
 	cast := &commandv1.CastBallots{Workspace: "dsm", Decision: id}
+
 	for _, who := range []string{"u1", "u2", "p1", "p2", "p3"} {
 		open.Electors = append(open.Electors, &eventv1.Elector{Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 		cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: who, Choice: eventv1.Choice_CHOICE_AGAINST})
 	}
+
 	// Added, without a vote.
 	open.Electors = append(open.Electors, &eventv1.Elector{
 		Participant: "p4", Standing: eventv1.Standing_STANDING_INFORMED, Present: true,
 	})
+
 	finish := func(v *world) {
 		v.do(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_OpenVoting{OpenVoting: open}})
 		v.do(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_CastBallots{CastBallots: cast}})
 		v.do(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_CloseVoting{CloseVoting: &commandv1.CloseVoting{Workspace: "dsm", Decision: id}}})
 	}
+
 	charter("2026-04-09", &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY})
 	finish(w)
+
 	want := []string{"rule_changed [" + id + "]  0", "people_added [" + id + "] constituency:professional 2", "rerun [" + full("2026-03-05", "d1") + " " + id + "]  0"}
 	if got := told(w.findings()); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -161,9 +176,11 @@ func TestFindings_ChangesShortlyBeforeAVote(t *testing.T) {
 // enters ballots.
 func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 	t.Parallel()
+
 	ballot := func(who string, by string) *eventv1.BallotCast {
 		return &eventv1.BallotCast{Participant: who, Choice: eventv1.Choice_CHOICE_FOR, EnteredBy: by}
 	}
+
 	for name, c := range map[string]struct {
 		comes []string
 		cast  []*eventv1.BallotCast
@@ -180,6 +197,7 @@ func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 			w := newWorld(t)
 			w.hold(meeting("2026-03-05", "meeting", "u1 u2 u3 p1 p2", "id: i1"))
 			at := timestamppb.New(day("2026-04-09"))
+
 			do := func(bodies ...proto.Message) {
 				for _, b := range bodies {
 					cmd := decidertest.Command(b)
@@ -187,6 +205,7 @@ func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 					w.do(cmd)
 				}
 			}
+
 			do(&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"}, &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s2:d1", Item: "csm:i1"},
 				&commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s2:d1", Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 			open := &commandv1.OpenVoting{Workspace: "dsm", Decision: "csm:s2:d1"}
@@ -195,10 +214,12 @@ func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 					open.Electors = append(open.Electors, &eventv1.Elector{Participant: b.Participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 				}
 			}
+
 			do(open)
 			for _, who := range c.comes {
 				do(&commandv1.NotePresence{Workspace: "dsm", Decision: "csm:s2:d1", Participant: who, Present: true})
 			}
+
 			do(&commandv1.CastBallots{Workspace: "dsm", Decision: "csm:s2:d1", Ballots: c.cast}, &commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s2:d1"})
 			if got := told(w.findings()); !slices.Equal(got, c.want) {
 				t.Errorf("got %q, want %q", got, c.want)
@@ -212,9 +233,11 @@ func TestRepeatedVoteWithSameOutcomeIsNoRerun(t *testing.T) {
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
 	w.hold(meeting("2026-04-09", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", ""), vote("i2", "d2", majority, "u1:against p1:against", "")))
+
 	if got := told(w.findings()); got != nil {
 		t.Errorf("%q", got)
 	}
+
 	w.hold(meeting("2026-05-09", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:against p1:against", "")))
 	if got := told(w.findings()); !slices.Equal(got, []string{"rerun [" + full("2026-04-09", "d1") + " " + full("2026-05-09", "d1") + "]  0"}) {
 		t.Errorf("%q", got)
@@ -235,11 +258,13 @@ func TestEveryFindingCodeIsInTheCatalogue(t *testing.T) {
 
 func TestFindings_ReportedDecisionsOutsideTheRecord(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
 	w.do(decidertest.Command(&commandv1.ReportUnloggedDecision{Workspace: "dsm", Initiative: "csm", By: "u1", Text: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}}))
 	r, timeline := w.asOf(late)
 	found := r.Findings(timeline, ever, ever)
+
 	n := slices.IndexFunc(found, func(f evidence.Finding) bool { return f.Code == evidence.UnloggedDecision })
 	if n < 0 {
 		t.Fatalf("not among %+v", found)
@@ -247,6 +272,7 @@ func TestFindings_ReportedDecisionsOutsideTheRecord(t *testing.T) {
 	if f := found[n]; f.Initiative != "csm" || f.Item != "" || len(f.Decisions) != 0 || !slices.Equal(f.Evidence, []uint64{uint64(len(w.log))}) || f.At.IsZero() {
 		t.Errorf("%+v", f)
 	}
+
 	for _, f := range r.Findings(timeline, late.AddDate(1, 0, 0), ever) {
 		t.Errorf("in another period: %+v", f)
 	}

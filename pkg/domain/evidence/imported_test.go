@@ -12,6 +12,7 @@ import (
 // Old minutes can be imported in any order: it affects neither figures nor reruns.
 func TestImportOrderDoesNotAffectRerunsOrFigures(t *testing.T) {
 	t.Parallel()
+
 	march := meeting("2026-03-05", "meeting", "u1 p1 p2", vote("i1", "d1", majority, "u1:for p1:against p2:against", ""))
 	may := meeting("2026-05-07", "meeting", "u1 p1 p2", vote("i1", "d2", majority, "u1:for p1:for p2:against", ""))
 	var told []string
@@ -20,6 +21,7 @@ func TestImportOrderDoesNotAffectRerunsOrFigures(t *testing.T) {
 		for _, text := range order {
 			w.hold(text)
 		}
+
 		record, timeline := w.asOf(late)
 		line := fmt.Sprintf("%+v", record.Figures(evidence.Strict, ever, ever))
 		for _, f := range record.Findings(timeline, ever, ever) {
@@ -30,8 +32,10 @@ func TestImportOrderDoesNotAffectRerunsOrFigures(t *testing.T) {
 				}
 			}
 		}
+
 		told = append(told, line)
 	}
+
 	if told[0] != told[1] || !strings.Contains(told[0], string(evidence.Rerun)) {
 		t.Errorf("in time:\n%s\nthe other way round:\n%s", told[0], told[1])
 	}
@@ -41,6 +45,7 @@ func TestImportOrderDoesNotAffectRerunsOrFigures(t *testing.T) {
 // one was, in any order of import.
 func TestImportOrderDoesNotAffectAddedPeople(t *testing.T) {
 	t.Parallel()
+
 	files := []string{meeting("2026-03-05", "meeting", "u1 p1 p2", vote("i1", "d1", majority, "u1:for p1:for p2:for", "")),
 		meeting("2026-04-09", "meeting", "u1 p1 p3", vote("i2", "d1", majority, "u1:for p1:for p3:for", "")),
 		meeting("2026-05-07", "meeting", "u1 p1 p2 p3", vote("i3", "d1", majority, "u1:for p1:for p2:for p3:for", ""))}

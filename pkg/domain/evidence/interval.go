@@ -31,11 +31,13 @@ func wilson(s Share, n float64) Interval {
 	if s.Whole <= 0 {
 		return Interval{0, 1}
 	}
+
 	p := float64(s.Part) / float64(s.Whole)
 	middle := (p + normalQuantile*normalQuantile/(2*n)) / (1 + normalQuantile*normalQuantile/n)
 	half := normalQuantile / (1 + normalQuantile*normalQuantile/n) * math.Sqrt(
 		p*(1-p)/n+normalQuantile*normalQuantile/(4*n*n),
 	)
+
 	return Interval{max(middle-half, 0), min(middle+half, 1)}
 }
 

@@ -70,6 +70,7 @@ func (f *Filter) Matches(l *Line) bool {
 		!f.To.IsZero() && !l.ClosedAt.Before(f.To):
 		return false
 	}
+
 	return true
 }
 

@@ -38,6 +38,7 @@ func (a *Aggregate) Span() (lowest, highest role.Role) {
 		if by == nil {
 			by = map[role.Role]int{}
 		}
+
 		by[r] += a.Missing()
 		var weighed []role.Weighted
 		for of, n := range by {
@@ -45,8 +46,10 @@ func (a *Aggregate) Span() (lowest, highest role.Role) {
 				weighed = append(weighed, role.Weighted{Role: of, Weight: uint64(n)})
 			}
 		}
+
 		return role.Median(weighed, 1).Role
 	}
+
 	return with(role.None), with(role.Decisive)
 }
 

@@ -21,14 +21,17 @@ func rowOf(t *testing.T, table *evidence.Table, item, option string) evidence.Ro
 
 func TestDepartmentWithoutRecordsIsMissing(t *testing.T) {
 	t.Parallel()
+
 	departments := []evidence.Department{department(t, "a", role.Decisive)}
 	for range 16 {
 		departments = append(departments, evidence.Department{Workspace: "b"})
 	}
+
 	table, err := evidence.Table3(departments, 135, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	no, yes, decisive := rowOf(t, table, "engages", "no"), rowOf(t, table, "engages", "yes"), table.Role(role.Decisive)
 	if *no.Evidenced != (evidence.Share{Part: 0, Whole: 1}) || no.Missing != 16 || no.Possible.High.Percent() != "94.1" {
 		t.Errorf("no: %+v", no)
@@ -47,6 +50,7 @@ func TestPeopleWithoutConstituencyMayBeUsers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if no := rowOf(t, table, "engages", "no"); *no.Evidenced != (evidence.Share{Part: 1, Whole: 2}) || no.Missing != 1 {
 		t.Errorf("%+v", no)
 	}
@@ -70,23 +74,28 @@ func TestMostFrequentRoleCanDifferFromMedian(t *testing.T) {
 // Whatever the missing decisions were, the role and each share lie within the bounds.
 func TestBoundsCoverEveryMissingDecision(t *testing.T) {
 	t.Parallel()
+
 	rank := map[role.Role]int{role.None: 0, role.Consultative: 1, role.Decisive: 2}
 	rapid.Check(t, func(t *rapid.T) {
 		three := []role.Role{role.None, role.Consultative, role.Decisive}
 		known := rapid.SliceOfN(rapid.SampledFrom(three), 1, 9).Draw(t, "known")
 		missing := rapid.SliceOfN(rapid.SampledFrom(three), 0, 9).Draw(t, "missing")
 		var told, whole []evidence.Tally
+
 		for _, r := range known {
 			told, whole = append(told, evidence.Tally{Role: r, N: 1}), append(whole, evidence.Tally{Role: r, N: 1})
 		}
+
 		for _, r := range missing {
 			told, whole = append(told, evidence.Tally{Role: role.Other, Reason: role.CapacityUndeclared, N: 1}), append(whole, evidence.Tally{Role: r, N: 1})
 		}
+
 		a, b := evidence.OverTallies("", told, 1), evidence.OverTallies("", whole, 1)
 		lowest, highest := a.Span()
 		if rank[b.Role] < rank[lowest] || rank[b.Role] > rank[highest] {
 			t.Fatalf("%s is not between %s and %s", b.Role, lowest, highest)
 		}
+
 		for _, r := range three {
 			if p, is := a.Possible(r), b.Share(r); is.Part < p.Low.Part || is.Part > p.High.Part || is.Whole != p.High.Whole {
 				t.Fatalf("%s: %v is not within %v", r, is, p)
@@ -102,6 +111,7 @@ func TestPlanningWithoutKnownParticipantsIsMissing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if other := table.Role(role.Other); *other.Evidenced != (evidence.Share{Part: 1, Whole: 1}) || other.Missing != 2 || table.TooFew != 1 || table.Silent != 1 {
 		t.Errorf("%+v, %d too few, %d silent", other, table.TooFew, table.Silent)
 	}

@@ -142,6 +142,7 @@ func OfSession(a *aggregate.Aggregate) Part {
 		}
 		p.seats = append(p.seats, newMemberViews(s.Participant, s.Capacity))
 	}
+
 	return Part{session: p}
 }
 
@@ -160,19 +161,24 @@ func OfTalk(a *aggregate.Aggregate, in string) Part {
 		if said.Session != in {
 			continue
 		}
+
 		n := slices.IndexFunc(t.voices, func(v speakerTotals) bool { return v.by == said.By })
 		if n < 0 {
 			n, t.voices = len(t.voices), append(t.voices, speakerTotals{by: said.By})
 		}
+
 		t.voices[n].turns++
 		t.voices[n].seconds += int(said.Seconds)
+
 		if !expectsAnswer(said) {
 			continue
 		}
+
 		one := adviceFacts{Advice: Advice{Number: said.Number, By: said.By, At: said.At, Seq: said.Seq}}
 		one.reply, one.after, one.answered = timelyAnswer(a.Item, said)
 		t.advice = append(t.advice, one)
 	}
+
 	return Part{talk: t}
 }
 
@@ -185,9 +191,11 @@ func OfDecision(d *aggregate.Aggregate, i *item.State, s *session.State, c *role
 		outcome: d.Decision.Outcome, adopted: final == eventv1.Outcome_OUTCOME_ADOPTED,
 		undecided: final == eventv1.Outcome_OUTCOME_NO_DECISION, amended: len(d.Decision.Amendments) > 0,
 		implementation: implementationState(d.Decision)}
+
 	for _, a := range d.Decision.Acts {
 		one.actsSeqs = append(one.actsSeqs, a.Seq)
 	}
+
 	success, parties := map[string]string{}, map[string]role.Party{}
 	for _, p := range c.Parties() {
 		if p.Who != professionals && !UserView(p.Who) {
@@ -198,6 +206,7 @@ func OfDecision(d *aggregate.Aggregate, i *item.State, s *session.State, c *role
 			one.users[n].margin = c.Margin(p)
 		}
 	}
+
 	_, in, _ := decision.Split(d.ID)
 	for n, view := range userViews {
 		e := &one.users[n]
@@ -205,10 +214,12 @@ func OfDecision(d *aggregate.Aggregate, i *item.State, s *session.State, c *role
 		theirs := success[professionals]
 		e.divergent = e.success != "" && theirs != "" && (e.success != theirs || e.success == "no" && c.LostApart(parties[view], parties[professionals]))
 		e.traced = slices.ContainsFunc(d.Decision.Amendments, func(a decision.Amendment) bool { return byUser(view, i, s, in, a) })
+
 		e.takenUp = slices.ContainsFunc(d.Decision.Amendments, func(a decision.Amendment) bool {
 			a.Objector = ""
 			return byUser(view, i, s, in, a)
 		})
+
 		e.contested = isContested(d.Decision, parties[view])
 		for _, j := range judged {
 			if j.Who != view {
@@ -220,6 +231,7 @@ func OfDecision(d *aggregate.Aggregate, i *item.State, s *session.State, c *role
 			}
 		}
 	}
+
 	one.found = slices.Concat(roleFindings(d, c, judged), preparationFindings(d, before), ballotFindings(d, c),
 		arrivalFindings(d), ofClose(d), removedVoteFindings(d),
 		rewriteFindings(d, i, s, c.AsOf, judged))
@@ -228,10 +240,12 @@ func OfDecision(d *aggregate.Aggregate, i *item.State, s *session.State, c *role
 		again.Decisions, again.Evidence = []string{d.Decision.Repeats, d.ID}, []uint64{d.Decision.PosedSeq}
 		one.found = append(one.found, again)
 	}
+
 	if stated := d.Decision.StatedOutcome; stated != eventv1.Outcome_OUTCOME_UNSPECIFIED && stated != d.Decision.Outcome {
 		differs := newFinding(OutcomeDiffers, d)
 		differs.Evidence = []uint64{d.Decision.ClosedSeq}
 		one.found = append(one.found, differs)
 	}
+
 	return Part{decision: one}
 }

@@ -47,10 +47,12 @@ func Published(table int) ([]PublishedRow, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	records, err := csv.NewReader(f).ReadAll()
 	if err = errors.Join(err, f.Close()); err != nil {
 		return nil, err
 	}
+
 	var rows []PublishedRow
 	for _, r := range records[1:] { // table, item_id, item, option, n, denominator, printed_pct, recomputed_pct, agrees, note
 		part, errPart := strconv.Atoi(r[4])
@@ -60,5 +62,6 @@ func Published(table int) ([]PublishedRow, error) {
 		}
 		rows = append(rows, PublishedRow{Item: r[1], Question: r[2], Option: r[3], Share: Share{part, whole}, Printed: r[6], Note: r[9]})
 	}
+
 	return rows, nil
 }

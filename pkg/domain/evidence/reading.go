@@ -57,26 +57,32 @@ func (r *Record) Reading(t *Timeline) *Reading {
 	for _, a := range r.Initiatives {
 		parts = append(parts, OfInitiative(a))
 	}
+
 	for _, s := range r.Sessions {
 		parts = append(parts, OfSession(s))
 	}
+
 	for _, i := range r.Items {
 		parts = append(parts, OfItem(i))
 		for in := range i.Item.SaidSeq {
 			parts = append(parts, OfTalk(i, in))
 		}
 	}
+
 	for _, d := range r.Undecided {
 		parts = append(parts, OfUndecided(d))
 	}
+
 	for _, q := range r.Questionnaires {
 		parts = append(parts, OfQuestionnaire(q))
 	}
+
 	for _, d := range r.Decisions {
 		_, in, _ := decision.Split(d.ID)
 		c := r.Case(d)
 		parts = append(parts, OfDecision(d, r.Item(d.Decision.Item), r.Session(in), c, role.Judge(c), t.changesBefore(d)))
 	}
+
 	return Assemble(parts)
 }
 
@@ -104,17 +110,22 @@ func Assemble(parts []Part) *Reading {
 			}
 		}
 	}
+
 	slices.SortFunc(out.decisions, func(a, b decisionFacts) int { return strings.Compare(a.id, b.id) })
 	slices.SortFunc(out.items, func(a, b itemFacts) int { return strings.Compare(a.id, b.id) })
+
 	slices.SortFunc(talks, func(a, b *discussion) int {
 		return cmp.Or(strings.Compare(a.item, b.item), strings.Compare(a.session, b.session))
 	})
+
 	slices.SortStableFunc(out.reports, func(a, b Finding) int { return cmp.Or(strings.Compare(a.Initiative, b.Initiative), a.At.Compare(b.At)) })
 	out.connectDecisions(sat, talks)
+
 	for i := range out.items {
 		home, _, _ := strings.Cut(out.items[i].id, ":")
 		out.items[i].users = roll[scopedParticipant{home, out.items[i].by}]
 	}
+
 	out.addSpeakingTime(sat, talks)
 	return out
 }
@@ -128,6 +139,7 @@ func (r *Reading) connectDecisions(sat map[string]*sessionPart, talks []*discuss
 	for i := range r.items {
 		place[r.items[i].id] = &r.items[i]
 	}
+
 	for i := range r.decisions {
 		d := &r.decisions[i]
 		_, in, _ := decision.Split(d.id)
@@ -140,12 +152,14 @@ func (r *Reading) connectDecisions(sat map[string]*sessionPart, talks []*discuss
 			p.decided, p.kinds = p.decided || !d.undecided, p.kinds|1<<d.kind
 		}
 	}
+
 	for i := range r.decisions {
 		d := &r.decisions[i]
 		if f, again := d.rerun(onItem[d.item]); again {
 			d.found = append(slices.Clip(d.found), f)
 		}
 	}
+
 	for _, t := range talks {
 		s := sat[t.session]
 		for _, a := range t.advice {
@@ -155,6 +169,7 @@ func (r *Reading) connectDecisions(sat map[string]*sessionPart, talks []*discuss
 			}
 			r.advice = append(r.advice, a)
 		}
+
 		if p := place[t.item]; p != nil && s != nil {
 			p.kinds |= 1 << s.kind
 		}
@@ -169,6 +184,7 @@ func (r *Reading) addSpeakingTime(sat map[string]*sessionPart, talks []*discussi
 		if s.at.IsZero() || len(s.seats) == 0 {
 			continue
 		}
+
 		h := sessionFacts{at: s.at, kind: s.kind, seats: len(s.seats)}
 		for _, seat := range s.seats {
 			spoken[scopedParticipant{id, seat.participant}] = 0
@@ -178,14 +194,17 @@ func (r *Reading) addSpeakingTime(sat map[string]*sessionPart, talks []*discussi
 				}
 			}
 		}
+
 		place[id] = len(r.sessions)
 		r.sessions = append(r.sessions, h)
 	}
+
 	for _, t := range talks {
 		n, in := place[t.session]
 		if !in {
 			continue
 		}
+
 		h := &r.sessions[n]
 		for _, x := range t.voices {
 			h.turns += x.turns
@@ -199,10 +218,12 @@ func (r *Reading) addSpeakingTime(sat map[string]*sessionPart, talks []*discussi
 			}
 		}
 	}
+
 	for who, seconds := range spoken {
 		h := &r.sessions[place[who.in]]
 		h.spoken = append(h.spoken, seconds)
 	}
+
 	for i := range r.sessions {
 		slices.Sort(r.sessions[i].spoken)
 	}
@@ -215,27 +236,32 @@ func (r *Reading) In(kind eventv1.SessionKind) *Reading {
 	if kind == eventv1.SessionKind_SESSION_KIND_UNSPECIFIED {
 		return r
 	}
+
 	out := &Reading{}
 	for i := range r.decisions {
 		if r.decisions[i].kind == kind {
 			out.decisions = append(out.decisions, r.decisions[i])
 		}
 	}
+
 	for i := range r.sessions {
 		if r.sessions[i].kind == kind {
 			out.sessions = append(out.sessions, r.sessions[i])
 		}
 	}
+
 	for i := range r.items {
 		if r.items[i].kinds&(1<<kind) != 0 {
 			out.items = append(out.items, r.items[i])
 		}
 	}
+
 	for i := range r.advice {
 		if r.advice[i].kind == kind {
 			out.advice = append(out.advice, r.advice[i])
 		}
 	}
+
 	return out
 }
 
@@ -248,6 +274,7 @@ func Join(readings ...*Reading) *Reading {
 		out.advice = sortedBy(out.advice, func(a *adviceFacts) string { return a.Item })
 		slices.SortStableFunc(out.reports, func(a, b Finding) int { return cmp.Compare(a.Initiative, b.Initiative) })
 	}
+
 	return out
 }
 
@@ -259,15 +286,18 @@ func JoinDepartments(readings ...*Reading) *Reading {
 		decisions, sessions, items = decisions+len(r.decisions), sessions+len(r.sessions), items+len(r.items)
 		advice, reports = advice+len(r.advice), reports+len(r.reports)
 	}
+
 	out := &Reading{
 		decisions: make([]decisionFacts, 0, decisions), sessions: make([]sessionFacts, 0, sessions),
 		items: make([]itemFacts, 0, items), advice: make([]adviceFacts, 0, advice), reports: make([]Finding, 0, reports),
 	}
+
 	for _, r := range readings {
 		out.decisions, out.sessions = append(out.decisions, r.decisions...), append(out.sessions, r.sessions...)
 		out.items, out.advice = append(out.items, r.items...), append(out.advice, r.advice...)
 		out.reports = append(out.reports, r.reports...)
 	}
+
 	return out
 }
 
@@ -278,17 +308,21 @@ func sortedBy[T any](all []T, id func(*T) string) []T {
 		n  int
 	}
 	places, sorted := make([]place, len(all)), true
+
 	for n := range all {
 		places[n] = place{id(&all[n]), n}
 		sorted = sorted && (n == 0 || places[n-1].id <= places[n].id)
 	}
+
 	if sorted {
 		return all
 	}
+
 	slices.SortFunc(places, func(a, b place) int { return cmp.Or(strings.Compare(a.id, b.id), a.n-b.n) })
 	out := make([]T, len(all))
 	for n, p := range places {
 		out[n] = all[p.n]
 	}
+
 	return out
 }

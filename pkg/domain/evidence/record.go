@@ -54,11 +54,13 @@ func NewRecord(workspace string, asOf time.Time, folds []*aggregate.Aggregate) *
 			r.Questionnaires = append(r.Questionnaires, a)
 		}
 	}
+
 	for _, list := range [][]*aggregate.Aggregate{
 		r.Initiatives, r.Sessions, r.Items, r.Decisions, r.Undecided, r.Questionnaires,
 	} {
 		slices.SortFunc(list, func(a, b *aggregate.Aggregate) int { return cmp.Compare(a.ID, b.ID) })
 	}
+
 	return r
 }
 
@@ -96,6 +98,7 @@ func (r *Record) Lines() []Line {
 			lines = append(lines, l)
 		}
 	}
+
 	return lines
 }
 
@@ -109,6 +112,7 @@ func (r *Record) groupingLine(d *aggregate.Aggregate) Line {
 	if s := r.Session(in); s != nil {
 		l.Kind = s.Kind
 	}
+
 	return l
 }
 
@@ -121,10 +125,12 @@ func (r *Record) Department(view string, from, to time.Time) Department {
 		if !inPeriod(s.Session.OpenedAt, from, to) {
 			continue
 		}
+
 		d.Met = true
 		d.Tools = d.Tools || s.Session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
 		users := slices.ContainsFunc(s.Session.Seats, func(seat session.Seat) bool { return InView(view, seat.Capacity) })
 		d.Unsaid = d.Unsaid || !users && Unsaid(s.Session)
+
 		home, _ := s.InitiativeKey()
 		if a := r.byKey[home]; a != nil && users {
 			d.Engages = true
@@ -133,14 +139,17 @@ func (r *Record) Department(view string, from, to time.Time) Department {
 			}
 		}
 	}
+
 	slices.Sort(d.Areas)
 	least := AskedStrict
 	if view == Broad {
 		least = AskedBroad
 	}
+
 	d.Tools = d.Tools || slices.ContainsFunc(r.Decisions, func(a *aggregate.Aggregate) bool {
 		return inPeriod(a.Decision.ClosedAt, from, to) && AskedUsers(a.Decision) >= least
 	})
+
 	return d
 }
 
@@ -157,6 +166,7 @@ func AskedUsers(d *decision.State) (asked int) {
 		if source.FromMinutes && source.Session != "" {
 			return AskedStrict
 		}
+
 		for _, c := range decision.AskedIn(source) {
 			switch {
 			case source.Questionnaire == "" || c.People == 0:
@@ -167,6 +177,7 @@ func AskedUsers(d *decision.State) (asked int) {
 			}
 		}
 	}
+
 	return asked
 }
 
@@ -182,9 +193,11 @@ func InView(view string, c decision.Capacity) bool {
 			return !InView(view, decision.Capacity{Constituency: code, EmployedByDepartment: c.EmployedByDepartment})
 		})
 	}
+
 	if view == Broad {
 		return c.Constituency == role.User || c.Constituency == role.Family || c.Constituency == role.PSW
 	}
+
 	return c.Constituency == role.User && !c.EmployedByDepartment
 }
 

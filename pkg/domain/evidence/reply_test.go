@@ -17,10 +17,12 @@ import (
 // A group asks its members for a week. It owes them a reply, and after 30 days its absence is a finding.
 func TestFindings_ReportMissingReplies(t *testing.T) {
 	t.Parallel()
+
 	closes := decidertest.Now.AddDate(0, 0, 7)
 	opened := func(a eventv1.Anonymity) *eventv1.QuestionnaireOpened {
 		return &eventv1.QuestionnaireOpened{Anonymity: a, ClosesAt: timestamppb.New(closes)}
 	}
+
 	named, totals := opened(eventv1.Anonymity_ANONYMITY_NAMED), opened(eventv1.Anonymity_ANONYMITY_TOTALS)
 	answer, closed := &eventv1.AnswersSubmitted{Respondent: "u1"}, &eventv1.QuestionnaireClosed{Answered: 6}
 	for name, c := range map[string]struct {
@@ -43,6 +45,7 @@ func TestFindings_ReportMissingReplies(t *testing.T) {
 			}
 			q.Evolve(decider.Fact{Seq: uint64(i + 1), Event: decidertest.At(at, fact)})
 		}
+
 		r := evidence.NewRecord("dsm", closes.AddDate(0, 0, c.days), []*aggregate.Aggregate{q})
 		found := r.Findings(nil, time.Time{}, time.Time{})
 		if len(found) != c.want || c.want > 0 && (found[0].Code != evidence.ReplyMissing || found[0].Initiative != "csm") {

@@ -42,19 +42,23 @@ func rewriteFindings(
 		if n+1 < len(d.Decision.Rewrites) {
 			after = role.Judge(role.NewCase(d.Decision.Rewrites[n+1].Was, i, s, asOf))
 		}
+
 		f, next := newFinding(Rewritten, d), d.Decision
 		if n+1 < len(d.Decision.Rewrites) {
 			next = d.Decision.Rewrites[n+1].Was
 		}
+
 		x := &Replacement{RecordedAt: r.At, By: r.Actor.GetParticipant(), Capacity: r.Actor.GetCapacity(), Because: r.Because}
 		x.Rule, x.Votes = r.Changed(next)
 		before := role.Judge(role.NewCase(r.Was, i, s, asOf))
 		for _, who := range userViews {
 			x.Roles = append(x.Roles, RoleChange{who, roleIn(before, who), roleIn(after, who)})
 		}
+
 		f.Rewrite, f.Evidence = x, []uint64{r.Was.ClosedSeq, r.Seq}
 		found = append(found, f)
 	}
+
 	return found
 }
 

@@ -26,16 +26,19 @@ func rewritten(t *testing.T, charter string, recorded, replaced time.Time) (*evi
 		return meeting("2026-03-02", "meeting", "u1 u2 p1 p2 p3 p4 p5",
 			vote("hours", "d1", charter, "u1:for u2:for p1:for p2:for p3:for p4:against p5:against", ""))
 	}
+
 	w := newWorld(t)
 	w.recorded = recorded
 	w.hold(text(charter))
 	w.recorded = replaced
 	w.hold(text(majorityCharter))
+
 	return w.asOf(replaced.Add(time.Hour))
 }
 
 func TestRewrittenRule_RaisesNoRoleAndIsAFinding(t *testing.T) {
 	t.Parallel()
+
 	first := time.Date(2026, 4, 1, 9, 0, 0, 0, time.UTC)
 	for _, x := range []struct {
 		charter string
@@ -53,12 +56,14 @@ func TestRewrittenRule_RaisesNoRoleAndIsAFinding(t *testing.T) {
 		if j.Role != x.want || strings.Contains(strings.Join(j.Flags, " "), role.RuleRewritten) != x.flag {
 			t.Errorf("%s, after %v: %s, flags %v; want %s, flag %v", x.charter, x.after, j.Role, j.Flags, x.want, x.flag)
 		}
+
 		var found *evidence.Replacement
 		for _, f := range r.Findings(timeline, time.Time{}, time.Time{}) {
 			if f.Code == evidence.Rewritten {
 				found = f.Rewrite
 			}
 		}
+
 		if found == nil || !found.Rule || found.Votes || !found.RecordedAt.Equal(first.Add(x.after)) ||
 			found.Roles[0] != (evidence.RoleChange{Who: evidence.Strict, Before: role.Consultative, After: x.want}) {
 			t.Errorf("%s, after %v: the finding is %+v", x.charter, x.after, found)
@@ -68,6 +73,7 @@ func TestRewrittenRule_RaisesNoRoleAndIsAFinding(t *testing.T) {
 
 func TestSecondCall_IsNoRewrittenRule(t *testing.T) {
 	t.Parallel()
+
 	first := vote(
 		"hours", "d1", "rule: {method: majority, quorum: {count: 3}, second_call: {quorum: {count: 2}}}", "u1:for p1:for p2",
 		"",
@@ -79,15 +85,18 @@ func TestSecondCall_IsNoRewrittenRule(t *testing.T) {
 	w.hold(meeting("2026-03-02", "meeting", "u1 p1 p2", first))
 	w.recorded = w.recorded.Add(decision.SettledAfter + time.Hour)
 	w.hold(meeting("2026-03-02", "meeting", "u1 p1 p2", first, second))
+
 	r, timeline := w.asOf(late)
 	if len(r.Decisions) != 2 {
 		t.Fatalf("%d decisions, want both calls", len(r.Decisions))
 	}
+
 	for _, d := range r.Decisions {
 		if j, _ := role.JudgeOf(r.Case(d), evidence.Strict); slices.Contains(j.Flags, role.RuleRewritten) {
 			t.Errorf("%s has the flags %v", d.ID, j.Flags)
 		}
 	}
+
 	for _, f := range r.Findings(timeline, time.Time{}, time.Time{}) {
 		if f.Code == evidence.Rewritten {
 			t.Errorf("the second call is a replacement: %+v", f.Rewrite)

@@ -20,10 +20,12 @@ func Draw(decisions []string, seed string, n int) []string {
 		hash      [sha256.Size]byte
 	}
 	var all []ticket
+
 	for _, id := range decisions {
 		group, _, _ := strings.Cut(id, ":")
 		all = append(all, ticket{id, group, sha256.Sum256([]byte(seed + " " + id))})
 	}
+
 	byHash := func(a, b ticket) int { return bytes.Compare(a.hash[:], b.hash[:]) }
 	slices.SortFunc(all, func(a, b ticket) int {
 		if c := strings.Compare(a.group, b.group); c != 0 {
@@ -31,6 +33,7 @@ func Draw(decisions []string, seed string, n int) []string {
 		}
 		return byHash(a, b)
 	})
+
 	if n < len(all) {
 		first := sha256.Sum256([]byte(seed))
 		from := float64(binary.BigEndian.Uint64(first[:])) / math.MaxUint64
@@ -41,10 +44,12 @@ func Draw(decisions []string, seed string, n int) []string {
 		}
 		all = taken
 	}
+
 	slices.SortFunc(all, byHash)
 	drawn := make([]string, 0, len(all))
 	for _, t := range all {
 		drawn = append(drawn, t.id)
 	}
+
 	return drawn
 }

@@ -15,15 +15,18 @@ import (
 // oracle reads a file of testdata as records by column name.
 func oracle(t *testing.T, name string) []map[string]string {
 	t.Helper()
+
 	f, err := os.Open("testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = f.Close() }()
+
 	all, err := csv.NewReader(f).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var rows []map[string]string
 	for _, r := range all[1:] {
 		row := map[string]string{}
@@ -32,6 +35,7 @@ func oracle(t *testing.T, name string) []map[string]string {
 		}
 		rows = append(rows, row)
 	}
+
 	return rows
 }
 
@@ -62,6 +66,7 @@ func TestWilson_MatchesPublishedIntervals(t *testing.T) {
 
 func TestSharesOfResidentsMatchPublishedValues(t *testing.T) {
 	t.Parallel()
+
 	checked := 0
 	for _, r := range oracle(t, "coverage.csv") {
 		if r["covered_residents"] == "" {
@@ -73,6 +78,7 @@ func TestSharesOfResidentsMatchPublishedValues(t *testing.T) {
 			t.Errorf("%s: %s, want %s", r["name"], s.Percent(), r["printed_pct"])
 		}
 	}
+
 	if checked != 4 {
 		t.Errorf("%d checked", checked)
 	}
@@ -83,12 +89,14 @@ func TestSharesOfResidentsMatchPublishedValues(t *testing.T) {
 
 func TestPublishedPercentagesMatchTheirCounts(t *testing.T) {
 	t.Parallel()
+
 	wrong := 0
 	for _, table := range []int{1, 3} {
 		rows, err := evidence.Published(table)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, r := range rows {
 			if r.Agrees() {
 				continue
@@ -99,6 +107,7 @@ func TestPublishedPercentagesMatchTheirCounts(t *testing.T) {
 			}
 		}
 	}
+
 	if wrong != 1 {
 		t.Errorf("%d percentages differ from their counts", wrong)
 	}
@@ -106,6 +115,7 @@ func TestPublishedPercentagesMatchTheirCounts(t *testing.T) {
 
 func TestPercent_RoundsHalfUp(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		part, whole int
 		want        string
@@ -114,6 +124,7 @@ func TestPercent_RoundsHalfUp(t *testing.T) {
 			t.Errorf("%d of %d: %q, want %q", c.part, c.whole, got, c.want)
 		}
 	}
+
 	rapid.Check(t, func(t *rapid.T) {
 		whole := rapid.IntRange(1, 1_000_000).Draw(t, "whole")
 		part := rapid.IntRange(0, whole).Draw(t, "part")
@@ -127,25 +138,30 @@ func TestPercent_RoundsHalfUp(t *testing.T) {
 
 func TestIntervalContainsShareAndNarrowsWithSampleSize(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		whole := rapid.IntRange(1, 400).Draw(t, "whole")
 		s := evidence.Share{Part: rapid.IntRange(0, whole).Draw(t, "part"), Whole: whole}
 		population := rapid.IntRange(whole+1, 2*whole+300).Draw(t, "population")
 		p, sampled, finite := float64(s.Part)/float64(s.Whole), s.Wilson(), s.WilsonOf(population)
 		const slack = 1e-9
+
 		for _, i := range []evidence.Interval{sampled, finite} {
 			if i.Low < 0 || i.High > 1 || i.Low > p+slack || i.High < p-slack {
 				t.Fatalf("%v is not around %v", i, p)
 			}
 		}
+
 		if finite.High-finite.Low > sampled.High-sampled.Low+slack {
 			t.Fatalf("of %d: %v is wider than %v", population, finite, sampled)
 		}
+
 		low, high := s.WorstCase(population)
 		if low.Whole != population || high.Part-low.Part != population-whole {
 			t.Fatalf("worst case %v to %v of %d", low, high, population)
 		}
 	})
+
 	all := evidence.Share{Part: 3, Whole: 5}
 	if i := all.WilsonOf(5); i.Low != 0.6 || i.High != 0.6 {
 		t.Errorf("a census has no interval: %v", i)

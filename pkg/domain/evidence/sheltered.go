@@ -26,6 +26,7 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	out.decisions = slices.Clone(r.decisions)
 	type count struct{ all, won int }
 	quarters := map[time.Time]both[count]{}
+
 	for _, d := range out.decisions {
 		q := quarters[quarterStart(d.at)]
 		for n, e := range d.users {
@@ -38,11 +39,13 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 		}
 		quarters[quarterStart(d.at)] = q
 	}
+
 	for i := range out.decisions {
 		d := &out.decisions[i]
 		begin := quarterStart(d.at)
 		end := begin.AddDate(0, 3, 0)
 		whole := !begin.Before(from) && (to.IsZero() || !end.After(to)) && !end.After(asOf)
+
 		for n := range d.users {
 			e, q := &d.users[n], quarters[begin][n]
 			e.pivotal, e.margin, e.traced = "", 0, e.takenUp
@@ -51,6 +54,7 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 			}
 		}
 	}
+
 	return &out
 }
 
@@ -75,9 +79,11 @@ func isContested(d *decision.State, group role.Party) bool {
 		default:
 			continue
 		}
+
 		if slices.Contains(group.Members, one.Participant) {
 			voted++
 		}
 	}
+
 	return v.ForEvaluators(d.SmallCells.Current()).Total && v.All.Open(voted)
 }

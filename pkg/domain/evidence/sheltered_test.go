@@ -12,12 +12,14 @@ import (
 // decisions.
 func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 	t.Parallel()
+
 	const (
 		won   = "u1:for p1:for p2:for p3:against p4:against"
 		lost  = "u1:against p1:for p2:for p3:for p4:against"
 		alike = "u1:for p1:for p2:for p3:for p4:for"
 	)
 	over := day("2026-07-01")
+
 	for name, c := range map[string]struct {
 		ballots  []string
 		from, to time.Time
@@ -45,6 +47,7 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		for n, ballots := range c.ballots {
 			items = append(items, vote(fmt.Sprint("i", n), fmt.Sprint("d", n), majority, ballots, ""))
 		}
+
 		w.hold(meeting("2026-03-05", "meeting", "u1 p1 p2 p3 p4", items...))
 		r := w.record().Reading(nil).ForEvaluators(c.from, c.to, c.asOf)
 		if got := r.Success(evidence.Strict, c.from, c.to).All; got != c.want {

@@ -61,13 +61,16 @@ func (r *Record) Signals(participant string) []Signal {
 			found = append(found, s)
 		}
 	}
+
 	sat := r.attendedSessions(participant)
 	add(r.littleVoice(participant, sat))
 	add(onlyExpert(participant, sat))
 	add(r.ownAdvice(participant))
+
 	if s, less := r.invitedLess(participant); less {
 		found = append(found, s)
 	}
+
 	add(r.votesMissed(participant))
 	return found
 }
@@ -86,6 +89,7 @@ func (r *Record) attendedSessions(participant string) []attendedSession {
 			all = append(all, attendedSession{s.ID, s.Session})
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b attendedSession) int { return a.OpenedAt.Compare(b.OpenedAt) })
 	return all
 }
@@ -100,25 +104,31 @@ func (r *Record) littleVoice(participant string, sat []attendedSession) Signal {
 			}
 		}
 	}
+
 	s := Signal{Code: LittleVoice}
 	for _, x := range slices.Backward(sat) {
 		if all[x.id] == 0 || len(s.Sessions) == LittleVoiceRunning {
 			continue
 		}
+
 		there := 0
 		for _, seat := range x.Seats {
 			if !seat.Absent {
 				there++
 			}
 		}
+
 		if float64(mine[x.id]*there) >= LittleVoiceBelow*float64(all[x.id]) {
 			return Signal{}
 		}
+
 		s.Sessions = append(s.Sessions, x.id)
 	}
+
 	if len(s.Sessions) < LittleVoiceRunning {
 		return Signal{}
 	}
+
 	slices.Reverse(s.Sessions)
 	return s
 }
@@ -136,10 +146,12 @@ func onlyExpert(participant string, sat []attendedSession) Signal {
 				others = true
 			}
 		}
+
 		if me && !others && len(x.Seats) > 1 {
 			s.Sessions = append(s.Sessions, x.id)
 		}
 	}
+
 	return s
 }
 
@@ -156,6 +168,7 @@ func (r *Record) ownAdvice(participant string) Signal {
 			}
 		}
 	}
+
 	return s
 }
 
@@ -163,25 +176,31 @@ func (r *Record) ownAdvice(participant string) Signal {
 func (r *Record) votesMissed(participant string) Signal {
 	s := Signal{Code: VotesMissed}
 	votes := slices.Clone(r.Decisions)
+
 	slices.SortStableFunc(votes, func(a, b *aggregate.Aggregate) int {
 		return b.Decision.ClosedAt.Compare(a.Decision.ClosedAt)
 	})
+
 	for _, d := range votes {
 		had := slices.ContainsFunc(d.Decision.Electors, func(e *eventv1.Elector) bool {
 			return e.Participant == participant && decision.Binding(e.Standing) && !e.Recused && e.Proxy == nil
 		})
+
 		if !had || d.Decision.Secret != nil || d.Decision.Charter.GetSecret() || d.Decision.Charter.GetBoxed() {
 			continue
 		}
 		if _, voted := d.Decision.Ballots[participant]; voted {
 			break
 		}
+
 		s.Count++
 		s.Sessions = appendNew(s.Sessions, d.ID[:strings.LastIndexByte(d.ID, ':')])
 	}
+
 	if s.Count < VotesMissedRunning {
 		return Signal{}
 	}
+
 	slices.Reverse(s.Sessions)
 	return s
 }
@@ -205,9 +224,11 @@ func (r *Record) invitedLess(participant string) (Signal, bool) {
 			}
 		}
 	}
+
 	if since.IsZero() || group == "" {
 		return Signal{}, false
 	}
+
 	times := map[string]int{}
 	for _, s := range r.Sessions {
 		if s.Session.OpenedAt.IsZero() || s.Session.OpenedAt.Before(since) {
@@ -219,12 +240,14 @@ func (r *Record) invitedLess(participant string) (Signal, bool) {
 			}
 		}
 	}
+
 	var others []float64
 	for who, n := range times {
 		if who != participant {
 			others = append(others, float64(n))
 		}
 	}
+
 	s := Signal{Code: InvitedLess, Count: times[participant], Against: int(median(others))}
 	return s, s.Against-s.Count >= InvitedLessBy
 }

@@ -30,12 +30,15 @@ func discussion(u1, p1 int) string {
 
 func TestSignals_LittleVoiceNeedsThreeSessions(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "meeting", "u1 u2 p1 p2", discussion(10, 100)))
 	w.hold(meeting("2026-03-12", "meeting", "u1 u2 p1 p2", discussion(10, 100)))
+
 	if got := signals(w.record(), "u1"); len(got) != 0 {
 		t.Errorf("after two sessions: %q", got)
 	}
+
 	w.hold(meeting("2026-03-19", "meeting", "u1 u2 p1 p2", discussion(14, 100))) // an equal share is 28.5 seconds
 	if got, want := signals(w.record(), "u1"), []string{"little_voice [csm:s2026-03-05 csm:s2026-03-12 csm:s2026-03-19] [] 0/0"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -43,6 +46,7 @@ func TestSignals_LittleVoiceNeedsThreeSessions(t *testing.T) {
 	if got := signals(w.record(), "p1"); len(got) != 0 {
 		t.Errorf("who spoke: %q", got)
 	}
+
 	w.hold(meeting("2026-03-26", "meeting", "u1 u2 p1 p2", discussion(50, 100)))
 	if got := signals(w.record(), "u1"); len(got) != 0 {
 		t.Errorf("after a session with an equal part: %q", got)
@@ -54,6 +58,7 @@ func TestSignals_OnlyExpert(t *testing.T) {
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "meeting", "u1 f1 p1", discussion(50, 50)))
 	w.hold(meeting("2026-03-12", "meeting", "u1 p1 p2", discussion(50, 50)))
+
 	if got, want := signals(w.record(), "u1"), []string{"only_expert [csm:s2026-03-12] [] 0/0"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -66,12 +71,14 @@ func TestSignals_UnansweredAdvice(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "meeting", "u1 u2 p1", "id: i\ncontributions:\n  - {by: u1, kind: proposal, seconds: 60}\n  - {by: u2, kind: advice, seconds: 60}\n  - {by: p1, kind: statement, seconds: 60, answers: 2}"))
+
 	if got, want := signals(w.record(), "u1"), []string{"advice_unanswered [csm:s2026-03-05] [csm:i] 1/0"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if got := signals(w.record(), "u2"); len(got) != 0 {
 		t.Errorf("answered: %q", got)
 	}
+
 	soon, _ := w.asOf(day("2026-03-05").Add(29 * 24 * time.Hour))
 	if got := signals(soon, "u1"); len(got) != 0 {
 		t.Errorf("before thirty days: %q", got)
@@ -80,13 +87,16 @@ func TestSignals_UnansweredAdvice(t *testing.T) {
 
 func TestSignals_InvitedLess(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
 	w.hold(meeting("2026-03-12", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
 	w.hold(meeting("2026-03-19", "meeting", "u1 u2 p1", discussion(50, 50)))
+
 	if got := signals(w.record(), "u3"); len(got) != 0 {
 		t.Errorf("once less: %q", got)
 	}
+
 	w.hold(meeting("2026-03-26", "meeting", "u1 u2 p1", discussion(50, 50)))
 	if got, want := signals(w.record(), "u3"), []string{"invited_less [] [] 2/4"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -109,12 +119,14 @@ func TestEverySignalCodeIsInTheCatalogue(t *testing.T) {
 
 func TestPoints_CoverWholeMonthsAndQuarters(t *testing.T) {
 	t.Parallel()
+
 	keys := func(points []evidence.Point) (all []string) {
 		for _, p := range points {
 			all = append(all, p.Key)
 		}
 		return all
 	}
+
 	if got, want := keys(evidence.Points(day("2025-11-30"), day("2026-02-01"), false)), []string{"2025-11", "2025-12", "2026-01", "2026-02"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
@@ -128,6 +140,7 @@ func TestPoints_CoverWholeMonthsAndQuarters(t *testing.T) {
 
 func TestSignals_TellVotesMissedInARow(t *testing.T) {
 	t.Parallel()
+
 	var votes []*aggregate.Aggregate
 	vote := func(ballots ...string) {
 		n := len(votes) + 1
@@ -136,24 +149,31 @@ func TestSignals_TellVotesMissedInARow(t *testing.T) {
 			{Participant: "u1", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true},
 			{Participant: "p1", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true},
 		}}}
+
 		for _, who := range ballots {
 			facts = append(facts, &eventv1.BallotCast{Participant: who, Choice: eventv1.Choice_CHOICE_FOR})
 		}
+
 		facts = append(facts, &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED})
 		for i, fact := range facts {
 			d.Evolve(decider.Fact{Seq: uint64(10*n + i), Event: decidertest.At(decidertest.Now.AddDate(0, 0, n), fact)})
 		}
+
 		votes = append(votes, d)
 	}
+
 	missed := func(who string) []string {
 		return signals(evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), who)
 	}
+
 	vote("u1", "p1")
 	vote("p1")
 	vote("p1")
+
 	if got := missed("u1"); len(got) != 0 {
 		t.Errorf("after two votes: %q", got)
 	}
+
 	vote("p1")
 	if got, want := missed("u1"), []string{"votes_missed [csm:s2 csm:s3 csm:s4] [] 3/0"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -161,6 +181,7 @@ func TestSignals_TellVotesMissedInARow(t *testing.T) {
 	if got := missed("p1"); len(got) != 0 {
 		t.Errorf("who voted: %q", got)
 	}
+
 	vote("u1")
 	if got := missed("u1"); len(got) != 0 {
 		t.Errorf("after voting again: %q", got)

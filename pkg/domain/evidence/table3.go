@@ -51,6 +51,7 @@ type Answers struct {
 // answers derives the answers from the record. a aggregates the decisions on planning.
 func (d Department) answers(a Aggregate) *Answers {
 	x := &Answers{Silent: !d.Met && a.Total() == 0}
+
 	// a department that met without decisions on planning has too few decisions.
 	if a.Total() > a.Missing() || a.Total() == 0 && d.Met {
 		x.Role, x.TooFew = string(a.Role), a.TooFew
@@ -61,9 +62,11 @@ func (d Department) answers(a Aggregate) *Answers {
 	if d.Engages || d.Met && !d.Unsaid {
 		x.Engages = yesNo(d.Engages)
 	}
+
 	for _, area := range d.Areas {
 		x.Areas = append(x.Areas, areaCodes[area])
 	}
+
 	return x
 }
 
@@ -141,6 +144,7 @@ func Table3(departments []Department, population, least int) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	t, counts, known := &Table{}, map[string][]string{}, map[string]int{}
 	for _, d := range departments {
 		x := d.Answers
@@ -148,18 +152,21 @@ func Table3(departments []Department, population, least int) (*Table, error) {
 			a := OverTallies(d.Workspace, d.Planning, least)
 			t.Roles, x = append(t.Roles, a), d.answers(a)
 		}
+
 		for item, option := range map[string]string{"role": x.Role, "tools": x.Tools, "engages": x.Engages} {
 			if option != "" {
 				known[item]++
 				counts[item+"/"+option] = append(counts[item+"/"+option], d.Workspace)
 			}
 		}
+
 		if x.TooFew {
 			t.TooFew++
 		}
 		if x.Silent {
 			t.Silent++
 		}
+
 		if x.Engages == yesNo(true) {
 			known["areas"]++
 			for _, area := range x.Areas {
@@ -167,14 +174,17 @@ func Table3(departments []Department, population, least int) (*Table, error) {
 			}
 		}
 	}
+
 	slices.SortFunc(t.Roles, byKey)
 	for _, p := range publishedTexts {
 		r := Row{Item: p.item, Option: p.code}
 		if i := slices.IndexFunc(published, func(x PublishedRow) bool { return x.Item == p.item && x.Option == p.words }); i >= 0 {
 			r.Published = &published[i]
 		}
+
 		r.Departments = counts[p.item+"/"+p.code]
 		slices.Sort(r.Departments)
+
 		switch n := len(r.Departments); p.item {
 		case "extent": // comes from questionnaires only
 		case "areas":
@@ -182,13 +192,16 @@ func Table3(departments []Department, population, least int) (*Table, error) {
 		default:
 			r.setEvidence(Share{n, known[p.item]}, population, len(departments)-known[p.item])
 		}
+
 		if r.Evidenced != nil && r.Published != nil {
 			if d, ok := r.Evidenced.Less(r.Published.Share); ok {
 				r.FromSurvey = &d
 			}
 		}
+
 		t.Rows = append(t.Rows, r)
 	}
+
 	return t, nil
 }
 

@@ -17,15 +17,19 @@ import (
 // year returns the minutes of a department whose median role is the given one (figures.md, the survey's Table 3).
 func year(want role.Role) []string {
 	informed := func(i string) string { return vote(i, "d"+i, majority, "p1:for p2:for u1:informed", "") }
+
 	advised := func(i string) string {
 		return vote(i, "d"+i, majority, "p1:for p2:for u1:consulted", "contributions:\n  - {by: u1, kind: advice}")
 	}
+
 	double := func(i string) string {
 		return vote(i, "d"+i, "rule: {method: constituencies, constituencies: [{of: [user]}, {of: [professional]}]}", "u1:for u2:for p1:for p2:for", "")
 	}
+
 	deferred := func(i string) string {
 		return vote(i, "d"+i, majority, "u1:for p1:for", "acts:\n  - {kind: deferred}")
 	}
+
 	people := "u1 u2 p1 p2"
 	switch want {
 	case role.None:
@@ -45,6 +49,7 @@ func department(t *testing.T, name string, want role.Role) evidence.Department {
 	for _, text := range year(want) {
 		w.hold(text)
 	}
+
 	record, _ := w.asOf(late)
 	record.Workspace = name
 	return record.Department(evidence.Strict, day("2026-01-01"), day("2026-12-31"))
@@ -52,6 +57,7 @@ func department(t *testing.T, name string, want role.Role) evidence.Department {
 
 func TestTable3_MatchesThePublishedTable(t *testing.T) {
 	t.Parallel()
+
 	var departments []evidence.Department
 	for _, want := range []struct {
 		role role.Role
@@ -63,15 +69,18 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 			departments = append(departments, one)
 		}
 	}
+
 	table, err := evidence.Table3(departments, evidence.Departments, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, r := range oracle(t, "table3_intervals.csv") {
 		row := table.Role(role.Role(strings.ToLower(r["role"])))
 		low, high := row.Sampled.Percent()
 		lowOf, highOf := row.Finite.Percent()
 		got := []string{fmt.Sprint(row.Evidenced.Part), row.Evidenced.Percent(), low, high, lowOf, highOf, row.Worst.Low.Percent(), row.Worst.High.Percent()}
+
 		want := []string{r["n"], r["pct"], r["wilson_lo"], r["wilson_hi"], r["wilson_fpc135_lo"], r["wilson_fpc135_hi"], r["bounds_all135_lo"], r["bounds_all135_hi"]}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %v, want %v", r["role"], got, want)
@@ -80,9 +89,11 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 			t.Errorf("%s: evidenced %v, published %v, declared %v", r["role"], row.Evidenced, row.Published, row.Declared)
 		}
 	}
+
 	if table.TooFew != 1 || len(table.Roles) != 61 || table.Roles[60].Excluded[role.NoDecision] != 3 {
 		t.Errorf("%d too few, %d departments, the last %+v", table.TooFew, len(table.Roles), table.Roles[60])
 	}
+
 	for _, row := range table.Rows {
 		if row.Published == nil {
 			t.Errorf("%s %s has no published row", row.Item, row.Option)
@@ -99,9 +110,11 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 
 func TestDepartment_UsesPeriodAndView(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	w.hold(meeting("2026-03-05", "focus_group", "s1 u1* p1 p2", vote("i1", "d1", majority, "s1:for u1:for p1:for p2:for", "")))
 	record, _ := w.asOf(late)
+
 	strict, broad := record.Department(evidence.Strict, time.Time{}, time.Time{}), record.Department(evidence.Broad, time.Time{}, time.Time{})
 	if strict.Engages || !broad.Engages || !strict.Tools {
 		t.Errorf("strict %+v, broad %+v", strict, broad)
@@ -116,11 +129,13 @@ func TestDepartment_UsesPeriodAndView(t *testing.T) {
 
 func TestTable3_AreasCountOnlyEngagingDepartments(t *testing.T) {
 	t.Parallel()
+
 	areas := []eventv1.Area{eventv1.Area_AREA_REHABILITATION, eventv1.Area_AREA_STAFF_TRAINING}
 	table, err := evidence.Table3([]evidence.Department{{Workspace: "a", Engages: true, Areas: areas}, {Workspace: "b", Engages: true, Areas: areas[:1]}, {Workspace: "c", Areas: areas}}, 135, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got := map[string]evidence.Share{}
 	for _, r := range table.Rows {
 		if r.Item == "areas" {
@@ -130,6 +145,7 @@ func TestTable3_AreasCountOnlyEngagingDepartments(t *testing.T) {
 			}
 		}
 	}
+
 	if got["rehabilitation"] != (evidence.Share{Part: 2, Whole: 2}) || got["staff_training"] != (evidence.Share{Part: 1, Whole: 2}) || got["care_pathways"] != (evidence.Share{Part: 0, Whole: 2}) {
 		t.Errorf("%v", got)
 	}
@@ -137,12 +153,14 @@ func TestTable3_AreasCountOnlyEngagingDepartments(t *testing.T) {
 
 func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 	t.Parallel()
+
 	lines := []evidence.Line{
 		{Workspace: "b", Session: "i:s", Initiative: "i", Decision: "i:s:1", Who: evidence.Strict, Role: role.Decisive, Reason: role.BindingVote},
 		{Workspace: "a", Session: "i:s", Initiative: "i", Decision: "i:s:1", Who: evidence.Strict, Role: role.None, Reason: role.Absent},
 		{Workspace: "a", Session: "i:s", Initiative: "i", Decision: "i:s:2", Who: evidence.Strict, Role: role.Other, Reason: role.NoRule},
 		{Workspace: "a", Session: "i:t", Initiative: "i", Decision: "i:t:1", Who: evidence.Strict, Role: role.Decisive, Reason: role.ByVeto},
 	}
+
 	all := evidence.Over("all", lines, 0)
 	if all.Total() != 4 || all.Included != 3 || all.Role != role.Decisive || all.Excluded[role.NoRule] != 1 || all.Share(role.Decisive).Percent() != "66.7" || all.TooFew {
 		t.Errorf("%+v", all)
@@ -150,10 +168,12 @@ func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 	if want := []string{"a/i:s:1", "a/i:s:2", "a/i:t:1", "b/i:s:1"}; !slices.Equal(all.Decisions, want) {
 		t.Errorf("%v", all.Decisions)
 	}
+
 	var keys []string
 	for _, a := range evidence.By(evidence.BySession, lines, 1) {
 		keys = append(keys, fmt.Sprint(a.Key, " ", a.Role, " ", a.Included))
 	}
+
 	if want := []string{"a/i:s none 1", "a/i:t decisive 1", "b/i:s decisive 1"}; !slices.Equal(keys, want) {
 		t.Errorf("%v", keys)
 	}
@@ -165,6 +185,7 @@ func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 // Groups of lines add up to the total at every level.
 func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		lines := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) evidence.Line {
 			letter := func(of string) string { return string(rapid.SampledFrom([]rune(of)).Draw(t, "id")) }
@@ -176,6 +197,7 @@ func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 			}
 			return l
 		}), 0, 12).Draw(t, "lines")
+
 		whole := evidence.Over("", lines, 1)
 		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.BySession, evidence.ByPerson} {
 			total, decisive := 0, 0
@@ -186,6 +208,7 @@ func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 				t.Fatalf("by %s: %d lines, %d decisive", level, total, decisive)
 			}
 		}
+
 		cut := time.Unix(rapid.Int64Range(0, 9).Draw(t, "cut"), 0)
 		before, after := evidence.Filter{To: cut}, evidence.Filter{From: cut}
 		if n := len(before.Choose(lines)) + len(after.Choose(lines)); n != len(lines) {

@@ -31,11 +31,13 @@ func Add(tallies []Tally) []Tally {
 	for _, t := range tallies {
 		by[Tally{Role: t.Role, Reason: t.Reason}] += t.N
 	}
+
 	var all []Tally
 	for t, n := range by {
 		t.N = n
 		all = append(all, t)
 	}
+
 	slices.SortFunc(all, func(a, b Tally) int { return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Reason, b.Reason)) })
 	return all
 }
@@ -45,6 +47,7 @@ func OverTallies(key string, tallies []Tally, least int) Aggregate {
 	if least <= 0 {
 		least = role.LeastIncluded
 	}
+
 	a := Aggregate{Key: key, Reasons: map[role.Reason]int{}, Summary: role.Summary{Distribution: map[role.Role]int{}, Excluded: map[role.Reason]int{}}}
 	var weighed []role.Weighted
 	for _, t := range tallies {
@@ -59,10 +62,12 @@ func OverTallies(key string, tallies []Tally, least int) Aggregate {
 			weighed = append(weighed, role.Weighted{Role: t.Role, Reason: t.Reason, Weight: uint64(t.N)})
 		}
 	}
+
 	m := role.Median(weighed, 1) // least does not apply here, because each entry represents many decisions
 	a.Best, a.Worst, a.TooFew = m.Best, m.Worst, a.Included < least
 	if a.Role = m.Role; a.TooFew {
 		a.Role = role.Other
 	}
+
 	return a
 }

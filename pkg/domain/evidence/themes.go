@@ -42,11 +42,13 @@ func CompareThemes(texts []string, one, other map[string]string, alike [][2]int)
 		}
 		return n
 	}
+
 	for _, id := range texts {
 		if t := (ThemedText{id, number(one[id]), number(other[id])}); t.One >= 0 || t.Other >= 0 {
 			c.Texts = append(c.Texts, t)
 		}
 	}
+
 	for _, pair := range alike {
 		if min(pair[0], pair[1]) < 0 || max(pair[0], pair[1]) >= len(c.Themes) {
 			continue
@@ -58,10 +60,12 @@ func CompareThemes(texts []string, one, other map[string]string, alike [][2]int)
 			}
 		}
 	}
+
 	table := make([][]int, len(c.Themes))
 	for i := range table {
 		table[i] = make([]int, len(c.Themes))
 	}
+
 	for i := range c.Texts {
 		t := &c.Texts[i]
 		for _, n := range []*int{&t.One, &t.Other} {
@@ -73,9 +77,11 @@ func CompareThemes(texts []string, one, other map[string]string, alike [][2]int)
 			table[t.One][t.Other]++
 		}
 	}
+
 	if len(table) > 0 {
 		c.Agreement = Agree(table)
 	}
+
 	return c
 }
 
@@ -101,11 +107,13 @@ func (c ThemeComparison) Count(discussed map[string]int) (all []ThemeCount) {
 			texts[n]++
 		}
 	}
+
 	for i, n := range texts {
 		if n > 0 {
 			all = append(all, ThemeCount{c.Themes[i], n})
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b ThemeCount) int { return cmp.Compare(b.Texts, a.Texts) })
 	return all
 }

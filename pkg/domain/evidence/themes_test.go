@@ -12,6 +12,7 @@ import (
 // Fifty texts with two themes in the table 20, 5, 10, 15 give kappa 2/5 (docs/rules/asking.md).
 func TestCompareThemes_GivesCohensKappa(t *testing.T) {
 	t.Parallel()
+
 	var texts []string
 	one, other := map[string]string{}, map[string]string{}
 	for _, cell := range []struct {
@@ -23,6 +24,7 @@ func TestCompareThemes_GivesCohensKappa(t *testing.T) {
 			texts, one[id], other[id] = append(texts, id), cell.one, cell.other
 		}
 	}
+
 	c := evidence.CompareThemes(texts, one, other, nil)
 	if math.Abs(c.Kappa-0.4) > 1e-9 || c.Same != 35 || c.Cases != 50 || len(c.Themes) != 2 {
 		t.Errorf("%+v", c.Agreement)
@@ -32,12 +34,15 @@ func TestCompareThemes_GivesCohensKappa(t *testing.T) {
 // Two people use another word for one theme, one leaves a text out, and they discuss two texts.
 func TestCompareThemes_MergesAndCounts(t *testing.T) {
 	t.Parallel()
+
 	texts := []string{"1", "2", "3", "4", "5"}
 	one := map[string]string{"1": "Solitudine", "2": "Solitudine", "3": "Trasporti", "4": "Orari"}
+
 	other := map[string]string{"1": "Isolamento", "2": "Isolamento", "3": "Orari", "4": "Orari"}
 	if c := evidence.CompareThemes(texts, one, other, nil); c.Same != 1 || c.Cases != 4 {
 		t.Errorf("before: %+v", c.Agreement)
 	}
+
 	c := evidence.CompareThemes(texts, one, other, [][2]int{{0, 1}, {7, -1}})
 	if c.Same != 3 || c.Cases != 4 || len(c.Texts) != 4 || !c.Texts[2].Differs() {
 		t.Errorf("after: %+v", c)
@@ -45,6 +50,7 @@ func TestCompareThemes_MergesAndCounts(t *testing.T) {
 	if got := c.Count(nil); !slices.Equal(got, []evidence.ThemeCount{{"Solitudine", 2}, {"Orari", 1}}) {
 		t.Errorf("before the discussion: %v", got)
 	}
+
 	got := c.Count(map[string]int{"3": c.Texts[2].Other})
 	if want := []evidence.ThemeCount{{"Solitudine", 2}, {"Orari", 2}}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)

@@ -55,6 +55,7 @@ func (c *Charters) Changed(opened time.Time) []uint64 {
 			proof = append(proof, before.seq, now.seq)
 		}
 	}
+
 	return proof
 }
 
@@ -100,6 +101,7 @@ func Enters(seq uint64, event *eventv1.Event) (Entered, bool) {
 			representationKey(p.Constituency, p.EmployedByDepartment, p.SpeaksFor),
 		}, true
 	}
+
 	return Entered{}, false
 }
 
@@ -110,19 +112,23 @@ func Came(roll []Entered, opened, firstVote time.Time) map[string]uint64 {
 	came, sits := map[string]uint64{}, map[string]string{}
 	roll = slices.Clone(roll)
 	slices.SortStableFunc(roll, compareEntries)
+
 	for _, e := range roll {
 		if e.For != "" && sits[e.Participant] == e.For {
 			continue
 		}
+
 		sits[e.Participant] = e.For
 		if !isShortlyBefore(e.At, opened) {
 			continue
 		}
+
 		delete(came, e.Participant)
 		if !firstVote.IsZero() && firstVote.Before(e.At) {
 			came[e.Participant] = e.Seq
 		}
 	}
+
 	return came
 }
 
@@ -141,6 +147,7 @@ func (t *Timeline) Note(key aggregate.Key, f decider.Fact) {
 	if t.charters == nil {
 		t.charters, t.roll, t.firstVotes, t.entriesByPerson = map[string]*Charters{}, map[string][]Entered{}, map[string]time.Time{}, map[[2]string][]Entered{}
 	}
+
 	home, _ := key.InitiativeKey()
 	e, enters := Enters(f.Seq, f.Event)
 	if !enters {
@@ -148,16 +155,19 @@ func (t *Timeline) Note(key aggregate.Key, f decider.Fact) {
 			enters = t.lastRepresentation(home.ID, e) != e.For // most seats repeat the known constituency, and there are many
 		}
 	}
+
 	if enters {
 		who := [2]string{home.ID, e.Participant}
 		t.roll[home.ID], t.entriesByPerson[who] = append(t.roll[home.ID], e), append(t.entriesByPerson[who], e)
 	}
+
 	if key.Kind != aggregate.Decision {
 		return
 	}
 	if t.charters[key.ID] == nil {
 		t.charters[key.ID] = &Charters{}
 	}
+
 	t.charters[key.ID].Note(f.Seq, f.Event)
 	if at := f.Event.OccurredAt.AsTime(); f.Event.GetVotingOpened() != nil && (t.firstVotes[home.ID].IsZero() ||
 		at.Before(t.firstVotes[home.ID])) {
@@ -182,10 +192,12 @@ func (t *Timeline) changesBefore(d *aggregate.Aggregate) (b Before) {
 	if t == nil {
 		return b
 	}
+
 	home, _ := d.InitiativeKey()
 	if c := t.charters[d.ID]; c != nil {
 		b.Rule = c.Changed(d.Decision.OpenedAt)
 	}
+
 	b.Came = Came(t.roll[home.ID], d.Decision.OpenedAt, t.firstVotes[home.ID])
 	return b
 }

@@ -19,11 +19,13 @@ func Points(from, to time.Time, quarters bool) []Point {
 	if from.IsZero() || to.Before(from) {
 		return nil
 	}
+
 	from = from.UTC()
 	at, months := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC), 1
 	if quarters {
 		at, months = time.Date(from.Year(), (from.Month()-1)/3*3+1, 1, 0, 0, 0, 0, time.UTC), 3
 	}
+
 	var all []Point
 	for !at.After(to) {
 		p := Point{From: at, To: at.AddDate(0, months, 0)}
@@ -32,6 +34,7 @@ func Points(from, to time.Time, quarters bool) []Point {
 		}
 		all, at = append(all, p), p.To
 	}
+
 	return all
 }
 
@@ -48,6 +51,7 @@ func Span(readings []*Reading) (first, last time.Time) {
 			last = at
 		}
 	}
+
 	for _, r := range readings {
 		for i := range r.decisions {
 			note(r.decisions[i].at)
@@ -59,6 +63,7 @@ func Span(readings []*Reading) (first, last time.Time) {
 			note(r.items[i].at)
 		}
 	}
+
 	return first, last
 }
 
@@ -69,6 +74,7 @@ func Cut(readings []*Reading, points []Point) []*Reading {
 	for i := range parts {
 		parts[i] = &Reading{}
 	}
+
 	of := func(at time.Time) *Reading {
 		i := sort.Search(len(points), func(i int) bool { return at.Before(points[i].To) })
 		if at.IsZero() || i == len(points) || at.Before(points[i].From) {
@@ -76,23 +82,28 @@ func Cut(readings []*Reading, points []Point) []*Reading {
 		}
 		return parts[i]
 	}
+
 	for _, r := range readings {
 		for i := range r.decisions {
 			p := of(r.decisions[i].at)
 			p.decisions = append(p.decisions, r.decisions[i])
 		}
+
 		for i := range r.sessions {
 			p := of(r.sessions[i].at)
 			p.sessions = append(p.sessions, r.sessions[i])
 		}
+
 		for i := range r.items {
 			p := of(r.items[i].at)
 			p.items = append(p.items, r.items[i])
 		}
+
 		for i := range r.advice {
 			p := of(r.advice[i].At)
 			p.advice = append(p.advice, r.advice[i])
 		}
 	}
+
 	return parts
 }

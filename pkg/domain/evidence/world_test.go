@@ -47,25 +47,31 @@ func (w *world) load(k aggregate.Key) (*aggregate.Aggregate, error) {
 // do decides a command, which must be accepted, and stores its events.
 func (w *world) do(cmd *commandv1.Command) {
 	w.t.Helper()
+
 	if w.actor != nil {
 		cmd.Actor = w.actor
 	}
+
 	_, key, err := aggregate.Of(cmd)
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	a, _ := w.load(key)
 	events, err := aggregate.Decide(a, cmd, w.load, time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC))
 	if err != nil {
 		w.t.Fatalf("%T: %v", cmd.Of, err)
 	}
+
 	if len(events) == 0 {
 		return
 	}
+
 	c := &eventv1.Commit{Id: fmt.Sprint("c", len(w.log)+1), Version: a.Version + 1, Actor: cmd.Actor, Events: events}
 	if !w.recorded.IsZero() {
 		c.RecordedAt = timestamppb.New(w.recorded)
 	}
+
 	w.log = append(w.log, logged{key, c})
 	if err := a.Apply(uint64(len(w.log)), c); err != nil {
 		w.t.Fatal(err)
@@ -76,14 +82,17 @@ func (w *world) do(cmd *commandv1.Command) {
 // after another.
 func (w *world) hold(text string) {
 	w.t.Helper()
+
 	f, err := minutes.Parse("test.yaml", []byte(text))
 	if err != nil {
 		w.t.Fatalf("%s\n%v", text, err)
 	}
+
 	ids := map[string]string{"": ""}
 	for _, p := range f.Participants {
 		ids[p.ID] = p.ID
 	}
+
 	before := &minutes.Record{WorkspaceID: f.Department.ID, InitiativeID: f.Initiative.ID, SessionID: f.Session.ID}
 	for k, a := range w.all {
 		switch {
@@ -99,6 +108,7 @@ func (w *world) hold(text string) {
 			before.Items = append(before.Items, minutes.ItemRecord{ID: k.ID, State: a.Item})
 		}
 	}
+
 	for _, s := range minutes.Steps(f, before.Recorded(func(decider.Words) string { return "" }), ids) {
 		w.do(s.Command)
 	}
@@ -111,6 +121,7 @@ func (w *world) asOf(instant time.Time) (*evidence.Record, *evidence.Timeline) {
 		if folds[l.key] == nil {
 			folds[l.key] = aggregate.New(l.key)
 		}
+
 		for _, e := range l.commit.Events {
 			if !e.OccurredAt.AsTime().After(instant) {
 				fact := decider.Fact{Seq: uint64(n + 1), Commit: l.commit.Id, Actor: l.commit.Actor, Event: proto.CloneOf(e)}
@@ -122,10 +133,12 @@ func (w *world) asOf(instant time.Time) (*evidence.Record, *evidence.Timeline) {
 			}
 		}
 	}
+
 	var list []*aggregate.Aggregate
 	for _, a := range folds {
 		list = append(list, a)
 	}
+
 	return evidence.NewRecord("dsm", instant, list), timeline
 }
 
@@ -147,14 +160,17 @@ func meeting(on, kind, people string, items ...string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "format: tavolo-minutes/1\ndepartment: {id: dsm, region: Umbria}\ninitiative: {id: csm, scope: strategic_planning, stage: design}\n")
 	fmt.Fprintf(&b, "session: {id: s%s, kind: %s, opened_at: %sT16:00:00Z, closed_at: %sT18:00:00Z}\nparticipants:\n", on, kind, on, on)
+
 	for _, id := range strings.Fields(people) {
 		plain := strings.TrimSuffix(id, "*")
 		fmt.Fprintf(&b, "  - {id: %s, constituency: %s, employed_by_department: %v}\n", plain, constituency(plain), plain != id)
 	}
+
 	b.WriteString("items:\n")
 	for _, i := range items {
 		b.WriteString("  - " + strings.ReplaceAll(strings.TrimSpace(i), "\n", "\n    ") + "\n")
 	}
+
 	return b.String()
 }
 
@@ -170,9 +186,11 @@ func constituency(id string) string {
 func vote(item, decision, charter, ballots, rest string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "id: %s\n", item)
+
 	if !strings.HasPrefix(rest, "acts") && rest != "" {
 		b.WriteString(rest + "\n")
 	}
+
 	fmt.Fprintf(&b, "decision:\n  id: %s\n  charter: {%s}\n  electorate:\n", decision, charter)
 	for _, x := range strings.Fields(ballots) {
 		id, ballot, voted := strings.Cut(x, ":")
@@ -185,9 +203,11 @@ func vote(item, decision, charter, ballots, rest string) string {
 			fmt.Fprintf(&b, "    - {participant: %s, standing: binding_vote, ballot: %s}\n", id, ballot)
 		}
 	}
+
 	if strings.HasPrefix(rest, "acts") {
 		b.WriteString("  " + strings.ReplaceAll(rest, "\n", "\n  ") + "\n")
 	}
+
 	return b.String()
 }
 

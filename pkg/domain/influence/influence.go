@@ -46,6 +46,7 @@ func MeetingRole(decisions []role.Role) role.Role {
 	case len(comparable) == 0:
 		return role.Other
 	}
+
 	slices.SortFunc(comparable, func(a, b role.Role) int { return cmp.Compare(ranks[a], ranks[b]) })
 	return comparable[(len(comparable)-1)/2]
 }
@@ -65,6 +66,7 @@ func Check(c *commandv1.SubmitInfluence, in *session.State, decided bool, now ti
 	there := slices.ContainsFunc(in.Seats, func(s session.Seat) bool {
 		return s.Participant == c.Participant && !s.Absent
 	})
+
 	switch {
 	case AsksUntil(in, decided, now).IsZero():
 		return decider.Refuse("influence/not-asked-now")
@@ -73,6 +75,7 @@ func Check(c *commandv1.SubmitInfluence, in *session.State, decided bool, now ti
 	case c.Extent > degrees, c.Role == 0 && c.Extent == 0 && c.Same == 0:
 		return decider.Refuse("command/malformed")
 	}
+
 	return nil
 }
 
@@ -96,12 +99,14 @@ func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 		people[a.Person] = true
 		by[a.Constituency] = append(by[a.Constituency], a)
 	}
+
 	closed := &eventv1.InfluencePeriodClosed{People: uint32(len(people))}
 	for _, code := range slices.Sorted(maps.Keys(by)) {
 		if r := countConstituency(code, by[code], fewest); r != nil {
 			closed.Results = append(closed.Results, r)
 		}
 	}
+
 	return closed
 }
 
@@ -117,14 +122,17 @@ func countConstituency(code string, answers []Answer, fewest int) *eventv1.Influ
 		if a.Same != 0 {
 			same.add(int(a.Same), a.Person)
 		}
+
 		if a.Extent > 0 {
 			extents.add(int(a.Extent), a.Person)
 			degreesChosen = append(degreesChosen, a.Extent)
 		}
 	}
+
 	if len(people) < fewest {
 		return nil
 	}
+
 	r := &eventv1.InfluenceResult{Constituency: code, People: uint32(len(people)), Answers: uint32(len(answers))}
 	if roles.releasable(fewest) {
 		r.Roles = &eventv1.PerceivedCounts{Higher: roles.answers[1], Equal: roles.answers[0], Lower: roles.answers[-1]}
@@ -132,6 +140,7 @@ func countConstituency(code string, answers []Answer, fewest int) *eventv1.Influ
 	if extents.releasable(fewest) {
 		r.Extent = questionnaire.Quantile(degreesChosen, 1, 2)
 	}
+
 	if same.releasable(fewest) {
 		r.Same = &eventv1.SameCounts{
 			Yes:       same.answers[int(eventv1.SameWithout_SAME_WITHOUT_YES)],
@@ -139,6 +148,7 @@ func countConstituency(code string, answers []Answer, fewest int) *eventv1.Influ
 			DoNotKnow: same.answers[int(eventv1.SameWithout_SAME_WITHOUT_DO_NOT_KNOW)],
 		}
 	}
+
 	return r
 }
 

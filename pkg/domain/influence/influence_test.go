@@ -33,29 +33,35 @@ func answers(constituency string, people map[eventv1.PerceivedRole]int) (all []i
 			})
 		}
 	}
+
 	return all
 }
 
 // The record proves a consultative role. Users see less influence than that, and professionals more.
 func TestCount_GapBetweenAnswersAndRecord(t *testing.T) {
 	t.Parallel()
+
 	all := slices.Concat(
 		answers("user", map[eventv1.PerceivedRole]int{none: 5, consultative: 7, decisive: 1, doNotKnow: 1}),
 		answers("professional", map[eventv1.PerceivedRole]int{none: 1, consultative: 8, decisive: 13}),
 		answers("family", map[eventv1.PerceivedRole]int{none: 2, decisive: 2}),
 	)
+
 	closed := influence.Count(all, 0)
 	if closed.People != 40 || len(closed.Results) != 2 {
 		t.Fatalf("released %v; want professionals and users of 40 people", closed)
 	}
+
 	for i, want := range []float64{12.0 / 22, -4.0 / 13} {
 		if gap, ok := influence.Gap(closed.Results[i].Roles); !ok || math.Abs(gap-want) > 1e-9 {
 			t.Errorf("%s: gap %v, want %v", closed.Results[i].Constituency, gap, want)
 		}
 	}
+
 	exchanged := slices.Clone(all) // two users exchange their answers
 	exchanged[0].Person, exchanged[5].Person = all[5].Person, all[0].Person
 	slices.Reverse(exchanged)
+
 	if !proto.Equal(closed, influence.Count(exchanged, 0)) {
 		t.Error("an exchange of answers changes the result")
 	}
@@ -68,10 +74,12 @@ func TestCount_HidesWhatAlmostAllSay(t *testing.T) {
 	}), 0).Results[0]; r.Roles != nil || r.Same == nil {
 		t.Errorf("five of six people say the same: %v", r)
 	}
+
 	all := answers("user", map[eventv1.PerceivedRole]int{none: 3, decisive: 3})
 	for i := range all {
 		all[i].Person = strconv.Itoa(i % 4) // four people in several meetings
 	}
+
 	if r := influence.Count(all, 0); len(r.Results) > 0 {
 		t.Errorf("the answers of four people are released: %v", r)
 	}
@@ -95,6 +103,7 @@ func TestCount_FollowsTheThresholdOfTheDepartment(t *testing.T) {
 
 func TestMeetingRole(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		decisions []role.Role
 		want      role.Role
@@ -112,13 +121,16 @@ func TestMeetingRole(t *testing.T) {
 
 func TestCheck_OnlyParticipantsOfARecentMeetingAnswer(t *testing.T) {
 	t.Parallel()
+
 	end := time.Date(2026, 3, 5, 18, 0, 0, 0, time.UTC)
 	in := &session.State{Phase: session.Closed, ClosedAt: end, Seats: []session.Seat{
 		{Participant: "u1"}, {Participant: "u2", Absent: true},
 	}}
+
 	said := func(who string) *commandv1.SubmitInfluence {
 		return &commandv1.SubmitInfluence{Participant: who, Role: none, Extent: 1}
 	}
+
 	for name, c := range map[string]struct {
 		cmd     *commandv1.SubmitInfluence
 		decided bool

@@ -28,6 +28,7 @@ func AlikeAmong(names []string) [][]int {
 		if words[i] = wordsOf(name); len(words[i]) == 0 {
 			continue
 		}
+
 		var initials []string // names that are alike have the same initials
 		for _, w := range words[i] {
 			first, _ := utf8.DecodeRuneInString(w)
@@ -37,6 +38,7 @@ func AlikeAmong(names []string) [][]int {
 			}
 			initials = append(initials, string(first))
 		}
+
 		slices.Sort(initials)
 		key := strings.Join(initials, "")
 		for _, j := range by[key] {
@@ -44,8 +46,10 @@ func AlikeAmong(names []string) [][]int {
 				alike[i], alike[j] = append(alike[i], j), append(alike[j], i)
 			}
 		}
+
 		by[key] = append(by[key], i)
 	}
+
 	return alike
 }
 
@@ -53,6 +57,7 @@ func areAlike(x, y []string) bool {
 	if len(x) != len(y) || len(x) == 0 {
 		return false
 	}
+
 	whole := false
 	for i := range x {
 		switch {
@@ -63,6 +68,7 @@ func areAlike(x, y []string) bool {
 			return sameWords(x, y)
 		}
 	}
+
 	return whole || sameWords(x, y)
 }
 

@@ -8,6 +8,7 @@ import (
 
 func TestAlike(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		a, b        string
 		same, alike bool

@@ -36,6 +36,7 @@ func setDelegation(s *State, c *commandv1.SetDelegation, at *timestamppb.Timesta
 	if !s.Organisation(c.Organisation) {
 		return nil, decider.Refuse("initiative/not-organisation")
 	}
+
 	for i, who := range c.Delegates {
 		if err := s.checkMember(who); err != nil {
 			return nil, err
@@ -43,16 +44,19 @@ func setDelegation(s *State, c *commandv1.SetDelegation, at *timestamppb.Timesta
 		if s.Organisation(who) || slices.Contains(c.Delegates[:i], who) {
 			return nil, decider.Refuse("initiative/delegate-malformed")
 		}
+
 		for organisation := range s.Delegations {
 			if organisation != c.Organisation && s.Represents(who, organisation) {
 				return nil, decider.Refuse("initiative/delegate-of-another")
 			}
 		}
 	}
+
 	was, set := s.Delegations[c.Organisation]
 	if set && was.Seats == c.Seats && slices.Equal(was.Delegates, c.Delegates) {
 		return nil, nil
 	}
+
 	fact := &eventv1.DelegationSet{Organisation: c.Organisation, Seats: c.Seats, Delegates: c.Delegates}
 	return []*eventv1.Event{eventv1.NewEvent(at, fact)}, nil
 }

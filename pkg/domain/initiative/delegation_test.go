@@ -10,13 +10,16 @@ import (
 
 func TestDelegatesRepresentOneOrganisation(t *testing.T) {
 	t.Parallel()
+
 	u2 := &eventv1.ParticipantEnrolled{Participant: "u2", Ref: sealed, Constituency: "user"}
 	a1 := &eventv1.ParticipantEnrolled{Participant: "a1", Ref: sealed, Body: "association"}
 	a2 := &eventv1.ParticipantEnrolled{Participant: "a2", Ref: sealed, Body: "association"}
 	g := scenario(t).Given(opened, u1, u2, a1, a2)
+
 	set := func(organisation string, delegates ...string) *commandv1.SetDelegation {
 		return &commandv1.SetDelegation{Organisation: organisation, Seats: 2, Delegates: delegates}
 	}
+
 	sent := &eventv1.DelegationSet{Organisation: "a1", Seats: 2, Delegates: []string{"u1"}}
 	g.When(set("a1", "u1")).Then(sent)
 	g.When(set("u2", "u1")).Refused("initiative/not-organisation")
@@ -27,6 +30,7 @@ func TestDelegatesRepresentOneOrganisation(t *testing.T) {
 	g.When(set("a1", "u1")).Then()
 	g.When(set("a2", "u1")).Refused("initiative/delegate-of-another")
 	s := g.State()
+
 	for _, c := range []struct {
 		who, organisation string
 		want              bool
@@ -35,6 +39,7 @@ func TestDelegatesRepresentOneOrganisation(t *testing.T) {
 			t.Errorf("%s represents %s: %v", c.who, c.organisation, got)
 		}
 	}
+
 	if g.Given(&eventv1.ParticipantForgotten{Participant: "u1"}).State().Represents("u1", "a1") {
 		t.Error("an erased person represents an organisation")
 	}

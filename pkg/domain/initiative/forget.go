@@ -25,6 +25,7 @@ func forget(s *State, c *commandv1.ForgetParticipant, at *timestamppb.Timestamp)
 	if !ok {
 		return nil, decider.Refuse("initiative/not-enrolled", "participant", c.Participant)
 	}
+
 	m := s.Members[i]
 	var keys [][]byte
 	for _, key := range slices.Concat(decider.Keys(m.Ref.Sealed, m.Name.Sealed), c.Keys) {
@@ -32,9 +33,11 @@ func forget(s *State, c *commandv1.ForgetParticipant, at *timestamppb.Timestamp)
 			keys = append(keys, key)
 		}
 	}
+
 	if m.Forgotten && len(keys) == 0 {
 		return nil, nil
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ParticipantForgotten{Participant: c.Participant, DestroyedKeys: keys, Reason: c.Reason.GetSealed()})}, nil
 }
 
@@ -44,27 +47,33 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	if !ok {
 		return
 	}
+
 	m := &s.Members[i]
 	if !m.Forgotten {
 		m.ForgottenBecause = f.Words("reason", e.Reason)
 	}
+
 	was := m.destroyed
 	// copy: other goroutines may be reading the previous state
 	m.destroyed = make(map[string]bool, len(was)+len(e.DestroyedKeys))
 	for key := range was {
 		m.destroyed[key] = true
 	}
+
 	for _, key := range e.DestroyedKeys {
 		m.destroyed[string(key)] = true
 	}
+
 	m.Forgotten, m.Ref, m.Name = true, decider.Words{}, decider.Words{}
 	s.anyForgotten = true
 	delete(s.tutors, e.Participant)
+
 	for who, tutor := range s.tutors {
 		if tutor == e.Participant {
 			delete(s.tutors, who)
 		}
 	}
+
 	s.Tasks = slices.Clone(s.Tasks)
 	for n := range s.Tasks {
 		if t := &s.Tasks[n]; t.Participant == e.Participant && t.Open() {

@@ -32,10 +32,12 @@ func TestForgetNamesEachKeyOnce(t *testing.T) {
 
 func TestErasedSeatStaysInTheEvidence(t *testing.T) {
 	t.Parallel()
+
 	after := scenario(t).Given(threeMembers...).Given(
 		&eventv1.TutorChosen{Participant: "p1", Tutor: "u1"}, &eventv1.TaskTaken{Number: 1, Participant: "u1"},
 		&eventv1.ParticipantForgotten{Participant: "u1"},
 	)
+
 	s := after.State()
 	if m := s.Members[0]; !m.Forgotten || m.Name.Sealed != nil || m.Ref.Sealed != nil || m.Constituency != "user" {
 		t.Errorf("the seat is %+v", m)
@@ -46,6 +48,7 @@ func TestErasedSeatStaysInTheEvidence(t *testing.T) {
 	if left := s.Present(); len(left) != 2 || s.Tutor("p1") != "" || s.Tasks[0].Open() || !s.Refuses("u1", initiative.Research) || !s.SaysNo("u1", initiative.WordsInMinutes) {
 		t.Errorf("something is still theirs: %v %+v", left, s.Tasks)
 	}
+
 	for _, cmd := range []proto.Message{
 		&commandv1.NameParticipant{Participant: "u1"}, &commandv1.DeclareCapacity{Participant: "u1"}, &commandv1.TakeTask{Participant: "u1"},
 		&commandv1.EnrolParticipants{Enrolments: []*commandv1.Enrolment{{Participant: "u1"}}},

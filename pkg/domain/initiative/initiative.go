@@ -159,9 +159,11 @@ func (s *State) Clone() *State {
 	for i := range c.Members {
 		c.Members[i].Consents = slices.Clone(c.Members[i].Consents)
 	}
+
 	c.Tasks = slices.Clone(s.Tasks)
 	c.Delegations = maps.Clone(s.Delegations)
 	c.index, c.Unlogged, c.tutors = maps.Clone(s.index), slices.Clone(s.Unlogged), maps.Clone(s.tutors)
+
 	return &c
 }
 
@@ -211,6 +213,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 	if at == nil {
 		at = timestamppb.New(now)
 	}
+
 	if c, ok := cmd.Of.(*commandv1.Command_OpenInitiative); ok {
 		if s.Opened {
 			return nil, decider.Refuse("initiative/already-open", "initiative", c.OpenInitiative.Initiative)
@@ -218,9 +221,11 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		o := c.OpenInitiative
 		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.InitiativeOpened{Title: o.Title.GetSealed(), Scope: o.Scope, Area: o.Area, Stage: o.Stage})}, nil
 	}
+
 	if !s.Opened {
 		return nil, decider.Refuse("initiative/unknown")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_DescribeInitiative:
 		d := c.DescribeInitiative
@@ -235,15 +240,18 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		if err := checkConstituency(d.Constituency); err != nil {
 			return nil, err
 		}
+
 		was := s.Members[s.index[d.Participant]]
 		body, sides, err := checkBody(cmp.Or(d.Body, was.Body), d.SpeaksFor)
 		if err != nil {
 			return nil, err
 		}
+
 		// a command with only a constituency does not change the represented sides
 		if d.Body == "" && len(d.SpeaksFor) == 0 {
 			sides = strings.Fields(was.SpeaksFor)
 		}
+
 		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.CapacityDeclared{Participant: d.Participant, Constituency: d.Constituency, EmployedByDepartment: d.EmployedByDepartment,
 			Body: body, SpeaksFor: sides})}, nil
 	case *commandv1.Command_NameParticipant:
@@ -286,10 +294,12 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		if p.Public == s.Public && unnamed == nil {
 			return nil, nil // no change
 		}
+
 		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.PublicationSet{
 			Public: p.Public, MinutesWithoutNames: unnamed,
 		})}, nil
 	}
+
 	return nil, decider.Refuse("initiative/not-its-command")
 }
 
@@ -307,6 +317,7 @@ func enrol(s *State, c *commandv1.EnrolParticipants, at *timestamppb.Timestamp) 
 	if len(c.Enrolments) == 0 {
 		return nil, decider.Refuse("initiative/nobody-named")
 	}
+
 	var events []*eventv1.Event
 	seen := map[string]bool{}
 	for _, e := range c.Enrolments {
@@ -319,19 +330,23 @@ func enrol(s *State, c *commandv1.EnrolParticipants, at *timestamppb.Timestamp) 
 		if _, already := s.index[e.Participant]; already || seen[e.Participant] {
 			return nil, decider.Refuse("initiative/already-enrolled", "participant", e.Participant)
 		}
+
 		seen[e.Participant] = true
 		if err := checkConstituency(e.Constituency); err != nil {
 			return nil, err
 		}
+
 		body, sides, err := checkBody(e.Body, e.SpeaksFor)
 		if err != nil {
 			return nil, err
 		}
+
 		events = append(events, eventv1.NewEvent(at, &eventv1.ParticipantEnrolled{
 			Participant: e.Participant, Ref: e.Ref.GetSealed(), Name: e.Name.GetSealed(),
 			Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, Body: body, SpeaksFor: sides,
 		}))
 	}
+
 	return events, nil
 }
 
@@ -350,11 +365,13 @@ func checkBody(body string, speaksFor []string) (kind string, sides []string, er
 	if !slices.Contains(Bodies, body) {
 		return "", nil, decider.Refuse("initiative/body-unknown")
 	}
+
 	for _, code := range speaksFor {
 		if code == "" || !validCode.MatchString(code) {
 			return "", nil, decider.Refuse("initiative/constituency-malformed")
 		}
 	}
+
 	return body, slices.Compact(slices.Sorted(slices.Values(speaksFor))), nil
 }
 
@@ -372,6 +389,7 @@ func stateConsents(
 	if len(c.Consents) == 0 {
 		return nil, decider.Refuse("initiative/no-consent-named")
 	}
+
 	so := Member{Consents: slices.Clone(s.Members[s.index[c.Participant]].Consents)}
 	var events []*eventv1.Event
 	for _, x := range c.Consents {
@@ -381,6 +399,7 @@ func stateConsents(
 		if x.Unasked && so.consent(x.Consent) >= 0 {
 			continue
 		}
+
 		byOther := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && actor.Participant != c.Participant
 		if byOther && x.Given && !so.Gives(x.Consent) && (so.SaysNo(x.Consent) || x.Consent == CapacityBesideName) {
 			return nil, decider.Refuse("initiative/consent-of-another")
@@ -389,6 +408,7 @@ func stateConsents(
 			events = append(events, eventv1.NewEvent(at, &eventv1.ConsentStated{Participant: c.Participant, Consent: x.Consent, Version: x.Version, Given: x.Given, Unasked: x.Unasked}))
 		}
 	}
+
 	return events, nil
 }
 
@@ -403,6 +423,7 @@ func reportUnlogged(
 	if c.Text.GetSealed() == nil {
 		return nil, decider.Refuse("initiative/report-without-words")
 	}
+
 	if c.TakenOn != "" {
 		day, err := time.Parse(time.DateOnly, c.TakenOn)
 		if err != nil {
@@ -412,6 +433,7 @@ func reportUnlogged(
 			return nil, decider.Refuse("initiative/report-ahead")
 		}
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.UnloggedDecisionReported{By: c.By, Text: c.Text.GetSealed(), TakenOn: c.TakenOn})}, nil
 }
 
@@ -424,6 +446,7 @@ func chooseTutor(s *State, c *commandv1.ChooseTutor, at *timestamppb.Timestamp) 
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err
 	}
+
 	switch {
 	case c.Tutor == c.Participant:
 		return nil, decider.Refuse("initiative/tutor-oneself")
@@ -432,6 +455,7 @@ func chooseTutor(s *State, c *commandv1.ChooseTutor, at *timestamppb.Timestamp) 
 	case c.Tutor != "" && s.checkMember(c.Tutor) != nil:
 		return nil, decider.Refuse("initiative/tutor-unknown")
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.TutorChosen{Participant: c.Participant, Tutor: c.Tutor})}, nil
 }
 
@@ -442,6 +466,7 @@ func (m *Member) setConsent(c Consent) bool {
 		m.Consents = append(m.Consents, c)
 		return true
 	}
+
 	changed := m.Consents[i] != c
 	m.Consents[i] = c
 	return changed

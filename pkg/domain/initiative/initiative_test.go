@@ -78,6 +78,7 @@ func TestEnrolmentIsAcceptedOrRefusedAsAWhole(t *testing.T) {
 
 func TestConstituencyMustBeACode(t *testing.T) {
 	t.Parallel()
+
 	for code, fine := range map[string]bool{
 		"": true, "user": true, "volunteers_2": true, "casa-famiglia": true, "u" + strings.Repeat("x", 63): true,
 		"User": false, "2nd": false, "a b": false, "a+b": false, "però": false, "u" + strings.Repeat("x", 64): false,
@@ -130,6 +131,7 @@ func TestConsentsAreStatedOneByOne(t *testing.T) {
 	scenario(t).Given(opened, u1).When(consent(&eventv1.ConsentStated{Consent: "name_in_minutes", Version: 1, Given: true}, research)).Then(name, research)
 	scenario(t).Given(opened).When(consent(name)).Refused("initiative/not-enrolled")
 	scenario(t).Given(opened, u1).When(consent()).Refused("initiative/no-consent-named")
+
 	for _, code := range []string{"", "Research", "2nd", "a b", "però"} {
 		scenario(t).Given(opened, u1).When(consent(name, stated(code, 1, true))).Refused("initiative/consent-malformed")
 	}
@@ -158,15 +160,18 @@ func TestLastAnswerAboutAConsentCounts(t *testing.T) {
 
 func TestSetPublication(t *testing.T) {
 	t.Parallel()
+
 	open, shut := &commandv1.SetPublication{Public: true}, &commandv1.SetPublication{}
 	isOpen := &eventv1.PublicationSet{Public: true}
 	scenario(t).Given(opened).When(open).Then(isOpen)
 	scenario(t).Given(opened).When(shut).Then()
 	scenario(t).Given(opened, isOpen).When(open).Then()
 	scenario(t).Given(opened, isOpen).When(shut).Then(&eventv1.PublicationSet{})
+
 	if !scenario(t).Given(opened, isOpen).State().Public {
 		t.Error("the initiative is not public")
 	}
+
 	without, with := &commandv1.SetPublication{MinutesWithoutNames: proto.Bool(true)}, &commandv1.SetPublication{
 		MinutesWithoutNames: proto.Bool(false),
 	}
@@ -174,6 +179,7 @@ func TestSetPublication(t *testing.T) {
 	scenario(t).Given(opened).When(without).Then(unnamed)
 	scenario(t).Given(opened).When(with).Then()
 	scenario(t).Given(opened, unnamed).When(with).Then(&eventv1.PublicationSet{MinutesWithoutNames: proto.Bool(false)})
+
 	if !scenario(t).Given(opened, unnamed, isOpen).State().MinutesWithoutNames {
 		t.Error("publishing decisions changed whether minutes show names")
 	}
@@ -195,6 +201,7 @@ func TestCloneIsIndependent(t *testing.T) {
 	} {
 		initiative.Evolve(c, decider.Fact{Seq: uint64(10 + i), Event: f})
 	}
+
 	if diff := decidertest.Differ(scenario(t).Given(opened, u1, stated("research", 1, true)).State(), s); diff != "" {
 		t.Errorf("folding the clone changed the original:\n%s", diff)
 	}
@@ -202,17 +209,21 @@ func TestCloneIsIndependent(t *testing.T) {
 
 func TestMembersReportDecisionsTakenOutside(t *testing.T) {
 	t.Parallel()
+
 	report := func(by, day string) *commandv1.ReportUnloggedDecision {
 		return &commandv1.ReportUnloggedDecision{By: by, Text: words, TakenOn: day}
 	}
+
 	for _, day := range []string{"", "2020-01-31"} {
 		scenario(t).Given(opened, u1).When(report("u1", day)).Then(&eventv1.UnloggedDecisionReported{By: "u1", Text: sealed, TakenOn: day})
 	}
+
 	scenario(t).Given(opened, u1).When(report("u2", "")).Refused("initiative/not-enrolled")
 	scenario(t).Given(opened, u1).When(&commandv1.ReportUnloggedDecision{By: "u1"}).Refused("initiative/report-without-words")
 	scenario(t).Given(opened, u1).When(report("u1", "31/01/2020")).Refused("initiative/report-day")
 	scenario(t).Given(opened, u1).When(report("u1", "2999-01-01")).Refused("initiative/report-ahead")
 	reported := &eventv1.UnloggedDecisionReported{By: "u1", Text: sealed}
+
 	// both reports count, even if they are about the same decision
 	s := scenario(t).Given(opened, u1, reported, reported).State()
 	if len(s.Unlogged) != 2 || s.Unlogged[1].By != "u1" || s.Unlogged[1].Text.Commit == "" || s.Unlogged[1].Seq == 0 {
@@ -222,14 +233,18 @@ func TestMembersReportDecisionsTakenOutside(t *testing.T) {
 
 func TestTutorMustBeAnotherMember(t *testing.T) {
 	t.Parallel()
+
 	p1 := &eventv1.ParticipantEnrolled{Participant: "p1", Constituency: "professional"}
 	p2 := &eventv1.ParticipantEnrolled{Participant: "p2", Constituency: "professional"}
+
 	choose := func(participant, tutor string) *commandv1.ChooseTutor {
 		return &commandv1.ChooseTutor{Participant: participant, Tutor: tutor}
 	}
+
 	chosen := func(participant, tutor string) *eventv1.TutorChosen {
 		return &eventv1.TutorChosen{Participant: participant, Tutor: tutor}
 	}
+
 	group := scenario(t).Given(opened, u1, p1, p2)
 	group.When(choose("u1", "p1")).Then(chosen("u1", "p1"))
 	group.When(choose("u1", "u1")).Refused("initiative/tutor-oneself")
@@ -248,12 +263,15 @@ func TestLastChoiceOfATutorCounts(t *testing.T) {
 	t.Parallel()
 	p1 := &eventv1.ParticipantEnrolled{Participant: "p1", Constituency: "professional"}
 	u2 := &eventv1.ParticipantEnrolled{Participant: "u2", Constituency: "user"}
+
 	s := scenario(t).Given(opened, u1, p1, u2, &eventv1.TutorChosen{Participant: "u2", Tutor: "p1"}, &eventv1.TutorChosen{Participant: "u1", Tutor: "u2"}, &eventv1.TutorChosen{Participant: "u1", Tutor: "p1"}).State()
 	if got := s.ChosenBy("p1"); s.Tutor("u1") != "p1" || !slices.Equal(got, []string{"u1", "u2"}) || s.ChosenBy("u2") != nil {
 		t.Errorf("u1 chose %q, p1 was chosen by %q, u2 by %q", s.Tutor("u1"), got, s.ChosenBy("u2"))
 	}
+
 	trial := s.Clone()
 	initiative.Evolve(trial, decider.Fact{Event: &eventv1.Event{Fact: &eventv1.Event_TutorChosen{TutorChosen: &eventv1.TutorChosen{Participant: "u1"}}}})
+
 	if trial.Tutor("u1") != "" || s.Tutor("u1") != "p1" || trial.ChosenBy("") != nil {
 		t.Errorf("in a trial nobody any more: %q there, %q here; nobody was chosen by %q", trial.Tutor("u1"), s.Tutor("u1"), trial.ChosenBy(""))
 	}
@@ -264,6 +282,7 @@ func TestOnlyThePersonCanRenewAWithdrawnConsent(t *testing.T) {
 	yes, no := stated("name_in_minutes", 1, true), stated("name_in_minutes", 1, false)
 	lead := &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	own := &eventv1.Actor{Participant: "u1", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+
 	// the facilitator records the answer of a person without a device
 	scenario(t).Given(opened, u1).When(decidertest.Asked(lead, consent(yes))).Then(yes)
 	refused := scenario(t).Given(opened, u1, no)
@@ -274,6 +293,7 @@ func TestOnlyThePersonCanRenewAWithdrawnConsent(t *testing.T) {
 
 func TestStandingRules(t *testing.T) {
 	t.Parallel()
+
 	majority, consent := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Tie: eventv1.Tie_TIE_CHAIR}, &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}
 	newYear := timestamppb.New(time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC))
 	always, since := &eventv1.StandingRuleSet{Rule: majority, Source: sealed}, &eventv1.StandingRuleSet{Rule: consent, Source: sealed, Since: newYear}
@@ -281,9 +301,11 @@ func TestStandingRules(t *testing.T) {
 	group.When(&commandv1.SetStandingRule{Rule: majority, Source: words}).Then(always)
 	group.When(&commandv1.SetStandingRule{Rule: consent, Source: words, Since: newYear}).Then(since)
 	group.When(&commandv1.SetStandingRule{Rule: majority}).Refused("initiative/standing-rule-without-source")
+
 	for _, r := range []*eventv1.Rule{{Method: eventv1.Method_METHOD_SOLE, Holder: "u1"}, {Method: eventv1.Method_METHOD_MAJORITY, Veto: []string{"u1"}}, {Method: eventv1.Method_METHOD_MAJORITY, Chair: "u1"}} {
 		group.When(&commandv1.SetStandingRule{Rule: r, Source: words}).Refused("initiative/standing-rule-names-people")
 	}
+
 	s := group.Given(since, always).State() // the order of the events does not matter
 	for day, want := range map[string]eventv1.Method{"1999-05-05": majority.Method, "2023-12-31": majority.Method, "2024-01-01": consent.Method, "2026-01-01": consent.Method} {
 		at, _ := time.Parse(time.DateOnly, day)
@@ -291,6 +313,7 @@ func TestStandingRules(t *testing.T) {
 			t.Errorf("on %s %+v holds", day, got)
 		}
 	}
+
 	s = group.Given(always, &eventv1.StandingRuleSet{Since: newYear}).State()
 	if s.StandingRuleAt(newYear.AsTime()) != nil || s.StandingRuleAt(newYear.AsTime().Add(-time.Second)) == nil {
 		t.Error("a rule that was given up does not end on its day")
@@ -299,15 +322,18 @@ func TestStandingRules(t *testing.T) {
 
 func TestOrganisationDeclaresWhomItRepresents(t *testing.T) {
 	t.Parallel()
+
 	enrol := func(body string, sides ...string) *commandv1.EnrolParticipants {
 		return &commandv1.EnrolParticipants{Enrolments: []*commandv1.Enrolment{{Participant: "a1", Constituency: "association", Body: body, SpeaksFor: sides}}}
 	}
+
 	faro := &eventv1.ParticipantEnrolled{Participant: "a1", Constituency: "association", Body: "association", SpeaksFor: []string{"family", "user"}}
 	scenario(t).Given(opened).When(enrol("association", "user", "family", "user")).Then(faro)
 	scenario(t).Given(opened).When(enrol("club")).Refused("initiative/body-unknown")
 	scenario(t).Given(opened).When(enrol("ward", "Utenti")).Refused("initiative/constituency-malformed")
 	declare := &commandv1.DeclareCapacity{Participant: "a1", Constituency: "institution"}
 	still := &eventv1.CapacityDeclared{Participant: "a1", Constituency: "institution", Body: "association", SpeaksFor: []string{"family", "user"}}
+
 	// a command without the organisation's data does not change it
 	scenario(t).Given(opened, faro).When(declare).Then(still)
 	declare.Body = initiative.Person
@@ -319,10 +345,12 @@ func TestWhatNobodyAskedHoldsAsRefusedUntilThePersonAnswers(t *testing.T) {
 	open := &eventv1.ConsentStated{Participant: "u1", Consent: initiative.NameInMinutes, Version: 3, Unasked: true}
 	yes, lead := stated(initiative.NameInMinutes, 3, true), &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	scenario(t).Given(opened, u1).When(consent(open)).Then(open)
+
 	later := scenario(t).Given(opened, u1, open)
 	if m := later.State().Members[0]; !m.Refuses(initiative.NameInMinutes) || m.SaysNo(initiative.NameInMinutes) || m.Gives(initiative.NameInMinutes) {
 		t.Error("it is not as if refused, or it is an answer")
 	}
+
 	later.When(decidertest.Asked(lead, consent(yes))).Then(yes) // there is no refusal that this answer would overrule
 	later.Given(yes).When(consent(open)).Then()                 // "not asked" does not replace an answer
 	scenario(t).Given(opened, u1).When(consent(&eventv1.ConsentStated{Participant: "u1", Consent: "research", Given: true, Unasked: true})).Refused("initiative/consent-malformed")

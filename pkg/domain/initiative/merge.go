@@ -50,9 +50,11 @@ func mergeSeats(s *State, c *commandv1.MergeSeats, at *timestamppb.Timestamp) ([
 			return nil, err
 		}
 	}
+
 	if c.Participant == c.With {
 		return nil, decider.Refuse("initiative/merge-oneself")
 	}
+
 	p := s.pairOf(s.Person(c.Participant), s.Person(c.With))
 	switch {
 	case p.first == p.second:
@@ -60,6 +62,7 @@ func mergeSeats(s *State, c *commandv1.MergeSeats, at *timestamppb.Timestamp) ([
 	case s.Members[s.index[p.first]].Body != "" || s.Members[s.index[p.second]].Body != "":
 		return nil, decider.Refuse("initiative/merge-body")
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.SeatsMerged{Participant: p.second, Into: p.first})}, nil
 }
 
@@ -69,6 +72,7 @@ func splitSeats(s *State, c *commandv1.SplitSeats, at *timestamppb.Timestamp) ([
 			return nil, err
 		}
 	}
+
 	p := s.pairOf(c.Participant, c.From)
 	switch {
 	case c.Participant == c.From:
@@ -76,6 +80,7 @@ func splitSeats(s *State, c *commandv1.SplitSeats, at *timestamppb.Timestamp) ([
 	case s.Person(p.first) != s.Person(p.second) && s.differentPeople[p]:
 		return nil, nil // already recorded
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.SeatsSplit{Participant: p.second, From: p.first})}, nil
 }
 
@@ -89,6 +94,7 @@ func (s *State) foldMergeOrSplit(participant, with string, merges bool, f decide
 	if into == nil {
 		into, apart, splits = map[string]string{}, map[pair]bool{}, map[string]uint64{}
 	}
+
 	if merges {
 		into[participant] = with
 		delete(apart, s.pairOf(participant, with))
@@ -101,6 +107,7 @@ func (s *State) foldMergeOrSplit(participant, with string, merges bool, f decide
 			apart[s.pairOf(participant, with)] = true
 		}
 	}
+
 	s.mergedInto, s.differentPeople, s.splits, s.merged = into, apart, splits, make(map[string]string, len(into))
 	for second, first := range into {
 		for into[first] != "" { // merged into an earlier participant itself

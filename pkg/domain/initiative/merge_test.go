@@ -41,10 +41,12 @@ func TestMergedParticipants_CountOnce(t *testing.T) {
 	t.Parallel()
 	u3 := &eventv1.ParticipantEnrolled{Participant: "u3", Ref: sealed}
 	second := &eventv1.SeatsMerged{Participant: "u3", Into: "u2"}
+
 	s := scenario(t).Given(opened, u1, u2, u3, second, mergedTwo).State()
 	if got := s.Present(); !slices.Equal(got, []string{"u1"}) || s.Person("u3") != "u1" || s.Person("u1") != "u1" {
 		t.Errorf("present %v, u3 takes part as %s", got, s.Person("u3"))
 	}
+
 	s = scenario(t).Given(opened, u1, u2, u3, second, mergedTwo, splitAgain).State()
 	if got := s.Present(); !slices.Equal(got, []string{"u1", "u2"}) || s.Person("u3") != "u2" || !s.TwoPeople("u2", "u1") {
 		t.Errorf("after the undoing: present %v, u3 takes part as %s", got, s.Person("u3"))

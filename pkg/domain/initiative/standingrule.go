@@ -34,6 +34,7 @@ func (s *State) StandingRuleAt(at time.Time) *decision.StandingRule {
 			return &decision.StandingRule{Rule: r.Rule, Since: r.Since}
 		}
 	}
+
 	return nil
 }
 
@@ -59,6 +60,7 @@ func setStandingRule(s *State, c *commandv1.SetStandingRule, at *timestamppb.Tim
 	if c.Rule != nil && c.Source.GetSealed() == nil {
 		return nil, decider.Refuse("initiative/standing-rule-without-source")
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.StandingRuleSet{Rule: proto.CloneOf(c.Rule), Source: c.Source.GetSealed(), Since: c.Since})}, nil
 }
 
@@ -70,6 +72,7 @@ func (s *State) evolveStandingRule(e *eventv1.StandingRuleSet, f decider.Fact) {
 	if e.Since != nil {
 		r.Since = e.Since.AsTime()
 	}
+
 	s.StandingRules = slices.DeleteFunc(slices.Clone(s.StandingRules), func(old StandingRule) bool { return old.Since.Equal(r.Since) })
 	s.StandingRules = append(s.StandingRules, r)
 	slices.SortFunc(s.StandingRules, func(a, b StandingRule) int { return a.Since.Compare(b.Since) })

@@ -62,30 +62,37 @@ func takeTask(s *State, c *commandv1.TakeTask, actor *eventv1.Actor, at *timesta
 			return nil, err
 		}
 	}
+
 	if _, err := time.Parse(time.DateOnly, c.Due); c.Due != "" && err != nil {
 		return nil, decider.Refuse("initiative/task-day")
 	}
+
 	told := &eventv1.TaskTaken{Number: c.Number, Text: c.Text.GetSealed(), Participant: c.Participant, Due: c.Due, Session: c.Session, Item: c.Item}
 	if c.Number == 0 {
 		if told.Text == nil {
 			return nil, decider.Refuse("initiative/task-without-words")
 		}
+
 		open := 0
 		for i := range s.Tasks {
 			if s.Tasks[i].Open() {
 				open++
 			}
 		}
+
 		if open >= maxOpenTasks {
 			return nil, decider.Refuse("initiative/task-too-many", "most", strconv.Itoa(maxOpenTasks))
 		}
+
 		told.Number = uint32(len(s.Tasks)) + 1
 		return []*eventv1.Event{eventv1.NewEvent(at, told)}, nil
 	}
+
 	t, err := s.task(c.Number)
 	if err == nil {
 		err = s.mayTouch(t, actor)
 	}
+
 	if err != nil {
 		return nil, err
 	}
@@ -95,6 +102,7 @@ func takeTask(s *State, c *commandv1.TakeTask, actor *eventv1.Actor, at *timesta
 	if t.Open() && told.Text == nil && t.Participant == told.Participant && t.Due == told.Due && t.Session == told.Session && t.Item == told.Item {
 		return nil, nil // no change
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, told)}, nil
 }
 
@@ -103,6 +111,7 @@ func endTask(s *State, c *commandv1.EndTask, actor *eventv1.Actor, at *timestamp
 	if err == nil {
 		err = s.mayTouch(t, actor)
 	}
+
 	switch {
 	case err != nil:
 		return nil, err
@@ -111,6 +120,7 @@ func endTask(s *State, c *commandv1.EndTask, actor *eventv1.Actor, at *timestamp
 	case c.End == t.End, c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && t.Open() && t.Participant == "":
 		return nil, nil // no change
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.TaskEnded{Number: c.Number, End: c.End})}, nil
 }
 
@@ -122,12 +132,14 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 	if e.Text != nil {
 		t.Text = f.Words("text", e.Text)
 	}
+
 	t.Participant, t.Due, t.Session, t.Item, t.End, t.EndedAt = e.Participant, e.Due, e.Session, e.Item, eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 	if int(e.Number) <= len(s.Tasks) {
 		s.Tasks = slices.Clone(s.Tasks) // copy: other goroutines may be reading the previous state
 		s.Tasks[e.Number-1] = t
 		return
 	}
+
 	s.Tasks = append(s.Tasks, t)
 }
 
@@ -135,11 +147,13 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, at time.Time) {
 	if int(e.Number) > len(s.Tasks) || e.Number == 0 {
 		return
 	}
+
 	s.Tasks = slices.Clone(s.Tasks)
 	t := &s.Tasks[e.Number-1]
 	if e.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK {
 		t.Participant, t.End, t.EndedAt = "", eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 		return
 	}
+
 	t.End, t.EndedAt = e.End, at
 }

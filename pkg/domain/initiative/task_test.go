@@ -25,6 +25,7 @@ func commandBy(participant string, leads bool, body proto.Message) *commandv1.Co
 
 func TestTaskIsTakenChangedAndDone(t *testing.T) {
 	t.Parallel()
+
 	taken := &eventv1.TaskTaken{Number: 1, Text: sealed, Participant: "u1", Due: "2026-04-01", Session: "csm:s1", Item: "csm:i1"}
 	scenario(t).Given(opened, u1).When(commandBy("u1", false, &commandv1.TakeTask{
 		Text: words, Participant: "u1", Due: "2026-04-01", Session: "csm:s1", Item: "csm:i1",
@@ -43,13 +44,16 @@ func TestTaskIsTakenChangedAndDone(t *testing.T) {
 	scenario(t).Given(opened, u1, taken, done).When(commandBy("u1", false, &commandv1.EndTask{
 		Number: 1, End: eventv1.TaskEnd_TASK_END_DONE,
 	})).Then()
+
 	s := scenario(t).Given(opened, u1, taken, &eventv1.TaskTaken{Number: 1, Participant: "u1", Due: "2026-04-08"}, done).State()
 	if x := s.Tasks[0]; len(s.Tasks) != 1 || x.Open() || x.Due != "2026-04-08" || x.Text.Sealed == nil {
 		t.Errorf("%+v", s.Tasks)
 	}
+
 	again := scenario(t).Given(opened, u1, taken, done).When(commandBy(
 		"u1", false, &commandv1.TakeTask{Number: 1, Participant: "u1"},
 	))
+
 	// the task was not done after all
 	again.Then(&eventv1.TaskTaken{Number: 1, Participant: "u1", Session: "csm:s1", Item: "csm:i1"})
 }
@@ -57,6 +61,7 @@ func TestTaskIsTakenChangedAndDone(t *testing.T) {
 // Only facilitators can change another person's task. A person can return an assigned task.
 func TestTaskCanBeChangedByOwnerOrFacilitator(t *testing.T) {
 	t.Parallel()
+
 	taken := &eventv1.TaskTaken{Number: 1, Text: sealed, Participant: "u1"}
 	here := scenario(t).Given(opened, u1, p1, taken)
 	here.When(commandBy("p1", false, &commandv1.EndTask{
@@ -70,10 +75,12 @@ func TestTaskCanBeChangedByOwnerOrFacilitator(t *testing.T) {
 	})).Then(&eventv1.TaskTaken{Number: 1, Participant: "p1"})
 	back := &eventv1.TaskEnded{Number: 1, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK}
 	here.When(commandBy("u1", false, &commandv1.EndTask{Number: 1, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK})).Then(back)
+
 	waits := scenario(t).Given(opened, u1, p1, taken, back)
 	if x := waits.State().Tasks[0]; !x.Open() || x.Participant != "" {
 		t.Errorf("given back: %+v", x)
 	}
+
 	waits.When(commandBy("p1", false, &commandv1.EndTask{Number: 1, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK})).Then()
 	waits.When(commandBy("p1", false, &commandv1.TakeTask{
 		Number: 1, Participant: "p1",
@@ -82,6 +89,7 @@ func TestTaskCanBeChangedByOwnerOrFacilitator(t *testing.T) {
 
 func TestIncompleteTasksAreRefused(t *testing.T) {
 	t.Parallel()
+
 	here := scenario(t).Given(opened, u1)
 	here.When(&commandv1.TakeTask{Participant: "u1"}).Refused("initiative/task-without-words")
 	here.When(&commandv1.TakeTask{Text: words, Participant: "u1", Due: "1 aprile"}).Refused("initiative/task-day")
@@ -90,9 +98,11 @@ func TestIncompleteTasksAreRefused(t *testing.T) {
 	here.When(&commandv1.EndTask{Number: 1}).Refused("initiative/task-unknown")
 	scenario(t).Given(opened, u1, &eventv1.TaskTaken{Number: 1, Text: sealed}).When(&commandv1.EndTask{Number: 1}).Refused("initiative/task-end")
 	many := []proto.Message{opened, u1}
+
 	for i := range 200 {
 		many = append(many, &eventv1.TaskTaken{Number: uint32(i) + 1, Text: sealed})
 	}
+
 	scenario(t).Given(many...).When(&commandv1.TakeTask{Text: words}).Refused("initiative/task-too-many")
 	one := append(many, &eventv1.TaskEnded{Number: 7, End: eventv1.TaskEnd_TASK_END_DROPPED})
 	scenario(t).Given(one...).When(&commandv1.TakeTask{Text: words}).Then(&eventv1.TaskTaken{Number: 201, Text: sealed})

@@ -60,6 +60,7 @@ func record(s *State, c *commandv1.RecordContributions, roll decision.Roll, at *
 	if len(c.Contributions) == 0 {
 		return nil, decider.Refuse("item/nothing-said")
 	}
+
 	said := s.recordedIn(c.Session)
 	var events []*eventv1.Event
 	for _, x := range c.Contributions {
@@ -70,6 +71,7 @@ func record(s *State, c *commandv1.RecordContributions, roll decision.Roll, at *
 		said = append(said, r)
 		events = append(events, eventv1.NewEvent(at, r))
 	}
+
 	return events, nil
 }
 
@@ -77,6 +79,7 @@ func correct(s *State, c *commandv1.CorrectContributions, actor *eventv1.Actor, 
 	if err := s.checkReplaceable(c.Session, actor); err != nil {
 		return nil, err
 	}
+
 	fact := &eventv1.ContributionsCorrected{Session: c.Session}
 	for _, x := range c.Contributions {
 		r, err := nextContribution(x, c.Session, fact.Contributions, roll)
@@ -88,9 +91,11 @@ func correct(s *State, c *commandv1.CorrectContributions, actor *eventv1.Actor, 
 		}
 		fact.Contributions = append(fact.Contributions, r)
 	}
+
 	for _, x := range s.In(c.Session) {
 		fact.DestroyedKeys = append(fact.DestroyedKeys, decider.Keys(x.Text)...)
 	}
+
 	return fact, nil
 }
 
@@ -119,6 +124,7 @@ func nextContribution(
 			return nil, err
 		}
 	}
+
 	number := len(before) + 1
 	switch {
 	case c.By == "":
@@ -136,6 +142,7 @@ func nextContribution(
 	case c.Amends != 0 && (int(c.Amends) >= number || before[c.Amends-1].Kind != proposal):
 		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(int(c.Amends)))
 	}
+
 	return &eventv1.ContributionRecorded{
 		Session: session, Number: uint32(number), By: c.By, Kind: c.Kind, Seconds: c.Seconds,
 		Text: c.Text.GetSealed(), Answers: c.Answers, Reply: c.Reply, EnteredBy: c.EnteredBy, Amends: c.Amends, TakesUp: c.TakesUp,
@@ -187,9 +194,11 @@ func (s *State) evolveContributions(f decider.Fact) {
 	default:
 		return
 	}
+
 	if s.SaidSeq == nil {
 		s.SaidSeq = map[string]uint64{}
 	}
+
 	s.SaidSeq[session] = f.Seq
 }
 
@@ -210,6 +219,7 @@ func reworded(c Contribution, w *eventv1.ContributionWorded, at time.Time, f dec
 			c.SortedAt = at
 		}
 	}
+
 	if w.Text != nil {
 		if r.Text != nil || c.Withdrawn {
 			c.Corrections, c.CorrectedAt = c.Corrections+1, at
@@ -219,6 +229,7 @@ func reworded(c Contribution, w *eventv1.ContributionWorded, at time.Time, f dec
 		).By(r.By), recordedBySpeaker(f, r.By)
 		c.Withdrawn, c.Hidden, c.Forgotten, c.Reason = false, false, false, decider.Words{}
 	}
+
 	c.ContributionRecorded = r
 	return c
 }

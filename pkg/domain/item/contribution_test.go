@@ -18,10 +18,13 @@ func proposalRecorded(number uint32) *eventv1.ContributionRecorded {
 
 func TestAmendmentReplacesAnEarlierProposal(t *testing.T) {
 	t.Parallel()
+
 	given := scenario(t).Given(proposed, proposalRecorded(1), said("a:s1", 2))
+
 	amend := func(number uint32) *commandv1.Contribution {
 		return &commandv1.Contribution{By: "u2", Kind: proposal, Amends: number, TakesUp: 2}
 	}
+
 	given.When(say(amend(1))).Then(&eventv1.ContributionRecorded{Session: "a:s1", Number: 3, By: "u2", Kind: proposal, Amends: 1, TakesUp: 2})
 	given.When(say(amend(2))).Refused("item/amends-nothing") // a statement
 	given.When(say(amend(3))).Refused("item/amends-nothing")
@@ -43,15 +46,19 @@ func TestTakenUpContributionMustPrecede(t *testing.T) {
 
 func TestTextCanBeAddedToAContribution(t *testing.T) {
 	t.Parallel()
+
 	given := scenario(t).Given(proposed, said("a:s1", 1), said("a:s2", 1))
+
 	give := func(change func(*commandv1.WordContribution)) *commandv1.WordContribution {
 		c := &commandv1.WordContribution{Session: "a:s1", Number: 1, By: "u1", Text: words}
 		change(c)
 		return c
 	}
+
 	worded := func(kind eventv1.ContributionKind) *eventv1.ContributionWorded {
 		return &eventv1.ContributionWorded{Session: "a:s1", Number: 1, Kind: kind, Text: sealed}
 	}
+
 	given.When(give(func(*commandv1.WordContribution) {})).Then(worded(statement))
 	given.When(give(func(c *commandv1.WordContribution) { c.Kind = advice })).Then(worded(advice))
 	given.When(give(func(c *commandv1.WordContribution) { c.EnteredBy = "u2" })).
@@ -70,6 +77,7 @@ func TestWordContributionKeepsAmendments(t *testing.T) {
 	given := scenario(t).Given(proposed, proposalRecorded(1), &eventv1.ContributionRecorded{
 		Session: "a:s1", Number: 2, By: "u1", Kind: proposal, Amends: 1,
 	})
+
 	for _, number := range []uint32{1, 2} {
 		given.When(&commandv1.WordContribution{Session: "a:s1", Number: number, By: "u1", Kind: statement}).Refused("item/amends-without-proposal")
 		given.When(&commandv1.WordContribution{Session: "a:s1", Number: number, By: "u1", Text: words}).
@@ -79,16 +87,19 @@ func TestWordContributionKeepsAmendments(t *testing.T) {
 
 func TestWordContributionChangesOnlyTextAndKind(t *testing.T) {
 	t.Parallel()
+
 	later := decidertest.Now.Add(time.Hour)
 	given := scenario(t).Given(proposed, &eventv1.ContributionRecorded{Session: "a:s1", Number: 1, By: "u1", Kind: statement, Seconds: 40, Text: sealed})
 	c := given.Given(decidertest.At(later, &eventv1.ContributionWorded{Session: "a:s1", Number: 1, Kind: statement, Text: sealed, EnteredBy: "u2"})).State().In("a:s1")[0]
 	if c.Words.Commit != "c3" || c.EnteredBy != "u2" || c.By != "u1" || c.Seconds != 40 || !c.At.Equal(decidertest.Now) || c.Seq != 2 || c.SortedSeq != 0 || !c.SortedAt.IsZero() {
 		t.Errorf("after it was worded: %+v", c)
 	}
+
 	c = given.Given(decidertest.At(later, &eventv1.ContributionWorded{Session: "a:s1", Number: 1, Kind: advice})).State().In("a:s1")[0]
 	if c.Words.Commit != "c2" || c.Kind != advice || c.SortedSeq != 3 || !c.SortedAt.Equal(later) || c.Seq != 2 {
 		t.Errorf("after it was said to be advice: %+v", c)
 	}
+
 	soon := decidertest.Now.Add(time.Minute) // recorded later, but it happened earlier
 	c = given.Given(decidertest.At(later, &eventv1.ContributionWorded{Session: "a:s1", Number: 1, Kind: advice}), decidertest.At(soon, &eventv1.ContributionWorded{Session: "a:s1", Number: 1, Kind: statement})).State().In("a:s1")[0]
 	if c.Kind != statement || c.SortedSeq != 4 || !c.SortedAt.Equal(later) {

@@ -57,12 +57,14 @@ func give(s *State, c *commandv1.GiveFloor, roll decision.Roll, at *timestamppb.
 	if err := s.checkSpeaker(c.Participant, roll); err != nil {
 		return nil, err
 	}
+
 	switch s.Floor(c.Session).Speaking {
 	case "":
 		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.FloorGiven{Session: c.Session, Participant: c.Participant})}, nil
 	case c.Participant:
 		return nil, nil // the person is already speaking
 	}
+
 	return nil, decider.Refuse("item/floor-taken")
 }
 
@@ -92,14 +94,17 @@ func returnFloor(
 	if floor.Speaking != c.Participant {
 		return s.wordsAfterTurn(c, roll, at)
 	}
+
 	returned := &eventv1.FloorReturned{Session: c.Session, Participant: c.Participant}
 	if c.Mistaken {
 		return []*eventv1.Event{eventv1.NewEvent(at, returned)}, nil
 	}
+
 	kind, seconds := c.Kind, c.Seconds
 	if kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED {
 		kind = eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT
 	}
+
 	switch {
 	case seconds > uint32(maxTurn/time.Second):
 		return nil, decider.Refuse(
@@ -108,11 +113,13 @@ func returnFloor(
 	case seconds == 0:
 		seconds = turnSeconds(at.AsTime().Sub(floor.Since))
 	}
+
 	said := &commandv1.Contribution{By: c.Participant, Kind: kind, Seconds: seconds, Text: c.Text, EnteredBy: c.EnteredBy}
 	r, err := nextContribution(said, c.Session, s.recordedIn(c.Session), roll)
 	if err != nil {
 		return nil, err
 	}
+
 	returned.Contribution = r.Number
 	return []*eventv1.Event{eventv1.NewEvent(at, returned), eventv1.NewEvent(at, r)}, nil
 }
@@ -127,12 +134,14 @@ func (s *State) wordsAfterTurn(
 	if err := s.checkDiscussed(); err != nil {
 		return nil, err
 	}
+
 	kind := cmp.Or(c.Kind, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT)
 	said := &commandv1.Contribution{By: c.Participant, Kind: kind, Text: c.Text, EnteredBy: c.EnteredBy}
 	r, err := nextContribution(said, c.Session, s.recordedIn(c.Session), roll)
 	if err != nil {
 		return nil, err
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, r)}, nil
 }
 
@@ -169,6 +178,7 @@ func (s *State) changeFloor(session string, by func(*Floor)) {
 		i = len(s.floors)
 		s.floors = append(s.floors, Floor{Session: session})
 	}
+
 	by(&s.floors[i])
 	if x := s.floors[i]; x.Speaking == "" && len(x.Hands) == 0 {
 		s.floors = slices.Delete(s.floors, i, i+1)

@@ -105,9 +105,11 @@ func TestRefusedOrWithdrawnItemHasNoFloor(t *testing.T) {
 // The turn and its contribution are in the same commit.
 func TestTurnBecomesAContributionWithItsDuration(t *testing.T) {
 	t.Parallel()
+
 	turn := func(number, seconds uint32) *eventv1.ContributionRecorded {
 		return &eventv1.ContributionRecorded{Session: "a:s1", Number: number, By: "u1", Kind: statement, Seconds: seconds}
 	}
+
 	for length, seconds := range map[time.Duration]uint32{
 		0: 1, -time.Hour: 1, 400 * time.Millisecond: 1, 90 * time.Second: 90, 90*time.Second + 500*time.Millisecond: 91, 4 * time.Hour: 14400, 5 * time.Hour: 14400,
 	} {
@@ -115,6 +117,7 @@ func TestTurnBecomesAContributionWithItsDuration(t *testing.T) {
 			proposed, said("a:s1", 1), said("a:s2", 1), floorGivenBefore(length, speaks("u1")),
 		).When(returnFloor("u1")).Then(spoke("u1", 2), turn(2, seconds))
 	}
+
 	given := scenario(t).Given(proposed, floorGivenBefore(time.Minute, speaks("u1")))
 	whole := &commandv1.ReturnFloor{Session: "a:s1", Participant: "u1", Kind: advice, Text: words, EnteredBy: "u2", Seconds: 75}
 	given.When(whole).Then(spoke("u1", 1), &eventv1.ContributionRecorded{Session: "a:s1", Number: 1, By: "u1", Kind: advice, Text: sealed, EnteredBy: "u2", Seconds: 75})

@@ -94,9 +94,11 @@ func (s *State) Clone() *State {
 	c.Wordings, c.Attachments, c.Contributions = slices.Clone(s.Wordings), slices.Clone(s.Attachments), slices.Clone(s.Contributions)
 	c.SaidSeq, c.Sources = maps.Clone(s.SaidSeq), slices.Clone(s.Sources)
 	c.floors = slices.Clone(s.floors)
+
 	for i := range c.floors {
 		c.floors[i].Hands = slices.Clone(c.floors[i].Hands)
 	}
+
 	return &c
 }
 
@@ -106,6 +108,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	if at == nil {
 		at = timestamppb.New(now)
 	}
+
 	event := func(fact proto.Message) []*eventv1.Event { return []*eventv1.Event{eventv1.NewEvent(at, fact)} }
 	if c, ok := cmd.Of.(*commandv1.Command_ProposeItem); ok {
 		if s.Phase != Unknown {
@@ -119,9 +122,11 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		}
 		return event(&eventv1.ItemProposed{Title: c.ProposeItem.Title.GetSealed(), ProposedBy: c.ProposeItem.ProposedBy, Minutes: c.ProposeItem.Minutes, Purpose: c.ProposeItem.Purpose}), nil
 	}
+
 	if s.Phase == Unknown {
 		return nil, decider.Refuse("item/unknown")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_AdmitItem:
 		if s.Phase != Proposed && s.Phase != Refused {
@@ -209,6 +214,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_ReturnFloor:
 		return returnFloor(s, c.ReturnFloor, roll, at)
 	}
+
 	return nil, decider.Refuse("item/not-its-command")
 }
 

@@ -78,10 +78,12 @@ func TestAdmittingOrRefusingNeedsAReason(t *testing.T) {
 
 func TestTheLifeOfAnItem(t *testing.T) {
 	t.Parallel()
+
 	given := map[string]decidertest.Scenario[item.State]{
 		"proposed": scenario(t).Given(proposed), "admitted": scenario(t).Given(proposed, admitted),
 		"refused": scenario(t).Given(proposed, refused), "withdrawn": scenario(t).Given(proposed, withdrawn),
 	}
+
 	for phase, can := range map[string]struct{ admit, refuse, withdraw, speak bool }{
 		"proposed":  {true, true, true, true},
 		"admitted":  {false, false, true, true},
@@ -108,6 +110,7 @@ func TestTheLifeOfAnItem(t *testing.T) {
 			}
 		}
 	}
+
 	scenario(t).Given(proposed, withdrawn).When(admit).Refused("item/not-proposed")
 	scenario(t).Given(proposed, refused).When(say(&commandv1.Contribution{By: "u1", Kind: statement})).Refused("item/not-on-any-agenda")
 }
@@ -146,6 +149,7 @@ func TestCorrectionReplacesOneSessionsContributions(t *testing.T) {
 	given.When(correct).Then(corrected)
 	given.When(&commandv1.CorrectContributions{Session: "a:s1"}).Then(&eventv1.ContributionsCorrected{Session: "a:s1"})
 	given.When(&commandv1.CorrectContributions{Session: "a:s1", Contributions: []*commandv1.Contribution{{By: "u1"}}}).Refused("item/contribution-without-kind")
+
 	s := given.Given(corrected).State()
 	if in := s.In("a:s1"); len(in) != 1 || in[0].By != "u2" || in[0].Words.Commit != "c5" || len(s.In("a:s2")) != 1 {
 		t.Errorf("after the correction: %v", s.Contributions)
@@ -168,6 +172,7 @@ func TestEstimatedTimeIsADayAtMost(t *testing.T) {
 	scenario(t).When(&commandv1.ProposeItem{Minutes: 1441}).Refused("item/too-long")
 	scenario(t).Given(proposed).When(&commandv1.DescribeItem{Minutes: 1441}).Refused("item/too-long")
 	scenario(t).Given(proposed).When(&commandv1.DescribeItem{Minutes: 20}).Then(&eventv1.ItemDescribed{Minutes: 20})
+
 	if s := scenario(t).Given(&eventv1.ItemProposed{Minutes: 5}, &eventv1.ItemDescribed{Minutes: 20}).State(); s.Minutes != 20 {
 		t.Errorf("it is estimated at %d minutes", s.Minutes)
 	}
@@ -194,10 +199,13 @@ func TestReasonIsThatOfTheLastChange(t *testing.T) {
 
 func TestAttachmentNumbersAreNotReused(t *testing.T) {
 	t.Parallel()
+
 	link := &commandv1.LinkAttachment{Title: words, Url: words, By: "u1"}
+
 	linked := func(number uint32) *eventv1.AttachmentLinked {
 		return &eventv1.AttachmentLinked{Number: number, Title: sealed, Url: sealed, By: "u1"}
 	}
+
 	remove, removed := &commandv1.RemoveAttachment{Number: 1}, &eventv1.AttachmentRemoved{Number: 1}
 	scenario(t).Given(proposed).When(link).Then(linked(1))
 	scenario(t).Given(proposed, linked(1)).When(link).Then(linked(2))
@@ -207,6 +215,7 @@ func TestAttachmentNumbersAreNotReused(t *testing.T) {
 	scenario(t).Given(proposed).When(&commandv1.LinkAttachment{Title: words, Url: words, By: "x9"}).Refused("item/not-enrolled")
 	scenario(t).Given(proposed).When(&commandv1.LinkAttachment{Title: words, Url: inClear}).Refused("item/attachment-incomplete")
 	scenario(t).Given(proposed).When(&commandv1.LinkAttachment{Url: words}).Refused("item/attachment-incomplete")
+
 	s := scenario(t).Given(proposed, linked(1), linked(2), removed).State()
 	if len(s.Attachments) != 1 || s.Attachments[0].Number != 2 || s.Attachments[0].URL.Field != "url" || s.Attachments[0].Title.Field != "title" || s.Attachments[0].URL.Commit != "c3" {
 		t.Errorf("the documents are %+v", s.Attachments)
@@ -220,6 +229,7 @@ func TestItemRefusesOtherCommands(t *testing.T) {
 
 func TestCloneIsIndependent(t *testing.T) {
 	t.Parallel()
+
 	given := scenario(t).Given(proposed, said("a:s1", 1), said("a:s1", 2), raised("u1"), raised("u2"), &eventv1.AttachmentLinked{Number: 1}, &eventv1.AttachmentLinked{Number: 2})
 	s := given.State()
 	for _, f := range []*eventv1.Event{

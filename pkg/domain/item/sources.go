@@ -22,6 +22,7 @@ func stateSources(c *commandv1.StateSources) (*eventv1.SourcesStated, error) {
 		}
 		fact.Sources = append(fact.Sources, stated)
 	}
+
 	return fact, nil
 }
 
@@ -45,5 +46,6 @@ func (s *State) StatedSources(in string) (all []questionnaire.Stated) {
 			all[at] = x
 		}
 	}
+
 	return all
 }

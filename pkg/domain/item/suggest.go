@@ -45,16 +45,19 @@ func Suggest(hands []string, spoken Spoken) (participant string, because Because
 	case 1:
 		return hands[0], OnlyHand
 	}
+
 	of := func(p string) Heard { return spoken.Heard[spoken.Perspective[p]] }
 	left := least(hands, func(a, b string) bool { return of(a).less(of(b)) })
 	because = FirstToAsk
 	if len(left) < len(hands) {
 		because = PerspectiveHeardLess
 	}
+
 	quietest := least(left, func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] })
 	if because == FirstToAsk && len(quietest) < len(left) {
 		because = PersonHeardLess
 	}
+
 	return quietest[0], because
 }
 

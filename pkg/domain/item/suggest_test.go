@@ -13,6 +13,7 @@ import (
 
 func TestSuggest(t *testing.T) {
 	t.Parallel()
+
 	perspective := map[string]string{"u1": "user", "u2": "user", "f1": "family", "p1": "professional", "p2": "professional", "x1": "", "x2": ""}
 	for name, c := range map[string]struct {
 		hands   []string
@@ -54,6 +55,7 @@ func drawSpeakers(t *rapid.T) ([]string, item.Spoken) {
 		h := s.Heard[code]
 		s.Heard[code] = item.Heard{Seconds: h.Seconds + s.Seconds[p], People: h.People + rapid.IntRange(0, 1).Draw(t, "in the room")}
 	}
+
 	hands := rapid.Permutation(everyone).Draw(t, "order")
 	return hands[:rapid.IntRange(0, len(hands)).Draw(t, "hands")], s
 }
@@ -71,6 +73,7 @@ func heardLess(s item.Spoken, a, b string) bool { // compares the time per perso
 //   - The order of the hands only matters among people who are equal in both respects.
 func TestSuggestionIsFair(t *testing.T) {
 	t.Parallel()
+
 	moved := 0
 	decidertest.Draws(t, 1, func(t *rapid.T) {
 		hands, s := drawSpeakers(t)
@@ -81,6 +84,7 @@ func TestSuggestionIsFair(t *testing.T) {
 		if again, why := item.Suggest(slices.Clone(hands), s); again != who || why != because {
 			t.Fatalf("asked again: %q because %q, before %q because %q", again, why, who, because)
 		}
+
 		for _, h := range hands {
 			if heardLess(s, h, who) {
 				t.Fatalf("%s is suggested of %v, and %s belongs to a perspective that was heard less: %+v", who, hands, h, s)
@@ -89,9 +93,11 @@ func TestSuggestionIsFair(t *testing.T) {
 				t.Fatalf("%s is suggested of %v, and %s of the same perspective has spoken less: %+v", who, hands, h, s)
 			}
 		}
+
 		if len(hands) == 0 {
 			return
 		}
+
 		other, _ := item.Suggest(rapid.Permutation(hands).Draw(t, "another order"), s)
 		if heardLess(s, who, other) || heardLess(s, other, who) || s.Seconds[other] != s.Seconds[who] {
 			t.Fatalf("in another order %s is suggested instead of %s: %+v", other, who, s)

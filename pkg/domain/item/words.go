@@ -25,17 +25,21 @@ func word(s *State, c *commandv1.WordContribution, roll decision.Roll, at *times
 	if err != nil {
 		return nil, err
 	}
+
 	if err := checkEnrolled(roll, c.EnteredBy); err != nil {
 		return nil, err
 	}
+
 	kind, text := c.Kind, c.Text.GetSealed()
 	if kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED {
 		kind = said.Kind
 	}
+
 	amended := false
 	for _, x := range s.In(c.Session) {
 		amended = amended || x.Amends == c.Number
 	}
+
 	byOther := c.EnteredBy != "" && c.EnteredBy != said.By
 	switch {
 	case kind != proposal && (said.Amends != 0 || amended):
@@ -47,10 +51,12 @@ func word(s *State, c *commandv1.WordContribution, roll decision.Roll, at *times
 	case text != nil && byOther && (said.Withdrawn || said.Text != nil && said.EnteredBy != c.EnteredBy):
 		return nil, decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(c.Number)))
 	}
+
 	fact := &eventv1.ContributionWorded{Session: c.Session, Number: c.Number, Kind: kind, Text: text, EnteredBy: c.EnteredBy}
 	if text != nil {
 		fact.DestroyedKeys = decider.Keys(said.Text)
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, fact)}, nil
 }
 
@@ -76,6 +82,7 @@ func hide(s *State, c *commandv1.HideContribution, at *timestamppb.Timestamp) ([
 	case !c.Show && c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("item/reason-missing")
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ContributionHidden{Session: c.Session, Number: c.Number, Reason: c.Reason.GetSealed(), Shown: c.Show})}, nil
 }
 
@@ -90,6 +97,7 @@ func forget(s *State, c *commandv1.ForgetContribution, at *timestamppb.Timestamp
 	case c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("item/reason-missing")
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ContributionForgotten{Session: c.Session, Number: c.Number, Reason: c.Reason.GetSealed(), DestroyedKeys: decider.Keys(s.Contributions[i].Text)})}, nil
 }
 
@@ -102,6 +110,7 @@ func (s *State) contributionBy(session string, number uint32, by string) (*Contr
 	if by != s.Contributions[i].By {
 		return nil, decider.Refuse("item/not-their-words", "number", strconv.Itoa(int(number)))
 	}
+
 	return &s.Contributions[i], nil
 }
 
@@ -120,6 +129,7 @@ func (s *State) checkReplaceable(session string, actor *eventv1.Actor) error {
 			return decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(c.Number)))
 		}
 	}
+
 	return nil
 }
 

@@ -55,6 +55,7 @@ func TestWhoTypedItMendsTheTypingAndNobodyElseDoes(t *testing.T) {
 
 func TestWordsTakenBackLeaveThatSomebodySpokeAndForHowLong(t *testing.T) {
 	t.Parallel()
+
 	back := &commandv1.WithdrawContribution{Session: "a:s1", Number: 1, By: "u1"}
 	withdrawn := &eventv1.ContributionWithdrawn{Session: "a:s1", Number: 1, DestroyedKeys: [][]byte{[]byte("first")}}
 	given := scenario(t).Given(proposed, turnSeconds("u2"))
@@ -63,15 +64,18 @@ func TestWordsTakenBackLeaveThatSomebodySpokeAndForHowLong(t *testing.T) {
 	given.When(&commandv1.WithdrawContribution{Session: "a:s1", Number: 2, By: "u1"}).Refused("item/no-such-contribution")
 	after := given.Given(withdrawn)
 	after.When(back).Then() // withdrawing again changes nothing
+
 	if c := after.State().In("a:s1")[0]; c.Text != nil || c.Words.Sealed != nil || !c.Withdrawn || c.Seconds != 40 || c.By != "u1" || c.EnteredBy != "" {
 		t.Errorf("what is left: %+v", c)
 	}
+
 	after.When(mend("u2")).Refused("item/words-of-speaker") // the person who typed the text cannot restore it
 	after.When(mend("")).Then(&eventv1.ContributionWorded{Session: "a:s1", Number: 1, Kind: statement, Text: key("second")})
 }
 
 func TestWordsThatHarmSomebodyAreHiddenWithAReasonAndCanBeShownAgain(t *testing.T) {
 	t.Parallel()
+
 	hide := &commandv1.HideContribution{Session: "a:s1", Number: 1, Reason: keyed("why")}
 	hidden := &eventv1.ContributionHidden{Session: "a:s1", Number: 1, Reason: key("why")}
 	given := scenario(t).Given(proposed, turnSeconds(""), said("a:s1", 2))
@@ -83,6 +87,7 @@ func TestWordsThatHarmSomebodyAreHiddenWithAReasonAndCanBeShownAgain(t *testing.
 	after := given.Given(hidden)
 	after.When(hide).Then()
 	after.When(&commandv1.HideContribution{Session: "a:s1", Number: 1, Show: true}).Then(&eventv1.ContributionHidden{Session: "a:s1", Number: 1, Shown: true})
+
 	if c := after.State().In("a:s1")[0]; !c.Hidden || !c.Words.Hidden || string(c.Reason.Sealed.GetKeyId()) != "why" || c.Text == nil {
 		t.Errorf("hidden: %+v", c)
 	}
@@ -110,11 +115,13 @@ func TestNumberOfCorrectionsStaysOnRecord(t *testing.T) {
 
 func TestCorrectionCannotChangeAnotherPersonsText(t *testing.T) {
 	t.Parallel()
+
 	again := func(actor *eventv1.Actor) *commandv1.Command {
 		c := decidertest.Command(&commandv1.CorrectContributions{Session: "a:s1", Contributions: []*commandv1.Contribution{{By: "u1", Kind: statement, Text: keyed("second")}}})
 		c.Actor = actor
 		return c
 	}
+
 	replaced := &eventv1.ContributionsCorrected{Session: "a:s1", DestroyedKeys: [][]byte{[]byte("first")},
 		Contributions: []*eventv1.ContributionRecorded{{Session: "a:s1", Number: 1, By: "u1", Kind: statement, Text: key("second")}}}
 	file := from("", eventv1.Capacity_CAPACITY_IMPORT)
@@ -160,6 +167,7 @@ func TestImportDoesNotRestoreAWithdrawnText(t *testing.T) {
 		Session: "a:s1", Number: 1, DestroyedKeys: [][]byte{[]byte("first")},
 	})
 	given.When(c).Then(corrected)
+
 	if c := given.Given(corrected).State().In("a:s1")[0]; !c.Withdrawn {
 		t.Errorf("after the file: %+v", c)
 	}

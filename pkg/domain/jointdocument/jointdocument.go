@@ -125,14 +125,17 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 	if at == nil {
 		at = timestamppb.New(now)
 	}
+
 	facts, err := decide(s, cmd, group)
 	if err != nil {
 		return nil, err
 	}
+
 	var events []*eventv1.Event
 	for _, fact := range facts {
 		events = append(events, eventv1.NewEvent(at, fact))
 	}
+
 	return events, nil
 }
 
@@ -146,9 +149,11 @@ func decide(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, err
 		}
 		return []proto.Message{&eventv1.JointDocumentCreated{Title: c.Title.GetSealed(), Source: c.Source.GetSealed()}}, nil
 	}
+
 	if !s.Created {
 		return nil, decider.Refuse("jointdocument/unknown")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WritePassage:
 		return s.write(c.WritePassage, group)
@@ -161,6 +166,7 @@ func decide(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, err
 	case *commandv1.Command_StateEndorsement:
 		return s.endorse(c.StateEndorsement, group)
 	}
+
 	return nil, decider.Refuse("jointdocument/not-its-command")
 }
 
@@ -181,10 +187,12 @@ func (s *State) write(c *commandv1.WritePassage, group Group) ([]proto.Message, 
 	case c.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED && c.StatedIn.GetSealed() == nil:
 		return nil, decider.Refuse("jointdocument/status-without-source")
 	}
+
 	number := c.Passage
 	if number == 0 {
 		number = uint32(len(s.Passages) + 1)
 	}
+
 	return []proto.Message{&eventv1.PassageWritten{
 		Passage: number, Number: uint32(len(s.Texts) + 1), Text: c.Text.GetSealed(), Replaces: c.Replaces, After: c.After,
 		By: c.By, Item: c.Item, Stated: c.Stated, StatedIn: c.StatedIn.GetSealed(),
@@ -206,6 +214,7 @@ func (s *State) remove(c *commandv1.RemovePassage, group Group) ([]proto.Message
 	case !slices.ContainsFunc(p.Texts, func(text uint32) bool { return slices.Contains(c.Texts, text) }):
 		return nil, nil // others removed or replaced them already
 	}
+
 	return []proto.Message{&eventv1.PassageRemoved{Passage: c.Passage, Texts: c.Texts, By: c.By}}, nil
 }
 
@@ -219,6 +228,7 @@ func (s *State) table(c *commandv1.TablePassage, group Group) ([]proto.Message, 
 	case slices.ContainsFunc(p.Tabled, func(t Tabled) bool { return t.Item == c.Item && t.By == c.By }):
 		return nil, nil
 	}
+
 	return []proto.Message{
 		&eventv1.PassageTabled{Passage: c.Passage, Item: c.Item, By: c.By, Objection: c.Objection.GetSealed()},
 	}, nil
@@ -230,6 +240,7 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 	if c.Change != s.Change {
 		return nil, decider.Refuse("jointdocument/changed")
 	}
+
 	version := &eventv1.VersionPublished{Version: uint32(len(s.Versions) + 1)}
 	for _, p := range s.Draft() {
 		place := strconv.Itoa(len(version.Passages) + 1)
@@ -243,6 +254,7 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 			Text: p.Texts[0], Decision: s.DecidedBy(p, group.Decisions),
 		})
 	}
+
 	switch last := len(s.Versions) - 1; {
 	case len(version.Passages) == 0:
 		return nil, decider.Refuse("jointdocument/empty")
@@ -253,12 +265,14 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 	case slices.ContainsFunc(c.EndorsedBy, func(who string) bool { return !group.Organisation(who) }):
 		return nil, decider.Refuse("jointdocument/not-organisation")
 	}
+
 	facts := []proto.Message{version}
 	for _, who := range c.EndorsedBy {
 		facts = append(facts, &eventv1.EndorsementStated{
 			Version: version.Version, Organisation: who, Endorsement: eventv1.Endorsement_ENDORSEMENT_YES,
 		})
 	}
+
 	return facts, nil
 }
 
@@ -286,10 +300,12 @@ func (s *State) endorse(c *commandv1.StateEndorsement, group Group) ([]proto.Mes
 	case int(c.Version) < len(s.Versions) && !withdraws:
 		return nil, decider.Refuse("jointdocument/newer-version", "version", strconv.Itoa(len(s.Versions)))
 	}
+
 	was := s.Versions[c.Version-1].Endorsement(c.Organisation)
 	if was == c.Endorsement || withdraws && was == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED {
 		return nil, nil
 	}
+
 	return []proto.Message{&eventv1.EndorsementStated{
 		Version: c.Version, Organisation: c.Organisation, Endorsement: c.Endorsement, By: c.By,
 	}}, nil
@@ -315,6 +331,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_PassageWritten:
 		w := e.PassageWritten
 		s.Change++
+
 		s.Texts = append(s.Texts, Text{
 			Passage: w.Passage, Words: f.Words("text", w.Text), By: w.By, Seq: f.Seq, Item: w.Item, Stated: w.Stated,
 			StatedIn: f.Words("stated_in", w.StatedIn),
@@ -326,6 +343,7 @@ func Evolve(s *State, f decider.Fact) {
 			}
 			s.Passages = slices.Insert(s.Passages, place, Passage{Number: w.Passage})
 		}
+
 		p := s.passage(w.Passage)
 		p.Texts = append(without(p.Texts, w.Replaces), w.Number)
 		s.end(w.Replaces, f.Seq)
@@ -379,12 +397,14 @@ func (s *State) Compare(earlier, later []uint32) (all []Change) {
 	for _, text := range earlier {
 		before[s.Text(text).Passage] = text
 	}
+
 	gone := maps.Clone(before)
 	for _, text := range later {
 		passage := s.Text(text).Passage
 		all = append(all, Change{passage, before[passage], text})
 		delete(gone, passage)
 	}
+
 	place := 0
 	for _, text := range earlier {
 		passage := s.Text(text).Passage
@@ -395,5 +415,6 @@ func (s *State) Compare(earlier, later []uint32) (all []Change) {
 		}
 		place = 1 + slices.IndexFunc(all, func(c Change) bool { return c.Passage == passage })
 	}
+
 	return all
 }

@@ -67,6 +67,7 @@ func vote(item string, began uint64, outcome eventv1.Outcome) *decision.State {
 
 func TestCreateAndWrite(t *testing.T) {
 	t.Parallel()
+
 	g := scenario(t, house(nil))
 	g.When(&commandv1.CreateJointDocument{Title: words}).Then(created)
 	g.When(&commandv1.CreateJointDocument{}).Refused("jointdocument/title-missing")
@@ -88,6 +89,7 @@ func TestCreateAndWrite(t *testing.T) {
 	if s := g.Given(inserted).State(); s.Passages[1].Number != 3 {
 		t.Errorf("the passage after the first one is %d", s.Passages[1].Number)
 	}
+
 	remove := &commandv1.RemovePassage{Passage: 1, Texts: []uint32{1}, By: "u1"}
 	removed := &eventv1.PassageRemoved{Passage: 1, Texts: []uint32{1}, By: "u1"}
 	g.When(remove).Then(removed)
@@ -100,6 +102,7 @@ func TestCreateAndWrite(t *testing.T) {
 // in the draft, or the person who replaced it had read it. Passages change in the same way whatever their order.
 func TestSimultaneousEditsLoseNothing(t *testing.T) {
 	t.Parallel()
+
 	several := 0
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		s, seq := &jointdocument.State{}, uint64(0)
@@ -109,10 +112,12 @@ func TestSimultaneousEditsLoseNothing(t *testing.T) {
 				jointdocument.Evolve(s, f)
 			}
 		}
+
 		apply([]*eventv1.Event{eventv1.NewEvent(nil, created), eventv1.NewEvent(nil, written(1, 1))})
 		read := map[string][]uint32{"u1": {1}, "u2": {1}, "u3": {1}}
 		seen := map[string]map[uint32]bool{"u1": {1: true}, "u2": {1: true}, "u3": {1: true}}
 		replacedBy := map[uint32]string{}
+
 		for range rapid.IntRange(1, 20).Draw(t, "steps") {
 			who := rapid.SampledFrom([]string{"u1", "u2", "u3"}).Draw(t, "who")
 			step := rapid.SampledFrom([]string{"read", "write", "remove"}).Draw(t, "step")
@@ -129,11 +134,13 @@ func TestSimultaneousEditsLoseNothing(t *testing.T) {
 			case "remove":
 				cmd = &commandv1.RemovePassage{Passage: 1, Texts: read[who], By: who}
 			}
+
 			before := slices.Clone(s.Passages[0].Texts)
 			events, err := jointdocument.Decide(s, decidertest.Command(cmd), house(nil), decidertest.Now)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			apply(events)
 			for _, text := range before {
 				if !slices.Contains(s.Passages[0].Texts, text) {
@@ -141,6 +148,7 @@ func TestSimultaneousEditsLoseNothing(t *testing.T) {
 				}
 			}
 		}
+
 		for n := range s.Texts {
 			text := uint32(n + 1)
 			who, replaced := replacedBy[text]
@@ -148,6 +156,7 @@ func TestSimultaneousEditsLoseNothing(t *testing.T) {
 				t.Fatalf("text %d: kept %v, replaced by %q, who had not read it", text, kept, who)
 			}
 		}
+
 		if len(s.Passages[0].Texts) > 1 {
 			several++
 		}
@@ -161,9 +170,11 @@ func TestSimultaneousEditsLoseNothing(t *testing.T) {
 
 func TestPublishRefusesWhatWasNotReadOrIsDisputed(t *testing.T) {
 	t.Parallel()
+
 	publish := func(change uint32, decisions ...string) *commandv1.PublishVersion {
 		return &commandv1.PublishVersion{Change: change, Decisions: decisions}
 	}
+
 	g := scenario(t, house(nil)).Given(created)
 	g.When(publish(0)).Refused("jointdocument/empty")
 	g = g.Given(written(1, 1), written(2, 2)) // commits 2 and 3
@@ -176,6 +187,7 @@ func TestPublishRefusesWhatWasNotReadOrIsDisputed(t *testing.T) {
 	if events := g.Given(tabled); events.State().Change != 2 {
 		t.Error("a discussion changes the draft")
 	}
+
 	g.Given(tabled).When(publish(2)).Then(published(1, 1, 2))
 	disputed := &eventv1.PassageTabled{Passage: 2, Item: "i1", By: "u2", Objection: sealed} // commit 4
 	g.Given(disputed).When(publish(2)).Refused("jointdocument/disputed")
@@ -203,6 +215,7 @@ func TestPublishRefusesWhatWasNotReadOrIsDisputed(t *testing.T) {
 		t.Log(name)
 		g.When(publish(2, "d1")).Then(want)
 	}
+
 	scenario(t, house(nil, "i1")).Given(created, written(1, 1), written(2, 2), disputed).When(publish(2)).
 		Then(published(1, 1, 2)) // the proposer withdrew the item
 }
@@ -225,12 +238,15 @@ func TestTablePassage(t *testing.T) {
 
 func TestEachOrganisationEndorsesTheLastVersionForItself(t *testing.T) {
 	t.Parallel()
+
 	state := func(version uint32, organisation, by string, answer eventv1.Endorsement) *commandv1.StateEndorsement {
 		return &commandv1.StateEndorsement{Version: version, Organisation: organisation, By: by, Endorsement: answer}
 	}
+
 	stated := func(version uint32, answer eventv1.Endorsement) *eventv1.EndorsementStated {
 		return &eventv1.EndorsementStated{Version: version, Organisation: "a1", Endorsement: answer, By: "u1"}
 	}
+
 	g := scenario(t, house(nil)).Given(created, written(1, 1), published(1, 1))
 	g.When(state(1, "a1", "u1", yes)).Then(stated(1, yes))
 	g.When(state(1, "a1", "u1", withdrawn)).Then()
@@ -244,10 +260,12 @@ func TestEachOrganisationEndorsesTheLastVersionForItself(t *testing.T) {
 	if s := g.State(); s.Versions[0].Passages[0].Text != 1 || s.Versions[0].Endorsement("a1") != yes {
 		t.Error("a change of the draft changes the endorsed version")
 	}
+
 	g = g.Given(published(2, 2))
 	if g.State().Versions[1].Endorsement("a1") == yes {
 		t.Error("the endorsement moved to the next version")
 	}
+
 	g.When(state(1, "a1", "u1", eventv1.Endorsement_ENDORSEMENT_NO)).Refused("jointdocument/newer-version")
 	g.When(state(1, "a1", "u1", withdrawn)).Then(stated(1, withdrawn))
 }
@@ -255,6 +273,7 @@ func TestEachOrganisationEndorsesTheLastVersionForItself(t *testing.T) {
 // An old document states what its decisions do not, with the source, and who endorsed it.
 func TestOnlyDocumentsWithASourceStateAStatus(t *testing.T) {
 	t.Parallel()
+
 	minority := eventv1.PassageStatus_PASSAGE_STATUS_MINORITY_VIEW
 	write := &commandv1.WritePassage{Text: words, By: "u1", Item: "i1", Stated: minority, StatedIn: words}
 	fact := &eventv1.PassageWritten{
@@ -278,6 +297,7 @@ func TestCompareMarksEachPassage(t *testing.T) {
 		created, written(1, 1), written(2, 2), written(3, 3), written(4, 4), written(2, 5, 2), written(5, 6),
 	).State()
 	got := s.Compare([]uint32{1, 2, 3, 4}, []uint32{1, 5, 6, 4})
+
 	want := []jointdocument.Change{
 		{Passage: 1, Before: 1, After: 1}, {Passage: 2, Before: 2, After: 5}, {Passage: 3, Before: 3},
 		{Passage: 5, After: 6}, {Passage: 4, Before: 4, After: 4},
@@ -289,6 +309,7 @@ func TestCompareMarksEachPassage(t *testing.T) {
 
 func TestStatusFollowsFromTheDecision(t *testing.T) {
 	t.Parallel()
+
 	adopted := func(tally *eventv1.Tally, acts ...*eventv1.ActRecorded) *decision.State {
 		d := vote("i1", 1, eventv1.Outcome_OUTCOME_ADOPTED)
 		d.Tally = tally
@@ -297,11 +318,14 @@ func TestStatusFollowsFromTheDecision(t *testing.T) {
 		}
 		return d
 	}
+
 	all, one := &eventv1.Tally{For: 43}, &eventv1.Tally{For: 42, Against: 1}
 	objected := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, Objector: "u1", Reason: sealed}
+
 	then := func(kind eventv1.ActKind) *eventv1.ActRecorded {
 		return &eventv1.ActRecorded{Kind: kind, Objector: "u1"}
 	}
+
 	contested, secret := adopted(all), adopted(all)
 	contested.Disputed, secret.Charter = true, &eventv1.Charter{Secret: true}
 	for name, c := range map[string]struct {
@@ -338,10 +362,12 @@ func TestANewTextIsOpenAgain(t *testing.T) {
 		"d1": vote("i1", 4, eventv1.Outcome_OUTCOME_REJECTED), "d2": vote("i1", 5, eventv1.Outcome_OUTCOME_ADOPTED),
 	}
 	g := scenario(t, house(votes)).Given(created, written(1, 1), &eventv1.PassageTabled{Passage: 1, Item: "i1", By: "u1"})
+
 	s := g.State()
 	if by := s.DecidedBy(s.Passages[0], votes); by != "d2" {
 		t.Errorf("decided by %q, want the last vote", by)
 	}
+
 	s = g.Given(created, created, written(1, 2, 1)).State()
 	if by := s.DecidedBy(s.Passages[0], votes); by != "" {
 		t.Errorf("a text that is newer than the vote is decided by %q", by)
@@ -350,14 +376,17 @@ func TestANewTextIsOpenAgain(t *testing.T) {
 
 func TestVotedOn(t *testing.T) {
 	t.Parallel()
+
 	tabled := func(passage uint32) *eventv1.PassageTabled {
 		return &eventv1.PassageTabled{Passage: passage, Item: "i1", By: "u2"}
 	}
+
 	removed := &eventv1.PassageRemoved{Passage: 2, Texts: []uint32{2}, By: "u1"}
 	s := scenario(t, house(nil)).Given(created, written(1, 1), written(2, 2), written(3, 3), tabled(1), tabled(2),
 		written(1, 4, 1), written(1, 5, 1), removed).State()
 	posed := &decision.State{Phase: decision.Posed, Item: "i1", FirstSeq: 1}
 	elsewhere := &decision.State{Phase: decision.Posed, Item: "i2", FirstSeq: 1}
+
 	for _, c := range []struct {
 		name string
 		d    *decision.State

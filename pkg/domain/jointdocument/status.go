@@ -13,6 +13,7 @@ func StatusOf(d *decision.State) eventv1.PassageStatus {
 	if d == nil || d.Disputed {
 		return eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 	}
+
 	switch d.Final() {
 	case eventv1.Outcome_OUTCOME_REJECTED:
 		return eventv1.PassageStatus_PASSAGE_STATUS_REFUSED
@@ -25,6 +26,7 @@ func StatusOf(d *decision.State) eventv1.PassageStatus {
 		}
 		return eventv1.PassageStatus_PASSAGE_STATUS_AGREED
 	}
+
 	return eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 }
 
@@ -47,11 +49,13 @@ func objectionStands(d *decision.State) bool {
 			stands[a.Objector] = false
 		}
 	}
+
 	for _, standing := range stands {
 		if standing {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -62,9 +66,11 @@ func (s *State) Items(p Passage) (items []string) {
 			items = append(items, item)
 		}
 	}
+
 	for _, t := range p.Tabled {
 		items = append(items, t.Item)
 	}
+
 	return items
 }
 
@@ -74,6 +80,7 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id s
 	if len(p.Texts) != 1 {
 		return ""
 	}
+
 	text, items, last := s.Text(p.Texts[0]), s.Items(p), uint64(0)
 	for key, d := range decisions {
 		began := beganAt(d)
@@ -83,6 +90,7 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id s
 			id, last = key, began
 		}
 	}
+
 	return id
 }
 
@@ -93,6 +101,7 @@ func (s *State) Disputed(p Passage, decisions map[string]*decision.State, withdr
 	for _, text := range p.Texts {
 		written = max(written, s.Text(text).Seq)
 	}
+
 	return slices.ContainsFunc(p.Tabled, func(t Tabled) bool {
 		if !t.Disputes || withdrawn(t.Item) {
 			return false
@@ -113,6 +122,7 @@ func (s *State) VotedOn(d *decision.State) (texts []uint32) {
 	if d.Phase == decision.Posed {
 		began = math.MaxUint64
 	}
+
 	for _, p := range s.Passages {
 		if !slices.ContainsFunc(p.Tabled, func(t Tabled) bool { return t.Item == d.Item }) {
 			continue
@@ -123,6 +133,7 @@ func (s *State) VotedOn(d *decision.State) (texts []uint32) {
 			}
 		}
 	}
+
 	return texts
 }
 

@@ -26,9 +26,11 @@ func (s sums) times(weight int64, sign int) sums {
 			next[i].Set(&s[i])
 		}
 	}
+
 	for i := range s {
 		next[i+int(weight)].Add(&next[i+int(weight)], &s[i])
 	}
+
 	return next
 }
 
@@ -52,6 +54,7 @@ func (s sums) and(x sums) sums {
 			}
 		}
 	}
+
 	return next
 }
 
@@ -93,14 +96,17 @@ func (e *electorate) byApproval() *big.Int {
 			return nil
 		}
 	}
+
 	e.steps = int(steps) * approvalStep
 	most := e.rule.Options
 	for _, k := range e.kinds {
 		most = max(most, k.n)
 	}
+
 	a := &approvals{electorate: e, choose: binomials(most)}
 	one := func() sums { return sums{*big.NewInt(1)} }
 	a.side(0, 0, marks{0, one(), one(), one(), one()}, big.NewInt(1))
+
 	return &a.sum
 }
 
@@ -112,14 +118,17 @@ func (a *approvals) side(i, side int, m marks, ways *big.Int) {
 		))
 		m.own = sums{*big.NewInt(1)}
 	}
+
 	if i == len(a.kinds) {
 		a.add(m, ways)
 		return
 	}
+
 	k := a.kinds[i]
 	none := m.none.powers(k.weight, -1, k.n)
 	consents := side < len(a.sideConsentWeights)
 	var own, without, with []sums
+
 	if consents {
 		own = m.own.powers(k.weight, 1, k.n)
 	} else {
@@ -128,6 +137,7 @@ func (a *approvals) side(i, side int, m marks, ways *big.Int) {
 			with = m.with.powers(k.weight, 1, k.n)
 		}
 	}
+
 	for free := 0; free <= k.n; free++ {
 		next := m
 		next.free += free
@@ -146,24 +156,29 @@ func (a *approvals) add(m marks, ways *big.Int) {
 	options, places, mine, need := a.rule.Options, a.rule.places(), int(a.sideWeight), int(a.requiredSupport)
 	all := new(big.Int).Lsh(big.NewInt(1), uint(m.free))
 	top := len(m.with) + mine // no option gets as much
+
 	// passes[t]: an option gets t or more, and consent, without the votes of the side in question. fails[t]: even
 	// with them it gets less than t, or no consent.
 	a.passes, a.fails = m.without.tail(a.passes, 0, top), m.with.tail(a.fails, mine, top)
 	for t := range a.fails {
 		a.fails[t].Sub(all, &a.fails[t])
 	}
+
 	a.rest = a.rest[:0]
 	var upTo, left big.Int // ways in which none of these has at most the current weight, and more
 	for i := range m.none {
 		left.Add(&left, &m.none[i])
 	}
+
 	sum, term, next := &a.numbers[0], &a.numbers[1], &a.numbers[2]
 	sum.SetInt64(0)
+
 	for none := 0; max(none+1, need) < top; none++ {
 		if none < len(m.none) {
 			upTo.Add(&upTo, &m.none[none])
 			left.Sub(&left, &m.none[none])
 		}
+
 		// As many options as there are places lead, and the last of them has t. None of these and all other options
 		// are too far behind to reach it.
 		if t := none + mine + 1; t < top && t >= need && a.passes[t].Cmp(&a.passes[t+1]) != 0 {
@@ -171,22 +186,27 @@ func (a *approvals) add(m marks, ways *big.Int) {
 			a.times(term, a.others(t), a.choose[options][places], &upTo)
 			sum.Add(sum, term)
 		}
+
 		// Fewer options lead none of these by enough, and the others would not pass even with the support of the
 		// side.
 		if none >= len(m.none) || m.none[none].Sign() == 0 {
 			continue
 		}
+
 		from, behind := min(top, max(none+mine+1, need)), max(none+1, need)
 		term.SetInt64(0)
+
 		for lead := places - 1; lead >= 0; lead-- { // by Horner's rule
 			a.times(term, &a.passes[from])
 			a.power(next, &a.fails[behind], places-1-lead)
 			a.times(next, a.choose[options][lead])
 			term.Add(term, next)
 		}
+
 		a.times(term, &a.fails[behind], a.others(behind), &m.none[none])
 		sum.Add(sum, term)
 	}
+
 	// If none of these has more than any option can get, nothing passes.
 	sum.Add(sum, left.Lsh(&left, uint(m.free*options)))
 	a.times(sum, ways)
@@ -203,9 +223,11 @@ func (a *approvals) others(t int) *big.Int {
 		}
 		a.rest[len(a.rest)-1].SetInt64(-1)
 	}
+
 	if a.rest[t].Sign() < 0 {
 		a.power(&a.rest[t], &a.fails[t], a.rule.Options-a.rule.places())
 	}
+
 	return &a.rest[t]
 }
 
@@ -233,13 +255,16 @@ func (s sums) tail(to sums, added, top int) sums {
 	if cap(to) <= top {
 		to = make(sums, top+1)
 	}
+
 	to = to[:top+1]
 	to[top].SetInt64(0)
+
 	for t := top - 1; t >= 0; t-- {
 		to[t].Set(&to[t+1])
 		if i := t - added; i >= 0 && i < len(s) {
 			to[t].Add(&to[t], &s[i])
 		}
 	}
+
 	return to
 }

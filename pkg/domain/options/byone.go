@@ -15,8 +15,10 @@ func (e *electorate) byOne() *big.Int {
 	if n > 0 {
 		each = e.kinds[0].weight
 	}
+
 	w := &assignments{choose: binomials(max(n, options)), most: map[[2]int][]*big.Int{}, least: map[[3]int]*big.Int{}}
 	sum, term := new(big.Int), new(big.Int)
+
 	add := func(factors ...*big.Int) {
 		term.SetInt64(1)
 		for _, f := range factors {
@@ -24,6 +26,7 @@ func (e *electorate) byOne() *big.Int {
 		}
 		sum.Add(sum, term)
 	}
+
 	// As many options as there are places lead. The last of them has t votes. All other options, and none of these,
 	// have too few to reach it.
 	for t := 1; t <= n/places; t++ {
@@ -36,12 +39,14 @@ func (e *electorate) byOne() *big.Int {
 			add(w.choose[options][places], w.choose[n][k], lead, w.atMost(n-k, options-places+1, behind))
 		}
 	}
+
 	// Fewer options lead none of these by enough, and the others would not pass even with the side's votes.
 	for none := 0; none <= n; none++ {
 		behind := votesThatFit(max(int64(none)*each, e.requiredSupport-1)-e.sideWeight, each)
 		if behind < 0 {
 			continue
 		}
+
 		from := int(max(int64(none)*each+e.sideWeight+1, e.requiredSupport)+each-1) / int(each)
 		for lead := 0; lead < places && lead*from <= n-none; lead++ {
 			for k := lead * from; k <= n-none; k++ {
@@ -52,6 +57,7 @@ func (e *electorate) byOne() *big.Int {
 			}
 		}
 	}
+
 	return sum
 }
 
@@ -79,6 +85,7 @@ func (w *assignments) atMost(n, options, t int) *big.Int {
 	if a == nil {
 		a = []*big.Int{big.NewInt(1)}
 	}
+
 	term, of := new(big.Int), big.NewInt(int64(options))
 	for len(a) <= n {
 		k := len(a) - 1
@@ -92,6 +99,7 @@ func (w *assignments) atMost(n, options, t int) *big.Int {
 		}
 		a = append(a, next)
 	}
+
 	w.most[key] = a
 	return a[n]
 }
@@ -104,6 +112,7 @@ func (w *assignments) atLeast(n, options, t int) *big.Int {
 	case options == 0 || options*t > n:
 		return new(big.Int)
 	}
+
 	key := [3]int{n, options, t}
 	if w.least[key] == nil {
 		sum, term := new(big.Int), new(big.Int)
@@ -112,6 +121,7 @@ func (w *assignments) atLeast(n, options, t int) *big.Int {
 		}
 		w.least[key] = sum
 	}
+
 	return w.least[key]
 }
 
@@ -127,6 +137,7 @@ type scoreState struct {
 func (e *electorate) byOneWeighted() *big.Int {
 	now, steps := map[string]scoreState{"": {make([]int64, e.rule.Options+1), big.NewInt(1)}}, 0
 	defer func() { e.steps = steps * oneStep }()
+
 	for _, k := range slices.Backward(e.kinds) { // heavy votes first, while there are few different scores
 		for range k.n {
 			next := map[string]scoreState{}
@@ -139,6 +150,7 @@ func (e *electorate) byOneWeighted() *big.Int {
 			now = next
 		}
 	}
+
 	sum := new(big.Int)
 	for _, s := range now {
 		if last := len(s.scores) - 1; resultIsFixed(
@@ -147,6 +159,7 @@ func (e *electorate) byOneWeighted() *big.Int {
 			sum.Add(sum, s.ways)
 		}
 	}
+
 	return sum
 }
 
@@ -158,21 +171,25 @@ func (s scoreState) addVote(weight int64, next map[string]scoreState) {
 		for i+alike < last && s.scores[i+alike] == s.scores[i] {
 			alike++
 		}
+
 		scores := slices.Clone(s.scores)
 		scores[i] += weight
 		for k := i; i < last && k > 0 && scores[k] > scores[k-1]; k-- {
 			scores[k], scores[k-1] = scores[k-1], scores[k]
 		}
+
 		key := make([]byte, 0, 4*len(scores))
 		for _, n := range scores {
 			key = binary.AppendVarint(key, n)
 		}
+
 		ways := new(big.Int).Mul(s.ways, big.NewInt(int64(alike)))
 		if met, known := next[string(key)]; known {
 			met.ways.Add(met.ways, ways)
 		} else {
 			next[string(key)] = scoreState{scores, ways}
 		}
+
 		i += alike
 	}
 }

@@ -21,9 +21,11 @@ func (r Rule) decisiveBallots(winners []int) (all [][]int) {
 			all = append(all, marks)
 			continue
 		}
+
 		for k := range marks {
 			marks[k] = 2
 		}
+
 		marks[i] = 1
 		all = append(all, marks)
 		for _, w := range winners {
@@ -34,6 +36,7 @@ func (r Rule) decisiveBallots(winners []int) (all [][]int) {
 			}
 		}
 	}
+
 	return append(all, make([]int, r.Options))
 }
 
@@ -52,6 +55,7 @@ func Pivotal(r Rule, ballots []Ballot, mine func(i int) bool) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -63,6 +67,7 @@ func Alone(r Rule, ballots []Ballot, side string) *Result {
 			own = append(own, b)
 		}
 	}
+
 	r.Consent = nil // within one side no consent is required
 	return Count(r, own)
 }
@@ -94,6 +99,7 @@ func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
 			heavy = append(heavy, weight)
 		}
 	}
+
 	several := r.Options > 1 && (r.Method == Approval || r.Method == Ranked || r.Method == Dots && r.Dots > 1)
 	switch {
 	case mine <= 0:
@@ -110,21 +116,25 @@ func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
 	case several:
 		return false, nil
 	}
+
 	slices.SortFunc(heavy, func(a, b int64) int { return cmp.Compare(b, a) })
 	// The others can always bring the scores, or the support that is needed, within the weight of their heaviest
 	// vote.
 	if r.Options > 1 && mine >= heavy[0] {
 		return false, nil
 	}
+
 	s := &splits{rule: r, mine: mine, weights: heavy, visited: map[string]bool{}, rest: make([]int64, len(heavy)+1)}
 	for i := len(heavy) - 1; i >= 0; i-- {
 		s.rest[i] = s.rest[i+1] + heavy[i]
 	}
+
 	s.need = r.support(s.rest[0] + mine)
 	can := s.changes(0, make([]int64, r.Options), 0)
 	if !can && len(s.visited) > splitsMax {
 		return false, decider.Refuse("options/too-large")
 	}
+
 	return !can, nil
 }
 
@@ -155,20 +165,24 @@ func (s *splits) changes(i int, options []int64, none int64) bool {
 	if len(options) > 1 {
 		second = options[1]
 	}
+
 	// Then only the distance between the first two matters.
 	closest := s.rule.places() == 1 && s.rule.MinSupport.Of == 0
 	if i == len(s.weights) && !closest {
 		return !resultIsFixed(options, none, s.mine, s.need, s.rule.places())
 	}
+
 	if i == len(s.weights) {
 		// On the second option, or on none of these, mine ends the lead of the first. On the first, it wins over none
 		// of these.
 		return first+s.mine > none && first-max(second, none) <= s.mine
 	}
+
 	// The remaining weights cannot come close enough.
 	if closest && (first-max(second, none)-s.rest[i] > s.mine || none-first-s.rest[i] >= s.mine) {
 		return false
 	}
+
 	key := make([]byte, 0, 8*(len(options)+2))
 	for _, n := range append([]int64{int64(i), none}, options...) {
 		for range 8 {
@@ -176,9 +190,11 @@ func (s *splits) changes(i int, options []int64, none int64) bool {
 			n >>= 8
 		}
 	}
+
 	if s.visited[string(key)] || len(s.visited) > splitsMax {
 		return false
 	}
+
 	s.visited[string(key)] = true
 	for k := len(options) - 1; k >= 0; k-- { // the weakest option first: this makes scores level soonest
 		if k > 0 && options[k-1] == options[k] {
@@ -191,5 +207,6 @@ func (s *splits) changes(i int, options []int64, none int64) bool {
 			return true
 		}
 	}
+
 	return s.changes(i+1, options, none+s.weights[i])
 }

@@ -22,16 +22,19 @@ func (r Rule) score(ballots []Ballot, out *Result) {
 				none = false
 			}
 		}
+
 		if none {
 			out.NoneScore += r.noneWeight() * b.Weight
 		}
 	}
+
 	var can []int
 	for i, score := range out.Scores {
 		if score > out.NoneScore && r.supported(support[i], out.Cast) && r.consented(ballots, i) {
 			can = append(can, i)
 		}
 	}
+
 	slices.SortStableFunc(can, func(a, b int) int { return cmp.Compare(out.Scores[b], out.Scores[a]) })
 	places := r.places()
 	if len(can) <= places || out.Scores[can[places]] < out.Scores[can[places-1]] {
@@ -39,6 +42,7 @@ func (r Rule) score(ballots []Ballot, out *Result) {
 		out.Winners = slices.Sorted(slices.Values(out.Order))
 		return
 	}
+
 	last := out.Scores[can[places-1]]
 	for _, i := range can { // more options are level at the last place than it has room for
 		switch {
@@ -48,6 +52,7 @@ func (r Rule) score(ballots []Ballot, out *Result) {
 			out.Tied = append(out.Tied, i)
 		}
 	}
+
 	slices.Sort(out.Winners)
 	slices.Sort(out.Tied)
 }
@@ -65,9 +70,11 @@ func (r Rule) consented(ballots []Ballot, option int) bool {
 				}
 			}
 		}
+
 		if 2*approve < all {
 			return false
 		}
 	}
+
 	return true
 }

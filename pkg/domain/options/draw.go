@@ -26,6 +26,7 @@ func (r Rule) draw(chance func() uint64) Ballot {
 	case Ranked:
 		r.drawOrder(&b, chance)
 	}
+
 	return b
 }
 
@@ -45,6 +46,7 @@ func (r Rule) drawDots(marks []int, chance func() uint64) {
 			}
 		}
 	}
+
 	dots := r.Dots
 	for i := range marks {
 		left := len(marks) - i
@@ -63,6 +65,7 @@ func (r Rule) drawDots(marks []int, chance func() uint64) {
 func (r Rule) drawOrder(b *Ballot, chance func() uint64) {
 	n := r.Options + 1
 	orders := make([]float64, n+1) // number of orders, by number of options
+
 	choose := func(n, k int) float64 {
 		c := 1.0
 		for i := range k {
@@ -70,16 +73,19 @@ func (r Rule) drawOrder(b *Ballot, chance func() uint64) {
 		}
 		return c
 	}
+
 	orders[0] = 1
 	for i := 1; i <= n; i++ {
 		for first := 1; first <= i; first++ {
 			orders[i] += choose(i, first) * orders[i-first]
 		}
 	}
+
 	left := make([]int, n)
 	for i := range left {
 		left[i] = i
 	}
+
 	for place := 1; len(left) > 0; place++ {
 		at, first := float64(chance()>>11)/(1<<53)*orders[len(left)], 1
 		for ; first < len(left); first++ {
@@ -87,6 +93,7 @@ func (r Rule) drawOrder(b *Ballot, chance func() uint64) {
 				break
 			}
 		}
+
 		for range first {
 			k := below(uint64(len(left)), chance)
 			if i := left[k]; i < r.Options {

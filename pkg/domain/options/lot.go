@@ -21,6 +21,7 @@ func Drawn(seed string, among []string) []string {
 		sum := sha256.Sum256([]byte(seed + " " + id))
 		lots[id] = hex.EncodeToString(sum[:])
 	}
+
 	return slices.SortedFunc(slices.Values(among), func(a, b string) int {
 		if lots[a] < lots[b] {
 			return -1

@@ -24,6 +24,7 @@ func TestDrawn_IsFair(t *testing.T) {
 	for i := range draws {
 		won[Drawn(fmt.Sprint("seed", i), []string{"a", "b", "c"})[0]]++
 	}
+
 	for id, n := range won {
 		if n < 900 || n > 1100 { // 1,000 expected, with a standard deviation of 26
 			t.Errorf("%s wins %d of %d", id, n, draws)

@@ -120,12 +120,14 @@ func (r *Result) Figure(option int) (votes uint64) {
 		}
 		return votes
 	}
+
 	for _, round := range slices.Backward(r.Rounds) {
 		if v := round[option]; v != nil {
 			whole, _ := v.Float64()
 			return uint64(whole)
 		}
 	}
+
 	return 0
 }
 
@@ -154,6 +156,7 @@ func (r Rule) Validate() error {
 	case len(r.Consent) > 0 && r.Method != Approval:
 		return decider.Refuse("options/consent-by-approval")
 	}
+
 	return nil
 }
 
@@ -162,6 +165,7 @@ func (r Rule) Check(b Ballot) error {
 	if len(b.Marks) != r.Options {
 		return decider.Refuse("options/ballot-length", "options", itoa(r.Options), "found", itoa(len(b.Marks)))
 	}
+
 	chosen, sum := 0, 0
 	for _, m := range b.Marks {
 		if m < 0 || m > r.most() {
@@ -172,6 +176,7 @@ func (r Rule) Check(b Ballot) error {
 		}
 		sum += m
 	}
+
 	switch {
 	case r.Method == One && chosen > 1:
 		return decider.Refuse("options/ballot-one")
@@ -180,6 +185,7 @@ func (r Rule) Check(b Ballot) error {
 	case b.None < 0 || b.None > r.Options+1 || b.None > 0 && r.Method != Ranked:
 		return decider.Refuse("options/ballot-mark", "found", itoa(b.None), "most", itoa(r.most()))
 	}
+
 	return nil
 }
 
@@ -201,6 +207,7 @@ func Count(r Rule, ballots []Ballot) *Result {
 	for _, b := range ballots {
 		out.Cast += b.Weight
 	}
+
 	switch {
 	case out.Cast == 0: // no ballot, or none with a weight
 		if r.Method != Ranked {
@@ -213,6 +220,7 @@ func Count(r Rule, ballots []Ballot) *Result {
 	default:
 		r.transfer(ballots, out)
 	}
+
 	return out
 }
 

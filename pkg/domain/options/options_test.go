@@ -31,11 +31,13 @@ type known struct {
 // read returns the names of the options, and the ballots with the options by number.
 func (k known) read(t *testing.T) (names []string, ballots []options.Ballot) {
 	t.Helper()
+
 	type order struct {
 		names  []string
 		weight int64
 	}
 	var orders []order
+
 	for _, b := range k.Ballots {
 		var o order
 		if json.Unmarshal(b[0], &o.names) != nil || json.Unmarshal(b[1], &o.weight) != nil {
@@ -48,6 +50,7 @@ func (k known) read(t *testing.T) (names []string, ballots []options.Ballot) {
 			}
 		}
 	}
+
 	slices.Sort(names)
 	for _, o := range orders {
 		marks := make([]int, len(names))
@@ -56,6 +59,7 @@ func (k known) read(t *testing.T) (names []string, ballots []options.Ballot) {
 		}
 		ballots = append(ballots, options.Ballot{Marks: marks, Weight: o.weight})
 	}
+
 	return names, ballots
 }
 
@@ -80,10 +84,12 @@ func votes(names []string, r options.Round) map[string]string {
 
 func TestKnownWinnersWin(t *testing.T) {
 	t.Parallel()
+
 	data, err := os.ReadFile("testdata/ranked-cases.json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var all struct {
 		Single []known `json:"single_winner"`
 		STV    []known `json:"stv"`
@@ -91,19 +97,23 @@ func TestKnownWinnersWin(t *testing.T) {
 	if err := json.Unmarshal(data, &all); err != nil || len(all.Single) == 0 || len(all.STV) == 0 {
 		t.Fatal(err)
 	}
+
 	for _, k := range all.Single {
 		names, ballots := k.read(t)
 		if got := won(names, options.Count(options.Rule{Method: options.Ranked, Options: len(names)}, ballots)); !slices.Equal(got, k.Schulze) {
 			t.Errorf("%s: Schulze gives %v, want %v", k.Case, got, k.Schulze)
 		}
+
 		r := options.Count(options.Rule{Method: options.Ranked, Options: len(names), RunOff: true}, ballots)
 		var put []string
 		for _, n := range k.IRV {
 			put = append(put, n.(string))
 		}
+
 		if got := won(names, r); !slices.Equal(got, put) || r.Adopted() != (len(put) == 1) {
 			t.Errorf("%s: the run-off gives %v, want %v", k.Case, got, put)
 		}
+
 		for i, round := range k.Rounds {
 			want := map[string]string{}
 			for n, v := range round {
@@ -113,6 +123,7 @@ func TestKnownWinnersWin(t *testing.T) {
 				t.Errorf("%s: round %d has %v, want %v", k.Case, i+1, got, want)
 			}
 		}
+
 		first := slices.Clone(ballots)
 		for i, b := range first {
 			first[i].Marks = slices.Clone(b.Marks)
@@ -120,20 +131,24 @@ func TestKnownWinnersWin(t *testing.T) {
 				first[i].Marks[n] = map[bool]int{true: 1}[place == 1]
 			}
 		}
+
 		if got := won(names, options.Count(options.Rule{Method: options.One, Options: len(names)}, first)); !slices.Equal(got, k.One) {
 			t.Errorf("%s: most votes has %v, want %v", k.Case, got, k.One)
 		}
 	}
+
 	for _, k := range all.STV {
 		names, ballots := k.read(t)
 		r := options.Count(options.Rule{Method: options.Ranked, Options: len(names), Places: k.Seats}, ballots)
 		if got := won(names, r); !slices.Equal(got, k.Elected) || !r.Adopted() {
 			t.Errorf("%s: %v, want %v", k.Case, got, k.Elected)
 		}
+
 		var rounds []map[string]string
 		for _, round := range r.Rounds {
 			rounds = append(rounds, votes(names, round))
 		}
+
 		if !reflect.DeepEqual(rounds, k.STV) {
 			t.Errorf("%s: rounds %v, want %v", k.Case, rounds, k.STV)
 		}
@@ -157,10 +172,12 @@ func rule() *rapid.Generator[options.Rule] {
 			r.Dots = rapid.IntRange(1, 5).Draw(t, "dots")
 			r.DotsOnOne = rapid.IntRange(1, r.Dots).Draw(t, "on one")
 		}
+
 		r.MinSupport = rapid.SampledFrom([]options.Fraction{{}, {Num: 1, Of: 3}, {Num: 1, Of: 2}}).Draw(t, "support")
 		if r.Method == options.Approval && rapid.Bool().Draw(t, "consent") {
 			r.Consent = []string{"user"}
 		}
+
 		return r
 	})
 }
@@ -177,9 +194,11 @@ func ballot(r options.Rule) *rapid.Generator[options.Ballot] {
 				left -= b.Marks[i]
 			}
 		}
+
 		if r.Method == options.Ranked {
 			b.None = rapid.IntRange(0, r.Options+1).Draw(t, "none")
 		}
+
 		return b
 	})
 }
@@ -188,26 +207,31 @@ func ballot(r options.Rule) *rapid.Generator[options.Ballot] {
 // options does not matter.
 func TestCountingTreatsBallotsAndOptionsAlike(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		r := rule().Draw(t, "rule")
 		if err := r.Validate(); err != nil {
 			t.Fatal(err)
 		}
+
 		ballots := rapid.SliceOfN(ballot(r), 0, 9).Draw(t, "ballots")
 		for _, b := range ballots {
 			if err := r.Check(b); err != nil {
 				t.Fatal(b, err)
 			}
 		}
+
 		got := options.Count(r, ballots)
 		if len(got.Winners) > max(1, r.Places) || len(got.Tied) == 1 && len(got.Winners) == 0 && r.Method != options.Ranked {
 			t.Fatalf("%+v", got)
 		}
+
 		for _, w := range got.Winners {
 			if slices.Contains(got.Tied, w) {
 				t.Fatalf("%d wins and is tied: %+v", w, got)
 			}
 		}
+
 		places := rapid.Permutation(seq(r.Options)).Draw(t, "other order")
 		other := make([]options.Ballot, len(ballots))
 		for i, k := range rapid.Permutation(seq(len(ballots))).Draw(t, "ballots in another order") {
@@ -217,6 +241,7 @@ func TestCountingTreatsBallotsAndOptionsAlike(t *testing.T) {
 				other[i].Marks[to] = ballots[k].Marks[from]
 			}
 		}
+
 		moved := func(all []int) (out []int) {
 			for _, i := range all {
 				out = append(out, places[i])
@@ -224,6 +249,7 @@ func TestCountingTreatsBallotsAndOptionsAlike(t *testing.T) {
 			slices.Sort(out)
 			return out
 		}
+
 		if again := options.Count(r, other); !slices.Equal(again.Winners, moved(got.Winners)) || !slices.Equal(again.Tied, moved(got.Tied)) {
 			t.Fatalf("in another order: %+v, was %+v, by %v", again, got, places)
 		}
@@ -239,6 +265,7 @@ func seq(n int) (all []int) {
 
 func TestNoneOfTheseWinsWhenItIsLevel(t *testing.T) {
 	t.Parallel()
+
 	for _, method := range []options.Method{options.One, options.Approval, options.Dots, options.Ranked} {
 		for _, runOff := range []bool{false, true} {
 			r := options.Rule{Method: method, Options: 2, Dots: 2, DotsOnOne: 2, RunOff: runOff}
@@ -246,6 +273,7 @@ func TestNoneOfTheseWinsWhenItIsLevel(t *testing.T) {
 			if method == options.Dots {
 				a.Marks = []int{2, 0}
 			}
+
 			none := options.Ballot{Marks: []int{0, 0}, Weight: 1}
 			if got := options.Count(r, []options.Ballot{a, none}); len(got.Winners)+len(got.Tied) > 0 {
 				t.Errorf("%+v: one for the first, one for none of these: %+v", r, got)
@@ -263,14 +291,17 @@ func TestNoneOfTheseWinsWhenItIsLevel(t *testing.T) {
 // A small side is protected: an option that less than half of it accepts cannot win.
 func TestOptionWithoutConsentOfASideCannotWin(t *testing.T) {
 	t.Parallel()
+
 	r := options.Rule{Method: options.Approval, Options: 2, Consent: []string{"user"}}
 	var ballots []options.Ballot
 	for range 8 {
 		ballots = append(ballots, options.Ballot{Marks: []int{1, 0}, Weight: 1, Side: "professional"})
 	}
+
 	for _, marks := range [][]int{{0, 1}, {0, 1}, {1, 1}} {
 		ballots = append(ballots, options.Ballot{Marks: marks, Weight: 1, Side: "user"})
 	}
+
 	if got := options.Count(r, ballots); !slices.Equal(got.Winners, []int{1}) {
 		t.Errorf("9 approve of the first, 3 of the second, and one user of three of the first: %+v", got)
 	}
@@ -285,6 +316,7 @@ func TestOptionWithoutConsentOfASideCannotWin(t *testing.T) {
 // The largest number of options, all of them level, with more voters than any assembly has.
 func TestTheLargestCountsEnd(t *testing.T) {
 	t.Parallel()
+
 	r := options.Rule{Method: options.Ranked, Options: options.Most, RunOff: true}
 	var ballots []options.Ballot
 	for i := range options.Most {
@@ -294,9 +326,11 @@ func TestTheLargestCountsEnd(t *testing.T) {
 		}
 		ballots = append(ballots, options.Ballot{Marks: marks, Weight: 100})
 	}
+
 	if got := options.Count(r, ballots); len(got.Tied) != options.Most {
 		t.Errorf("a ring of %d: %v %v", options.Most, got.Winners, got.Tied)
 	}
+
 	r.Places = 7
 	if got := options.Count(r, ballots); len(got.Tied) != options.Most {
 		t.Errorf("a ring of %d for 7 places: %v %v", options.Most, got.Winners, got.Tied)
@@ -319,6 +353,7 @@ func (r refusal) Refused(code string) {
 
 func TestInvalidRulesAndBallotsAreRefused(t *testing.T) {
 	t.Parallel()
+
 	r := options.Rule{Method: options.One, Options: 3}
 	when(t, options.Rule{Method: options.One, Options: 1}.Validate()).Refused("options/how-many")
 	when(t, options.Rule{Options: 3}.Validate()).Refused("options/no-method")
@@ -331,9 +366,11 @@ func TestInvalidRulesAndBallotsAreRefused(t *testing.T) {
 	when(t, r.Check(options.Ballot{Marks: []int{1, 0, 1}})).Refused("options/ballot-one")
 	when(t, options.Rule{Method: options.Dots, Options: 2, Dots: 3, DotsOnOne: 2}.Check(options.Ballot{Marks: []int{2, 2}})).Refused("options/ballot-dots")
 	var others []int64
+
 	for i := range int64(60) { // one heavy vote, and more distributions of the others than are examined
 		others = append(others, 1000+i*i)
 	}
+
 	_, err := options.Powerless(options.Rule{Method: options.One, Options: 3}, 1, append(others, 1<<40))
 	if err != nil {
 		when(t, err).Refused("options/too-large")

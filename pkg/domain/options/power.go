@@ -54,12 +54,15 @@ func PowerOf(r Rule, voters, side int, chance func() uint64) Power {
 	for i := range mine {
 		mine[i] = one[0]
 	}
+
 	for i := range others {
 		others[i] = one
 	}
+
 	if share, _ := r.exact(mine, others); share != nil {
 		return exactly(share)
 	}
+
 	return r.estimate(triesMost, mine, others, chance)
 }
 
@@ -72,10 +75,12 @@ func PowerAmong(r Rule, side []Voter, others [][]Voter, chance func() uint64) (p
 		p.Steps = steps
 		return p, true
 	}
+
 	voters := len(side)
 	for _, group := range others {
 		voters += len(group)
 	}
+
 	effort := Tries * (r.Options + 1) * (r.Options + 1) * voters
 	if r.Method == Ranked {
 		effort *= r.Options + 1
@@ -83,6 +88,7 @@ func PowerAmong(r Rule, side []Voter, others [][]Voter, chance func() uint64) (p
 	if effort > effortMost {
 		return Power{Steps: steps}, false
 	}
+
 	p = r.estimate(Tries, side, others, chance)
 	p.Steps = steps + effort
 	return p, true
@@ -113,10 +119,12 @@ func (r Rule) estimate(tries int, side []Voter, others [][]Voter, chance func() 
 				ballots = append(ballots, b)
 			}
 		}
+
 		if r.changed(ballots, side) {
 			changed++
 		}
 	}
+
 	share := float64(changed) / float64(tries)
 	return Power{Share: share, Error: math.Sqrt(share * (1 - share) / float64(tries))}
 }
@@ -136,5 +144,6 @@ func (r Rule) changed(others []Ballot, side []Voter) bool {
 			return true
 		}
 	}
+
 	return false
 }

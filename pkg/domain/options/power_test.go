@@ -19,15 +19,18 @@ import (
 
 func TestPowerMatchesPublishedValues(t *testing.T) {
 	t.Parallel()
+
 	f, err := os.Open("testdata/choices_power.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = f.Close() }()
+
 	rows, err := csv.NewReader(f).ReadAll()
 	if err != nil || len(rows) < 30 {
 		t.Fatal(err)
 	}
+
 	for _, row := range rows[1:] {
 		n := make([]int, 3)
 		for i := range n {
@@ -46,6 +49,7 @@ func TestPowerMatchesPublishedValues(t *testing.T) {
 func every(r options.Rule) (all [][]int) {
 	marks := make([]int, r.Options)
 	var fill func(i int)
+
 	fill = func(i int) {
 		if i == r.Options {
 			if r.Check(options.Ballot{Marks: marks}) == nil {
@@ -53,12 +57,15 @@ func every(r options.Rule) (all [][]int) {
 			}
 			return
 		}
+
 		for m := range max(1, r.DotsOnOne) + 1 {
 			marks[i] = m
 			fill(i + 1)
 		}
+
 		marks[i] = 0
 	}
+
 	fill(0)
 	return all
 }
@@ -69,6 +76,7 @@ func counted(r options.Rule, others, group []int64) (apart, alike, all int) {
 	can := every(r)
 	ballots := make([]options.Ballot, 0, len(others)+len(group))
 	var choose func(weights []int64, then func())
+
 	choose = func(weights []int64, then func()) {
 		if len(weights) == 0 {
 			then()
@@ -80,13 +88,16 @@ func counted(r options.Rule, others, group []int64) (apart, alike, all int) {
 			ballots = ballots[:len(ballots)-1]
 		}
 	}
+
 	choose(others, func() {
 		all++
 		results := map[string]bool{}
 		choose(group, func() { results[told(options.Count(r, ballots))] = true })
+
 		if len(results) > 1 {
 			apart++
 		}
+
 		results = map[string]bool{}
 		for _, marks := range can {
 			x := slices.Clone(ballots)
@@ -95,10 +106,12 @@ func counted(r options.Rule, others, group []int64) (apart, alike, all int) {
 			}
 			results[told(options.Count(r, x))] = true
 		}
+
 		if len(results) > 1 {
 			alike++
 		}
 	})
+
 	return apart, alike, all
 }
 
@@ -108,6 +121,7 @@ func told(r *options.Result) string {
 
 func TestPowerOf_EqualsCountingEveryProfile(t *testing.T) {
 	t.Parallel()
+
 	for _, method := range []options.Method{options.One, options.Approval} {
 		for n := 1; n <= 3; n++ {
 			for others := 1; others <= 4; others++ {
@@ -136,6 +150,7 @@ func several(t *rapid.T, most int, label string) (group []options.Voter) {
 		}
 		group = append(group, options.Voter{Weight: rapid.SampledFrom([]int64{1, 1, 1, 0, 2, 3}).Draw(t, "weight"), Side: one})
 	}
+
 	return group
 }
 
@@ -143,6 +158,7 @@ func several(t *rapid.T, most int, label string) (group []options.Voter) {
 // power equals the count of every profile.
 func TestPowerAmong_EqualsCountingEveryProfile(t *testing.T) {
 	t.Parallel()
+
 	exact, tried := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		r := options.Rule{Method: rapid.SampledFrom([]options.Method{options.One, options.Approval, options.Approval}).Draw(t, "method"), Options: rapid.IntRange(1, 3).Draw(t, "options")}
@@ -151,14 +167,17 @@ func TestPowerAmong_EqualsCountingEveryProfile(t *testing.T) {
 		if r.Method == options.Approval {
 			r.Consent = rapid.SampledFrom([][]string{nil, {"user"}, {"user", "family"}, {"family"}}).Draw(t, "consent")
 		}
+
 		mine := several(t, 2, "side")
 		var others [][]options.Voter
 		for range rapid.IntRange(0, 4).Draw(t, "others") {
 			others = append(others, several(t, 2, "group"))
 		}
+
 		can, changed, all := every(r), 0, 0
 		var ballots []options.Ballot
 		var choose func(i int)
+
 		choose = func(i int) {
 			if i < len(others) {
 				for _, marks := range can {
@@ -171,6 +190,7 @@ func TestPowerAmong_EqualsCountingEveryProfile(t *testing.T) {
 				}
 				return
 			}
+
 			results := map[string]bool{}
 			for _, marks := range can {
 				x := slices.Clone(ballots)
@@ -179,13 +199,16 @@ func TestPowerAmong_EqualsCountingEveryProfile(t *testing.T) {
 				}
 				results[told(options.Count(r, x))] = true
 			}
+
 			if all++; len(results) > 1 {
 				changed++
 			}
 		}
+
 		choose(0)
 		p, known := options.PowerAmong(r, mine, others, options.Seeded(1))
 		want := big.NewRat(int64(changed), int64(all))
+
 		if tried++; p.Exact != nil {
 			exact++
 		}
@@ -196,6 +219,7 @@ func TestPowerAmong_EqualsCountingEveryProfile(t *testing.T) {
 			t.Fatalf("%+v, %v against %v: powerless %v, and in %d of %d cases it changes something", r, mine, others, none, changed, all)
 		}
 	})
+
 	if exact < tried*3/4 {
 		t.Errorf("of %d figures only %d are exact", tried, exact)
 	}
@@ -204,6 +228,7 @@ func TestPowerAmong_EqualsCountingEveryProfile(t *testing.T) {
 // Powerless is exact, whatever the weights.
 func TestPowerless_EqualsCountingEveryProfile(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		r := options.Rule{Method: rapid.SampledFrom([]options.Method{options.One, options.One, options.Approval, options.Dots}).Draw(t, "method"), Options: rapid.IntRange(1, 3).Draw(t, "options")}
 		if r.Method == options.Dots {
@@ -211,26 +236,32 @@ func TestPowerless_EqualsCountingEveryProfile(t *testing.T) {
 			r.Dots = rapid.IntRange(1, 2).Draw(t, "dots")
 			r.DotsOnOne = rapid.IntRange(1, r.Dots).Draw(t, "on one")
 		}
+
 		if r.Method == options.One {
 			r.MinSupport = rapid.SampledFrom([]options.Fraction{{}, {}, {Num: 1, Of: 3}, {Num: 2, Of: 3}, {Num: 1, Of: 1}}).Draw(t, "support")
 			r.Places = rapid.IntRange(0, r.Options).Draw(t, "places")
 		}
+
 		weight := rapid.Int64Range(0, 7)
 		others := rapid.SliceOfN(weight, 0, 4).Draw(t, "others")
 		group := rapid.SliceOfN(weight, 1, 2).Draw(t, "group")
 		mine := int64(0)
+
 		for _, w := range group {
 			mine += w
 		}
+
 		got, err := options.Powerless(r, mine, others)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		apart, _, _ := counted(r, others, group)
 		if got != (apart == 0) {
 			t.Fatalf("%+v, %v against %v: powerless %v, and in %d cases it changes something", r, group, others, got, apart)
 		}
 	})
+
 	if got, err := options.Powerless(options.Rule{Method: options.One, Options: 2}, 1, []int64{5, 1}); err != nil || !got {
 		t.Errorf("1 beside 5 and 1: %v %v", got, err)
 	}
@@ -246,6 +277,7 @@ func TestAnEstimateIsNearTheExactPower(t *testing.T) {
 			t.Errorf("one dot on %d options: %+v, want %v", n, dot, one.Share)
 		}
 	}
+
 	if p := options.PowerOf(options.Rule{Method: options.Ranked, Options: 4}, 9, 3, chance); p.Share < 0.3 || p.Share > 1 || p.Error == 0 {
 		t.Errorf("three of nine who put four options in order: %+v", p)
 	}
@@ -261,12 +293,14 @@ func BenchmarkPowerOfTheLargest(b *testing.B) {
 			})
 		}
 	}
+
 	people := func(side string, n int) (all [][]options.Voter) {
 		for range n {
 			all = append(all, []options.Voter{{Weight: 1, Side: side}})
 		}
 		return all
 	}
+
 	for _, among := range []int{4, options.Most} {
 		for _, consent := range [][]string{{"user"}, {"user", "family"}} {
 			b.Run(fmt.Sprintf("%d options, consent of %v", among, consent), func(b *testing.B) {
@@ -285,18 +319,22 @@ func BenchmarkPowerOfTheLargest(b *testing.B) {
 // The power is exact for equal and for different weights. A side whose consent is required has more power.
 func TestPowerAmongUnequalVoters(t *testing.T) {
 	t.Parallel()
+
 	chance := options.Seeded(34)
+
 	one := func(weights ...int64) (groups [][]options.Voter) {
 		for _, w := range weights {
 			groups = append(groups, []options.Voter{{Weight: w, Side: "professional"}})
 		}
 		return groups
 	}
+
 	r := options.Rule{Method: options.Approval, Options: 2}
 	p, known := options.PowerAmong(r, []options.Voter{{Weight: 3}, {Weight: 3}}, one(3, 3, 3), chance)
 	if want := options.PowerOf(r, 5, 2, nil); !known || p.Exact == nil || p.Exact.Cmp(want.Exact) != 0 || p.Fraction().Cmp(want.Exact) != 0 {
 		t.Errorf("equal weights of three: %+v, want %v", p, want.Exact)
 	}
+
 	for _, others := range [][]int64{{1, 2, 3}, {5, 1}} {
 		for _, method := range []options.Method{options.One, options.Approval} {
 			r := options.Rule{Method: method, Options: 2}
@@ -307,6 +345,7 @@ func TestPowerAmongUnequalVoters(t *testing.T) {
 			}
 		}
 	}
+
 	r.Consent = []string{"user"}
 	free, _ := options.PowerAmong(options.Rule{Method: options.Approval, Options: 2}, []options.Voter{{Weight: 1, Side: "user"}}, one(1, 1, 1, 1, 1, 1, 1, 1), chance)
 	if asked, _ := options.PowerAmong(r, []options.Voter{{Weight: 1, Side: "user"}}, one(1, 1, 1, 1, 1, 1, 1, 1), chance); asked.Share < free.Share+0.3 {
@@ -334,6 +373,7 @@ func TestSeeded_IsUniformAndRepeatable(t *testing.T) {
 		}
 		sum += float64(x>>11) / (1 << 53)
 	}
+
 	if mean := sum / 10_000; math.Abs(mean-0.5) > 0.015 { // five standard errors
 		t.Errorf("the mean is %v", mean)
 	}

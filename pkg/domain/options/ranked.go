@@ -13,9 +13,11 @@ func (b Ballot) place(option int) int {
 	} else if at == 0 && b.empty() {
 		return 1
 	}
+
 	if at == 0 {
 		return last
 	}
+
 	return at
 }
 
@@ -34,6 +36,7 @@ func compare(beats [][]int64, b Ballot, weight int64) {
 	for i := range places {
 		places[i] = b.place(i)
 	}
+
 	for i := range beats {
 		for j := range beats {
 			if places[i] < places[j] {
@@ -57,18 +60,21 @@ func (r Rule) schulze(ballots []Ballot, out *Result) {
 	for _, b := range ballots {
 		compare(out.Beats, b, b.Weight)
 	}
+
 	winners := strongest(out.Beats)
 	for _, w := range winners {
 		if w == r.Options {
 			return // none of these wins, or is level
 		}
 	}
+
 	var can []int
 	for _, w := range winners {
 		if r.supported(r.ranked(ballots, w), out.Cast) {
 			can = append(can, w)
 		}
 	}
+
 	if len(can) > 1 {
 		out.Tied = can
 	} else {
@@ -97,6 +103,7 @@ func strongest(beats [][]int64) (winners []int) {
 			}
 		}
 	}
+
 	for k := range n {
 		for i := range n {
 			if i == k {
@@ -109,6 +116,7 @@ func strongest(beats [][]int64) (winners []int) {
 			}
 		}
 	}
+
 	for i := range n {
 		wins := true
 		for j := range n {
@@ -118,5 +126,6 @@ func strongest(beats [][]int64) (winners []int) {
 			winners = append(winners, i)
 		}
 	}
+
 	return winners
 }

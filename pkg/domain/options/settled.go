@@ -59,6 +59,7 @@ func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) 
 	if r.Method != One && r.Method != Approval {
 		return nil, 0
 	}
+
 	e, plain := r.gather(side, others)
 	if !plain || e.n+len(side) > VotersMax {
 		return nil, 0
@@ -66,6 +67,7 @@ func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) 
 	if e.sideWeight == 0 {
 		return new(big.Rat), 0
 	}
+
 	ballots := big.NewInt(int64(r.Options) + 1)
 	var settled *big.Int
 	switch {
@@ -77,9 +79,11 @@ func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) 
 	default:
 		settled = e.byOneWeighted()
 	}
+
 	if settled == nil {
 		return nil, e.steps
 	}
+
 	all := ballots.Exp(ballots, big.NewInt(int64(e.n)), nil)
 	return new(big.Rat).SetFrac(settled.Sub(all, settled), all), e.steps
 }
@@ -90,12 +94,14 @@ func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool)
 	e = &electorate{
 		rule: r, sideConsentWeights: make([]int64, len(r.Consent)), consentWeights: make([]int64, len(r.Consent)),
 	}
+
 	at := func(v Voter) int {
 		if i := slices.Index(r.Consent, v.Side); i >= 0 {
 			return i
 		}
 		return len(r.Consent)
 	}
+
 	for _, v := range side {
 		e.sideWeight += v.Weight
 		if i := at(v); i < len(e.sideConsentWeights) {
@@ -103,6 +109,7 @@ func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool)
 			e.consentWeights[i] += v.Weight
 		}
 	}
+
 	count := map[player]int{}
 	for _, group := range others {
 		p := player{side: -1}
@@ -116,19 +123,24 @@ func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool)
 			p.side = at(v)
 			p.weight += v.Weight
 		}
+
 		if p.weight == 0 { // without weight its choice does not matter
 			continue
 		}
+
 		count[p]++
 		e.n++
+
 		e.weight += p.weight
 		if p.side < len(e.consentWeights) {
 			e.consentWeights[p.side] += p.weight
 		}
 	}
+
 	for p, n := range count {
 		e.kinds = append(e.kinds, kind{p, n})
 	}
+
 	slices.SortFunc(e.kinds, func(a, b kind) int { return cmp.Or(cmp.Compare(a.side, b.side), cmp.Compare(a.weight, b.weight)) })
 	e.requiredSupport = r.support(e.weight + e.sideWeight)
 	return e, true
@@ -149,12 +161,14 @@ func resultIsFixed(scores []int64, none, mine, need int64, places int) bool {
 	for sure < min(places, len(scores)) && scores[sure] > none+mine && scores[sure] >= need {
 		sure++
 	}
+
 	switch {
 	case sure == len(scores):
 		return true
 	case sure == places:
 		return scores[sure-1]-scores[sure] > mine
 	}
+
 	return scores[sure]+mine <= max(none, need-1)
 }
 
@@ -170,5 +184,6 @@ func binomials(most int) [][]*big.Int {
 			}
 		}
 	}
+
 	return choose
 }

@@ -58,6 +58,7 @@ func (r Rule) transfer(ballots []Ballot, out *Result) {
 	for i := range x.open {
 		x.open[i] = true
 	}
+
 	same := map[string]int{}
 	for _, b := range ballots {
 		key := fmt.Sprint(b.Marks, b.None)
@@ -70,24 +71,29 @@ func (r Rule) transfer(ballots []Ballot, out *Result) {
 		}
 		x.piles[i].ballot.Weight += b.Weight
 	}
+
 	for i := range x.piles {
 		p := &x.piles[i]
 		p.on = map[int]*big.Rat{}
 		x.share(p, new(big.Rat).SetInt64(p.ballot.Weight))
 	}
+
 	all := &outcomes{known: map[string]bool{}, chosen: map[string][]int{}}
 	x.run(all)
 	out.Rounds = all.rounds
 	met, nothing := make([]int, r.Options), false
+
 	for _, chosen := range all.chosen {
 		nothing = nothing || len(chosen) == 0
 		for _, i := range chosen {
 			met[i]++
 		}
 	}
+
 	if nothing { // none of these wins if it is level
 		return
 	}
+
 	for i := range r.Options {
 		switch open := all.open != nil && all.open[i]; {
 		case met[i] == 0 && !open, !r.supported(r.ranked(ballots, i), out.Cast):
@@ -97,6 +103,7 @@ func (r Rule) transfer(ballots []Ballot, out *Result) {
 			out.Tied = append(out.Tied, i)
 		}
 	}
+
 	for _, chosen := range all.chosen {
 		if len(all.chosen) == 1 {
 			out.Order = chosen
@@ -111,6 +118,7 @@ func (x *transferCount) share(p *pile, value *big.Rat) {
 		if !open {
 			continue
 		}
+
 		at := p.ballot.place(i)
 		if at > len(p.ballot.Marks)+1 { // not on the ballot
 			continue
@@ -122,9 +130,11 @@ func (x *transferCount) share(p *pile, value *big.Rat) {
 			next = append(next, i)
 		}
 	}
+
 	if len(next) == 0 {
 		return // the ballot names no other option that is still open
 	}
+
 	each := new(big.Rat).Quo(value, new(big.Rat).SetInt64(int64(len(next))))
 	for _, i := range next {
 		if p.on[i] == nil {
@@ -141,6 +151,7 @@ func (x *transferCount) votes() Round {
 			round[i] = new(big.Rat)
 		}
 	}
+
 	for _, p := range x.piles {
 		for i, v := range p.on {
 			if round[i] != nil {
@@ -148,6 +159,7 @@ func (x *transferCount) votes() Round {
 			}
 		}
 	}
+
 	return round
 }
 
@@ -175,6 +187,7 @@ func (x *transferCount) copy() *transferCount {
 			c.piles[i].on[k] = new(big.Rat).Set(v)
 		}
 	}
+
 	return &c
 }
 
@@ -191,6 +204,7 @@ func (x *transferCount) run(all *outcomes) {
 				left = append(left, i)
 			}
 		}
+
 		slices.SortStableFunc(left, func(a, b int) int { return cmp.Or(votes[b].Cmp(votes[a]), cmp.Compare(b, a)) })
 		free := x.rule.places() - len(x.chosen)
 		switch {
@@ -204,6 +218,7 @@ func (x *transferCount) run(all *outcomes) {
 			}
 			continue
 		}
+
 		lowest := votes[left[len(left)-1]]
 		weakest := slices.Clone(left[slices.IndexFunc(left, func(i int) bool { return votes[i].Cmp(lowest) == 0 }):])
 		if lowest.Sign() == 0 { // there are no votes to move: remove all of them at once, without a round
@@ -213,13 +228,16 @@ func (x *transferCount) run(all *outcomes) {
 			x.rounds = x.rounds[:len(x.rounds)-1]
 			continue
 		}
+
 		if len(weakest) > 1 {
 			weakest = slices.DeleteFunc(weakest, func(i int) bool { return i == x.rule.Options })
 		}
+
 		if len(weakest) == 1 {
 			x.close(weakest[0], fullValue)
 			continue
 		}
+
 		x.fork(all, left, weakest)
 		return
 	}
@@ -240,17 +258,21 @@ func (x *transferCount) choose(votes Round, left []int, room bool) (over bool) {
 		}
 		now = append(now, i)
 	}
+
 	x.chosen = append(x.chosen, now...)
 	if room || over {
 		return true
 	}
+
 	for _, i := range now { // their surplus goes only to options without a place
 		x.open[i] = false
 	}
+
 	for _, i := range now {
 		surplus := new(big.Rat).Sub(votes[i], x.quota)
 		x.close(i, surplus.Quo(surplus, votes[i]))
 	}
+
 	return false
 }
 
@@ -263,6 +285,7 @@ func (x *transferCount) fork(all *outcomes, left, weakest []int) {
 		}
 		all.known[key] = true
 	}
+
 	for _, i := range weakest {
 		if all.ways++; all.ways > waysMax {
 			if all.open == nil {
@@ -273,6 +296,7 @@ func (x *transferCount) fork(all *outcomes, left, weakest []int) {
 			}
 			return
 		}
+
 		c := x.copy()
 		c.close(i, fullValue)
 		c.run(all)

@@ -19,6 +19,7 @@ func constituencies(sizes ...int) power.Game {
 			g.Players = append(g.Players, power.Player{Weights: weights})
 		}
 	}
+
 	return g
 }
 
@@ -30,6 +31,7 @@ func and(g power.Game, weight func(i int) int64) power.Game {
 		g.Players[i].Weights = append(g.Players[i].Weights, w)
 		total += w
 	}
+
 	g.Quotas = append(g.Quotas, total/2+1)
 	return g
 }
@@ -56,6 +58,7 @@ func users80(n int) power.Game {
 		}
 		g.Players = append(g.Players, power.Player{Weights: []int64{w}})
 	}
+
 	return g
 }
 

@@ -18,10 +18,12 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 		size   int
 	}
 	sets := map[sums]*big.Int{{}: big.NewInt(1)}
+
 	for i, p := range g.Players {
 		if i == player {
 			continue
 		}
+
 		next := maps.Clone(sets) // the sets without p; no count is changed in place
 		for s, n := range sets {
 			for k, w := range p.Weights {
@@ -32,8 +34,10 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 			}
 			next[s] = n
 		}
+
 		sets = next
 	}
+
 	swings, shapley = new(big.Int), new(big.Rat)
 	one := power.Game{Quotas: g.Quotas, Any: g.Any, Players: make([]power.Player, 1)}
 	bySize := make([]big.Int, len(g.Players)) // the swings
@@ -49,16 +53,19 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 			bySize[s.size].Add(&bySize[s.size], n)
 		}
 	}
+
 	for size := range bySize {
 		orders := new(big.Int).Binomial(int64(len(g.Players)-1), int64(size))
 		orders.Mul(orders, big.NewInt(int64(len(g.Players))))
 		shapley.Add(shapley, new(big.Rat).SetFrac(&bySize[size], orders))
 	}
+
 	return swings, shapley
 }
 
 func TestPowerBeyondBruteForceEqualsAPlainCount(t *testing.T) {
 	t.Parallel()
+
 	crossed := and(constituencies(10, 13, 12), func(i int) int64 { return int64(i*i%7) + 1 })
 	crossedAny := crossed
 	crossedAny.Any = true
@@ -77,6 +84,7 @@ func TestPowerBeyondBruteForceEqualsAPlainCount(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for i := 0; i < len(g.Players); i += 1 + len(g.Players)/4 {
 				swings, shapley := plainly(g, i)
 				if indices[i].Swings.Cmp(swings) != 0 || indices[i].Shapley.Cmp(shapley) != 0 {
@@ -92,12 +100,14 @@ func TestPowerBeyondBruteForceEqualsAPlainCount(t *testing.T) {
 // (decision-rules, "Power: algorithms", 4). The counts have a thousand bits, so that every carry matters.
 func TestConstituenciesFollowTheClosedForm(t *testing.T) {
 	t.Parallel()
+
 	sizes := []int64{401, 300, 299}
 	g := constituencies(401, 300, 299)
 	indices, err := power.All(g)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	passes := func(size int64) *big.Int {
 		sum, c := new(big.Int), new(big.Int)
 		for yes := size/2 + 1; yes <= size; yes++ {
@@ -105,6 +115,7 @@ func TestConstituenciesFollowTheClosedForm(t *testing.T) {
 		}
 		return sum
 	}
+
 	first := 0
 	for k, size := range sizes {
 		swings, winning := new(big.Int).Binomial(size-1, size/2), passes(size)
@@ -114,9 +125,11 @@ func TestConstituenciesFollowTheClosedForm(t *testing.T) {
 				winning.Mul(winning, passes(other))
 			}
 		}
+
 		if x := indices[first]; x.Swings.Cmp(swings) != 0 || x.Winning.Cmp(winning) != 0 {
 			t.Errorf("constituency of %d: swings %s of %s, closed form %s of %s", size, x.Swings, x.Winning, swings, winning)
 		}
+
 		first += int(size)
 	}
 }

@@ -65,14 +65,17 @@ func newBox(g Game) (*box, error) {
 		return nil, refuse(CodeTooLarge, "%d players, at most %d are counted exactly; ask about the body that votes, with blocs as one player",
 			len(g.Players), maxPlayers)
 	}
+
 	b := &box{voters: len(g.Players), losing: g.Any}
 	if len(g.Quotas) == 1 && g.Quotas[0]-1 < g.total(0)-g.Quotas[0] {
 		b.losing = true // a single condition is all and any at once: take the smaller box
 	}
+
 	weights := b.reduce(g)
 	if len(b.bounds) > maxConditions {
 		return nil, refuse(CodeTooManyConditions, "%d different conditions, at most %d are counted; join those that ask the same", len(b.bounds), maxConditions)
 	}
+
 	b.layout()
 	b.sortPlayers(weights)
 	return b, nil
@@ -86,16 +89,19 @@ func (b *box) reduce(g Game) [][]uint64 {
 	for i := range weights {
 		weights[i] = make([]uint64, 0, len(g.Quotas))
 	}
+
 	none := -1
 	for k, quota := range g.Quotas {
 		bound := g.total(k) - quota
 		if b.losing {
 			bound = quota - 1
 		}
+
 		factor := int64(0)
 		for _, p := range g.Players {
 			factor = gcd(factor, p.Weights[k])
 		}
+
 		bound /= factor
 		column := len(b.bounds)
 		if bound == 0 && none >= 0 {
@@ -106,13 +112,16 @@ func (b *box) reduce(g Game) [][]uint64 {
 				weights[i] = append(weights[i], 0)
 			}
 		}
+
 		if bound == 0 {
 			none = column
 		}
+
 		for i, p := range g.Players {
 			weights[i][column] = max(weights[i][column], uint64(min(p.Weights[k]/factor, bound+1)))
 		}
 	}
+
 	return weights
 }
 
@@ -135,10 +144,12 @@ func (b *box) layout() {
 		b.fields[k] = field{word: word, shift: used, mask: (^uint64(0) >> (64 - width)) << used}
 		used += width
 	}
+
 	r := &b.ring
 	r.kw, r.cw = word+1, b.voters/bits.UintSize+1
 	r.sizeMask = 1<<bits.Len(uint(b.voters)) - 1
 	r.guard, r.fill, r.moved = make([]uint64, r.kw), make([]uint64, r.kw), make([]uint64, r.kw)
+
 	for k, f := range b.fields {
 		top := uint64(1) << bits.Len64(b.bounds[k])
 		r.guard[f.word] |= top << f.shift
@@ -160,9 +171,11 @@ func (b *box) sortPlayers(weights [][]uint64) {
 		}
 		kinds[i] = k
 	}
+
 	slices.SortFunc(kinds, func(x, y kind) int {
 		return cmp.Or(cmp.Compare(x.touched, y.touched), slices.Compare(x.shift, y.shift), cmp.Compare(x.players[0], y.players[0]))
 	})
+
 	for _, k := range kinds { // equal kinds are adjacent now
 		if len(b.groups) == 0 || b.groups[len(b.groups)-1].touched != k.touched {
 			b.groups = append(b.groups, &group{touched: k.touched})
@@ -174,6 +187,7 @@ func (b *box) sortPlayers(weights [][]uint64) {
 			g.kinds = append(g.kinds, k)
 		}
 	}
+
 	b.kindRefs = make([]kindRef, b.voters)
 	for _, g := range b.groups {
 		for i, k := range g.kinds {
@@ -211,15 +225,18 @@ func (b *box) close(p cells, conditions uint64) cells {
 	if conditions == 0 {
 		return p
 	}
+
 	keep := make([]uint64, b.ring.kw)
 	for w := range keep {
 		keep[w] = ^uint64(0)
 	}
+
 	for k, f := range b.fields {
 		if conditions>>k&1 == 1 {
 			keep[f.word] &^= f.mask
 		}
 	}
+
 	return b.ring.project(p, keep)
 }
 
@@ -231,25 +248,30 @@ func (b *box) fold(asked *group) cells {
 	if asked != nil {
 		stay = asked.touched
 	}
+
 	for _, g := range b.groups {
 		if g != asked {
 			left = append(left, g)
 		}
 	}
+
 	p, open := b.ring.one(), uint64(0)
 	for len(left) > 0 && !b.ring.exceeded {
 		next := b.cheapest(left, open, stay)
 		g := left[next]
 		left = slices.Delete(left, next, next+1)
 		later := stay
+
 		for _, h := range left {
 			later |= h.touched
 		}
+
 		p = b.join(p, g, g.touched&^(open|later))
 		open |= g.touched
 		p = b.close(p, open&^later)
 		open &= later
 	}
+
 	return p
 }
 
@@ -265,9 +287,11 @@ func (b *box) join(p cells, g *group, own uint64) cells {
 	for _, k := range g.kinds {
 		people += len(k.players)
 	}
+
 	if min(b.ring.len(p), b.ring.len(alone)) <= 2*people {
 		return b.ring.multiply(p, alone)
 	}
+
 	return b.addPlayers(p, g.kinds)
 }
 
@@ -281,16 +305,19 @@ func (b *box) cheapest(left []*group, open, stay uint64) int {
 				later |= h.touched
 			}
 		}
+
 		volume := 1.0
 		for k, bound := range b.bounds {
 			if (open|g.touched)&later>>k&1 == 1 {
 				volume *= float64(bound) + 1
 			}
 		}
+
 		if i == 0 || volume < least {
 			best, least = i, volume
 		}
 	}
+
 	return best
 }
 
@@ -307,9 +334,11 @@ func (b *box) pivot(g *group) pivot {
 			shared |= g.touched & h.touched
 		}
 	}
+
 	if shared == 0 {
 		return pivot{base: b.build(g), rest: others}
 	}
+
 	return pivot{base: b.join(others, g, 0), rest: b.ring.one()}
 }
 
@@ -322,12 +351,15 @@ func (b *box) indexOf(at pivot, k kind) (Index, error) {
 	swings := r.project(r.outside(r.without(at.base, k.shift), k.shift), sizes)
 	swings = r.multiply(swings, at.rest)
 	inside := new(big.Int).Mul(r.sum(at.base), r.sum(at.rest))
+
 	if r.exceeded {
 		return Index{}, b.tooLarge()
 	}
+
 	x := Index{Swings: r.sum(swings), Voters: b.voters, Winning: b.winning(inside)}
 	x.Banzhaf = new(big.Rat).SetFrac(x.Swings, new(big.Int).Lsh(big.NewInt(1), uint(b.voters-1)))
 	x.Shapley = b.shapley(swings)
+
 	return x, nil
 }
 
@@ -352,13 +384,16 @@ func (b *box) shapley(swings cells) *big.Rat {
 			weight.MulRange(1, s)
 			weight.Mul(weight, term.MulRange(1, n-1-s))
 		}
+
 		for ; size < s; size++ {
 			weight.Mul(weight, term.SetInt64(size+1))
 			weight.Quo(weight, term.SetInt64(n-1-size))
 		}
+
 		count := new(big.Int).SetBits(b.ring.num(swings, i))
 		orders.Add(orders, term.Mul(count, weight))
 	}
+
 	return new(big.Rat).SetFrac(orders, term.MulRange(1, n))
 }
 

@@ -76,6 +76,7 @@ func (r *ring) merge(dst, a, b cells, shift []uint64) cells {
 				j++
 			}
 		}
+
 		order := -1
 		switch {
 		case i == na && !have:
@@ -86,6 +87,7 @@ func (r *ring) merge(dst, a, b cells, shift []uint64) cells {
 		case have:
 			order = slices.Compare(r.key(a, i), r.moved)
 		}
+
 		if order <= 0 {
 			dst.keys = append(dst.keys, r.key(a, i)...)
 			dst.counts = append(dst.counts, r.num(a, i)...)
@@ -94,6 +96,7 @@ func (r *ring) merge(dst, a, b cells, shift []uint64) cells {
 			dst.keys = append(dst.keys, r.moved...)
 			dst.counts = append(dst.counts, r.num(b, j)...)
 		}
+
 		if order == 0 {
 			add(dst.counts[len(dst.counts)-r.cw:], r.num(b, j))
 		}
@@ -101,6 +104,7 @@ func (r *ring) merge(dst, a, b cells, shift []uint64) cells {
 			j, have = j+1, false
 		}
 	}
+
 	return dst
 }
 
@@ -123,6 +127,7 @@ func (r *ring) alike(shift []uint64, count int) cells {
 		copy(p.counts[len(p.counts)-r.cw:], c.Bits())
 		r.exceeded = len(p.keys)+len(p.counts) > maxWords
 	}
+
 	return p
 }
 
@@ -131,6 +136,7 @@ func (r *ring) multiply(a, b cells) cells {
 	var p cells
 	found := table{ring: r, slots: make([]int32, 1<<6)}
 	r.addWork(r.len(a) * r.len(b) * r.cw * (1 + r.cw/8)) // a long product costs more than a long sum
+
 	for i := range r.len(a) {
 		for j := range r.len(b) {
 			if r.exceeded {
@@ -141,10 +147,12 @@ func (r *ring) multiply(a, b cells) cells {
 			}
 		}
 	}
+
 	everything := make([]uint64, r.kw)
 	for w := range everything {
 		everything[w] = ^uint64(0)
 	}
+
 	return r.project(p, everything)
 }
 
@@ -160,10 +168,12 @@ func (t *table) slot(p cells, key []uint64) int {
 	for _, w := range key {
 		h = (h ^ w) * 0x9E3779B97F4A7C15 // 2^64 over the golden ratio: neighbouring keys spread over the top bits
 	}
+
 	s := int(h >> (65 - bits.Len(uint(len(t.slots)))))
 	for t.slots[s] != 0 && !slices.Equal(t.ring.key(p, int(t.slots[s]-1)), key) {
 		s = (s + 1) & (len(t.slots) - 1)
 	}
+
 	return s
 }
 
@@ -174,17 +184,20 @@ func (t *table) cellFor(p *cells) int {
 	if t.slots[s] != 0 {
 		return int(t.slots[s] - 1)
 	}
+
 	n := r.len(*p)
 	p.keys = append(p.keys, r.moved...)
 	p.counts = append(p.counts, make([]big.Word, r.cw)...)
 	t.slots[s] = int32(n + 1)
 	r.exceeded = r.exceeded || len(p.keys)+len(p.counts) > maxWords
+
 	if 2*(n+1) > len(t.slots) {
 		t.slots = make([]int32, 2*len(t.slots))
 		for i := range n + 1 {
 			t.slots[t.slot(*p, r.key(*p, i))] = int32(i + 1)
 		}
 	}
+
 	return n
 }
 
@@ -208,6 +221,7 @@ func (r *ring) without(p cells, shift []uint64) cells {
 			j++
 		}
 	}
+
 	return rest
 }
 
@@ -220,6 +234,7 @@ func (r *ring) outside(p cells, shift []uint64) cells {
 			out.counts = append(out.counts, r.num(p, i)...)
 		}
 	}
+
 	return out
 }
 
@@ -234,12 +249,14 @@ func (r *ring) project(p cells, keep []uint64) cells {
 		}
 		sorted = sorted && (i == 0 || slices.Compare(keys[(i-1)*r.kw:i*r.kw], keys[i*r.kw:(i+1)*r.kw]) <= 0)
 	}
+
 	masked := cells{keys: keys, counts: p.counts}
 	if !sorted {
 		slices.SortFunc(order, func(i, j int) int {
 			return cmp.Or(slices.Compare(r.key(masked, i), r.key(masked, j)), cmp.Compare(i, j))
 		})
 	}
+
 	var out cells
 	for _, i := range order {
 		if last := r.len(out) - 1; last >= 0 && slices.Equal(r.key(out, last), r.key(masked, i)) {
@@ -249,6 +266,7 @@ func (r *ring) project(p cells, keep []uint64) cells {
 		out.keys = append(out.keys, r.key(masked, i)...)
 		out.counts = append(out.counts, r.num(masked, i)...)
 	}
+
 	return out
 }
 

@@ -32,12 +32,14 @@ func (g Game) Validate() error {
 	if len(g.Quotas) == 0 {
 		return refuse(CodeNoConditions, "no condition says when a coalition wins; add at least one quota")
 	}
+
 	for i, p := range g.Players {
 		if len(p.Weights) != len(g.Quotas) {
 			return refuse(CodeWeightsMismatch, "player %d has %d weights for %d conditions; give one for each, 0 where the player has no part",
 				i+1, len(p.Weights), len(g.Quotas))
 		}
 	}
+
 	for k, quota := range g.Quotas {
 		total := int64(0)
 		for i, p := range g.Players {
@@ -51,6 +53,7 @@ func (g Game) Validate() error {
 			}
 			total += w
 		}
+
 		if quota <= 0 {
 			return refuse(CodeQuotaNotPositive, "condition %d has quota %d and would hold even if all vote no; set it to 1 or more", k+1, quota)
 		}
@@ -59,6 +62,7 @@ func (g Game) Validate() error {
 				k+1, quota, total)
 		}
 	}
+
 	return nil
 }
 
@@ -90,6 +94,7 @@ func Merge(g Game, members []int) (Game, int, error) {
 	if len(members) == 0 {
 		return Game{}, 0, refuse(CodeNoPlayers, "a bloc needs at least one member")
 	}
+
 	sums := make([]int64, len(g.Quotas))
 	inside := make([]bool, len(g.Players))
 	for _, i := range members {
@@ -104,6 +109,7 @@ func Merge(g Game, members []int) (Game, int, error) {
 			sums[k] += w
 		}
 	}
+
 	at := slices.Min(members)
 	merged := Game{Quotas: slices.Clone(g.Quotas), Any: g.Any, Players: make([]Player, 0, len(g.Players)-len(members)+1)}
 	for i, p := range g.Players {
@@ -114,6 +120,7 @@ func Merge(g Game, members []int) (Game, int, error) {
 			merged.Players = append(merged.Players, Player{Weights: slices.Clone(p.Weights)})
 		}
 	}
+
 	return merged, at, nil
 }
 
@@ -131,6 +138,7 @@ func (g Game) Improper() bool {
 	if g.Validate() != nil {
 		return false
 	}
+
 	if !g.Any {
 		for k := range g.Quotas {
 			if !g.divisible(k, k) {
@@ -139,6 +147,7 @@ func (g Game) Improper() bool {
 		}
 		return true
 	}
+
 	for k := range g.Quotas {
 		for l := k; l < len(g.Quotas); l++ {
 			if g.divisible(k, l) {
@@ -146,6 +155,7 @@ func (g Game) Improper() bool {
 			}
 		}
 	}
+
 	return false
 }
 
@@ -157,6 +167,7 @@ func (g Game) divisible(k, l int) bool {
 	if k == l && qk > g.total(k)-qk {
 		return false
 	}
+
 	best := map[int64]int64{0: 0}
 	for _, p := range g.Players {
 		next := make(map[int64]int64, 2*len(best))
@@ -165,14 +176,18 @@ func (g Game) divisible(k, l int) bool {
 				next[a] = c
 			}
 		}
+
 		for a, c := range best {
 			keep(a+min(p.Weights[k], qk-a), c)
 			keep(a, c+min(p.Weights[l], ql-c))
 		}
+
 		if next[qk] == ql || len(next) > maxSplits {
 			return true
 		}
+
 		best = next
 	}
+
 	return false
 }

@@ -29,6 +29,7 @@ func refused(t *testing.T, err error, code string) {
 
 func TestValidate_RefusesInvalidGames(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		code string
 		game power.Game
@@ -52,6 +53,7 @@ func TestValidate_RefusesInvalidGames(t *testing.T) {
 		refused(t, err, c.code)
 		_, _, err = power.Merge(c.game, []int{0})
 		refused(t, err, c.code)
+
 		if c.game.Improper() {
 			t.Errorf("%s: an invalid game is called improper", c.code)
 		}
@@ -67,6 +69,7 @@ func TestUnknownPlayerIsRefused(t *testing.T) {
 		_, _, err = power.Merge(g, []int{0, player})
 		refused(t, err, power.CodeNoSuchPlayer)
 	}
+
 	_, _, err := power.Merge(g, nil)
 	refused(t, err, power.CodeNoPlayers)
 	_, _, err = power.Merge(g, []int{1, 1})
@@ -75,6 +78,7 @@ func TestUnknownPlayerIsRefused(t *testing.T) {
 
 func TestTernary_RefusesInvalidCounts(t *testing.T) {
 	t.Parallel()
+
 	never := func(_, _, _ []int) bool { return false }
 	for _, c := range []struct {
 		code   string
@@ -97,6 +101,7 @@ func TestTernary_RefusesInvalidCounts(t *testing.T) {
 // Sixty distinct weights without structure have about 2^59 distinct sums: refused, not approximated and not attempted.
 func TestTooLargeCountIsRefused(t *testing.T) {
 	t.Parallel()
+
 	var weights []int64
 	w, total := uint64(1), int64(0)
 	for range 60 {
@@ -104,6 +109,7 @@ func TestTooLargeCountIsRefused(t *testing.T) {
 		weights = append(weights, int64(w>>8))
 		total += int64(w >> 8)
 	}
+
 	g := weighted(total/2+1, weights...)
 	_, err := power.All(g)
 	refused(t, err, power.CodeTooLarge)
@@ -128,6 +134,7 @@ func TestTooLargeCountIsRefused(t *testing.T) {
 // Requirements of single players are free: however many there are, they become one condition.
 func TestRequiredPlayersDoNotCountAsConditions(t *testing.T) {
 	t.Parallel()
+
 	separate := func(n int, quota, size int64) power.Game {
 		g := power.Game{}
 		for k := range n {
@@ -140,15 +147,18 @@ func TestRequiredPlayersDoNotCountAsConditions(t *testing.T) {
 		}
 		return g
 	}
+
 	x, err := power.Of(separate(100, 1, 1), 7)
 	if err != nil || x.Swings.Int64() != 1 || x.Shapley.Cmp(big.NewRat(1, 100)) != 0 {
 		t.Errorf("a hundred vetoes: %v, %v", x, err)
 	}
+
 	x, err = power.Of(separate(64, 2, 3), 7) // own constituency 2 of 4, each of the other 63 passes in 4 of 8
 	want := new(big.Int).Lsh(big.NewInt(2), 2*63)
 	if err != nil || x.Swings.Cmp(want) != 0 || x.Shapley.Cmp(big.NewRat(1, 192)) != 0 {
 		t.Errorf("64 constituencies: %v, %v, want %s swings", x, err, want)
 	}
+
 	_, err = power.Of(separate(65, 2, 3), 7)
 	refused(t, err, power.CodeTooManyConditions)
 }
@@ -156,14 +166,17 @@ func TestRequiredPlayersDoNotCountAsConditions(t *testing.T) {
 // Beyond 64 voters no count fits a machine word; the closed form is C(n-1, quota-1).
 func TestTwoThousandVotersAreCountedExactly(t *testing.T) {
 	t.Parallel()
+
 	ones := make([]int64, 2000)
 	for i := range ones {
 		ones[i] = 1
 	}
+
 	all, err := power.All(weighted(1001, ones...))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := new(big.Int).Binomial(1999, 1000)
 	for _, i := range []int{0, 1999} {
 		if all[i].Swings.Cmp(want) != 0 || all[i].Shapley.Cmp(big.NewRat(1, 2000)) != 0 {
@@ -175,20 +188,24 @@ func TestTwoThousandVotersAreCountedExactly(t *testing.T) {
 // Weights near the limit of the 64-bit integer keep their meaning: only their ratio to the quota counts.
 func TestHugeWeightsDoNotOverflow(t *testing.T) {
 	t.Parallel()
+
 	const third = math.MaxInt64 / 3
 	all, err := power.All(weighted(2*third, third, third, third))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lumpy, err := power.All(weighted(2*third, third, third-1, third+1))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i, x := range all { // any two of three
 		if x.Swings.Int64() != 2 {
 			t.Errorf("equal thirds, player %d: %s swings", i, x.Swings)
 		}
 	}
+
 	for i, want := range []int64{1, 1, 3} { // {1,3} and {2,3} reach it, {1,2} misses by one
 		if lumpy[i].Swings.Int64() != want {
 			t.Errorf("uneven thirds, player %d: %s swings, want %d", i, lumpy[i].Swings, want)
@@ -198,10 +215,12 @@ func TestHugeWeightsDoNotOverflow(t *testing.T) {
 
 func TestImproper_ReportsTwoDisjointMajorities(t *testing.T) {
 	t.Parallel()
+
 	either := power.Game{Quotas: []int64{2, 2}, Any: true}
 	for i := range 6 {
 		either.Players = append(either.Players, power.Player{Weights: []int64{int64(1 - i%2), int64(i % 2)}})
 	}
+
 	both := either
 	both.Any = false
 	for _, c := range []struct {
@@ -231,6 +250,7 @@ func TestMerge_DoesNotChangeTheGame(t *testing.T) {
 	if err != nil || at != 1 || len(merged.Players) != 2 || merged.Players[1].Weights[0] != 5 {
 		t.Fatalf("%v at %d, %v", merged, at, err)
 	}
+
 	merged.Players[0].Weights[0], merged.Quotas[0] = 7, 7
 	if g.Players[0].Weights[0] != 1 || g.Quotas[0] != 3 || len(g.Players) != 3 {
 		t.Errorf("the original became %v", g)

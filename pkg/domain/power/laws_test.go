@@ -26,6 +26,7 @@ func wins(g power.Game, coalition int) bool {
 			return reached
 		}
 	}
+
 	return !g.Any
 }
 
@@ -43,6 +44,7 @@ func bruteForce(g power.Game) []counted {
 			winning++
 		}
 	}
+
 	out := make([]counted, n)
 	for i := range out {
 		c := counted{winning: winning, shapley: new(big.Rat)}
@@ -53,12 +55,15 @@ func bruteForce(g power.Game) []counted {
 				bySize[bits.OnesCount(uint(s))]++
 			}
 		}
+
 		for size, k := range bySize { // k/(n*C(n-1,size))
 			share := new(big.Int).Binomial(int64(n-1), int64(size))
 			c.shapley.Add(c.shapley, new(big.Rat).SetFrac(big.NewInt(k), share.Mul(share, big.NewInt(int64(n)))))
 		}
+
 		out[i] = c
 	}
+
 	return out
 }
 
@@ -69,17 +74,20 @@ func games(maxPlayers int) *rapid.Generator[power.Game] {
 		n := rapid.IntRange(1, maxPlayers).Draw(t, "players")
 		heaviest := rapid.SampledFrom([]int64{1, 2, 9, 1_000, 1 << 40}).Draw(t, "heaviest")
 		factor := rapid.Int64Range(1, 3).Draw(t, "factor")
+
 		weight := rapid.Custom(func(t *rapid.T) int64 {
 			if rapid.Bool().Draw(t, "outsider") {
 				return 0
 			}
 			return factor * rapid.Int64Range(0, heaviest).Draw(t, "weight")
 		})
+
 		g := power.Game{Any: rapid.Bool().Draw(t, "any"), Quotas: make([]int64, conditions)}
 		vectors := rapid.SliceOfN(rapid.SliceOfN(weight, conditions, conditions), 1, n).Draw(t, "vectors")
 		for range n {
 			g.Players = append(g.Players, power.Player{Weights: slices.Clone(rapid.SampledFrom(vectors).Draw(t, "player"))})
 		}
+
 		for k := range g.Quotas {
 			total := int64(0)
 			for _, p := range g.Players {
@@ -91,6 +99,7 @@ func games(maxPlayers int) *rapid.Generator[power.Game] {
 			}
 			g.Quotas[k] = rapid.Int64Range(1, total).Draw(t, "quota")
 		}
+
 		return g
 	})
 }
@@ -106,6 +115,7 @@ func all(t *rapid.T, g power.Game) []power.Index {
 
 func TestPowerEqualsCountingEveryCoalition(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
 		indices := all(t, g)
@@ -122,6 +132,7 @@ func TestPowerEqualsCountingEveryCoalition(t *testing.T) {
 				x.Initiate().Cmp(big.NewRat(want.swings, 1<<len(g.Players)-want.winning)) != 0 {
 				t.Fatalf("player %d: prevent %s, initiate %s", i, x.Prevent(), x.Initiate())
 			}
+
 			if x.Null() != (want.swings == 0) {
 				t.Fatalf("player %d: null %v with %d swings", i, x.Null(), want.swings)
 			}
@@ -131,6 +142,7 @@ func TestPowerEqualsCountingEveryCoalition(t *testing.T) {
 
 func TestOf_EqualsAllForEachPlayer(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
 		i := rapid.IntRange(0, len(g.Players)-1).Draw(t, "player")
@@ -138,11 +150,13 @@ func TestOf_EqualsAllForEachPlayer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		same := all(t, g)[i]
 		winning, err := power.Winning(g)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if x.Swings.Cmp(same.Swings) != 0 || x.Shapley.Cmp(same.Shapley) != 0 || x.Winning.Cmp(same.Winning) != 0 || winning.Cmp(x.Winning) != 0 {
 			t.Fatalf("alone %v, among all %v, winning coalitions %s", x, same, winning)
 		}
@@ -166,6 +180,7 @@ func TestSharesSumToOne(t *testing.T) {
 
 func TestOrderOfPlayersDoesNotChangePower(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(10).Draw(t, "game")
 		order := rapid.Permutation(seq(len(g.Players))).Draw(t, "order")
@@ -173,6 +188,7 @@ func TestOrderOfPlayersDoesNotChangePower(t *testing.T) {
 		for _, i := range order {
 			moved.Players = append(moved.Players, g.Players[i])
 		}
+
 		before, after := all(t, g), all(t, moved)
 		for at, i := range order {
 			if before[i].Swings.Cmp(after[at].Swings) != 0 || before[i].Shapley.Cmp(after[at].Shapley) != 0 {
@@ -198,6 +214,7 @@ func seq(n int) []int {
 // The dual of "all of these quotas" is "any of total-quota+1": a coalition wins it when its complement loses.
 func TestDualRuleGivesTheSamePower(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
 		dual := power.Game{Any: !g.Any, Players: g.Players}
@@ -208,6 +225,7 @@ func TestDualRuleGivesTheSamePower(t *testing.T) {
 			}
 			dual.Quotas = append(dual.Quotas, total-quota+1)
 		}
+
 		a, b := all(t, g), all(t, dual)
 		for i := range a {
 			if a[i].Swings.Cmp(b[i].Swings) != 0 || a[i].Shapley.Cmp(b[i].Shapley) != 0 || a[i].Prevent().Cmp(b[i].Initiate()) != 0 {
@@ -219,15 +237,18 @@ func TestDualRuleGivesTheSamePower(t *testing.T) {
 
 func TestPlayerWithoutWeightHasNoPower(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
 		at := rapid.IntRange(0, len(g.Players)).Draw(t, "at")
 		more := power.Game{Quotas: g.Quotas, Any: g.Any,
 			Players: slices.Insert(slices.Clone(g.Players), at, power.Player{Weights: make([]int64, len(g.Quotas))})}
+
 		before, after := all(t, g), all(t, more)
 		if !after[at].Null() || after[at].Banzhaf.Sign() != 0 || after[at].Shapley.Sign() != 0 {
 			t.Fatalf("the observer has %v", after[at])
 		}
+
 		for i, x := range slices.Delete(slices.Clone(after), at, at+1) {
 			if x.Banzhaf.Cmp(before[i].Banzhaf) != 0 || x.Shapley.Cmp(before[i].Shapley) != 0 {
 				t.Fatalf("player %d: %v without, %v with the observer", i, before[i], x)
@@ -238,6 +259,7 @@ func TestPlayerWithoutWeightHasNoPower(t *testing.T) {
 
 func TestMoreWeightNeverMeansLessPower(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
 		i := rapid.IntRange(0, len(g.Players)-1).Draw(t, "player")
@@ -245,10 +267,12 @@ func TestMoreWeightNeverMeansLessPower(t *testing.T) {
 		heavier := power.Game{Quotas: g.Quotas, Any: g.Any, Players: slices.Clone(g.Players)}
 		heavier.Players[i].Weights = slices.Clone(heavier.Players[i].Weights)
 		heavier.Players[i].Weights[k] += rapid.Int64Range(1, 10).Draw(t, "more")
+
 		before, after := all(t, g), all(t, heavier)[i]
 		if after.Swings.Cmp(before[i].Swings) < 0 || after.Shapley.Cmp(before[i].Shapley) < 0 {
 			t.Fatalf("swings %s with less weight, %s with more", before[i].Swings, after.Swings)
 		}
+
 		for j, p := range g.Players { // within one game, as much weight in every condition means as much power
 			dominates := true
 			for c := range g.Quotas {
@@ -264,6 +288,7 @@ func TestMoreWeightNeverMeansLessPower(t *testing.T) {
 // The swings of a bloc are the coalitions of the others that all its members together turn from losing to winning.
 func TestABlocIsOnePlayer(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
 		members := rapid.Permutation(seq(len(g.Players))).Draw(t, "order")[:rapid.IntRange(1, len(g.Players)).Draw(t, "size")]
@@ -271,22 +296,27 @@ func TestABlocIsOnePlayer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		x, err := power.Of(merged, at)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		bloc, swings := 0, int64(0)
 		for _, i := range members {
 			bloc |= 1 << i
 		}
+
 		for s := range 1 << len(g.Players) {
 			if s&bloc == 0 && !wins(g, s) && wins(g, s|bloc) {
 				swings++
 			}
 		}
+
 		if x.Swings.Int64() != swings || x.Voters != len(g.Players)-len(members)+1 || at != slices.Min(members) {
 			t.Fatalf("bloc %v at %d: swings %s of %d voters, by hand %d", members, at, x.Swings, x.Voters, swings)
 		}
+
 		others := slices.DeleteFunc(seq(len(g.Players)), func(i int) bool { return slices.Contains(members, i) && i != at })
 		for place, i := range others {
 			if place != at && !slices.Equal(merged.Players[place].Weights, g.Players[i].Weights) {
@@ -313,11 +343,13 @@ func TestImproper_EqualsCountingEveryCoalition(t *testing.T) {
 
 func TestTernaryEqualsCountingEveryProfile(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		counts := rapid.SliceOfN(rapid.IntRange(0, 3), 1, 3).Draw(t, "counts")
 		voter := rapid.IntRange(0, len(counts)-1).Draw(t, "type")
 		counts[voter]++
 		salt := rapid.Uint64().Draw(t, "rule") // any rule at all, monotone or not
+
 		outcome := func(yes, no, abstain []int) bool {
 			h := salt
 			for i := range yes {
@@ -326,10 +358,12 @@ func TestTernaryEqualsCountingEveryProfile(t *testing.T) {
 			}
 			return h&1 == 0
 		}
+
 		critical, profiles, err := power.Ternary(counts, outcome, voter)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var types []int // type of each voter; the voter in question is the first
 		types = append(types, voter)
 		for k, c := range counts {
@@ -337,6 +371,7 @@ func TestTernaryEqualsCountingEveryProfile(t *testing.T) {
 				types = append(types, k)
 			}
 		}
+
 		types = slices.Delete(types, slices.Index(types[1:], voter)+1, slices.Index(types[1:], voter)+2)
 		result := func(code, own int) bool {
 			votes := [3][]int{make([]int, len(counts)), make([]int, len(counts)), make([]int, len(counts))}
@@ -347,15 +382,18 @@ func TestTernaryEqualsCountingEveryProfile(t *testing.T) {
 			}
 			return outcome(votes[0], votes[1], votes[2])
 		}
+
 		want, total := int64(0), 1
 		for range types[1:] {
 			total *= 3
 		}
+
 		for code := range total {
 			if result(code, 0) != result(code, 1) {
 				want++
 			}
 		}
+
 		if critical.Int64() != want || profiles.Int64() != int64(total) {
 			t.Fatalf("critical %s of %s, by hand %d of %d", critical, profiles, want, total)
 		}

@@ -36,6 +36,7 @@ func (m *Memo) Of(g Game, player int) (Index, error) {
 	if err != nil {
 		return Index{}, err
 	}
+
 	return one[0], nil
 }
 
@@ -44,23 +45,29 @@ func (m *Memo) lookup(g Game, player string, answer func() ([]Index, error)) ([]
 	if m == nil {
 		return answer()
 	}
+
 	key := describe(g) + player
 	m.mu.Lock()
 	found, known := m.results[key]
 	m.mu.Unlock()
+
 	if known {
 		return found, nil
 	}
+
 	found, err := answer()
 	if err != nil {
 		return nil, err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	size := len(key) + indexBytes*len(found)
 	if m.bytes += size; m.results == nil || m.bytes > memoBytes {
 		m.results, m.bytes = map[string][]Index{}, size
 	}
+
 	m.results[key] = found
 	return found, nil
 }
@@ -75,16 +82,20 @@ func describe(g Game) string {
 	} else {
 		add(0)
 	}
+
 	add(int64(len(g.Quotas)))
 	add(int64(len(g.Players)))
+
 	for _, q := range g.Quotas {
 		add(q)
 	}
+
 	for _, p := range g.Players {
 		add(int64(len(p.Weights)))
 		for _, w := range p.Weights {
 			add(w)
 		}
 	}
+
 	return string(text)
 }

@@ -12,14 +12,17 @@ import (
 
 func TestMemo_ReturnsTheResultsOfTheFunctions(t *testing.T) {
 	t.Parallel()
+
 	var memo power.Memo // one Memo for all games, to detect keys that collide
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(6).Draw(t, "game")
 		player := rapid.IntRange(0, len(g.Players)-1).Draw(t, "player")
+
 		all, err := power.All(g)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for range 2 {
 			again, err := memo.All(g)
 			if err != nil || !reflect.DeepEqual(again, all) {

@@ -18,15 +18,18 @@ import (
 // table reads a reference file as one map a row.
 func table(t *testing.T, name string) []map[string]string {
 	t.Helper()
+
 	f, err := os.Open("testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
+
 	records, err := csv.NewReader(f).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var rows []map[string]string
 	for _, record := range records[1:] {
 		row := map[string]string{}
@@ -35,6 +38,7 @@ func table(t *testing.T, name string) []map[string]string {
 		}
 		rows = append(rows, row)
 	}
+
 	return rows
 }
 
@@ -98,9 +102,11 @@ func TestPowerEqualsEveryReferenceValue(t *testing.T) {
 	for _, row := range rows {
 		byGame[row["game"]] = append(byGame[row["game"]], row)
 	}
+
 	if len(rows) == 0 || len(byGame) != len(references) {
 		t.Errorf("%d rows of %d games, %d games are written out here", len(rows), len(byGame), len(references))
 	}
+
 	for name, rows := range byGame {
 		t.Run(name, func(t *testing.T) { checkReference(t, name, rows) })
 	}
@@ -111,6 +117,7 @@ func checkReference(t *testing.T, name string, rows []map[string]string) {
 	if !ok {
 		t.Fatalf("no Game is written out for %q", name)
 	}
+
 	g := power.Game{Quotas: ref.quotas, Any: ref.any}
 	first := make([]int, len(rows))
 	for i, row := range rows {
@@ -123,13 +130,16 @@ func checkReference(t *testing.T, name string, rows []map[string]string) {
 			g.Players = append(g.Players, power.Player{Weights: weights})
 		}
 	}
+
 	if len(g.Players) != number(t, rows[0]["n_voters"]) {
 		t.Fatalf("%d players, the file says %s", len(g.Players), rows[0]["n_voters"])
 	}
+
 	all, err := power.All(g)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	shares := power.Normalised(all)
 	for i, row := range rows {
 		for p := first[i]; p < first[i]+number(t, row["count"]); p++ {
@@ -143,6 +153,7 @@ func checkReference(t *testing.T, name string, rows []map[string]string) {
 			near(t, row, "norm_banzhaf", shares[p])
 			near(t, row, "shapley", x.Shapley)
 		}
+
 		x, err := power.Of(g, first[i])
 		if err != nil || x.Swings.Cmp(all[first[i]].Swings) != 0 || x.Shapley.Cmp(all[first[i]].Shapley) != 0 {
 			t.Errorf("%s: asked alone %v (%v), among all %v", row["voter"], x, err, all[first[i]])
@@ -165,6 +176,7 @@ func exact(t *testing.T, row map[string]string, column string, got *big.Rat) {
 	if row[column] == "" && number(t, row["n_voters"]) > 40 {
 		return
 	}
+
 	want, ok := new(big.Rat).SetString(row[column])
 	if !ok || got.Cmp(want) != 0 {
 		t.Errorf("%s: %s is %s, want %q", row["voter"], column, got.RatString(), row[column])
@@ -193,24 +205,29 @@ var ternaryRules = map[string]func(yes, no, abstain int) bool{
 
 func TestTernaryPowerEqualsEveryReferenceValue(t *testing.T) {
 	t.Parallel()
+
 	rows := table(t, "ternary_power.csv")
 	if len(rows) != 4*len(ternaryRules) {
 		t.Errorf("%d rows for %d rules", len(rows), len(ternaryRules))
 	}
+
 	for _, row := range rows {
 		t.Run(fmt.Sprintf("%s, %s voters", row["rule"], row["n"]), func(t *testing.T) {
 			rule, ok := ternaryRules[row["rule"]]
 			if !ok {
 				t.Fatalf("no outcome is written out for %q", row["rule"])
 			}
+
 			outcome := func(yes, no, abstain []int) bool { return rule(yes[0], no[0], abstain[0]) }
 			critical, profiles, err := power.Ternary([]int{number(t, row["n"])}, outcome, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if critical.String() != row["critical_profiles"] || profiles.String() != row["profiles_of_others"] {
 				t.Errorf("critical %s of %s, want %s of %s", critical, profiles, row["critical_profiles"], row["profiles_of_others"])
 			}
+
 			got := new(big.Rat).SetFrac(critical, profiles)
 			if got.RatString() != row["exact"] || !strings.HasPrefix(got.FloatString(9), row["value"]) {
 				t.Errorf("power %s = %s, want %s = %s", got.RatString(), got.FloatString(9), row["exact"], row["value"])
@@ -222,6 +239,7 @@ func TestTernaryPowerEqualsEveryReferenceValue(t *testing.T) {
 // The figures of the worked role cases R04 to R33 that follow from the rule alone.
 func TestPowerOfTheWorkedRoleCases(t *testing.T) {
 	t.Parallel()
+
 	board := func(users, professionals int) power.Game {
 		g := power.Game{Quotas: []int64{int64(users+professionals)/2 + 1}}
 		for range users + professionals {
@@ -229,13 +247,16 @@ func TestPowerOfTheWorkedRoleCases(t *testing.T) {
 		}
 		return g
 	}
+
 	double := power.Game{Quotas: []int64{2, 7}}
 	for range 3 {
 		double.Players = append(double.Players, power.Player{Weights: []int64{1, 0}})
 	}
+
 	for range 12 {
 		double.Players = append(double.Players, power.Player{Weights: []int64{0, 1}})
 	}
+
 	consent := board(3, 5)
 	consent.Quotas[0] = 8
 	for _, c := range []struct {
@@ -261,10 +282,12 @@ func TestPowerOfTheWorkedRoleCases(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		x, err := power.Of(merged, at)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if x.Banzhaf.RatString() != c.want {
 			t.Errorf("%s: power %s, want %s", c.id, x.Banzhaf.RatString(), c.want)
 		}

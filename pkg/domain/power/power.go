@@ -83,10 +83,12 @@ func Of(g Game, player int) (Index, error) {
 	if err := g.checkPlayer(player); err != nil {
 		return Index{}, err
 	}
+
 	b, err := newBox(g)
 	if err != nil {
 		return Index{}, err
 	}
+
 	home := b.kindRefs[player]
 	return b.indexOf(b.pivot(home.group), home.group.kinds[home.kind])
 }
@@ -97,10 +99,12 @@ func All(g Game) ([]Index, error) {
 	if err := g.Validate(); err != nil {
 		return nil, err
 	}
+
 	b, err := newBox(g)
 	if err != nil {
 		return nil, err
 	}
+
 	indices := make([]Index, len(g.Players))
 	for _, group := range b.groups {
 		at := b.pivot(group)
@@ -114,6 +118,7 @@ func All(g Game) ([]Index, error) {
 			}
 		}
 	}
+
 	return indices, nil
 }
 
@@ -123,14 +128,17 @@ func Winning(g Game) (*big.Int, error) {
 	if err := g.Validate(); err != nil {
 		return nil, err
 	}
+
 	b, err := newBox(g)
 	if err != nil {
 		return nil, err
 	}
+
 	inside := b.ring.sum(b.fold(nil))
 	if b.ring.exceeded {
 		return nil, b.tooLarge()
 	}
+
 	return b.winning(inside), nil
 }
 
@@ -142,6 +150,7 @@ func Normalised(indices []Index) []*big.Rat {
 	for _, x := range indices {
 		all.Add(all, x.Swings)
 	}
+
 	shares := make([]*big.Rat, len(indices))
 	for i, x := range indices {
 		shares[i] = new(big.Rat)
@@ -149,5 +158,6 @@ func Normalised(indices []Index) []*big.Rat {
 			shares[i].SetFrac(x.Swings, all)
 		}
 	}
+
 	return shares
 }

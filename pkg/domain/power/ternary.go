@@ -22,8 +22,10 @@ func Ternary(counts []int, outcome func(yes, no, abstain []int) bool, voterType 
 	if voterType < 0 || voterType >= len(counts) || counts[voterType] == 0 {
 		return nil, nil, refuse(CodeNoSuchPlayer, "no voter of type %d; ask about a type that has voters", voterType)
 	}
+
 	others, voters, distinct := slices.Clone(counts), 0, 1.0
 	others[voterType]--
+
 	for t, c := range counts {
 		if c < 0 {
 			return nil, nil, refuse(CodeNegativeCount, "type %d has %d voters; counts are 0 or more", t, c)
@@ -31,13 +33,16 @@ func Ternary(counts []int, outcome func(yes, no, abstain []int) bool, voterType 
 		voters += others[t]
 		distinct *= (float64(others[t]) + 1) * (float64(others[t]) + 2) / 2
 	}
+
 	if distinct > maxProfiles {
 		return nil, nil, refuse(CodeTooLarge, "%.0f different profiles of yes, no and abstain, at most %d are counted; join the types the rule does not tell apart",
 			distinct, maxProfiles)
 	}
+
 	t := ternary{others: others, outcome: outcome, voter: voterType, critical: new(big.Int),
 		yes: make([]int, len(counts)), no: make([]int, len(counts)), abstain: make([]int, len(counts))}
 	t.count(0, big.NewInt(1))
+
 	return t.critical, new(big.Int).Exp(big.NewInt(3), big.NewInt(int64(voters)), nil), nil
 }
 
@@ -58,6 +63,7 @@ func (c *ternary) count(t int, ways *big.Int) {
 		}
 		return
 	}
+
 	n := int64(c.others[t])
 	chosen, all, by := new(big.Int).Set(ways), new(big.Int), new(big.Int)
 	for yes := int64(0); yes <= n; yes++ {

@@ -14,10 +14,12 @@ func AddPerson(all []*eventv1.ConstituencyCount, capacity decision.Capacity) []*
 	if i < 0 {
 		i, all = len(all), append(all, &eventv1.ConstituencyCount{Constituency: capacity.Constituency})
 	}
+
 	all[i].People++
 	if capacity.EmployedByDepartment {
 		all[i].Employed++
 	}
+
 	return all
 }
 
@@ -27,6 +29,7 @@ func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 	if s.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK {
 		return nil
 	}
+
 	source := &eventv1.ConsultedSource{Asked: s.AskedBy(), Answered: s.Closing.GetAnswered()}
 	if s.Named() {
 		source.Answered = uint32(len(s.Respondents))
@@ -39,6 +42,7 @@ func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 		}
 		return source
 	}
+
 	for _, r := range s.Closing.GetResults() { // the largest number of a constituency in any question
 		for _, c := range r.Constituencies {
 			i := slices.IndexFunc(source.AnsweredBy, func(a *eventv1.ConstituencyCount) bool {
@@ -51,8 +55,10 @@ func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 			source.AnsweredBy[i].People = max(source.AnsweredBy[i].People, c.Answered)
 		}
 	}
+
 	slices.SortFunc(source.AnsweredBy, func(a, b *eventv1.ConstituencyCount) int {
 		return cmp.Compare(a.Constituency, b.Constituency)
 	})
+
 	return source
 }

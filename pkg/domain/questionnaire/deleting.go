@@ -20,10 +20,12 @@ func (s *State) deleteText(c *commandv1.DeleteAnswerText) (proto.Message, error)
 	if c.Number == 0 || int(c.Number) > len(texts) {
 		return nil, decider.Refuse("questionnaire/no-such-text")
 	}
+
 	text := texts[c.Number-1].Sealed
 	if text == nil {
 		return nil, nil
 	}
+
 	return &eventv1.AnswerTextDeleted{Question: c.Question, Number: c.Number, DestroyedKeys: decider.Keys(text)}, nil
 }
 
@@ -44,17 +46,20 @@ func (s *State) PersonalKeys() [][]byte {
 	if s.OfOrganisations() {
 		return nil
 	}
+
 	sealed := []*eventv1.Sealed{s.Rows.Sealed}
 	for _, question := range slices.Sorted(maps.Keys(s.Texts)) {
 		for _, text := range s.Texts[question] {
 			sealed = append(sealed, text.Sealed)
 		}
 	}
+
 	for _, respondent := range s.Respondents {
 		for _, a := range s.Answers[respondent] {
 			sealed = append(sealed, a.Text.Sealed)
 		}
 	}
+
 	return decider.Keys(sealed...)
 }
 

@@ -26,6 +26,7 @@ func TestDeleteAnswerText_DestroysOneKey(t *testing.T) {
 	text := func(number uint32) *commandv1.DeleteAnswerText {
 		return &commandv1.DeleteAnswerText{Question: "q2", Number: number}
 	}
+
 	open := scenario(t, decidertest.Now).Given(opened(totals)...)
 	open.When(text(1)).Refused("questionnaire/no-such-text")
 	closed := open.Given(closedWithTexts)
@@ -39,6 +40,7 @@ func TestDeleteAnswerText_DestroysOneKey(t *testing.T) {
 
 func TestForgetAnswers_DestroysTextsAndRowsOfPeople(t *testing.T) {
 	t.Parallel()
+
 	forget := &commandv1.ForgetAnswers{}
 	open := scenario(t, decidertest.Now).Given(opened(totals)...)
 	open.When(forget).Refused("questionnaire/still-open")
@@ -52,6 +54,7 @@ func TestForgetAnswers_DestroysTextsAndRowsOfPeople(t *testing.T) {
 			{Question: "q1", Options: []string{"1"}}, {Question: "q2", Text: under("own")},
 		}}, &eventv1.QuestionnaireClosed{Answered: 1})
 	withName.When(forget).Then(&eventv1.AnswersForgotten{DestroyedKeys: keys("own")})
+
 	if left := withName.Given(forgotten).State(); len(left.PersonalKeys()) > 0 || len(left.Answers["u1"][0].Options) != 1 {
 		t.Errorf("left are %v", left.Answers)
 	}

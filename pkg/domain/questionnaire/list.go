@@ -78,17 +78,20 @@ func columnOf(heading string) (of column, word int) {
 	if _, region := findRegion(heading); region || strings.Contains(heading, "@") { // a cell of a table without headings
 		return otherColumn, 0
 	}
+
 	heading = strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) {
 			return unicode.ToLower(r)
 		}
 		return -1
 	}, heading)
+
 	for _, h := range headings {
 		if i := slices.IndexFunc(h.words, func(word string) bool { return strings.HasPrefix(heading, word) }); i >= 0 {
 			return h.of, i
 		}
 	}
+
 	return otherColumn, 0
 }
 
@@ -102,6 +105,7 @@ func ReadList(rows [][]string) (all []Listed, problems []ListProblem) {
 		if n < first || strings.TrimSpace(strings.Join(row, "")) == "" {
 			continue
 		}
+
 		one, fault, found := readRow(row, columns)
 		same := strings.ToLower(strings.Join(strings.Fields(one.Name), " "))
 		if isTotal(same) && one.Address == "" && one.Region == "" {
@@ -110,16 +114,20 @@ func ReadList(rows [][]string) (all []Listed, problems []ListProblem) {
 		if fault == "" && seen[same] {
 			fault = NameTwice
 		}
+
 		seen[same] = true
 		if fault != "" {
 			problems = append(problems, ListProblem{n, one.Name, found, fault})
 			continue
 		}
+
 		all = append(all, one)
 	}
+
 	if len(problems) > 0 {
 		return nil, problems
 	}
+
 	return all, nil
 }
 
@@ -136,16 +144,19 @@ func findHeadings(rows [][]string) (first int, columns []column) {
 		if columns = readHeadings(row); len(columns) > 0 {
 			return n + 1, columns
 		}
+
 		cells := 0
 		for _, cell := range row {
 			if strings.TrimSpace(cell) != "" {
 				cells++
 			}
 		}
+
 		if cells > mostCellsAbove || slices.ContainsFunc(row, func(cell string) bool { return strings.Contains(cell, "@") }) {
 			break
 		}
 	}
+
 	return 0, nil
 }
 
@@ -160,22 +171,27 @@ func readHeadings(row []string) []column {
 			best[of] = choice{i, word}
 		}
 	}
+
 	for of, chosen := range best {
 		columns[chosen.cell] = of
 	}
+
 	if _, named := best[nameColumn]; !named || len(best) < 2 {
 		return nil
 	}
+
 	return columns
 }
 
 func readRow(row []string, columns []column) (one Listed, fault ListFault, found string) {
 	territory, residents := "", false
+
 	wrong := func(because ListFault, cell string) {
 		if fault == "" {
 			fault, found = because, cell
 		}
 	}
+
 	for i, cell := range row {
 		cell = strings.TrimSpace(strings.ReplaceAll(cell, "\u00a0", " "))
 		of := otherColumn
@@ -185,9 +201,11 @@ func readRow(row []string, columns []column) (one Listed, fault ListFault, found
 		case i < len(columns):
 			of = columns[i]
 		}
+
 		if cell == "" {
 			continue
 		}
+
 		switch of {
 		case nameColumn:
 			one.Name = cell
@@ -214,6 +232,7 @@ func readRow(row []string, columns []column) (one Listed, fault ListFault, found
 			}
 		}
 	}
+
 	one.WithoutTerritory = territory == "no" || territory == "" && one.Residents == 0
 	switch {
 	case one.Name == "":
@@ -223,6 +242,7 @@ func readRow(row []string, columns []column) (one Listed, fault ListFault, found
 	case territory == "yes" && one.Residents == 0:
 		wrong(ResidentsMissing, "")
 	}
+
 	return one, fault, found
 }
 
@@ -241,6 +261,7 @@ func guessColumn(i int, cell string) column {
 	case region:
 		return regionColumn
 	}
+
 	return otherColumn
 }
 
@@ -273,6 +294,7 @@ func readResidents(cell string) (uint32, bool) {
 	if !plainNumber.MatchString(cell) {
 		return 0, false
 	}
+
 	number, err := strconv.ParseUint(cell, 10, 32)
 	return uint32(number), err == nil
 }

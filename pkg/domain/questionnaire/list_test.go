@@ -17,11 +17,13 @@ func rowsOf(text string) (rows [][]string) {
 
 func TestReadList_WithAndWithoutHeadings(t *testing.T) {
 	t.Parallel()
+
 	want := []questionnaire.Listed{
 		{Name: "DSM Perugia", Address: "dsm@usl1.example.it", Region: "Umbria", Residents: 234414},
 		{Name: "Ospedale San Carlo", Region: "Lazio", WithoutTerritory: true},
 		{Name: "DSM Trento", Address: "dsm@tn.example.it", WithoutTerritory: true},
 	}
+
 	for name, text := range map[string]string{
 		"headings": "Direttore|E-mail|Dipartimento|Abitanti|Regione|Ha un territorio?\n" +
 			"Ada|dsm@usl1.example.it|DSM Perugia|234.414|umbria|sì\n\n|| Ospedale San Carlo||LAZIO|no\n" +
@@ -37,6 +39,7 @@ func TestReadList_WithAndWithoutHeadings(t *testing.T) {
 			t.Errorf("%s: %+v, %+v", name, all, problems)
 		}
 	}
+
 	first := []questionnaire.Listed{{Name: "Azienda USL Bologna", Address: "a@example.it", Region: "Emilia-Romagna", Residents: 9}}
 	all, _ := questionnaire.ReadList(rowsOf("Azienda USL Bologna|a@example.it|Regione Emilia-Romagna|9"))
 	if !slices.Equal(all, first) {
@@ -47,6 +50,7 @@ func TestReadList_WithAndWithoutHeadings(t *testing.T) {
 // One wrong row refuses the whole list, so that nothing is half recorded.
 func TestReadList_NamesEveryWrongRow(t *testing.T) {
 	t.Parallel()
+
 	all, problems := questionnaire.ReadList(rowsOf(`Nome|Indirizzo|Regione|Residenti|Territorio
 A|a@example.it|Umbria|100|sì
 B|b.example.it|Umbria|100|sì
@@ -56,6 +60,7 @@ E||||forse
 F||||sì
 |g@example.it|||
  a |||9|`))
+
 	want := []questionnaire.ListProblem{
 		{Row: 2, Name: "B", Found: "b.example.it", Fault: questionnaire.WrongAddress},
 		{Row: 3, Name: "C", Found: "Ombria", Fault: questionnaire.WrongRegion},
@@ -68,6 +73,7 @@ F||||sì
 	if all != nil || !slices.Equal(problems, want) {
 		t.Errorf("%+v\n%+v", all, problems)
 	}
+
 	for text, fault := range map[string]questionnaire.ListFault{
 		"DSM A|qualcosa": questionnaire.UnknownCell, "a@example.it": questionnaire.NameMissing,
 		"DSM A a@example.it": questionnaire.NameHasAddress,

@@ -23,18 +23,22 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 	case c.ClosesAt == nil || !closesAt.After(now):
 		return nil, decider.Refuse("questionnaire/closing-time")
 	}
+
 	if err := checkPeriod(now, closesAt); err != nil {
 		return nil, err
 	}
+
 	set, err := questionsSet(c.Questions)
 	if err != nil {
 		return nil, err
 	}
+
 	created := &eventv1.QuestionnaireCreated{Title: c.Title.GetSealed(), Item: c.Item, Repeats: c.Repeats}
 	opened := &eventv1.QuestionnaireOpened{
 		Anonymity: c.Anonymity, Respondents: c.Respondents, ClosesAt: c.ClosesAt, Breakdown: c.Breakdown,
 	}
 	facts := []proto.Message{created, set}
+
 	switch c.Respondents {
 	case eventv1.Respondents_RESPONDENTS_GROUP:
 		opened.Asked = group.count(group.Members)
@@ -53,15 +57,18 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 	default:
 		return nil, decider.Refuse("command/malformed")
 	}
+
 	if opened.Breakdown != 0 && (opened.Link != nil || len(c.Recipients.GetOrganisations()) > 0) {
 		return nil, decider.Refuse("questionnaire/no-constituencies")
 	}
+
 	if c.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
 		if opened.Link != nil || c.Recipients.GetPeople() > 0 {
 			return nil, decider.Refuse("questionnaire/link-with-names")
 		}
 		return append(facts, opened), nil
 	}
+
 	fewest, people := FewestAsked, sum(opened.Asked)
 	if c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS && slices.ContainsFunc(c.Questions,
 		func(q *commandv1.NewQuestion) bool {
@@ -69,6 +76,7 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 		}) {
 		fewest = FewestForTexts
 	}
+
 	switch {
 	case c.Anonymity == eventv1.Anonymity_ANONYMITY_UNSPECIFIED:
 		return nil, decider.Refuse("command/malformed")
@@ -77,11 +85,13 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 	case box == nil:
 		return nil, decider.Refuse("decision/box-missing")
 	}
+
 	opened.Box = box
 	opened.EvidencedRoles = len(c.Recipients.GetOrganisations()) > 0 &&
 		slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
 			return q.SameAs == roleOfUsers && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
 		})
+
 	return append(facts, opened), nil
 }
 
@@ -102,6 +112,7 @@ func questionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, er
 	if len(questions) > MostQuestions {
 		return nil, howMany
 	}
+
 	for i, q := range questions {
 		one := &eventv1.Question{Code: "q" + strconv.Itoa(i+1), Kind: q.Kind, Text: q.Text.GetSealed()}
 		number, choice := strconv.Itoa(i+1), isChoice(q.Kind)
@@ -115,9 +126,11 @@ func questionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, er
 				"number", number, "fewest", strconv.Itoa(fewestOptions), "most", strconv.Itoa(MostOptions),
 				"found", strconv.Itoa(len(q.Options)))
 		}
+
 		if q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE {
 			answerable++
 		}
+
 		for j, o := range q.Options {
 			if o.Title.GetSealed() == nil {
 				return nil, decider.Refuse("command/malformed")
@@ -126,18 +139,23 @@ func questionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, er
 				Code: strconv.Itoa(j + 1), Title: o.Title.GetSealed(), SameAs: o.SameAs,
 			})
 		}
+
 		if !isPublished(q) {
 			return nil, decider.Refuse("command/malformed")
 		}
+
 		one.SameAs = q.SameAs
 		if err := addCondition(one, q, set.Questions); err != nil {
 			return nil, err
 		}
+
 		set.Questions = append(set.Questions, one)
 	}
+
 	if answerable == 0 {
 		return nil, howMany
 	}
+
 	return set, nil
 }
 
@@ -165,6 +183,7 @@ func addCondition(one *eventv1.Question, q *commandv1.NewQuestion, earlier []*ev
 	if q.AskedIf == 0 || int(q.AskedIf) > len(earlier) || len(q.AnyOf) == 0 {
 		return decider.Refuse("command/malformed")
 	}
+
 	of := earlier[q.AskedIf-1]
 	for _, n := range q.AnyOf {
 		code := strconv.Itoa(int(n))
@@ -173,6 +192,7 @@ func addCondition(one *eventv1.Question, q *commandv1.NewQuestion, earlier []*ev
 		}
 		one.AnyOf = append(one.AnyOf, code)
 	}
+
 	one.AskedIf = of.Code
 	return nil
 }

@@ -154,6 +154,7 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 		}
 		return all
 	}
+
 	if c := cmd.GetOpenQuestionnaire(); c != nil {
 		if s.Phase != Unknown {
 			return nil, decider.Refuse("questionnaire/already-open")
@@ -161,9 +162,11 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 		facts, err := open(c, cmd.Box.GetBox(), group, now)
 		return events(facts...), err
 	}
+
 	if s.Phase == Unknown {
 		return nil, decider.Refuse("questionnaire/unknown")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SubmitAnswers:
 		fact, err := s.submit(c.SubmitAnswers, group, now)
@@ -187,9 +190,11 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 		case closesAt == nil || !closesAt.AsTime().After(now):
 			return nil, decider.Refuse("questionnaire/closing-time")
 		}
+
 		if err := checkPeriod(s.OpenedAt, closesAt.AsTime()); err != nil {
 			return nil, err
 		}
+
 		return events(&eventv1.ClosingTimeMoved{ClosesAt: closesAt}), nil
 	case *commandv1.Command_CloseQuestionnaire:
 		fact, err := s.close(cmd.Box.GetAnswers(), group)
@@ -236,8 +241,10 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 		case r.Due != "" && err != nil:
 			return nil, decider.Refuse("command/malformed")
 		}
+
 		return events(&eventv1.ReplyPublished{Reply: r.Reply, Text: r.Text.GetSealed(), Due: r.Due}), nil
 	}
+
 	return nil, decider.Refuse("questionnaire/not-its-command")
 }
 
@@ -247,6 +254,7 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 	for _, a := range s.Answers[c.Respondent] {
 		texts = append(texts, a.Text.Sealed)
 	}
+
 	switch {
 	case !s.Named():
 		return nil, decider.Refuse("questionnaire/without-names")
@@ -259,10 +267,12 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 	case len(c.Answers) == 0:
 		return &eventv1.AnswersWithdrawn{Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...)}, nil
 	}
+
 	fact, seen := &eventv1.AnswersSubmitted{
 		Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...),
 	}, map[string]bool{}
 	chosen := map[string][]string{}
+
 	for _, a := range c.Answers {
 		if a.By != c.Respondent || seen[a.Question] || !s.fits(a.Question, a.Options, a.Text.GetSealed() != nil, a.Number) {
 			return nil, decider.Refuse("questionnaire/answer-malformed")
@@ -272,6 +282,7 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 			Question: a.Question, Options: a.Options, Text: a.Text.GetSealed(), By: a.By, Number: a.Number,
 		})
 	}
+
 	return fact, s.checkAsked(seen, chosen)
 }
 
@@ -286,6 +297,7 @@ func (s *State) checkSecret(c *commandv1.SubmitSecretAnswers, group Group, now t
 	if !s.MayAnswer(c.Respondent, group) {
 		return decider.Refuse("questionnaire/not-asked")
 	}
+
 	bytes, seen, chosen := 0, map[string]bool{}, map[string][]string{}
 	for _, a := range c.Answers {
 		if seen[a.Question] || !s.fits(a.Question, a.Options, a.Words != "", a.Number) {
@@ -297,9 +309,11 @@ func (s *State) checkSecret(c *commandv1.SubmitSecretAnswers, group Group, now t
 			return decider.Refuse("questionnaire/text-too-long", "over", strconv.Itoa(over))
 		}
 	}
+
 	if over := bytes - MostTextBytes; over > 0 {
 		return decider.Refuse("questionnaire/texts-too-long", "over", strconv.Itoa(over))
 	}
+
 	return s.checkAsked(seen, chosen)
 }
 
@@ -326,6 +340,7 @@ func (s *State) fits(question string, chosen []string, text bool, number *uint32
 	if i < 0 {
 		return false
 	}
+
 	q, codes := s.Questions[i], map[string]bool{}
 	for _, code := range chosen {
 		if codes[code] || !slices.ContainsFunc(q.Options, func(o Option) bool { return o.Code == code }) {
@@ -333,12 +348,14 @@ func (s *State) fits(question string, chosen []string, text bool, number *uint32
 		}
 		codes[code] = true
 	}
+
 	switch q.Kind {
 	case eventv1.QuestionKind_QUESTION_KIND_NOTE:
 		return false
 	case eventv1.QuestionKind_QUESTION_KIND_NUMBER:
 		return number != nil && *number <= MostNumber && !text && len(chosen) == 0
 	}
+
 	switch {
 	case number != nil:
 		return false
@@ -347,6 +364,7 @@ func (s *State) fits(question string, chosen []string, text bool, number *uint32
 	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
 		return !text && len(chosen) > 0 && (len(chosen) == 1 || !codes[NoneOfThese])
 	}
+
 	return !text && len(chosen) == 1
 }
 
@@ -363,10 +381,12 @@ func (s *State) close(drawn *commandv1.DrawnAnswers, group Group) (proto.Message
 	case drawn.GetBox() != s.Terms.Box.GetId():
 		return nil, decider.Refuse("decision/box-closed")
 	}
+
 	closed := &eventv1.QuestionnaireClosed{
 		Answered: drawn.Answered, WithCode: drawn.WithCode, Results: s.Release(drawn), Rows: drawn.Rows.GetSealed(),
 		Roles: drawn.Roles,
 	}
+
 	switch s.Terms.Respondents { // people may have arrived since the opening, and the list may have grown
 	case eventv1.Respondents_RESPONDENTS_PRESENT:
 		closed.Asked = group.count(group.Present)
@@ -376,6 +396,7 @@ func (s *State) close(drawn *commandv1.DrawnAnswers, group Group) (proto.Message
 		all := &eventv1.RecipientsAdded{Participants: s.Participants, People: uint32(len(s.Outside))}
 		closed.Asked = countRecipients(all, group)
 	}
+
 	return closed, nil
 }
 
@@ -407,10 +428,12 @@ func Evolve(s *State, f decider.Fact) {
 		if _, again := s.Answers[a.Respondent]; !again {
 			s.Respondents = append(s.Respondents, a.Respondent)
 		}
+
 		answers := make([]Answer, len(a.Answers))
 		for i, x := range a.Answers {
 			answers[i] = Answer{x.Question, x.Options, f.Words("text", x.Text).By(a.Respondent), x.Number}
 		}
+
 		s.Answers[a.Respondent] = answers
 	case *eventv1.Event_AnswersWithdrawn:
 		delete(s.Answers, e.AnswersWithdrawn.Respondent)
@@ -463,6 +486,7 @@ func optionsOf(f decider.Fact, q *eventv1.Question) (all []Option) {
 	for _, o := range q.Options {
 		all = append(all, Option{o.Code, f.Words("title", o.Title), o.SameAs})
 	}
+
 	switch q.Kind {
 	case eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
 		all = append(all, Option{Code: NoneOfThese})
@@ -471,5 +495,6 @@ func optionsOf(f decider.Fact, q *eventv1.Question) (all []Option) {
 			all = append(all, Option{Code: strconv.Itoa(i + 1)})
 		}
 	}
+
 	return all
 }

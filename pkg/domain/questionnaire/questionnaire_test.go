@@ -75,6 +75,7 @@ func opened(anonymity eventv1.Anonymity) []proto.Message {
 	if anonymity == totals {
 		terms.Box = box
 	}
+
 	return []proto.Message{
 		&eventv1.QuestionnaireCreated{Title: sealed},
 		&eventv1.QuestionsSet{
@@ -92,6 +93,7 @@ func withBox(body proto.Message, work *commandv1.BoxWork) *commandv1.Command {
 
 func TestOpenQuestionnaire_ChecksTerms(t *testing.T) {
 	t.Parallel()
+
 	at := scenario(t, decidertest.Now)
 	at.When(ask(named, link)).Refused("questionnaire/link-with-names")
 	at.When(ask(totals, group)).Refused("decision/box-missing") // the ballots service adds the box
@@ -103,6 +105,7 @@ func TestOpenQuestionnaire_ChecksTerms(t *testing.T) {
 			Asked: []*eventv1.ConstituencyCount{{Constituency: "professional", People: 3, Employed: 3}, {
 				Constituency: "user", People: 3,
 			}}})
+
 	late, without, short := ask(named, group), ask(named, group), ask(named, group)
 	late.ClosesAt = timestamppb.New(decidertest.Now.Add(questionnaire.OpenFor + time.Second))
 	without.Questions = nil
@@ -123,12 +126,15 @@ func TestOpenQuestionnaire_ChecksTerms(t *testing.T) {
 func TestOpenQuestionnaire_WithoutNamesNeedsFivePeople(t *testing.T) {
 	t.Parallel()
 	four := groupOf("u1", "u2", "u3", "u4")
+
 	decide := func(s *questionnaire.State, cmd *commandv1.Command) ([]*eventv1.Event, error) {
 		return questionnaire.Decide(s, cmd, four, decidertest.Now)
 	}
+
 	at := decidertest.For(t, decidertest.Rules[questionnaire.State]{Decide: decide, Evolve: questionnaire.Evolve})
 	withKey := &commandv1.BoxWork{Box: box}
 	at.When(withBox(ask(totals, group), withKey)).Refused("questionnaire/too-few-asked")
+
 	for _, cmd := range []*commandv1.Command{withBox(ask(totals, link), withKey), decidertest.Command(ask(named, group))} {
 		if _, err := decide(&questionnaire.State{}, cmd); err != nil {
 			t.Errorf("%v: %v", cmd, err)
@@ -138,6 +144,7 @@ func TestOpenQuestionnaire_WithoutNamesNeedsFivePeople(t *testing.T) {
 
 func TestSecretAnswers_FollowTheTerms(t *testing.T) {
 	t.Parallel()
+
 	write := func(texts ...string) *commandv1.SubmitSecretAnswers {
 		c := &commandv1.SubmitSecretAnswers{Respondent: "u1"}
 		for i, text := range texts {
@@ -145,6 +152,7 @@ func TestSecretAnswers_FollowTheTerms(t *testing.T) {
 		}
 		return c
 	}
+
 	at := scenario(t, decidertest.Now)
 	at.When(write("No")).Refused("questionnaire/unknown")
 	at.Given(opened(named)...).When(write("No")).Refused("questionnaire/with-names")
@@ -155,6 +163,7 @@ func TestSecretAnswers_FollowTheTerms(t *testing.T) {
 	for i := range 5 {
 		set.Questions = append(set.Questions, &eventv1.Question{Code: "q" + strconv.Itoa(i+2), Kind: text, Text: sealed})
 	}
+
 	events[1] = set
 	at = at.Given(events...)
 	full := strings.Repeat("a", questionnaire.MostCharacters)
@@ -174,9 +183,11 @@ func TestCancel_NeedsAReason(t *testing.T) {
 
 func TestNamedAnswers_CanBeReplacedAndWithdrawn(t *testing.T) {
 	t.Parallel()
+
 	answer := func(who string, answers ...*commandv1.GivenAnswer) *commandv1.SubmitAnswers {
 		return &commandv1.SubmitAnswers{Respondent: who, Answers: answers}
 	}
+
 	said := &eventv1.AnswersSubmitted{
 		Respondent: "u1", Answers: []*eventv1.NamedAnswer{{Question: "q2", Text: sealed, By: "u1"}},
 	}
@@ -253,13 +264,16 @@ func everyone(string) bool { return true }
 
 func TestRelease_ExposesNoRespondent(t *testing.T) {
 	t.Parallel()
+
 	repeat := func(n int, options ...string) (all [][]string) { return slices.Repeat([][]string{options}, n) }
 	options := []questionnaire.Option{{Code: "1"}, {Code: "2"}, {Code: questionnaire.NoneOfThese}}
 	few, counts := eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW, eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
 	almost := eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL
+
 	exact := func(a, b, none uint32) []*eventv1.OptionCount {
 		return []*eventv1.OptionCount{{Option: "1", People: a}, {Option: "2", People: b}, {Option: "0", People: none}}
 	}
+
 	for name, c := range map[string]struct {
 		kind   eventv1.QuestionKind
 		chosen [][]string
@@ -295,18 +309,22 @@ func TestRelease_ExposesNoRespondent(t *testing.T) {
 
 func TestDraw_IsTheSameWhenPeopleExchangeAnswers(t *testing.T) {
 	t.Parallel()
+
 	all := answers([]string{"1"}, []string{"2"}, []string{"2", "1"}, []string{"1"}, []string{"2"})
 	for i := range all {
 		all[i].Answers = append(all[i].Answers, &commandv1.SecretAnswer{Question: "q2", Words: "words " + strconv.Itoa(i)})
 	}
+
 	exchanged := slices.Clone(all)
 	exchanged[0].Answers, exchanged[1].Answers = all[1].Answers, all[0].Answers
 	slices.Reverse(exchanged)
 	q := &questionnaire.State{}
+
 	was, now := q.Draw(all, everyone), q.Draw(exchanged, everyone)
 	if was.Answered != 5 || len(was.Texts) != 5 || !proto.Equal(was, now) {
 		t.Errorf("after two people exchange their answers: %v, before: %v", now, was)
 	}
+
 	forgotten := q.Draw(all, func(respondent string) bool { return respondent != "0" })
 	if forgotten.Answered != 4 || len(forgotten.Texts) != 0 {
 		t.Errorf("without one of five: %v; want four answers, and no texts of fewer than five", forgotten)

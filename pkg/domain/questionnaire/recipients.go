@@ -107,6 +107,7 @@ func (s *State) MayAnswer(respondent string, group Group) bool {
 	case eventv1.Respondents_RESPONDENTS_PRESENT:
 		return group.Takes(respondent) && group.includes(group.Present, respondent)
 	}
+
 	return group.Takes(respondent)
 }
 
@@ -121,6 +122,7 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 			added.Participants = append(added.Participants, participant)
 		}
 	}
+
 	for _, o := range c.GetOrganisations() {
 		if o.Name.GetSealed() == nil {
 			return nil, decider.Refuse("command/malformed")
@@ -133,6 +135,7 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 			Department: o.Department,
 		})
 	}
+
 	more := len(added.Participants) + len(added.Organisations) + int(added.People)
 	if more == 0 {
 		return nil, decider.Refuse("questionnaire/no-recipients")
@@ -141,6 +144,7 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 		return nil, decider.Refuse("questionnaire/too-many-recipients",
 			"most", strconv.Itoa(MostRecipients), "found", strconv.Itoa(found))
 	}
+
 	return added, nil
 }
 
@@ -153,6 +157,7 @@ func countRecipients(added *eventv1.RecipientsAdded, group Group) []*eventv1.Con
 		}
 		asked[0].People += outside
 	}
+
 	return asked
 }
 
@@ -165,10 +170,12 @@ func (s *State) addRecipients(c *commandv1.AddRecipients, group Group, now time.
 	case s.Named() && c.Recipients.GetPeople() > 0:
 		return nil, decider.Refuse("questionnaire/link-with-names")
 	}
+
 	added, err := newRecipients(s, c.Recipients, group)
 	if err != nil {
 		return nil, err
 	}
+
 	return added, nil
 }
 
@@ -181,6 +188,7 @@ func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Ti
 	if len(c.Respondents) == 0 || s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
 		return nil, decider.Refuse("questionnaire/no-recipients")
 	}
+
 	seen := map[string]bool{}
 	for _, respondent := range c.Respondents {
 		switch {
@@ -191,6 +199,7 @@ func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Ti
 		}
 		seen[respondent] = true
 	}
+
 	return &eventv1.AnswerCodesGiven{Respondents: c.Respondents}, nil
 }
 

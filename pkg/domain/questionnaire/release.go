@@ -42,10 +42,12 @@ func (s *State) Draw(sealed []SealedAnswers, counts func(respondent string) bool
 		if len(x.Answers) == 0 || !counts(x.Respondent) {
 			continue
 		}
+
 		d.Answered++
 		if x.WithCode {
 			d.WithCode++
 		}
+
 		row := Row{Constituency: x.Constituency, Answers: map[string]Given{}, evidenced: x.Evidenced}
 		for _, a := range x.Answers {
 			if a.Words != "" {
@@ -53,36 +55,45 @@ func (s *State) Draw(sealed []SealedAnswers, counts func(respondent string) bool
 				d.Texts = append(d.Texts, &commandv1.DrawnText{Question: a.Question, Text: text})
 				continue
 			}
+
 			answer := &commandv1.SecretAnswer{
 				Question: a.Question, Options: slices.Sorted(slices.Values(a.Options)), Number: a.Number,
 			}
 			row.Answers[a.Question] = Given{answer.Options, answer.Number}
 			d.Answers = append(d.Answers, answer)
+
 			if by[x.Constituency] == nil {
 				by[x.Constituency] = &commandv1.ConstituencyAnswers{Constituency: x.Constituency}
 			}
+
 			by[x.Constituency].Answers = append(by[x.Constituency].Answers, answer)
 		}
+
 		rows = append(rows, row)
 	}
+
 	d.Roles = s.countRoles(rows)
 	fewest := s.fewest()
 	texts := map[string]int{}
 	for _, t := range d.Texts {
 		texts[t.Question]++
 	}
+
 	d.Texts = slices.DeleteFunc(d.Texts, func(t *commandv1.DrawnText) bool { return texts[t.Question] < fewest })
 	slices.SortFunc(d.Answers, compareMessages)
 	slices.SortFunc(d.Texts, compareMessages)
+
 	if s.Terms.GetBreakdown() != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED {
 		for _, code := range slices.Sorted(maps.Keys(by)) {
 			slices.SortFunc(by[code].Answers, compareMessages)
 			d.Constituencies = append(d.Constituencies, by[code])
 		}
 	}
+
 	if s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS && len(rows) >= fewest {
 		d.Rows = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: s.rowsFile(rows)}}
 	}
+
 	return d
 }
 
@@ -123,6 +134,7 @@ func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
 			t.numbers = append(t.numbers, *a.Number)
 		}
 	}
+
 	return t
 }
 
@@ -132,6 +144,7 @@ func (s *State) Release(drawn *commandv1.DrawnAnswers) (all []*eventv1.QuestionR
 		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE {
 			continue
 		}
+
 		t := q.tally(drawn.Answers)
 		var texts []*eventv1.ReleasedText
 		for _, text := range drawn.Texts {
@@ -139,10 +152,12 @@ func (s *State) Release(drawn *commandv1.DrawnAnswers) (all []*eventv1.QuestionR
 				texts = append(texts, &eventv1.ReleasedText{Text: text.Text.GetSealed()})
 			}
 		}
+
 		t.people += uint32(len(texts))
 		r := q.release(t, s.fewest())
 		r.Texts = texts
 		constituencies := s.releaseConstituencies(&q, drawn)
+
 		switch s.Terms.GetBreakdown() {
 		case eventv1.Breakdown_BREAKDOWN_TOTAL_FIRST:
 			// One constituency would be the total. A bound in the total must not follow from the parts.
@@ -160,8 +175,10 @@ func (s *State) Release(drawn *commandv1.DrawnAnswers) (all []*eventv1.QuestionR
 				r.Telling, r.Constituencies = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, constituencies
 			}
 		}
+
 		all = append(all, r)
 	}
+
 	return all
 }
 
@@ -170,10 +187,12 @@ func (q *Question) release(t tally, fewest int) *eventv1.QuestionResult {
 	if int(t.people) < fewest || t.people == 0 {
 		return &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
 	}
+
 	r := &eventv1.QuestionResult{
 		Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, Answered: t.people,
 	}
 	protected := t.people < manyAnswers && fewest > 1
+
 	if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 		r.Median = Quantile(t.numbers, 1, 2)
 		if !protected {
@@ -181,6 +200,7 @@ func (q *Question) release(t tally, fewest int) *eventv1.QuestionResult {
 		}
 		return r
 	}
+
 	for _, o := range q.Options {
 		c := &eventv1.OptionCount{Option: o.Code, People: t.chose[o.Code]}
 		if protected {
@@ -193,11 +213,14 @@ func (q *Question) release(t tally, fewest int) *eventv1.QuestionResult {
 				r.Telling, r.AlmostAll = eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL, o.Code
 			}
 		}
+
 		r.Counts = append(r.Counts, c)
 	}
+
 	if r.AlmostAll != "" {
 		r.Counts = nil
 	}
+
 	return r
 }
 
@@ -219,20 +242,24 @@ func (s *State) releaseConstituencies(q *Question, drawn *commandv1.DrawnAnswers
 		if t.people < fewestToRelease {
 			continue
 		}
+
 		r, exposes := &eventv1.ConstituencyResult{Constituency: c.Constituency, Answered: t.people}, false
 		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 			r.Median = Quantile(t.numbers, 1, 2)
 		}
+
 		for _, o := range q.Options {
 			people := t.chose[o.Code]
 			few := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL && people <= 1 && t.people < manyAnswers
 			exposes = exposes || people >= t.people-1 || few
 			r.Counts = append(r.Counts, &eventv1.OptionCount{Option: o.Code, People: people})
 		}
+
 		if !exposes {
 			all = append(all, r)
 		}
 	}
+
 	slices.SortFunc(all, func(a, b *eventv1.ConstituencyResult) int { return cmp.Compare(a.Constituency, b.Constituency) })
 	return all
 }

@@ -38,12 +38,14 @@ func (s *State) DepartmentsToCompare() []string {
 	if !s.Terms.GetEvidencedRoles() || s.roleQuestion() == nil || !s.OfOrganisations() {
 		return nil
 	}
+
 	found := map[string]bool{}
 	for _, r := range s.Outside {
 		if r.Department != "" {
 			found[r.Department] = true
 		}
 	}
+
 	return slices.Sorted(maps.Keys(found))
 }
 
@@ -60,11 +62,13 @@ func (s *State) AddRoles(answers []SealedAnswers, evidenced map[string]string) {
 		listed[found]++
 		of[OutsideID(i)] = found
 	}
+
 	for _, n := range listed {
 		if n < disclosure.RegionalDepartments {
 			return
 		}
 	}
+
 	for i := range answers {
 		answers[i].Evidenced = of[answers[i].Respondent]
 	}
@@ -76,11 +80,13 @@ func namesRoles(rows []Row) bool {
 	for _, r := range rows {
 		answered[r.evidenced]++
 	}
+
 	for _, n := range answered {
 		if n < disclosure.RegionalDepartments {
 			return false
 		}
 	}
+
 	return len(answered) > 1 || answered[""] == 0 && len(rows) > 0
 }
 
@@ -92,6 +98,7 @@ func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
 	if q == nil || !slices.ContainsFunc(rows, func(r Row) bool { return r.evidenced != "" }) {
 		return nil
 	}
+
 	count := func(option string, roles ...string) (n int) {
 		for _, r := range rows {
 			if slices.Contains(roles, r.evidenced) && slices.Contains(r.Answers[q.Code].Options, option) {
@@ -100,6 +107,7 @@ func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
 		}
 		return n
 	}
+
 	tally := func(roles ...string) (answered, most int) {
 		for _, o := range q.Options {
 			n := count(o.Code, roles...)
@@ -107,10 +115,12 @@ func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
 		}
 		return answered, most
 	}
+
 	exposes := func(roles ...string) bool {
 		answered, most := tally(roles...)
 		return answered > 0 && (answered < disclosure.RegionalDepartments || most >= answered-1)
 	}
+
 	omitted, shown := []string{""}, []string(nil) // departments without a role are in no column
 	for _, evidenced := range evidencedRoles {
 		if exposes(evidenced) {
@@ -119,9 +129,11 @@ func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
 			shown = append(shown, evidenced)
 		}
 	}
+
 	for len(shown) > 0 && exposes(omitted...) {
 		omitted, shown = append(omitted, shown[0]), shown[1:]
 	}
+
 	for _, evidenced := range shown {
 		for _, o := range q.Options {
 			all = append(all, &eventv1.RoleCount{
@@ -129,5 +141,6 @@ func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
 			})
 		}
 	}
+
 	return all
 }

@@ -25,6 +25,7 @@ func declared(a eventv1.Anonymity, chosen map[string]string) (
 		}}},
 		Terms: &eventv1.QuestionnaireOpened{Anonymity: a, Respondents: listed, EvidencedRoles: true},
 	}
+
 	evidenced = map[string]string{}
 	for _, role := range []string{"", "none", "consultative", "decisive"} {
 		for _, option := range strings.Split(chosen[role], "") {
@@ -40,12 +41,14 @@ func declared(a eventv1.Anonymity, chosen map[string]string) (
 			q.Outside = append(q.Outside, r)
 		}
 	}
+
 	return q, answers, evidenced
 }
 
 // A department's declared role cannot be read from the table, nor from the difference between the table and the totals.
 func TestRoles_DeclaredBesideEvidenced(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		chosen map[string]string
 		want   string
@@ -65,6 +68,7 @@ func TestRoles_DeclaredBesideEvidenced(t *testing.T) {
 		if got := q.DepartmentsToCompare(); len(got) != len(evidenced) {
 			t.Errorf("%s: the roles of %q are needed", name, got)
 		}
+
 		q.AddRoles(answers, evidenced)
 		got, last := []string(nil), ""
 		for _, r := range q.Draw(answers, everyone).Roles {
@@ -73,10 +77,12 @@ func TestRoles_DeclaredBesideEvidenced(t *testing.T) {
 			}
 			got = append(got, r.Option+":"+strconv.Itoa(int(r.Departments)))
 		}
+
 		if text := strings.Join(got, " "); text != c.want {
 			t.Errorf("%s: %q, want %q", name, text, c.want)
 		}
 	}
+
 	q, _, _ := declared(totals, map[string]string{"none": "1122"})
 	q.Terms.EvidencedRoles = false
 	if got := q.DepartmentsToCompare(); got != nil {
@@ -88,18 +94,22 @@ func TestRoles_DeclaredBesideEvidenced(t *testing.T) {
 // their answers.
 func TestRoles_InWholeAnswers(t *testing.T) {
 	t.Parallel()
+
 	q, answers, evidenced := declared(anonymous, map[string]string{"none": "1122", "consultative": "122"})
 	q.AddRoles(answers, evidenced)
 	drawn := q.Draw(answers, everyone)
+
 	want := "evidenced_role,q1\nconsultative,1\nconsultative,2\nconsultative,2\nnone,1\nnone,1\nnone,2\nnone,2\n"
 	if got := drawn.Rows.GetClear(); got != want {
 		t.Errorf("the file is\n%s", got)
 	}
+
 	exchanged := slices.Clone(answers)
 	exchanged[0].Answers, exchanged[3].Answers = answers[3].Answers, answers[0].Answers
 	if !proto.Equal(drawn, q.Draw(exchanged, everyone)) {
 		t.Error("an exchange of answers changes the closing command")
 	}
+
 	withdrawn := func(respondent string) bool { return respondent != questionnaire.OutsideID(5) }
 	if got := q.Draw(answers, withdrawn).Rows.GetClear(); strings.Contains(got, "none") {
 		t.Errorf("two departments with a role answered, and the file names it:\n%s", got)

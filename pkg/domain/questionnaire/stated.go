@@ -37,6 +37,7 @@ func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
 		}
 		source.Questions = set.Questions
 	}
+
 	for _, q := range source.Questions {
 		at := slices.IndexFunc(c.Results, func(r *eventv1.QuestionResult) bool { return r.Question == q.Code })
 		if at < 0 {
@@ -47,6 +48,7 @@ func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
 			source.Results = append(source.Results, released)
 		}
 	}
+
 	if r := c.Reply; r != nil {
 		if _, err := time.Parse(time.DateOnly, r.Due); r.Due != "" && err != nil ||
 			r.Reply == eventv1.AnswerReply_ANSWER_REPLY_UNSPECIFIED {
@@ -54,6 +56,7 @@ func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
 		}
 		source.Reply, source.RepliedAt = &eventv1.ReplyPublished{Reply: r.Reply, Text: r.Text.GetSealed(), Due: r.Due}, r.At
 	}
+
 	return source, nil
 }
 
@@ -67,14 +70,17 @@ func FoldStated(f decider.Fact) (all []Stated) {
 			Closing: &eventv1.QuestionnaireClosed{Answered: source.People.Answered, Results: source.Results},
 			Reply:   source.Reply, ReplyText: f.Words("text", source.Reply.GetText()),
 		}
+
 		if source.ClosedAt != nil {
 			s.ClosesAt = source.ClosedAt.AsTime()
 		}
 		if source.RepliedAt != nil {
 			s.RepliedAt = source.RepliedAt.AsTime()
 		}
+
 		all = append(all, Stated{e.Session, f.Event.OccurredAt.AsTime(), source.People, s})
 	}
+
 	return all
 }
 
@@ -85,11 +91,13 @@ func (q *Question) ReleaseTotal(total *eventv1.QuestionResult) *eventv1.Question
 	if t.people < fewestToRelease {
 		return nil
 	}
+
 	for _, c := range total.Counts {
 		if t.chose[c.Option] = min(c.People, t.people); c.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
 			t.chose[c.Option] = t.people
 		}
 	}
+
 	return q.release(t, fewestToRelease)
 }
 
@@ -102,12 +110,14 @@ func (s *State) Total(q *Question) *eventv1.QuestionResult {
 		}
 		return nil
 	}
+
 	var answers []*commandv1.SecretAnswer
 	for _, of := range s.Answers {
 		for _, a := range of {
 			answers = append(answers, &commandv1.SecretAnswer{Question: a.Question, Options: a.Options})
 		}
 	}
+
 	return q.ReleaseTotal(q.release(q.tally(answers), 1))
 }
 

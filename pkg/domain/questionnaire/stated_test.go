@@ -11,15 +11,18 @@ import (
 // A client may send exact counts. The record gets only what exposes no respondent.
 func TestNewStated_RecordsOnlyReleasedTotals(t *testing.T) {
 	t.Parallel()
+
 	scale := &commandv1.NewQuestion{
 		Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE,
 		Text: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}},
 	}
+
 	total := func(question string, low, high uint32) *eventv1.QuestionResult {
 		return &eventv1.QuestionResult{Question: question, Answered: low + high, Counts: []*eventv1.OptionCount{
 			{Option: "1", People: low}, {Option: "5", People: high}, {Option: "Ada Rossi"},
 		}}
 	}
+
 	stated, err := questionnaire.NewStated(&commandv1.NewSource{
 		Questions: []*commandv1.NewQuestion{scale, scale, scale},
 		Results:   []*eventv1.QuestionResult{total("q1", 1, 3), total("q2", 1, 7), total("q3", 1, 9), total("Ada Rossi", 5, 5)},
@@ -27,6 +30,7 @@ func TestNewStated_RecordsOnlyReleasedTotals(t *testing.T) {
 	if err != nil || len(stated.Results) != 2 {
 		t.Fatalf("%v, %v", stated, err)
 	}
+
 	if r := stated.Results[0]; r.Question != "q2" || r.AlmostAll != "5" || r.Counts != nil {
 		t.Errorf("seven of eight: %v", r)
 	}

@@ -15,12 +15,14 @@ func Quantile[N integer](values []N, num, den int) float64 {
 	if len(values) == 0 {
 		return 0
 	}
+
 	sorted := slices.Sorted(slices.Values(values))
 	at := (len(sorted) - 1) * num
 	low, rest := float64(sorted[at/den]), at%den
 	if rest == 0 {
 		return low
 	}
+
 	return low + (float64(sorted[at/den+1])-low)*float64(rest)/float64(den)
 }
 
@@ -45,10 +47,12 @@ func Leik(counts []int) float64 {
 	if people == 0 || len(counts) < 2 {
 		return 0
 	}
+
 	for _, n := range counts {
 		upTo += n
 		distance += min(upTo, people-upTo)
 	}
+
 	return 1 - 2*float64(distance)/float64(people*(len(counts)-1))
 }
 
@@ -58,9 +62,11 @@ func Consensus(counts []int) float64 {
 	if people == 0 || len(counts) < 2 {
 		return 0
 	}
+
 	for i, n := range counts {
 		mean += float64(i*n) / float64(people)
 	}
+
 	consensus := 1.0
 	for i, n := range counts {
 		if n > 0 {
@@ -68,6 +74,7 @@ func Consensus(counts []int) float64 {
 			consensus += share * math.Log2(1-math.Abs(float64(i)-mean)/float64(len(counts)-1))
 		}
 	}
+
 	return consensus
 }
 
@@ -88,6 +95,7 @@ func StatusOf(counts []int) Status {
 	if len(counts) != degrees || people < fewestToRelease {
 		return NotAssessed
 	}
+
 	for status, sides := range map[Status][2]int{
 		Agreed: {counts[3] + counts[4], counts[0] + counts[1]}, Refused: {counts[0] + counts[1], counts[3] + counts[4]},
 	} {
@@ -95,6 +103,7 @@ func StatusOf(counts []int) Status {
 			return status
 		}
 	}
+
 	return Undecided
 }
 
@@ -120,13 +129,16 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 		}
 		merged = append(merged, s)
 	}
+
 	answered, asked, variance := 0, 0, 0.0
 	for _, s := range merged {
 		answered, asked = answered+s.Answered, asked+s.Asked
 	}
+
 	if answered == 0 {
 		return 0, 0, 0, false
 	}
+
 	for _, s := range merged {
 		if s.Answered == 0 { // the only stratum with answers has absorbed all others
 			continue
@@ -138,6 +150,7 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 			variance += weight * weight * unseen * p * (1 - p) / float64(s.Answered-1)
 		}
 	}
+
 	switch {
 	case answered >= asked:
 		return share, share, share, true
@@ -146,6 +159,7 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 	default: // none or all: the formula for a finite population
 		low, high = wilson(share, float64(answered*(asked-1))/float64(asked-answered))
 	}
+
 	return share, low, high, true
 }
 
@@ -169,5 +183,6 @@ func ConstituenciesDiffer(all [][]int) bool {
 			lowest, highest = min(lowest, median), max(highest, median)
 		}
 	}
+
 	return highest-lowest >= differ
 }

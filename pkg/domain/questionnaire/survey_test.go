@@ -17,15 +17,18 @@ import (
 
 func readTable(t *testing.T, name string) (all []map[string]string) {
 	t.Helper()
+
 	f, err := os.Open(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = f.Close() }()
+
 	lines, err := csv.NewReader(f).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, line := range lines[1:] {
 		row := map[string]string{}
 		for i, name := range lines[0] {
@@ -33,15 +36,18 @@ func readTable(t *testing.T, name string) (all []map[string]string) {
 		}
 		all = append(all, row)
 	}
+
 	return all
 }
 
 func readQuestions(t *testing.T) (all []questionnaire.Question) {
 	t.Helper()
+
 	data, err := os.ReadFile("../survey2025/questions.json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var questions []struct {
 		ID, Kind string
 		Options  []struct{ Code string }
@@ -53,6 +59,7 @@ func readQuestions(t *testing.T) (all []questionnaire.Question) {
 	if err := json.Unmarshal(data, &questions); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, q := range questions {
 		one := questionnaire.Question{Code: q.ID, Kind: one, AskedIf: q.AskedIf.Question, AnyOf: q.AskedIf.AnyOf}
 		if q.Kind == "several" {
@@ -63,11 +70,13 @@ func readQuestions(t *testing.T) (all []questionnaire.Question) {
 		}
 		all = append(all, one)
 	}
+
 	return all
 }
 
 func TestTables_MatchThePublishedSurvey(t *testing.T) {
 	t.Parallel()
+
 	questions, rows := readQuestions(t), []questionnaire.Row(nil)
 	for _, line := range readTable(t, "testdata/survey-answers.csv") {
 		row := questionnaire.Row{Answers: map[string]questionnaire.Given{}}
@@ -78,6 +87,7 @@ func TestTables_MatchThePublishedSurvey(t *testing.T) {
 		}
 		rows = append(rows, row)
 	}
+
 	tables, cells := questionnaire.Tables(questions, rows), readTable(t, "../survey2025/figures.csv")
 	for _, cell := range cells {
 		i := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == cell["question"] })
@@ -88,9 +98,11 @@ func TestTables_MatchThePublishedSurvey(t *testing.T) {
 			t.Errorf("%s, %s: %s of %s = %s %%, want %v", cell["question"], cell["option"], n, base, percent, cell)
 		}
 	}
+
 	if len(cells) != 104 {
 		t.Errorf("%d cells, want 104", len(cells))
 	}
+
 	areas := tables[slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == "areas" })]
 	if areas.NotAsked != 26 || areas.NotAnswered != 0 {
 		t.Errorf("areas: %d not asked and %d not answered, want 26 and 0", areas.NotAsked, areas.NotAnswered)
@@ -99,6 +111,7 @@ func TestTables_MatchThePublishedSurvey(t *testing.T) {
 
 func TestCoverage_MatchesThePublishedSurvey(t *testing.T) {
 	t.Parallel()
+
 	var units []questionnaire.Unit
 	for _, line := range readTable(t, "testdata/survey-units.csv") {
 		residents, _ := strconv.ParseUint(line["residents"], 10, 64)
@@ -107,15 +120,18 @@ func TestCoverage_MatchesThePublishedSurvey(t *testing.T) {
 			WithoutTerritory: line["territory"] == "no", Residents: residents,
 		})
 	}
+
 	in := func(area string) questionnaire.Coverage {
 		return questionnaire.CoverageOf(units, func(u questionnaire.Unit) bool {
 			return slices.Contains(append(strings.Fields(u.Area), "all"), area)
 		})
 	}
+
 	if c := in("all"); c.Answered != 61 || c.Listed != 135 || questionnaire.Percent(c.Answered, c.Listed) != 452 ||
 		c.Covered != 30_932_942 || c.Residents != 59_813_887 {
 		t.Errorf("all: %+v", c)
 	}
+
 	for area, percent := range map[string]int{
 		"north_east": 63, "north_west": 54, "centre": 30, "south": 40, "islands": 18,
 	} {
@@ -123,6 +139,7 @@ func TestCoverage_MatchesThePublishedSurvey(t *testing.T) {
 			t.Errorf("%s: %d of %d answered, want %d %%", area, c.Answered, c.Listed, percent)
 		}
 	}
+
 	for area, tenths := range map[string]int{"all": 517, "north": 649, "centre": 485, "south_islands": 387} {
 		if c := in(area); questionnaire.Percent(int(c.Covered), int(c.Residents)) != tenths {
 			t.Errorf("%s: %d of %d residents, want %d tenths of a percent", area, c.Covered, c.Residents, tenths)
@@ -132,16 +149,19 @@ func TestCoverage_MatchesThePublishedSurvey(t *testing.T) {
 
 func TestAgreement_MatchesPublishedFigures(t *testing.T) {
 	t.Parallel()
+
 	near := func(a float64, b string) bool {
 		want, err := strconv.ParseFloat(b, 64)
 		return err == nil && math.Abs(a-want) < 2e-6
 	}
+
 	for _, line := range readTable(t, "testdata/agreement.csv") {
 		var counts []int
 		for _, degree := range []string{"totally_disagree", "disagree", "neutral", "agree", "fully_agree"} {
 			n, _ := strconv.Atoi(line[degree])
 			counts = append(counts, n)
 		}
+
 		all := questionnaire.Degrees(counts)
 		quartiles := questionnaire.Quantile(all, 3, 4) - questionnaire.Quantile(all, 1, 4)
 		if !near(questionnaire.Quantile(all, 1, 2), line["median"]) || !near(quartiles, line["iqr_type7"]) ||
@@ -149,10 +169,12 @@ func TestAgreement_MatchesPublishedFigures(t *testing.T) {
 			t.Errorf("%s: median %v, quartiles %v apart, Leik %v, consensus %v", line["name"],
 				questionnaire.Quantile(all, 1, 2), quartiles, questionnaire.Leik(counts), questionnaire.Consensus(counts))
 		}
+
 		if agreed := questionnaire.StatusOf(counts) == questionnaire.Agreed; agreed != (line["convergent_75_15"] == "yes") {
 			t.Errorf("%s: agreed is %v", line["name"], agreed)
 		}
 	}
+
 	if c := questionnaire.Consensus([]int{30, 40, 210, 130, 530, 50, 10}); !near(c, "0.7256876") { // R package agrmt
 		t.Errorf("consensus of seven options: %v", c)
 	}
@@ -160,6 +182,7 @@ func TestAgreement_MatchesPublishedFigures(t *testing.T) {
 
 func TestStatus_OfRatedStatements(t *testing.T) {
 	t.Parallel()
+
 	users, others := []int{3, 2, 1, 0, 0}, []int{0, 0, 2, 15, 17}
 	for _, c := range []struct {
 		counts []int
@@ -176,6 +199,7 @@ func TestStatus_OfRatedStatements(t *testing.T) {
 			t.Errorf("%v is %q, want %q", c.counts, got, c.want)
 		}
 	}
+
 	if !questionnaire.ConstituenciesDiffer([][]int{users, others}) ||
 		questionnaire.ConstituenciesDiffer([][]int{others, others}) {
 		t.Error("medians of 1.5 and 4.5 differ, and equal ones do not")
@@ -184,6 +208,7 @@ func TestStatus_OfRatedStatements(t *testing.T) {
 
 func TestEstimate_ByStrata(t *testing.T) {
 	t.Parallel()
+
 	rounded := func(f float64) int { return int(math.Round(1000 * f)) }
 	for name, c := range map[string]struct {
 		strata []questionnaire.Stratum
@@ -201,6 +226,7 @@ func TestEstimate_ByStrata(t *testing.T) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
 	}
+
 	if _, _, _, ok := questionnaire.Estimate([]questionnaire.Stratum{{0, 0, 5}}); ok {
 		t.Error("there is an estimate without answers")
 	}

@@ -76,6 +76,7 @@ func Tables(questions []Question, rows []Row) (all []Table) {
 		if len(q.Options) == 0 {
 			continue
 		}
+
 		t, chose := Table{Question: q.Code}, map[string]int{}
 		for _, r := range rows {
 			given := r.Answers[q.Code].Options
@@ -91,11 +92,14 @@ func Tables(questions []Question, rows []Row) (all []Table) {
 				}
 			}
 		}
+
 		for _, o := range q.Options {
 			t.Options = append(t.Options, TableLine{o.Code, chose[o.Code], Percent(chose[o.Code], t.Base)})
 		}
+
 		all = append(all, t)
 	}
+
 	return all
 }
 
@@ -124,6 +128,7 @@ func Columns(questions []Question) (all []Column) {
 			all = append(all, Column{Question: q.Code})
 		}
 	}
+
 	return all
 }
 
@@ -144,6 +149,7 @@ func (r *Row) Value(questions []Question, c Column) int {
 	case slices.Contains(given.Options, c.Option):
 		return 1
 	}
+
 	return 0
 }
 
@@ -173,11 +179,14 @@ func (s *State) rowsFile(rows []Row) string {
 		if roles {
 			line = append(line, r.evidenced)
 		}
+
 		for _, c := range columns {
 			line = append(line, strconv.Itoa(r.Value(s.Questions, c)))
 		}
+
 		lines = append(lines, line)
 	}
+
 	slices.SortFunc(lines, slices.Compare)
 	var heading []string
 	if named {
@@ -186,9 +195,11 @@ func (s *State) rowsFile(rows []Row) string {
 	if roles {
 		heading = append(heading, evidencedColumn)
 	}
+
 	for _, c := range columns {
 		heading = append(heading, c.Name())
 	}
+
 	var file bytes.Buffer
 	_ = csv.NewWriter(&file).WriteAll(slices.Insert(lines, 0, heading)) // a buffer accepts every write
 	return file.String()
@@ -215,10 +226,12 @@ func CoverageOf(units []Unit, in func(Unit) bool) (c Coverage) {
 		if !in(u) {
 			continue
 		}
+
 		c.Listed++
 		if u.Answered {
 			c.Answered++
 		}
+
 		if !u.WithoutTerritory {
 			c.Residents += u.Residents
 			if u.Answered {
@@ -226,6 +239,7 @@ func CoverageOf(units []Unit, in func(Unit) bool) (c Coverage) {
 			}
 		}
 	}
+
 	return c
 }
 

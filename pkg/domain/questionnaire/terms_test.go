@@ -28,6 +28,7 @@ const (
 
 func TestNumbersAndNotes(t *testing.T) {
 	t.Parallel()
+
 	open := ask(named, group)
 	open.Questions = []*commandv1.NewQuestion{{Kind: note, Text: words}}
 	scenario(t, decidertest.Now).When(open).Refused("questionnaire/how-many-questions") // nothing to answer
@@ -36,11 +37,13 @@ func TestNumbersAndNotes(t *testing.T) {
 		{Code: "q1", Kind: note, Text: sealed}, {Code: "q2", Kind: number, Text: sealed},
 	}}
 	at := scenario(t, decidertest.Now).Given(events...)
+
 	answer := func(question string, n uint32) *commandv1.SubmitAnswers {
 		return &commandv1.SubmitAnswers{Respondent: "u1", Answers: []*commandv1.GivenAnswer{
 			{Question: question, Number: proto.Uint32(n), By: "u1"},
 		}}
 	}
+
 	at.When(answer("q1", 3)).Refused("questionnaire/answer-malformed")
 	at.When(answer("q2", questionnaire.MostNumber+1)).Refused("questionnaire/answer-malformed")
 	at.When(answer("q2", 0)).Then(&eventv1.AnswersSubmitted{Respondent: "u1", Answers: []*eventv1.NamedAnswer{
@@ -50,6 +53,7 @@ func TestNumbersAndNotes(t *testing.T) {
 
 func TestQuestionDependsOnAnEarlierOne(t *testing.T) {
 	t.Parallel()
+
 	open := ask(named, group)
 	open.Questions[1].AskedIf, open.Questions[1].AnyOf = 1, []uint32{4, 5}
 	at := scenario(t, decidertest.Now)
@@ -64,16 +68,20 @@ func TestQuestionDependsOnAnEarlierOne(t *testing.T) {
 			Constituency: "user", People: 3,
 		}},
 	})
+
 	terms[1] = set
+
 	answer := func(degree string) *commandv1.SubmitAnswers {
 		return &commandv1.SubmitAnswers{Respondent: "u1", Answers: []*commandv1.GivenAnswer{
 			{Question: "q2", Text: words, By: "u1"}, {Question: "q1", Options: []string{degree}, By: "u1"},
 		}}
 	}
+
 	at.Given(terms...).When(answer("3")).Refused("questionnaire/answer-malformed")
 	if now := at.Given(terms...).State(); !now.Questions[1].IsAsked(map[string][]string{"q1": {"5"}}) {
 		t.Error("q2 is not asked after the answer 5")
 	}
+
 	for _, wrong := range [][]uint32{{6}, nil} {
 		open.Questions[1].AnyOf = wrong
 		at.When(open).Refused("command/malformed")
@@ -82,6 +90,7 @@ func TestQuestionDependsOnAnEarlierOne(t *testing.T) {
 
 func TestPresentPeopleAnswer(t *testing.T) {
 	t.Parallel()
+
 	open := ask(named, present)
 	open.Session = "csm:s1"
 	events := opened(named)
@@ -92,11 +101,13 @@ func TestPresentPeopleAnswer(t *testing.T) {
 	}
 	at := scenario(t, decidertest.Now)
 	at.When(open).Then(events...)
+
 	degree := func(who string) *commandv1.SubmitAnswers {
 		return &commandv1.SubmitAnswers{
 			Respondent: who, Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"1"}, By: who}},
 		}
 	}
+
 	at.Given(events...).When(degree("u3")).Refused("questionnaire/not-asked")
 	at.Given(events...).When(degree("u2")).Then(&eventv1.AnswersSubmitted{
 		Respondent: "u2", Answers: []*eventv1.NamedAnswer{{Question: "q1", Options: []string{"1"}, By: "u2"}},
@@ -107,6 +118,7 @@ func TestPresentPeopleAnswer(t *testing.T) {
 // A facilitator asks two participants and four people outside the group, prints codes, and later adds another person.
 func TestListedPeopleAnswerWithCodes(t *testing.T) {
 	t.Parallel()
+
 	open := ask(totals, listed)
 	at := scenario(t, decidertest.Now)
 	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/no-recipients")
@@ -127,17 +139,21 @@ func TestListedPeopleAnswerWithCodes(t *testing.T) {
 	at = at.Given(events...)
 	codes := func(who ...string) *commandv1.GiveAnswerCodes { return &commandv1.GiveAnswerCodes{Respondents: who} }
 	at.When(codes("u1", "#4")).Then(&eventv1.AnswerCodesGiven{Respondents: []string{"u1", "#4"}})
+
 	for _, wrong := range []string{"#5", "#0", "#04", "u2", ""} {
 		at.When(codes(wrong)).Refused("questionnaire/not-asked")
 	}
+
 	at.When(codes("#1", "#1")).Refused("questionnaire/not-asked")
 	more := &commandv1.AddRecipients{Recipients: &commandv1.NewRecipients{Participants: []string{"p1"}, People: 1}}
 	at = at.Given(&eventv1.RecipientsAdded{People: 1})
 	at.When(more).Then(&eventv1.RecipientsAdded{People: 1})
 	at.When(codes("#5")).Then(&eventv1.AnswerCodesGiven{Respondents: []string{"#5"}})
+
 	if asked := at.State().Asked(); asked != 7 {
 		t.Errorf("%d people are asked, want 7", asked)
 	}
+
 	drawn := &commandv1.DrawnAnswers{Box: box.Id, Answered: 6}
 	at.When(withBox(&commandv1.CloseQuestionnaire{}, &commandv1.BoxWork{Answers: drawn})).Then(
 		&eventv1.QuestionnaireClosed{Answered: 6, Results: at.State().Release(drawn), Asked: []*eventv1.ConstituencyCount{
@@ -155,6 +171,7 @@ func TestClosingTimeCanMove(t *testing.T) {
 	move := func(days int) *commandv1.MoveClosingTime {
 		return &commandv1.MoveClosingTime{ClosesAt: timestamppb.New(decidertest.Now.AddDate(0, 0, days))}
 	}
+
 	at := scenario(t, decidertest.Now).Given(opened(totals)...)
 	moved := &eventv1.ClosingTimeMoved{ClosesAt: move(10).ClosesAt}
 	at.When(move(10)).Then(moved)
@@ -170,12 +187,14 @@ func TestWholeAnswersNeedTwentyPeopleForTexts(t *testing.T) {
 	at := scenario(t, decidertest.Now)
 	open := ask(anonymous, group)
 	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/too-few-asked")
+
 	open.Questions = open.Questions[:1]
 	if _, err := questionnaire.Decide(
 		&questionnaire.State{}, withBox(open, &commandv1.BoxWork{Box: box}), six, decidertest.Now,
 	); err != nil {
 		t.Error(err)
 	}
+
 	open.Respondents, open.Breakdown = link, totalFirst
 	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/no-constituencies")
 }
@@ -194,13 +213,16 @@ func byConstituency(people map[string]int, dissent int) (all []questionnaire.Sea
 			})
 		}
 	}
+
 	return all
 }
 
 // 14 users, 4 family members, 6 peer workers, 22 professionals and 5 directors answer.
 func TestRelease_ByConstituency(t *testing.T) {
 	t.Parallel()
+
 	people := map[string]int{"user": 14, "family": 4, "psw": 6, "professional": 22, "director": 5}
+
 	state := func(breakdown eventv1.Breakdown) *questionnaire.State {
 		return &questionnaire.State{
 			Questions: []questionnaire.Question{{
@@ -209,6 +231,7 @@ func TestRelease_ByConstituency(t *testing.T) {
 			Terms: &eventv1.QuestionnaireOpened{Anonymity: totals, Breakdown: breakdown},
 		}
 	}
+
 	released := func(
 		breakdown eventv1.Breakdown, all []questionnaire.SealedAnswers,
 	) (total uint32, constituencies string) {
@@ -220,6 +243,7 @@ func TestRelease_ByConstituency(t *testing.T) {
 		}
 		return r.Answered, strings.Join(codes, " ")
 	}
+
 	for name, c := range map[string]struct {
 		breakdown      eventv1.Breakdown
 		people         map[string]int
@@ -241,15 +265,18 @@ func TestRelease_ByConstituency(t *testing.T) {
 			t.Errorf("%s: total of %d and %q, want %d and %q", name, total, codes, c.total, c.constituencies)
 		}
 	}
+
 	// Two people of one constituency exchange their answers.
 	for _, breakdown := range []eventv1.Breakdown{totalFirst, constituenciesOnly} {
 		all := byConstituency(people, 2)
 		exchanged := slices.Clone(all)
 		slices.Reverse(exchanged)
 		i := slices.IndexFunc(exchanged, func(a questionnaire.SealedAnswers) bool { return a.Respondent == "usera" })
+
 		j := slices.IndexFunc(exchanged, func(a questionnaire.SealedAnswers) bool {
 			return a.Respondent == "userz" || a.Respondent == "usern"
 		})
+
 		exchanged[i].Answers, exchanged[j].Answers = exchanged[j].Answers, exchanged[i].Answers
 		if q := state(breakdown); !proto.Equal(q.Draw(all, everyone), q.Draw(exchanged, everyone)) {
 			t.Error("an exchange of answers changes the closing command")
@@ -259,7 +286,9 @@ func TestRelease_ByConstituency(t *testing.T) {
 
 func TestRelease_Numbers(t *testing.T) {
 	t.Parallel()
+
 	q := &questionnaire.State{Questions: []questionnaire.Question{{Code: "q1", Kind: number}}}
+
 	numbers := func(n int) (all []questionnaire.SealedAnswers) {
 		for i := range n {
 			answer := &commandv1.SecretAnswer{Question: "q1", Number: proto.Uint32(uint32(i * 10))}
@@ -269,6 +298,7 @@ func TestRelease_Numbers(t *testing.T) {
 		}
 		return all
 	}
+
 	counts := eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
 	for n, want := range map[int]*eventv1.QuestionResult{
 		4:  {Question: "q1", Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW},
@@ -284,6 +314,7 @@ func TestRelease_Numbers(t *testing.T) {
 // The file of whole answers has no order, text or respondent, and a constituency only if each one is large.
 func TestDraw_WholeAnswers(t *testing.T) {
 	t.Parallel()
+
 	q := &questionnaire.State{
 		Questions: []questionnaire.Question{
 			{Code: "q1", Kind: one, Options: []questionnaire.Option{{Code: "1"}, {Code: "2"}}},
@@ -297,19 +328,23 @@ func TestDraw_WholeAnswers(t *testing.T) {
 			{Constituency: "user", People: 5}, {Constituency: "psw", People: 6},
 		}},
 	}
+
 	all := byConstituency(map[string]int{"user": 3, "psw": 2}, 1)
 	for i := range all {
 		all[i].Answers = append(all[i].Answers, &commandv1.SecretAnswer{Question: "q4", Words: "zz"})
 	}
+
 	want := "constituency,q1,q2_1,q2_0,q3\npsw,1,-8,-8,-7\npsw,2,-7,-7,-7\nuser,1,-8,-8,-7\nuser,1,-8,-8,-7\nuser,2,-7,-7,-7\n"
 	if got := q.Draw(all, everyone).Rows.GetClear(); got != want {
 		t.Errorf("the file is\n%s", got)
 	}
+
 	later := slices.Clone(all)
 	later[0].Constituency = "family"
 	if got := q.Draw(later, everyone).Rows.GetClear(); strings.Contains(got, "family") {
 		t.Errorf("the file names the constituency of a person who joined later:\n%s", got)
 	}
+
 	q.Terms.Asked[0].People = 4
 	if got := q.Draw(all, everyone).Rows.GetClear(); strings.Contains(got, "user") {
 		t.Errorf("the file names a constituency of four people:\n%s", got)

@@ -34,6 +34,7 @@ func NewThemes(c *commandv1.NewThemes, question string) (*eventv1.ThemesRecorded
 			"themes/how-many", "most", strconv.Itoa(MostThemes), "count", strconv.Itoa(len(c.GetList())),
 		)
 	}
+
 	e := &eventv1.ThemesRecorded{Question: question, Agreement: c.Agreement}
 	for _, theme := range c.List {
 		if theme.Text.GetSealed() == nil {
@@ -41,6 +42,7 @@ func NewThemes(c *commandv1.NewThemes, question string) (*eventv1.ThemesRecorded
 		}
 		e.Themes = append(e.Themes, &eventv1.Theme{Text: theme.Text.GetSealed(), Texts: theme.Texts})
 	}
+
 	slices.SortStableFunc(e.Themes, func(a, b *eventv1.Theme) int { return cmp.Compare(b.Texts, a.Texts) })
 	return e, nil
 }
@@ -65,6 +67,7 @@ func (s *State) recordThemes(c *commandv1.RecordThemes, over bool) (proto.Messag
 	}):
 		return nil, decider.Refuse("themes/no-texts")
 	}
+
 	return NewThemes(c.Themes, c.Question)
 }
 

@@ -11,11 +11,14 @@ import (
 
 func TestThemes_AreThoseOfReleasedTexts(t *testing.T) {
 	t.Parallel()
+
 	agreement := &eventv1.CoderAgreement{Texts: 4, Same: 3, Kappa: "0.60", Low: "0.10", High: "1.00"}
 	list := []*commandv1.NewTheme{{Text: words, Texts: 1}, {Text: words, Texts: 3}}
+
 	record := func(question string, list ...*commandv1.NewTheme) *commandv1.RecordThemes {
 		return &commandv1.RecordThemes{Question: question, Themes: &commandv1.NewThemes{List: list, Agreement: agreement}}
 	}
+
 	open := scenario(t, decidertest.Now).Given(opened(totals)...)
 	open.When(record("q2", list...)).Refused("themes/too-early")
 	closed := open.Given(&eventv1.QuestionnaireClosed{Answered: 6})

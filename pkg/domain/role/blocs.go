@@ -18,6 +18,7 @@ func (c *Case) blocs() [][]int {
 	if c.broken != nil {
 		return c.blocCache
 	}
+
 	c.broken = map[string]bool{}
 	for _, b := range c.groupVoters(func(e *eventv1.Elector) string {
 		if e.Proxy != nil && !e.Proxy.Instructed {
@@ -32,6 +33,7 @@ func (c *Case) blocs() [][]int {
 			c.blocCache = append(c.blocCache, b.members)
 		}
 	}
+
 	for _, b := range c.groupVoters((*eventv1.Elector).GetMandate) {
 		if b.members = c.withBallots(b.members); c.votedAlike(b.members) {
 			c.blocCache = append(c.blocCache, b.members)
@@ -39,6 +41,7 @@ func (c *Case) blocs() [][]int {
 			c.broken[b.name] = true
 		}
 	}
+
 	return c.blocCache
 }
 
@@ -61,6 +64,7 @@ func (c *Case) groupVoters(by func(e *eventv1.Elector) string) (blocs []votingBl
 		}
 		blocs[at].members = append(blocs[at].members, i)
 	}
+
 	return blocs
 }
 

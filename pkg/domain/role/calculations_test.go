@@ -11,17 +11,21 @@ import (
 // The worked figures of the proof: "users have 6 votes, 14 are needed, any two members of staff have 14".
 func TestCalculations_CompareVotesOfEachRule(t *testing.T) {
 	t.Parallel()
+
 	const people = "u1 u2 p1 p2 p3"
+
 	weighted := func(rule string) string {
 		return `decision: {id: d1, charter: {rule: ` + rule + `}, electorate: [
 			{participant: u1, standing: binding_vote, weight: 2, ballot: for}, {participant: u2, standing: binding_vote, weight: 4, ballot: for},
 			{participant: p1, standing: binding_vote, weight: 7, ballot: for}, {participant: p2, standing: binding_vote, weight: 7, ballot: for},
 			{participant: p3, standing: binding_vote, weight: 7, ballot: against}]}`
 	}
+
 	consent := `decision: {id: d1, charter: {rule: {method: consent}}, electorate: [
 		{participant: u1, standing: consent, ballot: for}, {participant: p1, standing: consent, ballot: for}, {participant: p2, standing: consent, ballot: for}]}`
 	sole := `decision: {id: d1, charter: {rule: {method: sole, holder: p1}}, electorate: [
 		{participant: u1, standing: consulted, advice: for}, {participant: p1, standing: binding_vote, ballot: for}]}`
+
 	for _, x := range []struct{ item, who, want string }{
 		{weighted("{method: majority}"), "users:strict", "6 of 27, 14 needed, any 2 professional have 14"},
 		{weighted("{method: majority}"), "constituency:professional", "21 of 27, 14 needed, any 0  have 0"},
@@ -32,11 +36,13 @@ func TestCalculations_CompareVotesOfEachRule(t *testing.T) {
 		c := record(t, parsed(t, meeting(people, x.item))).asOf(recordedAt)["d1"]
 		all := c.Parties()
 		at := slices.IndexFunc(all, func(p role.Party) bool { return p.Who == x.who })
+
 		got := c.Calculations(all[at])
 		if len(got) != 1 {
 			t.Errorf("%s: %v, want one calculation", x.who, got)
 			continue
 		}
+
 		g := got[0]
 		if text := fmt.Sprintf("%d of %d, %d needed, any %d %s have %d", g.Votes, g.All, g.Needed, g.People, g.Constituency, g.Have); text != x.want {
 			t.Errorf("%s: %s, want %s", x.who, text, x.want)

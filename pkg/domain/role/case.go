@@ -26,8 +26,10 @@ func NewCase(d *decision.State, i *item.State, s *session.State, asOf time.Time)
 			}
 		}
 	}
+
 	c.attributeMerged()
 	l := c.listed()
+
 	// participants of the session, marked before the final index is built.
 	placed, electors := l.participants, l.electors
 	if s != nil {
@@ -39,29 +41,36 @@ func NewCase(d *decision.State, i *item.State, s *session.State, asOf time.Time)
 			})) {
 				continue // the person is listed as the participant into whom this one was merged
 			}
+
 			p := Participant{
 				ID: who, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment, SpeaksFor: seat.Sides(),
 				Away: seat.Absent,
 			}
+
 			if e := electors[who]; e != nil {
 				p.Constituency, p.EmployedByDepartment, p.SpeaksFor = e.Constituency, e.EmployedByDepartment, e.SpeaksFor
 			}
+
 			placed[p.ID] = nil
 			c.Participants = append(c.Participants, p)
 		}
 	}
+
 	for _, e := range d.Electors {
 		if _, sat := placed[e.Participant]; !sat {
 			c.Participants = append(c.Participants, Participant{ID: e.Participant, Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, SpeaksFor: e.SpeaksFor})
 		}
 	}
+
 	there := d.Unnamed()
 	if s != nil {
 		there = maxCounts(there, s.Unnamed)
 	}
+
 	for _, e := range decision.Unnamed(there) {
 		c.Participants = append(c.Participants, Participant{ID: e.Participant, Constituency: e.Constituency, Unnamed: true})
 	}
+
 	l.indexParticipants(c.Participants)
 	return c
 }
@@ -71,6 +80,7 @@ func (c *Case) attributeMerged() {
 	if len(c.Decision.Merged) == 0 {
 		return
 	}
+
 	c.ProposedBy = c.Decision.Person(c.ProposedBy)
 	c.Contributions = slices.Clone(c.Contributions)
 	for i, said := range c.Contributions {
@@ -91,5 +101,6 @@ func maxCounts(a, b map[string]uint32) map[string]uint32 {
 		}
 		most[code] = max(most[code], n)
 	}
+
 	return most
 }

@@ -28,10 +28,12 @@ func examples(t *testing.T) []worked {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var cases []worked
 	if err := json.Unmarshal(raw, &cases); err != nil {
 		t.Fatal(err)
 	}
+
 	return cases
 }
 
@@ -48,6 +50,7 @@ func (c worked) judge(t *testing.T) (outcome string, by map[string]role.Judgemen
 
 func TestJudge_MatchesPublishedExamples(t *testing.T) {
 	t.Parallel()
+
 	checked := 0
 	for _, c := range examples(t) {
 		t.Run(c.ID, func(t *testing.T) {
@@ -55,6 +58,7 @@ func TestJudge_MatchesPublishedExamples(t *testing.T) {
 			if c.Outcome != "" && outcome != c.Outcome {
 				t.Errorf("outcome %s, want %s", outcome, c.Outcome)
 			}
+
 			for _, e := range c.Expect {
 				checked++
 				got, ok := by[e.Who]
@@ -62,6 +66,7 @@ func TestJudge_MatchesPublishedExamples(t *testing.T) {
 					t.Errorf("%s is not judged", e.Who)
 					continue
 				}
+
 				if string(got.Role) != e.Role || string(got.Reason) != e.Reason {
 					t.Errorf("%s: %s %s, want %s %s", e.Who, got.Role, got.Reason, e.Role, e.Reason)
 				}
@@ -74,6 +79,7 @@ func TestJudge_MatchesPublishedExamples(t *testing.T) {
 				if e.Flag != "" && !slices.Contains(got.Flags, e.Flag) {
 					t.Errorf("%s: flags %v, want %s", e.Who, got.Flags, e.Flag)
 				}
+
 				switch want := e.Pivotal.(type) {
 				case bool:
 					if string(got.Pivotal) != map[bool]string{true: "true", false: "false"}[want] {
@@ -84,12 +90,14 @@ func TestJudge_MatchesPublishedExamples(t *testing.T) {
 						t.Errorf("%s: pivotal %s, want %s", e.Who, got.Pivotal, want)
 					}
 				}
+
 				if len(got.Evidence) == 0 {
 					t.Errorf("%s: no evidence", e.Who)
 				}
 			}
 		})
 	}
+
 	if checked < 49 {
 		t.Errorf("only %d expectations were checked", checked)
 	}
@@ -143,27 +151,32 @@ var published = []struct {
 
 func TestJudge_MatchesPublishedFigures(t *testing.T) {
 	t.Parallel()
+
 	judgements := map[string]map[string]role.Judgement{}
 	for _, c := range examples(t) {
 		_, judgements[c.ID] = c.judge(t)
 	}
+
 	for _, want := range published {
 		got, ok := judgements[want.id][want.who]
 		if !ok {
 			t.Errorf("%s %s is not judged", want.id, want.who)
 			continue
 		}
+
 		if want.power != "" && (got.Power == nil || got.Power.RatString() != want.power) {
 			t.Errorf("%s %s: power %v, want %s", want.id, want.who, got.Power, want.power)
 		}
 		if want.pivotal != "" && got.Pivotal != want.pivotal {
 			t.Errorf("%s %s: pivotal %s, want %s", want.id, want.who, got.Pivotal, want.pivotal)
 		}
+
 		for _, flag := range want.flags {
 			if !slices.Contains(got.Flags, flag) {
 				t.Errorf("%s %s: flags %v, want %s", want.id, want.who, got.Flags, flag)
 			}
 		}
+
 		if got.RoleAtDecision != want.atDecision {
 			t.Errorf("%s %s: at the decision %s, want %s", want.id, want.who, got.RoleAtDecision, want.atDecision)
 		}

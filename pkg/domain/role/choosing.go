@@ -44,23 +44,28 @@ func (c *Case) splitVoters(who []int, among func(i int) bool) (side []options.Vo
 	for _, i := range who {
 		mine[player[i]] = true
 	}
+
 	for i, v := range c.poll().Voters {
 		if among != nil && !among(i) {
 			continue
 		}
+
 		one := options.Voter{Weight: int64(v.Weight), Side: v.Constituency}
 		if mine[player[i]] {
 			side = append(side, one)
 			continue
 		}
+
 		group, met := at[player[i]]
 		if !met {
 			group = len(others)
 			at[player[i]] = group
 			others = append(others, nil)
 		}
+
 		others[group] = append(others[group], one)
 	}
+
 	return side, others
 }
 
@@ -78,13 +83,16 @@ func (f *facts) powerlessAmongOptions() bool {
 	if !f.c.isPowerless(f.x, nil) {
 		return false
 	}
+
 	voted := func(i int) bool {
 		_, cast := f.c.ballot(i)
 		return cast || f.c.tookPartInSecret(f.c.poll().Voters[i].Participant) || slices.Contains(f.x, i)
 	}
+
 	if f.c.isPowerless(f.x, voted) {
 		return true
 	}
+
 	f.addFlag("power_by_participation")
 	return false
 }
@@ -116,6 +124,7 @@ func (c *Case) powerAmongSides(who []int) chosenPower {
 		}
 		sides[i] = append(sides[i], group...)
 	}
+
 	return c.powerAgainst(side, sides)
 }
 
@@ -128,14 +137,17 @@ func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) chos
 	if found, known := c.powerCache[key]; known {
 		return found
 	}
+
 	select {
 	case <-c.Stop: // a nil channel never is ready
 		return chosenPower{later: true}
 	default:
 	}
+
 	if c.powerSteps > maxPowerSteps && !c.AllPower {
 		return chosenPower{later: true}
 	}
+
 	found := estimates.getOrCompute(key, func() chosenPower {
 		p, known := options.PowerAmong(rule, side, others, options.Seeded(estimateSeed))
 		if !known {
@@ -143,9 +155,11 @@ func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) chos
 		}
 		return chosenPower{share: p.Fraction(), estimated: p.Exact == nil, steps: p.Steps}
 	})
+
 	if c.powerCache == nil {
 		c.powerCache = map[string]chosenPower{}
 	}
+
 	c.powerCache[key] = found
 	c.powerSteps += found.steps
 	return found
@@ -163,20 +177,24 @@ func (c *Case) powerOfParty(who string) chosenPower {
 		c.powerOrder = slices.Clone(c.Parties())
 		slices.SortStableFunc(c.powerOrder, groupsFirst)
 	}
+
 	for {
 		if p, known := c.partyPowers[who]; known || len(c.powerOrder) == 0 {
 			return p
 		}
+
 		next := c.powerOrder[0]
 		c.powerOrder = c.powerOrder[1:]
 		current := c.reusedFacts // in use by the caller
 		c.reusedFacts = facts{}
 		voters := c.facts(next).powerVoters()
 		c.reusedFacts = current
+
 		if len(voters) == 0 {
 			c.partyPowers[next.Who] = chosenPower{}
 			continue
 		}
+
 		c.partyPowers[next.Who] = c.powerAmongOptions(voters)
 	}
 }
@@ -197,10 +215,12 @@ func normalizeVoters(
 		slices.SortFunc(group, byWeight)
 		return group
 	}
+
 	others = slices.Clone(others)
 	for i := range others {
 		others[i] = order(others[i])
 	}
+
 	slices.SortFunc(others, func(a, b []options.Voter) int { return slices.CompareFunc(a, b, byWeight) })
 	return order(side), others
 }
@@ -243,15 +263,19 @@ func (m *powerCache) getOrCompute(key string, find func() chosenPower) chosenPow
 	m.mu.Lock()
 	p, known := m.found[key]
 	m.mu.Unlock()
+
 	if known {
 		return p
 	}
+
 	p = find()
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.found == nil || len(m.found) >= maxCachedPowers {
 		m.found = map[string]chosenPower{}
 	}
+
 	m.found[key] = p
 	return p
 }
@@ -261,8 +285,10 @@ func (f *facts) strengthAmongOptions(j *Judgement) {
 	if f.d.Charter.GetRule() == nil || len(f.b) == 0 {
 		return
 	}
+
 	power := f.c.powerOfParty(f.party.Who)
 	j.Power = power.share
+
 	if power.later {
 		f.addFlag(PowerLater)
 	}
@@ -275,13 +301,16 @@ func (f *facts) strengthAmongOptions(j *Judgement) {
 	if f.d.Charter.GetSecret() && len(f.x) > 0 {
 		j.Pivotal = Suppressed
 	}
+
 	if len(f.x) == 0 || len(f.d.Ballots) == 0 {
 		return
 	}
+
 	rule, ballots, of := f.d.Selected(f.poll)
 	if rule.Method == options.Ranked {
 		f.addFlag(PivotalUniform)
 	}
+
 	j.Pivotal = NotPivotal
 	if f.poll.Quorate(nil) && !f.d.ShortAtOpening && options.Pivotal(rule, ballots, func(i int) bool { return slices.Contains(f.x, of[i]) }) {
 		j.Pivotal = IsPivotal
@@ -298,6 +327,7 @@ func (f *facts) successAmongOptions() string {
 	case slices.Equal(alone, slices.Sorted(slices.Values(f.d.Winners))):
 		return "yes"
 	}
+
 	return "no"
 }
 
@@ -307,6 +337,7 @@ func (f *facts) ownWinners() (ids []string, known bool) {
 	if len(f.x) == 0 {
 		return nil, false
 	}
+
 	rule, ballots, of := f.d.Selected(f.poll)
 	rule.Consent = nil // the party needs no other side's consent
 	var own []options.Ballot
@@ -315,6 +346,7 @@ func (f *facts) ownWinners() (ids []string, known bool) {
 			own = append(own, b)
 		}
 	}
+
 	alone := options.Count(rule, own)
 	return slices.Sorted(slices.Values(f.d.Names(alone.Winners))), len(own) > 0 && len(alone.Tied) == 0
 }
@@ -340,5 +372,6 @@ func (f *facts) adviceAmongOptionsAdopted() bool {
 			holds = a.SameAsOutcome
 		}
 	}
+
 	return holds && advised.Cast > 0 && len(advised.Tied) == 0 && slices.Equal(slices.Sorted(slices.Values(f.d.Names(advised.Winners))), slices.Sorted(slices.Values(f.d.Winners)))
 }

@@ -26,11 +26,13 @@ func choosing(t *rapid.T) *minutes.File {
 		for i := range rapid.IntRange(2, 4).Draw(t, "options") {
 			d.Options = append(d.Options, minutes.Option{ID: "o" + strconv.Itoa(i)})
 		}
+
 		was := d.Charter
 		d.Charter = &minutes.Charter{Rule: optionsRule(t, d)}
 		if was != nil {
 			d.Charter.Ratification, d.Charter.PrecommittedBy, d.Charter.Electorate = was.Ratification, was.PrecommittedBy, was.Electorate
 		}
+
 		d.Tally, d.TallyByConstituency, d.ClaimedConsensus, d.ClaimedOutcome = nil, nil, false, ""
 		chosen := map[string]minutes.Elector{}
 		for i := range d.Electorate {
@@ -38,17 +40,21 @@ func choosing(t *rapid.T) *minutes.File {
 			if e.Standing == minutes.StandingVeto || e.Standing == minutes.StandingConsent {
 				e.Standing = minutes.StandingBindingVote
 			}
+
 			e.Ballot, e.Advice, e.Cast = "", "", false
 			asked := e.Standing == minutes.StandingConsulted
 			if !asked && (!e.Standing.HasVote() || !mayVote(e)) || pick(t, "no ballot", 1, 8) {
 				continue
 			}
+
 			choose(t, d, e)
 			if first, ok := chosen[votingBloc(e)]; ok && !pick(t, "broken", 1, 8) {
 				e.Choices, e.Ranking = first.Choices, first.Ranking
 			}
+
 			chosen[votingBloc(e)] = *e
 		}
+
 		d.Charter.Rule.Quorum = nil
 		first := 0
 		for _, e := range d.Electorate {
@@ -56,6 +62,7 @@ func choosing(t *rapid.T) *minutes.File {
 				first++
 			}
 		}
+
 		if first >= 2 && pick(t, "quorum", 1, 8) {
 			d.Charter.Rule.Quorum = &minutes.Quorum{Count: 2}
 		}
@@ -79,12 +86,14 @@ func optionsRule(t *rapid.T, d *minutes.Decision) *minutes.Rule {
 	case minutes.MethodRanked:
 		r.Count = rapid.SampledFrom([]minutes.Counting{"", minutes.CountIRV}).Draw(t, "count")
 	}
+
 	if pick(t, "support", 1, 5) {
 		r.MinSupport = minutes.Fraction{Num: 1, Den: rapid.Int64Range(1, 3).Draw(t, "support of")}
 	}
 	if r.Count == "" && pick(t, "places", 1, 6) {
 		r.Places = 2
 	}
+
 	return r
 }
 
@@ -120,6 +129,7 @@ func exchanged(t *rapid.T, f *minutes.File) *minutes.File {
 				}
 				other[votingBloc(e)] = name
 			}
+
 			if e.Choices != nil {
 				choices := minutes.Choices{}
 				for id, n := range *e.Choices {
@@ -127,6 +137,7 @@ func exchanged(t *rapid.T, f *minutes.File) *minutes.File {
 				}
 				e.Choices = &choices
 			}
+
 			if e.Ranking != nil {
 				var order minutes.Ranking
 				for _, place := range *e.Ranking {
@@ -140,6 +151,7 @@ func exchanged(t *rapid.T, f *minutes.File) *minutes.File {
 
 func TestInvariantsHoldAmongOptions(t *testing.T) {
 	t.Parallel()
+
 	met := map[string]int{}
 	decidertest.Draws(t, 1, func(t *rapid.T) {
 		f := choosing(t)
@@ -163,6 +175,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 			d.Electorate = rapid.Permutation(d.Electorate).Draw(t, "electorate")
 			d.Options = rapid.Permutation(d.Options).Draw(t, "options turned")
 		})
+
 		normalizeVoters(t, "people and options in another order", by, judged(caseOf(t, turned)),
 			func(j role.Judgement) string {
 				if slices.Contains(j.Flags, role.PowerEstimated) { // other random profiles are drawn
@@ -176,6 +189,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 		if two.Decision.Outcome != one.Decision.Outcome {
 			met["another outcome"]++
 		}
+
 		two.Decision.Outcome, two.Decision.Winners = one.Decision.Outcome, one.Decision.Winners
 		normalizeVoters(t, "the same outcome by other ballots", by, judged(two), func(j role.Judgement) string {
 			if j.Reason == role.AdviceAdopted {
@@ -195,6 +209,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 					t.Fatalf("%s is decisive by nobody's vote: %s", p.Who, whole(j))
 				}
 			}
+
 			if j.Reason == role.TokenVote { // (f)
 				met["token"]++
 				if j.Power != nil && j.Power.Sign() != 0 || j.Pivotal == role.IsPivotal {
@@ -202,6 +217,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 				}
 			}
 		}
+
 		withoutNull(t, f, one, by, met)
 	}, func() string {
 		if met["token"] < 3 || met["decisive"] < 100 || met["another outcome"] < 10 || met["taken out"] < 1 {
@@ -209,6 +225,7 @@ func TestInvariantsHoldAmongOptions(t *testing.T) {
 		}
 		return ""
 	})
+
 	t.Log(met)
 }
 
@@ -219,19 +236,23 @@ func withoutNull(t *rapid.T, f *minutes.File, one *role.Case, by map[string]role
 	if d.Charter.Rule.MinSupport.Num > 0 || d.Charter.Rule.Quorum != nil {
 		return
 	}
+
 	for _, e := range d.Electorate {
 		if by[e.Participant].Reason != role.TokenVote || !alone(d, e) {
 			continue
 		}
+
 		rest := record(t, f).asOf(recordedAt)["d1"]
 		rest.Decision.Electors = slices.DeleteFunc(rest.Decision.Electors, func(x *eventv1.Elector) bool { return x.Participant == e.Participant })
 		delete(rest.Decision.Ballots, e.Participant)
 		now := judged(rest)
+
 		for _, p := range one.Parties() {
 			if two := now[p.Who]; !slices.Contains(p.Members, e.Participant) && two.Reason != role.Unattributable && label(by[p.Who]) != label(two) {
 				t.Fatalf("without %s, %s: %s, and with: %s", e.Participant, p.Who, whole(two), whole(by[p.Who]))
 			}
 		}
+
 		met["taken out"]++
 		return
 	}
@@ -243,6 +264,7 @@ func TestLookAhead_AmongOptions(t *testing.T) {
 	for i, code := range []string{"user", "professional", "professional"} {
 		electors = append(electors, &eventv1.Elector{Participant: "v" + strconv.Itoa(i), Constituency: code, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 	}
+
 	p, err := role.LookAhead(&eventv1.Rule{Method: eventv1.Method_METHOD_ONE, Options: 3}, electors)
 	// From choices_power.csv: one, 3 options, 3 voters.
 	if err != nil || len(p.Seats) != 3 || p.Seats[0].Index.Banzhaf.RatString() != "3/4" || len(p.Alternatives) != 0 {
@@ -254,14 +276,17 @@ func TestLookAhead_AmongOptions(t *testing.T) {
 // minute.
 func TestEqualVotersHaveEqualPowerAmongOptions(t *testing.T) {
 	t.Parallel()
+
 	var electors []*eventv1.Elector
 	for i := range 300 {
 		electors = append(electors, &eventv1.Elector{Participant: "v" + strconv.Itoa(i), Constituency: []string{"user", "family", "professional"}[i%3], Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: uint64(1 + i%2), Present: true})
 	}
+
 	p, err := role.LookAhead(&eventv1.Rule{Method: eventv1.Method_METHOD_APPROVAL, Options: 3}, electors)
 	if err != nil || len(p.Seats) != len(electors) {
 		t.Fatalf("%d seats, %v", len(p.Seats), err)
 	}
+
 	for i, s := range p.Seats {
 		if first := p.Seats[i%2].Index.Banzhaf; s.Index.Banzhaf == nil || s.Index.Banzhaf.Cmp(first) != 0 {
 			t.Fatalf("number %d has %v, and the first of the same weight %v", i, s.Index.Banzhaf, first)

@@ -33,18 +33,22 @@ func (c *Case) facts(party Party) *facts {
 		if e.GetRecused() {
 			f.addFlag("recused")
 		}
+
 		i := f.poll.Index(id)
 		if i < 0 {
 			continue
 		}
+
 		f.b = append(f.b, i)
 		if f.tookPart(id) || claim && f.poll.Voters[i].Here {
 			f.x = append(f.x, i)
 		}
 	}
+
 	if f.d.OnlyTotals() {
 		f.inferParticipants()
 	}
+
 	f.prove(f.d.OpenedSeq, f.d.CharterSeq, f.d.ClosedSeq)
 	f.prove(f.d.CorrectionSeqs()...)
 	return f
@@ -74,16 +78,19 @@ func (f *facts) tookPart(participant string) bool {
 		f.prove(b.Seq)
 		return true
 	}
+
 	if f.c.tookPartInSecret(participant) {
 		f.prove(f.d.SecretSeq)
 		return true
 	}
+
 	for _, a := range f.d.Acts {
 		if decision.IsObjection(a.Kind) && a.Objector == participant {
 			f.prove(a.Seq)
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -111,6 +118,7 @@ func (f *facts) onlyOrganisationsVoted() bool {
 		}
 		mixed = mixed || len(sides) == 0 || slices.ContainsFunc(sides, func(code string) bool { return slices.Contains(f.party.Sits, code) })
 	}
+
 	return mixed
 }
 
@@ -119,21 +127,26 @@ func (f *facts) withoutVote() Reason {
 	if len(f.b) > 0 {
 		return ""
 	}
+
 	var asked, gave, informed, here bool
 	for _, id := range f.party.Members {
 		e := f.c.findElector(id)
 		consulted := e.GetStanding() == eventv1.Standing_STANDING_CONSULTED
 		asked = asked || consulted
+
 		if a, ok := f.d.Advice[id]; ok && consulted {
 			gave = true
 			f.prove(a.Seq)
 		}
+
 		for _, said := range f.ownContributions(id) {
 			gave = gave || consulted && said.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE
 		}
+
 		informed = informed || e.GetStanding() == eventv1.Standing_STANDING_INFORMED
 		here = here || e != nil && e.Present
 	}
+
 	answered := f.answeredSources()
 	switch {
 	case asked && gave && f.adviceAdopted():
@@ -159,6 +172,7 @@ func (f *facts) adviceAdopted() bool {
 	if f.c.amongOptions() {
 		return f.adviceAmongOptionsAdopted()
 	}
+
 	adopted := f.finallyAdopted()
 	var yes, no, accepted, given int
 	for _, id := range f.party.Members {
@@ -168,6 +182,7 @@ func (f *facts) adviceAdopted() bool {
 		case eventv1.Choice_CHOICE_AGAINST:
 			no++
 		}
+
 		for _, said := range f.ownContributions(id) {
 			if said.Kind != eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE {
 				continue
@@ -178,9 +193,11 @@ func (f *facts) adviceAdopted() bool {
 			}
 		}
 	}
+
 	if yes == no {
 		return yes == 0 && 2*accepted > given
 	}
+
 	return (yes > no) == adopted
 }
 
@@ -194,6 +211,7 @@ func (f *facts) finallyAdopted() bool {
 			holds = adopted == a.SameAsOutcome
 		}
 	}
+
 	return holds
 }
 
@@ -210,6 +228,7 @@ func (f *facts) ownContributions(participant string) []Contribution {
 			mine = append(mine, c)
 		}
 	}
+
 	return mine
 }
 
@@ -227,10 +246,12 @@ func (f *facts) proxyOfOtherSide(i int) bool {
 	if p == nil || p.Instructed {
 		return false
 	}
+
 	holder := p.Constituency // the holder may be outside the room and the electorate
 	if f.c.participant(p.To) != nil {
 		holder = f.c.constituency(p.To)
 	}
+
 	return !f.party.sitsFor(holder, f.poll.Voters[i].Constituency)
 }
 
@@ -240,6 +261,7 @@ func (f *facts) powerless() bool {
 	if f.c.amongOptions() {
 		return f.powerlessAmongOptions()
 	}
+
 	index, ok := f.c.index(f.poll, f.x)
 	if !ok || !index.Null() {
 		return false
@@ -247,8 +269,10 @@ func (f *facts) powerless() bool {
 	if !f.poll.DependsOnTurnout() {
 		return true
 	}
+
 	voted := func(i int) bool { return slices.Contains(f.x, i) || f.c.votedYesOrNo(f.poll, i) }
 	among := f.poll.Among(voted)
+
 	there := func(all []int) (some []int) {
 		for _, i := range all {
 			if voted(i) {
@@ -257,14 +281,17 @@ func (f *facts) powerless() bool {
 		}
 		return some
 	}
+
 	var blocs [][]int
 	for _, bloc := range f.c.blocs() {
 		blocs = append(blocs, there(bloc))
 	}
+
 	byParticipation, err := among.Power(there(f.x), blocs)
 	if decision.OutOfReach(err) || err == nil && byParticipation.Null() {
 		return true
 	}
+
 	f.addFlag("power_by_participation")
 	return false
 }
@@ -278,6 +305,7 @@ func (f *facts) anyAct(is func(a decision.Act) bool) bool {
 			found = true
 		}
 	}
+
 	return found
 }
 
@@ -290,6 +318,7 @@ func (f *facts) byOwnElectorate(a decision.Act) bool {
 	if a.ByElectorate {
 		return true
 	}
+
 	i := f.poll.Index(a.By)
 	if i < 0 {
 		return false
@@ -297,6 +326,7 @@ func (f *facts) byOwnElectorate(a decision.Act) bool {
 	if f.c.amongOptions() {
 		return f.c.decidesAlone(i)
 	}
+
 	index, ok := f.c.index(f.poll, []int{i})
 	return ok && index.Banzhaf.Cmp(fullPower) == 0
 }
@@ -335,9 +365,11 @@ func (f *facts) decisive() Reason {
 			return f.c.findElector(f.poll.Voters[i].Participant).GetStanding() == s
 		})
 	}
+
 	vetoes := holds(eventv1.Standing_STANDING_VETO) || slices.ContainsFunc(f.x, func(i int) bool {
 		return slices.Contains(f.d.Charter.Rule.Veto, f.poll.Voters[i].Participant)
 	})
+
 	switch {
 	case holds(eventv1.Standing_STANDING_DELEGATED):
 		return DelegatedPower

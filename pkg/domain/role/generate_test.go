@@ -28,12 +28,14 @@ func file(t *rapid.T) *minutes.File {
 	d.Electorate = voters(t, f)
 	rest := bystanders(t, f, &d)
 	d.Charter = &minutes.Charter{Rule: rule(t, f, d.Electorate)}
+
 	if pick(t, "formal", 1, 5) {
 		d.Charter.Ratification = rapid.SampledFrom([]minutes.Ratification{minutes.RatificationNone, minutes.RatificationLegality, minutes.RatificationMerit}).Draw(t, "ratification")
 	}
 	if pick(t, "bound", 1, 8) {
 		d.Charter.PrecommittedBy = "dir"
 	}
+
 	switch {
 	case pick(t, "no charter", 1, 25):
 		d.Charter = nil
@@ -45,10 +47,12 @@ func file(t *rapid.T) *minutes.File {
 	default:
 		cast(t, &d)
 	}
+
 	moves(t, &d)
 	d.Electorate = append(d.Electorate, rest...)
 	d.Acts = acted(t, d.Electorate)
 	f.Items = []minutes.Item{{ID: "i1", ProposedBy: rapid.SampledFrom([]string{"", "v0", "dir"}).Draw(t, "proposer"), Contributions: spoken(t, f), Decisions: []minutes.Decision{d}}}
+
 	return f
 }
 
@@ -75,9 +79,11 @@ func voters(t *rapid.T, f *minutes.File) []minutes.Elector {
 	for i := range n {
 		e := minutes.Elector{Participant: fmt.Sprint("v", i), Standing: minutes.StandingBindingVote, Weight: 1, Present: true}
 		sits(t, f, e.Participant)
+
 		if !equal {
 			e.Weight = rapid.SampledFrom([]int64{1, 1, 2, 3, 4, 5, 9}).Draw(t, "weight")
 		}
+
 		switch rapid.SampledFrom([]string{"", "", "", "", "", "", "away", "away", "veto", "delegated", "consent", "recused", "m1", "m1", "m2"}).Draw(t, "trait") {
 		case "away":
 			e.Present = false
@@ -94,13 +100,16 @@ func voters(t *rapid.T, f *minutes.File) []minutes.Elector {
 		case "m2":
 			e.Mandate = "m2"
 		}
+
 		electors = append(electors, e)
 	}
+
 	for i := range electors {
 		if e := &electors[i]; i > 0 && !e.Recused && pick(t, "proxy", 1, 10) && electors[0].Present && electors[0].Proxy == nil {
 			e.Proxy = &minutes.Proxy{To: "v0", Instructed: rapid.Bool().Draw(t, "instructed")}
 		}
 	}
+
 	return electors
 }
 
@@ -110,12 +119,15 @@ func moves(t *rapid.T, d *minutes.Decision) {
 	if d.Charter == nil || !pick(t, "people come and go", 1, 2) {
 		return
 	}
+
 	r := d.Charter.Rule
 	d.Charter.Electorate = rapid.SampledFrom([]minutes.ElectorateRule{minutes.ElectorateHere, minutes.ElectorateGroup, minutes.ElectorateListed}).Draw(t, "who has a vote")
+
 	plain := r.Quorum == nil && len(r.Constituencies)+len(r.Veto)+len(r.RequiresFor) == 0 && r.MinMembersFor == 0 && r.Chair == "" && r.Holder == "" && r.Threshold.Kind != minutes.ThresholdVotes
 	if d.Charter.Electorate == minutes.ElectorateHere && !plain {
 		d.Charter.Electorate = minutes.ElectorateGroup
 	}
+
 	for i := range d.Electorate {
 		if e := &d.Electorate[i]; i > 0 && e.Present && e.Proxy == nil { // the first one holds the proxies
 			e.Late, e.Left = pick(t, "late", 1, 4), pick(t, "left", 1, 4)
@@ -135,6 +147,7 @@ func bystanders(t *rapid.T, f *minutes.File, d *minutes.Decision) []minutes.Elec
 		}
 		rest = append(rest, e)
 	}
+
 	f.Participants = append(f.Participants, minutes.Participant{ID: "dir", Constituency: "director"})
 	return rest
 }
@@ -147,6 +160,7 @@ func threshold(t *rapid.T, whole int64) minutes.Threshold {
 	case "votes":
 		return minutes.Threshold{Kind: minutes.ThresholdVotes, Votes: rapid.Int64Range(1, whole).Draw(t, "votes")}
 	}
+
 	return minutes.Majority
 }
 
@@ -156,6 +170,7 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 	var ids []string
 	var codes []minutes.Constituency
 	whole := int64(0)
+
 	for i, e := range electors {
 		if e.Recused {
 			continue
@@ -168,6 +183,7 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 		weight[code] += e.Weight
 		whole += e.Weight
 	}
+
 	r := &minutes.Rule{Method: rapid.SampledFrom([]minutes.Method{minutes.MethodMajority, minutes.MethodMajority, minutes.MethodMajority, minutes.MethodMajority, minutes.MethodConstituencies, minutes.MethodConstituencies, minutes.MethodUnanimity, minutes.MethodConsent, minutes.MethodSole}).Draw(t, "method")}
 	switch r.Method {
 	case minutes.MethodSole:
@@ -186,6 +202,7 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 			r.Threshold, r.Base = threshold(t, whole), base.Draw(t, "base")
 		}
 	}
+
 	if r.Method == minutes.MethodMajority || r.Method == minutes.MethodConstituencies {
 		if r.Tie = rapid.SampledFrom([]minutes.Tie{minutes.TieStatusQuo, minutes.TieChair, minutes.TieDefer}).Draw(t, "tie"); r.Tie == minutes.TieChair {
 			r.Chair = rapid.SampledFrom(ids).Draw(t, "chair")
@@ -195,9 +212,11 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 			r.MinMembersFor = rapid.Int64Range(0, int64(len(ids))).Draw(t, "members")
 		}
 	}
+
 	if pick(t, "quorum", 1, 6) {
 		r.Quorum = &minutes.Quorum{Count: rapid.Int64Range(1, int64(len(ids))).Draw(t, "count")}
 	}
+
 	return r
 }
 
@@ -213,6 +232,7 @@ func cast(t *rapid.T, d *minutes.Decision) {
 		if !mayVote(e) {
 			continue
 		}
+
 		e.Ballot = choice.Draw(t, "ballot")
 		if e.Mandate != "" && e.Ballot != "" {
 			if m, ok := mandated[e.Mandate]; ok && !pick(t, "broken", 1, 6) {
@@ -220,6 +240,7 @@ func cast(t *rapid.T, d *minutes.Decision) {
 			}
 			mandated[e.Mandate] = e.Ballot
 		}
+
 		if (i == 0 || e.Proxy != nil && !e.Proxy.Instructed) && e.Ballot != "" {
 			if free != "" && !pick(t, "split", 1, 8) {
 				e.Ballot = free
@@ -238,12 +259,14 @@ func castSecretly(t *rapid.T, f *minutes.File, d *minutes.Decision) {
 			e.Standing = minutes.StandingBindingVote
 		}
 	}
+
 	cast(t, d)
 	for i := range d.Electorate {
 		e, code := &d.Electorate[i], f.Participants[i].Constituency
 		if e.Ballot == "" {
 			continue
 		}
+
 		part := d.TallyByConstituency[code]
 		for _, sum := range []*minutes.Tally{d.Tally, &part} {
 			switch e.Ballot {
@@ -255,6 +278,7 @@ func castSecretly(t *rapid.T, f *minutes.File, d *minutes.Decision) {
 				sum.Abstain += e.Weight
 			}
 		}
+
 		d.TallyByConstituency[code] = part
 		e.Ballot, e.Cast = "", true
 	}
@@ -270,6 +294,7 @@ func spoken(t *rapid.T, f *minutes.File) []minutes.Contribution {
 		}
 		said = append(said, c)
 	}
+
 	return said
 }
 
@@ -294,8 +319,10 @@ func acted(t *rapid.T, electors []minutes.Elector) []minutes.Act {
 		case minutes.ActImplementationDue:
 			a.Due = minutes.Deadline{At: time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC), WholeDay: true}
 		}
+
 		acts = append(acts, a)
 	}
+
 	return acts
 }
 
@@ -310,6 +337,7 @@ func changed(f *minutes.File, change func(f *minutes.File, d *minutes.Decision))
 	d.Electorate = slices.Clone(d.Electorate)
 	d.Acts = slices.Clone(d.Acts)
 	change(&n, d)
+
 	return &n
 }
 

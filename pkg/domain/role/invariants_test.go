@@ -49,12 +49,14 @@ func same(name string) string { return name }
 // (a)
 func TestRoleDependsOnlyOnEventsAndRules(t *testing.T) {
 	t.Parallel()
+
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		x := record(t, file(t))
 		one := x.asOf(recordedAt)["d1"]
 		first := judged(one)
 		normalizeVoters(t, "judged again", first, judged(one), whole, same)
 		normalizeVoters(t, "folded again from the bytes", first, judged(x.asOf(recordedAt)["d1"]), whole, same)
+
 		for i := range x.log { // as restored from an archive: decoded and encoded again
 			raw, err := proto.Marshal(x.commit(i))
 			if err != nil {
@@ -62,6 +64,7 @@ func TestRoleDependsOnlyOnEventsAndRules(t *testing.T) {
 			}
 			x.log[i].raw = raw
 		}
+
 		normalizeVoters(t, "decoded and encoded once more", first, judged(x.asOf(recordedAt)["d1"]), whole, same)
 	}, nil)
 }
@@ -69,16 +72,19 @@ func TestRoleDependsOnlyOnEventsAndRules(t *testing.T) {
 // (b)
 func TestLaterEventsDoNotChangePastRoles(t *testing.T) {
 	t.Parallel()
+
 	later := 0
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		x := record(t, file(t))
 		then := closed.AddDate(0, 0, rapid.SampledFrom([]int{0, 5, 15, 30}).Draw(t, "then"))
 		before := judged(x.asOf(then)["d1"])
+
 		after := func(body proto.Message) {
 			cmd := decidertest.Command(body)
 			cmd.OccurredAt = timestamppb.New(then.Add(time.Duration(rapid.SampledFrom([]int{1, 48, 2000}).Draw(t, "hours")) * time.Hour))
 			_ = x.do(cmd) // a refused command has no effect either
 		}
+
 		after(&commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: &eventv1.ActRecorded{Kind: rapid.SampledFrom([]eventv1.ActKind{
 			eventv1.ActKind_ACT_KIND_REVERSED, eventv1.ActKind_ACT_KIND_FINAL_ACT, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED,
 		}).Draw(t, "act"), By: "dir", Objector: "v0"}})
@@ -88,6 +94,7 @@ func TestLaterEventsDoNotChangePastRoles(t *testing.T) {
 		after(&commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "dir"}}})
 		after(&commandv1.ContestMinutes{Workspace: "dsm", Decision: d1, By: "v0"})
 		normalizeVoters(t, "what came later", before, judged(x.asOf(then)["d1"]), whole, same)
+
 		if now := judged(x.asOf(then.AddDate(1, 0, 0))["d1"]); label(now["v0"]) != label(before["v0"]) {
 			later++
 		}
@@ -102,19 +109,24 @@ func TestLaterEventsDoNotChangePastRoles(t *testing.T) {
 // (c) The order of lists does not matter, and two voters of one constituency are interchangeable.
 func TestVotersOfAConstituencyAreInterchangeable(t *testing.T) {
 	t.Parallel()
+
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		f := file(t)
 		before := judged(caseOf(t, f))
+
 		turned := changed(f, func(f *minutes.File, d *minutes.Decision) {
 			f.Participants = rapid.Permutation(f.Participants).Draw(t, "participants")
 			d.Electorate = rapid.Permutation(d.Electorate).Draw(t, "electorate")
 		})
+
 		unflagged := func(j role.Judgement) string { j.Flags = slices.Sorted(slices.Values(j.Flags)); return whole(j) }
 		normalizeVoters(t, "in another order", before, judged(caseOf(t, turned)), unflagged, same)
+
 		a, b := rapid.SampledFrom(f.Participants).Draw(t, "one"), rapid.SampledFrom(f.Participants).Draw(t, "other")
 		if a.Constituency != b.Constituency || a.EmployedByDepartment != b.EmployedByDepartment {
 			return
 		}
+
 		swap := func(id string) string {
 			switch id {
 			case a.ID:
@@ -124,6 +136,7 @@ func TestVotersOfAConstituencyAreInterchangeable(t *testing.T) {
 			}
 			return id
 		}
+
 		normalizeVoters(t, "changed places", before, judged(caseOf(t, renamed(f, swap))), unflagged, swap)
 	}, nil)
 }
@@ -137,20 +150,24 @@ func renamed(f *minutes.File, to func(string) string) *minutes.File {
 		}
 		return out
 	}
+
 	return changed(f, func(f *minutes.File, d *minutes.Decision) {
 		f.Items[0].ProposedBy = to(f.Items[0].ProposedBy)
 		for i := range f.Items[0].Contributions {
 			f.Items[0].Contributions[i].By = to(f.Items[0].Contributions[i].By)
 		}
+
 		for i, e := range d.Electorate {
 			d.Electorate[i].Participant = to(e.Participant)
 			if e.Proxy != nil {
 				d.Electorate[i].Proxy = &minutes.Proxy{To: to(e.Proxy.To), Instructed: e.Proxy.Instructed}
 			}
 		}
+
 		for i, act := range d.Acts {
 			d.Acts[i].By, d.Acts[i].Objector, d.Acts[i].Owner = to(act.By), to(act.Objector), to(act.Owner)
 		}
+
 		if d.Charter != nil && d.Charter.Rule != nil {
 			c, r := *d.Charter, *d.Charter.Rule
 			c.PrecommittedBy = to(c.PrecommittedBy)
@@ -171,6 +188,7 @@ func flipped(t *rapid.T, f *minutes.File) *minutes.File {
 		}
 		return e.Participant
 	}
+
 	return changed(f, func(_ *minutes.File, d *minutes.Decision) {
 		for i := range d.Electorate {
 			e := &d.Electorate[i]
@@ -187,6 +205,7 @@ func flipped(t *rapid.T, f *minutes.File) *minutes.File {
 // (d)
 func TestFlippedBallotsWithSameOutcomeKeepRoles(t *testing.T) {
 	t.Parallel()
+
 	compared := 0
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		f := file(t)
@@ -207,6 +226,7 @@ func TestFlippedBallotsWithSameOutcomeKeepRoles(t *testing.T) {
 // (f2)
 func TestRoleIsIndependentOfBallotDirection(t *testing.T) {
 	t.Parallel()
+
 	turned := 0
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		f := file(t)
@@ -227,17 +247,20 @@ func TestRoleIsIndependentOfBallotDirection(t *testing.T) {
 // (e)
 func TestDecisiveGroupHasAMemberWithUsedVote(t *testing.T) {
 	t.Parallel()
+
 	decisive := 0
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		f := file(t)
 		c := caseOf(t, f)
 		d := f.Items[0].Decisions[0]
 		used := map[string]bool{}
+
 		for _, e := range d.Electorate {
 			binding := e.Standing != minutes.StandingConsulted && e.Standing != minutes.StandingInformed && e.Standing != minutes.StandingNone && !e.Recused
 			objected := slices.ContainsFunc(d.Acts, func(a minutes.Act) bool { return a.Objector == e.Participant })
 			used[e.Participant] = binding && (e.Ballot != "" || e.Cast || objected)
 		}
+
 		by := judged(c)
 		for _, p := range c.Parties() {
 			if by[p.Who].Role != role.Decisive {
@@ -259,17 +282,21 @@ func TestDecisiveGroupHasAMemberWithUsedVote(t *testing.T) {
 // (f) A party without power, under the rule and among those who took part, could not have changed the outcome.
 func TestPartyWithoutPowerIsNotPivotal(t *testing.T) {
 	t.Parallel()
+
 	met := map[string]int{}
 	decidertest.Draws(t, 5, func(t *rapid.T) {
 		f := file(t)
 		t.Log(minutesOf(f))
+
 		if !monotone(f.Items[0].Decisions[0].Charter) {
 			return
 		}
+
 		for _, j := range judged(caseOf(t, f)) {
 			if j.Power == nil {
 				continue
 			}
+
 			switch {
 			case j.Reason == role.TokenVote:
 				met["token"]++
@@ -309,6 +336,7 @@ func monotone(c *minutes.Charter) bool {
 // (g)
 func TestRemovingVoterWithoutPowerKeepsOtherRoles(t *testing.T) {
 	t.Parallel()
+
 	taken := 0
 	decidertest.Draws(t, 5, func(t *rapid.T) {
 		f := file(t)
@@ -317,23 +345,28 @@ func TestRemovingVoterWithoutPowerKeepsOtherRoles(t *testing.T) {
 		by := judged(c)
 		d := f.Items[0].Decisions[0]
 		var null []string
+
 		for _, e := range d.Electorate {
 			if by[e.Participant].Reason == role.TokenVote && alone(d, e) {
 				null = append(null, e.Participant)
 			}
 		}
+
 		if len(null) == 0 || len(null) == len(c.Decision.Poll().Voters) || !monotone(d.Charter) {
 			return
 		}
+
 		out := rapid.SampledFrom(null).Draw(t, "out")
 		c2 := record(t, f).asOf(recordedAt)["d1"]
 		c2.Decision.Electors = slices.DeleteFunc(c2.Decision.Electors, func(e *eventv1.Elector) bool { return e.Participant == out })
 		delete(c2.Decision.Ballots, out)
 		rest := judged(c2)
+
 		for _, p := range c.Parties() {
 			if slices.Contains(p.Members, out) {
 				continue
 			}
+
 			one, two := by[p.Who], rest[p.Who]
 			if two.Reason == role.Unattributable { // only organisations are left, and their members are unknown
 				continue
@@ -345,6 +378,7 @@ func TestRemovingVoterWithoutPowerKeepsOtherRoles(t *testing.T) {
 				t.Fatalf("without %s, %s: %s, and with: %s", out, p.Who, whole(two), whole(one))
 			}
 		}
+
 		taken++
 	}, func() string {
 		if taken < 20 {

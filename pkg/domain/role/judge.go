@@ -84,16 +84,20 @@ func (c *Case) listed() *caseIndex {
 	if c.lists != nil {
 		return c.lists
 	}
+
 	l := &caseIndex{
 		electors:     make(map[string]*eventv1.Elector, len(c.Decision.Electors)),
 		participants: make(map[string]*Participant, max(len(c.Participants), len(c.Decision.Electors))),
 	}
+
 	for _, e := range decision.Unnamed(c.Decision.Unnamed()) {
 		l.electors[e.Participant] = e
 	}
+
 	for _, e := range slices.Backward(c.Decision.Electors) { // the first entry of a participant counts
 		l.electors[e.Participant] = e
 	}
+
 	l.indexParticipants(c.Participants)
 	if secret := c.Decision.Secret.GetTookPart(); len(secret) > 0 {
 		l.inSecret = make(map[string]bool, len(secret))
@@ -101,6 +105,7 @@ func (c *Case) listed() *caseIndex {
 			l.inSecret[id] = true
 		}
 	}
+
 	c.lists = l
 	return l
 }
@@ -189,6 +194,7 @@ func (c *Case) listParties() []Party {
 	var codes []string
 	strict, broad := Party{Who: "users:strict", Sits: []string{User}, Users: true, Group: true}, Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
 	byCode := map[string]*Party{}
+
 	for i := range c.Participants {
 		p := &c.Participants[i]
 		if ids[i] = p.ID; !p.Unnamed {
@@ -200,21 +206,27 @@ func (c *Case) listParties() []Party {
 		if p.among(broad.Sits) {
 			broad.Members = append(broad.Members, p.ID)
 		}
+
 		code := p.Constituency
 		if code == "" {
 			code = "undeclared"
 		}
+
 		if byCode[code] == nil {
 			byCode[code] = &Party{Who: "constituency:" + code, Sits: []string{p.Constituency}, Undeclared: p.Constituency == "", Group: true}
 			codes = append(codes, code)
 		}
+
 		byCode[code].Members = append(byCode[code].Members, p.ID)
 	}
+
 	parties = append(parties, strict, broad)
 	slices.Sort(codes)
+
 	for _, code := range codes {
 		parties = append(parties, *byCode[code])
 	}
+
 	return parties
 }
 
@@ -253,18 +265,21 @@ func (c *Case) judgeAsRecorded(p Party) Judgement {
 			break
 		}
 	}
+
 	if j.RoleAtDecision == "" {
 		j.RoleAtDecision = j.Role
 	}
 	if !c.onlyRoles {
 		f.strength(&j)
 	}
+
 	f.addGeneralFlags(&j)
 	j.Flags = f.flags
 	if len(f.seqs) > 0 {
 		slices.Sort(f.seqs)
 		j.Evidence = slices.Clone(slices.Compact(f.seqs))
 	}
+
 	return j
 }
 
@@ -275,6 +290,7 @@ func (f *facts) addGeneralFlags(j *Judgement) {
 	}) {
 		f.addFlag("abstained")
 	}
+
 	for _, id := range f.party.Members {
 		if p := f.c.participant(id); !f.party.Group && p != nil && p.EmployedByDepartment && (p.Constituency == User || p.Constituency == Family || p.Constituency == PSW) {
 			f.addFlag("dual_capacity")
@@ -283,6 +299,7 @@ func (f *facts) addGeneralFlags(j *Judgement) {
 			f.addFlag("mandate_broken")
 		}
 	}
+
 	if f.party.Group && f.outvoted() {
 		f.addFlag("outvoted")
 	}
@@ -295,6 +312,7 @@ func (f *facts) addGeneralFlags(j *Judgement) {
 	if f.overdue() {
 		f.addFlag("not_implemented")
 	}
+
 	if f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0 && f.c.unknownCapacity() {
 		f.addFlag("capacity_incomplete")
 	}
@@ -319,6 +337,7 @@ func (f *facts) weights() (yes, no uint64) {
 			no += f.poll.Voters[i].Weight
 		}
 	}
+
 	return yes, no
 }
 
@@ -327,6 +346,7 @@ func (f *facts) overdue() bool {
 	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		return false
 	}
+
 	due := ""
 	for _, a := range f.d.Acts {
 		switch a.Kind {
@@ -337,9 +357,11 @@ func (f *facts) overdue() bool {
 			return false
 		}
 	}
+
 	if due == "" {
 		return false
 	}
+
 	end, err := decision.DueEnd(due)
 	return err == nil && !f.c.AsOf.Before(end)
 }
@@ -355,12 +377,14 @@ func (c *Case) choice(p *decision.Poll) func(i int) eventv1.Choice {
 	if p != c.pollCache {
 		return func(i int) eventv1.Choice { return c.Decision.Choice(p.Voters[i].Participant) }
 	}
+
 	if c.choices == nil {
 		c.choices = make([]eventv1.Choice, len(p.Voters))
 		for i, v := range p.Voters {
 			c.choices[i] = c.Decision.Choice(v.Participant)
 		}
 	}
+
 	return func(i int) eventv1.Choice { return c.choices[i] }
 }
 
@@ -373,10 +397,12 @@ func (c *Case) votedYesOrNo(p *decision.Poll, i int) bool {
 	if c.Decision.Secret != nil {
 		return c.tookPartInSecret(id)
 	}
+
 	switch c.Decision.Choice(id) {
 	case eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST:
 		return true
 	}
+
 	return false
 }
 
@@ -394,9 +420,11 @@ func (c *Case) quorateWithout(voters []int) bool {
 		}
 		return c.poll().Quorate(func(i int) bool { return without[i] })
 	}
+
 	if len(voters) != 1 {
 		return ask()
 	}
+
 	v := c.poll().Voters[voters[0]]
 	alike := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight}
 	quorate, known := c.quorate[alike]
@@ -407,6 +435,7 @@ func (c *Case) quorateWithout(voters []int) bool {
 		quorate = ask()
 		c.quorate[alike] = quorate
 	}
+
 	return quorate
 }
 

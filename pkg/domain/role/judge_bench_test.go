@@ -23,10 +23,12 @@ func BenchmarkJudge(b *testing.B) {
 				d.Electors = append(d.Electors, &eventv1.Elector{Participant: who, Constituency: side, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 				d.Ballots[who] = decision.Ballot{Choice: eventv1.Choice(1 + i%2), Seq: uint64(i + 1)}
 			}
+
 			b.ResetTimer()
 			for b.Loop() {
 				role.Judge(role.NewCase(d, nil, s, time.Time{}))
 			}
+
 			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N)/float64(voters), "µs/voter")
 		})
 	}

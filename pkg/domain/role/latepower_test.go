@@ -18,9 +18,11 @@ func rankedVote(voters, options int) *role.Case {
 		Phase: decision.Closed, Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Ballots: map[string]decision.Ballot{},
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_RANKED, Options: uint32(options)}},
 	}
+
 	for i := range options {
 		d.Options = append(d.Options, decision.Option{ID: fmt.Sprint("o", i)})
 	}
+
 	d.Winners = []string{"o0"}
 	for i := range voters {
 		who, side := fmt.Sprintf("p-%08x", i), []string{role.User, role.Family, "professional"}[i%3]
@@ -32,6 +34,7 @@ func rankedVote(voters, options int) *role.Case {
 		order := &eventv1.Selection{Marks: []*eventv1.Mark{{Option: d.Options[i%2].ID, Number: 1}}}
 		d.Ballots[who] = decision.Ballot{Selection: order, Seq: uint64(i + 1)}
 	}
+
 	return role.NewCase(d, nil, s, time.Time{})
 }
 
@@ -39,6 +42,7 @@ func rankedVote(voters, options int) *role.Case {
 // judged alone gets the same answer.
 func TestExpensivePowerFollowsLater(t *testing.T) {
 	t.Parallel()
+
 	now, all := role.Judge(rankedVote(41, 4)), rankedVote(41, 4)
 	all.AllPower = true
 	late := 0
@@ -50,20 +54,24 @@ func TestExpensivePowerFollowsLater(t *testing.T) {
 		if j.Role != whole.Role || j.Rule != whole.Rule || j.Pivotal != whole.Pivotal {
 			t.Errorf("%s: role %s, and %s with all figures", j.Who, j.Role, whole.Role)
 		}
+
 		if !slices.Contains(j.Flags, role.PowerLater) {
 			if j.Power == nil || j.Power.Cmp(whole.Power) != 0 {
 				t.Errorf("%s: power %v, and %v with all figures", j.Who, j.Power, whole.Power)
 			}
 			continue
 		}
+
 		late++
 		if role.IsGroup(j.Who) || j.Power != nil {
 			t.Errorf("%s: power %v is late", j.Who, j.Power)
 		}
 	}
+
 	if late < 20 || late == 41 {
 		t.Errorf("%d of 41 people get their figure later", late)
 	}
+
 	// The cache has all figures now, which must not change what a replay stores.
 	for i, j := range role.Judge(rankedVote(41, 4)) {
 		if !slices.Equal(j.Flags, now[i].Flags) {
@@ -83,6 +91,7 @@ func TestEqualVotersHavePowerAtOnce(t *testing.T) {
 	for _, e := range c.Decision.Electors {
 		e.Weight = 1
 	}
+
 	for _, j := range role.Judge(c) {
 		if j.Power == nil || slices.Contains(j.Flags, role.PowerLater) {
 			t.Errorf("%s: power %v, flags %v", j.Who, j.Power, j.Flags)

@@ -46,6 +46,7 @@ func (s *Summary) Frequent() (most []Role) {
 			most = append(most, r)
 		}
 	}
+
 	return most
 }
 
@@ -69,6 +70,7 @@ func Median(decisions []Weighted, least int) Summary {
 	if least == 0 {
 		least = LeastIncluded
 	}
+
 	s := Summary{Role: Other, Distribution: map[Role]int{}, Excluded: map[Reason]int{}}
 	weight, whole := map[Role]*big.Int{None: {}, Consultative: {}, Decisive: {}, Other: {}}, new(big.Int)
 	for _, d := range decisions {
@@ -82,6 +84,7 @@ func Median(decisions []Weighted, least int) Summary {
 		weight[d.Role].Add(weight[d.Role], w)
 		whole.Add(whole, w)
 	}
+
 	for _, r := range rolesAscending {
 		if s.Distribution[r] == 0 {
 			continue
@@ -91,6 +94,7 @@ func Median(decisions []Weighted, least int) Summary {
 		}
 		s.Best = r
 	}
+
 	half := func(w *big.Int) bool { return new(big.Int).Lsh(w, 1).Cmp(whole) >= 0 }
 	atLeast := new(big.Int).Add(weight[Consultative], weight[Decisive])
 	switch {
@@ -102,5 +106,6 @@ func Median(decisions []Weighted, least int) Summary {
 	default:
 		s.Role = None
 	}
+
 	return s
 }

@@ -21,11 +21,13 @@ func decisions(letters string) []role.Weighted {
 			'L': {Role: role.Other, Reason: role.DrawnByLot}, 'X': {Role: role.Other, Reason: role.NoDecision},
 		}[l])
 	}
+
 	return list
 }
 
 func TestMedian_IsHeldInHalfOfTheDecisions(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		letters  string
 		least    int
@@ -74,15 +76,18 @@ func TestMedian_HasRangeAndDistribution(t *testing.T) {
 
 func TestMedian_UsesWeights(t *testing.T) {
 	t.Parallel()
+
 	list := decisions("DNNN")
 	list[0].Weight = 3
 	if got := role.Median(list, 0).Role; got != role.Decisive {
 		t.Errorf("3 of 6: %s", got)
 	}
+
 	list[0].Weight = 2
 	if got := role.Median(list, 0).Role; got != role.None {
 		t.Errorf("2 of 5: %s", got)
 	}
+
 	list[0].Weight, list[1].Weight = math.MaxUint64, math.MaxUint64
 	if got := role.Median(list, 0).Role; got != role.None {
 		t.Errorf("a little less than half of very much: %s", got)
@@ -93,6 +98,7 @@ func TestMedian_UsesWeights(t *testing.T) {
 // on.
 func TestMedian_MatchesItsDefinition(t *testing.T) {
 	t.Parallel()
+
 	kinds := decisions("DCNLX")
 	rapid.Check(t, func(t *rapid.T) {
 		list := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) role.Weighted {
@@ -100,6 +106,7 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 			d.Weight = rapid.Uint64Range(0, 3).Draw(t, "weight")
 			return d
 		}), 0, 9).Draw(t, "decisions")
+
 		share := func(of ...role.Role) *big.Rat {
 			part, whole := int64(0), int64(0)
 			for _, d := range list {
@@ -112,8 +119,10 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 					part += w
 				}
 			}
+
 			return big.NewRat(part, max(whole, 1))
 		}
+
 		got := role.Median(list, 0)
 		want, half := role.None, big.NewRat(1, 2)
 		switch {
@@ -124,9 +133,11 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 		case share(role.Decisive, role.Consultative).Cmp(half) >= 0:
 			want = role.Consultative
 		}
+
 		if got.Role != want {
 			t.Fatalf("%v: %s, want %s", list, got.Role, want)
 		}
+
 		turned := role.Median(rapid.Permutation(list).Draw(t, "order"), 0)
 		if turned.Role != got.Role || turned.Best != got.Best || turned.Worst != got.Worst {
 			t.Fatalf("in another order: %+v and %+v", got, turned)

@@ -16,20 +16,24 @@ var line = regexp.MustCompile(`^R(\d+)\s+(.*?)\s*->\s*(.*)$`)
 
 func TestPackageCommentMatchesRules(t *testing.T) {
 	t.Parallel()
+
 	file, err := parser.ParseFile(token.NewFileSet(), "role.go", nil, parser.ParseComments|parser.PackageClauseOnly)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var prose []string
 	for _, text := range strings.Split(file.Doc.Text(), "\n") {
 		if m := line.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
 			prose = append(prose, fmt.Sprintf("R%s %s -> %s", m[1], m[2], strings.Join(strings.Fields(m[3]), " ")))
 		}
 	}
+
 	var table []string
 	for _, r := range role.Rules {
 		table = append(table, fmt.Sprintf("R%d %s -> %s", r.ID, r.Says, told(r.Gives)))
 	}
+
 	for i := range max(len(prose), len(table)) {
 		switch {
 		case i >= len(prose):
@@ -56,13 +60,16 @@ func told(gives []role.Given) string {
 			word := string(g.Role)
 			b.WriteString(strings.ToUpper(word[:1]) + word[1:] + " ")
 		}
+
 		b.WriteString(string(g.Reason))
 	}
+
 	return b.String()
 }
 
 func TestRulesAreOrderedWithUniqueReasons(t *testing.T) {
 	t.Parallel()
+
 	roles := map[role.Reason]role.Role{}
 	last := 0
 	for _, r := range role.Rules {
@@ -77,6 +84,7 @@ func TestRulesAreOrderedWithUniqueReasons(t *testing.T) {
 			roles[g.Reason] = g.Role
 		}
 	}
+
 	if last != 13 || len(roles) != 28 {
 		t.Errorf("%d reasons up to R%d", len(roles), last)
 	}

@@ -54,34 +54,42 @@ func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, erro
 	if err := decision.CheckRule(rule, electors); err != nil && !(decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, advises)) {
 		return nil, err
 	}
+
 	c := caseBefore(rule, electors)
 	p := &Prospect{}
 	var users *Party
 	parties := c.Parties()
+
 	if c.amongOptions() { // groups first, because the steps may not suffice for all
 		parties = slices.Clone(parties)
 		slices.SortStableFunc(parties, groupsFirst)
 	}
+
 	for _, party := range parties {
 		seat, ok, err := c.seat(party)
 		if err != nil {
 			return nil, err
 		}
+
 		if !ok {
 			continue
 		}
+
 		if party.Group {
 			p.Groups = append(p.Groups, seat)
 		} else {
 			p.Seats = append(p.Seats, seat)
 		}
+
 		if Headline(party.Who) {
 			users = &party
 		}
 	}
+
 	if users != nil && !c.amongOptions() {
 		p.Alternatives = alternatives(rule, electors, *users)
 	}
+
 	return p, nil
 }
 
@@ -114,6 +122,7 @@ func (c *Case) seat(party Party) (seat Seat, ok bool, err error) {
 			who = append(who, i)
 		}
 	}
+
 	if len(who) == 0 {
 		asked := slices.ContainsFunc(party.Members, func(id string) bool {
 			e := c.findElector(id)
@@ -121,30 +130,38 @@ func (c *Case) seat(party Party) (seat Seat, ok bool, err error) {
 		})
 		return adviserSeat(party), asked, nil
 	}
+
 	seat = Seat{Who: party.Who, Voters: len(who)}
 	if c.amongOptions() {
 		alone := c.powerAmongOptions(who)
 		seat.Estimated = alone.estimated
+
 		of := func(share *big.Rat) power.Index {
 			return power.Index{Swings: new(big.Int), Voters: 1, Winning: big.NewInt(1), Banzhaf: share}
 		}
+
 		seat.AmongOptions, seat.Index = true, of(alone.share)
 		if !party.Group {
 			return seat, alone.share != nil, nil
 		}
+
 		if among := c.powerAmongSides(who); among.share != nil {
 			index := of(among.share)
 			seat.AmongBlocs, seat.Estimated = &index, seat.Estimated || among.estimated
 		}
+
 		return seat, alone.share != nil, nil // omit the party if an estimate would take too long
 	}
+
 	if !party.Group {
 		seat.Index, err = c.singlePower(who[0])
 		return seat, true, err
 	}
+
 	if seat.Index, err = p.Power(who, c.blocs()); err != nil {
 		return seat, true, err
 	}
+
 	others := map[string][]int{}
 	var codes []string
 	for i, v := range p.Voters {
@@ -155,10 +172,12 @@ func (c *Case) seat(party Party) (seat Seat, ok bool, err error) {
 			others[v.Constituency] = append(others[v.Constituency], i)
 		}
 	}
+
 	blocs := c.blocs()
 	for _, code := range codes {
 		blocs = append(slices.Clone(blocs), others[code])
 	}
+
 	among, err := p.Power(who, blocs)
 	seat.AmongBlocs = &among
 	return seat, true, err
@@ -177,6 +196,7 @@ func (c *Case) singlePower(voter int) (power.Index, error) {
 			return all[player[i]], nil
 		}
 	}
+
 	return c.aloneCache(voter)
 }
 
@@ -187,15 +207,18 @@ func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) 
 	if !ok || err != nil {
 		return nil
 	}
+
 	if now.Voters == 0 {
 		electors = withVotesForAdvisers(rule, electors)
 	}
+
 	var rest []string
 	for _, e := range electors {
 		if decision.Binding(e.Standing) && e.Constituency != User && !slices.Contains(rest, e.Constituency) {
 			rest = append(rest, e.Constituency)
 		}
 	}
+
 	majority := &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
 	cast := eventv1.Base_BASE_CAST
 	ownMajority := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: cast}
@@ -206,9 +229,11 @@ func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) 
 		{Kind: "two_thirds", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}}, Base: cast}},
 		{Kind: "simple_majority", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: majority, Base: cast}},
 	}
+
 	if len(rest) > 0 {
 		candidates = append(candidates, Alternative{Kind: "double_majority", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{ownMajority, {Of: rest, Threshold: majority, Base: cast}}}})
 	}
+
 	var better []Alternative
 	for _, a := range candidates {
 		if proto.Equal(a.Rule, rule) || decision.CheckRule(a.Rule, electors) != nil {
@@ -220,12 +245,14 @@ func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) 
 			better = append(better, a)
 		}
 	}
+
 	slices.SortStableFunc(better, func(a, b Alternative) int {
 		if by := b.Users.AmongBlocs.Banzhaf.Cmp(a.Users.AmongBlocs.Banzhaf); by != 0 {
 			return by
 		}
 		return b.Users.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf)
 	})
+
 	return better
 }
 
@@ -239,5 +266,6 @@ func withVotesForAdvisers(rule *eventv1.Rule, electors []*eventv1.Elector) []*ev
 			voting[i].Standing = eventv1.Standing_STANDING_BINDING_VOTE
 		}
 	}
+
 	return voting
 }

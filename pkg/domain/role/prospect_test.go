@@ -23,6 +23,7 @@ func seatsAt(standing eventv1.Standing, users, professionals int) []*eventv1.Ele
 		}
 		electors = append(electors, e)
 	}
+
 	return electors
 }
 
@@ -44,23 +45,28 @@ func groupOf(t *testing.T, p *role.Prospect, who string) role.Seat {
 // none if the others vote as one.
 func TestLookAhead_ThreeUsersAmongFifteenVoters(t *testing.T) {
 	t.Parallel()
+
 	p, err := role.LookAhead(moreThan, seatsAt(eventv1.Standing_STANDING_BINDING_VOTE, 3, 12))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	users := groupOf(t, p, "users:strict")
 	if users.Voters != 3 || users.Index.Banzhaf.RatString() != "627/1024" || users.AmongBlocs.Banzhaf.RatString() != "0" {
 		t.Errorf("%d voters, power %v, among blocs %v", users.Voters, users.Index.Banzhaf, users.AmongBlocs.Banzhaf)
 	}
+
 	power := map[string]string{}
 	for _, a := range p.Alternatives {
 		power[a.Kind] = a.Users.AmongBlocs.Banzhaf.RatString()
 	}
+
 	for kind, want := range map[string]string{"users_decide": "1", "double_majority": "1/2", "users_veto": "1/2", "consent": "1/2"} {
 		if power[kind] != want {
 			t.Errorf("%s gives them %q once the others vote as one, want %s; all: %v", kind, power[kind], want, power)
 		}
 	}
+
 	if _, there := power["simple_majority"]; there {
 		t.Error("the rule at hand is proposed")
 	}
@@ -76,6 +82,7 @@ func TestLookAhead_UsersDecidingAloneHaveFullPower(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	users, others := groupOf(t, p, "users:strict"), groupOf(t, p, "constituency:professional")
 	if users.Index.Banzhaf.RatString() != "1" || others.Index.Banzhaf.Sign() != 0 || len(p.Alternatives) != 0 {
 		t.Errorf("users %v, others %v, %d alternatives", users.Index.Banzhaf, others.Index.Banzhaf, len(p.Alternatives))
@@ -85,6 +92,7 @@ func TestLookAhead_UsersDecidingAloneHaveFullPower(t *testing.T) {
 // Advisers have no power, and the alternatives give them a vote.
 func TestLookAhead_AdvisersHaveNoPower(t *testing.T) {
 	t.Parallel()
+
 	for name, electors := range map[string][]*eventv1.Elector{
 		"the others vote": seatsAt(eventv1.Standing_STANDING_CONSULTED, 3, 12),
 		"nobody votes":    seatsAt(eventv1.Standing_STANDING_CONSULTED, 3, 0),
@@ -93,6 +101,7 @@ func TestLookAhead_AdvisersHaveNoPower(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
+
 		users := groupOf(t, p, "users:strict")
 		if users.Voters != 0 || !users.Index.Null() || users.Index.Prevent().Sign() != 0 || users.Index.Initiate().Sign() != 0 || users.AmongBlocs.Banzhaf.Sign() != 0 {
 			t.Errorf("%s: the users have %+v", name, users)
@@ -104,6 +113,7 @@ func TestLookAhead_AdvisersHaveNoPower(t *testing.T) {
 			t.Errorf("%s: with a vote they would have %+v", name, p.Alternatives)
 		}
 	}
+
 	for _, e := range [][]*eventv1.Elector{nil, seatsAt(eventv1.Standing_STANDING_INFORMED, 3, 0)} {
 		if _, err := role.LookAhead(moreThan, e); decider.CodeOf(err) != "decision/nobody-votes" {
 			t.Errorf("nobody votes and nobody is asked: %v", err)
@@ -115,19 +125,23 @@ func TestLookAhead_AdvisersHaveNoPower(t *testing.T) {
 // the power under the new rule.
 func TestLookAhead_AlternativesLetAdvisersVote(t *testing.T) {
 	t.Parallel()
+
 	electors := seatsAt(eventv1.Standing_STANDING_BINDING_VOTE, 3, 5)
 	sole := seatsAt(eventv1.Standing_STANDING_CONSULTED, 3, 5)
 	for _, e := range sole {
 		e.Standing = eventv1.Standing_STANDING_CONSULTED
 	}
+
 	sole[7].Standing = eventv1.Standing_STANDING_BINDING_VOTE
 	p, err := role.LookAhead(&eventv1.Rule{Method: eventv1.Method_METHOD_SOLE, Holder: sole[7].Participant}, sole)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(p.Alternatives) < 2 {
 		t.Fatalf("%d alternatives", len(p.Alternatives))
 	}
+
 	for _, a := range p.Alternatives {
 		then, err := role.LookAhead(a.Rule, electors)
 		if err != nil {
@@ -151,6 +165,7 @@ func TestLookAhead_IsFastForLargeElectorates(t *testing.T) {
 			}
 			best = min(best, time.Since(began))
 		}
+
 		t.Logf("%d people: %v", people, best)
 		if best > 20*time.Second { // a generous limit; trying every vote of 120 people would never end
 			t.Errorf("the power of %d people takes %v", people, best)
@@ -161,14 +176,17 @@ func TestLookAhead_IsFastForLargeElectorates(t *testing.T) {
 // The power of each voter, read from one count of all, equals a separate count.
 func TestLookAhead_MatchesSeparatePowerCounts(t *testing.T) {
 	t.Parallel()
+
 	electors := seatsAt(eventv1.Standing_STANDING_BINDING_VOTE, 4, 7)
 	for i, e := range electors {
 		e.Weight = uint64(1 + i%3)
 	}
+
 	p, err := role.LookAhead(moreThan, electors)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	poll := decision.NewPoll(moreThan, electors)
 	for _, s := range p.Seats {
 		alone, err := poll.Power([]int{poll.Index(s.Who)}, nil)
@@ -176,6 +194,7 @@ func TestLookAhead_MatchesSeparatePowerCounts(t *testing.T) {
 			t.Errorf("%s: %v and %v among all, %v and %v alone (%v)", s.Who, s.Index.Banzhaf, s.Index.Shapley, alone.Banzhaf, alone.Shapley, err)
 		}
 	}
+
 	if len(p.Seats) != len(electors) {
 		t.Errorf("%d of %d people have a power", len(p.Seats), len(electors))
 	}

@@ -22,20 +22,24 @@ type meant string
 
 func (m meant) check(t *testing.T, by map[string]role.Judgement) {
 	t.Helper()
+
 	words := strings.Fields(string(m))
 	got, ok := by[words[0]]
 	if !ok {
 		t.Errorf("%s is not judged", words[0])
 		return
 	}
+
 	if have := fmt.Sprintf("%s %s %d %s", got.Who, got.Role, got.Rule, got.Reason); have != strings.Join(words[:4], " ") {
 		t.Errorf("got %s, want %s", have, m)
 	}
+
 	for _, flag := range words[4:] {
 		if slices.Contains(role.Observations(got.Flags, got.CanStop), flag[1:]) != (flag[0] == '+') {
 			t.Errorf("%s has the flags %v, want %s", got.Who, got.Flags, flag)
 		}
 	}
+
 	if got.Power == nil && (got.Rule >= 8) {
 		t.Errorf("%s was judged by rule %d and has no power", got.Who, got.Rule)
 	}
@@ -64,10 +68,12 @@ func ruled(charter, electorate, rest string) string {
 	if charter != "" {
 		item += "  charter: {" + charter + "}\n"
 	}
+
 	item += "  electorate:\n" + indent(electorate, "    ")
 	if rest != "" {
 		item += indent(rest, "  ")
 	}
+
 	return item
 }
 
@@ -317,16 +323,19 @@ func bodies(who string, speaksFor ...string) func(*role.Case) {
 
 func TestJudge_ReasonsAndFlags(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range reasons {
 		t.Run(c.name, func(t *testing.T) {
 			x := record(t, parsed(t, meeting(c.people, c.item)))
 			if c.after != nil {
 				c.after(x)
 			}
+
 			one := x.asOf(recordedAt)["d1"]
 			if c.as != nil {
 				c.as(one)
 			}
+
 			by := judged(one)
 			for _, m := range c.want {
 				m.check(t, by)
@@ -338,6 +347,7 @@ func TestJudge_ReasonsAndFlags(t *testing.T) {
 // stated collects the rules, roles, reasons and flags in the cases of this file and in the worked examples.
 func stated(t *testing.T) (gives, flags map[string]bool) {
 	t.Helper()
+
 	gives, flags = map[string]bool{}, map[string]bool{}
 	for _, c := range reasons {
 		for _, m := range c.want {
@@ -350,6 +360,7 @@ func stated(t *testing.T) (gives, flags map[string]bool) {
 			}
 		}
 	}
+
 	return gives, flags
 }
 
@@ -357,6 +368,7 @@ var flagged = regexp.MustCompile(`[fF]lag\("([a-z_]+)"\)`)
 
 func TestEveryReasonAndFlagHasACase(t *testing.T) {
 	t.Parallel()
+
 	gives, flags := stated(t)
 	for _, r := range role.Rules {
 		for _, g := range r.Gives {
@@ -365,6 +377,7 @@ func TestEveryReasonAndFlagHasACase(t *testing.T) {
 			}
 		}
 	}
+
 	known := 0
 	for _, file := range []string{"facts.go", "judge.go", "role.go", "strength.go"} {
 		source, err := os.ReadFile(file)
@@ -378,6 +391,7 @@ func TestEveryReasonAndFlagHasACase(t *testing.T) {
 			}
 		}
 	}
+
 	if known < 16 {
 		t.Errorf("only %d places that give a flag were found", known)
 	}

@@ -18,17 +18,20 @@ func (c *Case) Settled() *Case {
 	if c.settledDone {
 		return c.settled
 	}
+
 	c.settledDone = true
 	charter, late := c.Decision.SettledCharter()
 	if !late {
 		return nil
 	}
+
 	if d := c.Decision.Under(charter); d != nil {
 		c.settled = &Case{Decision: d, Contributions: c.Contributions, Replies: c.Replies, ProposedBy: c.ProposedBy,
 			ProposedSeq:  c.ProposedSeq,
 			Participants: c.Participants, AsOf: c.AsOf, Erased: c.Erased, DrawnByLot: c.DrawnByLot, Games: c.Games,
 			AllPower: c.AllPower, onlyRoles: c.onlyRoles, settledDone: true}
 	}
+
 	return c.settled
 }
 
@@ -38,12 +41,14 @@ func (c *Case) unraised(p Party, j Judgement) Judgement {
 	if settled == nil {
 		return j
 	}
+
 	if was := settled.judgeAsRecorded(p); rank[was.Role] < rank[j.Role] {
 		was.Evidence = append(was.Evidence, j.Evidence...)
 		slices.Sort(was.Evidence)
 		was.Evidence = slices.Compact(was.Evidence)
 		j = was
 	}
+
 	j.Flags = append(slices.Clone(j.Flags), RuleRewritten)
 	return j
 }

@@ -33,10 +33,12 @@ func (f *facts) answeredSource(source *eventv1.ConsultedSource) answered {
 	if !f.party.Group || f.party.Undeclared {
 		return answeredNo
 	}
+
 	asked, all := f.peopleOf(source.Asked), uint32(0)
 	for _, c := range source.Asked {
 		all += c.People
 	}
+
 	switch {
 	case f.certainlyAnswered(source):
 		return answeredYes
@@ -45,6 +47,7 @@ func (f *facts) answeredSource(source *eventv1.ConsultedSource) answered {
 	case source.Answered > all-asked: // the others alone are too few
 		return answeredYes
 	}
+
 	return answeredUnknown
 }
 
@@ -58,6 +61,7 @@ func (f *facts) peopleOf(all []*eventv1.ConstituencyCount) (people uint32) {
 			}
 		}
 	}
+
 	return people
 }
 
@@ -68,6 +72,7 @@ func (f *facts) certainlyAnswered(source *eventv1.ConsultedSource) bool {
 		if !slices.Contains(f.party.Sits, c.Constituency) {
 			return false
 		}
+
 		employed := c.Employed
 		if !decision.IsComplete(source) {
 			for _, asked := range source.Asked {
@@ -76,6 +81,7 @@ func (f *facts) certainlyAnswered(source *eventv1.ConsultedSource) bool {
 				}
 			}
 		}
+
 		return c.People > 0 && (!Headline(f.party.Who) || c.People > employed)
 	})
 }

@@ -15,9 +15,11 @@ import (
 // Five professionals decide. Before, their group had asked twelve people, three of them users.
 func TestSourcesProveAdvice(t *testing.T) {
 	t.Parallel()
+
 	count := func(code string, people, employed uint32) *eventv1.ConstituencyCount {
 		return &eventv1.ConstituencyCount{Constituency: code, People: people, Employed: employed}
 	}
+
 	asked := []*eventv1.ConstituencyCount{count("professional", 9, 9), count("user", 3, 0)}
 	for name, c := range map[string]struct {
 		source *eventv1.ConsultedSource
@@ -65,6 +67,7 @@ func TestSourcesProveAdvice(t *testing.T) {
 				Weight: 1,
 			})
 		}
+
 		facts := []*eventv1.Event{
 			eventv1.NewEvent(now, &eventv1.DecisionPosed{}),
 			eventv1.NewEvent(now, &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: &eventv1.Rule{
@@ -72,20 +75,24 @@ func TestSourcesProveAdvice(t *testing.T) {
 			}}}),
 			eventv1.NewEvent(now, opened),
 		}
+
 		if c.source != nil {
 			facts = append(
 				facts, eventv1.NewEvent(now, &eventv1.SourcesConsulted{Sources: []*eventv1.ConsultedSource{c.source}}),
 			)
 		}
+
 		for _, e := range opened.Electors {
 			facts = append(
 				facts, eventv1.NewEvent(now, &eventv1.BallotCast{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}),
 			)
 		}
+
 		facts = append(facts, eventv1.NewEvent(now, &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED}))
 		for i, e := range facts {
 			decision.Evolve(d, decider.Fact{Event: e, Seq: uint64(i + 1)})
 		}
+
 		j, known := role.JudgeOf(role.NewCase(d, nil, nil, now.AsTime()), c.who)
 		if !known || j.Role != c.role || j.Reason != c.reason {
 			t.Errorf("%s: %s is %s %s, want %s %s", name, c.who, j.Role, j.Reason, c.role, c.reason)

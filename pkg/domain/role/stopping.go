@@ -29,6 +29,7 @@ func (f *facts) stopsAlone() bool {
 	if len(f.b) == 0 || f.c.amongOptions() {
 		return false
 	}
+
 	return decision.ByObjection(rule) || rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY || slices.ContainsFunc(f.b,
 		func(i int) bool {
 			id := f.poll.Voters[i].Participant

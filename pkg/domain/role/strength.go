@@ -49,20 +49,24 @@ func (c *Case) Strength(party Party) Strength {
 			s.Ballots++
 		}
 	}
+
 	if c.amongOptions() { // for several options, margin, Prevent and Initiate are undefined
 		s.Success = f.successAmongOptions()
 		s.Seconds, s.SecondsAll, s.Voice = f.voice()
 		s.AdviceGiven, s.AdviceAnswered = f.responses()
 		return s
 	}
+
 	if who := f.powerVoters(); len(who) > 0 && f.d.Charter.GetRule() != nil {
 		if index, ok := c.index(f.poll, who); ok {
 			s.Prevent, s.Initiate = index.Prevent(), index.Initiate()
 		}
 	}
+
 	s.Margin, s.Success = f.margin(), f.success()
 	s.Seconds, s.SecondsAll, s.Voice = f.voice()
 	s.AdviceGiven, s.AdviceAnswered = f.responses()
+
 	return s
 }
 
@@ -122,6 +126,7 @@ func (f *facts) originalWeights() (yes, no uint64) {
 			no += f.poll.Voters[i].Weight
 		}
 	}
+
 	return yes, no
 }
 
@@ -139,6 +144,7 @@ func (f *facts) objectionDismissed(objector string) bool {
 			aside = false
 		}
 	}
+
 	return aside
 }
 
@@ -151,6 +157,7 @@ func (f *facts) voice() (seconds, all int, voice float64) {
 			seconds += int(said.Seconds)
 		}
 	}
+
 	members, everyone := 0, 0
 	for _, p := range f.c.Participants {
 		if e := f.c.findElector(p.ID); e != nil && !e.Present {
@@ -161,9 +168,11 @@ func (f *facts) voice() (seconds, all int, voice float64) {
 			members++
 		}
 	}
+
 	if all == 0 || members == 0 {
 		return seconds, all, 0
 	}
+
 	return seconds, all, float64(seconds) * float64(everyone) / (float64(all) * float64(members))
 }
 
@@ -180,6 +189,7 @@ func (f *facts) responses() (given, answered int) {
 			answered++
 		}
 	}
+
 	return given, answered
 }
 
@@ -199,9 +209,11 @@ func (f *facts) strength(j *Judgement) {
 		f.strengthAmongOptions(j)
 		return
 	}
+
 	if f.d.Charter.GetRule() == nil || len(f.b) == 0 {
 		return
 	}
+
 	if index, ok := f.c.index(f.poll, f.powerVoters()); ok {
 		j.Power = index.Banzhaf
 		if f.party.Group {
@@ -213,6 +225,7 @@ func (f *facts) strength(j *Judgement) {
 			f.addFlag(Weak)
 		}
 	}
+
 	j.CanStop = j.RoleAtDecision == Decisive && f.stopsAlone()
 	if len(f.x) > 0 {
 		j.Pivotal = f.pivotal()
@@ -226,15 +239,18 @@ func (f *facts) pivotal() Pivotal {
 	if len(f.d.Ballots) == 0 {
 		return ""
 	}
+
 	pivotal := false
 	if len(f.x) == 1 {
 		pivotal = f.c.pivotalEach(f.poll)[f.x[0]]
 	} else {
 		pivotal = f.poll.Pivotal(f.c.choice(f.poll), f.x)
 	}
+
 	if pivotal {
 		return IsPivotal
 	}
+
 	return NotPivotal
 }
 
@@ -244,6 +260,7 @@ func (f *facts) pivotalBySecret() Pivotal {
 	if !f.party.Group || !f.c.Publishable() {
 		return Suppressed
 	}
+
 	var codes []string
 	in := map[int]bool{}
 	for _, i := range f.b {
@@ -252,14 +269,17 @@ func (f *facts) pivotalBySecret() Pivotal {
 			codes = append(codes, code)
 		}
 	}
+
 	for i, v := range f.poll.Voters {
 		if slices.Contains(codes, v.Constituency) && !in[i] {
 			return Suppressed
 		}
 	}
+
 	if f.poll.PivotalOfTotals(f.d.Secret, codes) {
 		return IsPivotal
 	}
+
 	return NotPivotal
 }
 
@@ -273,10 +293,12 @@ func (c *Case) Publishable() bool {
 	if t == nil || len(t.ByConstituency) == 0 {
 		return false
 	}
+
 	size := map[string]int{}
 	for _, v := range c.poll().Voters {
 		size[v.Constituency]++
 	}
+
 	for code, n := range size {
 		part := t.ByConstituency[code]
 		if n < smallestPublishable || part == nil {
@@ -287,6 +309,7 @@ func (c *Case) Publishable() bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -302,6 +325,7 @@ func (c *Case) index(p *decision.Poll, who []int) (power.Index, bool) {
 	if c.indexFailed {
 		return power.Index{}, false
 	}
+
 	if c.indexCache == nil {
 		game, player := p.Game(c.blocs()...)
 		all, err := c.Games.All(game)
@@ -311,26 +335,32 @@ func (c *Case) index(p *decision.Poll, who []int) (power.Index, bool) {
 		}
 		c.indexCache, c.playerCache = all, player
 	}
+
 	at := c.playerCache[who[0]]
 	if !slices.ContainsFunc(who, func(i int) bool { return c.playerCache[i] != at }) {
 		return c.indexCache[at], true
 	}
+
 	var digits []byte
 	for _, i := range who {
 		digits = binary.AppendUvarint(digits, uint64(i))
 	}
+
 	key := string(digits)
 	if index, known := c.groupCache[key]; known {
 		return index, true
 	}
+
 	game, player := p.Game(append(slices.Clone(c.blocs()), who)...)
 	index, err := c.Games.Of(game, player[who[0]])
 	if err != nil {
 		return power.Index{}, false
 	}
+
 	if c.groupCache == nil {
 		c.groupCache = map[string]power.Index{}
 	}
+
 	c.groupCache[key] = index
 	return index, true
 }

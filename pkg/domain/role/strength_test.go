@@ -17,6 +17,7 @@ func strengthOf(t *testing.T, c *role.Case, who string) role.Strength {
 			return c.Strength(p)
 		}
 	}
+
 	t.Fatalf("%s is not judged", who)
 	return role.Strength{}
 }
@@ -28,6 +29,7 @@ func strength(t *testing.T, people, item, who string) role.Strength {
 
 func TestStrength_MarginOfGroups(t *testing.T) {
 	t.Parallel()
+
 	margin := map[string]int{"R07 users:strict": 0, "R08 users:strict": 1, "R08 u1": 1, "R05 users:strict": 1, "R06 users:strict": 1, "R11 u3": 1, "R11 u1": 0,
 		"R14 users:strict": 0, "R18 users:strict": 0, "R13 users:strict": 0}
 	for _, c := range examples(t) {
@@ -35,6 +37,7 @@ func TestStrength_MarginOfGroups(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, who := range []string{"users:strict", "u1", "u3"} {
 			want, ok := margin[c.ID+" "+who]
 			if !ok {
@@ -45,6 +48,7 @@ func TestStrength_MarginOfGroups(t *testing.T) {
 			}
 		}
 	}
+
 	two := ruled(majority, vote("for", "u1", "u2", "u3")+vote("against", "p1"), "")
 	// 3:1 becomes 2:2, and a tie rejects.
 	if got := strength(t, "u1 u2 u3 p1", two, "users:strict"); got.Margin != 1 || got.Ballots != 3 {
@@ -53,6 +57,7 @@ func TestStrength_MarginOfGroups(t *testing.T) {
 	if got := strength(t, "u1 u2 u3 p1", two, "constituency:professional"); got.Margin != 0 || got.Ballots != 1 {
 		t.Errorf("%d of %d ballots", got.Margin, got.Ballots)
 	}
+
 	deferred := ruled(majority, vote("for", "u1", "u2"), acts("kind: deferred"))
 	if got := strength(t, "u1 u2", deferred, "users:strict"); got.Margin != 0 {
 		t.Errorf("no ballots would have changed what was put off: %d", got.Margin)
@@ -65,6 +70,7 @@ func TestStrength_CountsOnlyCastBallots(t *testing.T) {
 	if got := strength(t, "u1 p1", claimed, "users:strict"); got.Ballots != 0 || got.Success != "" || got.Margin != 0 {
 		t.Errorf("of a claim: %+v", got)
 	}
+
 	secret := ruled("secret: true, "+majority, asked("u1", "binding_vote", "cast: true")+asked("u2", "binding_vote", "")+asked("p1", "binding_vote", "cast: true"), "tally: {for: 2, against: 0}")
 	if got := strength(t, "u1 u2 p1", secret, "users:strict"); got.Ballots != 1 || got.Success != "" || got.Margin != 0 {
 		t.Errorf("of a secret ballot: %+v", got)
@@ -73,6 +79,7 @@ func TestStrength_CountsOnlyCastBallots(t *testing.T) {
 
 func TestStrength_ColemanPowers(t *testing.T) {
 	t.Parallel()
+
 	// Two users and one professional, with two votes needed. The winning coalitions are {uu}, {up}, {up} and {uup}.
 	item := ruled(majority, vote("for", "u1", "u2", "p1"), "")
 	if got := strength(t, "u1 u2 p1", item, "u1"); got.Prevent.RatString() != "1/2" || got.Initiate.RatString() != "1/2" {
@@ -81,6 +88,7 @@ func TestStrength_ColemanPowers(t *testing.T) {
 	if got := strength(t, "u1 u2 p1", item, "users:strict"); got.Prevent.RatString() != "1" || got.Initiate.RatString() != "1" {
 		t.Errorf("two of three together: prevent %v, initiate %v", got.Prevent, got.Initiate)
 	}
+
 	veto := ruled("rule: {method: majority, veto: [u1]}", vote("for", "u1", "p1", "p2"), "")
 	if got := strength(t, "u1 p1 p2", veto, "u1"); got.Prevent.RatString() != "1" || got.Initiate.RatString() != "3/5" {
 		t.Errorf("with a veto: prevent %v, initiate %v", got.Prevent, got.Initiate)
@@ -102,6 +110,7 @@ func TestStrength_VoiceIsRelativeToPeoplePresent(t *testing.T) {
 			t.Errorf("%s: voice %v of %d s, want %v", who, got.Voice, got.SecondsAll, want)
 		}
 	}
+
 	if got := strength(t, "u1 p1", ruled(majority, vote("for", "u1", "p1"), ""), "u1"); got.Voice != 0 || got.SecondsAll != 0 {
 		t.Errorf("nothing was measured: %+v", got)
 	}
@@ -109,11 +118,13 @@ func TestStrength_VoiceIsRelativeToPeoplePresent(t *testing.T) {
 
 func TestStrength_AnswersCountWithinThirtyDays(t *testing.T) {
 	t.Parallel()
+
 	item := "contributions:\n  - {by: u1, kind: advice}\n  - {by: u1, kind: proposal}\n  - {by: u1, kind: statement}\n  - {by: p1, kind: statement, answers: 1, reply: refused}\n  - {by: u1, kind: statement, answers: 2}\n" +
 		ruled(majority, vote("for", "p1")+asked("u1", "consulted", ""), "")
 	if got := strength(t, "u1 p1", item, "u1"); got.AdviceGiven != 2 || got.AdviceAnswered != 1 {
 		t.Errorf("answered %d of %d", got.AdviceAnswered, got.AdviceGiven)
 	}
+
 	x := record(t, parsed(t, meeting("u1 p1", item)))
 	for days, want := range map[int]int{30: 2, 31: 1} {
 		c := x.asOf(recordedAt)["d1"]
@@ -136,6 +147,7 @@ func TestStrength_SuccessIsAgreementWithTheOutcome(t *testing.T) {
 			t.Errorf("%s: %q, want %q", who, got, want)
 		}
 	}
+
 	if got := strength(t, "u1 u2 p1 p2 p3", ruled(majority, vote("for", "u1")+vote("against", "u2", "p1"), ""), "users:strict").Success; got != "" {
 		t.Errorf("an even group: %q", got)
 	}
@@ -143,6 +155,7 @@ func TestStrength_SuccessIsAgreementWithTheOutcome(t *testing.T) {
 
 func TestStrength_DismissedObjectionIsNoSuccess(t *testing.T) {
 	t.Parallel()
+
 	consent := "rule: {method: consent}"
 	ballots := asked("u1", "consent", "ballot: against") + asked("u2", "consent", "present: false") + asked("p1", "consent", "ballot: for") + asked("p2", "consent", "ballot: for")
 	for what, then := range map[string]struct{ acts, users, objector string }{
@@ -165,6 +178,7 @@ func TestStrength_DismissedObjectionIsNoSuccess(t *testing.T) {
 // how much the users' wishes count.
 func TestLostApart_DetectsDifferentWishes(t *testing.T) {
 	t.Parallel()
+
 	differ := func(professionals string) bool {
 		f, err := minutes.Parse("minutes.yaml", []byte(`
 format: tavolo-minutes/1
@@ -193,16 +207,20 @@ items:
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		c, parties := record(t, f).asOf(recordedAt)["d1"], map[string]role.Party{}
 		for _, p := range c.Parties() {
 			parties[p.Who] = p
 		}
+
 		users, others := parties["users:strict"], parties["constituency:professional"]
 		if c.Success(users) != "no" || c.Success(others) != "no" {
 			t.Fatalf("neither got its way: %q %q", c.Success(users), c.Success(others))
 		}
+
 		return c.LostApart(users, others)
 	}
+
 	if !differ("dom") || differ("sab") {
 		t.Errorf("two options: %v, the same one: %v", differ("dom"), differ("sab"))
 	}

@@ -45,12 +45,14 @@ func record(t rapid.TB, f *minutes.File) *table {
 	for _, p := range f.Participants {
 		ids[p.ID] = p.ID
 	}
+
 	for _, s := range minutes.Steps(f, &minutes.Recorded{}, ids) {
 		s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 		if err := x.do(s.Command); err != nil {
 			t.Fatalf("%s: %v", s.Path, err)
 		}
 	}
+
 	return x
 }
 
@@ -66,16 +68,19 @@ func (x *table) do(cmd *commandv1.Command) error {
 	if err != nil {
 		return err
 	}
+
 	a, _ := x.load(key)
 	events, err := aggregate.Decide(a, cmd, x.load, recordedAt)
 	if err != nil || len(events) == 0 {
 		return err
 	}
+
 	seq := uint64(len(x.log) + 1)
 	raw, err := proto.Marshal(&eventv1.Commit{Id: fmt.Sprint("c", seq), Version: a.Version + 1, Actor: cmd.Actor, Events: events})
 	if err != nil {
 		return err
 	}
+
 	x.log = append(x.log, logged{key, raw})
 	return a.Apply(seq, x.commit(len(x.log)-1))
 }
@@ -112,22 +117,27 @@ func (x *table) asOf(instant time.Time) map[string]*role.Case {
 			}
 		}
 	}
+
 	cases := map[string]*role.Case{}
 	for k, a := range folds {
 		if k.Kind != aggregate.Decision || a.Decision.Phase != decision.Closed {
 			continue
 		}
+
 		_, in, own := decision.Split(k.ID)
 		var i *item.State
 		var s *session.State
+
 		if x := folds[aggregate.Key{Kind: aggregate.Item, ID: a.Decision.Item}]; x != nil {
 			i = x.Item
 		}
 		if x := folds[aggregate.Key{Kind: aggregate.Session, ID: in}]; x != nil {
 			s = x.Session
 		}
+
 		cases[own] = role.NewCase(a.Decision, i, s, instant)
 	}
+
 	return cases
 }
 
@@ -152,6 +162,7 @@ const (
 func meeting(people, item string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "format: tavolo-minutes/1\ndepartment: {id: dsm}\ninitiative: {id: csm}\nsession: {id: s1, opened_at: %s, closed_at: %s}\nparticipants:\n", opened, ended)
+
 	for _, id := range strings.Fields(people) {
 		plain := strings.TrimSuffix(id, "*")
 		fmt.Fprintf(&b, "  - {id: %s", plain)
@@ -163,6 +174,7 @@ func meeting(people, item string) string {
 		}
 		b.WriteString("}\n")
 	}
+
 	fmt.Fprintf(&b, "items:\n  - id: i1\n%s", indent(item, "    "))
 	return b.String()
 }

@@ -33,14 +33,17 @@ func (c *Case) Obstacles(party Party) (list []Obstacle, decisiveWithout bool) {
 		if j.Role == Decisive {
 			return list, len(list) > 0
 		}
+
 		remedy := now.remove(&j, &party)
 		if remedy == "" || slices.ContainsFunc(list, func(o Obstacle) bool { return o.Remedy == remedy }) {
 			return list, false
 		}
+
 		list = append(list, Obstacle{j.Rule, j.Reason, remedy})
 		now = now.copy()
 		now.onlyRoles = true
 	}
+
 	return list, false
 }
 
@@ -52,6 +55,7 @@ func (c *Case) copy() *Case {
 	for i, e := range d.Electors {
 		d.Electors[i] = proto.CloneOf(e)
 	}
+
 	return &Case{Decision: d, Contributions: c.Contributions, Replies: c.Replies, ProposedBy: c.ProposedBy, ProposedSeq: c.ProposedSeq,
 		Participants: slices.Clone(c.Participants), AsOf: c.AsOf, Erased: maps.Clone(c.Erased), DrawnByLot: c.DrawnByLot}
 }
@@ -68,6 +72,7 @@ func (c *Case) remove(j *Judgement, party *Party) string {
 		if d.Charter == nil {
 			d.Charter = &eventv1.Charter{}
 		}
+
 		d.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
 		if c.amongOptions() {
 			d.Charter.Rule.Method = eventv1.Method_METHOD_APPROVAL
@@ -75,12 +80,14 @@ func (c *Case) remove(j *Judgement, party *Party) string {
 		if d.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
 			d.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 		}
+
 		return "rule_recorded"
 	case NoDecision:
 		d.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 		d.Acts = slices.DeleteFunc(d.Acts, func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
 		return "decision_reached"
 	}
+
 	switch j.Rule {
 	case 4:
 		return c.giveVotes(party)
@@ -119,6 +126,7 @@ func (c *Case) remove(j *Judgement, party *Party) string {
 		d.Acts = slices.DeleteFunc(d.Acts, func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED })
 		return "not_refused"
 	}
+
 	return ""
 }
 
@@ -129,6 +137,7 @@ func (c *Case) giveVotes(party *Party) string {
 		c.Participants = append(c.Participants, Participant{ID: party.Who, Constituency: party.Sits[0]})
 		party.Members = []string{party.Who}
 	}
+
 	d := c.Decision
 	for _, id := range party.Members {
 		e := d.Standing(id)
@@ -138,6 +147,7 @@ func (c *Case) giveVotes(party *Party) string {
 		}
 		e.Standing, e.Recused, e.Present, e.Weight = eventv1.Standing_STANDING_BINDING_VOTE, false, true, max(e.Weight, 1)
 	}
+
 	c.addBallots(party)
 	return "binding_vote"
 }
@@ -149,6 +159,7 @@ func (c *Case) addBallots(party *Party) {
 	if d.Ballots == nil {
 		d.Ballots = map[string]decision.Ballot{}
 	}
+
 	for _, id := range party.Members {
 		if e := d.Standing(id); decision.Binding(e.GetStanding()) && !e.Recused {
 			if _, voted := d.Ballots[id]; !voted {
@@ -164,9 +175,11 @@ func (c *Case) mandateBallot(e *eventv1.Elector) decision.Ballot {
 			return decision.Ballot{Choice: b.Choice, Selection: b.Selection}
 		}
 	}
+
 	if c.amongOptions() {
 		return decision.Ballot{} // an empty ballot, with no option marked
 	}
+
 	return decision.Ballot{Choice: eventv1.Choice_CHOICE_ABSTAIN}
 }
 
@@ -177,6 +190,7 @@ func (c *Case) otherRule() string {
 		c.Decision.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_APPROVAL, Options: uint32(len(c.Decision.Options))}
 		return "another_rule"
 	}
+
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES}
 	var codes []string
 	for _, v := range c.poll().Voters {
@@ -185,6 +199,7 @@ func (c *Case) otherRule() string {
 			rule.Constituencies = append(rule.Constituencies, &eventv1.ConstituencyRule{Of: []string{v.Constituency}})
 		}
 	}
+
 	c.Decision.Charter.Rule = rule
 	return "another_rule"
 }

@@ -20,21 +20,26 @@ func remedies(c *role.Case, who string) string {
 		if p.Who != who {
 			continue
 		}
+
 		list, free := c.Obstacles(p)
 		var words []string
 		for _, o := range list {
 			words = append(words, o.Remedy)
 		}
+
 		if !free {
 			words = append(words, ".")
 		}
+
 		return strings.Join(words, " ")
 	}
+
 	return "not judged"
 }
 
 func TestObstacles_OfPublishedExamples(t *testing.T) {
 	t.Parallel()
+
 	want := map[string]string{
 		"R01 users:strict": "binding_vote another_rule", "R02 users:strict": "binding_vote another_rule",
 		"R04 users:strict": "another_rule", "R04 a5": "another_rule", "R12 u3": "objection_judged_by_group", "R13 users:strict": "assent_recorded",
@@ -43,12 +48,14 @@ func TestObstacles_OfPublishedExamples(t *testing.T) {
 		"R42 users:strict": "rule_recorded", "R44 users:strict": "binding_vote",
 		"R05 users:strict": ".", "R10 u1": ".", // already decisive, so without obstacles
 	}
+
 	met := map[string]bool{}
 	for _, c := range examples(t) {
 		f, err := minutes.Parse(c.ID, c.Minutes)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		one := record(t, f).asOf(recordedAt)["d1"]
 		for key, wanted := range want {
 			id, who, _ := strings.Cut(key, " ")
@@ -61,6 +68,7 @@ func TestObstacles_OfPublishedExamples(t *testing.T) {
 			}
 		}
 	}
+
 	if len(met) != len(want) {
 		t.Errorf("%d of %d examples were met", len(met), len(want))
 	}
@@ -68,6 +76,7 @@ func TestObstacles_OfPublishedExamples(t *testing.T) {
 
 func TestObstacles_NameTheirRemedies(t *testing.T) {
 	t.Parallel()
+
 	outside := "proxy: {to: p1}, ballot: for"
 	for _, c := range []struct{ name, people, item, who, want string }{
 		{"a free hand outside", "u1 p1 p2", ruled(majority, asked("u1", "binding_vote", outside)+vote("for", "p1", "p2"), ""), "u1", "proxy_instructed"},
@@ -114,6 +123,7 @@ func TestObstacles_LotAndErasureHaveNoRemedy(t *testing.T) {
 // The first obstacle is the rule that applied. The search ends, and does not change the case or earlier results.
 func TestObstacles_DoesNotChangeTheCase(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		x := record(t, file(t))
 		for id, c := range x.asOf(recordedAt) {
@@ -127,17 +137,20 @@ func TestObstacles_DoesNotChangeTheCase(t *testing.T) {
 				case j.Role != role.Decisive && len(list) > 0 && (list[0].Rule != j.Rule || list[0].Reason != j.Reason):
 					t.Fatalf("%s was stopped by R%d %s and is told %v", p.Who, j.Rule, j.Reason, list)
 				}
+
 				for i := 1; i < len(list); i++ {
 					if list[i].Rule < list[i-1].Rule {
 						t.Fatalf("%s is told %v, out of order", p.Who, list)
 					}
 				}
+
 				for _, o := range list {
 					if o.Remedy == "" {
 						t.Fatalf("%s is told %v", p.Who, list)
 					}
 				}
 			}
+
 			if after := fmt.Sprint(role.Judge(c)); after != before {
 				t.Fatalf("%s is judged otherwise afterwards:\n%s\n%s", id, before, after)
 			}

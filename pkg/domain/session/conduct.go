@@ -22,6 +22,7 @@ func (s *State) decideOpen(cmd *commandv1.Command) (proto.Message, error) {
 	case Closed, CalledOff:
 		return nil, s.refuseOver()
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SetCurrentItem:
 		item := c.SetCurrentItem.Item
@@ -42,6 +43,7 @@ func (s *State) decideOpen(cmd *commandv1.Command) (proto.Message, error) {
 	default:
 		return s.facilitate(cmd)
 	}
+
 	return nil, nil
 }
 

@@ -33,6 +33,7 @@ func TestDescribeSessionReplacesTheAnnouncementUntilTheClose(t *testing.T) {
 	scenario(t).Given(prepared).When(describe).Then(described)
 	scenario(t).Given(prepared, opened).When(describe).Then(described)
 	scenario(t).Given(prepared, opened, closed).When(describe).Refused("session/closed")
+
 	s := scenario(t).Given(prepared, described).State()
 	if s.Kind != described.Kind || s.Title.Commit != "c2" || s.Place.Commit != "c2" || s.Place.Field != "place" || s.Minutes != 90 || !s.StartsAt.Equal(decidertest.Now) {
 		t.Errorf("the session is described as %+v", s)
@@ -84,6 +85,7 @@ func TestCloseEndsThePauseAndTheCurrentItem(t *testing.T) {
 
 func TestCurrentItemStaysWhileOnTheAgenda(t *testing.T) {
 	t.Parallel()
+
 	given := scenario(t).Given(prepared, agenda, opened, turned, paused)
 	opening := timestamppb.New(decidertest.Now)
 	for change, c := range map[string]struct {

@@ -60,6 +60,7 @@ func (s *State) decidePlan(cmd *commandv1.Command, now time.Time) (proto.Message
 		}
 		return &eventv1.OpeningTakenBack{}, nil
 	}
+
 	return nil, decider.Refuse("session/not-its-command")
 }
 
@@ -84,9 +85,11 @@ func (s *State) endTime(
 			return nil, decider.Refuse("session/ends-later")
 		}
 	}
+
 	if at.AsTime().Before(s.OpenedAt) {
 		return nil, decider.Refuse("session/closed-before-opened")
 	}
+
 	return at, nil
 }
 
@@ -105,10 +108,12 @@ func (s *State) Forgotten(now time.Time) bool {
 	case s.Phase != Prepared:
 		return false
 	}
+
 	minutes := s.Minutes
 	if minutes == 0 {
 		minutes = defaultMinutes
 	}
+
 	return !began.IsZero() && now.After(began.Add(time.Duration(minutes)*time.Minute+forgottenAfter))
 }
 

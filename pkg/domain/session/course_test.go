@@ -33,6 +33,7 @@ func TestAMeetingThatWasAnnouncedCanBeCalledOff(t *testing.T) {
 	before.Given(calledOff).When(callOff).Then()
 	before.Given(opened).When(callOff).Refused("session/took-place")
 	before.Given(opened, closed).When(callOff).Refused("session/took-place")
+
 	s := before.Given(calledOff).State()
 	if s.Phase != session.CalledOff || !s.CalledOffAt.Equal(decidertest.Now) || s.CalledOffBecause.Sealed == nil {
 		t.Errorf("what is kept of it: %+v", s)
@@ -41,6 +42,7 @@ func TestAMeetingThatWasAnnouncedCanBeCalledOff(t *testing.T) {
 
 func TestCalledOffMeetingRefusesCommands(t *testing.T) {
 	t.Parallel()
+
 	off := scenario(t).Given(prepared, calledOff)
 	off.When(open).Refused("session/called-off")
 	off.When(seat("u1")).Refused("session/called-off")
@@ -51,6 +53,7 @@ func TestCalledOffMeetingRefusesCommands(t *testing.T) {
 	off.When(reopen).Then(&eventv1.SessionReopened{})
 	again := off.Given(&eventv1.SessionReopened{})
 	again.When(open).Then(opened)
+
 	if s := again.State(); s.Phase != session.Prepared || !s.CalledOffAt.IsZero() || s.CalledOffBecause.Sealed != nil {
 		t.Errorf("it still counts as called off: %+v", s)
 	}
@@ -74,6 +77,7 @@ func TestAMeetingClosedByMistakeGoesOnWithinADay(t *testing.T) {
 	begun.When(reopen).Then() // it is already open
 	begun.Given(eventBefore(23*time.Hour, closed)).When(reopen).Then(&eventv1.SessionReopened{})
 	begun.Given(eventBefore(25*time.Hour, closed)).When(reopen).Refused("session/closed-long-ago")
+
 	s := begun.Given(closed, &eventv1.SessionReopened{}).State()
 	if s.Phase != session.Open || !s.ClosedAt.IsZero() || s.OpenedAt.IsZero() {
 		t.Errorf("it does not go on: %+v", s)
@@ -84,6 +88,7 @@ func TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote(t *testing.T) {
 	t.Parallel()
 	begun := scenario(t).Given(prepared, opened)
 	begun.When(takeBack).Then(&eventv1.OpeningTakenBack{})
+
 	// a facilitator may close the session first to get rid of it
 	begun.Given(closed).When(takeBack).Then(&eventv1.OpeningTakenBack{})
 	begun.Given(&eventv1.VoteBegun{Decision: "d"}).When(takeBack).Refused("session/voted-already")
@@ -91,6 +96,7 @@ func TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote(t *testing.T) {
 	scenario(t).Given(prepared).When(takeBack).Then()
 	back := begun.Given(closed, &eventv1.OpeningTakenBack{})
 	back.When(open).Then(opened)
+
 	if s := back.State(); s.Phase != session.Prepared || !s.OpenedAt.IsZero() || !s.ClosedAt.IsZero() {
 		t.Errorf("something is left of it: %+v", s)
 	}
@@ -101,6 +107,7 @@ func TestForgottenMeetingIsClosedWithItsRealEnd(t *testing.T) {
 	ended := func(at time.Time) *commandv1.CloseSession {
 		return &commandv1.CloseSession{EndedAt: timestamppb.New(at)}
 	}
+
 	begun := scenario(t).Given(prepared, eventBefore(500*time.Hour, opened))
 	then := decidertest.Now.Add(-498 * time.Hour)
 	begun.When(ended(then)).Then(decidertest.At(then, closed))
@@ -110,6 +117,7 @@ func TestForgottenMeetingIsClosedWithItsRealEnd(t *testing.T) {
 
 func TestForgottenMeetings(t *testing.T) {
 	t.Parallel()
+
 	at := func(d time.Duration) time.Time { return decidertest.Now.Add(d) }
 	announced := scenario(t).Given(&eventv1.SessionPrepared{StartsAt: timestamppb.New(decidertest.Now), Minutes: 60})
 	for _, c := range []struct {

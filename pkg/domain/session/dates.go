@@ -75,6 +75,7 @@ func (d *Dates) Counted(person func(participant string) string) []DatesAnswer {
 		}
 		return person(a.Answer)
 	}
+
 	var all []DatesAnswer
 	at := map[string]int{}
 	for _, a := range d.Answers {
@@ -87,6 +88,7 @@ func (d *Dates) Counted(person func(participant string) string) []DatesAnswer {
 			all[i] = a
 		}
 	}
+
 	return all
 }
 
@@ -123,6 +125,7 @@ func (s *State) decideDates(cmd *commandv1.Command, now time.Time) (proto.Messag
 	if s.Phase != Prepared {
 		return nil, decider.Refuse("session/dates-too-late")
 	}
+
 	d := s.Dates
 	if c := cmd.GetAskDates(); c != nil {
 		return s.askDates(c, now)
@@ -130,6 +133,7 @@ func (s *State) decideDates(cmd *commandv1.Command, now time.Time) (proto.Messag
 	if d == nil {
 		return nil, decider.Refuse("session/no-dates")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_AnswerDates:
 		return s.answerDates(c.AnswerDates)
@@ -158,6 +162,7 @@ func (s *State) decideDates(cmd *commandv1.Command, now time.Time) (proto.Messag
 		}
 		return &eventv1.DatesEnded{DestroyedKeys: d.keys()}, nil
 	}
+
 	return nil, decider.Refuse("session/not-its-command")
 }
 
@@ -170,6 +175,7 @@ func (s *State) mergeDates(c *commandv1.MergeDatesAnswers) (proto.Message, error
 	case c.Into == s.Dates.Answers[i].MergedInto:
 		return nil, nil
 	}
+
 	for other, seen := c.Into, 0; other != "" && seen <= len(s.Dates.Answers); seen++ {
 		if other == c.Answer {
 			return nil, nil // already merged, in the other direction
@@ -180,6 +186,7 @@ func (s *State) mergeDates(c *commandv1.MergeDatesAnswers) (proto.Message, error
 			other = ""
 		}
 	}
+
 	return &eventv1.DatesAnswerMerged{Answer: c.Answer, Into: c.Into}, nil
 }
 
@@ -189,6 +196,7 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 	for _, at := range c.StartsAt {
 		days = append(days, at.AsTime())
 	}
+
 	slices.SortFunc(days, time.Time.Compare)
 	days = slices.CompactFunc(days, time.Time.Equal)
 	if len(days) < minDates || len(days) > maxDates {
@@ -197,6 +205,7 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 			"found", strconv.Itoa(len(days)),
 		)
 	}
+
 	fact, same := &eventv1.DatesAsked{}, s.DatesOpen() && len(days) == len(s.Dates.Days)
 	for _, at := range days {
 		there := s.Dates.day(at) >= 0
@@ -206,6 +215,7 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 		same = same && there
 		fact.StartsAt = append(fact.StartsAt, timestamppb.New(at))
 	}
+
 	if s.Dates == nil || s.Dates.Ended || c.NewLink {
 		if fact.Link = c.Link.GetSealed(); fact.Link == nil {
 			return nil, decider.Refuse("command/malformed") // the gateway generates the link
@@ -213,6 +223,7 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 	} else if same {
 		return nil, nil
 	}
+
 	return fact, nil
 }
 
@@ -220,6 +231,7 @@ func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 	if !s.DatesOpen() {
 		return nil, decider.Refuse("session/dates-over")
 	}
+
 	var can []time.Time
 	for _, at := range c.Can {
 		if s.Dates.day(at.AsTime()) < 0 {
@@ -227,6 +239,7 @@ func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 		}
 		can = append(can, at.AsTime())
 	}
+
 	slices.SortFunc(can, time.Time.Compare)
 	can = slices.CompactFunc(can, time.Time.Equal)
 	was := s.Dates.answer(c.Answer)
@@ -238,13 +251,16 @@ func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 	case was < 0 && len(s.Dates.Answers) >= maxDatesAnswers:
 		return nil, decider.Refuse("session/dates-too-many", "most", strconv.Itoa(maxDatesAnswers))
 	}
+
 	fact := &eventv1.DatesAnswered{Answer: c.Answer}
 	if was < 0 {
 		fact.Name = c.Name.GetSealed() // only the first answer contains the name
 	}
+
 	for _, at := range can {
 		fact.Can = append(fact.Can, timestamppb.New(at))
 	}
+
 	return fact, nil
 }
 
@@ -255,11 +271,13 @@ func (s *State) evolveDates(f decider.Fact) bool {
 	default:
 		return false
 	}
+
 	d := Dates{}
 	if s.Dates != nil { // copy: other goroutines may be reading the previous state
 		d = *s.Dates
 		d.Answers = slices.Clone(d.Answers)
 	}
+
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_DatesAsked:
 		was := d.Days
@@ -271,6 +289,7 @@ func (s *State) evolveDates(f decider.Fact) bool {
 			}
 			d.Days = append(d.Days, day)
 		}
+
 		if e.DatesAsked.Link != nil {
 			d.Link = f.Words("link", e.DatesAsked.Link)
 		}
@@ -298,6 +317,7 @@ func (s *State) evolveDates(f decider.Fact) bool {
 	case *eventv1.Event_DatesEnded:
 		d = Dates{Link: d.Link, Ended: true}
 	}
+
 	s.Dates = &d
 	return true
 }

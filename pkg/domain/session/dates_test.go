@@ -28,15 +28,18 @@ var (
 
 func TestAskDatesSortsAndDeduplicates(t *testing.T) {
 	t.Parallel()
+
 	ask := func(days ...int) *commandv1.AskDates {
 		return &commandv1.AskDates{StartsAt: inDays(days...), Link: words}
 	}
+
 	scenario(t).Given(prepared).When(ask(5, 3, 4, 3)).Then(threeDays)
 	scenario(t).Given(prepared).When(ask(3, 3)).Refused("session/dates-how-many")
 	scenario(t).Given(prepared).When(ask(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21)).Refused("session/dates-how-many")
 	scenario(t).Given(prepared).When(ask(-1, 3)).Refused("session/date-past")
 	scenario(t).Given(prepared).When(&commandv1.AskDates{StartsAt: inDays(3, 4)}).Refused("command/malformed")
 	scenario(t).Given(prepared, opened).When(ask(3, 4)).Refused("session/dates-too-late")
+
 	// The dates can change while people answer. The link stays the same unless the organizer requests a new one.
 	scenario(t).Given(prepared, threeDays).When(ask(3, 4, 5)).Then()
 	scenario(t).Given(prepared, threeDays).When(ask(4, 5, 6)).Then(&eventv1.DatesAsked{StartsAt: inDays(4, 5, 6)})
@@ -46,6 +49,7 @@ func TestAskDatesSortsAndDeduplicates(t *testing.T) {
 
 func TestNewAnswerReplacesTheEarlierOne(t *testing.T) {
 	t.Parallel()
+
 	given := scenario(t).Given(prepared, threeDays, adaCan)
 	given.When(&commandv1.AnswerDates{Answer: "i1", Name: words}).Then(ivoCan)
 	given.When(&commandv1.AnswerDates{Answer: "a1", Name: words, Can: inDays(5, 5)}).Then(&eventv1.DatesAnswered{Answer: "a1", Can: inDays(5)})
@@ -53,19 +57,23 @@ func TestNewAnswerReplacesTheEarlierOne(t *testing.T) {
 	given.When(&commandv1.AnswerDates{Name: words}).Refused("command/malformed")
 	given.When(&commandv1.AnswerDates{Answer: "a1", Can: inDays(9)}).Refused("session/dates-changed")
 	scenario(t).Given(prepared).When(&commandv1.AnswerDates{Answer: "a1", Name: words}).Refused("session/no-dates")
+
 	for _, over := range []proto.Message{onFourth, &eventv1.DatesEnded{}} {
 		given.Given(over).When(&commandv1.AnswerDates{Answer: "a1"}).Refused("session/dates-over")
 	}
+
 	given.Given(opened).When(&commandv1.AnswerDates{Answer: "a1"}).Refused("session/dates-too-late")
 
 	s := given.Given(ivoCan, &eventv1.DatesAnswered{Answer: "a1", Can: inDays(5)}).State()
 	if a := s.Dates.Answers; len(a) != 2 || a[0].Name.Commit != "c3" || len(a[0].Can) != 1 || !a[0].Can[0].Equal(decidertest.Now.AddDate(0, 0, 5)) {
 		t.Errorf("the answers are %v", a)
 	}
+
 	full := scenario(t).Given(prepared, threeDays)
 	for i := range 500 {
 		full = full.Given(&eventv1.DatesAnswered{Answer: time.Duration(i).String(), Name: sealed})
 	}
+
 	full.When(&commandv1.AnswerDates{Answer: "a1", Name: words}).Refused("session/dates-too-many")
 	full.When(&commandv1.AnswerDates{Answer: "7ns"}).Then(&eventv1.DatesAnswered{Answer: "7ns"})
 }
@@ -78,6 +86,7 @@ func TestWithdrawnAnswerDestroysItsName(t *testing.T) {
 	given.When(&commandv1.TakeBackDatesAnswer{Answer: "x9"}).Then()
 	given.When(&commandv1.EndDates{}).Then(&eventv1.DatesEnded{DestroyedKeys: append(key, key...)})
 	given.Given(&eventv1.DatesEnded{}).When(&commandv1.EndDates{}).Then()
+
 	if s := given.Given(&eventv1.DatesAnswerTakenBack{Answer: "a1"}).State(); len(s.Dates.Answers) != 1 || s.Dates.Answers[0].Answer != "i1" {
 		t.Errorf("what is left is %v", s.Dates.Answers)
 	}
@@ -88,6 +97,7 @@ func TestWithdrawnAnswerDestroysItsName(t *testing.T) {
 
 func TestChosenDateBecomesTheMeetingsDate(t *testing.T) {
 	t.Parallel()
+
 	given := scenario(t).Given(prepared, threeDays, adaCan)
 	choose := func(day int) *commandv1.ChooseDate { return &commandv1.ChooseDate{StartsAt: inDays(day)[0]} }
 	given.When(choose(4)).Then(onFourth)
@@ -100,6 +110,7 @@ func TestChosenDateBecomesTheMeetingsDate(t *testing.T) {
 	if !s.StartsAt.Equal(onFourth.StartsAt.AsTime()) || len(s.MovedFrom) != 0 || s.DatesOpen() {
 		t.Errorf("the meeting begins %v, moved from %v", s.StartsAt, s.MovedFrom)
 	}
+
 	s = given.Given(onFourth, &eventv1.DateChosen{StartsAt: inDays(3)[0]}).State()
 	if len(s.MovedFrom) != 1 || !s.MovedFrom[0].Equal(onFourth.StartsAt.AsTime()) {
 		t.Errorf("whoever was told of the first day is not told that it moved: %v", s.MovedFrom)

@@ -52,10 +52,12 @@ func (s *State) decideDocument(cmd *commandv1.Command, roll decision.Roll) (prot
 	if add := cmd.GetAddDocument(); add != nil {
 		return s.add(add, roll)
 	}
+
 	number := max(cmd.GetWithdrawDocument().GetNumber(), cmd.GetHideDocument().GetNumber(), cmd.GetForgetDocument().GetNumber())
 	if number == 0 || int(number) > len(s.Documents) {
 		return nil, decider.Refuse("session/no-such-document", "number", strconv.Itoa(int(number)))
 	}
+
 	d := s.Documents[number-1]
 	if hide := cmd.GetHideDocument(); hide != nil {
 		switch {
@@ -68,6 +70,7 @@ func (s *State) decideDocument(cmd *commandv1.Command, roll decision.Roll) (prot
 		}
 		return &eventv1.DocumentHidden{Number: number, Reason: hide.Reason.GetSealed(), Shown: hide.Show}, nil
 	}
+
 	if forget := cmd.GetForgetDocument(); forget != nil {
 		switch {
 		case d.Withdrawn:
@@ -77,12 +80,14 @@ func (s *State) decideDocument(cmd *commandv1.Command, roll decision.Roll) (prot
 		}
 		return &eventv1.DocumentForgotten{Number: number, Reason: forget.Reason.GetSealed(), DestroyedKeys: decider.Keys(d.Title.Sealed, d.Key.Sealed)}, nil
 	}
+
 	if !d.mayWithdraw(cmd.Actor) {
 		return nil, decider.Refuse("session/document-of-another")
 	}
 	if d.Withdrawn {
 		return nil, nil
 	}
+
 	return &eventv1.DocumentWithdrawn{Number: number, DestroyedKeys: decider.Keys(d.Title.Sealed, d.Key.Sealed)}, nil
 }
 
@@ -90,12 +95,14 @@ func (s *State) add(c *commandv1.AddDocument, roll decision.Roll) (proto.Message
 	if _, known := roll(c.By); c.By != "" && !known {
 		return nil, decider.Refuse("session/not-enrolled", "participant", c.By)
 	}
+
 	there := 0
 	for _, d := range s.Documents {
 		if !d.Withdrawn {
 			there++
 		}
 	}
+
 	switch {
 	case c.Title.GetSealed() == nil:
 		return nil, decider.Refuse("session/document-without-title")
@@ -104,6 +111,7 @@ func (s *State) add(c *commandv1.AddDocument, roll decision.Roll) (proto.Message
 	case there >= maxDocuments:
 		return nil, decider.Refuse("session/documents-too-many", "most", strconv.Itoa(maxDocuments))
 	}
+
 	return &eventv1.DocumentAdded{Number: uint32(len(s.Documents)) + 1, By: c.By, Title: c.Title.GetSealed(), Kind: c.Kind, Bytes: c.Bytes, File: c.File, Key: c.Key.GetSealed()}, nil
 }
 
@@ -127,6 +135,7 @@ func (s *State) evolveDocuments(f decider.Fact) bool {
 			how(&s.Documents[number-1])
 		}
 	}
+
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_DocumentAdded:
 		d := e.DocumentAdded
@@ -147,5 +156,6 @@ func (s *State) evolveDocuments(f decider.Fact) bool {
 	default:
 		return false
 	}
+
 	return true
 }

@@ -25,10 +25,12 @@ func as(participant string, capacity eventv1.Capacity, body proto.Message) *comm
 
 func TestDocumentsCanBeAddedInEveryPhase(t *testing.T) {
 	t.Parallel()
+
 	scenario(t).Given(prepared).When(add).Then(added)
 	scenario(t).Given(prepared, opened).When(add).Then(added)
 	scenario(t).Given(prepared, opened, closed, added).When(add).Then(&eventv1.DocumentAdded{Number: 2, By: "u1", Title: sealed, Kind: photo, Bytes: 9, File: "f1", Key: sealed})
 	scenario(t).When(add).Refused("session/unknown")
+
 	for code, change := range map[string]func(*commandv1.AddDocument){
 		"nobody":    func(c *commandv1.AddDocument) { c.By = "x9" },
 		"no words":  func(c *commandv1.AddDocument) { c.Title = nil },
@@ -46,16 +48,19 @@ func TestDocumentsCanBeAddedInEveryPhase(t *testing.T) {
 			outcome.Refused("command/malformed")
 		}
 	}
+
 	full := scenario(t).Given(prepared)
 	for i := range uint32(30) {
 		full = full.Given(&eventv1.DocumentAdded{Number: i + 1, By: "u1", Title: sealed, Kind: photo, Bytes: 9, File: "f", Key: sealed})
 	}
+
 	full.When(add).Refused("session/documents-too-many")
 	full.Given(taken).When(add).Then(&eventv1.DocumentAdded{Number: 31, By: "u1", Title: sealed, Kind: photo, Bytes: 9, File: "f1", Key: sealed})
 }
 
 func TestOnlyTheOwnerCanWithdrawADocument(t *testing.T) {
 	t.Parallel()
+
 	const takesPart, runs = eventv1.Capacity_CAPACITY_PARTICIPANT, eventv1.Capacity_CAPACITY_FACILITATOR
 	back, given := &commandv1.WithdrawDocument{Number: 1}, scenario(t).Given(prepared, opened, closed, added)
 	given.When(as("u1", takesPart, back)).Then(taken)
@@ -65,9 +70,11 @@ func TestOnlyTheOwnerCanWithdrawADocument(t *testing.T) {
 	given.When(as("", eventv1.Capacity_CAPACITY_OPERATOR, back)).Then(taken)
 	given.Given(taken).When(as("u1", takesPart, back)).Then()
 	given.When(as("u1", takesPart, &commandv1.WithdrawDocument{Number: 2})).Refused("session/no-such-document")
+
 	if d := given.Given(taken).State().Documents[0]; d.Title.Sealed != nil || d.Key.Sealed != nil || !d.Withdrawn || d.File != "f1" {
 		t.Errorf("after it was taken back there is %+v", d)
 	}
+
 	nobodys := scenario(t).Given(prepared, &eventv1.DocumentAdded{Number: 1, Title: sealed, Kind: photo, Bytes: 9, File: "f1", Key: sealed})
 	nobodys.When(as("", takesPart, back)).Refused("session/document-of-another")
 	nobodys.When(as("", runs, back)).Then(taken)
@@ -83,9 +90,11 @@ func TestFacilitatorCanHideAndShowADocument(t *testing.T) {
 	given.Given(hidden).When(hide).Then()
 	given.Given(hidden).When(&commandv1.HideDocument{Number: 1, Show: true}).Then(&eventv1.DocumentHidden{Number: 1, Shown: true})
 	given.Given(taken).When(hide).Refused("session/document-withdrawn")
+
 	if d := given.Given(hidden).State().Documents[0]; !d.Hidden || d.Reason.Sealed == nil || d.Key.Sealed == nil {
 		t.Errorf("hidden it is %+v", d)
 	}
+
 	given.Given(hidden).When(as("u1", eventv1.Capacity_CAPACITY_PARTICIPANT, &commandv1.WithdrawDocument{Number: 1})).Then(taken)
 }
 

@@ -109,6 +109,7 @@ func (s *State) facilitate(cmd *commandv1.Command) (proto.Message, error) {
 		}
 		return &eventv1.TemperatureTaken{Item: s.CurrentItem, Up: t.Up, Between: t.Between, Down: t.Down}, nil
 	}
+
 	return nil, decider.Refuse("session/not-its-command")
 }
 
@@ -198,6 +199,7 @@ func (s *State) evolveFacilitation(f decider.Fact) bool {
 				round.Spoke, round.Passed = c.Spoke, c.Passed
 			}
 		})
+
 		if s.Circle == nil {
 			s.endForms(at, FormRound, FormCheckIn, FormCheckOut)
 		}
@@ -207,6 +209,7 @@ func (s *State) evolveFacilitation(f decider.Fact) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -224,9 +227,11 @@ func (s *State) removeFromCircle(participant string, count func(*Circle)) {
 	if s.Circle == nil || !slices.Contains(s.Circle.Next, participant) {
 		return
 	}
+
 	c := *s.Circle
 	c.Next = slices.DeleteFunc(slices.Clone(c.Next), func(p string) bool { return p == participant })
 	count(&c)
+
 	if s.Circle = &c; len(c.Next) == 0 {
 		s.Circle = nil
 	}

@@ -26,14 +26,17 @@ func (s *State) assignGroups(cmd *commandv1.Command, roll decision.Roll) (proto.
 		group := &eventv1.WorkingGroup{Session: c.Group, Participants: []string{c.Participant}}
 		return &eventv1.WorkingGroupsAssigned{Groups: []*eventv1.WorkingGroup{group}}, nil
 	}
+
 	c := cmd.GetAssignWorkingGroups()
 	if len(c.Groups) == 0 {
 		return nil, decider.Refuse("session/no-working-groups")
 	}
+
 	people := slices.DeleteFunc(slices.Clone(c.People), func(who string) bool { return s.Groups[who] != "" })
 	if len(people) == 0 {
 		return nil, nil
 	}
+
 	return &eventv1.WorkingGroupsAssigned{Groups: dealOut(people, c.Groups, s.Groups)}, nil
 }
 
@@ -44,14 +47,17 @@ func dealOut(people, groups []string, chosen map[string]string) (all []*eventv1.
 	for _, group := range chosen {
 		sizes[group]++
 	}
+
 	for _, group := range groups {
 		all = append(all, &eventv1.WorkingGroup{Session: group})
 	}
+
 	for _, who := range people {
 		least := slices.MinFunc(all, func(a, b *eventv1.WorkingGroup) int { return sizes[a.Session] - sizes[b.Session] })
 		least.Participants = append(least.Participants, who)
 		sizes[least.Session]++
 	}
+
 	return slices.DeleteFunc(all, func(g *eventv1.WorkingGroup) bool { return len(g.Participants) == 0 })
 }
 
@@ -60,6 +66,7 @@ func (s *State) evolveGroups(e *eventv1.WorkingGroupsAssigned) {
 	if s.Groups == nil {
 		s.Groups = map[string]string{}
 	}
+
 	for _, group := range e.Groups {
 		for _, who := range group.Participants {
 			s.Groups[who] = group.Session

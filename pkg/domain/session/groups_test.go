@@ -18,6 +18,7 @@ func assigned(group string, people ...string) *eventv1.WorkingGroupsAssigned {
 // The conference of 2021 had 80 users, 9 family members and 31 professionals in four working groups.
 func TestWorkingGroupsAreDealtOutByConstituency(t *testing.T) {
 	t.Parallel()
+
 	var people []string
 	for _, c := range []struct {
 		of string
@@ -27,16 +28,19 @@ func TestWorkingGroupsAreDealtOutByConstituency(t *testing.T) {
 			people = append(people, fmt.Sprint(c.of, i))
 		}
 	}
+
 	assign := &commandv1.AssignWorkingGroups{Groups: []string{"g1", "g2", "g3", "g4"}, People: people}
 	given := scenario(t).Given(&eventv1.SessionPrepared{})
 	fact := &eventv1.WorkingGroupsAssigned{}
 	for i := range 4 {
 		fact.Groups = append(fact.Groups, &eventv1.WorkingGroup{Session: assign.Groups[i]})
 	}
+
 	for i, who := range people {
 		group := fact.Groups[i%4]
 		group.Participants = append(group.Participants, who)
 	}
+
 	given.When(assign).Then(fact)
 	var sizes []string
 	for _, group := range fact.Groups {
@@ -45,9 +49,11 @@ func TestWorkingGroupsAreDealtOutByConstituency(t *testing.T) {
 			strings.Count(all, "user"), "/", strings.Count(all, "family"), "/", strings.Count(all, "professional"),
 		))
 	}
+
 	if got := strings.Join(sizes, ", "); got != "20/3/7, 20/2/8, 20/2/8, 20/2/8" {
 		t.Error(got)
 	}
+
 	given.When(&commandv1.AssignWorkingGroups{People: people}).Refused("session/no-working-groups")
 }
 
@@ -62,6 +68,7 @@ func TestParticipantsKeepTheGroupTheyChose(t *testing.T) {
 	deal := &commandv1.AssignWorkingGroups{Groups: []string{"g1", "g2"}, People: []string{"u1", "u2"}}
 	g.When(deal).Then(assigned("g1", "u2"))
 	g.Given(assigned("g1", "u2")).When(proto.CloneOf(deal)).Then()
+
 	if s := g.Given(assigned("g1", "u1")).State(); s.Groups["u1"] != "g1" {
 		t.Errorf("u1 is in %s after changing the group", s.Groups["u1"])
 	}

@@ -62,11 +62,13 @@ func (s *State) leadGivenAfter(facts ...proto.Message) *eventv1.LeadGiven {
 	for _, f := range facts {
 		Evolve(after, decider.Fact{Event: eventv1.NewEvent(&timestamppb.Timestamp{}, f)})
 	}
+
 	for _, a := range after.Asks {
 		if present, agreed, needed := after.Count(a); len(agreed) >= needed {
 			return &eventv1.LeadGiven{Participant: a.Participant, Agreed: uint32(len(agreed)), Present: uint32(len(present))}
 		}
 	}
+
 	return nil
 }
 
@@ -78,6 +80,7 @@ func (s *State) decideLead(cmd *commandv1.Command, roll decision.Roll, now time.
 	case CalledOff:
 		return nil, decider.Refuse("session/called-off")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_AskToLead:
 		return s.ask(c.AskToLead, now)
@@ -95,8 +98,10 @@ func (s *State) decideLead(cmd *commandv1.Command, roll decision.Roll, now time.
 		case s.Phase == Open && !s.isInRoom(to):
 			return nil, decider.Refuse("session/lead-not-here")
 		}
+
 		return []proto.Message{&eventv1.LeadGiven{Participant: to}}, nil
 	}
+
 	return nil, decider.Refuse("session/not-its-command")
 }
 
@@ -111,15 +116,18 @@ func (s *State) ask(c *commandv1.AskToLead, now time.Time) ([]proto.Message, err
 	case s.Lead == c.Participant || slices.ContainsFunc(s.Asks, func(a Ask) bool { return a.Participant == c.Participant }):
 		return nil, nil
 	}
+
 	asked := &eventv1.LeadAsked{Participant: c.Participant}
 	for _, seat := range s.Seats {
 		if !seat.Left && !slices.Contains(c.CanLead, seat.Participant) {
 			asked.Among = append(asked.Among, seat.Participant)
 		}
 	}
+
 	if len(asked.Among) < minSupporters {
 		return nil, decider.Refuse("session/lead-nobody-else")
 	}
+
 	return []proto.Message{asked}, nil
 }
 
@@ -131,6 +139,7 @@ func (s *State) agree(c *commandv1.AgreeToLead) ([]proto.Message, error) {
 		}
 		return nil, nil
 	}
+
 	i := slices.IndexFunc(s.Asks, func(a Ask) bool { return a.Participant == c.With })
 	switch {
 	case i < 0 && s.Lead == c.With:
@@ -144,9 +153,11 @@ func (s *State) agree(c *commandv1.AgreeToLead) ([]proto.Message, error) {
 	case slices.Contains(s.Asks[i].Agreed, c.Participant):
 		return nil, nil
 	}
+
 	if given := s.leadGivenAfter(said); given != nil {
 		return []proto.Message{said, given}, nil
 	}
+
 	return []proto.Message{said}, nil
 }
 
@@ -168,6 +179,7 @@ func (s *State) evolveLead(f decider.Fact) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 

@@ -71,6 +71,7 @@ func TestTheLeadIsHandedToSomebodyInTheRoomAtOnce(t *testing.T) {
 	r.Given(given("bruno")).When(handOver("bruno")).Then()
 	r.Given(given("bruno")).When(handOver("")).Then(given(""))
 	r.Given(closed).When(handOver("bruno")).Refused("session/closed")
+
 	// A facilitator who is ill can hand over the lead before the meeting, when the room is still empty.
 	allEnrolled(t).Given(prepared).When(handOver("bruno")).Then(given("bruno"))
 }
@@ -84,6 +85,7 @@ func TestMoreThanHalfOfThosePresentGiveTheLead(t *testing.T) {
 	r = r.Given(agreed("carla", "bruno"))
 	r.When(agrees("dina", "bruno")).Then(agreed("dina", "bruno"), given("bruno", 3, 4))
 	r.When(agrees("carla", "bruno")).Then() // a second device of the same person
+
 	if s := r.Given(agreed("dina", "bruno"), given("bruno", 3, 4)).State(); s.Lead != "bruno" || len(s.Asks) != 0 || len(s.Leads) != 1 || s.Leads[0].Agreed != 3 {
 		t.Errorf("after three of four agreed: %+v", s)
 	}
@@ -104,6 +106,7 @@ func TestAskToLeadFixesTheVoters(t *testing.T) {
 	late := r.Given(&eventv1.ParticipantSeated{Participant: "friend"})
 	late.When(agrees("friend", "bruno")).Refused("session/lead-no-say")
 	late.When(agrees("stranger", "bruno")).Refused("session/not-here")
+
 	// People who leave no longer count: two of the remaining three are more than half.
 	r.Given(agreed("carla", "bruno")).When(leaves("elio")).Then(left("elio"), given("bruno", 2, 3))
 	// Support ends when the supporter leaves.
@@ -112,14 +115,17 @@ func TestAskToLeadFixesTheVoters(t *testing.T) {
 
 func TestEachPersonSupportsOneCandidate(t *testing.T) {
 	t.Parallel()
+
 	all := []string{"bruno", "carla", "dina", "elio", "fabio"}
 	r := openMeeting(t, all...).Given(asked("bruno", all...))
 	r.When(asks("carla")).Then(asked("carla", all...))
 	r = r.Given(asked("carla", all...), agreed("dina", "bruno"))
+
 	moved := r.Given(agreed("dina", "carla")).State()
 	if got := [][]string{moved.Asks[0].Agreed, moved.Asks[1].Agreed}; !slices.Equal(got[0], []string{"bruno"}) || !slices.Equal(got[1], []string{"carla", "dina"}) {
 		t.Errorf("after dina changed her mind: %v", got)
 	}
+
 	// Carla supports Bruno. This withdraws her own request and makes three of five.
 	r.When(agrees("carla", "bruno")).Then(agreed("carla", "bruno"), given("bruno", 3, 5))
 	// Late support for the new lead is not an error.
@@ -142,9 +148,11 @@ func TestFacilitatorTakesTheLeadBack(t *testing.T) {
 	r := openMeeting(t, "anna", "bruno", "carla").Given(asked("bruno", "bruno", "carla"))
 	r.When(asks("anna", "anna")).Refused("session/leads-already")
 	r.When(handOver("")).Then(given("")) // ends the requests before any of them succeeds
+
 	if s := r.Given(given("")).State(); len(s.Asks) != 0 {
 		t.Errorf("%+v still stands", s.Asks)
 	}
+
 	r.Given(agreed("carla", "bruno"), given("bruno", 2, 2)).When(handOver("")).Then(given(""))
 }
 
@@ -156,6 +164,7 @@ func TestLeadEndsWithMeetingOrDeparture(t *testing.T) {
 			t.Errorf("after %s %q leads, and the record holds %+v", why, s.Lead, s.Leads)
 		}
 	}
+
 	r.Given(closed).When(asks("carla")).Refused("session/closed")
 	if s := r.Given(&eventv1.SessionCorrected{OpenedAt: timestamppb.New(decidertest.Now), Seats: []*eventv1.ParticipantSeated{{Participant: "bruno"}}}).State(); s.Lead != "bruno" {
 		t.Errorf("a correction while the meeting goes on took the lead from bruno: %+v", s)
@@ -167,9 +176,11 @@ func TestAskToLeadIsRefusedBeforeTheStart(t *testing.T) {
 	at := func(d time.Duration) *eventv1.SessionPrepared {
 		return &eventv1.SessionPrepared{StartsAt: timestamppb.New(decidertest.Now.Add(d))}
 	}
+
 	here := []proto.Message{&eventv1.ParticipantSeated{Participant: "bruno"}, &eventv1.ParticipantSeated{Participant: "carla"}}
 	allEnrolled(t).Given(at(time.Minute)).Given(here...).When(asks("bruno")).Refused("session/lead-too-early")
 	allEnrolled(t).Given(prepared).Given(here...).When(asks("bruno")).Refused("session/lead-too-early")
+
 	// At the planned time no facilitator has come.
 	allEnrolled(t).Given(at(-time.Minute)).Given(here...).When(asks("bruno")).Then(asked("bruno", "bruno", "carla"))
 }

@@ -18,6 +18,7 @@ func (s *State) Merge(second, first string, roll decision.Roll) (facts []proto.M
 	if s.Phase != Open || i < 0 || s.Seats[i].MergedInto != "" {
 		return nil
 	}
+
 	was, own := s.Seats[i], s.seat(first)
 	if !was.Left && (own < 0 || s.Seats[own].Left) {
 		seat := &eventv1.ParticipantSeated{Participant: first, Offices: was.Offices, Elsewhere: was.Elsewhere}
@@ -28,14 +29,18 @@ func (s *State) Merge(second, first string, roll decision.Roll) (facts []proto.M
 				}
 			}
 		}
+
 		if capacity, known := roll(first); known {
 			seat.Constituency, seat.EmployedByDepartment, seat.SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
 		}
+
 		facts = append(facts, seat)
 	}
+
 	if s.Lead == second {
 		facts = append(facts, &eventv1.LeadGiven{Participant: first})
 	}
+
 	return append(facts, &eventv1.ParticipantLeft{Participant: second, MergedInto: first})
 }
 
@@ -46,9 +51,11 @@ func (s *State) Split(second string) (facts []proto.Message) {
 	if s.Phase != Open || i < 0 || s.Seats[i].MergedInto == "" || !s.Seats[i].MergedHere {
 		return nil
 	}
+
 	x := s.Seats[i]
 	facts = []proto.Message{&eventv1.ParticipantSeated{Participant: second, Offices: x.Offices, Elsewhere: x.Elsewhere,
 		Constituency: x.Constituency, EmployedByDepartment: x.EmployedByDepartment, SpeaksFor: x.Sides()}}
+
 	first := s.seat(x.MergedInto)
 	if first < 0 || s.Seats[first].Left || s.Seats[first].MovedSeq != x.MovedSeq {
 		return facts
@@ -56,5 +63,6 @@ func (s *State) Split(second string) (facts []proto.Message) {
 	if s.Lead == x.MergedInto {
 		facts = append(facts, &eventv1.LeadGiven{Participant: second})
 	}
+
 	return append(facts, &eventv1.ParticipantLeft{Participant: x.MergedInto})
 }

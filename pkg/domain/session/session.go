@@ -151,23 +151,28 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	if at == nil {
 		at = timestamppb.New(now)
 	}
+
 	event := func(fact proto.Message) []*eventv1.Event { return []*eventv1.Event{eventv1.NewEvent(at, fact)} }
 	if c, ok := cmd.Of.(*commandv1.Command_PrepareSession); ok {
 		if s.Phase != Unknown {
 			return nil, decider.Refuse("session/already-prepared", "session", c.PrepareSession.Session)
 		}
+
 		p := c.PrepareSession
 		if err := checkMinutes(p.Minutes); err != nil {
 			return nil, err
 		}
+
 		return event(&eventv1.SessionPrepared{
 			Title: p.Title.GetSealed(), Kind: p.Kind, StartsAt: p.StartsAt, Minutes: p.Minutes, Place: p.Place.GetSealed(),
 			PartOf: p.PartOf,
 		}), nil
 	}
+
 	if s.Phase == Unknown {
 		return nil, decider.Refuse("session/unknown")
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_CallOffSession, *commandv1.Command_ReopenSession, *commandv1.Command_TakeBackOpening:
 		fact, err := s.decidePlan(cmd, now)
@@ -208,13 +213,16 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		if err := s.refuseOver(); err != nil {
 			return nil, err
 		}
+
 		seats, err := checkSeats(c.SeatParticipants.Seats, roll)
 		if err != nil {
 			return nil, err
 		}
+
 		if len(seats) == 0 {
 			return nil, decider.Refuse("session/nobody-named")
 		}
+
 		var events []*eventv1.Event
 		for _, seat := range seats {
 			place := s.seat(seat.Participant)
@@ -227,6 +235,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 			seat.CalledLast = s.joinsRound(seat, place)
 			events = append(events, eventv1.NewEvent(at, seat))
 		}
+
 		return events, nil
 	case *commandv1.Command_UnseatParticipant:
 		if err := s.refuseOver(); err != nil {
@@ -235,11 +244,13 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		if i := s.seat(c.UnseatParticipant.Participant); i < 0 || s.Seats[i].Left {
 			return nil, decider.Refuse("session/not-in-the-room", "participant", c.UnseatParticipant.Participant)
 		}
+
 		left := &eventv1.ParticipantLeft{Participant: c.UnseatParticipant.Participant}
 		// the departure can complete a majority for another participant's request to lead
 		if given := s.leadGivenAfter(left); given != nil {
 			return append(event(left), event(given)...), nil
 		}
+
 		return event(left), nil
 	case *commandv1.Command_SetAgenda:
 		if err := s.refuseOver(); err != nil {
@@ -295,10 +306,12 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		case Prepared, CalledOff:
 			return nil, decider.Refuse("session/not-open")
 		}
+
 		ended, err := s.endTime(c.CloseSession, at, now)
 		if err != nil {
 			return nil, err
 		}
+
 		return []*eventv1.Event{eventv1.NewEvent(ended, &eventv1.SessionClosed{})}, nil
 	case *commandv1.Command_CorrectSession:
 		x := c.CorrectSession
@@ -306,21 +319,25 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		if err != nil {
 			return nil, err
 		}
+
 		if err := checkAgenda(x.Items); err != nil {
 			return nil, err
 		}
 		if err := decision.CheckUnnamed(x.Unnamed); err != nil {
 			return nil, err
 		}
+
 		switch {
 		case x.OpenedAt == nil && x.ClosedAt != nil:
 			return nil, decider.Refuse("session/not-open")
 		case x.ClosedAt != nil && x.ClosedAt.AsTime().Before(x.OpenedAt.AsTime()):
 			return nil, decider.Refuse("session/closed-before-opened")
 		}
+
 		return event(&eventv1.SessionCorrected{Title: x.Title.GetSealed(), Kind: x.Kind, OpenedAt: x.OpenedAt, ClosedAt: x.ClosedAt, Seats: seats, Items: x.Items,
 			WholeDay: x.WholeDay, Unnamed: x.Unnamed, Place: x.Place.GetSealed()}), nil
 	}
+
 	return nil, decider.Refuse("session/not-its-command")
 }
 
@@ -349,6 +366,7 @@ func checkSeats(asked []*eventv1.ParticipantSeated, roll decision.Roll) ([]*even
 		seats[i] = proto.CloneOf(a)
 		seats[i].Constituency, seats[i].EmployedByDepartment, seats[i].SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
 	}
+
 	return seats, nil
 }
 
@@ -369,6 +387,7 @@ func checkAgenda(items []string) error {
 		}
 		seen[item] = true
 	}
+
 	return nil
 }
 
@@ -381,10 +400,12 @@ func Evolve(s *State, f decider.Fact) {
 	if s.evolveLead(f) || s.evolveFacilitation(f) || s.evolveDates(f) {
 		return
 	}
+
 	if s.evolveDocuments(f) {
 		s.MinutesSeq = f.Seq
 		return
 	}
+
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_SessionPrepared:
@@ -459,6 +480,7 @@ func Evolve(s *State, f decider.Fact) {
 			PreparedAt: s.PreparedAt, MovedFrom: s.MovedFrom, Votes: s.Votes, Documents: s.Documents, Themes: s.Themes, Forms: s.Forms,
 			Dates: s.Dates, WholeDay: x.WholeDay, Unnamed: x.Unnamed,
 			Reached: s.Reached}
+
 		if x.Place != nil {
 			s.Place = f.Words("place", x.Place)
 		}
@@ -468,6 +490,7 @@ func Evolve(s *State, f decider.Fact) {
 		if x.ClosedAt != nil {
 			s.Phase, s.ClosedAt = Closed, x.ClosedAt.AsTime()
 		}
+
 		for _, seat := range x.Seats {
 			s.sit(seat, f.Seq, at)
 			// a correction does not count as an arrival or departure of people whose presence stays the same
@@ -476,6 +499,7 @@ func Evolve(s *State, f decider.Fact) {
 				now.MovedSeq, now.MovedAt = was.Seats[i].MovedSeq, was.Seats[i].MovedAt
 			}
 		}
+
 		s.restoreCurrent(was.CurrentItem, was.Paused)
 		if s.Leads = was.Leads; s.Phase != Closed {
 			s.Lead, s.Asks = was.Lead, was.Asks
@@ -483,6 +507,7 @@ func Evolve(s *State, f decider.Fact) {
 	default:
 		return
 	}
+
 	s.MinutesSeq = f.Seq
 }
 
@@ -501,10 +526,12 @@ func (s *State) sit(p *eventv1.ParticipantSeated, seq uint64, at time.Time) {
 		capacity := decision.Capacity{Constituency: p.Constituency, EmployedByDepartment: p.EmployedByDepartment, SpeaksFor: strings.Join(p.SpeaksFor, " ")}
 		i, s.Seats = len(s.Seats), append(s.Seats, Seat{Participant: p.Participant, Capacity: capacity, Left: true, Seq: seq})
 	}
+
 	s.Seats[i].Offices, s.Seats[i].Absent, s.Seats[i].Excused, s.Seats[i].Elsewhere = p.Offices, p.Absent, p.Excused, p.Elsewhere
 	s.Seats[i].MergedInto, s.Seats[i].MergedHere = "", false
 	s.Seats[i].CameAt, s.Seats[i].LeftAt = toTime(p.CameAt), toTime(p.LeftAt)
 	s.Seats[i].move(p.Absent, seq, at)
+
 	if p.CalledLast && s.Circle != nil {
 		c := *s.Circle
 		c.Next, s.Circle = append(slices.Clone(c.Next), p.Participant), &c

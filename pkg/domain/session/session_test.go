@@ -109,6 +109,7 @@ func TestOnlyPeopleInTheRoomCanLeave(t *testing.T) {
 	scenario(t).Given(prepared, opened, u1).When(leave).Then(left)
 	scenario(t).Given(prepared, opened).When(leave).Refused("session/not-in-the-room")
 	scenario(t).Given(prepared, opened, u1, left).When(leave).Refused("session/not-in-the-room")
+
 	if s := scenario(t).Given(prepared, opened, u1, left).State(); len(s.Seats) != 1 || !s.Seats[0].Left {
 		t.Errorf("who left is not marked: %+v", s.Seats)
 	}
@@ -145,6 +146,7 @@ func TestCorrectionReplacesTheRecord(t *testing.T) {
 	t.Parallel()
 	from := timestamppb.New(decidertest.Now.Add(-time.Hour))
 	correction := &eventv1.SessionCorrected{Kind: eventv1.SessionKind_SESSION_KIND_ASSEMBLY, OpenedAt: from, Items: []string{"a:i2"}, Seats: []*eventv1.ParticipantSeated{{Participant: "s1", Constituency: "psw"}}}
+
 	s := scenario(t).Given(prepared, opened, u1, &eventv1.AgendaSet{Items: []string{"a:i1"}}, closed, correction).State()
 	if s.Phase != session.Open || !s.ClosedAt.IsZero() || !s.OpenedAt.Equal(from.AsTime()) || s.OpenedSeq != 6 || s.Corrections != 1 ||
 		len(s.Seats) != 1 || s.Seats[0].Participant != "s1" || len(s.Items) != 1 || s.Items[0] != "a:i2" {
@@ -173,6 +175,7 @@ func TestCloneIsIndependent(t *testing.T) {
 	c := s.Clone()
 	session.Evolve(c, decider.Fact{Event: decidertest.At(decidertest.Now, &eventv1.ParticipantLeft{Participant: "u1"})})
 	c.Items[0] = "a:i9"
+
 	if diff := decidertest.Differ(given.State(), s); diff != "" {
 		t.Errorf("folding the clone changed the original:\n%s", diff)
 	}
@@ -192,14 +195,17 @@ func TestReturningParticipantKeepsOffices(t *testing.T) {
 
 func TestExpectedPersonHasASeatWithoutBeingPresent(t *testing.T) {
 	t.Parallel()
+
 	away := &eventv1.ParticipantSeated{Participant: "s1", Absent: true}
 	filled := &eventv1.ParticipantSeated{Participant: "s1", Constituency: "psw", EmployedByDepartment: true, Absent: true}
 	expect := &commandv1.SeatParticipants{Seats: []*eventv1.ParticipantSeated{away}}
 	scenario(t).Given(prepared, opened).When(expect).Then(filled)
+
 	s := scenario(t).Given(prepared, opened, filled).State()
 	if !s.Seats[0].Absent || !s.Seats[0].Left {
 		t.Errorf("%+v is in the room", s.Seats[0])
 	}
+
 	// People in the room stay there, and an expected person may still come.
 	scenario(t).Given(prepared, opened, &eventv1.ParticipantSeated{Participant: "s1"}).When(expect).Then()
 	s = scenario(t).Given(prepared, opened, filled, &eventv1.ParticipantSeated{Participant: "s1"}).State()

@@ -59,6 +59,7 @@ var figures = func() map[[2]string]Figure {
 		must(err)
 		all[[2]string{line[1], line[2]}] = Figure{n, base}
 	}
+
 	return all
 }()
 
@@ -115,11 +116,13 @@ func (q *Question) MatchOptions(options []string) []string {
 			}
 		}
 	}
+
 	if inOrder {
 		for i, o := range q.Options {
 			codes[i] = o.Code
 		}
 	}
+
 	return codes
 }
 

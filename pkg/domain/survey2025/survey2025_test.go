@@ -9,6 +9,7 @@ import (
 
 func TestQuestions_HaveDistinctTextsAndPublishedFigures(t *testing.T) {
 	t.Parallel()
+
 	published := 0
 	for _, q := range survey2025.Questions() {
 		for _, text := range []string{q.It, q.En} {
@@ -16,6 +17,7 @@ func TestQuestions_HaveDistinctTextsAndPublishedFigures(t *testing.T) {
 				t.Errorf("%q is the question %q, want %s", text, same.Code, q.Code)
 			}
 		}
+
 		var it, en, codes []string
 		for _, o := range q.Options {
 			it, en, codes = append(it, o.It), append(en, o.En), append(codes, o.Code)
@@ -23,10 +25,12 @@ func TestQuestions_HaveDistinctTextsAndPublishedFigures(t *testing.T) {
 				published++
 			}
 		}
+
 		if !slices.Equal(q.MatchOptions(it), codes) || !slices.Equal(q.MatchOptions(en), codes) {
 			t.Errorf("%s: the options match %v and %v", q.Code, q.MatchOptions(it), q.MatchOptions(en))
 		}
 	}
+
 	if len(survey2025.Questions()) != 25 || published != 104 {
 		t.Errorf("%d questions with %d figures, want 25 with 104", len(survey2025.Questions()), published)
 	}
@@ -34,10 +38,12 @@ func TestQuestions_HaveDistinctTextsAndPublishedFigures(t *testing.T) {
 
 func TestMatchOptions_ByOrderIfNoWordingFits(t *testing.T) {
 	t.Parallel()
+
 	role, _ := survey2025.Find("role")
 	if codes := role.MatchOptions([]string{"Nessuno", "Li sentiamo", "Decidono", "Altro"}); codes[1] != "consultative" {
 		t.Errorf("two other wordings: %v", codes)
 	}
+
 	for want, options := range map[string][]string{
 		"none":     {"Keine", "Beratend", "Entscheidend", "Andere"},
 		"decisive": {"Decisivo", "Nessuno"},

@@ -102,11 +102,13 @@ func Find(written string) (Region, bool) {
 	if want == "" {
 		return Region{}, false
 	}
+
 	for _, r := range regions {
 		if r.Code == want || plain(r.It) == want || plain(r.En) == want || slices.ContainsFunc(r.Also, func(a string) bool { return plain(a) == want }) {
 			return r, true
 		}
 	}
+
 	return Region{}, false
 }
 
@@ -133,6 +135,7 @@ func With(more ...*Partition) (Partitions, error) {
 		}
 		all = append(all, p)
 	}
+
 	return all, nil
 }
 
@@ -157,9 +160,11 @@ func Parse(data []byte) (*Partition, error) {
 		}
 		return nil, decider.Refuse("territory/not-utf8", "line", lineAt(data, int64(same)))
 	}
+
 	p := &Partition{}
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
+
 	if err := d.Decode(p); err != nil {
 		return nil, parseError(err, data)
 	}
@@ -169,11 +174,13 @@ func Parse(data []byte) (*Partition, error) {
 	if p.Version < 1 {
 		return nil, decider.Refuse("territory/no-version")
 	}
+
 	placed := map[string]bool{}
 	for i, a := range p.Areas {
 		if !code.MatchString(a.Code) || a.Code == "unknown" || a.It == "" || a.En == "" {
 			return nil, decider.Refuse("territory/area-incomplete", "number", strconv.Itoa(i+1))
 		}
+
 		for n, written := range a.Regions {
 			r, known := Find(written)
 			if !known && len(written) == 1 {
@@ -185,9 +192,11 @@ func Parse(data []byte) (*Partition, error) {
 			if placed[r.Code] {
 				return nil, decider.Refuse("territory/region-twice", "region", r.Code)
 			}
+
 			a.Regions[n], placed[r.Code] = r.Code, true
 		}
 	}
+
 	for _, r := range regions {
 		if !placed[r.Code] && !placed[r.Within] && !coveredByParts(r.Code, placed) {
 			return nil, decider.Refuse("territory/region-missing", "region", r.Code)
@@ -196,6 +205,7 @@ func Parse(data []byte) (*Partition, error) {
 			return nil, decider.Refuse("territory/region-twice", "region", r.Code)
 		}
 	}
+
 	return p, nil
 }
 
@@ -221,6 +231,7 @@ func parseError(err error, data []byte) error {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return decider.Refuse("territory/not-json", "line", lineAt(data, int64(len(data))-1))
 	}
+
 	return decider.Refuse("territory/unreadable")
 }
 
@@ -235,6 +246,7 @@ func coveredByParts(region string, placed map[string]bool) bool {
 			parts++
 		}
 	}
+
 	return parts > 0
 }
 
@@ -245,11 +257,13 @@ func (p *Partition) Of(written string) (Area, bool) {
 	if !known {
 		return Area{}, false
 	}
+
 	for _, a := range p.Areas {
 		if slices.Contains(a.Regions, r.Code) || r.Within != "" && slices.Contains(a.Regions, r.Within) {
 			return a, true
 		}
 	}
+
 	return Area{}, false
 }
 

@@ -13,6 +13,7 @@ import (
 
 func TestFindAcceptsDifferentSpellings(t *testing.T) {
 	t.Parallel()
+
 	for written, code := range map[string]string{
 		"Emilia-Romagna": "08", "emilia romagna": "08", "08": "08", "Regione Emilia-Romagna": "08", "Tuscany": "09", "Toscana": "09", "Friuli Venezia Giulia": "06", "Friuli V.G.": "06", "P.A. Trento": "22",
 		"Valle d’Aosta": "02", "Valle d'Aosta": "02", "Vallée d'Aoste": "02", "Bolzano": "21", "Provincia autonoma di Trento": "22", "Trentino-Alto Adige": "04", " puglia ": "16", "Apulia": "16",
@@ -21,11 +22,13 @@ func TestFindAcceptsDifferentSpellings(t *testing.T) {
 			t.Errorf("%q is %q %v, want %s", written, r.Code, ok, code)
 		}
 	}
+
 	for _, written := range []string{"", "-", "Atlantide", "Nord"} {
 		if r, ok := territory.Find(written); ok {
 			t.Errorf("%q is %s", written, r.Code)
 		}
 	}
+
 	if n := len(territory.Regions()); n != 22 {
 		t.Errorf("%d regions and provinces", n)
 	}
@@ -33,16 +36,19 @@ func TestFindAcceptsDifferentSpellings(t *testing.T) {
 
 func TestBuiltInPartitionsContainEveryRegion(t *testing.T) {
 	t.Parallel()
+
 	want := map[string]map[string]int{territory.Macro5: {"north_west": 4, "north_east": 6, "centre": 4, "south": 6, "islands": 2}, territory.Macro3: {"north": 10, "centre": 4, "south_islands": 8}}
 	shipped, err := territory.With()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for list, areas := range want {
 		p, ok := shipped.Named(list)
 		if !ok {
 			t.Fatalf("no %s", list)
 		}
+
 		got := map[string]int{}
 		for _, r := range territory.Regions() {
 			a, ok := p.Of(r.It)
@@ -51,12 +57,14 @@ func TestBuiltInPartitionsContainEveryRegion(t *testing.T) {
 			}
 			got[a.Code]++
 		}
+
 		for code, n := range areas {
 			if got[code] != n {
 				t.Errorf("%s: %s has %d regions and provinces, want %d", p.Label(), code, got[code], n)
 			}
 		}
 	}
+
 	if p, _ := shipped.Named(territory.Macro3); p.Label() != "macro3/1" {
 		t.Errorf("label %s", p.Label())
 	}
@@ -83,6 +91,7 @@ func TestParseCustomPartition(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	trento, _ := p.Of("Trento")
 	bolzano, _ := p.Of("Bolzano")
 	if _, one := p.Of("Trentino-Alto Adige"); trento.Code != "a1" || bolzano.Code != "a0" || one || p.Label() != "mine/2" {
@@ -92,17 +101,21 @@ func TestParseCustomPartition(t *testing.T) {
 
 func TestPartitionNamesMustBeUniqueAndValid(t *testing.T) {
 	t.Parallel()
+
 	p, err := territory.Parse(customList(allRegionsBut04 + `,"04"`))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all, err := territory.With(p)
 	if err != nil || len(all) != 3 {
 		t.Fatalf("%d partitions: %v", len(all), err)
 	}
+
 	if found, ok := all.Named("mine"); !ok || found != p {
 		t.Error("what was added is not there")
 	}
+
 	_, err = territory.With(p, p)
 	decidertest.Answer{T: t, Err: err}.Refused("territory/list-twice")
 	unknown := []byte(
@@ -110,6 +123,7 @@ func TestPartitionNamesMustBeUniqueAndValid(t *testing.T) {
 	)
 	_, err = territory.Parse(unknown)
 	decidertest.Answer{T: t, Err: err}.Refused("territory/area-incomplete")
+
 	for _, list := range []string{"", "region", "North/South", "2"} { // the name appears in URLs
 		_, err := territory.Parse([]byte(
 			`{"list":"` + list + `","version":1,"areas":[{"code":"a","it":"A","en":"A","regions":[` + allRegionsBut04 + `,"04"]}]}`,
@@ -124,6 +138,7 @@ func TestParseRequiresEveryRegionOnce(t *testing.T) {
 		_, err := territory.Parse(list)
 		return decidertest.Answer{T: t, Err: err}
 	}
+
 	read(customList(allRegionsBut04)).Refused("territory/region-missing")
 	read(customList(allRegionsBut04 + `,"21"`)).Refused("territory/region-missing") // the other province is missing
 	read(customList(allRegionsBut04+`,"04"`, `"01"`)).Refused("territory/region-twice")
@@ -133,10 +148,12 @@ func TestParseRequiresEveryRegionOnce(t *testing.T) {
 
 func TestParseExplainsErrors(t *testing.T) {
 	t.Parallel()
+
 	read := func(list string) decidertest.Answer {
 		_, err := territory.Parse([]byte(list))
 		return decidertest.Answer{T: t, Err: err}
 	}
+
 	read(`{"list":"mine","areas":[]}`).Refused("territory/no-version")
 	read(`{"list":"mine","version":1,"colour":"red"}`).Refused("territory/unknown-key")
 	read(`{"list":"mine","version":1,"areas":[{"code":"a","regions":[]}]}`).Refused("territory/area-incomplete")
@@ -147,6 +164,7 @@ func TestParseExplainsErrors(t *testing.T) {
 	read("list: mine\nversion: 1\n").Refused("territory/not-json")
 	read("").Refused("territory/unreadable")
 	_, err := territory.Parse([]byte("{\"list\":\"mine\"\n\"version\":1}"))
+
 	var r *decider.Refusal
 	if !errors.As(err, &r) || r.Args["line"] != "2" {
 		t.Errorf("a comma is missing before line 2: %v", err)
@@ -159,10 +177,12 @@ func TestParseAcceptsRegionNames(t *testing.T) {
 	named := strings.NewReplacer(
 		`"08"`, `"Emilia-Romagna"`, `"01"`, `"1"`, `"16"`, `"Puglia"`,
 	).Replace(string(customList(allRegionsBut04 + `,"04"`)))
+
 	p, err := territory.Parse([]byte(named))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, region := range []string{"Emilia-Romagna", "Piemonte", "Apulia"} {
 		if a, ok := p.Of(region); !ok || a.Code != "a0" {
 			t.Errorf("%s is in %q", region, a.Code)

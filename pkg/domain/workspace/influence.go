@@ -36,6 +36,7 @@ func (s *State) decideInfluence(cmd *commandv1.Command, now time.Time) ([]*event
 		id := cmd.GetOpenInfluencePeriod().GetWorkspace() + cmd.GetCloseInfluencePeriod().GetWorkspace()
 		return nil, decider.Refuse("workspace/unknown", "workspace", id)
 	}
+
 	if c := cmd.GetOpenInfluencePeriod(); c != nil {
 		switch {
 		case open != nil:
@@ -46,10 +47,12 @@ func (s *State) decideInfluence(cmd *commandv1.Command, now time.Time) ([]*event
 		case cmd.Box.GetBox() == nil:
 			return nil, decider.Refuse("decision/box-missing") // the ballots service adds the box
 		}
+
 		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.InfluencePeriodOpened{
 			Box: cmd.Box.Box, ClosesAt: c.ClosesAt,
 		})}, nil
 	}
+
 	drawn := cmd.Box.GetInfluence()
 	switch {
 	case open == nil:
@@ -59,11 +62,13 @@ func (s *State) decideInfluence(cmd *commandv1.Command, now time.Time) ([]*event
 	case drawn.GetResult() == nil || drawn.Box != open.Box:
 		return nil, decider.Refuse("decision/box-closed")
 	}
+
 	events := []*eventv1.Event{eventv1.NewEvent(at, drawn.Result)}
 	if next := cmd.GetCloseInfluencePeriod().NextClosesAt; next != nil && next.AsTime().After(now) &&
 		cmd.Box.GetBox() != nil {
 		events = append(events, eventv1.NewEvent(at, &eventv1.InfluencePeriodOpened{Box: cmd.Box.Box, ClosesAt: next}))
 	}
+
 	return events, nil
 }
 
@@ -83,5 +88,6 @@ func (s *State) evolveInfluence(f decider.Fact) bool {
 	default:
 		return false
 	}
+
 	return true
 }

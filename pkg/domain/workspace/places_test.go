@@ -13,6 +13,7 @@ import (
 
 func TestPlace_DepartmentMovesAndClosesFromADay(t *testing.T) {
 	t.Parallel()
+
 	day := func(month time.Month) time.Time { return time.Date(2026, month, 1, 0, 0, 0, 0, time.UTC) }
 	s := &workspace.State{}
 	for _, x := range []struct {
@@ -25,6 +26,7 @@ func TestPlace_DepartmentMovesAndClosesFromADay(t *testing.T) {
 	} {
 		workspace.Evolve(s, decider.Fact{Event: x.fact})
 	}
+
 	for at, want := range map[time.Time]workspace.Place{
 		day(1): {From: day(3), Region: "Umbria"}, day(5): {From: day(3), Region: "Umbria"},
 		day(6):  {From: day(6), Region: "Lazio"},
@@ -34,6 +36,7 @@ func TestPlace_DepartmentMovesAndClosesFromADay(t *testing.T) {
 			t.Errorf("on %v: %+v, want %+v", at, got, want)
 		}
 	}
+
 	if s.Region != "Lazio" {
 		t.Errorf("now in %s", s.Region)
 	}

@@ -24,6 +24,7 @@ func decideExplanation(s *State, c *commandv1.ExplainRestore, now time.Time) ([]
 	if c.Entry > 0 {
 		at = slices.IndexFunc(s.Restores, func(r Restore) bool { return r.Seq == c.Entry })
 	}
+
 	switch {
 	case !s.Founded:
 		return nil, decider.Refuse("workspace/unknown", "workspace", c.Workspace)
@@ -36,6 +37,7 @@ func decideExplanation(s *State, c *commandv1.ExplainRestore, now time.Time) ([]
 	case s.Restores[at].Explanation == c.Explanation:
 		return nil, nil
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(timestamppb.New(now), &eventv1.RestoreReported{
 		Kept: s.Restores[at].Kept, Explains: s.Restores[at].Seq, Explanation: c.Explanation,
 	})}, nil
@@ -46,6 +48,7 @@ func (s *State) foldRestore(e *eventv1.RestoreReported, seq uint64) {
 		s.Restores = append(slices.Clip(s.Restores), Restore{Seq: seq, Kept: e.Kept}) // copies of the state share it
 		return
 	}
+
 	s.Restores = slices.Clone(s.Restores)
 	for i := range s.Restores {
 		if s.Restores[i].Seq == e.Explains {

@@ -67,13 +67,16 @@ func decideRetention(s *State, c *commandv1.StateRetention, now time.Time) ([]*e
 	case c.Basis.GetSealed() == nil:
 		return nil, decider.Refuse("workspace/retention-basis-missing")
 	}
+
 	if err := CheckPeriod(c.Months); err != nil {
 		return nil, err
 	}
+
 	said := &eventv1.RetentionStated{Data: c.Data, Months: c.Months, Basis: c.Basis.GetSealed()}
 	if c.Months > 0 {
 		said.BeginsAt = timestamppb.New(now.Add(RetentionWarning))
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(timestamppb.New(now), said)}, nil
 }
 
@@ -98,5 +101,6 @@ func (s *State) evolveRetention(f decider.Fact) bool {
 	default:
 		return false
 	}
+
 	return true
 }

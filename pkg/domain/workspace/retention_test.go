@@ -15,6 +15,7 @@ const said = eventv1.PersonalData_PERSONAL_DATA_WORDS
 
 func TestRetentionStartsAMonthAfterTheDecision(t *testing.T) {
 	t.Parallel()
+
 	begins := decidertest.Now.Add(workspace.RetentionWarning)
 	stated := &eventv1.RetentionStated{Data: said, Months: 24, Basis: sealed, BeginsAt: timestamppb.New(begins)}
 	state := &commandv1.StateRetention{Workspace: "dsm", Data: said, Months: 24, Basis: words}
@@ -41,11 +42,14 @@ func TestRetentionNeedsABasisAndAValidPeriod(t *testing.T) {
 	t.Parallel()
 	given := scenario(t).Given(founded)
 	given.When(&commandv1.StateRetention{Workspace: "dsm", Data: said, Months: 24}).Refused("workspace/retention-basis-missing")
+
 	for _, months := range []uint32{1, 5, 601} {
 		given.When(&commandv1.StateRetention{Workspace: "dsm", Data: said, Months: months, Basis: words}).Refused("workspace/retention-months")
 	}
+
 	given.When(&commandv1.StateRetention{Workspace: "dsm", Months: 24, Basis: words}).Refused("command/malformed")
 	given.When(&commandv1.StateRetention{Workspace: "dsm", Data: 77, Months: 24, Basis: words}).Refused("command/malformed")
+
 	// removes the limit
 	given.When(&commandv1.StateRetention{
 		Workspace: "dsm", Data: said, Basis: words,
@@ -58,6 +62,7 @@ func TestRetentionReportsAreCounted(t *testing.T) {
 	scenario(t).When(report).Refused("workspace/unknown")
 	reported := &eventv1.RetentionReported{Data: said, Count: 3}
 	scenario(t).Given(founded).When(report).Then(reported)
+
 	if r := scenario(t).Given(founded, reported, reported).State().Retention[said]; r.Gone != 6 || !r.GoneAt.Equal(decidertest.Now) {
 		t.Errorf("%+v", r)
 	}
@@ -71,6 +76,7 @@ func TestSuggested_HasAValidPeriodForEachKind(t *testing.T) {
 			t.Errorf("%s: %d months", data, months)
 		}
 	}
+
 	if s.Basis == "" || len(s.Months) != len(workspace.Retained()) {
 		t.Errorf("%+v", s)
 	}

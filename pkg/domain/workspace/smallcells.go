@@ -42,6 +42,7 @@ func (s *State) ThresholdsSince(begun uint64) disclosure.Thresholds {
 			all = all.AtLeast(x.Threshold)
 		}
 	}
+
 	return all
 }
 
@@ -50,10 +51,12 @@ func decideSmallCells(s *State, c *commandv1.SetSmallCells, now time.Time) ([]*e
 	if !s.Founded {
 		return nil, decider.Refuse("workspace/unknown", "workspace", c.Workspace)
 	}
+
 	threshold := int(c.Threshold)
 	if err := disclosure.CheckThreshold(threshold); err != nil || threshold == s.Threshold() {
 		return nil, err
 	}
+
 	return []*eventv1.Event{eventv1.NewEvent(timestamppb.New(now), &eventv1.SmallCellsSet{Threshold: c.Threshold})}, nil
 }
 

@@ -17,23 +17,28 @@ import (
 
 func TestSetSmallCells(t *testing.T) {
 	t.Parallel()
+
 	set := func(n uint32) *commandv1.SetSmallCells {
 		return &commandv1.SetSmallCells{Workspace: "dsm", Threshold: n}
 	}
+
 	scenario(t).When(set(7)).Refused("workspace/unknown")
 	given := scenario(t).Given(founded)
 	for _, n := range []uint32{0, 2, 11, 1 << 31} {
 		given.When(set(n)).Refused("disclosure/threshold")
 	}
+
 	given.When(set(disclosure.People)).Then() // it was so already
 	seven := &eventv1.SmallCellsSet{Threshold: 7}
 	backdated := decidertest.Command(set(7))
 	backdated.OccurredAt = timestamppb.New(decidertest.Now.AddDate(-1, 0, 0))
 	given.When(backdated).Then(seven)
+
 	s := given.Given(seven).State()
 	if s.Threshold() != 7 || !s.SmallCells[0].Since.Equal(decidertest.Now) {
 		t.Errorf("%+v", s.SmallCells)
 	}
+
 	given.Given(seven).When(set(7)).Then()
 	given.Given(seven).When(set(5)).Then(&eventv1.SmallCellsSet{Threshold: 5})
 }
@@ -44,6 +49,7 @@ func TestThresholdsSince_OnlyRiseForAnInitiative(t *testing.T) {
 		{Threshold: 3, Seq: 10}, {Threshold: 8, Seq: 20}, {Threshold: 4, Seq: 30}, {Threshold: 10, Seq: 40},
 		{Threshold: 6, Seq: 50},
 	}}
+
 	for begun, want := range map[uint64]disclosure.Thresholds{
 		2: {5, 8, 10}, 15: {3, 8, 10}, 25: {8, 10}, 35: {4, 10}, 45: {10}, 55: {6}, 0: {6},
 	} {
@@ -56,6 +62,7 @@ func TestThresholdsSince_OnlyRiseForAnInitiative(t *testing.T) {
 // Whatever an administrator sets, the thresholds of a later vote continue those of an earlier one in the same group.
 func TestThresholdsSince_ContinueThoseOfEarlierVotes(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		s, begun := &workspace.State{}, rapid.Uint64Range(1, 8).Draw(t, "begun")
 		earlier := disclosure.Thresholds(nil)
@@ -64,14 +71,17 @@ func TestThresholdsSince_ContinueThoseOfEarlierVotes(t *testing.T) {
 		).Draw(t, "set") {
 			seq := uint64(i + 1)
 			s.SmallCells = append(s.SmallCells, workspace.SmallCells{Threshold: n, Since: time.Time{}, Seq: seq})
+
 			if seq < begun {
 				continue
 			}
+
 			now := s.ThresholdsSince(begun)
 			if len(now) < len(earlier) || !slices.Equal(now[:len(earlier)], earlier) || !slices.IsSorted(now) ||
 				now.Current() < n {
 				t.Fatalf("%v after %v", now, earlier)
 			}
+
 			earlier = now
 		}
 	})

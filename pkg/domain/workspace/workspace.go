@@ -79,6 +79,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 	if at == nil {
 		at = timestamppb.New(now)
 	}
+
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_FoundWorkspace:
 		if s.Founded {
@@ -89,19 +90,23 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		if !s.Founded {
 			return nil, decider.Refuse("workspace/unknown", "workspace", c.DescribeWorkspace.Workspace)
 		}
+
 		d := c.DescribeWorkspace
 		if d.MergedInto != "" && (!d.Closed || d.MergedInto == d.Workspace || !isID(d.MergedInto)) {
 			return nil, decider.Refuse("command/malformed")
 		}
+
 		if d.Since != nil {
 			if d.Since.AsTime().After(now) {
 				return nil, decider.Refuse("workspace/since-later")
 			}
 			at = d.Since
 		}
+
 		described := &eventv1.WorkspaceDescribed{
 			Name: d.Name.GetSealed(), Region: d.Region, Closed: d.Closed, MergedInto: d.MergedInto,
 		}
+
 		return []*eventv1.Event{eventv1.NewEvent(at, described)}, nil
 	case *commandv1.Command_ReportRestore:
 		if !s.Founded {
@@ -122,6 +127,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		}
 		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.RetentionReported{Data: c.ReportRetention.Data, Count: c.ReportRetention.Count})}, nil
 	}
+
 	return nil, decider.Refuse("workspace/not-its-command")
 }
 
@@ -136,6 +142,7 @@ func Evolve(s *State, f decider.Fact) {
 	if s.evolveRetention(f) || s.evolveInfluence(f) {
 		return
 	}
+
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_WorkspaceFounded:
 		s.Founded, s.Name = true, f.Words("name", e.WorkspaceFounded.Name)

@@ -40,6 +40,7 @@ func TestDescribeWorkspaceNeedsAWorkspace(t *testing.T) {
 	scenario(t).When(describe).Refused("workspace/unknown")
 	described := &eventv1.WorkspaceDescribed{Name: sealed, Region: "Veneto"}
 	scenario(t).Given(founded).When(describe).Then(described)
+
 	if s := scenario(t).Given(founded, described).State(); s.Region != "Veneto" || s.Name.Commit != "c2" || s.Name.Field != "name" {
 		t.Errorf("the last description does not stand: %+v", s)
 	}
@@ -50,6 +51,7 @@ func TestDepartmentMovesFromADayThatHasCome(t *testing.T) {
 	move := func(since time.Time) *commandv1.DescribeWorkspace {
 		return &commandv1.DescribeWorkspace{Workspace: "dsm", Name: words, Region: "Veneto", Since: timestamppb.New(since)}
 	}
+
 	earlier := decidertest.Now.Add(-24 * time.Hour)
 	described := &eventv1.WorkspaceDescribed{Name: sealed, Region: "Veneto"}
 	scenario(t).Given(founded).When(move(earlier)).Then(decidertest.At(earlier, described))
@@ -81,9 +83,11 @@ func TestExplainRestoreNamesARestore(t *testing.T) {
 	t.Parallel()
 	const nothingMissing = eventv1.RestoreExplanation_RESTORE_EXPLANATION_NOTHING_MISSING
 	restored := &eventv1.RestoreReported{Kept: 12, Checkpoint: "tavolo/dsm"}
+
 	explain := func(entry uint64) *commandv1.ExplainRestore {
 		return &commandv1.ExplainRestore{Workspace: "dsm", Entry: entry, Explanation: nothingMissing}
 	}
+
 	explained := &eventv1.RestoreReported{Kept: 12, Explains: 2, Explanation: nothingMissing}
 	scenario(t).When(explain(0)).Refused("workspace/unknown")
 	scenario(t).Given(founded).When(explain(0)).Refused("workspace/no-restore")

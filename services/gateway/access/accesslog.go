@@ -85,6 +85,7 @@ func (g *Guard) LogQuery(ctx context.Context, c Caller, m *Method, req proto.Mes
 	if c.Account == "" {
 		return
 	}
+
 	name, about := string(m.Descriptor.Name()), ""
 	switch q := req.(type) {
 	case interface{ GetDecision() string }:
@@ -92,9 +93,11 @@ func (g *Guard) LogQuery(ctx context.Context, c Caller, m *Method, req proto.Mes
 	case interface{ GetSession() string }:
 		about = q.GetSession()
 	}
+
 	if name == "GetRetention" { // retention periods are not personal data
 		return
 	}
+
 	kind := openedByEvaluator[name]
 	var all []*peoplev1.Opened
 	for _, h := range Targets(req.ProtoReflect()) {
@@ -105,9 +108,11 @@ func (g *Guard) LogQuery(ctx context.Context, c Caller, m *Method, req proto.Mes
 			})
 		}
 	}
+
 	if kind == "" {
 		kind, about = pages.OpenedFigures, ""
 	}
+
 	for _, h := range Targets(req.ProtoReflect()) {
 		if h.Workspace == "" || !c.Evaluates(h) {
 			continue
@@ -118,6 +123,7 @@ func (g *Guard) LogQuery(ctx context.Context, c Caller, m *Method, req proto.Mes
 		}
 		all = append(all, x)
 	}
+
 	g.LogAccess(ctx, c, all...)
 }
 
@@ -127,11 +133,13 @@ func (g *Guard) LogAccess(ctx context.Context, c Caller, all ...*peoplev1.Opened
 	if all = g.accessLog.notLogged(c.Account, all); len(all) == 0 {
 		return
 	}
+
 	if err := bus.Request(
 		ctx, g.Conn, "people.opened", &peoplev1.OpenedRequest{Account: c.Account, Opened: all}, &peoplev1.OpenedResponse{},
 	); err != nil {
 		g.Logger.Warn("gateway: what an evaluator or administrator opened is not noted", "error", err)
 		return
 	}
+
 	g.accessLog.markLogged(c.Account, all)
 }

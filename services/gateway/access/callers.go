@@ -38,12 +38,14 @@ func (c *callerCache) get(token [sha256.Size]byte, now time.Time) (caller Caller
 func (c *callerCache) put(token [sha256.Size]byte, caller Caller, now time.Time, changes uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.changes != changes {
 		return
 	}
 	if c.byToken == nil || len(c.byToken) >= maxCachedCallers {
 		c.byToken = map[[sha256.Size]byte]cachedCaller{}
 	}
+
 	c.byToken[token] = cachedCaller{caller, now.Add(callerTTL)}
 }
 

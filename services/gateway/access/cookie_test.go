@@ -10,6 +10,7 @@ func TestSetToken_ProtectsTheCookie(t *testing.T) {
 	t.Parallel()
 	v := &RequestContext{Secure: true}
 	v.SetToken("token")
+
 	if c := v.Cookie; c.Name != "__Host-tavolo-device" || !c.Secure || !c.HttpOnly || c.SameSite != http.SameSiteLaxMode ||
 		c.Path != "/" || c.Domain != "" || c.MaxAge <= 0 {
 		t.Errorf("%+v", c)
@@ -29,6 +30,7 @@ func TestNewSecret_HasEnoughRandomBits(t *testing.T) {
 		}
 		seen[token] = true
 	}
+
 	if SecretBytes < 16 {
 		t.Errorf("the secrets of links have %d bytes", SecretBytes)
 	}

@@ -12,15 +12,18 @@ import (
 // A facilitator lists departments and answers for them. Their evidenced roles are only for readers who may evaluate each.
 func TestEvidencedRoles_AreForEvaluatorsOfAllDepartments(t *testing.T) {
 	t.Parallel()
+
 	all := &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{
 		Recipients: []*apiv1.RecipientView{
 			{Organisation: "DSM A", Department: "a"}, {Organisation: "DSM B", Department: "b"}, {Organisation: "Ospedale"},
 		},
 		Roles: []*eventv1.RoleCount{{Option: "1", Evidenced: "none", Departments: 3}},
 	}}}
+
 	reads := func(workspace string) *apiv1.Membership {
 		return &apiv1.Membership{Workspace: workspace, Grant: apiv1.Grant_GRANT_READ}
 	}
+
 	for name, c := range map[string]struct {
 		memberships []*apiv1.Membership
 		roles       int

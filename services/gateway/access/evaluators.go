@@ -57,6 +57,7 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 			fields[protoreflect.FullName(APIPackage+"."+of+"."+name)] = true
 		}
 	}
+
 	return fields
 }()
 
@@ -80,6 +81,7 @@ func removeWords(answer proto.Message) {
 	default:
 		return
 	}
+
 	clearHiddenText(answer.ProtoReflect())
 }
 
@@ -108,6 +110,7 @@ func clearHiddenText(m protoreflect.Message) {
 			!evaluatorFields[f.FullName()]:
 			m.Clear(f)
 		}
+
 		return true
 	})
 }
@@ -125,21 +128,26 @@ func (r Reader) hideVotes(d *apiv1.DecisionView) {
 	if d.Box != nil {
 		d.Box.Blind = nil // evaluators cannot read the papers
 	}
+
 	for _, b := range d.Ballots {
 		b.Choice, b.Selection, b.EnteredBy = eventv1.Choice_CHOICE_UNSPECIFIED, nil, ""
 	}
+
 	for _, a := range d.Advice {
 		a.Advice, a.Selection = eventv1.Choice_CHOICE_UNSPECIFIED, nil
 	}
+
 	d.Acts = slices.DeleteFunc(d.Acts, func(a *apiv1.ActView) bool { return isObjection(a.Act.GetKind()) })
 	for _, a := range d.Acts {
 		if a.Act != nil {
 			a.Act.Objector = ""
 		}
 	}
+
 	if again := d.AskedAgain; again != nil {
 		again.Objections = nil
 	}
+
 	for _, e := range slices.Concat(d.Electors, d.PlannedElectors) {
 		e.Mandate = ""
 	}
@@ -164,27 +172,34 @@ func isObjection(kind eventv1.ActKind) bool {
 // stays within the group, as in the feeds.
 func WithholdCounts(d *apiv1.DecisionView) {
 	told := export.Count(d).ForEvaluators(export.Thresholds(d).Current())
+
 	// A very long session omits the electorate, and without it the weights of the votes are unknown.
 	// If a ballot was corrected, the totals before and after the correction would reveal it.
 	for _, c := range d.RecordCorrections {
 		c.TallyBefore, c.TallyAfter = nil, nil
 	}
+
 	if len(d.Electors) == 0 || len(d.CorrectedBallots) > 0 {
 		told = disclosure.Counts{}
 	}
+
 	if !told.Total {
 		chosen := len(d.Options) > 0 && d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 		d.CountsWithheld, d.Tally = chosen || d.Tally.GetFor()+d.Tally.GetAgainst()+d.Tally.GetAbstain() > 0, nil
 	}
+
 	for _, o := range d.Options {
 		o.Votes, o.Advised = 0, 0
 	}
+
 	if d.Count == nil {
 		return
 	}
+
 	// The conditions after the thresholds name people whose vote the rule requires.
 	thresholds := pages.Thresholds(d.Charter.GetRule())
 	d.Count.Conditions = d.Count.Conditions[:min(thresholds, len(d.Count.Conditions))]
+
 	d.Count.Conditions = slices.DeleteFunc(d.Count.Conditions, func(c *apiv1.ConditionView) bool {
 		return len(c.Of) == 0 && !told.Total || len(c.Of) > 0 && !told.Sides
 	})
@@ -251,6 +266,7 @@ func RestrictRequest(req proto.Message) (person string) {
 	case *apiv1.ListTrendsRequest:
 		q.Period = evaluatorPeriod(q.Period)
 	}
+
 	return person
 }
 
@@ -268,11 +284,13 @@ func KeepPerson(person string, answer proto.Message) {
 	if !ok || person == "" {
 		return
 	}
+
 	for _, d := range list.Decisions {
 		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool {
 			return j.Participant == "" || j.Participant != person && j.Who != person
 		})
 	}
+
 	list.Decisions = slices.DeleteFunc(list.Decisions, func(d *apiv1.DecisionRoles) bool { return len(d.Roles) == 0 })
 }
 
@@ -282,17 +300,21 @@ func (g *Guard) CheckPersonsDisclosed(ctx context.Context, q *apiv1.WhyRequest) 
 	if role.IsGroup(q.Who) {
 		return nil
 	}
+
 	asked := &apiv1.ListRolesRequest{
 		Workspace: q.Workspace, Decision: q.Decision, AsOf: q.AsOf, KnownAt: q.KnownAt, AtLeastSequence: q.AtLeastSequence,
 	}
+
 	list := &apiv1.ListRolesResponse{}
 	if err := bus.Request(ctx, g.Conn, "query.list_roles", asked, list); err != nil {
 		return err
 	}
+
 	for _, d := range list.Decisions {
 		if len(withoutPersons(slices.Clone(d.Roles))) < len(d.Roles) {
 			return decider.Refuse("role/persons-withheld")
 		}
 	}
+
 	return nil
 }

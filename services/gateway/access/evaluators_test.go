@@ -37,15 +37,18 @@ func fill(m protoreflect.Message, depth int) {
 
 func TestEvaluatorsReadNoNamesWordsOrVotes(t *testing.T) {
 	t.Parallel()
+
 	forbidden := []string{
 		"name", "text", "contest", "how", "answer", "reason", "cancelled_because", "called_off_because",
 		"hidden_reason", "url", "mandate",
 	}
+
 	for _, answer := range []proto.Message{
 		&apiv1.InitiativeView{}, &apiv1.SessionView{}, &apiv1.DecisionView{}, &apiv1.ListContributionsResponse{},
 	} {
 		fill(answer.ProtoReflect(), 5)
 		Narrow(Caller{}, Audience{Evaluates: true}, "", answer)
+
 		switch v := answer.(type) {
 		case *apiv1.InitiativeView:
 			// Evaluators may read unlogged decisions and the reasons why items were refused.
@@ -56,22 +59,26 @@ func TestEvaluatorsReadNoNamesWordsOrVotes(t *testing.T) {
 		case *apiv1.DecisionView: // evaluators read the answers to their questions, and why a record was corrected
 			v.Inquiries, v.RecordCorrections = nil, nil
 		}
+
 		read := protojson.Format(answer)
 		for _, field := range forbidden {
 			if strings.Contains(read, `"words in `+field+`"`) {
 				t.Errorf("%T: evaluators read %s", answer, field)
 			}
 		}
+
 		if _, lists := answer.(*apiv1.ListContributionsResponse); !lists && !strings.Contains(read, "words in title") &&
 			!strings.Contains(read, "words in question") {
 			t.Errorf("%T: evaluators do not read what it is about", answer)
 		}
 	}
+
 	d := &apiv1.DecisionView{
 		Ballots: []*eventv1.BallotCast{{Participant: "a", Choice: eventv1.Choice_CHOICE_AGAINST}},
 		Advice:  []*eventv1.AdviceGiven{{Participant: "b", Advice: eventv1.Choice_CHOICE_FOR}},
 	}
 	Narrow(Caller{}, Audience{Evaluates: true}, "", d)
+
 	if d.Ballots[0].Participant != "a" || d.Ballots[0].Choice != 0 || d.Advice[0].Advice != 0 {
 		t.Errorf("that somebody voted is told, not how: %v", d)
 	}
@@ -80,6 +87,7 @@ func TestEvaluatorsReadNoNamesWordsOrVotes(t *testing.T) {
 // In a vote of nine people, evaluators see the total only if it reveals no single vote.
 func TestEvaluatorsReadTotalsThatRevealNoBallot(t *testing.T) {
 	t.Parallel()
+
 	vote := func(yes int) *apiv1.DecisionView {
 		d := &apiv1.DecisionView{Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Tally: &eventv1.Tally{
 			For: uint64(yes), Against: uint64(9 - yes),
@@ -91,23 +99,29 @@ func TestEvaluatorsReadTotalsThatRevealNoBallot(t *testing.T) {
 				Threshold: &eventv1.Threshold{},
 			}},
 			Acts: []*apiv1.ActView{{Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, By: "a"}}}}
+
 		for i := range 9 {
 			d.Electors = append(d.Electors, &eventv1.Elector{
 				Participant: string(rune('a' + i)), Constituency: []string{"user", "professional"}[min(i/3, 1)],
 				Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
 			})
 		}
+
 		return d
 	}
+
 	for yes, told := range map[int]bool{5: true, 7: true, 8: false, 9: false} {
 		d := vote(yes)
 		Narrow(Caller{}, Audience{Evaluates: true}, "", d)
+
 		if (d.Tally != nil) != told || d.CountsWithheld == told || len(d.Count.Conditions) > 1 ||
 			len(d.Count.Conditions) == 1 != told || len(d.Acts) != 0 {
 			t.Errorf("%d of nine: %v", yes, d)
 		}
+
 		group := vote(yes)
 		Narrow(Caller{}, Audience{}, "", group)
+
 		if group.Tally == nil || len(group.Count.Conditions) != 3 || len(group.Acts) != 1 || group.CountsWithheld {
 			t.Errorf("%d of nine, to the group: %v", yes, group)
 		}
@@ -116,12 +130,14 @@ func TestEvaluatorsReadTotalsThatRevealNoBallot(t *testing.T) {
 
 func TestPersonaNumbersAreOnlyForEvaluators(t *testing.T) {
 	t.Parallel()
+
 	seats := func() *apiv1.SessionView {
 		return &apiv1.SessionView{Seats: []*apiv1.ParticipantView{
 			{Participant: "a", Name: "Ada", Ref: "u4", Number: 7},
 			{Participant: "b", Name: "Associazione", Body: "association", Number: 8},
 		}}
 	}
+
 	roles := func() *apiv1.ListRoleLedgerResponse {
 		return &apiv1.ListRoleLedgerResponse{Rows: []*apiv1.LedgerRow{
 			{Roles: &apiv1.DecisionRoles{Roles: []*apiv1.Judgement{
@@ -131,16 +147,20 @@ func TestPersonaNumbersAreOnlyForEvaluators(t *testing.T) {
 			{},
 		}}
 	}
+
 	s, l := seats(), roles()
 	Narrow(Caller{}, Audience{Evaluates: true}, "", s)
 	Narrow(Caller{}, Audience{Evaluates: true}, "", l)
+
 	if j := l.Rows[0].Roles.Roles; s.Seats[0].Ref != "persona 7" || s.Seats[0].Name != "" || j[0].Who != "persona 7" ||
 		j[0].Role != "decisive" || fmt.Sprint(j[0].Flags) != "[weak]" || j[1].Who != "users:strict" {
 		t.Errorf("%v\n%v", s, l)
 	}
+
 	s, l = seats(), roles()
 	Narrow(Caller{}, Audience{}, "", s)
 	Narrow(Caller{}, Audience{}, "", l)
+
 	if s.Seats[0].Name != "Ada" || s.Seats[0].Number != 0 || l.Rows[0].Roles.Roles[0].Number != 0 ||
 		l.Rows[0].Roles.Roles[0].Who != "a" {
 		t.Errorf("who belongs to the group: %v\n%v", s, l)
@@ -149,10 +169,12 @@ func TestPersonaNumbersAreOnlyForEvaluators(t *testing.T) {
 
 func TestMembersOfAGroupAreNotEvaluators(t *testing.T) {
 	t.Parallel()
+
 	read := apiv1.Grant_GRANT_READ
 	c := Caller{Account: "a", Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: read}, {
 		Workspace: "dsm", Initiative: "csm", Grant: read,
 	}}}
+
 	for h, evaluates := range map[InitiativeRef]bool{
 		{"dsm", "csm"}: false, {"dsm", "other"}: true, {"dsm", ""}: true, {"elsewhere", "csm"}: false,
 	} {
@@ -160,6 +182,7 @@ func TestMembersOfAGroupAreNotEvaluators(t *testing.T) {
 			t.Errorf("%v: %v", h, got)
 		}
 	}
+
 	if (Caller{Operator: true}).Evaluates(InitiativeRef{"dsm", "csm"}) ||
 		(Caller{Account: "a", Memberships: []*apiv1.Membership{{
 			Workspace: "dsm", Grant: apiv1.Grant_GRANT_TAKE_PART,

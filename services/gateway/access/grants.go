@@ -56,11 +56,13 @@ func (c Caller) GrantIn(h InitiativeRef) (most apiv1.Grant) {
 	if c.Operator || c.Administers {
 		return apiv1.Grant_GRANT_ADMINISTER
 	}
+
 	for _, m := range c.Memberships {
 		if m.Workspace == h.Workspace && (m.Initiative == "" || m.Initiative == h.Initiative) {
 			most = max(most, m.Grant)
 		}
 	}
+
 	return most
 }
 
@@ -103,11 +105,13 @@ func (c Caller) CommonAudience(req proto.Message) Audience {
 	if len(homes) == 0 {
 		homes = []InitiativeRef{{}}
 	}
+
 	a := Audience{Facilitates: true}
 	for _, h := range homes {
 		of := c.Audience(h)
 		a.Facilitates, a.Evaluates = a.Facilitates && of.Facilitates, a.Evaluates || of.Evaluates
 	}
+
 	return a
 }
 
@@ -121,6 +125,7 @@ func (c Caller) Actor(h InitiativeRef) *eventv1.Actor {
 	case c.Facilitates(h):
 		return &eventv1.Actor{Participant: c.ParticipantIn(h), Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	}
+
 	return &eventv1.Actor{Participant: c.ParticipantIn(h), Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 }
 
@@ -138,15 +143,18 @@ func Permit(c Caller, m *Method, req proto.Message) error {
 	case !c.Authenticated():
 		return decider.Refuse("account/signed-out")
 	}
+
 	homes := Targets(req.ProtoReflect())
 	for _, h := range homes {
 		if c.GrantIn(h) < m.Grant {
 			return refused
 		}
 	}
+
 	if len(homes) == 0 && c.highestGrant() < m.Grant {
 		return refused
 	}
+
 	return nil
 }
 
@@ -163,6 +171,7 @@ func Targets(m protoreflect.Message) (homes []InitiativeRef) {
 		if f := fields.ByName("initiative"); f != nil && m.Get(f).String() != "" {
 			homes = append(homes, InitiativeRef{h.Workspace, m.Get(f).String()})
 		}
+
 		for _, name := range idFields {
 			for _, id := range stringValues(m, fields.ByName(name)) {
 				if initiative, _, full := strings.Cut(id, ":"); full {
@@ -170,6 +179,7 @@ func Targets(m protoreflect.Message) (homes []InitiativeRef) {
 				}
 			}
 		}
+
 		if len(homes) == 0 && h.Workspace == "" {
 			homes = selectedWorkspaces(m)
 		}
@@ -177,6 +187,7 @@ func Targets(m protoreflect.Message) (homes []InitiativeRef) {
 			homes = append(homes, h)
 		}
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.Message() == nil || f.IsMap():
@@ -189,6 +200,7 @@ func Targets(m protoreflect.Message) (homes []InitiativeRef) {
 		}
 		return true
 	})
+
 	return homes
 }
 
@@ -198,9 +210,11 @@ func selectedWorkspaces(m protoreflect.Message) (homes []InitiativeRef) {
 	if !ok {
 		return nil
 	}
+
 	for _, workspace := range q.GetPeriod().GetDepartments() {
 		homes = append(homes, InitiativeRef{Workspace: workspace})
 	}
+
 	return homes
 }
 
@@ -215,6 +229,7 @@ func stringValues(m protoreflect.Message, f protoreflect.FieldDescriptor) (all [
 	default:
 		all = []string{m.Get(f).String()}
 	}
+
 	return all
 }
 
@@ -273,10 +288,12 @@ func (c Caller) Evaluates(h InitiativeRef) bool {
 	if c.GrantIn(h) != apiv1.Grant_GRANT_READ {
 		return false
 	}
+
 	for _, m := range c.Memberships {
 		if m.Workspace == h.Workspace && m.Initiative != "" && m.Initiative == h.Initiative {
 			return false
 		}
 	}
+
 	return true
 }

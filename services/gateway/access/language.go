@@ -26,8 +26,10 @@ func PageLanguage(w http.ResponseWriter, r *http.Request) string {
 		})
 		return chosen
 	}
+
 	if kept, err := r.Cookie(LanguageCookie); err == nil && slices.Contains(known, kept.Value) {
 		return kept.Value
 	}
+
 	return reply.Language(r.Header)
 }

@@ -58,6 +58,7 @@ func namedSessions(m protoreflect.Message) (sessions []string) {
 			}
 		}
 	}
+
 	return sessions
 }
 
@@ -71,11 +72,13 @@ func (g *Guard) CallerAsLeader(
 	if !leaderMayCall(m, req) || own == "" || c.Facilitates(h) || c.GrantIn(h) < apiv1.Grant_GRANT_TAKE_PART {
 		return c, false, nil
 	}
+
 	for _, other := range Targets(req.ProtoReflect()) {
 		if other != h {
 			return c, false, nil
 		}
 	}
+
 	answer := &apiv1.LeadsResponse{}
 	if err := bus.Request(
 		ctx, g.Conn, "query.leads", &apiv1.LeadsRequest{Workspace: h.Workspace, Initiative: h.Initiative, Participant: own},
@@ -83,11 +86,13 @@ func (g *Guard) CallerAsLeader(
 	); err != nil {
 		return c, false, err
 	}
+
 	if len(answer.Sessions) == 0 || slices.ContainsFunc(namedSessions(req.ProtoReflect()), func(s string) bool {
 		return !slices.Contains(answer.Sessions, s)
 	}) {
 		return c, false, nil
 	}
+
 	leader = c
 	leader.Memberships = nil
 	for _, m := range c.Memberships {
@@ -96,6 +101,7 @@ func (g *Guard) CallerAsLeader(
 		}
 		leader.Memberships = append(leader.Memberships, m)
 	}
+
 	return leader, true, nil
 }
 
@@ -108,14 +114,17 @@ func (g *Guard) Authorize(ctx context.Context, c Caller, m *Method, req proto.Me
 		}
 		return g.CheckSpeaker(ctx, c, m, req)
 	}
+
 	refused := look(c)
 	if refused == nil || c.Operator || c.Account == "" {
 		return c, refused
 	}
+
 	leader, ok, err := g.CallerAsLeader(ctx, c, m, req)
 	if err != nil || !ok {
 		return c, refused // the refusal must not depend on the availability of the views
 	}
+
 	return leader, look(leader)
 }
 
@@ -139,14 +148,17 @@ type leaderKey struct {
 func (l *recentLeaders) note(account string, h InitiativeRef, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.lastCommand == nil {
 		l.lastCommand = map[leaderKey]time.Time{}
 	}
+
 	for k, at := range l.lastCommand {
 		if now.Sub(at) > leaderPresence {
 			delete(l.lastCommand, k)
 		}
 	}
+
 	l.lastCommand[leaderKey{account, h}] = now
 }
 
@@ -173,18 +185,21 @@ func (g *Guard) NoteLeader(c Caller, m *Method, req proto.Message) {
 func allowAskToLead(g *Guard, ctx context.Context, own string, req proto.Message) error {
 	q, _ := req.(*commandv1.AskToLead)
 	h := Target(req)
+
 	view := &apiv1.SessionView{}
 	if err := bus.Request(
 		ctx, g.Conn, "query.get_session", &apiv1.GetSessionRequest{Workspace: q.Workspace, Session: q.Session}, view,
 	); err != nil {
 		return err
 	}
+
 	people := &apiv1.ListGrantsResponse{}
 	if err := bus.Request(
 		ctx, g.Conn, "people.grants", &apiv1.ListGrantsRequest{Workspace: h.Workspace, Initiative: h.Initiative}, people,
 	); err != nil {
 		return err
 	}
+
 	q.CanLead = nil
 	now := time.Now()
 	for _, l := range people.Grants {
@@ -195,6 +210,7 @@ func allowAskToLead(g *Guard, ctx context.Context, own string, req proto.Message
 		if l.Participant == own {
 			return decider.Refuse("session/leads-already")
 		}
+
 		// A working group chooses its speaker, also while an organiser is there.
 		if view.Session.GetPartOf() == "" && g.recentLeaders.recently(l.Account, h, now) &&
 			g.Sockets.HasOpen(l.Account, q.Workspace, q.Session) {
@@ -204,5 +220,6 @@ func allowAskToLead(g *Guard, ctx context.Context, own string, req proto.Message
 			q.CanLead = append(q.CanLead, l.Participant)
 		}
 	}
+
 	return nil
 }

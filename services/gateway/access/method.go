@@ -69,6 +69,7 @@ func (m *Method) HasLists() bool {
 func Methods() (map[string]*Method, error) {
 	methods := map[string]*Method{}
 	var failed error
+
 	protoregistry.GlobalFiles.RangeFilesByPackage(APIPackage, func(file protoreflect.FileDescriptor) bool {
 		for i := range file.Services().Len() {
 			service := file.Services().Get(i)
@@ -81,8 +82,10 @@ func Methods() (map[string]*Method, error) {
 				methods[string(m.Descriptor.FullName())] = m
 			}
 		}
+
 		return true
 	})
+
 	return methods, failed
 }
 
@@ -98,19 +101,23 @@ func newMethod(d protoreflect.MethodDescriptor) (*Method, error) {
 	if m.Output, err = protoregistry.GlobalTypes.FindMessageByName(d.Output().FullName()); err != nil {
 		return nil, fmt.Errorf("gateway: %s: %w", d.FullName(), err)
 	}
+
 	of := (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
 	for i := range of.Len() {
 		if of.Get(i).Message().FullName() == d.Input().FullName() {
 			m.Command = of.Get(i)
 		}
 	}
+
 	if service := d.Parent().Name(); service == accountService || service == FeedService {
 		m.Account = true
 		return m, nil
 	}
+
 	if _, ok := SpeakerRules[d.Name()]; !ok && m.Grant == apiv1.Grant_GRANT_TAKE_PART {
 		return nil, fmt.Errorf("gateway: %s: it is not said who may speak in it for whom; add a row to voices", d.FullName())
 	}
+
 	_, imports := m.Input.Zero().Interface().(*apiv1.ImportMinutesRequest)
 	_, receipt := m.Output.Zero().Interface().(*commandv1.Receipt)
 	if writes := m.Command != nil || imports; writes != receipt || writes == m.ReadOnly() {
@@ -118,9 +125,11 @@ func newMethod(d protoreflect.MethodDescriptor) (*Method, error) {
 			"gateway: %s: a command is answered by a Receipt, and only a question is NO_SIDE_EFFECTS", d.FullName(),
 		)
 	}
+
 	_, m.ReadsDocument = m.Input.Zero().Interface().(*apiv1.ReadDocumentRequest)
 	if m.Command == nil && !imports && !m.ReadsDocument {
 		m.QuerySubject = apidoc.Question(d)
 	}
+
 	return m, nil
 }

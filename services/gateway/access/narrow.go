@@ -33,6 +33,7 @@ func Narrow(c Caller, a Audience, own string, answer proto.Message) {
 	if a.Evaluates {
 		removeWords(answer)
 	}
+
 	switch v := answer.(type) {
 	case *apiv1.ListWorkspacesResponse:
 		v.Workspaces = slices.DeleteFunc(v.Workspaces, func(w *apiv1.WorkspaceView) bool {
@@ -46,14 +47,17 @@ func Narrow(c Caller, a Audience, own string, answer proto.Message) {
 	case *apiv1.SessionView:
 		r.people(v.Seats)
 		r.floor(v.Floor)
+
 		for _, d := range v.Documents {
 			if !r.maySee(d.By) {
 				d.HiddenReason = ""
 			}
 		}
+
 		if d := v.Dates; d != nil && !r.Facilitates {
 			d.Answers = nil
 		}
+
 		v.Talk = r.Talk(v)
 		for _, i := range v.Items {
 			r.contributions(i.Contributions)
@@ -124,6 +128,7 @@ func (r Reader) people(all []*apiv1.ParticipantView) {
 			r.hidePerson(p)
 			continue
 		}
+
 		p.Number = 0
 		if !r.Facilitates {
 			p.Alike = nil
@@ -131,10 +136,12 @@ func (r Reader) people(all []*apiv1.ParticipantView) {
 		if r.maySee(p.Participant) {
 			continue
 		}
+
 		p.ForgottenBecause = ""
 		if !HasConsent(p.Consents, initiative.CapacityBesideName, true) {
 			p.Constituency, p.EmployedByDepartment, p.Body, p.SpeaksFor = "", false, "", nil
 		}
+
 		// Without an answer yet, the name is shown here but not in minutes.
 		if HasConsent(p.Consents, initiative.NameInMinutes, false) {
 			p.Name = ""
@@ -142,6 +149,7 @@ func (r Reader) people(all []*apiv1.ParticipantView) {
 		if p.Name != "" {
 			p.Ref = "" // ids from minutes often begin with the side, as in u4, and a name makes them unnecessary
 		}
+
 		p.Consents = nil
 	}
 }
@@ -165,11 +173,13 @@ func (r Reader) Talk(v *apiv1.SessionView) []*apiv1.TalkTime {
 	case slices.ContainsFunc(all, func(t *apiv1.TalkTime) bool { return side(t) && t.People < threshold }):
 		return slices.DeleteFunc(all, side)
 	}
+
 	for _, t := range all {
 		if side(t) {
 			t.Seconds, t.Contributions = (t.Seconds+30)/60*60, 0
 		}
 	}
+
 	return all
 }
 
@@ -194,6 +204,7 @@ func (r Reader) decision(d *apiv1.DecisionView) {
 		r.hideVotes(d)
 		removeClaims(d)
 	}
+
 	r.electors(slices.Concat(d.Electors, d.PlannedElectors))
 	for _, q := range d.QuorumsNow {
 		if q.Constituency != "" && !r.Facilitates { // the number falls when a person leaves, which reveals their side
@@ -220,6 +231,7 @@ func (r Reader) roles(d *apiv1.DecisionRoles) {
 	if r.Evaluates {
 		d.Roles = withoutPersons(d.Roles)
 	}
+
 	for _, j := range d.Roles {
 		r.judgement(j)
 	}
@@ -237,6 +249,7 @@ func (r Reader) why(v *apiv1.WhyResponse) {
 			}
 		}
 	}
+
 	r.judgement(v.Judgement)
 }
 
@@ -247,6 +260,7 @@ func (r Reader) judgement(j *apiv1.Judgement) {
 	if r.Evaluates && j != nil {
 		removeBallotTraces(j)
 	}
+
 	if j.GetParticipant() != "" && !r.maySee(j.Participant) {
 		j.Flags = slices.DeleteFunc(j.Flags, func(f string) bool { return f == "dual_capacity" })
 		j.Who, j.Power, j.Shapley, j.Pivotal = j.Participant, "", "", ""
@@ -255,6 +269,7 @@ func (r Reader) judgement(j *apiv1.Judgement) {
 			return
 		}
 	}
+
 	if j != nil {
 		j.Number = 0
 	}

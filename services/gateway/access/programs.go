@@ -48,10 +48,12 @@ func (g *Guard) authenticateProgram(r *http.Request, hash []byte) (Caller, error
 	if err != nil {
 		return Caller{}, err
 	}
+
 	method, procedure := strings.CutPrefix(r.URL.Path, "/"+APIPrefix)
 	if !procedure || !slices.Contains(ProgramMethods[t.Right], strings.Replace(method, "/", ".", 1)) {
 		return Caller{}, decider.Refuse("token/not-allowed")
 	}
+
 	return Caller{Program: t.Id, Memberships: []*apiv1.Membership{{
 		Workspace: t.Workspace, Initiative: t.Initiative, Grant: programGrants[t.Right],
 	}}}, nil

@@ -85,9 +85,11 @@ func (g *Guard) NewRequestContext(r *http.Request) *RequestContext {
 	if cookie, err := r.Cookie(v.cookieName(cookieDevice)); err == nil {
 		v.UnverifiedToken = cookie.Value
 	}
+
 	if cookie, err := r.Cookie(v.cookieName(cookieLogin)); err == nil {
 		v.LoginSecret = cookie.Value
 	}
+
 	return v
 }
 
@@ -122,13 +124,16 @@ func (g *Guard) Authenticate(r *http.Request, v *RequestContext) error {
 			v.Caller, err = g.authenticateProgram(r, HashSecret(token))
 			return err
 		}
+
 		given, own := HashSecret(token), HashSecret(g.OperatorToken)
 		if !bearer || g.OperatorToken == "" || subtle.ConstantTimeCompare(given, own) != 1 {
 			return decider.Refuse("account/token-unknown")
 		}
+
 		v.Caller = Caller{Operator: true}
 		return nil
 	}
+
 	if v.UnverifiedToken == "" {
 		return nil
 	}
@@ -136,6 +141,7 @@ func (g *Guard) Authenticate(r *http.Request, v *RequestContext) error {
 		r.Header.Get("Sec-Fetch-Site") == "" {
 		return decider.Refuse("gateway/cross-origin")
 	}
+
 	v.Token = v.UnverifiedToken
 	var err error
 	if v.Caller, err = g.cachedCaller(r.Context(), v.Token, g.causedByPerson(r)); err != nil {
@@ -144,6 +150,7 @@ func (g *Guard) Authenticate(r *http.Request, v *RequestContext) error {
 	if g.Identified != nil {
 		g.Identified(v.Token, v.Device != "")
 	}
+
 	return v.ForPerson(r.Header.Get(headerPerson))
 }
 
@@ -167,10 +174,12 @@ func (g *Guard) cachedCaller(ctx context.Context, token string, acts bool) (Call
 	if known {
 		return caller, nil
 	}
+
 	caller, personal, err := g.identify(ctx, hash[:], acts)
 	if err == nil && personal {
 		g.callers.put(hash, caller, now, changes)
 	}
+
 	return caller, err
 }
 
@@ -182,6 +191,7 @@ func (g *Guard) identify(ctx context.Context, token []byte, acts bool) (caller C
 	); err != nil {
 		return Caller{}, false, err
 	}
+
 	return Caller{
 		Device: who.Device, Account: who.Account, Administers: who.Administers, Memberships: who.Memberships,
 		RecentlyConfirmed: who.LetIn,
@@ -239,6 +249,7 @@ func deviceKind(userAgent string) string {
 	case has("Mozilla/"):
 		return "computer"
 	}
+
 	return "program"
 }
 
@@ -249,6 +260,7 @@ func (g *Guard) remoteOf(r *http.Request) string {
 	if !ok || !g.isTrustedProxy(remote) {
 		return r.RemoteAddr
 	}
+
 	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
 	for _, hop := range slices.Backward(hops) {
 		before, ok := ParseAddress(strings.TrimSpace(hop))
@@ -259,6 +271,7 @@ func (g *Guard) remoteOf(r *http.Request) string {
 			break
 		}
 	}
+
 	return remote.String()
 }
 
@@ -276,6 +289,7 @@ func ParseAddress(s string) (netip.Addr, bool) {
 		}
 		a = p.Addr()
 	}
+
 	return a.Unmap().WithZone(""), true
 }
 
@@ -291,6 +305,7 @@ func ParseProxies(all []string) (proxies []netip.Prefix, err error) {
 		}
 		proxies = append(proxies, p.Masked())
 	}
+
 	return proxies, nil
 }
 
@@ -307,11 +322,13 @@ func ParsePublicURL(address string) (*url.URL, error) {
 	if address == "" {
 		return nil, nil
 	}
+
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" ||
 		u.RawQuery != "" || u.Fragment != "" || u.User != nil {
 		return nil, decider.Refuse("gateway/public-url")
 	}
+
 	u.Host, u.Path = strings.ToLower(u.Host), ""
 	return u, nil
 }

@@ -22,6 +22,7 @@ func restrictResult(q *apiv1.QuestionnaireView) {
 	} else {
 		q.Recipients = nil
 	}
+
 	q.ForEvaluators, q.Link, q.CancelledBecause, q.AskedBy, q.WithCode = true, "", "", nil, 0
 	for _, x := range q.Questions {
 		x.Texts, x.TextNumbers, x.Authors, x.Numbers, x.Themes = nil, nil, nil, nil, nil
@@ -50,10 +51,12 @@ func protectTotal(x *apiv1.QuestionView, threshold int) {
 	if x.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS {
 		return
 	}
+
 	var counts []int
 	for _, o := range x.Options {
 		counts = append(counts, int(o.People))
 	}
+
 	for i, hidden := range hiddenCounts(x.Kind, counts, int(x.Answered), threshold) {
 		if o := x.Options[i]; hidden && o.Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
 			o.People, o.Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
@@ -63,12 +66,15 @@ func protectTotal(x *apiv1.QuestionView, threshold int) {
 
 func protectConstituencies(x *apiv1.QuestionView, threshold int) {
 	released := len(x.Constituencies) > 0
+
 	x.Constituencies = slices.DeleteFunc(x.Constituencies, func(c *eventv1.ConstituencyResult) bool {
 		return int(c.Answered) < threshold
 	})
+
 	if released && len(x.Constituencies) == 0 {
 		x.Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
 	}
+
 	for _, c := range x.Constituencies {
 		var counts []int
 		for _, o := range c.Counts {
@@ -91,10 +97,12 @@ func hiddenCounts(kind eventv1.QuestionKind, counts []int, answered, threshold i
 		}
 		return hidden
 	}
+
 	table := disclosure.OneWay(make([]string, len(counts)), counts).Protect(threshold)
 	for i := range counts {
 		// If the table is safe only without its total, no count can be shown beside the known number of answers.
 		hidden[i] = table.Cells[i].Hidden || table.Cells[len(counts)].Hidden
 	}
+
 	return hidden
 }

@@ -19,6 +19,7 @@ func readAsEvaluator(q *apiv1.QuestionnaireView) {
 
 func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
 	t.Parallel()
+
 	const one, several = eventv1.QuestionKind_QUESTION_KIND_ONE, eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 	for _, c := range []struct {
 		kind                eventv1.QuestionKind
@@ -38,16 +39,19 @@ func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
 		for _, people := range c.counts {
 			x.Options = append(x.Options, &apiv1.OptionResult{People: people})
 		}
+
 		readAsEvaluator(&apiv1.QuestionnaireView{
 			SmallCells: c.threshold, Questions: []*apiv1.QuestionView{x},
 			Recipients: []*apiv1.RecipientView{{Organisation: c.organisation}},
 		})
 		var got []string
+
 		for _, o := range x.Options {
 			if got = append(got, fmt.Sprint(o.People)); o.Bound == eventv1.CountBound_COUNT_BOUND_HIDDEN && o.People == 0 {
 				got[len(got)-1] = "–"
 			}
 		}
+
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%v reads %v, want %s", c.counts, got, c.want)
 		}
@@ -56,14 +60,17 @@ func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
 
 func TestEvaluatorsReadNoTextsOrAnswersWithNames(t *testing.T) {
 	t.Parallel()
+
 	for _, anonymity := range []eventv1.Anonymity{eventv1.Anonymity_ANONYMITY_NAMED, eventv1.Anonymity_ANONYMITY_TOTALS} {
 		q := &apiv1.QuestionnaireView{}
 		fill(q.ProtoReflect(), 3)
 		q.Anonymity, q.Phase, q.Recipients[0].Organisation = anonymity, apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, ""
+
 		x := q.Questions[0]
 		if x.Answered, x.Options[0].People = 77, 77; anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
 			x.Options[0].ChosenBy = nil
 		}
+
 		readAsEvaluator(q)
 		read := protojson.Format(q)
 		for _, field := range []string{"texts", "authors", "chosen_by", "respondent", "link", "cancelled_because"} {
@@ -71,6 +78,7 @@ func TestEvaluatorsReadNoTextsOrAnswersWithNames(t *testing.T) {
 				t.Errorf("%v: evaluators read %s", anonymity, field)
 			}
 		}
+
 		if strings.Contains(read, "77") == (anonymity == eventv1.Anonymity_ANONYMITY_NAMED) {
 			t.Errorf("%v: evaluators read %s", anonymity, read)
 		}

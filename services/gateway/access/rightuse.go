@@ -31,12 +31,14 @@ type rightUse struct {
 func (u *rightUses) first(x rightUse, day string) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	if u.day != day {
 		u.day, u.noted = day, map[rightUse]bool{}
 	}
 	if u.noted[x] {
 		return false
 	}
+
 	u.noted[x] = true
 	return true
 }
@@ -56,6 +58,7 @@ func (c Caller) rightFor(h InitiativeRef) (right InitiativeRef, ok bool) {
 	if c.Administers {
 		return InitiativeRef{Workspace: h.Workspace}, true
 	}
+
 	var used *apiv1.Membership
 	for _, m := range c.Memberships {
 		covers := m.Workspace == h.Workspace && (m.Initiative == "" || m.Initiative == h.Initiative)
@@ -63,9 +66,11 @@ func (c Caller) rightFor(h InitiativeRef) (right InitiativeRef, ok bool) {
 			used = m
 		}
 	}
+
 	if used == nil || used.Initiative != "" && used.Grant < apiv1.Grant_GRANT_FACILITATE {
 		return right, false
 	}
+
 	return InitiativeRef{used.Workspace, used.Initiative}, true
 }
 
@@ -75,12 +80,14 @@ func (g *Guard) NoteRights(ctx context.Context, c Caller, req proto.Message) {
 	if c.Account == "" {
 		return
 	}
+
 	for _, h := range Targets(req.ProtoReflect()) {
 		of, ok := c.rightFor(h)
 		x := rightUse{c.Account, of}
 		if !ok || !g.rightUses.first(x, time.Now().UTC().Format(time.DateOnly)) {
 			continue
 		}
+
 		if err := bus.Request(ctx, g.Conn, "people.right_used", &peoplev1.RightUsedRequest{
 			Account: c.Account, Workspace: of.Workspace, Initiative: of.Initiative,
 		}, &peoplev1.RightUsedResponse{}); err != nil {

@@ -17,13 +17,16 @@ import (
 
 func TestEveryMethodDeclaresItsAccess(t *testing.T) {
 	t.Parallel()
+
 	grants, err := declaredGrants()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(grants) < 43 {
 		t.Errorf("%d methods, fewer than there are", len(grants))
 	}
+
 	for method, need := range map[string]apiv1.Grant{
 		"AccountService.Enter": apiv1.Grant_GRANT_UNSPECIFIED, "AccountService.SetGrant": apiv1.Grant_GRANT_FACILITATE,
 		"WorkspaceService.FoundWorkspace": apiv1.Grant_GRANT_ADMINISTER,
@@ -39,11 +42,13 @@ func TestEveryMethodDeclaresItsAccess(t *testing.T) {
 // TestMethodWithoutDeclaredAccessStopsTheStart proves that the check above can fail.
 func TestMethodWithoutDeclaredAccessStopsTheStart(t *testing.T) {
 	t.Parallel()
+
 	method := func(row *apiv1.Access) protoreflect.MethodDescriptor {
 		options := &descriptorpb.MethodOptions{}
 		if row != nil {
 			proto.SetExtension(options, apiv1.E_Access, row)
 		}
+
 		file, err := protodesc.NewFile(&descriptorpb.FileDescriptorProto{
 			Name: proto.String("planted.proto"), Package: proto.String("planted"), Syntax: proto.String("proto3"),
 			MessageType: []*descriptorpb.DescriptorProto{{Name: proto.String("M")}},
@@ -56,13 +61,16 @@ func TestMethodWithoutDeclaredAccessStopsTheStart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return file.Services().Get(0).Methods().Get(0)
 	}
+
 	for name, row := range map[string]*apiv1.Access{"none": nil, "an empty one": {}} {
 		if _, err := declaredGrant(method(row)); err == nil || !strings.Contains(err.Error(), "planted.S.Do") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	if _, err := declaredGrant(method(&apiv1.Access{Grant: apiv1.Grant_GRANT_READ, Anyone: true})); err == nil {
 		t.Error("a row that says both was taken")
 	}
@@ -86,10 +94,12 @@ func TestPermit_GrantsIncludeLowerOnes(t *testing.T) {
 
 func TestLeaderMethodsExistInTheAPI(t *testing.T) {
 	t.Parallel()
+
 	methods, err := declaredGrants()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range namesOfLeaderMethods() {
 		found := false
 		for full, grant := range methods {
@@ -103,14 +113,17 @@ func TestLeaderMethodsExistInTheAPI(t *testing.T) {
 
 func TestEveryParticipantMethodHasASpeakerRule(t *testing.T) {
 	t.Parallel()
+
 	without, err := missingSpeakerRules()
 	if err != nil || len(without) > 0 {
 		t.Errorf("no row in voices for %v, %v", without, err)
 	}
+
 	methods, err := declaredGrants()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range speakerRuleNames() {
 		found := false
 		for full, grant := range methods {
@@ -124,6 +137,7 @@ func TestEveryParticipantMethodHasASpeakerRule(t *testing.T) {
 
 func TestTargetsOfRequests(t *testing.T) {
 	t.Parallel()
+
 	for want, m := range map[string]proto.Message{
 		"dsm/orari": &apiv1.GetSessionRequest{Workspace: "dsm", Session: "orari:s"},
 		"dsm/":      &apiv1.ListRolesRequest{Workspace: "dsm"},
@@ -175,11 +189,13 @@ func permits(have, need apiv1.Grant) bool {
 	if err != nil {
 		panic(err)
 	}
+
 	for _, m := range methods {
 		m.Grant, m.anyone = need, false
 		who := Caller{Account: "a", Memberships: []*apiv1.Membership{{Workspace: "dsm", Initiative: "orari", Grant: have}}}
 		return Permit(who, m, &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "orari"}) == nil
 	}
+
 	panic("no methods")
 }
 
@@ -195,6 +211,7 @@ func missingSpeakerRules() (without []string, err error) {
 			}
 			continue
 		}
+
 		for _, path := range row.speakerFields {
 			at := m.Descriptor.Input()
 			steps := strings.Split(path, ".")
@@ -207,6 +224,7 @@ func missingSpeakerRules() (without []string, err error) {
 			}
 		}
 	}
+
 	return without, err
 }
 
@@ -247,6 +265,7 @@ func declaredGrants() (map[string]apiv1.Grant, error) {
 // A query without departments covers all of them. A caller with a grant in a single initiative must not get it.
 func TestQueryOfAllDepartmentsNeedsAllGrants(t *testing.T) {
 	t.Parallel()
+
 	period, regions := &apiv1.EvidencePeriod{Departments: []string{
 		"dsm", "other",
 	}}, &apiv1.EvidencePeriod{Regions: []string{"08"}}

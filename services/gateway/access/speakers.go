@@ -122,12 +122,14 @@ func (g *Guard) CheckSpeaker(ctx context.Context, c Caller, m *Method, req proto
 	if !ok || c.Operator && !row.inPerson {
 		return nil
 	}
+
 	h := Target(req)
 	own, runs := c.ParticipantIn(h), c.Facilitates(h)
 	var named []fieldRef
 	for _, path := range row.speakerFields {
 		named = append(named, fieldRefs(req.ProtoReflect(), strings.Split(path, "."))...)
 	}
+
 	var others []string
 	for _, at := range named {
 		if second := c.SecondIn(h); at.names(second) { // a page that was open before the two were merged
@@ -137,12 +139,14 @@ func (g *Guard) CheckSpeaker(ctx context.Context, c Caller, m *Method, req proto
 			others = append(others, at.value())
 		}
 	}
+
 	if row.secretary && !runs && own != "" && len(others) > 0 {
 		var err error
 		if runs, err = g.isSecretary(ctx, own, req); err != nil {
 			return err
 		}
 	}
+
 	for _, at := range named {
 		if f := at.message.Descriptor().Fields().ByName("entered_by"); f != nil {
 			typed := "" // empty if the speaker or a proxy holder typed it
@@ -155,6 +159,7 @@ func (g *Guard) CheckSpeaker(ctx context.Context, c Caller, m *Method, req proto
 			at.message.Set(f, protoreflect.ValueOfString(typed))
 		}
 	}
+
 	refused := cmp.Or(row.refusal, decider.Refuse("gateway/for-oneself"))
 	switch {
 	case runs && !row.inPerson && !row.notFacilitator:
@@ -169,9 +174,11 @@ func (g *Guard) CheckSpeaker(ctx context.Context, c Caller, m *Method, req proto
 			return refused
 		}
 	}
+
 	if row.check != nil {
 		return row.check(g, ctx, own, req)
 	}
+
 	return nil
 }
 
@@ -194,6 +201,7 @@ func (g *Guard) hasSeat(
 	if !ok {
 		return false, nil
 	}
+
 	view := &apiv1.SessionView{}
 	if err := bus.Request(
 		ctx, g.Conn, "query.get_session", &apiv1.GetSessionRequest{Workspace: q.GetWorkspace(), Session: q.GetSession()},
@@ -201,6 +209,7 @@ func (g *Guard) hasSeat(
 	); err != nil {
 		return false, err
 	}
+
 	return slices.ContainsFunc(view.Seats, wanted), nil
 }
 
@@ -255,6 +264,7 @@ func (g *Guard) proxyGivers(ctx context.Context, own string, req proto.Message) 
 	if !ok || own == "" {
 		return nil, nil
 	}
+
 	view := &apiv1.DecisionView{}
 	if err := bus.Request(
 		ctx, g.Conn, "query.get_decision", &apiv1.GetDecisionRequest{Workspace: q.GetWorkspace(), Decision: q.GetDecision()},
@@ -262,11 +272,13 @@ func (g *Guard) proxyGivers(ctx context.Context, own string, req proto.Message) 
 	); err != nil {
 		return nil, err
 	}
+
 	for _, e := range view.Electors {
 		if e.GetProxy().GetTo() == own {
 			held = append(held, e.Participant)
 		}
 	}
+
 	return held, nil
 }
 
@@ -303,11 +315,13 @@ func requireProposer(g *Guard, ctx context.Context, own string, req proto.Messag
 	); err != nil {
 		return err
 	}
+
 	for _, i := range view.Items {
 		if i.Id == q.GetItem() && i.ProposedBy == own && own != "" {
 			return nil
 		}
 	}
+
 	return decider.Refuse("gateway/for-oneself")
 }
 
@@ -326,5 +340,6 @@ func requireObjector(g *Guard, ctx context.Context, own string, req proto.Messag
 			return decider.Refuse("gateway/for-oneself")
 		}
 	}
+
 	return nil
 }

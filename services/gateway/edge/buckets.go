@@ -35,8 +35,10 @@ func (b *Buckets) limiter(remote string) *rate.Limiter {
 	if err != nil {
 		host = remote
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	l := b.limiters[host]
 	if l == nil {
 		if len(b.limiters) >= b.maxAddresses {
@@ -45,6 +47,7 @@ func (b *Buckets) limiter(remote string) *rate.Limiter {
 		l = rate.NewLimiter(b.perSecond, b.burst)
 		b.limiters[host] = l
 	}
+
 	return l
 }
 
@@ -56,6 +59,7 @@ func (b *Buckets) evict() {
 			delete(b.limiters, host)
 		}
 	}
+
 	if len(b.limiters) >= b.maxAddresses {
 		clear(b.limiters)
 	}

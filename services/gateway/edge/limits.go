@@ -40,6 +40,7 @@ func newShares(l Limits) *deviceLimits {
 	if err != nil {
 		panic("gateway: " + err.Error()) // only if the size is not positive
 	}
+
 	return &deviceLimits{
 		perSecond: rate.Limit(l.DevicePerSecond), burst: l.DeviceBurst, asks: l.DeviceQueryBurst, atOnce: l.DeviceConcurrency,
 		byToken: c,
@@ -98,14 +99,17 @@ func waitFor(ctx context.Context, places chan struct{}, within time.Duration) bo
 		return true
 	default:
 	}
+
 	late := time.NewTimer(within)
 	defer late.Stop()
+
 	select {
 	case places <- struct{}{}:
 		return true
 	case <-late.C:
 	case <-ctx.Done():
 	}
+
 	return false
 }
 
@@ -119,9 +123,11 @@ func (e *Edge) enter(ctx context.Context, asks bool) (leave func(), err error) {
 	if asks && !own.queries.Allow() || !waitFor(ctx, own.slots, e.Limits.DeviceWaitTimeout) {
 		return nil, decider.Refuse("gateway/too-fast")
 	}
+
 	if !e.queue.enter(ctx) {
 		<-own.slots
 		return nil, decider.Refuse("gateway/busy")
 	}
+
 	return func() { <-e.queue.slots; <-own.slots }, nil
 }

@@ -31,13 +31,16 @@ func (e *Edge) LogProxyFault(r *http.Request, err error) {
 	if cause == "" {
 		return
 	}
+
 	a.mu.Lock()
 	last, before := a.lastLogged[cause]
 	quiet := before && time.Since(last) < proxyFaultInterval
 	if !quiet {
 		a.lastLogged[cause] = time.Now()
 	}
+
 	a.mu.Unlock()
+
 	if !quiet {
 		e.Logger.Warn("gateway: requests are refused by where they come from", "code", code, "cause", cause, "remedy", remedy)
 	}
@@ -50,10 +53,12 @@ func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
 	if e.Public != nil {
 		own = e.Public.String()
 	}
+
 	origin, err := url.Parse(r.Header.Get("Origin"))
 	if err != nil {
 		origin = &url.URL{}
 	}
+
 	page, asked := access.Hostname(origin.Host), access.Hostname(r.Host)
 	switch {
 	case code == "gateway/not-a-socket" && r.Header.Get("Sec-Websocket-Key") != "":

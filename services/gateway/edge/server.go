@@ -113,6 +113,7 @@ func New(c Config) *Edge {
 			panic("gateway: " + err.Error()) // unreachable: access.ParsePublicURL returns only valid origins
 		}
 	}
+
 	return &Edge{Config: c,
 		queue: requestQueue{
 			slots: make(chan struct{}, c.Limits.InFlight), maxWaiting: int64(c.Limits.Waiting), timeout: c.Limits.WaitTimeout,
@@ -138,24 +139,30 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		w := &responseWriter{ResponseWriter: rw}
 		maps.Copy(w.Header(), securityHeaders)
+
 		if e.Client != "" {
 			w.Header().Set(headerClient, e.Client)
 		}
+
 		v := e.Guard.NewRequestContext(r)
 		if v.Secure {
 			w.Header().Set("Strict-Transport-Security", strictTransport)
 		}
+
 		correlation := uuid.Must(uuid.NewV7()).String()
 		w.Header().Set(reply.HeaderCorrelation, correlation)
 		r = r.WithContext(access.NewContext(bus.WithCorrelation(r.Context(), correlation), v))
 		defer e.recovered(w, r)
+
 		if r.ContentLength != 0 { // limits the time for reading or discarding the body
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(e.Limits.BodyTimeout))
 		}
+
 		if err := e.admit(w, r); err != nil {
 			e.Replies.Refuse(w, r, err)
 			return
 		}
+
 		next.ServeHTTP(w, r)
 		if !w.begun {
 			w.WriteHeader(http.StatusOK)
@@ -176,6 +183,7 @@ func (e *Edge) admit(w http.ResponseWriter, r *http.Request) error {
 	case e.origin.Check(r) != nil:
 		return decider.Refuse("gateway/cross-origin")
 	}
+
 	return nil
 }
 
@@ -189,13 +197,16 @@ func (e *Edge) recovered(w *responseWriter, r *http.Request) {
 	if p == http.ErrAbortHandler {
 		panic(p)
 	}
+
 	e.Logger.Error(
 		"gateway: handler panicked", "correlation", bus.Correlation(r.Context()), "panic", fmt.Sprintf("%T", p),
 		"stack", string(debug.Stack()),
 	)
+
 	if w.begun {
 		panic(http.ErrAbortHandler) // the response has begun; only closing the connection signals the error
 	}
+
 	e.Replies.Refuse(w, r, decider.Refuse(reply.CodeInternal))
 }
 
@@ -234,6 +245,7 @@ func (e *Edge) Body(m *access.Method, limit int, next http.Handler) http.Handler
 	if m.Imports() || m.ReadsDocument {
 		within = e.Limits.importTimeout
 	}
+
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.Method == http.MethodGet && m.ReadOnly():
@@ -247,12 +259,14 @@ func (e *Edge) Body(m *access.Method, limit int, next http.Handler) http.Handler
 			e.Replies.Refuse(w, r, decider.Refuse("gateway/content-type"))
 			return
 		}
+
 		data, err := e.Read(w, r, int64(limit), within)
 		if err != nil {
 			w.Header().Set("Connection", "close") // do not wait for the rest of the body
 			e.Replies.Refuse(w, r, err)
 			return
 		}
+
 		r.Body = io.NopCloser(bytes.NewReader(data))
 		next.ServeHTTP(w, r)
 	})
@@ -266,6 +280,7 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, within 
 	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(within)); err != nil {
 		return nil, err
 	}
+
 	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	var beyond *http.MaxBytesError
 	switch {
@@ -274,6 +289,7 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, within 
 	case err != nil: // too slow, cut off or malformed
 		return nil, decider.Refuse("gateway/too-slow")
 	}
+
 	return data, nil // net/http removes the deadline at the end of the body
 }
 

@@ -44,6 +44,7 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	address := access.FromContext(r.Context()).Base + (&url.URL{
 		Path: "/w/" + h.Workspace + "/i/" + h.Initiative,
 	}).EscapedPath()
@@ -52,6 +53,7 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 		w, http.StatusOK, "text/calendar; charset=utf-8",
 		pages.Tasks(access.PageLanguage(w, r), h.Workspace, c.ParticipantIn(h), address, v, time.Now()),
 	)
+
 	return nil
 }
 
@@ -66,14 +68,17 @@ func (fl *Files) calendar(w http.ResponseWriter, r *http.Request, workspace, id 
 	if err != nil {
 		return err
 	}
+
 	address := access.FromContext(r.Context()).Base + (&url.URL{Path: "/w/" + workspace + "/s/" + id}).EscapedPath()
 	if s := v.GetSession(); s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		s.Title = pages.CalledOffTitle(access.PageLanguage(w, r), s.Title)
 	}
+
 	data, ok := pages.Calendar(workspace, v, address, time.Now())
 	if !ok {
 		return decider.Refuse("gateway/no-day")
 	}
+
 	reply.SetAttachment(w, id, "ics")
 	reply.WriteBytes(w, http.StatusOK, "text/calendar; charset=utf-8", data)
 	return nil

@@ -35,25 +35,31 @@ const historyFile = "history.txt"
 // CheckpointRoutes registers the routes for checkpoints.
 func (fl *Files) CheckpointRoutes(handle func(pattern string, h func(http.ResponseWriter, *http.Request) error)) {
 	read := newExportQueue(exportsAtOnce, exportsWaiting)
+
 	handle("GET /v1/workspaces/{workspace}/checkpoint", func(w http.ResponseWriter, r *http.Request) error {
 		if err := fl.requireMember(r); err != nil {
 			return err
 		}
+
 		since, err := strconv.ParseUint(r.URL.Query().Get("since"), 10, 63)
 		if err != nil && r.URL.Query().Has("since") {
 			return decider.Refuse("gateway/bad-parameter", "parameter", "since")
 		}
+
 		standing, err := fl.Checkpoint(r.Context(), r.PathValue("workspace"), since)
 		if err != nil {
 			return err
 		}
+
 		reply.WriteJSON(w, http.StatusOK, standing)
 		return nil
 	})
+
 	handle("GET /v1/workspaces/{workspace}/export/"+historyFile, func(w http.ResponseWriter, r *http.Request) error {
 		if err := fl.requireMember(r); err != nil {
 			return err
 		}
+
 		return read.run(w, r, func() error {
 			var b bytes.Buffer
 			if err := fl.History(r.Context(), r.PathValue("workspace"), &b); err != nil {
@@ -89,6 +95,7 @@ func (fl *Files) requireMember(r *http.Request) error {
 	case fl.Checkpoint == nil || fl.History == nil:
 		return decider.Refuse("gateway/not-found")
 	}
+
 	return nil
 }
 
@@ -98,6 +105,7 @@ func (fl *Files) checkpoints(ctx context.Context, workspaces []string) string {
 	if fl.Checkpoint == nil {
 		return ""
 	}
+
 	text := ""
 	for _, ws := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
 		s, err := fl.Checkpoint(ctx, ws, 0)
@@ -109,6 +117,7 @@ func (fl *Files) checkpoints(ctx context.Context, workspaces []string) string {
 		}
 		text += "\n" + s.Checkpoint
 	}
+
 	return text
 }
 
@@ -125,18 +134,22 @@ func (fl *Files) checkpointsOfToday(ctx context.Context, entries []*feedv1.Numbe
 	for _, e := range entries {
 		workspaces = append(workspaces, e.Entry.Workspace)
 	}
+
 	d := &fl.dailyCheckpoints
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if today := time.Now().UTC().Format(time.DateOnly); d.day != today {
 		d.day, d.byDepartment = today, map[string]string{}
 	}
+
 	key := ""
 	text := ""
 	for _, ws := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
 		if d.byDepartment[ws] == "" {
 			d.byDepartment[ws] = fl.checkpoints(ctx, []string{ws})
 		}
+
 		public, signed, _ := strings.Cut(d.byDepartment[ws], "\n\n")
 		if signed == "" || key != "" && public != key { // signing is not available
 			return ""
@@ -144,8 +157,10 @@ func (fl *Files) checkpointsOfToday(ctx context.Context, entries []*feedv1.Numbe
 		if key == "" {
 			key, text = public, public+"\n"
 		}
+
 		text += "\n" + signed
 	}
+
 	return text
 }
 
@@ -155,15 +170,18 @@ func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *pages.Che
 	if fl.Checkpoint == nil {
 		return nil
 	}
+
 	s, err := fl.Checkpoint(r.Context(), workspace, 0)
 	if err != nil {
 		return nil
 	}
+
 	text := s.Key + "\n\n" + s.Checkpoint
 	picture, err := rpc.DrawQR(text)
 	if err != nil {
 		return nil
 	}
+
 	return &pages.Checkpoint{
 		Text: text, QR: "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(picture)),
 	}

@@ -62,31 +62,37 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 	if err != nil || number == 0 {
 		return decider.Refuse("gateway/not-found")
 	}
+
 	if err := access.Permit(
 		access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"SessionService.GetSession"],
 		&apiv1.GetSessionRequest{Workspace: ws, Session: id},
 	); err != nil {
 		return err
 	}
+
 	// Pictures of a session show people.
 	if initiative, _, _ := strings.Cut(id, ":"); access.CallerFrom(r.Context()).Evaluates(
 		access.InitiativeRef{Workspace: ws, Initiative: initiative},
 	) {
 		return decider.Refuse("evidence/minutes-of-the-group")
 	}
+
 	d := &apiv1.DocumentResponse{}
 	if err := bus.Request(
 		r.Context(), fl.Conn, "query.document", &apiv1.DocumentRequest{Workspace: ws, Session: id, Number: uint32(number)}, d,
 	); err != nil {
 		return err
 	}
+
 	if d.File == "" {
 		return decider.Refuse("session/document-gone")
 	}
+
 	content, err := fl.Documents.Get(ws, id, d.File, d.Key)
 	if err != nil {
 		return err
 	}
+
 	if c, h := access.CallerFrom(r.Context()), access.Target(&apiv1.GetSessionRequest{
 		Workspace: ws, Session: id,
 	}); c.ReadsAsAdministrator(h) {
@@ -94,11 +100,13 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 			Workspace: ws, Initiative: h.Initiative, Kind: pages.OpenedDocument, About: id, Administers: true,
 		})
 	}
+
 	form := documentTypes[d.Kind]
 	h := w.Header()
 	h.Set("Content-Security-Policy", documentPolicy)
 	h.Set("Content-Disposition", `attachment; filename="tavolo-`+strconv.FormatUint(number, 10)+"."+form[1]+`"`)
 	reply.WriteBytes(w, http.StatusOK, cmp.Or(form[0], "application/octet-stream"), content)
+
 	return nil
 }
 
@@ -116,28 +124,34 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 	ctx, c, ws, id := r.Context(), access.CallerFrom(r.Context()), r.PathValue("workspace"), r.PathValue("session")
 	add := &commandv1.AddDocument{Workspace: ws, Session: id}
 	h := access.Target(add)
+
 	if !c.Authenticated() {
 		return nil, sentDocument{}, decider.Refuse("account/signed-out")
 	}
 	if c.GrantIn(h) < apiv1.Grant_GRANT_TAKE_PART { // before the file is read
 		return nil, sentDocument{}, decider.Refuse("gateway/not-permitted", "method", "AddDocument")
 	}
+
 	sent, err := fl.readDocumentForm(w, r)
 	if err != nil {
 		return nil, sent, err
 	}
+
 	if len(sent.content) == 0 {
 		return nil, sent, decider.Refuse("session/document-missing")
 	}
+
 	kind, content, err := documents.Look(sent.content)
 	if err != nil {
 		return nil, sent, err
 	}
+
 	sum := sha256.Sum256(sent.content)
 	command, whole := pages.CommandID(sent.Command, "document", sent.Title+"\n"+string(sum[:]))
 	if !whole {
 		return nil, sent, decider.Refuse("gateway/command-id")
 	}
+
 	add.By, add.Title, add.Kind, add.Bytes = c.ParticipantIn(h), rpc.ClearText(sent.Title), kind, uint32(len(content))
 	cmd := &commandv1.Command{
 		Id: command, Actor: c.Actor(h), Correlation: bus.Correlation(ctx),
@@ -146,18 +160,22 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 	if _, _, err := aggregate.Of(cmd); err != nil { // refuses ids that would change the path
 		return nil, sent, err
 	}
+
 	file, key, err := fl.Documents.Put(ws, id, content)
 	if err != nil {
 		return nil, sent, err
 	}
+
 	add.File, add.Key = file, rpc.ClearText(key)
 	receipt, err := fl.API.Send(ctx, ws, cmd)
 	if err != nil && !reply.IsTemporary(fl.Replies.RefusalFor(ctx, err).Code) {
 		return nil, sent, errors.Join(err, fl.Documents.Remove(ws, id, file))
 	}
+
 	if err != nil { // the command may have been recorded, so the file stays
 		return nil, sent, err
 	}
+
 	// A form sent twice is one command, and the record names the file of the first upload.
 	needed := &apiv1.DocumentResponse{}
 	if err := bus.Request(
@@ -168,6 +186,7 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 			fl.Logger.Warn("gateway: a file that nobody needs could not be removed", "workspace", ws, "error", err)
 		}
 	}
+
 	return receipt, sent, nil
 }
 
@@ -177,6 +196,7 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (sent 
 	if err != nil || kind != "multipart/form-data" {
 		return sent, decider.Refuse("gateway/content-type")
 	}
+
 	data, err := fl.Edge.Read(w, r, session.DocumentBytesMost+documentFormBytes, documentTimeout)
 	if err != nil {
 		w.Header().Set("Connection", "close") // do not wait for the rest of the body
@@ -185,18 +205,22 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (sent 
 		}
 		return sent, err
 	}
+
 	for parts := multipart.NewReader(bytes.NewReader(data), params["boundary"]); ; {
 		part, err := parts.NextPart()
 		if err == io.EOF {
 			break
 		}
+
 		var value []byte
 		if err == nil {
 			value, err = io.ReadAll(part)
 		}
+
 		if err != nil {
 			return sent, decider.Refuse("gateway/unreadable", "encoding", "form")
 		}
+
 		switch part.FormName() {
 		case access.FieldPerson:
 			if err := access.FromContext(r.Context()).ForPerson(string(value)); err != nil {
@@ -210,9 +234,11 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (sent 
 			sent.content = value
 		}
 	}
+
 	if len(sent.content) > session.DocumentBytesMost {
 		return sent, tooLargeDocument(int64(len(sent.content)))
 	}
+
 	return sent, nil
 }
 
@@ -230,11 +256,13 @@ func (fl *Files) RemoveWithdrawnDocuments(ctx context.Context, workspace, sessio
 	if fl.Documents == nil {
 		return
 	}
+
 	d := &apiv1.DocumentResponse{}
 	err := bus.Request(ctx, fl.Conn, "query.document", &apiv1.DocumentRequest{Workspace: workspace, Session: session}, d)
 	for _, file := range d.Withdrawn {
 		err = errors.Join(err, fl.Documents.Remove(workspace, session, file))
 	}
+
 	if err != nil && ctx.Err() == nil {
 		fl.Logger.Warn(
 			"gateway: documents that were withdrawn are still on the disk, without their keys; they are removed later",
@@ -248,11 +276,13 @@ func (fl *Files) RemoveAllWithdrawnDocuments() {
 	if fl.Documents == nil {
 		return
 	}
+
 	for tick := time.NewTicker(documentCleanupInterval); ; {
 		all, err := fl.Documents.Sessions()
 		if err != nil {
 			fl.Logger.Warn("gateway: the documents of meetings could not be listed", "error", err)
 		}
+
 		for workspace, sessions := range all {
 			for _, s := range sessions {
 				if fl.Ctx.Err() == nil {
@@ -260,6 +290,7 @@ func (fl *Files) RemoveAllWithdrawnDocuments() {
 				}
 			}
 		}
+
 		select {
 		case <-fl.Ctx.Done():
 			tick.Stop()

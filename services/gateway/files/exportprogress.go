@@ -32,12 +32,14 @@ func (p *exportProgress) follow(r *http.Request) (without *http.Request, end fun
 	if !progressID.MatchString(id) {
 		return r, func() {}
 	}
+
 	values.Del("progress")
 	u := *r.URL
 	u.RawQuery = values.Encode()
 	r = r.WithContext(export.WithProgress(r.Context(), func(done, all int) { p.set(id, exportSteps{done, all}) }))
 	r.URL = &u
 	p.set(id, exportSteps{})
+
 	return r, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -59,9 +61,11 @@ func (p *exportProgress) show(w http.ResponseWriter, r *http.Request) error {
 	p.mu.Lock()
 	steps, running := p.running[r.PathValue("id")]
 	p.mu.Unlock()
+
 	if !running {
 		return decider.Refuse("gateway/not-found")
 	}
+
 	reply.WriteJSON(w, http.StatusOK, steps)
 	return nil
 }

@@ -44,32 +44,41 @@ func (q stepQueries) ListWorkspaces(
 
 func TestExportProgressCountsAnsweredRequests(t *testing.T) {
 	t.Parallel()
+
 	const id = "0198a7c2-1111-7abc-8def-0123456789ab"
 	p := &exportProgress{}
+
 	progress := func() string {
 		r := httptest.NewRequest(http.MethodGet, "/v1/export/progress/"+id, nil)
 		r.SetPathValue("id", id)
+
 		w := httptest.NewRecorder()
 		if err := p.show(w, r); err != nil {
 			return err.Error()
 		}
+
 		var steps exportSteps
 		if err := json.Unmarshal(w.Body.Bytes(), &steps); err != nil {
 			return err.Error()
 		}
+
 		return fmt.Sprintf("%d of %d", steps.Done, steps.All)
 	}
+
 	unknown := progress()
 	r, end := p.follow(httptest.NewRequest(http.MethodGet, "/v1/export/findings.csv?place=nation&progress="+id, nil))
 	if r.URL.RawQuery != "place=nation" {
 		t.Errorf("the file has the address %s", r.URL)
 	}
+
 	ask := stepQueries{progress: progress, seen: make(chan string, 3)}
 	if _, err := export.GatherFor(r.Context(), ask, &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{}}, "findings"); err != nil {
 		t.Fatal(err)
 	}
+
 	end()
 	close(ask.seen)
+
 	seen := slices.Collect(func(yield func(string) bool) {
 		for s := range ask.seen {
 			yield(s)

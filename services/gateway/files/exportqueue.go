@@ -27,6 +27,7 @@ func (l *exportQueue) run(w http.ResponseWriter, r *http.Request, run func() err
 			w.Header().Set("Retry-After", exportRetryAfter)
 			return decider.Refuse("gateway/exports-busy")
 		}
+
 		select {
 		case l.slots <- struct{}{}:
 			<-l.queue
@@ -35,7 +36,9 @@ func (l *exportQueue) run(w http.ResponseWriter, r *http.Request, run func() err
 			return r.Context().Err()
 		}
 	}
+
 	defer func() { <-l.slots }()
+
 	return run()
 }
 

@@ -21,6 +21,7 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	q, out := r.URL.Query(), &apiv1.ListRoleLedgerRequest{
 		Workspace: r.PathValue("workspace"), Period: p, Initiative: r.URL.Query().Get("initiative"),
 	}
@@ -41,6 +42,7 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 			x.set(n)
 		}
 	}
+
 	return out, nil
 }
 
@@ -56,16 +58,20 @@ func parsePeriod(r *http.Request) (*apiv1.EvidencePeriod, error) {
 			return nil, decider.Refuse("gateway/bad-parameter", "parameter", name)
 		}
 	}
+
 	p := &apiv1.EvidencePeriod{Who: q.Get("who"), CaughtUp: true}
+
 	last := func(at, end time.Time) *timestamppb.Timestamp {
 		if end.After(at) {
 			end = end.Add(-time.Second)
 		}
 		return timestamppb.New(end)
 	}
+
 	if p.Who == "" {
 		p.Who = evidence.Strict
 	}
+
 	for name, set := range map[string]func(from, end time.Time){
 		"from":    func(from, _ time.Time) { p.From = timestamppb.New(from) },
 		"to":      func(_, end time.Time) { p.To = timestamppb.New(end) },
@@ -77,18 +83,23 @@ func parsePeriod(r *http.Request) (*apiv1.EvidencePeriod, error) {
 		if text == "" {
 			continue
 		}
+
 		at, ok := rpc.ParseInstant(text)
 		if !ok {
 			return nil, decider.Refuse("gateway/bad-parameter", "parameter", name)
 		}
+
 		end := at
 		if len(text) == len(time.DateOnly) {
 			end = at.AddDate(0, 0, 1)
 		}
+
 		set(at, end)
 	}
+
 	if q.Get("asOf") != "" && q.Get("as_of") != "" && q.Get("asOf") != q.Get("as_of") {
 		return nil, decider.Refuse("gateway/bad-parameter", "parameter", "as_of")
 	}
+
 	return p, nil
 }

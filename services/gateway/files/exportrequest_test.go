@@ -15,6 +15,7 @@ func TestExportRequest_ReadsADayBeforeMidnight(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct{ got, want string }{
 		{q.Period.AsOf.AsTime().Format(time.RFC3339), "2026-06-30T23:59:59Z"},
 		{q.Period.KnownAt.AsTime().Format(time.RFC3339), "2026-07-02T10:00:00Z"},

@@ -76,9 +76,11 @@ var exportFiles = func() map[string]exportFile {
 			return export.WritePopolo(w, x.votes)
 		}},
 	}
+
 	all["events.xes"] = exportFile{"application/xml", "events", func(w io.Writer, x *exportData) error {
 		return export.WriteXES(w, x.table, x.lang)
 	}}
+
 	for _, table := range exportTables {
 		all[table+".csv"] = exportFile{TypeCSV, table, func(w io.Writer, x *exportData) error {
 			return export.CSV{}.Write(w, x.table)
@@ -90,6 +92,7 @@ var exportFiles = func() map[string]exportFile {
 			return export.WriteSAV(w, x.table, x.lang, x.doc.At)
 		}}
 	}
+
 	return all
 }()
 
@@ -121,14 +124,17 @@ func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWr
 		}
 		return read.run(w, r, func() error { return fl.exportFile(w, r, q) })
 	})
+
 	handle("GET /v1/workspaces/{workspace}/snapshot", func(w http.ResponseWriter, r *http.Request) error {
 		q, err := ExportRequest(r)
 		if err == nil {
 			err = access.Permit(access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"], q)
 		}
+
 		if err != nil {
 			return err
 		}
+
 		return read.run(w, r, func() error {
 			ws := r.PathValue("workspace")
 			return fl.snapshot(w, r, q, snapshotOf{name: ws, title: ws, table: "decisions",
@@ -136,6 +142,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWr
 				file: "v1/workspaces/" + url.PathEscape(ws) + "/export/decisions.csv"})
 		})
 	})
+
 	many := newExportQueue(manyAtOnce, exportsWaiting)
 	handle("GET /v1/table3/snapshot", func(w http.ResponseWriter, r *http.Request) error {
 		q, place, err := fl.PlaceRequest(r)
@@ -148,7 +155,9 @@ func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWr
 				table: "table3", page: "table3", file: "v1/export/table3.csv"})
 		})
 	})
+
 	handle("GET /v1/export/progress/{id}", fl.exportProgress.show)
+
 	handle("GET /v1/export/{file}", func(w http.ResponseWriter, r *http.Request) error {
 		r, end := fl.exportProgress.follow(r)
 		defer end()
@@ -161,6 +170,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWr
 		}
 		return many.run(w, r, func() error { return fl.exportFile(w, r, q) })
 	})
+
 	open := newOpenFiles()
 	handle("GET /open-data/{workspace}/download", func(w http.ResponseWriter, r *http.Request) error {
 		return open.sending.run(w, r, func() error { return fl.openData(w, r, open) })
@@ -174,20 +184,24 @@ func (fl *Files) exportFile(w http.ResponseWriter, r *http.Request, q *apiv1.Lis
 	if !known {
 		return decider.Refuse("gateway/not-found")
 	}
+
 	ctx, ask := r.Context(), rpc.QueriesFor(fl.API, access.CallerFrom(r.Context()))
 	e, err := export.GatherFor(ctx, ask, q, f.table)
 	if err != nil {
 		return err
 	}
+
 	x := &exportData{lang: exportLanguage(w, r)}
 	if name == popolo {
 		if x.votes, err = export.Votes(ctx, ask, e, nil); err != nil {
 			return err
 		}
 	}
+
 	if err := fl.release(ctx, f, e, x.votes); err != nil {
 		return err
 	}
+
 	x.doc = e.DocumentOf(f.table)
 	if f.kind == typeXLSX || f.kind == typeZIP || name == popolo { // the other formats cannot contain it
 		x.doc.Sealed = fl.checkpoints(ctx, selectedDepartments(q))
@@ -195,13 +209,16 @@ func (fl *Files) exportFile(w http.ResponseWriter, r *http.Request, q *apiv1.Lis
 			x.votes.Sealed = x.doc.Sealed
 		}
 	}
+
 	if f.table != "" {
 		x.table = &x.doc.Tables[0]
 	}
+
 	var b bytes.Buffer
 	if err := f.write(&b, x); err != nil {
 		return err
 	}
+
 	var opened []*peoplev1.Opened
 	c := access.CallerFrom(ctx)
 	for _, h := range access.Targets(q.ProtoReflect()) {
@@ -209,10 +226,12 @@ func (fl *Files) exportFile(w http.ResponseWriter, r *http.Request, q *apiv1.Lis
 			opened = append(opened, &peoplev1.Opened{Workspace: h.Workspace, Kind: pages.OpenedFile, About: name})
 		}
 	}
+
 	fl.Guard.LogAccess(ctx, c, opened...)
 	stem, end, _ := strings.Cut(cmp.Or(r.PathValue("workspace"), "tavolo-departments")+"-"+name, ".")
 	reply.SetAttachment(w, stem, end)
 	reply.WriteBytes(w, http.StatusOK, f.kind, b.Bytes())
+
 	return nil
 }
 
@@ -234,6 +253,7 @@ func (fl *Files) release(ctx context.Context, f exportFile, e *export.Evaluation
 	case fl.Releases != nil && (f.table == "" || f.table == "findings"):
 		return e.Release(ctx, fl.Releases)
 	}
+
 	return nil
 }
 

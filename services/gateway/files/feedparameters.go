@@ -40,9 +40,11 @@ func readFeedToken(r *http.Request) (string, error) {
 	} else if !strings.EqualFold(scheme, "Bearer") {
 		token = ""
 	}
+
 	if token = strings.TrimSpace(token); token == "" {
 		return "", decider.Refuse("feeds/token-missing")
 	}
+
 	return token, nil
 }
 
@@ -54,6 +56,7 @@ func feedParameters(r *http.Request, cursor string) (from uint64, limit uint32, 
 	if err != nil {
 		return 0, 0, "", decider.Refuse("gateway/unknown-parameter", "known", strings.Join(known, ", "))
 	}
+
 	limit, lang = defaultPageSize, reply.Language(r.Header)
 	for name, values := range query {
 		n, failed := strconv.ParseUint(values[0], 10, 63)
@@ -70,6 +73,7 @@ func feedParameters(r *http.Request, cursor string) (from uint64, limit uint32, 
 			return 0, 0, "", decider.Refuse("gateway/bad-parameter", "parameter", name)
 		}
 	}
+
 	return from, limit, lang, nil
 }
 

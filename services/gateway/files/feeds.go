@@ -48,6 +48,7 @@ func (fl *Files) FeedReader(h func(http.ResponseWriter, *http.Request, []byte) e
 			fl.reportRefused(r.Context(), token)
 			err = decider.Refuse("feeds/too-fast")
 		}
+
 		if err == nil {
 			r, err = fl.asProgram(r, token)
 		}
@@ -57,10 +58,12 @@ func (fl *Files) FeedReader(h func(http.ResponseWriter, *http.Request, []byte) e
 		if err == nil {
 			return
 		}
+
 		if code := decider.CodeOf(err); code == "feeds/token-missing" || code == "feeds/token-unknown" {
 			w.Header().Add("WWW-Authenticate", `Bearer realm="Tavolo feeds"`)
 			w.Header().Add("WWW-Authenticate", `Basic realm="Tavolo feeds", charset="UTF-8"`)
 		}
+
 		fl.Replies.Refuse(w, r, err)
 	})
 }
@@ -82,16 +85,19 @@ func (fl *Files) FeedEntries(w http.ResponseWriter, r *http.Request, token []byt
 	if err != nil {
 		return err
 	}
+
 	var page feedv1.PullResponse
 	if err := fl.pull(
 		r.Context(), &feedv1.PullRequest{Token: token, After: after, Limit: limit, Network: network(r)}, &page,
 	); err != nil {
 		return err
 	}
+
 	data, err := feed.Entries(feedSite(r, page.Authority), &page, limit)
 	if err != nil {
 		return err
 	}
+
 	reply.WriteWithETag(w, r, "application/json", data)
 	return nil
 }
@@ -105,6 +111,7 @@ func (fl *Files) FeedDocument(
 		if err != nil {
 			return err
 		}
+
 		from, further := network(r), false
 		page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 			page := &feedv1.PullResponse{}
@@ -117,15 +124,18 @@ func (fl *Files) FeedDocument(
 		if err != nil {
 			return err
 		}
+
 		s := feedSite(r, page.Authority)
 		s.Of = fl.feedTitle(r.Context(), page.Scope)
 		if before == 0 {
 			s.Sealed = fl.checkpointsOfToday(r.Context(), page.Entries)
 		}
+
 		data, err := write(s, lang, page, before, linkedLimit(r, limit))
 		if err != nil {
 			return err
 		}
+
 		w.Header().Set("Content-Language", lang)
 		reply.WriteWithETag(w, r, contentType, data)
 		return nil
@@ -140,10 +150,12 @@ func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []by
 	); err != nil {
 		return err
 	}
+
 	all, err := fl.publicMeetings(r.Context())
 	if err != nil {
 		return err
 	}
+
 	var meetings []pages.Meeting
 	scope := &feedv1.FeedScope{Places: page.Scope.GetPlaces(), Areas: page.Scope.GetAreas()}
 	for _, i := range all {
@@ -151,12 +163,14 @@ func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []by
 			meetings = append(meetings, i.meetings...)
 		}
 	}
+
 	reply.WriteWithETag(
 		w, r, "text/calendar; charset=utf-8",
 		pages.PublicCalendar(
 			reply.Language(r.Header), fl.feedTitle(r.Context(), page.Scope), meetings, time.Now().UTC().Truncate(24*time.Hour),
 		),
 	)
+
 	return nil
 }
 

@@ -61,12 +61,14 @@ func newFeeding(nc *nats.Conn, addresses int) (*feedState, error) {
 		changed: make(chan struct{}), streams: map[string]int{},
 	}
 	var err error
+
 	f.sub, err = nc.Subscribe("fed", func(*nats.Msg) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		close(f.changed)
 		f.changed = make(chan struct{})
 	})
+
 	return f, err
 }
 
@@ -82,12 +84,15 @@ func (f *feedState) openStream(token []byte) (leave func(), err error) {
 	key := hex.EncodeToString(token)
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	if f.streams[key] >= streamsPerToken || f.open >= streamsMax {
 		return nil, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(streamsPerToken))
 	}
+
 	f.streams[key]++
 	f.open++
 	f.openStreams.Add(1)
+
 	return func() {
 		defer f.openStreams.Done()
 		f.mu.Lock()
@@ -119,18 +124,22 @@ func (fl *Files) FeedEvents(w http.ResponseWriter, r *http.Request, token []byte
 	if err != nil {
 		return err
 	}
+
 	if last := r.Header.Get("Last-Event-ID"); last != "" {
 		if after, err = strconv.ParseUint(last, 10, 63); err != nil {
 			return decider.Refuse("gateway/bad-parameter", "parameter", "Last-Event-ID")
 		}
 	}
+
 	leave, err := fl.feedState.openStream(token)
 	if err != nil {
 		return err
 	}
 	defer leave()
+
 	ctx, done := fl.streamContext(r)
 	defer done()
+
 	control, begun := http.NewResponseController(w), false
 	write := func(text string) error {
 		if !begun {
@@ -142,6 +151,7 @@ func (fl *Files) FeedEvents(w http.ResponseWriter, r *http.Request, token []byte
 			w.WriteHeader(http.StatusOK)
 			text = fmt.Sprintf("retry: %d\n\n", retryAfter) + text
 		}
+
 		if err := control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)); err != nil {
 			return err
 		}
@@ -151,8 +161,10 @@ func (fl *Files) FeedEvents(w http.ResponseWriter, r *http.Request, token []byte
 		if control.Flush() != nil {
 			return errDisconnected
 		}
+
 		return nil
 	}
+
 	err = fl.followFeed(ctx, token, network(r), after, func(e *feedv1.NumberedEntry) error {
 		data, err := feed.JSON(e)
 		if err != nil {
@@ -160,14 +172,17 @@ func (fl *Files) FeedEvents(w http.ResponseWriter, r *http.Request, token []byte
 		}
 		return write("id: " + strconv.FormatUint(e.N, 10) + "\ndata: " + string(data) + "\n\n")
 	}, func() error { return write(":\n\n") })
+
 	if !begun {
 		return err
 	}
+
 	if why := fl.streamError(ctx, err); why != nil {
 		if data, err := json.Marshal(streamEnd{why.Code, fl.Replies.SentenceFor(why, reply.Language(r.Header))}); err == nil {
 			_ = write("event: end\ndata: " + string(data) + "\n\n") // the stream ends whether or not this write succeeds
 		}
 	}
+
 	return nil
 }
 
@@ -193,8 +208,10 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 		return err
 	}
 	defer leave()
+
 	ctx, done := fl.streamContext(r)
 	defer done()
+
 	// Refuse an invalid token while an HTTP response is still possible.
 	if err := fl.API.Feeds(
 		ctx, "pull", &feedv1.PullRequest{Token: token, After: 1 << 62, Limit: 1, Uncounted: true, Network: network(r)},
@@ -202,6 +219,7 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 	); err != nil {
 		return err
 	}
+
 	upgrader := websocket.Upgrader{HandshakeTimeout: streamWriteTimeout,
 		Error: func(w http.ResponseWriter, r *http.Request, status int, _ error) {
 			code := "gateway/not-a-socket"
@@ -210,26 +228,32 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 			}
 			fl.Replies.Refuse(w, r, decider.Refuse(code))
 		}}
+
 	conn, err := upgrader.Upgrade(w, r, nil)
 	if err != nil {
 		return nil // the upgrader has already responded
 	}
 	defer func() { _ = conn.Close() }()
+
 	// Stops waiting for the cursor when the gateway stops.
 	defer context.AfterFunc(ctx, func() { _ = conn.NetConn().SetReadDeadline(time.Now()) })()
+
 	after, err := readCursor(conn)
 	if err != nil {
 		closeSocket(conn, websocket.CloseUnsupportedData, "gateway/message")
 		return nil
 	}
+
 	var reading sync.WaitGroup
 	ctx, cancel := context.WithCancel(ctx)
+
 	reading.Go(func() { // handles pongs and the close frame; any other message ends the stream
 		defer cancel()
 		_, _, _ = conn.ReadMessage()
 	})
 	defer reading.Wait()
 	defer func() { _ = conn.Close() }()
+
 	err = fl.followFeed(ctx, token, "", after, func(e *feedv1.NumberedEntry) error {
 		data, err := feed.JSON(e)
 		if err != nil {
@@ -246,12 +270,14 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 		}
 		return nil
 	})
+
 	switch reason := fl.streamError(ctx, err); {
 	case reason != nil:
 		closeSocket(conn, websocket.ClosePolicyViolation, reason.Code)
 	case fl.Ctx.Err() != nil:
 		closeSocket(conn, live.CloseGoingAway, "")
 	}
+
 	return nil
 }
 
@@ -259,21 +285,25 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 func readCursor(conn *websocket.Conn) (after uint64, err error) {
 	conn.SetReadLimit(1 << 10)
 	_ = conn.SetReadDeadline(time.Now().Add(streamWriteTimeout))
+
 	_, data, err := conn.ReadMessage()
 	if err != nil {
 		return 0, err
 	}
+
 	var wish struct {
 		After json.Number `json:"after"`
 	}
 	if err := json.Unmarshal(data, &wish); err != nil {
 		return 0, err
 	}
+
 	if wish.After != "" {
 		if after, err = strconv.ParseUint(wish.After.String(), 10, 63); err != nil {
 			return 0, err
 		}
 	}
+
 	alive := func(string) error { return conn.SetReadDeadline(time.Now().Add(4 * heartbeatInterval)) }
 	conn.SetPongHandler(alive)
 	return after, alive("")
@@ -292,6 +322,7 @@ func (fl *Files) followFeed(
 ) error {
 	beat := time.NewTicker(fl.feedState.heartbeat)
 	defer beat.Stop()
+
 	for first := true; ; first = false {
 		news := fl.feedState.nextChange() // before the query, so that no entry is missed
 		var page feedv1.PullResponse
@@ -300,6 +331,7 @@ func (fl *Files) followFeed(
 			&feedv1.PullRequest{Token: token, After: after, Limit: defaultPageSize, Uncounted: !first, Network: from}, &page,
 		)
 		from = "" // reported only once
+
 		switch {
 		case ctx.Err() != nil:
 			return errDisconnected
@@ -317,11 +349,13 @@ func (fl *Files) followFeed(
 				continue
 			}
 		}
+
 		if first {
 			if err := idle(); err != nil { // confirms the connection to the client
 				return err
 			}
 		}
+
 		select {
 		case <-ctx.Done():
 			return errDisconnected

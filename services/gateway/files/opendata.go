@@ -67,11 +67,13 @@ func (f *openDataFile) sameRequest(as *openDataFile) bool {
 func (o *openDataCache) cached(want *openDataFile, now time.Time) (last openDataFile, fresh bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	for _, f := range o.files {
 		if f.sameRequest(want) && f.sequence == want.sequence {
 			return f, now.Sub(f.made) < openDataTTL
 		}
 	}
+
 	return openDataFile{}, false
 }
 
@@ -79,6 +81,7 @@ func (o *openDataCache) cached(want *openDataFile, now time.Time) (last openData
 func (o *openDataCache) store(f openDataFile) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	o.files = append(slices.DeleteFunc(o.files, func(old openDataFile) bool { return old.sameRequest(&f) }), f)
 	size := 0
 	for i := len(o.files) - 1; i >= 0; i-- {
@@ -97,10 +100,12 @@ func (fl *Files) openData(w http.ResponseWriter, r *http.Request, o *openDataCac
 	if want.format != "popolo" {
 		kind, name, want.format, want.lang = typeZIP, want.workspace+"-open-data", "zip", exportLanguage(w, r)
 	}
+
 	of, err := fl.department(r.Context(), want.workspace)
 	if err != nil {
 		return err
 	}
+
 	want.sequence = of.Sequence
 	file, fresh := o.cached(&want, time.Now())
 	if !fresh {
@@ -117,6 +122,7 @@ func (fl *Files) openData(w http.ResponseWriter, r *http.Request, o *openDataCac
 			return err
 		}
 	}
+
 	reply.SetAttachment(w, name, map[string]string{"zip": "zip", "popolo": "json"}[want.format])
 	reply.WriteWithETag(w, r, kind, file.data)
 	return nil
@@ -132,6 +138,7 @@ func (fl *Files) writeOpenData(
 	if err != nil {
 		return f, err
 	}
+
 	if f.format == "popolo" {
 		// The file can be requested again after a correction. It then omits the
 		// counts that would reveal too much in comparison with earlier ones.
@@ -143,18 +150,22 @@ func (fl *Files) writeOpenData(
 		f.data = b.Bytes()
 		return f, err
 	}
+
 	read := e.Roles.AsOf
+
 	pack := func(at *timestamppb.Timestamp) ([]byte, error) {
 		var b bytes.Buffer
 		e.Roles.AsOf, f.at = at, at
 		err := export.WritePackage(&b, e.Open(), f.lang)
 		return b.Bytes(), err
 	}
+
 	if before.data != nil {
 		if f.data, err = pack(before.at); err != nil || bytes.Equal(f.data, before.data) {
 			return f, err
 		}
 	}
+
 	f.data, err = pack(read)
 	return f, err
 }
@@ -167,10 +178,12 @@ func (fl *Files) department(ctx context.Context, workspace string) (*apiv1.Works
 	if err != nil {
 		return nil, err
 	}
+
 	n := slices.IndexFunc(all.Workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == workspace })
 	if n < 0 {
 		return nil, decider.Refuse("gateway/not-found")
 	}
+
 	return all.Workspaces[n], nil
 }
 
@@ -188,9 +201,11 @@ func (fl *Files) publicInitiatives(ctx context.Context, of *apiv1.WorkspaceView)
 			public = append(public, i.Id)
 		}
 	}
+
 	if len(public) == 0 {
 		return nil, decider.Refuse("gateway/not-found")
 	}
+
 	return public, nil
 }
 
@@ -202,10 +217,12 @@ func (fl *Files) publicEvidence(
 	if err != nil {
 		return nil, nil, err
 	}
+
 	e := &export.Evaluation{
 		Workspaces: &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{of}}, Roles: &apiv1.ListRolesResponse{},
 	}
 	votes := &export.Published{Departments: map[string]string{of.Id: of.Name}}
+
 	for _, initiative := range initiatives {
 		list, err := rpc.QueryUnrestricted(
 			ctx, fl.API, "RoleService.ListRoles", &apiv1.ListRolesRequest{Workspace: of.Id, Initiative: initiative},
@@ -214,6 +231,7 @@ func (fl *Files) publicEvidence(
 		if err != nil {
 			return nil, nil, err
 		}
+
 		e.Roles.Rules, e.Roles.AsOf = list.Rules, list.AsOf
 		for _, x := range list.Decisions {
 			id := x.Initiative + ":" + x.Session + ":" + x.Id
@@ -224,6 +242,7 @@ func (fl *Files) publicEvidence(
 			if err != nil {
 				return nil, nil, err
 			}
+
 			x.Roles = pages.PublicRoles(view, x.Roles)
 			e.Roles.Decisions = append(e.Roles.Decisions, x)
 			v := export.VoteOf(x, view)
@@ -231,5 +250,6 @@ func (fl *Files) publicEvidence(
 			votes.Votes = append(votes.Votes, v)
 		}
 	}
+
 	return e, votes, nil
 }

@@ -37,10 +37,12 @@ func (fl *Files) OwnData(read bool) func(http.ResponseWriter, *http.Request) err
 		if err := v.ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
 			return err
 		}
+
 		d, err := fl.collectOwnData(r.Context(), v)
 		if err != nil {
 			return err
 		}
+
 		var b bytes.Buffer
 		kind, name := "application/json", "tavolo.json"
 		if read {
@@ -49,12 +51,15 @@ func (fl *Files) OwnData(read bool) func(http.ResponseWriter, *http.Request) err
 		} else {
 			err = writeOwnData(&b, d)
 		}
+
 		if err != nil {
 			return err
 		}
+
 		w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
 		w.Header().Set("Cache-Control", "no-store")
 		reply.WriteBytes(w, http.StatusOK, kind, b.Bytes())
+
 		return nil
 	}
 }
@@ -64,23 +69,28 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 	if err != nil {
 		return nil, err
 	}
+
 	if me.Shared { // the list contains other people who share the device
 		me.People = nil
 	}
+
 	devices, err := fl.API.ListDevices(ctx, v, nil)
 	if err != nil {
 		return nil, err
 	}
+
 	news := &apiv1.NewsView{}
 	if err := fl.API.People(ctx, "news", &peoplev1.NewsRequest{Account: v.Account, Whole: true}, news); err != nil {
 		return nil, err
 	}
+
 	d := &pages.OwnData{MadeAt: time.Now(), Account: me, Devices: devices.Devices, News: news.Ways}
 	room := maxOwnFileBytes
 	for _, m := range me.Memberships {
 		if m.Participant == "" {
 			continue
 		}
+
 		s := pages.OwnSeat{
 			Workspace: m.Workspace, Initiative: m.Initiative, Record: &apiv1.OfOneResponse{}, Files: map[int]pages.OwnFile{},
 		}
@@ -90,12 +100,14 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 		); err != nil {
 			return nil, err
 		}
+
 		for i, e := range s.Record.Entries {
 			added := &eventv1.DocumentAdded{}
 			if e.Event != "document_added" || protojson.Unmarshal([]byte(e.Facts), added) != nil || added.By != m.Participant ||
 				fl.Documents == nil {
 				continue
 			}
+
 			found := &apiv1.DocumentResponse{}
 			if err := bus.Request(
 				ctx, fl.Conn, "query.document", &apiv1.DocumentRequest{Workspace: m.Workspace, Session: e.Id, Number: added.Number},
@@ -103,9 +115,11 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 			); err != nil {
 				return nil, err
 			}
+
 			if found.File == "" {
 				continue // withdrawn or hidden
 			}
+
 			file := pages.OwnFile{Type: documentTypes[found.Kind][0]}
 			if int(added.Bytes) <= room {
 				if file.Content, err = fl.Documents.Get(m.Workspace, e.Id, found.File, found.Key); err != nil {
@@ -113,10 +127,13 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 				}
 				room -= len(file.Content)
 			}
+
 			s.Files[i] = file
 		}
+
 		d.Seats = append(d.Seats, s)
 	}
+
 	return d, nil
 }
 
@@ -130,6 +147,7 @@ func writeOwnData(b *bytes.Buffer, d *pages.OwnData) error {
 		}
 		return data
 	}
+
 	type file struct {
 		Entry   int    `json:"entry"` // index in entries
 		Type    string `json:"type"`
@@ -142,6 +160,7 @@ func writeOwnData(b *bytes.Buffer, d *pages.OwnData) error {
 		Entries    []json.RawMessage `json:"entries"`
 		Files      []file            `json:"files,omitempty"`
 	}
+
 	out := struct {
 		MadeAt  time.Time         `json:"madeAt"`
 		Account json.RawMessage   `json:"account"`
@@ -149,12 +168,15 @@ func writeOwnData(b *bytes.Buffer, d *pages.OwnData) error {
 		Notices []json.RawMessage `json:"notices"`
 		Seats   []seat            `json:"seats"`
 	}{MadeAt: d.MadeAt.UTC(), Account: as(d.Account)}
+
 	for _, x := range d.Devices {
 		out.Devices = append(out.Devices, as(x))
 	}
+
 	for _, x := range d.News {
 		out.Notices = append(out.Notices, as(x))
 	}
+
 	for _, s := range d.Seats {
 		of := seat{Workspace: s.Workspace, Initiative: s.Initiative, Title: s.Record.Title}
 		for i, e := range s.Record.Entries {
@@ -165,9 +187,11 @@ func writeOwnData(b *bytes.Buffer, d *pages.OwnData) error {
 		}
 		out.Seats = append(out.Seats, of)
 	}
+
 	if failed != nil {
 		return failed
 	}
+
 	e := json.NewEncoder(b)
 	e.SetIndent("", " ")
 	return e.Encode(out)

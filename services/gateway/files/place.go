@@ -70,10 +70,12 @@ func (fl *Files) placeRequest(r *http.Request, located bool) (*apiv1.ListRoleLed
 	u.RawQuery = values.Encode()
 	one := r.WithContext(r.Context())
 	one.URL = &u
+
 	q, err := ExportRequest(one)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if len(only) > 0 {
 		q.Period.Departments = only
 		err := access.Permit(access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"], q)
@@ -82,10 +84,12 @@ func (fl *Files) placeRequest(r *http.Request, located bool) (*apiv1.ListRoleLed
 		}
 		q.Period.Departments = nil
 	}
+
 	p, err := fl.placeOf(r.Context(), place, q.Period)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if len(only) > 0 {
 		p.Departments = slices.DeleteFunc(p.Departments, func(w *apiv1.WorkspaceView) bool {
 			return !slices.Contains(only, w.Id)
@@ -94,13 +98,16 @@ func (fl *Files) placeRequest(r *http.Request, located bool) (*apiv1.ListRoleLed
 			return nil, nil, decider.Refuse("gateway/bad-parameter", "parameter", "departments")
 		}
 	}
+
 	for _, w := range p.Departments {
 		q.Period.Departments = append(q.Period.Departments, w.Id)
 	}
+
 	q.Period.Regions, q.Period.OtherMachines = p.Regions, len(only) == 0 && p.hasOtherMachines()
 	if len(p.Departments) == 0 {
 		q.Period.Departments = p.open // none of them lies in these regions
 	}
+
 	return q, p, nil
 }
 
@@ -117,16 +124,19 @@ func (fl *Files) placeOf(ctx context.Context, code string, period *apiv1.Evidenc
 	if err != nil {
 		return nil, err
 	}
+
 	p, lies, known := newPlace(code, all.Partitions)
 	if !known {
 		return nil, decider.Refuse("gateway/bad-parameter", "parameter", "place")
 	}
+
 	var refused error
 	for _, w := range all.Workspaces {
 		err := access.Permit(c, method, &apiv1.ListRoleLedgerRequest{Workspace: w.Id})
 		if err == nil {
 			p.open = append(p.open, w.Id)
 		}
+
 		switch {
 		case !lies(w.RegionCode):
 		case err != nil:
@@ -135,9 +145,11 @@ func (fl *Files) placeOf(ctx context.Context, code string, period *apiv1.Evidenc
 			p.Departments = append(p.Departments, w)
 		}
 	}
+
 	if len(p.Departments) == 0 && !fl.onlyOtherMachines(ctx, c, p) {
 		return nil, cmp.Or(refused, error(decider.Refuse("gateway/not-found")))
 	}
+
 	return p, nil
 }
 
@@ -146,10 +158,12 @@ func (fl *Files) onlyOtherMachines(ctx context.Context, c access.Caller, p *Plac
 	if !p.hasOtherMachines() {
 		return false
 	}
+
 	found, err := rpc.QueriesFor(fl.API, c).ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
 		Level:  apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 		Period: &apiv1.EvidencePeriod{Departments: p.open, Regions: p.Regions, OtherMachines: true},
 	})
+
 	return err == nil && len(found.Received) > 0
 }
 
@@ -159,11 +173,14 @@ func newPlace(code string, partitions []*apiv1.PartitionView) (p *Place, lies fu
 	if code == "" {
 		return p, func(string) bool { return true }, true
 	}
+
 	list, own, _ := strings.Cut(code, "/")
 	within := func(region string) string { r, _ := territory.Find(region); return r.Within }
+
 	if own == "unknown" {
 		p.It, p.En = names[own][0], names[own][1]
 	}
+
 	if list == "region" {
 		r, found := territory.Find(own)
 		if found = found && r.Code == own; found {
@@ -173,10 +190,12 @@ func newPlace(code string, partitions []*apiv1.PartitionView) (p *Place, lies fu
 			return cmp.Or(region, "unknown") == own || found && within(region) == own
 		}, found || own == "unknown"
 	}
+
 	i := slices.IndexFunc(partitions, func(x *apiv1.PartitionView) bool { return x.List == list })
 	if i < 0 {
 		return p, nil, false
 	}
+
 	areaOf := func(region string) string {
 		for _, a := range partitions[i].Areas {
 			if slices.Contains(a.Regions, region) || within(region) != "" && slices.Contains(a.Regions, within(region)) {
@@ -185,11 +204,13 @@ func newPlace(code string, partitions []*apiv1.PartitionView) (p *Place, lies fu
 		}
 		return "unknown"
 	}
+
 	known = own == "unknown"
 	for _, a := range partitions[i].Areas {
 		if a.Code == own {
 			p.It, p.En, p.Regions, known = a.It, a.En, a.Regions, true
 		}
 	}
+
 	return p, func(region string) bool { return areaOf(region) == own }, known
 }

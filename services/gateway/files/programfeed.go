@@ -23,14 +23,17 @@ func (fl *Files) asProgram(r *http.Request, hash []byte) (*http.Request, error) 
 	if token, err := readFeedToken(r); err != nil || !strings.HasPrefix(token, access.ProgramPrefix) {
 		return r, err
 	}
+
 	t, err := fl.Guard.IdentifyProgram(r.Context(), hash)
 	if err != nil {
 		return r, err
 	}
+
 	feed := strings.TrimPrefix(r.URL.Path, "/v1/feeds/")
 	if t.Right != apiv1.TokenRight_TOKEN_RIGHT_FEEDS || !slices.Contains(access.ProgramFeeds, feed) {
 		return r, decider.Refuse("token/not-allowed")
 	}
+
 	scope := &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: t.Workspace}}}
 	return r.WithContext(context.WithValue(r.Context(), programScope{}, scope)), nil
 }
@@ -41,9 +44,11 @@ func (fl *Files) pull(ctx context.Context, q *feedv1.PullRequest, page *feedv1.P
 	if !ok {
 		return fl.API.Feeds(ctx, "pull", q, page)
 	}
+
 	err := fl.API.Feeds(ctx, "entries", &feedv1.EntriesRequest{
 		Scope: scope, After: q.After, Limit: q.Limit, NewestFirst: q.NewestFirst,
 	}, page)
 	page.Scope, page.Subscription = scope, "public/"+scope.Places[0].Workspace
+
 	return err
 }

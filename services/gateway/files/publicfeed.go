@@ -82,15 +82,18 @@ func (fl *Files) publicDepartment(r *http.Request) (of *apiv1.WorkspaceView, pub
 	if err != nil {
 		return nil, nil, err
 	}
+
 	public = listPublic(all)
 	id := r.PathValue("workspace")
 	if id == "" {
 		return &apiv1.WorkspaceView{}, public, nil
 	}
+
 	at := slices.IndexFunc(all, func(w *apiv1.WorkspaceView) bool { return w.Id == id })
 	if at < 0 || !slices.ContainsFunc(public, func(h access.InitiativeRef) bool { return h.Workspace == id }) {
 		return nil, nil, decider.Refuse("gateway/not-found")
 	}
+
 	return all[at], public, nil
 }
 
@@ -103,6 +106,7 @@ func listPublic(all []*apiv1.WorkspaceView) (public []access.InitiativeRef) {
 			}
 		}
 	}
+
 	return public
 }
 
@@ -116,10 +120,12 @@ func (fl *Files) publicFeed(
 		if err != nil {
 			return err
 		}
+
 		of, public, err := fl.publicDepartment(r)
 		if err != nil {
 			return err
 		}
+
 		key := strings.Join(
 			[]string{
 				access.FromContext(r.Context()).Base, r.URL.Path, lang, strconv.FormatUint(before, 10),
@@ -127,16 +133,19 @@ func (fl *Files) publicFeed(
 			},
 			"\n",
 		)
+
 		data := fl.publicFeeds.get(key)
 		if data == nil {
 			err = making.run(w, r, func() (err error) {
 				if data = fl.publicFeeds.get(key); data != nil { // another request generated it in the meantime
 					return nil
 				}
+
 				var scope *feedv1.FeedScope
 				if of.Id != "" {
 					scope = &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: of.Id}}}
 				}
+
 				page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 					page := &feedv1.PullResponse{}
 					return page, fl.API.Feeds(
@@ -147,19 +156,24 @@ func (fl *Files) publicFeed(
 				if err != nil {
 					return err
 				}
+
 				page.Subscription = strings.TrimSuffix("public/"+of.Id, "/")
 				s := feedSite(r, page.Authority)
 				s.Path, _, _ = strings.Cut(r.URL.Path, ".")
+
 				s.Home, s.Of = strings.TrimSuffix(s.Path, "/feed"), of.Name
 				if data, err = write(s, lang, page, before, linkedLimit(r, limit)); err == nil {
 					fl.publicFeeds.store(key, data)
 				}
+
 				return err
 			})
 		}
+
 		if err != nil {
 			return err
 		}
+
 		w.Header().Set("Content-Language", lang)
 		reply.WriteWithETag(w, r, contentType, data)
 		return nil
@@ -172,20 +186,24 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	all, err := fl.publicMeetings(r.Context())
 	if err != nil {
 		return err
 	}
+
 	var meetings []pages.Meeting
 	for _, i := range all {
 		if of.Id == "" || i.workspace == of.Id {
 			meetings = append(meetings, i.meetings...)
 		}
 	}
+
 	reply.WriteWithETag(
 		w, r, "text/calendar; charset=utf-8",
 		pages.PublicCalendar(reply.Language(r.Header), of.Name, meetings, time.Now().UTC().Truncate(24*time.Hour)),
 	)
+
 	return nil
 }
 
@@ -196,10 +214,12 @@ func (fl *Files) feedTitle(ctx context.Context, scope *feedv1.FeedScope) string 
 	if len(scope.GetPlaces()) == 0 || len(scope.Places) > named {
 		return ""
 	}
+
 	all, err := fl.API.Workspaces(ctx)
 	if err != nil {
 		return "" // the feed works without a title
 	}
+
 	var names []string
 	for _, p := range scope.Places {
 		for _, w := range all {
@@ -215,6 +235,7 @@ func (fl *Files) feedTitle(ctx context.Context, scope *feedv1.FeedScope) string 
 			names = append(names, name)
 		}
 	}
+
 	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == "" }), ", ")
 }
 
@@ -224,21 +245,25 @@ func (fl *Files) publicMeetings(ctx context.Context) ([]publicInitiative, error)
 	if err != nil {
 		return nil, err
 	}
+
 	f := fl.feedState
 	f.meetingsMu.Lock()
 	defer f.meetingsMu.Unlock()
+
 	if time.Since(f.meetingsAt) < meetingsTTL {
 		open := listPublic(all)
 		return slices.DeleteFunc(slices.Clone(f.meetings), func(i publicInitiative) bool {
 			return !slices.Contains(open, access.InitiativeRef{Workspace: i.workspace, Initiative: i.initiative})
 		}), nil
 	}
+
 	asked, met := time.Now(), []publicInitiative(nil)
 	for _, ws := range all {
 		for _, i := range ws.Initiatives {
 			if !i.Public { // skips most initiatives without a query
 				continue
 			}
+
 			view, err := rpc.QueryUnrestricted(
 				ctx, fl.API, "InitiativeService.GetInitiative", &apiv1.GetInitiativeRequest{Workspace: ws.Id, Initiative: i.Id},
 				&apiv1.InitiativeView{},
@@ -246,11 +271,13 @@ func (fl *Files) publicMeetings(ctx context.Context) ([]publicInitiative, error)
 			if err != nil {
 				return nil, err
 			}
+
 			if view.Public {
 				met = append(met, publicInitiative{ws.Id, i.Id, int32(i.Area), pages.DatedMeetings(ws.Id, view)})
 			}
 		}
 	}
+
 	f.meetings, f.meetingsAt = met, asked
 	return met, nil
 }

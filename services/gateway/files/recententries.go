@@ -24,6 +24,7 @@ func recentEntries(
 	if err != nil || before > 0 || linkedLimit(r, 1) > 0 {
 		return page, err
 	}
+
 	since := time.Now().Add(-recentPeriod)
 	recent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
 	for last := page.Entries; page.More && len(page.Entries) < recentMost && slices.ContainsFunc(last, recent); {
@@ -34,6 +35,7 @@ func recentEntries(
 		last = next.Entries
 		page.Entries, page.More = append(page.Entries, last...), next.More
 	}
+
 	return page, nil
 }
 

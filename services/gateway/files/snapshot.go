@@ -52,17 +52,21 @@ func (fl *Files) snapshot(w http.ResponseWriter, r *http.Request, q *apiv1.ListR
 	if p.AsOf == nil || p.AsOf.AsTime().After(p.KnownAt.AsTime()) {
 		p.AsOf = p.KnownAt
 	}
+
 	for _, at := range []*timestamppb.Timestamp{p.AsOf, p.KnownAt} {
 		at.Nanos = 0 // the address has no fractions of a second
 	}
+
 	e, err := export.GatherFor(r.Context(), rpc.QueriesFor(fl.API, access.CallerFrom(r.Context())), q, of.table)
 	if err != nil {
 		return err
 	}
+
 	var b bytes.Buffer
 	if err := (export.CSV{}).Write(&b, &e.DocumentOf(of.table).Tables[0]); err != nil {
 		return err
 	}
+
 	sum := sha256.Sum256(b.Bytes())
 	s := snapshot{
 		SHA256: hex.EncodeToString(sum[:]), AsOf: FormatTime(p.AsOf), KnownAt: FormatTime(p.KnownAt),
@@ -76,13 +80,16 @@ func (fl *Files) snapshot(w http.ResponseWriter, r *http.Request, q *apiv1.ListR
 	with.Set("knownAt", s.KnownAt)
 	base := access.FromContext(r.Context()).Base + "/"
 	s.File = base + of.file + "?" + with.Encode()
+
 	if chosen := with.Get("departments"); chosen != "" { // the name that pages of the client use
 		with.Del("departments")
 		with.Set("ws", chosen)
 	}
+
 	if with.Get("place") == nation {
 		with.Del("place")
 	}
+
 	s.Address = base + of.page + "?" + with.Encode()
 	name := of.title
 	if n := slices.IndexFunc(e.Workspaces.Workspaces, func(x *apiv1.WorkspaceView) bool {
@@ -90,10 +97,12 @@ func (fl *Files) snapshot(w http.ResponseWriter, r *http.Request, q *apiv1.ListR
 	}); n >= 0 {
 		name = e.Workspaces.Workspaces[n].Name
 	}
+
 	s.Citation = catalogue.Sentence("evidence/citation", exportLanguage(w, r), map[string]string{
 		"department": name, "day": p.KnownAt.AsTime().Format(time.DateOnly), "name": s.Name, "rules": s.Rules,
 		"address": s.Address})
 	reply.WriteJSON(w, http.StatusOK, s)
+
 	return nil
 }
 

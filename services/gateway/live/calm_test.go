@@ -8,6 +8,7 @@ import (
 
 func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 	t.Parallel()
+
 	for pages, want := range map[int]time.Duration{
 		15: 250 * time.Millisecond, 250: 250 * time.Millisecond, 600: 600 * time.Millisecond, 4000: time.Second,
 	} {
@@ -16,12 +17,15 @@ func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 				hub: &Hub{Config: Config{Limits: DefaultLimits}}, changed: make(chan struct{}, 1),
 				subscribers: map[*socket]struct{}{}, pushed: time.Now(),
 			}
+
 			for range pages {
 				room.subscribers[&socket{}] = struct{}{}
 			}
+
 			room.expect(1)
 			room.wakeCalmly()
 			<-room.changed
+
 			if got := time.Since(room.pushed); got != want {
 				t.Errorf("%d pages: read after %s, want %s", pages, got, want)
 			}

@@ -20,9 +20,11 @@ func newFrame(message any) *frame {
 	if err != nil {
 		panic("gateway: " + err.Error()) // unreachable: all messages can be encoded
 	}
+
 	prepared, err := websocket.NewPreparedMessage(websocket.TextMessage, data)
 	if err != nil {
 		panic("gateway: " + err.Error()) // unreachable: fails only for other message types
 	}
+
 	return &frame{prepared: prepared, size: len(data)}
 }

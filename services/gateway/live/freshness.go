@@ -45,15 +45,18 @@ type freshnessByWorkspace struct {
 func (a *freshnessByWorkspace) ofWorkspace(workspace string) freshness {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if workspace != "" {
 		return a.byWorkspace[workspace]
 	}
+
 	oldest := freshness{}
 	for _, one := range a.byWorkspace {
 		if !one.currentUntil.IsZero() && (oldest.currentUntil.IsZero() || one.currentUntil.Before(oldest.currentUntil)) {
 			oldest = one
 		}
 	}
+
 	return oldest
 }
 
@@ -61,12 +64,14 @@ func (a *freshnessByWorkspace) ofWorkspace(workspace string) freshness {
 func (a *freshnessByWorkspace) update(now map[string]freshness) (changed map[string]freshness) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	changed = map[string]freshness{}
 	for ws, one := range now {
 		if was := a.byWorkspace[ws]; !was.currentUntil.Equal(one.currentUntil) || was.code != one.code {
 			changed[ws] = one
 		}
 	}
+
 	a.byWorkspace, a.lastResponse = now, time.Now()
 	return changed
 }
@@ -76,15 +81,18 @@ func (a *freshnessByWorkspace) update(now map[string]freshness) (changed map[str
 func (a *freshnessByWorkspace) markSilent(why string) (changed map[string]freshness) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	changed = map[string]freshness{}
 	if a.lastResponse.IsZero() || time.Since(a.lastResponse) < silenceLimit {
 		return changed
 	}
+
 	for ws, one := range a.byWorkspace {
 		if one.currentUntil.IsZero() {
 			changed[ws] = freshness{a.lastResponse, why}
 		}
 	}
+
 	maps.Copy(a.byWorkspace, changed)
 	return changed
 }
@@ -93,20 +101,24 @@ func (a *freshnessByWorkspace) markSilent(why string) (changed map[string]freshn
 func (h *Hub) watchFreshness() {
 	tick := time.NewTicker(freshnessInterval)
 	defer tick.Stop()
+
 	for {
 		ctx, cancel := context.WithTimeout(h.ctx, freshnessInterval)
 		answer := &apiv1.StandingResponse{}
 		err := bus.Request(ctx, h.Conn, "query.standing", &apiv1.StandingRequest{}, answer)
 		cancel()
+
 		if h.ctx.Err() != nil {
 			return
 		}
+
 		var changed map[string]freshness
 		if err != nil {
 			changed = h.freshness.markSilent(decider.CodeOf(err))
 		} else {
 			changed = h.freshness.update(freshnessIn(answer))
 		}
+
 		h.broadcastFreshness(changed)
 		select {
 		case <-h.ctx.Done():
@@ -125,6 +137,7 @@ func freshnessIn(answer *apiv1.StandingResponse) map[string]freshness {
 		}
 		now[s.Workspace] = one
 	}
+
 	return now
 }
 
@@ -132,8 +145,10 @@ func (h *Hub) broadcastFreshness(changed map[string]freshness) {
 	if len(changed) == 0 {
 		return
 	}
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	for ws, one := range changed {
 		f := freshnessFrame(ws, one)
 		for s := range h.sockets {
@@ -148,11 +163,13 @@ func (h *Hub) broadcastFreshness(changed map[string]freshness) {
 func (s *socket) followsWorkspace(workspace string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for key := range s.topics {
 		if key.workspace == workspace {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -164,9 +181,11 @@ func freshnessFrame(workspace string, a freshness) *frame {
 		Code         string `json:"code,omitempty"`
 	}
 	b := body{Workspace: workspace, Code: a.code}
+
 	if !a.currentUntil.IsZero() {
 		b.CurrentUntil = a.currentUntil.UTC().Format(time.RFC3339)
 	}
+
 	return newFrame(map[string]body{"standing": b})
 }
 

@@ -72,24 +72,29 @@ func New(c Config) (*Hub, error) {
 		topics: map[topicKey]*topic{}, byInitiative: map[access.InitiativeRef]map[*topic]struct{}{},
 		sockets: map[*socket]struct{}{}, byDevice: map[string]int{}}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
+
 	var err error
 	if h.changes, err = h.Conn.Subscribe(allChanges, func(m *nats.Msg) {
 		h.changed(m.Subject, m.Data, m.Header.Get(bus.HeaderCalm) != "")
 	}); err != nil {
 		return nil, fmt.Errorf("gateway: subscribe to %s: %w", allChanges, err)
 	}
+
 	if h.rightsChanges, err = h.Conn.Subscribe(allRightsChanges, func(m *nats.Msg) {
 		h.Guard.ForgetCallers()
 		h.endDevice(strings.TrimPrefix(m.Subject, "left."))
 	}); err != nil {
 		return nil, errors.Join(fmt.Errorf("gateway: subscribe to %s: %w", allRightsChanges, err), h.changes.Unsubscribe())
 	}
+
 	if err := h.Conn.Flush(); err != nil { // from here on no notification is missed
 		return nil, fmt.Errorf("gateway: subscribe to %s: %w", allChanges, err)
 	}
+
 	h.states = h.Conn.StatusChanged(nats.CONNECTED)
 	h.watching.Go(h.watchConnection)
 	h.watching.Go(h.watchFreshness)
+
 	return h, nil
 }
 
@@ -98,6 +103,7 @@ func New(c Config) (*Hub, error) {
 func (h *Hub) watchConnection() {
 	recheck := time.NewTicker(recheckEvery)
 	defer recheck.Stop()
+
 	for {
 		select {
 		case <-h.ctx.Done():
@@ -143,10 +149,12 @@ func (h *Hub) changed(subject string, data []byte, calm bool) {
 	if len(parts) != 3 {
 		return
 	}
+
 	// If unreadable, the document changed up to an unknown sequence.
 	sequence, _ := strconv.ParseUint(string(data), 10, 64)
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	for t := range h.byInitiative[access.InitiativeRef{Workspace: parts[1], Initiative: parts[2]}] {
 		t.expect(sequence)
 		if calm && t.key.lines {
@@ -165,6 +173,7 @@ func (h *Hub) reserve(device string) (leave func(), err error) {
 	room := h.Limits
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	switch {
 	case h.closed:
 		return nil, decider.Refuse("gateway/stopping")
@@ -177,11 +186,14 @@ func (h *Hub) reserve(device string) (leave func(), err error) {
 		}
 		return nil, decider.Refuse("gateway/busy")
 	}
+
 	h.reserved++
 	if device != "" {
 		h.byDevice[device]++
 	}
+
 	h.openSockets.Add(1)
+
 	return func() {
 		h.mu.Lock()
 		h.reserved--
@@ -226,13 +238,17 @@ func (h *Hub) Close(ctx context.Context) {
 		h.mu.Unlock()
 		return
 	}
+
 	h.closed = true
 	for s := range h.sockets {
 		s.end(CloseGoingAway, "")
 	}
+
 	h.mu.Unlock()
+
 	_, _ = h.changes.Unsubscribe(), h.rightsChanges.Unsubscribe() // fails only if the connection is closed
 	h.cancel()
+
 	cut := context.AfterFunc(ctx, func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
@@ -241,6 +257,7 @@ func (h *Hub) Close(ctx context.Context) {
 		}
 	})
 	defer cut()
+
 	h.watching.Wait()
 	h.openSockets.Wait()
 	h.Conn.RemoveStatusListener(h.states)
@@ -258,6 +275,7 @@ type Counts struct {
 func (h *Hub) Counts() Counts {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	c := Counts{Topics: len(h.topics), Sockets: len(h.sockets)}
 	for _, t := range h.topics {
 		t.mu.Lock()
@@ -266,11 +284,13 @@ func (h *Hub) Counts() Counts {
 		}
 		t.mu.Unlock()
 	}
+
 	for s := range h.sockets {
 		if s.isEnding() {
 			c.Ending++
 		}
 	}
+
 	return c
 }
 
@@ -283,7 +303,9 @@ func (h *Hub) HasOpen(account, workspace, session string) bool {
 			sockets = append(sockets, s)
 		}
 	}
+
 	h.mu.Unlock()
+
 	return slices.ContainsFunc(sockets, func(s *socket) bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -302,17 +324,21 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 	if !ok {
 		return nil, decider.Refuse("gateway/topic")
 	}
+
 	m := h.Methods[k.Method]
 	asks := k.request(key.workspace, id, 0)
 	if err := access.Permit(s.caller, m, asks); err != nil {
 		return nil, err
 	}
+
 	h.Guard.LogQuery(context.Background(), s.caller, m, asks) // a socket has no request context
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if h.closed {
 		return nil, decider.Refuse("gateway/stopping")
 	}
+
 	t := h.topics[key]
 	if t == nil {
 		var seats knownSeats
@@ -325,20 +351,25 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 				if calm {
 					ctx = bus.WithKnownSequence(ctx, seats.sequence)
 				}
+
 				answer, err := h.Read(ctx, m, req)
 				if err == nil {
 					seats.complete(answer, calm)
 					access.Narrow(access.Caller{}, key.audience, "", answer)
 				}
+
 				return answer, err
 			})
+
 		h.topics[key] = t
 		if h.byInitiative[t.home] == nil {
 			h.byInitiative[t.home] = map[*topic]struct{}{}
 		}
+
 		h.byInitiative[t.home][t] = struct{}{}
 		h.watching.Go(t.run)
 	}
+
 	t.join(s, since)
 	return t, nil
 }

@@ -48,6 +48,7 @@ func linePatch(from, to map[string]any) map[string]any {
 			changes[name] = nil
 		}
 	}
+
 	for name, now := range to {
 		before, ok := from[name]
 		if !ok {
@@ -58,6 +59,7 @@ func linePatch(from, to map[string]any) map[string]any {
 			changes[name] = change
 		}
 	}
+
 	return changes
 }
 
@@ -65,6 +67,7 @@ func valueChange(name string, before, now any) (change any, differs bool) {
 	if sharesMemory(before, now) {
 		return nil, false
 	}
+
 	switch is := now.(type) {
 	case map[string]any:
 		if was, ok := before.(map[string]any); ok {
@@ -76,6 +79,7 @@ func valueChange(name string, before, now any) (change any, differs bool) {
 			return listChange(lineKeys[name], was, is)
 		}
 	}
+
 	return now, !reflect.DeepEqual(before, now)
 }
 
@@ -86,6 +90,7 @@ func listChange(by string, was, is []any) (change any, differs bool) {
 	if !oldKnown || !known {
 		return is, !reflect.DeepEqual(was, is)
 	}
+
 	c := lineChange{By: by, Patched: map[string]any{}}
 	var stay []string // the remaining old lines in their order
 	for _, id := range old.ids {
@@ -95,6 +100,7 @@ func listChange(by string, was, is []any) (change any, differs bool) {
 			c.Removed = append(c.Removed, id)
 		}
 	}
+
 	put := linesToInsert(stay, now)
 	for i, id := range now.ids {
 		at, was := old.at[id]
@@ -112,12 +118,14 @@ func listChange(by string, was, is []any) (change any, differs bool) {
 			c.Inserted = append(c.Inserted, []any{"", is[i]})
 		}
 	}
+
 	switch {
 	case len(c.Removed)+len(c.Inserted)+len(c.Patched) == 0:
 		return nil, false
 	case len(c.Removed)+len(put) >= len(is):
 		return is, true
 	}
+
 	c.Sum = orderChecksum(now.ids)
 	return c, true
 }
@@ -137,6 +145,7 @@ func indexLines(by string, list []any) (l lines, ok bool) {
 		if object, is := line.(map[string]any); is {
 			id = object[by]
 		}
+
 		var text string
 		switch id := id.(type) {
 		case string:
@@ -144,11 +153,14 @@ func indexLines(by string, list []any) (l lines, ok bool) {
 		case json.Number:
 			text = id.String()
 		}
+
 		if _, twice := l.at[text]; twice || text == "" {
 			return l, false
 		}
+
 		l.at[text], l.ids = i, append(l.ids, text)
 	}
+
 	return l, true
 }
 
@@ -159,6 +171,7 @@ func linesToInsert(stay []string, now lines) map[string]bool {
 	for _, id := range now.ids {
 		put[id] = true
 	}
+
 	// Patience sorting: ends holds the smallest end for each length of a
 	// subsequence; before links back through it.
 	var ends []int
@@ -175,11 +188,13 @@ func linesToInsert(stay []string, now lines) map[string]bool {
 			ends[length] = i
 		}
 	}
+
 	if len(ends) > 0 {
 		for i := ends[len(ends)-1]; i >= 0; i = before[i] {
 			delete(put, stay[i])
 		}
 	}
+
 	return put
 }
 

@@ -23,11 +23,13 @@ func applyLines(target, change any) (result any, sound bool) {
 	if list, is := target.([]any); is {
 		return applyToList(list, changes)
 	}
+
 	object, _ := target.(map[string]any)
 	object, sound = maps.Clone(object), true
 	if object == nil {
 		object = map[string]any{}
 	}
+
 	for name, change := range changes {
 		if change == nil {
 			delete(object, name)
@@ -36,6 +38,7 @@ func applyLines(target, change any) (result any, sound bool) {
 		inner, ok := applyLines(object[name], change)
 		object[name], sound = inner, sound && ok
 	}
+
 	return object, sound
 }
 
@@ -47,12 +50,14 @@ func applyToList(list []any, change map[string]any) (result any, sound bool) {
 		}
 		return fmt.Sprint(line)
 	}
+
 	without := func(id_ string) func(any) bool { return func(line any) bool { return id(line) == id_ } }
 	list = slices.Clone(list)
 	gone, _ := change["gone"].([]any)
 	for _, x := range gone {
 		list = slices.DeleteFunc(list, without(fmt.Sprint(x)))
 	}
+
 	put, _ := change["put"].([]any)
 	for _, group := range put {
 		after := group.([]any)[0].(string)
@@ -62,6 +67,7 @@ func applyToList(list []any, change map[string]any) (result any, sound bool) {
 			after = id(line)
 		}
 	}
+
 	sound = true
 	in, _ := change["in"].(map[string]any)
 	ids := []string{}
@@ -72,6 +78,7 @@ func applyToList(list []any, change map[string]any) (result any, sound bool) {
 		}
 		ids = append(ids, id(line))
 	}
+
 	return list, sound && fmt.Sprint(change["sum"]) == fmt.Sprint(orderChecksum(ids))
 }
 
@@ -81,11 +88,14 @@ func throughJSON(t *rapid.T, value any) (read any) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.UseNumber()
+
 	if err := d.Decode(&read); err != nil {
 		t.Fatal(err)
 	}
+
 	return read
 }
 
@@ -94,6 +104,7 @@ func throughJSON(t *rapid.T, value any) (read any) {
 func sessionDocuments() *rapid.Generator[any] {
 	texts := rapid.SliceOfNDistinct(rapid.StringMatching("[a-h]"), 0, 8, rapid.ID[string])
 	number := rapid.IntRange(0, 2)
+
 	return rapid.Custom(func(t *rapid.T) any {
 		lines := func(by string, more func() map[string]any) []any {
 			list := []any{}
@@ -104,6 +115,7 @@ func sessionDocuments() *rapid.Generator[any] {
 			}
 			return list
 		}
+
 		m := map[string]any{
 			"floor": map[string]any{"hands": texts.Draw(t, "hands")},
 			"seats": lines("participant", func() map[string]any {
@@ -118,9 +130,11 @@ func sessionDocuments() *rapid.Generator[any] {
 			}),
 			"waiting": rapid.SliceOfN(rapid.Just[any](map[string]any{"kind": "x"}), 0, 2).Draw(t, "waiting"),
 		}
+
 		if rapid.Bool().Draw(t, "paused") {
 			m["paused"] = true
 		}
+
 		return throughJSON(t, m)
 	})
 }
@@ -162,25 +176,30 @@ func TestLinePatch_RepeatedChangesAreSafeOrDetected(t *testing.T) {
 
 func TestLinePatch_SendsOnlyTheNewLine(t *testing.T) {
 	t.Parallel()
+
 	var hands, seats []any
 	for i := range 300 {
 		hands, seats = append(hands, fmt.Sprint("p-", i)), append(seats, map[string]any{
 			"participant": fmt.Sprint("p-", i), "present": true,
 		})
 	}
+
 	from := map[string]any{"hands": hands[:299], "seats": seats}
 	left := slices.Clone(seats)
 	left[7] = map[string]any{"participant": "p-7", "present": false}
+
 	got, err := json.Marshal(linePatch(from, map[string]any{"hands": hands, "seats": left}))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ids := func(list []any) (ids []string) {
 		for i := range list {
 			ids = append(ids, fmt.Sprint("p-", i))
 		}
 		return ids
 	}
+
 	want := fmt.Sprintf(
 		`{"hands":{"put":[["p-298","p-299"]],"sum":%d},"seats":{"by":"participant","in":{"p-7":{"present":false}},"sum":%d}}`,
 		orderChecksum(ids(hands)), orderChecksum(ids(seats)),
@@ -195,28 +214,34 @@ var update = flag.Bool("update", false, "write the cases anew")
 // The client's tests read the same cases.
 func TestLineChangesMatchTheClientsCases(t *testing.T) {
 	t.Parallel()
+
 	type example struct {
 		What   string          `json:"what"`
 		From   map[string]any  `json:"from"`
 		To     map[string]any  `json:"to"`
 		Change json.RawMessage `json:"change"`
 	}
+
 	const file = "../testdata/lines.json"
 	raw, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var cases []example
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.UseNumber()
+
 	if err := d.Decode(&cases); err != nil {
 		t.Fatal(err)
 	}
+
 	for i, c := range cases {
 		got, err := json.Marshal(linePatch(c.From, c.To))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var want bytes.Buffer
 		if err := json.Compact(&want, c.Change); err != nil {
 			t.Fatal(err)
@@ -225,9 +250,11 @@ func TestLineChangesMatchTheClientsCases(t *testing.T) {
 			t.Errorf("%s: %s, want %s", c.What, got, &want)
 		}
 	}
+
 	if !*update {
 		return
 	}
+
 	var lines [][]byte
 	for _, c := range cases {
 		line, err := json.Marshal(c)
@@ -236,6 +263,7 @@ func TestLineChangesMatchTheClientsCases(t *testing.T) {
 		}
 		lines = append(lines, line)
 	}
+
 	if err := os.WriteFile(
 		file, slices.Concat([]byte("[\n"), bytes.Join(lines, []byte(",\n")), []byte("\n]\n")), 0o600,
 	); err != nil {

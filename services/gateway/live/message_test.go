@@ -22,6 +22,7 @@ func FuzzWebSocketFrame(f *testing.F) {
 	} {
 		f.Add([]byte(s))
 	}
+
 	f.Fuzz(func(t *testing.T, data []byte) {
 		subscribe, workspace, topic, since, err := parseMessageParts(data)
 		if err != nil {
@@ -30,21 +31,25 @@ func FuzzWebSocketFrame(f *testing.F) {
 			}
 			return
 		}
+
 		for _, id := range []string{workspace, topic} {
 			if id == "" || len(id) > 256 || !utf8.ValidString(id) {
 				t.Fatalf("accepted the id %q", id)
 			}
 		}
+
 		name := "unsubscribe"
 		if subscribe {
 			name = "subscribe"
 		}
+
 		again, err := json.Marshal(map[string]any{name: map[string]string{
 			"workspace": workspace, "topic": topic, "since": strconv.FormatUint(since, 10),
 		}})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		s2, w2, t2, since2, err := parseMessageParts(again)
 		if err != nil || s2 != subscribe || w2 != workspace || t2 != topic || since2 != since {
 			t.Fatalf("%s is read again as %v %q %q %d %v", again, s2, w2, t2, since2, err)
@@ -58,6 +63,7 @@ func parseMessageParts(data []byte) (subscribe bool, workspace, topic string, si
 	if err != nil {
 		return false, "", "", 0, err
 	}
+
 	p := w.Subscribe
 	if p == nil {
 		p = w.Unsubscribe
@@ -65,5 +71,6 @@ func parseMessageParts(data []byte) (subscribe bool, workspace, topic string, si
 	if p == nil { // a ping
 		return false, "", "", 0, decider.Refuse("gateway/message")
 	}
+
 	return w.Subscribe != nil, p.Workspace, p.Topic, since, nil
 }

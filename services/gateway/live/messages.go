@@ -139,24 +139,29 @@ const maxIDLength = 256
 func parseClientMessage(data []byte) (w clientMessage, since uint64, err error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
+
 	if d.Decode(&w) != nil || !errors.Is(d.Decode(&struct{}{}), io.EOF) || w.fieldsSet() != 1 {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
 	if w.Ping != nil {
 		return w, 0, nil
 	}
+
 	p := w.Subscribe
 	if p == nil {
 		p = w.Unsubscribe
 	}
+
 	if p.Since != "" {
 		if since, err = strconv.ParseUint(p.Since, 10, 64); err != nil {
 			return clientMessage{}, 0, decider.Refuse("gateway/message")
 		}
 	}
+
 	if !validID(p.Workspace) || !validID(p.Topic) {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
+
 	return w, since, nil
 }
 

@@ -44,16 +44,20 @@ func newDocument(answer proto.Message, last *document) (*document, error) {
 	if f := m.Descriptor().Fields().ByName("sequence"); f != nil && f.Kind() == protoreflect.Uint64Kind {
 		d.sequence, d.exact = m.Get(f).Uint(), true
 	}
+
 	says := proto.Clone(answer)
 	clearReadTimeFields(says.ProtoReflect())
+
 	var err error
 	if d.content, err = (proto.MarshalOptions{Deterministic: true}).Marshal(says); err != nil {
 		return nil, err
 	}
+
 	if last != nil && last.sequence <= d.sequence && bytes.Equal(last.content, d.content) {
 		d.sameAs, d.value, d.answer, d.size = last, last.value, last.answer, last.size
 		return d, nil
 	}
+
 	var was protoreflect.Message
 	var value map[string]any
 	if last != nil && last.answer.ProtoReflect().Descriptor() == m.Descriptor() {
@@ -62,11 +66,13 @@ func newDocument(answer proto.Message, last *document) (*document, error) {
 	if d.value, err = decodeMessage(m, was, value); err != nil {
 		return nil, err
 	}
+
 	if was != nil {
 		d.size = last.size * (len(d.content) + 1) / (len(last.content) + 1)
 	} else {
 		d.size = len(d.json())
 	}
+
 	return d, nil
 }
 
@@ -96,11 +102,13 @@ func countRemovedWords(answer proto.Message) (n int) {
 			}
 		}
 	}
+
 	for _, p := range people {
 		if p.Name == "" {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -115,6 +123,7 @@ func clearReadTimeFields(m protoreflect.Message) {
 			}
 		}
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.Message() == nil || f.IsMap():
@@ -151,6 +160,7 @@ func mergePatch(from, to map[string]any) map[string]any {
 			changes[name] = nil
 		}
 	}
+
 	for name, now := range to {
 		before, ok := from[name]
 		was, object := before.(map[string]any)
@@ -165,5 +175,6 @@ func mergePatch(from, to map[string]any) map[string]any {
 			changes[name] = now
 		}
 	}
+
 	return changes
 }

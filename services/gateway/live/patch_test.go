@@ -14,10 +14,12 @@ func apply(target any, patch any) any {
 	if !ok {
 		return patch
 	}
+
 	object, ok := target.(map[string]any)
 	if !ok {
 		object = map[string]any{}
 	}
+
 	object = maps.Clone(object)
 	for name, change := range changes {
 		if change == nil {
@@ -26,6 +28,7 @@ func apply(target any, patch any) any {
 			object[name] = apply(object[name], change)
 		}
 	}
+
 	return object
 }
 
@@ -34,6 +37,7 @@ func value(depth int) *rapid.Generator[any] {
 	if depth == 0 {
 		return simple
 	}
+
 	return rapid.OneOf(
 		simple, rapid.SliceOfN(value(depth-1), 0, 3).AsAny(),
 		rapid.MapOfN(rapid.StringMatching("[a-d]"), value(depth-1), 0, 4).AsAny(),
@@ -43,6 +47,7 @@ func value(depth int) *rapid.Generator[any] {
 // Applying a patch must give the new document, and equal documents must give no patch.
 func TestMergePatch_ProducesTheNewDocument(t *testing.T) {
 	t.Parallel()
+
 	document := rapid.MapOfN(rapid.StringMatching("[a-d]"), value(3), 0, 4)
 	rapid.Check(t, func(t *rapid.T) {
 		from, to := document.Draw(t, "from"), document.Draw(t, "to")
@@ -63,6 +68,7 @@ func TestMergePatch_ProducesTheNewDocument(t *testing.T) {
 func TestMergePatch_RepeatedPatchesAreHarmless(t *testing.T) {
 	t.Parallel()
 	document := rapid.MapOfN(rapid.StringMatching("[a-c]"), value(2), 0, 3)
+
 	rapid.Check(t, func(t *rapid.T) {
 		versions := rapid.SliceOfN(document, 2, 5).Draw(t, "versions")
 		has := any(versions[rapid.IntRange(0, len(versions)-1).Draw(t, "has")])
@@ -77,6 +83,7 @@ func TestMergePatch_RepeatedPatchesAreHarmless(t *testing.T) {
 
 func TestMergePatch_ContainsOnlyChanges(t *testing.T) {
 	t.Parallel()
+
 	from := map[string]any{
 		"title": "uno", "seats": []any{"a"}, "session": map[string]any{"id": "s", "phase": "OPEN"}, "gone": "x",
 	}
@@ -84,6 +91,7 @@ func TestMergePatch_ContainsOnlyChanges(t *testing.T) {
 		"title": "uno", "seats": []any{"a", "b"}, "session": map[string]any{"id": "s", "phase": "CLOSED"},
 		"new": map[string]any{"a": "b"},
 	}
+
 	want := map[string]any{
 		"seats": []any{"a", "b"}, "session": map[string]any{"phase": "CLOSED"}, "gone": nil, "new": map[string]any{"a": "b"},
 	}

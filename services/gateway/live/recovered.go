@@ -14,6 +14,7 @@ func (h *Hub) runRecovered(what string, f func()) (well bool) {
 			h.Logger.Error("gateway: panicked", "while", what, "panic", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
 		}
 	}()
+
 	f()
 	return true
 }

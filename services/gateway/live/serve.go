@@ -27,6 +27,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Replies.Refuse(w, r, decider.Refuse("account/signed-out"))
 		return
 	}
+
 	upgrader := websocket.Upgrader{
 		CheckOrigin: func(r *http.Request) bool { return h.sameOrigin(r, v) },
 		Error: func(w http.ResponseWriter, r *http.Request, status int, _ error) {
@@ -42,16 +43,20 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		EnableCompression: true, // per message; topic.message chooses which are compressed
 		HandshakeTimeout:  h.Limits.write,
 	}
+
 	leave, err := h.reserve(v.Device)
 	if err != nil {
 		h.Replies.Refuse(w, r, err)
 		return
 	}
+
 	defer leave()
+
 	conn, err := upgrader.Upgrade(w, r, nil)
 	if err != nil {
 		return // the upgrader has already responded
 	}
+
 	newSocket(h, conn, v, reply.Language(r.Header)).serve()
 }
 
@@ -61,6 +66,7 @@ func (h *Hub) sameOrigin(r *http.Request, v *access.RequestContext) bool {
 	if site := r.Header.Get("Sec-Fetch-Site"); site != "" && site != "same-origin" {
 		return false
 	}
+
 	origins := r.Header.Values("Origin")
 	if len(origins) == 0 {
 		return v.Operator
@@ -68,10 +74,12 @@ func (h *Hub) sameOrigin(r *http.Request, v *access.RequestContext) bool {
 	if h.Public != nil && len(origins) == 1 && strings.EqualFold(origins[0], access.BrowserOrigin(h.Public)) {
 		return true
 	}
+
 	scheme := "http"
 	if v.Secure {
 		scheme = "https"
 	}
+
 	u, err := url.Parse(origins[0])
 	return err == nil && len(origins) == 1 && u.Scheme == scheme && strings.EqualFold(u.Host, r.Host) && u.Path == "" &&
 		u.User == nil
@@ -88,19 +96,23 @@ func newSocket(h *Hub, conn *websocket.Conn, v *access.RequestContext, lang stri
 func (s *socket) serve() {
 	s.hub.register(s)
 	defer s.hub.unregister(s)
+
 	s.recheck(s.hub.ctx) // the device may have been signed out after the handshake, before it was registered
 	var writing sync.WaitGroup
 	writing.Go(func() { s.hub.runRecovered("a socket was written", s.write) })
 	var parted bool
 	s.hub.runRecovered("a socket was read", func() { parted = s.read() })
 	s.end(0, "")
+
 	for _, t := range s.subscriptions() {
 		t.leave(s)
 	}
+
 	writing.Wait()
 	if !parted {
 		s.drain()
 	}
+
 	_ = s.conn.Close() // the connection ends whether or not this succeeds
 }
 
@@ -111,6 +123,7 @@ func (s *socket) read() (parted bool) {
 	s.conn.SetReadLimit(room.message)
 	s.extendDeadline()
 	s.conn.SetPongHandler(func(string) error { return s.countFrame() })
+
 	s.conn.SetPingHandler(func(data string) error {
 		if err := s.countFrame(); err != nil {
 			return err
@@ -122,6 +135,7 @@ func (s *socket) read() (parted bool) {
 		}
 		return err
 	})
+
 	for {
 		sort, data, err := s.message()
 		var goodbye *websocket.CloseError
@@ -145,6 +159,7 @@ func (s *socket) read() (parted bool) {
 			s.end(closeNotUTF8, "")
 			return false
 		}
+
 		if !s.isEnding() {
 			s.handle(data)
 		}
@@ -218,21 +233,26 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 	if other := key; s.followsOtherForm(&other) {
 		s.leave(other)
 	}
+
 	if !s.reserve(key) {
 		s.sendError(decider.Refuse("gateway/too-many-subscriptions", "most", strconv.Itoa(s.hub.Limits.subscriptions)), key)
 		return
 	}
+
 	t, err := s.hub.subscribe(s, key, since)
 	if err != nil {
 		s.removeTopic(key)
 		s.sendError(refusal(err), key)
 		return
 	}
+
 	if a := s.hub.freshness.ofWorkspace(key.workspace); !a.currentUntil.IsZero() {
 		s.push(freshnessFrame(key.workspace, a))
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if _, still := s.topics[key]; still { // otherwise the read failed and the client got an error
 		s.topics[key] = t
 	}
@@ -252,12 +272,14 @@ func (s *socket) followsOtherForm(key *topicKey) bool {
 func (s *socket) reserve(key topicKey) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if _, already := s.topics[key]; already {
 		return true
 	}
 	if len(s.topics) >= s.hub.Limits.subscriptions {
 		return false
 	}
+
 	s.topics[key] = nil
 	return true
 }

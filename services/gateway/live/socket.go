@@ -66,8 +66,10 @@ func (s *socket) recheck(ctx context.Context) {
 	if s.token == "" {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), s.hub.Limits.write)
 	defer cancel()
+
 	if now, err := s.hub.Guard.CallerForToken(ctx, s.token); err == nil && !now.Equal(s.caller) {
 		s.end(closeLeft, "")
 	}
@@ -98,11 +100,13 @@ func (s *socket) removeTopic(key topicKey) *topic {
 func (s *socket) subscriptions() (topics []*topic) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for _, t := range s.topics {
 		if t != nil {
 			topics = append(topics, t)
 		}
 	}
+
 	return topics
 }
 
@@ -123,6 +127,7 @@ func (s *socket) push(f *frame) {
 	room := s.hub.Limits
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	switch {
 	case s.ending:
 		return
@@ -133,6 +138,7 @@ func (s *socket) push(f *frame) {
 		s.queue = append(s.queue, f)
 		s.bytes += f.size
 	}
+
 	s.signal()
 }
 
@@ -141,9 +147,11 @@ func (s *socket) push(f *frame) {
 func (s *socket) end(code int, reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.ending {
 		return
 	}
+
 	s.ending, s.code, s.reason = true, code, reason
 	s.queue, s.bytes = nil, 0
 	s.signal()
@@ -160,6 +168,7 @@ func (s *socket) signal() {
 func (s *socket) write() {
 	ping := time.NewTicker(s.hub.Limits.Ping)
 	defer ping.Stop()
+
 	for {
 		select {
 		case <-ping.C:
@@ -169,21 +178,26 @@ func (s *socket) write() {
 			}
 		case <-s.wake:
 		}
+
 		for {
 			f, ended := s.next()
 			if ended {
 				s.sendClose()
 				return
 			}
+
 			if f == nil {
 				break
 			}
+
 			_ = s.conn.SetWriteDeadline(s.deadline())
 			s.conn.EnableWriteCompression(f.compressed)
+
 			if s.conn.WritePreparedMessage(f.prepared) != nil {
 				s.abort()
 				return
 			}
+
 			s.mu.Lock()
 			s.lastWritten[f.topic] = f.sequence
 			s.mu.Unlock()
@@ -197,12 +211,15 @@ func (s *socket) deadline() time.Time { return time.Now().Add(s.hub.Limits.write
 func (s *socket) next() (f *frame, ended bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.ending || len(s.queue) == 0 {
 		return nil, s.ending
 	}
+
 	f = s.queue[0]
 	s.queue[0], s.queue = nil, s.queue[1:]
 	s.bytes -= f.size
+
 	return f, false
 }
 
@@ -219,10 +236,13 @@ func (s *socket) sendClose() {
 	if code == closeSlow {
 		reason = resume(s.slowTopic, s.lastWritten[s.slowTopic])
 	}
+
 	s.mu.Unlock()
+
 	if code == 0 {
 		return
 	}
+
 	_ = s.conn.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(code, reason), s.deadline())
 	_ = s.conn.SetReadDeadline(time.Now().Add(s.hub.Limits.CloseTimeout))
 }

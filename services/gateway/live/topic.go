@@ -92,6 +92,7 @@ func (t *topic) signal() {
 func (t *topic) wakeCalmly() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	wait := time.Until(t.pushed.Add(t.hub.Limits.calmPause(len(t.subscribers))))
 	switch {
 	case t.calmScheduled:
@@ -121,11 +122,13 @@ func (t *topic) expect(sequence uint64) {
 func (t *topic) join(s *socket, since uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.doc == nil || t.stale || t.reportedFailure || t.unproven(since) {
 		t.waiting[s] = since
 		t.wake()
 		return
 	}
+
 	t.deliver(s, since)
 }
 
@@ -159,6 +162,7 @@ func (t *topic) run() {
 	room := t.hub.Limits
 	look := time.NewTicker(room.RereadInterval)
 	defer look.Stop()
+
 	for {
 		select {
 		case <-t.hub.ctx.Done():
@@ -170,6 +174,7 @@ func (t *topic) run() {
 			t.notable.Store(true)
 		case <-t.changed:
 		}
+
 		nothing := true
 		if !t.hub.runRecovered("a document was read", func() { nothing = t.refresh() }) {
 			t.failed(decider.Refuse(reply.CodeInternal))
@@ -177,6 +182,7 @@ func (t *topic) run() {
 		if nothing && t.hub.removeIdle(t, true) {
 			return
 		}
+
 		select { // combines a burst of changes into one push
 		case <-t.hub.ctx.Done():
 			return
@@ -192,19 +198,24 @@ func (t *topic) refresh() (nothing bool) {
 	if nobody {
 		t.stale, nothing = true, t.doc == nil
 	}
+
 	t.mu.Unlock()
+
 	if nobody {
 		return nothing
 	}
+
 	doc, err := t.fetch(wanted, t.last())
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if err == nil {
 		err = t.accept(doc, wanted)
 	}
 	if err != nil {
 		t.fail(err)
 	}
+
 	return t.doc == nil
 }
 
@@ -222,12 +233,14 @@ func (t *topic) fetch(atLeast uint64, last *document) (*document, error) {
 	case <-t.hub.ctx.Done():
 		return nil, decider.Refuse("gateway/stopping")
 	}
+
 	ctx := bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String())
 	answer, err := t.read(ctx, atLeast, !t.notable.Swap(false))
 	if err != nil {
 		t.notable.Store(true)
 		return nil, err
 	}
+
 	return newDocument(answer, last)
 }
 
@@ -238,6 +251,7 @@ func (t *topic) accept(doc *document, wanted uint64) error {
 	if !doc.exact {
 		sequence = max(wanted, t.sequence)
 	}
+
 	heard := false // this read sent a message to the subscribers
 	first := t.doc == nil
 	switch {
@@ -266,10 +280,12 @@ func (t *topic) accept(doc *document, wanted uint64) error {
 			t.confirm(sequence)
 		}
 	}
+
 	t.regressed, t.stale = false, false
 	if t.reportedFailure && !heard {
 		t.broadcast(t.message("current", t.sequence, nil))
 	}
+
 	t.reportedFailure = false
 	for s, since := range t.waiting {
 		if first && t.unproven(since) {
@@ -279,9 +295,11 @@ func (t *topic) accept(doc *document, wanted uint64) error {
 		delete(t.waiting, s)
 		t.deliver(s, since)
 	}
+
 	if doc.exact && sequence < t.announced {
 		t.retryLater() // views has not reached the announced sequence
 	}
+
 	return nil
 }
 
@@ -297,12 +315,14 @@ func (t *topic) change(doc *document, sequence uint64, patch json.RawMessage) {
 	if t.key.lines {
 		what = "change"
 	}
+
 	f := t.message(what, sequence, patch)
 	if doc.removedWords != t.doc.removedWords { // a returning client must not receive removed words in an earlier patch
 		t.past = nil
 	} else {
 		t.past = append(t.past, version{t.from, t.until, f})
 	}
+
 	t.setCurrent(doc, sequence)
 	t.trimPast()
 	t.broadcast(f)
@@ -365,13 +385,16 @@ func (t *topic) framesSince(since uint64) []*frame {
 				return frames
 			}
 		}
+
 		if t.from <= since && since <= t.until {
 			return []*frame{t.message("current", t.sequence, nil)}
 		}
 	}
+
 	if t.snapshot == nil {
 		t.snapshot = t.message("snapshot", t.sequence, t.doc.json())
 	}
+
 	return []*frame{t.snapshot}
 }
 
@@ -388,22 +411,26 @@ func (t *topic) fail(err error) {
 	if t.hub.ctx.Err() != nil {
 		return
 	}
+
 	r := t.hub.Replies.RefusalFor(t.hub.ctx, err)
 	for s := range t.waiting {
 		s.sendError(r, t.key)
 		s.removeTopic(t.key)
 		delete(t.waiting, s)
 	}
+
 	if len(t.subscribers) == 0 {
 		t.unusedSince = time.Now()
 		return
 	}
+
 	if !t.reportedFailure {
 		t.reportedFailure = true
 		for s := range t.subscribers {
 			s.sendError(decider.Refuse("gateway/behind", "cause", r.Code), t.key)
 		}
 	}
+
 	t.retryLater()
 }
 
@@ -427,6 +454,7 @@ func (t *topic) message(what string, sequence uint64, data json.RawMessage) *fra
 		Sequence  string          `json:"sequence"`
 		Data      json.RawMessage `json:"data,omitempty"`
 	}
+
 	f := newFrame(map[string]body{what: {t.key.workspace, t.key.name, strconv.FormatUint(sequence, 10), data}})
 	f.topic, f.sequence, f.compressed = t.key.name, sequence, f.size >= reply.CompressFrom && !t.key.audience.Facilitates
 	return f
@@ -436,13 +464,17 @@ func (t *topic) message(what string, sequence uint64, data json.RawMessage) *fra
 func (h *Hub) removeIdle(t *topic, evenLately bool) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if !t.unused(evenLately) {
 		return false
 	}
+
 	delete(h.topics, t.key)
 	delete(h.byInitiative[t.home], t)
+
 	if len(h.byInitiative[t.home]) == 0 {
 		delete(h.byInitiative, t.home)
 	}
+
 	return true
 }

@@ -22,6 +22,7 @@ func decodeMessage(m, was protoreflect.Message, value map[string]any) (map[strin
 	if same, err := sameEncoding(m, was); same || err != nil {
 		return value, err
 	}
+
 	shallow := m
 	if was != nil { // its parts are handled one by one
 		shallow = m.New()
@@ -32,34 +33,42 @@ func decodeMessage(m, was protoreflect.Message, value map[string]any) (map[strin
 			return true
 		})
 	}
+
 	data, err := reply.EncodeJSON(shallow.Interface())
 	if err != nil {
 		return nil, err
 	}
+
 	decoded := map[string]any{}
 	numbers := json.NewDecoder(bytes.NewReader(data))
 	numbers.UseNumber()
+
 	if err := numbers.Decode(&decoded); err != nil || was == nil {
 		return decoded, err
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		if !isObject(f) {
 			return true
 		}
+
 		name := f.JSONName()
 		if f.IsList() {
 			before, _ := value[name].([]any)
 			decoded[name], err = decodeList(lineKeys[name], v.List(), was.Get(f).List(), before)
 			return err == nil
 		}
+
 		var inner protoreflect.Message
 		before, there := value[name].(map[string]any)
 		if there && was.Has(f) {
 			inner = was.Get(f).Message()
 		}
+
 		decoded[name], err = decodeMessage(v.Message(), inner, before)
 		return err == nil
 	})
+
 	return decoded, err
 }
 
@@ -68,11 +77,13 @@ func sameEncoding(m, was protoreflect.Message) (bool, error) {
 	if was == nil || proto.Size(m.Interface()) != proto.Size(was.Interface()) {
 		return false, nil
 	}
+
 	one := proto.MarshalOptions{Deterministic: true}
 	a, err := one.Marshal(m.Interface())
 	if err != nil {
 		return false, err
 	}
+
 	b, err := one.Marshal(was.Interface())
 	return bytes.Equal(a, b), err
 }
@@ -88,10 +99,12 @@ func decodeList(by string, list, was protoreflect.List, value []any) ([]any, err
 	if len(value) != was.Len() {
 		return nil, fmt.Errorf("gateway: a list of %d lines has %d in JSON", was.Len(), len(value))
 	}
+
 	at := map[string]int{}
 	for i := 0; by != "" && i < was.Len(); i++ {
 		at[lineKey(by, was.Get(i).Message())] = i
 	}
+
 	all, same := make([]any, list.Len()), list.Len() == was.Len()
 	for i := range all {
 		line := list.Get(i).Message()
@@ -99,22 +112,27 @@ func decodeList(by string, list, was protoreflect.List, value []any) ([]any, err
 		if by != "" {
 			j, known = at[lineKey(by, line)]
 		}
+
 		var before protoreflect.Message
 		var decoded map[string]any
 		if known {
 			before = was.Get(j).Message()
 			decoded, _ = value[j].(map[string]any)
 		}
+
 		now, err := decodeMessage(line, before, decoded)
 		if err != nil {
 			return nil, err
 		}
+
 		all[i] = now
 		same = same && known && i == j && sameMap(now, decoded)
 	}
+
 	if same {
 		return value, nil
 	}
+
 	return all, nil
 }
 
@@ -137,6 +155,7 @@ func sharesMemory(a, b any) bool {
 		b, ok := b.([]any)
 		return ok && len(a) == len(b) && len(a) > 0 && &a[0] == &b[0]
 	}
+
 	return false
 }
 

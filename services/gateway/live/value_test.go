@@ -17,15 +17,18 @@ import (
 // from scratch, even after lines were added, removed, moved or duplicated.
 func TestReusedDocumentValuesEqualFreshOnes(t *testing.T) {
 	t.Parallel()
+
 	people := rapid.SliceOfN(rapid.StringMatching("[a-e]"), 0, 5)
 	meeting := rapid.Custom(func(t *rapid.T) *apiv1.SessionView {
 		s := &apiv1.SessionView{Sequence: rapid.Uint64Range(0, 3).Draw(t, "sequence")}
 		if rapid.Bool().Draw(t, "summary") {
 			s.Session = &apiv1.SessionSummary{Id: "i:s", OpenedAt: &timestamppb.Timestamp{Seconds: 3600}}
 		}
+
 		for _, who := range people.Draw(t, "seats") {
 			s.Seats = append(s.Seats, &apiv1.ParticipantView{Participant: who, Present: rapid.Bool().Draw(t, "present")})
 		}
+
 		for i := range rapid.IntRange(0, 2).Draw(t, "items") {
 			d := &apiv1.DecisionView{Id: "i:s:d", Sequence: s.Sequence}
 			for _, who := range people.Draw(t, "ballots") {
@@ -35,17 +38,21 @@ func TestReusedDocumentValuesEqualFreshOnes(t *testing.T) {
 			}
 			s.Items = append(s.Items, &apiv1.ItemView{Id: fmt.Sprint("i:", i), Decisions: []*apiv1.DecisionView{d}})
 		}
+
 		return s
 	})
+
 	rapid.Check(t, func(t *rapid.T) {
 		before, after := meeting.Draw(t, "before"), meeting.Draw(t, "after")
 		if proto.Equal(before, after) {
 			return
 		}
+
 		made, anew, err := valueAfter(before, after)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		before.Sequence, after.Sequence = 0, 0
 		if diff := cmp.Diff(anew, made); diff != "" && !sameButForSequences(before, after) {
 			t.Errorf("made anew (-) and of the one before (+):\n%s", diff)
@@ -63,6 +70,7 @@ func sameButForSequences(a, b *apiv1.SessionView) bool {
 			}
 		}
 	}
+
 	return proto.Equal(a, b)
 }
 
@@ -77,6 +85,7 @@ func BenchmarkChange(b *testing.B) {
 					Session: &apiv1.SessionSummary{Id: "orari:s"},
 					Items:   []*apiv1.ItemView{{Id: "orari:i", Decisions: []*apiv1.DecisionView{d}}}, Sequence: uint64(voted),
 				}
+
 				for i := range voters {
 					who := fmt.Sprintf("p-%08x", i)
 					s.Seats = append(s.Seats, &apiv1.ParticipantView{Participant: who, Name: fmt.Sprint("Persona ", i), Present: true})
@@ -89,17 +98,21 @@ func BenchmarkChange(b *testing.B) {
 						})
 					}
 				}
+
 				return s
 			}
+
 			before, after := view(voters/2), view(voters/2+1)
 			size := 0
 			b.ResetTimer()
+
 			for b.Loop() {
 				var err error
 				if size, err = patchSize(before, after); err != nil {
 					b.Fatal(err)
 				}
 			}
+
 			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N)/float64(voters), "µs/voter")
 			b.ReportMetric(float64(size), "bytes")
 		})
@@ -115,10 +128,12 @@ func patchSize(before, after proto.Message) (size int, err error) {
 		}
 		readBefore[before] = from
 	}
+
 	to, err := newDocument(after, from)
 	if err != nil {
 		return 0, err
 	}
+
 	change, err := from.patchTo(to, true)
 	return len(change), err
 }
@@ -131,10 +146,12 @@ func valueAfter(before, after proto.Message) (made, anew map[string]any, err err
 	if err != nil {
 		return nil, nil, err
 	}
+
 	to, err := newDocument(after, from)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	whole, err := newDocument(after, nil)
 	return to.value, whole.value, err
 }

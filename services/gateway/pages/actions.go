@@ -26,9 +26,11 @@ func actions(counts []*apiv1.FindingCount) (all []action) {
 		}
 		all[i].n, all[i].departments = all[i].n+c.N, all[i].departments+1
 	}
+
 	slices.SortStableFunc(all, func(a, b action) int {
 		return cmp.Or(cmp.Compare(b.departments, a.departments), cmp.Compare(b.n, a.n))
 	})
+
 	return all[:min(mostActions, len(all))]
 }
 
@@ -44,10 +46,12 @@ func (r report) actOn(counts []*apiv1.FindingCount, href func(code string) strin
 			Text: found, Href: href(a.code),
 		}})
 	}
+
 	title := plain(r.say("page/report-act"))
 	if len(lines) == 0 {
 		return section("act", title, emptyNote(r.say("page/report-no-findings")))
 	}
+
 	return section("act", title, numbered(lines))
 }
 
@@ -60,5 +64,6 @@ func countsIn(found []*apiv1.FindingView) (all []*apiv1.FindingCount) {
 		}
 		all[i].N++
 	}
+
 	return all
 }

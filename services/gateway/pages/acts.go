@@ -199,6 +199,7 @@ func (f SubmittedForm) Missing(lang string) string {
 	if look.lacks != "" && f.Text == "" {
 		return Say(lang, look.lacks)
 	}
+
 	return ""
 }
 
@@ -227,16 +228,19 @@ func (a FormReader) form(l locale, do, who, about, value string, pairs ...string
 	if look.what != "" {
 		f.Says = l.say(look.what)
 	}
+
 	again := a.Problem != "" && a.Last.Do == do && a.Last.Who == who
 	if again && a.Last.Command != "" {
 		f.Command = a.Last.Command
 	}
+
 	if look.when != "" {
 		f.When = &Field{Label: l.say(look.when), Value: value, Must: true}
 		if again {
 			f.When.Value = a.Last.When
 		}
 	}
+
 	if look.text != "" {
 		f.Text = &Field{Label: l.say(look.text), Value: value, Must: look.lacks != ""}
 		if look.hint != "" {
@@ -246,6 +250,7 @@ func (a FormReader) form(l locale, do, who, about, value string, pairs ...string
 			f.Text.Value = a.Last.Text
 		}
 	}
+
 	return f
 }
 
@@ -257,9 +262,11 @@ func UnsentForm(lang, back string, sent SubmittedForm) (page FormPage, ok bool) 
 	if _, whole := sent.ID(); !whole || formTexts[sent.Do].title == "" {
 		return page, false
 	}
+
 	f := FormReader{Problem: "again", Last: sent, Command: func() string {
 		return sent.Command
 	}}.form(l, sent.Do, sent.Who, "", "")
+
 	f.Button = l.say("page/send-again")
 	return FormPage{
 		Kind: "Tavolo", Title: l.say("page/unsent"), Links: Line{{Text: l.say("page/unsent-back"), Href: back}},
@@ -275,9 +282,11 @@ func DecisionActs(lang string, in FormReader, d *apiv1.DecisionView, home *apiv1
 		Kind: l.say("page/change-decision"), Title: d.Question, Problem: in.Problem,
 		Links: Line{{Text: l.say("page/to-decision"), Href: "/w/" + in.Workspace + "/d/" + d.Id + "/page"}},
 	}
+
 	add := func(do, who, about, value string, pairs ...string) {
 		page.Forms = append(page.Forms, in.form(l, do, who, about, value, pairs...))
 	}
+
 	switch d.Phase {
 	case apiv1.DecisionPhase_DECISION_PHASE_POSED:
 		if in.Leads {
@@ -289,6 +298,7 @@ func DecisionActs(lang string, in FormReader, d *apiv1.DecisionView, home *apiv1
 			add(DoCancel, "", "", "")
 		}
 	}
+
 	own := false
 	for _, x := range d.OpenDisputes {
 		says := text(p.quote(x.By, x.Text))
@@ -303,6 +313,7 @@ func DecisionActs(lang string, in FormReader, d *apiv1.DecisionView, home *apiv1
 		case in.Facilitates:
 			add(DoSettle, x.By, says, "", "who", p.name(x.By))
 		}
+
 		if b := x.Ballot; b != nil && in.Me != "" && x.By != in.Me && (slices.Contains(b.Asked, in.Me) || in.Facilitates &&
 			!b.ChangesOutcome) {
 			c := decisionPage{people: p, d: d}
@@ -311,6 +322,7 @@ func DecisionActs(lang string, in FormReader, d *apiv1.DecisionView, home *apiv1
 			add(DoDeny, x.By, "", "", pairs...)
 		}
 	}
+
 	if in.Me != "" && !own && d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 		for _, b := range d.Ballots {
 			for _, value := range []string{"for", "against", "abstain"} {
@@ -321,6 +333,7 @@ func DecisionActs(lang string, in FormReader, d *apiv1.DecisionView, home *apiv1
 		}
 		add(DoContest, "", "", "")
 	}
+
 	return page.orNothing(l)
 }
 
@@ -332,9 +345,11 @@ func SessionActs(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		Links: sessionLinks(l, in.Workspace, of.GetId()),
 	}
 	add := func(do, value string) { page.Forms = append(page.Forms, in.form(l, do, "", "", value)) }
+
 	voted := slices.ContainsFunc(s.GetItems(), func(i *apiv1.ItemView) bool {
 		return slices.ContainsFunc(i.Decisions, func(d *apiv1.DecisionView) bool { return d.OpenedAt != nil })
 	})
+
 	switch phase := of.GetPhase(); {
 	case phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && in.Facilitates:
 		when := ""
@@ -350,6 +365,7 @@ func SessionActs(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && in.Leads && !voted:
 		add(DoNotBegun, "")
 	}
+
 	return page.orNothing(l)
 }
 
@@ -362,6 +378,7 @@ func WordsActs(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		Kind: l.say("page/my-words"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
 		Links: sessionLinks(l, in.Workspace, s.GetSession().GetId()),
 	}
+
 	for _, i := range s.GetItems() {
 		for _, c := range i.Contributions {
 			mine, typed := in.Me != "" && c.By == in.Me, in.Me != "" && c.EnteredBy == in.Me && c.By != in.Me
@@ -374,6 +391,7 @@ func WordsActs(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 			if !mine && (!typed || len(s.ApprovedBy) > 0) {
 				continue
 			}
+
 			if c.Text != "" {
 				f := in.form(l, DoCorrect, who, "", c.Text, title...)
 				if typed {
@@ -381,6 +399,7 @@ func WordsActs(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 				}
 				page.Forms = append(page.Forms, f)
 			}
+
 			if mine && (c.Text != "" || c.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN || c.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD) {
 				f := in.form(l, DoWithdraw, who, c.HiddenReason, "", title...)
 				if gone := wordsGone[c.WordsGone]; gone != "" {
@@ -390,6 +409,7 @@ func WordsActs(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 			}
 		}
 	}
+
 	return page.orNothing(l)
 }
 

@@ -46,6 +46,7 @@ func AnswerCodesPage(
 	page := QuestionnairePage{Kind: l.say("page/ask-paper"), Title: q.Title, Sheet: &CodeSheet{}}
 	page.Links = []PageLink{{l.say("page/ask-back-to"), QuestionnaireAddress(workspace, q.Id)}}
 	people, chosen := newGroupPeople(l, participants), len(codes) == 0
+
 	add := func(respondent, name string, first bool) {
 		page.Sheet.People = append(page.Sheet.People, FormOption{Value: respondent, Text: name, Chosen: first && chosen})
 		if code := codes[respondent]; code != "" {
@@ -54,6 +55,7 @@ func AnswerCodesPage(
 			})
 		}
 	}
+
 	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	if len(q.Recipients) == 0 {
 		for _, p := range participants {
@@ -62,6 +64,7 @@ func AnswerCodesPage(
 			}
 		}
 	}
+
 	for _, r := range q.Recipients {
 		switch {
 		case r.Organisation != "":
@@ -72,6 +75,7 @@ func AnswerCodesPage(
 			add(r.Respondent, people.name(r.Respondent), false)
 		}
 	}
+
 	return page
 }
 
@@ -84,13 +88,16 @@ func (l locale) slipQuestions(q *apiv1.QuestionnaireView) (all []SlipQuestion) {
 		for _, o := range x.Options {
 			one.Options = append(one.Options, l.optionText(x.Kind, o))
 		}
+
 		switch x.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_TEXT:
 			one.Lines = make([]int, writingLines)
 		case eventv1.QuestionKind_QUESTION_KIND_NUMBER:
 			one.Lines = make([]int, 1)
 		}
+
 		all = append(all, one)
 	}
+
 	return all
 }

@@ -22,6 +22,7 @@ func QuestionPage(lang string, q *apiv1.QuestionnaireView, at int, given url.Val
 	if given == nil {
 		given = url.Values{}
 	}
+
 	page := QuestionnairePage{Kind: l.say("page/ask"), Title: q.Title}
 	switch {
 	case q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
@@ -34,15 +35,18 @@ func QuestionPage(lang string, q *apiv1.QuestionnaireView, at int, given url.Val
 			page.Says = append(page.Says, l.say("page/ask-hidden-result", "fewest", n(disclosure.People)))
 		}
 	}
+
 	if q.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS {
 		page.Says = append(page.Says, l.say("page/ask-rows-read"))
 	}
+
 	if at == 0 && OfOrganisations(q) && roleQuestion(q) != nil {
 		page.Says = append(page.Says, l.say("page/ask-compares"))
 		if q.EvidencedRoles {
 			page.Says = append(page.Says, l.say("page/ask-adds-role"))
 		}
 	}
+
 	page.Question = &QuestionForm{
 		At: at, Last: NextQuestion(q, at, given) == len(q.Questions),
 		Code: x.Code, Text: x.Text, Typed: given.Get(x.Code), Most: questionnaire.MostCharacters,
@@ -54,14 +58,17 @@ func QuestionPage(lang string, q *apiv1.QuestionnaireView, at int, given url.Val
 		// Without names, nobody can read the answers to continue them.
 		Stops: q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && len(q.Questions) > 1,
 	}
+
 	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
 		page.Question.Limits = l.say("page/ask-limits")
 	}
+
 	for _, o := range x.Options {
 		page.Question.Options = append(page.Question.Options, FormOption{
 			Value: o.Code, Text: l.optionText(x.Kind, o), Chosen: slices.Contains(given[x.Code], o.Code),
 		})
 	}
+
 	for _, other := range q.Questions {
 		for _, value := range given[other.Code] {
 			if other != x {
@@ -69,6 +76,7 @@ func QuestionPage(lang string, q *apiv1.QuestionnaireView, at int, given url.Val
 			}
 		}
 	}
+
 	return page
 }
 
@@ -93,6 +101,7 @@ func FirstMissing(q *apiv1.QuestionnaireView, given url.Values) (at, missing int
 		}
 		missing++
 	}
+
 	return at, missing
 }
 
@@ -109,6 +118,7 @@ func GivenAnswers(answers []*commandv1.SecretAnswer) url.Values {
 			given[a.Question] = a.Options
 		}
 	}
+
 	return given
 }
 
@@ -165,6 +175,7 @@ func AnswerProblem(lang string, x *apiv1.QuestionView, given url.Values) string 
 	if _, ok := ParseNumber(said); x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER && !ok {
 		return Say(lang, "page/ask-lacks-number")
 	}
+
 	return ""
 }
 

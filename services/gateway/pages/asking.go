@@ -68,14 +68,17 @@ func FocusGroups(group *apiv1.InitiativeView) *SourceForm {
 			f.Sessions = append(f.Sessions, FormOption{Value: s.Id, Text: s.Title})
 		}
 	}
+
 	for _, i := range group.GetItems() {
 		if i.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || i.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
 			f.Items = append(f.Items, FormOption{Value: i.Id, Text: i.Title})
 		}
 	}
+
 	if len(f.Items) == 0 || len(f.Sessions) == 0 {
 		return nil
 	}
+
 	return f
 }
 
@@ -178,12 +181,14 @@ func QuestionnaireList(
 	here := (&url.URL{Path: "/w/" + workspace + "/i/" + initiative}).EscapedPath()
 	page := QuestionnairePage{Kind: l.say("page/ask"), Title: title, Says: []string{l.say("page/ask-or-vote")}}
 	page.Links = append(page.Links, PageLink{l.say("page/ask-to-group"), here})
+
 	if runs {
 		page.Links = append(page.Links, PageLink{l.say("page/ask-new"), here + "/questions/new"})
 	}
 	if len(all) == 0 {
 		page.Says = append(page.Says, l.say("page/ask-nothing"))
 	}
+
 	for _, q := range all {
 		line := QuestionnaireLine{Title: q.Title, Href: QuestionnaireAddress(workspace, q.Id), Says: l.questionnaireState(q)}
 		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !q.ForEvaluators {
@@ -191,6 +196,7 @@ func QuestionnaireList(
 		}
 		page.List = append(page.List, line)
 	}
+
 	return page
 }
 
@@ -239,6 +245,7 @@ func isAgreed(x *apiv1.QuestionView) bool {
 		}
 		counts = append(counts, int(o.People))
 	}
+
 	return questionnaire.StatusOf(counts) == questionnaire.Agreed
 }
 
@@ -258,17 +265,21 @@ func (l locale) questionnaireState(q *apiv1.QuestionnaireView) (says []string) {
 	default:
 		says = append(says, l.say("page/ask-closed", "when", l.moment(q.ClosesAt)))
 	}
+
 	if q.WithCode > 0 {
 		defer func() { says = append(says, l.say("page/ask-with-code", "n", n(q.WithCode))) }()
 	}
+
 	if q.Asked > 0 {
 		says = append(says, l.say("page/ask-answered-of", "n", n(q.Answered), "asked", n(q.Asked)))
 	} else {
 		says = append(says, l.say("page/ask-answered", "n", n(q.Answered)))
 	}
+
 	if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED && q.Reply == nil {
 		says = append(says, l.say("page/ask-reply-due"))
 	}
+
 	return says
 }
 
@@ -277,6 +288,7 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 	l := locale(lang)
 	page := QuestionnairePage{Kind: l.say("page/ask"), Title: q.Title, Says: l.questionnaireState(q)}
 	open, named := apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+
 	organisations := OfOrganisations(q)
 	if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || q.Phase == open && (!named || organisations) {
 		return page
@@ -284,6 +296,7 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 	if q.ForEvaluators {
 		page.Says = append(page.Says, l.say("page/ask-for-evaluators"))
 	}
+
 	names := func(all []string) string {
 		group := newGroupPeople(l, people)
 		var who []string
@@ -296,13 +309,16 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 			}
 			who = append(who, name)
 		}
+
 		return strings.Join(who, ", ")
 	}
+
 	for _, x := range q.Questions {
 		one := QuestionResult{Text: x.Text, Constituencies: l.constituencyResults(x)}
 		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
 			one.Status = l.statementStatus(x)
 		}
+
 		switch {
 		case x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE, q.ForEvaluators && named:
 		case x.Answered == 0 && len(x.Constituencies) > 0: // constituencies instead of the total
@@ -322,6 +338,7 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 			} else if len(x.Options) == 0 && len(x.Texts) == 0 { // the texts are deleted, or not for this reader
 				one.Says = l.say("page/ask-answered", "n", n(x.Answered))
 			}
+
 			for _, o := range x.Options {
 				c := OptionCount{Text: l.optionText(x.Kind, o), People: o.People, All: x.Answered, Who: names(o.ChosenBy)}
 				c.Count = l.say("page/ask-people", "n", n(o.People), "all", n(x.Answered))
@@ -330,16 +347,20 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 				}
 				one.Options = append(one.Options, c)
 			}
+
 			one.Texts = slices.Clone(x.Texts)
 			for _, number := range x.Numbers {
 				one.Texts = append(one.Texts, n(number))
 			}
+
 			for i, who := range x.Authors {
 				one.Texts[i] = names([]string{who}) + ": " + one.Texts[i]
 			}
 		}
+
 		page.Results = append(page.Results, one)
 	}
+
 	if organisations && !(q.ForEvaluators && named) {
 		l.addTables(q, page.Results)
 		if named {
@@ -347,12 +368,14 @@ func ResultPage(lang string, q *apiv1.QuestionnaireView, people []*apiv1.Partici
 			page.Says = append(page.Says, l.say("page/ask-complete", "share", complete))
 		}
 	}
+
 	if r := q.Reply; r != nil {
 		page.Reply = []string{l.label(r.Reply), r.Text}
 		if r.Due != "" {
 			page.Reply = append(page.Reply, l.say("page/ask-reply-by", "day", l.due(r.Due)))
 		}
 	}
+
 	return page
 }
 
@@ -403,11 +426,14 @@ func (l locale) constituencyResults(x *apiv1.QuestionView) (lines []string) {
 				parts = append(parts, l.optionText(x.Kind, x.Options[i])+" "+n(o.People))
 			}
 		}
+
 		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 			parts = append(parts, l.say("page/ask-median", "n", l.decimal(c.Median)))
 		}
+
 		lines = append(lines, l.constituency(c.Constituency)+" ("+n(c.Answered)+"): "+strings.Join(parts, ", "))
 	}
+
 	return lines
 }
 
@@ -420,6 +446,7 @@ func (l locale) statementStatus(x *apiv1.QuestionView) string {
 		}
 		counts = append(counts, int(o.People))
 	}
+
 	for _, c := range x.Constituencies {
 		var degrees []int
 		for _, o := range c.Counts {
@@ -430,6 +457,7 @@ func (l locale) statementStatus(x *apiv1.QuestionView) string {
 		}
 		by = append(by, degrees)
 	}
+
 	says := ""
 	switch questionnaire.StatusOf(counts) {
 	case questionnaire.Agreed:
@@ -439,9 +467,11 @@ func (l locale) statementStatus(x *apiv1.QuestionView) string {
 	case questionnaire.Undecided:
 		says = l.say("page/ask-undecided")
 	}
+
 	if questionnaire.ConstituenciesDiffer(by) {
 		says = strings.TrimSpace(says + " " + l.say("page/ask-differ"))
 	}
+
 	return says
 }
 
@@ -450,6 +480,7 @@ func WithoutNames(q *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
 	if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
 		return q
 	}
+
 	q.Recipients = nil
 	for _, x := range q.Questions {
 		x.Texts, x.Authors, x.Numbers = nil, nil, nil
@@ -457,5 +488,6 @@ func WithoutNames(q *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
 			o.ChosenBy = nil
 		}
 	}
+
 	return q
 }

@@ -16,16 +16,20 @@ import (
 // and five did not.
 func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 	t.Parallel()
+
 	option := func(title string, people uint32) *apiv1.OptionResult {
 		return &apiv1.OptionResult{Title: title, People: people}
 	}
+
 	in := meeting(t)
 	item := in.Session.Items[0]
+
 	question := func(text string, answered uint32, options ...*apiv1.OptionResult) *apiv1.QuestionView {
 		return &apiv1.QuestionView{
 			Text: text, Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Answered: answered, Options: options,
 		}
 	}
+
 	source := &apiv1.QuestionnaireView{
 		Id: "csm:q1", Title: "Domande sugli orari", Item: item.Id, Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Answered: 14,
@@ -36,10 +40,12 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 		},
 		Reply: &apiv1.ReplyView{Reply: eventv1.AnswerReply_ANSWER_REPLY_PARTLY, Text: "Apriamo da maggio"},
 	}
+
 	end := in.Session.Session.ClosedAt.AsTime()
 	source.ClosesAt, source.Reply.At = timestamppb.New(end.Add(-time.Hour)), timestamppb.New(end.Add(-time.Minute))
 	in.Sources = []*apiv1.QuestionnaireView{source}
 	said := markdown(t, pages.Minutes("it", in))
+
 	for _, want := range []string{
 		"Quando? – Più scelta: Mattina (8 su 14)", "Dove? – Più scelta: Qui\n", "Con chi? – Hanno risposto meno di 5",
 		"Ne facciamo una parte. Apriamo da maggio",
@@ -48,23 +54,29 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 			t.Errorf("the minutes lack %q:\n%s", want, said)
 		}
 	}
+
 	source.Reply.At = timestamppb.New(end.Add(time.Minute))
 	if said := markdown(t, pages.Minutes("it", in)); strings.Contains(said, "Apriamo da maggio") {
 		t.Error("a later reply changes the minutes")
 	}
+
 	source.ClosesAt = source.Reply.At
 	if said := markdown(t, pages.Minutes("it", in)); strings.Contains(said, "Domande sugli orari") {
 		t.Error("a later result changes the minutes")
 	}
+
 	source.ClosesAt = timestamppb.New(end.Add(-time.Hour))
 	source.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+
 	if said := markdown(t, pages.Minutes("it", in)); strings.Contains(said, "Mattina") {
 		t.Error("the minutes show answers before the close")
 	}
+
 	source.Item = "csm:another"
 	if said := markdown(t, pages.Minutes("it", in)); strings.Contains(said, "Domande sugli orari") {
 		t.Error("the questions appear on another item")
 	}
+
 	item.Sources = []*apiv1.ItemSource{{Questionnaire: source.Id}, {Session: "csm:f1", FocusGroup: true, Title: "I familiari"}}
 	said = markdown(t, pages.Minutes("it", in))
 	if !strings.Contains(said, "Domande sugli orari") || !strings.Contains(said, "I familiari") {

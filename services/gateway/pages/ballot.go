@@ -112,6 +112,7 @@ func CommandID(form, participant, choice string) (id string, ok bool) {
 func BallotPage(lang string, in BallotInput) Ballot {
 	l, d := locale(lang), in.Decision
 	p := newGroupPeople(l, in.Initiative.GetParticipants())
+
 	b := Ballot{
 		Question: decisionHeading(d), Proposal: d.Proposal, Page: "/w/" + in.Workspace + "/d/" + d.Id + "/page",
 		Problem: in.Problem,
@@ -119,9 +120,11 @@ func BallotPage(lang string, in BallotInput) Ballot {
 	if b.Proposal == b.Question {
 		b.Proposal = ""
 	}
+
 	for _, block := range (decisionPage{people: p, d: d}).askedAgain() {
 		b.Again = append(b.Again, block.Para.Line)
 	}
+
 	for _, own := range in.Own {
 		if own.Decision == d.Id {
 			slip := newSlip(p, in, own)
@@ -129,6 +132,7 @@ func BallotPage(lang string, in BallotInput) Ballot {
 			b.Slips = append(b.Slips, slip)
 		}
 	}
+
 	switch {
 	case d.Stopped:
 		b.Until = l.say("page/stopped")
@@ -139,6 +143,7 @@ func BallotPage(lang string, in BallotInput) Ballot {
 	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 		b.Until = l.say("page/ballot-until-close")
 	}
+
 	return b
 }
 
@@ -147,10 +152,12 @@ func newSlip(p people, in BallotInput, own *apiv1.OwnBallot) Slip {
 	s := Slip{
 		Participant: own.Participant, Open: own.Open && !d.Reworded, Of: p.say("page/my-ballot"), Button: p.say("page/vote"),
 	}
+
 	if own.Participant != in.Me {
 		who := p.name(own.Participant)
 		s.Of, s.Button = p.say("page/proxy-ballot", "who", who), p.say("page/vote-for", "who", who)
 	}
+
 	recorded, blind := hasBallot(own), d.GetBox().GetBlind()
 	switch {
 	case own.PaperTaken:
@@ -174,25 +181,30 @@ func newSlip(p people, in BallotInput, own *apiv1.OwnBallot) Slip {
 	default:
 		s.Now = p.say("page/not-open-yet")
 	}
+
 	if recorded {
 		s.Button = p.say("page/change-vote")
 		if own.Participant != in.Me {
 			s.Button = p.say("page/change-vote-for", "who", p.name(own.Participant))
 		}
 	}
+
 	if own.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED && own.Participant == in.Me {
 		s.Now += " " + p.say("page/entered-for-you", "who", p.name(own.EnteredBy))
 		s.Button = p.say("page/confirm-vote")
 	}
+
 	if s.Open {
 		s.Notes = notesFor(p.locale, d)
 	}
+
 	if s.Open && len(d.Options) > 0 {
 		s.Command, s.Options, s.Several = in.Command(), shuffle(
 			slipOptions(p.locale, d, own.Selection), d.Id+" "+own.Participant,
 		), d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_ONE
 		return s
 	}
+
 	if s.Open {
 		s.Command, s.Consent, s.Round = in.Command(), asksConsent(d), d.ConsentRound
 		for _, value := range []string{"for", "against", "abstain"} {
@@ -203,6 +215,7 @@ func newSlip(p people, in BallotInput, own *apiv1.OwnBallot) Slip {
 			s.Choices = append(s.Choices, c)
 		}
 	}
+
 	return s
 }
 
@@ -218,6 +231,7 @@ func notesFor(l locale, d *apiv1.DecisionView) (all []string) {
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
 		all = append(all, l.say("page/mark-order"))
 	}
+
 	if asksConsent(d) {
 		all = append(all, l.say("page/objection-who-sees"))
 	}
@@ -227,6 +241,7 @@ func notesFor(l locale, d *apiv1.DecisionView) (all []string) {
 	if len(d.Comparable) > 0 {
 		all = append(all, l.say("page/comparable"))
 	}
+
 	return all
 }
 
@@ -254,18 +269,22 @@ func UnsentBallot(lang, workspace, decision string, sent SentBallot) (b Ballot, 
 	if _, whole := CommandID(sent.Command, sent.Participant, sent.Choice); !chosen || !whole {
 		return b, false
 	}
+
 	l, d := locale(lang), &apiv1.DecisionView{Id: decision}
 	if sent.Consent != "" {
 		d.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
 	}
+
 	s := Slip{
 		Participant: sent.Participant, Open: true, Of: l.say("page/not-sent-choice"), Command: sent.Command,
 		Consent: sent.Consent != "", Round: ConsentRound(sent.Consent), Button: l.say("page/send-again"),
 		Notes: notesFor(l, d),
 	}
+
 	for _, value := range []string{"for", "against", "abstain"} {
 		s.Choices = append(s.Choices, Choice{Value: value, Says: choice(l, d, values[value]), Chosen: value == sent.Choice})
 	}
+
 	return Ballot{Question: l.say("page/not-sent"), Page: "/w/" + workspace + "/d/" + decision + "/page", Problem: l.say("page/not-sent-what"), Slips: []Slip{s}}, true
 }
 
@@ -275,9 +294,11 @@ func Recorded(lang string, in BallotInput) Doc {
 	p := newGroupPeople(l, in.Initiative.GetParticipants())
 	doc := Doc{Kind: l.say("page/ballot-page"), Title: plain(l.say("page/recorded")), Renews: true}
 	f := []Fact{{l.say("page/question"), orNone(ownWords(decisionHeading(d)))}}
+
 	if d.Proposal != "" && d.Proposal != decisionHeading(d) {
 		f = append(f, Fact{l.say("page/proposal"), orNone(ownWords(d.Proposal))})
 	}
+
 	page := "/w/" + in.Workspace + "/d/" + d.Id
 	if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		doc.Title, doc.Blocks = plain(cancelled(l, d)), []Block{facts(f...)}
@@ -286,6 +307,7 @@ func Recorded(lang string, in BallotInput) Doc {
 		})
 		return doc
 	}
+
 	open, recorded := false, false
 	for _, own := range in.Own {
 		if own.Decision == d.Id {
@@ -294,14 +316,17 @@ func Recorded(lang string, in BallotInput) Doc {
 			open, recorded = open || own.Open, recorded || hasBallot(own)
 		}
 	}
+
 	doc.Blocks = append(doc.Blocks, facts(f...))
 	if !recorded { // the reader opened the address without voting
 		doc.Title = plain(l.say("page/nothing-recorded"))
 	}
+
 	if in.Now != nil {
 		doc.Blocks = append(doc.Blocks, note(l.say("page/recorded-now", "time", formatClock(in.Now))))
 		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/look-again"), Href: page + "/ballot/recorded"})
 	}
+
 	switch {
 	case open && recorded:
 		doc.Blocks = append(doc.Blocks, para(plain(l.say("page/may-change"))))
@@ -309,6 +334,7 @@ func Recorded(lang string, in BallotInput) Doc {
 	case open:
 		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/vote"), Href: page + "/ballot"})
 	}
+
 	doc.Actions = append(doc.Actions, Piece{Text: l.say("page/to-decision"), Href: page + "/page"})
 	return doc
 }

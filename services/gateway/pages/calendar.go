@@ -17,6 +17,7 @@ func Calendar(workspace string, v *apiv1.SessionView, address string, now time.T
 	if s.GetStartsAt() == nil {
 		return nil, false
 	}
+
 	c := ics.NewCalendarFor("Tavolo")
 	c.SetMethod(ics.MethodPublish)
 	e := c.AddEvent(s.Id + "@" + workspace + ".tavolo")
@@ -24,16 +25,19 @@ func Calendar(workspace string, v *apiv1.SessionView, address string, now time.T
 	e.SetSequence(int(v.Sequence))
 	e.SetSummary(s.Title)
 	e.SetStartAt(s.StartsAt.AsTime())
+
 	if s.Minutes > 0 {
 		e.SetEndAt(s.StartsAt.AsTime().Add(time.Duration(s.Minutes) * time.Minute))
 	}
 	if s.Place != "" {
 		e.SetLocation(s.Place)
 	}
+
 	e.SetURL(address)
 	if s.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		e.SetStatus(ics.ObjectStatusCancelled)
 	}
+
 	return []byte(c.Serialize(ics.WithNewLineWindows)), true
 }
 
@@ -79,18 +83,23 @@ func PublicCalendar(lang, of string, meetings []Meeting, stamp time.Time) []byte
 	if of != "" {
 		name = locale(lang).say("page/feeds-calendar-of", "what", of)
 	}
+
 	c.SetName(name)
 	c.SetXWRCalName(name)
+
 	for _, m := range meetings {
 		e := c.AddEvent(m.UID)
 		e.SetDtStampTime(stamp)
 		e.SetSequence(int(m.Sequence))
 		title := locale(lang).say("page/feeds-meeting", "title", m.Initiative)
+
 		if m.CalledOff {
 			title = CalledOffTitle(lang, title)
 		}
+
 		e.SetSummary(title)
 		e.SetStartAt(m.Starts)
+
 		if m.Minutes > 0 {
 			e.SetEndAt(m.Starts.Add(time.Duration(m.Minutes) * time.Minute))
 		}
@@ -98,12 +107,14 @@ func PublicCalendar(lang, of string, meetings []Meeting, stamp time.Time) []byte
 			e.SetStatus(ics.ObjectStatusCancelled)
 		}
 	}
+
 	if len(meetings) == 0 {
 		utc := c.AddTimezone("Etc/UTC").AddStandard()
 		utc.AddProperty("DTSTART", "19700101T000000")
 		utc.AddProperty("TZOFFSETFROM", "+0000")
 		utc.AddProperty("TZOFFSETTO", "+0000")
 	}
+
 	return []byte(c.Serialize(ics.WithNewLineWindows))
 }
 
@@ -112,25 +123,31 @@ func PublicCalendar(lang, of string, meetings []Meeting, stamp time.Time) []byte
 func Tasks(lang, workspace, participant, address string, v *apiv1.InitiativeView, now time.Time) []byte {
 	c := ics.NewCalendarFor("Tavolo")
 	c.SetMethod(ics.MethodPublish)
+
 	for _, t := range v.GetTasks() {
 		day, err := time.Parse(time.DateOnly, t.Due)
 		if err != nil || t.Participant != participant || participant == "" {
 			continue
 		}
+
 		e := c.AddEvent(v.GetInitiative().GetId() + ":task:" + n(t.Number) + "@" + workspace + ".tavolo")
 		e.SetDtStampTime(now)
 		e.SetSequence(int(v.Sequence))
 		title := "page/task-in-calendar"
+
 		if t.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED {
 			title = "page/calendar-task-over"
 		}
+
 		e.SetSummary(locale(lang).say(title, "text", t.Text))
 		e.SetAllDayStartAt(day)
 		e.SetAllDayEndAt(day.AddDate(0, 0, 1))
 		e.SetURL(address)
+
 		if t.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED {
 			e.SetStatus(ics.ObjectStatusCancelled)
 		}
 	}
+
 	return []byte(c.Serialize(ics.WithNewLineWindows))
 }

@@ -34,6 +34,7 @@ func bar(name string, parts ...Part) Bar {
 	for _, p := range parts {
 		sum += p.Value
 	}
+
 	b := Bar{Name: name}
 	for _, p := range parts {
 		if p.Value == 0 {
@@ -44,5 +45,6 @@ func bar(name string, parts ...Part) Bar {
 		at += p.Width
 		b.Parts = append(b.Parts, p)
 	}
+
 	return b
 }

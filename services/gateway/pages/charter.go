@@ -18,24 +18,29 @@ func (c decisionPage) charter() Block {
 	if rule == nil {
 		return emptyNote(c.say("page/no-rule"))
 	}
+
 	ballots := c.say("page/ballots-open")
 	if charter.Secret {
 		ballots = c.say("page/ballots-secret")
 	}
+
 	var codes []Line
 	if !c.anonymous {
 		for _, given := range describeCodes(c.people, c.d) {
 			codes = append(codes, plain(given))
 		}
 	}
+
 	compares := ""
 	if len(c.d.Comparable) > 0 {
 		compares = c.say("page/comparable")
 	}
+
 	ratification := c.label(charter.Ratification)
 	if ratification == "" {
 		ratification = c.say("ratification/none")
 	}
+
 	return facts(
 		fact(c.say("page/method"), c.label(rule.Method)),
 		Fact{c.say("page/options"), c.options()},
@@ -98,9 +103,11 @@ func (c decisionPage) thresholds(rule *eventv1.Rule) (lines []Line) {
 		}
 		lines = append(lines, plain(c.list(of)+": "+ruletext.Threshold(string(c.locale), each.Threshold, each.Base)))
 	}
+
 	if rule.Method == eventv1.Method_METHOD_MAJORITY || rule.Method == eventv1.Method_METHOD_CONSTITUENCIES && rule.Threshold != nil {
 		lines = append(lines, plain(ruletext.Threshold(string(c.locale), rule.Threshold, rule.Base)))
 	}
+
 	return lines
 }
 
@@ -119,14 +126,17 @@ func (c decisionPage) quorumAsked(rule *eventv1.Rule) (lines []Line) {
 	if lines = append(lines, c.quorumLines(rule.Quorum)...); len(lines) == 0 || rule.SecondCall == nil {
 		return c.presentAsked(rule, lines)
 	}
+
 	lines = append(c.presentAsked(rule, lines), plain(c.say("page/second-call")))
 	if after := rule.SecondCall.AfterMinutes; after > 0 {
 		lines = append(lines, plain(c.say("page/second-call-after", "n", n(after))))
 	}
+
 	second := c.quorumLines(rule.SecondCall.Quorum)
 	if len(second) == 0 {
 		second = []Line{plain(c.say("page/quorum-none-now"))}
 	}
+
 	return append(lines, second...)
 }
 
@@ -148,12 +158,14 @@ func (c decisionPage) presentAsked(rule *eventv1.Rule, lines []Line) []Line {
 			lines = append(lines, plain(ruletext.Present(string(c.locale), c.constituency(each.Of[0]), each.MinPresent)))
 		}
 	}
+
 	if len(lines) > 0 {
 		return lines
 	}
 	if c.d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 		return []Line{plain(c.say("page/quorum-none"))}
 	}
+
 	return []Line{plain(c.say("page/quorum-none-now"))}
 }
 
@@ -161,14 +173,17 @@ func (c decisionPage) tie(rule *eventv1.Rule) string {
 	if !countsVotes(rule) {
 		return ""
 	}
+
 	tie := rule.Tie
 	if tie == eventv1.Tie_TIE_UNSPECIFIED {
 		tie = eventv1.Tie_TIE_STATUS_QUO
 	}
+
 	says := c.label(tie)
 	if tie == eventv1.Tie_TIE_CHAIR && rule.Chair != "" && !c.anonymous {
 		says += " (" + c.name(rule.Chair) + ")"
 	}
+
 	return says
 }
 
@@ -181,9 +196,11 @@ func (c decisionPage) acts() []Block {
 		}
 		items = append(items, c.act(a))
 	}
+
 	if len(items) == 0 {
 		return []Block{emptyNote(c.say("page/no-acts"))}
 	}
+
 	return []Block{bullets(items)}
 }
 
@@ -199,6 +216,7 @@ func (c decisionPage) act(a *apiv1.ActView) Line {
 	if a.At != nil {
 		l = append(l, Piece{Text: c.date(a.At) + ": "})
 	}
+
 	l = append(l, Piece{Text: c.label(act.GetKind()) + ".", Strong: true})
 	add := func(text string) { l = append(l, Piece{Text: " " + text}) }
 	if !c.anonymous {
@@ -212,18 +230,22 @@ func (c decisionPage) act(a *apiv1.ActView) Line {
 			add(c.say("page/act-owner", "who", c.name(act.Owner)))
 		}
 	}
+
 	if act.GetByElectorate() {
 		add(c.say("page/by-electorate"))
 	}
+
 	switch act.GetKind() {
 	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
 		add(c.say(map[bool]string{true: "page/act-same", false: "page/act-other"}[act.SameAsOutcome]))
 	case eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
 		add(c.say(map[bool]string{true: "page/act-allowed", false: "page/act-not-allowed"}[act.AllowedByRule]))
 	}
+
 	if act.GetDue() != "" {
 		add(c.say("page/act-due", "day", c.due(act.Due)))
 	}
+
 	whose := act.GetBy()
 	if act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
 		whose = act.GetObjector() // a proxy holder or a facilitator may have entered it
@@ -231,6 +253,7 @@ func (c decisionPage) act(a *apiv1.ActView) Line {
 	if words := c.quote(whose, a.Reason); words != nil {
 		l = append(append(l, Piece{Text: " " + c.say("page/because") + " "}), words...)
 	}
+
 	return l
 }
 
@@ -249,5 +272,6 @@ func describeCodes(p people, d *apiv1.DecisionView) (all []string) {
 		}
 		all = append(all, p.say(key, "who", p.name(c.Participant), "by", by, "when", p.moment(c.At)))
 	}
+
 	return all
 }

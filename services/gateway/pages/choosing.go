@@ -45,6 +45,7 @@ func optionTitle(l locale, o *apiv1.OptionView) string {
 // selectionText describes a selection in words, in the order of the slip or, for a ranking, by rank.
 func selectionText(l locale, d *apiv1.DecisionView, x *eventv1.Selection) string {
 	method := d.Charter.GetRule().GetMethod()
+
 	title := func(id string) string {
 		for _, o := range d.Options {
 			if o.Id == id {
@@ -53,10 +54,12 @@ func selectionText(l locale, d *apiv1.DecisionView, x *eventv1.Selection) string
 		}
 		return id
 	}
+
 	marks := slices.Clone(x.GetMarks())
 	if method == eventv1.Method_METHOD_RANKED {
 		slices.SortStableFunc(marks, func(a, b *eventv1.Mark) int { return cmp.Compare(a.Number, b.Number) })
 	}
+
 	var says []string
 	for _, m := range marks {
 		switch method {
@@ -68,6 +71,7 @@ func selectionText(l locale, d *apiv1.DecisionView, x *eventv1.Selection) string
 			says = append(says, title(m.Option))
 		}
 	}
+
 	return strings.Join(says, ", ")
 }
 
@@ -81,6 +85,7 @@ func slipOptions(l locale, d *apiv1.DecisionView, own *eventv1.Selection) (all [
 				line.Chosen, number = true, m.Number
 			}
 		}
+
 		most := uint32(0)
 		switch {
 		case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
@@ -90,6 +95,7 @@ func slipOptions(l locale, d *apiv1.DecisionView, own *eventv1.Selection) (all [
 		case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
 			most = rule.Most
 		}
+
 		for i := uint32(0); most > 0 && i <= most; i++ {
 			mark := Mark{Value: n(i), Says: n(i), Chosen: i == number}
 			if i == 0 {
@@ -97,8 +103,10 @@ func slipOptions(l locale, d *apiv1.DecisionView, own *eventv1.Selection) (all [
 			}
 			line.Marks = append(line.Marks, mark)
 		}
+
 		all = append(all, line)
 	}
+
 	return all
 }
 
@@ -112,6 +120,7 @@ func shuffle(all []SlipOption, slip string) []SlipOption {
 		sum := sha256.Sum256([]byte(slip + "\n" + o.ID))
 		return hex.EncodeToString(sum[:])
 	}
+
 	slices.SortFunc(all, func(a, b SlipOption) int { return cmp.Compare(place(a), place(b)) })
 	return all
 }
@@ -130,9 +139,11 @@ func ParseSelection(d *apiv1.DecisionView, form url.Values) (x *eventv1.Selectio
 		if x == nil {
 			x = &eventv1.Selection{}
 		}
+
 		x.Marks = append(x.Marks, &eventv1.Mark{Option: o.Id, Number: uint32(number)})
 		word += o.Id + "=" + strconv.FormatUint(number, 10) + " "
 	}
+
 	return x, word
 }
 
@@ -147,10 +158,12 @@ func (c decisionPage) result() (l Line) {
 		case i > 0:
 			l = append(l, Piece{Text: ", "})
 		}
+
 		l = append(l, Piece{Text: optionTitle(c.locale, o), Strong: true, Said: true})
 		if c.anonymous || c.withheldBecause() != "" {
 			continue
 		}
+
 		switch c.d.Charter.GetRule().GetMethod() {
 		case eventv1.Method_METHOD_RANKED: // pairwise comparisons yield no single number
 		case eventv1.Method_METHOD_DOTS:
@@ -159,12 +172,14 @@ func (c decisionPage) result() (l Line) {
 			l = append(l, Piece{Text: " (" + c.say("page/with-votes", "n", n(o.Votes)) + ")"})
 		}
 	}
+
 	switch {
 	case len(won) > 0:
 		return l
 	case len(c.d.Options) > 0 && c.d.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
 		return strong(c.say("page/chosen-nothing"))
 	}
+
 	return strong(c.label(c.d.Outcome))
 }
 
@@ -176,9 +191,11 @@ func (c decisionPage) tiedOptions() Line {
 			tied = append(tied, optionTitle(c.locale, o))
 		}
 	}
+
 	if len(tied) == 0 {
 		return nil
 	}
+
 	return append(plain(c.say("page/level")+" "), ownWords(c.list(tied))...)
 }
 
@@ -199,10 +216,12 @@ func (c decisionPage) optionResults() (all []Block) {
 	if l := c.tiedOptions(); l != nil {
 		all = append(all, para(l))
 	}
+
 	all = append(all, c.lot()...)
 	if c.anonymous || c.withheldBecause() != "" {
 		return all
 	}
+
 	how, rule := "page/option-votes", c.d.Charter.GetRule()
 	switch {
 	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
@@ -212,6 +231,7 @@ func (c decisionPage) optionResults() (all []Block) {
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
 		how = "page/option-order"
 	}
+
 	voted := slices.ContainsFunc(c.d.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
 	advised := slices.ContainsFunc(c.d.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
 	t := &Table{Caption: c.say("page/options-caption"), Columns: []string{c.say("page/option")}}
@@ -221,11 +241,13 @@ func (c decisionPage) optionResults() (all []Block) {
 	if advised {
 		t.Columns = append(t.Columns, c.say("page/option-advised"))
 	}
+
 	for _, o := range c.d.Options {
 		title := ownWords(optionTitle(c.locale, o))
 		if o.Place > 0 {
 			title = append(title, Piece{Text: " – " + c.say("page/option-won")})
 		}
+
 		row := []Line{title}
 		if voted || !advised {
 			row = append(row, plain(n(o.Votes)))
@@ -233,8 +255,10 @@ func (c decisionPage) optionResults() (all []Block) {
 		if advised {
 			row = append(row, plain(n(o.Advised)))
 		}
+
 		t.Rows = append(t.Rows, row)
 	}
+
 	return append(all, Block{Table: t})
 }
 
@@ -244,6 +268,7 @@ func (c decisionPage) lot() (all []Block) {
 	if len(lot.GetAmong()) == 0 {
 		return nil
 	}
+
 	seed := "page/lot-seed"
 	if len(c.d.Options) == 0 {
 		all, seed = append(all, para(plain(c.say("page/lot-yes-no")))), "page/lot-seed-yes-no"
@@ -256,9 +281,11 @@ func (c decisionPage) lot() (all []Block) {
 		}
 		all = append(all, para(append(plain(c.say("page/lot-among")+" "), ownWords(c.list(level))...)))
 	}
+
 	if lot.Seed != "" {
 		all = append(all, para(plain(c.say(seed, "seed", lot.Seed, "hash", lot.Hash))))
 	}
+
 	return all
 }
 
@@ -286,6 +313,7 @@ func (c decisionPage) choosingRule(rule *eventv1.Rule) (lines []Line) {
 		}
 		lines = append(lines, plain(c.say("page/requires-side", "who", c.list(of))))
 	}
+
 	if f := rule.MinSupport; f != nil {
 		lines = append(lines, plain(c.say("page/min-support", "share", n(f.Numerator)+"/"+n(f.Denominator))))
 	}
@@ -298,9 +326,11 @@ func (c decisionPage) choosingRule(rule *eventv1.Rule) (lines []Line) {
 	if hash := c.d.GetLot().GetHash(); hash != "" {
 		lines = append(lines, plain(c.say("page/lot-hash", "hash", hash)))
 	}
+
 	if says := c.label(rule.Counting); says != "" {
 		lines = append(lines, plain(says+"."))
 	}
+
 	return lines
 }
 
@@ -326,5 +356,6 @@ func (l locale) outcomeIn(d listedDecision) Line {
 	case d.GetOptions() > 0 && d.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
 		return plain(l.say("page/chosen-nothing"))
 	}
+
 	return plain(l.label(d.GetOutcome()))
 }

@@ -15,11 +15,13 @@ import (
 // because "adopted" does not say which option won.
 func TestMinutesNameTheChosenOption(t *testing.T) {
 	t.Parallel()
+
 	rule := func(m eventv1.Method) *eventv1.Charter { return &eventv1.Charter{Rule: &eventv1.Rule{Method: m}} }
 	places := rule(eventv1.Method_METHOD_RANKED)
 	places.Rule.Places = 2
 	few := &apiv1.BoxView{Telling: eventv1.Telling_TELLING_OUTCOME}
 	adopted, rejected, undecided := eventv1.Outcome_OUTCOME_ADOPTED, eventv1.Outcome_OUTCOME_REJECTED, eventv1.Outcome_OUTCOME_NO_DECISION
+
 	for name, c := range map[string]struct {
 		d     *apiv1.DecisionView
 		place [3]uint32
@@ -73,15 +75,18 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 			id := d.Id
 			proto.Reset(d)
 			proto.Merge(d, c.d)
+
 			d.Id, d.Question, d.Phase = id, "Quando?", apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 			if c.d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_MAJORITY {
 				for i, title := range []string{"Sabato", "Domenica", ""} {
 					d.Options = append(d.Options, &apiv1.OptionView{Id: []string{"a", "b", "none"}[i], Title: title, Place: c.place[i], Votes: c.votes[i], Tied: c.tied && i < 2})
 				}
 			}
+
 			if name == "advice" {
 				d.Options[0].Advised, d.Options[1].Advised = 2, 1
 			}
+
 			in.Session.Items, in.Roles = in.Session.Items[:1], nil
 			in.Session.Items[0].Decisions = in.Session.Items[0].Decisions[:1]
 			page := markdown(t, pages.Minutes("it", in))
@@ -90,6 +95,7 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 					t.Errorf("it lacks %q:\n%s", want, page)
 				}
 			}
+
 			if won := `<span class="text"><strong>Sabato</strong></span>`; c.place[0] > 0 && !strings.Contains(html(t, "it", pages.Minutes("it", in)), won) {
 				t.Error("what was chosen does not stand out on the page")
 			}

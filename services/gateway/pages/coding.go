@@ -100,6 +100,7 @@ func CodingStart(lang, workspace, name, problem string, own []CodingOwn) Coding 
 	}
 	c.Blocks = []Block{para(plain(l.say("page/coding-what"))), para(plain(l.say("page/coding-blind"))), note(l.say("page/coding-yours"))}
 	var lines []Line
+
 	for _, o := range own {
 		says := l.say("page/coding-so-far", "done", strconv.Itoa(o.Done), "n", strconv.Itoa(o.N))
 		if o.FinishedAt != nil {
@@ -107,9 +108,11 @@ func CodingStart(lang, workspace, name, problem string, own []CodingOwn) Coding 
 		}
 		lines = append(lines, Line{{Text: l.say("page/coding-of-day", "day", l.date(o.BegunAt), "n", strconv.Itoa(o.N)), Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + says}})
 	}
+
 	if len(lines) > 0 {
 		c.Blocks = append(c.Blocks, section("own", plain(l.say("page/coding-own")), bullets(lines)))
 	}
+
 	level(c.Blocks, 2)
 	return c
 }
@@ -121,6 +124,7 @@ func (s Sample) describe(l locale) []Block {
 	if s.Who == usersBroad {
 		whose = l.say("page/users-broad")
 	}
+
 	return []Block{facts(
 		fact(l.say("page/report-whose"), whose),
 		fact(l.say("page/coding-sample"), l.say("page/coding-drawn", "n", strconv.Itoa(len(s.Decisions)), "all", strconv.Itoa(s.Of))),
@@ -166,9 +170,11 @@ func CodingDecision(
 		},
 		Problem: problem,
 	}
+
 	if d.Question == "" {
 		c.Title = plain(l.say("page/decision"))
 	}
+
 	electorate, unnamed := x.electorate(), x
 	unnamed.anonymous = true // warnings without the texts, which are about persons
 	c.Blocks = append(unnamed.warnings(),
@@ -183,10 +189,12 @@ func CodingDecision(
 		section("did", plain(l.say("page/coding-did")), did.facts(l, s.Who)...),
 		section("follow-up", plain(l.say("page/follow-up")), x.acts()...),
 	)
+
 	j := &CodingJudge{Asks: l.say("page/coding-asks"), Decision: d.Id, Role: sent.Role, Reason: sent.Reason}
 	for _, code := range roleOrder {
 		j.Roles = append(j.Roles, CodingRole{code, l.say("role/" + code), l.say(roleExplanations[code])})
 	}
+
 	c.Judge = j
 	var lines []Line
 	done := 0
@@ -198,12 +206,14 @@ func CodingDecision(
 		}
 		lines = append(lines, line)
 	}
+
 	c.Rest = []Block{{Fold: &Fold{
 		Title: l.say("page/coding-all"), Open: done == len(s.Decisions),
 		Blocks: append([]Block{numbered(lines)}, s.describe(l)...),
 	}}}
 	c.Finish = done == len(s.Decisions)
 	level(c.Blocks, 2)
+
 	return c
 }
 
@@ -227,10 +237,12 @@ func (p Participation) facts(l locale, who string) []Block {
 	if who == usersBroad {
 		whose = "page/users-broad"
 	}
+
 	voted := strconv.Itoa(p.Voted)
 	if p.VotedUnknown {
 		voted = l.say("page/coding-voted-unknown")
 	}
+
 	all := []Fact{
 		fact(l.say("page/coding-with-vote"), strconv.Itoa(p.WithVote)),
 		fact(l.say("page/coding-weight"), l.say("page/coding-weight-of", "n", n(p.Weight), "all", n(p.AllWeight))),
@@ -246,10 +258,12 @@ func (p Participation) facts(l locale, who string) []Block {
 		fact(l.say("page/coding-spoke-without-vote"), strconv.Itoa(p.SpokeWithoutVote)),
 		fact(l.say("page/coding-undeclared"), strconv.Itoa(p.Undeclared)),
 	}
+
 	blocks := []Block{note(l.say(whose) + "."), facts(all...)}
 	if p.ConsensusClaimed {
 		blocks = append(blocks, note(l.say("page/coding-consensus-claimed")))
 	}
+
 	return blocks
 }
 
@@ -274,12 +288,14 @@ func (s Sample) Agreement(one, other int) (evidence.Agreement, [][]int) {
 	for i, code := range roleOrder {
 		table[i], place[code] = make([]int, len(roleOrder)), i
 	}
+
 	for _, d := range s.Decisions {
 		if !d.judgedByBoth(one, other) {
 			continue
 		}
 		table[place[d.roleBy(one)]][place[d.roleBy(other)]]++
 	}
+
 	return evidence.Agree(table), table
 }
 
@@ -291,18 +307,22 @@ func CodingResult(lang string, s Sample, name string) Coding {
 	c.Actions = Line{{Text: l.say("page/coding-as-csv"), Href: "/v1/workspaces/" + s.Workspace + "/coding.csv?" + query}, {Text: l.say("page/coding-another"), Href: "/w/" + s.Workspace + "/coding"}}
 	c.Blocks = append(c.Blocks, section("tavolo", plain(l.say("page/coding-with-tavolo")), s.compare(l, 0, -1)...))
 	hands := 0
+
 	if len(s.Decisions) > 0 {
 		hands = len(s.Decisions[0].Judgements)
 	}
+
 	for k := 1; k < hands; k++ {
 		title := l.say("page/coding-with-other", "n", strconv.Itoa(k+1))
 		c.Blocks = append(c.Blocks, section("other-"+strconv.Itoa(k), plain(title), s.compare(l, 0, k)...))
 	}
+
 	c.Blocks = append(
 		c.Blocks, section("sample", plain(l.say("page/coding-sample")), s.describe(l)...),
 		section("method", plain(l.say("page/report-method")), para(plain(l.say("page/coding-method")))),
 	)
 	level(c.Blocks, 2)
+
 	return c
 }
 
@@ -337,11 +357,13 @@ func (s Sample) compare(l locale, one, other int) []Block {
 			kappa += " " + l.say("page/coding-few")
 		}
 	}
+
 	blocks := []Block{para(append(strong(same), Piece{Text: " " + kappa}))}
 	t := &Table{Caption: l.say("page/coding-crossed", "one", l.judge(one), "other", l.judge(other)), Columns: []string{l.judge(one)}}
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, l.judge(other)+": "+strings.ToLower(l.say("role/"+code)))
 	}
+
 	for i, code := range roleOrder {
 		row := []Line{plain(l.say("role/" + code))}
 		for j := range roleOrder {
@@ -349,6 +371,7 @@ func (s Sample) compare(l locale, one, other int) []Block {
 		}
 		t.Rows = append(t.Rows, row)
 	}
+
 	blocks = append(blocks, Block{Table: t})
 	different := &Table{Caption: l.say("page/coding-differences"), Columns: []string{l.say("page/decision"), l.judge(one), l.judge(other)}}
 	for _, d := range s.Decisions {
@@ -359,9 +382,11 @@ func (s Sample) compare(l locale, one, other int) []Block {
 			})
 		}
 	}
+
 	if len(different.Rows) == 0 {
 		return append(blocks, emptyNote(l.say("page/coding-no-difference")))
 	}
+
 	return append(blocks, Block{Table: different})
 }
 
@@ -383,6 +408,7 @@ func CodingTable(s Sample) *export.Table {
 			It: locale("it").say("role/" + code), En: locale("en").say("role/" + code),
 		}})
 	}
+
 	t := &export.Table{Name: "coding", Labels: export.Labels{It: "Decisioni giudicate a mano", En: "Decisions judged by hand"}, Columns: []export.Column{
 		{Name: "decision", Labels: export.Labels{It: "Decisione", En: "Decision"}},
 		{Name: "rater", Labels: export.Labels{It: "Chi ha giudicato (0: Tavolo; 1: chi scarica il file)", En: "Who judged (0: Tavolo; 1: whoever downloads the file)"}, Kind: export.Integer},
@@ -390,6 +416,7 @@ func CodingTable(s Sample) *export.Table {
 		{Name: "reason", Labels: export.Labels{It: "Motivo; per Tavolo il codice", En: "Reason; for Tavolo its code"}},
 		{Name: "rule", Labels: export.Labels{It: "Regola di Tavolo", En: "Rule of Tavolo"}, Kind: export.Integer},
 	}}
+
 	for _, d := range s.Decisions {
 		t.Rows = append(t.Rows, []any{d.ID, 0, d.Tavolo.GetRole(), d.Tavolo.GetReason(), int(d.Tavolo.GetRule())})
 		for k, h := range d.Judgements {
@@ -400,5 +427,6 @@ func CodingTable(s Sample) *export.Table {
 			t.Rows = append(t.Rows, []any{d.ID, k + 1, role, h.Reason, nil})
 		}
 	}
+
 	return t
 }

@@ -16,6 +16,7 @@ func (c decisionPage) recordCorrections() (all []Block) {
 	if c.anonymous || len(c.d.RecordCorrections) == 0 {
 		return nil
 	}
+
 	for _, x := range c.d.RecordCorrections {
 		by := c.say("page/correction-operator")
 		switch {
@@ -24,21 +25,25 @@ func (c decisionPage) recordCorrections() (all []Block) {
 		case x.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
 			by = c.say("page/correction-import")
 		}
+
 		l := plain(c.say("page/correction-when", "when", c.moment(x.RecordedAt), "by", by) + " ")
 		reason := c.quote(x.By, x.Reason)
 		if reason == nil {
 			reason = plain(c.say("page/inquiry-gone"))
 		}
+
 		if x.WithoutReason {
 			l = append(l, Piece{Text: c.say("page/correction-no-reason")})
 		} else {
 			l = append(append(l, Piece{Text: c.say("page/correction-why") + " "}), reason...)
 		}
+
 		all = append(all, para(l))
 		if t := c.correctedFields(x); len(t.Rows) > 0 {
 			all = append(all, Block{Table: t})
 		}
 	}
+
 	return []Block{section("corrections", plain(c.say("page/corrections")), all...)}
 }
 
@@ -46,6 +51,7 @@ func (c decisionPage) correctedFields(x *apiv1.CorrectionView) *Table {
 	t := &Table{Caption: c.say("page/correction-what"), Columns: []string{
 		c.say("page/correction-field"), c.say("page/correction-before"), c.say("page/correction-after"),
 	}}
+
 	add := func(key string, changed bool, before, after Line) {
 		for _, value := range []*Line{&before, &after} {
 			if len(*value) == 0 || (*value)[0].Text == "" {
@@ -56,6 +62,7 @@ func (c decisionPage) correctedFields(x *apiv1.CorrectionView) *Table {
 			t.Rows = append(t.Rows, []Line{plain(c.say(key)), before, after})
 		}
 	}
+
 	add("page/correction-question", x.QuestionBefore != x.QuestionAfter, ownWords(x.QuestionBefore), ownWords(x.QuestionAfter))
 	add("page/outcome", x.OutcomeBefore != x.OutcomeAfter, plain(c.label(x.OutcomeBefore)), plain(c.label(x.OutcomeAfter)))
 	add("page/votes", x.TallyBefore != nil || x.TallyAfter != nil, plain(c.tallyText(x.TallyBefore)),
@@ -65,6 +72,7 @@ func (c decisionPage) correctedFields(x *apiv1.CorrectionView) *Table {
 		plain(c.label(x.RatificationAfter)))
 	add("page/precommitted", x.PrecommittedBefore != x.PrecommittedAfter, plain(c.nameOr(x.PrecommittedBefore, "")),
 		plain(c.nameOr(x.PrecommittedAfter, "")))
+
 	return t
 }
 
@@ -80,15 +88,18 @@ func (c decisionPage) ruleText(rule *eventv1.Rule) string {
 	if rule == nil {
 		return ""
 	}
+
 	sentences := []string{c.label(rule.Method)}
 	if rule.Holder != "" {
 		sentences = append(sentences, c.name(rule.Holder))
 	}
+
 	for _, l := range slices.Concat(c.thresholds(rule), c.furtherConditions(rule), c.quorumLines(rule.Quorum)) {
 		for _, piece := range l {
 			sentences = append(sentences, strings.TrimSuffix(piece.Text, "."))
 		}
 	}
+
 	return strings.Join(sentences, ". ")
 }
 
@@ -97,7 +108,9 @@ func (c decisionPage) inquiries() []Block {
 	if c.anonymous || len(c.d.Inquiries) == 0 {
 		return nil
 	}
+
 	var all []Block
+
 	text := func(label, text string) Block {
 		l := plain(label + ": ")
 		if text == "" {
@@ -105,6 +118,7 @@ func (c decisionPage) inquiries() []Block {
 		}
 		return para(append(l, ownWords(text)...))
 	}
+
 	for _, q := range c.d.Inquiries {
 		all = append(all, text(c.say("page/inquiry-asked", "day", c.date(q.AskedAt)), q.Text))
 		if q.AnsweredAt == nil {
@@ -113,5 +127,6 @@ func (c decisionPage) inquiries() []Block {
 			all = append(all, text(c.say("page/inquiry-answer", "day", c.date(q.AnsweredAt)), q.Answer))
 		}
 	}
+
 	return []Block{section("inquiries", plain(c.say("page/inquiries")), all...)}
 }

@@ -13,6 +13,7 @@ import (
 
 func TestDecisionPageShowsCorrectionsAndInquiries(t *testing.T) {
 	t.Parallel()
+
 	at := &timestamppb.Timestamp{Seconds: 1772726400}
 	d := &apiv1.DecisionView{
 		Id: "i:s:d", Question: "Una panca?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Corrections: 2,
@@ -33,6 +34,7 @@ func TestDecisionPageShowsCorrectionsAndInquiries(t *testing.T) {
 			{Number: 2, Text: "Perché di sera?", AskedAt: at},
 		},
 	}
+
 	in := pages.DecisionInput{Workspace: "w", Decision: d, Initiative: ballot(d).Initiative}
 	for lang, sentences := range map[string][]string{
 		"it": {
@@ -45,6 +47,7 @@ func TestDecisionPageShowsCorrectionsAndInquiries(t *testing.T) {
 	} {
 		saysAll(t, lang, html(t, lang, pages.Decision(lang, in)), sentences...)
 	}
+
 	in.Public = true
 	public := html(t, "it", pages.Decision("it", in))
 	for _, text := range []string{"Il verbale era incompleto.", "Chi mancava?", "Due persone."} {

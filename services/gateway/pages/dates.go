@@ -81,6 +81,7 @@ func DatesPage(lang string, in DatesInput) Dates {
 	if s.GetMinutes() > 0 {
 		page.Facts = append(page.Facts, l.say("page/minutes-n", "n", n(s.Minutes)))
 	}
+
 	switch {
 	case s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
 		page.Says = l.say("page/dates-called-off")
@@ -92,6 +93,7 @@ func DatesPage(lang string, in DatesInput) Dates {
 		page.Says = l.say("page/dates-over")
 		return page
 	}
+
 	page.Open, page.Command, page.AsksName, page.Name = true, in.Command, in.Own == nil, in.Name
 	page.Button = l.say("page/dates-send")
 	switch {
@@ -102,6 +104,7 @@ func DatesPage(lang string, in DatesInput) Dates {
 	case in.JustRecorded:
 		page.Says = l.say("page/dates-gone")
 	}
+
 	can := dateValues(in.Own.GetCan())
 	page.None = in.Own != nil && len(can) == 0
 	if in.Sent != nil {
@@ -110,6 +113,7 @@ func DatesPage(lang string, in DatesInput) Dates {
 	if in.Same != "" {
 		page.Problem, page.Same = l.say("page/dates-same", "who", in.Same), l.say("page/dates-same-yes")
 	}
+
 	for _, day := range d.Dates {
 		if day.StartsAt.AsTime().Before(in.Now) {
 			continue
@@ -121,6 +125,7 @@ func DatesPage(lang string, in DatesInput) Dates {
 		}
 		page.Days = append(page.Days, one)
 	}
+
 	return page
 }
 
@@ -139,11 +144,13 @@ func (l locale) meeting(at *timestamppb.Timestamp, now time.Time) string {
 	if at == nil {
 		return ""
 	}
+
 	t := at.AsTime().In(rome)
 	day := l.day(t)
 	if t.Year() == now.In(rome).Year() {
 		day = strings.TrimSuffix(day, " "+n(t.Year()))
 	}
+
 	return l.say(
 		"page/dates-day", "weekday", l.say("page/weekday-"+n(int(t.Weekday()))), "day", day, "time", formatClock(at),
 	)

@@ -39,9 +39,11 @@ func Decision(lang string, in DecisionInput) Doc {
 	p := newGroupPeople(l, in.Initiative.GetParticipants())
 	p.anonymous = in.Public
 	c := decisionPage{people: p, d: d, roles: in.Roles}
+
 	if in.Public {
 		c.roles = PublicRoles(d, in.Roles)
 	}
+
 	doc := Doc{Kind: l.say("page/decision"), Title: ownWords(d.Question)}
 	if !in.Public {
 		doc.Title = ownWords(decisionHeading(d))
@@ -49,14 +51,17 @@ func Decision(lang string, in DecisionInput) Doc {
 	if d.Question == "" {
 		doc.Title = plain(l.say("page/decision"))
 	}
+
 	doc.Blocks = append(doc.Blocks, facts(
 		Fact{l.say("page/initiative"), orNone(ownWords(in.Initiative.GetInitiative().GetTitle()))},
 		Fact{l.say("page/session"), orNone(sessionLine(l, d.Id, in))},
 		fact(l.say("page/state"), c.state()),
 	))
+
 	if in.Public {
 		doc.Blocks = append(doc.Blocks, note(l.say("page/public-what")))
 	}
+
 	doc.Blocks = append(doc.Blocks, c.warnings()...)
 	if d.Proposal != "" && !in.Public {
 		doc.Blocks = append(
@@ -66,6 +71,7 @@ func Decision(lang string, in DecisionInput) Doc {
 			))}, c.askedAgain()...)...),
 		)
 	}
+
 	doc.Blocks = append(doc.Blocks, section("outcome", plain(l.say("page/outcome")), c.outcome()...))
 	doc.Blocks = append(append(doc.Blocks, c.sources(in.Workspace)...),
 		section("charter", plain(l.say("page/charter")), c.charter()),
@@ -73,20 +79,24 @@ func Decision(lang string, in DecisionInput) Doc {
 		section("roles", plain(l.say("page/roles")), c.groupRoles(in.Me)...),
 		section("follow-up", plain(l.say("page/follow-up")), c.acts()...),
 	)
+
 	doc.Blocks = append(append(doc.Blocks, c.recordCorrections()...), c.inquiries()...)
 	page := "/w/" + in.Workspace + "/d/" + d.Id
 	if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && in.Me != "" && !in.Public {
 		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/to-ballot"), Href: page + "/ballot"})
 	}
+
 	doc.Actions = append(doc.Actions, voteAgain(l, in.Workspace, in.Again)...)
 	if in.Acts && !in.Public {
 		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/to-change"), Href: page + "/change"})
 	}
+
 	if !in.Public {
 		doc.Actions = append(doc.Actions, Piece{
 			Text: l.say("page/to-minutes"), Href: "/w/" + in.Workspace + "/s/" + sessionID(d.Id) + "/minutes",
 		})
 	}
+
 	level(doc.Blocks, 2)
 	return doc
 }
@@ -101,6 +111,7 @@ func sessionLine(l locale, decision string, in DecisionInput) Line {
 		if s.Id != sessionID(decision) {
 			continue
 		}
+
 		when := startOf(s)
 		switch {
 		case in.Public || s.Title == "":
@@ -108,8 +119,10 @@ func sessionLine(l locale, decision string, in DecisionInput) Line {
 		case when == nil:
 			return ownWords(s.Title)
 		}
+
 		return append(ownWords(s.Title), Piece{Text: " – " + l.date(when)})
 	}
+
 	return nil
 }
 
@@ -134,19 +147,23 @@ func (c decisionPage) warnings() (all []Block) {
 		if len(open) == 0 && c.d.ContestedBy != "" {
 			open = []*apiv1.OpenDisputeView{{By: c.d.ContestedBy, Text: c.d.Contest}}
 		}
+
 		l := plain(c.say("page/contested"))
 		for _, x := range open {
 			if !c.anonymous { // the texts are about persons
 				l = append(append(l, Piece{Text: " "}), c.dispute(x)...)
 			}
 		}
+
 		all = append(all, Block{Para: &Para{Line: l, Class: "notice"}})
 	}
+
 	all = append(all, c.corrected()...)
 	for _, x := range c.d.Disputes {
 		if c.anonymous {
 			break // the texts are about persons
 		}
+
 		l := append(plain(c.say("page/was-contested", "who", c.name(x.By))+" "), c.quote(x.By, x.Text)...)
 		if x.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
 			l = append(append(l, Piece{Text: " " + c.say("page/was-settled") + " "}), c.quote(x.SettledBy, x.How)...)
@@ -154,11 +171,14 @@ func (c decisionPage) warnings() (all []Block) {
 		if how := c.label(x.End); how != "" {
 			l = append(l, Piece{Text: " (" + how + ")"})
 		}
+
 		all = append(all, Block{Para: &Para{Line: l, Class: "note"}})
 	}
+
 	if c.d.Corrections > 0 {
 		all = append(all, note(c.say("page/corrected", "n", n(c.d.Corrections))))
 	}
+
 	return all
 }
 
@@ -171,6 +191,7 @@ func (c decisionPage) dispute(x *apiv1.OpenDisputeView) Line {
 	if x.ProposedAt == nil {
 		return l
 	}
+
 	l = append(append(l, Piece{Text: " " + c.say("page/dispute-proposed") + " "}), c.quote(x.ProposedBy, x.Proposal)...)
 	switch {
 	case x.Declined:
@@ -180,6 +201,7 @@ func (c decisionPage) dispute(x *apiv1.OpenDisputeView) Line {
 	case x.LapsesAt != nil:
 		l = append(l, Piece{Text: " " + c.say("page/dispute-lapses", "day", c.date(x.LapsesAt))})
 	}
+
 	return l
 }
 
@@ -194,6 +216,7 @@ func (c decisionPage) outcome() (all []Block) {
 		}
 		return all
 	}
+
 	l := c.result()
 	if slices.ContainsFunc(d.Options, func(o *apiv1.OptionView) bool { return o.Place > 0 }) {
 		l = append(plain(c.say("page/chosen")+" "), l...)
@@ -201,15 +224,18 @@ func (c decisionPage) outcome() (all []Block) {
 	if why := c.whyOutcome(d); why != "" {
 		l = append(l, Piece{Text: ". " + why + "."})
 	}
+
 	all = append(all, Block{Para: &Para{Line: l, Class: "outcome"}})
 	if len(d.Options) > 0 {
 		all = append(all, c.optionResults()...)
 	} else {
 		all = append(all, c.lot()...)
 	}
+
 	if says := c.withheldBecause(); says != "" {
 		all = append(all, para(plain(says+".")))
 	}
+
 	var f []Fact
 	if t := d.Tally; t.GetFor()+t.GetAgainst()+t.GetAbstain() > 0 {
 		says := c.say("page/tally", "for", n(t.For), "against", n(t.Against), "abstain", n(t.Abstain))
@@ -218,15 +244,18 @@ func (c decisionPage) outcome() (all []Block) {
 		}
 		f = append(f, fact(c.say("page/votes"), says))
 	}
+
 	if count := d.Count; count != nil {
 		f = append(f, Fact{c.say("page/quorum"), c.quorum(count)}, Fact{c.say("page/thresholds"), c.conditions(count)})
 		if count.Tie {
 			f = append(f, fact(c.say("page/tie"), c.say("page/tie-was")))
 		}
 	}
+
 	if b := facts(f...); len(b.Facts) > 0 {
 		all = append(all, b)
 	}
+
 	return all
 }
 
@@ -237,6 +266,7 @@ func (c decisionPage) quorum(count *apiv1.CountView) (lines []Line) {
 		}
 		return " " + c.say("page/quorum-missed")
 	}
+
 	if count.QuorumNeeded > 0 {
 		text, byWeight := c.say(
 			"page/quorum-was", "there", n(count.QuorumPresent), "needed", n(count.QuorumNeeded),
@@ -244,12 +274,15 @@ func (c decisionPage) quorum(count *apiv1.CountView) (lines []Line) {
 		if byWeight {
 			text = c.say("page/quorum-weight-was", "there", n(count.QuorumPresent), "needed", n(count.QuorumNeeded))
 		}
+
 		// weights can reveal who was absent
 		if byWeight && c.anonymous || !c.showsPresence(count.QuorumPresent, c.figures().Voters) {
 			text = c.say("page/few")
 		}
+
 		lines = append(lines, plain(text+reached(count.QuorumPresent, count.QuorumNeeded)))
 	}
+
 	for _, q := range count.Quorums {
 		who := c.constituency(q.Constituency)
 		text := c.say("page/quorum-was-of", "who", who, "there", n(q.Present), "needed", n(q.Needed))
@@ -258,9 +291,11 @@ func (c decisionPage) quorum(count *apiv1.CountView) (lines []Line) {
 		}
 		lines = append(lines, plain(text+reached(q.Present, q.Needed)))
 	}
+
 	if len(lines) == 0 {
 		lines = append(lines, plain(c.say("page/quorum-none")))
 	}
+
 	return lines
 }
 
@@ -270,6 +305,7 @@ func (c decisionPage) conditions(count *apiv1.CountView) (lines []Line) {
 		if x.Passed {
 			passed = c.say("page/threshold-met")
 		}
+
 		text := ""
 		if len(x.Of) > 0 {
 			var of []string
@@ -278,12 +314,15 @@ func (c decisionPage) conditions(count *apiv1.CountView) (lines []Line) {
 			}
 			text = c.list(of) + ": "
 		}
+
 		if !c.showsCondition(k, x) {
 			lines = append(lines, plain(text+c.say("page/few")+" "+passed))
 			continue
 		}
+
 		lines = append(lines, plain(text+c.say("page/threshold-was", "for", n(x.For), "base", n(x.Base), "needed", n(x.Needed))+" "+passed))
 	}
+
 	return lines
 }
 
@@ -293,6 +332,7 @@ func (c decisionPage) electorate() []Block {
 	if len(export.Electors(c.d)) == 0 {
 		return []Block{emptyNote(c.say("page/no-electorate"))}
 	}
+
 	if !c.anonymous {
 		t := &Table{Caption: c.say("page/electorate-caption"), Columns: []string{c.say("page/constituency"), c.say("page/with-vote")}}
 		for _, s := range mergeSmall(c.d.Sides) {
@@ -301,6 +341,7 @@ func (c decisionPage) electorate() []Block {
 		t.Rows = append(t.Rows, []Line{strong(c.say("page/total")), strong(strconv.Itoa(len(voters)))})
 		return []Block{{Table: t}, {Table: c.ballots()}}
 	}
+
 	var codes []string
 	heads := map[string]int{}
 	for _, e := range voters {
@@ -309,8 +350,10 @@ func (c decisionPage) electorate() []Block {
 		}
 		heads[e.Constituency]++
 	}
+
 	told, withheld := c.figures(), false
 	t := &Table{Caption: c.say("page/electorate-caption"), Columns: []string{c.say("page/constituency"), c.say("page/with-vote")}}
+
 	shown := func(count int, known bool) string {
 		if !known {
 			withheld = true
@@ -318,16 +361,19 @@ func (c decisionPage) electorate() []Block {
 		}
 		return strconv.Itoa(count)
 	}
+
 	for _, code := range codes {
 		size, known := told.Sizes[code]
 		t.Rows = append(t.Rows, []Line{plain(c.constituency(code)), plain(shown(size, known))})
 	}
+
 	total := shown(len(voters), told.Voters != nil)
 	t.Rows = append(t.Rows, []Line{strong(c.say("page/total")), strong(total)})
 	blocks := []Block{{Table: t}}
 	if withheld {
 		blocks = append(blocks, note(c.say("page/withheld-why")))
 	}
+
 	return blocks
 }
 
@@ -338,10 +384,12 @@ func (c decisionPage) ballots() *Table {
 	if c.d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		t.Columns = t.Columns[:2]
 	}
+
 	for _, e := range export.Electors(c.d) {
 		row := []Line{plain(c.name(e.Participant)), plain(c.entitlement(e)), plain(c.ballot(e))}
 		t.Rows = append(t.Rows, row[:len(t.Columns)])
 	}
+
 	return t
 }
 
@@ -349,6 +397,7 @@ func (c decisionPage) entitlement(e *eventv1.Elector) string {
 	if e.Recused {
 		return c.say("page/recused")
 	}
+
 	says := c.label(e.Standing)
 	if says == "" {
 		says = c.say("standing/none")
@@ -359,6 +408,7 @@ func (c decisionPage) entitlement(e *eventv1.Elector) string {
 	if e.Weight > 1 {
 		says += ". " + c.say("page/weight", "n", n(e.Weight))
 	}
+
 	return says
 }
 
@@ -374,11 +424,13 @@ func (c decisionPage) ballot(e *eventv1.Elector) string {
 			return c.say("page/advice", "choice", c.label(a.Advice))
 		}
 	}
+
 	for _, b := range c.d.Ballots {
 		says := choice(c.locale, c.d, b.Choice)
 		if b.Selection != nil {
 			says = selectionText(c.locale, c.d, b.Selection)
 		}
+
 		switch {
 		case b.Participant != e.Participant:
 		case b.Selection == nil && b.Choice == eventv1.Choice_CHOICE_UNSPECIFIED || c.d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
@@ -391,9 +443,11 @@ func (c decisionPage) ballot(e *eventv1.Elector) string {
 			return says
 		}
 	}
+
 	if c.d.Charter.GetSecret() {
 		return c.say("page/secret")
 	}
+
 	return c.say("page/no-ballot")
 }
 
@@ -408,9 +462,11 @@ func (c decisionPage) groupRoles(me string) []Block {
 			rows = append(rows, c.judgement(strong(c.say("page/me", "who", c.name(me))), j))
 		}
 	}
+
 	if len(rows) == 0 {
 		return []Block{emptyNote(c.say("page/no-roles-yet"))}
 	}
+
 	return []Block{note(c.say("page/users-what")), c.roleTable(c.say("page/roles-caption"), rows)}
 }
 
@@ -422,9 +478,11 @@ func (c decisionPage) personRoles() []Block {
 			rows = append(rows, c.judgement(plain(c.subject(j)), j))
 		}
 	}
+
 	if len(rows) == 0 {
 		return nil
 	}
+
 	return []Block{c.roleTable(c.say("page/person-roles-caption"), rows)}
 }
 
@@ -437,12 +495,15 @@ func (c decisionPage) judgement(who Line, j *apiv1.Judgement) []Line {
 	if j.Reason == "no_decision" && c.d.GetUndecided() != "" {
 		why += " " + c.whyOutcome(c.d) + "."
 	}
+
 	for _, f := range role.Observations(j.Flags, j.CanStop) {
 		why += " " + c.say("flag/"+f)
 	}
+
 	if j.RoleAtDecision != "" && j.RoleAtDecision != j.Role {
 		why += " " + c.say("why/at-decision", "role", strings.ToLower(c.say("role/"+j.RoleAtDecision)))
 	}
+
 	return []Line{who, c.roleName(j.Role), plain(why)}
 }
 
@@ -459,6 +520,7 @@ func sortJudgements(all []*apiv1.Judgement) []*apiv1.Judgement {
 		}
 		return 3
 	}
+
 	sorted := slices.Clone(all)
 	slices.SortStableFunc(sorted, func(a, b *apiv1.Judgement) int { return place(a) - place(b) })
 	return sorted

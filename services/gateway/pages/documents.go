@@ -45,20 +45,25 @@ func (m sessionPage) documents() []Block {
 			blocks = append(blocks, note(m.say("page/document-hidden", "who", who)))
 			continue
 		}
+
 		href := documentAddress(m.in.Workspace, m.in.Session.GetSession().GetId(), d.Number)
 		line := Line{{Text: d.Title, Said: true}, {Text: " – " + m.label(d.Kind) + ", " + m.megabytes(d.Bytes)}}
 		if d.By != "" {
 			line = append(line, Piece{Text: " – " + m.say("page/document-by", "who", who)})
 		}
+
 		blocks = append(blocks, para(line))
 		if d.Kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF {
 			blocks = append(blocks, Block{Picture: &Picture{Src: href, Alt: d.Title}})
 		}
+
 		blocks = append(blocks, Block{Picture: nil, Link: &Piece{Text: m.say("page/document-get"), Href: href}})
 	}
+
 	if blocks == nil {
 		return nil
 	}
+
 	return []Block{section("documents", plain(m.say("page/documents")), blocks...)}
 }
 
@@ -69,16 +74,19 @@ func DocumentsPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		Kind: l.say("page/documents"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
 		Links: sessionLinks(l, in.Workspace, id),
 	}
+
 	if in.Me != "" || in.Facilitates {
 		f := in.form(l, DoAddDocument, "", "", "")
 		f.File = &Field{Label: l.say("page/document-file"), Hint: l.say("page/document-file-hint", "most", strconv.Itoa(session.DocumentBytesMost>>20))}
 		f.Accepts, f.Action = documentTypes, "/w/"+in.Workspace+"/s/"+id+"/documents/add"
 		page.Forms = append(page.Forms, f)
 	}
+
 	for _, d := range s.GetDocuments() {
 		if d.Gone == apiv1.WordsGone_WORDS_GONE_WITHDRAWN || d.Gone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN {
 			continue
 		}
+
 		number := n(d.Number)
 		if d.Gone == apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
 			page.Links = append(page.Links, Piece{Text: d.Title, Href: documentAddress(in.Workspace, id, d.Number)})
@@ -89,6 +97,7 @@ func DocumentsPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		if in.AdministersData && d.By != in.Me {
 			page.Forms = append(page.Forms, in.form(l, DoForgetDocument, number, d.Title, "", "n", number))
 		}
+
 		switch {
 		case !in.Facilitates:
 		case d.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
@@ -97,5 +106,6 @@ func DocumentsPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 			page.Forms = append(page.Forms, in.form(l, DoHideDocument, number, d.Title, "", "n", number))
 		}
 	}
+
 	return page.orNothing(l)
 }

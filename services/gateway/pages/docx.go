@@ -25,6 +25,7 @@ func DOCX(w io.Writer, lang string, d Doc) error {
 	x.blocks(d.Blocks)
 	language, country := officeLanguage(lang)
 	var relations, numbers strings.Builder
+
 	for i, address := range x.links {
 		fmt.Fprintf(
 			&relations,
@@ -32,12 +33,15 @@ func DOCX(w io.Writer, lang string, d Doc) error {
 			i+1, escapeXML(address),
 		)
 	}
+
 	for i := range x.lists {
 		fmt.Fprintf(&numbers, `<w:num w:numId="%d"><w:abstractNumId w:val="1"/><w:lvlOverride w:ilvl="0"><w:startOverride w:val="1"/></w:lvlOverride></w:num>`, i+2)
 	}
+
 	for i := range x.pictures {
 		fmt.Fprintf(&relations, `<Relationship Id="picture%d" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/image" Target="media/picture%d.png"/>`, i+1, i+1)
 	}
+
 	entries := []entry{
 		{"[Content_Types].xml", xmlHead + `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="xml" ContentType="application/xml"/><Default Extension="png" ContentType="image/png"/>` +
 			`<Override PartName="/word/document.xml" ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.document.main+xml"/>` +
@@ -54,9 +58,11 @@ func DOCX(w io.Writer, lang string, d Doc) error {
 		{"word/document.xml", xmlHead + `<w:document ` + wordSpace + ` xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships"><w:body>` + x.String() +
 			`<w:sectPr><w:pgSz w:w="11906" w:h="16838"/><w:pgMar w:top="1134" w:right="1134" w:bottom="1134" w:left="1134" w:header="567" w:footer="567" w:gutter="0"/></w:sectPr></w:body></w:document>`},
 	}
+
 	for i, picture := range x.pictures {
 		entries = append(entries, entry{fmt.Sprintf("word/media/picture%d.png", i+1), picture})
 	}
+
 	return pack(w, entries)
 }
 
@@ -72,17 +78,22 @@ func docxStyles(language string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `<w:styles %s><w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="Calibri" w:hAnsi="Calibri" w:cs="Calibri"/><w:sz w:val="22"/><w:lang w:val="%s"/></w:rPr></w:rPrDefault><w:pPrDefault><w:pPr><w:spacing w:after="120" w:line="276" w:lineRule="auto"/></w:pPr></w:pPrDefault></w:docDefaults>`, wordSpace, language)
 	b.WriteString(`<w:style w:type="paragraph" w:default="1" w:styleId="Normal"><w:name w:val="Normal"/></w:style>`)
+
 	style := func(id, name, paragraph, run string) {
 		fmt.Fprintf(&b, `<w:style w:type="paragraph" w:styleId="%s"><w:name w:val="%s"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/><w:pPr>%s</w:pPr><w:rPr>%s</w:rPr></w:style>`, id, name, paragraph, run)
 	}
+
 	style("Title", "Title", `<w:spacing w:after="60"/>`, `<w:b/><w:sz w:val="36"/>`)
 	style("Subtitle", "Subtitle", ``, `<w:color w:val="455A64"/>`)
+
 	for level, size := range []int{30, 26, 24, 22, 22, 22} {
 		style("Heading"+strconv.Itoa(level+1), "heading "+strconv.Itoa(level+1), fmt.Sprintf(`<w:keepNext/><w:spacing w:before="240" w:after="80"/><w:outlineLvl w:val="%d"/>`, level), fmt.Sprintf(`<w:b/><w:sz w:val="%d"/>`, size))
 	}
+
 	style("Caption", "caption", `<w:keepNext/>`, `<w:i/>`)
 	style("Notice", "Notice", `<w:pBdr><w:left w:val="single" w:sz="18" w:space="8" w:color="A66300"/></w:pBdr>`, ``)
 	b.WriteString(`</w:styles>`)
+
 	return b.String()
 }
 
@@ -103,11 +114,13 @@ func (x *docx) line(l Line) {
 		if p.Strong {
 			properties = `<w:b/>`
 		}
+
 		if p.Href != "" && strings.Contains(p.Href, "://") {
 			x.links = append(x.links, p.Href)
 			fmt.Fprintf(x, `<w:hyperlink r:id="link%d">`, len(x.links))
 			properties += `<w:color w:val="004D99"/><w:u w:val="single"/>`
 		}
+
 		for i, words := range splitLines(p.isolated()) {
 			x.WriteString(`<w:r><w:rPr>` + properties + `</w:rPr>`)
 			if i > 0 {
@@ -115,6 +128,7 @@ func (x *docx) line(l Line) {
 			}
 			x.WriteString(`<w:t xml:space="preserve">` + escapeXML(words) + `</w:t></w:r>`)
 		}
+
 		if p.Href != "" && strings.Contains(p.Href, "://") {
 			x.WriteString(`</w:hyperlink>`)
 		}
@@ -148,6 +162,7 @@ func (x *docx) blocks(blocks []Block) {
 		case b.Code != nil:
 			x.para("", plain(b.Code.Text), "")
 		}
+
 		for _, f := range b.Facts {
 			for i, l := range f.Says {
 				if i == 0 {
@@ -188,12 +203,14 @@ func (x *docx) chart(c *Chart) {
 		}
 		x.WriteString(`</w:p>`)
 	}
+
 	x.WriteString(`<w:p><w:pPr/>`)
 	for _, p := range c.Key {
 		p.From, p.Width = 0, barHeight
 		x.picture(barHeight, p.Name, p)
 		x.line(plain(" " + p.Name + "   "))
 	}
+
 	x.WriteString(`</w:p>`)
 }
 
@@ -201,15 +218,19 @@ func (x *docx) table(t *Table) {
 	if t.Caption != "" {
 		x.para("Caption", plain(t.Caption), "")
 	}
+
 	x.WriteString(`<w:tbl><w:tblPr><w:tblW w:w="5000" w:type="pct"/><w:tblBorders>`)
 	for _, side := range []string{"top", "left", "bottom", "right", "insideH", "insideV"} {
 		x.WriteString(`<w:` + side + ` w:val="single" w:sz="4" w:space="0" w:color="90A4AE"/>`)
 	}
+
 	x.WriteString(`</w:tblBorders><w:tblCellMar><w:left w:w="85" w:type="dxa"/><w:right w:w="85" w:type="dxa"/></w:tblCellMar><w:tblLook w:firstRow="1" w:firstColumn="1"/></w:tblPr><w:tblGrid>`)
 	for range t.Columns {
 		fmt.Fprintf(x, `<w:gridCol w:w="%d"/>`, 9638/max(1, len(t.Columns)))
 	}
+
 	x.WriteString(`</w:tblGrid>`)
+
 	row := func(properties string, cells []Line) {
 		x.WriteString(`<w:tr><w:trPr><w:cantSplit/>` + properties + `</w:trPr>`)
 		for _, c := range cells {
@@ -219,13 +240,16 @@ func (x *docx) table(t *Table) {
 		}
 		x.WriteString(`</w:tr>`)
 	}
+
 	var heads []Line
 	for _, c := range t.Columns {
 		heads = append(heads, strong(c))
 	}
+
 	row(`<w:tblHeader/>`, heads)
 	for _, cells := range t.Rows {
 		row("", cells)
 	}
+
 	x.WriteString(`</w:tbl><w:p/>`)
 }

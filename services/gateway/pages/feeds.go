@@ -9,12 +9,15 @@ import "slices"
 func Feeds(lang, base, readers string) Doc {
 	l := locale(lang)
 	doc := Doc{Kind: "Tavolo", Title: plain(l.say("page/feeds")), Actions: Line{{Text: l.say("page/open-public"), Href: "/public"}, {Text: l.say("page/feeds-sample-atom"), Href: "/feeds/sample.atom"}, {Text: l.say("page/feeds-sample-json"), Href: "/feeds/sample.json"}}}
+
 	copied := func(id, text string) Block {
 		return Block{Code: &Code{ID: id, Text: text, Copy: l.say("page/copy"), Copied: l.say("page/copied")}}
 	}
+
 	curl := func(id, path, more string) Block {
 		return copied(id, "curl "+more+"-H \"Authorization: Bearer $TOKEN\" \""+base+path+"\"")
 	}
+
 	paragraph := func(key string) Block { return para(plain(l.say(key))) }
 	overNATS := []Block{paragraph("page/feeds-nats-closed")}
 	if readers != "" { // any user name works, except those of services
@@ -24,6 +27,7 @@ func Feeds(lang, base, readers string) Doc {
 		overNATS = []Block{paragraph("page/feeds-nats"), copied("nats-id", "ID=..."),
 			copied("nats", nats+` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`), paragraph("page/feeds-nats-again")}
 	}
+
 	program := slices.Concat([]Block{
 		paragraph("page/feeds-entries"), curl("entries", "/v1/feeds/entries?after=0", ""),
 		paragraph("page/feeds-events"), curl("events", "/v1/feeds/events", "-N "),
@@ -42,6 +46,7 @@ func Feeds(lang, base, readers string) Doc {
 		section("promises", plain(l.say("page/feeds-promises")), bullets([]Line{plain(l.say("page/feeds-promise-order")), plain(l.say("page/feeds-promise-id")), plain(l.say("page/feeds-promise-again")),
 			plain(l.say("page/feeds-promise-people")), plain(l.say("page/feeds-promise-recall"))})),
 	}
+
 	level(doc.Blocks, 2)
 	return doc
 }
@@ -51,6 +56,7 @@ func publicFeedLinks(l locale, base, path string) []Block {
 	copied := func(id, text string) Block {
 		return Block{Code: &Code{ID: id, Text: text, Copy: l.say("page/copy"), Copied: l.say("page/copied")}}
 	}
+
 	return []Block{
 		section("news", plain(l.say("page/feeds-reader")), para(plain(l.say("page/feeds-reader-free"))), copied("public-atom", base+path+"/feed.atom")),
 		section("calendar", plain(l.say("page/feeds-calendar")), para(plain(l.say("page/feeds-calendar-free"))), copied("public-ics", base+path+"/calendar.ics")),

@@ -66,6 +66,7 @@ func textTable(b *strings.Builder, t *Table) {
 	fmt.Fprintf(b, "%s\n", typed.Line(t.Caption))
 	columns := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintf(columns, "  %s\n", strings.Join(t.Columns, "\t"))
+
 	for _, row := range t.Rows {
 		var cells []string
 		for _, cell := range row {
@@ -73,6 +74,7 @@ func textTable(b *strings.Builder, t *Table) {
 		}
 		_, _ = fmt.Fprintf(columns, "  %s\n", strings.Join(cells, "\t"))
 	}
+
 	_ = columns.Flush() // a strings.Builder accepts everything
 }
 

@@ -21,9 +21,11 @@ func (m sessionPage) forms() []Block {
 		}
 		lines = append(lines, plain(text))
 	}
+
 	if len(lines) == 0 {
 		return nil
 	}
+
 	return []Block{section("forms", plain(m.say("page/forms")), bullets(lines))}
 }
 
@@ -45,6 +47,7 @@ func (m sessionPage) form(f *apiv1.FormView) string {
 	case "check_out":
 		return m.say("page/form-leaving")
 	}
+
 	return m.say("page/form-unclear")
 }
 

@@ -27,6 +27,7 @@ func WorkingGroups(
 	t.page.Says = []string{t.say("page/groups-what")}
 	over := plenary.GetClosedAt() != nil || plenary.GetCalledOffAt() != nil
 	choice := &ChoiceField{Label: t.say("page/groups-group")}
+
 	for i, g := range all {
 		blocks := []Block{para(plain(t.say(
 			"page/groups-people", "n", n(len(g.Participants)), "who", t.names(g.Participants),
@@ -36,6 +37,7 @@ func WorkingGroups(
 		} else {
 			choice.Options = append(choice.Options, FormOption{Value: g.Session.Id, Text: g.Session.Title})
 		}
+
 		if g.Speaker == "" {
 			blocks = append(blocks, para(Line{{
 				Text: t.say("page/groups-speaker-none"), Href: "/w/" + in.Workspace + "/s/" + g.Session.Id + "/lead",
@@ -43,30 +45,37 @@ func WorkingGroups(
 		} else {
 			blocks = append(blocks, para(plain(t.say("page/groups-speaker", "who", t.name(g.Speaker)))))
 		}
+
 		if g.Report != "" {
 			blocks = append(blocks, para(ownWords(g.Report)))
 		}
+
 		title := Line{{Text: g.Session.Title, Href: "/w/" + in.Workspace + "/s/" + g.Session.Id}}
 		t.show(section("g"+n(i+1), title, blocks...))
+
 		if in.Me != "" && g.Speaker == in.Me && item != "" && !over {
 			t.offer(DoReport, g.Session.Id, g.Report, "group", g.Session.Title)
 		}
 	}
+
 	if len(all) == 0 {
 		t.show(emptyNote(t.say("page/groups-none")))
 	}
 	if over {
 		return t.finished()
 	}
+
 	if in.Me != "" && len(choice.Options) > 0 {
 		t.offer(DoChooseGroup, "", "")
 		t.page.Forms[len(t.page.Forms)-1].Choice = choice
 	}
+
 	if in.Facilitates {
 		if len(all) > 0 {
 			t.offer(DoDealOut, "", "")
 		}
 		t.offer(DoAddGroup, "", "")
 	}
+
 	return t.finished()
 }

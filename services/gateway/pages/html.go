@@ -125,6 +125,7 @@ func (p page) Languages() (all []language) {
 			code, locale(code).say("page/language"), p.Here.EscapedPath() + "?" + q.Encode(), code == p.Lang,
 		})
 	}
+
 	return all
 }
 
@@ -142,6 +143,7 @@ var templates = func() map[string]func() *template.Template {
 				"next":   func(i int) int { return i + 1 },
 				"ballot": func(page string) string { return strings.TrimSuffix(page, "/page") + "/ballot" },
 			}
+
 			all[name+lang] = sync.OnceValue(func() *template.Template {
 				// The last definition of "main" wins.
 				return template.Must(template.New("frame.html").Funcs(functions).ParseFS(
@@ -150,6 +152,7 @@ var templates = func() map[string]func() *template.Template {
 			})
 		}
 	}
+
 	return all
 }()
 
@@ -170,5 +173,6 @@ func text(l Line) string {
 		}
 		b.WriteString(p.Text)
 	}
+
 	return b.String()
 }

@@ -20,6 +20,7 @@ func Index(lang string, workspaces []*apiv1.WorkspaceView, initiatives map[strin
 			id := w.Id + "-" + i.GetInitiative().GetId()
 			blocks = append(blocks, section(id, ownWords(i.GetInitiative().GetTitle()), index(l, w.Id, i)...))
 		}
+
 		if names && len(w.Initiatives) > 0 {
 			var lines []Line
 			for _, i := range w.Initiatives {
@@ -27,14 +28,18 @@ func Index(lang string, workspaces []*apiv1.WorkspaceView, initiatives map[strin
 			}
 			blocks = append(blocks, bullets(lines))
 		}
+
 		if len(blocks) == 0 {
 			blocks = []Block{emptyNote(l.say("page/index-empty"))}
 		}
+
 		doc.Blocks = append(doc.Blocks, section(w.Id, ownWords(DepartmentName(w)), blocks...))
 	}
+
 	if len(doc.Blocks) == 0 {
 		doc.Blocks = []Block{emptyNote(l.say("page/index-empty"))}
 	}
+
 	level(doc.Blocks, 2)
 	return doc
 }
@@ -46,6 +51,7 @@ func index(l locale, workspace string, i *apiv1.InitiativeView) (blocks []Block)
 			Text: typed.Own(s.Title) + " – " + l.date(startOf(s)), Href: "/w/" + workspace + "/s/" + s.Id + "/minutes",
 		}})
 	}
+
 	for _, d := range i.Decisions {
 		line := Line{{Text: cmp.Or(typed.Own(d.Question), d.Id), Href: "/w/" + workspace + "/d/" + d.Id + "/page"}}
 		if d.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
@@ -53,11 +59,13 @@ func index(l locale, workspace string, i *apiv1.InitiativeView) (blocks []Block)
 		}
 		decisions = append(decisions, line)
 	}
+
 	if len(sessions) > 0 {
 		blocks = append(blocks, para(strong(l.say("page/index-sessions"))), bullets(sessions))
 	}
 	if len(decisions) > 0 {
 		blocks = append(blocks, para(strong(l.say("page/index-decisions"))), bullets(decisions))
 	}
+
 	return blocks
 }

@@ -13,8 +13,10 @@ import (
 // An index of many initiatives shows only their titles with links; a short one shows their contents.
 func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 	t.Parallel()
+
 	all := []*apiv1.WorkspaceView{{Id: "dsm", Name: "Vallechiara", Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Title: "Gli orari"}, {Id: "pranzo", Title: "Il pranzo <insieme>"}}}}
 	views := map[string][]*apiv1.InitiativeView{"dsm": {{Initiative: all[0].Initiatives[0], Decisions: []*apiv1.DecisionSummary{{Id: "orari:s:d", Question: "Di sabato?"}}}}}
+
 	page := func(names bool) string {
 		var b bytes.Buffer
 		if err := (Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}).HTML(&b, Index("it", all, views, names)); err != nil {
@@ -22,6 +24,7 @@ func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 		}
 		return b.String()
 	}
+
 	if got := page(true); !strings.Contains(got, `<a href="/pages?initiative=pranzo&amp;workspace=dsm">Il pranzo &lt;insieme&gt;</a>`) {
 		t.Error(got)
 	}
@@ -33,6 +36,7 @@ func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 // Lists name the chosen options, by their ids if the titles were redacted.
 func TestListsNameTheChosenOption(t *testing.T) {
 	t.Parallel()
+
 	adopted, closed := eventv1.Outcome_OUTCOME_ADOPTED, apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 	in := &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Gli orari"}, Decisions: []*apiv1.DecisionSummary{
 		{Id: "orari:s:d1", Question: "Quando?", Phase: closed, Outcome: adopted, Options: 3, Winners: []string{"sab", "dom"}, WinnerTitles: []string{"Di <sabato>", ""}},
@@ -40,6 +44,7 @@ func TestListsNameTheChosenOption(t *testing.T) {
 		{Id: "orari:s:d3", Question: "Chi?", Phase: closed, Outcome: eventv1.Outcome_OUTCOME_REJECTED, Options: 2},
 		{Id: "orari:s:d4", Question: "Di lunedì?", Phase: closed, Outcome: adopted},
 	}}
+
 	department := &apiv1.WorkspaceView{Id: "dsm", Name: "Vallechiara", Initiatives: []*apiv1.InitiativeSummary{in.Initiative}}
 	for name, doc := range map[string]Doc{
 		"public": PublicDecisions("it", "https://example.org", department, []*apiv1.InitiativeView{in}),
@@ -49,11 +54,13 @@ func TestListsNameTheChosenOption(t *testing.T) {
 		if err := (Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}).HTML(&b, doc); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, says := range []string{`Di &lt;sabato&gt; e dom`, `Sono in parità: `, `Qui e Là`, `Nessuna di queste opzioni è stata scelta`, `Approvata`} {
 			if !strings.Contains(b.String(), says) {
 				t.Errorf("%s does not say %q: %s", name, says, b.String())
 			}
 		}
+
 		if strings.Count(b.String(), "Approvata") != 1 || strings.Contains(b.String(), "Respinta") {
 			t.Errorf("%s calls a choice adopted or rejected: %s", name, b.String())
 		}

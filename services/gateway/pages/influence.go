@@ -59,6 +59,7 @@ func InfluenceAnswers(form url.Values) *commandv1.SubmitInfluence {
 		}
 		return 0
 	}
+
 	return &commandv1.SubmitInfluence{
 		Role:   eventv1.PerceivedRole(number("role", len(eventv1.PerceivedRole_name)-1)),
 		Extent: uint32(number("extent", highestExtent)),
@@ -70,6 +71,7 @@ func InfluenceAnswers(form url.Values) *commandv1.SubmitInfluence {
 func InfluenceQuestion(lang, title string, form url.Values) (page Influence, done bool) {
 	l, answers := locale(lang), InfluenceAnswers(form)
 	page = Influence{Kind: l.say("page/influence"), Title: title, Says: []string{l.say("page/influence-who-reads")}}
+
 	options := func(e protoreflect.Enum) (all []FormOption) {
 		values := e.Descriptor().Values()
 		for i := 1; i < values.Len(); i++ {
@@ -77,11 +79,13 @@ func InfluenceQuestion(lang, title string, form url.Values) (page Influence, don
 		}
 		return all
 	}
+
 	for _, name := range []string{"role", "extent", "same"} {
 		if value := form.Get(name); value != "" {
 			page.Carried = append(page.Carried, FormOption{Name: name, Value: value})
 		}
 	}
+
 	switch {
 	case answers.Role == 0:
 		page.Asks, page.Field, page.Options = l.say("page/influence-role"), "role", options(answers.Role)
@@ -95,6 +99,7 @@ func InfluenceQuestion(lang, title string, form url.Values) (page Influence, don
 	default:
 		return page, true
 	}
+
 	return page, false
 }
 
@@ -110,11 +115,13 @@ func InfluenceThanks(lang, workspace, title string, of *apiv1.MeetingInfluence) 
 	page := Influence{Kind: l.say("page/influence"), Title: title, Says: []string{
 		l.say("page/influence-thanks"), l.say("page/influence-record") + " " + l.say("role/"+of.Role) + ".",
 	}}
+
 	for _, id := range of.Decisions {
 		page.Links = append(page.Links, PageLink{
 			l.say("page/influence-why"), "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/page",
 		})
 	}
+
 	return page
 }
 
@@ -138,11 +145,14 @@ func InfluenceResults(lang, name string, periods []*apiv1.InfluencePeriodView, b
 				line.Constituencies = append(line.Constituencies, l.influenceLine(c))
 			}
 		}
+
 		page.Periods = append(page.Periods, line)
 	}
+
 	if begins && !open {
 		page.Months = InfluencePeriods
 	}
+
 	return page
 }
 
@@ -156,14 +166,17 @@ func (l locale) influenceLine(c *eventv1.InfluenceResult) InfluenceLine {
 		case gap < 0:
 			key = "page/influence-less"
 		}
+
 		counts := l.say(
 			"page/influence-counts", "higher", n(c.Roles.Higher), "equal", n(c.Roles.Equal), "lower", n(c.Roles.Lower),
 		)
 		line.Says = append(line.Says, l.say(key), counts+" "+l.say("page/influence-gap", "gap", l.signed(gap)))
 	}
+
 	if c.Extent > 0 {
 		line.Says = append(line.Says, l.say("page/influence-extent")+" "+l.say(extentDegrees[int(c.Extent)-1]))
 	}
+
 	if s := c.Same; s != nil {
 		line.Says = append(
 			line.Says,
@@ -172,9 +185,11 @@ func (l locale) influenceLine(c *eventv1.InfluenceResult) InfluenceLine {
 			),
 		)
 	}
+
 	if len(line.Says) == 0 {
 		line.Says = []string{l.say("page/influence-alike")}
 	}
+
 	return line
 }
 
@@ -184,11 +199,13 @@ func (l locale) signed(gap float64) string {
 	if l == "en" {
 		point = "."
 	}
+
 	if gap > 0 {
 		sign = "+"
 	} else if gap < 0 {
 		sign, gap = "−", -gap
 	}
+
 	hundredths := int(gap*100 + 0.5)
 	return sign + n(hundredths/100) + point + n(hundredths/10%10) + n(hundredths%10)
 }

@@ -96,9 +96,11 @@ func TextList(lang string, in FormReader, group *apiv1.InitiativeView, all []*ap
 	t.link("page/ask-to-group", groupAddress(in.Workspace, id, ""))
 	t.link("page/text-bodies", groupAddress(in.Workspace, id, "/organisations"))
 	t.page.Says = []string{t.say("page/texts-what")}
+
 	if len(all) == 0 {
 		t.show(emptyNote(t.say("page/texts-none")))
 	}
+
 	var lines []Line
 	for _, d := range all {
 		last := uint32(len(d.Versions))
@@ -110,12 +112,14 @@ func TextList(lang string, in FormReader, group *apiv1.InitiativeView, all []*ap
 		}
 		lines = append(lines, line)
 	}
+
 	if len(lines) > 0 {
 		t.show(bullets(lines))
 	}
 	if in.Facilitates {
 		t.offer(DoBeginText, "", "")
 	}
+
 	return t.finished()
 }
 
@@ -136,9 +140,11 @@ func TextDraft(lang string, in FormReader, group *apiv1.InitiativeView, d *apiv1
 	t.links()
 	last := uint32(len(d.Versions))
 	t.page.Says = []string{t.say("page/text-draft-what")}
+
 	if last > 0 && d.Changed {
 		t.page.Says = append(t.page.Says, t.say("page/text-changed-since", "n", n(last)))
 	}
+
 	ready := len(d.Passages) > 0
 	for i, p := range d.Passages {
 		ready = ready && !p.Disputed && len(p.Texts) == 1
@@ -147,18 +153,21 @@ func TextDraft(lang string, in FormReader, group *apiv1.InitiativeView, d *apiv1
 		}
 		t.passage(i, p, append(append(append(t.texts(p.Texts), t.status(p)), t.disputes(p)...), Block{Link: &change}))
 	}
+
 	if in.Me != "" {
 		t.offer(DoAddPassage, "", "")
 	}
 	if in.Me != "" && len(Undecided(d)) > 0 {
 		t.offer(DoTableText, "", "")
 	}
+
 	switch {
 	case in.Facilitates && ready:
 		t.offer(DoPublishText, n(d.Change), "", "n", n(last+1))
 	case in.Facilitates && len(d.Passages) > 0:
 		t.show(notice(t.say("page/text-not-ready")))
 	}
+
 	return t.finished()
 }
 
@@ -171,6 +180,7 @@ func Undecided(d *apiv1.JointDocumentView) (passages []uint32) {
 			passages = append(passages, p.Passage)
 		}
 	}
+
 	return passages
 }
 
@@ -178,9 +188,11 @@ func Undecided(d *apiv1.JointDocumentView) (passages []uint32) {
 func (t *textPage) links() {
 	initiative, _, _ := strings.Cut(t.d.Id, ":")
 	t.link("page/texts", groupAddress(t.in.Workspace, initiative, "/texts"))
+
 	if t.d.Version > 0 {
 		t.link("page/text-draft", TextAddress(t.in.Workspace, t.d.Id, 0))
 	}
+
 	for _, v := range slices.Backward(t.d.Versions) {
 		if v.Version != t.d.Version {
 			t.link("page/text-version", TextAddress(t.in.Workspace, t.d.Id, v.Version), "n", n(v.Version))
@@ -222,6 +234,7 @@ func (t *textPage) status(p *apiv1.PassageView) Block {
 		href := "/w/" + t.in.Workspace + "/d/" + p.Decision + "/page"
 		line = append(line, Piece{Text: " – "}, Piece{Text: t.say("page/text-decision"), Href: href})
 	}
+
 	return para(line)
 }
 
@@ -233,6 +246,7 @@ func (t *textPage) disputes(p *apiv1.PassageView) (blocks []Block) {
 		line := Line{{Text: t.say("page/text-disputed", "who", t.name(i.By)) + " "}}
 		blocks = append(blocks, para(append(line, t.quote(i.By, i.Objection)...)))
 	}
+
 	return blocks
 }
 
@@ -242,29 +256,37 @@ func TextPassage(
 ) FormPage {
 	t := newTextPage(lang, in, group, d, d.Title)
 	t.link("page/text-back", TextAddress(in.Workspace, d.Id, 0)+"#p"+n(passage))
+
 	place := slices.IndexFunc(d.Passages, func(p *apiv1.PassageView) bool { return p.Passage == passage })
 	if place < 0 {
 		t.page.Says = []string{t.say("page/text-gone")}
 		return t.finished()
 	}
+
 	p := d.Passages[place]
 	t.passage(place, p, append(append(t.texts(p.Texts), t.status(p)), t.disputes(p)...))
+
 	if in.Me == "" {
 		return t.finished()
 	}
+
 	read := ReadTexts(p)
 	if in.Problem != "" && in.Last.Do == DoWritePassage { // keeps what the author typed, and which texts they had read
 		read = in.Last.Who
 	}
+
 	t.offer(DoWritePassage, read, p.Texts[len(p.Texts)-1].Text)
+
 	own := slices.IndexFunc(p.Items, func(i *apiv1.PassageItem) bool {
 		return i.By == in.Me && i.Disputes && !i.Withdrawn && p.Disputed
 	})
+
 	if own >= 0 {
 		t.offer(DoEndDispute, p.Items[own].Item, "")
 	} else {
 		t.offer(DoDispute, n(place+1), "")
 	}
+
 	t.offer(DoInsertPassage, "", "")
 	t.offer(DoRemovePassage, read, "")
 	return t.finished()
@@ -313,6 +335,7 @@ func TextVersion(
 	t.page.Kind += " – " + of
 	t.links()
 	here := TextAddress(in.Workspace, d.Id, d.Version)
+
 	if since == 0 && d.Version > 1 {
 		t.link("page/text-compare", here+"?since="+n(d.Version-1), "n", n(d.Version-1))
 	}
@@ -325,29 +348,35 @@ func TextVersion(
 	if since > 0 {
 		t.page.Says = append(t.page.Says, t.say("page/text-compared", "n", n(since)))
 	}
+
 	place := 0
 	for _, p := range d.Passages {
 		var blocks []Block
 		if key := changes[p.Change]; key != "" {
 			blocks = append(blocks, para(strong(t.say(key))))
 		}
+
 		if p.Before != nil {
 			blocks = append(blocks, para(plain(t.say("page/text-before"))), t.text(p.Before))
 			if len(p.Texts) > 0 {
 				blocks = append(blocks, para(plain(t.say("page/text-now"))))
 			}
 		}
+
 		if len(p.Texts) == 0 {
 			t.show(section("p"+n(p.Passage), plain(t.say("page/text-removed-title")), blocks...))
 			continue
 		}
+
 		t.passage(place, p, append(append(blocks, t.texts(p.Texts)...), t.status(p)))
 		place++
 	}
+
 	t.endorsements(v, v.Version == last)
 	t.show(section("cite", plain(t.say("page/text-cite")), para(Line{
 		{Text: d.Title, Said: true}, {Text: ", " + of + ". "}, {Text: base + here, Href: here},
 	})))
+
 	return t.finished()
 }
 
@@ -362,19 +391,23 @@ func (t *textPage) endorsements(v *apiv1.VersionView, latest bool) {
 		}
 		lines = append(lines, Line{{Text: t.name(e.Organisation), Strong: true}, {Text: ": " + says}})
 	}
+
 	blocks := []Block{para(plain(t.endorsed(v)))}
 	if len(lines) > 0 {
 		blocks = append(blocks, bullets(lines))
 	}
+
 	var silent []string
 	for _, p := range t.group.GetParticipants() {
 		if _, answered := answers[p.Participant]; p.Body != "" && !p.Forgotten && !answered {
 			silent = append(silent, p.Participant)
 		}
 	}
+
 	if latest && len(silent) > 0 {
 		blocks = append(blocks, para(plain(t.say("page/text-unanswered", "who", t.names(silent)))))
 	}
+
 	t.show(section("endorsements", plain(t.say("page/text-endorsements")), blocks...))
 	for _, p := range t.group.GetParticipants() {
 		own := t.in.Me != "" && (slices.Contains(p.GetDelegation().GetDelegates(), t.in.Me) || p.Participant == t.in.Me &&
@@ -382,6 +415,7 @@ func (t *textPage) endorsements(v *apiv1.VersionView, latest bool) {
 		if !own {
 			continue
 		}
+
 		who := t.name(p.Participant)
 		switch answers[p.Participant] {
 		case eventv1.Endorsement_ENDORSEMENT_YES, eventv1.Endorsement_ENDORSEMENT_NO:
@@ -406,39 +440,48 @@ func Organisations(lang string, in FormReader, group *apiv1.InitiativeView, of s
 	t.link("page/texts", groupAddress(in.Workspace, id, "/texts"))
 	t.page.Says = []string{t.say("page/text-bodies-what")}
 	var lines []Line
+
 	for _, p := range group.GetParticipants() {
 		if p.Body == "" && p.Delegation == nil || p.Forgotten {
 			continue
 		}
+
 		name := Piece{Text: t.name(p.Participant), Strong: true}
 		if in.Facilitates {
 			name = Piece{Text: name.Text, Href: here + "?of=" + url.QueryEscape(p.Participant)}
 		}
+
 		delegates := t.names(p.GetDelegation().GetDelegates())
 		if delegates == "" {
 			delegates = t.say("page/text-no-delegate")
 		}
+
 		if seats := p.GetDelegation().GetSeats(); seats > 0 {
 			taken := n(len(p.Delegation.Delegates))
 			delegates += " (" + t.say("page/text-seats-taken", "n", taken, "seats", n(seats)) + ")"
 		}
+
 		lines = append(lines, Line{name, {Text: ": " + delegates}})
 		if in.Facilitates && p.Participant == of {
 			t.offerDelegates(p)
 		}
 	}
+
 	if len(lines) == 0 {
 		t.show(emptyNote(t.say("page/text-no-bodies")))
 	} else {
 		t.show(bullets(lines))
 	}
+
 	if in.Facilitates { // among few delegates, the numbers would tell the others who uses the services
 		t.balance()
 	}
+
 	t.plenaries()
 	if in.Facilitates && of == "" {
 		t.offer(DoAddBody, "", "")
 	}
+
 	return t.finished()
 }
 
@@ -451,13 +494,16 @@ func (t *textPage) balance() {
 	for _, p := range t.group.GetParticipants() {
 		constituency[p.Participant] = p.Constituency
 	}
+
 	experts, professionals, free := 0, 0, 0
 	for _, p := range t.group.GetParticipants() {
 		if p.Forgotten {
 			continue
 		}
+
 		delegates := p.GetDelegation().GetDelegates()
 		free += max(0, int(p.GetDelegation().GetSeats())-len(delegates))
+
 		for _, who := range delegates {
 			switch constituency[who] {
 			case role.User, role.Family, role.PSW:
@@ -467,19 +513,23 @@ func (t *textPage) balance() {
 			}
 		}
 	}
+
 	if free > 0 {
 		t.show(para(plain(t.say("page/text-seats-free", "n", n(free)))))
 	}
 	if professionals == 0 {
 		return
 	}
+
 	ratio := t.decimal(math.Round(100*float64(experts)/float64(professionals)) / 100)
 	blocks := []Block{para(plain(t.say(
 		"page/text-experts-count", "experts", n(experts), "professionals", n(professionals), "ratio", ratio,
 	)))}
+
 	if missing, changes := initiative.MissingExperts(experts, professionals, plannedExperts); missing > 0 {
 		blocks = append(blocks, para(plain(t.say("page/text-experts-missing", "n", n(missing), "seats", n(changes)))))
 	}
+
 	blocks = append(blocks, note(t.say("page/text-experts-what")))
 	t.show(section("experts", plain(t.say("page/text-experts")), blocks...))
 }
@@ -497,6 +547,7 @@ func (t *textPage) plenaries() {
 			lines = append(lines, Line{{Text: s.Title, Href: groupsAddress(t.in.Workspace, s.Id)}})
 		}
 	}
+
 	if len(lines) > 0 {
 		t.show(section("groups", plain(t.say("page/groups")), bullets(lines)))
 	}
@@ -510,6 +561,7 @@ func (t *textPage) offerDelegates(organisation *apiv1.ParticipantView) {
 			sent[delegate] = true
 		}
 	}
+
 	free := &ChoiceField{Label: t.say("page/text-person")}
 	for _, p := range t.group.GetParticipants() {
 		if p.Body == "" && p.Delegation == nil && !sent[p.Participant] && !p.Forgotten && p.MergedInto == "" {
@@ -518,14 +570,17 @@ func (t *textPage) offerDelegates(organisation *apiv1.ParticipantView) {
 			})
 		}
 	}
+
 	if len(free.Options) > 0 {
 		t.offer(DoSendDelegate, organisation.Participant, "", "who", who)
 		t.page.Forms[len(t.page.Forms)-1].Choice = free
 	}
+
 	seats := ""
 	if limit := organisation.GetDelegation().GetSeats(); limit > 0 {
 		seats = n(limit)
 	}
+
 	t.offer(DoSetSeats, organisation.Participant, seats, "who", who)
 	for _, delegate := range organisation.GetDelegation().GetDelegates() {
 		t.offer(DoRecallDelegate, organisation.Participant+" "+delegate, "", "who", who, "person", t.name(delegate))

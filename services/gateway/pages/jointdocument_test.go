@@ -14,10 +14,12 @@ import (
 // The conference of 2021 had 89 experts and 31 professionals. It had planned three to one.
 func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 	t.Parallel()
+
 	sent := &apiv1.DelegationView{Seats: 122}
 	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
 		{Participant: "a1", Name: "Sole", Body: "association", Constituency: "association", Delegation: sent},
 	}}
+
 	send := func(constituency string, people int) {
 		for range people {
 			who := "m" + strconv.Itoa(len(sent.Delegates))
@@ -25,9 +27,11 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 			group.Participants = append(group.Participants, &apiv1.ParticipantView{Participant: who, Constituency: constituency})
 		}
 	}
+
 	send("user", 80)
 	send("family", 9)
 	send("professional", 31)
+
 	read := func(facilitates bool) string {
 		t.Helper()
 		in := pages.FormReader{Workspace: "w", Facilitates: facilitates, Command: func() string { return "id" }}
@@ -37,6 +41,7 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 		}
 		return string(page)
 	}
+
 	for _, want := range []string{
 		"seats taken: 120 of 122", "Seats still free: 2.",
 		"Experts: 89. Professionals: 31. Experts for each professional: 2.87.",
@@ -46,6 +51,7 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
+
 	if strings.Contains(read(false), "Experts:") {
 		t.Error("participants read how many delegates use the services")
 	}
@@ -53,6 +59,7 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 
 func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
 	t.Parallel()
+
 	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
 		{Participant: "a1", Name: "Sole", Body: "association"}, {Participant: "a2", Name: "Mare", Body: "association"},
 		{Participant: "u1", Name: "Ada"},
@@ -61,6 +68,7 @@ func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
 	first, second := &apiv1.VersionView{Version: 1}, &apiv1.VersionView{
 		Version: 2, Endorsements: []*apiv1.EndorsementView{answer},
 	}
+
 	for version, want := range map[uint32]bool{1: false, 2: true} { // only the last version accepts answers
 		d := &apiv1.JointDocumentView{Id: "csm:t1", Version: version, Versions: []*apiv1.VersionView{first, second}}
 		page, err := json.Marshal(pages.TextVersion("en", pages.FormReader{Workspace: "w"}, group, d, "", 0))

@@ -24,6 +24,7 @@ func LeadPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		Links: sessionLinks(l, in.Workspace, s.GetSession().GetId()), Problem: in.Problem,
 		Says: []string{l.say("page/lead-usual")},
 	}
+
 	leader := s.GetLead().GetParticipant()
 	if leader != "" {
 		page.Says = []string{l.say("page/lead-is", "who", p.name(leader))}
@@ -31,14 +32,18 @@ func LeadPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 	if phase := s.GetSession().GetPhase(); phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		return page
 	}
+
 	form := func(do, who, says, button string) {
 		page.Forms = append(page.Forms, Form{Says: says, Button: button, Command: in.Command(), Do: do, Who: who})
 	}
+
 	present := func(id string) bool {
 		return slices.ContainsFunc(s.GetSeats(), func(x *apiv1.ParticipantView) bool { return x.Participant == id && x.Present })
 	}
+
 	leads, asks := in.Me != "" && leader == in.Me, s.GetLead().GetAsks()
 	own := slices.ContainsFunc(asks, func(a *apiv1.LeadAsk) bool { return a.Participant == in.Me })
+
 	for _, a := range asks {
 		says := l.say("page/lead-asks", "who", p.name(a.Participant), "agreed", n(len(a.Agreed)), "needed", n(a.Needed))
 		switch {
@@ -50,9 +55,11 @@ func LeadPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 			form(LeadAgree, a.Participant, says, l.say("page/lead-agree"))
 		}
 	}
+
 	if (in.Facilitates || leads) && leader != "" && len(asks) == 0 {
 		form(LeadHandOver, "", "", l.say("page/lead-give-back"))
 	}
+
 	if in.Facilitates || leads {
 		for _, seat := range s.GetSeats() {
 			if seat.Present && seat.Participant != in.Me && seat.Participant != leader {
@@ -66,5 +73,6 @@ func LeadPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		}
 		form(LeadAsk, in.Me, l.say(what), l.say("page/lead-ask"))
 	}
+
 	return page
 }

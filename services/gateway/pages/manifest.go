@@ -14,6 +14,7 @@ func Manifest(start string) []byte {
 	if err != nil {
 		panic("pages: " + err.Error()) // unreachable: it contains only strings
 	}
+
 	return data
 }
 

@@ -67,6 +67,7 @@ func markdownTable(b *bytes.Buffer, t *Table) {
 	for _, c := range t.Columns {
 		fmt.Fprintf(b, " %s |", oneLine(escape(c)))
 	}
+
 	b.WriteString("\n|" + strings.Repeat(" --- |", len(t.Columns)) + "\n")
 	for _, row := range t.Rows {
 		b.WriteByte('|')
@@ -103,6 +104,7 @@ func inline(l Line) string {
 			b.WriteString(escape(p.Text))
 		}
 	}
+
 	return strings.TrimSpace(b.String())
 }
 
@@ -127,18 +129,22 @@ func escape(text string) string {
 			}
 			b.WriteByte('\n')
 		}
+
 		if m := numbering.FindStringSubmatch(line); m != nil {
 			b.WriteString(m[1] + "\\" + m[2])
 			line = line[len(m[0]):]
 		}
+
 		at := 0
 		for _, place := range address.FindAllStringIndex(line, -1) {
 			escapeSigns(&b, line[at:place[0]], at == 0)
 			b.WriteString("<" + strings.ReplaceAll(line[place[0]:place[1]], "|", "%7C") + ">")
 			at = place[1]
 		}
+
 		escapeSigns(&b, line[at:], at == 0)
 	}
+
 	return b.String()
 }
 

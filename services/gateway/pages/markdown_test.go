@@ -18,6 +18,7 @@ var tags = regexp.MustCompile(`<[^>]*>`)
 
 func TestMarkdownInputRendersUnchanged(t *testing.T) {
 	t.Parallel()
+
 	renderer := goldmark.New(goldmark.WithExtensions(extension.GFM))
 	rendered := func(d pages.Doc) string {
 		var page bytes.Buffer
@@ -26,6 +27,7 @@ func TestMarkdownInputRendersUnchanged(t *testing.T) {
 		}
 		return page.String()
 	}
+
 	for text, want := range map[string]string{
 		"1. aprire il sabato":    "1. aprire il sabato",
 		"2) chiudere prima":      "2) chiudere prima",
@@ -48,6 +50,7 @@ func TestMarkdownInputRendersUnchanged(t *testing.T) {
 		}})
 		page = strings.ReplaceAll(page, "<br>\n", "\n")
 		plain := stdhtml.UnescapeString(tags.ReplaceAllString(page, ""))
+
 		flat := strings.ReplaceAll(want, "\n", " ") // in the table
 		if got := strings.Count(plain, want); got < 3 || strings.Count(strings.ReplaceAll(plain, "\n", " "), flat) != 4 {
 			t.Errorf("%q is read %d times in 4 places:\n%s", text, got, page)
@@ -56,6 +59,7 @@ func TestMarkdownInputRendersUnchanged(t *testing.T) {
 			t.Errorf("%q makes a list, or breaks what stands out:\n%s", text, page)
 		}
 	}
+
 	const link = "https://example.org/a_b_c?d=1&copy=2*3"
 	page := rendered(pages.Doc{Title: pages.Line{{Text: "x"}}, Kind: "x", Blocks: []pages.Block{{Para: &pages.Para{Line: pages.Line{{Text: "Vedi " + link + ".", Said: true}}}}}})
 	if !strings.Contains(page, `<a href="`+stdhtml.EscapeString(link)+`">`+stdhtml.EscapeString(link)+`</a>.`) {

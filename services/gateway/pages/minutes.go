@@ -51,9 +51,11 @@ func Minutes(lang string, in MinutesInput) Doc {
 	p.unnamed = in.Initiative.GetMinutesWithoutNames()
 	m := sessionPage{people: p, in: in}
 	doc := Doc{Kind: l.say("page/minutes"), Title: ownWords(s.GetTitle())}
+
 	if s.GetTitle() == "" {
 		doc.Title = plain(l.say("page/session"))
 	}
+
 	doc.Blocks = append(doc.Blocks, m.head())
 	switch s.GetPhase() {
 	case apiv1.SessionPhase_SESSION_PHASE_PREPARED:
@@ -66,21 +68,26 @@ func Minutes(lang string, in MinutesInput) Doc {
 			doc.Blocks = append(doc.Blocks, para(ownWords(why)))
 		}
 	}
+
 	if moved := s.GetMovedFrom(); len(moved) > 0 && s.GetOpenedAt() == nil {
 		doc.Blocks = append(doc.Blocks, note(l.say("page/session-moved", "when", l.moment(moved[len(moved)-1]))))
 	}
+
 	rest := []Block{
 		section("people", plain(l.say("page/people")), m.present()...),
 		section("agenda", plain(l.say("page/agenda")), m.agenda()...),
 	}
+
 	for i, item := range in.Session.GetItems() {
 		title := append(plain(strconv.Itoa(i+1)+". "), ownWords(item.Title)...)
 		rest = append(rest, section("item-"+strconv.Itoa(i+1), title, m.item(item)...))
 	}
+
 	rest = append(append(rest, m.forms()...), m.documents()...)
 	if t := m.talk(); t != nil {
 		rest = append(rest, section("talk", plain(l.say("page/talk")), m.tables("talk", Block{Table: t})...))
 	}
+
 	rest = append(rest, section("approval", plain(l.say("page/approval")), m.approval()...))
 	if p := s.GetPhase(); p == apiv1.SessionPhase_SESSION_PHASE_PREPARED || p == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		doc.Blocks = append(append(doc.Blocks, m.tasks()...), rest...)
@@ -90,19 +97,23 @@ func Minutes(lang string, in MinutesInput) Doc {
 			Open:      in.Whole || p == apiv1.SessionPhase_SESSION_PHASE_OPEN,
 			Unprinted: l.say("page/minutes-unprinted", "what", title)}})
 	}
+
 	if c := in.Checkpoint; c != nil && s.GetClosedAt() != nil {
 		doc.Blocks = append(doc.Blocks, section("checkpoint", plain(l.say("page/checkpoint")), para(plain(l.say("page/checkpoint-why"))),
 			para(Line{{Text: l.say("page/record-link"), Href: "/w/" + in.Workspace + "/record"}}),
 			Block{Picture: &Picture{Drawn: template.URL(c.QR), Alt: l.say("page/checkpoint-picture")}},
 			Block{Fold: &Fold{Title: l.say("page/checkpoint-text"), Blocks: []Block{{Code: &Code{ID: "checkpoint-text", Text: c.Text, Copy: l.say("page/copy"), Copied: l.say("page/copied")}}}}}))
 	}
+
 	file := "/v1/workspaces/" + in.Workspace + "/sessions/" + s.GetId() + "/minutes."
 	doc.Actions = Line{
 		{Text: l.say("page/as-docx"), Href: file + "docx?lang=" + lang}, {Text: l.say("page/as-odt"), Href: file + "odt?lang=" + lang}, {Text: l.say("page/as-markdown"), Href: file + "md?lang=" + lang},
 	}
+
 	if s.GetPhase() != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
 		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/as-json"), Href: file + "json"})
 	}
+
 	doc.Actions = append(doc.Actions, m.acts()...)
 	level(doc.Blocks, 2)
 	return doc
@@ -112,9 +123,11 @@ func Minutes(lang string, in MinutesInput) Doc {
 func (m sessionPage) acts() (links Line) {
 	r, s := m.in.Reader, m.in.Session.GetSession()
 	page := "/w/" + m.in.Workspace + "/s/" + s.GetId()
+
 	mine := func(c *apiv1.ContributionView) bool {
 		return r.AdministersData || r.Me != "" && (c.By == r.Me || c.EnteredBy == r.Me)
 	}
+
 	if slices.ContainsFunc(m.in.Session.GetItems(), func(i *apiv1.ItemView) bool { return slices.ContainsFunc(i.Contributions, mine) }) {
 		links = append(links, Piece{Text: m.say("page/to-words"), Href: page + "/words"})
 	}
@@ -128,6 +141,7 @@ func (m sessionPage) acts() (links Line) {
 	if r.Leads {
 		links = append(links, Piece{Text: m.say("page/to-change-session"), Href: page + "/change"})
 	}
+
 	return links
 }
 
@@ -143,22 +157,26 @@ func (m sessionPage) head() Block {
 	if s.GetOpenedAt() != nil {
 		when = m.moment(s.OpenedAt)
 	}
+
 	if s.GetClosedAt() != nil {
 		when = m.say("page/from-to", "from", when, "to", formatClock(s.ClosedAt))
 		if m.date(s.OpenedAt) != m.date(s.ClosedAt) {
 			when = m.say("page/from-to", "from", m.moment(s.OpenedAt), "to", m.moment(s.ClosedAt))
 		}
 	}
+
 	var all []Fact
 	if m.in.Department != "" {
 		all = append(all, Fact{m.say("page/of-department"), []Line{ownWords(m.in.Department)}})
 	}
+
 	if s.GetClosedAt() != nil {
 		came, approved := strconv.Itoa(m.came()), strconv.Itoa(len(m.in.Session.GetApprovedBy()))
 		all = append(all,
 			fact(m.say("page/came"), came),
 			fact(m.say("page/approval"), m.say("page/approved-n", "n", approved, "all", came)))
 	}
+
 	return facts(append(all,
 		Fact{m.say("page/initiative"), orNone(ownWords(m.in.Initiative.GetInitiative().GetTitle()))},
 		fact(m.say("page/session-kind"), m.label(s.GetKind())),
@@ -183,18 +201,22 @@ func (m sessionPage) present() []Block {
 	if len(seats) == 0 {
 		return []Block{emptyNote(m.say("page/nobody-yet"))}
 	}
+
 	var lines []Line
 	for _, s := range seats {
 		lines = append(lines, m.seat(s))
 	}
+
 	f := []Fact{{sideCount(m.say("page/who"), m.came()), lines}}
 	var sides []Line
 	for _, s := range mergeSmall(m.in.Session.GetSides()) {
 		sides = append(sides, plain(sideCount(m.side(s), int(s.people))))
 	}
+
 	if len(sides) > 0 {
 		f = append(f, Fact{m.say("page/constituency"), sides})
 	}
+
 	return append([]Block{facts(f...)}, m.leadChanges()...)
 }
 
@@ -212,9 +234,11 @@ func (m sessionPage) leadChanges() []Block {
 			lines = append(lines, plain(m.say("page/led-handed", "at", at, "who", who)))
 		}
 	}
+
 	if len(lines) == 0 {
 		return nil
 	}
+
 	return []Block{bullets(lines)}
 }
 
@@ -223,12 +247,14 @@ func (m sessionPage) seat(s *apiv1.ParticipantView) Line {
 	for _, o := range s.Offices {
 		l = append(l, Piece{Text: ". " + m.label(o)})
 	}
+
 	switch {
 	case s.Absent:
 		l = append(l, Piece{Text: ". " + m.say("page/is-away")})
 	case !s.Present && m.in.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_OPEN:
 		l = append(l, Piece{Text: ". " + m.say("page/has-left")})
 	}
+
 	return l
 }
 
@@ -244,9 +270,11 @@ func (m sessionPage) agenda() []Block {
 		}
 		items = append(items, l)
 	}
+
 	if len(items) == 0 {
 		return []Block{emptyNote(m.say("page/no-agenda"))}
 	}
+
 	return []Block{numbered(items)}
 }
 
@@ -256,18 +284,22 @@ func (m sessionPage) item(i *apiv1.ItemView) (all []Block) {
 	for _, a := range i.Attachments {
 		all = append(all, para(append(plain(m.say("page/attachment")+" "), Piece{Text: a.Title, Said: true}, Piece{Text: " – "}, Piece{Text: a.Url, Said: true})))
 	}
+
 	var lines []Line
 	for _, c := range i.Contributions {
 		lines = append(lines, m.contribution(c, i.Contributions))
 	}
+
 	if len(lines) > 0 {
 		all = append(all, numbered(lines))
 	} else {
 		all = append(all, emptyNote(m.say("page/nothing-said")))
 	}
+
 	for _, d := range i.Decisions {
 		all = append(all, m.decision(d))
 	}
+
 	return all
 }
 
@@ -283,6 +315,7 @@ func (m sessionPage) contribution(c *apiv1.ContributionView, all []*apiv1.Contri
 	if c.Seconds > 0 {
 		about = m.say("page/kind-and-time", "kind", about, "time", m.duration(c.Seconds))
 	}
+
 	l = append(l, Piece{Text: " (" + about + "): "})
 	if gone := wordsGone[c.WordsGone]; gone != "" {
 		l = append(l, Piece{Text: m.say(gone)})
@@ -291,6 +324,7 @@ func (m sessionPage) contribution(c *apiv1.ContributionView, all []*apiv1.Contri
 	} else {
 		l = append(l, Piece{Text: m.say("page/no-words")})
 	}
+
 	for _, to := range all {
 		if c.Answers > 0 && to.Number == c.Answers {
 			text := m.say("page/answers", "n", n(to.Number), "who", m.name(to.By))
@@ -300,6 +334,7 @@ func (m sessionPage) contribution(c *apiv1.ContributionView, all []*apiv1.Contri
 			l = append(l, Piece{Text: " " + text})
 		}
 	}
+
 	if c.Amends > 0 {
 		l = append(l, Piece{Text: " " + m.say("page/amends", "n", n(c.Amends))})
 	}
@@ -312,6 +347,7 @@ func (m sessionPage) contribution(c *apiv1.ContributionView, all []*apiv1.Contri
 	if c.Corrections > 0 {
 		l = append(l, Piece{Text: " " + m.say("page/words-corrected", "when", m.moment(c.CorrectedAt))})
 	}
+
 	return l
 }
 
@@ -323,12 +359,14 @@ func (m sessionPage) decision(d *apiv1.DecisionView) Block {
 			c.roles = r.Roles
 		}
 	}
+
 	id := "decision-" + strings.TrimPrefix(d.Id, sessionID(d.Id)+":")
 	title := append(plain(m.say("page/decision")+": "), ownWords(decisionHeading(d))...)
 	blocks := append([]Block{facts(fact(m.say("page/state"), c.state()))}, append(c.warnings(), m.openedUnclear(d)...)...)
 	if d.Proposal != "" {
 		blocks = append(blocks, section(id+"-proposal", plain(m.say("page/proposal")), append([]Block{para(ownWords(d.Proposal))}, c.askedAgain()...)...))
 	}
+
 	for _, a := range d.Amendments {
 		text := m.say("page/amended", "when", m.moment(a.At))
 		if a.TakesUp > 0 {
@@ -339,6 +377,7 @@ func (m sessionPage) decision(d *apiv1.DecisionView) Block {
 		}
 		blocks = append(blocks, note(text))
 	}
+
 	blocks = append(blocks,
 		section(id+"-outcome", plain(m.say("page/outcome")), c.outcome()...),
 		section(id+"-charter", plain(m.say("page/charter")), c.charter()),
@@ -346,6 +385,7 @@ func (m sessionPage) decision(d *apiv1.DecisionView) Block {
 		section(id+"-roles", plain(m.say("page/roles")), m.tables(id+"-roles", append(c.groupRoles(""), c.personRoles()...)...)...),
 		section(id+"-follow-up", plain(m.say("page/follow-up")), c.acts()...),
 	)
+
 	return section(id, title, blocks...)
 }
 
@@ -360,6 +400,7 @@ func (m sessionPage) tables(part string, blocks ...Block) []Block {
 			Href: "?all&lang=" + string(m.locale) + "#" + part,
 		}))
 	}
+
 	return blocks
 }
 
@@ -375,9 +416,11 @@ func (m sessionPage) talk() *Table {
 		}
 		t.Rows = append(t.Rows, []Line{plain(who), plain(m.duration(x.Seconds)), plain(n(x.Contributions))})
 	}
+
 	if !measured {
 		return nil
 	}
+
 	return t
 }
 
@@ -389,6 +432,7 @@ func (m sessionPage) approval() (all []Block) {
 	} else {
 		all = append(all, para(plain(m.say("page/approved-by", "n", strconv.Itoa(len(by)), "all", strconv.Itoa(m.came()), "who", m.names(by)))))
 	}
+
 	var contested []Line
 	for _, i := range m.in.Session.GetItems() {
 		for _, d := range i.Decisions {
@@ -397,8 +441,10 @@ func (m sessionPage) approval() (all []Block) {
 			}
 		}
 	}
+
 	if len(contested) > 0 {
 		all = append(all, notice(m.say("page/contested-list")), bullets(contested))
 	}
+
 	return append(all, note(m.say("page/up-to", "sequence", n(m.in.Session.GetSequence()))))
 }

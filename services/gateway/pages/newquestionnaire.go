@@ -34,11 +34,13 @@ func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Val
 	if form.Get("who") == "present" && OpenSession(group, "") == "" {
 		form.Del("who")
 	}
+
 	one := func(name, value, text, means string, first bool) FormOption {
 		return FormOption{
 			Value: value, Text: text, Means: means, Chosen: form.Get(name) == value || first && !form.Has(name),
 		}
 	}
+
 	f := &NewQuestionnaire{
 		Title: form.Get("title"), Repeats: form.Get("repeats"), Session: form.Get("session"), Outside: form.Get("people"),
 	}
@@ -47,21 +49,25 @@ func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Val
 			f.Items = append(f.Items, one("item", i.Id, i.Title, "", false))
 		}
 	}
+
 	count := max(1, len(form["text"]))
 	if form.Get("do") == "more" && count < questionnaire.MostQuestions {
 		count++
 	}
+
 	value := func(name string, i int) string {
 		if i < len(form[name]) {
 			return form[name][i]
 		}
 		return ""
 	}
+
 	for i := range count {
 		options := l.say("page/ask-options-usual") // of the most frequent question, which needs no typing then
 		if i < len(form["options"]) {
 			options = form["options"][i]
 		}
+
 		q := NewQuestion{
 			N: i + 1, Place: l.say("page/ask-number", "n", n(i+1)), Text: value("text", i), Options: options,
 			Condition: value("condition", i),
@@ -69,15 +75,19 @@ func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Val
 		if of, _ := ParseCondition(q.Condition); of > 0 {
 			q.OnlyIf = l.say("page/ask-only-if", "n", n(of))
 		}
+
 		for _, kind := range questionKinds {
 			code := n(int(kind))
 			q.Kinds = append(q.Kinds, FormOption{Value: code, Text: l.label(kind), Chosen: value("kind", i) == code})
 		}
+
 		if form.Has("same") {
 			q.Same = l.sameOptions(value("same", i))
 		}
+
 		f.Questions = append(f.Questions, q)
 	}
+
 	f.Terms = []NewTerm{
 		{"names", l.say("page/ask-names"), []FormOption{
 			one("names", "no", l.say("page/ask-names-no"), l.say("page/ask-names-no-means"), true),
@@ -87,15 +97,18 @@ func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Val
 			"who", "group", l.label(eventv1.Respondents_RESPONDENTS_GROUP), "", true,
 		)}},
 	}
+
 	who := &f.Terms[1]
 	if OpenSession(group, "") != "" {
 		who.Options = append(who.Options, one("who", "present", l.label(eventv1.Respondents_RESPONDENTS_PRESENT), "", false))
 	}
+
 	who.Options = append(who.Options,
 		one("who", "listed", l.label(eventv1.Respondents_RESPONDENTS_LISTED), l.say("page/ask-who-listed-means"), false),
 		one("who", "link", l.label(eventv1.Respondents_RESPONDENTS_LINK), l.say("page/ask-who-link-means"), false),
 	)
 	people := newGroupPeople(l, group.GetParticipants())
+
 	for _, p := range group.GetParticipants() {
 		if !p.Forgotten && p.MergedInto == "" {
 			f.People = append(f.People, FormOption{
@@ -103,6 +116,7 @@ func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Val
 			})
 		}
 	}
+
 	f.Organisations, f.ListOpen = form.Get("organisations"), form.Get("who") == "listed"
 	f.More = []NewTerm{{"breakdown", l.say("page/ask-breakdown"), []FormOption{
 		one("breakdown", "0", l.say("page/ask-breakdown-none"), "", true),
@@ -112,11 +126,13 @@ func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Val
 		one("rows", "no", l.say("page/ask-rows-no"), "", true),
 		one("rows", "yes", l.say("page/ask-rows-yes"), l.say("page/ask-rows-yes-means"), false),
 	}}}
+
 	f.MoreOpen = form.Get("rows") == "yes" || form.Get("breakdown") > "0"
 	days := NewTerm{Name: "days", Text: l.say("page/ask-days")}
 	for _, d := range OpenDays {
 		days.Options = append(days.Options, one("days", n(d), l.say("page/ask-days-n", "n", n(d)), "", d == 7))
 	}
+
 	f.Terms = append(f.Terms, days)
 	return QuestionnairePage{Kind: l.say("page/ask-new"), Title: title, New: f}
 }
@@ -150,12 +166,14 @@ func RepeatForm(q *apiv1.QuestionnaireView) url.Values {
 		"who":       {respondentsField[q.Respondents]},
 		"breakdown": {n(int(q.Breakdown))}, "names": {"no"}, "rows": {"no"},
 	}
+
 	switch q.Anonymity {
 	case eventv1.Anonymity_ANONYMITY_NAMED:
 		form.Set("names", "yes")
 	case eventv1.Anonymity_ANONYMITY_ANONYMOUS:
 		form.Set("rows", "yes")
 	}
+
 	outside := 0
 	for _, r := range q.Recipients {
 		switch {
@@ -165,9 +183,11 @@ func RepeatForm(q *apiv1.QuestionnaireView) url.Values {
 			outside++
 		}
 	}
+
 	if outside > 0 {
 		form.Set("people", n(outside))
 	}
+
 	sameAs := slices.ContainsFunc(q.Questions, func(x *apiv1.QuestionView) bool { return x.SameAs != "" })
 	for _, x := range q.Questions {
 		var options []string
@@ -176,18 +196,22 @@ func RepeatForm(q *apiv1.QuestionnaireView) url.Values {
 				options = append(options, o.Title)
 			}
 		}
+
 		form.Add("text", x.Text)
 		form.Add("kind", n(int(x.Kind)))
 		form.Add("options", strings.Join(options, "\n"))
 		condition := ""
+
 		if at := slices.IndexFunc(q.Questions, func(of *apiv1.QuestionView) bool { return of.Code == x.AskedIf }); at >= 0 {
 			condition = n(at+1) + ":" + strings.Join(x.AnyOf, ",")
 		}
+
 		form.Add("condition", condition)
 		if sameAs {
 			form.Add("same", x.SameAs)
 		}
 	}
+
 	return form
 }
 
@@ -213,16 +237,19 @@ func QuestionnaireWarnings(
 			recent++
 		}
 	}
+
 	if len(c.Questions) > manyQuestions {
 		minutes := (len(c.Questions) + questionsPerMinute - 1) / questionsPerMinute
 		says = append(says, l.say("page/ask-burden", "n", n(len(c.Questions)), "minutes", n(minutes)))
 	}
+
 	if recent >= askedOften && c.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
 		says = append(says, l.say("page/ask-often", "n", n(recent)))
 	}
 	if c.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED || c.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
 		return says
 	}
+
 	people, sides := 0, map[string]int{}
 	for _, p := range group.GetParticipants() {
 		if !p.Forgotten && p.MergedInto == "" {
@@ -230,20 +257,25 @@ func QuestionnaireWarnings(
 			sides[p.Constituency]++
 		}
 	}
+
 	writes := slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
 		return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
 	})
+
 	if writes && people < 2*disclosure.People {
 		says = append(says, l.say("page/ask-recognized", "n", n(people)))
 	}
+
 	var small []string
 	for _, side := range group.GetSides() {
 		if sides[side.Constituency] > 0 && sides[side.Constituency] < disclosure.People {
 			small = append(small, l.constituency(side.Constituency))
 		}
 	}
+
 	if c.Breakdown != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED && len(small) > 0 {
 		says = append(says, l.say("page/ask-small", "who", strings.Join(small, ", ")))
 	}
+
 	return says
 }

@@ -24,6 +24,7 @@ func NewsPage(lang string, known, confirmed, stopped bool) FormPage {
 		page.Says = []string{l.say("page/news-on")}
 		add(DoStopNews, "page/news-stop-yes")
 	}
+
 	return page
 }
 

@@ -21,6 +21,7 @@ func ODT(w io.Writer, lang string, d Doc) error {
 	x.para("Subtitle", plain(d.Kind))
 	x.blocks(d.Blocks)
 	language, country := officeLanguage(lang)
+
 	return pack(w, []entry{
 		{"mimetype", odtKind},
 		{"META-INF/manifest.xml", xmlHead + `<manifest:manifest xmlns:manifest="urn:oasis:names:tc:opendocument:xmlns:manifest:1.0" manifest:version="1.3"><manifest:file-entry manifest:full-path="/" manifest:media-type="` + odtKind + `"/>` +
@@ -42,19 +43,24 @@ func odtList(name, level, kind string) string {
 func odtStyles(language, country string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `<office:document-styles %s><office:styles><style:default-style style:family="paragraph"><style:paragraph-properties fo:margin-bottom="0.2cm"/><style:text-properties fo:font-family="Calibri, Carlito, Arial, sans-serif" fo:font-size="11pt" fo:language="%s" fo:country="%s"/></style:default-style>`, odtSpaces, language, country)
+
 	style := func(name, paragraph, run string) {
 		fmt.Fprintf(&b, `<style:style style:name="%s" style:family="paragraph"><style:paragraph-properties %s/><style:text-properties %s/></style:style>`, name, paragraph, run)
 	}
+
 	style("Standard", "", "")
 	style("Title", "", `fo:font-size="18pt" fo:font-weight="bold"`)
 	style("Subtitle", "", `fo:color="#455a64"`)
+
 	for level, size := range []int{15, 13, 12, 11, 11, 11} {
 		style(fmt.Sprintf("Heading_20_%d", level+1), `fo:keep-with-next="always" fo:margin-top="0.5cm"`, fmt.Sprintf(`fo:font-size="%dpt" fo:font-weight="bold"`, size))
 	}
+
 	style("Caption", `fo:keep-with-next="always"`, `fo:font-style="italic"`)
 	style("Notice", `fo:border-left="2pt solid #a66300" fo:padding-left="0.3cm"`, "")
 	b.WriteString(`</office:styles><office:automatic-styles><style:page-layout style:name="A4"><style:page-layout-properties fo:page-width="21cm" fo:page-height="29.7cm" fo:margin="2cm"/></style:page-layout></office:automatic-styles>` +
 		`<office:master-styles><style:master-page style:name="Standard" style:page-layout-name="A4"/></office:master-styles></office:document-styles>`)
+
 	return b.String()
 }
 
@@ -76,6 +82,7 @@ func (x *odt) line(l Line) {
 		if strings.Contains(p.Href, "://") {
 			open, close = open+`<text:a xlink:type="simple" xlink:href="`+escapeXML(p.Href)+`">`, `</text:a>`+close
 		}
+
 		x.WriteString(open)
 		for i, words := range splitLines(p.isolated()) {
 			if i > 0 {
@@ -83,6 +90,7 @@ func (x *odt) line(l Line) {
 			}
 			x.WriteString(encodeSpaces(words))
 		}
+
 		x.WriteString(close)
 	}
 }
@@ -96,6 +104,7 @@ func encodeSpaces(words string) string {
 		}
 		b.WriteString(part)
 	}
+
 	return b.String()
 }
 
@@ -120,18 +129,21 @@ func (x *odt) blocks(blocks []Block) {
 			if b.List.Numbered {
 				style = "Numbers"
 			}
+
 			x.WriteString(`<text:list text:style-name="` + style + `">`)
 			for _, l := range b.List.Items {
 				x.WriteString(`<text:list-item>`)
 				x.para("Standard", l)
 				x.WriteString(`</text:list-item>`)
 			}
+
 			x.WriteString(`</text:list>`)
 		case b.Table != nil:
 			x.table(b.Table)
 		case b.Code != nil:
 			x.para("Standard", plain(b.Code.Text))
 		}
+
 		for _, f := range b.Facts {
 			for i, l := range f.Says {
 				if i == 0 {
@@ -147,7 +159,9 @@ func (x *odt) table(t *Table) {
 	if t.Caption != "" {
 		x.para("Caption", plain(t.Caption))
 	}
+
 	fmt.Fprintf(x, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, max(1, len(t.Columns)))
+
 	row := func(cells []Line) {
 		x.WriteString(`<table:table-row>`)
 		for _, c := range cells {
@@ -157,15 +171,19 @@ func (x *odt) table(t *Table) {
 		}
 		x.WriteString(`</table:table-row>`)
 	}
+
 	var heads []Line
 	for _, c := range t.Columns {
 		heads = append(heads, strong(c))
 	}
+
 	x.WriteString(`<table:table-header-rows>`)
 	row(heads)
 	x.WriteString(`</table:table-header-rows>`)
+
 	for _, cells := range t.Rows {
 		row(cells)
 	}
+
 	x.WriteString(`</table:table><text:p text:style-name="Standard"/>`)
 }

@@ -26,14 +26,17 @@ func pack(w io.Writer, entries []entry) error {
 		if e.name == "mimetype" {
 			method = zip.Store
 		}
+
 		f, err := z.CreateHeader(&zip.FileHeader{Name: e.name, Method: method})
 		if err != nil {
 			return err
 		}
+
 		if _, err := io.WriteString(f, e.text); err != nil {
 			return err
 		}
 	}
+
 	return z.Close()
 }
 

@@ -15,32 +15,39 @@ import (
 // parts checks that each part of an office file is valid XML, and returns the text of the document.
 func parts(t *testing.T, data []byte, document string) (words string, names []string) {
 	t.Helper()
+
 	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, f := range z.File {
 		names = append(names, f.Name)
 		r, err := f.Open()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		raw, err := io.ReadAll(r)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if f.Name == "mimetype" {
 			continue
 		}
+
 		d := xml.NewDecoder(bytes.NewReader(raw))
 		for {
 			token, err := d.Token()
 			if errors.Is(err, io.EOF) {
 				break
 			}
+
 			if err != nil {
 				t.Fatalf("%s: %v", f.Name, err)
 			}
+
 			switch x := token.(type) {
 			case xml.CharData:
 				if f.Name == document {
@@ -53,12 +60,14 @@ func parts(t *testing.T, data []byte, document string) (words string, names []st
 			}
 		}
 	}
+
 	return words, names
 }
 
 // Files for Word and LibreOffice contain the same words as the Markdown, and input stays text.
 func TestOfficeFilesEqualTheMarkdownMinutes(t *testing.T) {
 	t.Parallel()
+
 	in := meeting(t)
 	in.Session.Items[0].Title = `<w:p>&"Bilancio"` + "\x01\nseconda riga  due spazi"
 	d := pages.Minutes("it", in)
@@ -67,12 +76,14 @@ func TestOfficeFilesEqualTheMarkdownMinutes(t *testing.T) {
 		if err := write(&b, "it", d); err != nil {
 			t.Fatal(err)
 		}
+
 		got, names := parts(t, b.Bytes(), name)
 		for _, want := range []string{"Che cosa abbiamo deciso", `<w:p>&"Bilancio"`, "due spazi", "Prossimo incontro", "Quale ruolo hanno avuto i gruppi"} {
 			if !strings.Contains(strings.ReplaceAll(got, "  ", " "), want) {
 				t.Errorf("%s does not say %q", name, want)
 			}
 		}
+
 		if name == "content.xml" && names[0] != "mimetype" {
 			t.Errorf("an OpenDocument file begins with its kind, not with %s", names[0])
 		}

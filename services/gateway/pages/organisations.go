@@ -35,6 +35,7 @@ func ReadOrganisations(lang, text string) (all []questionnaire.Listed, says []st
 	for _, p := range problems[:min(len(problems), mostProblems)] {
 		says = append(says, l.say(listFaults[p.Fault], "row", n(p.Row+1), "name", p.Name, "found", p.Found))
 	}
+
 	if more := len(problems) - mostProblems; more > 0 {
 		says = append(says, l.say("page/list-more", "n", n(more)))
 	}
@@ -44,6 +45,7 @@ func ReadOrganisations(lang, text string) (all []questionnaire.Listed, says []st
 	if len(says) > 0 {
 		return nil, says
 	}
+
 	return all, nil
 }
 
@@ -54,11 +56,13 @@ func SharedAddresses(lang string, list []questionnaire.Listed) (says []string) {
 		address := strings.ToLower(o.Address)
 		names[address] = append(names[address], o.Name)
 	}
+
 	for _, address := range slices.Sorted(maps.Keys(names)) {
 		if address != "" && len(names[address]) > 1 {
 			says = append(says, Say(lang, "page/list-same-address", "names", strings.Join(names[address], ", ")))
 		}
 	}
+
 	return says
 }
 
@@ -73,12 +77,14 @@ func splitList(text string) (rows [][]string) {
 	case strings.Contains(text, "@"):
 		separator = ','
 	}
+
 	for line := range strings.Lines(text) {
 		r := csv.NewReader(strings.NewReader(strings.TrimRight(line, "\r\n")))
 		r.Comma, r.LazyQuotes, r.FieldsPerRecord = separator, true, -1
 		cells, _ := r.Read() // an empty line has no cells
 		rows = append(rows, cells)
 	}
+
 	return rows
 }
 
@@ -125,6 +131,7 @@ func SurveyProgress(lang string, q *apiv1.QuestionnaireView, mail *peoplev1.Invi
 	if !OfOrganisations(q) {
 		return nil
 	}
+
 	l, p := locale(lang), &Progress{}
 	var units []questionnaire.Unit
 	for _, r := range q.Recipients {
@@ -135,6 +142,7 @@ func SurveyProgress(lang string, q *apiv1.QuestionnaireView, mail *peoplev1.Invi
 			p.Waiting = append(p.Waiting, l.waiting(r, mail))
 		}
 	}
+
 	line := func(lines *[]ProgressLine, title string, in func(questionnaire.Unit) bool) {
 		c := questionnaire.CoverageOf(units, in)
 		one := ProgressLine{Area: title, Answered: l.share(uint64(c.Answered), uint64(c.Listed))}
@@ -145,22 +153,26 @@ func SurveyProgress(lang string, q *apiv1.QuestionnaireView, mail *peoplev1.Invi
 			*lines = append(*lines, one)
 		}
 	}
+
 	line(&p.Areas, l.say("page/ask-everywhere"), func(questionnaire.Unit) bool { return true })
 	for _, area := range surveyAreas.Areas {
 		line(&p.Areas, l.inLanguage(area.It, area.En), func(u questionnaire.Unit) bool {
 			return areaOf(u.Area) == area.Code
 		})
 	}
+
 	var regions []string
 	for _, u := range units {
 		if u.Area != "" && !slices.Contains(regions, u.Area) {
 			regions = append(regions, u.Area)
 		}
 	}
+
 	slices.Sort(regions)
 	for _, region := range regions {
 		line(&p.Regions, region, func(u questionnaire.Unit) bool { return u.Area == region })
 	}
+
 	if p.Open = q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN; p.Open {
 		var days []string
 		for _, at := range questionnaire.Reminders(q.OpenedAt.AsTime(), q.ClosesAt.AsTime()) {
@@ -172,6 +184,7 @@ func SurveyProgress(lang string, q *apiv1.QuestionnaireView, mail *peoplev1.Invi
 			p.Reminders = l.say("page/ask-reminders", "days", text)
 		}
 	}
+
 	return p
 }
 
@@ -181,11 +194,13 @@ func (l locale) waiting(r *apiv1.RecipientView, mail *peoplev1.InviteOrganisatio
 	if mail == nil || !mail.Mail {
 		return w
 	}
+
 	i := slices.IndexFunc(mail.Organisations, func(o *peoplev1.OrganisationMail) bool { return o.Respondent == r.Respondent })
 	if i < 0 {
 		w.Mail = l.say("page/mail-none")
 		return w
 	}
+
 	switch o := mail.Organisations[i]; {
 	case o.Wrong:
 		w.Mail, w.Wrong = l.say("page/mail-wrong", "address", o.Address), true
@@ -196,6 +211,7 @@ func (l locale) waiting(r *apiv1.RecipientView, mail *peoplev1.InviteOrganisatio
 	default:
 		w.Mail = l.say("page/mail-sent", "address", o.Address)
 	}
+
 	return w
 }
 
@@ -268,5 +284,6 @@ func MatchWorkspace(name string, departments []*apiv1.WorkspaceView) (id string)
 			id = cmp.Or(d.MergedInto, d.Id)
 		}
 	}
+
 	return id
 }

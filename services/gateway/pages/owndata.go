@@ -62,11 +62,13 @@ func (d OwnData) HTML(w io.Writer, lang string) error {
 	since := func(what string, at time.Time) ownLine {
 		return ownLine{Says: l.say("page/own-data-since", "what", what, "when", l.day(at))}
 	}
+
 	who := ownPart{Title: l.say("page/own-data-account"), Lines: []ownLine{{Says: l.say("page/own-data-name") + ": " + d.Account.GetName()}}}
 	devices, news := ownPart{Title: l.say("page/own-data-devices")}, ownPart{Title: l.say("page/own-data-news")}
 	for _, x := range d.Devices {
 		devices.Lines = append(devices.Lines, since(x.Kind, x.Since.AsTime()))
 	}
+
 	for _, x := range d.News {
 		what := x.Mail
 		if what == "" {
@@ -74,6 +76,7 @@ func (d OwnData) HTML(w io.Writer, lang string) error {
 		}
 		news.Lines = append(news.Lines, since(what, x.Since.AsTime()))
 	}
+
 	parts := []ownPart{who, devices, news}
 	for _, s := range d.Seats {
 		part := ownPart{Title: s.Record.Title}
@@ -82,6 +85,7 @@ func (d OwnData) HTML(w io.Writer, lang string) error {
 		}
 		parts = append(parts, part)
 	}
+
 	return ownDataPage.Execute(w, map[string]any{"Lang": lang, "Title": l.say("page/own-data"), "Made": l.say("page/own-data-made", "when", l.day(d.MadeAt)), "Parts": parts, "None": l.say("page/own-data-none")})
 }
 
@@ -91,6 +95,7 @@ func (l locale) ownEntry(e *apiv1.OfOneEntry, file OwnFile) ownLine {
 	if e.Kind != "initiative" && e.Title != "" {
 		says = append(says, l.say("page/own-data-in", "title", e.Title))
 	}
+
 	line := ownLine{Says: strings.Join(says, ", ")}
 	for _, t := range e.Texts {
 		switch {
@@ -103,6 +108,7 @@ func (l locale) ownEntry(e *apiv1.OfOneEntry, file OwnFile) ownLine {
 		}
 		line.Texts = append(line.Texts, t.Text)
 	}
+
 	if file.Type != "" {
 		// The type was detected from the content, and is never HTML.
 		url := template.URL("data:" + file.Type + ";base64," + base64.StdEncoding.EncodeToString(file.Content))
@@ -115,6 +121,7 @@ func (l locale) ownEntry(e *apiv1.OfOneEntry, file OwnFile) ownLine {
 			line.File = url
 		}
 	}
+
 	return line
 }
 
@@ -124,10 +131,12 @@ func (l locale) codes(e *apiv1.OfOneEntry) (all []string) {
 	if f == nil {
 		return nil
 	}
+
 	m := (&eventv1.Event{}).ProtoReflect().Mutable(f).Message()
 	if protojson.Unmarshal([]byte(e.Facts), m.Interface()) != nil {
 		return nil
 	}
+
 	fields := m.Descriptor().Fields()
 	for i := range fields.Len() {
 		if f := fields.Get(i); f.Enum() != nil && !f.IsList() && m.Has(f) {
@@ -136,6 +145,7 @@ func (l locale) codes(e *apiv1.OfOneEntry) (all []string) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -175,15 +185,19 @@ func OwnWords(lang string, groups []string, meetings map[string][]OwnMeeting) Do
 			if m.Added {
 				line = append(line, Piece{Text: l.say("page/own-words-added"), Href: page + "/documents"})
 			}
+
 			lines = append(lines, line)
 		}
+
 		if len(lines) > 0 {
 			doc.Blocks = append(doc.Blocks, section("group-"+n(i+1), ownWords(group), bullets(lines)))
 		}
 	}
+
 	if len(doc.Blocks) == 1 {
 		doc.Blocks = append(doc.Blocks, emptyNote(l.say("page/own-words-none")))
 	}
+
 	level(doc.Blocks, 2)
 	return doc
 }

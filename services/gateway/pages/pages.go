@@ -189,12 +189,14 @@ func absoluteLinks(base string, blocks []Block) []Block {
 		}
 		return l
 	}
+
 	lines := func(all []Line) (out []Line) {
 		for _, l := range all {
 			out = append(out, line(l))
 		}
 		return out
 	}
+
 	blocks = slices.Clone(blocks)
 	for i := range blocks {
 		b := &blocks[i]
@@ -219,11 +221,13 @@ func absoluteLinks(base string, blocks []Block) []Block {
 			}
 			b.Table = &t
 		}
+
 		b.Facts = slices.Clone(b.Facts)
 		for n := range b.Facts {
 			b.Facts[n].Says = lines(b.Facts[n].Says)
 		}
 	}
+
 	return blocks
 }
 

@@ -33,9 +33,11 @@ func recorded[M proto.Message](t *testing.T, name string, m M) M {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := protojson.Unmarshal(data, m); err != nil {
 		t.Fatal(err)
 	}
+
 	return m
 }
 
@@ -72,19 +74,23 @@ func markdown(t *testing.T, d pages.Doc) string {
 
 func golden(t *testing.T, name, got string) {
 	t.Helper()
+
 	name = "testdata/" + name
 	if *update {
 		if err := os.WriteFile(name, []byte(got), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got == string(want) {
 		return
 	}
+
 	g, w := strings.Split(got, "\n"), strings.Split(string(want), "\n")
 	for i := range min(len(g), len(w)) {
 		if g[i] != w[i] {
@@ -92,6 +98,7 @@ func golden(t *testing.T, name, got string) {
 			return
 		}
 	}
+
 	t.Errorf("%s has %d lines, got %d", name, len(w), len(g))
 }
 
@@ -114,15 +121,18 @@ func TestDecisionMatchesTheGoldenFile(t *testing.T) {
 
 func TestMinutesUseShortIDsForUnnamedPeople(t *testing.T) {
 	t.Parallel()
+
 	said := markdown(t, pages.Minutes("it", meeting(t)))
 	for _, name := range []string{"Bruno", "pseudonym-of"} {
 		if strings.Contains(said, name) {
 			t.Errorf("%s is in the minutes", name)
 		}
 	}
+
 	if !strings.Contains(said, "**u2** (Affermazione") || !strings.Contains(said, "Ada") {
 		t.Error("the short id of u2 or the name of u1 is missing")
 	}
+
 	in := meeting(t)
 	in.Initiative.MinutesWithoutNames = true
 	if strings.Contains(markdown(t, pages.Minutes("it", in)), "Ada") {
@@ -143,6 +153,7 @@ func TestMinutesOmitWordsWithoutConsent(t *testing.T) {
 // A public page contains nothing of a person: no name, no short id, no participant id, no words.
 func TestPublicPageNamesNobody(t *testing.T) {
 	t.Parallel()
+
 	in := recordedDecision(t)
 	in.Public = true
 	in.Decision.Charter.Rule.Chair, in.Decision.Charter.Rule.Veto = "pseudonym-of-dir", []string{"pseudonym-of-u2"}
@@ -152,11 +163,13 @@ func TestPublicPageNamesNobody(t *testing.T) {
 	in.Decision.Acts[0].Reason = "Un motivo con parole"
 	in.Decision.Charter.Ratification, in.Decision.Ratifier = eventv1.Ratification_RATIFICATION_MERIT, "La dottoressa Neri"
 	within := html(t, "it", pages.Decision("it", pages.DecisionInput{Workspace: in.Workspace, Initiative: in.Initiative, Decision: in.Decision}))
+
 	for _, words := range []string{"La dottoressa Neri", "Parole di prima", "Chiarito insieme"} {
 		if !strings.Contains(within, words) {
 			t.Errorf("who belongs to the group does not read %q", words)
 		}
 	}
+
 	for _, lang := range catalogue.Languages() {
 		page := html(t, lang, pages.Decision(lang, in))
 		for _, p := range in.Initiative.Participants {
@@ -166,11 +179,13 @@ func TestPublicPageNamesNobody(t *testing.T) {
 				}
 			}
 		}
+
 		for _, words := range []string{"Parole contestate", "Parole di prima", "Chiarito insieme", "Un motivo", "Neri", "dalle 9 alle 12", "Terzo incontro"} {
 			if strings.Contains(page, words) {
 				t.Errorf("%s: %q is on the page", lang, words)
 			}
 		}
+
 		if !strings.Contains(page, "Aprire il Centro diurno il sabato mattina") || !strings.Contains(page, pages.Say(lang, "page/users-strict")) {
 			t.Errorf("%s: the question or the role of the users is missing", lang)
 		}
@@ -193,11 +208,13 @@ func TestInputIsEscapedInHTML(t *testing.T) {
 // words. Input has its own element or line, or is isolated.
 func TestRightToLeftNamesAreIsolated(t *testing.T) {
 	t.Parallel()
+
 	m := meeting(t)
 	const name, words = "סרה\u202e", "שלום."
 	for _, p := range append(slices.Clone(m.Session.Seats), m.Initiative.Participants...) {
 		p.Name, p.Consents = name, nil
 	}
+
 	m.Session.Session.Title, m.Initiative.Initiative.Title = words, words
 	for _, i := range m.Session.Items {
 		i.Title = words
@@ -208,6 +225,7 @@ func TestRightToLeftNamesAreIsolated(t *testing.T) {
 			d.Question, d.Proposal = words, words
 		}
 	}
+
 	for _, lang := range catalogue.Languages() {
 		doc := pages.Minutes(lang, m)
 		for form, page := range map[string]string{"HTML": html(t, lang, doc), "Markdown": markdown(t, doc)} {
@@ -222,6 +240,7 @@ func TestRightToLeftNamesAreIsolated(t *testing.T) {
 					rest = after
 				}
 			}
+
 			if found < 20 || strings.Contains(page, "\u202e") {
 				t.Errorf("%s, %s: found %d times; a mark that turns: %v", lang, form, found, strings.Contains(page, "\u202e"))
 			}
@@ -251,6 +270,7 @@ func TestBallotsAreHiddenBeforeTheClose(t *testing.T) {
 
 func TestHeadingLevelsIncreaseByOne(t *testing.T) {
 	t.Parallel()
+
 	page := html(t, "it", pages.Minutes("it", meeting(t)))
 	last := 1
 	for _, part := range strings.Split(page, "<h")[1:] {
@@ -263,6 +283,7 @@ func TestHeadingLevelsIncreaseByOne(t *testing.T) {
 			last = level
 		}
 	}
+
 	ids := map[string]bool{}
 	for _, part := range strings.Split(page, ` id="`)[1:] {
 		id, _, _ := strings.Cut(part, `"`)
@@ -284,6 +305,7 @@ func ballot(d *apiv1.DecisionView, own ...*apiv1.OwnBallot) pages.BallotInput {
 
 func TestBallotNamesChoicesByTheRule(t *testing.T) {
 	t.Parallel()
+
 	d := &apiv1.DecisionView{Id: "i:s:d", Question: "Si?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}}
 	b := pages.BallotPage("it", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true}, &apiv1.OwnBallot{Participant: "b", Open: true, Choice: eventv1.Choice_CHOICE_AGAINST}))
 	if len(b.Slips) != 2 || b.Slips[0].Choices[1].Says != "Obiezione motivata" || b.Slips[0].Choices[1].Means == "" {
@@ -292,10 +314,12 @@ func TestBallotNamesChoicesByTheRule(t *testing.T) {
 	if b.Slips[1].Of != "Il voto di Bruno, per delega" || !b.Slips[1].Choices[1].Chosen || b.Slips[1].Now != "È registrato: Obiezione motivata." {
 		t.Errorf("the slip of the proxy: %+v", b.Slips[1])
 	}
+
 	d.Charter.Rule.Method = eventv1.Method_METHOD_MAJORITY
 	if b := pages.BallotPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true})); b.Slips[0].Choices[0].Says != "For" || b.Slips[0].Choices[0].Means != "" {
 		t.Errorf("%+v", b.Slips[0])
 	}
+
 	d.Phase = apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 	if b := pages.BallotPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a"})); b.Slips[0].Open || b.Slips[0].Now != "Voting is closed and this vote was not cast." {
 		t.Errorf("%+v", b.Slips[0])
@@ -330,14 +354,17 @@ func TestRecordedPageDistinguishesMissingBallots(t *testing.T) {
 
 func TestAFormSentTwiceIsOneCommand(t *testing.T) {
 	t.Parallel()
+
 	const form = "01980000-0000-7000-8000-000000000000"
 	one, ok := pages.CommandID(form, "a", "for")
 	again, _ := pages.CommandID(form, "a", "for")
 	other, _ := pages.CommandID(form, "a", "against")
+
 	proxy, _ := pages.CommandID(form, "b", "for")
 	if !ok || one != again || one == other || one == proxy || one[:19] != form[:19] {
 		t.Error(one, again, other, proxy)
 	}
+
 	for _, bad := range []string{"", "01980000-0000-4000-8000-000000000000", "01980000000070008000000000000000", "x"} {
 		if _, ok := pages.CommandID(bad, "a", "for"); ok {
 			t.Errorf("%q is taken", bad)
@@ -347,6 +374,7 @@ func TestAFormSentTwiceIsOneCommand(t *testing.T) {
 
 func TestTextsMatchAcrossLanguages(t *testing.T) {
 	t.Parallel()
+
 	it, en, easy := words(t, "it"), words(t, "en"), words(t, "it-x-facile")
 	for key := range it {
 		if en[key] == nil {
@@ -358,6 +386,7 @@ func TestTextsMatchAcrossLanguages(t *testing.T) {
 			}
 		}
 	}
+
 	for _, other := range []map[string][]string{en, easy} {
 		for key := range other {
 			if it[key] == nil {
@@ -370,12 +399,14 @@ func TestTextsMatchAcrossLanguages(t *testing.T) {
 // Every text that the pages use exists, and every text is used.
 func TestEveryTextExistsAndIsUsed(t *testing.T) {
 	t.Parallel()
+
 	var source strings.Builder
 	for _, pattern := range []string{"*.html", "../*.go", "../*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, name := range files {
 			if strings.HasSuffix(name, "_test.go") {
 				continue
@@ -387,6 +418,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 			source.Write(data)
 		}
 	}
+
 	it := words(t, "it")
 	for key := range it {
 		made := strings.HasPrefix(key, "page/month-") || strings.HasPrefix(key, "page/weekday-") ||
@@ -395,6 +427,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 			t.Errorf("nothing says %s", key)
 		}
 	}
+
 	for _, key := range used.FindAllStringSubmatch(source.String(), -1) {
 		if it[key[1]] == nil && !strings.HasSuffix(key[1], "-") {
 			t.Errorf("%s has no text", key[1])
@@ -419,6 +452,7 @@ func TestCalendar_NeedsADate(t *testing.T) {
 	if _, ok := pages.Calendar("w", &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "i:s"}}, "http://x/", time.Now()); ok {
 		t.Error("it is")
 	}
+
 	in := meeting(t).Session
 	in.Session.StartsAt = timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
 	if _, ok := pages.Calendar("w", in, "http://x/", time.Now()); !ok {
@@ -429,15 +463,18 @@ func TestCalendar_NeedsADate(t *testing.T) {
 // The minutes state for each ballot who entered it.
 func TestMinutesSayHowEachBallotCameIn(t *testing.T) {
 	t.Parallel()
+
 	in := recordedDecision(t)
 	in.Decision = proto.CloneOf(in.Decision)
 	in.Decision.Phase, in.Decision.Charter, in.Decision.Advice = apiv1.DecisionPhase_DECISION_PHASE_CLOSED, nil, nil
 	in.Decision.Electors, in.Decision.Ballots = nil, nil
+
 	for i, b := range []*eventv1.BallotCast{{Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_OWN}, {Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_CONFIRMED}, {Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED, EnteredBy: in.Initiative.Participants[0].Participant}} {
 		b.Participant, b.Choice = in.Initiative.Participants[i].Participant, eventv1.Choice_CHOICE_FOR
 		in.Decision.Electors = append(in.Decision.Electors, &eventv1.Elector{Participant: b.Participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE})
 		in.Decision.Ballots = append(in.Decision.Ballots, b)
 	}
+
 	page := html(t, "it", pages.Decision("it", in))
 	for _, want := range []string{pages.Say("it", "ballot_origin/own"), pages.Say("it", "ballot_origin/confirmed"), "Scritto da " + in.Initiative.Participants[0].Name} {
 		if want == "" || !strings.Contains(page, want) {
@@ -450,6 +487,7 @@ func TestMinutesSayHowEachBallotCameIn(t *testing.T) {
 // link. The full page and files contain all of them.
 func TestMinutesShortenLargeTables(t *testing.T) {
 	t.Parallel()
+
 	in := meeting(t)
 	d := in.Session.Items[0].Decisions[0]
 	for i := range 300 {
@@ -457,6 +495,7 @@ func TestMinutesShortenLargeTables(t *testing.T) {
 		in.Initiative.Participants = append(in.Initiative.Participants, &apiv1.ParticipantView{Participant: who, Name: fmt.Sprint("Persona ", i)})
 		d.Electors = append(d.Electors, &eventv1.Elector{Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
 	}
+
 	for _, short := range []bool{false, true} {
 		in.Short = short
 		page := html(t, "it", pages.Minutes("it", in))

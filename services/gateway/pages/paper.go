@@ -41,6 +41,7 @@ func PaperSlip(lang, code string, in BallotInput) Paper {
 	slip.Of, slip.Now = l.say(
 		"page/paper-slip", "who", newGroupPeople(l, in.Initiative.GetParticipants()).name(in.Me),
 	), l.say("page/paper-alone")
+
 	return Paper{Kind: l.say("page/ballot-page"), Title: d.Question, Problem: in.Problem, Code: code, Of: in.Workspace + " " + d.Id, Slip: &slip, Proposal: b.Proposal, Until: b.Until}
 }
 
@@ -98,11 +99,13 @@ func CodesPage(lang string, in CodesInput) Codes {
 	page := "/w/" + in.Workspace + "/d/" + d.Id
 	c := Codes{Title: d.Question, Problem: in.Problem, Links: Line{{Text: l.say("page/to-decision"), Href: page + "/page"}}, Command: in.Command(), Address: in.Address}
 	has := map[string]bool{}
+
 	for _, given := range d.PaperCodes {
 		if !given.Ended {
 			has[given.Participant] = true
 		}
 	}
+
 	c.Given = describeCodes(p, d)
 	c.May = in.Leads && d.Charter.GetBoxed() && (d.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !d.Stopped)
 	for _, who := range codeRecipients(in) {
@@ -111,6 +114,7 @@ func CodesPage(lang string, in CodesInput) Codes {
 			c.Slips = append(c.Slips, CodeSlip{Name: p.name(who), Code: groupByFour(code)})
 		}
 	}
+
 	return c
 }
 
@@ -120,6 +124,7 @@ func codeRecipients(in CodesInput) (all []string) {
 	if in.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED {
 		electors = in.Decision.PlannedElectors
 	}
+
 	for _, v := range in.Initiative.GetParticipants() {
 		votes := func(e *eventv1.Elector) bool {
 			return e.Participant == v.Participant && decision.Binding(e.Standing) && !e.Recused
@@ -128,6 +133,7 @@ func codeRecipients(in CodesInput) (all []string) {
 			all = append(all, v.Participant)
 		}
 	}
+
 	return all
 }
 

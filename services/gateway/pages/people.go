@@ -51,9 +51,11 @@ func (p people) name(id string) string {
 	case v.Name == "" || p.unnamed || p.refusedConsent(v, initiative.NameInMinutes):
 		return typed.Own(v.Ref)
 	}
+
 	if v.Namesake > 0 { // the same number as in the client
 		return typed.Own(v.Name) + " (" + n(v.Namesake) + ")"
 	}
+
 	return typed.Own(v.Name)
 }
 
@@ -98,6 +100,7 @@ func (p people) subject(j *apiv1.Judgement) string {
 	case group:
 		return p.constituency(of)
 	}
+
 	return j.Who
 }
 

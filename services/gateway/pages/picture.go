@@ -40,6 +40,7 @@ func draw(width int, parts ...Part) []byte {
 			}
 		}
 	}
+
 	var b bytes.Buffer
 	_ = png.Encode(&b, m) // writing to a buffer cannot fail
 	return b.Bytes()

@@ -19,10 +19,12 @@ func (c decisionPage) figures() disclosure.Figures {
 	if c.anonymous {
 		return export.Figures(c.d)
 	}
+
 	v, n := export.Count(c.d), 0
 	for _, of := range v.Voters {
 		n += of
 	}
+
 	return disclosure.Figures{Voters: &n, Sizes: v.Voters, Tally: &v.All, Parts: map[string]disclosure.Tally{}}
 }
 
@@ -35,6 +37,7 @@ func (c decisionPage) showsCondition(k int, x *apiv1.ConditionView) bool {
 	if !c.anonymous {
 		return true
 	}
+
 	rule, told := c.d.Charter.GetRule(), c.figures()
 	thresholds := Thresholds(rule)
 	size, of := told.Voters, told.Tally != nil
@@ -45,6 +48,7 @@ func (c decisionPage) showsCondition(k int, x *apiv1.ConditionView) bool {
 		}
 		size, of = &n, told.Parts != nil
 	}
+
 	asked := rule.GetMinMembersFor() > 0
 	switch {
 	case !of || k > thresholds || k == thresholds && !asked:
@@ -52,6 +56,7 @@ func (c decisionPage) showsCondition(k int, x *apiv1.ConditionView) bool {
 	case uint64(x.Base) == x.For+x.Against && k < thresholds: // the votes cast, which are disclosed
 		return true
 	}
+
 	return size != nil && !c.isSmall(*size-int(x.Base))
 }
 
@@ -82,6 +87,7 @@ func (c decisionPage) totalSize(joined string) *int {
 		}
 		n += size
 	}
+
 	return &n
 }
 
@@ -93,6 +99,7 @@ func PublicRoles(d *apiv1.DecisionView, roles []*apiv1.Judgement) (shown []*apiv
 		if j.Participant != "" {
 			continue
 		}
+
 		least := export.Thresholds(d).Current()
 		of, one := strings.CutPrefix(j.Who, "constituency:")
 		size := 0
@@ -103,6 +110,7 @@ func PublicRoles(d *apiv1.DecisionView, roles []*apiv1.Judgement) (shown []*apiv
 				size++
 			}
 		}
+
 		if !one {
 			least = 2
 		}
@@ -110,5 +118,6 @@ func PublicRoles(d *apiv1.DecisionView, roles []*apiv1.Judgement) (shown []*apiv
 			shown = append(shown, &apiv1.Judgement{Who: j.Who, Role: j.Role, Rule: j.Rule, Reason: j.Reason})
 		}
 	}
+
 	return shown
 }

@@ -30,6 +30,7 @@ func voted(by map[string][4]int) *apiv1.DecisionView {
 			}
 		}
 	}
+
 	d.Count = &apiv1.CountView{QuorumNeeded: 1, QuorumPresent: uint32(len(d.Ballots)), Quorate: true,
 		Conditions: []*apiv1.ConditionView{{For: d.Tally.For, Against: d.Tally.Against, Abstain: d.Tally.Abstain, Base: d.Tally.For + d.Tally.Against, Needed: 1, Passed: true}}}
 	return d
@@ -47,22 +48,27 @@ func publicText(t *testing.T, d *apiv1.DecisionView) string {
 
 func TestPublicPageShowsTheFiguresOfFeeds(t *testing.T) {
 	t.Parallel()
+
 	const withheld, tally = "the figures are not shown", "For "
 	few := publicText(t, voted(map[string][4]int{"user": {2, 1}}))
 	united := publicText(t, voted(map[string][4]int{"user": {6}, "professional": {6}}))
 	away := publicText(t, voted(map[string][4]int{"user": {4, 2, 0, 1}, "professional": {3, 3}}))
+
 	for name, got := range map[string]string{"three people voted": few, "all did the same": united} {
 		if strings.Contains(got, tally) || strings.Count(got, withheld) < 2 || strings.Contains(got, "for 2 of 3") || strings.Contains(got, "for 12 of 12") {
 			t.Errorf("%s:\n%s", name, got)
 		}
 	}
+
 	if !strings.Contains(away, tally) || strings.Contains(away, "| 7 |") || strings.Contains(away, "13") || strings.Contains(away, "12 people") {
 		t.Errorf("who stayed away can be counted:\n%s", away)
 	}
+
 	large := publicText(t, voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}}))
 	if strings.Contains(large, withheld) || !strings.Contains(large, tally) || !strings.Contains(large, "12 people") || !strings.Contains(large, "for 7 of 12") {
 		t.Errorf("nobody is to be protected here:\n%s", large)
 	}
+
 	for name, change := range map[string]func(*apiv1.DecisionView){
 		"voting is open":   func(d *apiv1.DecisionView) { d.Phase = apiv1.DecisionPhase_DECISION_PHASE_OPEN },
 		"it was corrected": func(d *apiv1.DecisionView) { d.Corrections = 1 },
@@ -79,6 +85,7 @@ func TestPublicPageShowsTheFiguresOfFeeds(t *testing.T) {
 // The page must hide what the feeds hide, because together they would reveal a small count.
 func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 	t.Parallel()
+
 	rapid.Check(t, func(t *rapid.T) {
 		by := map[string][4]int{}
 		sizes := map[string]int{}
@@ -88,21 +95,26 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 				sizes[code] = n
 			}
 		}
+
 		d := voted(by)
 		told := disclosure.Vote{Voters: sizes, All: export.Count(d).All, Parts: export.Count(d).Parts}.Figures(disclosure.People)
+
 		got := decisionPage{people: people{anonymous: true}, d: d}.figures()
 		if !maps.Equal(got.Sizes, told.Sizes) || (got.Tally == nil) != (told.Tally == nil) || (got.Voters == nil) != (told.Voters == nil) || !maps.Equal(got.Parts, told.Parts) {
 			t.Fatalf("%v: the page tells %+v, the feeds %+v", by, got, told)
 		}
+
 		total := 0
 		for _, n := range sizes {
 			total += n
 		}
+
 		for code, n := range got.Sizes {
 			if n < disclosure.People {
 				t.Fatalf("%d people of %s show", n, code)
 			}
 		}
+
 		if got.Voters != nil && len(sizes)-len(got.Sizes) == 1 {
 			t.Fatalf("%v: one size follows from the total %d", by, total)
 		}
@@ -130,14 +142,17 @@ func TestPublicPageHidesObjections(t *testing.T) {
 
 func TestPublicRoles_OmitSmallGroups(t *testing.T) {
 	t.Parallel()
+
 	d := &apiv1.DecisionView{}
 	for _, of := range []string{"user", "family", "director", "professional", "professional", "professional", "professional", "professional"} {
 		d.Electors = append(d.Electors, &eventv1.Elector{Constituency: of})
 	}
+
 	var all []*apiv1.Judgement
 	for _, who := range []string{usersStrict, usersBroad, "constituency:director", "constituency:professional"} {
 		all = append(all, &apiv1.Judgement{Who: who, Role: "none", Flags: []string{"outvoted"}})
 	}
+
 	all = append(all, &apiv1.Judgement{Who: "p1", Participant: "x"})
 	var shown []string
 	for _, j := range PublicRoles(d, all) {
@@ -146,6 +161,7 @@ func TestPublicRoles_OmitSmallGroups(t *testing.T) {
 			t.Error("a flag can tell how a group voted")
 		}
 	}
+
 	if !slices.Equal(shown, []string{usersBroad, "constituency:professional"}) {
 		t.Error(shown)
 	}
@@ -155,6 +171,7 @@ func TestMinutesApprovalCountsOnlyAttendees(t *testing.T) {
 	t.Parallel()
 	view := &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "i:s", Phase: apiv1.SessionPhase_SESSION_PHASE_CLOSED}, ApprovedBy: []string{"p1"},
 		Seats: []*apiv1.ParticipantView{{Participant: "p1", Present: true}, {Participant: "p2"}, {Participant: "p3", Absent: true}}}
+
 	var b strings.Builder
 	if err := Markdown(&b, Minutes("en", MinutesInput{Workspace: "w", Session: view})); err != nil {
 		t.Fatal(err)

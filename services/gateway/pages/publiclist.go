@@ -17,14 +17,17 @@ func Public(lang string, departments []*apiv1.WorkspaceView) Doc {
 	doc.Feed = "/public/feed.atom"
 	doc.Blocks = []Block{para(plain(l.say("page/open-public-what")))}
 	var lines []Line
+
 	for _, d := range departments {
 		lines = append(lines, Line{{Text: departmentName(d), Said: d.Name != "", Href: "/public/" + d.Id}, {Text: " – " + l.say("page/open-public-groups", "n", n(len(d.Initiatives)))}})
 	}
+
 	if len(lines) == 0 {
 		doc.Blocks = append(doc.Blocks, emptyNote(l.say("page/open-public-nothing")))
 	} else {
 		doc.Blocks = append(doc.Blocks, bullets(lines))
 	}
+
 	return doc
 }
 
@@ -37,10 +40,12 @@ func PublicDecisions(lang, base string, d *apiv1.WorkspaceView, initiatives []*a
 		{Text: l.say("page/feeds-program"), Href: "/feeds"},
 	}}
 	data := "/open-data/" + d.Id + "/download"
+
 	for _, i := range initiatives {
 		var lines []Line
 		closed := slices.DeleteFunc(slices.Clone(i.Decisions), func(x *apiv1.DecisionSummary) bool { return x.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED })
 		slices.SortStableFunc(closed, func(a, b *apiv1.DecisionSummary) int { return b.ClosedAt.AsTime().Compare(a.ClosedAt.AsTime()) })
+
 		for _, x := range closed {
 			text := typed.Own(x.Question)
 			if text == "" {
@@ -49,12 +54,15 @@ func PublicDecisions(lang, base string, d *apiv1.WorkspaceView, initiatives []*a
 			line := append(Line{{Text: text, Href: "/w/" + d.Id + "/d/" + x.Id + "/page"}, {Text: " – "}}, l.outcomeIn(x)...)
 			lines = append(lines, append(line, Piece{Text: ", " + l.date(x.ClosedAt)}))
 		}
+
 		of := []Block{bullets(lines)}
 		if len(lines) == 0 {
 			of = []Block{emptyNote(l.say("page/report-no-decisions"))}
 		}
+
 		doc.Blocks = append(doc.Blocks, section(i.GetInitiative().GetId(), ownWords(i.GetInitiative().GetTitle()), of...))
 	}
+
 	doc.Feed = "/public/" + d.Id + "/feed.atom"
 	doc.Blocks = append(
 		doc.Blocks, section("follow", plain(l.say("page/feeds")), publicFeedLinks(l, base, "/public/"+d.Id)...),
@@ -62,6 +70,7 @@ func PublicDecisions(lang, base string, d *apiv1.WorkspaceView, initiatives []*a
 	doc.Blocks = append(doc.Blocks, section("data", plain(l.say("page/open-public-data")), para(plain(l.say("page/open-public-data-what"))),
 		bullets([]Line{{{Text: l.say("page/open-public-data-zip"), Href: data}}, {{Text: l.say("page/open-public-data-votes"), Href: data + "?format=popolo"}}})))
 	level(doc.Blocks, 2)
+
 	return doc
 }
 

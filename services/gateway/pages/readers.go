@@ -59,20 +59,25 @@ func Readers(lang string, in ReadersInput) Doc {
 			}
 			lines, from = append(lines, append(line, Piece{Text: "."})), to
 		}
+
 		blocks := []Block{note(l.say("page/readers-may"))}
 		if !r.HasAccess {
 			blocks = []Block{note(l.say("page/readers-may-not"))}
 		}
+
 		if len(lines) == 0 {
 			blocks = append(blocks, emptyNote(l.say("page/readers-nothing")))
 		} else {
 			blocks = append(blocks, bullets(lines))
 		}
+
 		doc.Blocks = append(doc.Blocks, section("reader-"+n(i+1), ownWords(r.Name), blocks...))
 	}
+
 	if len(in.Readers) == 0 {
 		doc.Blocks = append(doc.Blocks, emptyNote(l.say("page/readers-none")))
 	}
+
 	doc.Blocks = append(doc.Blocks, note(l.say("page/readers-kept")))
 	level(doc.Blocks, 2)
 	return doc
@@ -100,10 +105,12 @@ func (in ReadersInput) describe(l locale, o Opened) Line {
 	case OpenedFile:
 		title = o.About
 	}
+
 	line := plain(l.say(accessTexts[o.Kind]))
 	if title != "" {
 		line = append(line, Piece{Text: " "}, Piece{Text: title, Said: href == "", Href: href})
 	}
+
 	return line
 }
 

@@ -15,6 +15,7 @@ func Record(lang string, w *apiv1.WorkspaceView, s *history.Standing) Doc {
 	doc := Doc{Kind: l.say("page/record"), Title: ownWords(DepartmentName(w))}
 	doc.Blocks = []Block{para(plain(l.say("page/record-size", "n", n(s.Size))))}
 	var lines []Line
+
 	for _, r := range s.Restores {
 		line := plain(l.say(
 			"page/record-copied", "entry", n(r.Sequence), "when", l.date(timestamppb.New(r.At)), "kept", n(r.Kept),
@@ -27,14 +28,17 @@ func Record(lang string, w *apiv1.WorkspaceView, s *history.Standing) Doc {
 		}
 		lines = append(lines, line)
 	}
+
 	if len(lines) == 0 {
 		doc.Blocks = append(doc.Blocks, note(l.say("page/record-whole")))
 	} else {
 		doc.Blocks = append(doc.Blocks, bullets(lines))
 	}
+
 	doc.Blocks = append(doc.Blocks, section("check", plain(l.say("page/record-check")),
 		para(plain(l.say("page/record-how"))),
 		para(Line{{Text: l.say("page/record-file"), Href: "/v1/workspaces/" + w.GetId() + "/export/history.txt"}})))
 	level(doc.Blocks, 2)
+
 	return doc
 }

@@ -18,10 +18,12 @@ func (c decisionPage) askedAgain() (all []Block) {
 	if again == nil || c.anonymous {
 		return nil
 	}
+
 	title := "page/again-same"
 	if again.Before != "" {
 		title = "page/again-changed"
 	}
+
 	all = append(all, notice(c.say(title)))
 	for _, o := range again.Objections {
 		l := plain(c.say("page/again-because", "who", c.name(o.By)))
@@ -30,12 +32,14 @@ func (c decisionPage) askedAgain() (all []Block) {
 		}
 		all = append(all, para(l))
 	}
+
 	if again.Removed != "" {
 		all = append(all, para(append(plain(c.say("page/again-before")+" "), ownWords(again.Removed)...)))
 	}
 	if again.Added != "" {
 		all = append(all, para(append(plain(c.say("page/again-now")+" "), ownWords(again.Added)...)))
 	}
+
 	return all
 }
 
@@ -46,6 +50,7 @@ func (c decisionPage) corrected() (all []Block) {
 			all = append(all, note(c.say("page/ballot-corrected", "day", c.date(x.At))))
 			continue
 		}
+
 		text := c.say("page/ballot-corrected", "day", c.date(x.At)) + " " + c.say("page/ballot-corrected-what",
 			"who", c.name(x.Participant),
 			"choice", c.ballotText(x.Choice, x.Selection), "counted", c.ballotText(x.Counted, x.CountedSelection))
@@ -56,6 +61,7 @@ func (c decisionPage) corrected() (all []Block) {
 			))),
 			note(c.say("page/ballot-corrected-agreed", "who", c.names(x.Agreed))))
 	}
+
 	return all
 }
 
@@ -77,9 +83,11 @@ func (c decisionPage) countText(o eventv1.Outcome, t *eventv1.Tally, winners []s
 		}
 		text += ": " + selectionText(c.locale, c.d, marks)
 	}
+
 	if t != nil {
 		text += ". " + c.say("page/tally", "for", n(t.For), "against", n(t.Against), "abstain", n(t.Abstain))
 	}
+
 	return text
 }
 
@@ -118,11 +126,13 @@ const maxHeadingLength = 160
 func decisionHeading(d *apiv1.DecisionView) string {
 	a := d.Amendments
 	replaced := len(a) > 0 && d.OpenedAt != nil && a[0].At.AsTime().After(d.OpenedAt.AsTime())
+
 	line := d.Proposal != "" && !strings.Contains(d.Proposal, "\n") &&
 		utf8.RuneCountInString(d.Proposal) <= maxHeadingLength
 	if replaced && line {
 		return d.Proposal
 	}
+
 	return d.Question
 }
 

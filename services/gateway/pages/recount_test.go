@@ -25,29 +25,35 @@ func saysAll(t *testing.T, what, page string, sentences ...string) {
 
 func TestCancelledVoteExplainsWhyAndLinksRepeat(t *testing.T) {
 	t.Parallel()
+
 	d := &apiv1.DecisionView{
 		Id: "i:s:d", Question: "Una panca?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CANCELLED,
 		CancelledBecause: "Domanda sbagliata.",
 	}
 	d.Electors = []*eventv1.Elector{{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE}}
+
 	in := ballot(d, &apiv1.OwnBallot{Participant: "a"})
 	if s := pages.BallotPage("it", in).Slips[0]; s.Now != "Il voto è stato annullato e non ha deciso nulla." {
 		t.Errorf("a person who may have voted reads %q", s.Now)
 	}
+
 	for _, again := range []string{"", "i:s:e"} {
 		in.Again = again
 		b, recorded := pages.BallotPage("it", in), markdown(t, pages.Recorded("it", in))
 		saysAll(t, "the ballot", b.Until, "Voto annullato: Domanda sbagliata.")
 		saysAll(t, "the page of what is recorded", recorded, "Voto annullato: Domanda sbagliata.")
+
 		if strings.Contains(recorded, "Il voto è registrato") {
 			t.Error("a page still says that the vote is recorded")
 		}
+
 		decision := html(
 			t, "it",
 			pages.Decision("it", pages.DecisionInput{
 				Workspace: "w", Decision: d, Initiative: in.Initiative, Me: "a", Again: again,
 			}),
 		)
+
 		saysAll(t, "the decision", decision, "Voto annullato: Domanda sbagliata.")
 		if strings.Contains(decision, "Nessun voto") {
 			t.Error("the decision says that nobody voted")
@@ -69,6 +75,7 @@ func TestRecordedPageShowsItsTime(t *testing.T) {
 
 func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 	t.Parallel()
+
 	d := &apiv1.DecisionView{Id: "i:s:d", Question: "Aperto fino alle sei?", Proposal: "Aperto fino alle due?",
 		Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, ConsentRound: 2,
 		OpenedAt:   &timestamppb.Timestamp{Seconds: 1},
@@ -77,14 +84,17 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 			Before: "Aperto fino alle sei?", Removed: "sei?", Added: "due?",
 			Objections: []*apiv1.ObjectionView{{By: "b", Reason: "Mancano le chiavi."}},
 		}}
+
 	in := ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true})
 	why := []string{
 		"Il testo è cambiato", "Bruno aveva un'obiezione.", "Mancano le chiavi.", "Prima c'era scritto:", "sei?",
 		"Adesso c'è scritto:", "due?",
 	}
+
 	if b := pages.BallotPage("it", in); b.Question != "Aperto fino alle due?" {
 		t.Errorf("the ballot still asks %q", b.Question)
 	}
+
 	d.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
 	var form bytes.Buffer
 	if err := (pages.Frame{Lang: "it", Here: &url.URL{
@@ -92,16 +102,19 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 	}}).Ballot(&form, pages.BallotPage("it", in)); err != nil {
 		t.Fatal(err)
 	}
+
 	if !strings.Contains(form.String(), `name="consent" value="2"`) || pages.ConsentRound("2") != 2 ||
 		pages.ConsentRound("yes") != 0 {
 		t.Errorf("the form does not state its round: %s", form.String())
 	}
+
 	said := ""
 	for _, l := range pages.BallotPage("it", in).Again {
 		for _, p := range l {
 			said += p.Text
 		}
 	}
+
 	saysAll(t, "the ballot", said, why...)
 	saysAll(t, "the decision", markdown(
 		t, pages.Decision("it", pages.DecisionInput{Workspace: "w", Decision: d, Initiative: in.Initiative, Me: "a"}),
@@ -120,6 +133,7 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 
 func TestCorrectedBallotIsAnonymousOnPublicPages(t *testing.T) {
 	t.Parallel()
+
 	corrected := []*apiv1.CorrectedBallotView{{Participant: "a", Counted: eventv1.Choice_CHOICE_AGAINST,
 		Choice: eventv1.Choice_CHOICE_FOR, Agreed: []string{"b"},
 		OutcomeBefore: eventv1.Outcome_OUTCOME_REJECTED, Outcome: eventv1.Outcome_OUTCOME_ADOPTED,
@@ -134,6 +148,7 @@ func TestCorrectedBallotIsAnonymousOnPublicPages(t *testing.T) {
 		"Conto di prima: Respinta. A favore 2, contro 3", "Conto giusto: Approvata. A favore 3, contro 2",
 		"Hanno confermato: Bruno.",
 	)
+
 	in.Public = true
 	if page := markdown(t, pages.Decision("it", in)); strings.Contains(page, "Ada") ||
 		strings.Contains(page, "Conto di prima") || !strings.Contains(page, "Un voto è stato corretto") {
@@ -143,11 +158,13 @@ func TestCorrectedBallotIsAnonymousOnPublicPages(t *testing.T) {
 
 func TestBallotClaimFormsWithoutJavaScript(t *testing.T) {
 	t.Parallel()
+
 	d := &apiv1.DecisionView{Id: "i:s:d", Question: "Una panca?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED,
 		Ballots: []*eventv1.BallotCast{{Participant: "a", Choice: eventv1.Choice_CHOICE_AGAINST}, {
 			Participant: "b", Choice: eventv1.Choice_CHOICE_FOR,
 		}}}
 	home := ballot(d).Initiative
+
 	asks := func(me string) (does []string) {
 		for _, f := range pages.DecisionActs("it", pages.FormReader{Workspace: "w", Me: me, Command: func() string {
 			return "id"
@@ -156,11 +173,13 @@ func TestBallotClaimFormsWithoutJavaScript(t *testing.T) {
 		}
 		return does
 	}
+
 	saysAll(t, "the form of the voter", strings.Join(asks("a"), ", "), "claim for", "claim abstain", "contest ")
 	d.OpenDisputes = []*apiv1.OpenDisputeView{{By: "a", Ballot: &apiv1.BallotClaimView{
 		Counted: eventv1.Choice_CHOICE_AGAINST, Choice: eventv1.Choice_CHOICE_FOR, Asked: []string{"b"},
 	}}}
 	saysAll(t, "the form of who was there", strings.Join(asks("b"), ", "), "claim-right a", "claim-wrong a")
+
 	if got := strings.Join(asks("a"), ", "); strings.Contains(got, "claim-right") {
 		t.Errorf("the voter confirms their own ballot: %s", got)
 	}

@@ -45,6 +45,7 @@ func Report(lang string, in ReportInput) Doc {
 	r := report{locale(lang), in}
 	doc := Doc{Kind: r.kind("page/report"), Title: ownWords(DepartmentName(in.Workspace))}
 	doc.Blocks = append(doc.Blocks, r.replaced()...)
+
 	doc.Blocks = append(doc.Blocks,
 		section("role", plain(r.say("page/report-role")), r.role()...),
 		r.actOn(countsIn(in.Findings), func(code string) string {
@@ -56,9 +57,11 @@ func Report(lang string, in ReportInput) Doc {
 		section("decisions", plain(r.say("page/report-decisions")), r.decisions()...),
 		section("method", plain(r.say("page/report-method")), r.method()...),
 	)
+
 	files := "/v1/workspaces/" + in.Workspace.GetId() + "/export/"
 	doc.Actions = Line{{Text: r.say("page/as-docx"), Href: "/v1/workspaces/" + in.Workspace.GetId() + "/report.docx" + in.Query}, {Text: r.say("page/report-as-xlsx"), Href: files + "tavolo.xlsx" + in.Query}, {Text: r.say("page/report-as-zip"), Href: files + "tavolo-data.zip" + in.Query}}
 	level(doc.Blocks, 2)
+
 	return doc
 }
 
@@ -78,6 +81,7 @@ func (r report) replaced() (all []Block) {
 		if x == nil || len(f.Decisions) == 0 {
 			continue
 		}
+
 		by := r.say("page/report-replaced-operator")
 		switch {
 		case x.By > 0:
@@ -85,6 +89,7 @@ func (r report) replaced() (all []Block) {
 		case x.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
 			by = r.say("page/report-replaced-import")
 		}
+
 		reason := r.say("page/report-replaced-no-reason")
 		switch {
 		case x.Reason != "":
@@ -92,6 +97,7 @@ func (r report) replaced() (all []Block) {
 		case !x.WithoutReason:
 			reason = r.say("page/report-replaced-why", "reason", r.say("page/inquiry-gone"))
 		}
+
 		for _, c := range x.Roles {
 			if c.Who == r.in.Who {
 				all = append(all, notice(r.say("page/report-replaced", "question", r.question(f.Decisions[0]),
@@ -100,6 +106,7 @@ func (r report) replaced() (all []Block) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -109,6 +116,7 @@ func (r report) chosen() string {
 	if c == nil {
 		return ""
 	}
+
 	var parts []string
 	if c.Initiative != "" {
 		parts = append(parts, c.Initiative)
@@ -118,11 +126,13 @@ func (r report) chosen() string {
 			}
 		}
 	}
+
 	for _, e := range []protoreflect.Enum{c.Scope, c.Area, c.Stage, c.Kind} {
 		if e.Number() != 0 {
 			parts = append(parts, r.label(e))
 		}
 	}
+
 	return strings.Join(parts, ", ")
 }
 
@@ -142,6 +152,7 @@ func (r report) period() string {
 	case to == "":
 		return r.say("page/report-since", "from", from)
 	}
+
 	return r.say("page/report-from-to", "from", from, "to", to)
 }
 
@@ -173,6 +184,7 @@ func (r report) role() []Block {
 	if !d.GetTooFew() {
 		first = para(Line{{Text: r.say(medianTexts[cmp.Or(d.GetRole(), "other")]), Strong: true}})
 	}
+
 	blocks := []Block{first}
 	if d.GetIncluded() > 0 {
 		counted := r.chart(bar("", r.parts(d)...))
@@ -182,9 +194,11 @@ func (r report) role() []Block {
 		}
 		blocks = append(blocks, counted)
 	}
+
 	if d.GetMissing() > 0 && d.GetLowest() != "" {
 		blocks = append(blocks, notice(r.say("page/report-missing", "n", n(d.Missing), "lowest", r.say("role/"+d.Lowest), "highest", r.say("role/"+d.Highest))))
 	}
+
 	return blocks
 }
 
@@ -196,12 +210,14 @@ func (r report) roleDetails() []Block {
 	if !d.GetTooFew() {
 		basis = strings.TrimSpace(r.frequent(d) + " " + basis)
 	}
+
 	blocks := []Block{para(plain(basis))}
 	if d.GetIncluded() > 0 {
 		t := &Table{Caption: r.say("page/report-role-caption"), Columns: []string{r.say("page/role"), r.say("page/report-n"), r.say("page/report-percent"), r.say("page/report-interval")}}
 		if d.GetMissing() > 0 {
 			t.Columns = append(t.Columns, r.say("page/report-possible"))
 		}
+
 		for _, s := range d.GetShares() {
 			row := []Line{
 				r.roleName(s.Role), plain(n(s.GetShare().GetN())), plain(r.percent(s.GetShare())),
@@ -212,11 +228,13 @@ func (r report) roleDetails() []Block {
 			}
 			t.Rows = append(t.Rows, row)
 		}
+
 		blocks = append(blocks, Block{Table: t}, facts(
 			Fact{r.say("page/report-best"), r.extreme(d.GetBest(), d.GetBestDecision())},
 			Fact{r.say("page/report-worst"), r.extreme(d.GetWorst(), d.GetWorstDecision())},
 		))
 	}
+
 	blocks = append(blocks, r.excluded(d)...)
 	return append(blocks, note(r.say("page/report-other-view", "view", r.view(otherUsers(r.in.Who)), "role", r.medianRole(r.in.Other), "n", n(r.in.Other.GetIncluded()))))
 }
@@ -232,14 +250,17 @@ func (r report) frequent(row *apiv1.LedgerRow) string {
 	if len(row.GetFrequent()) == 0 {
 		return ""
 	}
+
 	var roles []string
 	for _, code := range row.Frequent {
 		roles = append(roles, r.say("role/"+code))
 	}
+
 	key := "page/report-frequent"
 	if len(roles) > 1 {
 		key = "page/report-frequent-tied"
 	}
+
 	return r.say(key, "roles", strings.Join(roles, ", "), "n", n(row.Distribution[row.Frequent[0]]), "all", n(row.Included))
 }
 
@@ -306,9 +327,11 @@ func (r report) excluded(d *apiv1.LedgerRow) []Block {
 	for _, reason := range sorted(d.GetExcluded()) {
 		lines = append(lines, plain(n(d.Excluded[reason])+": "+r.say("reason/"+reason)))
 	}
+
 	if len(lines) == 0 {
 		return []Block{note(r.say("page/report-nothing-excluded"))}
 	}
+
 	return []Block{para(plain(r.say("page/report-excluded"))), bullets(lines)}
 }
 
@@ -324,10 +347,12 @@ func (r report) trend() []Block {
 	if len(r.in.Quarters) == 0 {
 		return []Block{emptyNote(r.say("page/report-no-decisions"))}
 	}
+
 	t := &Table{Caption: r.say("page/report-trend-caption"), Columns: []string{r.say("page/report-quarter"), r.say("page/report-n")}}
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, r.say("role/"+code))
 	}
+
 	t.Columns = append(t.Columns, r.say("page/report-median-short"))
 	var bars []Bar
 	for _, q := range r.in.Quarters {
@@ -337,12 +362,15 @@ func (r report) trend() []Block {
 		for _, code := range roleOrder {
 			row = append(row, plain(n(q.Distribution[code])))
 		}
+
 		median := r.medianRole(q)
 		if q.TooFew {
 			median = "–"
 		}
+
 		t.Rows = append(t.Rows, append(row, plain(median)))
 	}
+
 	return []Block{r.chart(bars...), {Table: t}, note(r.say("page/report-trend-what"))}
 }
 
@@ -371,33 +399,39 @@ func (r report) number(v float64, digits int) string {
 
 func (r report) strength() []Block {
 	f := r.in.Figures
+
 	over := func(value float64, digits int, decisions uint32) string {
 		if decisions == 0 {
 			return r.say("page/strength-nothing")
 		}
 		return r.say("page/strength-over", "value", r.number(value, digits), "n", n(decisions))
 	}
+
 	conditional := r.say("page/strength-needs-five", "n", n(f.GetConditionalSuccess().GetOf()))
 	if f.GetEnough() {
 		conditional = r.shareText(f.ConditionalSuccess) + ". " + r.say(
 			"page/strength-between", "interval", r.interval(f.ConditionalInterval),
 		)
 	}
+
 	voice := r.say("page/strength-nothing")
 	if f.GetVoice() > 0 || f != nil && f.Voice != nil {
 		voice = r.number(f.GetVoice(), 2)
 	}
+
 	middle := func(value float64, digits int, cases uint32) string {
 		if cases == 0 {
 			return r.say("page/strength-nothing")
 		}
 		return r.number(value, digits)
 	}
+
 	pivotal, margin := r.shareText(f.GetPivotal()), over(f.GetMedianMargin(), -1, f.GetWithMargin())
 	if f.GetBallotsWithheld() {
 		pivotal = r.say("page/strength-withheld")
 		margin = pivotal
 	}
+
 	t := &Table{Caption: r.say("page/strength-caption"), Columns: []string{r.say("page/strength-measure"), r.say("page/strength-value"), r.say("page/strength-what")}, Rows: [][]Line{
 		r.measure("page/strength-power", "page/strength-power-means", over(f.GetMedianPower()*100, 0, f.GetWithPower())),
 		r.measure("page/strength-pivotal", "page/strength-pivotal-means", pivotal),
@@ -413,6 +447,7 @@ func (r report) strength() []Block {
 		r.measure("page/strength-implemented", "page/strength-implemented-means", r.shareText(f.GetImplemented())),
 		r.measure("page/strength-delay", "page/strength-delay-means", middle(f.GetMedianDelay(), 1, f.GetWithDate())),
 	}}
+
 	return []Block{para(plain(r.say("page/strength-intro"))), {Table: t}}
 }
 
@@ -420,6 +455,7 @@ func (r report) findings() []Block {
 	if len(r.in.Findings) == 0 {
 		return []Block{emptyNote(r.say("page/report-no-findings"))}
 	}
+
 	blocks := []Block{para(plain(r.say("page/report-findings-what")))}
 	var codes []string
 	by := map[string][]*apiv1.FindingView{}
@@ -429,6 +465,7 @@ func (r report) findings() []Block {
 		}
 		by[f.Code] = append(by[f.Code], f)
 	}
+
 	for _, code := range codes {
 		var lines []Line
 		for _, f := range by[code] {
@@ -436,6 +473,7 @@ func (r report) findings() []Block {
 		}
 		blocks = append(blocks, section("finding-"+code, plain(r.say("finding/"+code)+" ("+strconv.Itoa(len(lines))+")"), bullets(lines)))
 	}
+
 	return blocks
 }
 
@@ -445,9 +483,11 @@ func (r report) findingLine(f *apiv1.FindingView) Line {
 	for _, d := range f.Decisions {
 		l = append(l, Piece{Text: " – "}, Piece{Text: r.question(d), Href: r.href(d)})
 	}
+
 	if len(f.Decisions) == 0 {
 		l = append(l, Piece{Text: " – " + r.say("page/report-in-initiative", "initiative", f.Initiative)})
 	}
+
 	return l
 }
 
@@ -455,6 +495,7 @@ func (r report) decisions() []Block {
 	if len(r.in.Decisions) == 0 {
 		return []Block{emptyNote(r.say("page/report-no-decisions"))}
 	}
+
 	t := &Table{Caption: r.say("page/report-decisions-caption"), Columns: []string{r.say("page/decision"), r.say("page/report-closed"), r.say("page/outcome"), r.say("page/role"), r.say("page/why")}}
 	for _, d := range r.in.Decisions {
 		id := d.Initiative + ":" + d.Session + ":" + d.Id
@@ -465,13 +506,16 @@ func (r report) decisions() []Block {
 				j = x
 			}
 		}
+
 		if j == nil {
 			row = append(row, plain("–"), plain(r.say("page/report-no-users")))
 		} else {
 			row = append(row, r.roleName(j.Role), plain(r.say("reason/"+j.Reason)))
 		}
+
 		t.Rows = append(t.Rows, row)
 	}
+
 	return []Block{{Table: t}}
 }
 
@@ -483,6 +527,7 @@ func (r report) basis() []Block {
 	for _, key := range []string{"page/report-method-role", "page/report-method-median", "page/report-method-interval", "page/report-method-limits"} {
 		lines = append(lines, plain(r.say(key)))
 	}
+
 	in := r.in
 	return []Block{bullets(lines), facts(
 		fact(r.say("page/report-region"), in.Workspace.GetRegion()), fact(r.say("page/report-period"), r.period()),

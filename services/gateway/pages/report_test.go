@@ -33,6 +33,7 @@ func sampleReport() pages.ReportInput {
 			Distribution: map[string]uint32{"decisive": 1, "consultative": 2}, Excluded: map[string]uint32{"no_decision": 1},
 			Shares: []*apiv1.LedgerShare{{Role: "decisive", Share: shareOf(1, 3, "33.3"), Interval: &apiv1.TableInterval{Low: "6.1", High: "79.2"}}}}
 	}
+
 	return pages.ReportInput{
 		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM <di prova>", Region: "Umbria"}, From: "2026-01-01", Query: "?from=2026-01-01", Who: "users:strict", Rules: "roles/1", AsOf: march,
 		Department: row("dsm"), Other: &apiv1.LedgerRow{Role: "other"}, Quarters: []*apiv1.LedgerRow{row("dsm/2026-Q1")},
@@ -61,6 +62,7 @@ func TestReportShowsChangedTextsAndMedianMargin(t *testing.T) {
 	whole := reportIn(t, "en", in)
 	in.Figures.MedianMargin = 1.5
 	half := reportIn(t, "en", in)
+
 	for html, wants := range map[string][]string{whole: {"Texts changed", "1 of 2 (50.0%)", ">2, over 3 decisions"}, half: {">1.5, over 3 decisions"}} {
 		for _, want := range wants {
 			if !strings.Contains(html, want) {
@@ -72,6 +74,7 @@ func TestReportShowsChangedTextsAndMedianMargin(t *testing.T) {
 
 func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
 	t.Parallel()
+
 	for _, lang := range catalogue.Languages() {
 		html := reportIn(t, lang, sampleReport())
 		for _, want := range []string{"DSM &lt;di prova&gt;", "Aprire &lt;il sabato&gt;?", `href="/w/dsm/d/csm:s:d1/page"`, `href="/w/dsm/d/csm:s:d2/page"`, "roles/1", "/v1/workspaces/dsm/export/tavolo.xlsx?from=2026-01-01"} {
@@ -79,21 +82,25 @@ func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
 				t.Errorf("%s: %q is missing", lang, want)
 			}
 		}
+
 		for _, wrong := range []string{"style=", "<script", "{{", "%!"} {
 			if strings.Contains(html, wrong) {
 				t.Errorf("%s: %q is on the page", lang, wrong)
 			}
 		}
+
 		if found := regexp.MustCompile(`>(page|role|reason|finding)/[a-z-]+<`).FindString(html); found != "" {
 			t.Errorf("%s: no words for %s", lang, found)
 		}
 	}
+
 	it := reportIn(t, "it", sampleReport())
 	for _, want := range []string{"33,3%", "6,1–79,2%", "1° trimestre 2026", "Servono 5 decisioni di questo tipo. Ce ne sono 2.", "62, in 2 decisioni"} {
 		if !strings.Contains(it, want) {
 			t.Errorf("%q is missing", want)
 		}
 	}
+
 	if !strings.Contains(reportIn(t, "en", sampleReport()), "33.3%") {
 		t.Error("an English number has a point")
 	}
@@ -105,9 +112,11 @@ func TestReportChartMatchesItsTable(t *testing.T) {
 	html := reportIn(t, "it", sampleReport())
 	widths := regexp.MustCompile(`class="role-(\w+)" x="(\d+)" width="(\d+)"`).FindAllStringSubmatch(html, -1)
 	var got []string
+
 	for _, w := range widths[:2] {
 		got = append(got, strings.Join(w[1:], " "))
 	}
+
 	if strings.Join(got, ", ") != "decisive 0 333, consultative 333 667" {
 		t.Errorf("%v", got)
 	}
@@ -116,17 +125,20 @@ func TestReportChartMatchesItsTable(t *testing.T) {
 // The median role and the most frequent one can differ. The headline states both, and the missing decisions.
 func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
 	t.Parallel()
+
 	in := sampleReport()
 	d := in.Department
 	d.Included, d.Distribution, d.Frequent = 6, map[string]uint32{"none": 3, "consultative": 1, "decisive": 2}, []string{"none"}
 	d.Missing, d.Lowest, d.Highest = 1, "none", "consultative"
 	d.Shares[0].Possible = &apiv1.TableInterval{Low: "28.6", High: "42.9"}
 	html := reportIn(t, "it", in)
+
 	for _, want := range []string{"Almeno consultivo in metà delle decisioni o più.", "Più spesso: Nessuno, in 3 decisioni su 6.", "Manca 1 decisione", "da «Nessuno» a «Consultivo»", "28,6–42,9%"} {
 		if !strings.Contains(html, want) {
 			t.Errorf("%q is missing", want)
 		}
 	}
+
 	d.Distribution, d.Frequent = map[string]uint32{"none": 3, "decisive": 3}, []string{"decisive", "none"}
 	if html := reportIn(t, "en", in); !strings.Contains(html, "Decisive, None, each in 3 of 6 decisions") {
 		t.Error("two roles were equally frequent")
@@ -157,6 +169,7 @@ func TestReportWithoutDecisionsSaysSo(t *testing.T) {
 			t.Errorf("%q is missing", want)
 		}
 	}
+
 	if strings.Contains(html, "<rect class=\"role-decisive\" x=") {
 		t.Error("a picture of nothing")
 	}
@@ -165,19 +178,23 @@ func TestReportWithoutDecisionsSaysSo(t *testing.T) {
 // The report for a word processor contains the charts with alternative texts, and absolute links.
 func TestReportForWordContainsItsCharts(t *testing.T) {
 	t.Parallel()
+
 	row := &apiv1.LedgerRow{Role: "consultative", Included: 4, Distribution: map[string]uint32{"consultative": 3, "decisive": 1}, Frequent: []string{"consultative"}}
 	quarter := proto.CloneOf(row)
 	quarter.Key = "dsm/2026-Q1"
 	in := pages.ReportInput{Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM"}, Who: "users:strict", Department: row, Other: row, Quarters: []*apiv1.LedgerRow{quarter},
 		Decisions: []*apiv1.DecisionRoles{{Initiative: "orari", Session: "s", Id: "d", Question: "Apriamo il sabato?"}}}
+
 	var b bytes.Buffer
 	if err := pages.DOCX(&b, "it", pages.Report("it", in).From("https://tavolo.example.org")); err != nil {
 		t.Fatal(err)
 	}
+
 	z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	pictures := 0
 	read := map[string]string{}
 	for _, f := range z.File {
@@ -185,10 +202,12 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		data, err := io.ReadAll(r)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if read[f.Name] = string(data); strings.HasSuffix(f.Name, ".png") {
 			if _, err := png.Decode(bytes.NewReader(data)); err != nil {
 				t.Errorf("%s: %v", f.Name, err)
@@ -196,6 +215,7 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 			pictures++
 		}
 	}
+
 	if want := 2 + 2*4; pictures != want { // a bar for the period and one for the quarter, each with a key of four
 		t.Errorf("%d pictures, want %d", pictures, want)
 	}

@@ -62,6 +62,7 @@ func Data(lang string, in DataInput) Doc {
 		Kind: l.say("page/data"), Title: ownWords(DepartmentName(in.Workspace)),
 		Blocks: []Block{para(plain(l.say("page/data-what")))},
 	}
+
 	for _, r := range in.Retention.GetRules() {
 		blocks := []Block{para(plain(l.rule(r)))}
 		if r.Basis != "" {
@@ -70,6 +71,7 @@ func Data(lang string, in DataInput) Doc {
 		if r.Gone > 0 {
 			blocks = append(blocks, note(l.say("page/data-gone", "n", n(r.Gone), "when", l.date(r.GoneAt))))
 		}
+
 		if in.CanChange {
 			line := plain(l.say("page/data-change") + " ")
 			for _, months := range retentionMonths {
@@ -79,8 +81,10 @@ func Data(lang string, in DataInput) Doc {
 			}
 			blocks = append(blocks, para(line[:len(line)-1]))
 		}
+
 		doc.Blocks = append(doc.Blocks, section(DataCode(r.Data), plain(l.label(r.Data)), blocks...))
 	}
+
 	doc.Blocks = append(doc.Blocks, in.smallCells(l), section("looked", plain(l.say("page/looked")), in.looked(l)...),
 		para(Line{{Text: l.say("page/record-link"), Href: "/w/" + in.Workspace.GetId() + "/record"}}))
 	if in.CanChange {
@@ -90,6 +94,7 @@ func Data(lang string, in DataInput) Doc {
 			Text: l.say("page/tokens-link"), Href: "/w/" + in.Workspace.GetId() + "/tokens",
 		}}))
 	}
+
 	level(doc.Blocks, 2)
 	return doc
 }
@@ -112,19 +117,23 @@ func DataActs(lang string, reader FormReader, in DataInput) FormPage {
 		Kind: doc.Kind, Title: DepartmentName(in.Workspace), Problem: reader.Problem, Blocks: doc.Blocks[:1],
 		After: doc.Blocks[1:],
 	}
+
 	undecided, suggested := in.Undecided(), workspace.Suggested()
 	if len(undecided) == 0 {
 		return page
 	}
+
 	var periods []string
 	for _, r := range in.Retention.GetRules() {
 		if slices.Contains(undecided, DataCode(r.Data)) {
 			periods = append(periods, l.label(r.Data)+": "+l.period(suggested.For(r.Data)))
 		}
 	}
+
 	f := reader.form(l, DoRetainSuggested, strings.Join(undecided, " "), "", "")
 	f.Says = l.say("page/data-suggested-what", "periods", strings.Join(periods, "; "), "basis", suggested.Basis)
 	page.Forms = []Form{f}
+
 	return page
 }
 
@@ -143,11 +152,13 @@ func (in DataInput) looked(l locale) []Block {
 		}
 		lines = append(lines, line)
 	}
+
 	if len(lines) == 0 {
 		blocks = append(blocks, emptyNote(l.say("page/looked-none")))
 	} else {
 		blocks = append(blocks, bullets(lines))
 	}
+
 	return append(blocks, note(l.say("page/looked-kept")), note(l.say("page/looked-shell")))
 }
 
@@ -169,6 +180,7 @@ func (l locale) firstDeletion(r *apiv1.RetentionRule) string {
 	case r.Data == eventv1.PersonalData_PERSONAL_DATA_PEOPLE:
 		return l.say("page/data-due-people", "n", n(r.Due), "when", when)
 	}
+
 	return l.say("page/data-due", "n", n(r.Due), "when", when)
 }
 
@@ -191,12 +203,14 @@ func RetentionActs(
 	page := FormPage{Kind: l.say("page/data"), Title: l.label(data), Problem: in.Problem, Links: Line{{
 		Text: l.say("page/data-all"), Href: "/w/" + in.Workspace + "/data",
 	}}}
+
 	if at := slices.IndexFunc(view.GetRules(), func(r *apiv1.RetentionRule) bool { return r.Data == data }); at >= 0 {
 		page.Says = append(page.Says, l.say("page/data-now")+" "+l.rule(view.Rules[at]))
 		if view.Rules[at].Months == months {
 			return page
 		}
 	}
+
 	f := in.form(l, DoRetain, DataCode(data)+" "+n(months), "", "", "time", l.period(months))
 	if months == 0 {
 		f.Says = l.say("page/data-no-more")
@@ -205,6 +219,7 @@ func RetentionActs(
 			retentionEffects[data], "time", l.period(months),
 		) + " " + l.firstDeletion(view.GetTried()) + " " + l.say("page/data-told")
 	}
+
 	page.Forms = []Form{f}
 	return page
 }

@@ -92,9 +92,11 @@ func NewRights(lang string, in RightsInput) Rights {
 		RightsInput: in, Title: DepartmentName(in.Workspace),
 		LastDay: in.Now.AddDate(RightsDefaultYears, 0, 0).In(rome).Format(time.DateOnly),
 	}
+
 	if in.Link != "" {
 		page.Code = []Block{{Code: &Code{ID: "link", Text: in.Link, Copy: l.say("page/copy"), Copied: l.say("page/copied")}}}
 	}
+
 	soon := 0
 	groups := map[string][]RightLine{}
 	for _, r := range in.Rights {
@@ -107,20 +109,24 @@ func NewRights(lang string, in RightsInput) Rights {
 		}
 		groups[kind] = append(groups[kind], in.person(l, r))
 	}
+
 	for _, t := range in.Tokens {
 		if t.WithdrawnAt == nil && t.ExpiresAt.AsTime().After(in.Now) {
 			groups["programs"] = append(groups["programs"], in.program(l, t))
 		}
 	}
+
 	for _, i := range in.Invitations {
 		groups["invitations"] = append(groups["invitations"], RightLine{
 			Name: l.say(rightTitle(rightKinds[i.Grant])), Do: DoRevoke, Button: l.say("page/right-revoke"), Who: i.Id,
 			Facts: []string{l.say("page/token-until", "when", l.date(i.ExpiresAt)), l.say("page/right-came", "n", n(i.Used))},
 		})
 	}
+
 	if soon > 0 {
 		page.Soon = l.say("page/rights-soon", "n", n(soon))
 	}
+
 	for _, of := range rightGroups {
 		if len(groups[of.id]) == 0 && of.rare {
 			continue
@@ -131,6 +137,7 @@ func NewRights(lang string, in RightsInput) Rights {
 		}
 		page.Groups = append(page.Groups, g)
 	}
+
 	return page
 }
 
@@ -166,6 +173,7 @@ func (in RightsInput) person(l locale, r *apiv1.RightView) RightLine {
 	if r.UsedOn != "" {
 		used = l.say("page/token-used", "when", l.due(r.UsedOn))
 	}
+
 	if r.Initiative != "" {
 		line.Of, line.Who, line.Facts = r.Initiative, r.Account+" "+r.Initiative, []string{used}
 		for _, i := range in.Workspace.GetInitiatives() {
@@ -175,14 +183,17 @@ func (in RightsInput) person(l locale, r *apiv1.RightView) RightLine {
 		}
 		return line
 	}
+
 	if r.Everywhere {
 		line.Do, line.Facts, line.Note = "", []string{used}, l.say("page/right-everywhere")
 		return line
 	}
+
 	until, left := l.say("page/right-endless"), r.EndsAt.AsTime().Sub(in.Now)
 	if r.EndsAt != nil {
 		until = l.say("page/token-until", "when", l.date(r.EndsAt))
 	}
+
 	line.Facts = []string{until, used}
 	switch {
 	case r.EndsAt != nil && left <= 0:
@@ -192,9 +203,11 @@ func (in RightsInput) person(l locale, r *apiv1.RightView) RightLine {
 	case r.EndsAt != nil && left <= endsSoon:
 		line.Note = l.say("page/right-soon")
 	}
+
 	if r.Account != in.Me {
 		line.LastDay = in.Now.AddDate(RightsDefaultYears, 0, 0).In(rome).Format(time.DateOnly)
 	}
+
 	return line
 }
 
@@ -203,6 +216,7 @@ func (in RightsInput) program(l locale, t *apiv1.TokenView) RightLine {
 	if t.UsedAt != nil {
 		used = l.say("page/token-used", "when", l.date(t.UsedAt))
 	}
+
 	return RightLine{
 		Name: t.Name, Do: DoWithdrawToken, Button: l.say("page/token-withdraw"), Who: t.Id,
 		Facts: []string{l.label(t.Right) + ".", l.say("page/token-until", "when", l.date(t.ExpiresAt)), used},

@@ -28,9 +28,11 @@ func mergeSmall(all []*apiv1.SideView) (sides []side) {
 			sides = append(sides, side{[]string{s.Constituency}, s.People})
 		}
 	}
+
 	if len(small.codes) == 0 {
 		return sides
 	}
+
 	if (small.people <= identifyingSize || len(small.codes) == 1) && len(sides) > 0 {
 		least := 0
 		for i := range sides {
@@ -41,6 +43,7 @@ func mergeSmall(all []*apiv1.SideView) (sides []side) {
 		sides[least].codes, sides[least].people = append(sides[least].codes, small.codes...), sides[least].people+small.people
 		return sides
 	}
+
 	return append(sides, small)
 }
 

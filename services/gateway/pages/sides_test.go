@@ -10,6 +10,7 @@ import (
 // Documents that leave the group merge sides of one or two people with another (ownership.md, 6).
 func TestASideOfOneOrTwoPeopleStandsWithAnother(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		sides map[string]uint32
 		order []string

@@ -27,6 +27,7 @@ func (in DataInput) smallCells(l locale) Block {
 		}
 		blocks = append(blocks, para(line[:len(line)-1]))
 	}
+
 	return section(DoSmallCells, plain(l.say("page/small")), blocks...)
 }
 
@@ -36,13 +37,16 @@ func SmallCellsActs(lang string, in FormReader, of *apiv1.WorkspaceView, thresho
 	page := FormPage{Kind: l.say("page/data"), Title: l.say("page/small"), Problem: in.Problem,
 		Links: Line{{Text: l.say("page/data-all"), Href: "/w/" + in.Workspace + "/data"}},
 		Says:  []string{l.say("page/small-what", "n", n(current))}}
+
 	if threshold == current {
 		return page
 	}
+
 	f := in.form(l, DoSmallCells, n(threshold), "", "", "n", n(threshold))
 	if f.Says = l.say("page/small-higher"); threshold < current {
 		f.Says = l.say("page/small-lower")
 	}
+
 	page.Forms = []Form{f}
 	return page
 }

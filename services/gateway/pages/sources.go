@@ -21,20 +21,24 @@ func (m sessionPage) sources(item *apiv1.ItemView) (all []Block) {
 	for _, q := range m.in.Sources {
 		linked := q.Item == item.Id ||
 			slices.ContainsFunc(item.Sources, func(s *apiv1.ItemSource) bool { return s.Questionnaire == q.Id })
+
 		later := func(at *timestamppb.Timestamp) bool { return end != nil && at.AsTime().After(end.AsTime()) }
 		if !linked || q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || later(q.ClosesAt) {
 			continue
 		}
+
 		state := m.say("page/ask-answered", "n", n(q.Answered))
 		if end == nil {
 			state = strings.Join(m.questionnaireState(q), " ")
 		}
+
 		title := Piece{Text: q.Title, Said: true, Href: QuestionnaireAddress(m.in.Workspace, q.Id)}
 		all = append(all, para(append(plain(m.say("page/ask-source")+" "), title, Piece{Text: " – " + state})))
 		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 			all = append(all, m.sourceResult(q, !later(q.Reply.GetAt()))...)
 		}
 	}
+
 	for _, s := range item.Sources {
 		line := plain(m.say("page/ask-source") + " ")
 		switch q := s.Stated; {
@@ -48,6 +52,7 @@ func (m sessionPage) sources(item *apiv1.ItemView) (all []Block) {
 			all = append(all, para(append(line, m.sourceName(s, sourceAddress(m.in.Workspace, s))...)))
 		}
 	}
+
 	return all
 }
 
@@ -59,13 +64,16 @@ func (l locale) sourceResult(q *apiv1.QuestionnaireView, withReply bool) (all []
 			results = append(results, append(ownWords(x.Text), l.mostChosen(x)...))
 		}
 	}
+
 	if len(results) > 0 {
 		all = append(all, bullets(results))
 	}
+
 	if r := q.Reply; r != nil && withReply {
 		reply := plain(l.say("page/ask-reply") + ": " + l.label(r.Reply) + " ")
 		all = append(all, para(append(reply, Piece{Text: r.Text, Said: true})))
 	}
+
 	return all
 }
 
@@ -78,15 +86,18 @@ func (l locale) mostChosen(x *apiv1.QuestionView) Line {
 	case x.Answered == 0 && len(x.Constituencies) > 0:
 		return plain(" – " + l.say("page/ask-only-constituencies"))
 	}
+
 	if x.Answered < disclosure.People { // 0 if the result is not released
 		return plain(" – " + l.say("page/ask-too-few"))
 	}
+
 	most, chosen := uint32(0), Line(nil)
 	for _, o := range x.Options {
 		people := o.People
 		if o.AlmostAll || o.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
 			people = x.Answered
 		}
+
 		switch {
 		case people == 0 || people < most:
 			continue
@@ -95,15 +106,19 @@ func (l locale) mostChosen(x *apiv1.QuestionView) Line {
 		default:
 			chosen = append(chosen, Piece{Text: ", "})
 		}
+
 		chosen = append(chosen, Piece{Text: l.optionText(x.Kind, o), Said: true})
 	}
+
 	if len(chosen) == 0 { // texts, or no option that several people chose
 		return plain(" – " + l.say("page/ask-answered", "n", n(x.Answered)))
 	}
+
 	says := append(plain(" – "+l.say("page/ask-most-chosen")+" "), chosen...)
 	if most >= disclosure.People && x.Answered >= disclosure.People+most {
 		says = append(says, Piece{Text: " (" + l.say("page/ask-people", "n", n(most), "all", n(x.Answered)) + ")"})
 	}
+
 	return says
 }
 
@@ -114,6 +129,7 @@ func (l locale) sourceName(s *apiv1.ItemSource, href string) Line {
 	if s.FocusGroup {
 		kind = l.label(eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP)
 	}
+
 	title := Piece{Text: s.Title, Said: true, Href: href}
 	switch {
 	case s.Title == "":
@@ -121,6 +137,7 @@ func (l locale) sourceName(s *apiv1.ItemSource, href string) Line {
 	case s.FocusGroup:
 		return Line{{Text: kind + ", "}, title}
 	}
+
 	return Line{title}
 }
 
@@ -159,8 +176,10 @@ func (c decisionPage) sources(workspace string) []Block {
 		name := c.sourceName(s, sourceAddress(workspace, s))
 		lines = append(lines, append(name, Piece{Text: " – " + c.respondents(s, s.Answered, s.Asked)}))
 	}
+
 	if len(lines) == 0 {
 		return nil
 	}
+
 	return []Block{section("sources", plain(c.say("page/ask-sources")), note(c.say("page/ask-sources-count")), bullets(lines))}
 }

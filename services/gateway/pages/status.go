@@ -15,6 +15,7 @@ func Status(lang string, s upkeep.State) Doc {
 	doc := Doc{Kind: "Tavolo", Title: plain(l.say("page/status")), Blocks: []Block{note(l.say("page/status-what"))}}
 	var todo []Block
 	var rest []Fact
+
 	for _, m := range s.Matters() {
 		of, says := l.say(topicTitles[m.Of]), l.statusText(m)
 		if m.Todo {
@@ -23,11 +24,13 @@ func Status(lang string, s upkeep.State) Doc {
 			rest = append(rest, Fact{of, []Line{commands(says)}})
 		}
 	}
+
 	if len(todo) > 0 {
 		doc.Blocks = append(doc.Blocks, section("todo", plain(l.say("page/status-todo", "n", n(len(todo)))), todo...), section("rest", plain(l.say("page/status-rest")), facts(rest...)))
 	} else {
 		doc.Blocks = append(doc.Blocks, section("rest", plain(l.say("page/status-fine")), facts(rest...)))
 	}
+
 	level(doc.Blocks, 2)
 	return doc
 }

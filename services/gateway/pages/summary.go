@@ -36,6 +36,7 @@ func (m sessionPage) decisions() []Block {
 			if !hasResult(d) {
 				continue
 			}
+
 			l := append(append(subjectOf(d), Piece{Text: " – "}), decisionPage{people: m.people, d: d}.result()...)
 			l = append(l, Piece{Text: "."})
 			if d.Contested { // the role is withheld until the dispute is settled
@@ -43,12 +44,15 @@ func (m sessionPage) decisions() []Block {
 			} else if role := m.usersRole(d); role != "" {
 				l = append(l, Piece{Text: " " + role})
 			}
+
 			lines = append(lines, l)
 		}
 	}
+
 	if len(lines) == 0 {
 		return []Block{emptyNote(m.say("page/nothing-decided"))}
 	}
+
 	return []Block{bullets(lines)}
 }
 
@@ -65,6 +69,7 @@ func (l locale) whyOutcome(d *apiv1.DecisionView) string {
 	if why != "" {
 		why = ". " + why
 	}
+
 	return l.say("outcome_reason/second_call") + why
 }
 
@@ -90,6 +95,7 @@ func (m sessionPage) usersRole(d *apiv1.DecisionView) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -100,10 +106,12 @@ func (m sessionPage) tasks() []Block {
 		if t.End == eventv1.TaskEnd_TASK_END_DROPPED || t.Text == "" {
 			continue
 		}
+
 		who := m.say("page/task-nobody")
 		if t.Participant != "" {
 			who = m.taskOwner(t.Participant)
 		}
+
 		l := append(strong(who), Piece{Text: ": "}, Piece{Text: t.Text, Said: true})
 		if t.Due != "" {
 			l = append(l, Piece{Text: " – " + m.say("page/task-due", "day", m.due(t.Due))})
@@ -111,14 +119,17 @@ func (m sessionPage) tasks() []Block {
 		if t.End == eventv1.TaskEnd_TASK_END_DONE {
 			l = append(l, Piece{Text: " – " + m.label(t.End)})
 		}
+
 		lines = append(lines, l)
 	}
+
 	switch {
 	case len(lines) > 0:
 		return []Block{section("tasks", plain(m.say("page/tasks")), bullets(lines))}
 	case m.in.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_PREPARED:
 		return nil
 	}
+
 	return []Block{section("tasks", plain(m.say("page/tasks")), emptyNote(m.say("page/no-tasks")))}
 }
 
@@ -142,6 +153,7 @@ func (m sessionPage) withoutNotes(i *apiv1.ItemView) string {
 	case s.GetSession().GetClosedAt() != nil && slices.ContainsFunc(s.GetItems(), reached):
 		return m.say("page/not-reached")
 	}
+
 	return m.say("page/nothing-written")
 }
 
@@ -151,6 +163,7 @@ func (m sessionPage) open() (lines []Line) {
 		if len(i.Decisions) == 0 && len(i.Contributions) == 0 && i.EarlierContributions == 0 && i.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
 			lines = append(lines, append(ownWords(i.Title), Piece{Text: " – " + m.withoutNotes(i)}))
 		}
+
 		for _, d := range i.Decisions {
 			if hasResult(d) || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK || slices.ContainsFunc(i.Decisions,
 				func(x *apiv1.DecisionView) bool {
@@ -158,6 +171,7 @@ func (m sessionPage) open() (lines []Line) {
 				}) {
 				continue
 			}
+
 			c := decisionPage{people: m.people, d: d}
 			why := c.state()
 			if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
@@ -166,13 +180,16 @@ func (m sessionPage) open() (lines []Line) {
 					why += " " + reason + "."
 				}
 			}
+
 			l := append(subjectOf(d), Piece{Text: " – " + why})
 			if level := c.tiedOptions(); level != nil {
 				l = append(append(append(l, Piece{Text: " "}), level...), Piece{Text: "."})
 			}
+
 			lines = append(lines, l)
 		}
 	}
+
 	return lines
 }
 
@@ -188,15 +205,18 @@ func (m sessionPage) next() Block {
 			next = s
 		}
 	}
+
 	if next == nil {
 		return emptyNote(m.say("page/no-next-session"))
 	}
+
 	l := strong(m.moment(next.StartsAt))
 	for _, text := range []string{next.Title, next.Place} {
 		if text != "" {
 			l = append(l, Piece{Text: " – "}, Piece{Text: text, Said: true})
 		}
 	}
+
 	return para(l)
 }
 
@@ -229,5 +249,6 @@ func (c decisionPage) state() string {
 	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK:
 		return c.say("page/struck")
 	}
+
 	return c.say("page/not-open")
 }

@@ -15,10 +15,12 @@ import (
 // A group can discuss an item without using the client, and then no words are recorded.
 func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 	t.Parallel()
+
 	in := meeting(t)
 	reached := timestamppb.New(time.Date(2026, 3, 5, 9, 5, 0, 0, time.UTC))
 	in.Session.Items = []*apiv1.ItemView{{Title: "Sala", ReachedAt: reached}, {Title: "Orto"}}
 	said := markdown(t, pages.Minutes("en", in))
+
 	for _, want := range []string{
 		"Sala – the meeting came to it at 10:05. No words are written down.", "Orto – the meeting did not come to it.",
 	} {
@@ -26,6 +28,7 @@ func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 			t.Errorf("the minutes do not say %q", want)
 		}
 	}
+
 	in.Session.Items[0].ReachedAt = nil // the session did not record its current item
 	if said = markdown(t, pages.Minutes("en", in)); strings.Contains(said, "did not come to it") ||
 		!strings.Contains(said, "Orto – nothing is written down about it.") {
@@ -35,12 +38,14 @@ func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 
 func TestMinutes_NameTheTaskOwner(t *testing.T) {
 	t.Parallel()
+
 	in := meeting(t)
 	in.Session.Tasks = []*apiv1.TaskView{
 		{Text: "Telefonare", Participant: "pseudonym-of-u1"}, {Text: "Scrivere", Participant: "pseudonym-of-u2"},
 		{Text: "Aprire"},
 	}
 	said := markdown(t, pages.Minutes("en", in))
+
 	for _, want := range []string{
 		"**Ada**: Telefonare", "**A person who is not named here**: Scrivere", "**Somebody is needed**: Aprire",
 	} {
@@ -55,6 +60,7 @@ func TestDecision_ExplainsAMissingResult(t *testing.T) {
 	in := recordedDecision(t)
 	in.Decision.Outcome, in.Decision.Undecided = eventv1.Outcome_OUTCOME_NO_DECISION, "lot_awaited"
 	in.Roles = []*apiv1.Judgement{{Who: "users:strict", Role: "other", Reason: "no_decision"}}
+
 	said := markdown(t, pages.Decision("en", in))
 	if n := strings.Count(said, "A tie: the lot has not been drawn yet."); n != 2 {
 		t.Errorf("the reason stands %d times on the page, want it with the result and with the role", n)

@@ -33,27 +33,33 @@ func LimeSurveyFiles(
 	if err != nil {
 		return nil, err
 	}
+
 	q, rows := limeSurveyView(s)
 	answers, err := limeSurveyAnswers(q, s, rows)
 	if err != nil {
 		return nil, err
 	}
+
 	tables := map[string]*export.Table{
 		"answers": answers, "tables": tablesFile(q, rows), "codebook": codebookFile(q), "questions": questionsFile(q),
 	}
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
+
 	create := func(name string) (io.Writer, error) {
 		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: at})
 	}
+
 	labels := export.English
 	if lang != export.English {
 		labels = export.Italian
 	}
+
 	for _, name := range SurveyFileNames {
 		if err := tables[name].Check(); err != nil {
 			return nil, err
 		}
+
 		for _, end := range SurveyFileEnds {
 			w, err := create(name + "." + end)
 			if err == nil {
@@ -64,6 +70,7 @@ func LimeSurveyFiles(
 			}
 		}
 	}
+
 	if missing := missingQuestions(locale(lang), s); missing != "" {
 		w, err := create(Say(lang, "page/ask-import-missing") + ".txt")
 		if err == nil {
@@ -73,6 +80,7 @@ func LimeSurveyFiles(
 			return nil, err
 		}
 	}
+
 	err = archive.Close()
 	return file.Bytes(), err
 }
@@ -95,15 +103,18 @@ func limeSurveyView(s *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionn
 		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
 	}
 	rows := make([]questionnaire.Row, len(s.Rows))
+
 	for i := range rows {
 		rows[i] = questionnaire.Row{Answers: map[string]questionnaire.Given{}, Shown: map[string]bool{}}
 	}
+
 	for at, x := range s.Questions {
 		view := &apiv1.QuestionView{
 			Code: "q" + n(at+1), Kind: limeKinds[x.Kind], Text: cmp.Or(x.Text, x.Code),
 			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS,
 		}
 		codes := optionCodes(s, &x)
+
 		for i, code := range codes {
 			title := code
 			if i < len(x.Options) {
@@ -111,12 +122,15 @@ func limeSurveyView(s *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionn
 			}
 			view.Options = append(view.Options, &apiv1.OptionResult{Code: n(i + 1), Title: title})
 		}
+
 		for i, answers := range s.Rows {
 			answer, shown := answers[x.Code]
 			rows[i].Shown[view.Code] = shown
+
 			if answer.Empty() {
 				continue
 			}
+
 			view.Answered++
 			given := questionnaire.Given{}
 			for _, code := range answer.Options {
@@ -124,15 +138,19 @@ func limeSurveyView(s *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionn
 				option.People++
 				given.Options = append(given.Options, option.Code)
 			}
+
 			if answer.Number != nil {
 				given.Number = new(uint32) // limeSurveyAnswers writes the number, which can have decimals
 			}
+
 			rows[i].Answers[view.Code] = given
 		}
+
 		addLimeCondition(view, s, &x)
 		markPublished(view)
 		q.Questions = append(q.Questions, view)
 	}
+
 	return q, rows
 }
 
@@ -142,6 +160,7 @@ func optionCodes(s *limesurvey.Survey, x *limesurvey.Question) (codes []string) 
 	for _, o := range x.Options {
 		codes = append(codes, o.Code)
 	}
+
 	for _, answers := range s.Rows {
 		for _, code := range answers[x.Code].Options {
 			if !slices.Contains(codes, code) {
@@ -149,6 +168,7 @@ func optionCodes(s *limesurvey.Survey, x *limesurvey.Question) (codes []string) 
 			}
 		}
 	}
+
 	return codes
 }
 
@@ -157,6 +177,7 @@ func addLimeCondition(view *apiv1.QuestionView, s *limesurvey.Survey, x *limesur
 	if of < 0 {
 		return
 	}
+
 	view.AskedIf = "q" + n(of+1)
 	for i, o := range s.Questions[of].Options {
 		if slices.Contains(x.AnyOf, o.Code) {
@@ -172,6 +193,7 @@ func markPublished(view *apiv1.QuestionView) {
 	for _, o := range view.Options {
 		same.Options = append(same.Options, &commandv1.NewOption{Title: text(o.Title)})
 	}
+
 	SetSame(same, nil)
 	view.SameAs = same.SameAs
 	for i, o := range same.Options {
@@ -188,26 +210,32 @@ func limeSurveyAnswers(
 	for _, c := range questionnaire.Columns(questions) {
 		heading = append(heading, c.Name())
 	}
+
 	var lines bytes.Buffer
 	if err := csv.NewWriter(&lines).WriteAll(append([][]string{heading}, answerLines(questions, rows)...)); err != nil {
 		return nil, err
 	}
+
 	t, err := AnswersTable(q, lines.String())
 	if err != nil {
 		return nil, err
 	}
+
 	for at, x := range s.Questions {
 		column := slices.Index(heading, "q"+n(at+1))
 		if x.Kind != limesurvey.Number || column < 0 {
 			continue
 		}
+
 		whole := !slices.ContainsFunc(s.Rows, func(r limesurvey.Row) bool {
 			number := r[x.Code].Number
 			return number != nil && (*number != math.Trunc(*number) || math.Abs(*number) > math.MaxInt32)
 		})
+
 		if !whole {
 			t.Columns[column].Kind = export.Decimal
 		}
+
 		for i, r := range s.Rows {
 			number := r[x.Code].Number
 			switch missing, _ := t.Rows[i][column].(int); {
@@ -220,6 +248,7 @@ func limeSurveyAnswers(
 			}
 		}
 	}
+
 	return t, nil
 }
 
@@ -237,9 +266,11 @@ func answered(s *limesurvey.Survey) (*limesurvey.Survey, error) {
 			c.Rows = append(c.Rows, r)
 		}
 	}
+
 	if len(c.Rows) == 0 {
 		return nil, decider.Refuse("limesurvey/no-answers")
 	}
+
 	for _, x := range c.Questions {
 		for _, r := range c.Rows {
 			number := r[x.Code].Number
@@ -248,5 +279,6 @@ func answered(s *limesurvey.Survey) (*limesurvey.Survey, error) {
 			}
 		}
 	}
+
 	return &c, nil
 }

@@ -28,6 +28,7 @@ func questionsOf(q *apiv1.QuestionnaireView) (all []questionnaire.Question) {
 		}
 		all = append(all, one)
 	}
+
 	return all
 }
 
@@ -42,6 +43,7 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 		}
 		row.Answers[question] = given(row.Answers[question])
 	}
+
 	for _, x := range q.Questions {
 		for _, o := range x.Options {
 			for _, respondent := range o.ChosenBy {
@@ -51,15 +53,18 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 				})
 			}
 		}
+
 		for i := range x.Numbers {
 			set(x.Authors[i], x.Code, func(questionnaire.Given) questionnaire.Given {
 				return questionnaire.Given{Number: &x.Numbers[i]}
 			})
 		}
 	}
+
 	for _, respondent := range respondents {
 		rows = append(rows, by[respondent])
 	}
+
 	return rows, respondents
 }
 
@@ -70,11 +75,13 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 	t := &export.Table{Name: "answers", Labels: export.Labels{It: "Risposte", En: "Answers"}}
 	var lines [][]string
 	var respondents []string
+
 	if rows != "" {
 		all, err := csv.NewReader(strings.NewReader(rows)).ReadAll()
 		if err != nil {
 			return nil, err
 		}
+
 		for _, name := range all[0][:len(all[0])-len(questionnaire.Columns(questions))] {
 			column := export.Column{Name: name, Labels: export.Labels{It: "Parte", En: "Constituency"}}
 			if name == evidencedColumn {
@@ -82,15 +89,18 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 			}
 			t.Columns = append(t.Columns, column)
 		}
+
 		lines = all[1:]
 	} else {
 		var answers []questionnaire.Row
 		answers, respondents = namedRows(q)
 		lines = answerLines(questions, answers)
 	}
+
 	for _, c := range questionnaire.Columns(questions) {
 		t.Columns = append(t.Columns, answerColumn(q, c))
 	}
+
 	for _, line := range lines {
 		var row []any
 		for i, cell := range line {
@@ -102,17 +112,22 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 				row = append(row, number)
 				continue
 			}
+
 			if t.Columns[i].Name == evidencedColumn && cell == "" {
 				row = append(row, nil)
 				continue
 			}
+
 			row = append(row, cell)
 		}
+
 		t.Rows = append(t.Rows, row)
 	}
+
 	if respondents != nil && OfOrganisations(q) {
 		addRegions(t, q, respondents)
 	}
+
 	return t, t.Check()
 }
 
@@ -125,6 +140,7 @@ func answerLines(questions []questionnaire.Question, answers []questionnaire.Row
 		}
 		lines = append(lines, line)
 	}
+
 	return lines
 }
 
@@ -140,6 +156,7 @@ func evidencedRoleColumn() export.Column {
 			It: locale("it").say("role/" + role), En: locale("en").say("role/" + role),
 		}})
 	}
+
 	return column
 }
 
@@ -150,10 +167,12 @@ func RemoveEvidencedRoles(t *export.Table) {
 	if at < 0 {
 		return
 	}
+
 	t.Columns = slices.Delete(t.Columns, at, at+1)
 	for i := range t.Rows {
 		t.Rows[i] = slices.Delete(t.Rows[i], at, at+1)
 	}
+
 	slices.SortFunc(t.Rows, func(a, b []any) int { return cmp.Compare(fmt.Sprint(a...), fmt.Sprint(b...)) })
 }
 
@@ -163,6 +182,7 @@ func addRegions(t *export.Table, q *apiv1.QuestionnaireView, respondents []strin
 	for _, r := range territory.Regions() {
 		column.Values = append(column.Values, export.Value{Code: r.Code, Labels: export.Labels{It: r.It, En: r.En}})
 	}
+
 	t.Columns = append(t.Columns, column)
 	for i, respondent := range respondents {
 		var code any
@@ -181,16 +201,20 @@ func answerColumn(q *apiv1.QuestionnaireView, c questionnaire.Column) export.Col
 	column := export.Column{
 		Name: c.Name(), Labels: export.Labels{It: x.Text, En: x.Text}, Kind: export.Code, Numeric: true,
 	}
+
 	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 		column.Kind = export.Integer
 	}
+
 	value := func(code string, label func(l locale) string) {
 		column.Values = append(column.Values, export.Value{Code: code, Labels: export.Labels{
 			It: label("it"), En: label("en"),
 		}})
 	}
+
 	value(strconv.Itoa(questionnaire.NotAsked), func(l locale) string { return l.say("page/ask-not-asked") })
 	value(strconv.Itoa(questionnaire.NotAnswered), func(l locale) string { return l.say("page/ask-not-answered") })
+
 	for _, o := range x.Options {
 		if c.Option == "" {
 			value(o.Code, func(l locale) string { return l.optionText(x.Kind, o) })
@@ -198,10 +222,12 @@ func answerColumn(q *apiv1.QuestionnaireView, c questionnaire.Column) export.Col
 			column.It, column.En = x.Text+": "+locale("it").optionText(x.Kind, o), x.Text+": "+locale("en").optionText(x.Kind, o)
 		}
 	}
+
 	if c.Option != "" {
 		value("0", func(l locale) string { return l.say("page/ask-not-chosen") })
 		value("1", func(l locale) string { return l.say("page/ask-chosen") })
 	}
+
 	return column
 }
 
@@ -235,6 +261,7 @@ func QuestionnaireFiles(lang, workspace, id string, answers bool) (all []FileLin
 		}
 		all = append(all, f)
 	}
+
 	return all
 }
 
@@ -276,12 +303,14 @@ func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Ta
 		numberColumn("published_n", "Numero nel 2025", "Number in 2025", export.Integer),
 		numberColumn("published_base", "Base nel 2025", "Base in 2025", export.Integer),
 	}}
+
 	percent := func(part, whole int) any {
 		if whole == 0 {
 			return nil
 		}
 		return float64(questionnaire.Percent(part, whole)) / 10
 	}
+
 	tables := questionnaire.Tables(questionsOf(q), rows)
 	for _, x := range q.Questions {
 		for _, o := range x.Options {
@@ -289,6 +318,7 @@ func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Ta
 			row := []any{
 				x.Code, x.Text, locale("it").optionText(x.Kind, o), people, base, percent(people, base), nil, nil, nil, nil, nil, nil,
 			}
+
 			hidden := x.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS || o.Bound != 0
 			if at := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code }); hidden {
 				row[3], row[5] = export.Suppressed{}, export.Suppressed{}
@@ -297,12 +327,15 @@ func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Ta
 				row[6], row[7] = tables[at].NotAsked, silent
 				row[8], row[9] = percent(people, base+silent), percent(people+silent, base+silent)
 			}
+
 			if f, ok := survey2025.Published(x.SameAs, o.SameAs); ok {
 				row[10], row[11] = f.N, f.Base
 			}
+
 			t.Rows = append(t.Rows, row)
 		}
 	}
+
 	return t
 }
 
@@ -312,6 +345,7 @@ func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
 		textColumn("variable", "Colonna", "Column"), textColumn("label", "Significato", "Meaning"),
 		numberColumn("value", "Valore", "Value", export.Integer), textColumn("value_label", "Significato del valore", "Meaning of the value"),
 	}}
+
 	for _, c := range questionnaire.Columns(questionsOf(q)) {
 		column := answerColumn(q, c)
 		for _, v := range column.Values {
@@ -319,20 +353,24 @@ func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
 			t.Rows = append(t.Rows, []any{column.Name, column.It, code, v.It})
 		}
 	}
+
 	return t
 }
 
 // questionsFile returns a row for each option, and one for each question without options.
 func questionsFile(q *apiv1.QuestionnaireView) *export.Table {
 	kind := export.Column{Name: "kind", Labels: export.Labels{It: "Tipo", En: "Kind"}, Kind: export.Code}
+
 	code := func(k eventv1.QuestionKind) string {
 		return strings.ToLower(strings.TrimPrefix(k.String(), "QUESTION_KIND_"))
 	}
+
 	for _, k := range questionKinds {
 		kind.Values = append(kind.Values, export.Value{Code: code(k), Labels: export.Labels{
 			It: locale("it").label(k), En: locale("en").label(k),
 		}})
 	}
+
 	t := &export.Table{Name: "questions", Labels: export.Labels{It: "Domande", En: "Questions"}, Columns: []export.Column{
 		textColumn("question", "Codice della domanda", "Code of the question"), kind,
 		textColumn("text", "Domanda", "Question"), textColumn("option", "Codice della risposta", "Code of the option"),
@@ -341,18 +379,22 @@ func questionsFile(q *apiv1.QuestionnaireView) *export.Table {
 		textColumn("any_of", "con una di queste risposte", "with one of these options"),
 		textColumn("same_as", "Domanda uguale nel 2025", "Same question in 2025"),
 	}}
+
 	for _, x := range q.Questions {
 		row := func(option, text string) {
 			t.Rows = append(t.Rows, []any{
 				x.Code, code(x.Kind), x.Text, option, text, x.AskedIf, strings.Join(x.AnyOf, " "), x.SameAs,
 			})
 		}
+
 		for _, o := range x.Options {
 			row(o.Code, locale("it").optionText(x.Kind, o))
 		}
+
 		if len(x.Options) == 0 {
 			row("", "")
 		}
 	}
+
 	return t
 }

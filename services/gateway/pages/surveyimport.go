@@ -30,10 +30,12 @@ func ImportedForm(s *limesurvey.Survey) url.Values {
 		for _, o := range q.Options {
 			options = append(options, cmp.Or(o.Text, o.Code))
 		}
+
 		condition, same := "", ""
 		if published, ok := survey2025.Match(q.Text); ok {
 			same = published.Code
 		}
+
 		if at := slices.IndexFunc(s.Questions, func(x limesurvey.Question) bool {
 			return x.Code == q.AskedIf
 		}); at >= 0 && q.AskedIf != "" {
@@ -45,12 +47,14 @@ func ImportedForm(s *limesurvey.Survey) url.Values {
 			}
 			condition = Condition(at+1, numbers)
 		}
+
 		form.Add("text", cmp.Or(q.Text, q.Code))
 		form.Add("kind", n(int(limeKinds[q.Kind])))
 		form.Add("options", strings.Join(options, "\n"))
 		form.Add("condition", condition)
 		form.Add("same", same)
 	}
+
 	return form
 }
 
@@ -60,6 +64,7 @@ func ImportNotes(lang string, s *limesurvey.Survey) (says []string) {
 	if len(s.Rows) > 0 {
 		says = append(says, l.say("page/ask-import-answers", "n", n(len(s.Rows))))
 	}
+
 	for _, note := range s.Notes {
 		key := "page/ask-import-type"
 		if note.Reason == limesurvey.UnknownCondition {
@@ -67,6 +72,7 @@ func ImportNotes(lang string, s *limesurvey.Survey) (says []string) {
 		}
 		says = append(says, l.say(key, "n", n(note.At), "question", note.Question, "what", note.Detail))
 	}
+
 	return says
 }
 
@@ -86,6 +92,7 @@ func ParseCondition(text string) (question uint32, options []uint32) {
 	if err != nil {
 		return 0, nil
 	}
+
 	for option := range strings.SplitSeq(list, ",") {
 		o, err := strconv.ParseUint(option, 10, 32)
 		if err != nil {
@@ -93,6 +100,7 @@ func ParseCondition(text string) (question uint32, options []uint32) {
 		}
 		options = append(options, uint32(o))
 	}
+
 	return uint32(number), options
 }
 
@@ -105,10 +113,12 @@ func PublishedForm(lang string) url.Values {
 		for _, o := range q.Options {
 			options = append(options, l.inLanguage(o.It, o.En))
 		}
+
 		kind, condition := eventv1.QuestionKind_QUESTION_KIND_ONE, ""
 		if q.Kind == "several" {
 			kind = eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 		}
+
 		if of := slices.IndexFunc(all, func(x survey2025.Question) bool { return x.Code == q.AskedIf.Question }); of >= 0 {
 			var numbers []int
 			for _, code := range q.AskedIf.AnyOf {
@@ -118,11 +128,13 @@ func PublishedForm(lang string) url.Values {
 			}
 			condition = Condition(of+1, numbers)
 		}
+
 		form.Add("text", l.inLanguage(q.It, q.En))
 		form.Add("kind", n(int(kind)))
 		form.Add("options", strings.Join(options, "\n"))
 		form.Add("condition", condition)
 	}
+
 	return form
 }
 
@@ -145,14 +157,17 @@ func SetSame(q *commandv1.NewQuestion, named []string) {
 	if !ok || len(q.Options) == 0 {
 		return
 	}
+
 	var texts []string
 	for _, o := range q.Options {
 		texts = append(texts, o.Title.GetClear())
 	}
+
 	codes := same.MatchOptions(texts)
 	if strings.Join(codes, "") == "" { // other options: another question
 		return
 	}
+
 	q.SameAs = same.Code
 	for i, code := range codes {
 		q.Options[i].SameAs = code

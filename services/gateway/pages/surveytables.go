@@ -46,6 +46,7 @@ func (l locale) addTables(q *apiv1.QuestionnaireView, results []QuestionResult) 
 		if len(x.Options) == 0 || results[i].Options == nil {
 			continue
 		}
+
 		base := int(x.Answered)
 		if at := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code }); named && at >= 0 {
 			t := tables[at]
@@ -53,6 +54,7 @@ func (l locale) addTables(q *apiv1.QuestionnaireView, results []QuestionResult) 
 				"page/ask-base", "n", n(t.Base), "unasked", n(t.NotAsked), "unanswered", n(t.NotAnswered),
 			)
 		}
+
 		results[i].Table = l.surveyTable(q, x, base)
 		results[i].Table.Named = named && base > 0
 		for j, o := range x.Options {
@@ -75,10 +77,12 @@ func completeRespondents(q *apiv1.QuestionnaireView) (complete int) {
 			answered := len(chosen[x.Code]) > 0 || slices.Contains(x.Authors, r.Respondent)
 			all = all && (answered || x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || !questions[i].IsAsked(chosen))
 		}
+
 		if all {
 			complete++
 		}
 	}
+
 	return complete
 }
 
@@ -87,11 +91,13 @@ func (l locale) surveyTable(q *apiv1.QuestionnaireView, x *apiv1.QuestionView, b
 	if x.SameAs != "" {
 		t.Columns = append(t.Columns, l.say("page/ask-published"))
 	}
+
 	for _, o := range x.Options {
 		row := SurveyRow{
 			Text: l.optionText(x.Kind, o), people: int(o.People), Tenths: questionnaire.Percent(int(o.People), base),
 		}
 		row.Cells = []string{n(row.people), l.tenths(row.Tenths)}
+
 		if x.SameAs != "" {
 			cell := "–"
 			if f, ok := survey2025.Published(x.SameAs, o.SameAs); ok {
@@ -99,15 +105,18 @@ func (l locale) surveyTable(q *apiv1.QuestionnaireView, x *apiv1.QuestionView, b
 			}
 			row.Cells = append(row.Cells, cell)
 		}
+
 		t.Rows = append(t.Rows, row)
 		if estimate := l.estimate(q, x, o); estimate != "" {
 			t.Estimates = append(t.Estimates, row.Text+": "+estimate)
 		}
 	}
+
 	t.EstimateOf = l.say("page/ask-estimate", "n", n(len(q.Recipients)))
 	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL {
 		slices.SortStableFunc(t.Rows, func(a, b SurveyRow) int { return cmp.Compare(b.people, a.people) })
 	}
+
 	return t
 }
 
@@ -117,10 +126,12 @@ func (l locale) estimate(q *apiv1.QuestionnaireView, x *apiv1.QuestionView, o *a
 	if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED || x.AskedIf != "" || int(x.Answered) >= len(q.Recipients) {
 		return ""
 	}
+
 	var areas []string
 	for _, a := range surveyAreas.Areas {
 		areas = append(areas, a.Code)
 	}
+
 	areas = append(areas, "") // without a region
 	strata := make([]questionnaire.Stratum, len(areas))
 	for _, r := range q.Recipients {
@@ -135,12 +146,15 @@ func (l locale) estimate(q *apiv1.QuestionnaireView, x *apiv1.QuestionView, o *a
 			s.Chose++
 		}
 	}
+
 	share, low, high, ok := questionnaire.Estimate(slices.DeleteFunc(strata, func(s questionnaire.Stratum) bool {
 		return s.Asked == 0
 	}))
+
 	if !ok {
 		return ""
 	}
+
 	percent := func(share float64) string { return l.tenths(int(math.Floor(share*1000 + 0.5))) }
 	return l.say("page/ask-estimated", "percent", percent(share), "low", percent(low), "high", percent(high))
 }
@@ -167,11 +181,13 @@ func ComparedDepartments(q *apiv1.QuestionnaireView) (workspaces []string) {
 	if x == nil || q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return nil
 	}
+
 	for _, r := range q.Recipients {
 		if r.Department != "" && r.Answered {
 			workspaces = append(workspaces, r.Department)
 		}
 	}
+
 	return workspaces
 }
 
@@ -188,18 +204,22 @@ func ReleasedRoles(lang string, q *apiv1.QuestionnaireView) *RolesCompared {
 	if x == nil || len(q.Roles) == 0 {
 		return nil
 	}
+
 	t := &RolesCompared{Says: l.say("page/ask-compared-without-names")}
 	t.Columns = []string{l.say("page/ask-declared")}
+
 	count := func(option, evidenced string) int {
 		return slices.IndexFunc(q.Roles, func(c *eventv1.RoleCount) bool {
 			return c.Option == option && c.Evidenced == evidenced
 		})
 	}
+
 	for _, role := range roleOrder {
 		if count(x.Options[0].Code, role) >= 0 {
 			t.Columns = append(t.Columns, l.say("page/ask-record-says", "role", l.say("role/"+role)))
 		}
 	}
+
 	for _, o := range x.Options {
 		row := SurveyRow{Text: l.optionText(x.Kind, o)}
 		for _, role := range roleOrder {
@@ -209,6 +229,7 @@ func ReleasedRoles(lang string, q *apiv1.QuestionnaireView) *RolesCompared {
 		}
 		t.Rows = append(t.Rows, row)
 	}
+
 	return t
 }
 
@@ -220,6 +241,7 @@ func CompareRoles(lang string, q *apiv1.QuestionnaireView, evidenced map[string]
 	for _, role := range roleOrder {
 		t.Columns = append(t.Columns, l.say("page/ask-record-says", "role", l.say("role/"+role)))
 	}
+
 	for _, o := range x.Options {
 		counts := make([]int, len(roleOrder))
 		for _, r := range q.Recipients {
@@ -229,15 +251,19 @@ func CompareRoles(lang string, q *apiv1.QuestionnaireView, evidenced map[string]
 				departments++
 			}
 		}
+
 		row := SurveyRow{Text: l.optionText(x.Kind, o)}
 		for _, count := range counts {
 			row.Cells = append(row.Cells, n(count))
 		}
+
 		t.Rows = append(t.Rows, row)
 	}
+
 	if departments == 0 {
 		return nil
 	}
+
 	t.Says = l.say("page/ask-compared", "n", n(departments))
 	return t
 }

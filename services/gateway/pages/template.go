@@ -18,6 +18,7 @@ func templateRows(lang string) [][]string {
 			{"Name", "Side", "Decision 1", "Decision 2", "Notes (votes: for, against, abstained, absent)"},
 		}
 	}
+
 	return [][]string{
 		{"Incontro", ""}, {"Giorno", ""}, {"Luogo", ""}, {},
 		{"Nome", "Per chi siede", "Decisione 1", "Decisione 2", "Note (voti: favorevole, contrario, astenuto, assente)"},
@@ -64,6 +65,7 @@ func templateODS(w io.Writer, lang string) error {
 		}
 		cells.WriteString("</table:table-row>")
 	}
+
 	return pack(w, []entry{
 		{"mimetype", odsKind},
 		{"META-INF/manifest.xml", xmlHead + `<manifest:manifest xmlns:manifest="urn:oasis:names:tc:opendocument:xmlns:manifest:1.0" manifest:version="1.3"><manifest:file-entry manifest:full-path="/" manifest:media-type="` + odsKind +
@@ -86,12 +88,15 @@ func templateXLSX(w io.Writer, lang string) error {
 		}
 		cells.WriteString("</row>")
 	}
+
 	part := func(name, kind string) string {
 		return `<Override PartName="/` + name + `" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.` + kind + `+xml"/>`
 	}
+
 	related := func(kind, target string) string {
 		return xmlHead + `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="rId1" Type="` + office + "/" + kind + `" Target="` + target + `"/></Relationships>`
 	}
+
 	return pack(w, []entry{
 		{"[Content_Types].xml", xmlHead + `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
 			part("xl/workbook.xml", "sheet.main") + part("xl/worksheets/sheet1.xml", "worksheet") + `</Types>`},

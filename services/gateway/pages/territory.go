@@ -57,11 +57,13 @@ func TerritoryReport(lang string, in TerritoryInput) Doc {
 			section("method", plain(r.say("page/report-method")), r.method()...),
 		}}},
 	)
+
 	query := "?" + strings.TrimPrefix(in.Query, "?")
 	doc.Actions = Line{{Text: r.say("page/as-docx"), Href: "/v1/report.docx" + query},
 		{Text: r.say("page/report-as-xlsx"), Href: "/v1/export/tavolo.xlsx" + query},
 		{Text: r.say("page/report-as-zip"), Href: "/v1/export/tavolo-data.zip" + query}}
 	level(doc.Blocks, 2)
+
 	return doc
 }
 
@@ -75,13 +77,16 @@ func (r territoryReport) addressIn(place, page string, more map[string]string) s
 	for _, other := range []string{"place", "departments", "lang"} {
 		q.Del(other)
 	}
+
 	for name, value := range more {
 		q.Set(name, value)
 	}
+
 	at := strings.TrimSuffix("/territory/"+place, "/") + "/" + page
 	if len(q) > 0 {
 		at += "?" + q.Encode()
 	}
+
 	return at
 }
 
@@ -115,11 +120,13 @@ func (r territoryReport) survey() []Block {
 		}
 		return parts
 	}
+
 	record, published := r.say("page/territory-record"), r.say("page/territory-published")
 	t := &Table{Caption: r.say("page/territory-survey-caption"), Columns: []string{
 		r.say("page/role"), record, published, r.say("page/territory-chance"),
 	}}
 	known := false
+
 	for _, code := range roleOrder {
 		for _, row := range r.in.Table3.GetRows() {
 			if row.Item != "role" || row.Option != code {
@@ -132,9 +139,11 @@ func (r territoryReport) survey() []Block {
 			})
 		}
 	}
+
 	if !known {
 		return []Block{emptyNote(r.say("page/territory-no-planning"))}
 	}
+
 	return []Block{r.chart(
 		bar(record, in((*apiv1.Table3Row).GetEvidenced)...), bar(published, in((*apiv1.Table3Row).GetPublished)...),
 	),
@@ -150,25 +159,31 @@ func (r territoryReport) received() (blocks []Block) {
 			if d.Region != "" {
 				name += " (" + d.Region + ")"
 			}
+
 			role := r.say("page/territory-few")
 			if d.Role != "" {
 				role = r.say("role/" + d.Role)
 			}
+
 			line := r.say("page/territory-received-one", "name", name, "role", role, "day", r.date(d.AsOf))
 			if d.Rules != r.in.Rules {
 				line += " (" + d.Rules + ")"
 			}
+
 			lines = append(lines, plain(line))
 		}
+
 		title := r.say("page/territory-received", "n", n(uint32(len(all))))
 		blocks = append(blocks, Block{Fold: &Fold{
 			Title: title, Unprinted: title,
 			Blocks: []Block{para(plain(r.say("page/territory-received-what"))), bullets(lines)},
 		}})
 	}
+
 	if left := r.in.ReceivedLeftOut; left > 0 {
 		blocks = append(blocks, note(r.say("page/territory-received-left-out", "n", n(left))))
 	}
+
 	return blocks
 }
 
@@ -176,10 +191,12 @@ func (r territoryReport) chance(d *apiv1.ShareDifference) string {
 	if d == nil {
 		return "–"
 	}
+
 	verdict := "page/territory-no-chance"
 	if d.CanBeChance {
 		verdict = "page/territory-can-be-chance"
 	}
+
 	return r.say(
 		verdict, "points", r.signed(d.Points), "low", r.signed(d.Interval.GetLow()), "high", r.signed(d.Interval.GetHigh()),
 	)
@@ -204,6 +221,7 @@ func (r territoryReport) shares() []Block {
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, r.say("role/"+code))
 	}
+
 	for _, g := range r.in.Shares {
 		if g.By == "region" && strings.HasPrefix(r.in.Place, "region/") {
 			continue // the territory is this region
@@ -214,6 +232,7 @@ func (r territoryReport) shares() []Block {
 		}
 		t.Rows = append(t.Rows, row)
 	}
+
 	return []Block{{Table: t}, note(r.say("page/territory-shares-how"))}
 }
 
@@ -237,6 +256,7 @@ func (r territoryReport) groupName(g *apiv1.ShareGroup) string {
 	case "quarter":
 		return r.quarter("/" + g.Key)
 	}
+
 	return r.say("page/territory-all")
 }
 
@@ -248,6 +268,7 @@ func (r report) region(code string) string {
 	case r.locale == "en":
 		return found.En
 	}
+
 	return found.It
 }
 
@@ -268,6 +289,7 @@ func (r territoryReport) behind(g *apiv1.ShareGroup, role string) string {
 			more["to"] = min(more["to"], r.in.To)
 		}
 	}
+
 	return r.address("ledger", more)
 }
 
@@ -286,16 +308,20 @@ func (r territoryReport) departments() []Block {
 		r.say("page/territory-department"), r.say("page/report-region"), r.say("page/report-median-short"),
 		r.say("page/report-n"),
 	}}
+
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, r.say("role/"+code))
 	}
+
 	q, _ := url.ParseQuery(strings.TrimPrefix(r.in.Query, "?"))
 	q.Del("place")
 	q.Del("departments")
 	query := ""
+
 	if len(q) > 0 {
 		query = "?" + q.Encode()
 	}
+
 	for _, w := range slices.SortedFunc(slices.Values(r.in.Departments), func(a, b *apiv1.WorkspaceView) int {
 		return cmp.Compare(DepartmentName(a), DepartmentName(b))
 	}) {
@@ -303,20 +329,25 @@ func (r territoryReport) departments() []Block {
 		if i < 0 {
 			continue
 		}
+
 		d := r.in.Rows[i]
 		role := r.roleName(cmp.Or(d.Role, "other"))
 		if d.TooFew {
 			role = plain(r.say("page/territory-few"))
 		}
+
 		row := []Line{
 			{{Text: DepartmentName(w), Said: true, Href: "/w/" + url.PathEscape(w.Id) + "/report" + query}}, plain(w.Region),
 			role, plain(n(d.Included)),
 		}
+
 		for _, code := range roleOrder {
 			row = append(row, plain(n(d.Distribution[code])))
 		}
+
 		t.Rows = append(t.Rows, row)
 	}
+
 	return []Block{{Table: t}}
 }
 
@@ -325,23 +356,27 @@ func (r territoryReport) findings() []Block {
 	if len(r.in.Counts) == 0 {
 		return []Block{emptyNote(r.say("page/report-no-findings"))}
 	}
+
 	t := &Table{Caption: r.say("page/territory-findings-caption"), Columns: []string{
 		r.say("page/territory-finding"), r.say("page/territory-times"), r.say("page/territory-departments"),
 	}}
 	times, where := map[string]uint32{}, map[string]uint32{}
 	var codes []string
+
 	for _, c := range r.in.Counts {
 		if times[c.Code] == 0 {
 			codes = append(codes, c.Code)
 		}
 		times[c.Code], where[c.Code] = times[c.Code]+c.N, where[c.Code]+1
 	}
+
 	for _, code := range codes {
 		t.Rows = append(t.Rows, []Line{
 			{{Text: r.say("finding/" + code), Href: r.address("findings", nil) + "#finding-" + code}}, plain(n(times[code])),
 			plain(n(where[code])),
 		})
 	}
+
 	return []Block{para(plain(r.say("page/report-findings-what"))), {Table: t}}
 }
 
@@ -353,10 +388,12 @@ func (r territoryReport) method() []Block {
 			excluded[reason] += count
 		}
 	}
+
 	var blocks []Block
 	if few := r.in.Department.GetExcluded()["too_few"]; few > 0 {
 		blocks = append(blocks, para(plain(r.say("page/territory-left-out", "n", n(few)))))
 	}
+
 	blocks = append(blocks, para(plain(r.say("page/territory-method")+" "+r.say("page/territory-act-how"))))
 	blocks = append(blocks, r.excluded(&apiv1.LedgerRow{Excluded: maps.Clone(excluded)})...)
 	return append(blocks, r.basis()...)

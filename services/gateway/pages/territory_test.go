@@ -22,12 +22,14 @@ func sampleTerritory() pages.TerritoryInput {
 		Excluded: map[string]uint32{"too_few": 1},
 	}
 	one.Query, one.From = "?from=2026-02-01&place=region%2F10", "2026-02-01"
+
 	row := func(option string, n, published uint32, d *apiv1.ShareDifference) *apiv1.Table3Row {
 		return &apiv1.Table3Row{
 			Item: "role", Option: option, Evidenced: shareOf(n, 2, "50.0"), Published: shareOf(published, 61, "6.6"),
 			Difference: d,
 		}
 	}
+
 	between := func(low, high string) *apiv1.TableInterval { return &apiv1.TableInterval{Low: low, High: high} }
 	counts := []*apiv1.FindingCount{
 		{Workspace: "a", Code: "token_vote", N: 9}, {Workspace: "a", Code: "overridden", N: 1},
@@ -35,6 +37,7 @@ func sampleTerritory() pages.TerritoryInput {
 		{Workspace: "a", Code: "advice_unanswered", N: 2}, {Workspace: "b", Code: "advice_unanswered", N: 3},
 		{Workspace: "b", Code: "rerun", N: 1},
 	}
+
 	return pages.TerritoryInput{
 		ReportInput: one, Place: "region/10", Name: "Umbria", Counts: counts,
 		Departments: []*apiv1.WorkspaceView{{Id: "a", Name: "DSM", Apart: "Perugia", Region: "Umbria"}, {
@@ -62,6 +65,7 @@ func sampleTerritory() pages.TerritoryInput {
 
 func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t *testing.T) {
 	t.Parallel()
+
 	doc := pages.TerritoryReport("en", sampleTerritory())
 	if len(doc.Blocks) != 4 || doc.Blocks[0].Para == nil || doc.Blocks[3].Fold == nil || !doc.Blocks[3].Fold.Open {
 		t.Fatalf("%d blocks: the first page is followed by annexes that are printed", len(doc.Blocks))
@@ -69,6 +73,7 @@ func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t
 	if got := doc.Blocks[0].Para.Line[0].Text; got != "In half or more of the 2 departments that count, users have at least a consultative role." {
 		t.Error(got)
 	}
+
 	table := doc.Blocks[1].Section.Blocks[1].Table
 	if got := table.Rows[0][3][0].Text; got != "It is hardly chance: +43.4 points (+7.3 to +78.7)" {
 		t.Error(got)
@@ -76,15 +81,18 @@ func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t
 	if got := table.Rows[1][3][0].Text; got != "It can be chance: −9.4 points (−33.4 to +36.8)" {
 		t.Error(got)
 	}
+
 	// Two departments come before one, and five findings before two.
 	want := []string{
 		"advice_unanswered Found 5 times in 2 departments.", "overridden Found 2 times in 2 departments.",
 		"token_vote Found 9 times.",
 	}
+
 	items := doc.Blocks[2].Section.Blocks[0].List.Items
 	if len(items) != len(want) {
 		t.Fatalf("%d things to act on", len(items))
 	}
+
 	for i, line := range items {
 		code, found, _ := strings.Cut(want[i], " ")
 		if line[2].Text != found || line[2].Href != "/territory/region/10/findings?from=2026-02-01#finding-"+code {
@@ -95,12 +103,14 @@ func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t
 
 func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
 	t.Parallel()
+
 	for _, lang := range catalogue.Languages() {
 		doc := pages.TerritoryReport(lang, sampleTerritory())
 		var html, docx bytes.Buffer
 		if err := (pages.Frame{Lang: lang, Here: &url.URL{Path: "/report"}}).HTML(&html, doc); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, want := range []string{
 			"DSM (Perugia)", `href="/w/b/report?from=2026-02-01"`, `/v1/report.docx?from=2026-02-01&amp;place=region%2F10`,
 			`href="/territory/region/10/ledger?area=AREA_STAFF_TRAINING&amp;from=2026-02-01&amp;role=decisive"`,
@@ -110,20 +120,24 @@ func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
 				t.Errorf("%s: %s is missing", lang, want)
 			}
 		}
+
 		if strings.Contains(html.String(), "page/") {
 			t.Errorf("%s: a text is missing", lang)
 		}
 		if err := pages.DOCX(&docx, lang, doc.From("https://tavolo.example")); err != nil {
 			t.Fatal(err)
 		}
+
 		file, err := zip.NewReader(bytes.NewReader(docx.Bytes()), int64(docx.Len()))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		links, err := file.Open("word/_rels/document.xml.rels")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		text, err := io.ReadAll(links)
 		if err != nil || !strings.Contains(string(text), "https://tavolo.example/territory/region/10/findings") {
 			t.Errorf("%s: %v, the file does not link its evidence", lang, err)

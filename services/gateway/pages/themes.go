@@ -81,9 +81,11 @@ func (l locale) themesPage(in ThemeSource) Themes {
 			page.Links = append(page.Links, PageLink{l.say("page/themes-ask"), in.Ask})
 		}
 	}
+
 	if len(in.Texts) > 0 {
 		page.Links = append(page.Links, PageLink{l.say("page/themes-file"), in.File})
 	}
+
 	return page
 }
 
@@ -99,6 +101,7 @@ func ThemesToAssign(lang string, in ThemeSource, own *peoplev1.Coding, at int, t
 		page.Says = []string{l.say("page/themes-too-many", "most", n(MostThemedTexts))}
 		return page
 	}
+
 	themes, counts := assignedThemes(own), map[string]int{}
 	missing := -1
 	for i, text := range in.Texts {
@@ -106,6 +109,7 @@ func ThemesToAssign(lang string, in ThemeSource, own *peoplev1.Coding, at int, t
 		if !done && missing < 0 {
 			missing = i
 		}
+
 		says := l.say("page/themes-missing")
 		if done {
 			says = theme
@@ -115,8 +119,10 @@ func ThemesToAssign(lang string, in ThemeSource, own *peoplev1.Coding, at int, t
 				counts[theme]++
 			}
 		}
+
 		page.All = append(page.All, PageLink{l.say("page/themes-text", "n", n(i+1)) + ": " + says, in.Path + "?text=" + n(i+1)})
 	}
+
 	page.Finish = missing < 0
 	if at < 0 && page.Finish {
 		return page
@@ -127,13 +133,16 @@ func ThemesToAssign(lang string, in ThemeSource, own *peoplev1.Coding, at int, t
 	if len(themes) == 0 {
 		page.Says = []string{l.say("page/themes-what")}
 	}
+
 	text := in.Texts[at]
 	page.Assign = &ThemeForm{
 		ID: text.ID, Text: text.Text, Typed: typed, Place: l.say("page/ask-place", "n", n(at+1), "all", n(len(in.Texts))),
 	}
+
 	for _, name := range sortedThemes(counts) {
 		page.Assign.Themes = append(page.Assign.Themes, FormOption{Value: name, Text: name, Chosen: themes[text.ID] == name})
 	}
+
 	return page
 }
 
@@ -143,12 +152,14 @@ func sortedThemes(counts map[string]int) []string {
 	for name := range counts {
 		names = append(names, name)
 	}
+
 	slices.SortFunc(names, func(a, b string) int {
 		if counts[a] != counts[b] {
 			return counts[b] - counts[a]
 		}
 		return strings.Compare(a, b)
 	})
+
 	return names
 }
 
@@ -184,6 +195,7 @@ func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.
 	for _, t := range in.Texts {
 		ids = append(ids, t.ID)
 	}
+
 	var pairs [][2]int
 	for _, pair := range alike {
 		one, other, _ := strings.Cut(pair, "-")
@@ -193,6 +205,7 @@ func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.
 			pairs = append(pairs, [2]int{a, b})
 		}
 	}
+
 	return evidence.CompareThemes(ids, assignedThemes(both[0]), assignedThemes(both[1]), pairs)
 }
 
@@ -213,6 +226,7 @@ func Discussed(c evidence.ThemeComparison, form url.Values) (themes map[string]i
 		}
 		themes[t.ID] = theme
 	}
+
 	return themes, whole
 }
 
@@ -222,15 +236,18 @@ func ThemesKept(lang string, in ThemeSource, records bool) Themes {
 	page := l.themesPage(in)
 	a := in.Recorded.GetAgreement()
 	says := l.say("page/themes-before") + " " + l.say("page/themes-same", "same", n(a.GetSame()), "n", n(a.GetTexts()))
+
 	if a.GetKappa() != "" {
 		says += " " + l.say(
 			"page/coding-kappa", "kappa", l.decimals(a.Kappa), "low", l.decimals(a.Low), "high", l.decimals(a.High),
 		)
 	}
+
 	page.Says = []string{says}
 	if records {
 		page.Links = append(page.Links, PageLink{l.say("page/themes-change"), in.Path + "?change=yes"})
 	}
+
 	return page
 }
 
@@ -242,6 +259,7 @@ func ThemesCompared(
 	page := l.themesPage(in)
 	page.Merged, page.Records = alike, records
 	page.Says = append(page.Says, l.say("page/themes-same", "same", n(c.Same), "n", n(c.Cases)))
+
 	if c.Defined {
 		says := l.say("page/coding-kappa", "kappa", l.hundredths(c.Kappa), "low", l.hundredths(c.Low), "high", l.hundredths(c.High))
 		if c.High-c.Low > wideInterval {
@@ -251,21 +269,25 @@ func ThemesCompared(
 	} else {
 		page.Says = append(page.Says, l.say("page/themes-no-kappa"))
 	}
+
 	text := map[string]string{}
 	for _, t := range in.Texts {
 		text[t.ID] = t.Text
 	}
+
 	name := func(theme int) string {
 		if theme < 0 {
 			return l.say("page/themes-leave")
 		}
 		return c.Themes[theme]
 	}
+
 	offered := map[string]bool{}
 	for _, t := range c.Texts {
 		if !t.Differs() {
 			continue
 		}
+
 		one := DisputedText{Field: discussedField(t.ID), Text: text[t.ID]}
 		chosen := strings.Join(form[one.Field], "")
 		options := []int{t.One, t.Other}
@@ -276,15 +298,19 @@ func ThemesCompared(
 				page.Alike = append(page.Alike, FormOption{Value: pair, Text: name(t.One) + " = " + name(t.Other)})
 			}
 		}
+
 		for _, theme := range options {
 			value := n(theme)
 			one.Options = append(one.Options, FormOption{Value: value, Text: name(theme), Chosen: chosen == value})
 		}
+
 		page.Discuss = append(page.Discuss, one)
 	}
+
 	for _, t := range c.Count(map[string]int{}) {
 		page.Agreed = append(page.Agreed, t.Theme+": "+l.say("page/themes-texts", "n", n(t.Texts)))
 	}
+
 	return page
 }
 
@@ -308,6 +334,7 @@ func ThemeLinks(lang, workspace string, q *apiv1.QuestionnaireView) (all []PageL
 			})
 		}
 	}
+
 	return all
 }
 
@@ -321,6 +348,7 @@ func FocusGroupThemes(lang, workspace string, group *apiv1.InitiativeView) (all 
 			})
 		}
 	}
+
 	return all
 }
 
@@ -350,5 +378,6 @@ func ThemesForm(t *apiv1.ThemesView) url.Values {
 		form.Add("options", "")
 		form.Add("condition", "")
 	}
+
 	return form
 }

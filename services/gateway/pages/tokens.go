@@ -28,23 +28,28 @@ func TokensPage(
 		Says: []string{l.say("page/tokens-what")},
 	}
 	groups, titles := []FormOption{}, map[string]string{}
+
 	for _, i := range w.GetInitiatives() {
 		groups, titles[i.Id] = append(groups, FormOption{Value: i.Id, Text: i.Title}), i.Title
 	}
+
 	if made != nil {
 		page.Blocks = append(page.Blocks, notice(l.say("page/token-once", "name", made.Token.Name)),
 			Block{Code: &Code{ID: "token", Text: made.Secret, Copy: l.say("page/copy"), Copied: l.say("page/copied")}})
 	}
+
 	var lines []Line
 	for _, t := range all {
 		line := append(strong(t.Name), Piece{Text: ": " + l.label(t.Right)})
 		if t.Initiative != "" {
 			line = append(line, Piece{Text: " («" + titles[t.Initiative] + "»)"})
 		}
+
 		used := l.say("page/token-unused")
 		if t.UsedAt != nil {
 			used = l.say("page/token-used", "when", l.date(t.UsedAt))
 		}
+
 		switch {
 		case t.WithdrawnAt != nil:
 			used += " " + l.say("page/token-withdrawn", "when", l.date(t.WithdrawnAt))
@@ -57,13 +62,16 @@ func TokensPage(
 				Command: in.Command(), Do: DoWithdraw, Who: t.Id,
 			})
 		}
+
 		lines = append(lines, append(line, Piece{Text: ". " + used}))
 	}
+
 	if len(lines) > 0 {
 		page.Blocks = append(page.Blocks, bullets(lines))
 	} else {
 		page.Blocks = append(page.Blocks, emptyNote(l.say("page/tokens-none")))
 	}
+
 	var offers []Form
 	for _, r := range TokenRights {
 		form := Form{
@@ -72,17 +80,21 @@ func TokensPage(
 			Text: &Field{Label: l.say("page/token-name"), Hint: l.say("page/token-name-hint"), Must: true},
 			When: &Field{Label: l.say("page/token-last"), Value: now.AddDate(1, 0, 0).In(rome).Format(momentLayout), Must: true},
 		}
+
 		if r.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
 			if len(groups) == 0 {
 				continue
 			}
 			form.Choice = &ChoiceField{Label: l.say("page/token-group"), Options: groups}
 		}
+
 		if in.Last.Do == r.Do && made == nil {
 			form.Text.Value, form.When.Value = in.Last.Text, in.Last.When
 		}
+
 		offers = append(offers, form)
 	}
+
 	page.Forms = append(offers, page.Forms...)
 	return page
 }

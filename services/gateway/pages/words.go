@@ -60,12 +60,14 @@ func (l locale) label(e protoreflect.Enum) string {
 	if code == "" {
 		return ""
 	}
+
 	switch list {
 	case "act_kind":
 		list = "act"
 	case "contribution_kind":
 		list = "kind"
 	}
+
 	return l.say(list + "/" + code)
 }
 
@@ -132,6 +134,7 @@ func (l locale) duration(seconds uint32) string {
 	case seconds%60 == 0:
 		return m
 	}
+
 	return m + " " + s
 }
 

@@ -19,14 +19,17 @@ var (
 // words returns the texts of a language with all their forms.
 func words(t *testing.T, lang string) map[string][]string {
 	t.Helper()
+
 	data, err := os.ReadFile("words/" + lang + ".json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	raw := map[string]json.RawMessage{}
 	if err := json.Unmarshal(data, &raw); err != nil {
 		t.Fatal(err)
 	}
+
 	all := map[string][]string{}
 	for key, text := range raw {
 		var one string
@@ -40,6 +43,7 @@ func words(t *testing.T, lang string) map[string][]string {
 			t.Fatalf("%s: %s", key, text)
 		}
 	}
+
 	return all
 }
 
@@ -56,6 +60,7 @@ func arguments(forms []string) (names []string) {
 // five years of school from 80. Short labels would raise the total, so the longer texts are also tested alone.
 func TestTextsReachTheGulpeaseIndex(t *testing.T) {
 	t.Parallel()
+
 	for lang, least := range map[string]float64{"it": 60, "it-x-facile": 80} {
 		texts := words(t, "it")
 		if lang != "it" { // texts without an easy version are shown in Italian
@@ -63,6 +68,7 @@ func TestTextsReachTheGulpeaseIndex(t *testing.T) {
 				texts[key] = forms
 			}
 		}
+
 		var all, long [3]float64
 		for key, forms := range texts {
 			for _, form := range forms {
@@ -70,17 +76,21 @@ func TestTextsReachTheGulpeaseIndex(t *testing.T) {
 				for i := range s {
 					all[i] += s[i]
 				}
+
 				if s[1] < 6 {
 					continue
 				}
+
 				for i := range s {
 					long[i] += s[i]
 				}
+
 				if g := gulpease(s); g < least-15 {
 					t.Errorf("%s in %s has Gulpease %.0f: %q", key, lang, g, form)
 				}
 			}
 		}
+
 		t.Logf("%s: all texts %.1f, the longer ones %.1f", lang, gulpease(all), gulpease(long))
 		if gulpease(all) < least || gulpease(long) < least {
 			t.Errorf("%s: Gulpease %.1f, the longer texts %.1f; want %.0f", lang, gulpease(all), gulpease(long), least)
@@ -102,6 +112,7 @@ func size(text string) [3]float64 {
 			s[2] += letters
 		}
 	}
+
 	return s
 }
 

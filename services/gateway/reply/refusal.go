@@ -48,9 +48,11 @@ func (rp *Replies) RefusalFor(ctx context.Context, err error) *decider.Refusal {
 		}
 		return r
 	}
+
 	if errors.Is(err, context.DeadlineExceeded) {
 		return decider.Refuse(bus.CodeTimeout, "service", bus.Gateway)
 	}
+
 	rp.Logger.Error("gateway: request failed", "correlation", bus.Correlation(ctx), "error", err)
 	return decider.Refuse(CodeInternal)
 }
@@ -64,6 +66,7 @@ func (rp *Replies) SentenceFor(r *decider.Refusal, lang string) string {
 	if s := rp.Sentence(text, lang, r.ArgsIn(lang)); s != "" {
 		return s
 	}
+
 	return r.Code
 }
 
@@ -73,9 +76,11 @@ func (rp *Replies) ConnectError(ctx context.Context, h http.Header, err error) *
 	e := connect.NewError(statusForCode(r.Code).code, errors.New(rp.SentenceFor(r, lang)))
 	e.Meta().Set(HeaderCode, r.Code)
 	e.Meta().Set("Content-Language", lang)
+
 	if d, err := detail(r); err == nil {
 		e.AddDetail(d)
 	}
+
 	return e
 }
 
@@ -85,10 +90,12 @@ func detail(r *decider.Refusal) (*connect.ErrorDetail, error) {
 	for k, v := range r.Args {
 		args[k] = v
 	}
+
 	s, err := structpb.NewStruct(map[string]any{"code": r.Code, "args": args})
 	if err != nil {
 		return nil, err
 	}
+
 	return connect.NewErrorDetail(s)
 }
 
@@ -104,9 +111,11 @@ func (rp *Replies) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 		Message string       `json:"message"`
 		Details []wireDetail `json:"details"`
 	}
+
 	if rp.Refused != nil {
 		rp.Refused(r, err)
 	}
+
 	e := rp.ConnectError(r.Context(), r.Header, err)
 	body := wire{Code: e.Code().String(), Message: e.Message()}
 	for _, d := range e.Details() {
@@ -116,6 +125,7 @@ func (rp *Replies) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 		}
 		body.Details = append(body.Details, wireDetail{d.Type(), base64.RawStdEncoding.EncodeToString(d.Bytes()), debug})
 	}
+
 	maps.Copy(w.Header(), e.Meta())
 	WriteJSON(w, Status(e.Meta().Get(HeaderCode)), body)
 }
@@ -135,6 +145,7 @@ func Language(h http.Header) string {
 				continue
 			}
 		}
+
 		lang := strings.ToLower(strings.TrimSpace(tag))
 		if !slices.Contains(languages, lang) {
 			lang, _, _ = strings.Cut(lang, "-")
@@ -143,5 +154,6 @@ func Language(h http.Header) string {
 			best, liking = lang, q
 		}
 	}
+
 	return best
 }

@@ -121,6 +121,7 @@ func statusForCode(code string) connectStatus {
 	if m, ok := connectStatuses[code]; ok {
 		return m
 	}
+
 	area, what, _ := strings.Cut(code, "/")
 	malformed := strings.HasSuffix(what, "malformed")
 	switch {

@@ -42,6 +42,7 @@ var expectedCodes = map[string]string{
 
 func TestRefusalsMapToConnectCodes(t *testing.T) {
 	t.Parallel()
+
 	known, told := catalogue.Codes("en"), map[string]string{}
 	for want, codes := range expectedCodes {
 		for _, code := range strings.Fields(codes) {
@@ -54,6 +55,7 @@ func TestRefusalsMapToConnectCodes(t *testing.T) {
 			}
 		}
 	}
+
 	for _, code := range slices.Collect(maps.Keys(connectStatuses)) {
 		if told[code] == "" {
 			t.Errorf("%s stands in the table and not in this test", code)
@@ -65,11 +67,13 @@ func TestRefusalsMapToConnectCodes(t *testing.T) {
 // to a code that allows a retry, not to a wrong request.
 func TestInternalFailuresAllowARetry(t *testing.T) {
 	t.Parallel()
+
 	again := []string{"unavailable", "deadline_exceeded", "unknown", "aborted"}
 	ofTheRequest := strings.Fields(
 		expectedCodes["invalid_argument"] + " " + expectedCodes["failed_precondition"] + " " + expectedCodes["resource_exhausted"],
 	)
 	seen := 0
+
 	for _, code := range append(
 		catalogue.Codes("en"), "eventlog/not-thought-of", "people/unknown", "projection/not-thought-of",
 	) {
@@ -83,6 +87,7 @@ func TestInternalFailuresAllowARetry(t *testing.T) {
 			t.Errorf("%s means %s to a program, which will not try again", code, got)
 		}
 	}
+
 	if seen < 40 {
 		t.Errorf("only %d codes looked at", seen)
 	}

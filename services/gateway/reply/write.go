@@ -48,12 +48,14 @@ func WriteWithETag(w http.ResponseWriter, r *http.Request, contentType string, d
 	h.Set("ETag", tag)
 	h.Set("Cache-Control", "private, no-cache")
 	h.Set("Vary", "Authorization, Cookie, Accept-Language")
+
 	for _, known := range strings.Split(r.Header.Get("If-None-Match"), ",") {
 		if known = strings.TrimPrefix(strings.TrimSpace(known), "W/"); known == tag || known == "*" {
 			w.WriteHeader(http.StatusNotModified)
 			return
 		}
 	}
+
 	WriteBytes(w, http.StatusOK, contentType, data)
 }
 

@@ -113,9 +113,11 @@ func (api *API) account(
 			return nil, refused
 		}
 	}
+
 	if access.OpenedByAdministrator[string(m.Descriptor.Name())] != "" {
 		api.Guard.LogQuery(ctx, v.Caller, m, req)
 	}
+
 	api.Guard.NoteRights(ctx, v.Caller, req)
 	return accountMethodFor(m)(api, ctx, v, req)
 }
@@ -134,14 +136,17 @@ func (api *API) lookAtInvitation(
 	}); err != nil {
 		return nil, err
 	}
+
 	i := answer.Invitation
 	if i.Workspace == "" {
 		return i, nil
 	}
+
 	all, err := api.Workspaces(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, w := range all {
 		if w.Id == i.Workspace {
 			i.Department = w.Name
@@ -152,6 +157,7 @@ func (api *API) lookAtInvitation(
 			}
 		}
 	}
+
 	if i.Session != "" {
 		session := &apiv1.SessionView{}
 		if err := bus.Request(
@@ -161,6 +167,7 @@ func (api *API) lookAtInvitation(
 		}
 		i.SessionTitle = session.GetSession().GetTitle()
 	}
+
 	return i, nil
 }
 
@@ -170,32 +177,38 @@ func (api *API) enter(ctx context.Context, v *access.RequestContext, q *apiv1.En
 	if id, err := uuid.Parse(q.Id); err != nil || id.Version() != 7 || id.String() != q.Id {
 		return nil, decider.Refuse("gateway/command-id")
 	}
+
 	look, token := invitationLookup(q.Secret), access.NewSecret(access.TokenBytes)
 	entry, _ := proto.Clone(q).(*apiv1.EnterRequest)
 	entry.Secret = ""
 	ask := &peoplev1.EnterRequest{Invitation: look, Entry: entry, NewToken: access.HashSecret(token), Kind: v.Kind}
+
 	if v.Token != "" {
 		ask.Token = access.HashSecret(v.Token)
 	}
 	if err := checkSeat(q.Constituency, slices.Concat(q.ConsentsGiven, q.ConsentsRefused, q.ConsentsUnasked)); err != nil {
 		return nil, err
 	}
+
 	if q.AskIfKnown {
 		var err error
 		if entry.AskIfKnown, err = api.known(ctx, v, look, q.Name); err != nil {
 			return nil, err
 		}
 	}
+
 	var answer peoplev1.EnterResponse
 	if err := api.lookupWithLimit(ctx, v, look, func() error {
 		return api.People(ctx, "enter", ask, &answer)
 	}); err != nil {
 		return nil, err
 	}
+
 	me, err := api.loadMe(ctx, answer.Device, failUnrecorded)
 	if err == nil && answer.TokenIsNew {
 		v.SetToken(token)
 	}
+
 	return me, err
 }
 
@@ -209,16 +222,19 @@ func (api *API) becomeParticipant(
 	if err := checkSeat(q.Constituency, slices.Concat(q.ConsentsGiven, q.ConsentsRefused, q.ConsentsUnasked)); err != nil {
 		return nil, err
 	}
+
 	if err := api.checkInitiative(ctx, access.InitiativeRef{
 		Workspace: q.Workspace, Initiative: q.Initiative,
 	}); err != nil {
 		return nil, err
 	}
+
 	if err := api.People(
 		ctx, "become", &peoplev1.BecomeRequest{Account: v.Account, Seat: q}, &peoplev1.BecomeResponse{},
 	); err != nil {
 		return nil, err
 	}
+
 	return api.loadMe(ctx, v.Device, failUnrecorded)
 }
 
@@ -230,11 +246,13 @@ func (api *API) rename(ctx context.Context, v *access.RequestContext, q *apiv1.R
 	if _, err := api.loadMe(ctx, v.Device, failUnrecorded); err != nil { // records a pending seat under the old name first
 		return nil, err
 	}
+
 	if err := api.People(
 		ctx, "rename", &peoplev1.RenameRequest{Account: v.Account, Name: q.Name}, &peoplev1.RenameResponse{},
 	); err != nil {
 		return nil, err
 	}
+
 	return api.loadMe(ctx, v.Device, failUnrecorded)
 }
 
@@ -245,11 +263,13 @@ func (api *API) switchPerson(
 	if v.Device == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
+
 	if err := api.People(
 		ctx, "switch", &peoplev1.SwitchRequest{Device: v.Device, Account: q.Account}, &peoplev1.SwitchResponse{},
 	); err != nil {
 		return nil, err
 	}
+
 	return api.GetMe(ctx, v, nil)
 }
 
@@ -263,6 +283,7 @@ func deviceAccount(v *access.RequestContext, named string) (string, error) {
 	case v.Account == "":
 		return "", decider.Refuse("account/signed-out")
 	}
+
 	return v.Account, nil
 }
 
@@ -279,14 +300,17 @@ func (api *API) signOut(ctx context.Context, v *access.RequestContext, q *apiv1.
 			)
 		}
 	}
+
 	if v.Device == "" {
 		v.SetToken("")
 		return api.GetMe(ctx, v, nil)
 	}
+
 	ask := &peoplev1.SignOutRequest{Account: v.Account, Here: v.Device, Device: q.Device}
 	if ask.Device == "" {
 		ask.Device = v.Device
 	}
+
 	var answer peoplev1.SignOutResponse
 	if err := api.People(ctx, "sign_out", ask, &answer); err != nil {
 		return nil, err
@@ -294,6 +318,7 @@ func (api *API) signOut(ctx context.Context, v *access.RequestContext, q *apiv1.
 	if answer.Gone {
 		v.SetToken("")
 	}
+
 	return api.GetMe(ctx, v, nil)
 }
 

@@ -10,6 +10,7 @@ import (
 
 func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
 	t.Parallel()
+
 	seen := map[string]bool{}
 	for range 1000 {
 		c, err := newCode()
@@ -18,9 +19,11 @@ func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
 		}
 		seen[c] = true
 	}
+
 	if len(seen) < 990 {
 		t.Errorf("%d different codes of 1000", len(seen))
 	}
+
 	for typed, code := range map[string]bool{
 		"abc-d23": true, " ab cd 23 ": true, "ABCD2": false, "ABCD20": false, "htyBjrMVcvIJO08EOyThBw": false, "": false,
 	} {
@@ -28,6 +31,7 @@ func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
 			t.Errorf("%q is taken for a code: %v", typed, !code)
 		}
 	}
+
 	if !bytes.Equal(invitationLookup("abc-d23").Secret, invitationLookup("ABCD23").Secret) ||
 		bytes.Equal(invitationLookup("htyBjrMVcvIJO08EOyThBw").Secret, invitationLookup("HTYBJRMVCVIJO08EOYTHBW").Secret) {
 		t.Error("codes are read in any writing, and secrets as they are")
@@ -41,8 +45,10 @@ func TestDerivedCommandIDsAreDeterministic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	again, _ := derivedID(from.String(), "a")
 	other, _ := derivedID(from.String(), "b")
+
 	id, err := uuid.Parse(one)
 	if err != nil || id.Version() != 7 || id.Variant() != uuid.RFC4122 || one != again || one == other ||
 		id.Time() != from.Time() {

@@ -51,6 +51,7 @@ func (api *API) Alias(a apidoc.Alias) (http.Handler, error) {
 	if m == nil || m.QuerySubject == "" {
 		return nil, fmt.Errorf("gateway: %s is the address of %s, which is no question of the contract", a.Path, a.Method)
 	}
+
 	inPath := a.Fields()
 	for _, name := range inPath {
 		if m.Input.Descriptor().Fields().ByName(protoreflect.Name(name)) == nil {
@@ -59,17 +60,20 @@ func (api *API) Alias(a apidoc.Alias) (http.Handler, error) {
 			)
 		}
 	}
+
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		req, err := parseRequest(m, inPath, r)
 		if err != nil {
 			api.Replies.Refuse(w, r, err)
 			return
 		}
+
 		answer, err := api.query(r.Context(), access.CallerFrom(r.Context()), m, req)
 		if err != nil {
 			api.Replies.Refuse(w, r, err)
 			return
 		}
+
 		api.Hub.SetFreshness(w.Header(), req)
 		api.show(w, r, answer)
 	}), nil
@@ -82,11 +86,13 @@ func (api *API) show(w http.ResponseWriter, r *http.Request, answer proto.Messag
 		reply.WriteBytes(w, http.StatusOK, "application/json", file.File)
 		return
 	}
+
 	data, err := reply.EncodeJSON(answer)
 	if err != nil {
 		api.Replies.Refuse(w, r, err)
 		return
 	}
+
 	reply.WriteBytes(w, http.StatusOK, "application/json", data)
 }
 
@@ -101,10 +107,12 @@ func parseRequest(m *access.Method, inPath []string, r *http.Request) (proto.Mes
 		}
 		req.Set(fields.ByName(protoreflect.Name(name)), v)
 	}
+
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return nil, decider.Refuse("gateway/unknown-parameter", "known", strings.Join(parameters(m, inPath), ", "))
 	}
+
 	for name, values := range query {
 		f := fields.ByName(protoreflect.Name(name))
 		if f == nil || f.IsList() || slices.Contains(inPath, name) {
@@ -116,6 +124,7 @@ func parseRequest(m *access.Method, inPath []string, r *http.Request) (proto.Mes
 		}
 		req.Set(f, v)
 	}
+
 	return req.Interface(), nil
 }
 
@@ -145,6 +154,7 @@ func parameter(f protoreflect.FieldDescriptor, s string) (v protoreflect.Value, 
 		return protoreflect.ValueOfMessage(timestamppb.New(t).ProtoReflect()), ok &&
 			f.Message().FullName() == "google.protobuf.Timestamp"
 	}
+
 	return v, false
 }
 

@@ -28,11 +28,13 @@ func (api *API) castPaper(w http.ResponseWriter, r *http.Request) ([]byte, error
 	if access.NamesSender(r) {
 		return nil, decider.Refuse("ballots/names-voter")
 	}
+
 	body, err := api.Edge.Read(w, r, int64(api.Limits.Body), api.Limits.BodyTimeout)
 	if err != nil {
 		w.Header().Set("Connection", "close") // do not wait for the rest of the body
 		return nil, err
 	}
+
 	ballot, receipt := &envelope{Message: &apiv1.CastBallotPaperRequest{}}, &commandv1.Receipt{}
 	if err := (jsonCodec{}).Unmarshal(body, ballot); err != nil {
 		return nil, err
@@ -43,5 +45,6 @@ func (api *API) castPaper(w http.ResponseWriter, r *http.Request) ([]byte, error
 	if err := bus.Request(r.Context(), api.Conn, "ballots.paper", ballot.Message, receipt); err != nil {
 		return nil, err
 	}
+
 	return reply.EncodeJSON(receipt)
 }

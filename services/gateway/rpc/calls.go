@@ -42,6 +42,7 @@ func (api *API) Rpc(m *access.Method) http.Handler {
 	if m.ReadOnly() {
 		level = connect.IdempotencyNoSideEffects
 	}
+
 	limit := api.Limits.Body
 	if m.HasLists() {
 		limit = api.Limits.ListBody
@@ -49,29 +50,35 @@ func (api *API) Rpc(m *access.Method) http.Handler {
 	if m.Imports() || m.ReadsDocument {
 		limit = api.Limits.ImportBody
 	}
+
 	handler := connect.NewUnaryHandler(m.Procedure,
 		func(ctx context.Context, r *connect.Request[envelope]) (*connect.Response[envelope], error) {
 			id, err := commandID(m, r.Header())
 			if err != nil {
 				return nil, api.Replies.ConnectError(ctx, r.Header(), err)
 			}
+
 			var answer proto.Message
 			if err = r.Msg.unreadable; err == nil {
 				answer, err = api.Call(ctx, m, r.Msg.Message, id)
 			}
+
 			if err != nil {
 				e := api.Replies.ConnectError(ctx, r.Header(), err)
 				putCommandID(e.Meta(), id)
 				return nil, e
 			}
+
 			response := connect.NewResponse(&envelope{Message: answer})
 			putCommandID(response.Header(), id)
+
 			if m.QuerySubject != "" {
 				api.Hub.SetFreshness(response.Header(), r.Msg.Message)
 			}
 			if cookie := access.FromContext(ctx).Cookie; cookie != nil {
 				response.Header().Set("Set-Cookie", cookie.String())
 			}
+
 			return response, nil
 		},
 		connect.WithSchema(m.Descriptor),
@@ -89,6 +96,7 @@ func (api *API) Rpc(m *access.Method) http.Handler {
 		connect.WithCodec(jsonCodec{"json"}), connect.WithCodec(jsonCodec{"json; charset=utf-8"}),
 		connect.WithCodec(binaryCodec{}),
 	)
+
 	return api.Edge.Body(m, limit, handler)
 }
 
@@ -118,24 +126,28 @@ func (api *API) query(
 	if err := api.Guard.CheckSpeaker(ctx, c, m, req); err != nil {
 		return nil, err
 	}
+
 	h := access.Target(req)
 	if _, names := req.(*apiv1.ExportMinutesRequest); names {
 		if err := api.CheckNamesExport(ctx, c, h.Workspace); err != nil {
 			return nil, err
 		}
 	}
+
 	if q, ok := req.(*apiv1.ExportMinutesRequest); ok && !c.Facilitates(h) {
 		q.WithoutCapacities = true
 		if c.Evaluates(h) {
 			return nil, decider.Refuse("evidence/minutes-of-the-group")
 		}
 	}
+
 	if q, ok := req.(*apiv1.ListRolesRequest); ok && c.GrantIn(h) < apiv1.Grant_GRANT_TAKE_PART {
 		q.ForResearch = true
 	}
 	if q, ok := req.(*apiv1.ListQuestionnairesRequest); ok {
 		q.Participant = c.ParticipantIn(h)
 	}
+
 	a, person := c.CommonAudience(req), ""
 	if a.Evaluates {
 		if q, ok := req.(*apiv1.WhyRequest); ok {
@@ -145,6 +157,7 @@ func (api *API) query(
 		}
 		person = access.RestrictRequest(req)
 	}
+
 	answer, err := api.ReadViews(ctx, m, req)
 	if err == nil {
 		api.Guard.LogQuery(ctx, c, m, req)
@@ -152,6 +165,7 @@ func (api *API) query(
 		access.Narrow(c, a, c.ParticipantIn(h), answer)
 		access.KeepPerson(person, answer)
 	}
+
 	return answer, err
 }
 
@@ -168,6 +182,7 @@ func (api *API) ReadViews(ctx context.Context, m *access.Method, req proto.Messa
 	if p, ok := answer.(*apiv1.PowerResponse); ok && whole {
 		expandSharedFigures(p.Seats)
 	}
+
 	return answer, nil
 }
 
@@ -188,10 +203,12 @@ func (api *API) readDocument(
 	if err := access.Permit(c, m, req); err != nil {
 		return nil, err
 	}
+
 	q, ok := req.(*apiv1.ReadDocumentRequest)
 	if !ok || api.Read == nil {
 		return nil, decider.Refuse("gateway/no-import")
 	}
+
 	return api.Read(ctx, q)
 }
 
@@ -203,15 +220,18 @@ func (api *API) importMinutes(
 	if err := access.Permit(c, m, req); err != nil {
 		return nil, err
 	}
+
 	q, ok := req.(*apiv1.ImportMinutesRequest)
 	if !ok || api.Import == nil {
 		return nil, decider.Refuse("gateway/no-import")
 	}
+
 	return api.Import(ctx, q, func(workspace, initiative string, commands ...*commandv1.Command) error {
 		refused := decider.Refuse("gateway/not-permitted", "method", string(m.Descriptor.Name()))
 		if c.GrantIn(access.InitiativeRef{Workspace: workspace, Initiative: initiative}) < m.Grant {
 			return refused
 		}
+
 		for _, cmd := range commands {
 			as, body := api.methodForCommand(cmd)
 			if as == nil {
@@ -221,6 +241,7 @@ func (api *API) importMinutes(
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -232,11 +253,13 @@ func (api *API) methodForCommand(cmd *commandv1.Command) (*access.Method, proto.
 	if of == nil {
 		return nil, nil
 	}
+
 	for _, m := range api.Methods {
 		if m.Command != nil && m.Command.Number() == of.Number() {
 			return m, r.Get(of).Message().Interface()
 		}
 	}
+
 	return nil, nil
 }
 
@@ -248,34 +271,41 @@ func (api *API) Command(
 	if err != nil {
 		return nil, err
 	}
+
 	if field := unknownField(req.ProtoReflect()); field != "" {
 		return nil, decider.Refuse("command/unknown-field", "in", field)
 	}
 	if err := api.protectOwnVotes(ctx, c, req); err != nil {
 		return nil, err
 	}
+
 	if complete := preparations[m.Input.Descriptor().FullName()]; complete != nil {
 		if err := complete(ctx, api, req); err != nil {
 			return nil, err
 		}
 	}
+
 	cmd := &commandv1.Command{Id: id, Actor: c.Actor(access.Target(req)), Correlation: bus.Correlation(ctx)}
 	if access.SpeakerRules[m.Descriptor.Name()].Anonymous {
 		cmd.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	}
+
 	cmd.ProtoReflect().Set(m.Command, protoreflect.ValueOfMessage(req.ProtoReflect()))
 	workspace, _, err := aggregate.Of(cmd) // refuses ids that would change the subject
 	if err != nil {
 		return nil, err
 	}
+
 	receipt, err := api.Send(ctx, workspace, cmd)
 	if err != nil {
 		return nil, err
 	}
+
 	api.Guard.NoteLeader(c, m, req)
 	api.Guard.NoteRights(ctx, access.CallerFrom(ctx), req)
 	api.grantToFounder(ctx, c, workspace, cmd)
 	api.Recorded(ctx, workspace, req)
+
 	return receipt, nil
 }
 
@@ -297,12 +327,14 @@ func (api *API) addClosedDecisions(ctx context.Context, c *commandv1.SetStanding
 	); err != nil {
 		return err
 	}
+
 	c.Decisions = nil
 	for _, d := range view.Decisions {
 		if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 			c.Decisions = append(c.Decisions, d.Id)
 		}
 	}
+
 	return nil
 }
 
@@ -312,10 +344,12 @@ func (api *API) grantToFounder(ctx context.Context, c access.Caller, workspace s
 	if c.Account == "" || cmd.GetFoundWorkspace() == nil && cmd.GetOpenInitiative() == nil {
 		return
 	}
+
 	h := access.InitiativeRef{Workspace: workspace}
 	if !c.Administers && c.GrantIn(h) >= apiv1.Grant_GRANT_ADMINISTER {
 		return
 	}
+
 	if err := api.People(
 		ctx, "belong", &peoplev1.BelongRequest{Account: c.Account, Workspace: workspace}, &peoplev1.BelongResponse{},
 	); err != nil {
@@ -339,9 +373,11 @@ func (api *API) assignParticipantIDs(ctx context.Context, c *commandv1.EnrolPart
 		}
 		q.Refs = append(q.Refs, e.Ref.GetClear())
 	}
+
 	if len(q.Refs) == 0 {
 		return nil
 	}
+
 	var answer peoplev1.EnrolResponse
 	if err := bus.Request(ctx, api.Conn, "people.enrol", q, &answer); err != nil {
 		return err
@@ -349,12 +385,14 @@ func (api *API) assignParticipantIDs(ctx context.Context, c *commandv1.EnrolPart
 	if len(answer.Participants) != len(q.Refs) {
 		return decider.Refuse(bus.CodeInternal, "service", bus.People)
 	}
+
 	for i, e := range c.Enrolments {
 		if e.Participant != "" && e.Participant != answer.Participants[i] {
 			return decider.Refuse("command/pseudonym-by-client")
 		}
 		e.Participant = answer.Participants[i]
 	}
+
 	return nil
 }
 
@@ -364,6 +402,7 @@ func unknownField(m protoreflect.Message) (in string) {
 	if len(m.GetUnknown()) > 0 {
 		return string(m.Descriptor().Name())
 	}
+
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
@@ -381,8 +420,10 @@ func unknownField(m protoreflect.Message) (in string) {
 		default:
 			in = unknownField(v.Message())
 		}
+
 		return in == ""
 	})
+
 	return in
 }
 
@@ -397,10 +438,12 @@ func commandID(m *access.Method, h http.Header) (string, error) {
 		id, err := uuid.NewV7()
 		return id.String(), err
 	}
+
 	id, err := uuid.Parse(chosen)
 	if err != nil || id.Version() != 7 || id.String() != chosen {
 		return "", decider.Refuse("gateway/command-id")
 	}
+
 	return chosen, nil
 }
 

@@ -42,6 +42,7 @@ func (e *envelope) refuse(encoding string, cause error) {
 	if f := wrong.FindStringSubmatch(cause.Error()); f != nil {
 		r.Args["field"] = f[1]
 	}
+
 	e.unreadable = r
 }
 
@@ -56,11 +57,13 @@ func (c jsonCodec) Marshal(message any) ([]byte, error) {
 	if !ok {
 		return nil, fmt.Errorf("gateway: cannot write a %T", message)
 	}
+
 	if e, ok := message.(*envelope); ok {
 		if r, ok := e.Message.(*commandv1.Receipt); ok && onlyPosition(r) {
 			return fmt.Appendf(nil, `{"sequence":"%d","commits":%d}`, r.Sequence, r.Commits), nil
 		}
 	}
+
 	return reply.EncodeJSON(m)
 }
 
@@ -79,6 +82,7 @@ func (c jsonCodec) Unmarshal(data []byte, message any) error {
 	if err := protojson.Unmarshal(data, e.Message); err != nil {
 		e.refuse("json", err)
 	}
+
 	return nil
 }
 
@@ -108,6 +112,7 @@ func (binaryCodec) Unmarshal(data []byte, message any) error {
 	if err := proto.Unmarshal(data, e.Message); err != nil {
 		e.refuse("proto", err)
 	}
+
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 // The receipt that Marshal writes by hand must equal the output of protojson.
 func TestReceiptJSONEqualsProtojson(t *testing.T) {
 	t.Parallel()
+
 	receipts := []*commandv1.Receipt{{}, {Sequence: 17, Commits: 1}, {Sequence: math.MaxUint64, Commits: math.MaxUint32}}
 	fields := receipts[0].ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() { // one more field each, including fields added in the future
@@ -21,6 +22,7 @@ func TestReceiptJSONEqualsProtojson(t *testing.T) {
 		m.Set(fields.Get(i), m.NewField(fields.Get(i)))
 		receipts = append(receipts, r)
 	}
+
 	for _, r := range receipts {
 		want, err := reply.EncodeJSON(r)
 		if err != nil {

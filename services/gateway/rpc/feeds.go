@@ -70,9 +70,11 @@ func (api *API) requireManager(ctx context.Context, v *access.RequestContext, q 
 			return err
 		}
 	}
+
 	if len(found.Subscriptions) != 1 || !v.ManagesScope(found.Subscriptions[0].Scope) {
 		return decider.Refuse("feeds/unknown")
 	}
+
 	return nil
 }
 
@@ -91,6 +93,7 @@ func (api *API) createSubscription(
 	if !v.ManagesScope(q.Scope) {
 		return nil, decider.Refuse("gateway/not-permitted", "method", "CreateSubscription")
 	}
+
 	made := &apiv1.SubscriptionMade{Token: access.NewSecret(access.TokenBytes), Subscription: &feedv1.Subscription{}}
 	return made, api.Feeds(
 		ctx, "subscribe",

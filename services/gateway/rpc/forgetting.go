@@ -19,12 +19,14 @@ func (api *API) askToBeForgotten(
 	if v.Account == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
+
 	if err := api.People(
 		ctx, "ask_to_forget", &peoplev1.AskToForgetRequest{Account: v.Account, Here: v.Device},
 		&peoplev1.AskToForgetResponse{},
 	); err != nil {
 		return nil, err
 	}
+
 	return api.GetMe(ctx, v, nil)
 }
 
@@ -51,6 +53,7 @@ func (api *API) forgetPerson(
 	if err := api.checkPasskey(ctx, v.Caller, q.Workspace); err != nil {
 		return nil, err
 	}
+
 	view := &apiv1.InitiativeView{}
 	if err := bus.Request(
 		ctx, api.Conn, "query.get_initiative", &apiv1.GetInitiativeRequest{Workspace: q.Workspace, Initiative: q.Initiative},
@@ -58,6 +61,7 @@ func (api *API) forgetPerson(
 	); err != nil {
 		return nil, err
 	}
+
 	for _, p := range view.Participants {
 		if p.Participant != q.Participant {
 			continue
@@ -65,11 +69,14 @@ func (api *API) forgetPerson(
 		if p.Forgotten {
 			return nil, decider.Refuse("initiative/forgotten")
 		}
+
 		var answer peoplev1.AskToForgetResponse
 		err := api.People(ctx, "ask_to_forget", &peoplev1.AskToForgetRequest{Workspace: q.Workspace, Initiative: q.Initiative,
 			Participant: q.Participant, Reason: q.Reason, AtOnce: q.AtOnce,
 			Actor: v.Actor(access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative})}, &answer)
+
 		return &apiv1.ForgetPersonResponse{DueAt: answer.DueAt}, err
 	}
+
 	return nil, decider.Refuse("account/person-unknown")
 }

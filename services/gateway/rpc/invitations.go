@@ -41,12 +41,14 @@ func (api *API) retryCaughtUp(ctx context.Context, workspace string, look func()
 	default:
 		return err
 	}
+
 	if err := bus.Request(
 		ctx, api.Conn, "query.recorded", &apiv1.RecordedRequest{Workspace: workspace, CaughtUp: true},
 		&apiv1.RecordedResponse{},
 	); err != nil {
 		return err
 	}
+
 	return look()
 }
 
@@ -56,6 +58,7 @@ func (api *API) checkInViews(ctx context.Context, h access.InitiativeRef) error 
 	if err != nil {
 		return err
 	}
+
 	for _, w := range all {
 		if w.Id != h.Workspace {
 			continue
@@ -63,13 +66,16 @@ func (api *API) checkInViews(ctx context.Context, h access.InitiativeRef) error 
 		if h.Initiative == "" {
 			return nil
 		}
+
 		for _, i := range w.Initiatives {
 			if i.Id == h.Initiative {
 				return nil
 			}
 		}
+
 		return decider.Refuse("initiative/unknown")
 	}
+
 	return decider.Refuse("workspace/unknown", "workspace", h.Workspace)
 }
 
@@ -85,15 +91,18 @@ func (api *API) Invite(
 	if ask.Hours == 0 {
 		ask.Hours = defaultInvitationHours
 	}
+
 	h := access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative}
 	if ask.Grant > v.GrantIn(h) {
 		return nil, decider.Refuse("account/grant-beyond-own")
 	}
+
 	if len(ask.Also) > 0 { // read access to further departments, from a facilitator of each
 		all, err := api.Workspaces(ctx)
 		if err != nil {
 			return nil, err
 		}
+
 		for _, workspace := range ask.Also {
 			switch {
 			case !v.Facilitates(access.InitiativeRef{
@@ -105,21 +114,25 @@ func (api *API) Invite(
 			}
 		}
 	}
+
 	if !v.Facilitates(h) { // a temporary leader of this session
 		ask.Hours = min(ask.Hours, leaderInvitationHours)
 	}
 	if err := api.checkInitiative(ctx, h); err != nil {
 		return nil, err
 	}
+
 	if q.Initiative == "" {
 		if err := api.checkPasskey(ctx, v.Caller, q.Workspace); err != nil {
 			return nil, err
 		}
 	}
+
 	if q.Session != "" {
 		if !strings.HasPrefix(q.Session, q.Initiative+":") {
 			return nil, decider.Refuse("session/unknown")
 		}
+
 		err := api.retryCaughtUp(ctx, q.Workspace, func() error {
 			return bus.Request(
 				ctx, api.Conn, "query.get_session", &apiv1.GetSessionRequest{Workspace: q.Workspace, Session: q.Session},
@@ -130,12 +143,14 @@ func (api *API) Invite(
 			return nil, err
 		}
 	}
+
 	made := &apiv1.InvitationMade{Secret: access.NewSecret(access.SecretBytes)}
 	for try := 1; ; try++ {
 		var err error
 		if made.Code, err = newCode(); err != nil {
 			return nil, err
 		}
+
 		var answer peoplev1.InviteResponse
 		err = api.People(
 			ctx, "invite",
@@ -147,15 +162,19 @@ func (api *API) Invite(
 		if decider.CodeOf(err) == "account/code-taken" && try < maxCodeAttempts {
 			continue
 		}
+
 		if err != nil {
 			return nil, err
 		}
+
 		made.Id, made.ExpiresAt = answer.Id, answer.ExpiresAt
 		break
 	}
+
 	made.Link = EnterLink(v.Base, made.Secret)
 	var err error
 	made.QrSvg, err = DrawQR(made.Link)
+
 	return made, err
 }
 
@@ -197,6 +216,7 @@ func (api *API) setGrant(
 			return nil, err
 		}
 	}
+
 	answer := &apiv1.ListGrantsResponse{}
 	return answer, api.People(ctx, "set_grant", &peoplev1.SetGrantRequest{Own: v.GrantIn(
 		access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative},
@@ -210,6 +230,7 @@ func DrawQR(text string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("gateway: a link does not fit into a QR code: %w", err)
 	}
+
 	const edge = 4
 	var path strings.Builder
 	for y := range code.Size {
@@ -223,6 +244,7 @@ func DrawQR(text string) (string, error) {
 			}
 		}
 	}
+
 	size := code.Size + 2*edge
 	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" shape-rendering="crispEdges"><path fill="#fff" d="M0 0h%dv%dh-%dz"/><path d="%s"/></svg>`,
 		size, size, size, size, size, path.String()), nil

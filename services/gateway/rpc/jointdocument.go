@@ -15,9 +15,11 @@ func (api *API) addPassageDecisions(ctx context.Context, c *commandv1.PublishVer
 	if err := bus.Request(ctx, api.Conn, "query.list_joint_documents", req, all); err != nil {
 		return err
 	}
+
 	c.Decisions = nil
 	for _, d := range all.Documents {
 		c.Decisions = d.Decisions
 	}
+
 	return nil
 }

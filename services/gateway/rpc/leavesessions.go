@@ -36,14 +36,17 @@ func (api *API) leaveSessionsOf(ctx context.Context, m *apiv1.Membership) error 
 	); err != nil {
 		return err
 	}
+
 	for _, s := range view.Sessions {
 		if s.Phase != apiv1.SessionPhase_SESSION_PHASE_OPEN {
 			continue
 		}
+
 		id, err := uuid.NewV7()
 		if err != nil {
 			return err
 		}
+
 		err = api.sendUnsealed(ctx, m.Workspace, &commandv1.Command{Id: id.String(), Correlation: bus.Correlation(ctx),
 			Actor: &eventv1.Actor{Participant: m.Participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT},
 			Of: &commandv1.Command_UnseatParticipant{UnseatParticipant: &commandv1.UnseatParticipant{
@@ -53,6 +56,7 @@ func (api *API) leaveSessionsOf(ctx context.Context, m *apiv1.Membership) error 
 			return err
 		}
 	}
+
 	return nil
 }
 

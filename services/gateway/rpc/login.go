@@ -28,10 +28,12 @@ func (api *API) askLogin(
 		}
 		ask.Account, ask.Here = v.Account, v.Device
 	}
+
 	made := &apiv1.AskLoginResponse{}
 	if err := api.People(ctx, "ask_login", ask, made); err != nil {
 		return nil, err
 	}
+
 	v.SetLoginSecret(secret)
 	return made, nil
 }
@@ -44,13 +46,16 @@ func (api *API) useLogin(ctx context.Context, v *access.RequestContext, q *apiv1
 		Query: q.Query, Account: v.Account, Here: v.Device, Browser: access.HashSecret(v.LoginSecret),
 		NewToken: access.HashSecret(token), Kind: v.Kind,
 	}
+
 	if v.Token != "" {
 		ask.Token = access.HashSecret(v.Token)
 	}
+
 	answer := &peoplev1.ComeBackResponse{}
 	if err := api.People(ctx, "use_login", ask, answer); err != nil {
 		return nil, err
 	}
+
 	return api.signedBackIn(ctx, v, token, answer)
 }
 
@@ -63,10 +68,12 @@ func (api *API) removeLogin(
 	if err := api.checkPasskey(ctx, v.Caller, ""); err != nil {
 		return nil, err
 	}
+
 	if err := api.People(
 		ctx, "remove_login", &peoplev1.RemoveLoginRequest{Account: v.Account}, &peoplev1.RemoveLoginResponse{},
 	); err != nil {
 		return nil, err
 	}
+
 	return api.GetMe(ctx, v, nil)
 }

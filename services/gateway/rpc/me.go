@@ -22,6 +22,7 @@ func (api *API) loadMe(ctx context.Context, device string, unpaid func(error) er
 	if err := api.People(ctx, "me", &peoplev1.MeRequest{Device: device}, &answer); err != nil {
 		return nil, err
 	}
+
 	for _, o := range answer.Owed {
 		if err := api.recordOwed(ctx, o); err != nil {
 			if err := unpaid(err); err != nil {
@@ -29,10 +30,12 @@ func (api *API) loadMe(ctx context.Context, device string, unpaid func(error) er
 			}
 		}
 	}
+
 	answer.Me.BlindVotes = api.BlindVotes
 	if answer.Me.Administers {
 		return answer.Me, api.addWorkspaces(ctx, answer.Me)
 	}
+
 	return answer.Me, nil
 }
 
@@ -50,5 +53,6 @@ func (api *API) addWorkspaces(ctx context.Context, me *apiv1.MeView) error {
 			me.Memberships[i].Grant = apiv1.Grant_GRANT_ADMINISTER
 		}
 	}
+
 	return err
 }

@@ -32,14 +32,17 @@ func (api *API) known(
 	}); err != nil {
 		return false, err
 	}
+
 	i := answer.Invitation
 	if i.GetInitiative() == "" || i.Grant < apiv1.Grant_GRANT_TAKE_PART {
 		return false, nil
 	}
+
 	view, err := api.roll(ctx, access.InitiativeRef{Workspace: i.Workspace, Initiative: i.Initiative}, 0)
 	if err != nil {
 		return false, err
 	}
+
 	return slices.ContainsFunc(view.Participants, func(p *apiv1.ParticipantView) bool {
 		return p.MergedInto == "" && !p.Forgotten && !access.HasConsent(p.Consents, initiative.NameInMinutes, false) &&
 			initiative.SameName(p.Name, name)
@@ -83,15 +86,18 @@ func (api *API) splitSeats(
 	h, actor := access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative}, v.Actor(
 		access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative},
 	)
+
 	if !v.Authenticated() {
 		return nil, decider.Refuse("account/signed-out")
 	}
+
 	if !v.Operator && !v.Facilitates(h) {
 		own := []string{v.ParticipantIn(h), v.SecondIn(h)}
 		view, err := api.roll(ctx, h, 0)
 		if err != nil {
 			return nil, err
 		}
+
 		person := func(who string) string {
 			for _, p := range view.Participants {
 				if p.Participant == who && p.MergedInto != "" {
@@ -100,11 +106,13 @@ func (api *API) splitSeats(
 			}
 			return who
 		}
+
 		if own[0] == "" || !slices.Contains(own, q.Participant) && !slices.Contains(own, q.From) ||
 			person(q.Participant) != person(q.From) {
 			return nil, decider.Refuse("gateway/for-oneself")
 		}
 	}
+
 	return &apiv1.MergeSeatsResponse{}, api.regroup(ctx, h, actor, nil, func(open []string) *commandv1.Command {
 		return &commandv1.Command{Of: &commandv1.Command_SplitSeats{SplitSeats: &commandv1.SplitSeats{
 			Workspace: h.Workspace, Initiative: h.Initiative, Participant: q.Participant, From: q.From, Sessions: open}}}
@@ -120,25 +128,30 @@ func (api *API) regroup(
 	if err != nil {
 		return err
 	}
+
 	var open []string
 	for _, s := range view.Sessions {
 		if s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN {
 			open = append(open, s.Id)
 		}
 	}
+
 	id, err := uuid.NewV7()
 	if err != nil {
 		return err
 	}
+
 	cmd := of(open)
 	cmd.Id, cmd.Actor, cmd.Correlation = id.String(), actor, bus.Correlation(ctx)
 	receipt, err := bus.Record(ctx, api.Conn, h.Workspace, cmd)
 	if err != nil {
 		return err
 	}
+
 	if view, err = api.roll(ctx, h, receipt.Sequence); err != nil {
 		return err
 	}
+
 	said := &peoplev1.SetMergedRequest{
 		Workspace: h.Workspace, Initiative: h.Initiative, Merged: map[string]string{}, Proved: proved,
 	}
@@ -147,6 +160,7 @@ func (api *API) regroup(
 			said.Merged[p.Participant] = p.MergedInto
 		}
 	}
+
 	return api.People(ctx, "set_merged", said, &peoplev1.SetMergedResponse{})
 }
 
@@ -157,12 +171,14 @@ func (api *API) knowSeat(
 	if v.Account == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
+
 	if err := api.People(
 		ctx, "know_seat", &peoplev1.KnowSeatRequest{Account: v.Account, Here: v.Device, Seat: q},
 		&peoplev1.KnowSeatResponse{},
 	); err != nil {
 		return nil, err
 	}
+
 	return api.GetMe(ctx, v, nil)
 }
 
@@ -177,18 +193,22 @@ func (api *API) mergeLeftBehind(
 		if m.Initiative == "" || m.Participant == "" || m.Second != "" {
 			continue // no seat, or already merged
 		}
+
 		i := slices.IndexFunc(own, func(o *apiv1.Membership) bool {
 			return o.Workspace == m.Workspace && o.Initiative == m.Initiative && o.Participant != "" &&
 				o.Participant != m.Participant
 		})
+
 		if i < 0 {
 			api.leaveSessions(ctx, []*apiv1.Membership{m})
 			continue
 		}
+
 		var seconds []string
 		if proved {
 			seconds = []string{m.Participant, own[i].Participant} // the later one is the second
 		}
+
 		if err := api.merge(ctx, access.InitiativeRef{
 			Workspace: m.Workspace, Initiative: m.Initiative,
 		}, actor(own[i]), own[i].Participant, m.Participant, seconds...); err != nil {

@@ -26,12 +26,14 @@ func (api *API) recordOwed(ctx context.Context, o *peoplev1.Owed) error {
 	if err != nil {
 		return err
 	}
+
 	if err := sealing.Seal(ctx, api.Conn, o.Workspace, batch.Commands...); err != nil {
 		return err
 	}
 	if err := bus.Request(ctx, api.Conn, "cmd."+o.Workspace, batch, &commandv1.Receipt{}); err != nil {
 		return err
 	}
+
 	return api.People(ctx, "paid", &peoplev1.PaidRequest{Owed: o}, &peoplev1.PaidResponse{})
 }
 
@@ -41,6 +43,7 @@ func commandsFor(o *peoplev1.Owed, correlation string) (*commandv1.CommandBatch,
 	if err != nil {
 		return nil, err
 	}
+
 	actor := &eventv1.Actor{Participant: o.Participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	name := &commandv1.Text{Form: &commandv1.Text_Clear{Clear: o.Name}}
 	if o.Ref == "" {
@@ -49,37 +52,45 @@ func commandsFor(o *peoplev1.Owed, correlation string) (*commandv1.CommandBatch,
 				Workspace: o.Workspace, Initiative: o.Initiative, Participant: o.Participant, Name: name,
 			}}}}}, nil
 	}
+
 	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{{Id: first, Actor: actor, Correlation: correlation, Of: &commandv1.Command_EnrolParticipants{
 		EnrolParticipants: &commandv1.EnrolParticipants{Workspace: o.Workspace, Initiative: o.Initiative, Enrolments: []*commandv1.Enrolment{{Participant: o.Participant,
 			Ref: &commandv1.Text{Form: &commandv1.Text_Clear{Clear: o.Ref}}, Name: name, Constituency: o.Constituency,
 			EmployedByDepartment: o.EmployedByDepartment}}}}}}}
 	var consents []*eventv1.ConsentStated
+
 	for _, code := range o.ConsentsGiven {
 		consents = append(consents, &eventv1.ConsentStated{
 			Participant: o.Participant, Consent: code, Version: o.ConsentsVersion, Given: true,
 		})
 	}
+
 	for _, code := range o.ConsentsRefused {
 		consents = append(consents, &eventv1.ConsentStated{
 			Participant: o.Participant, Consent: code, Version: o.ConsentsVersion,
 		})
 	}
+
 	for _, code := range o.ConsentsUnasked {
 		consents = append(consents, &eventv1.ConsentStated{
 			Participant: o.Participant, Consent: code, Version: o.ConsentsVersion, Unasked: true,
 		})
 	}
+
 	if len(consents) == 0 {
 		return batch, nil
 	}
+
 	second, err := derivedID(o.Id, "consents")
 	if err != nil {
 		return nil, err
 	}
+
 	batch.Commands = append(batch.Commands, &commandv1.Command{Id: second, Actor: actor, Correlation: correlation, Of: &commandv1.Command_StateConsents{
 		StateConsents: &commandv1.StateConsents{
 			Workspace: o.Workspace, Initiative: o.Initiative, Participant: o.Participant, Consents: consents,
 		}}})
+
 	return batch, nil
 }
 
@@ -89,9 +100,11 @@ func derivedID(from, what string) (string, error) {
 	if err != nil {
 		return "", decider.Refuse(reply.CodeInternal)
 	}
+
 	sum := sha256.Sum256(append(id[:], what...))
 	copy(id[6:], sum[:10])
 	id[6], id[8] = id[6]&0x0f|0x70, id[8]&0x3f|0x80
+
 	return id.String(), nil
 }
 
@@ -103,6 +116,7 @@ func checkSeat(constituency string, consents []string) error {
 	if constituency != "" && !codePattern.MatchString(constituency) {
 		return decider.Refuse("initiative/constituency-malformed")
 	}
+
 	seen := map[string]bool{}
 	for _, code := range consents {
 		if seen[code] || !codePattern.MatchString(code) {
@@ -110,5 +124,6 @@ func checkSeat(constituency string, consents []string) error {
 		}
 		seen[code] = true
 	}
+
 	return nil
 }

@@ -40,13 +40,16 @@ func (api *API) usePasskey(
 	ask := &peoplev1.UsePasskeyRequest{
 		Said: q, Account: v.Account, Here: v.Device, Origin: originOf(v), NewToken: access.HashSecret(token), Kind: v.Kind,
 	}
+
 	if v.Token != "" {
 		ask.Token = access.HashSecret(v.Token)
 	}
+
 	answer := &peoplev1.ComeBackResponse{}
 	if err := api.LimitGuesses(ctx, v, func() error { return api.People(ctx, "use_passkey", ask, answer) }); err != nil {
 		return nil, err
 	}
+
 	return api.signedBackIn(ctx, v, token, answer)
 }
 
@@ -56,21 +59,26 @@ func (api *API) listPasskeys(
 	if v.Account == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
+
 	all, err := api.Workspaces(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	q, names := &peoplev1.PasskeysRequest{Account: v.Account}, map[string]string{}
 	for _, w := range all {
 		if v.GrantIn(access.InitiativeRef{Workspace: w.Id}) == apiv1.Grant_GRANT_ADMINISTER {
 			q.Workspaces, names[w.Id] = append(q.Workspaces, w.Id), w.Name
 		}
 	}
+
 	answer := &apiv1.ListPasskeysResponse{}
 	err = api.People(ctx, "passkeys", q, answer)
+
 	for _, r := range answer.Rules {
 		r.Name = names[r.Workspace]
 	}
+
 	return answer, err
 }
 
@@ -82,16 +90,19 @@ func (api *API) removePasskey(
 	if err != nil {
 		return nil, err
 	}
+
 	id, err := base64.RawURLEncoding.DecodeString(q.Id)
 	if err != nil || len(id) == 0 && !v.Operator {
 		return nil, decider.Refuse("account/wrong-passkey")
 	}
+
 	answer := &apiv1.ListPasskeysResponse{}
 	if err := api.People(
 		ctx, "remove_passkey", &peoplev1.RemovePasskeyRequest{Account: account, Here: v.Device, Id: id}, answer,
 	); err != nil || v.Operator {
 		return answer, err
 	}
+
 	return api.listPasskeys(ctx, v, nil)
 }
 

@@ -63,6 +63,7 @@ func newCode() (string, error) {
 		}
 		b[i] = CodeAlphabet[n.Int64()]
 	}
+
 	return string(b), nil
 }
 
@@ -96,14 +97,17 @@ func (api *API) LimitGuesses(ctx context.Context, v *access.RequestContext, ask 
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	if !api.codeLimits.allowed(v.Remote) {
 		return decider.Refuse("account/too-many-tries")
 	}
+
 	err := ask()
 	if code := decider.CodeOf(err); strings.HasPrefix(code, "account/invitation-") || code == "account/words-unknown" ||
 		code == "ballots/code-unknown" {
 		api.codeLimits.countFailure(v.Remote)
 	}
+
 	return err
 }
 

@@ -74,6 +74,7 @@ func (a CallerQueries) GetDecision(ctx context.Context, q *apiv1.GetDecisionRequ
 	if err := access.Permit(a.C, a.g.Methods[access.APIPrefix+"DecisionService.GetDecision"], q); err != nil {
 		return nil, err
 	}
+
 	d, err := QueryUnrestricted(ctx, a.g, "DecisionService.GetDecision", q, &apiv1.DecisionView{})
 	if err == nil && a.C.CommonAudience(q).Evaluates {
 		sides := export.Count(d).ForEvaluators(export.Thresholds(d).Current()).Sides
@@ -81,6 +82,7 @@ func (a CallerQueries) GetDecision(ctx context.Context, q *apiv1.GetDecisionRequ
 			d.Ballots = nil
 		}
 	}
+
 	return d, err
 }
 
@@ -92,10 +94,12 @@ func QueryAs[A proto.Message](
 	if err != nil {
 		return answer, err
 	}
+
 	answer, ok := a.(A)
 	if !ok {
 		return answer, errors.New("gateway: " + name + " is answered by something else")
 	}
+
 	return answer, nil
 }
 

@@ -39,11 +39,13 @@ func (api *API) createRecoveryPhrase(
 	if err := api.checkPasskey(ctx, v.Caller, ""); err != nil {
 		return nil, err
 	}
+
 	for try := 1; ; try++ {
 		words, err := wayback.New()
 		if err != nil {
 			return nil, err
 		}
+
 		secret := wayback.Secret(words)
 		err = api.People(
 			ctx, "keep_way_back",
@@ -53,17 +55,21 @@ func (api *API) createRecoveryPhrase(
 		if decider.CodeOf(err) == "account/code-taken" && try < maxCodeAttempts {
 			continue
 		}
+
 		if err != nil {
 			return nil, err
 		}
+
 		made := &apiv1.WayBack{Link: EnterLink(v.Base, recoveryPrefix+secret)}
 		for _, w := range words {
 			made.Words = append(made.Words, &apiv1.WayBackWord{It: w.It, En: w.En})
 		}
+
 		code, err := qr.Encode(made.Link, qr.M)
 		if err != nil {
 			return nil, err
 		}
+
 		code.Scale = pictureScale
 		made.Picture = code.PNG()
 		return made, nil
@@ -86,13 +92,16 @@ func (api *API) recoverAccount(
 		}
 		ask.Secret = access.HashSecret(wayback.Secret(words))
 	}
+
 	if v.Token != "" {
 		ask.Token = access.HashSecret(v.Token)
 	}
+
 	var answer peoplev1.ComeBackResponse
 	if err := api.LimitGuesses(ctx, v, func() error { return api.People(ctx, "come_back", ask, &answer) }); err != nil {
 		return nil, err
 	}
+
 	return api.signedBackIn(ctx, v, token, &answer)
 }
 
@@ -103,13 +112,16 @@ func (api *API) signedBackIn(
 	if answer.TokenIsNew {
 		v.SetToken(token)
 	}
+
 	me, err := api.loadMe(ctx, answer.Device, api.logUnrecorded(ctx))
 	if err != nil || len(answer.LeftBehind) == 0 {
 		return me, err
 	}
+
 	api.mergeLeftBehind(ctx, func(own *apiv1.Membership) *eventv1.Actor {
 		return &eventv1.Actor{Participant: own.Participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	}, me.Memberships, answer.LeftBehind, true)
+
 	return api.loadMe(ctx, answer.Device, api.logUnrecorded(ctx))
 }
 
@@ -122,15 +134,18 @@ func (api *API) askForConfirmation(
 	if v.Token != "" {
 		ask.Token = access.HashSecret(v.Token)
 	}
+
 	var answer peoplev1.ComeBackResponse
 	if err := api.lookupWithLimit(ctx, v, look, func() error {
 		return api.People(ctx, "ask_back", ask, &answer)
 	}); err != nil {
 		return nil, err
 	}
+
 	if answer.TokenIsNew {
 		v.SetToken(token)
 	}
+
 	return api.loadMe(ctx, answer.Device, api.logUnrecorded(ctx))
 }
 
@@ -143,15 +158,18 @@ func (api *API) confirmReturn(
 	if err := api.People(ctx, "confirm", said, &peoplev1.ConfirmResponse{}); err != nil {
 		return nil, err
 	}
+
 	if q.Participant != "" {
 		id, err := uuid.NewV7()
 		if err != nil {
 			return nil, err
 		}
+
 		actor := v.Actor(access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative})
 		if !v.Operator {
 			actor.Capacity = eventv1.Capacity_CAPACITY_FACILITATOR // also for the leader of a single session
 		}
+
 		cmd := &commandv1.Command{Id: id.String(), Actor: actor, Correlation: bus.Correlation(
 			ctx,
 		), Of: &commandv1.Command_ConfirmPerson{
@@ -162,15 +180,18 @@ func (api *API) confirmReturn(
 			return nil, err
 		}
 	}
+
 	said.OnlyLook = false
 	var answer peoplev1.ConfirmResponse
 	if err := api.People(ctx, "confirm", said, &answer); err != nil {
 		return nil, err
 	}
+
 	actor := v.Actor(access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative})
 	if !v.Operator {
 		actor.Capacity = eventv1.Capacity_CAPACITY_FACILITATOR // also of one meeting
 	}
+
 	own := []*apiv1.Membership{{Workspace: q.Workspace, Initiative: q.Initiative, Participant: q.Participant}}
 	api.mergeLeftBehind(ctx, func(*apiv1.Membership) *eventv1.Actor { return actor }, own, answer.LeftBehind, false)
 	return &apiv1.ConfirmReturnResponse{}, nil
@@ -183,11 +204,13 @@ func (api *API) trustDevice(
 	if v.Account == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
+
 	if err := api.People(
 		ctx, "know", &peoplev1.KnowRequest{Account: v.Account, Here: v.Device, Device: q.Device}, &peoplev1.KnowResponse{},
 	); err != nil {
 		return nil, err
 	}
+
 	return api.GetMe(ctx, v, nil)
 }
 
@@ -200,6 +223,7 @@ func (api *API) protectOwnVotes(ctx context.Context, c access.Caller, req proto.
 	if !c.RecentlyConfirmed && !c.MembershipIn(h).GetUnconfirmed() {
 		return nil
 	}
+
 	own, second := c.ParticipantIn(h), c.SecondIn(h)
 	switch q := req.(type) {
 	case *commandv1.AnswerSettlement, *commandv1.WithdrawDispute, *commandv1.AnswerBallotClaim:
@@ -213,10 +237,12 @@ func (api *API) protectOwnVotes(ctx context.Context, c access.Caller, req proto.
 			return decider.Refuse("gateway/device-new")
 		}
 	}
+
 	if q, secret := req.(*commandv1.CastSecretBallot); secret {
 		if q.Participant != own {
 			return nil
 		}
+
 		answer := &apiv1.GetOwnBallotsResponse{}
 		if err := bus.Request(
 			ctx, api.Conn, "query.get_own_ballots",
@@ -227,13 +253,16 @@ func (api *API) protectOwnVotes(ctx context.Context, c access.Caller, req proto.
 		); err != nil {
 			return err
 		}
+
 		if slices.ContainsFunc(answer.Ballots, func(b *apiv1.OwnBallot) bool {
 			return b.Decision == q.Decision && b.Participant == own && b.Receipt != ""
 		}) {
 			return decider.Refuse("gateway/voted-elsewhere")
 		}
+
 		return nil
 	}
+
 	q, ok := req.(*commandv1.CastBallots)
 	if !ok {
 		return nil
@@ -241,6 +270,7 @@ func (api *API) protectOwnVotes(ctx context.Context, c access.Caller, req proto.
 	if !slices.ContainsFunc(q.Ballots, func(b *eventv1.BallotCast) bool { return b.Participant == own }) {
 		return nil
 	}
+
 	if second != "" {
 		answer := &apiv1.GetOwnBallotsResponse{}
 		if err := bus.Request(
@@ -252,23 +282,27 @@ func (api *API) protectOwnVotes(ctx context.Context, c access.Caller, req proto.
 		); err != nil {
 			return err
 		}
+
 		if slices.ContainsFunc(answer.Ballots, func(b *apiv1.OwnBallot) bool {
 			return b.Decision == q.Decision && b.Participant == own && b.CastAs == second
 		}) {
 			return nil
 		}
 	}
+
 	view := &apiv1.DecisionView{}
 	if err := bus.Request(
 		ctx, api.Conn, "query.get_decision", &apiv1.GetDecisionRequest{Workspace: q.Workspace, Decision: q.Decision}, view,
 	); err != nil {
 		return err
 	}
+
 	for _, b := range view.Ballots {
 		if b.Participant == own && b.EnteredBy == "" {
 			return decider.Refuse("gateway/voted-elsewhere")
 		}
 	}
+
 	return nil
 }
 

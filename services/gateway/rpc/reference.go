@@ -22,6 +22,7 @@ func (api *API) Reference() map[string]http.Handler {
 			reply.WriteBytes(w, http.StatusOK, contentType, data)
 		})
 	}
+
 	return map[string]http.Handler{
 		"/openapi.json":  once("application/json", func() ([]byte, error) { return apidoc.OpenAPI(api.Version, Aliases) }),
 		"/asyncapi.json": once("application/json", func() ([]byte, error) { return apidoc.AsyncAPI(api.Version) }),

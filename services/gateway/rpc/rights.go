@@ -29,6 +29,7 @@ func (api *API) WithdrawRight(
 	if err := api.checkPasskey(ctx, v.Caller, q.Workspace); err != nil {
 		return nil, err
 	}
+
 	all := &apiv1.ListRightsResponse{}
 	return all, api.People(ctx, "withdraw_right", q, all)
 }
@@ -43,6 +44,7 @@ func (api *API) RenewRight(
 	if err := api.checkPasskey(ctx, v.Caller, q.Workspace); err != nil {
 		return nil, err
 	}
+
 	all := &apiv1.ListRightsResponse{}
 	return all, api.People(ctx, "renew_right", q, all)
 }

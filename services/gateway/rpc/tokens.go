@@ -16,6 +16,7 @@ func (api *API) CreateToken(
 	if err := api.checkPasskey(ctx, v.Caller, q.Workspace); err != nil {
 		return nil, err
 	}
+
 	if q.Initiative != "" {
 		if err := api.checkInitiative(ctx, access.InitiativeRef{
 			Workspace: q.Workspace, Initiative: q.Initiative,
@@ -27,6 +28,7 @@ func (api *API) CreateToken(
 	} else if !has(all, q.Workspace) {
 		return nil, decider.Refuse("workspace/unknown", "workspace", q.Workspace)
 	}
+
 	secret := access.ProgramPrefix + access.NewSecret(access.TokenBytes)
 	made := &apiv1.CreateTokenResponse{Token: &apiv1.TokenView{}, Secret: secret}
 	return made, api.People(

@@ -34,13 +34,16 @@ func (st *Site) showAnswerCodes(
 	if err != nil {
 		return err
 	}
+
 	if !access.CallerFrom(r.Context()).Facilitates(h) {
 		return decider.Refuse("gateway/not-permitted", "method", "GiveAnswerCodes")
 	}
+
 	lang := access.PageLanguage(w, r)
 	address := strings.TrimRight(access.FromContext(r.Context()).Base, "/") + pages.CodeAddress(lang)
 	page := pages.AnswerCodesPage(lang, h.Workspace, q, group.Participants, codes)
 	page.Problem, page.Sheet.Address = problem, strings.TrimPrefix(address, "https://")
+
 	if len(codes) > 0 {
 		picture, err := rpc.DrawQR(address)
 		if err != nil {
@@ -48,6 +51,7 @@ func (st *Site) showAnswerCodes(
 		}
 		page.Sheet.QR = template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(picture)))
 	}
+
 	return st.showQuestionnairePage(w, r, status, page)
 }
 
@@ -57,10 +61,12 @@ func (st *Site) PrintAnswerCodes(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	h, q, _, err := st.questionnaireFor(r, 0)
 	if err != nil {
 		return err
 	}
+
 	c, lang, who := access.CallerFrom(r.Context()), access.PageLanguage(w, r), form["who"]
 	id, whole := pages.CommandID(form.Get("command"), "codes", strings.Join(who, "\n"))
 	switch {
@@ -71,11 +77,13 @@ func (st *Site) PrintAnswerCodes(w http.ResponseWriter, r *http.Request) error {
 	case !whole:
 		return st.showAnswerCodes(w, r, http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"), nil)
 	}
+
 	give := &commandv1.GiveAnswerCodes{Workspace: h.Workspace, Questionnaire: q.Id, Respondents: who}
 	codes, err := st.giveCodes(r.Context(), c, give, id)
 	if err == nil {
 		err = st.replaceSentCodes(r.Context(), h.Workspace, q.Id, codes, lang)
 	}
+
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		if reply.IsTemporary(refusal.Code) {
@@ -84,6 +92,7 @@ func (st *Site) PrintAnswerCodes(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return st.showAnswerCodes(w, r, http.StatusConflict, st.Replies.SentenceFor(refusal, lang), nil)
 	}
+
 	return st.showAnswerCodes(w, r, http.StatusOK, "", codes)
 }
 
@@ -98,6 +107,7 @@ func (st *Site) AnswerWithCode(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	lang, code := access.PageLanguage(w, r), typed.Line(form.Get("code"))
 	p, err := st.respondentWithCode(r.Context(), code)
 	if err != nil {
@@ -109,6 +119,7 @@ func (st *Site) AnswerWithCode(w http.ResponseWriter, r *http.Request) error {
 		page := pages.CodePage(lang, code, st.Replies.SentenceFor(refusal, lang))
 		return st.showQuestionnairePage(w, r, reply.Status(refusal.Code), page)
 	}
+
 	switch {
 	case p.q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
 		return st.showQuestionnairePage(w, r, http.StatusOK, pages.ResultPage(lang, pages.WithoutNames(p.q), nil))
@@ -122,6 +133,7 @@ func (st *Site) AnswerWithCode(w http.ResponseWriter, r *http.Request) error {
 		page.Continue(lang, p.q, given, p.organisation())
 		return st.showQuestionnairePage(w, r, http.StatusOK, page)
 	}
+
 	return st.takeAnswers(w, r, p, form)
 }
 
@@ -133,14 +145,17 @@ func (st *Site) respondentWithCode(ctx context.Context, code string) (*responden
 	}); err != nil {
 		return nil, err
 	}
+
 	if strings.Count(of.Decision, ":") != 1 { // for a vote
 		return nil, decider.Refuse("ballots/code-for-a-vote")
 	}
+
 	all, req := &apiv1.ListQuestionnairesResponse{}, &apiv1.ListQuestionnairesRequest{
 		Workspace: of.Workspace, Questionnaire: of.Decision, Respondent: of.Participant,
 	}
 	if err := bus.Request(ctx, st.Conn, "query.list_questionnaires", req, all); err != nil {
 		return nil, err
 	}
+
 	return &respondent{workspace: of.Workspace, q: all.Questionnaires[0], id: of.Participant, code: code}, nil
 }

@@ -61,27 +61,32 @@ func (st *Site) respondentOf(w http.ResponseWriter, r *http.Request, at uint64) 
 	all, mark := &apiv1.ListQuestionnairesResponse{}, ""
 	req := &apiv1.ListQuestionnairesRequest{Workspace: p.workspace, Questionnaire: id, AtLeastSequence: at}
 	err := bus.Request(r.Context(), st.Conn, "query.list_questionnaires", req, all)
+
 	switch {
 	case err != nil && reply.IsTemporary(st.Replies.RefusalFor(r.Context(), err).Code):
 		return nil, err
 	case err != nil || len(all.Questionnaires) == 0:
 		return nil, unknown
 	}
+
 	p.q = all.Questionnaires[0]
 	if cookie, err := r.Cookie(respondentCookie); err == nil {
 		parts := append(strings.Split(cookie.Value, "."), "", "")
 		p.device, p.guest, mark = parts[0], parts[1] == guestMark, parts[2]
 	}
+
 	if len(p.device) < access.SecretBytes {
 		p.device, p.guest, mark = access.NewSecret(access.SecretBytes), false, ""
 		p.remember(w, r)
 	}
+
 	c := access.CallerFrom(r.Context())
 	initiative, _, _ := strings.Cut(id, ":")
 	h := access.InitiativeRef{Workspace: p.workspace, Initiative: initiative}
 	if c.GrantIn(h) >= apiv1.Grant_GRANT_TAKE_PART && !p.guest {
 		p.id, p.seated = c.ParticipantIn(h), c.ParticipantIn(h) != ""
 	}
+
 	byLink := p.q.Respondents == eventv1.Respondents_RESPONDENTS_LINK
 	switch linked := p.q.Link != "" && subtle.ConstantTimeCompare([]byte(p.q.Link), []byte(r.PathValue("link"))) == 1; {
 	case byLink && !linked:
@@ -95,6 +100,7 @@ func (st *Site) respondentOf(w http.ResponseWriter, r *http.Request, at uint64) 
 	case !byLink && p.id == "":
 		return nil, unknown
 	}
+
 	p.done = mark != "" && mark == p.mark()
 	return p, nil
 }
@@ -115,6 +121,7 @@ func (p *respondent) remember(w http.ResponseWriter, r *http.Request) {
 	if p.done {
 		value += "." + p.mark()
 	}
+
 	path := (&url.URL{Path: "/ask/" + r.PathValue("workspace") + "/" + r.PathValue("questionnaire")}).EscapedPath()
 	http.SetCookie(w, &http.Cookie{
 		Name: respondentCookie, Value: value, Path: path, MaxAge: respondentCookieAge, HttpOnly: true,
@@ -129,6 +136,7 @@ func (st *Site) AskPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	lang, over := access.PageLanguage(w, r), p.q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	switch {
 	case over && p.q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
@@ -142,16 +150,19 @@ func (st *Site) AskPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		return st.showQuestionnairePage(w, r, http.StatusOK, page)
 	}
+
 	given, err := st.earlierAnswers(r.Context(), p, minimumSequence(r))
 	if err != nil {
 		return err
 	}
+
 	if p.q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
 		p.done = len(given) > 0 // the answers may come from another device, or be withdrawn there
 	}
 	if p.done {
 		return st.showQuestionnairePage(w, r, http.StatusOK, p.thanks(lang, given))
 	}
+
 	if asked, err := st.isAsked(r.Context(), p); err != nil {
 		return err
 	} else if !asked {
@@ -159,6 +170,7 @@ func (st *Site) AskPage(w http.ResponseWriter, r *http.Request) error {
 		page.LinkToSession(lang, p.workspace, p.q)
 		return st.showQuestionnairePage(w, r, http.StatusForbidden, page)
 	}
+
 	return st.showQuestionnairePage(w, r, http.StatusOK, st.question(r.Context(), lang, p, 0, nil))
 }
 
@@ -168,10 +180,12 @@ func (st *Site) isAsked(ctx context.Context, p *respondent) (bool, error) {
 	if p.q.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
 		return true, nil
 	}
+
 	initiative, _, _ := strings.Cut(p.q.Id, ":")
 	awaited := &apiv1.AwaitedAnswersResponse{}
 	req := &apiv1.AwaitedAnswersRequest{Workspace: p.workspace, Initiative: initiative, Participant: p.id}
 	err := bus.Request(ctx, st.Conn, "query.awaited_answers", req, awaited)
+
 	return slices.ContainsFunc(awaited.Questionnaires, func(a *apiv1.AwaitedAnswers) bool {
 		return a.Questionnaire == p.q.Id
 	}), err
@@ -183,10 +197,12 @@ func (st *Site) earlierAnswers(ctx context.Context, p *respondent, at uint64) (u
 	if p.q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
 		return nil, nil
 	}
+
 	own := &apiv1.OwnAnswersResponse{}
 	err := bus.Request(ctx, st.Conn, "query.own_answers", &apiv1.OwnAnswersRequest{
 		Workspace: p.workspace, Questionnaire: p.q.Id, Respondent: p.id, AtLeastSequence: at,
 	}, own)
+
 	return pages.GivenAnswers(own.Answers), err
 }
 
@@ -208,6 +224,7 @@ func (p *respondent) thanks(lang string, given url.Values) pages.QuestionnairePa
 			page.Says = append(page.Says, pages.Say(lang, "page/ask-stopped"))
 		}
 	}
+
 	page.Others, page.Code = p.q.Respondents == eventv1.Respondents_RESPONDENTS_LINK, p.code
 	if !p.done {
 		page.Says[0] = pages.Say(lang, "page/ask-withdrawn")
@@ -218,6 +235,7 @@ func (p *respondent) thanks(lang string, given url.Values) pages.QuestionnairePa
 	if p.seated {
 		page.LinkToSession(lang, p.workspace, p.q)
 	}
+
 	return page
 }
 
@@ -232,6 +250,7 @@ func (st *Site) question(
 	if page.Code = p.code; at == 0 && (p.seated || p.code != "") {
 		page.WarnOfRestore(lang, p.q)
 	}
+
 	return page
 }
 
@@ -245,6 +264,7 @@ func (st *Site) earlierResult(ctx context.Context, lang string, p *respondent, t
 		len(all.Questionnaires) == 0 {
 		return nil
 	}
+
 	results := pages.ResultPage(lang, pages.WithoutNames(all.Questionnaires[0]), nil).Results
 	results = slices.DeleteFunc(results, func(r pages.QuestionResult) bool { return r.Text != text })
 	for i := range results { // phones have little space
@@ -252,6 +272,7 @@ func (st *Site) earlierResult(ctx context.Context, lang string, p *respondent, t
 			return o.People == 0 && o.All > 0
 		})
 	}
+
 	return results
 }
 
@@ -261,10 +282,12 @@ func (st *Site) TakeAnswers(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	p, err := st.respondentOf(w, r, 0)
 	if err != nil {
 		return err
 	}
+
 	return st.takeAnswers(w, r, p, form)
 }
 
@@ -272,17 +295,21 @@ func (st *Site) takeAnswers(w http.ResponseWriter, r *http.Request, p *responden
 	if p.q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 		return decider.Refuse("questionnaire/not-open")
 	}
+
 	lang, here := access.PageLanguage(w, r), r.URL.EscapedPath()
 	form.Del("code") // no question
+
 	at, _ := strconv.Atoi(form.Get("at"))
 	if at < 0 || at >= len(p.q.Questions) {
 		return decider.Refuse("questionnaire/answer-malformed")
 	}
+
 	show := func(status, at int, problem string) error {
 		page := st.question(r.Context(), lang, p, at, form)
 		page.Problem = problem
 		return st.showQuestionnairePage(w, r, status, page)
 	}
+
 	do := form.Get("do")
 	switch do {
 	case "change", "continue":
@@ -290,13 +317,16 @@ func (st *Site) takeAnswers(w http.ResponseWriter, r *http.Request, p *responden
 		if err != nil {
 			return err
 		}
+
 		for code, answers := range given {
 			form[code] = answers
 		}
+
 		if do == "continue" {
 			at, _ = pages.FirstMissing(p.q, form)
 			return show(http.StatusOK, at, "")
 		}
+
 		return show(http.StatusOK, 0, "")
 	case "other":
 		p.device, p.done, p.guest = access.NewSecret(access.SecretBytes), false, true
@@ -322,17 +352,21 @@ func (st *Site) takeAnswers(w http.ResponseWriter, r *http.Request, p *responden
 			return show(http.StatusUnprocessableEntity, at, problem)
 		}
 	}
+
 	if next := pages.NextQuestion(p.q, at, form); next < len(p.q.Questions) {
 		return show(http.StatusOK, next, "")
 	}
+
 	answers := answersIn(p.q, form)
 	if len(answers) == 0 && do != "withdraw" {
 		return show(http.StatusUnprocessableEntity, 0, pages.Say(lang, "page/ask-lacks-all"))
 	}
+
 	id, whole := pages.CommandID(form.Get("command"), p.id, form.Encode())
 	if !whole {
 		return show(http.StatusUnprocessableEntity, at, pages.Say(lang, "page/stale"))
 	}
+
 	receipt, err := st.sendAnswers(r.Context(), p, answers, id)
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
@@ -342,10 +376,12 @@ func (st *Site) takeAnswers(w http.ResponseWriter, r *http.Request, p *responden
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return show(http.StatusConflict, at, st.Replies.SentenceFor(refusal, lang))
 	}
+
 	p.done = do != "withdraw"
 	if p.code != "" {
 		return st.showQuestionnairePage(w, r, http.StatusOK, p.thanks(lang, form))
 	}
+
 	p.remember(w, r)
 	http.Redirect(w, r, pageAtSequence(r.URL.Path, receipt.GetSequence()), http.StatusSeeOther)
 	return nil
@@ -369,6 +405,7 @@ func answersIn(q *apiv1.QuestionnaireView, form url.Values) (all []*commandv1.Se
 			}
 		}
 	}
+
 	return all
 }
 
@@ -388,18 +425,21 @@ func (st *Site) sendAnswers(
 		}
 		name, req = "SubmitAnswers", named
 	}
+
 	if p.seated {
 		method := st.Methods[access.APIPrefix+"QuestionnaireService."+name]
 		answer, err := st.API.Command(ctx, access.CallerFrom(ctx), method, req, id)
 		receipt, _ := answer.(*commandv1.Receipt)
 		return receipt, err
 	}
+
 	cmd := &commandv1.Command{
 		Id: id, Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, Correlation: bus.Correlation(ctx),
 	}
 	if p.code != "" {
 		cmd.Box = &commandv1.BoxWork{Code: hashTypedCode(p.code)}
 	}
+
 	switch c := req.(type) {
 	case *commandv1.SubmitSecretAnswers:
 		cmd.Of = &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: c}
@@ -409,5 +449,6 @@ func (st *Site) sendAnswers(
 		}
 		cmd.Box, cmd.Of = nil, &commandv1.Command_SubmitAnswers{SubmitAnswers: c}
 	}
+
 	return st.API.Send(ctx, p.workspace, cmd)
 }

@@ -40,12 +40,14 @@ func (st *Site) QuestionsPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	all, err := st.listQuestionnaires(r.Context(), &apiv1.ListQuestionnairesRequest{
 		Workspace: h.Workspace, Initiative: h.Initiative, AtLeastSequence: minimumSequence(r),
 	})
 	if err != nil {
 		return err
 	}
+
 	lang, title := access.PageLanguage(w, r), group.Initiative.GetTitle()
 	runs := access.CallerFrom(r.Context()).Facilitates(h)
 	page := pages.QuestionnaireList(lang, h.Workspace, h.Initiative, title, all, runs)
@@ -55,6 +57,7 @@ func (st *Site) QuestionsPage(w http.ResponseWriter, r *http.Request) error {
 	if runs {
 		page.Link = pages.FocusGroups(group)
 	}
+
 	return st.showQuestionnairePage(w, r, http.StatusOK, page)
 }
 
@@ -64,17 +67,20 @@ func (st *Site) LinkFocusGroup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	here := r.URL.EscapedPath()
 	id, whole := pages.CommandID(form.Get("command"), form.Get("item"), form.Get("session"))
 	if !whole {
 		http.Redirect(w, r, here, http.StatusSeeOther)
 		return nil
 	}
+
 	method := st.Methods[access.APIPrefix+"ItemService.LinkSource"]
 	req := &commandv1.LinkSource{Workspace: r.PathValue("workspace"), Item: form.Get("item"), Session: form.Get("session")}
 	if _, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), method, req, id); err != nil {
 		return err
 	}
+
 	http.Redirect(w, r, here, http.StatusSeeOther)
 	return nil
 }
@@ -85,9 +91,11 @@ func (st *Site) NewQuestionsPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if !access.CallerFrom(r.Context()).Facilitates(h) {
 		return decider.Refuse("gateway/not-permitted", "method", "OpenQuestionnaire")
 	}
+
 	lang, form := access.PageLanguage(w, r), r.URL.Query()
 	switch {
 	case form.Get("template") == "2025":
@@ -97,9 +105,11 @@ func (st *Site) NewQuestionsPage(w http.ResponseWriter, r *http.Request) error {
 	case form.Get("again") != "":
 		form, err = st.questionsToRepeat(r, form.Get("again"))
 	}
+
 	if err != nil {
 		return err
 	}
+
 	page := pages.NewQuestionnairePage(lang, group, form)
 	return st.showQuestionnairePage(w, r, http.StatusOK, page)
 }
@@ -125,6 +135,7 @@ func (st *Site) themesToAsk(r *http.Request) (url.Values, error) {
 		)
 		return pages.ThemesForm(view.GetThemes()), err
 	}
+
 	all, err := st.listQuestionnaires(r.Context(), &apiv1.ListQuestionnairesRequest{
 		Workspace: r.PathValue("workspace"), Questionnaire: of,
 	})
@@ -135,6 +146,7 @@ func (st *Site) themesToAsk(r *http.Request) (url.Values, error) {
 			}
 		}
 	}
+
 	return url.Values{}, err
 }
 
@@ -144,44 +156,53 @@ func (st *Site) OpenQuestions(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	h, group, err := st.groupOfPage(r, r.PathValue("initiative"))
 	if err != nil {
 		return err
 	}
+
 	lang := access.PageLanguage(w, r)
 	again := func(status int, problems ...string) error {
 		page := pages.NewQuestionnairePage(lang, group, form)
 		page.Problems = problems
 		return st.showQuestionnairePage(w, r, status, page)
 	}
+
 	if file != nil {
 		form.Set("who", "listed")
 		if readTable(form, file) != nil {
 			return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/list-file"))
 		}
 	}
+
 	list, problems := pages.ReadOrganisations(lang, form.Get("organisations"))
 	if listed := form.Get("who") == "listed"; listed && len(problems) > 0 {
 		return again(http.StatusUnprocessableEntity, problems...)
 	} else if !listed {
 		list = nil
 	}
+
 	if form.Get("do") != "open" {
 		return again(http.StatusOK)
 	}
+
 	id, whole := pages.CommandID(form.Get("command"), "ask", form.Encode())
 	days, _ := strconv.Atoi(form.Get("days"))
 	if !whole || !slices.Contains(pages.OpenDays, days) {
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
 	}
+
 	c := newQuestionnaire(h.Workspace, h.Initiative+":q-"+strings.ReplaceAll(id, "-", "")[22:], group, form)
 	if len(list) > 0 {
 		c.Recipients.Organisations = st.newOrganisations(r.Context(), list)
 	}
+
 	c.ClosesAt = pages.ClosesIn(time.Now(), days)
 	if len(c.Questions) == 0 {
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/ask-lacks-question"))
 	}
+
 	if form.Get("warned") == "" {
 		earlier, err := st.listQuestionnaires(r.Context(), &apiv1.ListQuestionnairesRequest{
 			Workspace: h.Workspace, Initiative: h.Initiative,
@@ -189,6 +210,7 @@ func (st *Site) OpenQuestions(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
+
 		warnings := append(
 			pages.QuestionnaireWarnings(lang, c, group, earlier, time.Now()), pages.SharedAddresses(lang, list)...,
 		)
@@ -197,14 +219,17 @@ func (st *Site) OpenQuestions(w http.ResponseWriter, r *http.Request) error {
 		} else if !state.Mail && slices.ContainsFunc(list, func(o questionnaire.Listed) bool { return o.Address != "" }) {
 			warnings = append(warnings, pages.Say(lang, "page/mail-unavailable"))
 		}
+
 		if len(warnings) > 0 {
 			page := pages.NewQuestionnairePage(lang, group, form)
 			page.New.Warnings = warnings
 			return st.showQuestionnairePage(w, r, http.StatusOK, page)
 		}
 	}
+
 	next := pages.QuestionnaireAddress(h.Workspace, c.Questionnaire)
 	codes, _ := pages.CommandID(form.Get("command"), "invitations", id)
+
 	return st.sendQuestionnaireForm(w, r, "OpenQuestionnaire", c, id, next, again, func(at uint64) error {
 		return st.invite(r.Context(), h.Workspace, c.Questionnaire, at, codes, list, lang)
 	})
@@ -217,12 +242,14 @@ func newQuestionnaire(workspace, id string, group *apiv1.InitiativeView, form ur
 		Repeats: form.Get("repeats"), Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS,
 		Respondents: eventv1.Respondents_RESPONDENTS_GROUP, Questions: questionsIn(form),
 	}
+
 	switch {
 	case form.Get("names") == "yes":
 		c.Anonymity = eventv1.Anonymity_ANONYMITY_NAMED
 	case form.Get("rows") == "yes":
 		c.Anonymity = eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	}
+
 	switch form.Get("who") {
 	case "link":
 		c.Respondents = eventv1.Respondents_RESPONDENTS_LINK
@@ -235,12 +262,14 @@ func newQuestionnaire(workspace, id string, group *apiv1.InitiativeView, form ur
 			Participants: form["recipient"], People: uint32(people),
 		}
 	}
+
 	if breakdown, _ := strconv.Atoi(form.Get("breakdown")); c.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
 		c.Breakdown = eventv1.Breakdown(breakdown)
 	}
 	if c.Title == nil && len(c.Questions) > 0 { // a single question needs no title of its own
 		c.Title = rpc.ClearText(typed.Line(c.Questions[0].Text.GetClear()))
 	}
+
 	return c
 }
 
@@ -252,6 +281,7 @@ func questionsIn(form url.Values) (all []*commandv1.NewQuestion) {
 		if strings.TrimSpace(text) == "" || i >= len(form["kind"]) || i >= len(form["options"]) {
 			continue
 		}
+
 		kind, _ := strconv.Atoi(form["kind"][i])
 		q := &commandv1.NewQuestion{Kind: eventv1.QuestionKind(kind), Text: rpc.ClearText(text)}
 		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE || q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL {
@@ -261,15 +291,18 @@ func questionsIn(form url.Values) (all []*commandv1.NewQuestion) {
 				}
 			}
 		}
+
 		if i < len(form["condition"]) {
 			if of, anyOf := pages.ParseCondition(form["condition"][i]); position[of] > 0 {
 				q.AskedIf, q.AnyOf = position[of], anyOf
 			}
 		}
+
 		pages.SetSame(q, form["same"][min(i, len(form["same"])):])
 		all = append(all, q)
 		position[uint32(i+1)] = uint32(len(all))
 	}
+
 	return all
 }
 
@@ -287,9 +320,11 @@ func (st *Site) sendQuestionnaireForm(
 			err = do(receipt.GetSequence())
 		}
 	}
+
 	if err != nil {
 		return st.refusedForm(w, r, err, again)
 	}
+
 	http.Redirect(w, r, pageAtSequence(next, receipt.GetSequence()), http.StatusSeeOther)
 	return nil
 }
@@ -311,15 +346,19 @@ func (st *Site) ChangeQuestionnaire(w http.ResponseWriter, r *http.Request) erro
 	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") { // the only form with a file
 		return st.changeOrganisations(w, r)
 	}
+
 	form, err := st.form(w, r, textFormBytes)
 	if err != nil {
 		return err
 	}
+
 	workspace, id := r.PathValue("workspace"), r.PathValue("questionnaire")
 	text := strings.TrimSpace(typed.Text(form.Get("text")))
+
 	again := func(status int, problems ...string) error {
 		return st.showQuestionnaire(w, r, status, 0, shownForm{problems: problems, text: text})
 	}
+
 	command, whole := pages.CommandID(form.Get("command"), form.Get("do"), text+form.Get("days")+form.Get("which"))
 	name, req := "", proto.Message(nil)
 	switch form.Get("do") {
@@ -347,8 +386,10 @@ func (st *Site) ChangeQuestionnaire(w http.ResponseWriter, r *http.Request) erro
 			Reply: eventv1.AnswerReply(reply), Text: rpc.ClearText(text), Due: form.Get("due"),
 		}
 	}
+
 	if !whole || req == nil {
 		return again(http.StatusConflict, pages.Say(access.PageLanguage(w, r), "page/stale"))
 	}
+
 	return st.sendQuestionnaireForm(w, r, name, req, command, pages.QuestionnaireAddress(workspace, id), again)
 }

@@ -36,25 +36,30 @@ func (st *Site) ballotsFor(r *http.Request) (in pages.BallotInput, err error) {
 	ctx, c := r.Context(), access.CallerFrom(r.Context())
 	workspace, id := r.PathValue("workspace"), r.PathValue("decision")
 	initiative, _, _ := strings.Cut(id, ":")
+
 	in = pages.BallotInput{Workspace: workspace,
 		Me: c.ParticipantIn(access.InitiativeRef{Workspace: workspace, Initiative: initiative}), Command: func() string {
 			return uuid.Must(uuid.NewV7()).String()
 		}}
+
 	if in.Decision, err = rpc.QueryAs[*apiv1.DecisionView](
 		ctx, st.API, c, "DecisionService.GetDecision",
 		&apiv1.GetDecisionRequest{Workspace: workspace, Decision: id, AtLeastSequence: minimumSequence(r)},
 	); err != nil {
 		return in, err
 	}
+
 	if in.Initiative, err = rpc.QueryAs[*apiv1.InitiativeView](
 		ctx, st.API, c, "InitiativeService.GetInitiative",
 		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative},
 	); err != nil {
 		return in, err
 	}
+
 	if in.Me == "" {
 		return in, nil // without a seat there is no ballot
 	}
+
 	own, err := rpc.QueryAs[*apiv1.GetOwnBallotsResponse](ctx, st.API, c, "DecisionService.GetOwnBallots", &apiv1.GetOwnBallotsRequest{
 		Workspace: workspace, Session: id[:max(0, strings.LastIndex(id, ":"))], Participant: in.Me,
 		AtLeastSequence: minimumSequence(r),
@@ -62,6 +67,7 @@ func (st *Site) ballotsFor(r *http.Request) (in pages.BallotInput, err error) {
 	if in.Own = own.GetBallots(); err != nil {
 		return in, err
 	}
+
 	in.Again, err = st.repeatedVote(ctx, c, workspace, in.Decision, in.Own)
 	return in, err
 }
@@ -97,15 +103,18 @@ func (st *Site) CastFromPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	r.PostForm = form // RefuseBallot reads it
 	in, err := st.ballotsFor(r)
 	if err != nil {
 		return err
 	}
+
 	again := func(status int, problem string) error {
 		in.Problem = problem
 		return st.showBallot(w, r, status, in)
 	}
+
 	lang := access.PageLanguage(w, r)
 	ballot, word := &eventv1.BallotCast{Participant: form.Get("participant")}, form.Get("choice")
 	chosen := false
@@ -115,36 +124,44 @@ func (st *Site) CastFromPage(w http.ResponseWriter, r *http.Request) error {
 	} else {
 		ballot.Choice, chosen = pages.ParseChoice(word)
 	}
+
 	id, whole := pages.CommandID(form.Get("command"), form.Get("participant"), word)
+
 	mine := slices.ContainsFunc(in.Own, func(o *apiv1.OwnBallot) bool {
 		return o.Decision == in.Decision.Id && o.Participant == form.Get("participant")
 	})
+
 	switch {
 	case !chosen:
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/choose"))
 	case !whole || !mine:
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
 	}
+
 	method, req := "CastBallots", proto.Message(&commandv1.CastBallots{
 		Workspace: in.Workspace, Decision: in.Decision.Id, Ballots: []*eventv1.BallotCast{ballot},
 		ConsentRound: pages.ConsentRound(form.Get("consent")),
 	})
+
 	if in.Decision.Charter.GetBoxed() {
 		method, req = "CastSecretBallot", &commandv1.CastSecretBallot{
 			Workspace: in.Workspace, Decision: in.Decision.Id, Participant: ballot.Participant, Choice: ballot.Choice,
 			Selection: ballot.Selection,
 		}
 	}
+
 	answer, err := st.API.Command(
 		r.Context(), access.CallerFrom(r.Context()), st.Methods[access.APIPrefix+"DecisionService."+method], req, id,
 	)
 	if err != nil {
 		return st.showRefusedBallot(w, r, in, err)
 	}
+
 	receipt, ok := answer.(*commandv1.Receipt)
 	if !ok {
 		return fmt.Errorf("gateway: a ballot is answered by %T", answer)
 	}
+
 	http.Redirect(w, r, pageAtSequence(r.URL.Path+"/recorded", receipt.Sequence), http.StatusSeeOther)
 	return nil
 }
@@ -161,14 +178,17 @@ func (st *Site) showRefusedBallot(w http.ResponseWriter, r *http.Request, in pag
 	if reply.IsTemporary(refusal.Code) {
 		return refusal
 	}
+
 	in.Problem = st.Replies.SentenceFor(refusal, lang)
 	if refusal.Code == "decision/not-open" {
 		in.Problem = pages.Say(lang, "page/late")
 	}
+
 	if now, failed := st.ballotsFor(r); failed == nil {
 		now.Problem = in.Problem
 		in = now
 	}
+
 	w.Header().Set(reply.HeaderCode, refusal.Code)
 	return st.showBallot(w, r, http.StatusConflict, in)
 }
@@ -181,6 +201,7 @@ func (st *Site) RefuseBallot(w http.ResponseWriter, r *http.Request, err error) 
 		if form == nil {
 			form, _ = st.form(w, r, formBytes) // an unreadable form is not from this page
 		}
+
 		again, ok := pages.UnsentBallot(access.PageLanguage(w, r), r.PathValue("workspace"), r.PathValue("decision"),
 			pages.SentBallot{
 				Command: form.Get("command"), Participant: form.Get("participant"), Choice: form.Get("choice"),
@@ -196,6 +217,7 @@ func (st *Site) RefuseBallot(w http.ResponseWriter, r *http.Request, err error) 
 			}
 		}
 	}
+
 	st.RefusePage(w, r, err)
 }
 
@@ -205,15 +227,18 @@ func (st *Site) form(w http.ResponseWriter, r *http.Request, most int64) (url.Va
 	if err != nil || kind != "application/x-www-form-urlencoded" {
 		return nil, decider.Refuse("gateway/content-type")
 	}
+
 	data, err := st.Edge.Read(w, r, most, st.Limits.BodyTimeout)
 	if err != nil {
 		w.Header().Set("Connection", "close") // do not wait for the rest of the body
 		return nil, err
 	}
+
 	form, err := url.ParseQuery(string(data))
 	if err != nil {
 		return nil, decider.Refuse("gateway/unreadable", "encoding", "form")
 	}
+
 	v := access.FromContext(r.Context())
 	v.PageAccount = form.Get(access.FieldPerson)
 	return form, v.ForPerson(v.PageAccount)

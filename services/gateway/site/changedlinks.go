@@ -20,9 +20,11 @@ func originalAddress(u *url.URL) string {
 			break
 		}
 	}
+
 	if to.Path == "" || to.Path == u.Path {
 		return ""
 	}
+
 	return to.String()
 }
 
@@ -33,8 +35,10 @@ func RedirectChangedLink(w http.ResponseWriter, r *http.Request) bool {
 	if to == "" || r.Method != http.MethodGet && r.Method != http.MethodHead {
 		return false
 	}
+
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Location", to)
 	w.WriteHeader(http.StatusFound)
+
 	return true
 }

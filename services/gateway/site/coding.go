@@ -47,14 +47,17 @@ func parseSample(r *http.Request) (*pages.Sample, int, error) {
 	if !q.Has("seed") {
 		return nil, 0, nil
 	}
+
 	n, err := strconv.Atoi(q.Get("n"))
 	if err != nil || n < 1 || n > pages.MaxSampleSize {
 		return nil, 0, decider.Refuse("gateway/bad-parameter", "parameter", "n")
 	}
+
 	at, err := time.Parse(time.RFC3339, q.Get("knownAt"))
 	if err != nil {
 		return nil, 0, decider.Refuse("gateway/bad-parameter", "parameter", "knownAt")
 	}
+
 	s := &pages.Sample{
 		Workspace: r.PathValue("workspace"), Who: q.Get("who"), Seed: q.Get("seed"), From: q.Get("from"), To: q.Get("to"),
 		KnownAt: timestamppb.New(at),
@@ -62,14 +65,17 @@ func parseSample(r *http.Request) (*pages.Sample, int, error) {
 	if s.Who != evidence.Strict && s.Who != evidence.Broad {
 		return nil, 0, decider.Refuse("gateway/bad-parameter", "parameter", "who")
 	}
+
 	for name, day := range map[string]string{"from": s.From, "to": s.To} {
 		if _, err := time.Parse(time.DateOnly, day); day != "" && err != nil {
 			return nil, 0, decider.Refuse("gateway/bad-parameter", "parameter", name)
 		}
 	}
+
 	if len(s.Seed) > 40 {
 		return nil, 0, decider.Refuse("gateway/bad-parameter", "parameter", "seed")
 	}
+
 	s.Query = sampleQuery(s, n)
 	return s, n, nil
 }
@@ -92,6 +98,7 @@ func (st *Site) evaluatorOf(r *http.Request) (access.Caller, error) {
 	if c.Account == "" {
 		return c, decider.Refuse("account/signed-out")
 	}
+
 	return c, access.Permit(
 		c, st.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"],
 		&apiv1.ListRoleLedgerRequest{Workspace: r.PathValue("workspace")},
@@ -107,10 +114,12 @@ func (st *Site) draw(ctx context.Context, c access.Caller, s *pages.Sample, n in
 	if day, err := time.Parse(time.DateOnly, s.To); err == nil {
 		q.To = timestamppb.New(day.AddDate(0, 0, 1))
 	}
+
 	all, err := rpc.QueryAs[*apiv1.ListRolesResponse](ctx, st.API, c, "RoleService.ListRoles", q)
 	if err != nil {
 		return err
 	}
+
 	of, ids := map[string]pages.SampledDecision{}, []string(nil)
 	for _, d := range all.Decisions {
 		at := slices.IndexFunc(d.Roles, func(j *apiv1.Judgement) bool { return j.Who == s.Who })
@@ -118,10 +127,12 @@ func (st *Site) draw(ctx context.Context, c access.Caller, s *pages.Sample, n in
 			of[id], ids = pages.SampledDecision{ID: id, Question: d.Question, Tavolo: d.Roles[at]}, append(ids, id)
 		}
 	}
+
 	s.Of = len(ids)
 	for _, id := range evidence.Draw(ids, s.Seed, n) {
 		s.Decisions = append(s.Decisions, of[id])
 	}
+
 	return nil
 }
 
@@ -139,10 +150,12 @@ func addJudgements(s *pages.Sample, all *peoplev1.CodingResponse) (finished bool
 			}
 			d.Judgements = append(d.Judgements, said)
 		}
+
 		if !finished {
 			d.Tavolo = nil
 		}
 	}
+
 	return finished
 }
 
@@ -160,33 +173,39 @@ func (st *Site) sampled(r *http.Request) (x sampled, err error) {
 	if x.Caller, err = st.evaluatorOf(r); err != nil {
 		return x, err
 	}
+
 	workspace, n := r.PathValue("workspace"), 0
 	if x.Sample, n, err = parseSample(r); err != nil {
 		return x, err
 	}
+
 	all, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
 		r.Context(), st.API, x.Caller, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
 	)
 	if err != nil {
 		return x, err
 	}
+
 	x.name = workspace
 	if at := slices.IndexFunc(all.Workspaces, func(w *apiv1.WorkspaceView) bool {
 		return w.Id == workspace && w.Name != ""
 	}); at >= 0 {
 		x.name = pages.DepartmentName(all.Workspaces[at])
 	}
+
 	if x.Sample == nil {
 		return x, nil
 	}
 	if err := st.draw(r.Context(), x.Caller, x.Sample, n); err != nil {
 		return x, err
 	}
+
 	coding := &peoplev1.CodingResponse{}
 	err = st.API.People(
 		r.Context(), "coding", &peoplev1.CodingRequest{Account: x.Account, Workspace: workspace, Sample: x.Query}, coding,
 	)
 	x.finished = addJudgements(x.Sample, coding)
+
 	return x, err
 }
 
@@ -207,12 +226,15 @@ func (st *Site) showCoding(
 	if problem != "" {
 		status = http.StatusUnprocessableEntity
 	}
+
 	show := func(page pages.Coding) error {
 		return st.showPage(w, r, status, func(b *bytes.Buffer, f pages.Frame) error { return f.Coding(b, page) })
 	}
+
 	if x.Sample != nil && len(x.Decisions) == 0 {
 		problem = cmp.Or(problem, pages.Say(lang, "page/coding-nothing"))
 	}
+
 	switch {
 	case x.Sample == nil || len(x.Decisions) == 0:
 		var mine peoplev1.CodingsResponse
@@ -221,6 +243,7 @@ func (st *Site) showCoding(
 		); err != nil {
 			return err
 		}
+
 		var own []pages.CodingOwn
 		for _, c := range mine.Codings {
 			n := 0
@@ -231,25 +254,31 @@ func (st *Site) showCoding(
 				Query: c.Sample, N: n, Done: int(c.Done), BegunAt: c.BegunAt, FinishedAt: c.FinishedAt,
 			})
 		}
+
 		return show(pages.CodingStart(lang, r.PathValue("workspace"), x.name, problem, own))
 	case x.finished:
 		return show(pages.CodingResult(lang, *x.Sample, x.name))
 	}
+
 	at := slices.IndexFunc(x.Decisions, func(d pages.SampledDecision) bool { return d.ID == decision })
 	if at < 0 { // the first decision without a judgement
 		at = max(0, slices.IndexFunc(x.Decisions, func(d pages.SampledDecision) bool { return d.Judgements[0].Role == "" }))
 	}
+
 	in, did, err := st.decisionToJudge(r.Context(), *x.Sample, x.Decisions[at].ID)
 	if err != nil {
 		return err
 	}
+
 	st.Guard.LogQuery(
 		r.Context(), x.Caller, st.Methods[access.APIPrefix+"DecisionService.GetDecision"],
 		&apiv1.GetDecisionRequest{Workspace: x.Workspace, Decision: x.Decisions[at].ID},
 	)
+
 	if sent == (pages.ManualJudgement{}) {
 		sent = x.Decisions[at].Judgements[0]
 	}
+
 	return show(pages.CodingDecision(lang, *x.Sample, at, in, did, sent, problem))
 }
 
@@ -266,12 +295,14 @@ func (st *Site) decisionToJudge(
 	); err != nil {
 		return in, did, err
 	}
+
 	if in.Initiative, err = rpc.QueryUnrestricted(
 		ctx, st.API, "InitiativeService.GetInitiative",
 		&apiv1.GetInitiativeRequest{Workspace: s.Workspace, Initiative: initiative}, &apiv1.InitiativeView{},
 	); err != nil {
 		return in, did, err
 	}
+
 	spoke := map[string]bool{}
 	for from, more := uint32(0), true; more; more = from > 0 {
 		page, err := rpc.QueryUnrestricted(
@@ -285,17 +316,21 @@ func (st *Site) decisionToJudge(
 		if err != nil {
 			return in, did, err
 		}
+
 		for _, c := range page.Contributions {
 			if in.Decision.ClosedAt == nil || c.At == nil || !c.At.AsTime().After(in.Decision.ClosedAt.AsTime()) {
 				spoke[c.By] = true
 			}
 		}
+
 		from = page.Next
 	}
+
 	did = CountParticipation(in.Decision, in.Initiative.GetParticipants(), spoke, s.Who)
 	evaluator := access.Audience{Evaluates: true}
 	access.Narrow(access.Caller{}, evaluator, "", in.Decision)
 	access.Narrow(access.Caller{}, evaluator, "", in.Initiative)
+
 	return in, did, nil
 }
 
@@ -308,6 +343,7 @@ func CountParticipation(
 	if who == evidence.Broad {
 		sits = append(sits, "family", "psw")
 	}
+
 	belongs := func(constituency string, speaksFor []string, employed bool) bool {
 		if len(speaksFor) == 0 {
 			speaksFor = []string{constituency}
@@ -315,36 +351,44 @@ func CountParticipation(
 		return !slices.ContainsFunc(speaksFor, func(code string) bool { return !slices.Contains(sits, code) }) &&
 			(who != evidence.Strict || !employed)
 	}
+
 	voted := tookPart(d)
 	totals := d.Tally.GetFor()+d.Tally.GetAgainst()+d.Tally.GetAbstain() > 0
 	p.VotedUnknown = len(voted) == 0 && totals
 	p.ConsensusClaimed = d.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED && len(voted) == 0 && !totals
+
 	for code, n := range d.Unnamed {
 		p.AllWeight += uint64(n)
 		if slices.Contains(sits, code) {
 			p.WithVote, p.Weight = p.WithVote+int(n), p.Weight+uint64(n)
 		}
 	}
+
 	binding, listed := map[string]bool{}, map[string]bool{}
 	for _, e := range export.Voters(d) {
 		binding[e.Participant] = true
 		p.AllWeight += max(e.Weight, 1)
 	}
+
 	count := func(n *int, yes bool) {
 		if yes {
 			*n++
 		}
 	}
+
 	for _, e := range export.Electors(d) {
 		listed[e.Participant] = true
 		count(&p.Undeclared, e.Constituency == "" && len(e.SpeaksFor) == 0)
+
 		if !belongs(e.Constituency, e.SpeaksFor, e.EmployedByDepartment) {
 			continue
 		}
+
 		votes, consulted := binding[e.Participant], e.Standing == eventv1.Standing_STANDING_CONSULTED
 		if votes {
 			p.Weight += max(e.Weight, 1)
 		}
+
 		count(&p.WithVote, votes)
 		count(&p.Voted, votes && voted[e.Participant])
 		count(&p.Recused, e.Recused)
@@ -358,11 +402,13 @@ func CountParticipation(
 		count(&p.Spoke, spoke[e.Participant])
 		count(&p.SpokeWithoutVote, spoke[e.Participant] && !votes)
 	}
+
 	for _, m := range roll { // people without any standing in the decision can have spoken, too
 		if spoke[m.Participant] && !listed[m.Participant] && belongs(m.Constituency, m.SpeaksFor, m.EmployedByDepartment) {
 			p.Spoke, p.SpokeWithoutVote = p.Spoke+1, p.SpokeWithoutVote+1
 		}
 	}
+
 	return p
 }
 
@@ -372,14 +418,17 @@ func tookPart(d *apiv1.DecisionView) map[string]bool {
 	for _, b := range d.Ballots {
 		all[b.Participant] = true
 	}
+
 	for _, id := range d.Box.GetTookPart() {
 		all[id] = true
 	}
+
 	for _, a := range d.Acts {
 		if a.Act.GetObjector() != "" {
 			all[a.Act.Objector] = true
 		}
 	}
+
 	return all
 }
 
@@ -389,10 +438,12 @@ func (st *Site) TakeCoding(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	x, err := st.sampled(r)
 	if err != nil {
 		return err
 	}
+
 	lang, workspace := access.PageLanguage(w, r), r.PathValue("workspace")
 	page := "/w/" + url.PathEscape(workspace) + "/coding?"
 	if x.Sample == nil {
@@ -407,12 +458,15 @@ func (st *Site) TakeCoding(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, page+sampleQuery(s, n), http.StatusSeeOther)
 		return nil
 	}
+
 	req := &peoplev1.CodingRequest{Account: x.Account, Workspace: workspace, Sample: x.Query}
 	sent := pages.ManualJudgement{Role: form.Get("role"), Reason: strings.ReplaceAll(form.Get("reason"), "\r\n", "\n")}
 	decision := form.Get("decision")
+
 	if form.Has("leave") {
 		sent.Role = pages.NotJudged
 	}
+
 	switch form.Get("do") {
 	case "judge":
 		if !slices.ContainsFunc(x.Decisions, func(d pages.SampledDecision) bool {
@@ -431,11 +485,13 @@ func (st *Site) TakeCoding(w http.ResponseWriter, r *http.Request) error {
 	default:
 		return st.showCoding(w, r, x, "", pages.Say(lang, "page/stale"), pages.ManualJudgement{})
 	}
+
 	if err := st.API.People(r.Context(), "coding", req, &peoplev1.CodingResponse{}); err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return st.showCoding(w, r, x, decision, st.Replies.SentenceFor(refusal, lang), sent)
 	}
+
 	http.Redirect(w, r, page+x.Query, http.StatusSeeOther)
 	return nil
 }
@@ -455,13 +511,16 @@ func (st *Site) CodingFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if x.Sample == nil || !x.finished {
 		return decider.Refuse("coding/not-finished")
 	}
+
 	var b bytes.Buffer
 	if err := (export.CSV{}).Write(&b, pages.CodingTable(*x.Sample)); err != nil {
 		return err
 	}
+
 	reply.SetAttachment(w, x.Workspace+"-coding", "csv")
 	reply.WriteBytes(w, http.StatusOK, files.TypeCSV, b.Bytes())
 	return nil

@@ -85,11 +85,13 @@ func (d *datesVisit) ownAnswer() *apiv1.DatesAnswerView {
 	if d.shared {
 		return nil
 	}
+
 	for _, a := range slices.Backward(d.response.Dates.Answers) {
 		if a.Answer == d.answerID(a.Name) || d.participant != "" && a.Answer == d.participant {
 			return a
 		}
 	}
+
 	return nil
 }
 
@@ -102,6 +104,7 @@ func (st *Site) loadDates(w http.ResponseWriter, r *http.Request, at uint64) (*d
 		workspace: r.PathValue("workspace"), session: r.PathValue("session"), response: &apiv1.DatesResponse{},
 	}
 	unknown := decider.Refuse("gateway/dates-link")
+
 	err := bus.Request(
 		r.Context(), st.Conn, "query.dates",
 		&apiv1.DatesRequest{Workspace: d.workspace, Session: d.session, AtLeastSequence: at}, d.response,
@@ -112,6 +115,7 @@ func (st *Site) loadDates(w http.ResponseWriter, r *http.Request, at uint64) (*d
 		}
 		return nil, unknown
 	}
+
 	link := d.response.GetDates().GetLink()
 	if link == "" || subtle.ConstantTimeCompare([]byte(link), []byte(r.PathValue("link"))) != 1 {
 		return nil, unknown
@@ -119,10 +123,12 @@ func (st *Site) loadDates(w http.ResponseWriter, r *http.Request, at uint64) (*d
 	if cookie, err := r.Cookie(datesCookie); err == nil {
 		d.device, d.shared = strings.CutSuffix(cookie.Value, datesShared)
 	}
+
 	if len(d.device) < access.SecretBytes {
 		d.device = access.NewSecret(access.SecretBytes)
 		d.setCookie(w, r)
 	}
+
 	initiative, _, _ := strings.Cut(d.session, ":")
 	if h := (access.InitiativeRef{
 		Workspace: d.workspace, Initiative: initiative,
@@ -131,6 +137,7 @@ func (st *Site) loadDates(w http.ResponseWriter, r *http.Request, at uint64) (*d
 			d.participant, d.name = me, st.nameIn(r.Context(), h, me)
 		}
 	}
+
 	return d, nil
 }
 
@@ -140,6 +147,7 @@ func (d *datesVisit) setCookie(w http.ResponseWriter, r *http.Request) {
 	if d.shared {
 		value += datesShared
 	}
+
 	http.SetCookie(w, &http.Cookie{
 		Name: datesCookie, Value: value, Path: "/when", MaxAge: datesCookieSeconds, HttpOnly: true,
 		SameSite: http.SameSiteLaxMode, Secure: access.FromContext(r.Context()).Secure,
@@ -155,11 +163,13 @@ func (st *Site) nameIn(ctx context.Context, h access.InitiativeRef, participant 
 	); err != nil {
 		return ""
 	}
+
 	for _, p := range view.Participants {
 		if p.Participant == participant {
 			return p.Name
 		}
 	}
+
 	return ""
 }
 
@@ -192,19 +202,24 @@ func (st *Site) DatesFromPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	d, err := st.loadDates(w, r, 0)
 	if err != nil {
 		return err
 	}
+
 	lang, own := access.PageLanguage(w, r), d.ownAnswer()
 	sent := &pages.DatesSent{Name: typed.Line(form.Get("name")), Can: form["can"], None: form.Get("none") != ""}
+
 	again := func(problem string) error {
 		return st.showDates(w, r, http.StatusUnprocessableEntity, d, pages.DatesInput{Own: own, Sent: sent, Problem: problem})
 	}
+
 	cmd := &commandv1.Command{
 		Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, Correlation: bus.Correlation(r.Context()),
 	}
 	word := form.Get("do")
+
 	switch {
 	case word == pages.DatesNext:
 		d.shared = true
@@ -222,6 +237,7 @@ func (st *Site) DatesFromPage(w http.ResponseWriter, r *http.Request) error {
 		if answer.Can = parseDates(sent.Can); len(answer.Can) != len(sent.Can) {
 			return again(pages.Say(lang, "page/stale"))
 		}
+
 		switch {
 		case len(sent.Can) == 0 && !sent.None:
 			return again(pages.Say(lang, "page/dates-lacks"))
@@ -239,17 +255,21 @@ func (st *Site) DatesFromPage(w http.ResponseWriter, r *http.Request) error {
 			}
 			answer.Answer, answer.Name = d.answerID(sent.Name), rpc.ClearText(sent.Name)
 		}
+
 		word = strings.Join(append([]string{sent.Name}, sent.Can...), "\n")
 		cmd.Of = &commandv1.Command_AnswerDates{AnswerDates: answer}
 	}
+
 	id, whole := pages.CommandID(form.Get("command"), "dates", word)
 	if !whole {
 		return again(pages.Say(lang, "page/stale"))
 	}
+
 	cmd.Id = id
 	if _, _, err := aggregate.Of(cmd); err != nil { // refuses ids that would change the subject
 		return err
 	}
+
 	receipt, err := st.API.Send(r.Context(), d.workspace, cmd)
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
@@ -262,6 +282,7 @@ func (st *Site) DatesFromPage(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return again(st.Replies.SentenceFor(refusal, lang))
 	}
+
 	http.Redirect(w, r, pageAtSequence(r.URL.Path, receipt.Sequence), http.StatusSeeOther)
 	return nil
 }

@@ -22,18 +22,22 @@ func (st *Site) DocumentFromPage(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, pageAtSequence(here, receipt.Sequence), http.StatusSeeOther)
 		return nil
 	}
+
 	refusal, lang := st.Replies.RefusalFor(r.Context(), err), access.PageLanguage(w, r)
 	in, failed := st.pageReader(r)
 	if failed != nil || in.Me == "" && !in.Facilitates {
 		return err
 	}
+
 	in.Problem, in.Last = st.Replies.SentenceFor(refusal, lang), pages.SubmittedForm{
 		Command: sent.Command, Do: pages.DoAddDocument, Text: sent.Title,
 	}
+
 	d, failed := DocumentActs(st, r, in)
 	if failed != nil {
 		return err
 	}
+
 	w.Header().Set(reply.HeaderCode, refusal.Code)
 	return st.showActs(w, r, reply.Status(refusal.Code), d.page(lang, in))
 }
@@ -42,6 +46,7 @@ func (st *Site) DocumentFromPage(w http.ResponseWriter, r *http.Request) error {
 func DocumentActs(st *Site, r *http.Request, in pages.FormReader) (formPage, error) {
 	s, err := st.querySession(r)
 	ws, id := in.Workspace, s.GetSession().GetId()
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.DocumentsPage(lang, in, s) },
 		command: func(f pages.SubmittedForm) (string, proto.Message) {
@@ -49,6 +54,7 @@ func DocumentActs(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 			if err != nil {
 				return "", nil
 			}
+
 			switch f.Do {
 			case pages.DoWithdrawDocument:
 				return "SessionService.WithdrawDocument", &commandv1.WithdrawDocument{
@@ -64,6 +70,7 @@ func DocumentActs(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 					Show: f.Do == pages.DoShowDocument,
 				}
 			}
+
 			return "", nil
 		},
 	}, err

@@ -15,6 +15,7 @@ func (st *Site) FeedPage(w http.ResponseWriter, r *http.Request) {
 		st.RefusePage(w, r, err)
 		return
 	}
+
 	base := access.FromContext(r.Context()).Base
 	readers := natsAddressFor(st.ReadersURL, base)
 	if err := st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc {
@@ -31,10 +32,12 @@ func natsAddressFor(readers, base string) string {
 	if err != nil || readers == "" {
 		return ""
 	}
+
 	here, err := url.Parse(base)
 	if err != nil {
 		return ""
 	}
+
 	switch host := u.Hostname(); {
 	case host == "":
 		u.Host = net.JoinHostPort(here.Hostname(), u.Port())
@@ -42,5 +45,6 @@ func natsAddressFor(readers, base string) string {
 	case access.IsLoopback(host) && !access.IsLoopback(here.Hostname()):
 		return ""
 	}
+
 	return u.String()
 }

@@ -61,11 +61,13 @@ func (st *Site) ActsPage(of NewFormPage) (show, take func(http.ResponseWriter, *
 		}
 		return st.showActs(w, r, http.StatusOK, d.page(access.PageLanguage(w, r), in))
 	}
+
 	take = func(w http.ResponseWriter, r *http.Request) error {
 		form, err := st.form(w, r, textFormBytes)
 		if err != nil {
 			return err
 		}
+
 		line := func(name string) string { return typed.Line(form.Get(name)) }
 		sent := pages.SubmittedForm{
 			Command: line("command"), Do: line("do"), Who: line("who"), When: line("when"),
@@ -74,6 +76,7 @@ func (st *Site) ActsPage(of NewFormPage) (show, take func(http.ResponseWriter, *
 		if err = st.takeForm(w, r, of, sent); err == nil {
 			return nil
 		}
+
 		if refusal := st.Replies.RefusalFor(r.Context(), err); reply.IsTemporary(refusal.Code) {
 			if again, ok := pages.UnsentForm(access.PageLanguage(w, r), r.URL.Path, sent); ok {
 				w.Header().Set(reply.HeaderCode, refusal.Code)
@@ -81,8 +84,10 @@ func (st *Site) ActsPage(of NewFormPage) (show, take func(http.ResponseWriter, *
 				return st.showActs(w, r, reply.Status(refusal.Code), again)
 			}
 		}
+
 		return err
 	}
+
 	return show, take
 }
 
@@ -92,10 +97,12 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 	if err != nil {
 		return err
 	}
+
 	d, err := of(st, r, in)
 	if err != nil {
 		return err
 	}
+
 	lang := access.PageLanguage(w, r)
 	again := func(status int, problem string) error {
 		in.Problem, in.Last = problem, sent
@@ -104,6 +111,7 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 		}
 		return st.showActs(w, r, status, d.page(lang, in))
 	}
+
 	id, whole := sent.ID()
 	name, req := d.command(sent)
 	switch {
@@ -114,6 +122,7 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 	case d.problem != nil && d.problem(lang, sent) != "":
 		return again(http.StatusUnprocessableEntity, d.problem(lang, sent))
 	}
+
 	// The ids of all commands follow from the form, so that sending it again completes what a failure interrupted.
 	further := 0
 	send := func(method string, req proto.Message) error {
@@ -122,13 +131,16 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 		_, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), st.Methods[access.APIPrefix+method], req, own)
 		return err
 	}
+
 	if d.first != nil {
 		err = d.first(lang, sent, send)
 	}
+
 	var answer proto.Message
 	if err == nil {
 		answer, err = st.API.Command(r.Context(), access.CallerFrom(r.Context()), st.Methods[access.APIPrefix+name], req, id)
 	}
+
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		if reply.IsTemporary(refusal.Code) {
@@ -137,6 +149,7 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return again(http.StatusConflict, st.Replies.SentenceFor(refusal, lang))
 	}
+
 	receipt, _ := answer.(*commandv1.Receipt)
 	http.Redirect(w, r, pageAtSequence(cmp.Or(d.next, r.URL.Path), receipt.GetSequence()), http.StatusSeeOther)
 	return nil
@@ -158,6 +171,7 @@ func (st *Site) querySession(r *http.Request) (*apiv1.SessionView, error) {
 func LeadForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error) {
 	s, err := st.querySession(r)
 	ws, id := in.Workspace, s.GetSession().GetId()
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.LeadPage(lang, in, s) },
 		command: func(f pages.SubmittedForm) (string, proto.Message) {
@@ -171,6 +185,7 @@ func LeadForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error)
 					Workspace: ws, Session: id, Participant: in.Me, With: f.Who,
 				}
 			}
+
 			return "", nil
 		},
 	}, err
@@ -180,6 +195,7 @@ func LeadForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error)
 func SessionForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error) {
 	s, err := st.querySession(r)
 	ws, of := in.Workspace, s.GetSession()
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.SessionActs(lang, in, s) },
 		command: func(f pages.SubmittedForm) (string, proto.Message) {
@@ -199,6 +215,7 @@ func SessionForms(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 			case pages.DoNotBegun:
 				return "SessionService.TakeBackOpening", &commandv1.TakeBackOpening{Workspace: ws, Session: of.GetId()}
 			}
+
 			return "", nil
 		},
 	}, err
@@ -210,6 +227,7 @@ func ContributionForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 	if err == nil {
 		err = st.loadOmitted(r.Context(), in.Workspace, s)
 	}
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.WordsActs(lang, in, s) },
 		command: func(f pages.SubmittedForm) (string, proto.Message) {
@@ -229,6 +247,7 @@ func ContributionForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 					Workspace: in.Workspace, Item: item, Session: s.Session.Id, Number: number, By: by,
 				}
 			}
+
 			return "", nil
 		},
 	}, err
@@ -241,6 +260,7 @@ func namedContribution(s *apiv1.SessionView, named string) (item string, number 
 	if err != nil {
 		return "", 0, ""
 	}
+
 	for _, i := range s.GetItems() {
 		for _, c := range i.Contributions {
 			if i.Id == item && uint64(c.Number) == at {
@@ -248,6 +268,7 @@ func namedContribution(s *apiv1.SessionView, named string) (item string, number 
 			}
 		}
 	}
+
 	return "", 0, ""
 }
 
@@ -261,10 +282,12 @@ func DecisionForms(st *Site, r *http.Request, in pages.FormReader) (formPage, er
 	if err != nil {
 		return formPage{}, err
 	}
+
 	initiative, _, _ := strings.Cut(d.Id, ":")
 	home, err := rpc.QueryAs[*apiv1.InitiativeView](
 		ctx, st.API, c, "InitiativeService.GetInitiative", &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: initiative},
 	)
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.DecisionActs(lang, in, d, home) },
 		command: func(f pages.SubmittedForm) (string, proto.Message) {
@@ -303,6 +326,7 @@ func DecisionForms(st *Site, r *http.Request, in pages.FormReader) (formPage, er
 			case pages.DoTakeBack:
 				return "DecisionService.WithdrawDispute", &commandv1.WithdrawDispute{Workspace: ws, Decision: d.Id, By: in.Me}
 			}
+
 			return "", nil
 		},
 	}, err

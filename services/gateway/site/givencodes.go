@@ -16,9 +16,11 @@ func (st *Site) giveCodes(
 		Id: id, Actor: c.Actor(access.Target(give)), Correlation: bus.Correlation(ctx), Box: &commandv1.BoxWork{},
 		Of: &commandv1.Command_GiveAnswerCodes{GiveAnswerCodes: give},
 	}, map[string]string{}
+
 	for _, respondent := range give.Respondents {
 		codes[respondent] = st.paperCode(id, respondent)
 		cmd.Box.Codes = append(cmd.Box.Codes, access.HashSecret(codes[respondent]))
 	}
+
 	return codes, bus.Request(ctx, st.Conn, "ballots.do", cmd, &commandv1.Receipt{})
 }

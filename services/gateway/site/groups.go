@@ -23,20 +23,24 @@ func GroupForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error
 	if err != nil {
 		return formPage{}, err
 	}
+
 	id := plenary.Session.Id
 	initiative, _, _ := strings.Cut(id, ":")
 	group, err := st.textGroup(r, initiative)
 	if err != nil {
 		return formPage{}, err
 	}
+
 	c, method := access.CallerFrom(r.Context()), "SessionService.ListWorkingGroups"
 	all, err := rpc.QueryAs[*apiv1.ListWorkingGroupsResponse](r.Context(), st.API, c, method, &apiv1.ListWorkingGroupsRequest{
 		Workspace: in.Workspace, Session: id, AtLeastSequence: minimumSequence(r),
 	})
 	item := plenary.CurrentItem
+
 	if len(plenary.Items) > 0 {
 		item = cmp.Or(item, plenary.Items[0].Id)
 	}
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.WorkingGroups(lang, in, group, plenary.Session, all.GetGroups(), item)
@@ -68,6 +72,7 @@ func GroupForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error
 					Workspace: in.Workspace, Item: item, Session: id, Contributions: []*commandv1.Contribution{report},
 				}
 			}
+
 			return "", nil
 		},
 	}, err

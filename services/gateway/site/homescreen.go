@@ -28,6 +28,7 @@ func (st *Site) Manifest(w http.ResponseWriter, r *http.Request) error {
 			start = "/enter#" + rpc.IconPrefix + chosenLanguage(r) + "." + secret
 		}
 	}
+
 	reply.WriteBytes(w, http.StatusOK, "application/manifest+json", pages.Manifest(start))
 	return nil
 }

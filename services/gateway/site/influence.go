@@ -40,17 +40,20 @@ func (st *Site) meetingInfluence(r *http.Request) (title string, of *apiv1.Meeti
 	if err != nil {
 		return "", nil, err
 	}
+
 	initiative, _, _ := strings.Cut(session, ":")
 	group, err := rpc.QueryAs[*apiv1.InitiativeView](r.Context(), st.API, c, "InitiativeService.GetInitiative",
 		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative, WithoutLists: true})
 	if err != nil {
 		return "", nil, err
 	}
+
 	for _, s := range group.Sessions {
 		if s.Id == session {
 			title = s.Title
 		}
 	}
+
 	return typed.Own(title), of, nil
 }
 
@@ -60,9 +63,11 @@ func (st *Site) InfluencePage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if of.AsksUntil == nil {
 		return decider.Refuse("influence/not-asked-now")
 	}
+
 	page, _ := pages.InfluenceQuestion(access.PageLanguage(w, r), title, nil)
 	return st.showInfluence(w, r, http.StatusOK, page)
 }
@@ -73,30 +78,36 @@ func (st *Site) TakeInfluence(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	title, of, err := st.meetingInfluence(r)
 	if err != nil {
 		return err
 	}
+
 	lang, workspace, session := access.PageLanguage(w, r), r.PathValue("workspace"), r.PathValue("session")
 	page, done := pages.InfluenceQuestion(lang, title, form)
 	if !done {
 		return st.showInfluence(w, r, http.StatusOK, page)
 	}
+
 	c, answers := access.CallerFrom(r.Context()), pages.InfluenceAnswers(form)
 	initiative, _, _ := strings.Cut(session, ":")
 	answers.Workspace, answers.Session = workspace, session
 	answers.Participant = c.ParticipantIn(access.InitiativeRef{Workspace: workspace, Initiative: initiative})
+
 	id, whole := pages.CommandID(form.Get("command"), session, answers.String())
 	if !whole {
 		page, _ := pages.InfluenceQuestion(lang, title, nil)
 		page.Problem = pages.Say(lang, "page/stale")
 		return st.showInfluence(w, r, http.StatusUnprocessableEntity, page)
 	}
+
 	if _, err := st.API.Command(
 		r.Context(), c, st.Methods[access.APIPrefix+"QuestionnaireService.SubmitInfluence"], answers, id,
 	); err != nil {
 		return err
 	}
+
 	return st.showInfluence(w, r, http.StatusOK, pages.InfluenceThanks(lang, workspace, title, of))
 }
 
@@ -114,18 +125,21 @@ func (st *Site) showInfluenceResults(w http.ResponseWriter, r *http.Request, sta
 	if err != nil {
 		return err
 	}
+
 	departments, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
 		r.Context(), st.API, c, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
 	)
 	if err != nil {
 		return err
 	}
+
 	name := workspace
 	for _, d := range departments.Workspaces {
 		if d.Id == workspace && d.Name != "" {
 			name = typed.Own(d.Name)
 		}
 	}
+
 	begins := c.GrantIn(access.InitiativeRef{Workspace: workspace}) >= apiv1.Grant_GRANT_ADMINISTER
 	lang := access.PageLanguage(w, r)
 	page := pages.InfluenceResults(lang, name, all.Periods, begins)
@@ -133,6 +147,7 @@ func (st *Site) showInfluenceResults(w http.ResponseWriter, r *http.Request, sta
 	page.Links = []pages.PageLink{{
 		Text: pages.Say(lang, "page/influence-evidence"), Href: "/w/" + url.PathEscape(workspace) + "/audit",
 	}}
+
 	return st.showInfluence(w, r, status, page)
 }
 
@@ -142,16 +157,20 @@ func (st *Site) BeginInfluence(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	lang, months := access.PageLanguage(w, r), form.Get("months")
 	length, _ := strconv.Atoi(months)
+
 	id, whole := pages.CommandID(form.Get("command"), "influence", months)
 	if !whole || !slices.Contains(pages.InfluencePeriods, length) {
 		return st.showInfluenceResults(w, r, http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
 	}
+
 	req := &commandv1.OpenInfluencePeriod{
 		Workspace: r.PathValue("workspace"), ClosesAt: timestamppb.New(time.Now().AddDate(0, length, 0)),
 	}
 	method := st.Methods[access.APIPrefix+"QuestionnaireService.OpenInfluencePeriod"]
+
 	answer, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), method, req, id)
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
@@ -161,6 +180,7 @@ func (st *Site) BeginInfluence(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return st.showInfluenceResults(w, r, http.StatusConflict, st.Replies.SentenceFor(refusal, lang))
 	}
+
 	receipt, _ := answer.(*commandv1.Receipt)
 	http.Redirect(w, r, pageAtSequence(r.URL.Path, receipt.GetSequence()), http.StatusSeeOther)
 	return nil

@@ -55,6 +55,7 @@ func (st *Site) text(r *http.Request, version, since uint32) (
 	if err != nil {
 		return nil, nil, err
 	}
+
 	initiative, _, _ := strings.Cut(id, ":")
 	group, err := st.textGroup(r, initiative)
 	return all[0], group, err
@@ -72,6 +73,7 @@ func TextListForms(st *Site, r *http.Request, in pages.FormReader) (formPage, er
 	if err != nil {
 		return formPage{}, err
 	}
+
 	group, err := st.textGroup(r, initiative)
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.TextList(lang, in, group, all) },
@@ -107,6 +109,7 @@ func proposeText(
 	if err != nil {
 		return err
 	}
+
 	return send("ItemService.LinkAttachment", &commandv1.LinkAttachment{
 		Workspace: in.Workspace, Item: textItem(d, f), Title: rpc.ClearText(title), Url: rpc.ClearText(address), By: in.Me,
 	})
@@ -123,6 +126,7 @@ func TextDraftForms(st *Site, r *http.Request, in pages.FormReader) (formPage, e
 		}
 		return all
 	}
+
 	return formPage{
 		first: func(_ string, f pages.SubmittedForm, send sendCommand) error {
 			if f.Do != pages.DoTableText {
@@ -153,6 +157,7 @@ func TextDraftForms(st *Site, r *http.Request, in pages.FormReader) (formPage, e
 					Workspace: in.Workspace, Jointdocument: d.Id, Change: uint32(change),
 				}
 			}
+
 			return "", nil
 		},
 	}, err
@@ -164,6 +169,7 @@ func PassageForms(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 	if err != nil {
 		return formPage{}, err
 	}
+
 	number, _ := strconv.ParseUint(r.PathValue("passage"), 10, 32)
 	passage, now := uint32(number), &apiv1.PassageView{}
 	for _, p := range d.Passages {
@@ -171,11 +177,13 @@ func PassageForms(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 			now = p
 		}
 	}
+
 	write := func(f pages.SubmittedForm) *commandv1.WritePassage {
 		return &commandv1.WritePassage{
 			Workspace: in.Workspace, Jointdocument: d.Id, Text: rpc.ClearText(f.Text), By: in.Me,
 		}
 	}
+
 	draft := pages.TextAddress(in.Workspace, d.Id, 0)
 	return formPage{
 		next: draft,
@@ -217,6 +225,7 @@ func PassageForms(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 			case pages.DoEndDispute:
 				return "ItemService.WithdrawItem", &commandv1.WithdrawItem{Workspace: in.Workspace, Item: f.Who}
 			}
+
 			return "", nil
 		},
 	}, nil
@@ -234,9 +243,11 @@ func TextVersionForms(st *Site, r *http.Request, in pages.FormReader) (formPage,
 	if err != nil || version == 0 {
 		return formPage{}, decider.Refuse("jointdocument/version-unknown")
 	}
+
 	before, _ := strconv.ParseUint(r.URL.Query().Get("since"), 10, 32)
 	since := uint32(before)
 	d, group, err := st.text(r, uint32(version), since)
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.TextVersion(lang, in, group, d, access.FromContext(r.Context()).Base, since)
@@ -259,6 +270,7 @@ func OrganisationForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 	initiative := r.PathValue("initiative")
 	group, err := st.textGroup(r, initiative)
 	begun := &commandv1.SetDelegation{Workspace: in.Workspace, Initiative: initiative}
+
 	set := func(organisation string, change func(delegates []string) []string) *commandv1.SetDelegation {
 		c := &commandv1.SetDelegation{Workspace: in.Workspace, Initiative: initiative, Organisation: organisation}
 		for _, p := range group.Participants {
@@ -269,6 +281,7 @@ func OrganisationForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 		c.Delegates = change(c.Delegates)
 		return c
 	}
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.Organisations(lang, in, group, r.URL.Query().Get("of"))
@@ -283,6 +296,7 @@ func OrganisationForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 			if f.Do != pages.DoAddBody {
 				return nil
 			}
+
 			name := typed.Line(f.Text)
 			added := &commandv1.Enrolment{
 				Ref: rpc.ClearText(name), Name: rpc.ClearText(name), Constituency: "association", Body: "association",
@@ -291,6 +305,7 @@ func OrganisationForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 				Workspace: in.Workspace, Initiative: initiative, Enrolments: []*commandv1.Enrolment{added},
 			})
 			begun.Organisation = added.Participant // the gateway assigned it
+
 			return err
 		},
 		command: func(f pages.SubmittedForm) (string, proto.Message) {
@@ -311,6 +326,7 @@ func OrganisationForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 				c.Seats, _ = pages.ParseNumber(f.Text) // an empty field removes the limit
 				return "InitiativeService.SetDelegation", c
 			}
+
 			return "", nil
 		},
 	}, err

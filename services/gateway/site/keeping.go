@@ -21,23 +21,28 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	h, q, group, err := st.questionnaireFor(r, 0)
 	if err != nil {
 		return err
 	}
+
 	c, lang, session := access.CallerFrom(r.Context()), access.PageLanguage(w, r), pages.OpenSession(group, q.Session)
 	if !c.Facilitates(h) {
 		return decider.Refuse("gateway/not-permitted", "method", "PoseDecision")
 	}
+
 	again := func(status int, problem string) error {
 		return st.showQuestionnaire(w, r, status, 0, shownForm{problems: []string{problem}})
 	}
+
 	var kept []string
 	for _, x := range q.Questions {
 		if slices.Contains(form["keep"], x.Code) {
 			kept = append(kept, "• "+x.Text)
 		}
 	}
+
 	id, whole := pages.CommandID(form.Get("command"), q.Id, strings.Join(form["keep"], " "))
 	switch {
 	case len(kept) == 0:
@@ -45,11 +50,13 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 	case !whole || session == "":
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
 	}
+
 	view, err := rpc.QueryAs[*apiv1.SessionView](r.Context(), st.API, c, "SessionService.GetSession",
 		&apiv1.GetSessionRequest{Workspace: h.Workspace, Session: session, WithoutLists: true})
 	if err != nil {
 		return err
 	}
+
 	own := itemOfCommand(id)
 	item, decision := h.Initiative+":"+own, session+":"+own
 	agenda := []string{}
@@ -58,6 +65,7 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 			agenda = append(agenda, i.Id)
 		}
 	}
+
 	return st.sendSteps(w, r, form.Get("command"), id, pages.SessionAddress(h.Workspace, session), []step{
 		{"ItemService.ProposeItem", &commandv1.ProposeItem{
 			Workspace: h.Workspace, Item: item, Title: rpc.ClearText(q.Title),

@@ -23,17 +23,20 @@ func (st *Site) minutesFor(r *http.Request) (in pages.MinutesInput, err error) {
 	ctx, c := r.Context(), access.CallerFrom(r.Context())
 	workspace, session := r.PathValue("workspace"), r.PathValue("session")
 	initiative, _, _ := strings.Cut(session, ":")
+
 	in.Workspace = workspace
 	// minutes contain names, words and votes
 	if c.Evaluates(access.InitiativeRef{Workspace: workspace, Initiative: initiative}) {
 		return in, decider.Refuse("evidence/minutes-of-the-group")
 	}
+
 	if in.Session, err = rpc.QueryAs[*apiv1.SessionView](
 		ctx, st.API, c, "SessionService.GetSession",
 		&apiv1.GetSessionRequest{Workspace: workspace, Session: session, AtLeastSequence: minimumSequence(r)},
 	); err != nil {
 		return in, err
 	}
+
 	// Minutes are printed and passed on, so they show only what every reader may see.
 	all, err := rpc.QueryUnrestricted(
 		ctx, st.API, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{},
@@ -41,13 +44,16 @@ func (st *Site) minutesFor(r *http.Request) (in pages.MinutesInput, err error) {
 	if err != nil {
 		return in, err
 	}
+
 	if i := slices.IndexFunc(all.Workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == workspace }); i >= 0 {
 		in.Department = all.Workspaces[i].Name
 	}
+
 	in.Session.Talk = access.Reader{}.Talk(in.Session)
 	if err := st.loadOmitted(ctx, workspace, in.Session); err != nil {
 		return in, err
 	}
+
 	// The reader may read the session but not the consents of others, which the minutes depend on. So this query
 	// runs without the reader's rights.
 	in.Initiative, err = rpc.QueryUnrestricted(
@@ -57,19 +63,23 @@ func (st *Site) minutesFor(r *http.Request) (in pages.MinutesInput, err error) {
 	if err != nil {
 		return in, err
 	}
+
 	if in.Reader, err = st.pageReader(r); err != nil {
 		return in, err
 	}
+
 	questionnaires, err := rpc.QueryUnrestricted(ctx, st.API, "QuestionnaireService.ListQuestionnaires",
 		&apiv1.ListQuestionnairesRequest{Workspace: workspace, Initiative: initiative}, &apiv1.ListQuestionnairesResponse{})
 	if in.Sources = questionnaires.GetQuestionnaires(); err != nil {
 		return in, err
 	}
+
 	roles, err := rpc.QueryAs[*apiv1.ListRolesResponse](
 		ctx, st.API, c, "RoleService.ListRoles",
 		&apiv1.ListRolesRequest{Workspace: workspace, Initiative: initiative, Session: session},
 	)
 	in.Roles = roles.GetDecisions()
+
 	return in, err
 }
 
@@ -91,10 +101,12 @@ func (st *Site) loadOmitted(ctx context.Context, workspace string, s *apiv1.Sess
 				i.Contributions, from = append(i.Contributions, page.Contributions...), page.Next
 			}
 		}
+
 		for at, d := range i.Decisions {
 			if !d.Shortened {
 				continue
 			}
+
 			full, err := rpc.QueryUnrestricted(
 				ctx, st.API, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: workspace, Decision: d.Id},
 				&apiv1.DecisionView{},
@@ -102,9 +114,11 @@ func (st *Site) loadOmitted(ctx context.Context, workspace string, s *apiv1.Sess
 			if err != nil {
 				return err
 			}
+
 			i.Decisions[at] = full
 		}
 	}
+
 	return nil
 }
 
@@ -114,9 +128,11 @@ func (st *Site) MinutesPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	in.Whole = r.URL.Query().Has("all")
 	in.Short = !in.Whole
 	in.Checkpoint = st.Files.MinutesCheckpoint(r, in.Workspace)
+
 	return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Minutes(lang, in) })
 }
 
@@ -139,20 +155,24 @@ func (st *Site) MinutesDownload(end string) func(http.ResponseWriter, *http.Requ
 		if err != nil {
 			return err
 		}
+
 		if err := st.API.CheckNamesExport(r.Context(), access.CallerFrom(r.Context()), in.Workspace); err != nil {
 			st.RefusePage(w, r, err) // only people in browsers are asked for a passkey
 			return nil
 		}
+
 		form, lang := MinutesFormats[end], access.PageLanguage(w, r)
 		var b bytes.Buffer
 		if err := form.write(&b, lang, pages.Minutes(lang, in)); err != nil {
 			return err
 		}
+
 		w.Header().Set("Content-Language", lang)
 		w.Header().Set("Vary", "Accept-Language, Cookie")
 		w.Header().Set(rpc.HeaderSequence, strconv.FormatUint(in.Session.Sequence, 10))
 		reply.SetAttachment(w, r.PathValue("session"), end)
 		reply.WriteBytes(w, http.StatusOK, form.kind, b.Bytes())
+
 		return nil
 	}
 }
@@ -168,8 +188,10 @@ func (st *Site) MinutesFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	w.Header().Set(rpc.HeaderSequence, strconv.FormatUint(file.Sequence, 10))
 	reply.SetAttachment(w, r.PathValue("session"), "json")
 	reply.WriteBytes(w, http.StatusOK, "application/json", file.File)
+
 	return nil
 }

@@ -27,10 +27,12 @@ func (st *Site) NewsPage(w http.ResponseWriter, r *http.Request) error {
 		q.Stop = form.Get("do") == pages.DoStopNews || bytes.Contains(body, []byte(oneClick)) // urlencoded or multipart
 		q.Confirm = !q.Stop && form.Get("do") == pages.DoConfirmNews
 	}
+
 	answer := &peoplev1.NewsLinkResponse{}
 	if err := st.API.People(r.Context(), "news_link", q, answer); err != nil {
 		return err
 	}
+
 	return st.showActs(
 		w, r, http.StatusOK, pages.NewsPage(access.PageLanguage(w, r), answer.Known, answer.Confirmed, q.Stop),
 	)

@@ -35,33 +35,40 @@ func (st *Site) fileForm(w http.ResponseWriter, r *http.Request) (form url.Value
 		form, err = st.form(w, r, surveyFormBytes)
 		return form, nil, err
 	}
+
 	if !access.CallerFrom(r.Context()).Authenticated() {
 		return nil, nil, decider.Refuse("account/signed-out")
 	}
+
 	body, err := st.Edge.Read(w, r, surveyBytes, surveyTimeout)
 	if err != nil {
 		w.Header().Set("Connection", "close") // do not wait for the rest of the body
 		return nil, nil, err
 	}
+
 	form = url.Values{}
 	for parts := multipart.NewReader(bytes.NewReader(body), params["boundary"]); ; {
 		part, err := parts.NextPart()
 		if err == io.EOF {
 			break
 		}
+
 		var content []byte
 		if err == nil {
 			content, err = io.ReadAll(part)
 		}
+
 		if err != nil {
 			return nil, nil, decider.Refuse("gateway/unreadable", "encoding", "form")
 		}
+
 		if part.FileName() == "" && part.FormName() != "file" {
 			form.Add(part.FormName(), string(content))
 		} else if len(content) > 0 {
 			data = content
 		}
 	}
+
 	v := access.FromContext(r.Context())
 	v.PageAccount = form.Get(access.FieldPerson)
 	return form, data, v.ForPerson(v.PageAccount)
@@ -85,6 +92,7 @@ func (st *Site) newOrganisations(ctx context.Context, list []questionnaire.Liste
 	if err != nil { // the comparison with the record is then missing, not the survey
 		found = &apiv1.ListWorkspacesResponse{}
 	}
+
 	all := make([]*commandv1.NewOrganisation, len(list))
 	for i, o := range list {
 		all[i] = &commandv1.NewOrganisation{
@@ -92,6 +100,7 @@ func (st *Site) newOrganisations(ctx context.Context, list []questionnaire.Liste
 			Department: pages.MatchWorkspace(o.Name, found.Workspaces),
 		}
 	}
+
 	return all
 }
 
@@ -103,16 +112,19 @@ func (st *Site) invite(
 	if !slices.ContainsFunc(list, func(o questionnaire.Listed) bool { return o.Address != "" }) {
 		return nil
 	}
+
 	state, err := st.mailOf(ctx, ws, questionnaireID)
 	if err != nil || !state.Mail {
 		return err
 	}
+
 	all, err := st.listQuestionnaires(ctx, &apiv1.ListQuestionnairesRequest{
 		Workspace: ws, Questionnaire: questionnaireID, AtLeastSequence: at,
 	})
 	if err != nil {
 		return err
 	}
+
 	req := &peoplev1.InviteOrganisationsRequest{Workspace: ws, Questionnaire: questionnaireID, Language: lang}
 	give := &commandv1.GiveAnswerCodes{Workspace: ws, Questionnaire: questionnaireID}
 	for _, r := range all[0].Recipients {
@@ -123,21 +135,26 @@ func (st *Site) invite(
 			}) {
 			continue
 		}
+
 		give.Respondents = append(give.Respondents, r.Respondent)
 		req.Addresses = append(req.Addresses, &peoplev1.OrganisationAddress{
 			Respondent: r.Respondent, Address: list[i].Address,
 		})
 	}
+
 	if len(req.Addresses) == 0 {
 		return nil
 	}
+
 	codes, err := st.giveCodes(ctx, access.CallerFrom(ctx), give, id)
 	if err != nil {
 		return err
 	}
+
 	for _, a := range req.Addresses {
 		a.Code = codes[a.Respondent]
 	}
+
 	return st.API.People(ctx, "invite_organisations", req, &peoplev1.InviteOrganisationsResponse{})
 }
 
@@ -147,6 +164,7 @@ func (st *Site) replaceSentCodes(ctx context.Context, ws, id string, codes map[s
 	if err != nil {
 		return err
 	}
+
 	req := &peoplev1.InviteOrganisationsRequest{Workspace: ws, Questionnaire: id, Language: lang}
 	for _, o := range state.Organisations {
 		if codes[o.Respondent] != "" && o.Address != "" && !o.Wrong {
@@ -155,9 +173,11 @@ func (st *Site) replaceSentCodes(ctx context.Context, ws, id string, codes map[s
 			})
 		}
 	}
+
 	if len(req.Addresses) == 0 {
 		return nil
 	}
+
 	return st.API.People(ctx, "invite_organisations", req, &peoplev1.InviteOrganisationsResponse{})
 }
 
@@ -167,22 +187,28 @@ func (st *Site) changeOrganisations(w http.ResponseWriter, r *http.Request) erro
 	if err != nil {
 		return err
 	}
+
 	h, q, _, err := st.questionnaireFor(r, 0)
 	if err != nil {
 		return err
 	}
+
 	if !access.CallerFrom(r.Context()).Facilitates(h) {
 		return decider.Refuse("gateway/not-permitted", "method", "AddRecipients")
 	}
+
 	lang := access.PageLanguage(w, r)
+
 	again := func(status int, problems ...string) error {
 		return st.showQuestionnaire(w, r, status, 0, shownForm{problems: problems, list: form.Get("organisations")})
 	}
+
 	if file != nil {
 		if readTable(form, file) != nil {
 			return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/list-file"))
 		}
 	}
+
 	list, problems := pages.ReadOrganisations(lang, form.Get("organisations"))
 	id, whole := pages.CommandID(form.Get("command"), "organisations", form.Get("organisations"))
 	switch {
@@ -193,19 +219,23 @@ func (st *Site) changeOrganisations(w http.ResponseWriter, r *http.Request) erro
 	case !whole:
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
 	}
+
 	added := slices.DeleteFunc(slices.Clone(list), func(o questionnaire.Listed) bool {
 		return slices.ContainsFunc(q.Recipients, func(r *apiv1.RecipientView) bool {
 			return pages.SameName(r.Organisation, o.Name)
 		})
 	})
+
 	for _, o := range added { // a mistyped name must not become another organisation
 		if o.Region == "" {
 			problems = append(problems, pages.Say(lang, "page/list-not-there", "name", o.Name))
 		}
 	}
+
 	if len(problems) > 0 {
 		return again(http.StatusUnprocessableEntity, problems...)
 	}
+
 	receipt := &commandv1.Receipt{}
 	if len(added) > 0 {
 		answer, err := st.API.Command(
@@ -219,10 +249,12 @@ func (st *Site) changeOrganisations(w http.ResponseWriter, r *http.Request) erro
 		}
 		receipt, _ = answer.(*commandv1.Receipt)
 	}
+
 	codes, _ := pages.CommandID(form.Get("command"), "invitations", id)
 	if err := st.invite(r.Context(), h.Workspace, q.Id, receipt.GetSequence(), codes, list, lang); err != nil {
 		return st.refusedForm(w, r, err, again)
 	}
+
 	next := pages.QuestionnaireAddress(h.Workspace, q.Id)
 	http.Redirect(w, r, pageAtSequence(next, receipt.GetSequence()), http.StatusSeeOther)
 	return nil

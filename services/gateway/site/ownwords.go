@@ -25,12 +25,14 @@ func (st *Site) OwnWordsPage(w http.ResponseWriter, r *http.Request) error {
 	if err := v.ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
 		return err
 	}
+
 	var groups []string
 	meetings := map[string][]pages.OwnMeeting{}
 	for _, m := range v.Memberships {
 		if m.Participant == "" {
 			continue
 		}
+
 		record := &apiv1.OfOneResponse{}
 		if err := bus.Request(
 			r.Context(), st.Conn, "query.of_one",
@@ -38,6 +40,7 @@ func (st *Site) OwnWordsPage(w http.ResponseWriter, r *http.Request) error {
 		); err != nil {
 			return err
 		}
+
 		view, err := rpc.QueryAs[*apiv1.InitiativeView](
 			r.Context(), st.API, v.Caller, "InitiativeService.GetInitiative",
 			&apiv1.GetInitiativeRequest{Workspace: m.Workspace, Initiative: m.Initiative},
@@ -45,6 +48,7 @@ func (st *Site) OwnWordsPage(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
+
 		said, added := map[string]bool{}, map[string]bool{}
 		for _, e := range record.Entries {
 			contribution, document := &eventv1.ContributionRecorded{}, &eventv1.DocumentAdded{}
@@ -57,9 +61,11 @@ func (st *Site) OwnWordsPage(w http.ResponseWriter, r *http.Request) error {
 				added[e.Id] = true
 			}
 		}
+
 		if !slices.Contains(groups, record.Title) {
 			groups = append(groups, record.Title)
 		}
+
 		for _, s := range slices.Backward(view.Sessions) { // latest first
 			if said[s.Id] || added[s.Id] {
 				meetings[record.Title] = append(meetings[record.Title], pages.OwnMeeting{
@@ -68,5 +74,6 @@ func (st *Site) OwnWordsPage(w http.ResponseWriter, r *http.Request) error {
 			}
 		}
 	}
+
 	return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.OwnWords(lang, groups, meetings) })
 }

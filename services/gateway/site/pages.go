@@ -59,9 +59,11 @@ func (st *Site) DecisionPage(w http.ResponseWriter, r *http.Request) error {
 			err = failed
 		}
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Decision(lang, in) })
 }
 
@@ -78,22 +80,26 @@ func (st *Site) decisionFor(
 	); err != nil {
 		return in, err
 	}
+
 	if in.Initiative, err = rpc.QueryAs[*apiv1.InitiativeView](
 		ctx, st.API, c, "InitiativeService.GetInitiative",
 		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative},
 	); err != nil {
 		return in, err
 	}
+
 	roles, err := rpc.QueryAs[*apiv1.ListRolesResponse](
 		ctx, st.API, c, "RoleService.ListRoles", &apiv1.ListRolesRequest{Workspace: workspace, Decision: decision},
 	)
 	if err != nil {
 		return in, err
 	}
+
 	in.Roles = firstRoles(roles)
 	if in.Me == "" || in.Decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		return in, nil
 	}
+
 	own, err := rpc.QueryAs[*apiv1.GetOwnBallotsResponse](ctx, st.API, c, "DecisionService.GetOwnBallots",
 		&apiv1.GetOwnBallotsRequest{
 			Workspace: workspace, Session: decision[:max(0, strings.LastIndex(decision, ":"))], Participant: in.Me,
@@ -101,6 +107,7 @@ func (st *Site) decisionFor(
 	if err != nil {
 		return in, err
 	}
+
 	in.Again, err = st.repeatedVote(ctx, c, workspace, in.Decision, own.Ballots)
 	return in, err
 }
@@ -117,20 +124,24 @@ func (st *Site) decisionForAnyone(ctx context.Context, workspace, decision strin
 	if err != nil {
 		return in, err
 	}
+
 	if !in.Initiative.Public {
 		return in, decider.Refuse("gateway/not-found")
 	}
+
 	if in.Decision, err = rpc.QueryUnrestricted(
 		ctx, st.API, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: workspace, Decision: decision},
 		&apiv1.DecisionView{},
 	); err != nil {
 		return in, err
 	}
+
 	roles, err := rpc.QueryUnrestricted(
 		ctx, st.API, "RoleService.ListRoles", &apiv1.ListRolesRequest{Workspace: workspace, Decision: decision},
 		&apiv1.ListRolesResponse{},
 	)
 	in.Roles = firstRoles(roles)
+
 	return in, err
 }
 
@@ -150,12 +161,14 @@ func (st *Site) IndexPage(w http.ResponseWriter, r *http.Request) error {
 	c, workspace, initiative := access.CallerFrom(r.Context()), r.URL.Query().Get("workspace"), r.URL.Query().Get(
 		"initiative",
 	)
+
 	all, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
 		r.Context(), st.API, c, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
 	)
 	if err != nil {
 		return err
 	}
+
 	number := 0
 	for _, ws := range all.Workspaces {
 		if initiative != "" {
@@ -165,17 +178,20 @@ func (st *Site) IndexPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		number += len(ws.Initiatives)
 	}
+
 	if initiative != "" {
 		all.Workspaces = slices.DeleteFunc(all.Workspaces, func(ws *apiv1.WorkspaceView) bool {
 			return len(ws.Initiatives) == 0
 		})
 	}
+
 	views := map[string][]*apiv1.InitiativeView{}
 	for _, ws := range all.Workspaces {
 		for _, i := range ws.Initiatives {
 			if number > maxFullInitiatives {
 				continue
 			}
+
 			view, err := rpc.QueryAs[*apiv1.InitiativeView](
 				r.Context(), st.API, c, "InitiativeService.GetInitiative",
 				&apiv1.GetInitiativeRequest{Workspace: ws.Id, Initiative: i.Id},
@@ -183,12 +199,15 @@ func (st *Site) IndexPage(w http.ResponseWriter, r *http.Request) error {
 			if decider.CodeOf(err) == "gateway/not-permitted" {
 				continue // belongs to another group
 			}
+
 			if err != nil {
 				return err
 			}
+
 			views[ws.Id] = append(views[ws.Id], view)
 		}
 	}
+
 	return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc {
 		return pages.Index(lang, all.Workspaces, views, number > maxFullInitiatives)
 	})
@@ -207,17 +226,21 @@ func (st *Site) showPage(
 	if r.Method == http.MethodGet {
 		here.RawQuery = r.URL.RawQuery
 	}
+
 	v := access.FromContext(r.Context())
 	f := pages.Frame{
 		Lang: access.PageLanguage(w, r), Here: here, Style: st.Style, Person: cmp.Or(v.PageAccount, v.Account),
 	}
+
 	var b bytes.Buffer
 	if err := write(&b, f); err != nil {
 		return err
 	}
+
 	h := w.Header()
 	h.Set("Content-Language", f.Lang)
 	h.Set("Vary", "Accept-Language, Cookie")
+
 	// With "no-referrer", browsers send a form with the origin "null", like a form of another site.
 	h.Set("Referrer-Policy", "same-origin")
 	reply.WriteBytes(w, status, "text/html; charset=utf-8", b.Bytes())
@@ -228,9 +251,11 @@ func (st *Site) showPage(
 func (st *Site) RefusePage(w http.ResponseWriter, r *http.Request, err error) {
 	refusal := st.Replies.RefusalFor(r.Context(), err)
 	w.Header().Set(reply.HeaderCode, refusal.Code)
+
 	failed := st.ShowDoc(w, r, reply.Status(refusal.Code), func(lang string) pages.Doc {
 		return pages.Problem(lang, st.Replies.SentenceFor(refusal, lang))
 	})
+
 	if failed != nil {
 		st.Replies.Refuse(w, r, err)
 	}
@@ -251,15 +276,19 @@ func (st *Site) pageReader(r *http.Request) (in pages.FormReader, err error) {
 	for _, name := range []string{"decision", "jointdocument", "initiative"} {
 		id = cmp.Or(id, r.PathValue(name))
 	}
+
 	parts := strings.SplitN(id, ":", 3)
 	h := access.InitiativeRef{Workspace: workspace, Initiative: parts[0]}
+
 	in = pages.FormReader{Workspace: workspace, Facilitates: c.Facilitates(h),
 		AdministersData: c.GrantIn(h) >= apiv1.Grant_GRANT_ADMINISTER, Command: func() string {
 			return uuid.Must(uuid.NewV7()).String()
 		}}
+
 	if c.GrantIn(h) >= apiv1.Grant_GRANT_TAKE_PART {
 		in.Me = c.ParticipantIn(h)
 	}
+
 	if in.Leads = in.Facilitates; !in.Leads && in.Me != "" && len(parts) > 1 {
 		answer := &apiv1.LeadsResponse{}
 		if err := bus.Request(
@@ -270,6 +299,7 @@ func (st *Site) pageReader(r *http.Request) (in pages.FormReader, err error) {
 		}
 		in.Leads = slices.Contains(answer.Sessions, parts[0]+":"+parts[1])
 	}
+
 	return in, nil
 }
 
@@ -280,6 +310,7 @@ func (st *Site) repeatedVote(
 	if d.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		return "", nil
 	}
+
 	s, err := rpc.QueryAs[*apiv1.SessionView](
 		ctx, st.API, c, "SessionService.GetSession",
 		&apiv1.GetSessionRequest{Workspace: workspace, Session: d.Id[:max(0, strings.LastIndex(d.Id, ":"))]},
@@ -287,6 +318,7 @@ func (st *Site) repeatedVote(
 	if err != nil {
 		return "", err
 	}
+
 	for _, i := range s.Items {
 		for _, x := range i.Decisions {
 			if x.Repeats == d.Id && slices.ContainsFunc(own, func(o *apiv1.OwnBallot) bool {
@@ -296,5 +328,6 @@ func (st *Site) repeatedVote(
 			}
 		}
 	}
+
 	return "", nil
 }

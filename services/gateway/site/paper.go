@@ -45,10 +45,12 @@ func (st *Site) paperCode(command, participant string) string {
 	mac.Write([]byte(command + "\n" + participant))
 	number, base, digit := new(big.Int).SetBytes(mac.Sum(nil)), big.NewInt(int64(len(rpc.CodeAlphabet))), new(big.Int)
 	code := make([]byte, paperCodeLength)
+
 	for i := range code {
 		number.DivMod(number, base, digit)
 		code[i] = rpc.CodeAlphabet[digit.Int64()]
 	}
+
 	return string(code)
 }
 
@@ -64,6 +66,7 @@ func (st *Site) codesFor(r *http.Request) (in pages.CodesInput, err error) {
 	if in.FormReader, err = st.pageReader(r); err != nil {
 		return in, err
 	}
+
 	ctx, c := r.Context(), access.CallerFrom(r.Context())
 	if in.Decision, err = rpc.QueryAs[*apiv1.DecisionView](
 		ctx, st.API, c, "DecisionService.GetDecision",
@@ -73,11 +76,13 @@ func (st *Site) codesFor(r *http.Request) (in pages.CodesInput, err error) {
 	); err != nil {
 		return in, err
 	}
+
 	initiative, _, _ := strings.Cut(in.Decision.Id, ":")
 	in.Initiative, err = rpc.QueryAs[*apiv1.InitiativeView](
 		ctx, st.API, c, "InitiativeService.GetInitiative",
 		&apiv1.GetInitiativeRequest{Workspace: in.Workspace, Initiative: initiative},
 	)
+
 	return in, err
 }
 
@@ -106,18 +111,23 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	in, err := st.codesFor(r)
 	if err != nil {
 		return err
 	}
+
 	if !in.Leads {
 		return decider.Refuse("gateway/not-permitted", "method", "GivePaperCodes")
 	}
+
 	lang, who, do := access.PageLanguage(w, r), form["who"], form.Get("do")
+
 	again := func(problem string) error {
 		in.Problem = problem
 		return st.showCodes(w, r, http.StatusUnprocessableEntity, in)
 	}
+
 	slices.Sort(who)
 	id, whole := pages.CommandID(form.Get("command"), do, strings.Join(who, "\n"))
 	switch {
@@ -126,6 +136,7 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 	case !whole || do != "give" && do != "take-back":
 		return again(pages.Say(lang, "page/stale"))
 	}
+
 	cmd := &commandv1.Command{
 		Id: id,
 		Actor: access.CallerFrom(r.Context()).Actor(access.Target(&commandv1.GivePaperCodes{
@@ -133,6 +144,7 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 		})),
 		Correlation: bus.Correlation(r.Context()),
 	}
+
 	receipt, made := &commandv1.Receipt{}, map[string]string{}
 	if do == "take-back" {
 		cmd.Of = &commandv1.Command_TakeBackPaperCodes{TakeBackPaperCodes: &commandv1.TakeBackPaperCodes{
@@ -149,6 +161,7 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		err = bus.Request(r.Context(), st.Conn, "ballots.do", cmd, receipt)
 	}
+
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		if reply.IsTemporary(refusal.Code) {
@@ -157,10 +170,12 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return again(st.Replies.SentenceFor(refusal, lang))
 	}
+
 	if do == "take-back" {
 		http.Redirect(w, r, pageAtSequence(r.URL.Path, receipt.Sequence), http.StatusSeeOther)
 		return nil
 	}
+
 	in.Made = made
 	return st.showCodes(w, r, http.StatusOK, in)
 }
@@ -173,20 +188,24 @@ func (st *Site) paperFor(ctx context.Context, code []byte) (in pages.BallotInput
 	}); err != nil {
 		return in, false, err
 	}
+
 	in = pages.BallotInput{Workspace: of.Workspace, Me: of.Participant, Command: func() string {
 		return uuid.Must(uuid.NewV7()).String()
 	}}
+
 	if in.Decision, err = rpc.QueryUnrestricted(
 		ctx, st.API, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: of.Workspace, Decision: of.Decision},
 		&apiv1.DecisionView{},
 	); err != nil {
 		return in, false, err
 	}
+
 	initiative, _, _ := strings.Cut(of.Decision, ":")
 	in.Initiative, err = rpc.QueryUnrestricted(
 		ctx, st.API, "InitiativeService.GetInitiative",
 		&apiv1.GetInitiativeRequest{Workspace: of.Workspace, Initiative: initiative}, &apiv1.InitiativeView{},
 	)
+
 	return in, of.Used, err
 }
 
@@ -205,6 +224,7 @@ func (st *Site) VoteOnPaper(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	lang, code := access.PageLanguage(w, r), typed.Line(form.Get("code"))
 	refuse := func(err error, show func(problem string) pages.Paper) error {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
@@ -214,6 +234,7 @@ func (st *Site) VoteOnPaper(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return st.showPaper(w, r, reply.Status(refusal.Code), show(st.Replies.SentenceFor(refusal, lang)))
 	}
+
 	ask := func(problem string) pages.Paper { return pages.PaperAsk(lang, code, problem) }
 	in, used, err := st.paperFor(r.Context(), hashTypedCode(code))
 	casts := form.Get("command") != ""
@@ -230,10 +251,12 @@ func (st *Site) VoteOnPaper(w http.ResponseWriter, r *http.Request) error {
 	case !casts:
 		return st.showPaper(w, r, http.StatusOK, pages.PaperSlip(lang, code, in))
 	}
+
 	slip := func(problem string) pages.Paper {
 		in.Problem = problem
 		return pages.PaperSlip(lang, code, in)
 	}
+
 	ballot := &commandv1.CastSecretBallot{Workspace: in.Workspace, Decision: in.Decision.Id, Participant: in.Me}
 	chosen := false
 	if len(in.Decision.Options) > 0 {
@@ -242,6 +265,7 @@ func (st *Site) VoteOnPaper(w http.ResponseWriter, r *http.Request) error {
 	} else {
 		ballot.Choice, chosen = pages.ParseChoice(form.Get("choice"))
 	}
+
 	id, whole := paperID(form, code)
 	switch {
 	case !chosen:
@@ -249,6 +273,7 @@ func (st *Site) VoteOnPaper(w http.ResponseWriter, r *http.Request) error {
 	case !whole:
 		return st.showPaper(w, r, http.StatusUnprocessableEntity, slip(pages.Say(lang, "page/stale")))
 	}
+
 	receipt, err := st.castOnPaper(r.Context(), id, code, ballot)
 	switch decider.CodeOf(err) {
 	case "":
@@ -257,9 +282,11 @@ func (st *Site) VoteOnPaper(w http.ResponseWriter, r *http.Request) error {
 	case "ballots/code-used", "ballots/code-unknown", "decision/not-open", "decision/too-late", "decision/cancelled":
 		return refuse(err, ask)
 	}
+
 	if err != nil {
 		return refuse(err, slip)
 	}
+
 	return st.showPaper(w, r, http.StatusOK, pages.PaperDone(lang, receipt))
 }
 
@@ -283,6 +310,7 @@ func (st *Site) castOnPaper(ctx context.Context, id, code string, ballot *comman
 		Of:          &commandv1.Command_CastSecretBallot{CastSecretBallot: ballot}}
 	receipt := &commandv1.Receipt{}
 	err := bus.Request(ctx, st.Conn, "ballots.do", cmd, receipt)
+
 	return receipt.GetBallot(), err
 }
 
@@ -291,12 +319,15 @@ func (st *Site) castOnPaper(ctx context.Context, id, code string, ballot *comman
 func (st *Site) earlierReceipt(ctx context.Context, form url.Values, code string) string {
 	id, whole := paperID(form, code)
 	workspace, decision, _ := strings.Cut(form.Get("of"), " ")
+
 	if !whole {
 		return ""
 	}
+
 	receipt, err := st.castOnPaper(ctx, id, code, &commandv1.CastSecretBallot{Workspace: workspace, Decision: decision})
 	if err != nil {
 		return ""
 	}
+
 	return receipt
 }

@@ -21,18 +21,22 @@ func (st *Site) PublicPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	for _, ws := range all.Workspaces {
 		ws.Initiatives = slices.DeleteFunc(ws.Initiatives, func(i *apiv1.InitiativeSummary) bool { return !i.Public })
 	}
+
 	open := slices.DeleteFunc(all.Workspaces, func(ws *apiv1.WorkspaceView) bool { return len(ws.Initiatives) == 0 })
 	workspace := r.PathValue("workspace")
 	if workspace == "" {
 		return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Public(lang, open) })
 	}
+
 	n := slices.IndexFunc(open, func(ws *apiv1.WorkspaceView) bool { return ws.Id == workspace })
 	if n < 0 {
 		return decider.Refuse("gateway/not-found")
 	}
+
 	var views []*apiv1.InitiativeView
 	for _, i := range open[n].Initiatives {
 		view, err := rpc.QueryUnrestricted(
@@ -46,6 +50,7 @@ func (st *Site) PublicPage(w http.ResponseWriter, r *http.Request) error {
 			views = append(views, view)
 		}
 	}
+
 	return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc {
 		return pages.PublicDecisions(lang, access.FromContext(r.Context()).Base, open[n], views)
 	})

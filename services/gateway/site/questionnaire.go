@@ -43,12 +43,14 @@ func (st *Site) questionnaireFor(r *http.Request, at uint64) (
 	if h, group, err = st.groupOfPage(r, initiative); err != nil {
 		return h, nil, nil, err
 	}
+
 	all, err := st.listQuestionnaires(r.Context(), &apiv1.ListQuestionnairesRequest{
 		Workspace: h.Workspace, Questionnaire: id, AtLeastSequence: at,
 	})
 	if err != nil {
 		return h, nil, nil, err
 	}
+
 	return h, all[0], group, nil
 }
 
@@ -59,30 +61,37 @@ func (st *Site) showQuestionnaire(
 	if err != nil {
 		return err
 	}
+
 	lang := access.PageLanguage(w, r)
 	page := pages.ResultPage(lang, q, group.Participants)
 	page.Problems, page.Typed = sent.problems, sent.text
 	runs := access.CallerFrom(r.Context()).Facilitates(h)
+
 	if err := st.addSurvey(r.Context(), lang, h, q, &page, sent.list); err != nil {
 		return err
 	}
+
 	closed := q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED
 	reads := closed && q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && runs
 	if q.HasRows {
 		_, err := st.evaluatorOf(r)
 		reads = err == nil
 	}
+
 	if closed {
 		page.Files = pages.QuestionnaireFiles(lang, h.Workspace, q.Id, reads)
 	}
+
 	for _, i := range group.Items {
 		if i.Id == q.Item {
 			page.Says = append(page.Says, pages.Say(lang, "page/ask-for-item")+" "+typed.Own(i.Title))
 		}
 	}
+
 	if closed {
 		page.Links = append(page.Links, pages.ThemeLinks(lang, h.Workspace, q)...)
 	}
+
 	page.LinkToSession(lang, h.Workspace, q)
 	all := (&url.URL{Path: "/w/" + h.Workspace + "/i/" + h.Initiative + "/questions"}).EscapedPath()
 	page.Links = append(page.Links, pages.PageLink{Text: pages.Say(lang, "page/ask-all"), Href: all})
@@ -95,6 +104,7 @@ func (st *Site) showQuestionnaire(
 		if !pages.OfOrganisations(q) && !q.ForEvaluators { // organisations answer with their codes
 			page.Links = append([]pages.PageLink{{Text: pages.Say(lang, "page/ask-answer"), Href: address}}, page.Links...)
 		}
+
 		if page.Runs = runs; runs {
 			page.Days = pages.OpenDays
 			if pages.OffersCodes(q) {
@@ -117,6 +127,7 @@ func (st *Site) showQuestionnaire(
 			page.Links = append(page.Links, pages.PageLink{Text: pages.Say(lang, "page/ask-again"), Href: again})
 		}
 	}
+
 	return st.showQuestionnairePage(w, r, status, page)
 }
 
@@ -129,6 +140,7 @@ func (st *Site) addSurvey(
 	if !pages.OfOrganisations(q) {
 		return nil
 	}
+
 	runs, open := access.CallerFrom(ctx).Facilitates(h), q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	var mail *peoplev1.InviteOrganisationsResponse
 	if runs {
@@ -137,6 +149,7 @@ func (st *Site) addSurvey(
 			return err
 		}
 	}
+
 	page.Progress = pages.SurveyProgress(lang, q, mail)
 	page.Progress.Adds, page.Progress.List = runs && open, list
 	if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
@@ -144,6 +157,7 @@ func (st *Site) addSurvey(
 	} else if evidenced := st.evidencedRoles(ctx, q); len(evidenced) > 0 {
 		page.Roles = pages.CompareRoles(lang, q, evidenced)
 	}
+
 	return nil
 }
 
@@ -168,12 +182,14 @@ func (st *Site) evidencedRoles(ctx context.Context, q *apiv1.QuestionnaireView) 
 		if err != nil {
 			continue
 		}
+
 		for _, row := range table.Rows {
 			if row.Item == "role" && row.GetEvidenced().GetN() > 0 {
 				roles[ws] = row.Option
 			}
 		}
 	}
+
 	return roles
 }
 

@@ -19,30 +19,35 @@ func (st *Site) ReadersPage(w http.ResponseWriter, r *http.Request) error {
 	if !c.Authenticated() {
 		return decider.Refuse("account/signed-out")
 	}
+
 	if !c.Facilitates(access.InitiativeRef{Workspace: workspace}) && !slices.ContainsFunc(c.Memberships,
 		func(m *apiv1.Membership) bool {
 			return m.Workspace == workspace && m.Initiative != ""
 		}) {
 		return decider.Refuse("gateway/not-permitted", "method", "ListGrants")
 	}
+
 	all, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
 		r.Context(), st.API, c, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
 	)
 	if err != nil {
 		return err
 	}
+
 	in := pages.ReadersInput{
 		Workspace: &apiv1.WorkspaceView{Id: workspace}, Initiatives: map[string]*apiv1.InitiativeView{},
 	}
 	if at := slices.IndexFunc(all.Workspaces, func(x *apiv1.WorkspaceView) bool { return x.Id == workspace }); at >= 0 {
 		in.Workspace = all.Workspaces[at]
 	}
+
 	answer := &peoplev1.EvaluatorsResponse{}
 	if err := st.API.People(
 		r.Context(), "evaluators", &peoplev1.EvaluatorsRequest{Workspace: workspace}, answer,
 	); err != nil {
 		return err
 	}
+
 	for _, e := range answer.Evaluators {
 		reader := pages.Reader{Name: e.Name, HasAccess: e.Reads}
 		for _, o := range e.Opened {
@@ -50,6 +55,7 @@ func (st *Site) ReadersPage(w http.ResponseWriter, r *http.Request) error {
 				if c.GrantIn(h) < apiv1.Grant_GRANT_READ || c.Evaluates(h) {
 					continue
 				}
+
 				if in.Initiatives[o.Initiative] == nil {
 					view, err := rpc.QueryAs[*apiv1.InitiativeView](
 						r.Context(), st.API, c, "InitiativeService.GetInitiative",
@@ -61,11 +67,14 @@ func (st *Site) ReadersPage(w http.ResponseWriter, r *http.Request) error {
 					in.Initiatives[o.Initiative] = view
 				}
 			}
+
 			reader.Opened = append(reader.Opened, pages.Opened{
 				Day: o.Day, Initiative: o.Initiative, Kind: o.Kind, About: o.About,
 			})
 		}
+
 		in.Readers = append(in.Readers, reader)
 	}
+
 	return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Readers(lang, in) })
 }

@@ -12,9 +12,11 @@ func (st *Site) RecordPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	department, err := st.workspaceOf(r.Context(), r.PathValue("workspace"))
 	if err != nil {
 		return err
 	}
+
 	return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Record(lang, department, standing) })
 }

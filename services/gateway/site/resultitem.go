@@ -23,24 +23,29 @@ func (st *Site) ProposeFromResult(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
+
 	h, q, _, err := st.questionnaireFor(r, 0)
 	if err != nil {
 		return err
 	}
+
 	if !access.CallerFrom(r.Context()).Facilitates(h) {
 		return decider.Refuse("gateway/not-permitted", "method", "LinkSource")
 	}
+
 	title := q.Title
 	for _, x := range q.Questions {
 		if x.Code == form.Get("question") {
 			title = x.Text
 		}
 	}
+
 	id, whole := pages.CommandID(form.Get("command"), q.Id, "item "+form.Get("question"))
 	if !whole {
 		stale := pages.Say(access.PageLanguage(w, r), "page/stale")
 		return st.showQuestionnaire(w, r, http.StatusUnprocessableEntity, 0, shownForm{problems: []string{stale}})
 	}
+
 	item := h.Initiative + ":" + itemOfCommand(id)
 	group := (&url.URL{Path: "/w/" + h.Workspace + "/i/" + h.Initiative}).EscapedPath()
 	return st.sendSteps(w, r, form.Get("command"), id, group, []step{
@@ -74,6 +79,7 @@ func (st *Site) sendSteps(w http.ResponseWriter, r *http.Request, form, id, next
 			return st.showQuestionnaire(w, r, http.StatusConflict, 0, shownForm{problems: []string{problem}})
 		}
 	}
+
 	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil
 }

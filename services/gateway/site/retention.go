@@ -31,19 +31,23 @@ func (st *Site) DataPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if len(in.Undecided()) == 0 {
 		return st.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Data(lang, in) })
 	}
+
 	reader, err := st.pageReader(r)
 	if err != nil {
 		return err
 	}
+
 	return st.showActs(w, r, http.StatusOK, pages.DataActs(access.PageLanguage(w, r), reader, in))
 }
 
 // SuggestedRetentionForm accepts the suggested periods.
 func SuggestedRetentionForm(st *Site, r *http.Request, in pages.FormReader) (formPage, error) {
 	data, err := st.personalData(r)
+
 	commands := func(f pages.SubmittedForm) (all []proto.Message) {
 		suggested := workspace.Suggested()
 		for _, kind := range workspace.Retained() {
@@ -55,6 +59,7 @@ func SuggestedRetentionForm(st *Site, r *http.Request, in pages.FormReader) (for
 		}
 		return all
 	}
+
 	const method = "WorkspaceService.StateRetention"
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.DataActs(lang, in, data) },
@@ -83,11 +88,13 @@ func (st *Site) personalData(r *http.Request) (in pages.DataInput, err error) {
 	if !c.Authenticated() {
 		return in, decider.Refuse("account/signed-out")
 	}
+
 	in, ask := pages.DataInput{
 		CanChange: c.GrantIn(access.InitiativeRef{Workspace: ws}) >= apiv1.Grant_GRANT_ADMINISTER,
 		Workspace: &apiv1.WorkspaceView{Id: ws}, Initiatives: map[string]*apiv1.InitiativeView{},
 	}, &apiv1.GetRetentionRequest{Workspace: ws, AtLeastSequence: minimumSequence(r)}
 	looked := &peoplev1.LookedRequest{Workspace: ws}
+
 	if !in.CanChange {
 		for _, m := range c.Memberships {
 			if m.Workspace == ws && m.Initiative != "" {
@@ -95,23 +102,28 @@ func (st *Site) personalData(r *http.Request) (in pages.DataInput, err error) {
 			}
 		}
 	}
+
 	if in.Retention, err = rpc.QueryAs[*apiv1.RetentionView](
 		ctx, st.API, c, "WorkspaceService.GetRetention", ask,
 	); err != nil {
 		return in, err
 	}
+
 	if in.Workspace, err = st.workspaceOf(ctx, ws); err != nil {
 		return in, err
 	}
+
 	// Titles only, because loading the initiatives would log further accesses.
 	for _, i := range in.Workspace.Initiatives {
 		in.Initiatives[i.Id] = &apiv1.InitiativeView{Initiative: i}
 	}
+
 	if in.CanChange || len(looked.Initiatives) > 0 {
 		answer := &peoplev1.LookedResponse{}
 		if err := st.API.People(ctx, "looked", looked, answer); err != nil {
 			return in, err
 		}
+
 		for _, x := range answer.Looked {
 			in.Looked = append(in.Looked, pages.AdministratorAccess{
 				Name: x.Name, At: x.Opened.At,
@@ -121,6 +133,7 @@ func (st *Site) personalData(r *http.Request) (in pages.DataInput, err error) {
 			})
 		}
 	}
+
 	return in, nil
 }
 
@@ -132,9 +145,11 @@ func (st *Site) workspaceOf(ctx context.Context, ws string) (*apiv1.WorkspaceVie
 	if err != nil {
 		return nil, err
 	}
+
 	if at := slices.IndexFunc(all.Workspaces, func(x *apiv1.WorkspaceView) bool { return x.Id == ws }); at >= 0 {
 		return all.Workspaces[at], nil
 	}
+
 	return &apiv1.WorkspaceView{Id: ws}, nil
 }
 
@@ -144,6 +159,7 @@ func smallCellsForm(st *Site, r *http.Request, ws string) (formPage, error) {
 	if err != nil || disclosure.CheckThreshold(int(threshold)) != nil {
 		return formPage{}, decider.Refuse("gateway/not-found")
 	}
+
 	of, err := st.workspaceOf(r.Context(), ws)
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage {
@@ -167,20 +183,24 @@ func RetentionForm(st *Site, r *http.Request, in pages.FormReader) (formPage, er
 	if r.PathValue("data") == pages.DoSmallCells {
 		return smallCellsForm(st, r, ws)
 	}
+
 	kinds := workspace.Retained()
 	at := slices.IndexFunc(kinds, func(data eventv1.PersonalData) bool {
 		return pages.DataCode(data) == r.PathValue("data")
 	})
+
 	months, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
 	if at < 0 || err != nil {
 		return formPage{}, decider.Refuse("gateway/not-found")
 	}
+
 	view, err := rpc.QueryAs[*apiv1.RetentionView](
 		r.Context(), st.API, c, "WorkspaceService.GetRetention",
 		&apiv1.GetRetentionRequest{
 			Workspace: ws, Data: kinds[at], Months: uint32(months), AtLeastSequence: minimumSequence(r),
 		},
 	)
+
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.RetentionActs(lang, in, view, kinds[at], uint32(months))

@@ -30,6 +30,7 @@ func checkAdministers(r *http.Request, method string) error {
 	case v.GrantIn(access.InitiativeRef{Workspace: r.PathValue("workspace")}) < apiv1.Grant_GRANT_ADMINISTER:
 		return decider.Refuse("gateway/not-permitted", "method", method)
 	}
+
 	return nil
 }
 
@@ -37,28 +38,35 @@ func (st *Site) showRights(w http.ResponseWriter, r *http.Request, status int, i
 	if err := checkAdministers(r, "ListRights"); err != nil {
 		return err
 	}
+
 	ctx, ws, v := r.Context(), r.PathValue("workspace"), access.FromContext(r.Context())
 	asks := &apiv1.ListRightsRequest{Workspace: ws}
 	st.Guard.NoteRights(ctx, v.Caller, asks)
+
 	rights, err := st.API.ListRights(ctx, v, asks)
 	if err != nil {
 		return err
 	}
+
 	tokens, err := st.API.ListTokens(ctx, v, &apiv1.ListTokensRequest{Workspace: ws})
 	if err != nil {
 		return err
 	}
+
 	invitations, err := st.API.ListInvitations(ctx, v, &apiv1.ListInvitationsRequest{Workspace: ws})
 	if err != nil {
 		return err
 	}
+
 	if in.Workspace, err = st.workspaceOf(ctx, ws); err != nil {
 		return err
 	}
+
 	in.Rights, in.Tokens, in.Invitations = rights.Rights, tokens.Tokens, invitations.Invitations
 	in.Me, in.Now = v.Account, time.Now()
 	w.Header().Set("Cache-Control", "no-store")
 	page := pages.NewRights(access.PageLanguage(w, r), in)
+
 	return st.showPage(w, r, status, func(b *bytes.Buffer, f pages.Frame) error { return f.Rights(b, page) })
 }
 
@@ -68,13 +76,16 @@ func (st *Site) ChangeRights(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if err := checkAdministers(r, "WithdrawRight"); err != nil {
 		return err
 	}
+
 	sent := pages.SubmittedForm{
 		Do: form.Get("do"), Who: form.Get("who"), When: form.Get("when"), Text: strings.TrimSpace(form.Get("text")),
 	}
 	in, err := st.changeRight(r, access.PageLanguage(w, r), sent)
+
 	switch own := access.FromContext(r.Context()).Account; {
 	case err == nil && sent.Do == pages.DoWithdrawRight && sent.Who == own:
 		http.Redirect(w, r, "/", http.StatusSeeOther) // the reader no longer administers the department
@@ -82,15 +93,18 @@ func (st *Site) ChangeRights(w http.ResponseWriter, r *http.Request) error {
 	case err == nil:
 		return st.showRights(w, r, http.StatusOK, in)
 	}
+
 	refusal := st.Replies.RefusalFor(r.Context(), err)
 	if reply.IsTemporary(refusal.Code) {
 		return refusal
 	}
+
 	w.Header().Set(reply.HeaderCode, refusal.Code)
 	in = pages.RightsInput{Problem: st.Replies.SentenceFor(refusal, access.PageLanguage(w, r)), Last: sent}
 	if lacks, ok := strings.CutPrefix(refusal.Code, "account/passkey-"); ok {
 		in.Passkey = lacks
 	}
+
 	return st.showRights(w, r, http.StatusUnprocessableEntity, in)
 }
 
@@ -101,6 +115,7 @@ func (st *Site) changeRight(r *http.Request, lang string, f pages.SubmittedForm)
 	if (f.Do == pages.DoRenewRight || f.Do == pages.DoInviteRight) && !dated {
 		return in, decider.Refuse("account/last-day")
 	}
+
 	switch f.Do {
 	case pages.DoWithdrawRight:
 		account, initiative, _ := strings.Cut(f.Who, " ")
@@ -133,5 +148,6 @@ func (st *Site) changeRight(r *http.Request, lang string, f pages.SubmittedForm)
 	default:
 		err = decider.Refuse("gateway/not-found")
 	}
+
 	return in, err
 }

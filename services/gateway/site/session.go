@@ -49,5 +49,6 @@ func (st *Site) embeddedResponses(ctx context.Context, r *http.Request) map[stri
 			answers[m.Procedure] = data
 		}
 	}
+
 	return answers
 }

@@ -30,13 +30,16 @@ func (st *Site) ImportQuestions(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	if !access.CallerFrom(r.Context()).Facilitates(h) {
 		return decider.Refuse("gateway/not-permitted", "method", "OpenQuestionnaire")
 	}
+
 	form, file, err := st.fileForm(w, r)
 	if err != nil {
 		return err
 	}
+
 	survey, err := limesurvey.Read(file)
 	lang := access.PageLanguage(w, r)
 	if err == nil && form.Get("do") == "files" {
@@ -47,11 +50,13 @@ func (st *Site) ImportQuestions(w http.ResponseWriter, r *http.Request) error {
 			return nil
 		}
 	}
+
 	if err != nil {
 		page := pages.NewQuestionnairePage(lang, group, nil)
 		page.Problem = st.Replies.SentenceFor(st.Replies.RefusalFor(r.Context(), err), lang)
 		return st.showQuestionnairePage(w, r, http.StatusUnprocessableEntity, page)
 	}
+
 	page := pages.NewQuestionnairePage(lang, group, pages.ImportedForm(survey))
 	page.Says = pages.ImportNotes(lang, survey)
 	return st.showQuestionnairePage(w, r, http.StatusOK, page)
@@ -93,6 +98,7 @@ func (st *Site) SurveyFile(name, end string) func(http.ResponseWriter, *http.Req
 		var t *export.Table
 		var q *apiv1.QuestionnaireView
 		var err error
+
 		if build := pages.SurveyFiles[name]; build != nil {
 			var all []*apiv1.QuestionnaireView
 			if all, err = st.listQuestionnaires(r.Context(), req); err == nil {
@@ -106,17 +112,21 @@ func (st *Site) SurveyFile(name, end string) func(http.ResponseWriter, *http.Req
 		} else {
 			q, t, err = st.answers(r, req)
 		}
+
 		if err != nil {
 			return err
 		}
+
 		lang := export.English
 		if access.PageLanguage(w, r) != "en" {
 			lang = export.Italian
 		}
+
 		var file bytes.Buffer
 		if err := answerFiles[end].write(&file, t, lang, q.ClosesAt.AsTime()); err != nil {
 			return err
 		}
+
 		reply.SetAttachment(w, name, end)
 		reply.WriteBytes(w, http.StatusOK, answerFiles[end].contentType, file.Bytes())
 		return nil
@@ -131,6 +141,7 @@ func (st *Site) answers(
 	if err := bus.Request(r.Context(), st.Conn, "query.list_questionnaires", req, all); err != nil {
 		return nil, nil, err
 	}
+
 	q, c := all.Questionnaires[0], access.CallerFrom(r.Context())
 	if q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
 		if !c.Facilitates(access.Target(req)) || q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
@@ -148,9 +159,11 @@ func (st *Site) answers(
 			r.Context(), evaluator, st.Methods[access.APIPrefix+"QuestionnaireService.ListQuestionnaires"], req,
 		)
 	}
+
 	t, err := pages.AnswersTable(q, rows.Rows)
 	if err == nil && !access.EvaluatesAll(c, q) {
 		pages.RemoveEvidencedRoles(t)
 	}
+
 	return q, t, err
 }

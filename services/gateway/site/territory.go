@@ -34,12 +34,15 @@ func (st *Site) TerritoryReportFile(w http.ResponseWriter, r *http.Request) erro
 	if err != nil {
 		return err
 	}
+
 	lang := access.PageLanguage(w, r)
 	var b bytes.Buffer
+
 	doc := pages.TerritoryReport(lang, in.named(names, lang)).From(access.FromContext(r.Context()).Base)
 	if err := MinutesFormats["docx"].write(&b, lang, doc); err != nil {
 		return err
 	}
+
 	st.sendReport(w, lang, "tavolo-"+strings.ReplaceAll(strings.ToLower(names["en"]), " ", "-")+"-report", b.Bytes())
 	return nil
 }
@@ -70,31 +73,38 @@ func (st *Site) territoryReport(r *http.Request) (in territoryInput, names map[s
 	if err != nil {
 		return in, nil, err
 	}
+
 	c := access.CallerFrom(r.Context())
 	ctx, ask, values, p := r.Context(), rpc.QueriesFor(st.API, c), r.URL.Query(), q.Period
 	in.From, in.To, in.Who, in.Chosen = values.Get("from"), values.Get("to"), p.Who, q
 	if in.Who != evidence.Broad {
 		in.Who = evidence.Strict
 	}
+
 	values.Del("lang")
 	if !values.Has("place") {
 		values.Set("place", "nation") // files need a place
 	}
+
 	in.Query, in.Place, in.Departments = "?"+values.Encode(), place.Code, place.Departments
 	names = map[string]string{"it": place.It, "en": place.En}
+
 	ledger := func(level apiv1.LedgerLevel) (*apiv1.ListRoleLedgerResponse, error) {
 		return ask.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
 			Period: p, Level: level, Scope: q.Scope, Area: q.Area, Stage: q.Stage, Kind: q.Kind,
 		})
 	}
+
 	whole, err := ledger(apiv1.LedgerLevel_LEDGER_LEVEL_NATION)
 	if err != nil {
 		return in, nil, err
 	}
+
 	in.Department, in.Rules, in.AsOf, in.KnownAt = onlyRow(whole), whole.Rules, whole.AsOf, whole.KnownAt
 	in.Received, in.ReceivedLeftOut = whole.Received, whole.ReceivedLeftOut
 	p.AsOf, p.CaughtUp = whole.AsOf, false
 	p.OtherMachines = whole.ReceivedLeftOut == 0 // Table 3 has the same departments
+
 	err = together(
 		func() error {
 			each, err := ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
@@ -124,6 +134,7 @@ func (st *Site) territoryReport(r *http.Request) (in territoryInput, names map[s
 			})
 			return err
 		})
+
 	return in, names, err
 }
 

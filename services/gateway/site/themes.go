@@ -49,17 +49,20 @@ func (st *Site) themedTexts(r *http.Request) (x themed, err error) {
 	if x.Account == "" {
 		return x, decider.Refuse("account/signed-out")
 	}
+
 	if x.session = r.PathValue("session"); x.session != "" {
 		err = st.focusGroupTexts(r, &x)
 	} else {
 		err = st.answerTexts(r, &x)
 	}
+
 	if err != nil {
 		return x, err
 	}
 	if x.GrantIn(x.h) < apiv1.Grant_GRANT_TAKE_PART {
 		return x, decider.Refuse("gateway/not-permitted", "method", "RecordThemes")
 	}
+
 	x.File = x.Path + "/texts.txt"
 	if x.Facilitates(x.h) {
 		x.Ask = (&url.URL{
@@ -67,6 +70,7 @@ func (st *Site) themedTexts(r *http.Request) (x themed, err error) {
 			RawQuery: url.Values{"themes": {x.questionnaire + x.session}, "question": {x.question}}.Encode(),
 		}).String()
 	}
+
 	return x, nil
 }
 
@@ -76,6 +80,7 @@ func (st *Site) answerTexts(r *http.Request, x *themed) error {
 	if err != nil {
 		return err
 	}
+
 	x.h, x.questionnaire, x.question = h, q.Id, r.PathValue("question")
 	at := slices.IndexFunc(q.Questions, func(one *apiv1.QuestionView) bool { return one.Code == x.question })
 	if at < 0 || q.Questions[at].Kind != eventv1.QuestionKind_QUESTION_KIND_TEXT {
@@ -84,6 +89,7 @@ func (st *Site) answerTexts(r *http.Request, x *themed) error {
 	if q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return decider.Refuse("themes/too-early")
 	}
+
 	one := q.Questions[at]
 	x.Title, x.Recorded, x.sample = one.Text, one.Themes, q.Id+":"+one.Code
 	x.Path = pages.QuestionnaireAddress(h.Workspace, q.Id) + "/themes/" + url.PathEscape(one.Code)
@@ -97,6 +103,7 @@ func (st *Site) answerTexts(r *http.Request, x *themed) error {
 		}
 		x.Texts = append(x.Texts, pages.SourceText{ID: id, Text: text})
 	}
+
 	return nil
 }
 
@@ -109,6 +116,7 @@ func (st *Site) focusGroupTexts(r *http.Request, x *themed) error {
 	if err != nil {
 		return err
 	}
+
 	x.h = access.Target(&apiv1.GetSessionRequest{Workspace: r.PathValue("workspace"), Session: x.session})
 	switch {
 	case view.Session.Kind != eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP:
@@ -116,6 +124,7 @@ func (st *Site) focusGroupTexts(r *http.Request, x *themed) error {
 	case view.Session.Phase != apiv1.SessionPhase_SESSION_PHASE_CLOSED:
 		return decider.Refuse("themes/too-early")
 	}
+
 	x.Title, x.Recorded, x.sample = view.Session.Title, view.Themes, x.session
 	x.Path = (&url.URL{Path: "/w/" + x.h.Workspace + "/s/" + x.session + "/themes"}).EscapedPath()
 	for i, item := range view.Items {
@@ -127,15 +136,18 @@ func (st *Site) focusGroupTexts(r *http.Request, x *themed) error {
 			if err != nil {
 				return err
 			}
+
 			for _, c := range page.Contributions {
 				if c.Text != "" {
 					id := strconv.Itoa(i+1) + "-" + strconv.Itoa(int(c.Number))
 					x.Texts = append(x.Texts, pages.SourceText{ID: id, Text: c.Text})
 				}
 			}
+
 			from = page.Next
 		}
 	}
+
 	return nil
 }
 
@@ -153,13 +165,16 @@ func (st *Site) ThemesPage(w http.ResponseWriter, r *http.Request) error {
 	if err == nil {
 		err = st.themedBy(r, &x, nil, false)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	at, err := strconv.Atoi(r.URL.Query().Get("text"))
 	if err != nil {
 		at = 0
 	}
+
 	return st.showThemes(w, r, &x, at-1, "", r.URL.Query())
 }
 
@@ -180,9 +195,11 @@ func (st *Site) showThemes(
 	default:
 		page = pages.ThemesToAssign(lang, x.ThemeSource, x.coding.Own, at, form.Get("new"))
 	}
+
 	if page.Problem = problem; problem != "" {
 		status = http.StatusUnprocessableEntity
 	}
+
 	page.Command = uuid.Must(uuid.NewV7()).String()
 	return st.showPage(w, r, status, func(b *bytes.Buffer, f pages.Frame) error { return f.ThemesPage(b, page) })
 }
@@ -196,13 +213,16 @@ func (st *Site) TakeThemes(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	x, err := st.themedTexts(r)
 	if err == nil {
 		err = st.themedBy(r, &x, nil, false)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	lang := access.PageLanguage(w, r)
 	at := slices.IndexFunc(x.Texts, func(t pages.SourceText) bool { return t.ID == form.Get("text") })
 	var put *peoplev1.Coded
@@ -223,6 +243,7 @@ func (st *Site) TakeThemes(w http.ResponseWriter, r *http.Request) error {
 		}
 		put = &peoplev1.Coded{Decision: x.Texts[at].ID, Role: "theme", Reason: theme}
 	}
+
 	if err := st.themedBy(r, &x, put, put == nil); err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		if reply.IsTemporary(refusal.Code) {
@@ -234,6 +255,7 @@ func (st *Site) TakeThemes(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return st.showThemes(w, r, &x, at, st.Replies.SentenceFor(refusal, lang), form)
 	}
+
 	http.Redirect(w, r, x.Path, http.StatusSeeOther)
 	return nil
 }
@@ -244,19 +266,23 @@ func (st *Site) recordThemes(w http.ResponseWriter, r *http.Request, x *themed, 
 	if len(x.coding.Compared) < 2 || !x.records() {
 		return decider.Refuse("gateway/not-permitted", "method", "RecordThemes")
 	}
+
 	c := x.Compare(x.coding.Compared, form["alike"])
 	discussed, whole := pages.Discussed(c, form)
 	if !whole {
 		return st.showThemes(w, r, x, -1, pages.Say(lang, "page/themes-undiscussed"), form)
 	}
+
 	id, whole := pages.CommandID(form.Get("command"), x.sample, form.Encode())
 	if !whole {
 		return st.showThemes(w, r, x, -1, pages.Say(lang, "page/stale"), form)
 	}
+
 	themes := &commandv1.NewThemes{Agreement: pages.CoderAgreement(c.Agreement)}
 	for _, t := range c.Count(discussed) {
 		themes.List = append(themes.List, &commandv1.NewTheme{Text: rpc.ClearText(t.Theme), Texts: uint32(t.Texts)})
 	}
+
 	cmd := &commandv1.Command{Id: id, Actor: x.Actor(x.h), Correlation: bus.Correlation(r.Context())}
 	if x.session != "" {
 		cmd.Of = &commandv1.Command_RecordGroupThemes{RecordGroupThemes: &commandv1.RecordGroupThemes{
@@ -267,6 +293,7 @@ func (st *Site) recordThemes(w http.ResponseWriter, r *http.Request, x *themed, 
 			Workspace: x.h.Workspace, Questionnaire: x.questionnaire, Question: x.question, Themes: themes,
 		}}
 	}
+
 	receipt, err := st.API.Send(r.Context(), x.h.Workspace, cmd)
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
@@ -276,6 +303,7 @@ func (st *Site) recordThemes(w http.ResponseWriter, r *http.Request, x *themed, 
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return st.showThemes(w, r, x, -1, st.Replies.SentenceFor(refusal, lang), form)
 	}
+
 	http.Redirect(w, r, pageAtSequence(x.Path, receipt.GetSequence()), http.StatusSeeOther)
 	return nil
 }

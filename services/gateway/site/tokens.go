@@ -29,19 +29,23 @@ func (st *Site) showTokens(
 		}
 		return decider.Refuse("gateway/not-permitted", "method", "ListTokens")
 	}
+
 	in, err := st.pageReader(r)
 	if err != nil {
 		return err
 	}
+
 	in.Problem, in.Last = problem, last
 	department, err := st.workspaceOf(r.Context(), ws)
 	if err != nil {
 		return err
 	}
+
 	all, err := st.API.ListTokens(r.Context(), v, &apiv1.ListTokensRequest{Workspace: ws})
 	if err != nil {
 		return err
 	}
+
 	w.Header().Set("Cache-Control", "no-store")
 	return st.showActs(w, r, status, pages.TokensPage(
 		access.PageLanguage(w, r), in, department, all.Tokens, made, time.Now(),
@@ -54,20 +58,24 @@ func (st *Site) ChangeTokens(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	ws, v := r.PathValue("workspace"), access.FromContext(r.Context())
 	if v.GrantIn(access.InitiativeRef{Workspace: ws}) < apiv1.Grant_GRANT_ADMINISTER {
 		return decider.Refuse("gateway/not-permitted", "method", "CreateToken")
 	}
+
 	sent := pages.SubmittedForm{
 		Do: form.Get("do"), Who: form.Get("who"), When: form.Get("when"), Text: strings.TrimSpace(form.Get("text")),
 	}
 	var made *apiv1.CreateTokenResponse
+
 	at := slices.IndexFunc(pages.TokenRights, func(x struct {
 		Do    string
 		Right apiv1.TokenRight
 	}) bool {
 		return x.Do == sent.Do
 	})
+
 	switch {
 	case sent.Do == pages.DoWithdraw:
 		_, err = st.API.WithdrawToken(r.Context(), v, &apiv1.WithdrawTokenRequest{Workspace: ws, Token: sent.Who})
@@ -79,6 +87,7 @@ func (st *Site) ChangeTokens(w http.ResponseWriter, r *http.Request) error {
 	default:
 		return decider.Refuse("gateway/not-found")
 	}
+
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		if reply.IsTemporary(refusal.Code) {
@@ -88,5 +97,6 @@ func (st *Site) ChangeTokens(w http.ResponseWriter, r *http.Request) error {
 		problem := st.Replies.SentenceFor(refusal, access.PageLanguage(w, r))
 		return st.showTokens(w, r, http.StatusUnprocessableEntity, problem, sent, nil)
 	}
+
 	return st.showTokens(w, r, http.StatusOK, "", pages.SubmittedForm{}, made)
 }

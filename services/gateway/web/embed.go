@@ -101,9 +101,11 @@ func Script() string {
 	if err != nil {
 		return ""
 	}
+
 	if found := script.FindSubmatch(page); found != nil {
 		return string(found[1])
 	}
+
 	return ""
 }
 
@@ -114,25 +116,31 @@ func serve(client fs.FS) http.Handler {
 		if err != nil || d.IsDir() {
 			return err
 		}
+
 		data := func() []byte {
 			data, _ := fs.ReadFile(client, name) // the file is embedded
 			return data
 		}
+
 		if of, packed := strings.CutSuffix(name, ".br"); packed {
 			smaller[of] = data
 		} else {
 			h.files[name] = pack(name, data)
 		}
+
 		return nil
 	})
+
 	for name, data := range smaller {
 		f := h.files[name]
 		f.brotli = data
 		h.files[name] = f
 	}
+
 	if _, built := h.files["index.html"]; err != nil || !built {
 		h.files = map[string]file{"index.html": pack("index.html", func() []byte { return []byte(notBuilt) })}
 	}
+
 	for address, screen := range map[string]string{
 		"/{$}": "home", "/enter": "enter", "/me": "me", "/w/{workspace}/i/{id}": "initiative", "/w/{workspace}/i/{id}/past": "past", "/w/{workspace}/s/{id}": "session",
 		"/w/{workspace}/s/{id}/projector": "projector", "/w/{workspace}/d/{id}": "decision",
@@ -141,6 +149,7 @@ func serve(client fs.FS) http.Handler {
 	} {
 		h.pages.HandleFunc("GET "+address, func(w http.ResponseWriter, r *http.Request) { h.page(w, r, screen, http.StatusOK) })
 	}
+
 	h.pages.HandleFunc("/", h.notPage)
 	return h.pages
 }
@@ -187,10 +196,12 @@ func (f file) withAnswers(answers map[string]json.RawMessage) (file, error) {
 	if err != nil {
 		return f, err
 	}
+
 	const end = "</body>"
 	at := time.Now().UTC().Format("2006-01-02T15:04:05.000Z") // the client synchronizes its clock with it
 	block := []byte(`<script type="application/json" id="answers" data-at="` + at + `">` + string(data) + "</script>\n" + end)
 	page := bytes.Replace(f.plain(), []byte(end), block, 1)
+
 	return file{kind: f.kind, plain: func() []byte { return page }, gzip: func() []byte { return gzipped(page, gzip.DefaultCompression) }}, nil
 }
 
@@ -206,6 +217,7 @@ func (h *handler) page(w http.ResponseWriter, r *http.Request, screen string, st
 			f = own
 		}
 	}
+
 	send(w, r, f, status)
 }
 
@@ -214,11 +226,13 @@ func (h *handler) screenPage(r *http.Request, screen string) file {
 	if kept, err := r.Cookie(languageCookie); err == nil {
 		lang = kept.Value
 	}
+
 	for _, name := range []string{screen + "." + lang + ".html", screen + "." + firstLanguage + ".html"} {
 		if f, known := h.files[name]; known {
 			return f
 		}
 	}
+
 	return h.files["index.html"]
 }
 
@@ -243,6 +257,7 @@ func send(w http.ResponseWriter, r *http.Request, f file, status int) {
 	w.Header().Set("Content-Type", f.kind)
 	var data []byte
 	accepted := r.Header.Get("Accept-Encoding")
+
 	for _, packed := range []struct {
 		encoding string
 		data     func() []byte
@@ -254,11 +269,14 @@ func send(w http.ResponseWriter, r *http.Request, f file, status int) {
 			}
 		}
 	}
+
 	if data == nil {
 		data = f.plain()
 	}
+
 	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
 	w.WriteHeader(status)
+
 	if r.Method != http.MethodHead {
 		_, _ = w.Write(data) // the client has disconnected
 	}
@@ -273,5 +291,6 @@ func accepts(header, encoding string) bool {
 			return params == "" || err == nil && q > 0
 		}
 	}
+
 	return false
 }

@@ -25,14 +25,17 @@ var client = fstest.MapFS{
 
 func get(t *testing.T, h http.Handler, target string, header ...string) (*http.Response, string) {
 	t.Helper()
+
 	method, target, spaced := strings.Cut(target, " ")
 	if !spaced {
 		method, target = http.MethodGet, method
 	}
+
 	r := httptest.NewRequest(method, target, nil)
 	for i := 0; i < len(header); i += 2 {
 		r.Header.Set(header[i], header[i+1])
 	}
+
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, r)
 	body := io.Reader(w.Body)
@@ -43,15 +46,18 @@ func get(t *testing.T, h http.Handler, target string, header ...string) (*http.R
 		}
 		body = z
 	}
+
 	data, err := io.ReadAll(body)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return w.Result(), string(data)
 }
 
 func TestHandler_ServesTheClientsPaths(t *testing.T) {
 	t.Parallel()
+
 	h := serve(client)
 	for _, c := range []struct {
 		target, accept string
@@ -95,6 +101,7 @@ func TestHandler_ServesTheClientsPaths(t *testing.T) {
 
 func TestFilesAreCompressedIfAccepted(t *testing.T) {
 	t.Parallel()
+
 	h := serve(client)
 	for _, c := range []struct{ name, accepts, encoding, kind string }{
 		{"app-ABCD1234.js", "br, gzip", "gzip", "text/javascript; charset=utf-8"},
@@ -127,6 +134,7 @@ func TestBrotliFilesOfTheBuildAreServed(t *testing.T) {
 
 func TestPageWithEmbeddedResponsesIsNotCached(t *testing.T) {
 	t.Parallel()
+
 	h := serve(fstest.MapFS{"index.html": {Data: []byte("<body>\n<p>room</p>\n</body>")}})
 	page := func(answers map[string]json.RawMessage, accepts string) *httptest.ResponseRecorder {
 		r := httptest.NewRequest(http.MethodGet, "/w/dsm/s/orari:s", nil)
@@ -138,15 +146,18 @@ func TestPageWithEmbeddedResponsesIsNotCached(t *testing.T) {
 		h.ServeHTTP(w, r)
 		return w
 	}
+
 	w := page(map[string]json.RawMessage{"/Get": json.RawMessage(`{"title":"</script><script>alert(1)</script>&"}`)}, "")
 	head, block, _ := strings.Cut(w.Body.String(), `Z">`)
 	block, _, found := strings.Cut(block, "</script>")
+
 	written, err := time.Parse("2006-01-02T15:04:05.000", strings.TrimPrefix(head, `<body>
 <p>room</p>
 <script type="application/json" id="answers" data-at="`))
 	if err != nil || time.Since(written) > time.Minute {
 		t.Errorf("the page was written at %v: %v", written, err)
 	}
+
 	var back map[string]struct{ Title string }
 	if err := json.Unmarshal([]byte(block), &back); err != nil || !found || back["/Get"].Title != "</script><script>alert(1)</script>&" {
 		t.Errorf("%v: %s", err, w.Body)
@@ -177,11 +188,13 @@ func TestMissingClientShowsBuildInstructions(t *testing.T) {
 
 func TestScreenPageFollowsTheLanguageCookie(t *testing.T) {
 	t.Parallel()
+
 	h := serve(fstest.MapFS{
 		"index.html":      {Data: []byte("any")},
 		"session.it.html": {Data: []byte("session it")},
 		"session.en.html": {Data: []byte("session en")},
 	})
+
 	for _, c := range []struct{ target, cookie, want string }{
 		{"/w/dsm/s/orari:2026-03-05", "", "session it"},
 		{"/w/dsm/s/orari:2026-03-05", languageCookie + "=en", "session en"},

@@ -36,16 +36,19 @@ func benchAppend(ctx context.Context, p Program, dir string, rounds int, progres
 	if err != nil {
 		return nil, err
 	}
+
 	nc, err := h.Dial(bus.Operator)
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
+
 	send := func(c *commandv1.Command) (uint64, error) {
 		c.Id = uuid.Must(uuid.NewV7()).String()
 		r := &commandv1.Receipt{}
 		err := bus.Request(ctx, nc, "cmd.bench", &commandv1.CommandBatch{Commands: []*commandv1.Command{c}}, r)
 		return r.Sequence, err
 	}
+
 	figures, err := measureAppends(ctx, dir, rounds, nc, send)
 	return figures, errors.Join(err, h.Close())
 }
@@ -58,11 +61,13 @@ func measureAppends(
 	}}); err != nil {
 		return nil, err
 	}
+
 	if _, err := send(&commandv1.Command{Of: &commandv1.Command_OpenInitiative{
 		OpenInitiative: &commandv1.OpenInitiative{Workspace: "bench", Initiative: "i"},
 	}}); err != nil {
 		return nil, err
 	}
+
 	n := 0
 	next := func() *commandv1.Command {
 		n++
@@ -73,12 +78,14 @@ func measureAppends(
 			},
 		}}
 	}
+
 	var floorRate, oneRate, manyRate, floorLatency, seenP50, seenP99, libraries []float64
 	for round := range rounds {
 		took, err := appendAndSync(filepath.Join(dir, "floor"), appendsEach)
 		if err != nil {
 			return nil, err
 		}
+
 		floorRate, floorLatency = append(floorRate, float64(len(took))/sum(took)*1000), append(floorLatency, median(took))
 
 		start := time.Now()
@@ -87,35 +94,42 @@ func measureAppends(
 				return nil, err
 			}
 		}
+
 		oneRate = append(oneRate, float64(appendsEach)/time.Since(start).Seconds())
 
 		rate, err := manyClients(send, next)
 		if err != nil {
 			return nil, err
 		}
+
 		manyRate = append(manyRate, rate)
 
 		var seen []float64
 		for range latencies {
 			c := next()
 			start := time.Now()
+
 			seq, err := send(c)
 			if err != nil {
 				return nil, err
 			}
+
 			ask := &apiv1.GetInitiativeRequest{Workspace: "bench", Initiative: "missing", AtLeastSequence: seq}
 			// The initiative does not exist, so the views refuse the query. They do so only after they have read the
 			// sequence, and the refusal itself costs next to nothing.
 			_ = bus.Request(ctx, nc, "query.get_initiative", ask, &apiv1.InitiativeView{})
 			seen = append(seen, float64(time.Since(start).Microseconds())/1000)
 		}
+
 		seenP50, seenP99 = append(seenP50, median(seen)), append(seenP99, percentile(seen, 0.99))
 
 		if took, err = appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencies); err != nil {
 			return nil, err
 		}
+
 		libraries = append(libraries, median(took))
 	}
+
 	return []Figure{
 		pair(
 			"commands acknowledged and synced, one client", "/s", ">= 0.9 of the floor", "floor: append and fsync of a file",
@@ -155,6 +169,7 @@ func appendAndSync(name string, n int) ([]float64, error) {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
+
 	record := make([]byte, 250)
 	took := make([]float64, n)
 	for i := range n {
@@ -167,6 +182,7 @@ func appendAndSync(name string, n int) ([]float64, error) {
 		}
 		took[i] = float64(time.Since(start).Nanoseconds()) / 1e6
 	}
+
 	return took, nil
 }
 
@@ -179,8 +195,10 @@ func manyClients(send func(*commandv1.Command) (uint64, error), next func() *com
 			commands[i] = append(commands[i], next())
 		}
 	}
+
 	var wg sync.WaitGroup
 	start := time.Now()
+
 	for _, mine := range commands {
 		wg.Go(func() {
 			for _, c := range mine {
@@ -192,6 +210,7 @@ func manyClients(send func(*commandv1.Command) (uint64, error), next func() *com
 			}
 		})
 	}
+
 	wg.Wait()
 	return float64(clients*appendsMany) / time.Since(start).Seconds(), failed
 }

@@ -75,14 +75,17 @@ func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures
 	if projected = o.Commits; o.Small {
 		useSmallestSizes()
 	}
+
 	dir, err := os.MkdirTemp(o.Dir, "tavolo-bench-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
+
 	if o.Year != "" {
 		return benchYear(ctx, p, o, progress)
 	}
+
 	for _, m := range measurements {
 		if o.Only != "all" && o.Only != m.name {
 			continue
@@ -94,6 +97,7 @@ func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures
 		figures = append(figures, more...)
 		_, _ = fmt.Fprintf(progress, "measured: %s\n", m.name)
 	}
+
 	return figures, nil
 }
 
@@ -101,6 +105,7 @@ func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures
 func WriteTable(w io.Writer, figures []Figure, rounds int) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table, "what\tfloor\tours\tours/floor\ttarget\t")
+
 	for _, f := range figures {
 		ratio, floor := "", "-"
 		if f.Ratio > 0 {
@@ -110,10 +115,12 @@ func WriteTable(w io.Writer, figures []Figure, rounds int) error {
 			table, "%s\t%s\t%s %s\t%s\t%s\t%s\n", f.What, floor, number(f.Ours), f.Unit, ratio, f.Target, f.Note,
 		)
 	}
+
 	_, _ = fmt.Fprintf(
 		table, "%d rounds in turn, medians; %s, %d processors, %s\n", rounds, runtime.GOARCH, runtime.NumCPU(),
 		runtime.Version(),
 	)
+
 	return table.Flush()
 }
 

@@ -85,6 +85,7 @@ func (d *Device) Post(method, id string, body any) (status int, answer []byte, e
 			return 0, nil, err
 		}
 	}
+
 	var b strings.Builder
 	fmt.Fprintf(
 		&b,
@@ -93,6 +94,7 @@ func (d *Device) Post(method, id string, body any) (status int, answer []byte, e
 	)
 	b.WriteString("User-Agent: Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/139.0.0.0 Mobile Safari/537.36\r\n" +
 		"Accept: */*\r\nAccept-Language: it-IT,it;q=0.9\r\nSec-Fetch-Site: same-origin\r\nSec-Fetch-Mode: cors\r\n")
+
 	for _, h := range [...]struct{ name, value string }{
 		{"Tavolo-Command-Id: ", id}, {"Cookie: ", d.cookie}, {"Authorization: Bearer ", d.Token},
 	} {
@@ -102,6 +104,7 @@ func (d *Device) Post(method, id string, body any) (status int, answer []byte, e
 			b.WriteString("\r\n")
 		}
 	}
+
 	b.WriteString("\r\n")
 	b.Write(data)
 	return d.roundTrip(b.String())
@@ -112,20 +115,24 @@ func (d *Device) roundTrip(request string) (status int, answer []byte, err error
 	if _, err := io.WriteString(d.conn, request); err != nil {
 		return 0, nil, err
 	}
+
 	first, err := d.answers.ReadSlice('\n')
 	if err != nil {
 		return 0, nil, err
 	}
+
 	code, ok := bytes.CutPrefix(first, []byte("HTTP/1.1 "))
 	if status, err = strconv.Atoi(string(code[:min(3, len(code))])); err != nil || !ok {
 		return 0, nil, fmt.Errorf("an answer that begins %q", first)
 	}
+
 	length := 0
 	for {
 		line, err := d.answers.ReadSlice('\n')
 		if err != nil {
 			return 0, nil, err
 		}
+
 		name, value, more := bytes.Cut(bytes.TrimSpace(line), []byte(": "))
 		switch {
 		case !more && length < 0:

@@ -41,11 +41,13 @@ func measureFeeds(ctx context.Context, h Node, rounds int) ([]Figure, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if _, err := room.Send(ctx, &commandv1.Command{Of: &commandv1.Command_SetPublication{
 		SetPublication: &commandv1.SetPublication{Workspace: room.Workspace, Initiative: "csm-orari", Public: true},
 	}}); err != nil {
 		return nil, err
 	}
+
 	ours, err := followEvents(ctx, "http://"+h.Address()+"/v1/feeds/events", func() (string, error) {
 		return benchToken(ctx, h)
 	})
@@ -53,35 +55,44 @@ func measureFeeds(ctx context.Context, h Node, rounds int) ([]Figure, error) {
 		return nil, err
 	}
 	defer ours.close()
+
 	floor := openStreams()
 	defer floor.Close()
+
 	theirs, err := followEvents(ctx, floor.URL, func() (string, error) { return "", nil })
 	if err != nil {
 		return nil, err
 	}
 	defer theirs.close()
+
 	const released = 4 // decisions in the example minutes
 	if _, err := ours.waitForEvents(released, time.Now()); err != nil {
 		return nil, err
 	}
+
 	var f, o screenTimes
 	for n := range rounds * results {
 		acknowledged, err := room.timeClose(ctx)
 		if err != nil {
 			return nil, err
 		}
+
 		took, err := ours.waitForEvents(released+n+1, acknowledged)
 		if err != nil {
 			return nil, err
 		}
+
 		o.add(took)
 		began := time.Now()
 		floor.write(ours.last())
+
 		if took, err = theirs.waitForEvents(n+1, began); err != nil {
 			return nil, err
 		}
+
 		f.add(took)
 	}
+
 	what := fmt.Sprintf("a decision at %d readers of events, from the command acknowledged, ", eventReaders)
 	return []Figure{
 		pair(what+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams", f.half, o.half),
@@ -106,13 +117,16 @@ func (r *Room) timeClose(ctx context.Context) (acknowledged time.Time, err error
 	if err != nil {
 		return acknowledged, err
 	}
+
 	for len(r.announced) > 0 { // this benchmark does not use the announcements
 		<-r.announced
 	}
+
 	time.Sleep(pauseBeforeResult)
 	_, err = r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
 		CloseVoting: &commandv1.CloseVoting{Workspace: r.Workspace, Decision: id},
 	}})
+
 	return time.Now(), err
 }
 
@@ -136,23 +150,28 @@ func followEvents(ctx context.Context, url string, token func() (string, error))
 		if err != nil {
 			return nil, err
 		}
+
 		secret, err := token()
 		if err != nil {
 			return nil, err
 		}
+
 		r.Header.Set("Authorization", "Bearer "+secret)
 		answer, err := client.Do(r)
 		if err != nil {
 			return nil, err
 		}
+
 		if answer.StatusCode != http.StatusOK {
 			return nil, fmt.Errorf("a stream of events: %s", answer.Status)
 		}
+
 		s.reading.Go(func() {
 			defer func() { _ = answer.Body.Close() }()
 			s.read(i, answer.Body)
 		})
 	}
+
 	return s, nil
 }
 
@@ -163,16 +182,20 @@ func (s *streams) read(i int, from io.Reader) {
 		if err != nil {
 			return
 		}
+
 		if !bytes.HasPrefix(line, []byte("data: ")) {
 			continue
 		}
+
 		now := time.Now()
 		s.mu.Lock()
 		s.count[i]++
+
 		s.at[i] = now
 		if i == 0 {
 			s.event = line
 		}
+
 		s.mu.Unlock()
 	}
 }
@@ -190,7 +213,9 @@ func (s *streams) waitForEvents(n int, since time.Time) ([]float64, error) {
 			}
 			took[i] = max(0, float64(s.at[i].Sub(since).Microseconds())/1000)
 		}
+
 		s.mu.Unlock()
+
 		if missing == 0 {
 			return took, nil
 		}
@@ -228,6 +253,7 @@ func openStreams() *streamServer {
 		s.mu.Unlock()
 		<-r.Context().Done()
 	}))
+
 	return s
 }
 

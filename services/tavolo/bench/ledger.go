@@ -45,20 +45,25 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 	if err != nil {
 		return nil, err
 	}
+
 	nc, err := h.Dial(bus.Operator)
 	if err == nil {
 		err = foundInitiatives(ctx, nc)
 	}
+
 	if err == nil {
 		err = fillLedger(ctx, filepath.Join(folder, "views", "bench.db"))
 	}
+
 	var figures []Figure
 	if err == nil {
 		figures, err = measureLedger(ctx, nc, rounds)
 	}
+
 	if err = errors.Join(err, h.Close()); err != nil {
 		return nil, err
 	}
+
 	_ = os.RemoveAll(folder)
 	year, err := benchExport(ctx, p, filepath.Join(dir, "year"), rounds, progress)
 	return append(figures, year...), err
@@ -75,13 +80,16 @@ func foundInitiatives(ctx context.Context, nc *nats.Conn) error {
 			},
 		}})
 	}
+
 	for _, c := range batch.Commands {
 		c.Id = uuid.Must(uuid.NewV7()).String()
 	}
+
 	receipt := &commandv1.Receipt{}
 	if err := bus.Request(ctx, nc, "cmd.bench", batch, receipt); err != nil {
 		return err
 	}
+
 	// Not a query of the ledger: the views would keep its counts, because fillLedger records no commit.
 	return bus.Request(ctx, nc, "query.get_initiative", &apiv1.GetInitiativeRequest{
 		Workspace: "bench", Initiative: "i00", AtLeastSequence: receipt.Sequence,
@@ -102,6 +110,7 @@ func fillLedger(ctx context.Context, name string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
+
 	kinds := []struct{ role, reason string }{
 		{"decisive", "binding_vote"}, {"consultative", "advice_given"}, {"consultative", "needs_ratification"},
 		{"none", "informed_only"}, {"none", "not_invited"}, {"other", "no_decision"},
@@ -109,6 +118,7 @@ func fillLedger(ctx context.Context, name string) (err error) {
 	begin := time.Date(2016, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 	apart, first, chunk := 10*365*24*3600*1000/ledgerDecisions, 1_000, min(50_000, ledgerDecisions)
 	r := rand.New(rand.NewPCG(1, 1))
+
 	for from := 0; from < ledgerDecisions; from += chunk {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
 			var statements []*sql.Stmt
@@ -124,6 +134,7 @@ func fillLedger(ctx context.Context, name string) (err error) {
 				defer func() { _ = s.Close() }()
 				statements = append(statements, s)
 			}
+
 			for n := from; n < from+chunk; n++ {
 				id, at, k := first+n, begin+int64(n*apart), kinds[r.IntN(len(kinds))]
 				initiative := fmt.Sprintf("i%02d", n%ledgerInitiatives)
@@ -136,12 +147,14 @@ func fillLedger(ctx context.Context, name string) (err error) {
 					}
 				}
 			}
+
 			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
+
 	return db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(
 			ctx,
@@ -175,6 +188,7 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 			return err
 		}},
 	}
+
 	var figures []Figure
 	for _, q := range questions {
 		var floor, ours []float64
@@ -182,6 +196,7 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 			var plain, took []float64
 			for range ledgerQuestions {
 				start := time.Now()
+
 				// The initiative does not exist: the refusal costs as much as a query that finds one row.
 				_ = bus.Request(
 					ctx, nc, "query.get_initiative", &apiv1.GetInitiativeRequest{Workspace: "bench", Initiative: "missing"},
@@ -189,13 +204,17 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 				)
 				plain = append(plain, milliseconds(start))
 				start = time.Now()
+
 				if err := q.ask(); err != nil {
 					return nil, err
 				}
+
 				took = append(took, milliseconds(start))
 			}
+
 			floor, ours = append(floor, percentile(plain, 0.99)), append(ours, percentile(took, 0.99))
 		}
+
 		figures = append(
 			figures,
 			pair(
@@ -205,6 +224,7 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 			),
 		)
 	}
+
 	return figures, nil
 }
 
@@ -216,11 +236,13 @@ func benchExport(ctx context.Context, p Program, dir string, rounds int, progres
 	if err != nil {
 		return nil, err
 	}
+
 	nc, err := h.Dial(bus.Operator)
 	var figures []Figure
 	if err == nil {
 		figures, err = measureExport(ctx, p, nc, dir, rounds, progress)
 	}
+
 	return figures, errors.Join(err, h.Close())
 }
 
@@ -233,28 +255,36 @@ func measureExport(
 	if err := p.RecordYear(ctx, nc, y, progress); err != nil {
 		return nil, err
 	}
+
 	var floor, ours []float64
 	for range rounds {
 		var file bytes.Buffer
 		start := time.Now()
+
 		e, err := p.Evaluate(ctx, nc)
 		if err != nil {
 			return nil, err
 		}
+
 		if err := export.WritePackage(&file, e.Document(), export.English); err != nil {
 			return nil, err
 		}
+
 		name := filepath.Join(dir, "export.zip")
 		if err := writeSynced(name, file.Bytes()); err != nil {
 			return nil, err
 		}
+
 		ours = append(ours, milliseconds(start))
 		start = time.Now()
+
 		if err := writeSynced(name, file.Bytes()); err != nil {
 			return nil, err
 		}
+
 		floor = append(floor, milliseconds(start))
 	}
+
 	return []Figure{pair(
 		fmt.Sprintf("export of a year as a data package, %d decisions of %d departments", exportDecisions, exportDepartments),
 		"ms", "-", "floor: writing and syncing the same bytes", floor, ours,

@@ -36,15 +36,18 @@ func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
 	if b.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
 	}
+
 	if b.writer, err = b.server.Connect(bus.Ledger); err == nil {
 		if b.log, err = eventlog.New(b.writer); err == nil {
 			err = b.log.Create(ctx, HallWorkspace)
 		}
 	}
+
 	if err != nil {
 		b.server.Shutdown()
 		return nil, err
 	}
+
 	return b, nil
 }
 
@@ -58,10 +61,12 @@ func (b *bareLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) er
 			RecordedAt: now, Events: []*eventv1.Event{{OccurredAt: now, Fact: &eventv1.Event_BallotCast{BallotCast: ballot}}},
 		}}
 	}
+
 	stored, err := b.log.AppendEach(ctx, HallWorkspace, pending)
 	if err == nil {
 		b.last = stored[len(stored)-1]
 	}
+
 	return err
 }
 
@@ -88,6 +93,7 @@ func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot
 				return
 			}
 		}
+
 		err := b.append(ctx, ballots...)
 		for _, w := range round {
 			w.stored <- err
@@ -103,15 +109,19 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 		return err
 	}
 	defer b.server.Shutdown()
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	queue := make(chan waitingBallot, VotersAtOnce)
 	go b.appendInRounds(ctx, queue)
+
 	store := func(_ context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
 		w := waitingBallot{c.Ballots[0], make(chan error, 1)}
 		queue <- w
 		return &commandv1.Receipt{Sequence: 1, Commits: 1}, <-w.stored
 	}
+
 	stop, err := bus.Serve(b.writer, bus.Ledger, "1.0.0", map[string]bus.Handler{
 		"cmd.*": bus.Typed(store, decider.Refuse("command/unreadable")),
 	})
@@ -119,10 +129,12 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 		return err
 	}
 	defer stop()
+
 	gateway, err := b.server.Connect(bus.Gateway)
 	if err != nil {
 		return err
 	}
+
 	const procedure = "/tavolo.api.v1.DecisionService/CastBallots"
 	handler := connect.NewUnaryHandlerSimple(
 		procedure, func(ctx context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
@@ -130,6 +142,7 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 			return receipt, bus.Request(ctx, gateway, "cmd."+HallWorkspace, c, receipt)
 		},
 	)
+
 	return serveVotes(handler, wait)
 }
 
@@ -141,19 +154,23 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 		return nil, err
 	}
 	defer b.server.Shutdown()
+
 	db, err := sqlite.Open(filepath.Join(dir, "raw.db"), sqlite.Options{Schema: rawSchema})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
+
 	reader, err := b.server.Connect(bus.Reader)
 	if err != nil {
 		return nil, err
 	}
+
 	consumer, err := orderedConsumer(ctx, reader, HallWorkspace)
 	if err != nil {
 		return nil, err
 	}
+
 	inserted := make(chan error, 1)
 	reading, err := consumer.Consume(func(m jetstream.Msg) {
 		inserted <- db.Write(context.WithoutCancel(ctx), func(tx *sql.Tx) error {
@@ -165,20 +182,25 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 		return nil, err
 	}
 	defer reading.Stop()
+
 	for range n {
 		began := time.Now()
 		if err := b.append(ctx, &eventv1.BallotCast{Participant: "p", Choice: eventv1.Choice_CHOICE_FOR}); err != nil {
 			return nil, err
 		}
+
 		select {
 		case err = <-inserted:
 		case <-ctx.Done():
 			err = ctx.Err()
 		}
+
 		if err != nil {
 			return nil, err
 		}
+
 		took = append(took, float64(time.Since(began).Microseconds())/1000)
 	}
+
 	return took, nil
 }

@@ -51,36 +51,43 @@ func benchLine(ctx context.Context, p Program, dir string, rounds int, progress 
 	if err != nil {
 		return nil, err
 	}
+
 	var figures []Figure
 	for i, g := range MeetingSizes {
 		costs, failed := MeasureGestures(ctx, h, i, g)
 		if err = failed; err != nil {
 			break
 		}
+
 		for _, c := range costs {
 			f := pair(
 				fmt.Sprintf("%s, to each phone: %s", c.Gesture, g.Name), "bytes", "< "+strconv.Itoa(c.Limit()), "",
 				[]float64{float64(c.whole)}, []float64{float64(c.Lines)},
 			)
+
 			switch f.Note = "floor: the same with lists sent whole"; {
 			case c.Gesture == wholeVote:
 				f.Note = "floor: the same with the names of who is awaited"
 			case c.whole == 0:
 				f.Floor, f.Ratio, f.Note = 0, 0, "one after the other"
 			}
+
 			figures = append(figures, f)
 		}
 	}
+
 	if err == nil {
 		var result Figure
 		result, err = resultInRoom(ctx, h, rounds)
 		figures = append(figures, result)
 	}
+
 	if err == nil {
 		var phone []Figure
 		phone, err = measurePhone(ctx, h, len(MeetingSizes)+1, rounds)
 		figures = append(figures, phone...)
 	}
+
 	return figures, errors.Join(err, h.Close())
 }
 
@@ -94,10 +101,12 @@ func resultInRoom(ctx context.Context, h Node, rounds int) (f Figure, err error)
 	if err != nil {
 		return f, err
 	}
+
 	token, err := h.Token()
 	if err != nil {
 		return f, err
 	}
+
 	room, err := newCrowd(ctx, resultScreens, "ws://"+h.Address()+"/v1/live",
 		http.Header{"Authorization": {"Bearer " + token}},
 		fmt.Sprintf(`{"subscribe":{"workspace":%q,"topic":"room:%s","lines":true}}`, r.Workspace, r.Session))
@@ -105,32 +114,40 @@ func resultInRoom(ctx context.Context, h Node, rounds int) (f Figure, err error)
 		return f, err
 	}
 	defer room.close()
+
 	if _, err := room.waitForFrames(time.Now()); err != nil { // the snapshots
 		return f, err
 	}
+
 	f = Figure{
 		What: fmt.Sprintf("a result on %d screens after as many ballots, from the command acknowledged, p99", resultScreens),
 		Unit: "ms", Target: "< 100",
 	}
 	var most []float64
+
 	for range rounds {
 		id, _, err := r.openVote(ctx)
 		if err != nil {
 			return f, err
 		}
+
 		room.waitUntilQuiet()
 		room.resetFrames()
+
 		if _, err := r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
 			CloseVoting: &commandv1.CloseVoting{Workspace: r.Workspace, Decision: id},
 		}}); err != nil {
 			return f, err
 		}
+
 		took, err := room.waitForFrames(time.Now())
 		if err != nil {
 			return f, err
 		}
+
 		most = append(most, percentile(took, 0.99))
 	}
+
 	f.Ours, f.Note = median(most), fmt.Sprint(len(room.last()), " bytes to each")
 	return f, nil
 }
@@ -157,10 +174,12 @@ func MeasureGestures(ctx context.Context, h Node, nth int, g MeetingSize) ([]Ges
 	if err != nil {
 		return nil, err
 	}
+
 	token, err := h.Token()
 	if err != nil {
 		return nil, err
 	}
+
 	look := func(topic, id, lines string) (*screen, error) {
 		conn, answer, err := websocket.DefaultDialer.DialContext(
 			ctx, "ws://"+h.Address()+"/v1/live", http.Header{"Authorization": {"Bearer " + token}},
@@ -168,6 +187,7 @@ func MeasureGestures(ctx context.Context, h Node, nth int, g MeetingSize) ([]Ges
 		if err != nil {
 			return nil, err
 		}
+
 		_ = answer.Body.Close()
 		s := &screen{conn: conn}
 		return s, conn.WriteMessage(
@@ -175,16 +195,19 @@ func MeasureGestures(ctx context.Context, h Node, nth int, g MeetingSize) ([]Ges
 			fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q%s}}`, r.Workspace, topic+":"+id, lines),
 		)
 	}
+
 	lines, err := look("room", r.Session, `,"lines":true`)
 	if err != nil {
 		return nil, err
 	}
 	defer lines.close()
+
 	whole, err := look("session", r.Session, "")
 	if err != nil {
 		return nil, err
 	}
 	defer whole.close()
+
 	// Two screens outside the room: the group's, and the same with the names of the participants who have not voted
 	// yet.
 	initiative, _, _ := strings.Cut(r.Session, ":")
@@ -193,20 +216,24 @@ func MeasureGestures(ctx context.Context, h Node, nth int, g MeetingSize) ([]Ges
 		return nil, err
 	}
 	defer group.close()
+
 	names, err := look("initiative", initiative, `,"lines":true`)
 	if err != nil {
 		return nil, err
 	}
 	defer names.close()
+
 	for _, s := range []*screen{lines, whole, group, names} {
 		if _, err := s.next("snapshot"); err != nil {
 			return nil, err
 		}
 	}
+
 	someone := r.People[len(r.People)-1]
 	vote := r.Session + ":now"
 	electors := r.Electors()
 	var costs []GestureCost
+
 	for _, step := range []struct {
 		gesture string // empty: a step that prepares the next one
 		command *commandv1.Command
@@ -230,33 +257,40 @@ func MeasureGestures(ctx context.Context, h Node, nth int, g MeetingSize) ([]Ges
 		if _, err = r.Send(ctx, step.command); err != nil {
 			return nil, err
 		}
+
 		a, err := lines.next("change")
 		if err != nil {
 			return nil, err
 		}
+
 		b, err := whole.next("patch")
 		if err != nil {
 			return nil, err
 		}
+
 		if step.gesture != "" {
 			costs = append(costs, GestureCost{step.gesture, a, b, 1})
 		}
 	}
+
 	whole.close() // a socket cannot buffer whole lists of a large room for a late reader
 	everybody, err := measureBallots(ctx, r, vote, lines)
 	if err != nil {
 		return nil, err
 	}
+
 	closed, err := r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
 		CloseVoting: &commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote},
 	}})
 	if err != nil {
 		return nil, err
 	}
+
 	elsewhere := GestureCost{Gesture: wholeVote, times: 1}
 	if elsewhere.Lines, err = group.until(closed); err != nil {
 		return nil, err
 	}
+
 	elsewhere.whole, err = names.until(closed)
 	return append(costs, everybody, elsewhere), err
 }
@@ -275,6 +309,7 @@ func measureBallots(ctx context.Context, r *Room, vote string, on *screen) (c Ge
 			return c, err
 		}
 	}
+
 	c = GestureCost{Gesture: "the ballots of everybody", times: len(voters)}
 	c.Lines, err = on.until(last)
 	return c, err
@@ -290,6 +325,7 @@ func (s *screen) next(kind string) (size int, err error) {
 	if err := s.conn.SetReadDeadline(time.Now().Add(benchTimeout)); err != nil {
 		return 0, err
 	}
+
 	for {
 		_, data, err := s.conn.ReadMessage()
 		if err != nil {
@@ -308,6 +344,7 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 	for i := range refs {
 		refs[i] = fmt.Sprint("u", i+1)
 	}
+
 	for _, c := range []*commandv1.Command{
 		{Of: &commandv1.Command_FoundWorkspace{FoundWorkspace: &commandv1.FoundWorkspace{
 			Workspace: r.Workspace, Name: clearText("Una riunione"),
@@ -320,6 +357,7 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 			return err
 		}
 	}
+
 	for some := range slices.Chunk(refs, enrolledAtOnce) {
 		enrolled := &peoplev1.EnrolResponse{}
 		if err := bus.Request(
@@ -328,6 +366,7 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 		); err != nil {
 			return err
 		}
+
 		var enrolments []*commandv1.Enrolment
 		for i, p := range enrolled.Participants {
 			n := len(r.People)
@@ -337,6 +376,7 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 			})
 			r.People = append(r.People, p)
 		}
+
 		if _, err := r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_EnrolParticipants{
 			EnrolParticipants: &commandv1.EnrolParticipants{
 				Workspace: r.Workspace, Initiative: initiative, Enrolments: enrolments,
@@ -345,6 +385,7 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -369,6 +410,7 @@ func (s *screen) until(sequence uint64) (size int, err error) {
 		}
 		size += one
 	}
+
 	return size, nil
 }
 
@@ -377,18 +419,22 @@ func (s *screen) read(within time.Duration) (sequence uint64, size int, err erro
 	if err := s.conn.SetReadDeadline(time.Now().Add(within)); err != nil {
 		return 0, 0, err
 	}
+
 	_, data, err := s.conn.ReadMessage()
 	for err == nil && bytes.HasPrefix(data, []byte(`{"standing"`)) { // on a busy machine: a view is behind, or current again
 		_, data, err = s.conn.ReadMessage()
 	}
+
 	if err != nil {
 		return 0, 0, err
 	}
+
 	_, after, _ := bytes.Cut(data, sequenceMark)
 	digits, _, _ := strings.Cut(strings.TrimPrefix(string(after), `"`), `"`)
 	if sequence, err = strconv.ParseUint(digits, 10, 64); err != nil {
 		return 0, 0, fmt.Errorf("a message without a sequence: %s", data[:min(200, len(data))])
 	}
+
 	return sequence, len(data), nil
 }
 
@@ -427,10 +473,12 @@ func OpenMeeting(ctx context.Context, h Node, nth int, g MeetingSize) (*Room, er
 	if err := r.enrol(ctx, g.People); err != nil {
 		return nil, err
 	}
+
 	var seats []*eventv1.ParticipantSeated
 	for _, p := range r.People {
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: p})
 	}
+
 	var items []string
 	commands := []*commandv1.Command{
 		{Of: &commandv1.Command_PrepareSession{PrepareSession: &commandv1.PrepareSession{
@@ -442,6 +490,7 @@ func OpenMeeting(ctx context.Context, h Node, nth int, g MeetingSize) (*Room, er
 			Workspace: r.Workspace, Session: r.Session, Seats: seats,
 		}}},
 	}
+
 	for i := range g.Items {
 		id := fmt.Sprint("casa:punto-", i)
 		items = append(items, id)
@@ -453,6 +502,7 @@ func OpenMeeting(ctx context.Context, h Node, nth int, g MeetingSize) (*Room, er
 				Workspace: r.Workspace, Item: id, Reason: clearText("Riguarda tutti."),
 			}}})
 	}
+
 	commands = append(commands,
 		&commandv1.Command{Of: &commandv1.Command_SetAgenda{SetAgenda: &commandv1.SetAgenda{
 			Workspace: r.Workspace, Session: r.Session, Items: items,
@@ -460,15 +510,18 @@ func OpenMeeting(ctx context.Context, h Node, nth int, g MeetingSize) (*Room, er
 		&commandv1.Command{Of: &commandv1.Command_SetCurrentItem{
 			SetCurrentItem: &commandv1.SetCurrentItem{Workspace: r.Workspace, Session: r.Session, Item: r.Item},
 		}})
+
 	for i := range g.Contributions {
 		commands = append(commands, r.contribution(items[i%len(items)], r.People[i%len(r.People)], 200))
 	}
+
 	last := uint64(0)
 	for _, c := range commands {
 		if last, err = r.Send(ctx, c); err != nil {
 			return nil, err
 		}
 	}
+
 	for range g.votes {
 		id, _, err := r.openVote(ctx)
 		if err != nil {
@@ -480,6 +533,7 @@ func OpenMeeting(ctx context.Context, h Node, nth int, g MeetingSize) (*Room, er
 			return nil, err
 		}
 	}
+
 	return r, bus.Request(
 		ctx, r.Ledger, "query.get_session",
 		&apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, AtLeastSequence: last}, &apiv1.SessionView{},

@@ -32,12 +32,15 @@ func (p *livePages) open(ctx context.Context, h *VotingRoom) error {
 		if err != nil {
 			return fmt.Errorf("page %d of %d: %w", i+1, len(h.people), err)
 		}
+
 		_ = response.Body.Close()
 		page := &screen{conn: conn}
 		p.screens = append(p.screens, page)
+
 		if err := conn.WriteMessage(websocket.TextMessage, subscription); err != nil {
 			return err
 		}
+
 		p.reading.Go(func() {
 			for {
 				sequence, _, err := page.read(benchTimeout)
@@ -49,6 +52,7 @@ func (p *livePages) open(ctx context.Context, h *VotingRoom) error {
 			}
 		})
 	}
+
 	return p.waitFor(1)
 }
 
@@ -66,6 +70,7 @@ func (p *livePages) waitFor(sequence uint64) error {
 			time.Sleep(time.Millisecond)
 		}
 	}
+
 	return nil
 }
 

@@ -41,10 +41,12 @@ func measurePhone(ctx context.Context, h Node, nth, rounds int) ([]Figure, error
 	if err != nil {
 		return nil, err
 	}
+
 	token, err := h.Token()
 	if err != nil {
 		return nil, err
 	}
+
 	// The phone belongs to a participant, because the server does not compress what it sends to facilitators.
 	room, guest := &VotingRoom{Address: h.Address(), Operator: token}, &Device{}
 	initiative, _, _ := strings.Cut(r.Session, ":")
@@ -54,15 +56,18 @@ func measurePhone(ctx context.Context, h Node, nth, rounds int) ([]Figure, error
 	if err != nil {
 		return nil, err
 	}
+
 	if err := guest.Connect(ctx, room.Address); err != nil {
 		return nil, err
 	}
 	defer guest.Disconnect()
+
 	if _, err := guest.askWithRetry("AccountService/Enter", "", map[string]any{
 		"secret": TextIn(made, "secret"), "name": "Ospite", "constituency": "user", "id": NewCommandID(),
 	}); err != nil {
 		return nil, err
 	}
+
 	line := &slowLine{}
 	dialer := websocket.Dialer{EnableCompression: true,
 		NetDialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -74,31 +79,37 @@ func measurePhone(ctx context.Context, h Node, nth, rounds int) ([]Figure, error
 			// A small buffer, because what the system holds has not reached the phone.
 			return line, conn.(*net.TCPConn).SetReadBuffer(16 << 10)
 		}}
+
 	conn, answer, err := dialer.DialContext(ctx, "ws://"+h.Address()+"/v1/live", http.Header{
 		"Cookie": {guest.cookie}, "Origin": {"http://" + room.Address},
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	_ = answer.Body.Close()
 	phone := &screen{conn: conn}
 	defer phone.close()
+
 	if err := conn.WriteMessage(
 		websocket.TextMessage,
 		fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q,"lines":true}}`, r.Workspace, "room:"+r.Session),
 	); err != nil {
 		return nil, err
 	}
+
 	if _, err := phone.next("snapshot"); err != nil {
 		return nil, err
 	}
+
 	type arrival struct {
 		sequence uint64
 		at       time.Time
 		err      error
 	}
 	arrivals := make(chan arrival, 1<<12) // more messages than one vote sends
-	go func() {                           // until the line is closed
+
+	go func() { // until the line is closed
 		for {
 			sequence, _, err := phone.read(benchTimeout)
 			arrivals <- arrival{sequence, time.Now(), err}
@@ -107,18 +118,21 @@ func measurePhone(ctx context.Context, h Node, nth, rounds int) ([]Figure, error
 			}
 		}
 	}()
+
 	var bytes, late []float64
 	for range rounds {
 		before := line.got.Load()
 		if _, _, err := r.voteInParallel(ctx, phoneVoters); err != nil {
 			return nil, err
 		}
+
 		closed, err := r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
 			CloseVoting: &commandv1.CloseVoting{Workspace: r.Workspace, Decision: fmt.Sprint(r.Session, ":rush-", r.Votes)},
 		}})
 		if err != nil {
 			return nil, err
 		}
+
 		acknowledged := time.Now()
 		a := arrival{}
 		for a.sequence < closed {
@@ -133,10 +147,12 @@ func measurePhone(ctx context.Context, h Node, nth, rounds int) ([]Figure, error
 				return nil, a.err
 			}
 		}
+
 		bytes, late = append(bytes, float64(line.got.Load()-before)), append(
 			late, float64(a.at.Sub(acknowledged).Microseconds())/1000,
 		)
 	}
+
 	what := fmt.Sprintf("a vote of %d people at once, on a phone with 1 Mbit/s: ", phoneVoters)
 	return []Figure{
 		{

@@ -24,15 +24,18 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 		if i >= 89 {
 			constituency = "professional"
 		}
+
 		electors = append(electors, &eventv1.Elector{
 			Participant: strconv.Itoa(i), Constituency: constituency, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
 			Weight: 1, Present: true,
 		})
 	}
+
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES}
 	for _, c := range []string{"user", "family", "professional"} {
 		rule.Constituencies = append(rule.Constituencies, &eventv1.ConstituencyRule{Of: []string{c}})
 	}
+
 	poll := decision.NewPoll(rule, electors)
 	choice := func(i int) eventv1.Choice { return eventv1.Choice(1 + i%2) }
 	var indices, bytes, pivotal []float64
@@ -40,10 +43,12 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		start := time.Now()
+
 		game, _ := poll.Game()
 		if _, err := power.All(game); err != nil {
 			return nil, err
 		}
+
 		indices = append(indices, float64(time.Since(start).Microseconds())/1000)
 		runtime.ReadMemStats(&after)
 		bytes = append(bytes, float64(after.TotalAlloc-before.TotalAlloc)/(1<<20))
@@ -51,6 +56,7 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 		poll.PivotalEach(choice)
 		pivotal = append(pivotal, float64(time.Since(start).Nanoseconds())/1000)
 	}
+
 	return []Figure{
 		{
 			What: "both power indices of 120 people in 3 constituencies, exact", Unit: "ms", Ours: median(indices),

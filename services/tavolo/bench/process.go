@@ -27,42 +27,52 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 	if err != nil {
 		return nil, err
 	}
+
 	info, err := os.Stat(self)
 	if err != nil {
 		return nil, err
 	}
+
 	file := filepath.Join(dir, "small.yaml")
 	names, err := examples.Minutes.ReadDir(".")
 	if err != nil {
 		return nil, err
 	}
+
 	small, err := examples.Minutes.ReadFile(names[0].Name())
 	if err != nil {
 		return nil, err
 	}
+
 	if err := os.WriteFile(file, small, 0o600); err != nil {
 		return nil, err
 	}
+
 	many, err := manySessions(filepath.Join(dir, "many"), small)
 	if err != nil {
 		return nil, err
 	}
+
 	var floorRSS, floorReady, rss, ready, floorAudit, audit, auditMany []float64
 	for i := range rounds {
 		f, err := measureChild(ctx, p, self, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
 		if err != nil {
 			return nil, err
 		}
+
 		o, err := measureChild(ctx, p, self, "serve", filepath.Join(dir, fmt.Sprintf("idle-%d", i)))
 		if err != nil {
 			return nil, err
 		}
+
 		floorRSS, floorReady, floorAudit = append(floorRSS, f.rss), append(floorReady, f.ready), append(floorAudit, f.whole)
 		rss, ready = append(rss, o.rss), append(ready, o.ready)
+
 		took, err := wholeProcess(ctx, self, "audit", file)
 		if err != nil {
 			return nil, err
 		}
+
 		audit = append(audit, took)
 		if i == 0 {
 			if took, err = wholeProcess(ctx, self, append([]string{"audit", "--format", "csv"}, many...)...); err != nil {
@@ -71,6 +81,7 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 			auditMany = append(auditMany, took/1000)
 		}
 	}
+
 	return []Figure{
 		pair("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite", floorRSS, rss),
 		pair("idle: ready after", "ms", "< 500 ms", "", floorReady, ready),
@@ -91,6 +102,7 @@ func manySessions(dir string, small []byte) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
+
 	var names []string
 	for i := range sessionsMany {
 		day := time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, 4*(i/initiativesMany))
@@ -103,6 +115,7 @@ func manySessions(dir string, small []byte) ([]string, error) {
 		}
 		names = append(names, name)
 	}
+
 	return names, nil
 }
 
@@ -124,10 +137,12 @@ func measureChild(ctx context.Context, p Program, self, what, dir string) (c chi
 	if err != nil {
 		return c, err
 	}
+
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return c, err
 	}
+
 	start := time.Now()
 	if err := cmd.Start(); err != nil {
 		return c, err
@@ -135,14 +150,18 @@ func measureChild(ctx context.Context, p Program, self, what, dir string) (c chi
 	if _, err := io.ReadFull(out, make([]byte, len("ready\n"))); err != nil {
 		return c, errors.Join(err, cmd.Wait())
 	}
+
 	c.ready = float64(time.Since(start).Microseconds()) / 1000
 	stopping := time.Now()
+
 	if what == "serve" {
 		time.Sleep(p.MemoryReleaseDelay() + time.Second) // by then it has returned the memory that only its start needed
 	}
+
 	c.rss = residentMemory(cmd.Process.Pid)
 	err = errors.Join(err, in.Close(), cmd.Wait())
 	c.whole = c.ready + float64(time.Since(stopping).Microseconds())/1000
+
 	return c, err
 }
 
@@ -155,6 +174,7 @@ func residentMemory(pid int) float64 {
 			return kb / 1024
 		}
 	}
+
 	return 0
 }
 
@@ -168,12 +188,14 @@ func RunChild(ctx context.Context, p Program, what, dir string, out, log io.Writ
 		_, err := io.Copy(io.Discard, os.Stdin)
 		return err
 	}
+
 	told := func(address string) error {
 		if _, err := fmt.Fprintln(out, "ready", address); err != nil {
 			return err
 		}
 		return profileOnRequest(os.Stdin)
 	}
+
 	switch what {
 	case "votes":
 		h, err := p.Start(ctx, dir, log)
@@ -194,16 +216,19 @@ func RunChild(ctx context.Context, p Program, what, dir string, out, log io.Writ
 		}
 		return errors.Join(wait(), h.Close())
 	}
+
 	server, err := bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})
 	if err != nil {
 		return err
 	}
 	defer server.Shutdown()
+
 	db, err := sqlite.Open(filepath.Join(dir, "empty.db"), sqlite.Options{
 		Schema: `CREATE TABLE IF NOT EXISTS one (id INTEGER PRIMARY KEY) STRICT;`,
 	})
 	if err != nil {
 		return err
 	}
+
 	return errors.Join(wait(), db.Close())
 }

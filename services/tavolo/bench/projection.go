@@ -43,17 +43,21 @@ func measureProjection(ctx context.Context, h Node, dir string, rounds int) ([]F
 	if err != nil {
 		return nil, err
 	}
+
 	log, err := eventlog.New(writer)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := fill(ctx, log, projected); err != nil {
 		return nil, err
 	}
+
 	reader, err := h.Dial(bus.Reader)
 	if err != nil {
 		return nil, err
 	}
+
 	var floor, ours, floorCPU, oursCPU, took, memory []float64
 	for i := range rounds {
 		before := processorTime(os.Getpid())
@@ -61,28 +65,35 @@ func measureProjection(ctx context.Context, h Node, dir string, rounds int) ([]F
 		if err != nil {
 			return nil, err
 		}
+
 		floor, floorCPU = append(floor, rate), append(floorCPU, (processorTime(os.Getpid())-before)*1000/float64(projected))
 		done, err := profiled(fmt.Sprintf("projection-%d", i))
 		if err != nil {
 			return nil, err
 		}
+
 		start := time.Now()
 		before = processorTime(os.Getpid())
 		to := filepath.Join(dir, fmt.Sprintf("views-%d", i))
 		most := watchMemory()
 		n, err := views.Rebuild(ctx, reader, to, "bench")
 		took, memory = append(took, time.Since(start).Seconds()), append(memory, most())
+
 		if err != nil {
 			return nil, errors.Join(err, done())
 		}
+
 		ours, oursCPU = append(ours, float64(n)/time.Since(start).Seconds()), append(
 			oursCPU, (processorTime(os.Getpid())-before)*1000/float64(n),
 		)
+
 		if err := done(); err != nil {
 			return nil, err
 		}
+
 		_ = os.RemoveAll(to)
 	}
+
 	what := fmt.Sprintf("rebuild the views, %d commits of votes", projected)
 	return []Figure{
 		pair(
@@ -119,6 +130,7 @@ func watchMemory() (most func() float64) {
 			}
 		}
 	}()
+
 	return func() float64 { tick.Stop(); close(stop); return <-found }
 }
 
@@ -129,10 +141,12 @@ func profiled(name string) (done func() error, err error) {
 	if dir == "" {
 		return func() error { return nil }, nil
 	}
+
 	f, err := os.Create(filepath.Join(dir, name+".pprof"))
 	if err != nil {
 		return nil, err
 	}
+
 	return func() error {
 		pprof.StopCPUProfile()
 		asked, err := os.Create(filepath.Join(dir, name+".allocs.pprof"))
@@ -148,12 +162,14 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 	if err := log.Create(ctx, "bench"); err != nil {
 		return err
 	}
+
 	now := timestamppb.New(time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC))
 	type key struct{ kind, id string }
 	version := map[key]uint64{}
 	var batch []eventlog.Pending
 	count := 0
 	last := map[key]uint64{}
+
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
@@ -165,6 +181,7 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 		batch = batch[:0]
 		return err
 	}
+
 	put := func(kind, id string, events ...proto.Message) error {
 		k := key{kind, id}
 		version[k]++
@@ -172,16 +189,21 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 			Id: uuid.Must(uuid.NewV7()).String(), Aggregate: kind, AggregateId: id, Version: version[k], RecordedAt: now,
 			Schema: 1,
 		}
+
 		for _, e := range events {
 			c.Events = append(c.Events, eventv1.NewEvent(now, e))
 		}
+
 		batch = append(batch, eventlog.Pending{Commit: c, After: last[k]})
 		count++
+
 		if len(batch) == 500 {
 			return flush()
 		}
+
 		return nil
 	}
+
 	var electors []*eventv1.Elector
 	var enrolled, seats []proto.Message
 	for i := range 15 {
@@ -189,6 +211,7 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 		if i < 3 {
 			constituency = "user"
 		}
+
 		id := "p" + strconv.Itoa(i)
 		electors = append(electors, &eventv1.Elector{
 			Participant: id, Constituency: constituency, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
@@ -197,18 +220,21 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 		enrolled = append(enrolled, &eventv1.ParticipantEnrolled{Participant: id, Constituency: constituency})
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: id, Constituency: constituency})
 	}
+
 	all := []func() error{
 		func() error { return put("workspace", "bench", &eventv1.WorkspaceFounded{}) },
 		func() error { return put("initiative", "i", &eventv1.InitiativeOpened{}) },
 		func() error { return put("initiative", "i", enrolled...) },
 		func() error { return put("item", "i:i1", &eventv1.ItemProposed{ProposedBy: "p0"}) },
 	}
+
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
 	for _, f := range all {
 		if err := f(); err != nil {
 			return err
 		}
 	}
+
 	for s := 0; count < n; s++ { // a meeting a day
 		now = timestamppb.New(now.AsTime().AddDate(0, 0, 1))
 		session := "i:s" + strconv.Itoa(s)
@@ -217,6 +243,7 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 			{&eventv1.DecisionPosed{Item: "i:i1"}}, {&eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: rule}}},
 			{&eventv1.VotingOpened{Electors: electors}},
 		}
+
 		for i, e := range electors {
 			choice := eventv1.Choice_CHOICE_FOR
 			if i%3 == s%3 {
@@ -224,20 +251,24 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 			}
 			steps = append(steps, []proto.Message{&eventv1.BallotCast{Participant: e.Participant, Choice: choice}})
 		}
+
 		steps = append(steps, []proto.Message{&eventv1.VotingClosed{
 			Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Tally: &eventv1.Tally{For: 10, Against: 5},
 		}})
+
 		if err := put("session", session, append([]proto.Message{
 			&eventv1.SessionPrepared{}, &eventv1.SessionOpened{},
 		}, seats...)...); err != nil {
 			return err
 		}
+
 		for _, events := range steps {
 			if err := put("decision", id, events...); err != nil {
 				return err
 			}
 		}
 	}
+
 	return flush()
 }
 
@@ -260,16 +291,19 @@ func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64,
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
+
 	start := time.Now()
 	consumer, err := orderedConsumer(ctx, nc, "bench")
 	if err != nil {
 		return 0, err
 	}
+
 	messages, err := consumer.Messages(jetstream.PullMaxMessages(2000))
 	if err != nil {
 		return 0, err
 	}
 	defer messages.Stop()
+
 	n := 0
 	for left := true; left; {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
@@ -278,29 +312,35 @@ func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64,
 				return err
 			}
 			defer func() { _ = insert.Close() }()
+
 			for range 500 {
 				m, err := messages.Next()
 				if err != nil {
 					return err
 				}
+
 				at, err := m.Metadata()
 				if err != nil {
 					return err
 				}
+
 				if _, err := insert.ExecContext(ctx, int64(at.Sequence.Stream), m.Data()); err != nil {
 					return err
 				}
+
 				n++
 				if at.NumPending == 0 {
 					left = false
 					return nil
 				}
 			}
+
 			return nil
 		})
 		if err != nil {
 			return 0, err
 		}
 	}
+
 	return float64(n) / time.Since(start).Seconds(), nil
 }

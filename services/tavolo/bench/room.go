@@ -37,6 +37,7 @@ func benchRooms(ctx context.Context, p Program, dir string, rounds int, progress
 	if err != nil {
 		return nil, err
 	}
+
 	var figures []Figure
 	var least roomCost
 	for nth, people := range rooms {
@@ -44,15 +45,18 @@ func benchRooms(ctx context.Context, p Program, dir string, rounds int, progress
 		if err = failed; err != nil {
 			break
 		}
+
 		if nth == 0 {
 			least = c
 			continue
 		}
+
 		row := func(what string, in, ours []float64) {
 			floor := make([]float64, len(ours))
 			for i := range floor {
 				floor[i] = median(in)
 			}
+
 			figures = append(
 				figures,
 				pair(
@@ -61,10 +65,12 @@ func benchRooms(ctx context.Context, p Program, dir string, rounds int, progress
 				),
 			)
 		}
+
 		row("one ballot of many, until it is in the view", least.ballot, c.ballot)
 		row("the room with who is awaited, for one of them", least.awaited, c.awaited)
 		row("the first page of the minutes, for one of them", least.minutes, c.minutes)
 	}
+
 	return figures, errors.Join(err, h.Close())
 }
 
@@ -74,13 +80,16 @@ func measureRoom(ctx context.Context, h Node, nth, people, rounds int) (c roomCo
 	if err != nil {
 		return c, err
 	}
+
 	token, err := h.Token()
 	if err != nil {
 		return c, err
 	}
+
 	each := func(began time.Time, people int) float64 {
 		return float64(time.Since(began).Microseconds()) / float64(people)
 	}
+
 	last := uint64(0)
 	for range votesInRoom {
 		var took float64
@@ -89,6 +98,7 @@ func measureRoom(ctx context.Context, h Node, nth, people, rounds int) (c roomCo
 		}
 		c.ballot = append(c.ballot, took)
 	}
+
 	for range rounds {
 		began := time.Now()
 		if err := bus.Request(
@@ -98,13 +108,17 @@ func measureRoom(ctx context.Context, h Node, nth, people, rounds int) (c roomCo
 		); err != nil {
 			return c, err
 		}
+
 		c.awaited = append(c.awaited, each(began, people))
 		began = time.Now()
+
 		if err := readPage(ctx, "http://"+h.Address()+"/w/"+r.Workspace+"/s/"+r.Session+"/minutes", token); err != nil {
 			return c, err
 		}
+
 		c.minutes = append(c.minutes, each(began, people))
 	}
+
 	return c, nil
 }
 
@@ -128,6 +142,7 @@ func (r *Room) voteInParallel(ctx context.Context, ballots int) (last uint64, to
 			return 0, 0, err
 		}
 	}
+
 	seen := func() error {
 		return bus.Request(
 			ctx, r.Ledger, "query.recorded",
@@ -135,17 +150,21 @@ func (r *Room) voteInParallel(ctx context.Context, ballots int) (last uint64, to
 			&apiv1.RecordedResponse{},
 		)
 	}
+
 	if err := seen(); err != nil {
 		return 0, 0, err
 	}
+
 	next := make(chan string, ballots)
 	for _, who := range r.People[:ballots] {
 		next <- who
 	}
+
 	close(next)
 	var working sync.WaitGroup
 	var one sync.Mutex
 	began := time.Now()
+
 	for range VotersAtOnce {
 		working.Go(func() {
 			for who := range next {
@@ -157,10 +176,12 @@ func (r *Room) voteInParallel(ctx context.Context, ballots int) (last uint64, to
 			}
 		})
 	}
+
 	working.Wait()
 	if err == nil {
 		err = seen()
 	}
+
 	return last, float64(time.Since(began).Microseconds()) / float64(ballots), err
 }
 
@@ -169,15 +190,18 @@ func readPage(ctx context.Context, address, token string) error {
 	if err != nil {
 		return err
 	}
+
 	q.Header.Set("Authorization", "Bearer "+token)
 	answer, err := http.DefaultClient.Do(q)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	if answer.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s: %s", address, answer.Status)
 	}
+
 	_, err = io.Copy(io.Discard, answer.Body)
 	return err
 }

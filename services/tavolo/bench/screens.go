@@ -62,16 +62,19 @@ func measureScreens(ctx context.Context, h Node, rounds int) ([]Figure, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	raw, err := openRaw()
 	if err != nil {
 		return nil, err
 	}
 	defer raw.close()
+
 	floor, err := newCrowd(ctx, screens, raw.url, nil, "")
 	if err != nil {
 		return nil, err
 	}
 	defer floor.close()
+
 	// The screens use the operator's token. The gateway authorizes a client only when it subscribes, so this does not
 	// change the figures.
 	wish := fmt.Sprintf(`{"subscribe":{"workspace":%q,"topic":"session:%s"}}`, room.Workspace, room.Session)
@@ -79,6 +82,7 @@ func measureScreens(ctx context.Context, h Node, rounds int) ([]Figure, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ours, err := newCrowd(
 		ctx, screens, "ws://"+h.Address()+"/v1/live", http.Header{"Authorization": {"Bearer " + token}}, wish,
 	)
@@ -86,9 +90,11 @@ func measureScreens(ctx context.Context, h Node, rounds int) ([]Figure, error) {
 		return nil, err
 	}
 	defer ours.close()
+
 	if _, err := ours.waitForFrames(time.Now()); err != nil { // the snapshots
 		return nil, err
 	}
+
 	var f, ack, told screenTimes
 	for range rounds {
 		for range results {
@@ -96,19 +102,24 @@ func measureScreens(ctx context.Context, h Node, rounds int) ([]Figure, error) {
 			if err != nil {
 				return nil, err
 			}
+
 			took, err := ours.waitForFrames(began)
 			if err != nil {
 				return nil, err
 			}
+
 			ack.add(since(took, began, acknowledged))
 			told.add(since(took, began, announced))
+
 			took, err = raw.write(floor, ours.last())
 			if err != nil {
 				return nil, err
 			}
+
 			f.add(took)
 		}
 	}
+
 	what := func(s string) string { return fmt.Sprintf("a result on every screen, %d clients, %s", screens, s) }
 	return []Figure{
 		pair(
@@ -160,6 +171,7 @@ func newCrowd(ctx context.Context, screens int, url string, header http.Header, 
 			c.close()
 			return nil, fmt.Errorf("screen %d of %d: %w (each needs two open files)", i+1, screens, err)
 		}
+
 		_ = answer.Body.Close()
 		c.conns = append(c.conns, conn)
 		if wish != "" {
@@ -168,8 +180,10 @@ func newCrowd(ctx context.Context, screens int, url string, header http.Header, 
 				return nil, err
 			}
 		}
+
 		c.reading.Go(func() { c.read(i, conn) })
 	}
+
 	return c, nil
 }
 
@@ -179,18 +193,22 @@ func (c *crowd) read(i int, conn *websocket.Conn) {
 		if err != nil {
 			return
 		}
+
 		now := time.Now()
 		if !bytes.Contains(data, sequenceMark) {
 			continue // an error, or a message about something else: arrived times out if no document follows
 		}
+
 		c.mu.Lock()
 		if c.at[i].IsZero() {
 			c.at[i] = now
 		}
+
 		c.latest = now
 		if i == 0 {
 			c.frame = data
 		}
+
 		c.mu.Unlock()
 	}
 }
@@ -228,7 +246,9 @@ func (c *crowd) waitForFrames(began time.Time) ([]float64, error) {
 			}
 			took[i] = float64(at.Sub(began).Microseconds()) / 1000
 		}
+
 		c.mu.Unlock()
+
 		if missing == 0 {
 			return took, nil
 		}
@@ -271,6 +291,7 @@ func openRaw() (*rawServer, error) {
 		defer r.mu.Unlock()
 		r.conns = append(r.conns, conn)
 	}))
+
 	r.url = "ws" + strings.TrimPrefix(r.server.URL, "http")
 	return r, nil
 }
@@ -296,18 +317,22 @@ func (r *rawServer) write(to *crowd, frame []byte) ([]float64, error) {
 			return nil, errors.New("the floor has too few sockets")
 		}
 	}
+
 	prepared, err := websocket.NewPreparedMessage(websocket.TextMessage, frame)
 	if err != nil {
 		return nil, err
 	}
+
 	time.Sleep(pauseBeforeResult)
 	to.resetFrames()
 	began := time.Now()
+
 	for _, conn := range r.conns {
 		if err := conn.WritePreparedMessage(prepared); err != nil {
 			return nil, err
 		}
 	}
+
 	return to.waitForFrames(began)
 }
 
@@ -330,18 +355,22 @@ func OpenRoom(ctx context.Context, h Node) (*Room, error) {
 	if err := h.RecordExamples(ctx); err != nil {
 		return nil, err
 	}
+
 	r := &Room{
 		Workspace: "dsm-esempio", Session: "csm-orari:2026-06-11", Item: "csm-orari:porta",
 		announced: make(chan announcement, 1024),
 	}
+
 	var err error
 	if r.Ledger, err = h.Dial(bus.Operator); err != nil {
 		return nil, err
 	}
+
 	listener, err := h.Dial(bus.Gateway)
 	if err != nil {
 		return nil, err
 	}
+
 	if _, err := listener.Subscribe("changed."+r.Workspace+".>", func(m *nats.Msg) {
 		now := time.Now()
 		if sequence, err := strconv.ParseUint(string(m.Data), 10, 64); err == nil {
@@ -350,9 +379,11 @@ func OpenRoom(ctx context.Context, h Node) (*Room, error) {
 	}); err != nil {
 		return nil, err
 	}
+
 	if err := listener.Flush(); err != nil { // the server has the subscription before the first announcement
 		return nil, err
 	}
+
 	view := &apiv1.InitiativeView{}
 	if err := bus.Request(
 		ctx, r.Ledger, "query.get_initiative", &apiv1.GetInitiativeRequest{Workspace: r.Workspace, Initiative: "csm-orari"},
@@ -360,11 +391,13 @@ func OpenRoom(ctx context.Context, h Node) (*Room, error) {
 	); err != nil {
 		return nil, err
 	}
+
 	var seats []*eventv1.ParticipantSeated
 	for _, p := range view.Participants {
 		r.People = append(r.People, p.Participant)
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: p.Participant})
 	}
+
 	last := uint64(0)
 	for _, c := range []*commandv1.Command{
 		{Of: &commandv1.Command_PrepareSession{PrepareSession: &commandv1.PrepareSession{
@@ -389,6 +422,7 @@ func OpenRoom(ctx context.Context, h Node) (*Room, error) {
 			return nil, err
 		}
 	}
+
 	// A screen that asks before the views know the session is refused, and would wait in vain.
 	ask := &apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, AtLeastSequence: last}
 	return r, bus.Request(ctx, r.Ledger, "query.get_session", ask, &apiv1.SessionView{})
@@ -404,10 +438,12 @@ func (r *Room) Send(ctx context.Context, c *commandv1.Command) (uint64, error) {
 	if err := sealing.Seal(ctx, r.Ledger, r.Workspace, c); err != nil {
 		return 0, err
 	}
+
 	receipt := &commandv1.Receipt{}
 	err := bus.Request(
 		ctx, r.Ledger, "cmd."+r.Workspace, &commandv1.CommandBatch{Commands: []*commandv1.Command{c}}, receipt,
 	)
+
 	return receipt.Sequence, err
 }
 
@@ -417,12 +453,14 @@ func (r *Room) openVote(ctx context.Context) (id string, sequence uint64, err er
 	id = r.Session + ":d" + strconv.Itoa(r.Votes)
 	var electors []*eventv1.Elector
 	var ballots []*eventv1.BallotCast
+
 	for i, p := range r.People {
 		electors = append(electors, &eventv1.Elector{
 			Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
 		})
 		ballots = append(ballots, &eventv1.BallotCast{Participant: p, Choice: eventv1.Choice(1 + i%2)})
 	}
+
 	charter := &eventv1.Charter{Rule: &eventv1.Rule{
 		Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO,
 	}}
@@ -444,6 +482,7 @@ func (r *Room) openVote(ctx context.Context) (id string, sequence uint64, err er
 			return id, 0, err
 		}
 	}
+
 	return id, sequence, nil
 }
 
@@ -454,19 +493,23 @@ func (r *Room) closeVote(ctx context.Context, on *crowd) (began, acknowledged, a
 	if err != nil {
 		return began, acknowledged, announced, err
 	}
+
 	on.waitUntilQuiet()
 	for len(r.announced) > 0 {
 		<-r.announced
 	}
+
 	on.resetFrames()
 	began = time.Now()
 	sequence, err := r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
 		CloseVoting: &commandv1.CloseVoting{Workspace: r.Workspace, Decision: id},
 	}})
 	acknowledged = time.Now()
+
 	if err != nil {
 		return began, acknowledged, announced, err
 	}
+
 	for end := time.After(benchTimeout); ; {
 		select {
 		case a := <-r.announced:

@@ -48,18 +48,22 @@ func benchSurvey(ctx context.Context, p Program, dir string, _ int, progress io.
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, h.Close()) }()
+
 	r, err := OpenMeeting(ctx, h, 0, MeetingSize{People: 30, Items: 1})
 	if err != nil {
 		return nil, err
 	}
+
 	vote, err := r.openRoomVote(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	quiet, err := r.castSteadily(ctx, vote, func(cast int) bool { return cast < quietBallots })
 	if err != nil {
 		return nil, err
 	}
+
 	s := survey{base: "http://" + h.Address(), room: r}
 	if s.token, err = h.Token(); err != nil {
 		return nil, err
@@ -67,19 +71,24 @@ func benchSurvey(ctx context.Context, p Program, dir string, _ int, progress io.
 	if err := s.open(ctx); err != nil {
 		return nil, err
 	}
+
 	used, began, over := processorTime(os.Getpid()), time.Now(), atomic.Bool{}
 	var answered error
 	var working sync.WaitGroup
+
 	working.Go(func() {
 		answered = s.answerAll(ctx)
 		over.Store(true)
 	})
+
 	busy, err := r.castSteadily(ctx, vote, func(int) bool { return !over.Load() })
 	working.Wait()
 	took := time.Since(began)
+
 	if err = errors.Join(err, answered); err != nil {
 		return nil, err
 	}
+
 	return []Figure{
 		{
 			What: fmt.Sprintf("%d organisations answer %d questions with a code", surveyed, surveyQuestions), Unit: "s",
@@ -117,6 +126,7 @@ func (r *Room) openRoomVote(ctx context.Context) (vote string, err error) {
 			return "", err
 		}
 	}
+
 	return vote, nil
 }
 
@@ -136,6 +146,7 @@ func (r *Room) castSteadily(ctx context.Context, vote string, goesOn func(cast i
 		took = append(took, milliseconds(began))
 		time.Sleep(ballotPause)
 	}
+
 	return took, nil
 }
 
@@ -158,6 +169,7 @@ func (s *survey) open(ctx context.Context) error {
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_LISTED,
 		ClosesAt: timestamppb.New(time.Now().Add(time.Hour)), Recipients: &commandv1.NewRecipients{},
 	}
+
 	for i := range surveyQuestions {
 		q := &commandv1.NewQuestion{
 			Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: clearText("Domanda " + strconv.Itoa(i+1)),
@@ -167,35 +179,43 @@ func (s *survey) open(ctx context.Context) error {
 		}
 		c.Questions = append(c.Questions, q)
 	}
+
 	for i := range surveyed {
 		c.Recipients.Organisations = append(c.Recipients.Organisations, &commandv1.NewOrganisation{
 			Name: clearText("Dipartimento " + strconv.Itoa(i+1)), Region: "Lazio", Residents: 100_000,
 		})
 	}
+
 	if _, err := s.room.Send(ctx, &commandv1.Command{
 		Of: &commandv1.Command_OpenQuestionnaire{OpenQuestionnaire: c},
 	}); err != nil {
 		return err
 	}
+
 	if err := bus.Request(ctx, s.room.Ledger, "query.recorded", &apiv1.RecordedRequest{
 		Workspace: s.room.Workspace, Initiative: "none", Session: "none", CaughtUp: true,
 	}, &apiv1.RecordedResponse{}); err != nil {
 		return err
 	}
+
 	form := url.Values{"command": {NewCommandID()}}
 	for i := range surveyed {
 		form.Add("who", "#"+strconv.Itoa(i+1))
 	}
+
 	page, err := s.post(ctx, "/w/"+s.room.Workspace+"/q/"+id+"/paper", form, s.token)
 	if err != nil {
 		return err
 	}
+
 	for _, found := range paperCode.FindAllStringSubmatch(page, -1) {
 		s.codes = append(s.codes, html.UnescapeString(found[1]))
 	}
+
 	if len(s.codes) != surveyed {
 		return fmt.Errorf("%d codes were printed, not %d", len(s.codes), surveyed)
 	}
+
 	return nil
 }
 
@@ -205,6 +225,7 @@ func (s *survey) answerAll(ctx context.Context) error {
 	for _, code := range s.codes {
 		next <- code
 	}
+
 	close(next)
 	for range respondentsAtOnce {
 		go func() {
@@ -217,10 +238,12 @@ func (s *survey) answerAll(ctx context.Context) error {
 			failures <- nil
 		}()
 	}
+
 	var all error
 	for range respondentsAtOnce {
 		all = errors.Join(all, <-failures)
 	}
+
 	return all
 }
 
@@ -235,15 +258,18 @@ func (s *survey) answer(ctx context.Context, code string) error {
 		if err != nil {
 			return err
 		}
+
 		command := formCommand.FindStringSubmatch(page)
 		if command == nil {
 			return fmt.Errorf("question %d has no form", i+1)
 		}
+
 		form.Set("command", command[1])
 		form.Set("at", strconv.Itoa(i))
 		form.Set("do", "next")
 		form.Set("q"+strconv.Itoa(i+1), strconv.Itoa(i%3+1))
 	}
+
 	return nil
 }
 
@@ -252,18 +278,22 @@ func (s *survey) post(ctx context.Context, path string, form url.Values, token s
 	if err != nil {
 		return "", err
 	}
+
 	q.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	if token != "" {
 		q.Header.Set("Authorization", "Bearer "+token)
 	}
+
 	answer, err := http.DefaultClient.Do(q)
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	page, err := io.ReadAll(answer.Body)
 	if err == nil && answer.StatusCode != http.StatusOK {
 		err = fmt.Errorf("%s: %s", path, answer.Status)
 	}
+
 	return string(page), err
 }

@@ -44,6 +44,7 @@ func benchVotes(ctx context.Context, p Program, dir string, rounds int, progress
 		}
 		figures = append(figures, more...)
 	}
+
 	return figures, nil
 }
 
@@ -57,10 +58,12 @@ func measureVotes(
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
 	}
+
 	token, err := p.OperatorToken(filepath.Join(dir, "votes"))
 	if err != nil {
 		return nil, err
 	}
+
 	h := &VotingRoom{Address: servers[0].address, Operator: token}
 	if err := h.Fill(ctx, people); err != nil {
 		return nil, err
@@ -68,6 +71,7 @@ func measureVotes(
 	if err := h.register(ctx, servers[2].address); err != nil {
 		return nil, err
 	}
+
 	var ours, withoutPages, floor, sql, libraries ballotFigures
 	for round := range rounds {
 		for _, c := range []contender{
@@ -80,11 +84,14 @@ func measureVotes(
 			}
 		}
 	}
+
 	of := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, VotersAtOnce)
+
 	beside := func(withoutPages, libraries, sql []float64) string {
 		return "without pages: " + number(median(withoutPages)) + "; the libraries alone: " + number(median(libraries)) +
 			"; SQL: " + number(median(sql))
 	}
+
 	return []Figure{
 		pair(
 			of+"acknowledged and synced", "/s", "> 4,500/s",
@@ -124,19 +131,23 @@ func (c contender) measure(ctx context.Context, h *VotingRoom, profile string) e
 			}
 		}
 	}
+
 	pages := &livePages{}
 	defer pages.close()
+
 	if c.withPages {
 		if err := pages.open(ctx, h); err != nil {
 			return err
 		}
 	}
+
 	if err := h.Connect(ctx, c.server.address); err != nil { // before the clock starts
 		return err
 	}
 	if err := c.server.profile(profile); err != nil {
 		return err
 	}
+
 	before, began := c.server.cpu(), time.Now()
 	var all []float64
 	var last uint64
@@ -147,16 +158,20 @@ func (c contender) measure(ctx context.Context, h *VotingRoom, profile string) e
 		}
 		all, last = append(all, each...), sequence
 	}
+
 	f := c.figures
 	f.rate = append(f.rate, float64(len(all))/time.Since(began).Seconds())
 	f.half, f.most = append(f.half, median(all)), append(f.most, percentile(all, 0.99))
+
 	if err := pages.waitFor(last); err != nil {
 		return err
 	}
+
 	f.cpu = append(f.cpu, (c.server.cpu()-before)/float64(len(all)))
 	if err := c.server.profile(""); err != nil || !recorded {
 		return err
 	}
+
 	pages.close()
 	return h.closeVotes(ctx, votes)
 }
@@ -173,26 +188,32 @@ func startVoteServer(ctx context.Context, what, dir string, progress io.Writer) 
 	if err != nil {
 		return nil, err
 	}
+
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
+
 	s := &voteServer{process: exec.CommandContext(ctx, self, "bench", "--child", what, "--dir", dir)}
 	s.process.Stderr = progress
 	in, err := s.process.StdinPipe()
 	if err != nil {
 		return nil, err
 	}
+
 	out, err := s.process.StdoutPipe()
 	if err != nil {
 		return nil, err
 	}
+
 	if err := s.process.Start(); err != nil {
 		return nil, err
 	}
+
 	s.in = in
 	if _, err := fmt.Fscanf(out, "ready %s\n", &s.address); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s did not start: %w", what, err), s.close())
 	}
+
 	return s, nil
 }
 
@@ -224,11 +245,13 @@ func processorTime(pid int) float64 {
 	if err != nil {
 		return 0
 	}
+
 	_, after, _ := bytes.Cut(stat, []byte(") ")) // the name of the process may contain anything
 	fields := strings.Fields(string(after))
 	if len(fields) < 13 {
 		return 0
 	}
+
 	user, _ := strconv.ParseFloat(fields[11], 64)
 	system, _ := strconv.ParseFloat(fields[12], 64)
 	return (user + system) * tick

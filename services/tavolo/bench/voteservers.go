@@ -32,11 +32,13 @@ func serveVotes(h http.Handler, wait func(address string) error) error {
 	if err != nil {
 		return err
 	}
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(http.ResponseWriter, *http.Request) {})
 	mux.Handle("/", h)
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: benchTimeout}
 	go func() { _ = server.Serve(l) }() // ends with Close
+
 	return errors.Join(wait(l.Addr().String()), server.Close())
 }
 
@@ -47,6 +49,7 @@ func serveFloor(dir string, wait func(string) error) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
+
 	var one sync.Mutex
 	return serveVotes(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		data, err := io.ReadAll(r.Body)
@@ -70,6 +73,7 @@ func serveSQL(dir string, wait func(string) error) error {
 	if err != nil {
 		return err
 	}
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("/tavolo.api.v1.register", func(w http.ResponseWriter, r *http.Request) {
 		people := map[string]string{}
@@ -84,8 +88,10 @@ func serveSQL(dir string, wait func(string) error) error {
 				return nil
 			})
 		}
+
 		answerVote(w, err)
 	})
+
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { answerVote(w, castAsRow(r, db)) })
 	return errors.Join(serveVotes(mux, wait), db.Close())
 }
@@ -100,21 +106,25 @@ func castAsRow(r *http.Request, db *sqlite.DB) error {
 	if err := json.NewDecoder(r.Body).Decode(&sent); err != nil {
 		return err
 	}
+
 	var person string
 	if err := db.Read().QueryRowContext(
 		r.Context(), `SELECT person FROM device WHERE token = ?`, hashCookie(r.Header.Get("Cookie")),
 	).Scan(&person); err != nil {
 		return err
 	}
+
 	return db.Write(context.WithoutCancel(r.Context()), func(tx *sql.Tx) error {
 		// No request opens a vote here.
 		if _, err := tx.Exec(`INSERT OR IGNORE INTO vote VALUES (?, 1)`, sent.Decision); err != nil {
 			return err
 		}
+
 		var open bool
 		if err := tx.QueryRow(`SELECT open FROM vote WHERE id = ?`, sent.Decision).Scan(&open); err != nil {
 			return err
 		}
+
 		for _, b := range sent.Ballots {
 			if !open || b.Participant != person {
 				return errors.New("not now, or not theirs")
@@ -126,6 +136,7 @@ func castAsRow(r *http.Request, db *sqlite.DB) error {
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -143,20 +154,24 @@ func answerVote(w http.ResponseWriter, err error) {
 // line only ends the profile. It returns when the input ends.
 func profileOnRequest(lines io.Reader) error {
 	defer pprof.StopCPUProfile()
+
 	told := bufio.NewScanner(lines)
 	for told.Scan() {
 		pprof.StopCPUProfile()
 		if told.Text() == "" {
 			continue
 		}
+
 		f, err := os.Create(told.Text())
 		if err != nil {
 			return err
 		}
 		defer func() { _ = f.Close() }()
+
 		if err := pprof.StartCPUProfile(f); err != nil {
 			return err
 		}
 	}
+
 	return told.Err()
 }

@@ -61,18 +61,22 @@ func (h *VotingRoom) Fill(ctx context.Context, people int) error {
 			return err
 		}
 	}
+
 	made, err := h.sendCommand(ctx, "AccountService/Invite", m{"workspace": HallWorkspace, "initiative": hallInitiative})
 	if err != nil {
 		return err
 	}
+
 	secret := TextIn(made, "secret")
 	h.people = make([]*Device, people)
 	for i := range h.people {
 		h.people[i] = &Device{}
 	}
+
 	if err := h.Connect(ctx, h.Address); err != nil {
 		return err
 	}
+
 	_, err = h.RunParallel(func(i int, d *Device) error {
 		me, err := d.askWithRetry("AccountService/Enter", "", m{
 			"secret": secret, "name": fmt.Sprint("Persona ", i+1), "constituency": "user", "id": NewCommandID(),
@@ -80,12 +84,15 @@ func (h *VotingRoom) Fill(ctx context.Context, people int) error {
 		if err != nil {
 			return err
 		}
+
 		d.Participant = TextIn(me, "participant")
 		_, err = d.askWithRetry("SessionService/SeatParticipants", NewCommandID(), m{
 			"workspace": HallWorkspace, "session": hallSession, "seats": []m{{"participant": d.Participant}},
 		})
+
 		return err
 	})
+
 	return err
 }
 
@@ -93,13 +100,16 @@ func (h *VotingRoom) Fill(ctx context.Context, people int) error {
 func (h *VotingRoom) register(ctx context.Context, address string) error {
 	d := &Device{}
 	defer d.Disconnect()
+
 	if err := d.Connect(ctx, address); err != nil {
 		return err
 	}
+
 	tokens := map[string]string{}
 	for _, p := range h.people {
 		tokens[p.cookie] = p.Participant
 	}
+
 	_, err := d.Ask("register", "", tokens)
 	return err
 }
@@ -117,6 +127,7 @@ func (h *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
 	if err != nil {
 		return "", err
 	}
+
 	type m = map[string]any
 	for _, c := range []struct {
 		method string
@@ -132,6 +143,7 @@ func (h *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
 			return "", err
 		}
 	}
+
 	return id, nil
 }
 
@@ -160,6 +172,7 @@ func (h *VotingRoom) closeVotes(ctx context.Context, votes []string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -190,6 +203,7 @@ func (h *VotingRoom) RunParallel(do func(i int, d *Device) error) (took []float6
 	for i := range h.people {
 		next <- i
 	}
+
 	close(next)
 	var working sync.WaitGroup
 	for range VotersAtOnce {
@@ -201,11 +215,13 @@ func (h *VotingRoom) RunParallel(do func(i int, d *Device) error) (took []float6
 			}
 		})
 	}
+
 	working.Wait()
 	for _, err := range failed {
 		if err != nil {
 			return nil, err // the first error is enough
 		}
 	}
+
 	return took, nil
 }

@@ -74,6 +74,7 @@ func measureYear(ctx context.Context, h Node, rounds int, only string) ([]Figure
 	if err != nil {
 		return nil, err
 	}
+
 	send := func(r yearRequest) ([]byte, error) { return askPage(ctx, "http://"+h.Address(), token, r) }
 	list := &apiv1.ListWorkspacesResponse{}
 	if err := ask(
@@ -81,17 +82,21 @@ func measureYear(ctx context.Context, h Node, rounds int, only string) ([]Figure
 	); err != nil {
 		return nil, err
 	}
+
 	if len(list.Workspaces) == 0 {
 		return nil, errors.New("this data folder has no department: record a year with tavolo generate")
 	}
+
 	pages, err := yearPages(list.Workspaces, send)
 	if err != nil {
 		return nil, err
 	}
+
 	pages = slices.DeleteFunc(pages, func(p yearPage) bool { return !strings.Contains(p.what, only) })
 	var body []byte
 	floor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(body) }))
 	defer floor.Close()
+
 	measured := make([]measuredPage, len(pages))
 	for n, p := range pages {
 		measured[n], err = measurePage(p, rounds, send, func(content []byte) error {
@@ -103,11 +108,13 @@ func measureYear(ctx context.Context, h Node, rounds int, only string) ([]Figure
 			return nil, fmt.Errorf("%s: %w", p.what, err)
 		}
 	}
+
 	slices.SortStableFunc(measured, func(a, b measuredPage) int { return cmp.Compare(b.processor, a.processor) })
 	figures := make([]Figure, len(measured))
 	for n, m := range measured {
 		figures[n] = m.Figure
 	}
+
 	return figures, nil
 }
 
@@ -133,16 +140,20 @@ func measurePage(
 				content = append(content, got...)
 			}
 		}
+
 		return content, milliseconds(began), nil
 	}
+
 	content, first, err := load()
 	if err != nil {
 		return measuredPage{}, err
 	}
+
 	done, err := profiled("year-" + strings.ReplaceAll(p.what, " ", "-"))
 	if err != nil {
 		return measuredPage{}, err
 	}
+
 	var ours, theirs []float64
 	var used float64
 	for range rounds {
@@ -151,13 +162,17 @@ func measurePage(
 		if err != nil {
 			return measuredPage{}, errors.Join(err, done())
 		}
+
 		used += processorTime(os.Getpid()) - before
 		began := time.Now()
+
 		if err := sendFloor(content); err != nil {
 			return measuredPage{}, errors.Join(err, done())
 		}
+
 		ours, theirs = append(ours, took), append(theirs, milliseconds(began))
 	}
+
 	used /= float64(rounds)
 	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", used, number(first), len(content)/1024)
 	return measuredPage{pair(p.what, "ms", p.target, note, theirs, ours), used}, done()
@@ -172,28 +187,34 @@ func askPage(ctx context.Context, base, token string, p yearRequest) ([]byte, er
 		}
 		method, sent = http.MethodPost, bytes.NewReader(asked)
 	}
+
 	r, err := http.NewRequestWithContext(ctx, method, base+p.address, sent)
 	if err != nil {
 		return nil, err
 	}
+
 	r.Header.Set("Authorization", "Bearer "+token)
 	if p.question != nil {
 		r.Header.Set("Content-Type", "application/json")
 	}
+
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = answer.Body.Close() }()
+
 	var body bytes.Buffer
 	body.Grow(int(max(answer.ContentLength, 0)) + bytes.MinRead)
 	_, err = body.ReadFrom(answer.Body)
 	got := body.Bytes()
+
 	if err == nil && answer.StatusCode != http.StatusOK {
 		var told struct{ Code, Message string }
 		_ = json.Unmarshal(got, &told)
 		err = fmt.Errorf("%s: %s", answer.Status, cmp.Or(told.Message, told.Code))
 	}
+
 	return got, err
 }
 
@@ -202,18 +223,22 @@ func yearPages(departments []*apiv1.WorkspaceView, send func(yearRequest) ([]byt
 	one := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
 		return cmp.Compare(a.Sequence, b.Sequence)
 	}).Id
+
 	var every []string
 	regions := map[string][]string{}
 	for _, d := range departments {
 		every, regions[d.RegionCode] = append(every, d.Id), append(regions[d.RegionCode], d.Id)
 	}
+
 	region := slices.MaxFunc(slices.Sorted(maps.Keys(regions)), func(a, b string) int {
 		return cmp.Compare(len(regions[a]), len(regions[b]))
 	})
+
 	decision, closedAt, err := middleDecision(one, send)
 	if err != nil {
 		return nil, err
 	}
+
 	return slices.Concat(
 		territoryPages("country", "", every, nil), territoryPages("region", "region/"+region, regions[region], nil),
 		departmentPages(one, decision), territoryPages("country on a past day", "", every, closedAt),
@@ -230,14 +255,17 @@ func middleDecision(
 	}), lines); err != nil {
 		return "", nil, err
 	}
+
 	if len(lines.Rows) == 0 {
 		return "", nil, errors.New("nothing was decided in this data folder: record a year with tavolo generate")
 	}
+
 	id = strings.TrimPrefix(lines.Rows[len(lines.Rows)/2].Key, department+"/")
 	view := &apiv1.DecisionView{}
 	err = ask(send, yearRequest{
 		"/tavolo.api.v1.DecisionService/GetDecision", &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
 	}, view)
+
 	return id, view.ClosedAt, err
 }
 
@@ -260,6 +288,7 @@ func territoryPages(what, place string, departments []string, asOf *timestamppb.
 	ledger := func(level apiv1.LedgerLevel) yearRequest {
 		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Period: p, Level: level})
 	}
+
 	query := "?place=" + cmp.Or(place, "nation")
 	pages := []yearPage{
 		{what + ": roles", pageTarget, []yearRequest{
@@ -289,9 +318,11 @@ func territoryPages(what, place string, departments []string, asOf *timestamppb.
 			{evidenceService + "GetTable3", &apiv1.GetTable3Request{Period: p, Regional: place != ""}},
 		}},
 	}
+
 	if asOf != nil {
 		return pages
 	}
+
 	return append(pages,
 		yearPage{what + ": report", pageTarget, []yearRequest{{"/report" + query, nil}}},
 		yearPage{what + ": workbook", fileTarget, []yearRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
@@ -308,12 +339,14 @@ func departmentPages(one, decision string) []yearPage {
 	ledger := func(level apiv1.LedgerLevel) yearRequest {
 		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: one, Period: p, Level: level})
 	}
+
 	decisions := ledgerRequest(&apiv1.ListRoleLedgerRequest{
 		Workspace: one, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage, WithRoles: true,
 	})
 	questions := yearRequest{"/tavolo.api.v1.RoleService/ListRoles", &apiv1.ListRolesRequest{
 		Workspace: one, Who: evidence.Strict,
 	}}
+
 	return []yearPage{
 		{"department: roles", pageTarget, []yearRequest{
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER),

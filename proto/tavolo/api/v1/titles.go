@@ -11,5 +11,6 @@ func Titles(ids, titles []string) []string {
 		}
 		names[i] = id
 	}
+
 	return names
 }

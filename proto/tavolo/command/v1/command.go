@@ -16,5 +16,6 @@ func NewCommand(body proto.Message) *Command {
 			return cmd
 		}
 	}
+
 	panic("commandv1: not the body of a command: " + string(body.ProtoReflect().Descriptor().FullName()))
 }

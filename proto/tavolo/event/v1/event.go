@@ -27,6 +27,7 @@ func NewEvent(at *timestamppb.Timestamp, fact proto.Message) *Event {
 	if !ok {
 		panic("eventv1: not a fact: " + string(m.Descriptor().FullName()))
 	}
+
 	e := &Event{OccurredAt: at}
 	e.ProtoReflect().Set(field, protoreflect.ValueOfMessage(m))
 	return e
@@ -73,5 +74,6 @@ func (e *Event) DestroyedKeys() [][]byte {
 	case *Event_AnswersForgotten:
 		return f.AnswersForgotten.GetDestroyedKeys()
 	}
+
 	return nil
 }
