@@ -43,6 +43,11 @@ func packages(t *testing.T) []pkg {
 	}
 }
 
+// sharedAnd returns the paths that every service may import, followed by more.
+func sharedAnd(more ...string) []string {
+	return append([]string{"tavolo/pkg/", "tavolo/internal/", "tavolo/proto/"}, more...)
+}
+
 // allowedImports lists which packages of this module a package may import. The longest matching path applies.
 var allowedImports = []struct {
 	of     string
@@ -53,73 +58,75 @@ var allowedImports = []struct {
 	{"tavolo/pkg/decider", []string{"tavolo/proto/tavolo/event/"}, "the shape of a decider knows events and nothing else"},
 	{"tavolo/pkg/decider/decidertest", []string{"tavolo/pkg/decider", "tavolo/proto/"}, "given, when, then: events and commands"},
 	{"tavolo/pkg/domain", []string{"tavolo/pkg/domain", "tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/proto/tavolo/command/"}, "the rules are pure: they know events and commands, no storage and no transport"},
-	{"tavolo/pkg/", []string{"tavolo/pkg/", "tavolo/proto/"}, "a package that services share knows no service"},
+	{"tavolo/internal/", sharedAnd(), "a package that services share knows no service"},
+	{"tavolo/internal/call", []string{"tavolo/internal/call", "tavolo/proto/"}, "declarations of requests send nothing"},
+	{"tavolo/pkg/", sharedAnd(), "a package that services share knows no service"},
 	{
-		"tavolo/pkg/natsfiles", []string{"tavolo/pkg/decider"},
+		"tavolo/pkg/natsfiles", []string{"tavolo/pkg/decider", "tavolo/internal/atomicfile"},
 		"files can be read without a server; package bus uses this one",
 	},
 	{"tavolo/services/tavolo", []string{"tavolo/"}, "the one place where the services meet"},
 	{
 		"tavolo/services/tavolo/bench",
-		[]string{"tavolo/pkg/", "tavolo/proto/", "tavolo/examples", "tavolo/services/gateway", "tavolo/services/views"},
+		sharedAnd("tavolo/examples", "tavolo/services/gateway", "tavolo/services/views"),
 		"the program starts what is measured and hands it over",
 	},
-	{"tavolo/services/gateway", []string{"tavolo/pkg/", "tavolo/proto/", "tavolo/services/gateway"}, "services talk over NATS, never by import"},
+	{"tavolo/services/gateway", sharedAnd("tavolo/services/gateway"), "services talk over NATS, never by import"},
 	{
-		"tavolo/services/gateway/pages", []string{"tavolo/pkg/", "tavolo/proto/"},
+		"tavolo/services/gateway/pages", sharedAnd(),
 		"pages are rendered from values, without requests",
 	},
 	{
-		"tavolo/services/gateway/reply", []string{"tavolo/pkg/", "tavolo/proto/"},
+		"tavolo/services/gateway/reply", sharedAnd(),
 		"every package of the gateway writes refusals",
 	},
 	{
 		"tavolo/services/gateway/access",
-		[]string{"tavolo/pkg/", "tavolo/proto/", "tavolo/services/gateway/reply", "tavolo/services/gateway/pages"},
+		sharedAnd("tavolo/services/gateway/reply", "tavolo/services/gateway/pages"),
 		"access is decided before a request is carried out",
 	},
 	{
 		"tavolo/services/gateway/edge",
-		[]string{"tavolo/pkg/", "tavolo/proto/", "tavolo/services/gateway/access", "tavolo/services/gateway/reply"},
+		sharedAnd("tavolo/services/gateway/access", "tavolo/services/gateway/reply"),
 		"limits depend on the caller, not on the method",
 	},
 	{
 		"tavolo/services/gateway/live",
-		[]string{"tavolo/pkg/", "tavolo/proto/", "tavolo/services/gateway/access", "tavolo/services/gateway/reply"},
+		sharedAnd("tavolo/services/gateway/access", "tavolo/services/gateway/reply"),
 		"live documents read the views through a function",
 	},
 	{
 		"tavolo/services/gateway/rpc",
-		[]string{
-			"tavolo/pkg/", "tavolo/proto/", "tavolo/services/gateway/access", "tavolo/services/gateway/edge",
+		sharedAnd(
+			"tavolo/services/gateway/access", "tavolo/services/gateway/edge",
 			"tavolo/services/gateway/live", "tavolo/services/gateway/reply",
-		},
+		),
 		"the API knows no pages and no files",
 	},
 	{
 		"tavolo/services/gateway/files",
-		[]string{
-			"tavolo/pkg/", "tavolo/proto/", "tavolo/services/gateway/access", "tavolo/services/gateway/edge",
+		sharedAnd(
+			"tavolo/services/gateway/access", "tavolo/services/gateway/edge",
 			"tavolo/services/gateway/live", "tavolo/services/gateway/pages", "tavolo/services/gateway/reply",
 			"tavolo/services/gateway/rpc",
-		},
+		),
 		"files are made from answers of the API",
 	},
 	{
 		"tavolo/services/gateway/site",
-		[]string{
-			"tavolo/pkg/", "tavolo/proto/", "tavolo/services/gateway/access", "tavolo/services/gateway/edge",
+		sharedAnd(
+			"tavolo/services/gateway/access", "tavolo/services/gateway/edge",
 			"tavolo/services/gateway/files", "tavolo/services/gateway/pages", "tavolo/services/gateway/reply",
 			"tavolo/services/gateway/rpc", "tavolo/services/gateway/web",
-		},
+		),
 		"pages show answers of the API and link to files",
 	},
-	{"tavolo/services/ledger", []string{"tavolo/pkg/", "tavolo/proto/"}, "services talk over NATS, never by import"},
-	{"tavolo/services/people", []string{"tavolo/pkg/", "tavolo/proto/"}, "services talk over NATS, never by import"},
-	{"tavolo/services/views", []string{"tavolo/pkg/", "tavolo/proto/"}, "services talk over NATS, never by import"},
-	{"tavolo/services/feeds", []string{"tavolo/pkg/", "tavolo/proto/"}, "services talk over NATS, never by import"},
-	{"tavolo/services/ballots", []string{"tavolo/pkg/", "tavolo/proto/"}, "services talk over NATS, never by import"},
-	{"tavolo/services/clerk", []string{"tavolo/pkg/", "tavolo/proto/"}, "services talk over NATS, never by import"},
+	{"tavolo/services/ledger", sharedAnd("tavolo/services/ledger"), "services talk over NATS, never by import"},
+	{"tavolo/services/people", sharedAnd("tavolo/services/people"), "services talk over NATS, never by import"},
+	{"tavolo/services/views", sharedAnd("tavolo/services/views"), "services talk over NATS, never by import"},
+	{"tavolo/services/feeds", sharedAnd("tavolo/services/feeds"), "services talk over NATS, never by import"},
+	{"tavolo/services/ballots", sharedAnd("tavolo/services/ballots"), "services talk over NATS, never by import"},
+	{"tavolo/services/clerk", sharedAnd("tavolo/services/clerk"), "services talk over NATS, never by import"},
 	{"tavolo/examples", nil, "data only"},
 	{"tavolo/deploy", nil, "tools of developers import nothing of the product"},
 }

@@ -5,6 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/feedcall"
+	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/natsfiles"
 )
 
@@ -95,33 +101,16 @@ var timerSubjects = []string{
 	"$JS.ACK.TIMERS.>",
 }
 
-// accountSubjects lists the gateway's requests to the people service about accounts and devices. people.first, the link
-// for the first facilitator, is missing on purpose: only the operator may create it, on the machine itself.
-var accountSubjects = []string{
-	"people.identify", "people.me", "people.paid", "people.look_at_invitation", "people.enter", "people.become", "people.rename", "people.switch",
-	"people.sign_out", "people.devices", "people.invite", "people.invitations", "people.revoke", "people.grants", "people.set_grant", "people.belong",
-	"people.keep_way_back", "people.come_back", "people.make_icon", "people.ask_back", "people.confirm", "people.know",
-	"people.set_merged", "people.know_seat",
-	"people.news", "people.news_link", "people.invite_organisations",
-	"people.coding", "people.theming", "people.codings", "people.opened", "people.evaluators", "people.looked",
-	"people.ask_to_forget", "people.stay",
-	"people.ask_passkey", "people.use_passkey", "people.passkeys", "people.remove_passkey", "people.check_passkey",
-	"people.ask_login", "people.use_login", "people.remove_login",
-	"people.keep_token", "people.identify_token", "people.tokens", "people.withdraw_token",
-	"people.rights", "people.withdraw_right", "people.renew_right", "people.right_used",
-}
+var anyCommand = ledgercall.Service.Wildcard()
 
 var grants = map[string]Grant{
 	Gateway: {
 		account: servicesAccount,
 		Publish: slices.Concat(
-			[]string{
-				"cmd.*", "ballots.do", "ballots.code", "ballots.paper", "query.*", "feeds.*", "people.seal", "people.open",
-				"people.enrol",
-			},
-			accountSubjects,
+			[]string{anyCommand, query.Service.Wildcard(), feedcall.Service.Wildcard()},
+			peoplecall.Service.Subjects(metadata.ForGateway), ballotcall.Service.Subjects(metadata.ForGateway),
 		),
-		Subscribe: []string{"changed.>", "left.*", "fed", inbox(Gateway)},
+		Subscribe: []string{announce.AllChanges, announce.AnyAccessChange, announce.FeedEntries, inbox(Gateway)},
 	},
 	Ledger: {
 		account: logAccount,
@@ -134,7 +123,7 @@ var grants = map[string]Grant{
 			"$JS.API.DIRECT.GET.>",
 			serverState,
 		},
-		Subscribe: slices.Concat([]string{"cmd.*", inbox(Ledger)}, discovery(Ledger)),
+		Subscribe: slices.Concat([]string{anyCommand, inbox(Ledger)}, discovery(Ledger)),
 		Answers:   true,
 	},
 	People: {
@@ -142,18 +131,18 @@ var grants = map[string]Grant{
 		// With changed.* the service announces a person who waits to be recognized, because that makes no commit.
 		// With query.* it reads from the views what to notify subscribers about.
 		Publish: []string{
-			"left.*", "changed.*.*", "query.get_initiative", "query.get_own_ballots", "query.get_retention",
-			"query.awaited_answers", "query.list_questionnaires",
+			announce.AnyAccessChange, announce.AnyInitiative, query.GetInitiative.Subject, query.GetOwnBallots.Subject, query.GetRetention.Subject,
+			query.AwaitedAnswers.Subject, query.ListQuestionnaires.Subject,
 		},
-		Subscribe: slices.Concat([]string{"people.*", inbox(People)}, discovery(People)),
+		Subscribe: slices.Concat([]string{peoplecall.Service.Wildcard(), inbox(People)}, discovery(People)),
 		Answers:   true,
 	},
 	Views: {
 		account: servicesAccount,
 		Publish: slices.Concat(
-			[]string{"changed.>", "people.open", "people.returns", "people.destroy", "ballots.turnout"}, readLogSubjects,
+			[]string{announce.AllChanges, peoplecall.Open.Subject, peoplecall.ListRecoveries.Subject, peoplecall.Destroy.Subject, ballotcall.Turnout.Subject}, readLogSubjects,
 		),
-		Subscribe: slices.Concat([]string{"query.*", inbox(Views)}, discovery(Views)),
+		Subscribe: slices.Concat([]string{query.Service.Wildcard(), inbox(Views)}, discovery(Views)),
 		Answers:   true,
 	},
 	// The server tracks every message delivered to a user who may respond, for as long as a response is allowed.
@@ -168,8 +157,8 @@ var grants = map[string]Grant{
 		account: servicesAccount,
 		Publish: slices.Concat(
 			[]string{
-				"cmd.*", "query.lot", "query.words_of", "query.overdue", "people.leaving", "people.forget", "people.unused",
-				"people.seal", "ballots.do",
+				anyCommand, query.Lot.Subject, query.PersonalTexts.Subject, query.Overdue.Subject, peoplecall.BeginErasures.Subject, peoplecall.CompleteErasure.Subject, peoplecall.ScheduleInactive.Subject,
+				peoplecall.Seal.Subject, ballotcall.Execute.Subject,
 			},
 			timerSubjects, readLogSubjects,
 		),
@@ -180,8 +169,8 @@ var grants = map[string]Grant{
 	// when a questionnaire closes, and reads from the views which roles the records of the departments prove.
 	Ballots: {
 		account:   servicesAccount,
-		Publish:   slices.Concat([]string{"cmd.*", "changed.*.*", "people.seal", "query.get_table3"}, readLogSubjects),
-		Subscribe: slices.Concat([]string{"ballots.*", "changed.*.*", inbox(Ballots)}, discovery(Ballots)),
+		Publish:   slices.Concat([]string{anyCommand, announce.AnyInitiative, peoplecall.Seal.Subject, query.GetTable3.Subject}, readLogSubjects),
+		Subscribe: slices.Concat([]string{ballotcall.Service.Wildcard(), announce.AnyInitiative, inbox(Ballots)}, discovery(Ballots)),
 		Answers:   true,
 	},
 	Box: {
@@ -192,8 +181,8 @@ var grants = map[string]Grant{
 	// The views provide everything that the feeds may publish. The feeds read neither the log nor encrypted texts.
 	Feeds: {
 		account:   servicesAccount,
-		Publish:   []string{"query.feed_entries", "query.list_workspaces", "fed"},
-		Subscribe: slices.Concat([]string{"changed.>", "feeds.*", inbox(Feeds)}, discovery(Feeds)),
+		Publish:   []string{query.FeedEntries.Subject, query.ListWorkspaces.Subject, announce.FeedEntries},
+		Subscribe: slices.Concat([]string{announce.AllChanges, feedcall.Service.Wildcard(), inbox(Feeds)}, discovery(Feeds)),
 		Answers:   true,
 	},
 	// The herald receives readers' requests, responds to them, authorizes their connections and closes them. It is
@@ -235,7 +224,7 @@ var grants = map[string]Grant{
 	},
 	Operator: {
 		account:   servicesAccount,
-		Publish:   slices.Concat([]string{"cmd.*", "query.*", "people.*", "$SRV.>", serverState}, readLogSubjects),
+		Publish:   slices.Concat([]string{anyCommand, query.Service.Wildcard(), peoplecall.Service.Wildcard(), "$SRV.>", serverState}, readLogSubjects),
 		Subscribe: []string{inbox(Operator)},
 	},
 }
@@ -246,7 +235,7 @@ var logExports = []struct {
 	subject, as string
 	many        bool
 }{
-	{"cmd.*", "cmd.*", false},
+	{anyCommand, anyCommand, false},
 	{"$SRV.>", "$SRV.>", true},
 	{"$JS.API.STREAM.NAMES", LogAPI + ".STREAM.NAMES", false},
 	{"$JS.API.STREAM.LIST", LogAPI + ".STREAM.LIST", false},
@@ -261,24 +250,26 @@ var logExports = []struct {
 // Services returns the names of all users of the bus, sorted.
 func Services() []string { return slices.Sorted(maps.Keys(grants)) }
 
-// serviceOf names the service that serves a subject, for the message that people read when it is unavailable.
+// handlers maps the user of each service to the methods that it handles.
+var handlers = map[string]*metadata.Service{
+	Ledger: ledgercall.Service, Views: query.Service, People: peoplecall.Service, Feeds: feedcall.Service,
+	Ballots: ballotcall.Service,
+}
+
+// serviceOf names the service that handles a subject, for the message that people read when it is unavailable.
 func serviceOf(subject string) string {
-	switch first, _, _ := strings.Cut(subject, "."); first {
-	case "cmd":
-		return Ledger
-	case "query":
-		return Views
-	case "people":
-		return People
-	case "feeds":
-		return Feeds
-	case "ballots":
-		return Ballots
-	case LogAPI:
-		return "log"
-	default:
-		return first
+	for name, service := range handlers {
+		if service.Owns(subject) {
+			return name
+		}
 	}
+
+	prefix, _, _ := strings.Cut(subject, ".")
+	if prefix == LogAPI {
+		return "log"
+	}
+
+	return prefix
 }
 
 // inboxPrefix gives each service its own inbox, so that no other service can read its responses.

@@ -2,7 +2,6 @@ package bus
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -21,22 +20,19 @@ const (
 	retryPause = 100 * time.Millisecond
 )
 
-// repeatable reports whether a service may get the same request twice. Commands have an id and are recorded once; all
-// queries, and the requests of the people service below, change nothing that a second one would change again.
+// repeatable reports whether a service may get the same request twice.
 func repeatable(subject string) bool {
-	switch kind, verb, _ := strings.Cut(subject, "."); kind {
-	case "cmd", "query":
+	service := handlers[serviceOf(subject)]
+	if service == nil {
+		return false
+	}
+	if service.Traits&metadata.Repeatable != 0 {
 		return true
-	case "ballots":
-		return verb == "do" || verb == "turnout"
-	case "people":
-		switch verb {
-		case "identify", "open", "seal", "enrol", "me", "destroy", "returns":
-			return true
-		}
 	}
 
-	return false
+	method, _ := service.Find(subject)
+
+	return method.Has(metadata.Repeatable)
 }
 
 // requestRepeatedly sends a request again until the first response arrives. In a cluster it also waits

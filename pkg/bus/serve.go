@@ -135,7 +135,7 @@ func (s *serving) startRequest(r micro.Request, h Handler) {
 
 	go func() {
 		defer s.done()
-		data, err := s.handle(callOf(r), r.Data(), h)
+		data, err := s.handle(parseMetadata(r), r.Data(), h)
 		s.answer(r, data, err)
 	}()
 }
@@ -155,15 +155,15 @@ func (s *serving) begin() bool {
 	return true
 }
 
-// call holds the metadata of a request, which its handler finds in the context.
-type call struct {
+// metadata holds the metadata of a request, which its handler finds in the context.
+type metadata struct {
 	subject, correlation string
 	wait                 time.Duration // how long the caller still waits
 	known                uint64
 }
 
-func callOf(r micro.Request) call {
-	c := call{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), wait: RequestTimeout}
+func parseMetadata(r micro.Request) metadata {
+	c := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), wait: RequestTimeout}
 	if known := r.Headers().Get(headerKnown); known != "" {
 		c.known, _ = strconv.ParseUint(known, 10, 64) // 0 if it is no number
 	}
@@ -174,15 +174,15 @@ func callOf(r micro.Request) call {
 	return c
 }
 
-// callContext is the context of a request. One value replaces several nested contexts, which every request would have
+// requestContext is the context of a request. One value replaces several nested contexts, which every request would have
 // to allocate.
-type callContext struct {
+type requestContext struct {
 	context.Context
-	call
+	metadata
 }
 
 // Value returns the values for Subject, Correlation and KnownSequence.
-func (c callContext) Value(key any) any {
+func (c requestContext) Value(key any) any {
 	switch key.(type) {
 	case subjectKey:
 		return c.subject
@@ -195,11 +195,11 @@ func (c callContext) Value(key any) any {
 	return c.Context.Value(key)
 }
 
-func (s *serving) handle(c call, request []byte, h Handler) (data []byte, err error) {
+func (s *serving) handle(c metadata, request []byte, h Handler) (data []byte, err error) {
 	within, cancel := context.WithTimeout(context.Background(), c.wait)
 	defer cancel()
 
-	ctx := callContext{within, c}
+	ctx := requestContext{within, c}
 	defer func() {
 		if p := recover(); p != nil {
 			// The panic's text may quote the request, so the log contains only its type and the stack.

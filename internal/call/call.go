@@ -1,0 +1,114 @@
+// Package call describes the requests between Tavolo's services.
+//
+// Each request is declared once, in the subpackage of the service that handles it, with its NATS subject and the types
+// of its request and response. Callers (bus.Call), handlers (bus.Handle) and the NATS grants all use that value, so a
+// misspelt name or a wrong type does not compile. This package sends nothing itself.
+package call
+
+import (
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+)
+
+// Service collects the methods whose subjects begin with the same token.
+type Service struct {
+	// Prefix is the first token of the subjects.
+	Prefix string
+	// Unreadable is the refusal code for a request that cannot be decoded.
+	Unreadable string
+	// Traits apply to every method of the service.
+	Traits Trait
+
+	methods []Description
+}
+
+// Trait is a set of properties of a method.
+type Trait uint
+
+const (
+	// Repeatable marks a method whose request may arrive twice. The bus sends it again if the response is late.
+	Repeatable Trait = 1 << iota
+	// ForGateway marks a method that the gateway may call, of a service where it may not call all.
+	ForGateway
+)
+
+// Description is a Method without its type parameters, for tables that have methods of different types.
+type Description struct {
+	Subject           string
+	Request, Response protoreflect.MessageType
+	Service           *Service
+	Traits            Trait
+}
+
+// Method is a request of type Request that a service answers with a Response.
+type Method[Request, Response proto.Message] struct{ Description }
+
+// Describe returns the method on the subject <prefix>.<name> without adding it to the service's list. It is for
+// subjects that contain an id.
+func Describe[Request, Response proto.Message](s *Service, name string, traits ...Trait) Method[Request, Response] {
+	var request Request
+	var response Response
+	description := Description{
+		Subject: s.Prefix + "." + name, Service: s, Traits: s.Traits,
+		Request: request.ProtoReflect().Type(), Response: response.ProtoReflect().Type(),
+	}
+
+	for _, trait := range traits {
+		description.Traits |= trait
+	}
+
+	return Method[Request, Response]{description}
+}
+
+// Declare adds the method on the subject <prefix>.<name> to the service. It is for package variables only, and panics
+// if the subject is taken.
+func Declare[Request, Response proto.Message](s *Service, name string, traits ...Trait) Method[Request, Response] {
+	method := Describe[Request, Response](s, name, traits...)
+	if _, taken := s.Find(method.Subject); taken {
+		panic("call: subject " + method.Subject + " is declared twice")
+	}
+
+	s.methods = append(s.methods, method.Description)
+
+	return method
+}
+
+// Wildcard returns the subject that matches every method of the service.
+func (s *Service) Wildcard() string { return s.Prefix + ".*" }
+
+// Owns reports whether subject begins with the service's prefix.
+func (s *Service) Owns(subject string) bool {
+	prefix, _, _ := strings.Cut(subject, ".")
+	return prefix == s.Prefix
+}
+
+// Methods returns the declared methods, in the order of their declaration.
+func (s *Service) Methods() []Description { return slices.Clone(s.methods) }
+
+// Find returns the declared method with the given subject.
+func (s *Service) Find(subject string) (Description, bool) {
+	i := slices.IndexFunc(s.methods, func(d Description) bool { return d.Subject == subject })
+	if i < 0 {
+		return Description{}, false
+	}
+
+	return s.methods[i], true
+}
+
+// Subjects returns the subjects of the declared methods that have a trait.
+func (s *Service) Subjects(trait Trait) []string {
+	var subjects []string
+	for _, method := range s.methods {
+		if method.Has(trait) {
+			subjects = append(subjects, method.Subject)
+		}
+	}
+
+	return subjects
+}
+
+// Has reports whether the method has a trait.
+func (d Description) Has(trait Trait) bool { return d.Traits&trait != 0 }

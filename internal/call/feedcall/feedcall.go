@@ -1,0 +1,37 @@
+// Package feedcall declares the requests to the feeds service.
+package feedcall
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Service is the feeds service.
+var Service = &call.Service{Prefix: "feeds", Unreadable: "query/unreadable"}
+
+// Subscriptions and their entries.
+var (
+	Subscribe         = declare[*feedv1.SubscribeRequest, *feedv1.Subscription]("subscribe")
+	ListSubscriptions = declare[*feedv1.SubscriptionsRequest, *feedv1.SubscriptionsResponse]("subscriptions")
+	Revoke            = declare[*feedv1.SubscriptionRequest, *feedv1.Subscription]("revoke")
+	Pull              = declare[*feedv1.PullRequest, *feedv1.PullResponse]("pull")
+	Entries           = declare[*feedv1.EntriesRequest, *feedv1.PullResponse]("entries")
+	RecordRefusal     = declare[*feedv1.RefusedRequest, *feedv1.RefusedResponse]("refused")
+)
+
+// Webhooks.
+var (
+	AddWebhook    = declare[*feedv1.WebhookRequest, *feedv1.WebhookAdded]("add_webhook")
+	TestWebhook   = declare[*feedv1.WebhookActRequest, *feedv1.WebhookTested]("test_webhook")
+	EnableWebhook = declare[*feedv1.WebhookActRequest, *feedv1.Webhook]("enable")
+	EndWebhook    = declare[*feedv1.WebhookActRequest, *feedv1.WebhookEnded]("end_webhook")
+	DeadLetters   = declare[*feedv1.WebhookActRequest, *feedv1.DeadLettersResponse]("dead_letters")
+	Replay        = declare[*feedv1.WebhookActRequest, *feedv1.ReplayResponse]("replay")
+	Keys          = declare[*feedv1.KeysRequest, *feedv1.KeysResponse]("keys")
+)
+
+func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
+	return call.Declare[Request, Response](Service, name, traits...)
+}

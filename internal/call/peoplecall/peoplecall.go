@@ -1,0 +1,120 @@
+// Package peoplecall declares the requests to the people service.
+//
+// The subjects are published names, and some are older than the words that the code uses.
+package peoplecall
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+)
+
+// Service is the people service.
+var Service = &call.Service{Prefix: "people", Unreadable: "people/request-unreadable"}
+
+// Keys of names and texts.
+var (
+	Seal         = declare[*peoplev1.SealRequest, *peoplev1.SealResponse]("seal", forGateway, repeatable)
+	Open         = declare[*peoplev1.OpenRequest, *peoplev1.OpenResponse]("open", forGateway, repeatable)
+	Enrol        = declare[*peoplev1.EnrolRequest, *peoplev1.EnrolResponse]("enrol", forGateway, repeatable)
+	Destroy      = declare[*peoplev1.DestroyRequest, *peoplev1.DestroyResponse]("destroy", repeatable)
+	StandbyState = declare[*peoplev1.StandbyRequest, *peoplev1.StandbyResponse]("standby")
+)
+
+// Accounts and devices.
+var (
+	Identify          = declare[*peoplev1.IdentifyRequest, *peoplev1.IdentifyResponse]("identify", forGateway, repeatable)
+	Me                = declare[*peoplev1.MeRequest, *peoplev1.MeResponse]("me", forGateway, repeatable)
+	Enter             = declare[*peoplev1.EnterRequest, *peoplev1.EnterResponse]("enter", forGateway)
+	JoinAsParticipant = declare[*peoplev1.BecomeRequest, *peoplev1.BecomeResponse]("become", forGateway)
+	Rename            = declare[*peoplev1.RenameRequest, *peoplev1.RenameResponse]("rename", forGateway)
+	SwitchPerson      = declare[*peoplev1.SwitchRequest, *peoplev1.SwitchResponse]("switch", forGateway)
+	SignOut           = declare[*peoplev1.SignOutRequest, *peoplev1.SignOutResponse]("sign_out", forGateway)
+	ListDevices       = declare[*peoplev1.DevicesRequest, *apiv1.ListDevicesResponse]("devices", forGateway)
+	ApproveDevice     = declare[*peoplev1.KnowRequest, *peoplev1.KnowResponse]("know", forGateway)
+	ConfirmSeat       = declare[*peoplev1.KnowSeatRequest, *peoplev1.KnowSeatResponse]("know_seat", forGateway)
+	SetMerged         = declare[*peoplev1.SetMergedRequest, *peoplev1.SetMergedResponse]("set_merged", forGateway)
+	ConfirmRecorded   = declare[*peoplev1.PaidRequest, *peoplev1.PaidResponse]("paid", forGateway)
+)
+
+// Invitations. Only the operator may create the link for the first facilitator, on the machine itself.
+var (
+	InviteFirst      = declare[*peoplev1.FirstRequest, *peoplev1.FirstResponse]("first")
+	Invite           = declare[*peoplev1.InviteRequest, *peoplev1.InviteResponse]("invite", forGateway)
+	ViewInvitation   = declare[*peoplev1.LookRequest, *peoplev1.LookResponse]("look_at_invitation", forGateway)
+	ListInvitations  = declare[*apiv1.ListInvitationsRequest, *apiv1.ListInvitationsResponse]("invitations", forGateway)
+	RevokeInvitation = declare[*apiv1.RevokeInvitationRequest, *apiv1.ListInvitationsResponse]("revoke", forGateway)
+)
+
+// Rights and the tokens of programs.
+var (
+	ListGrants     = declare[*apiv1.ListGrantsRequest, *apiv1.ListGrantsResponse]("grants", forGateway)
+	SetGrant       = declare[*peoplev1.SetGrantRequest, *apiv1.ListGrantsResponse]("set_grant", forGateway)
+	MakeAdmin      = declare[*peoplev1.BelongRequest, *peoplev1.BelongResponse]("belong", forGateway)
+	ListRights     = declare[*apiv1.ListRightsRequest, *apiv1.ListRightsResponse]("rights", forGateway)
+	WithdrawRight  = declare[*apiv1.WithdrawRightRequest, *apiv1.ListRightsResponse]("withdraw_right", forGateway)
+	RenewRight     = declare[*apiv1.RenewRightRequest, *apiv1.ListRightsResponse]("renew_right", forGateway)
+	RecordRightUse = declare[*peoplev1.RightUsedRequest, *peoplev1.RightUsedResponse]("right_used", forGateway)
+	StoreToken     = declare[*peoplev1.KeepTokenRequest, *apiv1.TokenView]("keep_token", forGateway)
+	IdentifyToken  = declare[*peoplev1.IdentifyTokenRequest, *apiv1.TokenView]("identify_token", forGateway)
+	ListTokens     = declare[*apiv1.ListTokensRequest, *apiv1.ListTokensResponse]("tokens", forGateway)
+	WithdrawToken  = declare[*apiv1.WithdrawTokenRequest, *apiv1.ListTokensResponse]("withdraw_token", forGateway)
+)
+
+// Recovery of an account.
+var (
+	SetRecoveryWords = declare[*peoplev1.KeepWayBackRequest, *peoplev1.KeepWayBackResponse]("keep_way_back", forGateway)
+	Recover          = declare[*peoplev1.ComeBackRequest, *peoplev1.ComeBackResponse]("come_back", forGateway)
+	MakeIcon         = declare[*peoplev1.MakeIconRequest, *peoplev1.MakeIconResponse]("make_icon", forGateway)
+	RequestRecovery  = declare[*peoplev1.AskBackRequest, *peoplev1.ComeBackResponse]("ask_back", forGateway)
+	ListRecoveries   = declare[*peoplev1.ReturnsRequest, *peoplev1.ReturnsResponse]("returns", repeatable)
+	ConfirmRecovery  = declare[*peoplev1.ConfirmRequest, *peoplev1.ConfirmResponse]("confirm", forGateway)
+)
+
+// Passkeys and the login of an organisation.
+var (
+	BeginPasskey  = declare[*peoplev1.AskPasskeyRequest, *apiv1.PasskeyChallenge]("ask_passkey", forGateway)
+	UsePasskey    = declare[*peoplev1.UsePasskeyRequest, *peoplev1.ComeBackResponse]("use_passkey", forGateway)
+	CheckPasskey  = declare[*peoplev1.CheckPasskeyRequest, *peoplev1.CheckPasskeyResponse]("check_passkey", forGateway)
+	ListPasskeys  = declare[*peoplev1.PasskeysRequest, *apiv1.ListPasskeysResponse]("passkeys", forGateway)
+	RemovePasskey = declare[*peoplev1.RemovePasskeyRequest, *apiv1.ListPasskeysResponse]("remove_passkey", forGateway)
+	BeginLogin    = declare[*peoplev1.AskLoginRequest, *apiv1.AskLoginResponse]("ask_login", forGateway)
+	UseLogin      = declare[*peoplev1.UseLoginRequest, *peoplev1.ComeBackResponse]("use_login", forGateway)
+	RemoveLogin   = declare[*peoplev1.RemoveLoginRequest, *peoplev1.RemoveLoginResponse]("remove_login", forGateway)
+)
+
+// Erasure of a person.
+var (
+	RequestErasure   = declare[*peoplev1.AskToForgetRequest, *peoplev1.AskToForgetResponse]("ask_to_forget", forGateway)
+	CancelErasure    = declare[*peoplev1.StayRequest, *peoplev1.StayResponse]("stay", forGateway)
+	BeginErasures    = declare[*peoplev1.LeavingRequest, *peoplev1.LeavingResponse]("leaving")
+	CompleteErasure  = declare[*peoplev1.ForgetRequest, *peoplev1.ForgetResponse]("forget")
+	ScheduleInactive = declare[*peoplev1.UnusedRequest, *peoplev1.UnusedResponse]("unused")
+)
+
+// Notices.
+var (
+	News     = declare[*peoplev1.NewsRequest, *apiv1.NewsView]("news", forGateway)
+	NewsLink = declare[*peoplev1.NewsLinkRequest, *peoplev1.NewsLinkResponse]("news_link", forGateway)
+
+	InviteOrganisations = declare[*peoplev1.InviteOrganisationsRequest, *peoplev1.InviteOrganisationsResponse](
+		"invite_organisations", forGateway)
+)
+
+// Evaluators' work, and the log of who read what.
+var (
+	Coding            = declare[*peoplev1.CodingRequest, *peoplev1.CodingResponse]("coding", forGateway)
+	ListCodings       = declare[*peoplev1.CodingsRequest, *peoplev1.CodingsResponse]("codings", forGateway)
+	Theming           = declare[*peoplev1.CodingRequest, *peoplev1.CodingResponse]("theming", forGateway)
+	RecordAccess      = declare[*peoplev1.OpenedRequest, *peoplev1.OpenedResponse]("opened", forGateway)
+	ListEvaluators    = declare[*peoplev1.EvaluatorsRequest, *peoplev1.EvaluatorsResponse]("evaluators", forGateway)
+	ListAdminAccesses = declare[*peoplev1.LookedRequest, *peoplev1.LookedResponse]("looked", forGateway)
+)
+
+func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
+	return call.Declare[Request, Response](Service, name, traits...)
+}
+
+const forGateway, repeatable = call.ForGateway, call.Repeatable

@@ -1,0 +1,80 @@
+// Package query declares the requests to the views. A query of the API has the name of its method.
+package query
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Service is the views. A query changes nothing, so every request may arrive twice.
+var Service = &call.Service{Prefix: "query", Unreadable: "query/unreadable", Traits: call.Repeatable}
+
+// Groups, meetings and decisions.
+var (
+	ListWorkspaces    = declare[*apiv1.ListWorkspacesRequest, *apiv1.ListWorkspacesResponse]("list_workspaces")
+	GetInitiative     = declare[*apiv1.GetInitiativeRequest, *apiv1.InitiativeView]("get_initiative")
+	ListWorkingGroups = declare[*apiv1.ListWorkingGroupsRequest, *apiv1.ListWorkingGroupsResponse]("list_working_groups")
+	GetTutoring       = declare[*apiv1.GetTutoringRequest, *apiv1.GetTutoringResponse]("get_tutoring")
+	GetSession        = declare[*apiv1.GetSessionRequest, *apiv1.SessionView]("get_session")
+	ListContributions = declare[*apiv1.ListContributionsRequest, *apiv1.ListContributionsResponse]("list_contributions")
+	GetDecision       = declare[*apiv1.GetDecisionRequest, *apiv1.DecisionView]("get_decision")
+	GetOwnBallots     = declare[*apiv1.GetOwnBallotsRequest, *apiv1.GetOwnBallotsResponse]("get_own_ballots")
+	GetBallotPapers   = declare[*apiv1.GetBallotPapersRequest, *apiv1.GetBallotPapersResponse]("get_ballot_papers")
+	Power             = declare[*apiv1.PowerRequest, *apiv1.PowerResponse]("power")
+	ExportMinutes     = declare[*apiv1.ExportMinutesRequest, *apiv1.ExportMinutesResponse]("export_minutes")
+	LedSessions       = declare[*apiv1.LeadsRequest, *apiv1.LeadsResponse]("leads")
+	Document          = declare[*apiv1.DocumentRequest, *apiv1.DocumentResponse]("document")
+	Dates             = declare[*apiv1.DatesRequest, *apiv1.DatesResponse]("dates")
+	Lot               = declare[*apiv1.LotRequest, *apiv1.LotResponse]("lot")
+)
+
+// Roles and figures.
+var (
+	ListRoles      = declare[*apiv1.ListRolesRequest, *apiv1.ListRolesResponse]("list_roles")
+	SummariseRoles = declare[*apiv1.SummariseRolesRequest, *apiv1.SummariseRolesResponse]("summarise_roles")
+	Why            = declare[*apiv1.WhyRequest, *apiv1.WhyResponse]("why")
+	ListRoleLedger = declare[*apiv1.ListRoleLedgerRequest, *apiv1.ListRoleLedgerResponse]("list_role_ledger")
+	GetTable3      = declare[*apiv1.GetTable3Request, *apiv1.GetTable3Response]("get_table3")
+	ListFindings   = declare[*apiv1.ListFindingsRequest, *apiv1.ListFindingsResponse]("list_findings")
+	GetFigures     = declare[*apiv1.GetFiguresRequest, *apiv1.GetFiguresResponse]("get_figures")
+	ListTrends     = declare[*apiv1.ListTrendsRequest, *apiv1.ListTrendsResponse]("list_trends")
+	ListShares     = declare[*apiv1.ListSharesRequest, *apiv1.ListSharesResponse]("list_shares")
+	CompareShares  = declare[*apiv1.CompareSharesRequest, *apiv1.CompareSharesResponse]("compare_shares")
+	CompareRoles   = declare[*apiv1.CompareRolesRequest, *apiv1.CompareRolesResponse]("compare_roles")
+	ListEvents     = declare[*apiv1.ListEventsRequest, *apiv1.ListEventsResponse]("list_events")
+	ListRevisions  = declare[*apiv1.ListRevisionsRequest, *apiv1.ListRevisionsResponse]("list_revisions")
+	GetSignals     = declare[*apiv1.GetSignalsRequest, *apiv1.GetSignalsResponse]("get_signals")
+)
+
+// Questionnaires and joint documents.
+var (
+	ListQuestionnaires  = declare[*apiv1.ListQuestionnairesRequest, *apiv1.ListQuestionnairesResponse]("list_questionnaires")
+	QuestionnaireRows   = declare[*apiv1.ListQuestionnairesRequest, *apiv1.QuestionnaireRows]("questionnaire_rows")
+	AwaitedAnswers      = declare[*apiv1.AwaitedAnswersRequest, *apiv1.AwaitedAnswersResponse]("awaited_answers")
+	OwnAnswers          = declare[*apiv1.OwnAnswersRequest, *apiv1.OwnAnswersResponse]("own_answers")
+	GetMeetingInfluence = declare[*apiv1.GetMeetingInfluenceRequest, *apiv1.MeetingInfluence]("get_meeting_influence")
+	ListInfluence       = declare[*apiv1.ListInfluenceRequest, *apiv1.ListInfluenceResponse]("list_influence")
+	ListJointDocuments  = declare[*apiv1.ListJointDocumentsRequest, *apiv1.ListJointDocumentsResponse]("list_joint_documents")
+)
+
+// Personal data and their retention.
+var (
+	PersonalRecord = declare[*apiv1.OfOneRequest, *apiv1.OfOneResponse]("of_one")
+	PersonalTexts  = declare[*apiv1.WordsOfRequest, *apiv1.WordsOfResponse]("words_of")
+	GetRetention   = declare[*apiv1.GetRetentionRequest, *apiv1.RetentionView]("get_retention")
+	Overdue        = declare[*apiv1.OverdueRequest, *apiv1.OverdueResponse]("overdue")
+)
+
+// Feeds, and how far the views have read the log.
+var (
+	FeedEntries = declare[*feedv1.FeedEntriesRequest, *feedv1.FeedEntriesResponse]("feed_entries")
+	Recorded    = declare[*apiv1.RecordedRequest, *apiv1.RecordedResponse]("recorded")
+	Progress    = declare[*apiv1.StandingRequest, *apiv1.StandingResponse]("standing")
+)
+
+func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
+	return call.Declare[Request, Response](Service, name, traits...)
+}
