@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/call"
 	"tavolo/internal/call/announce"
 	"tavolo/internal/call/ballotcall"
 	"tavolo/internal/call/feedcall"
@@ -108,7 +109,7 @@ var grants = map[string]Grant{
 		account: servicesAccount,
 		Publish: slices.Concat(
 			[]string{anyCommand, query.Service.Wildcard(), feedcall.Service.Wildcard()},
-			peoplecall.Service.Subjects(metadata.ForGateway), ballotcall.Service.Subjects(metadata.ForGateway),
+			peoplecall.Service.Subjects(call.ForGateway), ballotcall.Service.Subjects(call.ForGateway),
 		),
 		Subscribe: []string{announce.AllChanges, announce.AnyAccessChange, announce.FeedEntries, inbox(Gateway)},
 	},
@@ -251,7 +252,7 @@ var logExports = []struct {
 func Services() []string { return slices.Sorted(maps.Keys(grants)) }
 
 // handlers maps the user of each service to the methods that it handles.
-var handlers = map[string]*metadata.Service{
+var handlers = map[string]*call.Service{
 	Ledger: ledgercall.Service, Views: query.Service, People: peoplecall.Service, Feeds: feedcall.Service,
 	Ballots: ballotcall.Service,
 }

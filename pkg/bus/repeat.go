@@ -6,6 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/call"
 	"tavolo/pkg/decider"
 )
 
@@ -26,13 +27,13 @@ func repeatable(subject string) bool {
 	if service == nil {
 		return false
 	}
-	if service.Traits&metadata.Repeatable != 0 {
+	if service.Traits&call.Repeatable != 0 {
 		return true
 	}
 
 	method, _ := service.Find(subject)
 
-	return method.Has(metadata.Repeatable)
+	return method.Has(call.Repeatable)
 }
 
 // requestRepeatedly sends a request again until the first response arrives. In a cluster it also waits
