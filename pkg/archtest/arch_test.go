@@ -148,6 +148,7 @@ var libraryUsers = []struct {
 	},
 	{"github.com/minio/highwayhash", []string{"tavolo/pkg/natsfiles"}, "the checksum that the server keeps of a stream"},
 	{"golang.org/x/mod/sumdb", []string{"tavolo/pkg/history"}, "trees and signatures that others can check"},
+	{"github.com/google/renameio", []string{"tavolo/internal/atomicfile"}, "one way to write a file atomically"},
 	{"rsc.io/qr", []string{"tavolo/services/gateway/rpc"}, "links as pictures"},
 	{
 		"connectrpc.com/connect",

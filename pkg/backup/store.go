@@ -23,6 +23,7 @@ import (
 	"syscall"
 	"time"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/erase"
 )
@@ -203,15 +204,7 @@ func (s *Store) keep(f File, temporary string) error {
 	}
 
 	s.Written += f.Size
-	return errors.Join(syncFolder(folder), syncFolder(filepath.Dir(folder)))
-}
-
-func syncFolder(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
+	return atomicfile.SyncDir(folder, filepath.Dir(folder))
 }
 
 // Finish writes the list of a backup, which completes it. It refuses a second backup within the same second
@@ -228,23 +221,7 @@ func (s *Store) Finish(l List) error {
 		return decider.Refuse("backup/in-use", "folder", s.dir)
 	}
 
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return fmt.Errorf("backup: %w", err)
-	}
-
-	_, err = f.Write(data)
-	if err == nil {
-		err = f.Sync()
-	}
-
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	if err == nil {
-		err = syncFolder(s.dir)
-	}
-	if err != nil {
+	if err := atomicfile.Write(path, data); err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
 

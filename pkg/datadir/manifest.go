@@ -6,10 +6,11 @@ import (
 	"log/slog"
 	"maps"
 	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"time"
+
+	"tavolo/internal/atomicfile"
 )
 
 // The manifest records what a data folder contains, so that a later start notices what is missing. It lies beside the
@@ -78,31 +79,10 @@ func ReadManifest(path string) *Manifest {
 
 // Write replaces the file atomically.
 func (m Manifest) Write(path string) error {
-	f, err := os.CreateTemp(filepath.Dir(path), ".manifest-")
-	if err != nil {
-		return err
-	}
-
-	m.FileIdentity = identity(f.Name())
-	data, err := json.Marshal(m)
-	if err == nil {
-		_, err = f.Write(data)
-	}
-
-	if err == nil {
-		err = f.Sync()
-	}
-	if closed := f.Close(); err == nil {
-		err = closed
-	}
-	if err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(f.Name()) // a partial file is of no use
-	}
-
-	return err
+	return atomicfile.WriteFunc(path, func(file *os.File) error {
+		m.FileIdentity = identity(file.Name())
+		return json.NewEncoder(file).Encode(m)
+	})
 }
 
 // LastSequences returns the sequence of the last commit of every workspace. Nil: the checkpoints record it.

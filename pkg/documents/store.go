@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 )
@@ -44,7 +45,7 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 	}
 
 	for dir := filepath.Dir(path); ; dir = filepath.Dir(dir) { // the folders may be new and need a sync, too
-		if err := syncDir(dir); err != nil {
+		if err := atomicfile.SyncDir(dir); err != nil {
 			return "", "", err
 		}
 		if dir == filepath.Clean(s.dir) || len(dir) <= len(filepath.Clean(s.dir)) {
@@ -113,12 +114,4 @@ func remove(path string) error {
 		return err
 	}
 	return nil
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"tavolo/internal/atomicfile"
 )
 
 // lastFile contains the public key and the last checkpoint of every workspace as plain text, separated by empty
@@ -82,28 +84,5 @@ func (l *Last) Write(dir string) error {
 // WriteWhole creates or replaces a file, readable by its owner only. When it returns, the complete file is on the
 // disk; a crash before that leaves the old file unchanged.
 func WriteWhole(path, text string) error {
-	dir := filepath.Dir(path)
-	f, err := os.CreateTemp(dir, ".new-")
-	if err != nil {
-		return err
-	}
-
-	_, err = f.WriteString(text)
-	if err == nil {
-		err = f.Sync()
-	}
-
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-
-	return errors.Join(d.Sync(), d.Close())
+	return atomicfile.Write(path, []byte(text))
 }

@@ -27,6 +27,7 @@ import (
 
 	"github.com/mattn/go-sqlite3"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 )
 
@@ -132,7 +133,8 @@ func Open(path string, opt Options) (*DB, error) {
 	}
 
 	if opt.Durable {
-		if err := syncFolders(path); err != nil {
+		folder := filepath.Dir(path) // it may be new too
+		if err := atomicfile.SyncDir(folder, filepath.Dir(folder)); err != nil {
 			db.Close()
 			return nil, fmt.Errorf("sqlite: %w", err)
 		}
@@ -443,22 +445,6 @@ func prepareFile(path string, opt Options) error {
 		}
 		if info.Mode().Perm()&0o077 != 0 {
 			return decider.Refuse("sqlite/open-to-others", "file", filepath.Base(name))
-		}
-	}
-
-	return nil
-}
-
-// syncFolders syncs the folders, so that the names of the new files survive a power cut.
-func syncFolders(path string) error {
-	folder := filepath.Dir(path)
-	for _, name := range []string{folder, filepath.Dir(folder)} {
-		d, err := os.Open(name)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(d.Sync(), d.Close()); err != nil {
-			return err
 		}
 	}
 

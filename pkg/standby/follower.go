@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/erase"
 	"tavolo/pkg/sqlite"
 )
@@ -299,7 +300,7 @@ func (r *receiver) swap() error {
 		if err := os.Rename(path+newEnd, path); err != nil {
 			return err
 		}
-		if err := syncFolder(path); err != nil {
+		if err := atomicfile.SyncDir(filepath.Dir(path)); err != nil {
 			return err
 		}
 	}
@@ -336,7 +337,7 @@ func (r *receiver) appendLog(path string, at int64, part []byte) error {
 		}
 
 		r.logs[path] = f
-		if err := syncFolder(path); err != nil {
+		if err := atomicfile.SyncDir(filepath.Dir(path)); err != nil {
 			return err
 		}
 	}
@@ -398,13 +399,5 @@ func writeFile(path string, data []byte, modified int64) error {
 		return err
 	}
 
-	return syncFolder(path)
-}
-
-func syncFolder(path string) error {
-	d, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return atomicfile.SyncDir(filepath.Dir(path))
 }

@@ -11,12 +11,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
@@ -38,9 +38,6 @@ import (
 //
 // A device that answers with the link has a random id, which the server stores nowhere. Its file has a hash of this id as
 // its name, so the device finds its answers again after a restore.
-
-// unfinishedFile is the prefix of a file that is being written.
-const unfinishedFile = ".new-"
 
 type answerFiles struct {
 	dir string
@@ -108,30 +105,10 @@ func (a *answerFiles) write(folder, path string, content []byte) error {
 		return err
 	}
 
-	f, err := os.CreateTemp(folder, unfinishedFile)
-	if err != nil {
-		return err
-	}
-
-	_, err = f.Write(content)
-	err = errors.Join(err, os.Chtimes(f.Name(), time.Unix(0, 0), time.Unix(0, 0)))
-	if err == nil {
-		err = f.Sync()
-	}
-
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-
-	d, err := os.Open(folder)
-	if err != nil {
-		return err
-	}
-
-	return errors.Join(d.Sync(), d.Close())
+	return atomicfile.WriteFunc(path, func(file *os.File) error {
+		_, err := file.Write(content)
+		return errors.Join(err, os.Chtimes(file.Name(), time.Unix(0, 0), time.Unix(0, 0)))
+	})
 }
 
 // earlier returns the names of the files that do not belong to the given ones: those from before a restore.
@@ -142,7 +119,7 @@ func (a *answerFiles) earlier(ws, id string, current map[string]bool) (names []s
 	}
 
 	for _, e := range entries {
-		if !strings.HasPrefix(e.Name(), unfinishedFile) && !current[e.Name()] {
+		if !atomicfile.IsTemporary(e.Name()) && !current[e.Name()] {
 			names = append(names, e.Name())
 		}
 	}

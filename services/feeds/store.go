@@ -20,6 +20,7 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
@@ -135,7 +136,7 @@ func openKey(path string, made bool) (key vault.Key, err error) {
 		return key, decider.Refuse("feeds/key-missing", "file", keyFile)
 	case errors.Is(err, fs.ErrNotExist):
 		key = vault.NewKey()
-		return key, writeKey(path, hex.EncodeToString(key[:]))
+		return key, atomicfile.Write(path, []byte(hex.EncodeToString(key[:])+"\n"))
 	case err != nil:
 		return key, err
 	case info.Mode().Perm()&0o077 != 0:
@@ -153,29 +154,6 @@ func openKey(path string, made bool) (key vault.Key, err error) {
 	}
 
 	return vault.Key(raw), nil
-}
-
-// writeKey writes the key to disk atomically, before anything is encrypted with it.
-func writeKey(path, line string) error {
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-
-	_, err = f.WriteString(line + "\n")
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(path+".new", path); err != nil {
-		return err
-	}
-
-	d, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-
-	return errors.Join(d.Sync(), d.Close())
 }
 
 // seal encrypts a text of one row. An empty text stays empty.

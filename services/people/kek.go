@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 )
@@ -30,42 +31,13 @@ func KEK(dir string) (*vault.KEK, error) { return readKEK(dir) }
 // the file; the zero time means now.
 func makeKEK(dir string, epoch uint32, created time.Time) error {
 	path := filepath.Join(dir, kekFile)
-	secret := vault.NewKey()
-	if err := writeSynced(path+".new", fmt.Sprintf("tavolo-kek %d %s\n", epoch, hex.EncodeToString(secret[:]))); err != nil {
-		return err
-	}
-	if err := os.Chtimes(path+".new", created, created); err != nil {
-		return err
-	}
-	if err := os.Rename(path+".new", path); err != nil {
-		return err
-	}
+	_ = os.Remove(path + ".new") // an earlier version may have crashed here, before it used that KEK
 
-	return syncFolder(dir)
-}
-
-func syncFolder(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
-}
-
-// writeSynced writes a new file that only its owner can read.
-// It replaces a file left by a crash, whose KEK was never used.
-func writeSynced(path, line string) error {
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-
-	_, err = f.WriteString(line)
-	return errors.Join(err, f.Sync(), f.Close())
+	return atomicfile.WriteFunc(path, func(file *os.File) error {
+		secret := vault.NewKey()
+		_, err := fmt.Fprintf(file, "tavolo-kek %d %x\n", epoch, secret[:])
+		return errors.Join(err, os.Chtimes(file.Name(), created, created))
+	})
 }
 
 // readKEK reads the KEK and the earlier ones. Refusals: people/kek-missing; people/key-file-open if other users can read

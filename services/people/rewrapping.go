@@ -20,6 +20,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/erase"
 	"tavolo/pkg/sqlite"
@@ -128,7 +129,7 @@ func (k *keyStore) replaceKEK(now time.Time) error {
 	}
 
 	// A second name instead of a copy: otherwise the blocks of the first file would keep the secret.
-	if err := errors.Join(os.Link(path, retired), syncFolder(k.dir), k.copied(retired)); err != nil {
+	if err := errors.Join(os.Link(path, retired), atomicfile.SyncDir(k.dir), k.copied(retired)); err != nil {
 		return err
 	}
 
@@ -165,7 +166,7 @@ func (k *keyStore) destroyFile(path string) error {
 	if err := erase.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return errors.Join(syncFolder(k.dir), k.copied(path))
+	return errors.Join(atomicfile.SyncDir(k.dir), k.copied(path))
 }
 
 func (k *keyStore) destroyExpiredKEKs(now time.Time) error {

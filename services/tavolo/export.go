@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/export"
 	"tavolo/pkg/releases"
 )
@@ -55,17 +55,8 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal) (err error) {
 		name = map[string]string{"sav": "tavolo-" + c.Table + ".sav", "csv": "tavolo-" + c.Table + ".csv", "csv-it": "tavolo-" + c.Table + ".csv", "xlsx": "tavolo.xlsx", "zip": "tavolo-data.zip", "popolo": "tavolo-votes.json"}[c.Format]
 	}
 
-	// Write to a temporary file and rename it, so that a reader never finds a partial export.
-	f, err := os.CreateTemp(filepath.Dir(name), ".tavolo-export-")
+	err = atomicfile.WriteFunc(name, func(file *os.File) error { return c.write(file, e, votes) })
 	if err != nil {
-		return err
-	}
-	defer func() { _ = os.Remove(f.Name()) }()
-
-	if err = errors.Join(c.write(f, e, votes), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), name); err != nil {
 		return err
 	}
 

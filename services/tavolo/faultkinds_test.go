@@ -299,9 +299,9 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 
 	var all sync.WaitGroup
 	for store, told := range map[string]string{
-		"/LOG/streams/": "parole", "/keys.db": "parole", "/kek": "parole", "/keys/.new-": "parole", "/accounts.db": " is in",
+		"/LOG/streams/": "parole", "/keys.db": "parole", "/.kek": "parole", "/keys/.signing": "parole", "/accounts.db": " is in",
 		"/BOX/streams/": "secret ballot", "/votes.db": "secret ballot", "/checkpoints/": "parole",
-		"/." + datadir.OperatorTokenFile + "-": "token",
+		"/." + datadir.OperatorTokenFile: "token",
 	} {
 		all.Go(func() {
 			c := faults.Cut{At: life.after(told), Lies: func(path string) bool { return strings.Contains("/"+path, store) }}

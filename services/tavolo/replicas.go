@@ -2,13 +2,12 @@ package main
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"strconv"
 
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/bus"
 )
 
@@ -46,11 +45,7 @@ func (c *natsConfigCmd) raiseReplicas(ctx context.Context, t *terminal, secretsF
 		return err
 	}
 
-	next := filepath.Join(filepath.Dir(secretsFile), ".secrets.yaml.new")
-	if err := os.WriteFile(next, text, 0o600); err != nil {
-		return err
-	}
-	if err := os.Rename(next, secretsFile); err != nil {
+	if err := atomicfile.Write(secretsFile, text); err != nil {
 		return err
 	}
 

@@ -5,7 +5,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"net"
 	"net/url"
@@ -13,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/datadir"
 	"tavolo/services/gateway/rpc"
 )
@@ -35,26 +35,12 @@ func readOrCreateToken(dir, name string) (string, error) {
 // createToken writes a new token unless another process was faster. The file appears whole: after a crash it is
 // complete or missing.
 func createToken(path string) error {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-
 	token := rpc.NewToken()
 	for strings.HasPrefix(token, "-") { // the command line would read it as a flag
 		token = rpc.NewToken()
 	}
 
-	_, err = fmt.Fprintln(f, token)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err = os.Link(f.Name(), path); err == nil || errors.Is(err, fs.ErrExist) {
-		return nil
-	}
-
-	return os.Rename(f.Name(), path) // some file systems have no links
+	return atomicfile.WriteIfMissing(path, []byte(token+"\n"))
 }
 
 // readToken refuses a file that others may read. It also refuses an empty one, because every client would be the
