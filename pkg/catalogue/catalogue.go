@@ -1,227 +1,132 @@
-// Package catalogue contains the texts that people read for every stable code: the sentence of each refusal, the
-// reason for each role, the name of each method, standing or choice. They are in Italian, English, and easy
-// Italian for people who have difficulty reading.
+// Package catalogue contains the texts that people read, in Italian, English, and easy Italian for people who have
+// difficulty reading. The files are <language>/<area>.json:
 //
-//	it.json           the Italian texts, complete, with impersonal verb forms ("Indicare la persona")
-//	en.json           the same in English, complete
-//	it-x-facile.json  easy Italian, with informal "tu"; the Italian text applies where it has none
+//	it/           complete; refusals use impersonal verb forms ("Indicare la persona")
+//	en/           complete
+//	it-x-facile/  informal "tu"; the Italian text applies where it has none
 //
-// The files use the format of go-i18n v2, which translation tools support: code -> text, or code -> {one, other}
+// The areas <book>.json and <book>-<subject>.json form a Book. The functions of this package read the book "codes",
+// which has a text for every stable code: the sentence of each refusal, the reason for each role, the name of each
+// method, standing or choice. The other books are package variables, except "web", which only the client's build
+// reads (services/gateway/web/words.mjs). A text of that book can be "@:<key>", which stands for the text of that key.
+//
+// The files use the format of go-i18n v2, which translation tools support: key -> text, or key -> {one, other}
 // if a count changes the words. {{.name}} stands for an argument. In a text with {one, other}, the first argument
-// in other is the count. The web client reads the same files. Codes are sorted, so that two languages can be
-// compared side by side.
+// in other is the count. Keys are sorted, so that two languages can be compared side by side.
 //
 // The sentence of a refusal says what happened and what to do next. It contains neither blame nor technical terms.
 // The members of a group are called participants (partecipanti). Tests enforce these rules, including one sentence
 // per code, one code per sentence, and the readability of the Italian texts (Gulpease).
-//
-// Refusals are defined where they are decided; package minutes has the sentences about minutes files.
 package catalogue
 
 import (
-	"bytes"
-	"cmp"
 	"embed"
-	"encoding/json"
-	"fmt"
-	"io/fs"
-	"maps"
-	"regexp"
 	"slices"
-	"strings"
-	"sync"
-
-	"tavolo/pkg/typed"
 )
 
-// The languages, as in the file names and in HTML lang attributes.
+// The languages, as in the folder names and in HTML lang attributes.
 const (
 	Italian     = "it"
 	English     = "en"
 	EasyItalian = "it-x-facile"
 )
 
-// missingArgument replaces a missing argument in a sentence.
-const missingArgument = "…"
-
-// missingCode is the code of the sentence that is shown for a code without a text.
-const missingCode = "catalogue/missing"
-
-// text is an entry of a file.
-type text struct {
-	// one is the text for a count of exactly 1, empty if the words do not depend on a count.
-	one string
-	// other is the text for all other cases.
-	other string
-	// count names the argument that selects between them.
-	count string
-}
-
-// languageTexts holds the texts of one language.
-type languageTexts struct {
-	own   []string // sorted codes with a text in the language itself
-	texts map[string]text
-	json  func() []byte
-}
-
-// languages holds the languages by name. Each is loaded on first use, because a command needs only one.
-type languages map[string]func() *languageTexts
-
-//go:embed it.json en.json it-x-facile.json
+// The pattern leaves out web-*.json, which the program already contains as part of the built client.
+//
+//go:embed */[^w]*.json
 var files embed.FS
 
-var common = loadAll(files)
+var (
+	// Pages has the texts of the pages that need no JavaScript.
+	Pages = embeddedBook("page")
+	// Notices has the texts of e-mails and browser notifications.
+	Notices = embeddedBook("notice")
+	// Feeds has the texts of feed entries.
+	Feeds = embeddedBook("feed")
+	// Rules has the sentences that describe the rule of a decision.
+	Rules = embeddedBook("rule")
+	// Minutes has the sentences about problems in minutes files.
+	Minutes = embeddedBook("minutes")
+	// Exports has the labels of exported tables, columns and values.
+	Exports = embeddedBook("export")
+	// CommandLine has the messages and the help of the program tavolo.
+	CommandLine = embeddedBook("cli")
 
-func loadAll(files fs.FS) languages {
-	reading := func(names ...string) func() *languageTexts {
-		return sync.OnceValue(func() *languageTexts { return read(files, names...) })
-	}
-
-	return languages{
-		Italian:     reading(Italian),
-		English:     reading(English),
-		EasyItalian: reading(Italian, EasyItalian), // texts of later files replace those of earlier ones
-	}
-}
-
-// Book contains the texts of one part of the program, in three files with the same names and format as here.
-type Book struct{ tongues languages }
-
-// Open returns the Book with the given files, which are loaded on first use. They are embedded in the program, so
-// an unreadable file is a build error and causes a panic.
-func Open(files fs.FS) Book { return Book{loadAll(files)} }
-
-// Has reports whether the book or the catalogue has a text for a code.
-func (b Book) Has(code string) bool {
-	_, own := b.tongues[Italian]().texts[code]
-	_, here := common[Italian]().texts[code]
-	return own || here
-}
-
-// Sentence works like the function Sentence, but prefers the texts of the book.
-func (b Book) Sentence(code, lang string, args map[string]string) string {
-	if t := b.tongues.find(lang); t.texts[code] != (text{}) {
-		return t.sentence(code, args)
-	}
-	return Sentence(code, lang, args)
-}
+	codeBook = embeddedBook("codes")
+)
 
 // Languages returns the languages. The first two are complete, the last one falls back to the first.
 func Languages() []string { return []string{Italian, English, EasyItalian} }
 
 // Codes returns the sorted codes that have a text in the language itself, without fallbacks. For an unknown
 // language it uses English.
-func Codes(lang string) []string { return slices.Clone(findLanguage(lang).own) }
+func Codes(lang string) []string { return codeBook.Codes(lang) }
 
-// JSON returns all texts of a language, including fallbacks, as one object with sorted keys. This is everything
-// that a client needs, and the bytes are always the same. For an unknown language it uses English.
-func JSON(lang string) []byte { return bytes.Clone(findLanguage(lang).json()) }
+// JSON returns the texts of all codes in a language, including fallbacks, as one object with sorted keys. The bytes
+// are always the same. For an unknown language it uses English.
+func JSON(lang string) []byte { return codeBook.translation(lang).json() }
 
 // Sentence returns the text of a code in a language. A regional variant (it-IT) uses its base language, an unknown
 // language English. For a code without a text it returns a sentence that says so and contains the code. Missing
 // arguments appear as an ellipsis. Arguments are inserted without escaping, so callers that write HTML must escape
 // the result. Right-to-left arguments are isolated (typed.Own).
 func Sentence(code, lang string, args map[string]string) string {
-	return findLanguage(lang).sentence(code, args)
+	return codeBook.Sentence(code, lang, args)
 }
 
-func (t *languageTexts) sentence(code string, args map[string]string) string {
-	x, known := t.texts[code]
-	if !known {
-		x, args = t.texts[missingCode], map[string]string{"code": code}
-	}
+// missingCode is the code of the sentence that is shown for a code without a text.
+const missingCode = "catalogue/missing"
 
-	words := x.other
-	if x.one != "" && args[x.count] == "1" {
-		words = x.one
-	}
-
-	return argument.ReplaceAllStringFunc(words, func(place string) string {
-		return cmp.Or(typed.Own(args[argument.FindStringSubmatch(place)[1]]), missingArgument)
-	})
+// Book contains the texts of one part of the program. Each language is loaded on first use, because a command needs
+// only one.
+type Book struct {
+	translations map[string]func() *translation
 }
 
-// findLanguage returns the texts of a language.
-func findLanguage(lang string) *languageTexts { return common.find(lang) }
-
-func (t languages) find(lang string) *languageTexts {
-	lang = strings.ToLower(lang)
-	main, _, _ := strings.Cut(lang, "-")
-	for _, name := range []string{lang, main} {
-		if read, known := t[name]; known {
-			return read()
-		}
-	}
-
-	return t[English]()
+// Has reports whether the book or the catalogue has a text for a code.
+func (b Book) Has(code string) bool {
+	_, found := b.find(code, Italian)
+	return found
 }
 
-// argument matches a placeholder for an argument.
-var argument = regexp.MustCompile(`\{\{\.([a-z_]+)\}\}`)
+// Codes returns the book's own sorted codes in a language, without fallbacks.
+func (b Book) Codes(lang string) []string { return slices.Clone(b.translation(lang).codes()) }
 
-// read loads the texts of a language from files; later files replace texts of earlier ones. The files are embedded
-// and tested, so an unreadable one is a build error.
-func read(files fs.FS, names ...string) *languageTexts {
-	t := &languageTexts{texts: map[string]text{}}
-	var all [][]byte
-	for _, name := range names {
-		data, err := fs.ReadFile(files, name+".json")
-		must(err)
-		texts := map[string]text{}
-		must(json.Unmarshal(data, &texts))
-		all = append(all, data)
-		maps.Copy(t.texts, texts)
-		t.own = slices.Sorted(maps.Keys(texts))
+// Sentence works like the function Sentence, but prefers the texts of the book.
+func (b Book) Sentence(code, lang string, args map[string]string) string {
+	text, found := b.find(code, lang)
+	if !found {
+		return Sentence(missingCode, lang, map[string]string{"code": code})
 	}
 
-	t.json = sync.OnceValue(func() []byte { return mergeJSON(all) })
-	return t
+	return text.fill(args)
 }
 
-// mergeJSON merges JSON objects; later ones replace entries of earlier ones.
-func mergeJSON(files [][]byte) []byte {
-	all := map[string]json.RawMessage{}
-	for _, data := range files {
-		must(json.Unmarshal(data, &all))
+// Say is Sentence with the arguments as pairs of name and value.
+func (b Book) Say(lang, code string, pairs ...string) string {
+	args := make(map[string]string, len(pairs)/2)
+	for i := 0; i+1 < len(pairs); i += 2 {
+		args[pairs[i]] = pairs[i+1]
 	}
 
-	var out bytes.Buffer
-	e := json.NewEncoder(&out)
-	e.SetEscapeHTML(false)
-	must(e.Encode(all))
-
-	return out.Bytes()
+	return b.Sentence(code, lang, args)
 }
 
-// UnmarshalJSON decodes a text or {one, other}. It refuses other plural forms, since Italian and English need only
-// these for whole numbers below a million.
-func (x *text) UnmarshalJSON(data []byte) error {
-	if json.Unmarshal(data, &x.other) == nil {
-		return nil
+// Template returns a text as it is written, for callers that insert the arguments themselves. For a code without a
+// text it returns the same as Sentence.
+func (b Book) Template(lang, code string) string {
+	if text, found := b.find(code, lang); found {
+		return text.other
 	}
 
-	var forms struct{ One, Other *string }
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-
-	if err := d.Decode(&forms); err != nil {
-		return err
-	}
-	if forms.One == nil || forms.Other == nil {
-		return fmt.Errorf("a text is a string or {one, other}: %s", data)
-	}
-
-	counted := argument.FindStringSubmatch(*forms.Other)
-	if counted == nil {
-		return fmt.Errorf("a text with a form for one names no count: %s", data)
-	}
-
-	x.one, x.other, x.count = *forms.One, *forms.Other, counted[1]
-	return nil
+	return b.Sentence(code, lang, nil)
 }
 
-func must(err error) {
-	if err != nil {
-		panic("catalogue: " + err.Error())
+// find looks for a text in the book, and then among the texts of the codes.
+func (b Book) find(code, lang string) (text, bool) {
+	if text, found := b.translation(lang).find(code); found {
+		return text, true
 	}
+
+	return codeBook.translation(lang).find(code)
 }

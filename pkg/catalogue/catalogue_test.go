@@ -3,11 +3,15 @@ package catalogue_test
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"tavolo/pkg/catalogue"
 )
@@ -30,20 +34,43 @@ func (e entry) forms() []string {
 	return []string{e.One, e.Other}
 }
 
-// texts returns the texts of a language itself, without fallbacks.
-func texts(t *testing.T, lang string) map[string]entry {
+// books lists the books that Go reads.
+var books = map[string]catalogue.Book{
+	"page": catalogue.Pages, "notice": catalogue.Notices, "feed": catalogue.Feeds, "rule": catalogue.Rules,
+	"minutes": catalogue.Minutes, "export": catalogue.Exports, "cli": catalogue.CommandLine,
+}
+
+// bookFiles returns the content of a book's files in a language, by path.
+func bookFiles(t *testing.T, book, lang string) map[string][]byte {
 	t.Helper()
-	data, err := os.ReadFile(lang + ".json")
+
+	paths, err := filepath.Glob(lang + "/" + book + "*.json")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	own := map[string]entry{}
-	if err := json.Unmarshal(data, &own); err != nil {
-		t.Fatalf("%s.json: %v", lang, err)
+	contents := map[string][]byte{}
+	for _, path := range paths {
+		if contents[path], err = os.ReadFile(path); err != nil {
+			t.Fatal(err)
+		}
 	}
 
-	return own
+	return contents
+}
+
+// readBook returns the texts of a book in a language itself, without fallbacks.
+func readBook(t *testing.T, book, lang string) map[string]entry {
+	t.Helper()
+
+	texts := map[string]entry{}
+	for path, data := range bookFiles(t, book, lang) {
+		if err := json.Unmarshal(data, &texts); err != nil {
+			t.Fatalf("decode %s: %v", path, err)
+		}
+	}
+
+	return texts
 }
 
 var argument = regexp.MustCompile(`\{\{\.([a-z_]+)\}\}`)
@@ -179,14 +206,35 @@ func TestJSON_IsCompleteInEachLanguage(t *testing.T) {
 
 func TestItalianAndEnglishHaveTheSameCodes(t *testing.T) {
 	t.Parallel()
-	it, en, easy := catalogue.Codes("it"), catalogue.Codes("en"), catalogue.Codes("it-x-facile")
-	if !slices.Equal(it, en) {
-		t.Errorf("not in both: %v", slices.DeleteFunc(append(slices.Clone(it), en...), func(c string) bool { return slices.Contains(it, c) && slices.Contains(en, c) }))
+
+	codesByBook := map[string]func(lang string) []string{"codes": catalogue.Codes}
+	for name, book := range books {
+		codesByBook[name] = book.Codes
 	}
 
-	for _, code := range easy {
-		if !slices.Contains(it, code) {
-			t.Errorf("%s is in easy Italian and not in Italian", code)
+	for name, codes := range codesByBook {
+		italian := codes("it")
+		if diff := cmp.Diff(italian, codes("en")); diff != "" {
+			t.Errorf("codes of book %s (-Italian +English):\n%s", name, diff)
+		}
+
+		for _, code := range codes("it-x-facile") {
+			if !slices.Contains(italian, code) {
+				t.Errorf("%s is in easy Italian and not in Italian", code)
+			}
+		}
+	}
+}
+
+func TestBooksNameTheSameArgumentsInEnglish(t *testing.T) {
+	t.Parallel()
+
+	for name := range books {
+		english := readBook(t, name, "en")
+		for code, italian := range readBook(t, name, "it") {
+			if got, want := arguments(english[code].Other), arguments(italian.Other); !slices.Equal(got, want) {
+				t.Errorf("arguments of %s in English = %v, want %v as in Italian", code, got, want)
+			}
 		}
 	}
 }
@@ -195,7 +243,7 @@ func TestItalianAndEnglishHaveTheSameCodes(t *testing.T) {
 func TestTranslationsNameTheSameArguments(t *testing.T) {
 	t.Parallel()
 
-	it, en := texts(t, "it"), texts(t, "en")
+	it, en := readBook(t, "codes", "it"), readBook(t, "codes", "en")
 	for code, e := range it {
 		for _, other := range append(en[code].forms(), e.forms()...) {
 			if got, want := arguments(other), arguments(e.Other); !slices.Equal(got, want) {
@@ -207,7 +255,7 @@ func TestTranslationsNameTheSameArguments(t *testing.T) {
 		}
 	}
 
-	for code, e := range texts(t, "it-x-facile") {
+	for code, e := range readBook(t, "codes", "it-x-facile") {
 		if (e.One == "") != (it[code].One == "") {
 			t.Errorf("%s has {one, other} in one language only", code)
 		}
@@ -224,9 +272,9 @@ func TestTranslationsNameTheSameArguments(t *testing.T) {
 // The first argument of a text is its count, so it must be the same in all languages.
 func TestTranslationsUseSameCountArgument(t *testing.T) {
 	t.Parallel()
-	it := texts(t, "it")
+	it := readBook(t, "codes", "it")
 	for _, lang := range []string{"en", "it-x-facile"} {
-		for code, e := range texts(t, lang) {
+		for code, e := range readBook(t, "codes", lang) {
 			if e.One == "" {
 				continue
 			}
@@ -241,20 +289,26 @@ func TestTranslationsUseSameCountArgument(t *testing.T) {
 func TestFilesAreSorted(t *testing.T) {
 	t.Parallel()
 
-	key := regexp.MustCompile(`(?m)^ "([^"]+)": `)
+	keyLine := regexp.MustCompile(`(?m)^ "([^"]+)": `)
 	for _, lang := range catalogue.Languages() {
-		data, err := os.ReadFile(lang + ".json")
-		if err != nil {
-			t.Fatal(err)
-		}
+		for _, book := range append(slices.Collect(maps.Keys(books)), "codes") {
+			var bookKeys []string
+			for path, data := range bookFiles(t, book, lang) {
+				var keys []string
+				for _, match := range keyLine.FindAllSubmatch(data, -1) {
+					keys = append(keys, string(match[1]))
+				}
 
-		var codes []string
-		for _, found := range key.FindAllSubmatch(data, -1) {
-			codes = append(codes, string(found[1]))
-		}
+				if !slices.IsSorted(keys) {
+					t.Errorf("the keys of %s are not sorted", path)
+				}
+				bookKeys = append(bookKeys, keys...)
+			}
 
-		if !slices.Equal(codes, catalogue.Codes(lang)) {
-			t.Errorf("%s.json: the codes are not in order, stand twice, or are not one to a line", lang)
+			slices.Sort(bookKeys)
+			if diff := cmp.Diff(slices.Sorted(maps.Keys(readBook(t, book, lang))), bookKeys); diff != "" {
+				t.Errorf("keys of book %s in %s, each once and on its own line (-want +got):\n%s", book, lang, diff)
+			}
 		}
 	}
 }
@@ -267,7 +321,7 @@ var notOurs = regexp.MustCompile(`(?i)\b(aggregat\w*|commits?|null|projections?|
 func TestTextsAvoidJargonAndBlame(t *testing.T) {
 	t.Parallel()
 	for _, lang := range catalogue.Languages() {
-		for code, e := range texts(t, lang) {
+		for code, e := range readBook(t, "codes", lang) {
 			for _, form := range e.forms() {
 				if found := notOurs.FindString(argument.ReplaceAllString(form, "")); found != "" {
 					t.Errorf("%s in %s says %q: %q", code, lang, found, form)
@@ -280,7 +334,7 @@ func TestTextsAvoidJargonAndBlame(t *testing.T) {
 func TestTextsHaveNoStraySpaces(t *testing.T) {
 	t.Parallel()
 	for _, lang := range catalogue.Languages() {
-		for code, e := range texts(t, lang) {
+		for code, e := range readBook(t, "codes", lang) {
 			for _, form := range e.forms() {
 				if form == "" || form != strings.Join(strings.Fields(form), " ") {
 					t.Errorf("%s in %s is empty or has stray spaces: %q", code, lang, form)

@@ -84,7 +84,7 @@ func parseSource(t *testing.T) *source {
 	t.Helper()
 
 	s := &source{t: t, set: token.NewFileSet(), folders: map[string]*folder{}, written: map[string]bool{}, asked: map[string]bool{}, flags: map[string]bool{}, proposals: map[string]bool{}}
-	for _, top := range []string{"pkg", "services"} {
+	for _, top := range []string{"internal", "pkg", "services"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, d fs.DirEntry, err error) error {
 			if err != nil {
 				return err
@@ -191,6 +191,10 @@ func (s *source) call(dir string, file *ast.File, in ast.Decl, c *ast.CallExpr) 
 	name := called[strings.LastIndex(called, ".")+1:]
 	switch {
 	case called == "decider.Refuse" && len(c.Args) > 0:
+		if strings.HasSuffix(types.ExprString(c.Args[0]), ".Unreadable") {
+			return // the code is in the declaration of a call.Service
+		}
+
 		codes := s.codes(dir, file, in, c.Args[0])
 		if len(codes) == 0 {
 			s.t.Errorf("%s: the code of this refusal cannot be read from the source; write it as a literal or a constant", s.set.Position(c.Pos()))
@@ -219,7 +223,8 @@ func (s *source) composite(dir string, file *ast.File, in ast.Decl, c *ast.Compo
 		}
 
 		switch key := types.ExprString(kv.Key); {
-		case key == "Code" && c.Type != nil && types.ExprString(c.Type) == "decider.Refusal":
+		case key == "Code" && c.Type != nil && types.ExprString(c.Type) == "decider.Refusal",
+			key == "Unreadable" && c.Type != nil && types.ExprString(c.Type) == "call.Service":
 			for _, code := range s.codes(dir, file, in, kv.Value) {
 				s.sites = append(s.sites, site{s.set.Position(c.Pos()).String(), code, nil})
 			}
@@ -315,7 +320,7 @@ func TestEveryRefusalHasASentence(t *testing.T) {
 // Every place that creates a refusal must provide all arguments of its sentence.
 func TestSentencesUseOnlyProvidedArguments(t *testing.T) {
 	t.Parallel()
-	it := texts(t, "it")
+	it := readBook(t, "codes", "it")
 	for _, x := range readSource(t).sites {
 		for _, name := range arguments(it[x.code].Other) {
 			if !slices.Contains(x.args, name) {
@@ -346,7 +351,7 @@ func TestRefusalsExplainReasonAndNextStep(t *testing.T) {
 	t.Parallel()
 	s := readSource(t)
 	for _, lang := range []string{"it", "en"} {
-		all := texts(t, lang)
+		all := readBook(t, "codes", lang)
 		for _, x := range s.sites {
 			for _, form := range all[x.code].forms() {
 				if n := measure(spoken(form)).sentences; n < 2 || !strings.HasSuffix(form, ".") {
@@ -378,7 +383,7 @@ func TestLimitRefusalsNameLimitAndActualSize(t *testing.T) {
 	}
 
 	for _, lang := range []string{"it", "en", "it-x-facile"} {
-		all := texts(t, lang)
+		all := readBook(t, "codes", lang)
 		for _, x := range readSource(t).sites {
 			for _, form := range all[x.code].forms() {
 				isFull := slices.Contains(full, x.code)

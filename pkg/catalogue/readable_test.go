@@ -97,7 +97,7 @@ func TestItalianIsReadable(t *testing.T) {
 	}{{"it", italianTogether, italianEach}, {"it-x-facile", easyTogether, easyEach}} {
 		var all, long size
 		var single []float64
-		for code, e := range texts(t, c.lang) {
+		for code, e := range readBook(t, "codes", c.lang) {
 			for _, form := range e.forms() {
 				s := measure(spoken(form))
 				all = all.plus(s)

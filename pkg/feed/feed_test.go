@@ -529,7 +529,7 @@ func TestWords_AreUsedAndTranslated(t *testing.T) {
 	t.Parallel()
 
 	read := func(lang string) map[string]json.RawMessage {
-		data, err := os.ReadFile("words/" + lang + ".json")
+		data, err := os.ReadFile("../catalogue/" + lang + "/feed.json")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,8 +1,6 @@
 package feed
 
 import (
-	"embed"
-	"io/fs"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,29 +16,11 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Descriptions of entries in natural language. The catalogue has the texts for codes; words/ has those that only
-// feeds need.
-
-//go:embed words/*.json
-var files embed.FS
-
-var texts = func() catalogue.Book {
-	own, err := fs.Sub(files, "words")
-	if err != nil {
-		panic("feed: " + err.Error()) // only for an invalid path, and this one is valid
-	}
-	return catalogue.Open(own)
-}()
-
 // textLanguage is a language code with methods that return texts in that language.
 type textLanguage string
 
 func (l textLanguage) text(key string, pairs ...string) string {
-	args := map[string]string{}
-	for p := range slices.Chunk(pairs, 2) {
-		args[p[0]] = p[1]
-	}
-	return texts.Sentence(key, string(l), args)
+	return catalogue.Feeds.Say(string(l), key, pairs...)
 }
 
 // label returns the text for a value of the contract's code lists, or "" if it is unspecified.
@@ -58,7 +38,7 @@ func (l textLanguage) group(who string) string {
 	switch {
 	case !constituency:
 		return l.text("feed/" + strings.ReplaceAll(who, ":", "-"))
-	case texts.Has("constituency/" + code):
+	case catalogue.Feeds.Has("constituency/" + code):
 		return l.text("constituency/" + code)
 	}
 

@@ -2,8 +2,6 @@
 package ruletext
 
 import (
-	"embed"
-	"io/fs"
 	"maps"
 	"slices"
 	"strconv"
@@ -12,36 +10,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-//go:embed words/*.json
-var files embed.FS
-
-var texts = func() catalogue.Book {
-	own, err := fs.Sub(files, "words")
-	if err != nil {
-		panic("ruletext: " + err.Error()) // only for an invalid path, and this one is valid
-	}
-	return catalogue.Open(own)
-}()
-
-// language is a language code with a method that returns texts in that language.
-type language string
-
-func (l language) say(key string, pairs ...string) string {
-	args := map[string]string{}
-	for i := 0; i+1 < len(pairs); i += 2 {
-		args[pairs[i]] = pairs[i+1]
-	}
-	return texts.Sentence(key, string(l), args)
-}
-
 // Threshold says how many votes are needed, and of what.
 func Threshold(lang string, t *eventv1.Threshold, base eventv1.Base) string {
-	needed := language(lang).say("rule/majority")
+	needed := catalogue.Rules.Say(lang, "rule/majority")
 	switch of := t.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
-		return language(lang).say("rule/at-least-votes", "n", number(of.Votes))
+		return catalogue.Rules.Say(lang, "rule/at-least-votes", "n", number(of.Votes))
 	case *eventv1.Threshold_Fraction:
-		needed = language(lang).say("rule/at-least-share", "share", share(of.Fraction))
+		needed = catalogue.Rules.Say(lang, "rule/at-least-share", "share", share(of.Fraction))
 	}
 
 	if base == eventv1.Base_BASE_UNSPECIFIED {
@@ -49,21 +25,21 @@ func Threshold(lang string, t *eventv1.Threshold, base eventv1.Base) string {
 	}
 
 	list, code := catalogue.Coded(base)
-	label := language(lang).say(list + "/" + code)
-	return needed + " " + language(lang).say("rule/base", "base", label)
+	label := catalogue.Rules.Say(lang, list+"/"+code)
+	return needed + " " + catalogue.Rules.Say(lang, "rule/base", "base", label)
 }
 
 // Conditions says what a proposal needs besides the threshold. veto and requires name people or constituencies, and
 // are empty if the rule has no such condition.
 func Conditions(lang, veto, requires string, membersFor uint32) (sentences []string) {
 	if veto != "" {
-		sentences = append(sentences, language(lang).say("rule/veto", "who", veto))
+		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/veto", "who", veto))
 	}
 	if requires != "" {
-		sentences = append(sentences, language(lang).say("rule/requires", "who", requires))
+		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/requires", "who", requires))
 	}
 	if membersFor > 0 {
-		sentences = append(sentences, language(lang).say("rule/members-for", "n", number(membersFor)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/members-for", "n", number(membersFor)))
 	}
 
 	return sentences
@@ -76,10 +52,10 @@ func Quorum(lang string, q *eventv1.Quorum, constituency func(code string) strin
 		byCount, byShare = "rule/quorum-weight", "rule/quorum-weight-share"
 	}
 	if q.GetCount() > 0 {
-		sentences = append(sentences, language(lang).say(byCount, "n", number(q.Count)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, byCount, "n", number(q.Count)))
 	}
 	if f := q.GetFraction(); f != nil {
-		sentences = append(sentences, language(lang).say(byShare, "share", share(f)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, byShare, "share", share(f)))
 	}
 
 	for _, code := range slices.Sorted(maps.Keys(q.GetConstituencies())) {
@@ -91,7 +67,7 @@ func Quorum(lang string, q *eventv1.Quorum, constituency func(code string) strin
 
 // Present says how many people of a constituency must be present.
 func Present(lang, who string, n uint32) string {
-	return language(lang).say("rule/quorum-of", "who", who, "n", number(n))
+	return catalogue.Rules.Say(lang, "rule/quorum-of", "who", who, "n", number(n))
 }
 
 func share(f *eventv1.Fraction) string { return number(f.Numerator) + "/" + number(f.Denominator) }

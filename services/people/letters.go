@@ -1,8 +1,6 @@
 package people
 
 import (
-	"embed"
-	"io/fs"
 	"strconv"
 	"strings"
 	"time"
@@ -14,17 +12,6 @@ import (
 // Messages to people appear in mailboxes and on locked screens. So they contain nothing about the recipient, the
 // group or its topics. Links lead to the page in question if its address reveals nothing either, and otherwise to
 // the start page; both require a sign-in.
-
-//go:embed words/*.json
-var wordFiles embed.FS
-
-var book = func() catalogue.Book {
-	own, err := fs.Sub(wordFiles, "words")
-	if err != nil {
-		panic("people: " + err.Error()) // only for an invalid path
-	}
-	return catalogue.Open(own)
-}()
 
 // rome is the time zone of the meetings.
 var rome = func() *time.Location {
@@ -104,9 +91,5 @@ func day(lang string, at time.Time) string {
 }
 
 func sentence(lang, key string, pairs ...string) string {
-	args := map[string]string{}
-	for i := 0; i+1 < len(pairs); i += 2 {
-		args[pairs[i]] = pairs[i+1]
-	}
-	return book.Sentence(key, lang, args)
+	return catalogue.Notices.Say(lang, key, pairs...)
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -368,69 +367,6 @@ func TestAFormSentTwiceIsOneCommand(t *testing.T) {
 	for _, bad := range []string{"", "01980000-0000-4000-8000-000000000000", "01980000000070008000000000000000", "x"} {
 		if _, ok := pages.CommandID(bad, "a", "for"); ok {
 			t.Errorf("%q is taken", bad)
-		}
-	}
-}
-
-func TestTextsMatchAcrossLanguages(t *testing.T) {
-	t.Parallel()
-
-	it, en, easy := words(t, "it"), words(t, "en"), words(t, "it-x-facile")
-	for key := range it {
-		if en[key] == nil {
-			t.Errorf("%s is not in English", key)
-		}
-		for lang, other := range map[string]map[string][]string{"en": en, "it-x-facile": easy} {
-			if other[key] != nil && !slices.Equal(arguments(it[key]), arguments(other[key])) {
-				t.Errorf("%s in %s has other arguments: %v, %v", key, lang, it[key], other[key])
-			}
-		}
-	}
-
-	for _, other := range []map[string][]string{en, easy} {
-		for key := range other {
-			if it[key] == nil {
-				t.Errorf("%s is not in Italian", key)
-			}
-		}
-	}
-}
-
-// Every text that the pages use exists, and every text is used.
-func TestEveryTextExistsAndIsUsed(t *testing.T) {
-	t.Parallel()
-
-	var source strings.Builder
-	for _, pattern := range []string{"*.html", "../*.go", "../*/*.go"} {
-		files, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		for _, name := range files {
-			if strings.HasSuffix(name, "_test.go") {
-				continue
-			}
-			data, err := os.ReadFile(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			source.Write(data)
-		}
-	}
-
-	it := words(t, "it")
-	for key := range it {
-		made := strings.HasPrefix(key, "page/month-") || strings.HasPrefix(key, "page/weekday-") ||
-			strings.HasPrefix(key, "page/means-") || strings.HasPrefix(key, "page/act-")
-		if !made && !strings.Contains(source.String(), `"`+key+`"`) {
-			t.Errorf("nothing says %s", key)
-		}
-	}
-
-	for _, key := range used.FindAllStringSubmatch(source.String(), -1) {
-		if it[key[1]] == nil && !strings.HasSuffix(key[1], "-") {
-			t.Errorf("%s has no text", key[1])
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"strings"
 
+	"tavolo/pkg/catalogue"
 	"tavolo/pkg/upkeep"
 )
 
@@ -57,7 +58,7 @@ func (l locale) statusText(m upkeep.Matter) string {
 	if day := args["day"]; day != "" {
 		args["day"] = l.due(day)
 	}
-	return texts.Sentence(m.Says.Code, string(l), args)
+	return catalogue.Pages.Sentence(m.Says.Code, string(l), args)
 }
 
 var topicTitles = map[string]string{"disk": "page/status-disk", "clock": "page/status-clock",

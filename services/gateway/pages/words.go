@@ -1,8 +1,6 @@
 package pages
 
 import (
-	"embed"
-	"io/fs"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,19 +12,6 @@ import (
 
 	"tavolo/pkg/catalogue"
 )
-
-// The texts of the pages: their own (words/) and those of the catalogue, which names everything in the record.
-
-//go:embed words/*.json
-var files embed.FS
-
-var texts = func() catalogue.Book {
-	own, err := fs.Sub(files, "words")
-	if err != nil {
-		panic("pages: " + err.Error()) // unreachable: the path is valid
-	}
-	return catalogue.Open(own)
-}()
 
 // rome is the time zone of the sessions.
 var rome = func() *time.Location {
@@ -42,11 +27,7 @@ type locale string
 
 // say returns a text; its arguments are pairs of name and value.
 func (l locale) say(key string, pairs ...string) string {
-	args := map[string]string{}
-	for i := 0; i+1 < len(pairs); i += 2 {
-		args[pairs[i]] = pairs[i+1]
-	}
-	return texts.Sentence(key, string(l), args)
+	return catalogue.Pages.Say(string(l), key, pairs...)
 }
 
 // roleName returns the name of a role with its sign.
@@ -76,7 +57,7 @@ func (l locale) constituency(code string) string {
 	switch {
 	case code == "":
 		return l.say("constituency/undeclared")
-	case texts.Has("constituency/" + code):
+	case catalogue.Pages.Has("constituency/" + code):
 		return l.say("constituency/" + code)
 	}
 	return code

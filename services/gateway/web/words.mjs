@@ -1,6 +1,5 @@
 // What the client says: its own words (src/words) and the sentences of the Go catalogue that a reader can meet. Read by the build, and by the tests.
 import { readFileSync, readdirSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 
 export const languages = ["it", "en", "it-x-facile"];
 
@@ -20,29 +19,31 @@ const room = /^(item\/(amends-nothing|answers-nothing|floor-taken|no-such-contri
 // Of coming in, and of the door: seldom met in a meeting, and fetched when they are.
 const entering = /^(account\/(?!signed-out)|gateway\/)/;
 
-const read = (path) => JSON.parse(readFileSync(fileURLToPath(new URL(path, import.meta.url)), "utf8"));
-// The client's own words lie in one folder a language, one file a part of the client. Some parts come with the screens that say them, so that the
-// meeting does not wait for them.
-const files = (language) => readdirSync(fileURLToPath(new URL(`src/words/${language}`, import.meta.url))).sort();
+const folder = new URL("../../../pkg/catalogue/", import.meta.url);
+// bookOf gives the texts of the files <book>-<subject>.json whose subject passes keep.
+export const bookOf = (book, language, keep = () => true) => Object.assign({}, ...readdirSync(new URL(language, folder)).sort()
+  .filter((file) => file.startsWith(`${book}-`) && keep(file.slice(book.length + 1, -".json".length)))
+  .map((file) => JSON.parse(readFileSync(new URL(`${language}/${file}`, folder), "utf8"))));
+const codes = (language) => Object.entries(bookOf("codes", language)).sort(([a], [b]) => a < b ? -1 : 1);
 export const partsApart = ["auditing", "behind", "charter", "choosing", "comparing", "documents", "entering", "events", "findings", "following", "forgetting", "inquiring", "leading", "passkeys", "past", "preparing", "refusals", "tasks", "blind"];
-const own = (language, keep = () => true) => Object.assign({}, ...files(language).filter((file) => keep(file.replace(".json", ""))).map((file) => read(`src/words/${language}/${file}`)));
+const own = (language, keep) => bookOf("web", language, keep);
 // Refusals of a command, and what the parts behind the gateway say: fetched when the first of them is met. Areas that only a program meets are left out.
 const refused = /^(ballots|capacity|command|decision|id|initiative|item|people|session|vault|workspace)\//;
-const refusals = (language) => Object.fromEntries(Object.entries(read(`../../../pkg/catalogue/${language}.json`)).filter(([key]) => (refused.test(key) || entering.test(key)) && !single.includes(key) && !voting.test(key) && !room.test(key)));
+const refusals = (language) => Object.fromEntries(codes(language).filter(([key]) => (refused.test(key) || entering.test(key)) && !single.includes(key) && !voting.test(key) && !room.test(key)));
 // What the feeds refuse, and why an address gets nothing any more: said where subscriptions are managed.
 const ofFeeds = /^feeds\/(webhook-|webhooks-|label-|days-|scope-|replay-|unknown$)/;
-const feeds = (language) => Object.fromEntries(Object.entries(read(`../../../pkg/catalogue/${language}.json`)).filter(([key]) => ofFeeds.test(key)));
+const feeds = (language) => Object.fromEntries(codes(language).filter(([key]) => ofFeeds.test(key)));
 const catalogue = (language) =>
-  Object.fromEntries(Object.entries(read(`../../../pkg/catalogue/${language}.json`))
+  Object.fromEntries(codes(language)
     .filter(([key]) => single.includes(key) || voting.test(key) || room.test(key) || areas.includes(key.split("/")[0]) && !inside.test(key) && !entering.test(key)));
 
 const overItalian = (language, of) => language === "it-x-facile" ? { ...of("it"), ...of(language) } : of(language);
 
 // Why a document cannot be read: said where one is brought.
-const drafts = (language) => Object.fromEntries(Object.entries(read(`../../../pkg/catalogue/${language}.json`)).filter(([key]) => key.startsWith("draft/")));
+const drafts = (language) => Object.fromEntries(codes(language).filter(([key]) => key.startsWith("draft/")));
 
 // What happened, as the proof of a role tells it, and what would have made the role decisive: both are said behind "why?" alone.
-const events = (language) => Object.fromEntries(Object.entries(read(`../../../pkg/catalogue/${language}.json`)).filter(([key]) => /^(event|remedy)\//.test(key)));
+const events = (language) => Object.fromEntries(codes(language).filter(([key]) => /^(event|remedy)\//.test(key)));
 
 // wordsOf gives all texts of a language; easy Italian falls back to Italian.
 export const wordsOf = (language) => overItalian(language, (l) => ({ ...catalogue(l), ...refusals(l), ...feeds(l), ...drafts(l), ...events(l), ...own(l) }));

@@ -7,7 +7,7 @@ import acornJsx from "acorn-jsx";
 import { transformSync } from "esbuild";
 import { type Text, render } from "../src/words";
 // @ts-expect-error: a plain script of the build
-import { languages, longKeys, ownWordsOf, partsApart, shortKeys, wordsApart, wordsModule, wordsOf } from "../words.mjs";
+import { bookOf, languages, longKeys, ownWordsOf, partsApart, shortKeys, wordsApart, wordsModule, wordsOf } from "../words.mjs";
 
 type Texts = Record<string, Text>;
 const root = import.meta.dirname;
@@ -52,7 +52,7 @@ test("The words of a part are said only where they have come along", () => {
 });
 
 test("A rule is said in the same words here and on the pages that need no script", () => {
-  const pagesOf = (l: string) => JSON.parse(readFileSync(join(root, "../pages/words", `${l}.json`), "utf8")) as Texts;
+  const pagesOf = (l: string) => bookOf("page", l) as Texts;
   for (const l of languages) for (const what of ["method", "threshold", "quorum", "ratification", "tie", "quorum-none", "quorum-none-now"]) {
     const here = all[l]![what.startsWith("quorum-") ? `web/${what}` : `web/rule-${what}`], there = { ...pagesOf("it"), ...pagesOf(l) }[`page/${what}`];
     assert.ok(here);

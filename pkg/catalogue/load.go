@@ -1,0 +1,106 @@
+package catalogue
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// translation holds the texts of a book in one language.
+type translation struct {
+	texts map[string]text
+	// codes returns the sorted keys of texts.
+	codes func() []string
+	// fallback has the texts that this language lacks. It is nil for a complete language.
+	fallback *translation
+}
+
+// embeddedBook returns the book with the files <language>/<name>.json and <language>/<name>-<subject>.json.
+func embeddedBook(name string) Book {
+	return newBook(files, func(lang string) string { return lang + "/" + name + "*.json" })
+}
+
+// newBook returns a book that loads each language from the files that match its pattern.
+func newBook(files fs.FS, pattern func(lang string) string) Book {
+	italian := sync.OnceValue(func() *translation { return load(files, pattern(Italian), nil) })
+
+	return Book{map[string]func() *translation{
+		Italian:     italian,
+		English:     sync.OnceValue(func() *translation { return load(files, pattern(English), nil) }),
+		EasyItalian: sync.OnceValue(func() *translation { return load(files, pattern(EasyItalian), italian()) }),
+	}}
+}
+
+// translation returns the texts of a language, of its base language, or else of English.
+func (b Book) translation(lang string) *translation {
+	lang = strings.ToLower(lang)
+	base, _, _ := strings.Cut(lang, "-")
+	for _, name := range []string{lang, base} {
+		if loadOnce, found := b.translations[name]; found {
+			return loadOnce()
+		}
+	}
+
+	return b.translations[English]()
+}
+
+// load reads the files that match a pattern. They are embedded and tested, so an unreadable one causes a panic.
+func load(files fs.FS, pattern string, fallback *translation) *translation {
+	names, err := fs.Glob(files, pattern)
+	must("list "+pattern, err)
+
+	texts := map[string]text{}
+	for _, name := range names {
+		data, err := fs.ReadFile(files, name)
+		must("read "+name, err)
+		must("decode "+name, json.Unmarshal(data, &texts))
+	}
+
+	codes := sync.OnceValue(func() []string { return slices.Sorted(maps.Keys(texts)) })
+
+	return &translation{texts: texts, codes: codes, fallback: fallback}
+}
+
+func (t *translation) find(code string) (text, bool) {
+	text, found := t.texts[code]
+	if !found && t.fallback != nil {
+		return t.fallback.find(code)
+	}
+
+	return text, found
+}
+
+// json returns the texts, including fallbacks, as one object in the format of the files.
+func (t *translation) json() []byte {
+	texts := map[string]text{}
+	if t.fallback != nil {
+		maps.Copy(texts, t.fallback.texts)
+	}
+	maps.Copy(texts, t.texts)
+
+	entries := make(map[string]any, len(texts))
+	for code, text := range texts {
+		entries[code] = text.other
+		if text.one != "" {
+			entries[code] = map[string]string{"one": text.one, "other": text.other}
+		}
+	}
+
+	var encoded bytes.Buffer
+	encoder := json.NewEncoder(&encoded)
+	encoder.SetEscapeHTML(false)
+	must("encode texts", encoder.Encode(entries))
+
+	return encoded.Bytes()
+}
+
+func must(operation string, err error) {
+	if err != nil {
+		panic(fmt.Sprintf("catalogue: %s: %v", operation, err))
+	}
+}

@@ -1,0 +1,114 @@
+package catalogue_test
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"tavolo/pkg/catalogue"
+)
+
+// readSources returns the Go files and templates in a folder and its subfolders as one string, without tests.
+func readSources(t *testing.T, dir string) string {
+	t.Helper()
+
+	var sources strings.Builder
+	err := filepath.WalkDir(filepath.Join(root, dir), func(path string, file fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case slices.Contains([]string{"node_modules", "dist", "testdata"}, file.Name()):
+			return filepath.SkipDir
+		case strings.HasSuffix(path, "_test.go") || !slices.Contains([]string{".go", ".html"}, filepath.Ext(path)):
+			return nil
+		}
+
+		data, err := os.ReadFile(path)
+		sources.Write(data)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return sources.String()
+}
+
+func TestEveryTextExistsAndIsUsed(t *testing.T) {
+	t.Parallel()
+
+	used := map[string]bool{}
+	keyLiteral := regexp.MustCompile(`"(page/[a-z0-9-]+)"`)
+	for _, match := range keyLiteral.FindAllStringSubmatch(readSources(t, "services/gateway"), -1) {
+		used[match[1]] = true
+	}
+
+	computedKey := regexp.MustCompile(`^page/(month|weekday|means|act)-`)
+	for _, key := range catalogue.Pages.Codes("it") {
+		if !used[key] && !computedKey.MatchString(key) {
+			t.Errorf("%s has a text, but no page uses it", key)
+		}
+	}
+
+	for key := range used {
+		if isPrefix := strings.HasSuffix(key, "-"); !isPrefix && !catalogue.Pages.Has(key) {
+			t.Errorf("a page uses %s, which has no text", key)
+		}
+	}
+}
+
+// On pages, easy Italian must have all arguments too. Only the plural counts, because the singular may omit a number.
+func TestTextsMatchAcrossLanguages(t *testing.T) {
+	t.Parallel()
+
+	placeholders := func(text entry) []string {
+		return slices.Sorted(slices.Values(argument.FindAllString(text.Other, -1)))
+	}
+
+	italian := readBook(t, "page", "it")
+	for _, lang := range []string{"en", "it-x-facile"} {
+		for key, text := range readBook(t, "page", lang) {
+			if got, want := placeholders(text), placeholders(italian[key]); !slices.Equal(got, want) {
+				t.Errorf("arguments of %s in %s = %v, want %v as in Italian", key, lang, got, want)
+			}
+		}
+	}
+}
+
+// Short labels would raise the total, so the longer texts are also tested alone.
+func TestTextsReachTheGulpeaseIndex(t *testing.T) {
+	t.Parallel()
+
+	const longPageText, toleranceOfOneText = 6, 15
+
+	for lang, minimum := range map[string]float64{"it": italianTogether, "it-x-facile": easyTogether} {
+		texts := readBook(t, "page", "it") // texts without an easy version are shown in Italian
+		maps.Copy(texts, readBook(t, "page", lang))
+
+		var total, longTotal size
+		for key, text := range texts {
+			for _, form := range text.forms() {
+				formSize := measure(argument.ReplaceAllString(form, "Ada"))
+				total = total.plus(formSize)
+				if formSize.words < longPageText {
+					continue
+				}
+
+				longTotal = longTotal.plus(formSize)
+				if got, want := formSize.gulpease(), minimum-toleranceOfOneText; got < want {
+					t.Errorf("Gulpease of %s in %s = %.0f, want at least %.0f: %q", key, lang, got, want, form)
+				}
+			}
+		}
+
+		t.Logf("%s: all texts %.1f, the longer ones %.1f", lang, total.gulpease(), longTotal.gulpease())
+		if got := min(total.gulpease(), longTotal.gulpease()); got < minimum {
+			t.Errorf("Gulpease of all or of the longer texts in %s = %.1f, want at least %.0f", lang, got, minimum)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package catalogue
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"regexp"
+
+	"tavolo/pkg/typed"
+)
+
+// missingArgument replaces a missing argument in a sentence.
+const missingArgument = "…"
+
+var placeholderPattern = regexp.MustCompile(`\{\{\.([a-z_]+)\}\}`)
+
+// text is an entry of a file.
+type text struct {
+	// one is the text for a count of exactly 1, empty if the words do not depend on a count.
+	one string
+	// other is the text for all other cases.
+	other string
+	// count names the argument that selects between them.
+	count string
+}
+
+// fill selects the form for the count, and inserts the arguments.
+func (t text) fill(args map[string]string) string {
+	form := t.other
+	if t.one != "" && args[t.count] == "1" {
+		form = t.one
+	}
+
+	return placeholderPattern.ReplaceAllStringFunc(form, func(placeholder string) string {
+		name := placeholder[len("{{.") : len(placeholder)-len("}}")]
+		return cmp.Or(typed.Own(args[name]), missingArgument)
+	})
+}
+
+// UnmarshalJSON decodes a text or {one, other}. It refuses other plural forms, since Italian and English need only
+// these for whole numbers below a million.
+func (t *text) UnmarshalJSON(data []byte) error {
+	if json.Unmarshal(data, &t.other) == nil {
+		return nil
+	}
+
+	var forms struct{ One, Other *string }
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&forms); err != nil {
+		return fmt.Errorf("decode plural forms %s: %w", data, err)
+	}
+	if forms.One == nil || forms.Other == nil {
+		return fmt.Errorf("text is neither a string nor {one, other}: %s", data)
+	}
+
+	firstArgument := placeholderPattern.FindStringSubmatch(*forms.Other)
+	if firstArgument == nil {
+		return fmt.Errorf("text with plural forms has no argument for the count: %s", data)
+	}
+
+	*t = text{one: *forms.One, other: *forms.Other, count: firstArgument[1]}
+
+	return nil
+}
