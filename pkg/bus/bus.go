@@ -1,7 +1,7 @@
 // Package bus connects the services of Tavolo over NATS, either embedded in the program or as an outside server,
 // with the same subjects, users and permissions in both modes.
 //
-//	service ──Request──► cmd.<workspace>, query.<question>, people.<verb> ──Serve──► service
+//	service ──Call─────► cmd.<workspace>, query.<name>, people.<name> ──Serve──► service
 //	views   ──publish──► changed.<workspace>.<topic>       ──► gateway
 //	people  ──publish──► left.<device>                     ──► gateway
 //	herald  ──publish──► feed.<subscription>.>             ──► outside readers (readers.go)
@@ -22,6 +22,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"strconv"
@@ -57,6 +58,7 @@ type Options struct {
 	Temporary bool
 }
 
+// Server is the embedded NATS server.
 type Server struct {
 	nats      *server.Server
 	lock      *os.File
@@ -80,10 +82,11 @@ func Start(o Options) (*Server, error) {
 	}
 
 	s := &Server{lock: lock, passwords: map[string]string{}, broken: make(chan error, 1)}
-	if err = errors.Join(natsfiles.WriteMissingChecksums(o.StoreDir), natsfiles.DropDamaged(o.StoreDir)); err == nil {
+
+	err = errors.Join(natsfiles.WriteMissingChecksums(o.StoreDir), natsfiles.DropDamaged(o.StoreDir))
+	if err == nil {
 		err = s.start(o)
 	}
-
 	if err != nil {
 		s.Shutdown()
 		return nil, err
@@ -105,14 +108,42 @@ func (s *Server) start(o Options) error {
 		s.passwords[Issuer] = seed
 	}
 
-	var text bytes.Buffer
-	if err := writeConfig(&text, s.passwords, Services(), o.Readers != ""); err != nil {
+	opts, err := s.serverOptions(o)
+	if err != nil {
 		return err
 	}
 
-	opts := &server.Options{}
-	if err := opts.ProcessConfigString(text.String()); err != nil {
-		return fmt.Errorf("bus: own configuration: %w", err)
+	if s.nats, err = server.NewServer(opts); err != nil {
+		return fmt.Errorf("bus: create embedded server: %w", err)
+	}
+
+	fatal := make(chan error, 1)
+	s.nats.SetLoggerV2(&serverLog{broken: s.broken, fatal: fatal}, false, false, false)
+	s.nats.Start() // returns when the streams are recovered
+
+	select {
+	case err := <-fatal:
+		return fmt.Errorf("%w: the embedded server did not start: %w", decider.Refuse("bus/not-started"), err)
+	default:
+	}
+
+	if !s.nats.ReadyForConnections(readyTimeout) {
+		return fmt.Errorf("%w: the embedded server does not accept connections", decider.Refuse("bus/not-started"))
+	}
+
+	return nil
+}
+
+// serverOptions returns the configuration that an outside server would get, with the addresses of o.
+func (s *Server) serverOptions(o Options) (opts *server.Options, err error) {
+	var config bytes.Buffer
+	if err := writeConfig(&config, s.passwords, Services(), o.Readers != ""); err != nil {
+		return nil, err
+	}
+
+	opts = &server.Options{}
+	if err := opts.ProcessConfigString(config.String()); err != nil {
+		return nil, fmt.Errorf("bus: parse generated configuration: %w", err)
 	}
 
 	opts.ServerName, opts.StoreDir = "tavolo", o.StoreDir
@@ -129,50 +160,23 @@ func (s *Server) start(o Options) error {
 
 	switch {
 	case o.Readers != "":
-		var err error
-		if opts.Host, opts.Port, opts.TLSConfig, err = readersListen(o); err != nil {
-			return err
-		}
+		opts.Host, opts.Port, opts.TLSConfig, err = readersListen(o)
 		s.encrypted = opts.TLSConfig != nil
 		opts.TLS, opts.TLSTimeout = s.encrypted, admitTimeout
 	case o.Listen != "":
-		host, port, err := splitListen(o.Listen)
-		if err != nil {
-			return err
-		}
-		opts.Host, opts.Port = host, port
+		opts.Host, opts.Port, err = splitListen(o.Listen)
 	}
 
-	var err error
-	if s.nats, err = server.NewServer(opts); err != nil {
-		return fmt.Errorf("bus: %w", err)
-	}
-
-	fatal := make(chan error, 1)
-	s.nats.SetLoggerV2(&serverLog{broken: s.broken, fatal: fatal}, false, false, false)
-	s.nats.Start() // returns when the streams are recovered
-
-	select {
-	case err := <-fatal:
-		return fmt.Errorf("%w: the embedded server did not start: %w", decider.Refuse("bus/not-started"), err)
-	default:
-	}
-
-	if !s.nats.ReadyForConnections(readyTimeout) {
-		return fmt.Errorf("%w: the embedded server does not take connections", decider.Refuse("bus/not-started"))
-	}
-
-	return nil
+	return opts, err
 }
 
 func splitListen(listen string) (host string, port int, err error) {
-	host, p, err := net.SplitHostPort(listen)
+	host, portText, err := net.SplitHostPort(listen)
 	if err == nil {
-		port, err = strconv.Atoi(p)
+		port, err = strconv.Atoi(portText)
 	}
-
-	if err != nil || port < 0 || port > 1<<16-1 {
-		return "", 0, fmt.Errorf("%w: listen wants host:port, for example 127.0.0.1:4222", decider.Refuse("bus/listen"))
+	if err != nil || port < 0 || port > math.MaxUint16 {
+		return "", 0, fmt.Errorf("%w: the address must be host:port, for example 127.0.0.1:4222", decider.Refuse("bus/listen"))
 	}
 	if port == 0 {
 		port = server.RANDOM_PORT

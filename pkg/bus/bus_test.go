@@ -49,27 +49,27 @@ func connect(t testing.TB, s *bus.Server, service string) *nats.Conn {
 	return nc
 }
 
-// capture collects the log output until the test ends.
-func capture(t *testing.T) *logged {
-	l := &logged{}
+// captureLog collects the log output until the test ends.
+func captureLog(t *testing.T) *logBuffer {
+	l := &logBuffer{}
 	before := slog.Default()
 	slog.SetDefault(slog.New(slog.NewTextHandler(l, nil)))
 	t.Cleanup(func() { slog.SetDefault(before) })
 	return l
 }
 
-type logged struct {
+type logBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
 }
 
-func (l *logged) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.b.Write(p)
 }
 
-func (l *logged) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.b.String()
@@ -82,17 +82,17 @@ func wantCode(t *testing.T, err error, code string) {
 	}
 }
 
-func waitFor(t *testing.T, what string, holds func() bool) {
+func waitFor(t *testing.T, what string, condition func() bool) {
 	t.Helper()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
 
-	late := time.After(time.Minute)
-	for !holds() {
+	timeout := time.After(time.Minute)
+	for !condition() {
 		select {
 		case <-tick.C:
-		case <-late:
-			t.Errorf("waited in vain: %s", what)
+		case <-timeout:
+			t.Errorf("timed out waiting for %s", what)
 			return
 		}
 	}
@@ -170,7 +170,7 @@ func TestStart_ReportsServerFailureImmediately(t *testing.T) {
 
 	// a timeout while waiting for the port would hide the reason
 	if err == nil || !strings.Contains(err.Error(), "did not start") {
-		t.Errorf("it says %v", err)
+		t.Errorf("Start returned %v, want the server's own reason", err)
 	}
 }
 
@@ -180,17 +180,17 @@ func TestDial_RefusesWrongPassword(t *testing.T) {
 	s := start(t, bus.Options{Listen: "127.0.0.1:0"})
 	if nc, err := nats.Connect(s.URL()); err == nil {
 		nc.Close()
-		t.Error("a connection without a name was let in")
+		t.Error("connecting without a user succeeded, want an error")
 	}
 
 	if nc, err := bus.Dial(s.URL(), bus.Ledger, "not the password of it"); err == nil {
 		nc.Close()
-		t.Error("a wrong password was let in")
+		t.Error("Dial with a wrong password succeeded, want an error")
 	}
 
 	if nc, err := bus.Dial(s.URL(), bus.Ledger, s.Password(bus.Views)); err == nil {
 		nc.Close()
-		t.Error("the password of another service was let in")
+		t.Error("Dial with another service's password succeeded, want an error")
 	}
 
 	_, err := bus.Dial(s.URL(), "nobody", "")
@@ -209,7 +209,7 @@ func TestDial_RefusesWrongPassword(t *testing.T) {
 func TestServer_DoesNotListenByDefault(t *testing.T) {
 	t.Parallel()
 	if url := start(t, bus.Options{}).URL(); url != "" {
-		t.Errorf("it listens on %s", url)
+		t.Errorf("URL() = %q, want none", url)
 	}
 }
 
@@ -233,14 +233,14 @@ func TestCheckServer_AcceptsEmbeddedServer(t *testing.T) {
 	s := start(t, bus.Options{})
 	for _, service := range []string{bus.Ledger, bus.Operator} {
 		if err := bus.CheckServer(connect(t, s, service)); err != nil {
-			t.Errorf("%s: %v", service, err)
+			t.Errorf("CheckServer as %s = %v, want nil", service, err)
 		}
 	}
 }
 
 func TestCheckServer_RefusesServerWithoutSync(t *testing.T) {
 	t.Parallel()
-	text := config(t)
+	text := serverConfig(t)
 	nc := dialConfig(t, strings.Replace(text, "sync_interval: always", `sync_interval: "2m"`, 1), bus.Ledger)
 	wantCode(t, bus.CheckServer(nc), "bus/sync-off")
 }
@@ -270,7 +270,7 @@ func TestAtLeast_ComparesVersionsNumerically(t *testing.T) {
 		"2.14.6": true, "2.14.7": true, "2.15.2": true, "3.0.0": true, "2.100.0": true, "2.14.7-beta": true,
 		"2.13.99": false, "2.9.20": false, "1.99.99": false, "2.14.5": false, "2.14.6-RC.1": false, "": false, "2.14": false, "new": false, "2.14.x": false,
 	} {
-		if got := bus.AtLeast(version, bus.MinServer); got != want {
+		if got := bus.VersionAtLeast(version, bus.MinServer); got != want {
 			t.Errorf("%q is new enough: %v, want %v", version, got, want)
 		}
 	}
@@ -295,7 +295,7 @@ func TestServer_KeepsMessagesAcrossRestart(t *testing.T) {
 
 	s.Shutdown()
 	if _, err := js.Publish(t.Context(), "log.w.session.s", nil); !errors.Is(err, nats.ErrConnectionClosed) {
-		t.Errorf("publishing after the shutdown: %v", err)
+		t.Errorf("publishing after the shutdown returned %v, want a closed connection", err)
 	}
 
 	s = start(t, bus.Options{StoreDir: dir})
@@ -341,7 +341,7 @@ func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
 
 	dir := t.TempDir()
 
-	stream := func(s *bus.Server) jetstream.Stream {
+	publishToLog := func(s *bus.Server) jetstream.Stream {
 		t.Helper()
 
 		nc, err := s.Connect(bus.Ledger)
@@ -355,13 +355,13 @@ func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		x, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "LOG_dsm", Subjects: []string{"log.dsm.>"}})
+		opened, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "LOG_dsm", Subjects: []string{"log.dsm.>"}})
 		if err != nil && !errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 			t.Fatal(err)
 		}
 
-		if x == nil {
-			if x, err = js.Stream(t.Context(), "LOG_dsm"); err != nil {
+		if opened == nil {
+			if opened, err = js.Stream(t.Context(), "LOG_dsm"); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -370,7 +370,7 @@ func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		return x
+		return opened
 	}
 
 	s, err := bus.Start(bus.Options{StoreDir: dir, Temporary: true})
@@ -378,12 +378,12 @@ func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	stream(s)
+	publishToLog(s)
 	s.Shutdown()
 
 	sums, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "LOG_dsm", "meta.sum"))
 	if err != nil || len(sums) != 1 {
-		t.Fatalf("%v, %v", sums, err)
+		t.Fatalf("checksum files = %v, %v; want one", sums, err)
 	}
 
 	if err := os.Remove(sums[0]); err != nil {
@@ -391,8 +391,8 @@ func TestStart_RepairsStreamWithoutChecksum(t *testing.T) {
 	}
 
 	s = start(t, bus.Options{StoreDir: dir, Temporary: true})
-	if info, err := stream(s).Info(t.Context()); err != nil || info.State.Msgs != 2 {
-		t.Errorf("%+v, %v: want both messages", info, err)
+	if info, err := publishToLog(s).Info(t.Context()); err != nil || info.State.Msgs != 2 {
+		t.Errorf("stream after the restart = %+v, %v; want both messages", info, err)
 	}
 }
 
@@ -403,7 +403,7 @@ func TestStart_DropsDamagedServiceStream(t *testing.T) {
 
 	dir := t.TempDir()
 
-	remind := func(s *bus.Server) error {
+	createTimer := func(s *bus.Server) error {
 		nc, err := s.Connect(bus.Clerk)
 		if err != nil {
 			return err
@@ -446,8 +446,8 @@ func TestStart_DropsDamagedServiceStream(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if err := remind(s); err != nil {
-			t.Errorf("after a flipped bit in %q: %v", file, err)
+		if err := createTimer(s); err != nil {
+			t.Errorf("creating a timer after a flipped bit in %q: got %v, want success", file, err)
 		}
 
 		s.Shutdown()

@@ -44,16 +44,18 @@ func (s ClusterServer) RouteAddress() string {
 // key.pem and ca.pem. Between services and servers everything is encrypted, and only servers with a certificate of the
 // same authority join.
 //
-// A server that does not respond is given up after about 4 seconds. By default that takes 4 minutes, in which the others
-// would send it a part of all requests.
-func WriteClusterConfig(w io.Writer, passwords map[string]string, all []ClusterServer, own int, folder string) error {
+// A server that does not respond is given up after about 4 seconds. By default that takes 4 minutes, in which the
+// others would send it a part of all requests.
+func WriteClusterConfig(
+	w io.Writer, passwords map[string]string, servers []ClusterServer, own int, folder string,
+) error {
 	data := struct {
 		Own    ClusterServer
 		Others []ClusterServer
 		Folder string
-	}{Own: all[own], Folder: folder}
+	}{Own: servers[own], Folder: folder}
 
-	for i, s := range all {
+	for i, s := range servers {
 		if i != own {
 			data.Others = append(data.Others, s)
 		}
@@ -87,56 +89,56 @@ type Certificate struct{ Cert, Key []byte }
 
 // NewCertificates returns the certificate of a new authority, and one for each host that it signed. The key of the
 // authority is not kept.
-func NewCertificates(hosts []string) (authority []byte, all []Certificate, err error) {
+func NewCertificates(hosts []string) (authority []byte, certificates []Certificate, err error) {
 	now := time.Now()
 	root := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "tavolo cluster"}, NotBefore: now.Add(-time.Hour),
 		NotAfter: now.Add(certificateLifetime), IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
 
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	rootKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	der, err := x509.CreateCertificate(rand.Reader, root, root, key.Public(), key)
+	rootDER, err := x509.CreateCertificate(rand.Reader, root, root, rootKey.Public(), rootKey)
 	if err != nil {
-		return nil, nil, fmt.Errorf("bus: certificate: %w", err)
+		return nil, nil, fmt.Errorf("bus: create certificate of the authority: %w", err)
 	}
 
 	for i, host := range hosts {
-		c := &x509.Certificate{
+		leaf := &x509.Certificate{
 			SerialNumber: big.NewInt(int64(i) + 2), Subject: pkix.Name{CommonName: host}, NotBefore: root.NotBefore,
 			NotAfter: root.NotAfter, KeyUsage: x509.KeyUsageDigitalSignature,
 			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 		}
 
 		if ip := net.ParseIP(host); ip != nil {
-			c.IPAddresses = []net.IP{ip}
+			leaf.IPAddresses = []net.IP{ip}
 		} else {
-			c.DNSNames = []string{host}
+			leaf.DNSNames = []string{host}
 		}
 
-		own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+		leafKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 		if err != nil {
 			return nil, nil, err
 		}
 
-		signed, err := x509.CreateCertificate(rand.Reader, c, root, own.Public(), key)
+		leafDER, err := x509.CreateCertificate(rand.Reader, leaf, root, leafKey.Public(), rootKey)
 		if err != nil {
-			return nil, nil, fmt.Errorf("bus: certificate of %s: %w", host, err)
+			return nil, nil, fmt.Errorf("bus: create certificate of %s: %w", host, err)
 		}
 
-		secret, err := x509.MarshalPKCS8PrivateKey(own)
+		leafKeyDER, err := x509.MarshalPKCS8PrivateKey(leafKey)
 		if err != nil {
 			return nil, nil, err
 		}
 
-		all = append(all, Certificate{
-			pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed}),
-			pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}),
+		certificates = append(certificates, Certificate{
+			pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leafDER}),
+			pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: leafKeyDER}),
 		})
 	}
 
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), all, nil
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: rootDER}), certificates, nil
 }

@@ -26,8 +26,8 @@ const (
 	minPassword = 16
 )
 
-// answerWithin equals AnswerWithin; tests shorten it.
-var answerWithin = AnswerWithin
+// responseLimit equals AnswerWithin; tests shorten it.
+var responseLimit = AnswerWithin
 
 // WriteConfig writes the accounts, users and JetStream settings of a nats-server for an outside server or a
 // cluster: the same grants as the embedded one, every write synced, no leaf nodes, no MQTT, no WebSocket. The
@@ -37,11 +37,11 @@ var answerWithin = AnswerWithin
 // hash. The output contains them: only the server may be able to read it. The optional entry Issuer is a seed of
 // NewIssuer; with it the herald admits outside readers, and the output contains only the public half.
 //
-// Password files of earlier versions have no entries for Ballots, Box, Standby and the keepers; WriteConfig then leaves out
-// those users.
+// Password files of earlier versions have no entries for Ballots, Box, Standby and the keepers; WriteConfig then
+// leaves out those users.
 func WriteConfig(w io.Writer, passwords map[string]string) error {
-	later := []string{Ballots, Box, Standby, Keeper, TimersKeeper, BoxKeeper}
-	missing := func(s string) bool { return slices.Contains(later, s) && passwords[s] == "" }
+	addedLater := []string{Ballots, Box, Standby, Keeper, TimersKeeper, BoxKeeper}
+	missing := func(s string) bool { return slices.Contains(addedLater, s) && passwords[s] == "" }
 	return writeConfig(w, passwords, slices.DeleteFunc(Services(), missing), false)
 }
 
@@ -50,18 +50,18 @@ func WriteConfig(w io.Writer, passwords map[string]string) error {
 // stores the log, and the seed grants nothing there.
 func WriteReadersConfig(w io.Writer, passwords map[string]string) error {
 	if passwords[Issuer] == "" {
-		return fmt.Errorf("%w: there is no issuer, and without one no reader is let in", decider.Refuse("bus/password", "service", Issuer))
+		return fmt.Errorf("%w: readers cannot connect without an issuer", decider.Refuse("bus/password", "service", Issuer))
 	}
 	return writeConfig(w, passwords, []string{Herald}, false)
 }
 
-// writeConfig writes the configuration for the given services. With inside set they may connect only from the
+// writeConfig writes the configuration for the given services. With inProcessOnly they may connect only from the
 // server's own process.
-func writeConfig(w io.Writer, passwords map[string]string, services []string, inside bool) error {
-	for _, s := range services {
-		if p := passwords[s]; len(p) < minPassword || strings.ContainsFunc(p, notPrintable) {
-			return fmt.Errorf("%w: give every service a password of %d printable ASCII characters or more, without quote or backslash",
-				decider.Refuse("bus/password", "service", s), minPassword)
+func writeConfig(w io.Writer, passwords map[string]string, services []string, inProcessOnly bool) error {
+	for _, service := range services {
+		if password := passwords[service]; len(password) < minPassword || strings.ContainsFunc(password, notPrintable) {
+			return fmt.Errorf("%w: every service needs a password of at least %d printable ASCII characters, "+
+				"without quote or backslash", decider.Refuse("bus/password", "service", service), minPassword)
 		}
 	}
 
@@ -76,11 +76,12 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 		MaxPayload, ReadersMax, AdmitWithin, MaxFileStore           int
 		Users                                                       map[string][]user
 		Names                                                       []string
-		Exports                                                     any
+		Exports                                                     []export
 	}{
-		Log: logAccount, Services: servicesAccount, Readers: readersAccount, Box: boxAccount, Sys: systemAccount, ServerState: serverState, Kick: kickSubject, LogAPI: LogAPI, Herald: Herald,
+		Log: logAccount, Services: servicesAccount, Readers: readersAccount, Box: boxAccount, Sys: systemAccount,
+		ServerState: serverState, Kick: kickSubject, LogAPI: LogAPI, Herald: Herald,
 		MaxPayload: MaxPayload, MaxFileStore: maxFileStore, ReadersMax: readersMax, AdmitWithin: admitTimeout,
-		Users: map[string][]user{}, Names: services, Exports: exports(),
+		Users: map[string][]user{}, Names: services, Exports: logExports,
 	}
 
 	if seed := passwords[Issuer]; seed != "" {
@@ -90,32 +91,18 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 		}
 	}
 
-	for _, s := range services {
-		g := grants[s]
-		data.Users[g.account] = append(data.Users[g.account], user{s, passwords[s], inside, g})
+	for _, service := range services {
+		account := grants[service].account
+		data.Users[account] = append(data.Users[account], user{service, passwords[service], inProcessOnly, grants[service]})
 	}
 
 	return configText.Execute(w, data)
 }
 
-// export is a service export of the log's account, in the form that the template needs.
-type export struct {
-	Subject, As string
-	Many        bool
-}
-
-func exports() []export {
-	var es []export
-	for _, e := range logExports {
-		es = append(es, export{e.subject, e.as, e.many})
-	}
-	return es
-}
-
 func notPrintable(r rune) bool { return r <= ' ' || r >= 0x7f || slices.Contains([]rune(`"'\`), r) }
 
 var configText = template.Must(template.New("nats").Funcs(template.FuncMap{
-	"answerWithin": func() string { return answerWithin.String() },
+	"answerWithin": func() string { return responseLimit.String() },
 	"list": func(subjects []string) string {
 		quoted := make([]string, len(subjects))
 		for i, s := range subjects {
@@ -135,8 +122,8 @@ max_payload: {{.MaxPayload}}
 jetstream {
   # Every write reaches the disk before it is acknowledged. Without it a power cut loses acknowledged records.
   sync_interval: always
-  # Said, because without it the server takes a part of what is free when it starts, and refuses every write once the log has outgrown that. It is more than any
-  # disk has. A disk that is full makes the server give up the streams it was writing: watch it, and start the server again once there is room.
+  # Without a limit the server takes a share of the free space at its start, and refuses every write beyond it. This
+  # limit exceeds any disk. A full disk stops the streams: free some space, then restart the server.
   max_file_store: {{.MaxFileStore}}
 }
 {{- end}}
@@ -144,15 +131,15 @@ system_account: {{.Sys}}
 {{- if .Issuer}}
 authorization {
   timeout: {{.AdmitWithin}}
-  # Who is none of the users below is a reader of the feeds, or nobody: {{.Herald}} says which, and signs what it may do.
+  # {{.Herald}} authorizes every client that is not a user below, as a reader of the feeds.
   auth_callout { issuer: {{.Issuer}}, account: {{.Readers}}, auth_users: {{list .Names}}, allowed_accounts: ["{{.Readers}}"] }
 }
 {{- end}}
 accounts {
   {{.Sys}} {
-    # Nobody is at home here, and nobody is let in.
+    # This account has no users and accepts no connections.
     limits: {max_connections: 0}
-    # One question about the server: does it sync? Asked at start by the ledger and the command line. And one order: close the connection of a reader.
+    # The ledger and the command line ask whether the server syncs. The herald closes connections of readers.
     exports: [ {service: "{{.ServerState}}", response_type: stream}, {service: "{{.Kick}}", accounts: [{{.Readers}}]} ]
   }
 {{- if index .Users .Log}}

@@ -26,6 +26,6 @@ func TestServe_ReportsErrorAfterDeadlineAsTimeout(t *testing.T) {
 	}
 
 	if code := response.Header.Get(micro.ErrorCodeHeader); code != bus.CodeTimeout {
-		t.Errorf("got %q, want %q", code, bus.CodeTimeout)
+		t.Errorf("error code = %q, want %q", code, bus.CodeTimeout)
 	}
 }

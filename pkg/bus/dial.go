@@ -85,7 +85,7 @@ func connectOptions(service, password string) []nats.Option {
 			if sub != nil {
 				subject = sub.Subject
 			}
-			slog.Error("bus", "service", service, "subject", subject, "error", err)
+			slog.Error("bus: NATS connection reported an error", "service", service, "subject", subject, "error", err)
 		}),
 	}
 }
@@ -96,33 +96,34 @@ func connectOptions(service, password string) []nats.Option {
 // for 5 seconds. The query needs the grant of the ledger or the operator, and the configuration that
 // WriteConfig writes.
 func CheckServer(nc *nats.Conn) error {
-	if v := nc.ConnectedServerVersion(); !atLeast(v, MinServer) {
-		return tooOld(v)
+	if version := nc.ConnectedServerVersion(); !versionAtLeast(version, MinServer) {
+		return errServerTooOld(version)
 	}
 
 	sub, err := nc.SubscribeSync(nc.NewRespInbox())
 	if err != nil {
-		return fmt.Errorf("bus: %w", err)
+		return fmt.Errorf("bus: subscribe to server states: %w", err)
 	}
 	defer func() { _ = sub.Unsubscribe() }()
 
 	if err := nc.PublishRequest(serverState, sub.Subject, nil); err != nil {
-		return fmt.Errorf("bus: %w", err)
+		return fmt.Errorf("bus: request server states: %w", err)
 	}
 
 	until := time.Now().Add(stateWait)
 	offline := 0
-	for asked, servers := 0, 1; asked < servers-offline; asked++ {
-		m, err := sub.NextMsg(time.Until(until))
+	for responses, servers := 0, 1; responses < servers-offline; responses++ {
+		response, err := sub.NextMsg(time.Until(until))
 		if err != nil {
-			return fmt.Errorf("%w: only %d of %d servers said whether they sync each write; start them from the configuration that tavolo writes",
-				decider.Refuse("bus/sync-unknown"), asked, servers)
+			return fmt.Errorf("%w: only %d of %d servers reported whether they sync each write; "+
+				"start them from the configuration that tavolo writes", decider.Refuse("bus/sync-unknown"), responses, servers)
 		}
-		size, away, err := checkState(m.Data)
+
+		clusterSize, silent, err := checkState(response.Data)
 		if err != nil {
 			return err
 		}
-		servers, offline = max(servers, size), max(offline, away)
+		servers, offline = max(servers, clusterSize), max(offline, silent)
 	}
 
 	return nil
@@ -130,7 +131,7 @@ func CheckServer(nc *nats.Conn) error {
 
 // checkState checks one server's response. It returns the number of servers in its cluster, 0 for a single server, and
 // how many of them are offline, which only the leader knows.
-func checkState(answer []byte) (servers, offline int, err error) {
+func checkState(response []byte) (servers, offline int, err error) {
 	var state struct {
 		Server struct {
 			Version string `json:"ver"`
@@ -142,20 +143,20 @@ func checkState(answer []byte) (servers, offline int, err error) {
 			Meta clusterState `json:"meta_cluster"`
 		} `json:"data"`
 	}
-	if err := json.Unmarshal(answer, &state); err != nil {
-		return 0, 0, fmt.Errorf("%w: the server's answer about itself is not understood", decider.Refuse("bus/sync-unknown"))
+	if err := json.Unmarshal(response, &state); err != nil {
+		return 0, 0, fmt.Errorf("%w: failed to decode the server's state", decider.Refuse("bus/sync-unknown"))
 	}
 
-	if !atLeast(state.Server.Version, MinServer) {
-		return 0, 0, tooOld(state.Server.Version)
+	if !versionAtLeast(state.Server.Version, MinServer) {
+		return 0, 0, errServerTooOld(state.Server.Version)
 	}
 	if !state.Data.Config.SyncAlways {
-		return 0, 0, fmt.Errorf("%w: the server acknowledges before the disk has it, and a power cut would lose records; set jetstream { sync_interval: always }",
-			decider.Refuse("bus/sync-off"))
+		return 0, 0, fmt.Errorf("%w: the server acknowledges writes before the disk has them, so a power cut would "+
+			"lose records; set jetstream { sync_interval: always }", decider.Refuse("bus/sync-off"))
 	}
 
-	for _, r := range state.Data.Meta.Replicas {
-		if r.away() {
+	for _, replica := range state.Data.Meta.Replicas {
+		if replica.unreachable() {
 			offline++
 		}
 	}
@@ -163,42 +164,42 @@ func checkState(answer []byte) (servers, offline int, err error) {
 	return state.Data.Meta.Size, offline, nil
 }
 
-func tooOld(version string) error {
-	return fmt.Errorf("%w: this NATS server can lose a part of what is recorded together, or has known security holes; upgrade it", decider.Refuse("bus/server-too-old", "version", version, "oldest", MinServer))
+func errServerTooOld(version string) error {
+	return fmt.Errorf("%w: this NATS server can store half of an atomic batch, or has known vulnerabilities; upgrade it",
+		decider.Refuse("bus/server-too-old", "version", version, "oldest", MinServer))
 }
 
-// atLeast compares versions of the form 2.14.0 or 2.14.0-rc.1 numerically. It returns false for a version of any
+// versionAtLeast compares versions of the form 2.14.0 or 2.14.0-rc.1 numerically. It returns false for a version of any
 // other form.
-func atLeast(version, oldest string) bool {
-	v, ok := numbers(version)
-	o, _ := numbers(oldest)
-
+func versionAtLeast(version, oldest string) bool {
+	got, ok := parseVersion(version)
+	minimum, _ := parseVersion(oldest)
 	if !ok {
 		return false
 	}
 
-	for i := range v {
-		if v[i] != o[i] {
-			return v[i] > o[i]
+	for i := range got {
+		if got[i] != minimum[i] {
+			return got[i] > minimum[i]
 		}
 	}
 
 	return !strings.Contains(version, "-") // a release candidate is older than its release
 }
 
-func numbers(version string) (n [3]int, ok bool) {
+func parseVersion(version string) (numbers [3]int, ok bool) {
 	version, _, _ = strings.Cut(version, "-")
 	parts := strings.Split(version, ".")
-	if len(parts) != len(n) {
-		return n, false
+	if len(parts) != len(numbers) {
+		return numbers, false
 	}
 
 	for i, p := range parts {
 		var err error
-		if n[i], err = strconv.Atoi(p); err != nil {
-			return n, false
+		if numbers[i], err = strconv.Atoi(p); err != nil {
+			return numbers, false
 		}
 	}
 
-	return n, true
+	return numbers, true
 }

@@ -10,8 +10,8 @@ import (
 )
 
 // When a server of a cluster fails, the others need 4 to 9 seconds to elect new leaders for its streams. Meanwhile they
-// drop or refuse requests about these streams, and they do not announce the end of an election. A caller that waited for
-// its timeout would add that time to the election.
+// drop or refuse requests about these streams, and they do not announce the end of an election. A caller that waited
+// for its timeout would add that time to the election.
 
 const (
 	// leaderPatience is how long a request to a stream's leader waits before another one is sent beside it.
@@ -47,10 +47,11 @@ func AwaitLeader[T any](ctx context.Context, nc *nats.Conn, request func(context
 
 // Leaderless reports whether a JetStream request failed because it reached no leader.
 func Leaderless(err error) bool {
-	var api *jetstream.APIError
-	if errors.As(err, &api) {
-		return api.ErrorCode == errCodeNotAvailable || api.ErrorCode == errCodeNotLeader
+	var apiErr *jetstream.APIError
+	if errors.As(err, &apiErr) {
+		return apiErr.ErrorCode == errCodeNotAvailable || apiErr.ErrorCode == errCodeNotLeader
 	}
+
 	return errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) ||
 		errors.Is(err, nats.ErrReconnectBufExceeded)
 }

@@ -15,8 +15,8 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// ofCluster makes a connection count as one to a cluster.
-func ofCluster(nc *nats.Conn) *nats.Conn {
+// asCluster makes a connection count as one to a cluster.
+func asCluster(nc *nats.Conn) *nats.Conn {
 	nc.Opts.Servers = []string{"nats://127.0.0.1:1", "nats://127.0.0.1:2"}
 	return nc
 }
@@ -32,14 +32,14 @@ func TestAwaitLeader_EndsWithTheElection(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			begun := time.Now()
-			_, err := bus.AwaitLeader(t.Context(), ofCluster(&nats.Conn{}), func(ctx context.Context) (int, error) {
+			_, err := bus.AwaitLeader(t.Context(), asCluster(&nats.Conn{}), func(ctx context.Context) (int, error) {
 				if time.Since(begun) < election {
 					return 0, during(ctx)
 				}
 				return 1, nil
 			})
 			if late := time.Since(begun) - election; err != nil || late > 200*time.Millisecond {
-				t.Errorf("%s: %v, %v after the election", name, err, late)
+				t.Errorf("%s: got %v, %v after the election; want success within 200ms", name, err, late)
 			}
 		})
 	}
@@ -51,7 +51,7 @@ func TestAwaitLeader_AcceptsSlowResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begun := time.Now()
 
-		_, err := bus.AwaitLeader(t.Context(), ofCluster(&nats.Conn{}), func(ctx context.Context) (int, error) {
+		_, err := bus.AwaitLeader(t.Context(), asCluster(&nats.Conn{}), func(ctx context.Context) (int, error) {
 			select {
 			case <-time.After(3 * time.Second):
 				return 0, jetstream.ErrStreamNotFound
@@ -60,7 +60,7 @@ func TestAwaitLeader_AcceptsSlowResponse(t *testing.T) {
 			}
 		})
 		if !errors.Is(err, jetstream.ErrStreamNotFound) || time.Since(begun) != 3*time.Second {
-			t.Errorf("%v after %v", err, time.Since(begun))
+			t.Errorf("got %v after %v, want the slow response after 3s", err, time.Since(begun))
 		}
 	})
 }
@@ -72,7 +72,7 @@ func TestAwaitLeader_ReportsUnansweredAttempt(t *testing.T) {
 	for dropped, want := range []error{nats.ErrNoResponders, context.DeadlineExceeded} {
 		synctest.Test(t, func(t *testing.T) {
 			var attempts atomic.Int64
-			_, err := bus.AwaitLeader(t.Context(), ofCluster(&nats.Conn{}), func(ctx context.Context) (int, error) {
+			_, err := bus.AwaitLeader(t.Context(), asCluster(&nats.Conn{}), func(ctx context.Context) (int, error) {
 				if attempts.Add(1) <= int64(dropped) {
 					<-ctx.Done()
 					return 0, ctx.Err()
@@ -100,11 +100,11 @@ func TestRequest_WaitsForTakeoverInCluster(t *testing.T) {
 	}
 
 	serve(t, connect(t, s, bus.People), bus.People, map[string]bus.Handler{"people.seal": takingOver, "people.invite": takingOver})
-	gateway := ofCluster(connect(t, s, bus.Gateway))
-	if got, err := ask(t.Context(), gateway, "people.seal", "x"); got != "x" || err != nil {
-		t.Errorf("got %q, %v", got, err)
+	gateway := asCluster(connect(t, s, bus.Gateway))
+	if got, err := request(t.Context(), gateway, "people.seal", "x"); got != "x" || err != nil {
+		t.Errorf("repeatable request = %q, %v; want its echo", got, err)
 	}
 
-	_, err := ask(t.Context(), gateway, "people.invite", "x") // a second one would create another invitation
+	_, err := request(t.Context(), gateway, "people.invite", "x") // a second one would create another invitation
 	wantCode(t, err, bus.CodeUnavailable)
 }

@@ -19,23 +19,25 @@ const ServicesAccount, SystemAccount = servicesAccount, systemAccount
 
 const HeaderCorrelation = headerCorrelation
 
-var AtLeast = atLeast
+var VersionAtLeast = versionAtLeast
 
-type Knocks = failedAttempts
+type FailedAttempts = failedAttempts
 
-func (k *failedAttempts) Wrong(host string, now time.Time) bool { return k.countFailure(host, now) }
+func (k *failedAttempts) CountFailure(host string, now time.Time) bool {
+	return k.countFailure(host, now)
+}
 
-// Known returns the number of tracked addresses.
-func (k *failedAttempts) Known() int { return len(k.limiters) }
+// Tracked returns the number of tracked addresses.
+func (k *failedAttempts) Tracked() int { return len(k.limiters) }
 
 // Limits for wrong tokens and for tracked reader connections.
 const (
-	WrongAtOnce, WrongEvery, KnocksMost = failureBurst, failureInterval, maxTrackedAddresses
-	SeatFor, SeatsMost                  = connectionLifetime, maxTrackedConnections
+	FailureBurst, FailureInterval, MaxTrackedAddresses = failureBurst, failureInterval, maxTrackedAddresses
+	ConnectionLifetime, MaxTrackedConnections          = connectionLifetime, maxTrackedConnections
 )
 
-// Seats returns how many connections of a reader are tracked, and when the last of them ends.
-func (d *Door) Seats(id string) (n int, until time.Time) {
+// TrackedConnections returns how many connections of a reader are tracked, and when the last of them ends.
+func (d *Door) TrackedConnections(id string) (n int, until time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, s := range d.connections[id] {
@@ -57,9 +59,9 @@ func (r *Recorder) Waiting(workspace, decision string) int {
 // NeverStall makes ballots wait for the request before them, however long it takes.
 func (r *Recorder) NeverStall() { r.stalledAfter = time.Hour }
 
-// ShortenAnswers makes servers that the test starts drop responses after d instead of AnswerWithin.
-func ShortenAnswers(t *testing.T, d time.Duration) {
-	before := answerWithin
-	answerWithin = d
-	t.Cleanup(func() { answerWithin = before })
+// LimitResponseTime makes servers that the test starts drop responses after d instead of AnswerWithin.
+func LimitResponseTime(t *testing.T, d time.Duration) {
+	before := responseLimit
+	responseLimit = d
+	t.Cleanup(func() { responseLimit = before })
 }

@@ -67,6 +67,7 @@ const (
 // serverState is the request with which CheckServer finds out whether the server syncs every write.
 const serverState = "$SYS.REQ.SERVER.PING.JSZ"
 
+// Grant is what one user may do on the bus.
 type Grant struct {
 	account string
 	// Publish and Subscribe list the allowed subjects, with wildcards.
@@ -132,7 +133,8 @@ var grants = map[string]Grant{
 		// With changed.* the service announces a person who waits to be recognized, because that makes no commit.
 		// With query.* it reads from the views what to notify subscribers about.
 		Publish: []string{
-			announce.AnyAccessChange, announce.AnyInitiative, query.GetInitiative.Subject, query.GetOwnBallots.Subject, query.GetRetention.Subject,
+			announce.AnyAccessChange, announce.AnyInitiative,
+			query.GetInitiative.Subject, query.GetOwnBallots.Subject, query.GetRetention.Subject,
 			query.AwaitedAnswers.Subject, query.ListQuestionnaires.Subject,
 		},
 		Subscribe: slices.Concat([]string{peoplecall.Service.Wildcard(), inbox(People)}, discovery(People)),
@@ -140,9 +142,10 @@ var grants = map[string]Grant{
 	},
 	Views: {
 		account: servicesAccount,
-		Publish: slices.Concat(
-			[]string{announce.AllChanges, peoplecall.Open.Subject, peoplecall.ListRecoveries.Subject, peoplecall.Destroy.Subject, ballotcall.Turnout.Subject}, readLogSubjects,
-		),
+		Publish: slices.Concat(readLogSubjects, []string{
+			announce.AllChanges, ballotcall.Turnout.Subject,
+			peoplecall.Open.Subject, peoplecall.ListRecoveries.Subject, peoplecall.Destroy.Subject,
+		}),
 		Subscribe: slices.Concat([]string{query.Service.Wildcard(), inbox(Views)}, discovery(Views)),
 		Answers:   true,
 	},
@@ -156,27 +159,30 @@ var grants = map[string]Grant{
 	},
 	Clerk: {
 		account: servicesAccount,
-		Publish: slices.Concat(
-			[]string{
-				anyCommand, query.Lot.Subject, query.PersonalTexts.Subject, query.Overdue.Subject, peoplecall.BeginErasures.Subject, peoplecall.CompleteErasure.Subject, peoplecall.ScheduleInactive.Subject,
-				peoplecall.Seal.Subject, ballotcall.Execute.Subject,
-			},
-			timerSubjects, readLogSubjects,
-		),
+		Publish: slices.Concat(timerSubjects, readLogSubjects, []string{
+			anyCommand, ballotcall.Execute.Subject, query.Lot.Subject, query.PersonalTexts.Subject, query.Overdue.Subject,
+			peoplecall.BeginErasures.Subject, peoplecall.CompleteErasure.Subject, peoplecall.ScheduleInactive.Subject,
+			peoplecall.Seal.Subject,
+		}),
 		Subscribe: []string{"timer.>", inbox(Clerk)},
 	},
 	// The service reads from the log who may vote and sends the result to the ledger. A new ballot makes no
 	// commit, so the service itself announces it to the meeting. It has the texts of answers without names encrypted
 	// when a questionnaire closes, and reads from the views which roles the records of the departments prove.
 	Ballots: {
-		account:   servicesAccount,
-		Publish:   slices.Concat([]string{anyCommand, announce.AnyInitiative, peoplecall.Seal.Subject, query.GetTable3.Subject}, readLogSubjects),
-		Subscribe: slices.Concat([]string{ballotcall.Service.Wildcard(), announce.AnyInitiative, inbox(Ballots)}, discovery(Ballots)),
+		account: servicesAccount,
+		Publish: slices.Concat(readLogSubjects, []string{
+			anyCommand, announce.AnyInitiative, peoplecall.Seal.Subject, query.GetTable3.Subject,
+		}),
+		Subscribe: append(discovery(Ballots), ballotcall.Service.Wildcard(), announce.AnyInitiative, inbox(Ballots)),
 		Answers:   true,
 	},
 	Box: {
-		account:   boxAccount,
-		Publish:   []string{"box.>", "$JS.API.STREAM.CREATE.BOX", "$JS.API.STREAM.INFO.BOX", "$JS.API.STREAM.MSG.GET.BOX", "$JS.API.STREAM.PURGE.BOX"},
+		account: boxAccount,
+		Publish: []string{
+			"box.>", "$JS.API.STREAM.CREATE.BOX", "$JS.API.STREAM.INFO.BOX", "$JS.API.STREAM.MSG.GET.BOX",
+			"$JS.API.STREAM.PURGE.BOX",
+		},
 		Subscribe: []string{inbox(Box)},
 	},
 	// The views provide everything that the feeds may publish. The feeds read neither the log nor encrypted texts.
@@ -224,18 +230,22 @@ var grants = map[string]Grant{
 		Subscribe: []string{inbox(BoxKeeper)},
 	},
 	Operator: {
-		account:   servicesAccount,
-		Publish:   slices.Concat([]string{anyCommand, query.Service.Wildcard(), peoplecall.Service.Wildcard(), "$SRV.>", serverState}, readLogSubjects),
+		account: servicesAccount,
+		Publish: slices.Concat(readLogSubjects, []string{
+			anyCommand, query.Service.Wildcard(), peoplecall.Service.Wildcard(), "$SRV.>", serverState,
+		}),
 		Subscribe: []string{inbox(Operator)},
 	},
 }
 
-// logExports are the service exports of the log's account: a subject there, and the subject under which the
-// services' account finds it. many allows several responses to one request.
-var logExports = []struct {
-	subject, as string
-	many        bool
-}{
+// export is a service export of the log's account.
+type export struct {
+	Subject string
+	As      string // the subject under which the services' account finds it
+	Many    bool   // allows several responses to one request
+}
+
+var logExports = []export{
 	{anyCommand, anyCommand, false},
 	{"$SRV.>", "$SRV.>", true},
 	{"$JS.API.STREAM.NAMES", LogAPI + ".STREAM.NAMES", false},
@@ -281,9 +291,9 @@ func inbox(service string) string { return inboxPrefix(service) + ".>" }
 // discovery lists the subjects on which the micro framework responds for a service: all services, this service,
 // this instance.
 func discovery(service string) []string {
-	var s []string
+	var subjects []string
 	for _, verb := range []string{"PING", "INFO", "STATS"} {
-		s = append(s, "$SRV."+verb, "$SRV."+verb+"."+service, "$SRV."+verb+"."+service+".*")
+		subjects = append(subjects, "$SRV."+verb, "$SRV."+verb+"."+service, "$SRV."+verb+"."+service+".*")
 	}
-	return s
+	return subjects
 }

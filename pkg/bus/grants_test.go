@@ -22,9 +22,9 @@ import (
 // server, both embedded and started from the written configuration, and the test compares the server's reaction
 // with the table.
 
-// families returns concrete subjects, at least one of every kind that exists on a server.
-func families() []string {
-	s := []string{
+// sampleSubjects returns concrete subjects, at least one of every kind that exists on a server.
+func sampleSubjects() []string {
+	subjects := []string{
 		"cmd.w", "cmd.w.more", "cmd", "query.roles", "query.roles.more",
 		"people.seal", "people.open", "people.enrol", "people.erase", "people.first", "left.d1", "left.d1.more",
 		"people.identify", "people.me", "people.paid", "people.look_at_invitation", "people.enter", "people.become", "people.rename", "people.switch",
@@ -38,7 +38,7 @@ func families() []string {
 	}
 
 	for _, service := range bus.Services() {
-		s = append(s, "_INBOX_"+service+".x.1")
+		subjects = append(subjects, "_INBOX_"+service+".x.1")
 	}
 
 	for _, prefix := range []string{"$JS.API", bus.LogAPI} {
@@ -51,16 +51,16 @@ func families() []string {
 			"CONSUMER.NAMES.%s", "CONSUMER.LIST.%s", "CONSUMER.PAUSE.%s.c", "CONSUMER.UNPIN.%s.c", "CONSUMER.LEADER.STEPDOWN.%s.c", "CONSUMER.MSG.NEXT.%s.c",
 		} {
 			if !strings.Contains(op, "%s") {
-				s = append(s, prefix+"."+op)
+				subjects = append(subjects, prefix+"."+op)
 				continue
 			}
 			for _, stream := range []string{"LOG_w", "TIMERS", "KV_logins"} {
-				s = append(s, prefix+"."+fmt.Sprintf(op, stream))
+				subjects = append(subjects, prefix+"."+fmt.Sprintf(op, stream))
 			}
 		}
 	}
 
-	return s
+	return subjects
 }
 
 // matches reimplements the matching of NATS subject patterns, independently of the server.
@@ -94,7 +94,7 @@ func refused(t *testing.T, nc *nats.Conn, subject string) bool {
 }
 
 func probe(t *testing.T, connect func(service string) *nats.Conn) {
-	subjects := families()
+	subjects := sampleSubjects()
 	for service, grant := range bus.Grants() {
 		nc := connect(service)
 		for _, subject := range subjects {
@@ -159,7 +159,7 @@ func TestGrants_EmbeddedServerEnforcesTable(t *testing.T) {
 
 func TestGrants_WrittenConfigurationEnforcesTable(t *testing.T) {
 	t.Parallel()
-	url := run(t, config(t))
+	url := runServer(t, serverConfig(t))
 	probe(t, func(service string) *nats.Conn { return dial(t, url, service) })
 }
 
@@ -170,38 +170,38 @@ func TestGrants_ProtectTheLog(t *testing.T) {
 	for service, g := range bus.Grants() {
 		// Only a command of the operator connects as a keeper.
 		keeper := slices.Contains([]string{bus.Keeper, bus.TimersKeeper, bus.BoxKeeper}, service)
-		for _, subject := range families() {
+		for _, subject := range sampleSubjects() {
 			pub, sub := granted(g.Publish, subject), granted(g.Subscribe, subject)
 			if strings.HasPrefix(subject, "log.") && (pub && service != bus.Ledger || sub) {
-				t.Errorf("%s is near %s", service, subject)
+				t.Errorf("%s has a grant on %s, want none", service, subject)
 			}
 			if g.Account() == bus.ReadersAccount && (pub || sub) && (strings.HasPrefix(subject, "$JS") || strings.HasPrefix(subject, bus.LogAPI) || strings.HasPrefix(subject, "cmd") || strings.HasPrefix(subject, "query")) {
-				t.Errorf("%s, who speaks with strangers, is near %s", service, subject)
+				t.Errorf("%s in the readers' account has a grant on %s, want none", service, subject)
 			}
 
 			for _, verb := range []string{"UPDATE", "STREAM.DELETE", "PURGE", "MSG.DELETE", "RESTORE", "SNAPSHOT", "STEPDOWN", "REMOVE"} {
 				if pub && strings.Contains(subject, verb) && !(keeper && strings.HasPrefix(subject, "$JS.API.STREAM.UPDATE.")) {
-					t.Errorf("%s may publish %s", service, subject)
+					t.Errorf("%s may publish %s, want no destructive request", service, subject)
 				}
 			}
 
 			if keeper && pub && !strings.HasPrefix(subject, "$JS.API.STREAM.") {
-				t.Errorf("%s, who only changes settings, may publish %s", service, subject)
+				t.Errorf("keeper %s may publish %s, want stream settings only", service, subject)
 			}
 			if service == bus.Gateway && pub && (strings.HasPrefix(subject, "$") || strings.HasPrefix(subject, bus.LogAPI)) {
-				t.Errorf("the gateway may publish %s", subject)
+				t.Errorf("the gateway may publish %s, want no access to JetStream", subject)
 			}
 			if sub && strings.HasPrefix(subject, "_INBOX") && !strings.HasPrefix(subject, "_INBOX_"+service+".") {
-				t.Errorf("%s may read %s", service, subject)
+				t.Errorf("%s may read %s, want its own inbox only", service, subject)
 			}
 			if pub && strings.HasPrefix(subject, "_") {
-				t.Errorf("%s may publish %s without having been asked", service, subject)
+				t.Errorf("%s may publish %s, want responses only", service, subject)
 			}
 		}
 	}
 
 	if g := bus.Grants()[bus.Ledger]; g.Account() != bus.LogAccount {
-		t.Error("the ledger has left the log's account")
+		t.Errorf("the ledger's account is %s, want %s", g.Account(), bus.LogAccount)
 	}
 }
 
@@ -230,20 +230,20 @@ func TestReaderCannotWriteLogThroughReplySubject(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for i, ask := range []struct{ subject, body string }{
+	for i, probe := range []struct{ subject, body string }{
 		{bus.LogAPI + ".DIRECT.GET.LOG_w", `{"seq":1}`},
 		{bus.LogAPI + ".STREAM.INFO.LOG_w", ``},
 		{bus.LogAPI + ".CONSUMER.INFO.LOG_w.none", ``},
 		{bus.LogAPI + ".CONSUMER.CREATE.LOG_w.evil", `{"stream_name":"LOG_w","config":{"name":"evil","deliver_subject":"log.z.session.evil","ack_policy":"none"}}`},
 	} {
 		for _, reply := range []string{"log.w.session.forged", "log.z.session.forged", answered.Subject} {
-			if err := views.PublishRequest(ask.subject, reply, []byte(ask.body)); err != nil {
+			if err := views.PublishRequest(probe.subject, reply, []byte(probe.body)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		// The third request has been answered, so the two before it have been, too.
 		if _, err := answered.NextMsg(time.Minute); err != nil {
-			t.Fatalf("question %d: %v", i, err)
+			t.Fatalf("wait for the response to request %d: %v", i, err)
 		}
 	}
 
@@ -295,14 +295,14 @@ func TestClerkCanScheduleTimers(t *testing.T) {
 		t.Fatal(err)
 	}
 	if due.Subject() != "timer.due.w.d1" {
-		t.Errorf("fired on %s", due.Subject())
+		t.Errorf("timer fired on %s, want timer.due.w.d1", due.Subject())
 	}
 }
 
 func TestWriteConfig_RefusesInvalidPasswords(t *testing.T) {
 	t.Parallel()
 
-	for name, spoil := range map[string]func(map[string]string){
+	for name, invalidate := range map[string]func(map[string]string){
 		"missing":  func(p map[string]string) { delete(p, bus.Views) },
 		"short":    func(p map[string]string) { p[bus.Views] = "short" },
 		"quote":    func(p map[string]string) { p[bus.Views] = `quoted"and-long-enough` },
@@ -311,11 +311,11 @@ func TestWriteConfig_RefusesInvalidPasswords(t *testing.T) {
 		"accented": func(p map[string]string) { p[bus.Views] = "perché-lunga-abbastanza" },
 	} {
 		p := passwords()
-		spoil(p)
+		invalidate(p)
 		var out bytes.Buffer
 		wantCode(t, bus.WriteConfig(&out, p), "bus/password")
 		if out.Len() > 0 {
-			t.Errorf("%s: something was written all the same", name)
+			t.Errorf("%s: WriteConfig wrote output, want none", name)
 		}
 	}
 }
@@ -331,7 +331,7 @@ func passwords() map[string]string {
 	return p
 }
 
-func config(t *testing.T) string {
+func serverConfig(t *testing.T) string {
 	t.Helper()
 	var text bytes.Buffer
 	if err := bus.WriteConfig(&text, passwords()); err != nil {
@@ -340,8 +340,8 @@ func config(t *testing.T) string {
 	return text.String()
 }
 
-// run starts a nats-server from a configuration file that includes text, as an operator would.
-func run(t *testing.T, text string) (url string) {
+// runServer starts a nats-server from a configuration file that includes text, as an operator would.
+func runServer(t *testing.T, text string) (url string) {
 	t.Helper()
 
 	dir := t.TempDir()
@@ -385,5 +385,5 @@ func dial(t *testing.T, url, service string) *nats.Conn {
 
 func dialConfig(t *testing.T, text, service string) *nats.Conn {
 	t.Helper()
-	return dial(t, run(t, text), service)
+	return dial(t, runServer(t, text), service)
 }

@@ -23,7 +23,7 @@ func guardOf(nc *nats.Conn) func() error {
 }
 
 // guarded runs a handler between two checks.
-func (s *serving) guarded(handle func() ([]byte, error)) ([]byte, error) {
+func (s *dispatcher) guarded(handle func() ([]byte, error)) ([]byte, error) {
 	if s.guard == nil {
 		return handle()
 	}
@@ -32,7 +32,7 @@ func (s *serving) guarded(handle func() ([]byte, error)) ([]byte, error) {
 	}
 
 	data, err := handle()
-	if late := s.guard(); late != nil {
+	if guardErr := s.guard(); guardErr != nil {
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
 	}
 

@@ -12,21 +12,23 @@ import (
 
 // clusterState is what the leader of a cluster knows about the other servers.
 type clusterState struct {
-	Size     int           `json:"cluster_size"`
-	Leader   string        `json:"leader"`
-	Replicas []serverTrack `json:"replicas"`
+	Size     int            `json:"cluster_size"`
+	Leader   string         `json:"leader"`
+	Replicas []replicaState `json:"replicas"`
 }
 
-// serverTrack is what the leader of a cluster knows about one server.
-type serverTrack struct {
+// replicaState is what the leader of a cluster knows about one server.
+type replicaState struct {
 	Current bool          `json:"current"`
 	Offline bool          `json:"offline"`
 	Active  time.Duration `json:"active"` // since the leader last heard from it
 }
 
-func (s serverTrack) away() bool { return s.Offline || s.Active > awayAfter }
+func (s replicaState) unreachable() bool { return s.Offline || s.Active > awayAfter }
 
-var errIncomplete = errors.New("bus: a server of the cluster is away or behind")
+func (s replicaState) lagging() bool { return s.unreachable() || !s.Current }
+
+var errIncomplete = errors.New("bus: a server of the cluster is unreachable or behind")
 
 // ClusterComplete reports whether a cluster can bear the failure of a server: it has a leader, and all other servers
 // follow it. It asks until that holds or ctx ends, so ctx needs a deadline. A single server counts as complete. The
@@ -36,9 +38,10 @@ func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 		return true
 	}
 
-	_, err := repeat(ctx, leaderPatience, func(error) bool { return true }, func(ctx context.Context) (struct{}, error) {
+	retryAlways := func(error) bool { return true }
+	_, err := repeat(ctx, leaderPatience, retryAlways, func(ctx context.Context) (struct{}, error) {
 		state, err := askClusterLeader(ctx, nc)
-		if err == nil && slices.ContainsFunc(state.Replicas, func(s serverTrack) bool { return s.away() || !s.Current }) {
+		if err == nil && slices.ContainsFunc(state.Replicas, replicaState.lagging) {
 			err = errIncomplete
 		}
 		return struct{}{}, err

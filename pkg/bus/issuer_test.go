@@ -24,9 +24,9 @@ func readersConfig(t *testing.T) string {
 	return text.String()
 }
 
-// misplace authorizes connections like an attacker who holds the issuer's seed and the herald's password: it
+// admitIntoAnyAccount authorizes connections like an attacker who holds the issuer's seed and the herald's password: it
 // admits every client into the account named by its user name, with all permissions.
-func misplace(t *testing.T, url string) {
+func admitIntoAnyAccount(t *testing.T, url string) {
 	t.Helper()
 
 	key, err := nkeys.FromSeed([]byte(passwords()[bus.Issuer]))
@@ -36,24 +36,24 @@ func misplace(t *testing.T, url string) {
 
 	herald := dial(t, url, bus.Herald)
 	_, err = herald.Subscribe("$SYS.REQ.USER.AUTH", func(m *nats.Msg) {
-		q, err := jwt.DecodeAuthorizationRequestClaims(string(m.Data))
+		request, err := jwt.DecodeAuthorizationRequestClaims(string(m.Data))
 		if err != nil {
 			t.Error(err)
 			return
 		}
 
-		u := jwt.NewUserClaims(q.UserNkey)
-		u.Audience = q.ConnectOptions.Username
-		a := jwt.NewAuthorizationResponseClaims(q.UserNkey)
+		user := jwt.NewUserClaims(request.UserNkey)
+		user.Audience = request.ConnectOptions.Username
+		response := jwt.NewAuthorizationResponseClaims(request.UserNkey)
 
-		a.Audience = q.Server.ID
-		if a.Jwt, err = u.Encode(key); err != nil {
+		response.Audience = request.Server.ID
+		if response.Jwt, err = user.Encode(key); err != nil {
 			t.Error(err)
 		}
 
-		text, err := a.Encode(key)
+		text, err := response.Encode(key)
 		if err != nil || m.Respond([]byte(text)) != nil {
-			t.Error("no answer", err)
+			t.Error("failed to respond to the authorization request:", err)
 		}
 	})
 	// A client that connects before the server has registered the subscription would get no response.
@@ -68,22 +68,22 @@ func misplace(t *testing.T, url string) {
 func TestIssuerSeed_AccessibleAccounts(t *testing.T) {
 	t.Parallel()
 
-	for name, at := range map[string]struct {
+	for name, target := range map[string]struct {
 		url  string
 		open map[string]bool
 	}{
-		"one server for all": {run(t, config(t)), map[string]bool{bus.LogAccount: true, bus.ServicesAccount: true, bus.ReadersAccount: true, bus.SystemAccount: false}},
-		"one for readers":    {run(t, readersConfig(t)), map[string]bool{bus.LogAccount: false, bus.ServicesAccount: false, bus.ReadersAccount: true, bus.SystemAccount: false}},
+		"one server for all": {runServer(t, serverConfig(t)), map[string]bool{bus.LogAccount: true, bus.ServicesAccount: true, bus.ReadersAccount: true, bus.SystemAccount: false}},
+		"one for readers":    {runServer(t, readersConfig(t)), map[string]bool{bus.LogAccount: false, bus.ServicesAccount: false, bus.ReadersAccount: true, bus.SystemAccount: false}},
 	} {
-		misplace(t, at.url)
-		for account, want := range at.open {
-			nc, err := nats.Connect(at.url, nats.UserInfo(account, "whatever"), nats.Timeout(time.Minute), nats.NoReconnect())
+		admitIntoAnyAccount(t, target.url)
+		for account, want := range target.open {
+			nc, err := nats.Connect(target.url, nats.UserInfo(account, "whatever"), nats.Timeout(time.Minute), nats.NoReconnect())
 			if err == nil {
 				err = nc.FlushTimeout(time.Minute)
 				nc.Close()
 			}
 			if (err == nil) != want {
-				t.Errorf("%s: let into %s: %v", name, account, err)
+				t.Errorf("%s: connecting to %s returned %v, want success: %v", name, account, err, want)
 			}
 		}
 	}
@@ -92,31 +92,31 @@ func TestIssuerSeed_AccessibleAccounts(t *testing.T) {
 func TestWriteReadersConfig_AdmitsOnlyReadersAndHerald(t *testing.T) {
 	t.Parallel()
 
-	url := run(t, readersConfig(t))
-	gate(t, dial(t, url, bus.Herald), passwords()[bus.Issuer])
+	url := runServer(t, readersConfig(t))
+	openDoor(t, dial(t, url, bus.Herald), passwords()[bus.Issuer])
 
 	for _, service := range bus.Services() {
 		nc, err := bus.Dial(url, service, passwords()[service])
 		if (err == nil) != (service == bus.Herald) {
-			t.Errorf("%s: %v", service, err)
+			t.Errorf("Dial as %s returned %v, want success for the herald only", service, err)
 		}
 		if err == nil {
 			nc.Close()
 		}
 	}
 
-	nc := enter(t, url, nats.Token("token-a"))
+	nc := connectReader(t, url, nats.Token("token-a"))
 	for _, subject := range everySubject() {
 		if err := nc.Publish(subject, []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
 		if got, want := !refused(t, nc, subject), subject == "ask.a"; got != want {
-			t.Errorf("a reader may publish %s: %v", subject, got)
+			t.Errorf("a reader may publish %s: %v, want %v", subject, got, want)
 		}
 	}
 
 	if strings.Contains(readersConfig(t), "jetstream") {
-		t.Error("it may have streams")
+		t.Error("the readers' configuration enables JetStream, want no streams")
 	}
 
 	p := passwords()

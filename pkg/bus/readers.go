@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -49,9 +50,9 @@ const (
 	// readerSubscriptions and readerPayload limit one reader, which needs only its own subject and sends only a
 	// number.
 	readerSubscriptions, readerPayload = 16, 1024
-	// connectionLifetime is the longest lifetime of a connection; the reader then has to be authorized again. This also ends
-	// connections that an earlier run of the herald admitted, which Dismiss cannot close. maxTrackedConnections limits the
-	// tracked connections per reader; the latest are kept.
+	// connectionLifetime is the longest lifetime of a connection; the reader then has to be authorized again. This also
+	// ends connections that an earlier run of the herald admitted, which Dismiss cannot close. maxTrackedConnections
+	// limits the tracked connections per reader; the latest are kept.
 	connectionLifetime, maxTrackedConnections = 24 * time.Hour, 100
 	// admitTimeout limits how long a connection waits for authorization, in seconds as the server's option needs
 	// it; dismissTimeout limits how long closing connections may take.
@@ -62,7 +63,7 @@ const (
 func NewIssuer() (seed string, err error) {
 	pair, err := nkeys.CreateAccount()
 	if err != nil {
-		return "", fmt.Errorf("bus: %w", err)
+		return "", fmt.Errorf("bus: create issuer: %w", err)
 	}
 	text, err := pair.Seed()
 	return string(text), err
@@ -73,12 +74,12 @@ func NewIssuer() (seed string, err error) {
 func publicIssuer(seed string) (string, error) {
 	pair, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
-		return "", fmt.Errorf("%w: the issuer is not a seed of NATS", decider.Refuse("bus/password", "service", Issuer))
+		return "", fmt.Errorf("%w: the issuer is no NATS seed", decider.Refuse("bus/password", "service", Issuer))
 	}
 
 	public, err := pair.PublicKey()
 	if err != nil || !nkeys.IsValidPublicAccountKey(public) {
-		return "", fmt.Errorf("%w: the issuer is not the seed of an account", decider.Refuse("bus/password", "service", Issuer))
+		return "", fmt.Errorf("%w: the issuer is no account seed", decider.Refuse("bus/password", "service", Issuer))
 	}
 
 	return public, nil
@@ -94,8 +95,8 @@ func TellSubject(id, named string) (subject string, ok bool) {
 	if named == "" {
 		return feedPrefix + id + ".entries", true
 	}
-	rest, own := strings.CutPrefix(named, feedPrefix+id+".")
-	return named, own && rest != "" && !strings.ContainsAny(rest, "*> \t\r\n")
+	rest, hasPrefix := strings.CutPrefix(named, feedPrefix+id+".")
+	return named, hasPrefix && rest != "" && !strings.ContainsAny(rest, "*> \t\r\n")
 }
 
 // Newcomer is a client that asks to connect.
@@ -144,12 +145,12 @@ func OpenDoor(nc *nats.Conn, seed string, admit func(context.Context, Newcomer) 
 
 	key, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
-		return nil, fmt.Errorf("bus: %w", err)
+		return nil, fmt.Errorf("bus: read issuer: %w", err)
 	}
 
 	d := &Door{nc: nc, key: key, admit: admit, connections: map[string][]readerConnection{}}
 	if d.sub, err = nc.QueueSubscribe(admitSubject, Herald, d.authorize); err != nil {
-		return nil, fmt.Errorf("bus: %w", err)
+		return nil, fmt.Errorf("bus: subscribe to authorization requests: %w", err)
 	}
 
 	return d, nc.Flush()
@@ -161,81 +162,82 @@ func (d *Door) Close() { _ = d.sub.Unsubscribe() } // fails only when the connec
 func (d *Door) authorize(m *nats.Msg) {
 	request, err := jwt.DecodeAuthorizationRequestClaims(string(m.Data))
 	if err != nil {
-		slog.Warn("bus: a question who may come in is not understood", "error", err)
+		slog.Warn("bus: failed to decode authorization request", "error", err)
 		return
 	}
 
-	answer := jwt.NewAuthorizationResponseClaims(request.UserNkey)
-	answer.Audience = request.Server.ID
-	if answer.Jwt, err = d.admittedUser(request); err != nil {
-		answer.Jwt, answer.Error = "", "refused"
+	response := jwt.NewAuthorizationResponseClaims(request.UserNkey)
+	response.Audience = request.Server.ID
+	if response.Jwt, err = d.admittedUser(request); err != nil {
+		response.Jwt, response.Error = "", "refused"
 		if code := decider.CodeOf(err); code != "" {
 			if !d.failures.countFailure(request.ClientInformation.Host, time.Now()) {
 				return
 			}
-			answer.Error = code
+			response.Error = code
 		}
 	}
 
-	text, err := answer.Encode(d.key)
+	text, err := response.Encode(d.key)
 	if err == nil {
 		err = m.Respond([]byte(text))
 	}
-
 	if err != nil {
-		slog.Error("bus: a reader was not answered", "error", err)
+		slog.Error("bus: failed to respond to authorization request", "error", err)
 	}
 }
 
 // admittedUser creates the NATS user for a connection, as a signed JWT.
-func (d *Door) admittedUser(q *jwt.AuthorizationRequestClaims) (string, error) {
+func (d *Door) admittedUser(request *jwt.AuthorizationRequestClaims) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), admitTimeout*time.Second)
 	defer cancel()
 
-	n := Newcomer{Token: q.ConnectOptions.Token, Host: q.ClientInformation.Host, InClear: q.TLS == nil && !loopback(q.ClientInformation.Host)}
-	if n.Token == "" {
-		n.Token = q.ConnectOptions.Password
+	client := request.ClientInformation
+	newcomer := Newcomer{
+		Token: cmp.Or(request.ConnectOptions.Token, request.ConnectOptions.Password),
+		Host:  client.Host, InClear: request.TLS == nil && !loopback(client.Host),
 	}
-
-	who, err := d.admit(ctx, n)
+	admission, err := d.admit(ctx, newcomer)
 	if err != nil {
 		return "", err
 	}
 
 	now := time.Now()
 	until := now.Add(connectionLifetime)
-	if who.Until.Before(until) {
-		until = who.Until
+	if admission.Until.Before(until) {
+		until = admission.Until
 	}
 
-	u := jwt.NewUserClaims(q.UserNkey)
-	u.Name, u.Audience, u.Expires = who.ID, readersAccount, until.Unix()
-	u.Permissions.Pub.Allow = jwt.StringList{requestPrefix + who.ID}
-	u.Permissions.Sub.Allow = jwt.StringList{feedPrefix + who.ID + ".>"}
-	u.Limits.Subs, u.Limits.Payload = readerSubscriptions, readerPayload
-	u.AllowedConnectionTypes = jwt.StringList{jwt.ConnectionTypeStandard}
+	user := jwt.NewUserClaims(request.UserNkey)
+	user.Name, user.Audience, user.Expires = admission.ID, readersAccount, until.Unix()
+	user.Permissions.Pub.Allow = jwt.StringList{requestPrefix + admission.ID}
+	user.Permissions.Sub.Allow = jwt.StringList{feedPrefix + admission.ID + ".>"}
+	user.Limits.Subs, user.Limits.Payload = readerSubscriptions, readerPayload
+	user.AllowedConnectionTypes = jwt.StringList{jwt.ConnectionTypeStandard}
 
-	text, err := u.Encode(d.key)
+	text, err := user.Encode(d.key)
 	if err == nil {
-		d.trackConnection(who.ID, readerConnection{q.Server.ID, q.ClientInformation.ID, until}, now)
+		d.trackConnection(admission.ID, readerConnection{request.Server.ID, client.ID, until}, now)
 	}
 
 	return text, err
 }
 
 // trackConnection tracks a connection and drops expired ones.
-func (d *Door) trackConnection(id string, s readerConnection, now time.Time) {
+func (d *Door) trackConnection(id string, connection readerConnection, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	seats := slices.DeleteFunc(append(d.connections[id], s), func(s readerConnection) bool { return s.until.Before(now) })
-	d.connections[id] = seats[max(0, len(seats)-maxTrackedConnections):]
+
+	expired := func(tracked readerConnection) bool { return tracked.until.Before(now) }
+	connections := slices.DeleteFunc(append(d.connections[id], connection), expired)
+	d.connections[id] = connections[max(0, len(connections)-maxTrackedConnections):]
 }
 
 // Dismiss closes the connections of a reader that this Door admitted. Those admitted by an earlier run of the
 // herald stay open until connectionLifetime is over, but receive nothing.
 func (d *Door) Dismiss(ctx context.Context, id string) error {
 	d.mu.Lock()
-	seats := d.connections[id]
+	connections := d.connections[id]
 	delete(d.connections, id)
 	d.mu.Unlock()
 
@@ -243,13 +245,13 @@ func (d *Door) Dismiss(ctx context.Context, id string) error {
 	defer cancel()
 
 	var failed error
-	for _, s := range seats {
-		data, err := json.Marshal(map[string]uint64{"cid": s.client})
+	for _, connection := range connections {
+		data, err := json.Marshal(map[string]uint64{"cid": connection.client})
 		if err != nil {
 			return err
 		}
 		// a connection that is already closed is reported in the response, not as an error
-		_, err = d.nc.RequestWithContext(ctx, strings.Replace(kickSubject, "*", s.server, 1), data)
+		_, err = d.nc.RequestWithContext(ctx, strings.Replace(kickSubject, "*", connection.server, 1), data)
 		failed = errors.Join(failed, err)
 	}
 

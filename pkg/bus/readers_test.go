@@ -22,8 +22,8 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// gate opens a Door that admits clients with the token token-<id>, for an hour.
-func gate(t *testing.T, nc *nats.Conn, seed string) *bus.Door {
+// openDoor opens a Door that admits clients with the token token-<id>, for an hour.
+func openDoor(t *testing.T, nc *nats.Conn, seed string) *bus.Door {
 	t.Helper()
 	d, err := bus.OpenDoor(nc, seed, func(_ context.Context, n bus.Newcomer) (bus.Admission, error) {
 		id, known := strings.CutPrefix(n.Token, "token-")
@@ -40,7 +40,7 @@ func gate(t *testing.T, nc *nats.Conn, seed string) *bus.Door {
 	return d
 }
 
-func enter(t *testing.T, url string, o ...nats.Option) *nats.Conn {
+func connectReader(t *testing.T, url string, o ...nats.Option) *nats.Conn {
 	t.Helper()
 	nc, err := nats.Connect(url, append(o, nats.Timeout(10*time.Second))...)
 	if err != nil {
@@ -52,7 +52,7 @@ func enter(t *testing.T, url string, o ...nats.Option) *nats.Conn {
 
 // everySubject returns the subjects of the services and of two readers.
 func everySubject() []string {
-	return append(families(), "feed.a.entries", "feed.a.x.y", "feed.a", "feed.b.entries", "feed.b.x", "ask.a", "ask.b", "ask.a.x", "_INBOX.x.1")
+	return append(sampleSubjects(), "feed.a.entries", "feed.a.x.y", "feed.a", "feed.b.entries", "feed.b.x", "ask.a", "ask.b", "ask.a.x", "_INBOX.x.1")
 }
 
 // A reader may publish its own requests and subscribe its own responses. The test tries every subject, on an
@@ -61,8 +61,8 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 	t.Parallel()
 
 	embedded := start(t, bus.Options{Readers: "127.0.0.1:0"})
-	outside := run(t, config(t))
-	for name, at := range map[string]struct {
+	outside := runServer(t, serverConfig(t))
+	for name, target := range map[string]struct {
 		url, seed string
 		herald    *nats.Conn
 	}{
@@ -70,14 +70,14 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 		"outside":  {outside, passwords()[bus.Issuer], dial(t, outside, bus.Herald)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			gate(t, at.herald, at.seed)
-			nc := enter(t, at.url, nats.Token("token-a"))
+			openDoor(t, target.herald, target.seed)
+			nc := connectReader(t, target.url, nats.Token("token-a"))
 			for _, subject := range everySubject() {
 				if err := nc.Publish(subject, []byte("{}")); err != nil {
 					t.Fatal(err)
 				}
 				if got, want := !refused(t, nc, subject), subject == "ask.a"; got != want {
-					t.Errorf("a reader may publish %s: %v", subject, got)
+					t.Errorf("a reader may publish %s: %v, want %v", subject, got, want)
 				}
 
 				for _, queue := range []string{"", "q"} {
@@ -86,7 +86,7 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 						t.Fatal(err)
 					}
 					if got, want := !refusedSubscription(t, nc, sub, subject), matches("feed.a.>", subject); got != want {
-						t.Errorf("a reader may subscribe %s: %v", subject, got)
+						t.Errorf("a reader may subscribe %s: %v, want %v", subject, got, want)
 					}
 					_ = sub.Unsubscribe()
 				}
@@ -98,15 +98,15 @@ func TestReaderReachesOnlyItsOwnSubjects(t *testing.T) {
 					t.Fatal(err)
 				}
 				if !refusedSubscription(t, nc, sub, wide) {
-					t.Errorf("a reader may subscribe %s", wide)
+					t.Errorf("a reader may subscribe %s, want a refusal", wide)
 				}
 			}
 
 			if err := nc.Publish("ask.a", make([]byte, 2048)); err == nil && nc.FlushTimeout(5*time.Second) == nil && nc.LastError() == nil {
-				t.Error("a reader may say as much as it likes")
+				t.Error("a reader published 2 KiB, want the payload limit to refuse it")
 			}
-			if other := enter(t, at.url, nats.UserInfo("whoever", "token-b")); other.Publish("ask.b", nil) != nil || refused(t, other, "ask.b") {
-				t.Error("a token is not taken as a password")
+			if other := connectReader(t, target.url, nats.UserInfo("whoever", "token-b")); other.Publish("ask.b", nil) != nil || refused(t, other, "ask.b") {
+				t.Error("a token sent as password is refused, want it accepted")
 			}
 		})
 	}
@@ -118,7 +118,7 @@ func TestDoor_AdmitsOnlyReadersWithValidToken(t *testing.T) {
 	t.Parallel()
 
 	s := start(t, bus.Options{Readers: "127.0.0.1:0"})
-	d := gate(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
+	d := openDoor(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
 
 	for name, o := range map[string]nats.Option{
 		"nobody": nats.Name("nobody"), "a wrong token": nats.Token("wrong"), "a service": nats.UserInfo(bus.Ledger, s.Password(bus.Ledger)),
@@ -126,28 +126,28 @@ func TestDoor_AdmitsOnlyReadersWithValidToken(t *testing.T) {
 	} {
 		if nc, err := nats.Connect(s.URL(), o, nats.Timeout(10*time.Second)); err == nil {
 			nc.Close()
-			t.Errorf("%s came in", name)
+			t.Errorf("%s: connecting succeeded, want an error", name)
 		}
 	}
 
-	gone, stays := make(chan struct{}), enter(t, s.URL(), nats.Token("token-b"))
-	enter(t, s.URL(), nats.Token("token-a"), nats.NoReconnect(), nats.ClosedHandler(func(*nats.Conn) { close(gone) }))
+	closed, stays := make(chan struct{}), connectReader(t, s.URL(), nats.Token("token-b"))
+	connectReader(t, s.URL(), nats.Token("token-a"), nats.NoReconnect(), nats.ClosedHandler(func(*nats.Conn) { close(closed) }))
 
 	if err := d.Dismiss(t.Context(), "a"); err != nil {
 		t.Fatal(err)
 	}
 
 	select {
-	case <-gone:
+	case <-closed:
 	case <-time.After(30 * time.Second):
-		t.Error("who was dismissed is still there")
+		t.Error("the dismissed reader is still connected, want it closed")
 	}
 
 	if err := stays.FlushTimeout(10 * time.Second); err != nil {
-		t.Errorf("somebody else was dismissed too: %v", err)
+		t.Errorf("another reader's connection failed with %v, want it open", err)
 	}
 	if err := d.Dismiss(t.Context(), "a"); err != nil {
-		t.Errorf("again: %v", err)
+		t.Errorf("second Dismiss = %v, want nil", err)
 	}
 }
 
@@ -169,14 +169,14 @@ func TestStart_RequiresTLSForRemoteReaders(t *testing.T) {
 
 	cert, key, pool := certificate(t)
 	s := start(t, bus.Options{Readers: "0.0.0.0:0", ReadersCert: cert, ReadersKey: key})
-	gate(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
+	openDoor(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
 
 	_, port, err := net.SplitHostPort(strings.TrimPrefix(s.URL(), "tls://"))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	nc := enter(t, "tls://127.0.0.1:"+port, nats.Token("token-a"), nats.Secure(&tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12}))
+	nc := connectReader(t, "tls://127.0.0.1:"+port, nats.Token("token-a"), nats.Secure(&tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12}))
 	if _, err := nc.TLSConnectionState(); err != nil {
 		t.Errorf("the connection is not encrypted: %v", err)
 	}
@@ -193,17 +193,17 @@ func TestStart_RequiresTLSForRemoteReaders(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var said []byte
+	var line []byte
 	for b := make([]byte, 4096); ; {
 		n, err := raw.Read(b)
-		said = append(said, b[:n]...)
+		line = append(line, b[:n]...)
 		if err != nil {
 			break
 		}
 	}
 
-	if strings.Contains(string(said), "PONG") || strings.Contains(string(said), "+OK") {
-		t.Errorf("a client that does not encrypt is served: %s", said)
+	if strings.Contains(string(line), "PONG") || strings.Contains(string(line), "+OK") {
+		t.Errorf("an unencrypted client got %s, want no response", line)
 	}
 }
 
@@ -251,11 +251,11 @@ func TestTellSubject_RefusesForeignSubjects(t *testing.T) {
 	for named, want := range map[string]string{"": "feed.a.entries", "feed.a.x.1": "feed.a.x.1", "feed.a": "", "feed.a.": "", "feed.ab.x": "", "feed.b.x": "", "feed.a.*": "", "feed.a.>": "", "_INBOX.x": "", "ask.a": ""} {
 		got, ok := bus.TellSubject("a", named)
 		if ok != (want != "") || ok && got != want {
-			t.Errorf("%q: %q %v", named, got, ok)
+			t.Errorf("TellSubject(a, %q) = %q, %v; want %q", named, got, ok, want)
 		}
 	}
 
 	if id := bus.ReaderOf("ask.a"); id != "a" {
-		t.Errorf("ask.a is of %q", id)
+		t.Errorf("ReaderOf(ask.a) = %q, want a", id)
 	}
 }

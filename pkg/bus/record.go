@@ -2,31 +2,60 @@ package bus
 
 import (
 	"context"
+	"slices"
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// Record sends a command to the ledger. Commands that need the sealed ballots of a secret vote, or the sealed answers
-// of a questionnaire, go through the service ballots instead.
-func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	receipt := &commandv1.Receipt{}
-	if cmd.GetCastSecretBallot() == nil && cmd.GetSubmitSecretAnswers() == nil && cmd.GetSubmitInfluence() == nil &&
-		cmd.GetTakeBallotPaper() == nil {
-		err := Request(ctx, nc, "cmd."+workspace, &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}, receipt)
-		if code := decider.CodeOf(err); code != codeBoxMissing && code != codeBoxClosed {
-			return receipt, err
-		}
-	}
+// route is the way of a command to the log.
+type route int
 
-	return receipt, Request(ctx, nc, "ballots.do", cmd, receipt)
+const (
+	// toLedger is the route of most commands.
+	toLedger route = iota
+	// toBallotBox is the route of secret ballots and answers without names. The ledger never sees them.
+	toBallotBox
+	// toLedgerUnlessSecret is the route of commands that open or close a vote or a questionnaire. Only the record knows
+	// whether that one is secret. If so, the ledger says that the command lacks its ballot box, which the ballots
+	// service adds. So clients need not know which votes are secret, and open votes work without that service.
+	toLedgerUnlessSecret
+)
+
+// boxRequired lists the codes with which the ledger says that a command lacks its ballot box.
+var boxRequired = []string{"decision/box-missing", "decision/box-closed"}
+
+func commandRoute(cmd *commandv1.Command) route {
+	switch cmd.GetOf().(type) {
+	case *commandv1.Command_CastSecretBallot, *commandv1.Command_TakeBallotPaper,
+		*commandv1.Command_SubmitSecretAnswers, *commandv1.Command_SubmitInfluence:
+		return toBallotBox
+	case *commandv1.Command_OpenVoting, *commandv1.Command_CloseVoting,
+		*commandv1.Command_OpenQuestionnaire, *commandv1.Command_CloseQuestionnaire,
+		*commandv1.Command_OpenInfluencePeriod:
+		return toLedgerUnlessSecret
+	default:
+		return toLedger
+	}
 }
 
-// Refusals with which the ledger sends a command to the service ballots (pkg/domain/decision/secret.go,
-// pkg/domain/questionnaire).
-const (
-	codeBoxMissing = "decision/box-missing"
-	codeBoxClosed  = "decision/box-closed"
-)
+// Record sends a command to the ledger. Commands that need the sealed ballots of a secret vote, or the sealed answers
+// of a questionnaire, go through the ballots service instead.
+func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+	route := commandRoute(cmd)
+	if route == toBallotBox {
+		return Call(ctx, nc, ballotcall.Execute, cmd)
+	}
+
+	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}
+	receipt, err := Call(ctx, nc, ledgercall.Commands(workspace), batch)
+	if route == toLedgerUnlessSecret && slices.Contains(boxRequired, decider.CodeOf(err)) {
+		return Call(ctx, nc, ballotcall.Execute, cmd)
+	}
+
+	return receipt, err
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
@@ -65,20 +66,20 @@ func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.
 		return Record(ctx, r.nc, workspace, cmd)
 	}
 
-	b := &queuedBallot{ctx: ctx, cmd: cmd, done: make(chan struct{})}
-	r.enqueue(voteKey{workspace, cmd.GetCastBallots().Decision}, b)
+	ballot := &queuedBallot{ctx: ctx, cmd: cmd, done: make(chan struct{})}
+	r.enqueue(voteKey{workspace, cmd.GetCastBallots().Decision}, ballot)
 
 	select {
-	case <-b.done:
+	case <-ballot.done:
 	case <-ctx.Done():
-		return nil, requestError("cmd."+workspace, ctx.Err())
+		return nil, requestError(ledgercall.Ballots(workspace).Subject, ctx.Err())
 	}
 
-	if decider.CodeOf(b.err) == codeEmpty {
+	if decider.CodeOf(ballot.err) == codeEmpty {
 		return Record(ctx, r.nc, workspace, cmd)
 	}
 
-	return b.receipt, b.err
+	return ballot.receipt, ballot.err
 }
 
 // canShareRequest reports whether a command is a ballot that cannot make a request fail for the others.
@@ -90,11 +91,12 @@ func canShareRequest(cmd *commandv1.Command) bool {
 	return err == nil && len(data) <= ballotBytesMax
 }
 
-func (r *Recorder) enqueue(vote voteKey, b *queuedBallot) {
+func (r *Recorder) enqueue(vote voteKey, ballot *queuedBallot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	waiting, sending := r.unsent[vote]
-	r.unsent[vote] = append(waiting, b)
+	r.unsent[vote] = append(waiting, ballot)
 	if !sending {
 		go r.sendAll(vote)
 	}
@@ -104,18 +106,19 @@ func (r *Recorder) enqueue(vote voteKey, b *queuedBallot) {
 func (r *Recorder) sendAll(vote voteKey) {
 	crowd := 0 // estimate of the concurrent voters, which falls slowly
 	for group := r.take(vote); group != nil; group = r.take(vote) {
-		answered := make(chan struct{})
+		done := make(chan struct{})
 		go func() {
-			defer close(answered)
+			defer close(done)
 			r.sendGroup(vote.workspace, group)
 		}()
 
 		select {
-		case <-answered:
+		case <-done:
 		case <-time.After(r.stalledAfter):
 		}
 
-		if crowd = max(len(group)+r.waiting(vote), crowd-crowd/8); crowd >= crowdMin {
+		crowd = max(len(group)+r.waiting(vote), crowd-crowd/8)
+		if crowd >= crowdMin {
 			r.waitForCrowd(vote, min(crowd, groupMax))
 		}
 	}
@@ -158,9 +161,10 @@ func (r *Recorder) take(vote voteKey) []*queuedBallot {
 func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
 	var sent []*queuedBallot
 	batch := &commandv1.CommandBatch{}
-	for _, b := range group {
-		if b.ctx.Err() == nil {
-			sent, batch.Ballots = append(sent, b), append(batch.Ballots, b.cmd)
+	for _, ballot := range group {
+		if ballot.ctx.Err() == nil {
+			sent = append(sent, ballot)
+			batch.Ballots = append(batch.Ballots, ballot.cmd)
 		}
 	}
 
@@ -174,21 +178,20 @@ func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
 	}
 
 	// One caller who stops waiting must not end the request of the others. RequestTimeout limits it.
-	response := &commandv1.BallotResults{}
-	err := Request(context.WithoutCancel(sent[0].ctx), r.nc, "cmd."+workspace, batch, response)
+	response, err := Call(context.WithoutCancel(sent[0].ctx), r.nc, ledgercall.Ballots(workspace), batch)
 	if err == nil && len(response.Results) != len(sent) {
 		err = decider.Refuse(CodeInternal, "service", Ledger)
 	}
 
-	for i, b := range sent {
-		if b.err = err; err == nil {
-			b.receipt, b.err = receiptOf(response.Results[i])
+	for i, ballot := range sent {
+		if ballot.err = err; err == nil {
+			ballot.receipt, ballot.err = unpackResult(response.Results[i])
 		}
-		close(b.done)
+		close(ballot.done)
 	}
 }
 
-func receiptOf(result *commandv1.BallotResult) (*commandv1.Receipt, error) {
+func unpackResult(result *commandv1.BallotResult) (*commandv1.Receipt, error) {
 	if result.Receipt == nil {
 		return nil, &decider.Refusal{Code: result.Code, Args: result.Args}
 	}

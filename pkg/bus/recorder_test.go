@@ -72,13 +72,13 @@ func (v *heldVote) answerGroup(ballots []*commandv1.Command) *commandv1.BallotRe
 }
 
 // cast starts to record a ballot. The returned function waits for its error, and checks the receipt.
-func (v *heldVote) cast(ctx context.Context, who string) func() error {
+func (v *heldVote) cast(ctx context.Context, voter string) func() error {
 	done := make(chan error, 1)
 	go func() {
-		receipt, err := v.Record(ctx, "w", &commandv1.Command{Id: who, Of: &commandv1.Command_CastBallots{
-			CastBallots: &commandv1.CastBallots{Decision: "d", Ballots: []*eventv1.BallotCast{{Participant: who}}},
+		receipt, err := v.Record(ctx, "w", &commandv1.Command{Id: voter, Of: &commandv1.Command_CastBallots{
+			CastBallots: &commandv1.CastBallots{Decision: "d", Ballots: []*eventv1.BallotCast{{Participant: voter}}},
 		}})
-		if err == nil && receipt.Sequence != uint64(len(who)) {
+		if err == nil && receipt.Sequence != uint64(len(voter)) {
 			err = errors.New("the receipt of another ballot")
 		}
 		done <- err
@@ -88,9 +88,9 @@ func (v *heldVote) cast(ctx context.Context, who string) func() error {
 }
 
 // queue is cast, and returns when the ballot waits in the recorder.
-func (v *heldVote) queue(ctx context.Context, who string) func() error {
+func (v *heldVote) queue(ctx context.Context, voter string) func() error {
 	n := v.Waiting("w", "d")
-	result := v.cast(ctx, who)
+	result := v.cast(ctx, voter)
 	v.untilWaiting(n + 1)
 	return result
 }
@@ -111,12 +111,12 @@ func TestRecorder_SendsWaitingBallotsInOneRequest(t *testing.T) {
 	leave()
 
 	if err := eva(); decider.CodeOf(err) != bus.CodeTimeout || !errors.Is(err, context.Canceled) {
-		t.Errorf("a voter who stopped waiting: %v", err)
+		t.Errorf("a voter who stopped waiting got %v, want a timeout that wraps the cancellation", err)
 	}
 
 	v.release()
 	if err := errors.Join(ada(), bruno()); err != nil || !slices.Equal(v.groups, []string{"ada bruno"}) {
-		t.Errorf("%v, in the requests %q", err, v.groups)
+		t.Errorf("got %v in the requests %q, want success in one request for ada and bruno", err, v.groups)
 	}
 
 	v.untilWaiting(-1)
@@ -126,7 +126,7 @@ func TestRecorder_KeepsUnusualBallotsApart(t *testing.T) {
 	t.Parallel()
 	v := holdVote(t, false, nil)
 	if err := v.cast(t.Context(), strings.Repeat("long", 1<<10))(); err != nil {
-		t.Errorf("a large ballot: %v", err)
+		t.Errorf("a large ballot: got %v, want success", err)
 	}
 	if err := v.cast(t.Context(), "not UTF-8: \xff")(); err == nil {
 		t.Error("a ballot that cannot be encoded was recorded")
@@ -150,7 +150,7 @@ func TestRecorder_PassesOnARefusedRequest(t *testing.T) {
 		v.release()
 		for _, result := range results {
 			if err := result(); decider.CodeOf(err) != want || want == "" && err != nil {
-				t.Errorf("after %s: %v", refusal, err)
+				t.Errorf("after %s: got %v, want code %q", refusal, err, want)
 			}
 		}
 	}

@@ -39,24 +39,27 @@ func repeatable(subject string) bool {
 // requestRepeatedly sends a request again until the first response arrives. In a cluster it also waits
 // for a service that is unavailable, because another machine is about to take it over.
 func requestRepeatedly(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
-	passing := func(err error) bool { return decider.CodeOf(err) == CodeUnavailable && InCluster(nc) && !nc.IsClosed() }
+	transient := func(err error) bool {
+		return decider.CodeOf(err) == CodeUnavailable && InCluster(nc) && !nc.IsClosed()
+	}
+
 	patience := repeatAfter
 	if service := serviceOf(m.Subject); (service == People || service == Ballots) && InCluster(nc) {
 		patience = repeatSoonAfter
 	}
 
-	return repeat(ctx, patience, passing, func(ctx context.Context) (*nats.Msg, error) {
+	return repeat(ctx, patience, transient, func(ctx context.Context) (*nats.Msg, error) {
 		return requestOnce(ctx, nc, &nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data}) // the client sets Reply
 	})
 }
 
-// repeat returns the first result of attempt that is not a passing error. It starts another attempt retryPause after a
-// passing error, and after each patience without a result. Earlier attempts go on, so a slow response still counts.
+// repeat returns the first result of attempt that is not a transient error. It starts another attempt retryPause after a
+// transient error, and after each patience without a result. Earlier attempts go on, so a slow response still counts.
 //
 // attempt must return when its context ends. When ctx ends, repeat returns the error of an attempt that was still
-// waiting, or else the last passing error.
+// waiting, or else the last transient error.
 func repeat[T any](
-	ctx context.Context, patience time.Duration, passing func(error) bool, attempt func(context.Context) (T, error),
+	ctx context.Context, patience time.Duration, transient func(error) bool, attempt func(context.Context) (T, error),
 ) (T, error) {
 	attempts, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -84,7 +87,7 @@ func repeat[T any](
 	for running, ended := 1, ctx.Done(); running > 0 || ended != nil; {
 		select {
 		case last = <-results:
-			if last.err == nil || !passing(last.err) {
+			if last.err == nil || !transient(last.err) {
 				return last.value, last.err
 			}
 			running--

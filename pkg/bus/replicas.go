@@ -12,9 +12,11 @@ import (
 // Replicas is the line of the secrets file that says on how many servers of a cluster each stream is stored.
 const Replicas = "replicas"
 
-// RaiseReplicas stores the logs, the timers, the sealed ballots and the lease on at least n servers, and returns the number of
-// logs. It never lowers the number. dial connects as one of the keepers.
-func RaiseReplicas(ctx context.Context, dial func(keeper string) (*nats.Conn, error), n int) (logs int, err error) {
+// RaiseReplicas stores the logs, the timers, the sealed ballots and the lease on at least the given number of servers,
+// and returns the number of logs. It never lowers the number. dial connects as one of the keepers.
+func RaiseReplicas(
+	ctx context.Context, dial func(keeper string) (*nats.Conn, error), replicas int,
+) (logs int, err error) {
 	raise := func(keeper string, streams func(jetstream.JetStream) ([]string, error)) (int, error) {
 		nc, err := dial(keeper)
 		if err != nil {
@@ -24,16 +26,16 @@ func RaiseReplicas(ctx context.Context, dial func(keeper string) (*nats.Conn, er
 
 		js, err := jetstream.New(nc)
 		if err != nil {
-			return 0, fmt.Errorf("bus: %w", err)
+			return 0, fmt.Errorf("bus: open JetStream: %w", err)
 		}
 
 		names, err := streams(js)
 		if err != nil {
-			return 0, fmt.Errorf("bus: %w", err)
+			return 0, fmt.Errorf("bus: list streams: %w", err)
 		}
 
 		for _, name := range names {
-			if err := raiseStream(ctx, js, name, n); err != nil {
+			if err := raiseStream(ctx, js, name, replicas); err != nil {
 				return 0, err
 			}
 		}
@@ -41,44 +43,43 @@ func RaiseReplicas(ctx context.Context, dial func(keeper string) (*nats.Conn, er
 		return len(names), nil
 	}
 
-	only := func(names ...string) func(jetstream.JetStream) ([]string, error) {
+	fixedList := func(names ...string) func(jetstream.JetStream) ([]string, error) {
 		return func(jetstream.JetStream) ([]string, error) { return names, nil }
 	}
 
-	if _, err := raise(TimersKeeper, only("TIMERS")); err != nil {
+	if _, err := raise(TimersKeeper, fixedList("TIMERS")); err != nil {
 		return 0, err
 	}
-	if _, err := raise(BoxKeeper, only("BOX", "LEASE")); err != nil {
+	if _, err := raise(BoxKeeper, fixedList("BOX", "LEASE")); err != nil {
 		return 0, err
 	}
 
-	return raise(Keeper, func(js jetstream.JetStream) (all []string, err error) {
+	return raise(Keeper, func(js jetstream.JetStream) (streams []string, err error) {
 		names := js.StreamNames(ctx, jetstream.WithStreamListSubject("log.>"))
 		for name := range names.Name() {
-			all = append(all, name)
+			streams = append(streams, name)
 		}
-		return all, names.Err()
+		return streams, names.Err()
 	})
 }
 
-func raiseStream(ctx context.Context, js jetstream.JetStream, stream string, n int) error {
+func raiseStream(ctx context.Context, js jetstream.JetStream, stream string, replicas int) error {
 	s, err := js.Stream(ctx, stream)
 	if errors.Is(err, jetstream.ErrStreamNotFound) { // its service has not started yet and will create it
 		return nil
 	}
-
 	if err != nil {
-		return fmt.Errorf("bus: %s: %w", stream, err)
+		return fmt.Errorf("bus: look up stream %s: %w", stream, err)
 	}
 
 	config := s.CachedInfo().Config
-	if config.Replicas >= n {
+	if config.Replicas >= replicas {
 		return nil
 	}
 
-	config.Replicas = n
+	config.Replicas = replicas
 	if _, err := js.UpdateStream(ctx, config); err != nil {
-		return fmt.Errorf("bus: store %s on %d servers: %w", stream, n, err)
+		return fmt.Errorf("bus: store %s on %d servers: %w", stream, replicas, err)
 	}
 
 	return nil

@@ -86,7 +86,7 @@ func KnownSequence(ctx context.Context) uint64 {
 func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto.Message) error {
 	data, err := proto.Marshal(req)
 	if err != nil {
-		return fmt.Errorf("bus: request %s: %w", subject, err)
+		return fmt.Errorf("bus: encode request for %s: %w", subject, err)
 	}
 
 	wait := RequestTimeout
@@ -104,64 +104,58 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	if id := Correlation(ctx); id != "" {
 		m.Header.Set(headerCorrelation, id)
 	}
-	if known := KnownSequence(ctx); known > 0 {
-		m.Header.Set(headerKnown, strconv.FormatUint(known, 10))
+	if sequence := KnownSequence(ctx); sequence > 0 {
+		m.Header.Set(headerKnown, strconv.FormatUint(sequence, 10))
 	}
 
-	request := requestOnce
+	send := requestOnce
 	if repeatable(subject) {
-		request = requestRepeatedly
+		send = requestRepeatedly
 	}
 
-	answer, err := request(ctx, nc, m)
+	response, err := send(ctx, nc, m)
 	if err != nil {
 		return err
 	}
 
-	return read(subject, answer.Data, resp)
+	if err := proto.Unmarshal(response.Data, resp); err != nil {
+		return fmt.Errorf("%w: decode the response to %s as %s",
+			decider.Refuse(CodeInternal, "service", serviceOf(subject)), subject, resp.ProtoReflect().Descriptor().Name())
+	}
+
+	return nil
 }
 
 // requestOnce sends a request and returns its response, or the refusal of the service or of the bus.
 func requestOnce(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
-	answer, err := nc.RequestMsgWithContext(ctx, m)
+	response, err := nc.RequestMsgWithContext(ctx, m)
 	if errors.Is(err, nats.ErrMaxPayload) {
 		return nil, fmt.Errorf("%w: %w", decider.Refuse(CodeTooLarge, "service", serviceOf(m.Subject),
 			"size", strconv.Itoa((m.Size()+1<<10-1)>>10), "most", strconv.Itoa(MaxPayload>>10)), err)
 	}
-
 	if err != nil {
 		return nil, requestError(m.Subject, err)
 	}
-	if code := answer.Header.Get(micro.ErrorCodeHeader); code != "" {
-		return nil, refusalOf(code, answer.Header)
+	if code := response.Header.Get(micro.ErrorCodeHeader); code != "" {
+		return nil, readRefusal(code, response.Header)
 	}
 
-	return answer, nil
-}
-
-func read(subject string, answer []byte, resp proto.Message) error {
-	if err := proto.Unmarshal(answer, resp); err != nil {
-		return fmt.Errorf("%w: the answer to %s is not a %s", decider.Refuse(CodeInternal, "service", serviceOf(subject)), subject, resp.ProtoReflect().Descriptor().Name())
-	}
-	return nil
+	return response, nil
 }
 
 func requestError(subject string, err error) error {
-	code := CodeUnavailable // nothing was sent: no responders, no connection
-	switch {
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, nats.ErrTimeout), errors.Is(err, context.Canceled):
-		code = CodeTimeout
-	case errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrReconnectBufExceeded), errors.Is(err, nats.ErrNoResponders):
-	default:
-		code = CodeTimeout // unexpected error: the request may have been executed
+	code := CodeTimeout // the request may have been executed
+	if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, nats.ErrConnectionClosed) ||
+		errors.Is(err, nats.ErrReconnectBufExceeded) {
+		code = CodeUnavailable // nothing was sent
 	}
 
 	return fmt.Errorf("%w: %w", decider.Refuse(code, "service", serviceOf(subject)), err)
 }
 
-// putRefusal writes a refusal into the headers of a response. The framework requires a description; the code
+// writeRefusal writes a refusal into the headers of a response. The framework requires a description; the code
 // serves as its own.
-func putRefusal(h nats.Header, r *decider.Refusal) {
+func writeRefusal(h nats.Header, r *decider.Refusal) {
 	h.Set(micro.ErrorCodeHeader, r.Code)
 	h.Set(micro.ErrorHeader, r.Code)
 	if len(r.Args) > 0 {
@@ -170,8 +164,8 @@ func putRefusal(h nats.Header, r *decider.Refusal) {
 	}
 }
 
-// refusalOf reads the refusal that putRefusal wrote. It drops arguments that it cannot decode.
-func refusalOf(code string, h nats.Header) *decider.Refusal {
+// readRefusal reads the refusal that writeRefusal wrote. It drops arguments that it cannot decode.
+func readRefusal(code string, h nats.Header) *decider.Refusal {
 	r := &decider.Refusal{Code: code}
 	if args := h.Get(headerArgs); args != "" {
 		if json.Unmarshal([]byte(args), &r.Args) != nil {

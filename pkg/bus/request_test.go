@@ -32,8 +32,8 @@ func serve(t testing.TB, nc *nats.Conn, service string, endpoints map[string]bus
 	return stop
 }
 
-// ask sends a text and returns the text of the response.
-func ask(ctx context.Context, nc *nats.Conn, subject, text string) (string, error) {
+// request sends a text and returns the text of the response.
+func request(ctx context.Context, nc *nats.Conn, subject, text string) (string, error) {
 	resp := &wrapperspb.StringValue{}
 	err := bus.Request(ctx, nc, subject, wrapperspb.String(text), resp)
 	return resp.Value, err
@@ -41,7 +41,7 @@ func ask(ctx context.Context, nc *nats.Conn, subject, text string) (string, erro
 
 func echo(_ context.Context, data []byte) ([]byte, error) { return data, nil }
 
-func answerWith(err error) bus.Handler {
+func failWith(err error) bus.Handler {
 	return func(context.Context, []byte) ([]byte, error) { return nil, err }
 }
 
@@ -53,16 +53,16 @@ func TestRequest_CrossesAccounts(t *testing.T) {
 	serve(t, connect(t, s, bus.People), bus.People, map[string]bus.Handler{"people.seal": echo, "people.open": echo, "people.enrol": echo})
 	serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{"query.*": echo})
 
-	for asker, subjects := range map[string][]string{
+	for caller, subjects := range map[string][]string{
 		bus.Gateway:  {"cmd.w", "query.roles", "people.seal", "people.open", "people.enrol"},
 		bus.Clerk:    {"cmd.w"},
 		bus.Views:    {"people.open"},
 		bus.Operator: {"cmd.w", "query.why", "people.enrol"},
 	} {
-		nc := connect(t, s, asker)
+		nc := connect(t, s, caller)
 		for _, subject := range subjects {
-			if got, err := ask(t.Context(), nc, subject, "sì"); got != "sì" || err != nil {
-				t.Errorf("%s asks %s: %q, %v", asker, subject, got, err)
+			if got, err := request(t.Context(), nc, subject, "sì"); got != "sì" || err != nil {
+				t.Errorf("%s on %s: got %q, %v; want the echo", caller, subject, got, err)
 			}
 		}
 	}
@@ -85,7 +85,7 @@ func TestRequest_ReturnsRefusalUnchanged(t *testing.T) {
 
 	gateway := connect(t, s, bus.Gateway)
 	for subject, want := range refusals {
-		_, err := ask(t.Context(), gateway, subject, "x")
+		_, err := request(t.Context(), gateway, subject, "x")
 		var got *decider.Refusal
 		if !errors.As(err, &got) || !errors.Is(err, want) || got.Error() != want.Error() {
 			t.Errorf("%s: got %v, want %v", subject, err, want)
@@ -95,30 +95,30 @@ func TestRequest_ReturnsRefusalUnchanged(t *testing.T) {
 
 func TestServe_HidesInternalErrorsFromCaller(t *testing.T) {
 	s := start(t, bus.Options{})
-	log := capture(t)
+	log := captureLog(t)
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
-		"cmd.fails":   answerWith(errors.New("disk sda1 fell off")),
+		"cmd.fails":   failWith(errors.New("disk sda1 fell off")),
 		"cmd.panics":  func(_ context.Context, data []byte) ([]byte, error) { panic("cannot read " + string(data)) },
-		"cmd.expired": answerWith(context.DeadlineExceeded),
+		"cmd.expired": failWith(context.DeadlineExceeded),
 	})
 	gateway := connect(t, s, bus.Gateway)
-	_, err := ask(t.Context(), gateway, "cmd.fails", "x")
+	_, err := request(t.Context(), gateway, "cmd.fails", "x")
 	wantCode(t, err, bus.CodeInternal)
 
 	if strings.Contains(err.Error(), "sda1") {
-		t.Errorf("the asker learned %v", err)
+		t.Errorf("the caller got %v, want no internal detail", err)
 	}
 
-	_, err = ask(t.Context(), gateway, "cmd.panics", "a secret choice")
+	_, err = request(t.Context(), gateway, "cmd.panics", "a secret choice")
 	wantCode(t, err, bus.CodeInternal)
-	_, err = ask(t.Context(), gateway, "cmd.expired", "x")
+	_, err = request(t.Context(), gateway, "cmd.expired", "x")
 	wantCode(t, err, bus.CodeTimeout)
 
-	if said := log.String(); !strings.Contains(said, "sda1") || !strings.Contains(said, "panicked") || strings.Contains(said, "secret") {
-		t.Errorf("logged:\n%s", said)
+	if line := log.String(); !strings.Contains(line, "sda1") || !strings.Contains(line, "panicked") || strings.Contains(line, "secret") {
+		t.Errorf("log:\n%s\nwant the error and the panic, without the request", line)
 	}
-	if got, err := ask(t.Context(), gateway, "cmd.fails", "x"); got != "" || decider.CodeOf(err) != bus.CodeInternal {
-		t.Errorf("after a panic the service answers %q, %v", got, err)
+	if got, err := request(t.Context(), gateway, "cmd.fails", "x"); got != "" || decider.CodeOf(err) != bus.CodeInternal {
+		t.Errorf("after a panic the service answers %q, %v; want bus/internal", got, err)
 	}
 }
 
@@ -128,14 +128,14 @@ func TestRequest_FailsAtOnceWithoutService(t *testing.T) {
 	s := start(t, bus.Options{})
 	gateway := connect(t, s, bus.Gateway)
 	for subject, service := range map[string]string{"cmd.w": bus.Ledger, "query.roles": bus.Views, "people.seal": bus.People} {
-		_, err := ask(t.Context(), gateway, subject, "x")
+		_, err := request(t.Context(), gateway, subject, "x")
 		if want := decider.Refuse(bus.CodeUnavailable, "service", service); !errors.Is(err, want) || !strings.Contains(err.Error(), want.Error()) {
 			t.Errorf("%s: got %v, want %v", subject, err, want)
 		}
 	}
 
 	gateway.Close()
-	_, err := ask(t.Context(), gateway, "cmd.w", "x")
+	_, err := request(t.Context(), gateway, "cmd.w", "x")
 	wantCode(t, err, bus.CodeUnavailable)
 }
 
@@ -144,16 +144,16 @@ func TestRequest_TimesOutWithHandler(t *testing.T) {
 
 	const patience = 500 * time.Millisecond // the caller's timeout, far below the default
 	s := start(t, bus.Options{})
-	gone := make(chan error, 1)
+	ended := make(chan error, 1)
 
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(ctx context.Context, _ []byte) ([]byte, error) {
 			// the request carries the caller's timeout to the handler
 			if deadline, ok := ctx.Deadline(); !ok || time.Until(deadline) > patience {
-				t.Errorf("the handler may work on until %v", deadline)
+				t.Errorf("the handler's deadline is %v, want the caller's", deadline)
 			}
 			<-ctx.Done()
-			gone <- ctx.Err()
+			ended <- ctx.Err()
 			return nil, ctx.Err()
 		},
 	})
@@ -162,16 +162,16 @@ func TestRequest_TimesOutWithHandler(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 
-	_, err := ask(ctx, gateway, "cmd.w", "x")
+	_, err := request(ctx, gateway, "cmd.w", "x")
 	wantCode(t, err, bus.CodeTimeout)
 
 	select {
-	case err := <-gone:
+	case err := <-ended:
 		if !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("the handler's context ended with %v", err)
+			t.Errorf("the handler's context ended with %v, want its deadline", err)
 		}
 	case <-time.After(time.Minute):
-		t.Error("the handler works on for an asker who has gone")
+		t.Error("the handler still runs after the caller's timeout")
 	}
 }
 
@@ -183,35 +183,35 @@ func TestRequest_CancelledReportsTimeoutAndCancellation(t *testing.T) {
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(context.Context, []byte) ([]byte, error) { cancel(); <-release; return nil, nil },
 	})
-	_, err := ask(ctx, connect(t, s, bus.Gateway), "cmd.w", "x")
+	_, err := request(ctx, connect(t, s, bus.Gateway), "cmd.w", "x")
 	close(release)
 	wantCode(t, err, bus.CodeTimeout)
 
 	if !errors.Is(err, context.Canceled) {
-		t.Errorf("%v does not say that it was cancelled", err)
+		t.Errorf("got %v, want it to wrap context.Canceled", err)
 	}
 }
 
 func TestRequest_RefusesTooLargePayload(t *testing.T) {
 	s := start(t, bus.Options{})
-	log := capture(t)
+	log := captureLog(t)
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.echo": echo,
 		"cmd.huge": func(context.Context, []byte) ([]byte, error) { return make([]byte, bus.MaxPayload+1), nil },
 	})
 	gateway := connect(t, s, bus.Gateway)
-	_, err := ask(t.Context(), gateway, "cmd.echo", strings.Repeat("x", bus.MaxPayload))
+	_, err := request(t.Context(), gateway, "cmd.echo", strings.Repeat("x", bus.MaxPayload))
 	wantCode(t, err, bus.CodeTooLarge)
 
 	fits := strings.Repeat("x", bus.MaxPayload-1000)
-	if got, err := ask(t.Context(), gateway, "cmd.echo", fits); got != fits || err != nil {
-		t.Errorf("just below the limit: %d bytes, %v", len(got), err)
+	if got, err := request(t.Context(), gateway, "cmd.echo", fits); got != fits || err != nil {
+		t.Errorf("just below the limit: got %d bytes, %v; want the echo", len(got), err)
 	}
 
-	_, err = ask(t.Context(), gateway, "cmd.huge", "x")
+	_, err = request(t.Context(), gateway, "cmd.huge", "x")
 	wantCode(t, err, bus.CodeInternal)
 
-	if said := log.String(); strings.Contains(said, "xxxx") {
+	if line := log.String(); strings.Contains(line, "xxxx") {
 		t.Error("a payload was logged")
 	}
 }
@@ -227,11 +227,11 @@ func TestServe_PassesCorrelationAndSubjectToHandler(t *testing.T) {
 	})
 
 	gateway := connect(t, s, bus.Gateway)
-	if got, err := ask(bus.WithCorrelation(t.Context(), "req-1"), gateway, "cmd.dsm-bologna", "x"); got != "cmd.dsm-bologna req-1" || err != nil {
-		t.Errorf("the handler saw %q, %v", got, err)
+	if got, err := request(bus.WithCorrelation(t.Context(), "req-1"), gateway, "cmd.dsm-bologna", "x"); got != "cmd.dsm-bologna req-1" || err != nil {
+		t.Errorf("the handler saw %q, %v; want subject and correlation", got, err)
 	}
-	if got, err := ask(t.Context(), gateway, "cmd.w", "x"); got != "cmd.w " || err != nil {
-		t.Errorf("without a correlation the handler saw %q, %v", got, err)
+	if got, err := request(t.Context(), gateway, "cmd.w", "x"); got != "cmd.w " || err != nil {
+		t.Errorf("without a correlation the handler saw %q, %v; want the subject only", got, err)
 	}
 }
 
@@ -239,20 +239,20 @@ func TestServe_PassesCorrelationAndSubjectToHandler(t *testing.T) {
 func TestServerDropsLateResponse(t *testing.T) {
 	const moment = 100 * time.Millisecond
 	for _, within := range []time.Duration{time.Minute, moment} {
-		bus.ShortenAnswers(t, within)
+		bus.LimitResponseTime(t, within)
 		s := start(t, bus.Options{})
-		log := capture(t)
+		log := captureLog(t)
 		slow := func(_ context.Context, data []byte) ([]byte, error) { <-time.After(3 * moment); return data, nil }
 		serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": slow})
 		serve(t, connect(t, s, bus.Views), bus.Views, map[string]bus.Handler{"query.*": slow})
 		gateway := connect(t, s, bus.Gateway)
-		var all sync.WaitGroup
+		var callers sync.WaitGroup
 
 		for _, subject := range []string{"cmd.w", "query.roles"} {
-			all.Go(func() {
+			callers.Go(func() {
 				if within > moment {
-					if got, err := ask(t.Context(), gateway, subject, "x"); got != "x" || err != nil {
-						t.Errorf("%s: the slow answer is %q, %v", subject, got, err)
+					if got, err := request(t.Context(), gateway, subject, "x"); got != "x" || err != nil {
+						t.Errorf("%s: the slow answer is %q, %v; want the echo", subject, got, err)
 					}
 					return
 				}
@@ -260,13 +260,13 @@ func TestServerDropsLateResponse(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 10*moment)
 				defer cancel()
 
-				if _, err := ask(ctx, gateway, subject, "x"); decider.CodeOf(err) != bus.CodeTimeout {
-					t.Errorf("%s: the late answer is %v", subject, err)
+				if _, err := request(ctx, gateway, subject, "x"); decider.CodeOf(err) != bus.CodeTimeout {
+					t.Errorf("%s: the late answer is %v, want a timeout", subject, err)
 				}
 			})
 		}
 
-		all.Wait()
+		callers.Wait()
 		if within == moment {
 			waitFor(t, "the server says that it dropped the answers", func() bool { return strings.Contains(log.String(), "Publish Violation") })
 		}
@@ -278,22 +278,22 @@ func TestServerDeliversOnlyOneResponse(t *testing.T) {
 
 	s := start(t, bus.Options{})
 	people := connect(t, s, bus.People)
-	asked, err := people.SubscribeSync("people.seal")
+	requests, err := people.SubscribeSync("people.seal")
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	gateway := connect(t, s, bus.Gateway)
-	answers, err := gateway.SubscribeSync(gateway.NewRespInbox())
+	responses, err := gateway.SubscribeSync(gateway.NewRespInbox())
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if err := errors.Join(people.Flush(), gateway.PublishRequest("people.seal", answers.Subject, nil)); err != nil {
+	if err := errors.Join(people.Flush(), gateway.PublishRequest("people.seal", responses.Subject, nil)); err != nil {
 		t.Fatal(err)
 	}
 
-	m, err := asked.NextMsg(time.Minute)
+	m, err := requests.NextMsg(time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -301,7 +301,7 @@ func TestServerDeliversOnlyOneResponse(t *testing.T) {
 	if err := errors.Join(m.Respond([]byte("1")), m.Respond([]byte("2")), people.Flush(), gateway.Flush()); err != nil {
 		t.Fatal(err)
 	}
-	if n, _, err := answers.Pending(); n != 1 || err != nil {
+	if n, _, err := responses.Pending(); n != 1 || err != nil {
 		t.Errorf("%d answers arrived, want 1 (%v)", n, err)
 	}
 }
@@ -327,11 +327,11 @@ func TestServe_DropsRequestsWithoutInboxReply(t *testing.T) {
 	if err := errors.Join(gateway.Publish("people.seal", []byte("no reply at all")), gateway.Flush()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ask(t.Context(), gateway, "people.seal", ""); err != nil {
+	if _, err := request(t.Context(), gateway, "people.seal", ""); err != nil {
 		t.Fatal(err)
 	}
 	if first := <-handled; first != "" || len(handled) > 0 {
-		t.Errorf("a request with reply %q was worked on", first)
+		t.Errorf("a request with reply %q was handled, want it dropped", first)
 	}
 }
 
@@ -339,14 +339,14 @@ func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 	t.Parallel()
 
 	s := start(t, bus.Options{})
-	var now, most atomic.Int64
+	var running, peak atomic.Int64
 	release := make(chan struct{})
 
 	serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
 		"cmd.*": func(context.Context, []byte) ([]byte, error) {
-			n := now.Add(1)
-			defer now.Add(-1)
-			for old := most.Load(); n > old && !most.CompareAndSwap(old, n); old = most.Load() {
+			n := running.Add(1)
+			defer running.Add(-1)
+			for old := peak.Load(); n > old && !peak.CompareAndSwap(old, n); old = peak.Load() {
 			}
 			<-release
 			return nil, nil
@@ -357,20 +357,20 @@ func TestServe_RunsRequestsConcurrentlyUpToLimit(t *testing.T) {
 	t.Cleanup(free) // runs before the cleanup of serve, which waits for the handlers
 
 	gateway := connect(t, s, bus.Gateway)
-	var all sync.WaitGroup
+	var callers sync.WaitGroup
 	for range 2 * bus.Concurrency {
-		all.Go(func() {
-			if _, err := ask(t.Context(), gateway, "cmd.w", ""); err != nil {
+		callers.Go(func() {
+			if _, err := request(t.Context(), gateway, "cmd.w", ""); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 
-	waitFor(t, "as many requests under way as may be", func() bool { return now.Load() == bus.Concurrency })
+	waitFor(t, "as many requests under way as may be", func() bool { return running.Load() == bus.Concurrency })
 	free()
-	all.Wait()
+	callers.Wait()
 
-	if got := most.Load(); got != bus.Concurrency {
+	if got := peak.Load(); got != bus.Concurrency {
 		t.Errorf("%d at once, want %d", got, bus.Concurrency)
 	}
 }
@@ -393,14 +393,14 @@ func TestServe_StopFinishesRunningRequests(t *testing.T) {
 	})
 
 	gateway := connect(t, s, bus.Gateway)
-	answer := make(chan error, 1)
+	response := make(chan error, 1)
 
 	go func() {
-		got, err := ask(t.Context(), gateway, "cmd.w", "first")
+		got, err := request(t.Context(), gateway, "cmd.w", "first")
 		if got != "first" && err == nil {
 			err = fmt.Errorf("answered %q", got)
 		}
-		answer <- err
+		response <- err
 	}()
 
 	<-started
@@ -410,17 +410,17 @@ func TestServe_StopFinishesRunningRequests(t *testing.T) {
 		waitFor(t, "a new request to be refused", func() bool {
 			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 			defer cancel()
-			_, err := ask(ctx, gateway, "cmd.w", "second")
+			_, err := request(ctx, gateway, "cmd.w", "second")
 			return decider.CodeOf(err) == bus.CodeUnavailable
 		})
 	}()
 
 	stop()
 	if !finished.Load() {
-		t.Error("it stopped before the request under way was finished")
+		t.Error("stop returned before the running request had finished")
 	}
-	if err := <-answer; err != nil {
-		t.Errorf("the request under way: %v", err)
+	if err := <-response; err != nil {
+		t.Errorf("the running request got %v, want success", err)
 	}
 }
 
@@ -428,24 +428,24 @@ func TestServe_DistributesRequestsAmongInstances(t *testing.T) {
 	t.Parallel()
 
 	s := start(t, bus.Options{})
-	var taken [2]atomic.Int64
-	for i := range taken {
+	var handled [2]atomic.Int64
+	for i := range handled {
 		serve(t, connect(t, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{
-			"cmd.*": func(context.Context, []byte) ([]byte, error) { taken[i].Add(1); return nil, nil },
+			"cmd.*": func(context.Context, []byte) ([]byte, error) { handled[i].Add(1); return nil, nil },
 		})
 	}
 
 	gateway := connect(t, s, bus.Gateway)
 	const requests = 200
 	for range requests {
-		if _, err := ask(t.Context(), gateway, "cmd.w", ""); err != nil {
+		if _, err := request(t.Context(), gateway, "cmd.w", ""); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	a, b := taken[0].Load(), taken[1].Load()
+	a, b := handled[0].Load(), handled[1].Load()
 	if a+b != requests || a == 0 || b == 0 {
-		t.Errorf("%d requests were taken %d + %d times", requests, a, b)
+		t.Errorf("%d requests were handled %d + %d times, want each once and both instances used", requests, a, b)
 	}
 }
 
@@ -484,10 +484,10 @@ func TestServe_RefusesInvalidSubjectOrVersion(t *testing.T) {
 	t.Parallel()
 	s := start(t, bus.Options{})
 	if _, err := bus.Serve(connect(t, s, bus.Ledger), bus.Ledger, version, map[string]bus.Handler{"cmd w": echo}); err == nil {
-		t.Error("a subject with a space was taken")
+		t.Error("Serve accepted a subject with a space, want an error")
 	}
 	if _, err := bus.Serve(connect(t, s, bus.Ledger), bus.Ledger, "one", nil); err == nil {
-		t.Error("a version that is none was taken")
+		t.Error("Serve accepted an invalid version, want an error")
 	}
 }
 
@@ -496,7 +496,7 @@ func BenchmarkRequest(b *testing.B) {
 	serve(b, connect(b, s, bus.Ledger), bus.Ledger, map[string]bus.Handler{"cmd.*": echo})
 	gateway := connect(b, s, bus.Gateway)
 	for b.Loop() {
-		if _, err := ask(b.Context(), gateway, "cmd.w", "x"); err != nil {
+		if _, err := request(b.Context(), gateway, "cmd.w", "x"); err != nil {
 			b.Fatal(err)
 		}
 	}

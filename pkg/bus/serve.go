@@ -48,15 +48,15 @@ func Typed[Q any, A proto.Message, PQ interface {
 	proto.Message
 }](handle func(context.Context, PQ) (A, error), unreadable *decider.Refusal) Handler {
 	return func(ctx context.Context, data []byte) ([]byte, error) {
-		q := PQ(new(Q))
-		if err := proto.Unmarshal(data, q); err != nil {
+		request := PQ(new(Q))
+		if err := proto.Unmarshal(data, request); err != nil {
 			return nil, unreadable
 		}
-		a, err := handle(ctx, q)
+		response, err := handle(ctx, request)
 		if err != nil {
 			return nil, err
 		}
-		return proto.Marshal(a)
+		return proto.Marshal(response)
 	}
 }
 
@@ -78,14 +78,15 @@ func Subject(ctx context.Context) string {
 // reply subject is not an inbox is dropped: otherwise a caller could make this service publish where the caller
 // itself may not.
 func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (stop func(), err error) {
-	s := &serving{nc: nc, name: name, slots: make(chan struct{}, Concurrency), guard: guardOf(nc)}
+	s := &dispatcher{nc: nc, name: name, slots: make(chan struct{}, Concurrency), guard: guardOf(nc)}
 	if s.micro, err = micro.AddService(nc, micro.Config{Name: name, Version: version, QueueGroup: name}); err != nil {
 		return nil, fmt.Errorf("bus: serve %s: %w", name, err)
 	}
 
 	for _, subject := range slices.Sorted(maps.Keys(endpoints)) {
-		h := endpoints[subject]
-		err := s.micro.AddEndpoint(endpointName(subject), micro.HandlerFunc(func(r micro.Request) { s.startRequest(r, h) }),
+		handler := endpoints[subject]
+		start := micro.HandlerFunc(func(request micro.Request) { s.startRequest(request, handler) })
+		err := s.micro.AddEndpoint(endpointName(subject), start,
 			micro.WithEndpointSubject(subject), micro.WithEndpointPendingLimits(waitingMessages, waitingBytes))
 		if err != nil {
 			_ = s.micro.Stop()
@@ -106,7 +107,7 @@ func endpointName(subject string) string {
 	return strings.NewReplacer(".", "-", "*", "any", ">", "all").Replace(subject)
 }
 
-type serving struct {
+type dispatcher struct {
 	nc    *nats.Conn
 	name  string
 	micro micro.Service
@@ -120,32 +121,32 @@ type serving struct {
 
 // startRequest starts a request when a slot is free. Blocking here makes the endpoint's other requests wait in the
 // framework's queue.
-func (s *serving) startRequest(r micro.Request, h Handler) {
+func (s *dispatcher) startRequest(r micro.Request, handler Handler) {
 	if !isInbox(r.Reply()) {
-		slog.Warn("bus: request without a proper inbox dropped", "service", s.name, "subject", r.Subject())
+		slog.Warn("bus: dropped a request whose reply subject is no inbox", "service", s.name, "subject", r.Subject())
 		return
 	}
 
 	s.slots <- struct{}{}
 	if !s.begin() {
 		<-s.slots
-		s.answer(r, nil, decider.Refuse(CodeUnavailable, "service", s.name))
+		s.respond(r, nil, decider.Refuse(CodeUnavailable, "service", s.name))
 		return
 	}
 
 	go func() {
 		defer s.done()
-		data, err := s.handle(parseMetadata(r), r.Data(), h)
-		s.answer(r, data, err)
+		data, err := s.handle(parseMetadata(r), r.Data(), handler)
+		s.respond(r, data, err)
 	}()
 }
 
-func (s *serving) done() {
+func (s *dispatcher) done() {
 	<-s.slots
 	s.running.Done()
 }
 
-func (s *serving) begin() bool {
+func (s *dispatcher) begin() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.stopping {
@@ -155,27 +156,27 @@ func (s *serving) begin() bool {
 	return true
 }
 
-// metadata holds the metadata of a request, which its handler finds in the context.
+// metadata is what the headers of a request say. Its handler finds it in the context.
 type metadata struct {
 	subject, correlation string
 	wait                 time.Duration // how long the caller still waits
-	known                uint64
+	knownSequence        uint64
 }
 
 func parseMetadata(r micro.Request) metadata {
-	c := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), wait: RequestTimeout}
+	meta := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), wait: RequestTimeout}
 	if known := r.Headers().Get(headerKnown); known != "" {
-		c.known, _ = strconv.ParseUint(known, 10, 64) // 0 if it is no number
+		meta.knownSequence, _ = strconv.ParseUint(known, 10, 64) // 0 if it is no number
 	}
 	if ms, err := strconv.ParseInt(r.Headers().Get(headerTimeout), 10, 32); err == nil && ms > 0 {
-		c.wait = min(time.Duration(ms)*time.Millisecond, AnswerWithin)
+		meta.wait = min(time.Duration(ms)*time.Millisecond, AnswerWithin)
 	}
 
-	return c
+	return meta
 }
 
-// requestContext is the context of a request. One value replaces several nested contexts, which every request would have
-// to allocate.
+// requestContext is the context of a request. One value replaces several nested contexts, which every request would
+// have to allocate.
 type requestContext struct {
 	context.Context
 	metadata
@@ -189,73 +190,76 @@ func (c requestContext) Value(key any) any {
 	case correlationKey:
 		return c.correlation
 	case knownKey:
-		return c.known
+		return c.knownSequence
 	}
 
 	return c.Context.Value(key)
 }
 
-func (s *serving) handle(c metadata, request []byte, h Handler) (data []byte, err error) {
-	within, cancel := context.WithTimeout(context.Background(), c.wait)
+func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (data []byte, err error) {
+	limited, cancel := context.WithTimeout(context.Background(), meta.wait)
 	defer cancel()
 
-	ctx := requestContext{within, c}
+	ctx := requestContext{limited, meta}
 	defer func() {
 		if p := recover(); p != nil {
 			// The panic's text may quote the request, so the log contains only its type and the stack.
-			slog.Error("bus: handler panicked", "service", s.name, "subject", c.subject, "correlation", c.correlation,
+			slog.Error("bus: handler panicked", "service", s.name, "subject", meta.subject, "correlation", meta.correlation,
 				"panic", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
 			data, err = nil, decider.Refuse(CodeInternal, "service", s.name)
 		}
 	}()
 
-	data, err = s.guarded(func() ([]byte, error) { return h(ctx, request) })
+	data, err = s.guarded(func() ([]byte, error) { return handler(ctx, request) })
 	var refusal *decider.Refusal
+
 	switch {
 	case err == nil || errors.As(err, &refusal):
 		return data, err
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
-	case within.Err() != nil: // a database reports the deadline in its own words, for example as a closed transaction
-		slog.Warn("bus: handler ran out of time", "service", s.name, "subject", c.subject, "correlation", c.correlation, "error", err)
+	case limited.Err() != nil: // a database reports the deadline in its own words, for example as a closed transaction
+		slog.Warn("bus: handler ran out of time", "service", s.name, "subject", meta.subject,
+			"correlation", meta.correlation, "error", err)
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
 	default:
-		slog.Error("bus: handler failed", "service", s.name, "subject", c.subject, "correlation", c.correlation, "error", err)
+		slog.Error("bus: handler failed", "service", s.name, "subject", meta.subject,
+			"correlation", meta.correlation, "error", err)
 		return nil, decider.Refuse(CodeInternal, "service", s.name)
 	}
 }
 
-// answer publishes the response. It does not use the framework's Respond, which must not be called after the
+// respond publishes the response. It does not use the framework's Respond, which must not be called after the
 // framework's callback has returned.
-func (s *serving) answer(r micro.Request, data []byte, err error) {
+func (s *dispatcher) respond(r micro.Request, data []byte, err error) {
 	m := nats.NewMsg(r.Reply())
 	m.Data = data
 
 	var refusal *decider.Refusal
 	if errors.As(err, &refusal) {
 		m.Data = nil
-		putRefusal(m.Header, refusal)
+		writeRefusal(m.Header, refusal)
 	}
 
 	err = s.nc.PublishMsg(m)
 	if errors.Is(err, nats.ErrMaxPayload) {
 		m.Data = nil
-		putRefusal(m.Header, decider.Refuse(CodeInternal, "service", s.name))
+		writeRefusal(m.Header, decider.Refuse(CodeInternal, "service", s.name))
 		err = s.nc.PublishMsg(m)
 	}
 
 	if err != nil {
-		slog.Error("bus: answer not sent", "service", s.name, "subject", r.Subject(), "error", err)
+		slog.Error("bus: failed to send response", "service", s.name, "subject", r.Subject(), "error", err)
 	}
 }
 
-func (s *serving) stop() {
+func (s *dispatcher) stop() {
 	s.mu.Lock()
 	s.stopping = true
 	s.mu.Unlock()
 
 	if err := s.micro.Stop(); err != nil {
-		slog.Error("bus: stop", "service", s.name, "error", err)
+		slog.Error("bus: failed to stop service", "service", s.name, "error", err)
 	}
 
 	s.running.Wait()
@@ -269,7 +273,7 @@ func isInbox(reply string) bool {
 		return true
 	}
 	rest, ok := strings.CutPrefix(reply, inboxPrefix(""))
-	service, _, dotted := strings.Cut(rest, ".")
-	_, known := grants[service]
-	return ok && dotted && known
+	service, _, hasToken := strings.Cut(rest, ".")
+	_, isUser := grants[service]
+	return ok && hasToken && isUser
 }

@@ -30,32 +30,33 @@ func (l *serverLog) Debugf(string, ...any)  {}
 func (l *serverLog) Tracef(string, ...any)  {}
 
 func (l *serverLog) Warnf(format string, args ...any) {
-	if said := fmt.Sprintf(format, args...); strings.Contains(said, jetStreamDisabled) {
-		sendFirst(l.broken, said)
+	line := fmt.Sprintf(format, args...)
+	if strings.Contains(line, jetStreamDisabled) {
+		sendFirst(l.broken, line)
 	}
 	if !strings.HasPrefix(format, plaintextWarning) {
-		slog.Warn("nats-server", "said", fmt.Sprintf(format, args...))
+		slog.Warn("nats-server", "said", line)
 	}
 }
 
 func (l *serverLog) Errorf(format string, args ...any) {
-	said := fmt.Sprintf(format, args...)
-	slog.Error("nats-server", "said", said)
-	if strings.Contains(said, writeError) {
-		sendFirst(l.broken, said)
+	line := fmt.Sprintf(format, args...)
+	slog.Error("nats-server", "said", line)
+	if strings.Contains(line, writeError) {
+		sendFirst(l.broken, line)
 	}
 }
 
 func (l *serverLog) Fatalf(format string, args ...any) {
-	said := fmt.Sprintf(format, args...)
-	slog.Error("nats-server", "said", said)
-	sendFirst(l.fatal, said)
+	line := fmt.Sprintf(format, args...)
+	slog.Error("nats-server", "said", line)
+	sendFirst(l.fatal, line)
 }
 
 // sendFirst sends an error if the channel still has room, so that only the first of several is delivered.
-func sendFirst(into chan<- error, said string) {
+func sendFirst(errs chan<- error, line string) {
 	select {
-	case into <- errors.New(said):
+	case errs <- errors.New(line):
 	default:
 	}
 }

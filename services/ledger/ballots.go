@@ -11,27 +11,28 @@ import (
 // handleBallots decides ballots that the gateway has sent in one request. Each gets the result that it would get in a
 // request of its own. An error means that the results are unknown; sending the ballots again is safe.
 func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatch) (*commandv1.BallotResults, error) {
-	if len(batch.Commands) > 0 || len(batch.Ballots) > batchMax {
+	if len(batch.Commands) > 0 || len(batch.Ballots) > maxBatch {
 		return nil, errNotACommand
 	}
 
-	all := make([]*queuedCommand, len(batch.Ballots))
+	queued := make([]*queuedCommand, len(batch.Ballots))
 	var accepted []*queuedCommand
 	var vote aggregateRef
 	for i, cmd := range batch.Ballots {
-		all[i] = newQueuedCommand(ctx, cmd)
-		ws, keys, err := check(&commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
+		queued[i] = newQueuedCommand(ctx, cmd)
+		workspace, keys, err := checkBatch(&commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
 		if err != nil {
-			all[i].finish(nil, err)
+			queued[i].finish(nil, err)
 			continue
 		}
 
-		at := aggregateRef{ws, keys[0]}
-		if cmd.GetCastBallots() == nil || accepted != nil && at != vote {
+		target := aggregateRef{workspace, keys[0]}
+		if cmd.GetCastBallots() == nil || accepted != nil && target != vote {
 			return nil, errNotACommand
 		}
 
-		vote, accepted = at, append(accepted, all[i])
+		vote = target
+		accepted = append(accepted, queued[i])
 	}
 
 	if accepted != nil {
@@ -42,8 +43,8 @@ func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatc
 	}
 
 	response := &commandv1.BallotResults{}
-	for _, queued := range all {
-		receipt, err := queued.result()
+	for _, ballot := range queued {
+		receipt, err := ballot.result()
 		result := &commandv1.BallotResult{Receipt: receipt}
 		if refusal, ok := errors.AsType[*decider.Refusal](err); ok {
 			result = &commandv1.BallotResult{Code: refusal.Code, Args: refusal.Args}

@@ -5,32 +5,32 @@ import (
 	"sync"
 	"testing"
 
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-func (d *testLedger) sendBatch(batch *commandv1.CommandBatch) ([]*commandv1.BallotResult, error) {
-	response := &commandv1.BallotResults{}
-	err := bus.Request(d.t.Context(), d.operator, "cmd.dsm", batch, response)
+func (f *fixture) sendBatch(batch *commandv1.CommandBatch) ([]*commandv1.BallotResult, error) {
+	response, err := bus.Call(f.t.Context(), f.operator, ledgercall.Ballots("dsm"), batch)
 	return response.Results, err
 }
 
 func TestBallotsInOneRequestHaveSeparateResults(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	openLargeVote(d, 3)
-	before := uint64(len(d.commits()))
+	f := startLedger(t, nil)
+	openLargeVote(f, 3)
+	before := uint64(len(f.commits()))
 	first, withoutID := ballot(0), ballot(2)
 	withoutID.Id = ""
 	batch := &commandv1.CommandBatch{Ballots: []*commandv1.Command{withoutID, first, ballot(3), first, ballot(1)}}
 
 	// The second time is the gateway's repetition after a lost response.
 	for _, commits := range []uint32{1, 0} {
-		results, err := d.sendBatch(batch)
+		results, err := f.sendBatch(batch)
 		if err != nil || len(results) != len(batch.Ballots) {
-			t.Fatalf("%v, %v", results, err)
+			t.Fatalf("got %v, %v; want a result for each ballot", results, err)
 		}
 
 		for i, want := range []commandResult{
@@ -44,11 +44,11 @@ func TestBallotsInOneRequestHaveSeparateResults(t *testing.T) {
 		}
 
 		if who := results[2].Args["participant"]; who != "p3" {
-			t.Errorf("the refusal names %q", who)
+			t.Errorf("the refusal names %q, want p3", who)
 		}
 	}
 
-	if n := uint64(len(d.commits())); n != before+2 {
+	if n := uint64(len(f.commits())); n != before+2 {
 		t.Errorf("%d commits, want %d", n, before+2)
 	}
 }
@@ -56,24 +56,24 @@ func TestBallotsInOneRequestHaveSeparateResults(t *testing.T) {
 func TestRequestWithBallotsRefusesAnythingElse(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	openLargeVote(d, 2)
-	before := len(d.commits())
+	f := startLedger(t, nil)
+	openLargeVote(f, 2)
+	before := len(f.commits())
 	elsewhere := ballot(1)
 	elsewhere.GetCastBallots().Decision = "a:0:other"
-	closing := newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: theVote.ID})
+	closing := newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: voteKey.ID})
 
 	for name, batch := range map[string]*commandv1.CommandBatch{
 		"another vote":    {Ballots: []*commandv1.Command{ballot(0), elsewhere}},
 		"another command": {Ballots: []*commandv1.Command{ballot(0), closing}},
 		"both lists":      {Ballots: []*commandv1.Command{ballot(0)}, Commands: []*commandv1.Command{ballot(1)}},
 	} {
-		if _, err := d.sendBatch(batch); decider.CodeOf(err) != "command/unreadable" {
-			t.Errorf("%s: %v", name, err)
+		if _, err := f.sendBatch(batch); decider.CodeOf(err) != "command/unreadable" {
+			t.Errorf("%s: got %v, want command/unreadable", name, err)
 		}
 	}
 
-	if n := len(d.commits()); n != before {
+	if n := len(f.commits()); n != before {
 		t.Errorf("%d commits, want %d", n, before)
 	}
 }
@@ -82,12 +82,12 @@ func TestRequestWithBallotsRefusesAnythingElse(t *testing.T) {
 func TestEveryVoterOfACrowdGetsTheReceiptOfTheirOwnBallot(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
+	f := startLedger(t, nil)
 	const people = 600
-	openLargeVote(d, people)
-	d.startSecondLedger()
-	before := len(d.commits())
-	recorders := []*bus.Recorder{bus.NewRecorder(d.operator), bus.NewRecorder(d.operator)}
+	openLargeVote(f, people)
+	f.startSecondLedger()
+	before := len(f.commits())
+	recorders := []*bus.Recorder{bus.NewRecorder(f.operator), bus.NewRecorder(f.operator)}
 	ids, sequences := make([]string, people), make([]uint64, people)
 	var voting sync.WaitGroup
 
@@ -98,13 +98,13 @@ func TestEveryVoterOfACrowdGetsTheReceiptOfTheirOwnBallot(t *testing.T) {
 			if i < people && err == nil {
 				ids[i], sequences[i] = cmd.Id, receipt.Sequence
 			} else if r, ok := err.(*decider.Refusal); !ok || i < people || r.Args["participant"] != fmt.Sprint("p", i) {
-				t.Errorf("voter %d: %v, %v", i, receipt, err)
+				t.Errorf("voter %d: got %v, %v; want a receipt, or the voter's own refusal", i, receipt, err)
 			}
 		})
 	}
 
 	voting.Wait()
-	log := d.commits()
+	log := f.commits()
 	if t.Failed() || len(log) != before+people {
 		t.Fatalf("%d commits, want %d", len(log), before+people)
 	}

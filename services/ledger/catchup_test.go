@@ -10,17 +10,17 @@ import (
 func TestTwoLedgersRecordEveryChange(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.openMeetings(1)
-	d.startSecondLedger()
+	f := startLedger(t, nil)
+	f.openMeetings(1)
+	f.startSecondLedger()
 
 	for i := range 30 {
 		for _, cmd := range []*commandv1.Command{
 			newCommand(&commandv1.PauseSession{Workspace: "dsm", Session: "a:0"}),
 			newCommand(&commandv1.ResumeSession{Workspace: "dsm", Session: "a:0"}),
 		} {
-			if receipt := d.must(cmd); receipt.Commits != 1 {
-				t.Fatalf("pause %d: a change was confirmed with %d commits", i, receipt.Commits)
+			if receipt := f.mustSend(cmd); receipt.Commits != 1 {
+				t.Fatalf("pause %d: a change was confirmed with %d commits, want 1", i, receipt.Commits)
 			}
 		}
 	}

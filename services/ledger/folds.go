@@ -7,13 +7,13 @@ import (
 	"tavolo/pkg/eventlog"
 )
 
-// foldsMax bounds the cache of folded aggregates: about 4 KB each for a small decision, 100 KB for one with 2,000
+// maxCachedFolds bounds the cache of folded aggregates: about 4 KB each for a small decision, 100 KB for one with 2,000
 // ballots.
-const foldsMax = 2048
+const maxCachedFolds = 2048
 
-// folds is the bounded cache of folded aggregates. A cached fold is replaced, never modified, so readers need no
+// foldCache is the bounded cache of folded aggregates. A cached fold is replaced, never modified, so readers need no
 // lock.
-type folds struct {
+type foldCache struct {
 	cache *lru.Cache[foldKey, *aggregate.Aggregate]
 }
 
@@ -22,78 +22,81 @@ type foldKey struct {
 	key       aggregate.Key
 }
 
-func newFolds() *folds {
-	c, err := lru.New[foldKey, *aggregate.Aggregate](foldsMax)
+func newFoldCache() *foldCache {
+	c, err := lru.New[foldKey, *aggregate.Aggregate](maxCachedFolds)
 	if err != nil {
 		panic(err) // only for a size that is not positive
 	}
-	return &folds{c}
+	return &foldCache{c}
 }
 
-func (f *folds) get(ws string, k aggregate.Key) *aggregate.Aggregate {
-	a, _ := f.cache.Get(foldKey{ws, k})
-	return a
+func (f *foldCache) get(workspace string, key aggregate.Key) *aggregate.Aggregate {
+	fold, _ := f.cache.Get(foldKey{workspace, key})
+	return fold
 }
 
-func (f *folds) put(ws string, k aggregate.Key, a *aggregate.Aggregate) {
-	f.cache.Add(foldKey{ws, k}, a)
+func (f *foldCache) put(workspace string, key aggregate.Key, fold *aggregate.Aggregate) {
+	f.cache.Add(foldKey{workspace, key}, fold)
 }
 
-func (f *folds) evict(ws string, keys []aggregate.Key) {
-	for _, k := range keys {
-		f.cache.Remove(foldKey{ws, k})
-		if home, ok := k.InitiativeKey(); ok {
-			f.cache.Remove(foldKey{ws, home})
+func (f *foldCache) evict(workspace string, keys []aggregate.Key) {
+	for _, key := range keys {
+		f.cache.Remove(foldKey{workspace, key})
+		if initiativeKey, ok := key.InitiativeKey(); ok {
+			f.cache.Remove(foldKey{workspace, initiativeKey})
 		}
 	}
 }
 
 // applyStored caches the fold that results from applying commits of one aggregate, stored at the given sequences, to
-// known.
-func (f *folds) applyStored(ws string, known *aggregate.Aggregate, next []eventlog.Pending, stored []uint64) {
-	if len(stored) == 0 {
+// the cached one.
+func (f *foldCache) applyStored(
+	workspace string, cached *aggregate.Aggregate, pending []eventlog.Pending, sequences []uint64,
+) {
+	if len(sequences) == 0 {
 		return
 	}
 
-	a := known.Clone()
-	for i, seq := range stored {
-		if a.Apply(seq, next[i].Commit) != nil {
-			f.cache.Remove(foldKey{ws, a.Key})
+	fold := cached.Clone()
+	for i, seq := range sequences {
+		if fold.Apply(seq, pending[i].Commit) != nil {
+			f.cache.Remove(foldKey{workspace, fold.Key})
 			return
 		}
 	}
 
-	f.put(ws, a.Key, a)
+	f.put(workspace, fold.Key, fold)
 }
 
-// atomicMax is how many commits the log appends as one atomic batch. Their sequences are consecutive.
-const atomicMax = 1000
+// maxAtomicBatch is how many commits the log appends as one atomic batch. Their sequences are consecutive.
+const maxAtomicBatch = 1000
 
 // applyBatch applies new commits to the cached folds; last is the sequence of the last commit. Sequences of a batch
-// larger than atomicMax are not predictable: learn then evicts the folds, and the next use replays them.
-func (f *folds) applyBatch(ws string, pending []eventlog.Pending, last uint64) {
-	next := map[foldKey]*aggregate.Aggregate{}
+// larger than maxAtomicBatch are not predictable: the folds are then evicted, and the next use replays them.
+func (f *foldCache) applyBatch(workspace string, pending []eventlog.Pending, last uint64) {
+	updated := map[foldKey]*aggregate.Aggregate{}
 	for i, p := range pending {
-		k := foldKey{ws, aggregate.Key{Kind: aggregate.Kind(p.Commit.Aggregate), ID: p.Commit.AggregateId}}
-		a, begun := next[k]
-		if !begun {
-			if known, ok := f.cache.Get(k); ok && len(pending) <= atomicMax {
-				a = known.Clone()
+		key := foldKey{workspace, aggregate.Key{Kind: aggregate.Kind(p.Commit.Aggregate), ID: p.Commit.AggregateId}}
+		fold, seen := updated[key]
+		if !seen {
+			if cached, ok := f.cache.Get(key); ok && len(pending) <= maxAtomicBatch {
+				fold = cached.Clone()
 			}
 		}
 
-		if a != nil && a.Apply(last-uint64(len(pending)-1-i), p.Commit) != nil {
-			a = nil
+		sequence := last - uint64(len(pending)-1-i)
+		if fold != nil && fold.Apply(sequence, p.Commit) != nil {
+			fold = nil
 		}
 
-		next[k] = a
+		updated[key] = fold
 	}
 
-	for k, a := range next {
-		if a == nil {
-			f.cache.Remove(k)
+	for key, fold := range updated {
+		if fold == nil {
+			f.cache.Remove(key)
 		} else {
-			f.cache.Add(k, a)
+			f.cache.Add(key, fold)
 		}
 	}
 }

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -25,34 +25,41 @@ var (
 	errConflict    = decider.Refuse(eventlog.CodeConflict)
 )
 
-// attempts is how often the ledger decides a command when other writers win the race, before it returns the
+// maxAttempts is how often the ledger decides a command when other writers win the race, before it returns the
 // conflict.
-const attempts = 7
+const maxAttempts = 7
 
-// pause waits before a further attempt. The first follows at once. In a cluster the server that responds to reads may lag
-// behind the one that refused the append, by a moment, or by a second after it has restarted.
-func pause(ctx context.Context, try int) {
+// backOff waits before a further attempt. The first follows at once. In a cluster the server that responds to reads may
+// lag behind the one that refused the append, by a moment, or by a second after it has restarted.
+func backOff(ctx context.Context, try int) {
 	if try == 1 {
 		return
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(firstPause << (try - 2)):
+	case <-time.After(firstBackOff << (try - 2)):
 	}
 }
 
-const firstPause = 25 * time.Millisecond
+// isConflict reports whether deciding again on a fresh fold may succeed. When another ledger has already accepted the
+// command, the log reports its id as reused; the next decision then returns the first receipt.
+func isConflict(err error) bool {
+	return errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused
+}
 
-// batchMax bounds a batch: the commands of a large minutes file. The log appends up to 1,000 commits atomically and
+const firstBackOff = 25 * time.Millisecond
+
+// maxBatch bounds a batch: the commands of a large minutes file. The log appends up to 1,000 commits atomically and
 // more in chunks of 1,000. After a crash between two chunks, importing the file again appends the missing ones.
-const batchMax = 20_000
+const maxBatch = 20_000
 
-const schema = 1
+// logSchema is the version of the log's format that every commit states.
+const logSchema = 1
 
 // Handle decides a batch of commands of one workspace and appends the resulting commits, all or nothing (see
-// batchMax).
+// maxBatch).
 func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
-	ws, keys, err := check(batch)
+	workspace, keys, err := checkBatch(batch)
 	if err != nil {
 		return nil, err
 	}
@@ -62,135 +69,115 @@ func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*co
 			return nil, err
 		}
 		queued := newQueuedCommand(ctx, batch.Commands[0])
-		l.enqueue(aggregateRef{ws, keys[0]}, queued)
+		l.enqueue(aggregateRef{workspace, keys[0]}, queued)
 		return queued.result()
 	}
 
-	return l.handleBatch(ctx, ws, batch, keys)
+	return l.handleBatch(ctx, workspace, batch, keys)
 }
 
 // handleBatch decides and appends a batch under the locks of all aggregates that it concerns.
 func (l *Ledger) handleBatch(
-	ctx context.Context, ws string, batch *commandv1.CommandBatch, keys []aggregate.Key,
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, keys []aggregate.Key,
 ) (*commandv1.Receipt, error) {
-	together, err := l.relatedAggregates(ctx, ws, batch, keys)
+	related, err := l.relatedAggregates(ctx, workspace, batch, keys)
 	if err != nil {
 		return nil, err
 	}
 
-	names := make([]string, len(together))
-	for i, k := range together {
-		names[i] = lockKey(ws, k)
+	lockKeys := make([]string, len(related))
+	for i, key := range related {
+		lockKeys[i] = lockKey(workspace, key)
 	}
+	slices.Sort(lockKeys)
 
-	slices.Sort(names)
 	if err := l.checkDiskSpace(); err != nil {
 		return nil, err
 	}
-	defer l.writing.lock(slices.Compact(names))()
+	defer l.writing.lock(slices.Compact(lockKeys))()
 
-	for try, first := 1, true; ; try, first = try+1, false {
-		receipt, err := l.decideAndAppend(ctx, ws, batch, keys, first)
-
-		// When another ledger has already accepted this command, the log reports its id as reused. Deciding again
-		// on a fresh fold returns the first receipt.
-		again := errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused
-		if !again || try == attempts {
+	for try, firstTry := 1, true; ; try, firstTry = try+1, false {
+		receipt, err := l.decideAndAppend(ctx, workspace, batch, keys, firstTry)
+		if !isConflict(err) || try == maxAttempts {
 			return receipt, err
 		}
 
-		pause(ctx, try)
+		backOff(ctx, try)
 		if len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0]) { // its queue waits meanwhile
-			if l.catchUp(ctx, aggregateRef{ws, keys[0]}) {
+			if l.catchUp(ctx, aggregateRef{workspace, keys[0]}) {
 				try = 0
 			}
 			continue
 		}
 
-		l.cache.evict(ws, together)
+		l.cache.evict(workspace, related)
 		// another ledger may have opened a vote meanwhile
-		if together, err = l.relatedAggregates(ctx, ws, batch, keys); err != nil {
+		if related, err = l.relatedAggregates(ctx, workspace, batch, keys); err != nil {
 			return nil, err
 		}
 
-		l.cache.evict(ws, together)
+		l.cache.evict(workspace, related)
 	}
 }
 
-func lockKey(ws string, k aggregate.Key) string { return ws + "/" + string(k.Kind) + "/" + k.ID }
+func lockKey(workspace string, key aggregate.Key) string {
+	return workspace + "/" + string(key.Kind) + "/" + key.ID
+}
 
 // relatedAggregates returns the aggregates that a batch addresses, and those that its commands also read or change.
 func (l *Ledger) relatedAggregates(
-	ctx context.Context, ws string, batch *commandv1.CommandBatch, keys []aggregate.Key,
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, keys []aggregate.Key,
 ) ([]aggregate.Key, error) {
-	all := slices.Clone(keys)
+	load := func(key aggregate.Key) (*aggregate.Aggregate, error) { return l.fold(ctx, workspace, key) }
+
+	related := slices.Clone(keys)
 	for i, cmd := range batch.Commands {
-		more, err := aggregate.Together(keys[i], cmd, func(k aggregate.Key) (*aggregate.Aggregate, error) { return l.fold(ctx, ws, k) })
+		more, err := aggregate.Together(keys[i], cmd, load)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, more...)
+		related = append(related, more...)
 	}
 
-	return all, nil
+	return related, nil
 }
 
-// decideAndAppend decides every command on a trial fold and appends all commits at once. With hopeful set, it
-// assumes without reading the log that the aggregate of a creating command is new; the append fails if it is not.
-func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv1.CommandBatch, keys []aggregate.Key, hopeful bool) (*commandv1.Receipt, error) {
-	trial, seen := map[aggregate.Key]*aggregate.Aggregate{}, map[aggregate.Key]uint64{}
-	load := func(k aggregate.Key) (*aggregate.Aggregate, error) {
-		if a := trial[k]; a != nil {
-			return a, nil
-		}
-		a, err := l.fold(ctx, ws, k)
-		if err == nil {
-			seen[k] = a.Seq
-		}
-		return a, err
-	}
-
-	now, done, err := l.times.begin(ws, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, ws) })
+// decideAndAppend decides every command on trial folds and appends all commits at once. On the first try it assumes,
+// without reading the log, that the aggregate of a creating command is new; the append fails if it is not.
+func (l *Ledger) decideAndAppend(
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, keys []aggregate.Key, firstTry bool,
+) (*commandv1.Receipt, error) {
+	now, done, err := l.beginRecording(ctx, workspace)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
 
-	var pending []eventlog.Pending
-	record := func(a *aggregate.Aggregate, cmd *commandv1.Command, id, causation string, events []*eventv1.Event) error {
-		if trial[a.Key] == nil {
-			a = a.Clone()
-			trial[a.Key] = a
-		}
-		commit := commitOf(a, cmd, id, causation, events)
-		after := a.Seq
-		pending = append(pending, eventlog.Pending{Commit: commit, After: after})
-		return a.Apply(after, commit) // the log assigns the sequence later: the next commit expects the same predecessor
-	}
-
+	tx := l.newTransaction(ctx, workspace, now)
 	receipt := &commandv1.Receipt{}
+
 	for i, cmd := range batch.Commands {
-		if hopeful && createsAggregate(cmd) && trial[keys[i]] == nil && l.cache.get(ws, keys[i]) == nil {
-			l.cache.put(ws, keys[i], aggregate.New(keys[i]))
+		if firstTry && createsAggregate(cmd) && tx.folds[keys[i]] == nil && l.cache.get(workspace, keys[i]) == nil {
+			l.cache.put(workspace, keys[i], aggregate.New(keys[i]))
 		}
 
-		a, err := load(keys[i])
+		state, err := tx.load(keys[i])
 		if err != nil {
 			return nil, err
 		}
 
-		if seq, already := a.Holds(cmd.Id); already {
-			through, err := l.lastSequence(ctx, ws, cmd, seq)
+		if seq, repeated := state.Holds(cmd.Id); repeated {
+			last, err := l.lastSequence(ctx, workspace, cmd, seq)
 			if err != nil {
 				return nil, err
 			}
-			receipt.Sequence = max(receipt.Sequence, through)
-			receipt.AwaitsAnswer = cmp.Or(commitAwaitsAnswer(a, seq), receipt.AwaitsAnswer)
+			receipt.Sequence = max(receipt.Sequence, last)
+			receipt.AwaitsAnswer = cmp.Or(commitAwaitsAnswer(state, seq), receipt.AwaitsAnswer)
 			continue
 		}
 
-		events, err := aggregate.Decide(a, cmd, load, now)
-		if len(events) == 0 && hopeful && len(batch.Commands) == 1 && l.evictStaleFolds(ctx, ws, seen) {
+		events, err := aggregate.Decide(state, cmd, tx.load, now)
+		if len(events) == 0 && firstTry && len(batch.Commands) == 1 && l.evictStaleFolds(ctx, workspace, tx.loadedAt) {
 			return nil, errConflict
 		}
 		if err != nil {
@@ -198,70 +185,59 @@ func (l *Ledger) decideAndAppend(ctx context.Context, ws string, batch *commandv
 		}
 
 		if len(events) == 0 {
-			receipt.Sequence = max(receipt.Sequence, a.Seq)
+			receipt.Sequence = max(receipt.Sequence, state.Seq)
 			continue
 		}
 
 		receipt.AwaitsAnswer = cmp.Or(awaitsAnswer(events), receipt.AwaitsAnswer)
-		besides, err := aggregate.Besides(a, cmd, events, load, now)
-		if err != nil {
-			return nil, withCommandIndex(err, i)
-		}
-
-		if err := record(a, cmd, cmd.Id, cmd.Causation, events); err != nil {
+		if err := tx.recordCommand(state, cmd, i, events); err != nil {
 			return nil, err
-		}
-
-		for n, b := range besides {
-			other, err := load(b.Key)
-			if err != nil {
-				return nil, err
-			}
-			if err := record(other, cmd, cmd.Id+"-"+strconv.Itoa(n+1), cmd.Id, b.Events); err != nil {
-				return nil, err
-			}
 		}
 	}
 
-	if len(pending) == 0 {
+	if len(tx.pending) == 0 {
 		return receipt, nil
 	}
 
 	if batch.Commands[0].GetFoundWorkspace() != nil {
-		if err := l.log.Create(ctx, ws); err != nil {
+		if err := l.log.Create(ctx, workspace); err != nil {
 			return nil, err
 		}
 	}
 
-	for _, p := range pending {
+	for _, p := range tx.pending {
 		p.Commit.RecordedAt = timestamppb.New(now)
 	}
 
-	last, err := l.append(ctx, ws, pending)
+	last, err := l.append(ctx, workspace, tx.pending)
 	if err != nil {
 		return nil, err
 	}
 
-	l.cache.applyBatch(ws, pending, last)
-	receipt.Sequence, receipt.Commits = max(receipt.Sequence, last), uint32(len(pending))
+	l.cache.applyBatch(workspace, tx.pending, last)
+	receipt.Sequence = max(receipt.Sequence, last)
+	receipt.Commits = uint32(len(tx.pending))
+
 	return receipt, nil
 }
 
 // lastSequence returns the sequence of the last commit that a repeated command made. Its commits to other aggregates
 // directly follow the first one; a client that reads at an earlier sequence could miss them.
-func (l *Ledger) lastSequence(ctx context.Context, ws string, cmd *commandv1.Command, seq uint64) (uint64, error) {
+func (l *Ledger) lastSequence(
+	ctx context.Context, workspace string, cmd *commandv1.Command, seq uint64,
+) (uint64, error) {
 	if !aggregate.Spreads(cmd) {
 		return seq, nil
 	}
 
-	for r, err := range l.log.Read(ctx, ws, seq+1, 0) {
+	for recorded, err := range l.log.Read(ctx, workspace, seq+1, 0) {
 		if err != nil {
 			return 0, err
 		}
-		if !strings.HasPrefix(r.Commit.Id, cmd.Id+"-") {
+		if !strings.HasPrefix(recorded.Commit.Id, cmd.Id+"-") {
 			break
 		}
-		seq = r.Seq
+		seq = recorded.Seq
 	}
 
 	return seq, nil
@@ -276,7 +252,7 @@ func awaitsAnswer(events []*eventv1.Event) *bool {
 	return nil
 }
 
-// commitAwaitsAnswer does the same as proposes for a stored commit.
+// commitAwaitsAnswer is awaitsAnswer for a stored commit.
 func commitAwaitsAnswer(a *aggregate.Aggregate, seq uint64) *bool {
 	if a.Decision != nil && a.Decision.Proposes(seq) {
 		return proto.Bool(true)
@@ -285,18 +261,18 @@ func commitAwaitsAnswer(a *aggregate.Aggregate, seq uint64) *bool {
 }
 
 // evictStaleFolds evicts folds to which another ledger has appended meanwhile, and reports whether there were any. On
-// such a fold a command may be refused wrongly, or seem to change nothing. The log cannot detect that, because nothing is
-// appended. A fold that cannot be checked counts as stale.
-func (l *Ledger) evictStaleFolds(ctx context.Context, ws string, seen map[aggregate.Key]uint64) (any bool) {
-	for k, seq := range seen {
-		newer, err := l.log.LoadLatest(ctx, ws, string(k.Kind), k.ID, seq)
+// such a fold a command may be refused wrongly, or seem to change nothing. The log cannot detect that, because nothing
+// is appended. A fold that cannot be checked counts as stale.
+func (l *Ledger) evictStaleFolds(ctx context.Context, workspace string, loadedAt map[aggregate.Key]uint64) (evicted bool) {
+	for key, seq := range loadedAt {
+		newer, err := l.log.LoadLatest(ctx, workspace, string(key.Kind), key.ID, seq)
 		if len(newer) > 0 || err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
-			l.cache.evict(ws, []aggregate.Key{k})
-			any = true
+			l.cache.evict(workspace, []aggregate.Key{key})
+			evicted = true
 		}
 	}
 
-	return any
+	return evicted
 }
 
 // createsAggregate reports whether a command can only be the first of its aggregate.
@@ -310,113 +286,44 @@ func createsAggregate(cmd *commandv1.Command) bool {
 	return false
 }
 
-func (l *Ledger) append(ctx context.Context, ws string, pending []eventlog.Pending) (uint64, error) {
+func (l *Ledger) append(ctx context.Context, workspace string, pending []eventlog.Pending) (uint64, error) {
 	if len(pending) == 1 {
-		return l.log.Append(ctx, ws, pending[0].Commit, pending[0].After)
+		return l.log.Append(ctx, workspace, pending[0].Commit, pending[0].After)
 	}
-	return l.log.AppendAll(ctx, ws, pending)
+	return l.log.AppendAll(ctx, workspace, pending)
 }
 
 // fold returns the current fold of an aggregate, from the cache or from the log.
-func (l *Ledger) fold(ctx context.Context, ws string, k aggregate.Key) (*aggregate.Aggregate, error) {
-	if a := l.cache.get(ws, k); a != nil {
-		return a, nil
+func (l *Ledger) fold(ctx context.Context, workspace string, key aggregate.Key) (*aggregate.Aggregate, error) {
+	if fold := l.cache.get(workspace, key); fold != nil {
+		return fold, nil
 	}
 
-	a := aggregate.New(k)
-	commits, err := l.log.LoadLatest(ctx, ws, string(k.Kind), k.ID, 0)
+	fold := aggregate.New(key)
+	commits, err := l.log.LoadLatest(ctx, workspace, string(key.Kind), key.ID, 0)
 	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
 		return nil, err
 	}
 
-	for _, r := range commits {
-		if err := a.Apply(r.Seq, r.Commit); err != nil {
+	for _, recorded := range commits {
+		if err := fold.Apply(recorded.Seq, recorded.Commit); err != nil {
 			return nil, err
 		}
 	}
 
-	l.cache.put(ws, k, a)
-	return a, nil
-}
-
-// check refuses a batch that is empty, too large, of several workspaces, without ids, or with an unencrypted text.
-func check(batch *commandv1.CommandBatch) (ws string, keys []aggregate.Key, err error) {
-	if len(batch.Commands) == 0 {
-		return "", nil, decider.Refuse("command/empty")
-	}
-	if len(batch.Commands) > batchMax {
-		return "", nil, decider.Refuse("command/too-many", "count", strconv.Itoa(len(batch.Commands)), "most", strconv.Itoa(batchMax))
-	}
-
-	keys = make([]aggregate.Key, len(batch.Commands))
-	for i, cmd := range batch.Commands {
-		if len(cmd.Id) < 16 || len(cmd.Id) > 64 {
-			return "", nil, withCommandIndex(decider.Refuse("command/without-id"), i)
-		}
-
-		// The ballots service stores these: the log would reveal who voted or answered what.
-		if cmd.GetCastSecretBallot() != nil || cmd.GetSubmitSecretAnswers() != nil || cmd.GetSubmitInfluence() != nil {
-			return "", nil, withCommandIndex(decider.Refuse("command/not-for-the-log"), i)
-		}
-
-		of, key, err := aggregate.Of(cmd)
-		if err != nil {
-			return "", nil, withCommandIndex(err, i)
-		}
-
-		if ws == "" {
-			ws = of
-		}
-		if of != ws {
-			return "", nil, withCommandIndex(decider.Refuse("command/of-another-workspace"), i)
-		}
-		if hasClearText(cmd.ProtoReflect()) {
-			return "", nil, withCommandIndex(decider.Refuse("command/text-in-clear"), i)
-		}
-
-		keys[i] = key
-	}
-
-	return ws, keys, nil
-}
-
-var textName = (&commandv1.Text{}).ProtoReflect().Descriptor().FullName()
-
-// hasClearText reports whether the command contains an unencrypted text. The log stores sealed texts only.
-func hasClearText(m protoreflect.Message) bool {
-	if m.Descriptor().FullName() == textName {
-		t, ok := m.Interface().(*commandv1.Text)
-		return ok && t.GetSealed() == nil
-	}
-
-	found := false
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		switch {
-		case f.Message() == nil || f.IsMap():
-		case f.IsList():
-			for i := range v.List().Len() {
-				found = found || hasClearText(v.List().Get(i).Message())
-			}
-		default:
-			found = found || hasClearText(v.Message())
-		}
-		return !found
-	})
-
-	return found
+	l.cache.put(workspace, key, fold)
+	return fold, nil
 }
 
 // withCommandIndex adds the index of the command in its batch to a refusal, counted from 0.
 func withCommandIndex(err error, i int) error {
-	var r *decider.Refusal
-	if !errors.As(err, &r) {
+	var refusal *decider.Refusal
+	if !errors.As(err, &refusal) {
 		return err
 	}
 
-	with := &decider.Refusal{Code: r.Code, Args: map[string]string{"command": strconv.Itoa(i)}}
-	for k, v := range r.Args {
-		with.Args[k] = v
-	}
+	indexed := &decider.Refusal{Code: refusal.Code, Args: map[string]string{"command": strconv.Itoa(i)}}
+	maps.Copy(indexed.Args, refusal.Args)
 
-	return with
+	return indexed
 }

@@ -13,17 +13,18 @@ package ledger
 import (
 	"context"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
+// Options configure a Ledger.
 type Options struct {
 	// Conn is the ledger's own connection; its user may write the log.
 	Conn *nats.Conn
@@ -39,14 +40,15 @@ type Options struct {
 	Replicas int
 }
 
+// Ledger is a running ledger service.
 type Ledger struct {
 	log            *eventlog.Log
 	clock          func() time.Time
 	logger         *slog.Logger
-	cache          *folds
+	cache          *foldCache
 	writing        keyedMutex
 	queues         queues
-	times          times
+	times          recordedTimes
 	checkDiskSpace func() error
 	lastProbe      writeProbe
 
@@ -61,7 +63,7 @@ func Start(o Options) (*Ledger, error) {
 	}
 
 	l := &Ledger{
-		log: log, clock: o.Clock, logger: o.Logger, cache: newFolds(), checkDiskSpace: o.CheckDiskSpace,
+		log: log, clock: o.Clock, logger: o.Logger, cache: newFoldCache(), checkDiskSpace: o.CheckDiskSpace,
 		queues: queues{byAggregate: map[aggregateRef]*[]*queuedCommand{}},
 	}
 	if l.checkDiskSpace == nil {
@@ -71,7 +73,10 @@ func Start(o Options) (*Ledger, error) {
 		l.clock = time.Now
 	}
 
-	l.stop, err = bus.Serve(o.Conn, bus.Ledger, o.Version, map[string]bus.Handler{"cmd.*": l.handleRequest})
+	// One subject carries three kinds of batch with different responses, so the handler decodes the request itself.
+	handlers := map[string]bus.Handler{ledgercall.Service.Wildcard(): l.handleRequest}
+	l.stop, err = bus.Serve(o.Conn, bus.Ledger, o.Version, handlers)
+
 	return l, err
 }
 
@@ -101,50 +106,4 @@ func (l *Ledger) handleRequest(ctx context.Context, data []byte) ([]byte, error)
 	}
 
 	return proto.Marshal(receipt)
-}
-
-// keyedMutex lets one writer at a time work on an aggregate, so that concurrent commands wait here instead of
-// causing conflicts in the log.
-type keyedMutex struct {
-	mu   sync.Mutex
-	held map[string]*countedMutex
-}
-
-type countedMutex struct {
-	sync.Mutex
-	n int
-}
-
-// lock locks the keys in the given order. All callers must sort them to avoid deadlocks.
-func (k *keyedMutex) lock(keys []string) (unlock func()) {
-	var taken []*countedMutex
-	for _, key := range keys {
-		k.mu.Lock()
-		if k.held == nil {
-			k.held = map[string]*countedMutex{}
-		}
-
-		w := k.held[key]
-		if w == nil {
-			w = &countedMutex{}
-			k.held[key] = w
-		}
-
-		w.n++
-		k.mu.Unlock()
-
-		w.Lock()
-		taken = append(taken, w)
-	}
-
-	return func() {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		for i, w := range taken {
-			w.Unlock()
-			if w.n--; w.n == 0 {
-				delete(k.held, keys[i])
-			}
-		}
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
@@ -19,8 +20,8 @@ import (
 	"tavolo/services/ledger"
 )
 
-// testLedger is a ledger on a real server, with access to its log.
-type testLedger struct {
+// fixture is a ledger on a real server, with access to its log.
+type fixture struct {
 	t    *testing.T
 	send func(...*commandv1.Command) (*commandv1.Receipt, error)
 	log  *eventlog.Log
@@ -32,7 +33,7 @@ type testLedger struct {
 	startSecondLedger func()
 }
 
-func open(t *testing.T, clock func() time.Time) *testLedger {
+func startLedger(t *testing.T, clock func() time.Time) *fixture {
 	t.Helper()
 
 	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
@@ -64,8 +65,8 @@ func open(t *testing.T, clock func() time.Time) *testLedger {
 		t.Fatal(err)
 	}
 
-	d := &testLedger{t: t, log: log, ledger: l, operator: operator}
-	d.startSecondLedger = func() {
+	f := &fixture{t: t, log: log, ledger: l, operator: operator}
+	f.startSecondLedger = func() {
 		other, err := server.Connect(bus.Ledger)
 		if err != nil {
 			t.Fatal(err)
@@ -78,34 +79,35 @@ func open(t *testing.T, clock func() time.Time) *testLedger {
 		t.Cleanup(more.Stop)
 	}
 
-	d.probeWrite = func() error {
-		return bus.Request(context.Background(), operator, "cmd.trial", &commandv1.CommandBatch{Trial: true}, &commandv1.Receipt{})
+	f.probeWrite = func() error {
+		_, err := bus.Call(context.Background(), operator, ledgercall.Trial, &commandv1.CommandBatch{Trial: true})
+		return err
 	}
 
-	d.send = func(commands ...*commandv1.Command) (*commandv1.Receipt, error) {
-		r := &commandv1.Receipt{}
-		return r, bus.Request(context.Background(), operator, "cmd.dsm", &commandv1.CommandBatch{Commands: commands}, r)
+	f.send = func(commands ...*commandv1.Command) (*commandv1.Receipt, error) {
+		batch := &commandv1.CommandBatch{Commands: commands}
+		return bus.Call(context.Background(), operator, ledgercall.Commands("dsm"), batch)
 	}
 
-	return d
+	return f
 }
 
-func (d *testLedger) must(commands ...*commandv1.Command) *commandv1.Receipt {
-	d.t.Helper()
-	r, err := d.send(commands...)
+func (f *fixture) mustSend(commands ...*commandv1.Command) *commandv1.Receipt {
+	f.t.Helper()
+	receipt, err := f.send(commands...)
 	if err != nil {
-		d.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	return r
+	return receipt
 }
 
-func (d *testLedger) commits() (all []eventlog.Recorded) {
-	d.t.Helper()
-	for r, err := range d.log.Read(context.Background(), "dsm", 1, 0) {
+func (f *fixture) commits() (all []eventlog.Recorded) {
+	f.t.Helper()
+	for recorded, err := range f.log.Read(context.Background(), "dsm", 1, 0) {
 		if err != nil {
-			d.t.Fatal(err)
+			f.t.Fatal(err)
 		}
-		all = append(all, r)
+		all = append(all, recorded)
 	}
 
 	return all
@@ -114,104 +116,103 @@ func (d *testLedger) commits() (all []eventlog.Recorded) {
 func newID() string { return uuid.Must(uuid.NewV7()).String() }
 
 func foundWorkspace() *commandv1.Command {
-	return &commandv1.Command{Id: newID(), Of: &commandv1.Command_FoundWorkspace{FoundWorkspace: &commandv1.FoundWorkspace{Workspace: "dsm", Region: "Lazio"}}}
+	return newCommand(&commandv1.FoundWorkspace{Workspace: "dsm", Region: "Lazio"})
 }
 
 func initiative(id string) *commandv1.Command {
-	return &commandv1.Command{Id: newID(), Of: &commandv1.Command_OpenInitiative{OpenInitiative: &commandv1.OpenInitiative{Workspace: "dsm", Initiative: id}}}
+	return newCommand(&commandv1.OpenInitiative{Workspace: "dsm", Initiative: id})
 }
 
 func session(id string) *commandv1.Command {
-	return &commandv1.Command{Id: newID(), Of: &commandv1.Command_PrepareSession{PrepareSession: &commandv1.PrepareSession{Workspace: "dsm", Session: id}}}
+	return newCommand(&commandv1.PrepareSession{Workspace: "dsm", Session: id})
 }
 
 func TestRepeatedCommandReturnsFirstSequence(t *testing.T) {
 	t.Parallel()
-	d := open(t, nil)
-	c := foundWorkspace()
-	first := d.must(c)
+	f := startLedger(t, nil)
+	cmd := foundWorkspace()
+	first := f.mustSend(cmd)
 
-	again := d.must(c)
+	again := f.mustSend(cmd)
 	if first.Sequence != 1 || first.Commits != 1 || again.Sequence != 1 || again.Commits != 0 {
-		t.Errorf("first %v, again %v", first, again)
+		t.Errorf("receipts %v, then %v; want sequence 1 twice, with one commit the first time", first, again)
 	}
 }
 
 func TestBatchIsAcceptedOrRefusedAsAWhole(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.must(foundWorkspace())
+	f := startLedger(t, nil)
+	f.mustSend(foundWorkspace())
 
-	if _, err := d.send(
-		initiative("a"), session("a:1"), initiative("a"),
-	); !errors.Is(err, decider.Refuse("initiative/already-open")) {
-		t.Fatalf("refused with %v", err)
+	_, err := f.send(initiative("a"), session("a:1"), initiative("a"))
+	if decider.CodeOf(err) != "initiative/already-open" {
+		t.Fatalf("got %v, want initiative/already-open", err)
 	}
 
-	if n := len(d.commits()); n != 1 {
+	if n := len(f.commits()); n != 1 {
 		t.Errorf("%d commits after a refused batch, want 1", n)
 	}
 
-	r := d.must(initiative("a"), session("a:1"), session("a:2"))
-	if r.Commits != 3 || r.Sequence != 4 {
-		t.Errorf("receipt %v", r)
+	receipt := f.mustSend(initiative("a"), session("a:1"), session("a:2"))
+	if receipt.Commits != 3 || receipt.Sequence != 4 {
+		t.Errorf("receipt = %v, want 3 commits up to sequence 4", receipt)
 	}
 }
 
 func TestRefusalNamesTheCommandOfTheBatch(t *testing.T) {
 	t.Parallel()
-	d := open(t, nil)
-	d.must(foundWorkspace())
-	_, err := d.send(initiative("a"), session("b:1"))
+	f := startLedger(t, nil)
+	f.mustSend(foundWorkspace())
+	_, err := f.send(initiative("a"), session("b:1"))
 
-	var r *decider.Refusal
-	if !errors.As(err, &r) || r.Args["command"] != "1" {
-		t.Errorf("refused with %v", err)
+	var refusal *decider.Refusal
+	if !errors.As(err, &refusal) || refusal.Args["command"] != "1" {
+		t.Errorf("got %v, want a refusal of command 1", err)
 	}
 }
 
 func TestLedgerRefusesTextInClear(t *testing.T) {
 	t.Parallel()
-	d := open(t, nil)
-	c := foundWorkspace()
+	f := startLedger(t, nil)
+	cmd := foundWorkspace()
 
-	c.GetFoundWorkspace().Name = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: "DSM"}}
-	if _, err := d.send(c); !errors.Is(err, decider.Refuse("command/text-in-clear")) {
-		t.Errorf("refused with %v", err)
+	cmd.GetFoundWorkspace().Name = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: "DSM"}}
+	if _, err := f.send(cmd); !errors.Is(err, decider.Refuse("command/text-in-clear")) {
+		t.Errorf("got %v, want command/text-in-clear", err)
 	}
 
 	batch := &commandv1.Command{Id: newID(), Of: &commandv1.Command_CorrectDecision{CorrectDecision: &commandv1.CorrectDecision{Workspace: "dsm", Decision: "a:1:d", Steps: []*commandv1.Command{
 		{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Question: &commandv1.Text{Form: &commandv1.Text_Clear{Clear: "?"}}}}},
 	}}}}
-	if _, err := d.send(batch); !errors.Is(err, decider.Refuse("command/text-in-clear")) {
-		t.Errorf("nested: refused with %v", err)
+	if _, err := f.send(batch); !errors.Is(err, decider.Refuse("command/text-in-clear")) {
+		t.Errorf("nested: got %v, want command/text-in-clear", err)
 	}
 }
 
 func TestLedgerRefusesMalformedCommands(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.must(foundWorkspace())
+	f := startLedger(t, nil)
+	f.mustSend(foundWorkspace())
 
-	for code, c := range map[string]*commandv1.Command{
+	for code, cmd := range map[string]*commandv1.Command{
 		"command/empty":                {Id: newID()},
 		"command/without-id":           {Of: foundWorkspace().Of},
 		"id/malformed":                 session("a.b:1"),
 		"initiative/unknown":           session("nowhere:1"),
-		"command/of-another-workspace": {Id: newID(), Of: &commandv1.Command_OpenInitiative{OpenInitiative: &commandv1.OpenInitiative{Workspace: "elsewhere", Initiative: "a"}}},
+		"command/of-another-workspace": newCommand(&commandv1.OpenInitiative{Workspace: "elsewhere", Initiative: "a"}),
 	} {
-		commands := []*commandv1.Command{c}
+		commands := []*commandv1.Command{cmd}
 		if code == "command/of-another-workspace" {
-			commands = []*commandv1.Command{initiative("x"), c}
+			commands = []*commandv1.Command{initiative("x"), cmd}
 		}
-		if _, err := d.send(commands...); !errors.Is(err, decider.Refuse(code)) {
+		if _, err := f.send(commands...); !errors.Is(err, decider.Refuse(code)) {
 			t.Errorf("want %s, refused with %v", code, err)
 		}
 	}
 
-	if n := len(d.commits()); n != 1 {
+	if n := len(f.commits()); n != 1 {
 		t.Errorf("%d commits, want 1", n)
 	}
 }
@@ -229,16 +230,16 @@ func TestRecordedTimeNeverDecreases(t *testing.T) {
 		return now
 	}
 
-	d := open(t, clock)
-	d.must(foundWorkspace())
-	d.must(initiative("a"))
-	d.must(session("a:1"))
+	f := startLedger(t, clock)
+	f.mustSend(foundWorkspace())
+	f.mustSend(initiative("a"))
+	f.mustSend(session("a:1"))
 	var last time.Time
 
-	for _, r := range d.commits() {
-		at := r.Commit.RecordedAt.AsTime()
+	for _, recorded := range f.commits() {
+		at := recorded.Commit.RecordedAt.AsTime()
 		if at.Before(last) {
-			t.Errorf("commit %d recorded at %v, after %v", r.Seq, at, last)
+			t.Errorf("commit %d recorded at %v, want no earlier than %v", recorded.Seq, at, last)
 		}
 		last = at
 	}
@@ -248,17 +249,19 @@ func TestRecordedTimeNeverDecreases(t *testing.T) {
 func TestConcurrentCommandsToOneAggregateAreAllAccepted(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.must(foundWorkspace())
-	d.must(initiative("a"))
+	f := startLedger(t, nil)
+	f.mustSend(foundWorkspace())
+	f.mustSend(initiative("a"))
 	const writers, each = 16, 20
 	var wg sync.WaitGroup
 
 	for w := range writers {
 		wg.Go(func() {
 			for n := range each {
-				c := &commandv1.Command{Id: newID(), Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "a", Enrolments: []*commandv1.Enrolment{{Participant: fmt.Sprintf("%d-%d", w, n), Constituency: "user"}}}}}
-				if _, err := d.send(c); err != nil {
+				cmd := newCommand(&commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "a", Enrolments: []*commandv1.Enrolment{
+					{Participant: fmt.Sprintf("%d-%d", w, n), Constituency: "user"},
+				}})
+				if _, err := f.send(cmd); err != nil {
 					t.Error(err)
 				}
 			}
@@ -267,8 +270,8 @@ func TestConcurrentCommandsToOneAggregateAreAllAccepted(t *testing.T) {
 
 	wg.Wait()
 	enrolled := map[string]bool{}
-	for _, r := range d.commits() {
-		for _, e := range r.Commit.Events {
+	for _, recorded := range f.commits() {
+		for _, e := range recorded.Commit.Events {
 			if p := e.GetParticipantEnrolled(); p != nil {
 				if enrolled[p.Participant] {
 					t.Errorf("%s is enrolled twice", p.Participant)
@@ -287,16 +290,16 @@ func TestConcurrentCommandsToOneAggregateAreAllAccepted(t *testing.T) {
 func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.must(foundWorkspace())
-	d.must(initiative("a"))
+	f := startLedger(t, nil)
+	f.mustSend(foundWorkspace())
+	f.mustSend(initiative("a"))
 	const writers, each = 32, 25
 	var wg sync.WaitGroup
 
 	for w := range writers {
 		wg.Go(func() {
 			for n := range each {
-				if _, err := d.send(session(fmt.Sprintf("a:s%d-%d", w, n))); err != nil {
+				if _, err := f.send(session(fmt.Sprintf("a:s%d-%d", w, n))); err != nil {
 					t.Error(err)
 				}
 			}
@@ -306,17 +309,17 @@ func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 	wg.Wait()
 	var last time.Time
 	different := map[time.Time]bool{}
-	for _, r := range d.commits() {
-		at := r.Commit.RecordedAt.AsTime()
+	for _, recorded := range f.commits() {
+		at := recorded.Commit.RecordedAt.AsTime()
 		if at.Before(last) {
-			t.Errorf("commit %d recorded at %v, after %v", r.Seq, at, last)
+			t.Errorf("commit %d recorded at %v, want no earlier than %v", recorded.Seq, at, last)
 		}
 		last = at
 		different[at] = true
 	}
 
 	if len(different) < 3 {
-		t.Errorf("only %d different times: the clock stood still", len(different))
+		t.Errorf("%d different recorded times, want at least 3", len(different))
 	}
 }
 
@@ -324,19 +327,19 @@ func TestRecordedTimeNeverDecreasesUnderConcurrentCommands(t *testing.T) {
 func TestCommandRepeatedToAnotherLedgerIsAppendedOnce(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.startSecondLedger()
-	d.must(foundWorkspace())
-	d.must(initiative("a"))
+	f := startLedger(t, nil)
+	f.startSecondLedger()
+	f.mustSend(foundWorkspace())
+	f.mustSend(initiative("a"))
 
 	for n := range 40 {
-		c := session(fmt.Sprintf("a:s%d", n))
-		want := d.must(c).Sequence
+		cmd := session(fmt.Sprintf("a:s%d", n))
+		want := f.mustSend(cmd).Sequence
 		var wg sync.WaitGroup
 		for range 4 {
 			wg.Go(func() {
-				if r, err := d.send(c); err != nil || r.Sequence != want {
-					t.Errorf("repeated: %v %v, want %d", r, err, want)
+				if receipt, err := f.send(cmd); err != nil || receipt.Sequence != want {
+					t.Errorf("repeated: %v %v, want %d", receipt, err, want)
 				}
 			})
 		}
@@ -344,7 +347,7 @@ func TestCommandRepeatedToAnotherLedgerIsAppendedOnce(t *testing.T) {
 		wg.Wait()
 	}
 
-	if n := len(d.commits()); n != 42 {
+	if n := len(f.commits()); n != 42 {
 		t.Errorf("%d commits, want 42", n)
 	}
 }

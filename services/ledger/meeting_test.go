@@ -23,13 +23,13 @@ func newCommand(body proto.Message) *commandv1.Command {
 }
 
 // openMeetings opens n sessions and poses a question in each.
-func (d *testLedger) openMeetings(n int) {
-	d.t.Helper()
+func (f *fixture) openMeetings(n int) {
+	f.t.Helper()
 
 	sealed := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
-	d.must(foundWorkspace())
-	d.must(initiative("a"))
-	d.must(newCommand(&commandv1.EnrolParticipants{
+	f.mustSend(foundWorkspace())
+	f.mustSend(initiative("a"))
+	f.mustSend(newCommand(&commandv1.EnrolParticipants{
 		Workspace: "dsm", Initiative: "a",
 		Enrolments: []*commandv1.Enrolment{{Participant: "u1", Constituency: "user"}, {
 			Participant: "u2", Constituency: "user",
@@ -39,7 +39,7 @@ func (d *testLedger) openMeetings(n int) {
 
 	for i := range n {
 		s := fmt.Sprint("a:", i)
-		d.must(
+		f.mustSend(
 			session(s), newCommand(&commandv1.OpenSession{Workspace: "dsm", Session: s}),
 			newCommand(&commandv1.PoseDecision{Workspace: "dsm", Decision: s + ":d", Item: "a:i", Question: sealed}),
 		)
@@ -63,37 +63,37 @@ func closeSession(i int) *commandv1.Command {
 // that retries could read the meeting as it was before.
 func TestRepeatedCommandReturnsSequenceOfItsLastCommit(t *testing.T) {
 	t.Parallel()
-	d := open(t, nil)
-	d.openMeetings(2)
+	f := startLedger(t, nil)
+	f.openMeetings(2)
 
 	for _, c := range []*commandv1.Command{openVoting(0), openVoting(1), closeSession(0)} {
-		first := d.must(c)
-		d.must(session("a:" + c.Id)) // other commits follow
-		if again := d.must(c); first.Commits != 2 || again.Sequence != first.Sequence || again.Commits != 0 {
-			t.Errorf("%T: first %v, again %v", c.Of, first, again)
+		first := f.mustSend(c)
+		f.mustSend(session("a:" + c.Id)) // other commits follow
+		if again := f.mustSend(c); first.Commits != 2 || again.Sequence != first.Sequence || again.Commits != 0 {
+			t.Errorf("%T: receipts %v, then %v; want 2 commits, then none at the same sequence", c.Of, first, again)
 		}
 	}
 }
 
 // sendConcurrently sends the commands concurrently and returns their error codes.
-func (d *testLedger) sendConcurrently(commands ...*commandv1.Command) []string {
+func (f *fixture) sendConcurrently(commands ...*commandv1.Command) []string {
 	codes := make([]string, len(commands))
-	var all sync.WaitGroup
+	var senders sync.WaitGroup
 	for i, c := range commands {
-		all.Go(func() {
-			if _, err := d.send(c); err != nil {
+		senders.Go(func() {
+			if _, err := f.send(c); err != nil {
 				codes[i] = decider.CodeOf(err)
 			}
 		})
 	}
 
-	all.Wait()
+	senders.Wait()
 	return codes
 }
 
 // eventNames returns the names of a decision's events, in log order.
-func (d *testLedger) eventNames(decision string) (names []string) {
-	for _, r := range d.commits() {
+func (f *fixture) eventNames(decision string) (names []string) {
+	for _, r := range f.commits() {
 		if r.Commit.AggregateId == decision {
 			for _, e := range r.Commit.Events {
 				names = append(names, e.Name())
@@ -109,15 +109,15 @@ const rounds = 25
 func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.startSecondLedger()
-	d.openMeetings(rounds)
-	in, late := 0, 0
+	f := startLedger(t, nil)
+	f.startSecondLedger()
+	f.openMeetings(rounds)
+	inTime, late := 0, 0
 
 	for i := range rounds {
-		d.must(openVoting(i))
+		f.mustSend(openVoting(i))
 		vote := fmt.Sprintf("a:%d:d", i)
-		codes := d.sendConcurrently(
+		codes := f.sendConcurrently(
 			closeSession(i),
 			newCommand(&commandv1.CastBallots{
 				Workspace: "dsm", Decision: vote,
@@ -125,58 +125,58 @@ func TestBallotRacingWithEndOfMeeting(t *testing.T) {
 			}),
 		)
 
-		got := fmt.Sprint(codes, d.eventNames(vote)[2:])
+		got := fmt.Sprint(codes, f.eventNames(vote)[2:])
 		switch got {
 		case "[ ] [ballot_cast voting_stopped]":
-			in++
+			inTime++
 		case "[ decision/meeting-over] [voting_stopped]":
 			late++
 		default:
-			t.Fatalf("round %d: %s", i, got)
+			t.Fatalf("round %d: got %s, want the ballot before the stop, or refused", i, got)
 		}
 
-		if _, err := d.send(newCommand(&commandv1.CastBallots{
+		if _, err := f.send(newCommand(&commandv1.CastBallots{
 			Workspace: "dsm", Decision: vote,
 			Ballots: []*eventv1.BallotCast{{Participant: "u2", Choice: eventv1.Choice_CHOICE_FOR}},
 		})); decider.CodeOf(err) != "decision/meeting-over" {
-			t.Fatalf("round %d: a ballot after the end: %v", i, err)
+			t.Fatalf("round %d: a ballot after the end got %v, want decision/meeting-over", i, err)
 		}
 	}
 
-	t.Logf("%d ballots came before the end and %d after it", in, late)
+	t.Logf("%d ballots came before the end and %d after it", inTime, late)
 }
 
 func TestOpenVotingRacingWithEndOfMeeting(t *testing.T) {
 	t.Parallel()
-	d := open(t, nil)
-	d.startSecondLedger()
-	d.openMeetings(rounds)
+	f := startLedger(t, nil)
+	f.startSecondLedger()
+	f.openMeetings(rounds)
 
 	for i := range rounds {
 		vote := fmt.Sprintf("a:%d:d", i)
-		codes := d.sendConcurrently(closeSession(i), openVoting(i))
-		got := fmt.Sprint(codes, d.eventNames(vote))
+		codes := f.sendConcurrently(closeSession(i), openVoting(i))
+		got := fmt.Sprint(codes, f.eventNames(vote))
 		if got != "[ ] [decision_posed voting_opened voting_stopped]" && got != "[ decision/meeting-over] [decision_posed]" {
-			t.Fatalf("round %d: %s", i, got)
+			t.Fatalf("round %d: got %s, want the vote stopped, or its opening refused", i, got)
 		}
 	}
 }
 
 func TestOpenVotingIsRecordedInTheSessionOnce(t *testing.T) {
 	t.Parallel()
-	d := open(t, nil)
-	d.openMeetings(1)
+	f := startLedger(t, nil)
+	f.openMeetings(1)
 	vote := openVoting(0)
 
-	first, again := d.must(vote), d.must(vote)
+	first, again := f.mustSend(vote), f.mustSend(vote)
 	if first.Commits != 2 || again.Commits != 0 {
-		t.Errorf("first %v, again %v", first, again)
+		t.Errorf("receipts %v, then %v; want 2 commits, then none", first, again)
 	}
 
-	all := d.commits()
-	note := all[len(all)-1].Commit
+	commits := f.commits()
+	note := commits[len(commits)-1].Commit
 	if note.Events[0].GetVoteBegun().GetDecision() != "a:0:d" || note.Causation != vote.Id || note.Id == vote.Id {
-		t.Errorf("the meeting's note is %v", note)
+		t.Errorf("the session's commit is %v, want VoteBegun caused by the opening", note)
 	}
 }
 
@@ -185,8 +185,8 @@ func TestOpenVotingIsRecordedInTheSessionOnce(t *testing.T) {
 func TestReceiptReportsThatASettlementAwaitsItsAnswer(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.openMeetings(1)
+	f := startLedger(t, nil)
+	f.openMeetings(1)
 	sealed := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
 
 	contest := func(by string) *commandv1.Command {
@@ -201,15 +201,15 @@ func TestReceiptReportsThatASettlementAwaitsItsAnswer(t *testing.T) {
 		return c
 	}
 
-	d.must(openVoting(0), newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: "a:0:d"}), contest("u1"))
+	f.mustSend(openVoting(0), newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: "a:0:d"}), contest("u1"))
 	proposal := settle("u2")
 	for range 2 { // a repeated command gets the same receipt
-		if r, err := d.send(proposal); err != nil || !r.GetAwaitsAnswer() {
-			t.Errorf("%v, %v", r, err)
+		if r, err := f.send(proposal); err != nil || !r.GetAwaitsAnswer() {
+			t.Errorf("proposed settlement: got %v, %v; want it to await an answer", r, err)
 		}
 	}
 
-	if r, err := d.send(settle("u1")); err != nil || r.GetAwaitsAnswer() {
-		t.Errorf("settled by whoever raised it: %v, %v", r, err)
+	if r, err := f.send(settle("u1")); err != nil || r.GetAwaitsAnswer() {
+		t.Errorf("settlement by the disputant: got %v, %v; want it final", r, err)
 	}
 }

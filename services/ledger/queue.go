@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -53,9 +52,9 @@ type queuedCommand struct {
 	commitsNeeded int
 }
 
-func (a *queuedCommand) finish(receipt *commandv1.Receipt, err error) {
-	a.receipt, a.err, a.finished = receipt, err, true
-	close(a.done)
+func (queued *queuedCommand) finish(receipt *commandv1.Receipt, err error) {
+	queued.receipt, queued.err, queued.finished = receipt, err, true
+	close(queued.done)
 }
 
 func newQueuedCommand(ctx context.Context, cmd *commandv1.Command) *queuedCommand {
@@ -63,49 +62,49 @@ func newQueuedCommand(ctx context.Context, cmd *commandv1.Command) *queuedComman
 }
 
 // result waits until the command is decided and stored.
-func (a *queuedCommand) result() (*commandv1.Receipt, error) {
+func (queued *queuedCommand) result() (*commandv1.Receipt, error) {
 	select {
-	case <-a.done:
-		return a.receipt, a.err
-	case <-a.ctx.Done():
-		return nil, a.ctx.Err() // the command may be recorded all the same
+	case <-queued.done:
+		return queued.receipt, queued.err
+	case <-queued.ctx.Done():
+		return nil, queued.ctx.Err() // the command may be recorded all the same
 	}
 }
 
 // enqueue queues commands for their aggregate. If no other goroutine serves the aggregate, enqueue decides them itself.
-func (l *Ledger) enqueue(at aggregateRef, commands ...*queuedCommand) {
+func (l *Ledger) enqueue(target aggregateRef, commands ...*queuedCommand) {
 	l.queues.mu.Lock()
-	waiting, working := l.queues.byAggregate[at]
-	if !working {
+	waiting, busy := l.queues.byAggregate[target]
+	if !busy {
 		waiting = &[]*queuedCommand{}
-		l.queues.byAggregate[at] = waiting
+		l.queues.byAggregate[target] = waiting
 	}
 
 	*waiting = append(*waiting, commands...)
 	l.queues.mu.Unlock()
 
-	if working {
+	if busy {
 		return
 	}
 
-	l.serve(at, l.takeQueued(at))
-	if more := l.takeQueued(at); more != nil {
+	l.serve(target, l.takeQueued(target))
+	if more := l.takeQueued(target); more != nil {
 		go func() {
-			for ; more != nil; more = l.takeQueued(at) {
-				l.serve(at, more)
+			for ; more != nil; more = l.takeQueued(target) {
+				l.serve(target, more)
 			}
 		}()
 	}
 }
 
 // takeQueued takes all queued commands. It returns nil if there are none, and then marks the aggregate as idle.
-func (l *Ledger) takeQueued(at aggregateRef) []*queuedCommand {
+func (l *Ledger) takeQueued(target aggregateRef) []*queuedCommand {
 	l.queues.mu.Lock()
 	defer l.queues.mu.Unlock()
 
-	waiting := l.queues.byAggregate[at]
+	waiting := l.queues.byAggregate[target]
 	if len(*waiting) == 0 {
-		delete(l.queues.byAggregate, at)
+		delete(l.queues.byAggregate, target)
 		return nil
 	}
 
@@ -116,182 +115,196 @@ func (l *Ledger) takeQueued(at aggregateRef) []*queuedCommand {
 
 // serve decides the commands of one aggregate together. If that panics, it decides each one alone, so that only the
 // faulty command fails.
-func (l *Ledger) serve(at aggregateRef, all []*queuedCommand) {
-	if len(all) > 1 && l.recoverPanic(func() { l.serveTogether(at, all) }) {
+func (l *Ledger) serve(target aggregateRef, commands []*queuedCommand) {
+	if len(commands) > 1 && l.runWithoutPanic(func() { l.serveTogether(target, commands) }) {
 		return
 	}
 
-	for _, a := range all {
-		if !a.finished && !l.recoverPanic(func() {
-			a.finish(l.handleBatch(
-				a.ctx, at.workspace, &commandv1.CommandBatch{Commands: []*commandv1.Command{a.cmd}}, []aggregate.Key{at.Key},
-			))
-		}) {
-			a.finish(nil, decider.Refuse(bus.CodeInternal, "service", bus.Ledger))
+	for _, queued := range commands {
+		if queued.finished {
+			continue
+		}
+
+		batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{queued.cmd}}
+		handle := func() { queued.finish(l.handleBatch(queued.ctx, target.workspace, batch, []aggregate.Key{target.Key})) }
+		if !l.runWithoutPanic(handle) {
+			queued.finish(nil, decider.Refuse(bus.CodeInternal, "service", bus.Ledger))
 		}
 	}
 }
 
-// recoverPanic runs f and reports whether it returned without a panic. It logs only the panic's type and stack, because
-// the message may quote a command.
-func (l *Ledger) recoverPanic(f func()) (ended bool) {
+// runWithoutPanic runs f and reports whether it returned without a panic. It logs only the panic's type and stack,
+// because the message may quote a command.
+func (l *Ledger) runWithoutPanic(f func()) (ok bool) {
 	defer func() {
 		if p := recover(); p != nil {
-			l.logger.Error("ledger: panicked", "panic", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
+			l.logger.Error("ledger: panic while deciding a command",
+				"panic", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
 		}
 	}()
 	f()
 	return true
 }
 
-func (l *Ledger) serveTogether(at aggregateRef, all []*queuedCommand) {
-	all = slices.DeleteFunc(slices.Clone(all), func(a *queuedCommand) bool {
-		gone := a.ctx.Err() != nil
-		if gone {
-			a.finish(nil, a.ctx.Err())
+func (l *Ledger) serveTogether(target aggregateRef, commands []*queuedCommand) {
+	commands = slices.DeleteFunc(slices.Clone(commands), func(queued *queuedCommand) bool {
+		cancelled := queued.ctx.Err() != nil
+		if cancelled {
+			queued.finish(nil, queued.ctx.Err())
 		}
-		return gone
+		return cancelled
 	})
 
-	if len(all) == 0 {
+	if len(commands) == 0 {
 		return
 	}
 
-	ctx, cancel := latestDeadline(all)
+	ctx, cancel := latestDeadline(commands)
 	defer cancel()
-	defer l.writing.lock([]string{lockKey(at.workspace, at.Key)})()
+	defer l.writing.lock([]string{lockKey(target.workspace, target.Key)})()
 
-	for try, first := 1, true; len(all) > 0; try, first = try+1, false {
-		rest, err := l.decideRound(ctx, at, all, first)
-		if again := errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused; !again || try == attempts {
-			for _, a := range rest {
-				a.finish(nil, err)
+	for try, firstTry := 1, true; len(commands) > 0; try, firstTry = try+1, false {
+		unanswered, err := l.decideRound(ctx, target, commands, firstTry)
+		if !isConflict(err) || try == maxAttempts {
+			for _, queued := range unanswered {
+				queued.finish(nil, err)
 			}
 			return
 		}
 
-		pause(ctx, try)
-		if l.catchUp(ctx, at) { // no server lags: pauses would only let the other ledger win again
+		backOff(ctx, try)
+		if l.catchUp(ctx, target) { // no server lags: pauses would only let the other ledger win again
 			try = 0
 		}
 
-		all = rest
+		commands = unanswered
 	}
 }
 
 // latestDeadline returns a context that ends at the latest deadline of all waiting clients.
-func latestDeadline(all []*queuedCommand) (context.Context, context.CancelFunc) {
-	until := time.Time{}
-	for _, a := range all {
-		deadline, ok := a.ctx.Deadline()
+func latestDeadline(commands []*queuedCommand) (context.Context, context.CancelFunc) {
+	latest := time.Time{}
+	for _, queued := range commands {
+		deadline, ok := queued.ctx.Deadline()
 		if !ok {
 			deadline = time.Now().Add(bus.AnswerWithin)
 		}
-		if deadline.After(until) {
-			until = deadline
+		if deadline.After(latest) {
+			latest = deadline
 		}
 	}
 
-	return context.WithDeadline(context.Background(), until)
+	return context.WithDeadline(context.Background(), latest)
 }
 
-// decideRound decides commands in order, appends their commits and replies. It returns the commands left without a reply,
-// and the error that prevented it; after a conflict the caller decides them again. With first set, a command
+// decideRound decides commands in order, appends their commits and replies. It returns the commands left without a
+// reply, and the error that prevented it; after a conflict the caller decides them again. On the first try, a command
 // without a commit is final only if no other ledger has written meanwhile.
 func (l *Ledger) decideRound(
-	ctx context.Context, at aggregateRef, all []*queuedCommand, first bool,
-) (rest []*queuedCommand, err error) {
-	known, err := l.fold(ctx, at.workspace, at.Key)
+	ctx context.Context, target aggregateRef, commands []*queuedCommand, firstTry bool,
+) (unanswered []*queuedCommand, err error) {
+	cached, err := l.fold(ctx, target.workspace, target.Key)
 	if err != nil {
-		return all, err
+		return commands, err
 	}
 
-	now, done, err := l.times.begin(at.workspace, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, at.workspace) })
+	now, done, err := l.beginRecording(ctx, target.workspace)
 	if err != nil {
-		return all, err
+		return commands, err
 	}
 	defer done()
 
-	trial, seen := known.Clone(), map[aggregate.Key]uint64{at.Key: known.Seq}
-	load := func(k aggregate.Key) (*aggregate.Aggregate, error) {
-		if k == at.Key {
+	trial, loadedAt := cached.Clone(), map[aggregate.Key]uint64{target.Key: cached.Seq}
+	load := func(key aggregate.Key) (*aggregate.Aggregate, error) {
+		if key == target.Key {
 			return trial, nil
 		}
-		a, err := l.fold(ctx, at.workspace, k)
+		fold, err := l.fold(ctx, target.workspace, key)
 		if err == nil {
-			seen[k] = a.Seq
+			loadedAt[key] = fold.Seq
 		}
-		return a, err
+		return fold, err
 	}
 
 	var pending []eventlog.Pending
-	made := map[string]*queuedCommand{} // by command id: the command that made a commit in this round
-	unrecorded := false                 // a command was refused or changes nothing
-	for _, a := range all {
-		a.receipt, a.err, a.commitsNeeded = &commandv1.Receipt{Sequence: known.Seq}, nil, len(pending)
-		if seq, already := known.Holds(a.cmd.Id); already {
-			a.receipt.Sequence, a.commitsNeeded = seq, 0
-			a.receipt.AwaitsAnswer = commitAwaitsAnswer(known, seq)
+	committedBy := map[string]*queuedCommand{} // by command id: the command that made a commit in this round
+	anyWithoutCommit := false                  // a command was refused or changes nothing
+	for _, queued := range commands {
+		queued.receipt, queued.err = &commandv1.Receipt{Sequence: cached.Seq}, nil
+		queued.commitsNeeded = len(pending)
+
+		if seq, already := cached.Holds(queued.cmd.Id); already {
+			queued.receipt.Sequence, queued.commitsNeeded = seq, 0
+			queued.receipt.AwaitsAnswer = commitAwaitsAnswer(cached, seq)
 			continue
 		}
 
-		if first := made[a.cmd.Id]; first != nil { // repeated while the first is in progress
-			a.commitsNeeded, a.receipt.AwaitsAnswer = first.commitsNeeded, first.receipt.AwaitsAnswer
+		if original := committedBy[queued.cmd.Id]; original != nil { // repeated while the first is in progress
+			queued.commitsNeeded, queued.receipt.AwaitsAnswer = original.commitsNeeded, original.receipt.AwaitsAnswer
 			continue
 		}
 
-		events, err := aggregate.Decide(trial, a.cmd, load, now)
+		events, err := aggregate.Decide(trial, queued.cmd, load, now)
 		if err != nil {
-			a.err, unrecorded = withCommandIndex(err, 0), true
+			queued.err, anyWithoutCommit = withCommandIndex(err, 0), true
 			continue
 		}
 
 		if len(events) == 0 {
-			unrecorded = true
+			anyWithoutCommit = true
 			continue
 		}
 
-		commit := commitOf(trial, a.cmd, a.cmd.Id, a.cmd.Causation, events)
+		commit := nextCommit(trial, queued.cmd, queued.cmd.Id, queued.cmd.Causation, events)
 		commit.RecordedAt = timestamppb.New(now)
-		pending = append(pending, eventlog.Pending{Commit: commit, After: known.Seq})
+		pending = append(pending, eventlog.Pending{Commit: commit, After: cached.Seq})
 
-		if err := trial.Apply(known.Seq, commit); err != nil {
-			return all, err
+		if err := trial.Apply(cached.Seq, commit); err != nil {
+			return commands, err
 		}
 
-		a.receipt.Commits, a.receipt.AwaitsAnswer, a.commitsNeeded, made[a.cmd.Id] = 1, awaitsAnswer(events), len(pending), a
+		queued.receipt.Commits, queued.receipt.AwaitsAnswer = 1, awaitsAnswer(events)
+		queued.commitsNeeded = len(pending)
+		committedBy[queued.cmd.Id] = queued
 	}
 
-	if unrecorded && first && l.evictStaleFolds(ctx, at.workspace, seen) {
-		return all, errConflict
+	if anyWithoutCommit && firstTry && l.evictStaleFolds(ctx, target.workspace, loadedAt) {
+		return commands, errConflict
 	}
 
-	stored, err := l.log.AppendEach(ctx, at.workspace, pending)
-	l.cache.applyStored(at.workspace, known, pending, stored)
+	stored, err := l.log.AppendEach(ctx, target.workspace, pending)
+	l.cache.applyStored(target.workspace, cached, pending, stored)
 
-	for _, a := range all {
-		if a.commitsNeeded > len(stored) {
-			rest = append(rest, a)
-			continue
-		}
-
-		if a.commitsNeeded > 0 {
-			a.receipt.Sequence = stored[a.commitsNeeded-1]
-		}
-		if a.err != nil {
-			a.receipt = nil
-		}
-
-		a.finish(a.receipt, a.err)
-	}
-
-	return rest, err
+	return finishStored(commands, stored), err
 }
 
-// commitOf returns the next commit of an aggregate.
-func commitOf(a *aggregate.Aggregate, cmd *commandv1.Command, id, causation string, events []*eventv1.Event) *eventv1.Commit {
+// finishStored replies to the commands whose commits are stored, at the given sequences, and returns the others.
+func finishStored(commands []*queuedCommand, stored []uint64) (unanswered []*queuedCommand) {
+	for _, queued := range commands {
+		if queued.commitsNeeded > len(stored) {
+			unanswered = append(unanswered, queued)
+			continue
+		}
+
+		if queued.commitsNeeded > 0 {
+			queued.receipt.Sequence = stored[queued.commitsNeeded-1]
+		}
+		if queued.err != nil {
+			queued.receipt = nil
+		}
+
+		queued.finish(queued.receipt, queued.err)
+	}
+
+	return unanswered
+}
+
+// nextCommit returns the next commit of an aggregate.
+func nextCommit(
+	state *aggregate.Aggregate, cmd *commandv1.Command, id, causation string, events []*eventv1.Event,
+) *eventv1.Commit {
 	return &eventv1.Commit{
-		Id: id, Aggregate: string(a.Kind), AggregateId: a.ID, Version: a.Version + 1,
-		Actor: cmd.Actor, Correlation: cmd.Correlation, Causation: causation, Schema: schema, Events: events,
+		Id: id, Aggregate: string(state.Kind), AggregateId: state.ID, Version: state.Version + 1,
+		Actor: cmd.Actor, Correlation: cmd.Correlation, Causation: causation, Schema: logSchema, Events: events,
 	}
 }

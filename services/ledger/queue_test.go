@@ -15,50 +15,50 @@ import (
 
 // Commands that queue for one aggregate are decided and stored together.
 
-var theVote = aggregate.Key{Kind: aggregate.Decision, ID: "a:0:d"}
+var voteKey = aggregate.Key{Kind: aggregate.Decision, ID: "a:0:d"}
 
 // pausableClock is a clock that a test can stop: the ledger blocks on it while it decides a command, and others queue up.
 type pausableClock struct {
-	gate atomic.Pointer[chan struct{}]
-	n    atomic.Int64
+	gate  atomic.Pointer[chan struct{}]
+	ticks atomic.Int64
 }
 
-func (h *pausableClock) now() time.Time {
-	if gate := h.gate.Load(); gate != nil {
+func (c *pausableClock) now() time.Time {
+	if gate := c.gate.Load(); gate != nil {
 		<-*gate
 	}
-	return time.Date(2026, 3, 5, 16, 0, 0, int(h.n.Add(1))*1000, time.UTC)
+	return time.Date(2026, 3, 5, 16, 0, 0, int(c.ticks.Add(1))*1000, time.UTC)
 }
 
 // openLargeVote opens a vote with the given number of participants, named p0, p1 and so on, all present in the session.
-func openLargeVote(d *testLedger, people int) {
-	d.t.Helper()
+func openLargeVote(f *fixture, people int) {
+	f.t.Helper()
 
 	sealed := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
 	enrol := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "a"}
-	seat, open := &commandv1.SeatParticipants{Workspace: "dsm", Session: "a:0"}, &commandv1.OpenVoting{Workspace: "dsm", Decision: theVote.ID}
+	seat, open := &commandv1.SeatParticipants{Workspace: "dsm", Session: "a:0"}, &commandv1.OpenVoting{Workspace: "dsm", Decision: voteKey.ID}
 	for i := range people {
-		who := fmt.Sprint("p", i)
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: who, Constituency: "user"})
-		seat.Seats = append(seat.Seats, &eventv1.ParticipantSeated{Participant: who})
-		open.Electors = append(open.Electors, &eventv1.Elector{Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
+		voter := fmt.Sprint("p", i)
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: voter, Constituency: "user"})
+		seat.Seats = append(seat.Seats, &eventv1.ParticipantSeated{Participant: voter})
+		open.Electors = append(open.Electors, &eventv1.Elector{Participant: voter, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 	}
 
-	d.must(foundWorkspace())
-	d.must(initiative("a"))
-	d.must(
+	f.mustSend(foundWorkspace())
+	f.mustSend(initiative("a"))
+	f.mustSend(
 		newCommand(enrol), newCommand(&commandv1.ProposeItem{Workspace: "dsm", Item: "a:i", Title: sealed}), session("a:0"),
 	)
-	d.must(newCommand(&commandv1.OpenSession{Workspace: "dsm", Session: "a:0"}))
-	d.must(newCommand(seat))
-	d.must(newCommand(&commandv1.PoseDecision{Workspace: "dsm", Decision: theVote.ID, Item: "a:i", Question: sealed}))
-	d.must(newCommand(open))
+	f.mustSend(newCommand(&commandv1.OpenSession{Workspace: "dsm", Session: "a:0"}))
+	f.mustSend(newCommand(seat))
+	f.mustSend(newCommand(&commandv1.PoseDecision{Workspace: "dsm", Decision: voteKey.ID, Item: "a:i", Question: sealed}))
+	f.mustSend(newCommand(open))
 }
 
-func ballot(who int) *commandv1.Command {
+func ballot(voter int) *commandv1.Command {
 	return newCommand(&commandv1.CastBallots{
-		Workspace: "dsm", Decision: theVote.ID,
-		Ballots: []*eventv1.BallotCast{{Participant: fmt.Sprint("p", who), Choice: eventv1.Choice_CHOICE_FOR}},
+		Workspace: "dsm", Decision: voteKey.ID,
+		Ballots: []*eventv1.BallotCast{{Participant: fmt.Sprint("p", voter), Choice: eventv1.Choice_CHOICE_FOR}},
 	})
 }
 
@@ -71,16 +71,16 @@ type commandResult struct {
 
 // sendQueued blocks the first command until all others queue behind it, and returns the results in the order of the
 // commands.
-func (d *testLedger) sendQueued(clock *pausableClock, commands ...*commandv1.Command) []commandResult {
-	d.t.Helper()
+func (f *fixture) sendQueued(clock *pausableClock, commands ...*commandv1.Command) []commandResult {
+	f.t.Helper()
 
-	answers := make([]commandResult, len(commands))
-	var all sync.WaitGroup
+	results := make([]commandResult, len(commands))
+	var senders sync.WaitGroup
 
-	ask := func(i int) {
-		all.Go(func() {
-			r, err := d.send(commands[i])
-			answers[i] = commandResult{r.Sequence, r.Commits, decider.CodeOf(err)}
+	sendAsync := func(i int) {
+		senders.Go(func() {
+			r, err := f.send(commands[i])
+			results[i] = commandResult{r.Sequence, r.Commits, decider.CodeOf(err)}
 		})
 	}
 
@@ -88,29 +88,29 @@ func (d *testLedger) sendQueued(clock *pausableClock, commands ...*commandv1.Com
 	clock.gate.Store(&gate)
 
 	for i := range commands {
-		ask(i)
-		for end := time.Now().Add(time.Minute); d.ledger.Waiting("dsm", theVote) != i; time.Sleep(time.Millisecond) {
+		sendAsync(i)
+		for end := time.Now().Add(time.Minute); f.ledger.Waiting("dsm", voteKey) != i; time.Sleep(time.Millisecond) {
 			if time.Now().After(end) {
-				d.t.Fatalf("%d wait, want %d", d.ledger.Waiting("dsm", theVote), i)
+				f.t.Fatalf("%d wait, want %d", f.ledger.Waiting("dsm", voteKey), i)
 			}
 		}
 	}
 
 	clock.gate.Store(nil)
 	close(gate)
-	all.Wait()
+	senders.Wait()
 
-	return answers
+	return results
 }
 
 func TestQueuedBallotsAreStoredTogetherWithSeparateReceipts(t *testing.T) {
 	t.Parallel()
 
 	clock := &pausableClock{}
-	d := open(t, clock.now)
+	f := startLedger(t, clock.now)
 	const people = 40
-	openLargeVote(d, people)
-	before := uint64(len(d.commits()))
+	openLargeVote(f, people)
+	before := uint64(len(f.commits()))
 	var commands []*commandv1.Command
 
 	for i := range people {
@@ -119,13 +119,13 @@ func TestQueuedBallotsAreStoredTogetherWithSeparateReceipts(t *testing.T) {
 
 	// a repeated ballot, and one of a participant who has no vote
 	commands = append(commands, commands[7], ballot(people))
-	answers := d.sendQueued(clock, commands...)
-	log := d.commits()
+	results := f.sendQueued(clock, commands...)
+	log := f.commits()
 	times := map[time.Time]int{}
 
-	for i, a := range answers[:people] {
+	for i, a := range results[:people] {
 		if a != (commandResult{before + 1 + uint64(i), 1, ""}) || log[a.sequence-1].Commit.Id != commands[i].Id {
-			t.Errorf("ballot %d was answered %v", i, a)
+			t.Errorf("ballot %d got %v, want the sequence of its own commit", i, a)
 		}
 		times[log[a.sequence-1].Commit.RecordedAt.AsTime()]++
 	}
@@ -133,11 +133,11 @@ func TestQueuedBallotsAreStoredTogetherWithSeparateReceipts(t *testing.T) {
 	if len(times) != 2 { // the first ballot, and all that queued behind it
 		t.Errorf("stored in %d rounds, want 2", len(times))
 	}
-	if again := answers[people]; again != (commandResult{answers[7].sequence, 0, ""}) {
-		t.Errorf("the same ballot again: %v, the first time %v", again, answers[7])
+	if again := results[people]; again != (commandResult{results[7].sequence, 0, ""}) {
+		t.Errorf("the same ballot again got %v, want the sequence of %v", again, results[7])
 	}
-	if answers[people+1].code != "decision/not-in-electorate" {
-		t.Errorf("without a vote: %v", answers[people+1])
+	if results[people+1].code != "decision/not-in-electorate" {
+		t.Errorf("without a vote: got %v, want decision/not-in-electorate", results[people+1])
 	}
 	if len(log) != int(before)+people {
 		t.Errorf("%d commits, want %d", len(log), int(before)+people)
@@ -149,27 +149,27 @@ func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 	t.Parallel()
 
 	clock := &pausableClock{}
-	d := open(t, clock.now)
-	openLargeVote(d, 20)
-	closing := newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: theVote.ID})
-	answers := d.sendQueued(
+	f := startLedger(t, clock.now)
+	openLargeVote(f, 20)
+	closing := newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: voteKey.ID})
+	results := f.sendQueued(
 		clock, ballot(0), ballot(1), ballot(2), closing, ballot(3), closing,
-		newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: theVote.ID}),
+		newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: voteKey.ID}),
 	)
 
 	for i, want := range []string{"", "", "", "", "decision/not-open", "", ""} {
-		if answers[i].code != want {
-			t.Errorf("%d was answered %v, want %q", i, answers[i], want)
+		if results[i].code != want {
+			t.Errorf("%d was answered %v, want %q", i, results[i], want)
 		}
 	}
 
-	if last := answers[3].sequence; answers[5] != (commandResult{last, 0, ""}) ||
-		answers[6] != (commandResult{last, 0, ""}) {
-		t.Errorf("closed at %d, and again: %v, %v", last, answers[5], answers[6])
+	if last := results[3].sequence; results[5] != (commandResult{last, 0, ""}) ||
+		results[6] != (commandResult{last, 0, ""}) {
+		t.Errorf("closed at %d; closing again got %v and %v, want the same sequence", last, results[5], results[6])
 	}
 
 	var tally *eventv1.Tally
-	for _, r := range d.commits() {
+	for _, r := range f.commits() {
 		for _, e := range r.Commit.Events {
 			if c := e.GetVotingClosed(); c != nil {
 				tally = c.Tally
@@ -186,19 +186,19 @@ func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 func TestTwoLedgersAcceptBallotsOfOneVote(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
-	d.startSecondLedger()
+	f := startLedger(t, nil)
+	f.startSecondLedger()
 	const people = 150
-	openLargeVote(d, people)
-	before := len(d.commits())
-	var all sync.WaitGroup
+	openLargeVote(f, people)
+	before := len(f.commits())
+	var senders sync.WaitGroup
 	var sent [people]*commandv1.Command
 
 	for i := range people {
 		sent[i] = ballot(i)
-		all.Go(func() {
+		senders.Go(func() {
 			for { // the ledger reports a lasting conflict, and the client retries
-				_, err := d.send(sent[i])
+				_, err := f.send(sent[i])
 				if code := decider.CodeOf(err); code == "eventlog/conflict" {
 					continue
 				} else if err != nil {
@@ -209,15 +209,15 @@ func TestTwoLedgersAcceptBallotsOfOneVote(t *testing.T) {
 		})
 	}
 
-	all.Wait()
+	senders.Wait()
 	seen := map[string]int{}
-	for _, r := range d.commits()[before:] {
+	for _, r := range f.commits()[before:] {
 		seen[r.Commit.Id]++
 	}
 
 	for i, c := range sent {
 		if seen[c.Id] != 1 {
-			t.Errorf("ballot %d is there %d times", i, seen[c.Id])
+			t.Errorf("ballot %d is in the log %d times, want once", i, seen[c.Id])
 		}
 	}
 }

@@ -1,14 +1,15 @@
 package ledger
 
 import (
+	"context"
 	"sync"
 	"time"
 )
 
-// times assigns recorded times that never decrease within a workspace (INV-07). The log may store concurrent
+// recordedTimes assigns recorded times that never decrease within a workspace (INV-07). The log may store concurrent
 // commits in any order, so these share one time; it advances only when no commit is in progress. Two ledgers can
 // still differ by the skew of their clocks: the sequence defines the order, not the time.
-type times struct {
+type recordedTimes struct {
 	mu         sync.Mutex
 	workspaces map[string]*workspaceClock
 }
@@ -23,9 +24,16 @@ type workspaceClock struct {
 // staleAfter is the age of a shared time from which new commands wait for those in progress: a few disk syncs.
 const staleAfter = 50 * time.Millisecond
 
-// begin returns the recorded time for a command. The caller must call done when the command is stored or has
-// failed. begin calls last once per workspace, for the latest time in the log.
-func (t *times) begin(ws string, clock func() time.Time, last func() (time.Time, error)) (at time.Time, done func(), err error) {
+// beginRecording returns the recorded time for a command. The caller must call done when the command is stored or has
+// failed.
+func (l *Ledger) beginRecording(ctx context.Context, workspace string) (at time.Time, done func(), err error) {
+	return l.times.begin(workspace, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, workspace) })
+}
+
+// begin calls lastRecorded once per workspace, for the latest time in the log.
+func (t *recordedTimes) begin(
+	workspace string, clock func() time.Time, lastRecorded func() (time.Time, error),
+) (at time.Time, done func(), err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -33,40 +41,40 @@ func (t *times) begin(ws string, clock func() time.Time, last func() (time.Time,
 		t.workspaces = map[string]*workspaceClock{}
 	}
 
-	h := t.workspaces[ws]
-	if h == nil {
-		h = &workspaceClock{idle: sync.NewCond(&t.mu)}
-		t.workspaces[ws] = h
+	shared := t.workspaces[workspace]
+	if shared == nil {
+		shared = &workspaceClock{idle: sync.NewCond(&t.mu)}
+		t.workspaces[workspace] = shared
 	}
 
-	if !h.loaded {
+	if !shared.loaded {
 		t.mu.Unlock()
-		before, err := last()
+		latest, err := lastRecorded()
 		t.mu.Lock()
 		if err != nil {
 			return time.Time{}, nil, err
 		}
-		if before.After(h.at) {
-			h.at = before
+		if latest.After(shared.at) {
+			shared.at = latest
 		}
-		h.loaded = true
+		shared.loaded = true
 	}
 
-	for h.inFlight > 0 && clock().Sub(h.at) > staleAfter {
-		h.idle.Wait()
+	for shared.inFlight > 0 && clock().Sub(shared.at) > staleAfter {
+		shared.idle.Wait()
 	}
 
-	if now := clock().UTC(); h.inFlight == 0 && now.After(h.at) {
-		h.at = now
+	if now := clock().UTC(); shared.inFlight == 0 && now.After(shared.at) {
+		shared.at = now
 	}
 
-	h.inFlight++
+	shared.inFlight++
 
-	return h.at, func() {
+	return shared.at, func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		if h.inFlight--; h.inFlight == 0 {
-			h.idle.Broadcast()
+		if shared.inFlight--; shared.inFlight == 0 {
+			shared.idle.Broadcast()
 		}
 	}, nil
 }

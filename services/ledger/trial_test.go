@@ -6,20 +6,20 @@ import "testing"
 func TestReadinessTrialLeavesNoRecord(t *testing.T) {
 	t.Parallel()
 
-	d := open(t, nil)
+	f := startLedger(t, nil)
 	for range 3 {
-		if err := d.probeWrite(); err != nil {
+		if err := f.probeWrite(); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	workspaces, err := d.log.Workspaces(t.Context())
+	workspaces, err := f.log.Workspaces(t.Context())
 	if err != nil || len(workspaces) > 0 {
-		t.Errorf("%v, %v", workspaces, err)
+		t.Errorf("workspaces = %v, %v; want none", workspaces, err)
 	}
 
-	lasts, err := d.log.Lasts(t.Context())
+	lasts, err := f.log.Lasts(t.Context())
 	if err != nil || len(lasts) > 0 {
-		t.Errorf("%v, %v", lasts, err)
+		t.Errorf("last commits = %v, %v; want none", lasts, err)
 	}
 }

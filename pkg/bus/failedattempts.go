@@ -28,34 +28,34 @@ type failedAttempts struct {
 }
 
 // countFailure counts a wrong token from an address and reports whether to respond to it.
-func (k *failedAttempts) countFailure(host string, now time.Time) (answer bool) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (f *failedAttempts) countFailure(host string, now time.Time) (respond bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	from := limitedPrefix(host)
-	l := k.limiters[from]
-	if l == nil {
-		if k.limiters == nil || len(k.limiters) >= maxTrackedAddresses {
-			k.evict(now)
+	prefix := limitedPrefix(host)
+	limiter := f.limiters[prefix]
+	if limiter == nil {
+		if f.limiters == nil || len(f.limiters) >= maxTrackedAddresses {
+			f.evict(now)
 		}
-		l = rate.NewLimiter(rate.Every(failureInterval), failureBurst)
-		k.limiters[from] = l
+		limiter = rate.NewLimiter(rate.Every(failureInterval), failureBurst)
+		f.limiters[prefix] = limiter
 	}
 
-	return l.AllowN(now, 1)
+	return limiter.AllowN(now, 1)
 }
 
-// evict evicts addresses whose allowance is full again, since a new limiter would be the same. If none is, it
-// evicts all, to bound memory.
-func (k *failedAttempts) evict(now time.Time) {
-	for from, l := range k.limiters {
-		if l.TokensAt(now) >= failureBurst {
-			delete(k.limiters, from)
+// evict removes addresses whose allowance is full again, since a new limiter would be the same. If none is, it
+// removes all, to bound memory.
+func (f *failedAttempts) evict(now time.Time) {
+	for prefix, limiter := range f.limiters {
+		if limiter.TokensAt(now) >= failureBurst {
+			delete(f.limiters, prefix)
 		}
 	}
 
-	if k.limiters == nil || len(k.limiters) >= maxTrackedAddresses {
-		k.limiters = map[netip.Prefix]*rate.Limiter{}
+	if f.limiters == nil || len(f.limiters) >= maxTrackedAddresses {
+		f.limiters = map[netip.Prefix]*rate.Limiter{}
 	}
 }
 
@@ -72,6 +72,6 @@ func limitedPrefix(host string) netip.Prefix {
 		bits = 32
 	}
 
-	from, _ := ip.Prefix(bits) // fails only for an invalid address
-	return from
+	prefix, _ := ip.Prefix(bits) // fails only for an invalid address
+	return prefix
 }

@@ -12,15 +12,15 @@ import (
 	"tavolo/pkg/bus"
 )
 
-func TestKnocks_LimitWrongTokensPerAddress(t *testing.T) {
+func TestFailedAttempts_LimitedPerAddress(t *testing.T) {
 	t.Parallel()
 
-	var k bus.Knocks
+	var attempts bus.FailedAttempts
 	now := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
 
 	answered := func(host string, tries int) (n int) {
 		for range tries {
-			if k.Wrong(host, now) {
+			if attempts.CountFailure(host, now) {
 				n++
 			}
 		}
@@ -28,28 +28,28 @@ func TestKnocks_LimitWrongTokensPerAddress(t *testing.T) {
 	}
 
 	for _, host := range []string{"192.0.2.1", "2001:db8::1", "not an address"} {
-		if n := answered(host, 100); n != bus.WrongAtOnce {
-			t.Errorf("%s: %d of 100 are answered", host, n)
+		if n := answered(host, 100); n != bus.FailureBurst {
+			t.Errorf("%s: %d of 100 are answered, want %d", host, n, bus.FailureBurst)
 		}
 	}
 
 	// The first line has addresses with their own allowance, the second ones that share an allowance already used up.
-	for host, want := range map[string]int{"192.0.2.2": bus.WrongAtOnce, "2001:db8:0:1::1": bus.WrongAtOnce,
+	for host, want := range map[string]int{"192.0.2.2": bus.FailureBurst, "2001:db8:0:1::1": bus.FailureBurst,
 		"::ffff:192.0.2.1": 0, "2001:db8::2": 0, "2001:db8::1%eth0": 0, "": 0} {
 		if n := answered(host, 100); n != want {
 			t.Errorf("%q: %d of 100 are answered, want %d", host, n, want)
 		}
 	}
 
-	now = now.Add(3 * bus.WrongEvery)
+	now = now.Add(3 * bus.FailureInterval)
 	if n := answered("192.0.2.1", 100); n != 3 {
-		t.Errorf("after a pause for three, %d are answered", n)
+		t.Errorf("after three intervals %d are answered, want 3", n)
 	}
 
-	for i := range 3 * bus.KnocksMost {
-		k.Wrong(fmt.Sprintf("2001:db8:%x:%x::", i/256, i%256), now)
-		if n := k.Known(); n > bus.KnocksMost {
-			t.Fatalf("%d addresses are remembered", n)
+	for i := range 3 * bus.MaxTrackedAddresses {
+		attempts.CountFailure(fmt.Sprintf("2001:db8:%x:%x::", i/256, i%256), now)
+		if n := attempts.Tracked(); n > bus.MaxTrackedAddresses {
+			t.Fatalf("%d addresses are tracked, want at most %d", n, bus.MaxTrackedAddresses)
 		}
 	}
 }
@@ -60,33 +60,33 @@ func TestDoor_SlowsDownWrongTokensOnly(t *testing.T) {
 	t.Parallel()
 
 	s := start(t, bus.Options{Readers: "127.0.0.1:0"})
-	gate(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
+	openDoor(t, connect(t, s, bus.Herald), s.Password(bus.Issuer))
 
 	for try := 1; ; try++ {
 		wait := 2 * time.Second // less than the time after which the server itself closes the connection
-		if try <= bus.WrongAtOnce {
+		if try <= bus.FailureBurst {
 			wait = time.Minute
 		}
 
 		nc, err := nats.Connect(s.URL(), nats.Token(fmt.Sprint("wrong-", try)), nats.Timeout(wait), nats.NoReconnect())
 		if err == nil {
 			nc.Close()
-			t.Fatal("a wrong token lets in")
+			t.Fatal("connecting with a wrong token succeeded, want an error")
 		}
 
 		answered := errors.Is(err, nats.ErrAuthorization)
-		if try <= bus.WrongAtOnce && !answered {
-			t.Fatalf("try %d: %v", try, err)
+		if try <= bus.FailureBurst && !answered {
+			t.Fatalf("try %d: got %v, want an authorization error", try, err)
 		}
 		if !answered {
 			break
 		}
-		if try > 10*bus.WrongAtOnce {
-			t.Fatal("every wrong token is answered")
+		if try > 10*bus.FailureBurst {
+			t.Fatal("every wrong token is answered, want silence after the burst")
 		}
 	}
 
-	enter(t, s.URL(), nats.Token("token-a"))
+	connectReader(t, s.URL(), nats.Token("token-a"))
 }
 
 func TestDoor_LetsReadersInAfterThreeSeconds(t *testing.T) {
@@ -106,7 +106,7 @@ func TestDoor_LetsReadersInAfterThreeSeconds(t *testing.T) {
 	}
 	t.Cleanup(d.Close)
 
-	enter(t, s.URL(), nats.Token("any"))
+	connectReader(t, s.URL(), nats.Token("any"))
 }
 
 // The number of tracked connections of a reader is bounded, and each connection ends after at most a day.
@@ -124,23 +124,23 @@ func TestDoor_BoundsTrackedConnections(t *testing.T) {
 	}
 	t.Cleanup(d.Close)
 
-	for range bus.SeatsMost + 5 {
-		enter(t, s.URL(), nats.Token("any")).Close()
+	for range bus.MaxTrackedConnections + 5 {
+		connectReader(t, s.URL(), nats.Token("any")).Close()
 	}
 
-	gone := make(chan struct{})
-	enter(t, s.URL(), nats.Token("any"), nats.NoReconnect(), nats.ClosedHandler(func(*nats.Conn) { close(gone) }))
+	closed := make(chan struct{})
+	connectReader(t, s.URL(), nats.Token("any"), nats.NoReconnect(), nats.ClosedHandler(func(*nats.Conn) { close(closed) }))
 
-	if n, until := d.Seats("a"); n != bus.SeatsMost || time.Until(until) > bus.SeatFor || time.Until(until) < bus.SeatFor/2 {
-		t.Errorf("%d connections are remembered, the last until %v", n, until)
+	if n, until := d.TrackedConnections("a"); n != bus.MaxTrackedConnections || time.Until(until) > bus.ConnectionLifetime || time.Until(until) < bus.ConnectionLifetime/2 {
+		t.Errorf("%d connections are tracked until %v, want %d for a day", n, until, bus.MaxTrackedConnections)
 	}
 	if err := d.Dismiss(t.Context(), "a"); err != nil {
 		t.Fatal(err)
 	}
 
 	select {
-	case <-gone:
+	case <-closed:
 	case <-time.After(time.Minute):
-		t.Error("the latest of many is still there")
+		t.Error("the latest connection is open after Dismiss, want it closed")
 	}
 }
