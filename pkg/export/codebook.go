@@ -10,10 +10,10 @@ import (
 
 // The codebook for people, and value labels for R.
 
-// kinds names the types of columns.
-var kinds = map[Kind]Labels{
-	Text: {"testo", "text"}, Code: {"codice", "code"}, Integer: {"numero intero", "whole number"}, Decimal: {"numero", "number"},
-	Day: {"giorno (aaaa-mm-gg)", "day (yyyy-mm-dd)"}, Moment: {"momento (UTC)", "moment (UTC)"},
+// kindKeys has the catalogue keys of the names of column types.
+var kindKeys = map[Kind]string{
+	Text: "type/text", Code: "type/code", Integer: "type/integer",
+	Decimal: "type/decimal", Day: "type/day", Moment: "type/moment",
 }
 
 func itoa(n int) string { return strconv.Itoa(n) }
@@ -29,22 +29,19 @@ func WriteCodebook(w io.Writer, d *Document, lang string) error {
 		fmt.Fprintf(&b, "\n%s\n", m.In(lang))
 	}
 
-	fmt.Fprintf(&b, "\n%s\n", Labels{
-		"Un valore che manca è vuoto. Un asterisco (in SPSS -9) è un numero non mostrato per proteggere le persone. Un testo che comincia come una formula ha un apostrofo davanti.",
-		"A missing value is empty. An asterisk (in SPSS -9) is a number that is not shown, to protect people. A text that begins like a formula has an apostrophe in front.",
-	}.In(lang))
+	fmt.Fprintf(&b, "\n%s\n", LabelsFor("codebook/missing-values").In(lang))
 
 	for _, t := range d.Tables {
 		fmt.Fprintf(&b, "\n## %s: %s (n = %d)\n", t.Name, t.In(lang), len(t.Rows))
 		for _, c := range t.Columns {
-			fmt.Fprintf(&b, "\n### %s\n\n%s. %s.", c.Name, c.In(lang), kinds[c.Kind].In(lang))
+			fmt.Fprintf(&b, "\n### %s\n\n%s. %s.", c.Name, c.In(lang), LabelsFor(kindKeys[c.Kind]).In(lang))
 			if about := c.About.In(lang); about != "" {
 				b.WriteString(" " + about)
 			}
 
 			b.WriteString("\n")
 			if len(c.Values) > 0 {
-				b.WriteString("\n| SPSS | " + kinds[Code].In(lang) + " | |\n|---|---|---|\n")
+				b.WriteString("\n| SPSS | " + LabelsFor(kindKeys[Code]).In(lang) + " | |\n|---|---|---|\n")
 			}
 
 			for i, v := range c.Values {

@@ -15,19 +15,23 @@ import (
 // IEEE 1849). A case is an agenda item, from its proposal to the follow-up of its decisions.
 
 func (e *Evaluation) events() Table {
-	t := Table{Name: "events", Labels: Labels{"Eventi di punti, decisioni e incontri", "Events of items, decisions and sessions"}, Columns: []Column{
-		column("workspace", "Dipartimento (codice)", "Department (code)", Text), column("initiative", "Iniziativa", "Initiative", Text), column("item", "Punto", "Item", Text),
-		column("decision", "Decisione", "Decision", Text), column("session", "Incontro", "Session", Text),
-		column("event", "Evento", "Event", Code, eventWords()...), column("act", "Seguito", "Act", Code, actWords()...),
-		column("occurred_at", "Quando è successo", "When it happened", Moment), column("recorded_at", "Quando è stato registrato", "When it was recorded", Moment), column("sequence", "Numero nel registro", "Number in the log", Integer),
-	}}
+	t := *NewTable("events", []Column{
+		column("workspace", Text),
+		column("initiative", Text),
+		column("item", Text),
+		column("decision", Text),
+		column("session", Text),
+		column("event", Code, eventWords()...),
+		column("act", Code, actWords()...),
+		column("occurred_at", Moment),
+		column("recorded_at", Moment),
+		column("sequence", Integer),
+	})
 
 	for i := range t.Columns[2:5] {
 		t.Columns[2+i].Longest = 0 // full ids
 	}
 
-	t.Columns[5].About = Labels{"Solo eventi del gruppo: ciò che fa una persona sola, come votare o parlare, non c'è.", "Events of the group alone: what single people do, such as voting or speaking, is left out."}
-	t.Columns[6].About = Labels{"Che cosa è seguito alla decisione, negli eventi «act_recorded».", "What followed the decision, in events «act_recorded»."}
 	for _, d := range e.Events {
 		for _, x := range d.List {
 			var act any

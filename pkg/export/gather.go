@@ -301,6 +301,6 @@ func (e *Evaluation) Open() *Document {
 	}
 
 	return &Document{
-		Name: "tavolo_open_data", Title: Labels{"Decisioni pubbliche e ruolo degli utenti, dal registro", "Public decisions and the role of users, from the record"}, At: e.Roles.AsOf.AsTime(), Method: e.method(), Tables: []Table{open},
+		Name: "tavolo_open_data", Title: LabelsFor("document/open-data"), At: e.Roles.AsOf.AsTime(), Method: e.method(), Tables: []Table{open},
 	}
 }

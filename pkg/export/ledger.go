@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -57,7 +58,7 @@ func (e *Evaluation) Document() *Document { return e.DocumentOf("") }
 // DocumentOf returns the document with one table, or with all for "". Making a table takes as long as writing it.
 func (e *Evaluation) DocumentOf(table string) *Document {
 	d := &Document{
-		Name: "tavolo_evidence", Title: Labels{"Ruoli dei partecipanti, dal registro", "Roles of participants, from the record"}, At: e.Roles.AsOf.AsTime(), Method: e.method(),
+		Name: "tavolo_evidence", Title: LabelsFor("document/evidence"), At: e.Roles.AsOf.AsTime(), Method: e.method(),
 	}
 	roles := sync.OnceValue(e.roles)
 	decisions := func() Table { return decisionsOf(roles()) }
@@ -75,19 +76,6 @@ func (e *Evaluation) DocumentOf(table string) *Document {
 	}
 
 	return d
-}
-
-func catalogueLabels(code string) Labels {
-	return Labels{catalogue.Sentence(code, catalogue.Italian, nil), catalogue.Sentence(code, catalogue.English, nil)}
-}
-
-// coded returns codes with their labels from the catalogue.
-func coded(prefix string, codes ...string) []Value {
-	var all []Value
-	for _, c := range codes {
-		all = append(all, Value{c, catalogueLabels(prefix + c)})
-	}
-	return all
 }
 
 // The values below read the catalogue, so they are created on first use instead of at each start of the program.
@@ -109,16 +97,15 @@ func reasonValues() []Value {
 	return coded("reason/", codes...)
 }
 
-var whoValues = []Value{
-	{evidence.Strict, Labels{"Utenti, in senso stretto", "Users, in the strict sense"}},
-	{evidence.Broad, Labels{"Utenti, familiari ed esperti, in senso largo", "Users, family and peer workers, in the broad sense"}},
+func whoValues() []Value {
+	return []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
 }
 
 // flagWords returns the labels of all flags.
 var flagWords = sync.OnceValue(func() (all []Value) {
 	for _, code := range catalogue.Codes(catalogue.Italian) {
 		if flag, is := strings.CutPrefix(code, "flag/"); is {
-			all = append(all, Value{flag, catalogueLabels(code)})
+			all = append(all, Value{flag, LabelsFor(code)})
 		}
 	}
 	return all
@@ -126,26 +113,21 @@ var flagWords = sync.OnceValue(func() (all []Value) {
 
 // itemWords and optionWords contain the questions and answers of the survey's Table 3.
 var (
-	itemWords = []Value{
-		{"role", Labels{"Che ruolo hanno gli utenti nella programmazione?", "What role do users have in strategic planning?"}},
-		{"tools", Labels{"Si usano strumenti, come focus group e questionari?", "Are structured tools used, such as focus groups and questionnaires?"}},
-		{"engages", Labels{"Ci sono iniziative di co-produzione con gli utenti?", "Are there co-production initiatives with users?"}},
-		{"areas", Labels{"In quali aree?", "In which areas?"}}, {"extent", Labels{"Quanto partecipano gli utenti?", "To what extent do users take part?"}},
-	}
+	itemWords = sync.OnceValue(func() []Value {
+		return coded("table3/", "role", "tools", "engages", "areas", "extent")
+	})
 	optionWords = sync.OnceValue(func() []Value {
-		return slices.Concat(roleValues(), coded(
-			"area/", "rehabilitation", "care_pathways", "new_services", "staff_training",
-		), []Value{
-			{"no", Labels{"No", "No"}}, {"yes", Labels{"Sì", "Yes"}}, {"do_not_know", Labels{"Non so", "Do not know"}},
-			{"not_at_all", Labels{"Per niente", "Not at all"}}, {"a_little", Labels{"Poco", "A little"}},
-			{"moderately", Labels{"Abbastanza", "Moderately"}},
-			{"a_lot", Labels{"Molto", "A lot"}}, {"very_much", Labels{"Moltissimo", "Very much"}},
-		})
+		return slices.Concat(
+			roleValues(),
+			coded("area/", "rehabilitation", "care_pathways", "new_services", "staff_training"),
+			coded("option/", "no", "yes", "do_not_know", "not_at_all", "a_little", "moderately", "a_lot", "very_much"),
+		)
 	})
 )
 
-func column(name, it, en string, kind Kind, values ...Value) Column {
-	return Column{Name: name, Labels: Labels{it, en}, Kind: kind, Values: values, Longest: longestOf[name]}
+// column returns a column without labels, which NewTable adds.
+func column(name string, kind Kind, values ...Value) Column {
+	return Column{Name: name, Kind: kind, Values: values, Longest: longestOf[name]}
 }
 
 // longestOf has the limits of columns with ids and regions, in bytes. Columns with full ids, which consist of up to
@@ -155,39 +137,36 @@ var longestOf = map[string]int{
 }
 
 func (e *Evaluation) roles() Table {
-	t := Table{Name: "roles", Labels: Labels{"Ruoli per decisione", "Roles by decision"}, Columns: []Column{
-		column("workspace", "Dipartimento (codice)", "Department (code)", Text), column("region", "Regione", "Region", Text),
-		column("initiative", "Iniziativa", "Initiative", Text), column("session", "Incontro", "Session", Text), column("decision", "Decisione", "Decision", Text),
-		column("scope", "Ambito", "Scope", Code, coded("scope/", "strategic_planning", "area")...),
-		column("area", "Area", "Area", Code, coded("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")...),
-		column("stage", "Fase", "Stage", Code, coded("stage/", "commission", "design", "deliver", "assess")...),
-		column("closed_on", "Giorno della decisione", "Day of the decision", Day),
-		column("outcome", "Esito", "Outcome", Code, coded("outcome/", "adopted", "rejected", "no_decision")...),
-		column("who", "Chi", "Who", Code, whoValues...),
-		column("role", "Ruolo", "Role", Code, roleValues()...),
-		column("role_at_decision", "Ruolo al momento della decisione", "Role at the decision", Code, roleValues()...),
-		column("rule", "Regola", "Rule", Integer), column("reason", "Motivo", "Reason", Code, reasonValues()...),
-		column("power", "Potere", "Power", Decimal), column("flags", "Segnalazioni", "Flags", Text),
-		column("counted", "Contata nelle quote e nelle mediane", "Counted in shares and medians", Code, countedValues...),
-		column("can_prevent", "Nulla passa contro questo gruppo", "Nothing passes against this group", Code, countedValues...), column("can_decide", "Questo gruppo può decidere da solo", "This group can decide alone", Code, countedValues...),
-		column("prevent", "Potere di impedire", "Power to prevent", Decimal),
-		column("initiate", "Potere di decidere", "Power to initiate", Decimal),
-		column("session_kind", "Tipo di incontro", "Kind of meeting", Code, coded(
+	t := *NewTable("roles", []Column{
+		column("workspace", Text),
+		column("region", Text),
+		column("initiative", Text),
+		column("session", Text),
+		column("decision", Text),
+		column("scope", Code, coded("scope/", "strategic_planning", "area")...),
+		column("area", Code, coded("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")...),
+		column("stage", Code, coded("stage/", "commission", "design", "deliver", "assess")...),
+		column("closed_on", Day),
+		column("outcome", Code, coded("outcome/", "adopted", "rejected", "no_decision")...),
+		column("who", Code, whoValues()...),
+		column("role", Code, roleValues()...),
+		column("role_at_decision", Code, roleValues()...),
+		column("rule", Integer),
+		column("reason", Code, reasonValues()...),
+		column("power", Decimal),
+		column("flags", Text),
+		column("counted", Code, noOrYes()...),
+		column("can_prevent", Code, noOrYes()...),
+		column("can_decide", Code, noOrYes()...),
+		column("prevent", Decimal),
+		column("initiate", Decimal),
+		column("session_kind", Code, coded(
 			"session_kind/", "meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event",
 		)...),
-	}}
+	})
 
-	t.Columns[20].About = Labels{
-		"Indice di Coleman: quante volte un no di questo gruppo ferma ciò che passerebbe. Con 1 lo ferma sempre.",
-		"Coleman's index: how often a no of this group stops what would pass. With 1 it always does.",
-	}
-	t.Columns[21].About = Labels{
-		"Indice di Coleman: quante volte un sì di questo gruppo fa passare ciò che non passerebbe. Con 1 basta da solo.",
-		"Coleman's index: how often a yes of this group passes what would fail. With 1 it is enough alone.",
-	}
 	t.Columns[16].Words = flagWords()
-	t.Columns[13].About = Labels{"Numero della regola in " + role.Version + ".", "Number of the rule in " + role.Version + "."}
-	t.Columns[15].About = Labels{"Indice assoluto di Banzhaf: quanto spesso quei voti cambiano il risultato.", "Absolute Banzhaf index: how often these votes change the result."}
+	t.Columns[13].About = LabelsFor("about/rule-number", "version", role.Version)
 
 	for _, d := range e.Roles.Decisions {
 		w, i := e.workspaceAndInitiative(d.Workspace, d.Initiative)
@@ -206,7 +185,7 @@ func (e *Evaluation) roles() Table {
 	return t
 }
 
-var countedValues = []Value{{"no", Labels{"No", "No"}}, {"yes", Labels{"Sì", "Yes"}}}
+func noOrYes() []Value { return coded("option/", "no", "yes") }
 
 // countedCode reports whether a decision is included in the figures of a group.
 func countedCode(j *apiv1.Judgement) string {
@@ -231,17 +210,15 @@ func always(index string) any {
 // views of the users side by side.
 func decisionsOf(long Table) Table {
 	t := Table{
-		Name: "decisions", Labels: Labels{"Una riga per decisione", "One line a decision"},
+		Name: "decisions", Labels: LabelsFor("table/decisions"),
 		Columns: slices.Clone(long.Columns[:decisionColumns]),
 	}
 	last := len(long.Columns) - 1 // session_kind describes the decision too
 
-	for _, view := range []struct {
-		name string
-		Labels
-	}{{"strict", Labels{"in senso stretto", "strict sense"}}, {"broad", Labels{"in senso largo", "broad sense"}}} {
+	for _, view := range []string{"strict", "broad"} {
+		sense := LabelsFor("view/" + view + "-short")
 		for _, c := range long.Columns[decisionColumns+1 : last] {
-			c.Name, c.Labels = view.name+"_"+c.Name, Labels{c.It + ", " + view.It, c.En + ", " + view.En}
+			c.Name, c.Labels = view+"_"+c.Name, Labels{c.It + ", " + sense.It, c.En + ", " + sense.En}
 			t.Columns = append(t.Columns, c)
 		}
 	}
@@ -328,20 +305,26 @@ func decimal(fraction string) any {
 }
 
 func (e *Evaluation) departments() Table {
-	t := Table{Name: "departments", Labels: Labels{"Ruolo per dipartimento", "Role by department"}, Columns: []Column{
-		column("workspace", "Dipartimento (codice)", "Department (code)", Text), column("name", "Dipartimento", "Department", Text), column("region", "Regione", "Region", Text),
-		column("role", "Ruolo mediano", "Median role", Code, roleValues()...),
-		column("best", "Ruolo nella decisione migliore", "Role in the best decision", Code, roleValues()...),
-		column("worst", "Ruolo nella decisione peggiore", "Role in the worst decision", Code, roleValues()...),
-		column("included", "Decisioni contate", "Decisions counted", Integer), column("n_none", "Di cui: nessuno", "Of these: none", Integer), column("n_consultative", "Di cui: consultivo", "Of these: consultative", Integer),
-		column("n_decisive", "Di cui: decisionale", "Of these: decisive", Integer), column("n_other", "Di cui: altro", "Of these: other", Integer), column("excluded", "Decisioni escluse", "Decisions left out", Integer),
-		column("too_few", "Troppo poche decisioni", "Too few decisions", Code, Value{"no", Labels{"No", "No"}}, Value{"yes", Labels{"Sì", "Yes"}}),
-		column("frequent", "Ruolo più frequente (se sono pari, il più alto)", "Most frequent role (of equal ones the highest)", Code, roleValues()...), column(
-			"missing", "Decisioni mancanti: non si sa chi c'era", "Missing decisions: nobody knows who was there", Integer,
-		),
-		column("lowest", "Ruolo mediano, se in quelle mancanti non ce ne fosse nessuno", "Median role, if there was none in the missing ones", Code, roleValues()...), column("highest", "Ruolo mediano, se quelle mancanti fossero tutte decisionali", "Median role, if all missing ones were decisive", Code, roleValues()...),
-		column("distinct_name", "Dipartimento, distinto da altri con lo stesso nome", "Department, told from others of the same name", Text),
-	}}
+	t := *NewTable("departments", []Column{
+		column("workspace", Text),
+		column("name", Text),
+		column("region", Text),
+		column("role", Code, roleValues()...),
+		column("best", Code, roleValues()...),
+		column("worst", Code, roleValues()...),
+		column("included", Integer),
+		column("n_none", Integer),
+		column("n_consultative", Integer),
+		column("n_decisive", Integer),
+		column("n_other", Integer),
+		column("excluded", Integer),
+		column("too_few", Code, noOrYes()...),
+		column("frequent", Code, roleValues()...),
+		column("missing", Integer),
+		column("lowest", Code, roleValues()...),
+		column("highest", Code, roleValues()...),
+		column("distinct_name", Text),
+	})
 
 	for _, r := range e.Departments.GetRows() {
 		w, _ := e.workspaceAndInitiative(r.Key, "")
@@ -373,21 +356,31 @@ func nilIfEmpty(code string) any {
 }
 
 func (e *Evaluation) table3() Table {
-	t := Table{Name: "table3", Labels: Labels{"Tavola 3 dell'indagine, dal registro e come pubblicata", "The survey's Table 3, from the record and as published"}, Columns: []Column{
-		column("item", "Domanda", "Item", Text), column("option", "Risposta", "Option", Text),
-		column("n", "Dal registro: n", "From the record: n", Integer), column("base", "Dal registro: su", "From the record: of", Integer), column("percent", "Dal registro: %", "From the record: %", Decimal),
-		column("low", "Intervallo, da (%)", "Interval, from (%)", Decimal), column("high", "Intervallo, a (%)", "Interval, to (%)", Decimal),
-		column("finite_low", "Intervallo per popolazione finita, da (%)", "Interval for a finite population, from (%)", Decimal), column("finite_high", "Intervallo per popolazione finita, a (%)", "Interval for a finite population, to (%)", Decimal),
-		column("worst_low", "Se nessuno degli altri (%)", "If none of the others (%)", Decimal), column("worst_high", "Se tutti gli altri (%)", "If all of the others (%)", Decimal),
-		column("published_n", "Pubblicata: n", "Published: n", Integer), column("published_base", "Pubblicata: su", "Published: of", Integer), column("published_percent", "Pubblicata: %, dai conteggi", "Published: %, from its counts", Decimal), column("printed", "Pubblicata: % stampata", "Published: % as printed", Decimal),
-		column("missing", "Dipartimenti mancanti: il registro non lo dice", "Missing departments: the record does not say", Integer),
-		column("possible_low", "Con quelli mancanti, da (%)", "With the missing ones, from (%)", Decimal), column("possible_high", "Con quelli mancanti, a (%)", "With the missing ones, to (%)", Decimal),
-		column("declared_n", "Dichiarato in un'indagine: n", "Declared in a survey: n", Integer),
-		column("declared_base", "Dichiarato in un'indagine: su", "Declared in a survey: of", Integer),
-		column("declared_percent", "Dichiarato in un'indagine: %", "Declared in a survey: %", Decimal),
-	}}
+	t := *NewTable("table3", []Column{
+		column("item", Text),
+		column("option", Text),
+		column("n", Integer),
+		column("base", Integer),
+		column("percent", Decimal),
+		column("low", Decimal),
+		column("high", Decimal),
+		column("finite_low", Decimal),
+		column("finite_high", Decimal),
+		column("worst_low", Decimal),
+		column("worst_high", Decimal),
+		column("published_n", Integer),
+		column("published_base", Integer),
+		column("published_percent", Decimal),
+		column("printed", Decimal),
+		column("missing", Integer),
+		column("possible_low", Decimal),
+		column("possible_high", Decimal),
+		column("declared_n", Integer),
+		column("declared_base", Integer),
+		column("declared_percent", Decimal),
+	})
 
-	t.Columns[0].Words, t.Columns[1].Words = itemWords, optionWords()
+	t.Columns[0].Words, t.Columns[1].Words = itemWords(), optionWords()
 	for _, r := range e.Table3.GetRows() {
 		row := []any{r.Item, r.Option}
 		if e.hidden[r.Item+"/"+r.Option] {
@@ -426,15 +419,15 @@ func (e *Evaluation) findings() Table {
 		codes = append(codes, string(c))
 	}
 
-	t := Table{Name: "findings", Labels: Labels{"Punti da guardare", "Findings"}, Columns: []Column{
-		column("workspace", "Dipartimento (codice)", "Department (code)", Text), column("finding", "Che cosa", "What", Code, coded("finding/", codes...)...), column("happened_on", "Giorno", "Day", Day),
-		column("decisions", "Decisioni", "Decisions", Text), column("item", "Punto", "Item", Text), column("people", "Persone", "People", Integer),
-		column("correction_reason", "Motivo della correzione", "Reason for the correction", Code, reasonGivenValues...),
-	}}
-	t.Columns[len(t.Columns)-1].About = Labels{
-		"Solo se dopo il voto sono stati sostituiti la regola o i voti. Il motivo si legge nella pagina della decisione.",
-		"Only if the rule or votes were replaced after the vote. The page of the decision has the reason.",
-	}
+	t := *NewTable("findings", []Column{
+		column("workspace", Text),
+		column("finding", Code, coded("finding/", codes...)...),
+		column("happened_on", Day),
+		column("decisions", Text),
+		column("item", Text),
+		column("people", Integer),
+		column("correction_reason", Code, coded("correction_reason/", "not_given", "given")...),
+	})
 
 	for i, f := range e.Findings.GetFindings() {
 		var people any = Suppressed{}
@@ -447,11 +440,6 @@ func (e *Evaluation) findings() Table {
 	}
 
 	return t
-}
-
-var reasonGivenValues = []Value{
-	{"not_given", Labels{"Nessun motivo indicato", "No reason was given"}},
-	{"given", Labels{"Indicato", "Given"}},
 }
 
 // reasonGiven reports whether a correction states its reason, or nil without a correction.
@@ -476,13 +464,6 @@ func DepartmentName(w *apiv1.WorkspaceView) string {
 	return w.Name
 }
 
-// smallNumbers are the words for the thresholds for small counts.
-var smallNumbers = map[int]Labels{
-	3: {"tre", "three"}, 4: {"quattro", "four"}, 5: {"cinque", "five"}, 6: {"sei", "six"}, 7: {"sette", "seven"},
-	8: {"otto", "eight"},
-	9: {"nove", "nine"}, 10: {"dieci", "ten"},
-}
-
 func (e *Evaluation) method() []Labels {
 	period := func(open string) string {
 		from, to := open, open
@@ -502,24 +483,17 @@ func (e *Evaluation) method() []Labels {
 	}
 
 	knew := known.AsTime().UTC().Format(time.RFC3339)
-	only, below := Labels{}, smallNumbers[e.smallCells()]
+	source := LabelsFor("codebook/read", "at", at, "known", knew, "period", period("…"), "rules", e.Roles.Rules)
 	if e.Chosen != "" {
-		only = Labels{" Solo: " + e.Chosen + ". La tabella 3 chiede di tutto il dipartimento: qui è vuota.", " Only: " + e.Chosen + ". Table 3 asks of the whole department and is empty here."}
+		filter := LabelsFor("codebook/filter", "filter", e.Chosen)
+		source = Labels{source.It + " " + filter.It, source.En + " " + filter.En}
 	}
 
+	number, unseen := LabelsFor("number/"+strconv.Itoa(e.smallCells())), "codebook/unseen"
 	all := []Labels{
-		{"Registro letto com'era il " + at + ", come era noto il " + knew + ". Periodo: " + period("…") + ". Regole: " + e.Roles.Rules + "." + only.It, "Record read as it stood at " + at + ", as it was known at " + knew + ". Period: " + period("…") + ". Rules: " + e.Roles.Rules + "." + only.En},
-		{"Il ruolo è ricavato dal registro con regole fisse, mai dichiarato. Il ruolo di un dipartimento è il più alto avuto in almeno metà delle decisioni contate; con meno di tre decisioni è «altro». Nella tabella 3 il ruolo di un dipartimento guarda solo le decisioni sulla pianificazione strategica; nella tabella «departments» tutte. Un dipartimento che non ha registrato nulla manca: non è un «no», e le colonne «missing» e «possible» dicono quanto potrebbe cambiare.",
-			"A role is derived from the record by fixed rules, never declared. A department's role is the highest one held in at least half of the decisions counted; with fewer than three decisions it is «other». In table 3 the role of a department looks only at decisions on strategic planning; in the table «departments» at all of them. A department that recorded nothing is missing: it is no «no», and the columns «missing» and «possible» say what it could change."},
-		{"Restano fuori dai denominatori le decisioni senza regola scritta prima del voto, quelle in cui non si è deciso nulla, quelle di persone i cui dati sono stati cancellati e quelle in cui non si sa se la componente c'era, perché qualcuno non ha detto per chi siede (capacity_undeclared): il loro numero è nella colonna «excluded».",
-			"Decisions without a rule written before the vote, those in which nothing was decided, those of people whose data were erased, and those in which nobody knows whether the group was there, because somebody did not say for whom they sit (capacity_undeclared), are left out of the denominators: the column «excluded» counts them."},
-		{"Utenti in senso stretto: utenti che non lavorano per il dipartimento. In senso largo: anche familiari ed esperti in supporto tra pari.", "Users in the strict sense: users who do not work for the department. In the broad sense: family members and peer support workers too."},
-		{"Percentuali arrotondate per eccesso da mezzo decimale, sui conteggi. Un registro completo è un censimento delle sue decisioni; gli intervalli (Wilson, 95%) valgono se questi dipartimenti rappresentano gli altri. Chi usa Tavolo non è un campione: non estendere queste cifre al resto d'Italia.",
-			"Percentages are rounded half up to one decimal, from counts. A complete record is a census of its decisions; the intervals (Wilson, 95%) hold if these departments stand for the others. Those who use Tavolo are no sample: do not extend these figures to the rest of the country."},
-		{
-			"Che cosa non si vede: ciò che nessuno ha registrato. I numeri di persone sotto " + below.It + " non sono mostrati, né quelli che, insieme a un file precedente, indicherebbero poche persone; se si scelgono regioni, nemmeno i numeri di dipartimenti sotto tre.",
-			"What is not seen: whatever nobody recorded. Numbers of people below " + below.En + " are not shown, nor those that would point to a few people together with an earlier file; where regions are chosen, nor numbers of departments below three.",
-		},
+		source, LabelsFor("codebook/role"), LabelsFor("codebook/excluded"), LabelsFor("codebook/views"),
+		LabelsFor("codebook/percentages"),
+		{LabelsFor(unseen, "number", number.It).It, LabelsFor(unseen, "number", number.En).En},
 	}
 
 	if received := e.Table3.GetReceived(); len(received) > 0 {
@@ -527,11 +501,7 @@ func (e *Evaluation) method() []Labels {
 		for _, d := range received {
 			names = append(names, d.Name+" ("+d.AsOf.AsTime().Format(time.DateOnly)+")")
 		}
-		list := strings.Join(names, ", ")
-		all = append(all, Labels{
-			"Solo la tabella 3 conta anche questi dipartimenti di altre macchine, con i dati del giorno indicato: " + list + ".",
-			"Only table 3 also counts these departments of other machines, with their figures of the day shown: " + list + ".",
-		})
+		all = append(all, LabelsFor("codebook/received", "list", strings.Join(names, ", ")))
 	}
 
 	return all
@@ -545,5 +515,5 @@ func Table3Words(item, option, lang string) (question, answer string) {
 		}
 		return code
 	}
-	return in(itemWords, item), in(optionWords(), option)
+	return in(itemWords(), item), in(optionWords(), option)
 }

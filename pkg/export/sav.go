@@ -223,8 +223,6 @@ func (v *savVariable) number(i int) float64 {
 	return float64(i + 1)
 }
 
-var suppressed = Labels{"Non mostrato per proteggere le persone", "Not shown, to protect people"}
-
 func (s *sav) valueLabels(v *savVariable, lang string) {
 	type labelled struct {
 		value float64
@@ -237,7 +235,7 @@ func (s *sav) valueLabels(v *savVariable, lang string) {
 	}
 
 	if v.hides {
-		all = append(all, labelled{hiddenCount, suppressed.In(lang)})
+		all = append(all, labelled{hiddenCount, LabelsFor("workbook/suppressed").In(lang)})
 	}
 	if len(all) == 0 || v.width > 0 {
 		return

@@ -2,6 +2,7 @@ package export
 
 import (
 	"context"
+	"slices"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -22,47 +23,33 @@ type departmentFigures struct {
 	*apiv1.GetFiguresResponse
 }
 
-// counts returns two columns for a share, its part and its total.
-func counts(name, it, en string) []Column {
-	return []Column{
-		column(name+"_n", it+": quanti", en+": number", Integer), column(name+"_of", it+": su", en+": of", Integer),
+// shareColumns returns two columns for each share, its part and its total.
+func shareColumns(names ...string) (columns []Column) {
+	part, total := LabelsFor("share/column-part"), LabelsFor("share/column-total")
+	for _, name := range names {
+		share := LabelsFor("share/" + name)
+		columns = append(columns,
+			Column{Name: name + "_n", Labels: Labels{share.It + ": " + part.It, share.En + ": " + part.En}, Kind: Integer},
+			Column{Name: name + "_of", Labels: Labels{share.It + ": " + total.It, share.En + ": " + total.En}, Kind: Integer},
+		)
 	}
+
+	return columns
 }
 
 func countsOf(s *apiv1.TableShare) []any { return []any{int(s.GetN()), int(s.GetOf())} }
 
 func (e *Evaluation) strength() Table {
-	t := Table{Name: "strength", Labels: Labels{
-		"Quanto contava, per dipartimento", "How much it counted, by department",
-	}, Columns: []Column{
-		column("workspace", "Dipartimento (codice)", "Department (code)", Text), column("region", "Regione", "Region", Text),
-		column("median_power", "Potere, mediana", "Power, median", Decimal),
-		column("with_power", "Decisioni con un potere", "Decisions with a power", Integer),
-		column(
-			"without_power", "Di cui: voti che non potevano cambiare nulla", "Of these: votes that could change nothing",
-			Integer,
-		),
-	}}
-
-	for _, c := range [][3]string{
-		{
-			"conditional_success", "Riuscita quando gli operatori volevano il contrario",
-			"Success when professionals wanted the opposite",
+	t := *NewTable("strength", slices.Concat(
+		[]Column{
+			column("workspace", Text), column("region", Text),
+			column("median_power", Decimal), column("with_power", Integer), column("without_power", Integer),
 		},
-		{"seconds", "Secondi di parola", "Seconds of speaking time"}, {"turns", "Interventi", "Turns to speak"},
-		{"agenda", "Punti decisi e proposti dagli utenti", "Decided items that users proposed"},
-		{"refused", "Punti degli utenti respinti", "Refused items of users"},
-		{"refused_others", "Punti degli altri respinti", "Refused items of others"},
-		{"answered", "Pareri e proposte con una risposta", "Advice and proposals with an answer"},
-		{"implemented", "Decisioni realizzate", "Decisions carried out"},
-		{"changed", "Testi cambiati per gli utenti", "Texts changed for users"},
-	} {
-		t.Columns = append(t.Columns, counts(c[0], c[1], c[2])...)
-	}
+		shareColumns("conditional_success", "seconds", "turns", "agenda", "refused", "refused_others"),
+		shareColumns("answered", "implemented", "changed"),
+		[]Column{column("gini", Decimal), column("median_days", Decimal), column("median_delay", Decimal)},
+	))
 
-	t.Columns = append(t.Columns, column("gini", "Chi parla di più (Gini)", "Who speaks most (Gini)", Decimal),
-		column("median_days", "Giorni per una risposta, mediana", "Days until an answer, median", Decimal),
-		column("median_delay", "Giorni di ritardo, mediana", "Days late, median", Decimal))
 	for _, f := range e.strengths {
 		w, _ := e.workspaceAndInitiative(f.workspace, "")
 		row := []any{f.workspace, w.GetRegion(), f.MedianPower, int(f.WithPower), int(f.WithoutPower)}
@@ -78,30 +65,19 @@ func (e *Evaluation) strength() Table {
 }
 
 func (e *Evaluation) trends() Table {
-	t := Table{Name: "trends", Labels: Labels{
-		"Trimestre per trimestre, per dipartimento", "Quarter by quarter, by department",
-	}, Columns: []Column{
-		column("workspace", "Dipartimento (codice)", "Department (code)", Text),
-		column("quarter", "Trimestre", "Quarter", Text),
-		column("included", "Decisioni contate", "Decisions counted", Integer),
-		column("n_decisive", "Di cui: decisionale", "Of these: decisive", Integer),
-		column("n_consultative", "Di cui: consultivo", "Of these: consultative", Integer),
-		column("n_none", "Di cui: nessuno", "Of these: none", Integer),
-		column("n_other", "Di cui: altro", "Of these: other", Integer),
-	}}
+	t := *NewTable("trends", []Column{
+		column("workspace", Text),
+		column("quarter", Text),
+		column("included", Integer),
+		column("n_decisive", Integer),
+		column("n_consultative", Integer),
+		column("n_none", Integer),
+		column("n_other", Integer),
+	})
 
-	for _, c := range [][3]string{
-		{
-			"conditional_success", "Riuscita quando gli operatori volevano il contrario",
-			"Success when professionals wanted the opposite",
-		},
-		{"answered", "Pareri e proposte con una risposta", "Advice and proposals with an answer"},
-		{"implemented", "Decisioni realizzate", "Decisions carried out"},
-		{"turns", "Interventi", "Turns to speak"},
-		{"agenda", "Punti decisi e proposti dagli utenti", "Decided items that users proposed"},
-	} {
-		t.Columns = append(t.Columns, counts(c[0], c[1], c[2])...)
-	}
+	t.Columns = append(t.Columns, shareColumns(
+		"conditional_success", "answered", "implemented", "turns", "agenda",
+	)...)
 
 	for _, of := range e.trendSeries {
 		if len(of.Series) == 0 {

@@ -9,17 +9,12 @@ import (
 	"time"
 
 	"github.com/xuri/excelize/v2"
+
+	"tavolo/pkg/catalogue"
 )
 
 // Workbooks, with a sheet for each table, one for the dictionary and one for the method. Texts are stored as texts
 // and never interpreted as formulas.
-
-// italianSheets names the sheets of further tables in an Italian workbook. In an English one they have the names
-// of their tables.
-var italianSheets = map[string]string{"departments": "dipartimenti", "table3": "tavola 3", "findings": "da guardare", "decisions": "decisioni", "events": "eventi"}
-
-// sheets names the other sheets.
-var sheets = struct{ data, dictionary, method Labels }{Labels{"dati", "data"}, Labels{"dizionario", "dictionary"}, Labels{"metodo", "method"}}
 
 // longestSheetName is a limit of the format, in characters.
 const longestSheetName = 31
@@ -60,11 +55,11 @@ func WriteXLSX(w io.Writer, d *Document, lang string, labels bool) (err error) {
 		}
 
 		sheet := cutLetters(t.Name, longestSheetName)
-		if name := italianSheets[t.Name]; name != "" && lang == Italian {
-			sheet = name
+		if key := "sheet/" + t.Name; catalogue.Exports.Has(key) {
+			sheet = LabelsFor(key).In(lang)
 		}
 		if i == 0 {
-			sheet = sheets.data.In(lang)
+			sheet = LabelsFor("workbook/data").In(lang)
 		}
 		if err := book.table(sheet, t, labels); err != nil {
 			return err
@@ -213,12 +208,12 @@ func (b *workbook) table(name string, t *Table, labels bool) error {
 
 func (b *workbook) dictionary(d *Document) error {
 	const name, label, text = 22, 32, 60
-	head := Labels{"tabella|colonna|etichetta|tipo|codice|significato", "table|column|label|type|code|meaning"}
+	head := LabelsFor("workbook/dictionary-head")
 
-	return b.sheet(sheets.dictionary.In(b.lang), []float64{name, name, label, name, name, text}, split(head.In(b.lang)), func(write func(...any) error) error {
+	return b.sheet(LabelsFor("workbook/dictionary").In(b.lang), []float64{name, name, label, name, name, text}, split(head.In(b.lang)), func(write func(...any) error) error {
 		for _, t := range d.Tables {
 			for _, c := range t.Columns {
-				if err := write(t.Name, c.Name, c.In(b.lang), kinds[c.Kind].In(b.lang), nil, excelize.Cell{StyleID: b.wrap, Value: c.About.In(b.lang)}); err != nil {
+				if err := write(t.Name, c.Name, c.In(b.lang), LabelsFor(kindKeys[c.Kind]).In(b.lang), nil, excelize.Cell{StyleID: b.wrap, Value: c.About.In(b.lang)}); err != nil {
 					return err
 				}
 				for _, v := range slices.Concat(c.Values, c.Words) {
@@ -229,13 +224,13 @@ func (b *workbook) dictionary(d *Document) error {
 			}
 		}
 
-		return write(nil, nil, nil, nil, hidden, suppressed.In(b.lang))
+		return write(nil, nil, nil, nil, hidden, LabelsFor("workbook/suppressed").In(b.lang))
 	})
 }
 
 func (b *workbook) method(d *Document) error {
 	const page = 110
-	return b.sheet(sheets.method.In(b.lang), []float64{page}, []string{d.Title.In(b.lang)}, func(write func(...any) error) error {
+	return b.sheet(LabelsFor("workbook/method").In(b.lang), []float64{page}, []string{d.Title.In(b.lang)}, func(write func(...any) error) error {
 		for _, m := range d.Method {
 			if err := write(excelize.Cell{StyleID: b.wrap, Value: m.In(b.lang)}); err != nil {
 				return err

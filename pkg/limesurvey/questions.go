@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"tavolo/pkg/catalogue"
 )
 
 // kinds maps the types of LimeSurvey to ours. Arrays have one question for each of their rows.
@@ -25,22 +27,16 @@ var fixedOptions = map[string][]Option{
 	"5": numbered(5), "A": numbered(5), "B": numbered(10),
 }
 
-// italian has the texts of these options in an Italian survey, because files do not contain them.
-var italian = map[string]string{
-	"Yes": "Sì", "No": "No", "Female": "Femmina", "Male": "Maschio", "Uncertain": "Incerto", "Increase": "Aumentato",
-	"Same": "Uguale", "Decrease": "Diminuito", otherText: "Altro",
-}
-
 const (
 	// otherOption is the code of the option "Other", which a question has if its field `other` says so.
 	otherOption, otherText = "-oth-", "Other"
 	yes                    = "Y"
 )
 
-// own returns the text of such an option in the language of the survey.
+// own returns the text of such an option in the language of the survey. Files do not contain these texts.
 func (x *structure) own(text string) string {
-	if translated := italian[text]; translated != "" && strings.HasPrefix(x.language, "it") {
-		return translated
+	if key := "option/" + strings.ToLower(text); strings.HasPrefix(x.language, "it") && catalogue.Exports.Has(key) {
+		return catalogue.Exports.Say(catalogue.Italian, key)
 	}
 	return text
 }

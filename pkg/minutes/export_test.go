@@ -40,15 +40,6 @@ func Keys() []KeyOf {
 	return keys
 }
 
-// Sentences maps each code and variant to its Italian and English sentence.
-func Sentences() map[string][2]string {
-	all := map[string][2]string{}
-	for key, s := range sentences {
-		all[key] = [2]string{s.it, s.en}
-	}
-	return all
-}
-
 // ActKinds returns all kinds of acts, and those with a row in the table.
 func ActKinds() (kinds, rows []ActKind) {
 	for kind := range actKeys {

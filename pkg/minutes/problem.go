@@ -6,9 +6,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"go.yaml.in/yaml/v3"
+
+	"tavolo/pkg/catalogue"
 )
 
 // Problem is one reason for refusing a file. It can be logged: it contains ids, keys, words of the format and
@@ -48,49 +51,58 @@ func (p Problem) Text(lang string) string {
 	return place + ": " + p.Sentence(lang)
 }
 
-var placeholder = regexp.MustCompile(`\$[a-z_]+`)
+// variantMark separates a code from the name of an argument, in the key of a sentence for problems with that argument.
+const variantMark = "~"
+
+// variants are the arguments that select another sentence, in order of priority.
+var variants = []string{"near", "belongs", "comment", "program"}
+
+// sentenceKeys returns the sorted keys of the sentences about problems, including variants.
+var sentenceKeys = sync.OnceValue(func() []string {
+	return slices.DeleteFunc(catalogue.Minutes.Codes(catalogue.English), func(key string) bool {
+		return !strings.HasPrefix(key, "minutes/")
+	})
+})
 
 // Sentence returns what is wrong and what to write instead, in Italian ("it") or English (any other value).
 func (p Problem) Sentence(lang string) string {
-	s, known := sentences[p.Code]
 	for _, arg := range variants {
-		if _, given := p.Args[arg]; !given {
-			continue
-		}
-		if special, exists := sentences[p.Code+variantMark+arg]; exists {
-			s, known = special, true
-			break
+		key := p.Code + variantMark + arg
+		if _, given := p.Args[arg]; given && slices.Contains(sentenceKeys(), key) {
+			return sentence(lang, key, p.Args)
 		}
 	}
 
-	if !known {
+	if !slices.Contains(sentenceKeys(), p.Code) {
 		return p.Code
 	}
 
-	text := s.en
-	if lang == "it" {
-		text = s.it
+	return sentence(lang, p.Code, p.Args)
+}
+
+var placeholderPattern = regexp.MustCompile(`\{\{\.[a-z_]+\}\}`)
+
+// sentence returns a text of catalogue.Minutes in Italian ("it") or English. Unlike Book.Sentence it inserts arguments
+// unchanged, because authors look for them in their file. A missing one appears as $name.
+func sentence(lang, key string, args map[string]string) string {
+	if lang != catalogue.Italian {
+		lang = catalogue.English
 	}
 
-	return placeholder.ReplaceAllStringFunc(text, func(name string) string {
-		if value, given := p.Args[name[1:]]; given {
+	return placeholderPattern.ReplaceAllStringFunc(catalogue.Minutes.Template(lang, key), func(placeholder string) string {
+		name := strings.Trim(placeholder, "{.}")
+		if value, given := args[name]; given {
 			return value
 		}
-		return name
+		return "$" + name
 	})
 }
 
 // Codes lists every code that a Problem can carry, sorted.
 func Codes() []string {
-	var codes []string
-	for key := range sentences {
-		if !strings.Contains(key, variantMark) {
-			codes = append(codes, key)
-		}
-	}
-
-	slices.Sort(codes)
-	return codes
+	return slices.DeleteFunc(slices.Clone(sentenceKeys()), func(key string) bool {
+		return strings.Contains(key, variantMark)
+	})
 }
 
 // maxEcho is the maximum length of an id or a key in a problem.

@@ -108,21 +108,7 @@ func plainName(s string) string {
 	return strings.Join(strings.FieldsFunc(plain, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }), " ")
 }
 
-var questions = map[QuestionKind]translation{
-	OtherPerson: {
-		`"$id" finora era $was e qui è $is. È la stessa persona? Allora confermarlo (--same-person $id); se no, scegliere una sigla nuova per $is.`,
-		`"$id" was $was until now and is $is here. Is this the same person? Then confirm it (--same-person $id); if not, give $is a new id.`},
-	OtherMeeting: {
-		`La seduta "$id" è già registrata: $was. Qui è $is. Se il file la sostituisce, confermarlo (--replace); se è un altro incontro, dargli un "id" suo in "session".`,
-		`The session "$id" is recorded already: $was. Here it is $is. If the file replaces it, confirm that (--replace); if it is another meeting, give it an "id" of its own in "session".`},
-}
-
 // Text returns the question in "it" or "en".
 func (q Question) Text(lang string) string {
-	s := questions[q.Kind]
-	text := s.en
-	if lang == "it" {
-		text = s.it
-	}
-	return strings.NewReplacer("$id", q.ID, "$was", q.Was, "$is", q.Is).Replace(text)
+	return sentence(lang, "question/"+string(q.Kind), map[string]string{"id": q.ID, "was": q.Was, "is": q.Is})
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"tavolo/pkg/catalogue"
 	"tavolo/pkg/minutes"
 )
 
@@ -356,37 +357,22 @@ func TestProblemsShortenLongKeys(t *testing.T) {
 	}
 }
 
+// Package catalogue tests that both languages have the same keys and arguments.
 func TestSentencesAreCompleteInBothLanguages(t *testing.T) {
 	t.Parallel()
 
-	for key, s := range minutes.Sentences() {
-		if !strings.HasPrefix(key, "minutes/") {
-			t.Errorf("%s is no code of this package", key)
+	for _, key := range catalogue.Minutes.Codes("it") {
+		if !strings.HasPrefix(key, "minutes/") && !strings.HasPrefix(key, "question/") {
+			t.Errorf("key %s begins with neither minutes/ nor question/", key)
 		}
 
-		for i, text := range s {
+		for _, lang := range []string{"it", "en"} {
+			text := catalogue.Minutes.Template(lang, key)
 			if len(text) < 30 || !strings.HasSuffix(text, ".") && !strings.HasSuffix(text, "?") {
-				t.Errorf("%s: sentence %d is %q", key, i, text)
+				t.Errorf("%s in %s = %q, want a whole sentence", key, lang, text)
 			}
 		}
-
-		if it, en := argsIn(s[0]), argsIn(s[1]); !slices.Equal(it, en) {
-			t.Errorf("%s has the arguments %v in Italian and %v in English", key, it, en)
-		}
 	}
-}
-
-func argsIn(sentence string) []string {
-	found := map[string]bool{}
-	for _, part := range strings.Split(sentence, "$")[1:] {
-		end := strings.IndexFunc(part, func(c rune) bool { return c != '_' && (c < 'a' || c > 'z') })
-		if end < 0 {
-			end = len(part)
-		}
-		found[part[:end]] = true
-	}
-
-	return slices.Sorted(maps.Keys(found))
 }
 
 func TestEveryActKindHasKeys(t *testing.T) {

@@ -36,16 +36,9 @@ type Place struct {
 
 // title names the territory with the number of its departments.
 func (p *Place) title(lang string) string {
-	if lang == export.Italian {
-		return p.It + " (" + strconv.Itoa(len(p.Departments)) + " DSM)"
-	}
-	return p.En + " (" + strconv.Itoa(len(p.Departments)) + " departments)"
+	departments := export.LabelsFor("place/departments", "n", strconv.Itoa(len(p.Departments)))
+	return export.Labels{It: p.It, En: p.En}.In(lang) + " " + departments.In(lang)
 }
-
-// names are those of the country and of departments without a known region.
-var names = map[string][2]string{"": {"Italia", "Italy"}, "unknown": {
-	"Regione non riconosciuta", "Region not recognised",
-}}
 
 // NamedPlace returns the country ("") or a region (region/03) with its names, without departments.
 func NamedPlace(code string) (p *Place, known bool) {
@@ -169,7 +162,8 @@ func (fl *Files) onlyOtherMachines(ctx context.Context, c access.Caller, p *Plac
 
 // newPlace names a territory and tells which regions lie in it. known is false if there is none with this code.
 func newPlace(code string, partitions []*apiv1.PartitionView) (p *Place, lies func(region string) bool, known bool) {
-	p = &Place{Code: code, It: names[""][0], En: names[""][1]}
+	country := export.LabelsFor("place/country")
+	p = &Place{Code: code, It: country.It, En: country.En}
 	if code == "" {
 		return p, func(string) bool { return true }, true
 	}
@@ -178,7 +172,8 @@ func newPlace(code string, partitions []*apiv1.PartitionView) (p *Place, lies fu
 	within := func(region string) string { r, _ := territory.Find(region); return r.Within }
 
 	if own == "unknown" {
-		p.It, p.En = names[own][0], names[own][1]
+		unknown := export.LabelsFor("place/unknown")
+		p.It, p.En = unknown.It, unknown.En
 	}
 
 	if list == "region" {

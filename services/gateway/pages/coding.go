@@ -404,18 +404,16 @@ func (d SampledDecision) judgementLine(l locale, of int) Line {
 func CodingTable(s Sample) *export.Table {
 	var roles []export.Value
 	for _, code := range roleOrder {
-		roles = append(roles, export.Value{Code: code, Labels: export.Labels{
-			It: locale("it").say("role/" + code), En: locale("en").say("role/" + code),
-		}})
+		roles = append(roles, export.Value{Code: code, Labels: export.LabelsFor("role/" + code)})
 	}
 
-	t := &export.Table{Name: "coding", Labels: export.Labels{It: "Decisioni giudicate a mano", En: "Decisions judged by hand"}, Columns: []export.Column{
-		{Name: "decision", Labels: export.Labels{It: "Decisione", En: "Decision"}},
-		{Name: "rater", Labels: export.Labels{It: "Chi ha giudicato (0: Tavolo; 1: chi scarica il file)", En: "Who judged (0: Tavolo; 1: whoever downloads the file)"}, Kind: export.Integer},
-		{Name: "role", Labels: export.Labels{It: "Ruolo", En: "Role"}, Kind: export.Code, Values: roles},
-		{Name: "reason", Labels: export.Labels{It: "Motivo; per Tavolo il codice", En: "Reason; for Tavolo its code"}},
-		{Name: "rule", Labels: export.Labels{It: "Regola di Tavolo", En: "Rule of Tavolo"}, Kind: export.Integer},
-	}}
+	t := export.NewTable("coding", []export.Column{
+		{Name: "decision"},
+		{Name: "rater", Kind: export.Integer},
+		{Name: "role", Kind: export.Code, Values: roles},
+		{Name: "reason"},
+		{Name: "rule", Kind: export.Integer},
+	})
 
 	for _, d := range s.Decisions {
 		t.Rows = append(t.Rows, []any{d.ID, 0, d.Tavolo.GetRole(), d.Tavolo.GetReason(), int(d.Tavolo.GetRule())})

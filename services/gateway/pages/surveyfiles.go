@@ -72,7 +72,7 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 // (CSV), or "" if the answers have names.
 func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
 	questions := questionsOf(q)
-	t := &export.Table{Name: "answers", Labels: export.Labels{It: "Risposte", En: "Answers"}}
+	t := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers")}
 	var lines [][]string
 	var respondents []string
 
@@ -83,7 +83,7 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 		}
 
 		for _, name := range all[0][:len(all[0])-len(questionnaire.Columns(questions))] {
-			column := export.Column{Name: name, Labels: export.Labels{It: "Parte", En: "Constituency"}}
+			column := export.Column{Name: name, Labels: export.LabelsFor("column/constituency")}
 			if name == evidencedColumn {
 				column = evidencedRoleColumn()
 			}
@@ -148,13 +148,9 @@ func answerLines(questions []questionnaire.Question, answers []questionnaire.Row
 const evidencedColumn = "evidenced_role"
 
 func evidencedRoleColumn() export.Column {
-	column := export.Column{Name: evidencedColumn, Kind: export.Code, Labels: export.Labels{
-		It: "Ruolo secondo i verbali", En: "Role according to the record",
-	}}
+	column := export.Column{Name: evidencedColumn, Kind: export.Code, Labels: export.LabelsFor("column/evidenced_role")}
 	for _, role := range roleOrder {
-		column.Values = append(column.Values, export.Value{Code: role, Labels: export.Labels{
-			It: locale("it").say("role/" + role), En: locale("en").say("role/" + role),
-		}})
+		column.Values = append(column.Values, export.Value{Code: role, Labels: export.LabelsFor("role/" + role)})
 	}
 
 	return column
@@ -178,7 +174,7 @@ func RemoveEvidencedRoles(t *export.Table) {
 
 // addRegions adds the region of each organisation, because estimates by area need it.
 func addRegions(t *export.Table, q *apiv1.QuestionnaireView, respondents []string) {
-	column := export.Column{Name: "region", Labels: export.Labels{It: "Regione", En: "Region"}, Kind: export.Code}
+	column := export.Column{Name: "region", Labels: export.LabelsFor("column/region"), Kind: export.Code}
 	for _, r := range territory.Regions() {
 		column.Values = append(column.Values, export.Value{Code: r.Code, Labels: export.Labels{It: r.It, En: r.En}})
 	}
@@ -274,35 +270,21 @@ var SurveyFiles = map[string]func(q *apiv1.QuestionnaireView) *export.Table{
 	"codebook": codebookFile, "questions": questionsFile,
 }
 
-func textColumn(name, it, en string) export.Column {
-	return export.Column{Name: name, Labels: export.Labels{It: it, En: en}}
-}
-
-func numberColumn(name, it, en string, kind export.Kind) export.Column {
-	return export.Column{Name: name, Labels: export.Labels{It: it, En: en}, Kind: kind}
-}
-
 // tablesFile returns a row for each option, with the published figure of 2025 if there is one. Counts that the release
 // hides stay hidden. rows are the whole answers with names.
 func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Table {
-	t := &export.Table{Name: "tables", Labels: export.Labels{It: "Tabelle", En: "Tables"}, Columns: []export.Column{
-		textColumn("question", "Codice della domanda", "Code of the question"), textColumn("text", "Domanda", "Question"),
-		textColumn("option", "Risposta", "Option"),
-		numberColumn("n", "Numero", "Number", export.Integer), numberColumn("base", "Base", "Base", export.Integer),
-		numberColumn("percent", "Percentuale", "Percentage", export.Decimal),
-		numberColumn("not_asked", "Non chiesto", "Not asked", export.Integer),
-		numberColumn("not_answered", "Senza risposta", "Not answered", export.Integer),
-		numberColumn(
-			"lowest", "Percentuale se nessuno degli altri sceglie questa risposta",
-			"Percentage if none of those who did not answer had chosen it", export.Decimal,
-		),
-		numberColumn(
-			"highest", "Percentuale se tutti gli altri scelgono questa risposta",
-			"Percentage if all of those who did not answer had chosen it", export.Decimal,
-		),
-		numberColumn("published_n", "Numero nel 2025", "Number in 2025", export.Integer),
-		numberColumn("published_base", "Base nel 2025", "Base in 2025", export.Integer),
-	}}
+	t := export.NewTable("tables", []export.Column{
+		{Name: "question"}, {Name: "text"},
+		{Name: "option"},
+		{Name: "n", Kind: export.Integer}, {Name: "base", Kind: export.Integer},
+		{Name: "percent", Kind: export.Decimal},
+		{Name: "not_asked", Kind: export.Integer},
+		{Name: "not_answered", Kind: export.Integer},
+		{Name: "lowest", Kind: export.Decimal},
+		{Name: "highest", Kind: export.Decimal},
+		{Name: "published_n", Kind: export.Integer},
+		{Name: "published_base", Kind: export.Integer},
+	})
 
 	percent := func(part, whole int) any {
 		if whole == 0 {
@@ -341,10 +323,10 @@ func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Ta
 
 // codebookFile returns a row for each value of each column of the file of answers.
 func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
-	t := &export.Table{Name: "codebook", Labels: export.Labels{It: "Codici", En: "Codebook"}, Columns: []export.Column{
-		textColumn("variable", "Colonna", "Column"), textColumn("label", "Significato", "Meaning"),
-		numberColumn("value", "Valore", "Value", export.Integer), textColumn("value_label", "Significato del valore", "Meaning of the value"),
-	}}
+	t := export.NewTable("codebook", []export.Column{
+		{Name: "variable"}, {Name: "label"},
+		{Name: "value", Kind: export.Integer}, {Name: "value_label"},
+	})
 
 	for _, c := range questionnaire.Columns(questionsOf(q)) {
 		column := answerColumn(q, c)
@@ -359,7 +341,7 @@ func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
 
 // questionsFile returns a row for each option, and one for each question without options.
 func questionsFile(q *apiv1.QuestionnaireView) *export.Table {
-	kind := export.Column{Name: "kind", Labels: export.Labels{It: "Tipo", En: "Kind"}, Kind: export.Code}
+	kind := export.Column{Name: "kind", Kind: export.Code}
 
 	code := func(k eventv1.QuestionKind) string {
 		return strings.ToLower(strings.TrimPrefix(k.String(), "QUESTION_KIND_"))
@@ -371,14 +353,14 @@ func questionsFile(q *apiv1.QuestionnaireView) *export.Table {
 		}})
 	}
 
-	t := &export.Table{Name: "questions", Labels: export.Labels{It: "Domande", En: "Questions"}, Columns: []export.Column{
-		textColumn("question", "Codice della domanda", "Code of the question"), kind,
-		textColumn("text", "Domanda", "Question"), textColumn("option", "Codice della risposta", "Code of the option"),
-		textColumn("option_text", "Risposta", "Option"),
-		textColumn("asked_if", "Si chiede solo dopo questa domanda", "Asked only after this question"),
-		textColumn("any_of", "con una di queste risposte", "with one of these options"),
-		textColumn("same_as", "Domanda uguale nel 2025", "Same question in 2025"),
-	}}
+	t := export.NewTable("questions", []export.Column{
+		{Name: "question"}, kind,
+		{Name: "text"}, {Name: "option"},
+		{Name: "option_text"},
+		{Name: "asked_if"},
+		{Name: "any_of"},
+		{Name: "same_as"},
+	})
 
 	for _, x := range q.Questions {
 		row := func(option, text string) {

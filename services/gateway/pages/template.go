@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"tavolo/pkg/catalogue"
 )
 
 // An empty table for the votes of a past session, with a row for each person and a column for each decision, in
@@ -12,16 +14,14 @@ import (
 // templateRows returns the cells. A column without votes is ignored on
 // import, so the last heading contains an explanation.
 func templateRows(lang string) [][]string {
-	if lang == "en" {
-		return [][]string{
-			{"Meeting", ""}, {"Day", ""}, {"Place", ""}, {},
-			{"Name", "Side", "Decision 1", "Decision 2", "Notes (votes: for, against, abstained, absent)"},
-		}
+	if lang != catalogue.English {
+		lang = catalogue.Italian
 	}
+	heading := func(name string) string { return catalogue.Exports.Say(lang, "template/"+name) }
 
 	return [][]string{
-		{"Incontro", ""}, {"Giorno", ""}, {"Luogo", ""}, {},
-		{"Nome", "Per chi siede", "Decisione 1", "Decisione 2", "Note (voti: favorevole, contrario, astenuto, assente)"},
+		{heading("meeting"), ""}, {heading("day"), ""}, {heading("place"), ""}, {},
+		{heading("name"), heading("side"), heading("decision-1"), heading("decision-2"), heading("notes")},
 	}
 }
 

@@ -1,0 +1,51 @@
+package export
+
+import (
+	"strings"
+
+	"tavolo/pkg/catalogue"
+)
+
+// LabelsFor returns a text of catalogue.Exports in both languages. The arguments are pairs of name and value, and are
+// inserted unchanged.
+func LabelsFor(key string, pairs ...string) Labels {
+	labels := Labels{catalogue.Exports.Template(Italian, key), catalogue.Exports.Template(English, key)}
+	for i := 0; i+1 < len(pairs); i += 2 {
+		placeholder, value := "{{."+pairs[i]+"}}", pairs[i+1]
+		labels = Labels{strings.ReplaceAll(labels.It, placeholder, value), strings.ReplaceAll(labels.En, placeholder, value)}
+	}
+
+	return labels
+}
+
+// NewTable returns a table without rows, with texts from catalogue.Exports: table/<table> for the table, and for each
+// column without labels column/<table>.<column> or else column/<column>, and about/<table>.<column> if it exists.
+func NewTable(name string, columns []Column) *Table {
+	for i := range columns {
+		column := &columns[i]
+		if column.Labels != (Labels{}) {
+			continue
+		}
+
+		qualified := name + "." + column.Name
+		column.Labels = LabelsFor("column/" + column.Name)
+		if catalogue.Exports.Has("column/" + qualified) {
+			column.Labels = LabelsFor("column/" + qualified)
+		}
+		if catalogue.Exports.Has("about/" + qualified) {
+			column.About = LabelsFor("about/" + qualified)
+		}
+	}
+
+	return &Table{Name: name, Labels: LabelsFor("table/" + name), Columns: columns}
+}
+
+// coded returns codes with their labels from the catalogue.
+func coded(prefix string, codes ...string) []Value {
+	var values []Value
+	for _, code := range codes {
+		values = append(values, Value{code, LabelsFor(prefix + code)})
+	}
+
+	return values
+}
