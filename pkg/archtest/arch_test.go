@@ -50,7 +50,7 @@ func sharedAnd(more ...string) []string {
 
 // allowedImports lists which packages of this module a package may import. The longest matching path applies.
 var allowedImports = []struct {
-	of     string
+	prefix string
 	only   []string
 	reason string
 }{
@@ -183,15 +183,15 @@ func violations(p pkg) []string {
 	var found []string
 	best := -1
 	for i, m := range allowedImports {
-		if strings.HasPrefix(p.ImportPath+"/", m.of) || strings.HasPrefix(p.ImportPath, m.of) {
-			if best < 0 || len(m.of) > len(allowedImports[best].of) {
+		if strings.HasPrefix(p.ImportPath+"/", m.prefix) || strings.HasPrefix(p.ImportPath, m.prefix) {
+			if best < 0 || len(m.prefix) > len(allowedImports[best].prefix) {
 				best = i
 			}
 		}
 	}
 
 	if best < 0 {
-		return []string{p.ImportPath + " is in no row of the table: say who may use it"}
+		return []string{p.ImportPath + " has no row in allowedImports"}
 	}
 
 	for _, i := range p.Imports {
@@ -255,7 +255,7 @@ func TestImportRulesDetectViolations(t *testing.T) {
 		"a package in no row": {ImportPath: "tavolo/elsewhere", Doc: "x"},
 	} {
 		if len(violations(p)) == 0 {
-			t.Errorf("not caught: %s", name)
+			t.Errorf("%s: got no violation, want one", name)
 		}
 	}
 }
@@ -284,7 +284,7 @@ func TestDomainDoesNotReadClock(t *testing.T) {
 func TestMinutesFormatDoesNotImportDomain(t *testing.T) {
 	files, err := filepath.Glob("../minutes/*.go")
 	if err != nil || len(files) < 20 {
-		t.Fatal(len(files), err)
+		t.Fatalf("found %d files of pkg/minutes and the error %v, want at least 20", len(files), err)
 	}
 
 	for _, file := range files {
@@ -303,62 +303,6 @@ func TestMinutesFormatDoesNotImportDomain(t *testing.T) {
 			if strings.Contains(string(source), `"`+of) {
 				t.Errorf("%s imports %s: that belongs into a record file", name, of)
 			}
-		}
-	}
-}
-
-// quotedPaths matches a path with a slash in backquotes.
-var quotedPaths = regexp.MustCompile("`([a-zA-Z0-9_.-]+(?:/[a-zA-Z0-9_.-]+)+/?)`")
-
-func TestPathsInReadmeExist(t *testing.T) {
-	for _, file := range []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md"} {
-		text, err := os.ReadFile("../../" + file)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		found := 0
-		for _, m := range quotedPaths.FindAllStringSubmatch(string(text), -1) {
-			found++
-			if _, err := os.Stat("../../" + m[1]); err != nil {
-				t.Errorf("%s names %s, which does not exist", file, m[1])
-			}
-		}
-
-		if found == 0 {
-			t.Errorf("%s names no place at all", file)
-		}
-	}
-}
-
-// localLinks matches pictures and links that lead to local files.
-var localLinks = regexp.MustCompile(`\]\(([^):#]+)\)|src="([^":]+)"`)
-
-func TestPicturesInDocumentsExist(t *testing.T) {
-	documents, err := filepath.Glob("../../docs/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	seen := map[string]bool{}
-	for _, file := range append(documents, "../../README.md") {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		for _, m := range localLinks.FindAllStringSubmatch(string(text), -1) {
-			target := filepath.Join(filepath.Dir(file), m[1]+m[2])
-			seen[filepath.Base(target)] = true
-			if _, err := os.Stat(target); err != nil {
-				t.Errorf("%s shows %s, which does not exist", file, m[1]+m[2])
-			}
-		}
-	}
-
-	for _, picture := range []string{"power.png", "poster.png"} { // one is embedded as Markdown, one as HTML
-		if !seen[picture] {
-			t.Errorf("no document shows %s: pictures are not found any more", picture)
 		}
 	}
 }

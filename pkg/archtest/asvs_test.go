@@ -1,9 +1,7 @@
 package archtest
 
 import (
-	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -144,50 +142,16 @@ func TestASVSTable_HasEveryRequirementAndExistingTests(t *testing.T) {
 		t.Fatalf("%d requirements, want the 253 of levels 1 and 2", len(levels))
 	}
 
-	tests := goTests(t)
-	text, err := os.ReadFile("../../docs/asvs.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for _, problem := range asvsProblems(string(text), levels, tests) {
+	tests := testNames(t)
+	for _, problem := range asvsProblems(readFile(t, "docs/asvs.md"), levels, tests) {
 		t.Error(problem)
 	}
 
 	planted := "| 1.1.1 | 2 | x | tested | `TestNowhere` |\n| 1.1.1 | 2 | x | open | y |\n" +
 		"| 1.2.1 | 1 | x | built | yes |\n"
 	if got := asvsProblems(planted, map[string]int{"1.1.1": 2, "1.2.1": 1, "1.2.2": 1}, tests); len(got) != 4 {
-		t.Errorf("planted: %q", got)
+		t.Errorf("problems in the planted table = %q, want 4", got)
 	}
-}
-
-// goTests returns the names of all Go tests.
-func goTests(t *testing.T) map[string]bool {
-	t.Helper()
-
-	declared, tests := regexp.MustCompile(`(?m)^func (Test[A-Za-z0-9_]+)\(`), map[string]bool{}
-	for _, root := range []string{"../../pkg", "../../services", "../../deploy"} {
-		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() && d.Name() == "node_modules" {
-				return filepath.SkipDir
-			}
-			if d.IsDir() || !strings.HasSuffix(path, "_test.go") {
-				return nil
-			}
-
-			source, err := os.ReadFile(path)
-			for _, m := range declared.FindAllSubmatch(source, -1) {
-				tests[string(m[1])] = true
-			}
-
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	return tests
 }
 
 // weakCryptography lists packages whose algorithms are broken or easy to use wrongly.

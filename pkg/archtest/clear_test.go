@@ -8,9 +8,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// clear lists the string fields that events store unencrypted, with their content. Any text that people type must
-// be a SealedText instead.
-var clear = map[protoreflect.Name]string{
+// unencrypted lists the string fields that events store unencrypted, with their content. Any text that people type must
+// be a Sealed message instead.
+var unencrypted = map[protoreflect.Name]string{
 	"checkpoint": "the department's id, numbers and a signature",
 	"id":         "random", "correlation": "random", "causation": "random", "aggregate": "a word of ours", "aggregate_id": "an id",
 	"participant": "a pseudonym", "by": "a pseudonym", "entered_by": "a pseudonym", "proposed_by": "a pseudonym", "precommitted_by": "a pseudonym", "owner": "a pseudonym",
@@ -44,8 +44,8 @@ func TestEventsEncryptTypedText(t *testing.T) {
 		seen[m.FullName()] = true
 		for i := range m.Fields().Len() {
 			f := m.Fields().Get(i)
-			if f.Kind() == protoreflect.StringKind && !m.IsMapEntry() && clear[f.Name()] == "" {
-				t.Errorf("%s would lie in clear in the log for ever. Does anybody type it? Then it is a SealedText. If not, say here what it holds", f.FullName())
+			if f.Kind() == protoreflect.StringKind && !m.IsMapEntry() && unencrypted[f.Name()] == "" {
+				t.Errorf("%s would stay unencrypted in the log: make it Sealed if people type it, or list its content here", f.FullName())
 			}
 			if f.Message() != nil {
 				walk(f.Message())
@@ -55,6 +55,6 @@ func TestEventsEncryptTypedText(t *testing.T) {
 
 	walk((&eventv1.Commit{}).ProtoReflect().Descriptor())
 	if len(seen) < 40 {
-		t.Errorf("only %d messages were looked at", len(seen))
+		t.Errorf("checked %d messages, want at least 40", len(seen))
 	}
 }

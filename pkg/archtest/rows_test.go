@@ -4,8 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io/fs"
-	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -14,42 +13,23 @@ import (
 // of them at once cause a deadlock. Therefore Scan must follow QueryRow directly, and the function that gets Rows
 // must close them.
 func TestQueriesReleaseConnections(t *testing.T) {
-	asked := 0
-	for _, root := range []string{"../../pkg", "../../services"} {
-		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() && d.Name() == "node_modules" {
-				return filepath.SkipDir
-			}
-			if d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-				return nil
-			}
+	total := 0
+	files := token.NewFileSet()
+	for _, path := range slices.DeleteFunc(projectFiles(t, ".go"), isTest) {
+		queries, leaks := leakedQueries(parseFile(t, files, path))
+		total += queries
 
-			files := token.NewFileSet()
-			f, err := parser.ParseFile(files, path, nil, parser.SkipObjectResolution)
-			if err != nil {
-				return err
-			}
-
-			n, kept := unread(f)
-			asked += n
-
-			for _, at := range kept {
-				t.Errorf("%s keeps a connection: call Scan on the row itself, and Close rows in the function that asks", files.Position(at))
-			}
-
-			return nil
-		})
-		if err != nil {
-			t.Fatal(err)
+		for _, leak := range leaks {
+			t.Errorf("%s keeps a connection: call Scan on the row itself, and Close rows in the querying function", files.Position(leak))
 		}
 	}
 
-	if asked < 50 {
-		t.Errorf("only %d questions were found", asked)
+	if total < 50 {
+		t.Errorf("found %d queries, want at least 50", total)
 	}
 }
 
-func TestUnread_DetectsLeakedRows(t *testing.T) {
+func TestLeakedQueries_DetectsLeakedRows(t *testing.T) {
 	for source, want := range map[string]int{
 		`row := db.QueryRow("a"); if x { row = db.QueryRowContext(ctx, "b") }; return row.Scan(&y)`: 2,
 		`return db.QueryRowContext(ctx, "a").Scan(&y)`:                                              0,
@@ -61,25 +41,25 @@ func TestUnread_DetectsLeakedRows(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, kept := unread(f); len(kept) != want {
-			t.Errorf("%d found in %s", len(kept), source)
+		if _, leaks := leakedQueries(f); len(leaks) != want {
+			t.Errorf("found %d leaks in %s, want %d", len(leaks), source, want)
 		}
 	}
 }
 
-// unread counts the database queries in a file and returns the positions of those whose result is neither scanned
+// leakedQueries counts the database queries in a file and returns the positions of those whose result is neither scanned
 // directly nor closed.
-func unread(f *ast.File) (asked int, kept []token.Pos) {
-	read := map[ast.Node]bool{} // QueryRow calls followed by Scan
+func leakedQueries(f *ast.File) (queries int, leaks []token.Pos) {
+	scanned := map[ast.Node]bool{} // QueryRow calls followed by Scan
 	ast.Inspect(f, func(n ast.Node) bool {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.Sel.Name == "Scan" {
-			read[s.X] = true
+			scanned[s.X] = true
 		}
 		return true
 	})
 
-	var function func(body *ast.BlockStmt)
-	function = func(body *ast.BlockStmt) {
+	var inspectBody func(body *ast.BlockStmt)
+	inspectBody = func(body *ast.BlockStmt) {
 		closes, open := false, []token.Pos(nil)
 		ast.Inspect(body, func(n ast.Node) bool {
 			switch n := n.(type) {
@@ -93,18 +73,18 @@ func unread(f *ast.File) (asked int, kept []token.Pos) {
 			case *ast.SelectorExpr:
 				closes = closes || n.Sel.Name == "Close"
 			case *ast.FuncLit:
-				function(n.Body)
+				inspectBody(n.Body)
 				return false
 			case *ast.CallExpr:
 				s, ok := n.Fun.(*ast.SelectorExpr)
 				switch {
 				case !ok:
 				case s.Sel.Name == "QueryRow" || s.Sel.Name == "QueryRowContext":
-					if asked++; !read[n] {
-						kept = append(kept, n.Pos())
+					if queries++; !scanned[n] {
+						leaks = append(leaks, n.Pos())
 					}
 				case s.Sel.Name == "QueryContext" || s.Sel.Name == "Query" && len(n.Args) > 0 && isSQL(n.Args[0]):
-					asked++
+					queries++
 					open = append(open, n.Pos())
 				}
 			}
@@ -113,17 +93,17 @@ func unread(f *ast.File) (asked int, kept []token.Pos) {
 		})
 
 		if !closes {
-			kept = append(kept, open...)
+			leaks = append(leaks, open...)
 		}
 	}
 
 	for _, d := range f.Decls {
 		if fn, ok := d.(*ast.FuncDecl); ok && fn.Body != nil {
-			function(fn.Body)
+			inspectBody(fn.Body)
 		}
 	}
 
-	return asked, kept
+	return queries, leaks
 }
 
 // isSQL distinguishes a database query from the query parameters of a URL, because both use the method name Query.
