@@ -1,6 +1,7 @@
 package catalogue_test
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"os"
@@ -111,4 +112,46 @@ func TestTextsReachTheGulpeaseIndex(t *testing.T) {
 			t.Errorf("Gulpease of all or of the longer texts in %s = %.1f, want at least %.0f", lang, got, minimum)
 		}
 	}
+}
+
+// A text that stands twice gets corrected once. Single words ("Salva", "Titolo") mostly coincide by chance.
+func TestClientRefersToTextsOfPages(t *testing.T) {
+	t.Parallel()
+
+	// These have the same words as a text of the pages, but another purpose.
+	coincidences := []string{"web/amend", "web/amend-same", "web/circle-finish", "web/wizard-next"}
+
+	pageKeys := map[translations]string{}
+	for key, texts := range readTranslations(t, "page") {
+		pageKeys[texts] = key
+	}
+
+	for key, texts := range readTranslations(t, "web") {
+		if target, isReference := strings.CutPrefix(texts.italian.Other, "@:"); isReference {
+			if !catalogue.Pages.Has(target) || texts.english != texts.italian || texts.easy != texts.italian {
+				t.Errorf("%s = %v, want one existing key of the pages in all languages", key, texts)
+			}
+			continue
+		}
+
+		pageKey, isDuplicate := pageKeys[texts]
+		if isDuplicate && strings.Contains(texts.italian.Other, " ") && !slices.Contains(coincidences, key) {
+			t.Errorf("%s repeats %s in all languages, want \"@:%[2]s\"", key, pageKey)
+		}
+	}
+}
+
+// translations are the texts that readers of each language see for a key.
+type translations struct{ italian, english, easy entry }
+
+func readTranslations(t *testing.T, book string) map[string]translations {
+	t.Helper()
+
+	english, easy := readBook(t, book, "en"), readBook(t, book, "it-x-facile")
+	byKey := map[string]translations{}
+	for key, italian := range readBook(t, book, "it") {
+		byKey[key] = translations{italian, english[key], cmp.Or(easy[key], italian)}
+	}
+
+	return byKey
 }

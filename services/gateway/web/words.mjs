@@ -1,4 +1,4 @@
-// What the client says: its own words (src/words) and the sentences of the Go catalogue that a reader can meet. Read by the build, and by the tests.
+// What the client says: its own texts (pkg/catalogue/<language>/web-<part>.json) and the texts of codes that a reader can meet. Read by the build, and by the tests.
 import { readFileSync, readdirSync } from "node:fs";
 
 export const languages = ["it", "en", "it-x-facile"];
@@ -20,13 +20,26 @@ const room = /^(item\/(amends-nothing|answers-nothing|floor-taken|no-such-contri
 const entering = /^(account\/(?!signed-out)|gateway\/)/;
 
 const folder = new URL("../../../pkg/catalogue/", import.meta.url);
+const files = {};
+const read = (path) => files[path] ??= JSON.parse(readFileSync(new URL(path, folder), "utf8"));
 // bookOf gives the texts of the files <book>-<subject>.json whose subject passes keep.
 export const bookOf = (book, language, keep = () => true) => Object.assign({}, ...readdirSync(new URL(language, folder)).sort()
   .filter((file) => file.startsWith(`${book}-`) && keep(file.slice(book.length + 1, -".json".length)))
-  .map((file) => JSON.parse(readFileSync(new URL(`${language}/${file}`, folder), "utf8"))));
+  .map((file) => read(`${language}/${file}`)));
 const codes = (language) => Object.entries(bookOf("codes", language)).sort(([a], [b]) => a < b ? -1 : 1);
+// These parts come with the screens that say them, so that the meeting does not wait for them.
 export const partsApart = ["auditing", "behind", "charter", "choosing", "comparing", "documents", "entering", "events", "findings", "following", "forgetting", "inquiring", "leading", "passkeys", "past", "preparing", "refusals", "tasks", "blind"];
-const own = (language, keep) => bookOf("web", language, keep);
+// own gives the client's texts of the parts that pass keep. "@:<key>" stands for a text of the pages; its easy Italian is that of the pages too.
+function own(language, keep) {
+  const texts = bookOf("web", language, keep), pages = bookOf("page", language);
+  for (const [key, text] of Object.entries(language === "it-x-facile" ? bookOf("web", "it", keep) : texts)) {
+    if (typeof text !== "string" || !text.startsWith("@:")) continue;
+    const shared = pages[text.slice(2)];
+    if (shared) texts[key] = shared;
+    else if (language !== "it-x-facile") throw new Error(`${key} in ${language} refers to a text that does not exist: ${text}`);
+  }
+  return texts;
+}
 // Refusals of a command, and what the parts behind the gateway say: fetched when the first of them is met. Areas that only a program meets are left out.
 const refused = /^(ballots|capacity|command|decision|id|initiative|item|people|session|vault|workspace)\//;
 const refusals = (language) => Object.fromEntries(codes(language).filter(([key]) => (refused.test(key) || entering.test(key)) && !single.includes(key) && !voting.test(key) && !room.test(key)));
