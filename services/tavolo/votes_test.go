@@ -11,6 +11,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/bench"
 )
 
@@ -71,7 +72,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 					return nil
 				}
 
-				answer, err := d.Ask("DecisionService/CastBallots", ids[i], bench.BallotRequest(vote, d.Participant, i))
+				answer, err := d.Call(apiv1connect.DecisionServiceCastBallotsProcedure, ids[i], bench.BallotRequest(vote, d.Participant, i))
 				if err != nil {
 					return err
 				}

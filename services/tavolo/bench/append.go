@@ -11,10 +11,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -22,91 +23,85 @@ import (
 )
 
 var (
-	appendsEach = 600 // per round, for the floor and for one client
-	appendsMany = 40  // per round and client, for many clients
-	latencies   = 300 // per round: commands that are timed until the view shows them
+	singleAppends    = 600 // per round, for the floor and for one client
+	appendsPerClient = 40  // per round and client, for many clients
+	latencySamples   = 300 // per round: commands that are timed until the view shows them
 )
 
 const clients = 64
 
+// benchWorkspace is the workspace of benchmarks that need no meeting.
+const benchWorkspace = "bench"
+
 // benchAppend measures how many commands are acknowledged and synced per second, from one client and from many, and
 // how soon the view shows a command.
 func benchAppend(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	h, err := p.Start(ctx, filepath.Join(dir, "append"), progress, queryServices...)
+	node, err := p.Start(ctx, filepath.Join(dir, "append"), progress, queryServices...)
 	if err != nil {
 		return nil, err
 	}
 
-	nc, err := h.Dial(bus.Operator)
+	nc, err := node.Dial(bus.Operator)
 	if err != nil {
-		return nil, errors.Join(err, h.Close())
+		return nil, errors.Join(err, node.Close())
 	}
 
-	send := func(c *commandv1.Command) (uint64, error) {
-		c.Id = uuid.Must(uuid.NewV7()).String()
-		r := &commandv1.Receipt{}
-		err := bus.Request(ctx, nc, "cmd.bench", &commandv1.CommandBatch{Commands: []*commandv1.Command{c}}, r)
-		return r.Sequence, err
-	}
+	send := func(cmd *commandv1.Command) (uint64, error) { return record(ctx, nc, benchWorkspace, cmd) }
 
 	figures, err := measureAppends(ctx, dir, rounds, nc, send)
-	return figures, errors.Join(err, h.Close())
+	return figures, errors.Join(err, node.Close())
 }
 
 func measureAppends(
 	ctx context.Context, dir string, rounds int, nc *nats.Conn, send func(*commandv1.Command) (uint64, error),
 ) ([]Figure, error) {
-	if _, err := send(&commandv1.Command{Of: &commandv1.Command_FoundWorkspace{
-		FoundWorkspace: &commandv1.FoundWorkspace{Workspace: "bench"},
-	}}); err != nil {
-		return nil, err
+	for _, body := range []proto.Message{
+		&commandv1.FoundWorkspace{Workspace: benchWorkspace},
+		&commandv1.OpenInitiative{Workspace: benchWorkspace, Initiative: "i"},
+	} {
+		if _, err := send(commandv1.NewCommand(body)); err != nil {
+			return nil, err
+		}
 	}
 
-	if _, err := send(&commandv1.Command{Of: &commandv1.Command_OpenInitiative{
-		OpenInitiative: &commandv1.OpenInitiative{Workspace: "bench", Initiative: "i"},
-	}}); err != nil {
-		return nil, err
+	sessions := 0
+	nextSession := func() *commandv1.Command {
+		sessions++
+		return commandv1.NewCommand(&commandv1.PrepareSession{
+			Workspace: benchWorkspace, Session: "i:s" + strconv.Itoa(sessions), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
+			StartsAt: timestamppb.Now(),
+		})
 	}
 
-	n := 0
-	next := func() *commandv1.Command {
-		n++
-		return &commandv1.Command{Of: &commandv1.Command_PrepareSession{
-			PrepareSession: &commandv1.PrepareSession{
-				Workspace: "bench", Session: "i:s" + strconv.Itoa(n), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
-				StartsAt: timestamppb.Now(),
-			},
-		}}
-	}
-
-	var floorRate, oneRate, manyRate, floorLatency, seenP50, seenP99, libraries []float64
+	var floorRate, oneRate, manyRate, floorLatency, visibleP50, visibleP99, libraries []float64
 	for round := range rounds {
-		took, err := appendAndSync(filepath.Join(dir, "floor"), appendsEach)
+		took, err := appendAndSync(filepath.Join(dir, "floor"), singleAppends)
 		if err != nil {
 			return nil, err
 		}
 
-		floorRate, floorLatency = append(floorRate, float64(len(took))/sum(took)*1000), append(floorLatency, median(took))
+		floorRate = append(floorRate, float64(len(took))/sum(took)*millisecondsPerSecond)
+		floorLatency = append(floorLatency, median(took))
 
 		start := time.Now()
-		for range appendsEach {
-			if _, err := send(next()); err != nil {
+		for range singleAppends {
+			if _, err := send(nextSession()); err != nil {
 				return nil, err
 			}
 		}
 
-		oneRate = append(oneRate, float64(appendsEach)/time.Since(start).Seconds())
+		oneRate = append(oneRate, float64(singleAppends)/time.Since(start).Seconds())
 
-		rate, err := manyClients(send, next)
+		rate, err := manyClients(send, nextSession)
 		if err != nil {
 			return nil, err
 		}
 
 		manyRate = append(manyRate, rate)
 
-		var seen []float64
-		for range latencies {
-			c := next()
+		var visible []float64
+		for range latencySamples {
+			c := nextSession()
 			start := time.Now()
 
 			seq, err := send(c)
@@ -114,16 +109,14 @@ func measureAppends(
 				return nil, err
 			}
 
-			ask := &apiv1.GetInitiativeRequest{Workspace: "bench", Initiative: "missing", AtLeastSequence: seq}
-			// The initiative does not exist, so the views refuse the query. They do so only after they have read the
-			// sequence, and the refusal itself costs next to nothing.
-			_ = bus.Request(ctx, nc, "query.get_initiative", ask, &apiv1.InitiativeView{})
-			seen = append(seen, float64(time.Since(start).Microseconds())/1000)
+			queryMissingInitiative(ctx, nc, seq)
+			visible = append(visible, millisecondsSince(start))
 		}
 
-		seenP50, seenP99 = append(seenP50, median(seen)), append(seenP99, percentile(seen, 0.99))
+		visibleP50, visibleP99 = append(visibleP50, median(visible)), append(visibleP99, percentile(visible, 0.99))
 
-		if took, err = appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencies); err != nil {
+		took, err = appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencySamples)
+		if err != nil {
 			return nil, err
 		}
 
@@ -131,35 +124,42 @@ func measureAppends(
 	}
 
 	return []Figure{
-		pair(
+		besideFloor(
 			"commands acknowledged and synced, one client", "/s", ">= 0.9 of the floor", "floor: append and fsync of a file",
 			floorRate, oneRate,
 		),
-		pair(
+		besideFloor(
 			fmt.Sprintf("commands acknowledged and synced, %d clients", clients), "/s", ">= 3 x the floor", "", floorRate,
 			manyRate,
 		),
-		pair(
+		besideFloor(
 			"command to visible in the view, p50", "ms", "<= 2 x the floor",
 			fmt.Sprintf(
 				"floor: append and fsync; on a disk of any speed it is about that and %.1f ms",
-				max(0, median(seenP50)-median(floorLatency)),
+				max(0, median(visibleP50)-median(floorLatency)),
 			),
-			floorLatency, seenP50,
+			floorLatency, visibleP50,
 		),
-		pair("command to visible in the view, p99", "ms", "< 2 ms", "", floorLatency, seenP99),
-		pair(
+		besideFloor("command to visible in the view, p99", "ms", "< 2 ms", "", floorLatency, visibleP99),
+		besideFloor(
 			"the libraries alone: commit to row, p50", "ms", "", "append to the log, read it, insert it; no command or query",
 			floorLatency, libraries,
 		),
 	}, nil
 }
 
-func sum(x []float64) (s float64) {
-	for _, v := range x {
-		s += v
+// queryMissingInitiative returns when the views have read the log up to a sequence. The initiative does not exist, so
+// they refuse the query, which costs as much as finding one row.
+func queryMissingInitiative(ctx context.Context, nc *nats.Conn, sequence uint64) {
+	request := &apiv1.GetInitiativeRequest{Workspace: benchWorkspace, Initiative: "missing", AtLeastSequence: sequence}
+	_, _ = bus.Call(ctx, nc, query.GetInitiative, request)
+}
+
+func sum(values []float64) (total float64) {
+	for _, v := range values {
+		total += v
 	}
-	return s
+	return total
 }
 
 // appendAndSync appends n records of a commit's size to a file, syncs each, and returns how long each took, in ms.
@@ -180,28 +180,30 @@ func appendAndSync(name string, n int) ([]float64, error) {
 		if err := f.Sync(); err != nil {
 			return nil, err
 		}
-		took[i] = float64(time.Since(start).Nanoseconds()) / 1e6
+		took[i] = millisecondsSince(start)
 	}
 
 	return took, nil
 }
 
-func manyClients(send func(*commandv1.Command) (uint64, error), next func() *commandv1.Command) (float64, error) {
+func manyClients(
+	send func(*commandv1.Command) (uint64, error), nextSession func() *commandv1.Command,
+) (float64, error) {
 	var mu sync.Mutex
 	var failed error
 	commands := make([][]*commandv1.Command, clients)
 	for i := range commands {
-		for range appendsMany {
-			commands[i] = append(commands[i], next())
+		for range appendsPerClient {
+			commands[i] = append(commands[i], nextSession())
 		}
 	}
 
 	var wg sync.WaitGroup
 	start := time.Now()
 
-	for _, mine := range commands {
+	for _, ownCommands := range commands {
 		wg.Go(func() {
-			for _, c := range mine {
+			for _, c := range ownCommands {
 				if _, err := send(c); err != nil {
 					mu.Lock()
 					failed = err
@@ -212,5 +214,5 @@ func manyClients(send func(*commandv1.Command) (uint64, error), next func() *com
 	}
 
 	wg.Wait()
-	return float64(clients*appendsMany) / time.Since(start).Seconds(), failed
+	return float64(clients*appendsPerClient) / time.Since(start).Seconds(), failed
 }

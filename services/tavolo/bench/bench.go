@@ -1,6 +1,6 @@
-// Package bench measures this machine. Each figure comes with its floor: the least work that could do the same, measured
-// in the same run on the same disk, alternating with it. All figures are medians over the rounds. On a shared machine
-// the ratio to the floor says more than the figure.
+// Package bench measures this machine. Each figure comes with its floor: the least work that could do the same,
+// measured in the same run on the same disk, alternating with it. All figures are medians over the rounds. On a shared
+// machine the ratio to the floor says more than the figure.
 //
 // The package does not know how the program starts: it gets a Program. Its meetings and devices also serve the tests of
 // the program.
@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"text/tabwriter"
+	"time"
 
 	"tavolo/pkg/sample"
 )
@@ -58,7 +59,7 @@ var measurements = []struct {
 
 // useSmallestSizes reduces every benchmark to the least work that still exercises it.
 func useSmallestSizes() {
-	appendsEach, appendsMany, latencies = 5, 1, 5
+	singleAppends, appendsPerClient, latencySamples = 5, 1, 5
 	projected = 500
 	ledgerDecisions, ledgerQuestions, exportDecisions = 2000, 2, exportDepartments*sample.LeastPerDepartment
 	votersFew, votersMany, ballotsEach = 4, 8, 8
@@ -72,7 +73,8 @@ func useSmallestSizes() {
 
 // Run measures what o says with a running p, and writes its progress.
 func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures []Figure, err error) {
-	if projected = o.Commits; o.Small {
+	projected = o.Commits
+	if o.Small {
 		useSmallestSizes()
 	}
 
@@ -109,10 +111,10 @@ func WriteTable(w io.Writer, figures []Figure, rounds int) error {
 	for _, f := range figures {
 		ratio, floor := "", "-"
 		if f.Ratio > 0 {
-			ratio, floor = fmt.Sprintf("%.2f", f.Ratio), number(f.Floor)+" "+f.Unit
+			ratio, floor = fmt.Sprintf("%.2f", f.Ratio), formatNumber(f.Floor)+" "+f.Unit
 		}
 		_, _ = fmt.Fprintf(
-			table, "%s\t%s\t%s %s\t%s\t%s\t%s\n", f.What, floor, number(f.Ours), f.Unit, ratio, f.Target, f.Note,
+			table, "%s\t%s\t%s %s\t%s\t%s\t%s\n", f.What, floor, formatNumber(f.Ours), f.Unit, ratio, f.Target, f.Note,
 		)
 	}
 
@@ -124,33 +126,38 @@ func WriteTable(w io.Writer, figures []Figure, rounds int) error {
 	return table.Flush()
 }
 
-func number(f float64) string {
+func formatNumber(value float64) string {
 	switch {
-	case f >= 100:
-		return strconv.FormatFloat(f, 'f', 0, 64)
-	case f >= 1:
-		return strconv.FormatFloat(f, 'f', 2, 64)
+	case value >= 100:
+		return strconv.FormatFloat(value, 'f', 0, 64)
+	case value >= 1:
+		return strconv.FormatFloat(value, 'f', 2, 64)
 	default:
-		return strconv.FormatFloat(f, 'f', 3, 64)
+		return strconv.FormatFloat(value, 'f', 3, 64)
 	}
 }
 
-func median(x []float64) float64 {
-	s := slices.Sorted(slices.Values(x))
-	return s[len(s)/2]
+func median(values []float64) float64 {
+	sorted := slices.Sorted(slices.Values(values))
+	return sorted[len(sorted)/2]
 }
 
-func percentile(x []float64, p float64) float64 {
-	s := slices.Sorted(slices.Values(x))
-	return s[min(len(s)-1, int(p*float64(len(s))))]
+func percentile(values []float64, p float64) float64 {
+	sorted := slices.Sorted(slices.Values(values))
+	return sorted[min(len(sorted)-1, int(p*float64(len(sorted))))]
 }
 
-func pair(what, unit, target, note string, floor, ours []float64) Figure {
-	ratios := make([]float64, len(ours))
-	for i := range ours {
+// besideFloor returns the medians of the rounds, and the median of their ratios.
+func besideFloor(what, unit, target, note string, floor, measured []float64) Figure {
+	ratios := make([]float64, len(measured))
+	for i := range measured {
 		if floor[i] > 0 { // a floor too short to measure gives no ratio
-			ratios[i] = ours[i] / floor[i]
+			ratios[i] = measured[i] / floor[i]
 		}
 	}
-	return Figure{what, unit, median(floor), median(ours), median(ratios), target, note}
+	return Figure{what, unit, median(floor), median(measured), median(ratios), target, note}
+}
+
+func millisecondsSince(since time.Time) float64 {
+	return float64(time.Since(since).Nanoseconds()) / 1e6
 }

@@ -25,7 +25,7 @@ type Device struct {
 	Participant string // the person's pseudonym
 	address     string
 	conn        net.Conn
-	answers     *bufio.Reader
+	reader      *bufio.Reader
 }
 
 // Connect opens the connection and sends a first cheap request, because the server closes connections without requests.
@@ -34,7 +34,7 @@ func (d *Device) Connect(ctx context.Context, address string) (err error) {
 	if d.conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", address); err != nil {
 		return err
 	}
-	d.address, d.answers = address, bufio.NewReaderSize(d.conn, 2<<10)
+	d.address, d.reader = address, bufio.NewReaderSize(d.conn, 2<<10)
 	_, _, err = d.roundTrip("GET /livez HTTP/1.1\r\nHost: " + address + "\r\n\r\n")
 	return err
 }
@@ -47,101 +47,104 @@ func (d *Device) Disconnect() {
 	}
 }
 
-// Ask calls an API method with body as JSON; it sends a []byte unchanged. id is the id of a command, empty for a
-// query.
-func (d *Device) Ask(method, id string, body any) ([]byte, error) {
-	status, answer, err := d.Post(method, id, body)
+// Call sends body as JSON to the path of an API method; it sends a []byte unchanged. id is the id of a command, empty
+// for a query.
+func (d *Device) Call(procedure, id string, body any) ([]byte, error) {
+	status, response, err := d.Post(procedure, id, body)
 	if err == nil && status != http.StatusOK {
-		err = fmt.Errorf("%s: %d %s", method, status, answer)
+		err = fmt.Errorf("%s: %d %s", procedure, status, response)
 	}
-	return answer, err
+	return response, err
 }
 
-// askWithRetry is ask for the preparation of a benchmark: while the server is too busy, it retries under the same id, so
-// that the benchmark also completes on a slow machine.
-func (d *Device) askWithRetry(method, id string, body any) ([]byte, error) {
+// callWithRetry is Call for the preparation of a benchmark: while the server is too busy, it retries under the same id,
+// so that the benchmark also completes on a slow machine.
+func (d *Device) callWithRetry(procedure, id string, body any) ([]byte, error) {
 	for try := 1; ; try++ {
-		status, answer, err := d.Post(method, id, body)
-		switch busy := status == http.StatusServiceUnavailable || status == http.StatusGatewayTimeout ||
-			status == http.StatusTooManyRequests; {
-		case err == nil && busy && try < maxAsks:
+		status, response, err := d.Post(procedure, id, body)
+		busy := status == http.StatusServiceUnavailable || status == http.StatusGatewayTimeout ||
+			status == http.StatusTooManyRequests
+
+		switch {
+		case err == nil && busy && try < maxAttempts:
 			time.Sleep(time.Duration(try) * time.Second)
 		case err == nil && status != http.StatusOK:
-			return answer, fmt.Errorf("%s: %d %s", method, status, answer)
+			return response, fmt.Errorf("%s: %d %s", procedure, status, response)
 		default:
-			return answer, err
+			return response, err
 		}
 	}
 }
 
-// maxAsks is the maximum number of tries.
-const maxAsks = 8
+// maxAttempts is the maximum number of tries.
+const maxAttempts = 8
 
-// Post is Ask that also returns the status of a refusal.
-func (d *Device) Post(method, id string, body any) (status int, answer []byte, err error) {
-	data, ready := body.([]byte)
-	if !ready {
+// browserHeaders are the fixed headers of a phone's request.
+const browserHeaders = "Content-Type: application/json\r\nUser-Agent: Mozilla/5.0 (Linux; Android 10; K) " +
+	"AppleWebKit/537.36 (KHTML, like Gecko) Chrome/139.0.0.0 Mobile Safari/537.36\r\nAccept: */*\r\n" +
+	"Accept-Language: it-IT,it;q=0.9\r\nSec-Fetch-Site: same-origin\r\nSec-Fetch-Mode: cors\r\n"
+
+// Post is Call that also returns the status of a refusal.
+func (d *Device) Post(procedure, id string, body any) (status int, response []byte, err error) {
+	data, encoded := body.([]byte)
+	if !encoded {
 		if data, err = json.Marshal(body); err != nil {
 			return 0, nil, err
 		}
 	}
 
-	var b strings.Builder
-	fmt.Fprintf(
-		&b,
-		"POST /tavolo.api.v1.%s HTTP/1.1\r\nHost: %s\r\nOrigin: http://%s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n",
-		method, d.address, d.address, len(data),
-	)
-	b.WriteString("User-Agent: Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/139.0.0.0 Mobile Safari/537.36\r\n" +
-		"Accept: */*\r\nAccept-Language: it-IT,it;q=0.9\r\nSec-Fetch-Site: same-origin\r\nSec-Fetch-Mode: cors\r\n")
+	var request strings.Builder
+	fmt.Fprintf(&request, "POST %s HTTP/1.1\r\nHost: %s\r\nOrigin: http://%[2]s\r\nContent-Length: %d\r\n",
+		procedure, d.address, len(data))
+	request.WriteString(browserHeaders)
 
 	for _, h := range [...]struct{ name, value string }{
 		{"Tavolo-Command-Id: ", id}, {"Cookie: ", d.cookie}, {"Authorization: Bearer ", d.Token},
 	} {
 		if h.value != "" {
-			b.WriteString(h.name)
-			b.WriteString(h.value)
-			b.WriteString("\r\n")
+			request.WriteString(h.name)
+			request.WriteString(h.value)
+			request.WriteString("\r\n")
 		}
 	}
 
-	b.WriteString("\r\n")
-	b.Write(data)
-	return d.roundTrip(b.String())
+	request.WriteString("\r\n")
+	request.Write(data)
+	return d.roundTrip(request.String())
 }
 
 // roundTrip sends a request as it is, stores a new cookie, and returns the status and the body of the response.
-func (d *Device) roundTrip(request string) (status int, answer []byte, err error) {
+func (d *Device) roundTrip(request string) (status int, response []byte, err error) {
 	if _, err := io.WriteString(d.conn, request); err != nil {
 		return 0, nil, err
 	}
 
-	first, err := d.answers.ReadSlice('\n')
+	statusLine, err := d.reader.ReadSlice('\n')
 	if err != nil {
 		return 0, nil, err
 	}
 
-	code, ok := bytes.CutPrefix(first, []byte("HTTP/1.1 "))
+	code, ok := bytes.CutPrefix(statusLine, []byte("HTTP/1.1 "))
 	if status, err = strconv.Atoi(string(code[:min(3, len(code))])); err != nil || !ok {
-		return 0, nil, fmt.Errorf("an answer that begins %q", first)
+		return 0, nil, fmt.Errorf("parse status line %q", statusLine)
 	}
 
 	length := 0
 	for {
-		line, err := d.answers.ReadSlice('\n')
+		line, err := d.reader.ReadSlice('\n')
 		if err != nil {
 			return 0, nil, err
 		}
 
-		name, value, more := bytes.Cut(bytes.TrimSpace(line), []byte(": "))
+		name, value, isHeader := bytes.Cut(bytes.TrimSpace(line), []byte(": "))
 		switch {
-		case !more && length < 0:
-			answer, err = d.readChunked()
-			return status, answer, err
-		case !more:
-			answer = make([]byte, length)
-			_, err = io.ReadFull(d.answers, answer)
-			return status, answer, err
+		case !isHeader && length < 0:
+			response, err = d.readChunked()
+			return status, response, err
+		case !isHeader:
+			response = make([]byte, length)
+			_, err = io.ReadFull(d.reader, response)
+			return status, response, err
 		case string(name) == "Content-Length":
 			if length, err = strconv.Atoi(string(value)); err != nil {
 				return 0, nil, err
@@ -157,19 +160,19 @@ func (d *Device) roundTrip(request string) (status int, answer []byte, err error
 
 // readChunked reads a chunked body and the empty line after it.
 func (d *Device) readChunked() ([]byte, error) {
-	answer, err := io.ReadAll(httputil.NewChunkedReader(d.answers))
+	response, err := io.ReadAll(httputil.NewChunkedReader(d.reader))
 	if err == nil {
-		_, err = d.answers.ReadSlice('\n')
+		_, err = d.reader.ReadSlice('\n')
 	}
-	return answer, err
+	return response, err
 }
 
 // NewCommandID returns a random id.
 func NewCommandID() string { return uuid.Must(uuid.NewV7()).String() }
 
 // TextIn returns the first string value with this name in a JSON response, at any depth.
-func TextIn(answer []byte, name string) string {
-	_, after, _ := strings.Cut(string(answer), `"`+name+`":"`)
+func TextIn(response []byte, name string) string {
+	_, after, _ := strings.Cut(string(response), `"`+name+`":"`)
 	value, _, _ := strings.Cut(after, `"`)
 	return value
 }

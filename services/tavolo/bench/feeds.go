@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/call/feedcall"
 	"tavolo/pkg/bus"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -28,87 +29,90 @@ var eventReaders = 50
 // entry. In between lie the transaction of the views, the durable number of the entry, and one query to feeds per
 // reader. The floor is a loop that writes the same bytes to as many streams.
 func benchFeeds(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	h, err := p.Start(ctx, filepath.Join(dir, "feeds"), progress)
+	node, err := p.Start(ctx, filepath.Join(dir, "feeds"), progress)
 	if err != nil {
 		return nil, err
 	}
-	figures, err := measureFeeds(ctx, h, rounds)
-	return figures, errors.Join(err, h.Close())
+	figures, err := measureFeeds(ctx, node, rounds)
+	return figures, errors.Join(err, node.Close())
 }
 
-func measureFeeds(ctx context.Context, h Node, rounds int) ([]Figure, error) {
-	room, err := OpenRoom(ctx, h)
+func measureFeeds(ctx context.Context, node Node, rounds int) ([]Figure, error) {
+	room, err := OpenRoom(ctx, node)
 	if err != nil {
 		return nil, err
 	}
 
-	if _, err := room.Send(ctx, &commandv1.Command{Of: &commandv1.Command_SetPublication{
-		SetPublication: &commandv1.SetPublication{Workspace: room.Workspace, Initiative: "csm-orari", Public: true},
-	}}); err != nil {
+	publish := &commandv1.SetPublication{Workspace: room.Workspace, Initiative: "csm-orari", Public: true}
+	if _, err := room.Record(ctx, publish); err != nil {
 		return nil, err
 	}
 
-	ours, err := followEvents(ctx, "http://"+h.Address()+"/v1/feeds/events", func() (string, error) {
-		return benchToken(ctx, h)
+	readers, err := followEvents(ctx, "http://"+node.Address()+"/v1/feeds/events", func() (string, error) {
+		return benchToken(ctx, node)
 	})
 	if err != nil {
 		return nil, err
 	}
-	defer ours.close()
+	defer readers.close()
 
 	floor := openStreams()
 	defer floor.Close()
 
-	theirs, err := followEvents(ctx, floor.URL, func() (string, error) { return "", nil })
+	floorReaders, err := followEvents(ctx, floor.URL, func() (string, error) { return "", nil })
 	if err != nil {
 		return nil, err
 	}
-	defer theirs.close()
+	defer floorReaders.close()
 
 	const released = 4 // decisions in the example minutes
-	if _, err := ours.waitForEvents(released, time.Now()); err != nil {
+	if _, err := readers.waitForEvents(released, time.Now()); err != nil {
 		return nil, err
 	}
 
-	var f, o screenTimes
+	var floorTimes, times screenTimes
 	for n := range rounds * results {
 		acknowledged, err := room.timeClose(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		took, err := ours.waitForEvents(released+n+1, acknowledged)
+		took, err := readers.waitForEvents(released+n+1, acknowledged)
 		if err != nil {
 			return nil, err
 		}
 
-		o.add(took)
+		times.add(took)
 		began := time.Now()
-		floor.write(ours.last())
+		floor.write(readers.last())
 
-		if took, err = theirs.waitForEvents(n+1, began); err != nil {
+		if took, err = floorReaders.waitForEvents(n+1, began); err != nil {
 			return nil, err
 		}
 
-		f.add(took)
+		floorTimes.add(took)
 	}
 
 	what := fmt.Sprintf("a decision at %d readers of events, from the command acknowledged, ", eventReaders)
 	return []Figure{
-		pair(what+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams", f.half, o.half),
-		pair(what+"p99", "ms", "", "", f.most, o.most),
+		besideFloor(what+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams",
+			floorTimes.p50, times.p50),
+		besideFloor(what+"p99", "ms", "", "", floorTimes.p99, times.p99),
 	}, nil
 }
 
 // benchToken subscribes to all feeds and returns the token of the subscription.
-func benchToken(ctx context.Context, h Node) (string, error) {
-	nc, err := h.Dial(bus.Gateway)
+func benchToken(ctx context.Context, node Node) (string, error) {
+	nc, err := node.Dial(bus.Gateway)
 	if err != nil {
 		return "", err
 	}
 	defer nc.Close()
+
 	token, hash := rpc.NewInvitation()
-	return token, bus.Request(ctx, nc, "feeds.subscribe", &feedv1.SubscribeRequest{Token: hash}, &feedv1.Subscription{})
+	_, err = bus.Call(ctx, nc, feedcall.Subscribe, &feedv1.SubscribeRequest{Token: hash})
+
+	return token, err
 }
 
 // timeClose opens a vote, closes it, and returns when the close was acknowledged.
@@ -123,9 +127,7 @@ func (r *Room) timeClose(ctx context.Context) (acknowledged time.Time, err error
 	}
 
 	time.Sleep(pauseBeforeResult)
-	_, err = r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
-		CloseVoting: &commandv1.CloseVoting{Workspace: r.Workspace, Decision: id},
-	}})
+	_, err = r.closeVoting(ctx, id)
 
 	return time.Now(), err
 }
@@ -135,18 +137,18 @@ type streams struct {
 	cancel  context.CancelFunc
 	reading sync.WaitGroup
 
-	mu    sync.Mutex
-	count []int
-	at    []time.Time
-	event []byte
+	mu         sync.Mutex
+	count      []int
+	receivedAt []time.Time
+	event      []byte
 }
 
 func followEvents(ctx context.Context, url string, token func() (string, error)) (*streams, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &streams{cancel: cancel, count: make([]int, eventReaders), at: make([]time.Time, eventReaders)}
+	s := &streams{cancel: cancel, count: make([]int, eventReaders), receivedAt: make([]time.Time, eventReaders)}
 	client := &http.Client{Transport: &http.Transport{}}
 	for i := range eventReaders {
-		r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -156,19 +158,19 @@ func followEvents(ctx context.Context, url string, token func() (string, error))
 			return nil, err
 		}
 
-		r.Header.Set("Authorization", "Bearer "+secret)
-		answer, err := client.Do(r)
+		request.Header.Set("Authorization", "Bearer "+secret)
+		response, err := client.Do(request)
 		if err != nil {
 			return nil, err
 		}
 
-		if answer.StatusCode != http.StatusOK {
-			return nil, fmt.Errorf("a stream of events: %s", answer.Status)
+		if response.StatusCode != http.StatusOK {
+			return nil, fmt.Errorf("open event stream: %s", response.Status)
 		}
 
 		s.reading.Go(func() {
-			defer func() { _ = answer.Body.Close() }()
-			s.read(i, answer.Body)
+			defer func() { _ = response.Body.Close() }()
+			s.read(i, response.Body)
 		})
 	}
 
@@ -190,12 +192,10 @@ func (s *streams) read(i int, from io.Reader) {
 		now := time.Now()
 		s.mu.Lock()
 		s.count[i]++
-
-		s.at[i] = now
+		s.receivedAt[i] = now
 		if i == 0 {
 			s.event = line
 		}
-
 		s.mu.Unlock()
 	}
 }
@@ -211,9 +211,8 @@ func (s *streams) waitForEvents(n int, since time.Time) ([]float64, error) {
 			if count < n {
 				missing++
 			}
-			took[i] = max(0, float64(s.at[i].Sub(since).Microseconds())/1000)
+			took[i] = max(0, float64(s.receivedAt[i].Sub(since).Microseconds())/1000)
 		}
-
 		s.mu.Unlock()
 
 		if missing == 0 {
@@ -239,17 +238,17 @@ func (s *streams) close() {
 // streamServer is the floor: it accepts streams and writes to them.
 type streamServer struct {
 	*httptest.Server
-	mu sync.Mutex
-	to []http.ResponseWriter
+	mu      sync.Mutex
+	writers []http.ResponseWriter
 }
 
 func openStreams() *streamServer {
 	s := &streamServer{}
 	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
-		_ = http.NewResponseController(w).Flush() // if the reader is gone, have reports that it received nothing
+		_ = http.NewResponseController(w).Flush() // if the reader is gone, waitForEvents reports it
 		s.mu.Lock()
-		s.to = append(s.to, w)
+		s.writers = append(s.writers, w)
 		s.mu.Unlock()
 		<-r.Context().Done()
 	}))
@@ -260,7 +259,7 @@ func openStreams() *streamServer {
 func (s *streamServer) write(event string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, w := range s.to {
+	for _, w := range s.writers {
 		_, _ = io.WriteString(w, strings.TrimRight(event, "\n")+"\n\n")
 		_ = http.NewResponseController(w).Flush()
 	}

@@ -12,9 +12,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
@@ -41,12 +42,12 @@ const (
 // queries go over the bus as usual.
 func benchLedger(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
 	folder := filepath.Join(dir, "ledger")
-	h, err := p.Start(ctx, folder, progress, queryServices...)
+	node, err := p.Start(ctx, folder, progress, queryServices...)
 	if err != nil {
 		return nil, err
 	}
 
-	nc, err := h.Dial(bus.Operator)
+	nc, err := node.Dial(bus.Operator)
 	if err == nil {
 		err = foundInitiatives(ctx, nc)
 	}
@@ -60,7 +61,7 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 		figures, err = measureLedger(ctx, nc, rounds)
 	}
 
-	if err = errors.Join(err, h.Close()); err != nil {
+	if err = errors.Join(err, node.Close()); err != nil {
 		return nil, err
 	}
 
@@ -70,37 +71,19 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 }
 
 func foundInitiatives(ctx context.Context, nc *nats.Conn) error {
-	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{{
-		Of: &commandv1.Command_FoundWorkspace{FoundWorkspace: &commandv1.FoundWorkspace{Workspace: "bench"}},
-	}}}
+	bodies := []proto.Message{&commandv1.FoundWorkspace{Workspace: benchWorkspace}}
 	for n := range ledgerInitiatives {
-		batch.Commands = append(batch.Commands, &commandv1.Command{Of: &commandv1.Command_OpenInitiative{
-			OpenInitiative: &commandv1.OpenInitiative{
-				Workspace: "bench", Initiative: fmt.Sprintf("i%02d", n), Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING,
-			},
-		}})
+		bodies = append(bodies, &commandv1.OpenInitiative{
+			Workspace: benchWorkspace, Initiative: fmt.Sprintf("i%02d", n), Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING,
+		})
 	}
 
-	for _, c := range batch.Commands {
-		c.Id = uuid.Must(uuid.NewV7()).String()
-	}
+	last, err := (&Room{Workspace: benchWorkspace, Ledger: nc}).Record(ctx, bodies...)
 
-	receipt := &commandv1.Receipt{}
-	if err := bus.Request(ctx, nc, "cmd.bench", batch, receipt); err != nil {
-		return err
-	}
+	// Not a query of the role ledger: the views would keep its counts, because fillLedger records no commit.
+	queryMissingInitiative(ctx, nc, last)
 
-	// Not a query of the ledger: the views would keep its counts, because fillLedger records no commit.
-	return bus.Request(ctx, nc, "query.get_initiative", &apiv1.GetInitiativeRequest{
-		Workspace: "bench", Initiative: "i00", AtLeastSequence: receipt.Sequence,
-	}, &apiv1.InitiativeView{})
-}
-
-func listRoleLedger(
-	ctx context.Context, nc *nats.Conn, q *apiv1.ListRoleLedgerRequest,
-) (*apiv1.ListRoleLedgerResponse, error) {
-	out := &apiv1.ListRoleLedgerResponse{}
-	return out, bus.Request(ctx, nc, "query.list_role_ledger", q, out)
+	return err
 }
 
 // fillLedger inserts ledgerDecisions closed decisions, spread over ten years, with the role of the users in each.
@@ -116,18 +99,21 @@ func fillLedger(ctx context.Context, name string) (err error) {
 		{"none", "informed_only"}, {"none", "not_invited"}, {"other", "no_decision"},
 	}
 	begin := time.Date(2016, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
-	apart, first, chunk := 10*365*24*3600*1000/ledgerDecisions, 1_000, min(50_000, ledgerDecisions)
-	r := rand.New(rand.NewPCG(1, 1))
+	interval, firstID, chunk := 10*365*24*3600*1000/ledgerDecisions, 1_000, min(50_000, ledgerDecisions)
+	random := rand.New(rand.NewPCG(1, 1))
 
 	for from := 0; from < ledgerDecisions; from += chunk {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
 			var statements []*sql.Stmt
-			for _, query := range []string{
+			for _, statement := range []string{
 				`INSERT INTO aggregate (id, kind, key) VALUES (?, 'decision', ?)`,
-				`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq, rules, posed_at, opened_at, question_commit, summary) VALUES (?, ?, ?, 'd', 1, 4, 1, 0, ?, ?, 0, 1, ?, 'roles/1', 0, 0, '', x'')`,
-				`INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason) VALUES ('` + evidence.Strict + `', ?, ?, ?, 1, ?, ?)`,
+				`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at,
+					due_end, kind, first_seq, rules, posed_at, opened_at, question_commit, summary)
+				VALUES (?, ?, ?, 'd', 1, 4, 1, 0, ?, ?, 0, 1, ?, 'roles/1', 0, 0, '', x'')`,
+				`INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason)
+				VALUES ('` + evidence.Strict + `', ?, ?, ?, 1, ?, ?)`,
 			} {
-				s, err := tx.PrepareContext(ctx, query)
+				s, err := tx.PrepareContext(ctx, statement)
 				if err != nil {
 					return err
 				}
@@ -136,11 +122,11 @@ func fillLedger(ctx context.Context, name string) (err error) {
 			}
 
 			for n := from; n < from+chunk; n++ {
-				id, at, k := first+n, begin+int64(n*apart), kinds[r.IntN(len(kinds))]
+				id, closedAt, kind := firstID+n, begin+int64(n*interval), kinds[random.IntN(len(kinds))]
 				initiative := fmt.Sprintf("i%02d", n%ledgerInitiatives)
 				session := fmt.Sprintf("%s:s%d", initiative, n)
-				for i, args := range [][]any{{id, session + ":d"}, {id, initiative, session, at, at, id}, {
-					at, id, initiative, k.role, k.reason,
+				for i, args := range [][]any{{id, session + ":d"}, {id, initiative, session, closedAt, closedAt, id}, {
+					closedAt, id, initiative, kind.role, kind.reason,
 				}} {
 					if _, err := statements[i].ExecContext(ctx, args...); err != nil {
 						return err
@@ -156,94 +142,83 @@ func fillLedger(ctx context.Context, name string) (err error) {
 	}
 
 	return db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := tx.ExecContext(
-			ctx,
-			`INSERT INTO tally SELECT who, initiative, strftime('%Y', closed_at / 1000, 'unixepoch') * 12 + strftime('%m', closed_at / 1000, 'unixepoch') - 1, kind, role, reason, count(*) FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason FROM ledger) GROUP BY 1, 2, 3, 4, 5, 6`,
-		)
+		_, err := tx.ExecContext(ctx, `INSERT INTO tally
+			SELECT who, initiative, strftime('%Y', closed_at / 1000, 'unixepoch') * 12
+				+ strftime('%m', closed_at / 1000, 'unixepoch') - 1, kind, role, reason, count(*)
+			FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason FROM ledger)
+			GROUP BY 1, 2, 3, 4, 5, 6`)
 		return err
 	})
 }
 
 func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, error) {
-	r := rand.New(rand.NewPCG(2, 2))
-	questions := []struct {
+	random := rand.New(rand.NewPCG(2, 2))
+	queries := []struct {
 		what string
-		ask  func() error
+		send func() error
 	}{
 		{"role ledger at 1,000,000 decisions: median role of the department", func() error {
-			a, err := listRoleLedger(ctx, nc, &apiv1.ListRoleLedgerRequest{Workspace: "bench"})
-			if err == nil && int(a.Decisions) != ledgerDecisions {
-				return fmt.Errorf("the ledger counts %d decisions, not %d", a.Decisions, ledgerDecisions)
+			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: "bench"})
+			if err == nil && int(page.Decisions) != ledgerDecisions {
+				return fmt.Errorf("the ledger counts %d decisions, not %d", page.Decisions, ledgerDecisions)
 			}
 			return err
 		}},
 		{"role ledger at 1,000,000 decisions: a page of 50, anywhere", func() error {
-			a, err := listRoleLedger(ctx, nc, &apiv1.ListRoleLedgerRequest{
+			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
 				Workspace: "bench", Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 50,
-				Skip: uint32(r.IntN(ledgerDecisions - 50)),
+				Skip: uint32(random.IntN(ledgerDecisions - 50)),
 			})
-			if err == nil && len(a.Rows) != 50 {
-				return fmt.Errorf("the page has %d rows", len(a.Rows))
+			if err == nil && len(page.Rows) != 50 {
+				return fmt.Errorf("the page has %d rows, not 50", len(page.Rows))
 			}
 			return err
 		}},
 	}
 
 	var figures []Figure
-	for _, q := range questions {
-		var floor, ours []float64
+	for _, q := range queries {
+		var floor, measured []float64
 		for range rounds {
-			var plain, took []float64
+			var floorTook, took []float64
 			for range ledgerQuestions {
 				start := time.Now()
-
-				// The initiative does not exist: the refusal costs as much as a query that finds one row.
-				_ = bus.Request(
-					ctx, nc, "query.get_initiative", &apiv1.GetInitiativeRequest{Workspace: "bench", Initiative: "missing"},
-					&apiv1.InitiativeView{},
-				)
-				plain = append(plain, milliseconds(start))
+				queryMissingInitiative(ctx, nc, 0)
+				floorTook = append(floorTook, millisecondsSince(start))
 				start = time.Now()
 
-				if err := q.ask(); err != nil {
+				if err := q.send(); err != nil {
 					return nil, err
 				}
 
-				took = append(took, milliseconds(start))
+				took = append(took, millisecondsSince(start))
 			}
 
-			floor, ours = append(floor, percentile(plain, 0.99)), append(ours, percentile(took, 0.99))
+			floor, measured = append(floor, percentile(floorTook, 0.99)), append(measured, percentile(took, 0.99))
 		}
 
-		figures = append(
-			figures,
-			pair(
-				q.what+", p99", "ms", "< 20 ms",
-				"floor: a question over the bus that looks up one row; the decisions were written into the tables, not recorded",
-				floor, ours,
-			),
-		)
+		note := "floor: a question over the bus that looks up one row; " +
+			"the decisions were written into the tables, not recorded"
+		figures = append(figures, besideFloor(q.what+", p99", "ms", "< 20 ms", note, floor, measured))
 	}
 
 	return figures, nil
 }
 
-func milliseconds(since time.Time) float64 { return float64(time.Since(since).Nanoseconds()) / 1e6 }
-
 // benchExport measures the data package of a sample year, queried and written, against writing the same bytes.
 func benchExport(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	h, err := p.Start(ctx, dir, progress, queryServices...)
+	node, err := p.Start(ctx, dir, progress, queryServices...)
 	if err != nil {
 		return nil, err
 	}
 
-	nc, err := h.Dial(bus.Operator)
+	nc, err := node.Dial(bus.Operator)
 	var figures []Figure
 	if err == nil {
 		figures, err = measureExport(ctx, p, nc, dir, rounds, progress)
 	}
 
-	return figures, errors.Join(err, h.Close())
+	return figures, errors.Join(err, node.Close())
 }
 
 func measureExport(
@@ -256,17 +231,17 @@ func measureExport(
 		return nil, err
 	}
 
-	var floor, ours []float64
+	var floor, measured []float64
 	for range rounds {
 		var file bytes.Buffer
 		start := time.Now()
 
-		e, err := p.Evaluate(ctx, nc)
+		evaluation, err := p.Evaluate(ctx, nc)
 		if err != nil {
 			return nil, err
 		}
 
-		if err := export.WritePackage(&file, e.Document(), export.English); err != nil {
+		if err := export.WritePackage(&file, evaluation.Document(), export.English); err != nil {
 			return nil, err
 		}
 
@@ -275,19 +250,19 @@ func measureExport(
 			return nil, err
 		}
 
-		ours = append(ours, milliseconds(start))
+		measured = append(measured, millisecondsSince(start))
 		start = time.Now()
 
 		if err := writeSynced(name, file.Bytes()); err != nil {
 			return nil, err
 		}
 
-		floor = append(floor, milliseconds(start))
+		floor = append(floor, millisecondsSince(start))
 	}
 
-	return []Figure{pair(
+	return []Figure{besideFloor(
 		fmt.Sprintf("export of a year as a data package, %d decisions of %d departments", exportDecisions, exportDepartments),
-		"ms", "-", "floor: writing and syncing the same bytes", floor, ours,
+		"ms", "-", "floor: writing and syncing the same bytes", floor, measured,
 	)}, nil
 }
 

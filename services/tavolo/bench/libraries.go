@@ -13,10 +13,12 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call"
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/sqlite"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -32,23 +34,23 @@ type bareLog struct {
 }
 
 func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
-	b := &bareLog{}
-	if b.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
+	bare := &bareLog{}
+	if bare.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
 	}
 
-	if b.writer, err = b.server.Connect(bus.Ledger); err == nil {
-		if b.log, err = eventlog.New(b.writer); err == nil {
-			err = b.log.Create(ctx, HallWorkspace)
+	if bare.writer, err = bare.server.Connect(bus.Ledger); err == nil {
+		if bare.log, err = eventlog.New(bare.writer); err == nil {
+			err = bare.log.Create(ctx, HallWorkspace)
 		}
 	}
 
 	if err != nil {
-		b.server.Shutdown()
+		bare.server.Shutdown()
 		return nil, err
 	}
 
-	return b, nil
+	return bare, nil
 }
 
 // append stores a commit for each ballot, as the ledger does.
@@ -86,7 +88,8 @@ func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot
 		for more := true; more && (len(round) < VotersAtOnce/2 || len(queue) > 0); {
 			select {
 			case w := <-queue:
-				round, ballots, idle = append(round, w), append(ballots, w.ballot), time.After(3*time.Millisecond)
+				round, ballots = append(round, w), append(ballots, w.ballot)
+				idle = time.After(3 * time.Millisecond)
 			case <-idle:
 				more = false
 			case <-ctx.Done():
@@ -104,17 +107,17 @@ func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot
 // serveLibraries receives each ballot with Connect, passes it on in one NATS request, and answers when the log has it.
 func serveLibraries(ctx context.Context, dir string, wait func(string) error) error {
 	debug.SetGCPercent(400) // with its few megabytes, this server would collect more often than Tavolo
-	b, err := startBareLog(ctx, dir)
+	bare, err := startBareLog(ctx, dir)
 	if err != nil {
 		return err
 	}
-	defer b.server.Shutdown()
+	defer bare.server.Shutdown()
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
 	queue := make(chan waitingBallot, VotersAtOnce)
-	go b.appendInRounds(ctx, queue)
+	go bare.appendInRounds(ctx, queue)
 
 	store := func(_ context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
 		w := waitingBallot{c.Ballots[0], make(chan error, 1)}
@@ -122,26 +125,25 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 		return &commandv1.Receipt{Sequence: 1, Commits: 1}, <-w.stored
 	}
 
-	stop, err := bus.Serve(b.writer, bus.Ledger, "1.0.0", map[string]bus.Handler{
-		"cmd.*": bus.Typed(store, decider.Refuse("command/unreadable")),
+	// The request is the ballot itself, without the envelope of a command.
+	method := call.Describe[*commandv1.CastBallots, *commandv1.Receipt](ledgercall.Service, HallWorkspace)
+	stop, err := bus.Serve(bare.writer, bus.Ledger, "1.0.0", map[string]bus.Handler{
+		ledgercall.Service.Wildcard(): bus.Handle(method, store).Handler,
 	})
 	if err != nil {
 		return err
 	}
 	defer stop()
 
-	gateway, err := b.server.Connect(bus.Gateway)
+	gateway, err := bare.server.Connect(bus.Gateway)
 	if err != nil {
 		return err
 	}
 
-	const procedure = "/tavolo.api.v1.DecisionService/CastBallots"
-	handler := connect.NewUnaryHandlerSimple(
-		procedure, func(ctx context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
-			receipt := &commandv1.Receipt{}
-			return receipt, bus.Request(ctx, gateway, "cmd."+HallWorkspace, c, receipt)
-		},
-	)
+	forward := func(ctx context.Context, ballot *commandv1.CastBallots) (*commandv1.Receipt, error) {
+		return bus.Call(ctx, gateway, method, ballot)
+	}
+	handler := connect.NewUnaryHandlerSimple(apiv1connect.DecisionServiceCastBallotsProcedure, forward)
 
 	return serveVotes(handler, wait)
 }
@@ -149,11 +151,11 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 // appendAndInsert appends n commits to a log, one after another. It returns how long each took until a reader had
 // inserted it into a table, in ms.
 func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, err error) {
-	b, err := startBareLog(ctx, dir)
+	bare, err := startBareLog(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	defer b.server.Shutdown()
+	defer bare.server.Shutdown()
 
 	db, err := sqlite.Open(filepath.Join(dir, "raw.db"), sqlite.Options{Schema: rawSchema})
 	if err != nil {
@@ -161,7 +163,7 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
-	reader, err := b.server.Connect(bus.Reader)
+	reader, err := bare.server.Connect(bus.Reader)
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +187,7 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 
 	for range n {
 		began := time.Now()
-		if err := b.append(ctx, &eventv1.BallotCast{Participant: "p", Choice: eventv1.Choice_CHOICE_FOR}); err != nil {
+		if err := bare.append(ctx, &eventv1.BallotCast{Participant: "p", Choice: eventv1.Choice_CHOICE_FOR}); err != nil {
 			return nil, err
 		}
 
@@ -194,12 +196,11 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 		case <-ctx.Done():
 			err = ctx.Err()
 		}
-
 		if err != nil {
 			return nil, err
 		}
 
-		took = append(took, float64(time.Since(began).Microseconds())/1000)
+		took = append(took, millisecondsSince(began))
 	}
 
 	return took, nil

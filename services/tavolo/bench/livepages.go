@@ -20,17 +20,22 @@ type livePages struct {
 	reading sync.WaitGroup
 }
 
+// roomSubscription returns the message with which the web client follows a room.
+func roomSubscription(workspace, session string) []byte {
+	return fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":"room:%s","lines":true}}`, workspace, session)
+}
+
 // open opens a page for each person, and returns when all of them show the room.
-func (p *livePages) open(ctx context.Context, h *VotingRoom) error {
+func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 	dialer := websocket.Dialer{EnableCompression: true}
-	subscription := fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":"room:%s","lines":true}}`, HallWorkspace, hallSession)
-	p.shown = make([]atomic.Uint64, len(h.people))
-	for i, d := range h.people {
-		conn, response, err := dialer.DialContext(ctx, "ws://"+h.Address+"/v1/live", http.Header{
-			"Cookie": {d.cookie}, "Origin": {"http://" + h.Address},
+	subscription := roomSubscription(HallWorkspace, hallSession)
+	p.shown = make([]atomic.Uint64, len(room.people))
+	for i, device := range room.people {
+		conn, response, err := dialer.DialContext(ctx, "ws://"+room.Address+"/v1/live", http.Header{
+			"Cookie": {device.cookie}, "Origin": {"http://" + room.Address},
 		})
 		if err != nil {
-			return fmt.Errorf("page %d of %d: %w", i+1, len(h.people), err)
+			return fmt.Errorf("page %d of %d: %w", i+1, len(room.people), err)
 		}
 
 		_ = response.Body.Close()

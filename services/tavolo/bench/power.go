@@ -38,7 +38,7 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 
 	poll := decision.NewPoll(rule, electors)
 	choice := func(i int) eventv1.Choice { return eventv1.Choice(1 + i%2) }
-	var indices, bytes, pivotal []float64
+	var indices, allocated, pivotal []float64
 	for range max(rounds, 5) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
@@ -49,9 +49,10 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 			return nil, err
 		}
 
-		indices = append(indices, float64(time.Since(start).Microseconds())/1000)
+		indices = append(indices, millisecondsSince(start))
 		runtime.ReadMemStats(&after)
-		bytes = append(bytes, float64(after.TotalAlloc-before.TotalAlloc)/(1<<20))
+		allocated = append(allocated, float64(after.TotalAlloc-before.TotalAlloc)/(1<<20))
+
 		start = time.Now()
 		poll.PivotalEach(choice)
 		pivotal = append(pivotal, float64(time.Since(start).Nanoseconds())/1000)
@@ -62,7 +63,7 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 			What: "both power indices of 120 people in 3 constituencies, exact", Unit: "ms", Ours: median(indices),
 			Target: "< 5 ms",
 		},
-		{What: "the same, memory allocated", Unit: "MiB", Ours: median(bytes), Target: "< 1 MiB"},
+		{What: "the same, memory allocated", Unit: "MiB", Ours: median(allocated), Target: "< 1 MiB"},
 		{What: "who of 120 could have changed the outcome", Unit: "us", Ours: median(pivotal), Target: "< 100 us"},
 	}, nil
 }

@@ -39,34 +39,35 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 		return nil, err
 	}
 
-	small, err := examples.Minutes.ReadFile(names[0].Name())
+	minutes, err := examples.Minutes.ReadFile(names[0].Name())
 	if err != nil {
 		return nil, err
 	}
 
-	if err := os.WriteFile(file, small, 0o600); err != nil {
+	if err := os.WriteFile(file, minutes, 0o600); err != nil {
 		return nil, err
 	}
 
-	many, err := manySessions(filepath.Join(dir, "many"), small)
+	many, err := manySessions(filepath.Join(dir, "many"), minutes)
 	if err != nil {
 		return nil, err
 	}
 
 	var floorRSS, floorReady, rss, ready, floorAudit, audit, auditMany []float64
 	for i := range rounds {
-		f, err := measureChild(ctx, p, self, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
+		floor, err := measureChild(ctx, p, self, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
 		if err != nil {
 			return nil, err
 		}
 
-		o, err := measureChild(ctx, p, self, "serve", filepath.Join(dir, fmt.Sprintf("idle-%d", i)))
+		server, err := measureChild(ctx, p, self, "serve", filepath.Join(dir, fmt.Sprintf("idle-%d", i)))
 		if err != nil {
 			return nil, err
 		}
 
-		floorRSS, floorReady, floorAudit = append(floorRSS, f.rss), append(floorReady, f.ready), append(floorAudit, f.whole)
-		rss, ready = append(rss, o.rss), append(ready, o.ready)
+		floorRSS, floorReady = append(floorRSS, floor.rss), append(floorReady, floor.ready)
+		floorAudit = append(floorAudit, floor.total)
+		rss, ready = append(rss, server.rss), append(ready, server.ready)
 
 		took, err := wholeProcess(ctx, self, "audit", file)
 		if err != nil {
@@ -83,10 +84,10 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 	}
 
 	return []Figure{
-		pair("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite", floorRSS, rss),
-		pair("idle: ready after", "ms", "< 500 ms", "", floorReady, ready),
+		besideFloor("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite", floorRSS, rss),
+		besideFloor("idle: ready after", "ms", "< 500 ms", "", floorReady, ready),
 		{What: "the program's size", Unit: "MB", Ours: float64(info.Size()) / 1e6, Target: "<= 45 MB"},
-		pair(
+		besideFloor(
 			"audit of a small file, whole process", "ms", "< 400 ms", "floor: empty NATS server and SQLite, start and stop",
 			floorAudit, audit,
 		),
@@ -98,7 +99,7 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 }
 
 // manySessions writes the same small session many times, each with an id of its own.
-func manySessions(dir string, small []byte) ([]string, error) {
+func manySessions(dir string, minutes []byte) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -108,7 +109,7 @@ func manySessions(dir string, small []byte) ([]string, error) {
 		day := time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, 4*(i/initiativesMany))
 		text := strings.NewReplacer(
 			"2026-03-05", day.Format(time.DateOnly), "csm-orari", fmt.Sprintf("iniziativa-%02d", i%initiativesMany),
-		).Replace(string(small))
+		).Replace(string(minutes))
 		name := filepath.Join(dir, fmt.Sprintf("%04d.yaml", i))
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			return nil, err
@@ -125,44 +126,45 @@ func wholeProcess(ctx context.Context, self string, args ...string) (ms float64,
 	if err != nil {
 		return 0, fmt.Errorf("%w: %s", err, out)
 	}
-	return float64(time.Since(start).Microseconds()) / 1000, nil
+	return millisecondsSince(start), nil
 }
 
-type child struct{ rss, ready, whole float64 }
+// processFigures has a process's resident memory in MiB, and the ms until it was ready and until it had stopped.
+type processFigures struct{ rss, ready, total float64 }
 
 // measureChild starts a process, waits until it prints "ready", measures it once it is idle, and stops it.
-func measureChild(ctx context.Context, p Program, self, what, dir string) (c child, err error) {
-	cmd := exec.CommandContext(ctx, self, "bench", "--child", what, "--dir", dir)
-	in, err := cmd.StdinPipe()
+func measureChild(ctx context.Context, p Program, self, kind, dir string) (figures processFigures, err error) {
+	cmd := exec.CommandContext(ctx, self, "bench", "--child", kind, "--dir", dir)
+	stdin, err := cmd.StdinPipe()
 	if err != nil {
-		return c, err
+		return figures, err
 	}
 
-	out, err := cmd.StdoutPipe()
+	stdout, err := cmd.StdoutPipe()
 	if err != nil {
-		return c, err
+		return figures, err
 	}
 
 	start := time.Now()
 	if err := cmd.Start(); err != nil {
-		return c, err
+		return figures, err
 	}
-	if _, err := io.ReadFull(out, make([]byte, len("ready\n"))); err != nil {
-		return c, errors.Join(err, cmd.Wait())
+	if _, err := io.ReadFull(stdout, make([]byte, len("ready\n"))); err != nil {
+		return figures, errors.Join(err, cmd.Wait())
 	}
 
-	c.ready = float64(time.Since(start).Microseconds()) / 1000
+	figures.ready = millisecondsSince(start)
 	stopping := time.Now()
 
-	if what == "serve" {
+	if kind == "serve" {
 		time.Sleep(p.MemoryReleaseDelay() + time.Second) // by then it has returned the memory that only its start needed
 	}
 
-	c.rss = residentMemory(cmd.Process.Pid)
-	err = errors.Join(err, in.Close(), cmd.Wait())
-	c.whole = c.ready + float64(time.Since(stopping).Microseconds())/1000
+	figures.rss = residentMemory(cmd.Process.Pid)
+	err = errors.Join(stdin.Close(), cmd.Wait())
+	figures.total = figures.ready + millisecondsSince(stopping)
 
-	return c, err
+	return figures, err
 }
 
 // residentMemory returns the resident memory of a process in MiB, or 0 if /proc does not show it.
@@ -180,7 +182,7 @@ func residentMemory(pid int) float64 {
 
 // RunChild is the main function of a measured process: it starts a server, prints "ready", and stops when its input
 // ends.
-func RunChild(ctx context.Context, p Program, what, dir string, out, log io.Writer) error {
+func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writer) error {
 	wait := func() error {
 		if _, err := fmt.Fprintln(out, "ready"); err != nil {
 			return err
@@ -189,32 +191,32 @@ func RunChild(ctx context.Context, p Program, what, dir string, out, log io.Writ
 		return err
 	}
 
-	told := func(address string) error {
+	notifyReady := func(address string) error {
 		if _, err := fmt.Fprintln(out, "ready", address); err != nil {
 			return err
 		}
 		return profileOnRequest(os.Stdin)
 	}
 
-	switch what {
+	switch kind {
 	case "votes":
-		h, err := p.Start(ctx, dir, log)
+		node, err := p.Start(ctx, dir, log)
 		if err != nil {
 			return err
 		}
-		return errors.Join(told(h.Address()), h.Close())
+		return errors.Join(notifyReady(node.Address()), node.Close())
 	case "votes-libraries":
-		return serveLibraries(ctx, dir, told)
+		return serveLibraries(ctx, dir, notifyReady)
 	case "votes-floor":
-		return serveFloor(dir, told)
+		return serveFloor(dir, notifyReady)
 	case "votes-sql":
-		return serveSQL(dir, told)
+		return serveSQL(dir, notifyReady)
 	case "serve":
-		h, err := p.Start(ctx, dir, log)
+		node, err := p.Start(ctx, dir, log)
 		if err != nil {
 			return err
 		}
-		return errors.Join(wait(), h.Close())
+		return errors.Join(wait(), node.Close())
 	}
 
 	server, err := bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})

@@ -30,16 +30,16 @@ var projected = 20_000
 
 // benchProjection measures a rebuild of the real views against a raw consumer with prepared inserts.
 func benchProjection(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	h, err := p.Start(ctx, filepath.Join(dir, "projection"), progress, bus.Ledger)
+	node, err := p.Start(ctx, filepath.Join(dir, "projection"), progress, bus.Ledger)
 	if err != nil {
 		return nil, err
 	}
-	figures, err := measureProjection(ctx, h, dir, rounds)
-	return figures, errors.Join(err, h.Close())
+	figures, err := measureProjection(ctx, node, dir, rounds)
+	return figures, errors.Join(err, node.Close())
 }
 
-func measureProjection(ctx context.Context, h Node, dir string, rounds int) ([]Figure, error) {
-	writer, err := h.Dial(bus.Ledger)
+func measureProjection(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
+	writer, err := node.Dial(bus.Ledger)
 	if err != nil {
 		return nil, err
 	}
@@ -49,16 +49,16 @@ func measureProjection(ctx context.Context, h Node, dir string, rounds int) ([]F
 		return nil, err
 	}
 
-	if err := fill(ctx, log, projected); err != nil {
+	if err := fillLog(ctx, log, projected); err != nil {
 		return nil, err
 	}
 
-	reader, err := h.Dial(bus.Reader)
+	reader, err := node.Dial(bus.Reader)
 	if err != nil {
 		return nil, err
 	}
 
-	var floor, ours, floorCPU, oursCPU, took, memory []float64
+	var floorRates, measured, floorCPU, measuredCPU, took, memory []float64
 	for i := range rounds {
 		before := processorTime(os.Getpid())
 		rate, err := rawConsumer(ctx, reader, filepath.Join(dir, fmt.Sprintf("raw-%d.db", i)))
@@ -66,43 +66,45 @@ func measureProjection(ctx context.Context, h Node, dir string, rounds int) ([]F
 			return nil, err
 		}
 
-		floor, floorCPU = append(floor, rate), append(floorCPU, (processorTime(os.Getpid())-before)*1000/float64(projected))
-		done, err := profiled(fmt.Sprintf("projection-%d", i))
+		floorRates = append(floorRates, rate)
+		floorCPU = append(floorCPU, (processorTime(os.Getpid())-before)*1000/float64(projected))
+
+		done, err := startProfile(fmt.Sprintf("projection-%d", i))
 		if err != nil {
 			return nil, err
 		}
 
 		start := time.Now()
 		before = processorTime(os.Getpid())
-		to := filepath.Join(dir, fmt.Sprintf("views-%d", i))
-		most := watchMemory()
-		n, err := views.Rebuild(ctx, reader, to, "bench")
-		took, memory = append(took, time.Since(start).Seconds()), append(memory, most())
+		folder := filepath.Join(dir, fmt.Sprintf("views-%d", i))
+		peakMemory := watchMemory()
+		n, err := views.Rebuild(ctx, reader, folder, "bench")
+		took, memory = append(took, time.Since(start).Seconds()), append(memory, peakMemory())
 
 		if err != nil {
 			return nil, errors.Join(err, done())
 		}
 
-		ours, oursCPU = append(ours, float64(n)/time.Since(start).Seconds()), append(
-			oursCPU, (processorTime(os.Getpid())-before)*1000/float64(n),
-		)
+		measured = append(measured, float64(n)/time.Since(start).Seconds())
+		measuredCPU = append(measuredCPU, (processorTime(os.Getpid())-before)*1000/float64(n))
 
 		if err := done(); err != nil {
 			return nil, err
 		}
 
-		_ = os.RemoveAll(to)
+		_ = os.RemoveAll(folder)
 	}
 
 	what := fmt.Sprintf("rebuild the views, %d commits of votes", projected)
 	return []Figure{
-		pair(
+		besideFloor(
 			what, "commits/s", ">= 0.5 of the floor",
-			"floor: raw consumer and one prepared insert a commit, 500 a transaction; ours also folds and judges", floor, ours,
+			"floor: raw consumer and one prepared insert a commit, 500 a transaction; ours also folds and judges",
+			floorRates, measured,
 		),
-		pair(
+		besideFloor(
 			what+": processor time of one", "µs", "<= 2 of the floor", "hardly changed by other work on the machine", floorCPU,
-			oursCPU,
+			measuredCPU,
 		),
 		{
 			What: what + ": all of them", Unit: "s", Ours: median(took), Target: "< 30 s for a million",
@@ -115,9 +117,9 @@ func measureProjection(ctx context.Context, h Node, dir string, rounds int) ([]F
 	}, nil
 }
 
-// watchMemory samples this process until most is called, which returns the highest resident memory in MiB.
-func watchMemory() (most func() float64) {
-	tick, stop, found := time.NewTicker(50*time.Millisecond), make(chan struct{}), make(chan float64)
+// watchMemory samples this process until peak is called, which returns the highest resident memory in MiB.
+func watchMemory() (peak func() float64) {
+	tick, stop, result := time.NewTicker(50*time.Millisecond), make(chan struct{}), make(chan float64)
 	go func() {
 		highest := residentMemory(os.Getpid())
 		for {
@@ -125,18 +127,18 @@ func watchMemory() (most func() float64) {
 			case <-tick.C:
 				highest = max(highest, residentMemory(os.Getpid()))
 			case <-stop:
-				found <- highest
+				result <- highest
 				return
 			}
 		}
 	}()
 
-	return func() float64 { tick.Stop(); close(stop); return <-found }
+	return func() float64 { tick.Stop(); close(stop); return <-result }
 }
 
-// profiled writes a CPU profile of this process into the folder that profileTo names, until done is called. Then it
+// startProfile writes a CPU profile of this process into the folder that profileTo names, until done is called. Then it
 // also writes all allocations since the process began. Without that folder it does nothing.
-func profiled(name string) (done func() error, err error) {
+func startProfile(name string) (done func() error, err error) {
 	dir := os.Getenv(profileTo)
 	if dir == "" {
 		return func() error { return nil }, nil
@@ -149,16 +151,16 @@ func profiled(name string) (done func() error, err error) {
 
 	return func() error {
 		pprof.StopCPUProfile()
-		asked, err := os.Create(filepath.Join(dir, name+".allocs.pprof"))
+		allocs, err := os.Create(filepath.Join(dir, name+".allocs.pprof"))
 		if err != nil {
 			return errors.Join(err, f.Close())
 		}
-		return errors.Join(pprof.Lookup("allocs").WriteTo(asked, 0), asked.Close(), f.Close())
+		return errors.Join(pprof.Lookup("allocs").WriteTo(allocs, 0), allocs.Close(), f.Close())
 	}, pprof.StartCPUProfile(f)
 }
 
-// fill appends the commits of votes by fifteen people, one command per commit, in atomic batches.
-func fill(ctx context.Context, log *eventlog.Log, n int) error {
+// fillLog appends the commits of votes by fifteen people, one command per commit, in atomic batches.
+func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 	if err := log.Create(ctx, "bench"); err != nil {
 		return err
 	}
@@ -221,7 +223,7 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: id, Constituency: constituency})
 	}
 
-	all := []func() error{
+	setup := []func() error{
 		func() error { return put("workspace", "bench", &eventv1.WorkspaceFounded{}) },
 		func() error { return put("initiative", "i", &eventv1.InitiativeOpened{}) },
 		func() error { return put("initiative", "i", enrolled...) },
@@ -229,15 +231,15 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 	}
 
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-	for _, f := range all {
+	for _, f := range setup {
 		if err := f(); err != nil {
 			return err
 		}
 	}
 
-	for s := 0; count < n; s++ { // a meeting a day
+	for day := 0; count < n; day++ { // a meeting a day
 		now = timestamppb.New(now.AsTime().AddDate(0, 0, 1))
-		session := "i:s" + strconv.Itoa(s)
+		session := "i:s" + strconv.Itoa(day)
 		id := session + ":d"
 		steps := [][]proto.Message{
 			{&eventv1.DecisionPosed{Item: "i:i1"}}, {&eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: rule}}},
@@ -246,7 +248,7 @@ func fill(ctx context.Context, log *eventlog.Log, n int) error {
 
 		for i, e := range electors {
 			choice := eventv1.Choice_CHOICE_FOR
-			if i%3 == s%3 {
+			if i%3 == day%3 {
 				choice = eventv1.Choice_CHOICE_AGAINST
 			}
 			steps = append(steps, []proto.Message{&eventv1.BallotCast{Participant: e.Participant, Choice: choice}})
@@ -305,7 +307,7 @@ func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64,
 	defer messages.Stop()
 
 	n := 0
-	for left := true; left; {
+	for remaining := true; remaining; {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
 			insert, err := tx.PrepareContext(ctx, `INSERT INTO raw (seq, body) VALUES (?, ?)`)
 			if err != nil {
@@ -319,18 +321,18 @@ func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64,
 					return err
 				}
 
-				at, err := m.Metadata()
+				metadata, err := m.Metadata()
 				if err != nil {
 					return err
 				}
 
-				if _, err := insert.ExecContext(ctx, int64(at.Sequence.Stream), m.Data()); err != nil {
+				if _, err := insert.ExecContext(ctx, int64(metadata.Sequence.Stream), m.Data()); err != nil {
 					return err
 				}
 
 				n++
-				if at.NumPending == 0 {
-					left = false
+				if metadata.NumPending == 0 {
+					remaining = false
 					return nil
 				}
 			}

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -28,72 +28,68 @@ var (
 )
 
 // roomCost holds the costs per person in one room, in µs.
-type roomCost struct{ ballot, awaited, minutes []float64 }
+type roomCost struct{ ballot, screen, minutes []float64 }
 
 // benchRooms measures what a ballot, a screen and a page of the minutes cost per person, in large rooms and in a room
 // of a hundred. A ratio of about 1 shows that the cost grows with the room, not with its square.
 func benchRooms(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	h, err := p.Start(ctx, filepath.Join(dir, "rooms"), progress)
+	node, err := p.Start(ctx, filepath.Join(dir, "rooms"), progress)
 	if err != nil {
 		return nil, err
 	}
 
 	var figures []Figure
-	var least roomCost
-	for nth, people := range rooms {
-		c, failed := measureRoom(ctx, h, nth, people, rounds)
-		if err = failed; err != nil {
+	var smallest roomCost
+	for index, people := range rooms {
+		var c roomCost
+		if c, err = measureRoom(ctx, node, index, people, rounds); err != nil {
 			break
 		}
 
-		if nth == 0 {
-			least = c
+		if index == 0 {
+			smallest = c
 			continue
 		}
 
-		row := func(what string, in, ours []float64) {
-			floor := make([]float64, len(ours))
+		row := func(what string, inSmallest, measured []float64) {
+			floor := make([]float64, len(measured))
 			for i := range floor {
-				floor[i] = median(in)
+				floor[i] = median(inSmallest)
 			}
 
-			figures = append(
-				figures,
-				pair(
-					fmt.Sprintf("%s, %d people", what, people), "µs", "about 1 of the floor",
-					fmt.Sprintf("floor: the same with %d people", rooms[0]), floor, ours,
-				),
-			)
+			note := fmt.Sprintf("floor: the same with %d people", rooms[0])
+			what = fmt.Sprintf("%s, %d people", what, people)
+			figures = append(figures, besideFloor(what, "µs", "about 1 of the floor", note, floor, measured))
 		}
 
-		row("one ballot of many, until it is in the view", least.ballot, c.ballot)
-		row("the room with who is awaited, for one of them", least.awaited, c.awaited)
-		row("the first page of the minutes, for one of them", least.minutes, c.minutes)
+		row("one ballot of many, until it is in the view", smallest.ballot, c.ballot)
+		row("the room with who is awaited, for one of them", smallest.screen, c.screen)
+		row("the first page of the minutes, for one of them", smallest.minutes, c.minutes)
 	}
 
-	return figures, errors.Join(err, h.Close())
+	return figures, errors.Join(err, node.Close())
 }
 
 // measureRoom holds votes in a room and reads its screen and its minutes.
-func measureRoom(ctx context.Context, h Node, nth, people, rounds int) (c roomCost, err error) {
-	r, err := OpenMeeting(ctx, h, nth, MeetingSize{People: people, Items: 1})
+func measureRoom(ctx context.Context, node Node, index, people, rounds int) (c roomCost, err error) {
+	room, err := OpenMeeting(ctx, node, index, MeetingSize{People: people, Items: 1})
 	if err != nil {
 		return c, err
 	}
 
-	token, err := h.Token()
+	token, err := node.Token()
 	if err != nil {
 		return c, err
 	}
 
-	each := func(began time.Time, people int) float64 {
+	perPerson := func(began time.Time, people int) float64 {
 		return float64(time.Since(began).Microseconds()) / float64(people)
 	}
 
 	last := uint64(0)
 	for range votesInRoom {
 		var took float64
-		if last, took, err = r.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
+		if last, took, err = room.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
 			return c, err
 		}
 		c.ballot = append(c.ballot, took)
@@ -101,22 +97,22 @@ func measureRoom(ctx context.Context, h Node, nth, people, rounds int) (c roomCo
 
 	for range rounds {
 		began := time.Now()
-		if err := bus.Request(
-			ctx, r.Ledger, "query.get_session",
-			&apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, AtLeastSequence: last, WithoutLists: true},
-			&apiv1.SessionView{},
-		); err != nil {
+		request := &apiv1.GetSessionRequest{
+			Workspace: room.Workspace, Session: room.Session, AtLeastSequence: last, WithoutLists: true,
+		}
+		if _, err := bus.Call(ctx, room.Ledger, query.GetSession, request); err != nil {
 			return c, err
 		}
 
-		c.awaited = append(c.awaited, each(began, people))
+		c.screen = append(c.screen, perPerson(began, people))
 		began = time.Now()
 
-		if err := readPage(ctx, "http://"+h.Address()+"/w/"+r.Workspace+"/s/"+r.Session+"/minutes", token); err != nil {
+		address := "http://" + node.Address() + "/w/" + room.Workspace + "/s/" + room.Session + "/minutes"
+		if err := readPage(ctx, address, token); err != nil {
 			return c, err
 		}
 
-		c.minutes = append(c.minutes, each(began, people))
+		c.minutes = append(c.minutes, perPerson(began, people))
 	}
 
 	return c, nil
@@ -127,81 +123,59 @@ func measureRoom(ctx context.Context, h Node, nth, people, rounds int) (c roomCo
 func (r *Room) voteInParallel(ctx context.Context, ballots int) (last uint64, took float64, err error) {
 	r.Votes++
 	vote := fmt.Sprint(r.Session, ":rush-", r.Votes)
-	for _, cmd := range []*commandv1.Command{
-		{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{
-			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clearText("Tenere aperta la porta sul retro?"),
-		}}},
-		{Of: &commandv1.Command_WriteCharter{WriteCharter: &commandv1.WriteCharter{
-			Workspace: r.Workspace, Decision: vote, Charter: SimpleMajority(),
-		}}},
-		{Of: &commandv1.Command_OpenVoting{OpenVoting: &commandv1.OpenVoting{
-			Workspace: r.Workspace, Decision: vote, Electors: r.Electors(),
-		}}},
-	} {
-		if last, err = r.Send(ctx, cmd); err != nil {
-			return 0, 0, err
-		}
+	if last, err = r.Record(ctx, r.openingCommands(vote)...); err != nil {
+		return 0, 0, err
 	}
-
-	seen := func() error {
-		return bus.Request(
-			ctx, r.Ledger, "query.recorded",
-			&apiv1.RecordedRequest{Workspace: r.Workspace, Initiative: "none", Session: "none", CaughtUp: true},
-			&apiv1.RecordedResponse{},
-		)
-	}
-
-	if err := seen(); err != nil {
+	if err := r.awaitViews(ctx); err != nil {
 		return 0, 0, err
 	}
 
 	next := make(chan string, ballots)
-	for _, who := range r.People[:ballots] {
-		next <- who
+	for _, participant := range r.People[:ballots] {
+		next <- participant
 	}
-
 	close(next)
+
 	var working sync.WaitGroup
-	var one sync.Mutex
+	var mu sync.Mutex
 	began := time.Now()
 
 	for range VotersAtOnce {
 		working.Go(func() {
-			for who := range next {
-				at, failed := r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CastBallots{CastBallots: &commandv1.CastBallots{Workspace: r.Workspace, Decision: vote,
-					Ballots: []*eventv1.BallotCast{{Participant: who, Choice: eventv1.Choice_CHOICE_FOR}}}}})
-				one.Lock()
+			for participant := range next {
+				at, failed := r.Record(ctx, r.ballot(vote, participant, eventv1.Choice_CHOICE_FOR))
+				mu.Lock()
 				last, err = max(last, at), errors.Join(err, failed)
-				one.Unlock()
+				mu.Unlock()
 			}
 		})
 	}
 
 	working.Wait()
 	if err == nil {
-		err = seen()
+		err = r.awaitViews(ctx)
 	}
 
 	return last, float64(time.Since(began).Microseconds()) / float64(ballots), err
 }
 
 func readPage(ctx context.Context, address, token string) error {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return err
 	}
 
-	q.Header.Set("Authorization", "Bearer "+token)
-	answer, err := http.DefaultClient.Do(q)
+	request.Header.Set("Authorization", "Bearer "+token)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = answer.Body.Close() }()
+	defer func() { _ = response.Body.Close() }()
 
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: %s", address, answer.Status)
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s", address, response.Status)
 	}
 
-	_, err = io.Copy(io.Discard, answer.Body)
+	_, err = io.Copy(io.Discard, response.Body)
 	return err
 }

@@ -19,8 +19,6 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/bus"
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -43,49 +41,49 @@ const (
 )
 
 func benchSurvey(ctx context.Context, p Program, dir string, _ int, progress io.Writer) (figures []Figure, err error) {
-	h, err := p.Start(ctx, filepath.Join(dir, "survey"), progress)
+	node, err := p.Start(ctx, filepath.Join(dir, "survey"), progress)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, h.Close()) }()
+	defer func() { err = errors.Join(err, node.Close()) }()
 
-	r, err := OpenMeeting(ctx, h, 0, MeetingSize{People: 30, Items: 1})
-	if err != nil {
-		return nil, err
-	}
-
-	vote, err := r.openRoomVote(ctx)
+	room, err := OpenMeeting(ctx, node, 0, MeetingSize{People: 30, Items: 1})
 	if err != nil {
 		return nil, err
 	}
 
-	quiet, err := r.castSteadily(ctx, vote, func(cast int) bool { return cast < quietBallots })
+	vote := room.Session + ":survey"
+	if _, err := room.Record(ctx, room.openingCommands(vote)...); err != nil {
+		return nil, err
+	}
+
+	quiet, err := room.castSteadily(ctx, vote, func(cast int) bool { return cast < quietBallots })
 	if err != nil {
 		return nil, err
 	}
 
-	s := survey{base: "http://" + h.Address(), room: r}
-	if s.token, err = h.Token(); err != nil {
+	s := survey{base: "http://" + node.Address(), room: room}
+	if s.token, err = node.Token(); err != nil {
 		return nil, err
 	}
 	if err := s.open(ctx); err != nil {
 		return nil, err
 	}
 
-	used, began, over := processorTime(os.Getpid()), time.Now(), atomic.Bool{}
-	var answered error
+	cpuBefore, began, finished := processorTime(os.Getpid()), time.Now(), atomic.Bool{}
+	var answerErr error
 	var working sync.WaitGroup
 
 	working.Go(func() {
-		answered = s.answerAll(ctx)
-		over.Store(true)
+		answerErr = s.answerAll(ctx)
+		finished.Store(true)
 	})
 
-	busy, err := r.castSteadily(ctx, vote, func(int) bool { return !over.Load() })
+	busy, err := room.castSteadily(ctx, vote, func(int) bool { return !finished.Load() })
 	working.Wait()
 	took := time.Since(began)
 
-	if err = errors.Join(err, answered); err != nil {
+	if err = errors.Join(err, answerErr); err != nil {
 		return nil, err
 	}
 
@@ -97,53 +95,28 @@ func benchSurvey(ctx context.Context, p Program, dir string, _ int, progress io.
 		},
 		{
 			What: "the same, processor time of server and clients", Unit: "s",
-			Ours: (processorTime(os.Getpid()) - used) / millisecondsPerSecond, Target: "< 100 s",
+			Ours: (processorTime(os.Getpid()) - cpuBefore) / millisecondsPerSecond, Target: "< 100 s",
 			Note: "what a shared machine would need alone, times its processors",
 		},
-		pair("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
+		besideFloor("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
 			[]float64{median(quiet)}, []float64{median(busy)}),
-		pair("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
+		besideFloor("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
 			[]float64{percentile(quiet, 0.99)}, []float64{percentile(busy, 0.99)}),
 	}, nil
 }
 
-// openRoomVote opens a vote in the room and returns its id.
-func (r *Room) openRoomVote(ctx context.Context) (vote string, err error) {
-	r.Votes++
-	vote = fmt.Sprint(r.Session, ":survey-", r.Votes)
-	for _, cmd := range []*commandv1.Command{
-		{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{
-			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clearText("Tenere aperta la porta sul retro?"),
-		}}},
-		{Of: &commandv1.Command_WriteCharter{WriteCharter: &commandv1.WriteCharter{
-			Workspace: r.Workspace, Decision: vote, Charter: SimpleMajority(),
-		}}},
-		{Of: &commandv1.Command_OpenVoting{OpenVoting: &commandv1.OpenVoting{
-			Workspace: r.Workspace, Decision: vote, Electors: r.Electors(),
-		}}},
-	} {
-		if _, err := r.Send(ctx, cmd); err != nil {
-			return "", err
-		}
-	}
-
-	return vote, nil
-}
-
-// castSteadily casts one ballot after the other while goesOn returns true, and returns how long each took, in ms. People
-// change their ballots.
-func (r *Room) castSteadily(ctx context.Context, vote string, goesOn func(cast int) bool) (took []float64, err error) {
+// castSteadily casts one ballot after the other while proceed returns true, and returns how long each took, in ms.
+// People change their ballots.
+func (r *Room) castSteadily(ctx context.Context, vote string, proceed func(cast int) bool) (took []float64, err error) {
 	choices := []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST}
-	for i := 0; goesOn(i); i++ {
+	for i := 0; proceed(i); i++ {
+		ballot := r.ballot(vote, r.People[i%len(r.People)], choices[i/len(r.People)%len(choices)])
+
 		began := time.Now()
-		if _, err := r.Send(ctx, &commandv1.Command{Of: &commandv1.Command_CastBallots{CastBallots: &commandv1.CastBallots{
-			Workspace: r.Workspace, Decision: vote, Ballots: []*eventv1.BallotCast{{
-				Participant: r.People[i%len(r.People)], Choice: choices[i/len(r.People)%len(choices)],
-			}},
-		}}}); err != nil {
+		if _, err := r.Record(ctx, ballot); err != nil {
 			return nil, err
 		}
-		took = append(took, milliseconds(began))
+		took = append(took, millisecondsSince(began))
 		time.Sleep(ballotPause)
 	}
 
@@ -164,37 +137,32 @@ var paperCode = regexp.MustCompile(`<strong class="paper-code">([^<]+)</strong>`
 func (s *survey) open(ctx context.Context) error {
 	initiative, _, _ := strings.Cut(s.room.Session, ":")
 	id := initiative + ":survey"
-	c := &commandv1.OpenQuestionnaire{
+	questionnaire := &commandv1.OpenQuestionnaire{
 		Workspace: s.room.Workspace, Questionnaire: id, Title: clearText("Indagine"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_LISTED,
 		ClosesAt: timestamppb.New(time.Now().Add(time.Hour)), Recipients: &commandv1.NewRecipients{},
 	}
 
 	for i := range surveyQuestions {
-		q := &commandv1.NewQuestion{
+		question := &commandv1.NewQuestion{
 			Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: clearText("Domanda " + strconv.Itoa(i+1)),
 		}
 		for _, option := range []string{"Sì", "No", "Non so"} {
-			q.Options = append(q.Options, &commandv1.NewOption{Title: clearText(option)})
+			question.Options = append(question.Options, &commandv1.NewOption{Title: clearText(option)})
 		}
-		c.Questions = append(c.Questions, q)
+		questionnaire.Questions = append(questionnaire.Questions, question)
 	}
 
 	for i := range surveyed {
-		c.Recipients.Organisations = append(c.Recipients.Organisations, &commandv1.NewOrganisation{
+		questionnaire.Recipients.Organisations = append(questionnaire.Recipients.Organisations, &commandv1.NewOrganisation{
 			Name: clearText("Dipartimento " + strconv.Itoa(i+1)), Region: "Lazio", Residents: 100_000,
 		})
 	}
 
-	if _, err := s.room.Send(ctx, &commandv1.Command{
-		Of: &commandv1.Command_OpenQuestionnaire{OpenQuestionnaire: c},
-	}); err != nil {
+	if _, err := s.room.Record(ctx, questionnaire); err != nil {
 		return err
 	}
-
-	if err := bus.Request(ctx, s.room.Ledger, "query.recorded", &apiv1.RecordedRequest{
-		Workspace: s.room.Workspace, Initiative: "none", Session: "none", CaughtUp: true,
-	}, &apiv1.RecordedResponse{}); err != nil {
+	if err := s.room.awaitViews(ctx); err != nil {
 		return err
 	}
 
@@ -239,12 +207,12 @@ func (s *survey) answerAll(ctx context.Context) error {
 		}()
 	}
 
-	var all error
+	var joined error
 	for range respondentsAtOnce {
-		all = errors.Join(all, <-failures)
+		joined = errors.Join(joined, <-failures)
 	}
 
-	return all
+	return joined
 }
 
 // formCommand finds the command id of a form.
@@ -274,25 +242,26 @@ func (s *survey) answer(ctx context.Context, code string) error {
 }
 
 func (s *survey) post(ctx context.Context, path string, form url.Values, token string) (string, error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodPost, s.base+path+"?lang=en", strings.NewReader(form.Encode()))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.base+path+"?lang=en",
+		strings.NewReader(form.Encode()))
 	if err != nil {
 		return "", err
 	}
 
-	q.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	if token != "" {
-		q.Header.Set("Authorization", "Bearer "+token)
+		request.Header.Set("Authorization", "Bearer "+token)
 	}
 
-	answer, err := http.DefaultClient.Do(q)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = answer.Body.Close() }()
+	defer func() { _ = response.Body.Close() }()
 
-	page, err := io.ReadAll(answer.Body)
-	if err == nil && answer.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s: %s", path, answer.Status)
+	page, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s: %s", path, response.Status)
 	}
 
 	return string(page), err

@@ -52,8 +52,8 @@ func measureVotes(
 	ctx context.Context, p Program, dir string, people, rounds int, progress io.Writer,
 ) (figures []Figure, err error) {
 	var servers [4]*voteServer
-	for i, what := range []string{"votes", "votes-floor", "votes-sql", "votes-libraries"} {
-		if servers[i], err = startVoteServer(ctx, what, filepath.Join(dir, what), progress); err != nil {
+	for i, kind := range []string{"votes", "votes-floor", "votes-sql", "votes-libraries"} {
+		if servers[i], err = startVoteServer(ctx, kind, filepath.Join(dir, kind), progress); err != nil {
 			return nil, err
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
@@ -64,51 +64,52 @@ func measureVotes(
 		return nil, err
 	}
 
-	h := &VotingRoom{Address: servers[0].address, Operator: token}
-	if err := h.Fill(ctx, people); err != nil {
+	room := &VotingRoom{Address: servers[0].address, Operator: token}
+	if err := room.Fill(ctx, people); err != nil {
 		return nil, err
 	}
-	if err := h.register(ctx, servers[2].address); err != nil {
+	if err := room.register(ctx, servers[2].address); err != nil {
 		return nil, err
 	}
 
-	var ours, withoutPages, floor, sql, libraries ballotFigures
+	var measured, withoutPages, floor, sql, libraries ballotFigures
 	for round := range rounds {
 		for _, c := range []contender{
-			{"pages", servers[0], true, &ours}, {"no-pages", servers[0], false, &withoutPages},
+			{"pages", servers[0], true, &measured}, {"no-pages", servers[0], false, &withoutPages},
 			{"floor", servers[1], false, &floor}, {"sql", servers[2], false, &sql},
 			{"libraries", servers[3], false, &libraries},
 		} {
-			if err := c.measure(ctx, h, fmt.Sprintf("votes-%d-%s-%d", people, c.name, round)); err != nil {
+			if err := c.measure(ctx, room, fmt.Sprintf("votes-%d-%s-%d", people, c.name, round)); err != nil {
 				return nil, fmt.Errorf("%s: %w", c.name, err)
 			}
 		}
 	}
 
-	of := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, VotersAtOnce)
+	prefix := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, VotersAtOnce)
 
 	beside := func(withoutPages, libraries, sql []float64) string {
-		return "without pages: " + number(median(withoutPages)) + "; the libraries alone: " + number(median(libraries)) +
-			"; SQL: " + number(median(sql))
+		return "without pages: " + formatNumber(median(withoutPages)) +
+			"; the libraries alone: " + formatNumber(median(libraries)) +
+			"; SQL: " + formatNumber(median(sql))
 	}
 
 	return []Figure{
-		pair(
-			of+"acknowledged and synced", "/s", "> 4,500/s",
-			beside(withoutPages.rate, libraries.rate, sql.rate)+"; floor: an append and a sync each", floor.rate, ours.rate,
+		besideFloor(
+			prefix+"acknowledged and synced", "/s", "> 4,500/s",
+			beside(withoutPages.rate, libraries.rate, sql.rate)+"; floor: an append and a sync each", floor.rate, measured.rate,
 		),
-		pair(of+"p50", "ms", "", beside(withoutPages.half, libraries.half, sql.half), floor.half, ours.half),
-		pair(of+"p99", "ms", "< 44 ms", beside(withoutPages.most, libraries.most, sql.most), floor.most, ours.most),
-		pair(
-			of+"processor time of the server for one", "ms", "< 0.25 ms", beside(withoutPages.cpu, libraries.cpu, sql.cpu),
-			floor.cpu, ours.cpu,
+		besideFloor(prefix+"p50", "ms", "", beside(withoutPages.p50, libraries.p50, sql.p50), floor.p50, measured.p50),
+		besideFloor(prefix+"p99", "ms", "< 44 ms", beside(withoutPages.p99, libraries.p99, sql.p99), floor.p99, measured.p99),
+		besideFloor(
+			prefix+"processor time of the server for one", "ms", "< 0.25 ms", beside(withoutPages.cpu, libraries.cpu, sql.cpu),
+			floor.cpu, measured.cpu,
 		),
 	}, nil
 }
 
 // ballotFigures has one value for each round: ballots a second, their median and 99th percentile in ms, and the
 // server's processor time for one in ms.
-type ballotFigures struct{ rate, half, most, cpu []float64 }
+type ballotFigures struct{ rate, p50, p99, cpu []float64 }
 
 // contender is a server that receives the ballots of a room.
 type contender struct {
@@ -119,14 +120,14 @@ type contender struct {
 }
 
 // measure adds the figures of one round. The processor time includes showing the last ballot on every page.
-func (c contender) measure(ctx context.Context, h *VotingRoom, profile string) error {
-	votes := make([]string, ballotsEach/len(h.people))
-	recorded := c.server.address == h.Address // the other servers accept ballots for any vote
+func (c contender) measure(ctx context.Context, room *VotingRoom, profile string) error {
+	votes := make([]string, ballotsEach/len(room.people))
+	recorded := c.server.address == room.Address // the other servers accept ballots for any vote
 	for i := range votes {
 		votes[i] = fmt.Sprint(profile, "-", i)
 		if recorded {
 			var err error
-			if votes[i], err = h.OpenVote(ctx); err != nil {
+			if votes[i], err = room.OpenVote(ctx); err != nil {
 				return err
 			}
 		}
@@ -136,12 +137,12 @@ func (c contender) measure(ctx context.Context, h *VotingRoom, profile string) e
 	defer pages.close()
 
 	if c.withPages {
-		if err := pages.open(ctx, h); err != nil {
+		if err := pages.open(ctx, room); err != nil {
 			return err
 		}
 	}
 
-	if err := h.Connect(ctx, c.server.address); err != nil { // before the clock starts
+	if err := room.Connect(ctx, c.server.address); err != nil { // before the clock starts
 		return err
 	}
 	if err := c.server.profile(profile); err != nil {
@@ -149,31 +150,31 @@ func (c contender) measure(ctx context.Context, h *VotingRoom, profile string) e
 	}
 
 	before, began := c.server.cpu(), time.Now()
-	var all []float64
+	var latencies []float64
 	var last uint64
 	for _, id := range votes {
-		each, sequence, err := h.vote(id)
+		took, sequence, err := room.vote(id)
 		if err != nil {
 			return err
 		}
-		all, last = append(all, each...), sequence
+		latencies, last = append(latencies, took...), sequence
 	}
 
-	f := c.figures
-	f.rate = append(f.rate, float64(len(all))/time.Since(began).Seconds())
-	f.half, f.most = append(f.half, median(all)), append(f.most, percentile(all, 0.99))
+	figures := c.figures
+	figures.rate = append(figures.rate, float64(len(latencies))/time.Since(began).Seconds())
+	figures.p50, figures.p99 = append(figures.p50, median(latencies)), append(figures.p99, percentile(latencies, 0.99))
 
 	if err := pages.waitFor(last); err != nil {
 		return err
 	}
 
-	f.cpu = append(f.cpu, (c.server.cpu()-before)/float64(len(all)))
+	figures.cpu = append(figures.cpu, (c.server.cpu()-before)/float64(len(latencies)))
 	if err := c.server.profile(""); err != nil || !recorded {
 		return err
 	}
 
 	pages.close()
-	return h.closeVotes(ctx, votes)
+	return room.closeVotes(ctx, votes)
 }
 
 // voteServer is a server in a process of its own.
@@ -183,7 +184,7 @@ type voteServer struct {
 	in      io.WriteCloser
 }
 
-func startVoteServer(ctx context.Context, what, dir string, progress io.Writer) (*voteServer, error) {
+func startVoteServer(ctx context.Context, kind, dir string, progress io.Writer) (*voteServer, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -193,7 +194,7 @@ func startVoteServer(ctx context.Context, what, dir string, progress io.Writer) 
 		return nil, err
 	}
 
-	s := &voteServer{process: exec.CommandContext(ctx, self, "bench", "--child", what, "--dir", dir)}
+	s := &voteServer{process: exec.CommandContext(ctx, self, "bench", "--child", kind, "--dir", dir)}
 	s.process.Stderr = progress
 	in, err := s.process.StdinPipe()
 	if err != nil {
@@ -211,7 +212,7 @@ func startVoteServer(ctx context.Context, what, dir string, progress io.Writer) 
 
 	s.in = in
 	if _, err := fmt.Fscanf(out, "ready %s\n", &s.address); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s did not start: %w", what, err), s.close())
+		return nil, errors.Join(fmt.Errorf("%s did not start: %w", kind, err), s.close())
 	}
 
 	return s, nil
@@ -224,7 +225,7 @@ func (s *voteServer) close() error { return errors.Join(s.in.Close(), s.process.
 // pprof`.
 const profileTo = "TAVOLO_BENCH_PROFILE"
 
-// profile makes the server write a CPU profile of that name, if profileTo names a folder. An empty name ends the profile.
+// profile makes the server write a CPU profile of that name, if profileTo names a folder. An empty name ends it.
 func (s *voteServer) profile(name string) error {
 	file := ""
 	if dir := os.Getenv(profileTo); dir != "" && name != "" {
@@ -234,8 +235,8 @@ func (s *voteServer) profile(name string) error {
 	return err
 }
 
-// tick is the unit of processor time in /proc, in ms. It is the same on every Linux that Go runs on.
-const tick = 10
+// msPerTick is the unit of processor time in /proc, in ms. It is the same on every Linux that Go runs on.
+const msPerTick = 10
 
 func (s *voteServer) cpu() float64 { return processorTime(s.process.Process.Pid) }
 
@@ -254,5 +255,5 @@ func processorTime(pid int) float64 {
 
 	user, _ := strconv.ParseFloat(fields[11], 64)
 	system, _ := strconv.ParseFloat(fields[12], 64)
-	return (user + system) * tick
+	return (user + system) * msPerTick
 }

@@ -20,8 +20,8 @@ import (
 
 // Two servers to compare the ballots of Tavolo with: the least that a ballot can cost, and the usual SQL server.
 
-// ballotSent is the part of a request that the SQL server reads.
-type ballotSent struct {
+// ballotRequest is the part of a request that the SQL server reads.
+type ballotRequest struct {
 	Decision string
 	Ballots  []struct{ Participant, Choice string }
 }
@@ -50,32 +50,36 @@ func serveFloor(dir string, wait func(string) error) error {
 	}
 	defer func() { _ = f.Close() }()
 
-	var one sync.Mutex
+	var mu sync.Mutex
 	return serveVotes(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		data, err := io.ReadAll(r.Body)
 		if err == nil {
-			one.Lock()
+			mu.Lock()
 			if _, err = f.Write(data); err == nil {
 				err = f.Sync()
 			}
-			one.Unlock()
+			mu.Unlock()
 		}
-		answerVote(w, err)
+		respond(w, err)
 	}), wait)
 }
+
+// registerPath is where the SQL server receives the cookies of the devices.
+const registerPath = "/register"
 
 // serveSQL writes each ballot as a row into SQLite.
 func serveSQL(dir string, wait func(string) error) error {
 	db, err := sqlite.Open(filepath.Join(dir, "ballots.db"), sqlite.Options{Durable: true, Schema: `
 		CREATE TABLE device (token BLOB PRIMARY KEY, person TEXT NOT NULL) STRICT, WITHOUT ROWID;
 		CREATE TABLE vote (id TEXT PRIMARY KEY, open INTEGER NOT NULL) STRICT, WITHOUT ROWID;
-		CREATE TABLE ballot (vote TEXT NOT NULL REFERENCES vote (id), person TEXT NOT NULL, choice TEXT NOT NULL, PRIMARY KEY (vote, person)) STRICT, WITHOUT ROWID;`})
+		CREATE TABLE ballot (vote TEXT NOT NULL REFERENCES vote (id), person TEXT NOT NULL, choice TEXT NOT NULL,
+			PRIMARY KEY (vote, person)) STRICT, WITHOUT ROWID;`})
 	if err != nil {
 		return err
 	}
 
 	mux := http.NewServeMux()
-	mux.HandleFunc("/tavolo.api.v1.register", func(w http.ResponseWriter, r *http.Request) {
+	mux.HandleFunc(registerPath, func(w http.ResponseWriter, r *http.Request) {
 		people := map[string]string{}
 		err := json.NewDecoder(r.Body).Decode(&people)
 		if err == nil {
@@ -89,10 +93,10 @@ func serveSQL(dir string, wait func(string) error) error {
 			})
 		}
 
-		answerVote(w, err)
+		respond(w, err)
 	})
 
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { answerVote(w, castAsRow(r, db)) })
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { respond(w, castAsRow(r, db)) })
 	return errors.Join(serveVotes(mux, wait), db.Close())
 }
 
@@ -102,8 +106,8 @@ func hashCookie(cookie string) []byte {
 }
 
 func castAsRow(r *http.Request, db *sqlite.DB) error {
-	var sent ballotSent
-	if err := json.NewDecoder(r.Body).Decode(&sent); err != nil {
+	var request ballotRequest
+	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
 		return err
 	}
 
@@ -116,21 +120,21 @@ func castAsRow(r *http.Request, db *sqlite.DB) error {
 
 	return db.Write(context.WithoutCancel(r.Context()), func(tx *sql.Tx) error {
 		// No request opens a vote here.
-		if _, err := tx.Exec(`INSERT OR IGNORE INTO vote VALUES (?, 1)`, sent.Decision); err != nil {
+		if _, err := tx.Exec(`INSERT OR IGNORE INTO vote VALUES (?, 1)`, request.Decision); err != nil {
 			return err
 		}
 
 		var open bool
-		if err := tx.QueryRow(`SELECT open FROM vote WHERE id = ?`, sent.Decision).Scan(&open); err != nil {
+		if err := tx.QueryRow(`SELECT open FROM vote WHERE id = ?`, request.Decision).Scan(&open); err != nil {
 			return err
 		}
 
-		for _, b := range sent.Ballots {
+		for _, b := range request.Ballots {
 			if !open || b.Participant != person {
-				return errors.New("not now, or not theirs")
+				return errors.New("the vote is closed, or the ballot is another person's")
 			}
 			if _, err := tx.Exec(
-				`INSERT INTO ballot VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET choice = excluded.choice`, sent.Decision, person,
+				`INSERT INTO ballot VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET choice = excluded.choice`, request.Decision, person,
 				b.Choice,
 			); err != nil {
 				return err
@@ -141,7 +145,7 @@ func castAsRow(r *http.Request, db *sqlite.DB) error {
 	})
 }
 
-func answerVote(w http.ResponseWriter, err error) {
+func respond(w http.ResponseWriter, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
@@ -155,14 +159,14 @@ func answerVote(w http.ResponseWriter, err error) {
 func profileOnRequest(lines io.Reader) error {
 	defer pprof.StopCPUProfile()
 
-	told := bufio.NewScanner(lines)
-	for told.Scan() {
+	scanner := bufio.NewScanner(lines)
+	for scanner.Scan() {
 		pprof.StopCPUProfile()
-		if told.Text() == "" {
+		if scanner.Text() == "" {
 			continue
 		}
 
-		f, err := os.Create(told.Text())
+		f, err := os.Create(scanner.Text())
 		if err != nil {
 			return err
 		}
@@ -173,5 +177,5 @@ func profileOnRequest(lines io.Reader) error {
 		}
 	}
 
-	return told.Err()
+	return scanner.Err()
 }

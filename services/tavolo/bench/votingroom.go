@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -29,65 +30,66 @@ const (
 )
 
 // sendCommand sends a command as the operator.
-func (h *VotingRoom) sendCommand(ctx context.Context, method string, body any) ([]byte, error) {
-	d := &Device{Token: h.Operator}
-	defer d.Disconnect()
-	if err := d.Connect(ctx, h.Address); err != nil {
+func (v *VotingRoom) sendCommand(ctx context.Context, procedure string, body any) ([]byte, error) {
+	device := &Device{Token: v.Operator}
+	defer device.Disconnect()
+	if err := device.Connect(ctx, v.Address); err != nil {
 		return nil, err
 	}
-	return d.askWithRetry(method, NewCommandID(), body)
+	return device.callWithRetry(procedure, NewCommandID(), body)
 }
 
 // Fill founds a group, invites people into it, and lets each of them enter on their own device and join the session.
-func (h *VotingRoom) Fill(ctx context.Context, people int) error {
+func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 	type m = map[string]any
 	for _, c := range []struct {
 		method string
 		body   m
 	}{
-		{"WorkspaceService/FoundWorkspace", m{"workspace": HallWorkspace}},
-		{"InitiativeService/OpenInitiative", m{
+		{apiv1connect.WorkspaceServiceFoundWorkspaceProcedure, m{"workspace": HallWorkspace}},
+		{apiv1connect.InitiativeServiceOpenInitiativeProcedure, m{
 			"workspace": HallWorkspace, "initiative": hallInitiative, "title": m{"clear": "Assemblea"},
 		}},
-		{"SessionService/PrepareSession", m{
+		{apiv1connect.SessionServicePrepareSessionProcedure, m{
 			"workspace": HallWorkspace, "session": hallSession, "kind": "SESSION_KIND_MEETING",
 		}},
-		{"SessionService/OpenSession", m{"workspace": HallWorkspace, "session": hallSession}},
-		{"ItemService/ProposeItem", m{"workspace": HallWorkspace, "item": hallItem, "title": m{
+		{apiv1connect.SessionServiceOpenSessionProcedure, m{"workspace": HallWorkspace, "session": hallSession}},
+		{apiv1connect.ItemServiceProposeItemProcedure, m{"workspace": HallWorkspace, "item": hallItem, "title": m{
 			"clear": "La porta sul retro",
 		}}},
 	} {
-		if _, err := h.sendCommand(ctx, c.method, c.body); err != nil {
+		if _, err := v.sendCommand(ctx, c.method, c.body); err != nil {
 			return err
 		}
 	}
 
-	made, err := h.sendCommand(ctx, "AccountService/Invite", m{"workspace": HallWorkspace, "initiative": hallInitiative})
+	invitation, err := v.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
+		m{"workspace": HallWorkspace, "initiative": hallInitiative})
 	if err != nil {
 		return err
 	}
 
-	secret := TextIn(made, "secret")
-	h.people = make([]*Device, people)
-	for i := range h.people {
-		h.people[i] = &Device{}
+	secret := TextIn(invitation, "secret")
+	v.people = make([]*Device, people)
+	for i := range v.people {
+		v.people[i] = &Device{}
 	}
 
-	if err := h.Connect(ctx, h.Address); err != nil {
+	if err := v.Connect(ctx, v.Address); err != nil {
 		return err
 	}
 
-	_, err = h.RunParallel(func(i int, d *Device) error {
-		me, err := d.askWithRetry("AccountService/Enter", "", m{
+	_, err = v.RunParallel(func(i int, device *Device) error {
+		me, err := device.callWithRetry(apiv1connect.AccountServiceEnterProcedure, "", m{
 			"secret": secret, "name": fmt.Sprint("Persona ", i+1), "constituency": "user", "id": NewCommandID(),
 		})
 		if err != nil {
 			return err
 		}
 
-		d.Participant = TextIn(me, "participant")
-		_, err = d.askWithRetry("SessionService/SeatParticipants", NewCommandID(), m{
-			"workspace": HallWorkspace, "session": hallSession, "seats": []m{{"participant": d.Participant}},
+		device.Participant = TextIn(me, "participant")
+		_, err = device.callWithRetry(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), m{
+			"workspace": HallWorkspace, "session": hallSession, "seats": []m{{"participant": device.Participant}},
 		})
 
 		return err
@@ -97,33 +99,30 @@ func (h *VotingRoom) Fill(ctx context.Context, people int) error {
 }
 
 // register gives the SQL server the cookie and the pseudonym of every device.
-func (h *VotingRoom) register(ctx context.Context, address string) error {
-	d := &Device{}
-	defer d.Disconnect()
+func (v *VotingRoom) register(ctx context.Context, address string) error {
+	device := &Device{}
+	defer device.Disconnect()
 
-	if err := d.Connect(ctx, address); err != nil {
+	if err := device.Connect(ctx, address); err != nil {
 		return err
 	}
 
 	tokens := map[string]string{}
-	for _, p := range h.people {
+	for _, p := range v.people {
 		tokens[p.cookie] = p.Participant
 	}
 
-	_, err := d.Ask("register", "", tokens)
+	_, err := device.Call(registerPath, "", tokens)
 	return err
 }
 
 // OpenVote opens a vote for all people in the room, as the web client does.
-func (h *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
-	h.votes++
-	id = hallSession + ":d" + strconv.Itoa(h.votes)
-	charter, err := protojson.Marshal(&commandv1.WriteCharter{Workspace: HallWorkspace, Decision: id, Charter: &eventv1.Charter{
-		Rule: &eventv1.Rule{
-			Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO,
-		},
-		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
-	}})
+func (v *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
+	v.votes++
+	id = hallSession + ":d" + strconv.Itoa(v.votes)
+	rule := SimpleMajority()
+	rule.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
+	charter, err := protojson.Marshal(&commandv1.WriteCharter{Workspace: HallWorkspace, Decision: id, Charter: rule})
 	if err != nil {
 		return "", err
 	}
@@ -133,13 +132,13 @@ func (h *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
 		method string
 		body   any
 	}{
-		{"DecisionService/PoseDecision", m{
+		{apiv1connect.DecisionServicePoseDecisionProcedure, m{
 			"workspace": HallWorkspace, "decision": id, "item": hallItem, "question": m{"clear": "Tenere aperta la porta?"},
 		}},
-		{"DecisionService/WriteCharter", charter},
-		{"DecisionService/OpenVoting", m{"workspace": HallWorkspace, "decision": id}},
+		{apiv1connect.DecisionServiceWriteCharterProcedure, charter},
+		{apiv1connect.DecisionServiceOpenVotingProcedure, m{"workspace": HallWorkspace, "decision": id}},
 	} {
-		if _, err := h.sendCommand(ctx, c.method, c.body); err != nil {
+		if _, err := v.sendCommand(ctx, c.method, c.body); err != nil {
 			return "", err
 		}
 	}
@@ -149,10 +148,11 @@ func (h *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
 
 // vote casts a ballot from every device to the server that it is connected to. It returns how long each took, in ms,
 // and the highest sequence that a response names.
-func (h *VotingRoom) vote(decision string) (took []float64, last uint64, err error) {
-	sequences := make([]uint64, len(h.people))
-	took, err = h.RunParallel(func(i int, d *Device) error {
-		receipt, err := d.Ask("DecisionService/CastBallots", NewCommandID(), BallotRequest(decision, d.Participant, i))
+func (v *VotingRoom) vote(decision string) (took []float64, last uint64, err error) {
+	sequences := make([]uint64, len(v.people))
+	took, err = v.RunParallel(func(i int, device *Device) error {
+		receipt, err := device.Call(apiv1connect.DecisionServiceCastBallotsProcedure, NewCommandID(),
+			BallotRequest(decision, device.Participant, i))
 		sequences[i], _ = strconv.ParseUint(TextIn(receipt, "sequence"), 10, 64) // 0 for servers without a log
 		return err
 	})
@@ -160,15 +160,15 @@ func (h *VotingRoom) vote(decision string) (took []float64, last uint64, err err
 }
 
 // closeVotes closes votes, and returns when the views show the last result.
-func (h *VotingRoom) closeVotes(ctx context.Context, votes []string) error {
+func (v *VotingRoom) closeVotes(ctx context.Context, votes []string) error {
 	for _, id := range votes {
 		request := map[string]any{"workspace": HallWorkspace, "decision": id}
-		receipt, err := h.sendCommand(ctx, "DecisionService/CloseVoting", request)
+		receipt, err := v.sendCommand(ctx, apiv1connect.DecisionServiceCloseVotingProcedure, request)
 		if err != nil {
 			return err
 		}
 		request["atLeastSequence"] = TextIn(receipt, "sequence")
-		if _, err := h.sendCommand(ctx, "DecisionService/GetDecision", request); err != nil {
+		if _, err := v.sendCommand(ctx, apiv1connect.DecisionServiceGetDecisionProcedure, request); err != nil {
 			return err
 		}
 	}
@@ -186,9 +186,9 @@ func BallotRequest(decision, participant string, i int) []byte {
 }
 
 // Connect connects every device to a server.
-func (h *VotingRoom) Connect(ctx context.Context, address string) error {
-	for _, d := range h.people {
-		if err := d.Connect(ctx, address); err != nil {
+func (v *VotingRoom) Connect(ctx context.Context, address string) error {
+	for _, device := range v.people {
+		if err := device.Connect(ctx, address); err != nil {
 			return err
 		}
 	}
@@ -196,11 +196,11 @@ func (h *VotingRoom) Connect(ctx context.Context, address string) error {
 }
 
 // RunParallel calls do for every device, VotersAtOnce at a time, and returns how long each call took, in ms.
-func (h *VotingRoom) RunParallel(do func(i int, d *Device) error) (took []float64, err error) {
-	took = make([]float64, len(h.people))
-	failed := make([]error, len(h.people))
-	next := make(chan int, len(h.people))
-	for i := range h.people {
+func (v *VotingRoom) RunParallel(do func(i int, device *Device) error) (took []float64, err error) {
+	took = make([]float64, len(v.people))
+	failed := make([]error, len(v.people))
+	next := make(chan int, len(v.people))
+	for i := range v.people {
 		next <- i
 	}
 
@@ -210,7 +210,7 @@ func (h *VotingRoom) RunParallel(do func(i int, d *Device) error) (took []float6
 		working.Go(func() {
 			for i := range next {
 				began := time.Now()
-				failed[i] = do(i, h.people[i])
+				failed[i] = do(i, v.people[i])
 				took[i] = float64(time.Since(began).Microseconds()) / 1000
 			}
 		})

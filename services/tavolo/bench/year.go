@@ -22,12 +22,13 @@ import (
 
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // yearRequest is one request of a page: an API method with its message, or an address alone.
 type yearRequest struct {
-	address  string
-	question proto.Message
+	address string
+	message proto.Message
 }
 
 // yearPage is a page with the requests that it needs.
@@ -46,13 +47,13 @@ const pageTarget, fileTarget = "< 300 ms", "< 5 s"
 // than the clock on a shared machine, and the time of the first request, when no results are cached yet. The figures
 // are sorted by processor time, the slowest first.
 func benchYear(ctx context.Context, p Program, o Options, progress io.Writer) ([]Figure, error) {
-	h, err := p.Open(ctx, o.Year, progress)
+	node, err := p.Open(ctx, o.Year, progress)
 	if err != nil {
 		return nil, err
 	}
 	waitUntilIdle(ctx)
-	figures, err := measureYear(ctx, h, o.Rounds, o.Page)
-	return figures, errors.Join(err, h.Close())
+	figures, err := measureYear(ctx, node, o.Rounds, o.Page)
+	return figures, errors.Join(err, node.Close())
 }
 
 // waitUntilIdle waits until this process uses little processor time, for a minute at most. After its first start with
@@ -69,16 +70,16 @@ func waitUntilIdle(ctx context.Context) {
 	}
 }
 
-func measureYear(ctx context.Context, h Node, rounds int, only string) ([]Figure, error) {
-	token, err := h.Token()
+func measureYear(ctx context.Context, node Node, rounds int, only string) ([]Figure, error) {
+	token, err := node.Token()
 	if err != nil {
 		return nil, err
 	}
 
-	send := func(r yearRequest) ([]byte, error) { return askPage(ctx, "http://"+h.Address(), token, r) }
+	send := func(r yearRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
 	list := &apiv1.ListWorkspacesResponse{}
-	if err := ask(
-		send, yearRequest{"/tavolo.api.v1.WorkspaceService/ListWorkspaces", &apiv1.ListWorkspacesRequest{}}, list,
+	if err := decodeResponse(
+		send, yearRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}, list,
 	); err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func measureYear(ctx context.Context, h Node, rounds int, only string) ([]Figure
 	for n, p := range pages {
 		measured[n], err = measurePage(p, rounds, send, func(content []byte) error {
 			body = content
-			_, err := askPage(ctx, floor.URL, token, p.requests[0])
+			_, err := sendRequest(ctx, floor.URL, token, p.requests[0])
 			return err
 		})
 		if err != nil {
@@ -141,7 +142,7 @@ func measurePage(
 			}
 		}
 
-		return content, milliseconds(began), nil
+		return content, millisecondsSince(began), nil
 	}
 
 	content, first, err := load()
@@ -149,12 +150,12 @@ func measurePage(
 		return measuredPage{}, err
 	}
 
-	done, err := profiled("year-" + strings.ReplaceAll(p.what, " ", "-"))
+	done, err := startProfile("year-" + strings.ReplaceAll(p.what, " ", "-"))
 	if err != nil {
 		return measuredPage{}, err
 	}
 
-	var ours, theirs []float64
+	var measured, floor []float64
 	var used float64
 	for range rounds {
 		before := processorTime(os.Getpid())
@@ -170,22 +171,22 @@ func measurePage(
 			return measuredPage{}, errors.Join(err, done())
 		}
 
-		ours, theirs = append(ours, took), append(theirs, milliseconds(began))
+		measured, floor = append(measured, took), append(floor, millisecondsSince(began))
 	}
 
 	used /= float64(rounds)
-	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", used, number(first), len(content)/1024)
-	return measuredPage{pair(p.what, "ms", p.target, note, theirs, ours), used}, done()
+	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", used, formatNumber(first), len(content)/1024)
+	return measuredPage{besideFloor(p.what, "ms", p.target, note, floor, measured), used}, done()
 }
 
-func askPage(ctx context.Context, base, token string, p yearRequest) ([]byte, error) {
+func sendRequest(ctx context.Context, base, token string, p yearRequest) ([]byte, error) {
 	method, sent := http.MethodGet, io.Reader(nil)
-	if p.question != nil {
-		asked, err := protojson.Marshal(p.question)
+	if p.message != nil {
+		encoded, err := protojson.Marshal(p.message)
 		if err != nil {
 			return nil, err
 		}
-		method, sent = http.MethodPost, bytes.NewReader(asked)
+		method, sent = http.MethodPost, bytes.NewReader(encoded)
 	}
 
 	r, err := http.NewRequestWithContext(ctx, method, base+p.address, sent)
@@ -194,54 +195,54 @@ func askPage(ctx context.Context, base, token string, p yearRequest) ([]byte, er
 	}
 
 	r.Header.Set("Authorization", "Bearer "+token)
-	if p.question != nil {
+	if p.message != nil {
 		r.Header.Set("Content-Type", "application/json")
 	}
 
-	answer, err := http.DefaultClient.Do(r)
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = answer.Body.Close() }()
+	defer func() { _ = response.Body.Close() }()
 
 	var body bytes.Buffer
-	body.Grow(int(max(answer.ContentLength, 0)) + bytes.MinRead)
-	_, err = body.ReadFrom(answer.Body)
-	got := body.Bytes()
+	body.Grow(int(max(response.ContentLength, 0)) + bytes.MinRead)
+	_, err = body.ReadFrom(response.Body)
+	content := body.Bytes()
 
-	if err == nil && answer.StatusCode != http.StatusOK {
-		var told struct{ Code, Message string }
-		_ = json.Unmarshal(got, &told)
-		err = fmt.Errorf("%s: %s", answer.Status, cmp.Or(told.Message, told.Code))
+	if err == nil && response.StatusCode != http.StatusOK {
+		var refusal struct{ Code, Message string }
+		_ = json.Unmarshal(content, &refusal)
+		err = fmt.Errorf("%s: %s", response.Status, cmp.Or(refusal.Message, refusal.Code))
 	}
 
-	return got, err
+	return content, err
 }
 
 // yearPages lists the pages in the order in which an evaluator reads them: from the country down to one decision.
 func yearPages(departments []*apiv1.WorkspaceView, send func(yearRequest) ([]byte, error)) ([]yearPage, error) {
-	one := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
+	department := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
 		return cmp.Compare(a.Sequence, b.Sequence)
 	}).Id
 
-	var every []string
+	var departmentIDs []string
 	regions := map[string][]string{}
 	for _, d := range departments {
-		every, regions[d.RegionCode] = append(every, d.Id), append(regions[d.RegionCode], d.Id)
+		departmentIDs, regions[d.RegionCode] = append(departmentIDs, d.Id), append(regions[d.RegionCode], d.Id)
 	}
 
 	region := slices.MaxFunc(slices.Sorted(maps.Keys(regions)), func(a, b string) int {
 		return cmp.Compare(len(regions[a]), len(regions[b]))
 	})
 
-	decision, closedAt, err := middleDecision(one, send)
+	decision, closedAt, err := middleDecision(department, send)
 	if err != nil {
 		return nil, err
 	}
 
 	return slices.Concat(
-		territoryPages("country", "", every, nil), territoryPages("region", "region/"+region, regions[region], nil),
-		departmentPages(one, decision), territoryPages("country on a past day", "", every, closedAt),
+		territoryPages("country", "", departmentIDs, nil), territoryPages("region", "region/"+region, regions[region], nil),
+		departmentPages(department, decision), territoryPages("country on a past day", "", departmentIDs, closedAt),
 	), nil
 }
 
@@ -249,34 +250,32 @@ func yearPages(departments []*apiv1.WorkspaceView, send func(yearRequest) ([]byt
 func middleDecision(
 	department string, send func(yearRequest) ([]byte, error),
 ) (id string, closedAt *timestamppb.Timestamp, err error) {
-	lines := &apiv1.ListRoleLedgerResponse{}
-	if err := ask(send, ledgerRequest(&apiv1.ListRoleLedgerRequest{
+	ledger := &apiv1.ListRoleLedgerResponse{}
+	if err := decodeResponse(send, ledgerRequest(&apiv1.ListRoleLedgerRequest{
 		Workspace: department, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-	}), lines); err != nil {
+	}), ledger); err != nil {
 		return "", nil, err
 	}
 
-	if len(lines.Rows) == 0 {
+	if len(ledger.Rows) == 0 {
 		return "", nil, errors.New("nothing was decided in this data folder: record a year with tavolo generate")
 	}
 
-	id = strings.TrimPrefix(lines.Rows[len(lines.Rows)/2].Key, department+"/")
+	id = strings.TrimPrefix(ledger.Rows[len(ledger.Rows)/2].Key, department+"/")
 	view := &apiv1.DecisionView{}
-	err = ask(send, yearRequest{
-		"/tavolo.api.v1.DecisionService/GetDecision", &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
+	err = decodeResponse(send, yearRequest{
+		apiv1connect.DecisionServiceGetDecisionProcedure, &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
 	}, view)
 
 	return id, view.ClosedAt, err
 }
 
-const evidenceService = "/tavolo.api.v1.EvidenceService/"
-
 func ledgerRequest(q *apiv1.ListRoleLedgerRequest) yearRequest {
-	return yearRequest{evidenceService + "ListRoleLedger", q}
+	return yearRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
 }
 
-// otherView returns the same period with the broad view of users.
-func otherView(p *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
+// withBroadUsers returns the same period with the broad view of users.
+func withBroadUsers(p *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 	other := proto.CloneOf(p)
 	other.Who = evidence.Broad
 	return other
@@ -295,27 +294,28 @@ func territoryPages(what, place string, departments []string, asOf *timestamppb.
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_NATION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE),
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_REGION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA),
 			ledgerRequest(&apiv1.ListRoleLedgerRequest{
-				Period: otherView(p), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
+				Period: withBroadUsers(p), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}),
 		}},
 		{what + ": departments", pageTarget, []yearRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
 		{what + ": decisions", pageTarget, []yearRequest{ledgerRequest(&apiv1.ListRoleLedgerRequest{
-			Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage, WithRoles: true,
+			Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
+			WithRoles: true,
 		})}},
 		{what + ": shares", pageTarget, []yearRequest{
-			{evidenceService + "ListShares", &apiv1.ListSharesRequest{Period: p}},
+			{apiv1connect.EvidenceServiceListSharesProcedure, &apiv1.ListSharesRequest{Period: p}},
 		}},
 		{what + ": strength and trends", pageTarget, []yearRequest{
-			{evidenceService + "GetFigures", &apiv1.GetFiguresRequest{Period: p}},
-			{evidenceService + "ListTrends", &apiv1.ListTrendsRequest{
+			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Period: p}},
+			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
 				Period: p, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}},
 		}},
 		{what + ": findings", pageTarget, []yearRequest{
-			{evidenceService + "ListFindings", &apiv1.ListFindingsRequest{Period: p, Counted: true}},
+			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Period: p, Counted: true}},
 		}},
 		{what + ": Table 3", pageTarget, []yearRequest{
-			{evidenceService + "GetTable3", &apiv1.GetTable3Request{Period: p, Regional: place != ""}},
+			{apiv1connect.EvidenceServiceGetTable3Procedure, &apiv1.GetTable3Request{Period: p, Regional: place != ""}},
 		}},
 	}
 
@@ -334,50 +334,53 @@ func territoryPages(what, place string, departments []string, asOf *timestamppb.
 const decisionsPerPage = 20
 
 // departmentPages lists the pages of a department, and those of one of its decisions.
-func departmentPages(one, decision string) []yearPage {
+func departmentPages(department, decision string) []yearPage {
 	p := &apiv1.EvidencePeriod{Who: evidence.Strict}
 	ledger := func(level apiv1.LedgerLevel) yearRequest {
-		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: one, Period: p, Level: level})
+		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: p, Level: level})
 	}
 
 	decisions := ledgerRequest(&apiv1.ListRoleLedgerRequest{
-		Workspace: one, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage, WithRoles: true,
+		Workspace: department, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
+		WithRoles: true,
 	})
-	questions := yearRequest{"/tavolo.api.v1.RoleService/ListRoles", &apiv1.ListRolesRequest{
-		Workspace: one, Who: evidence.Strict,
+	roles := yearRequest{apiv1connect.RoleServiceListRolesProcedure, &apiv1.ListRolesRequest{
+		Workspace: department, Who: evidence.Strict,
 	}}
 
 	return []yearPage{
 		{"department: roles", pageTarget, []yearRequest{
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER),
-			ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: one, Period: otherView(p)}),
+			ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: withBroadUsers(p)}),
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE),
 		}},
 		{"department: decisions", pageTarget, []yearRequest{decisions}},
 		{"department: sessions", pageTarget, []yearRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
 		{"department: strength and trends", pageTarget, []yearRequest{
-			{evidenceService + "GetFigures", &apiv1.GetFiguresRequest{Workspace: one, Period: p}}, questions,
-			{evidenceService + "ListTrends", &apiv1.ListTrendsRequest{
-				Workspace: one, Period: p, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
+			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Workspace: department, Period: p}},
+			roles,
+			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
+				Workspace: department, Period: p, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
 				Level: apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
 			}},
 		}},
 		{"department: findings", pageTarget, []yearRequest{
-			{evidenceService + "ListFindings", &apiv1.ListFindingsRequest{Workspace: one, Period: p}}, questions,
+			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Workspace: department, Period: p}},
+			roles,
 		}},
-		{"department: report", pageTarget, []yearRequest{{"/w/" + one + "/report", nil}}},
+		{"department: report", pageTarget, []yearRequest{{"/w/" + department + "/report", nil}}},
 		{"index of pages", pageTarget, []yearRequest{{"/pages", nil}}},
-		{"decision: page", pageTarget, []yearRequest{{"/w/" + one + "/d/" + decision + "/page", nil}}},
-		{"decision: why", pageTarget, []yearRequest{{"/tavolo.api.v1.RoleService/Why", &apiv1.WhyRequest{
-			Workspace: one, Decision: decision, Who: evidence.Strict,
+		{"decision: page", pageTarget, []yearRequest{{"/w/" + department + "/d/" + decision + "/page", nil}}},
+		{"decision: why", pageTarget, []yearRequest{{apiv1connect.RoleServiceWhyProcedure, &apiv1.WhyRequest{
+			Workspace: department, Decision: decision, Who: evidence.Strict,
 		}}}},
 	}
 }
 
-func ask(send func(yearRequest) ([]byte, error), r yearRequest, answer proto.Message) error {
-	got, err := send(r)
+func decodeResponse(send func(yearRequest) ([]byte, error), r yearRequest, response proto.Message) error {
+	content, err := send(r)
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.address, err)
 	}
-	return protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(got, answer)
+	return protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(content, response)
 }

@@ -1,0 +1,314 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/sealing"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+)
+
+// enrol founds the workspace and enrols so many participants in it.
+func (r *Room) enrol(ctx context.Context, people int) error {
+	initiative, _, _ := strings.Cut(r.Session, ":")
+	refs := make([]string, people)
+	for i := range refs {
+		refs[i] = fmt.Sprint("u", i+1)
+	}
+
+	_, err := r.Record(ctx,
+		&commandv1.FoundWorkspace{Workspace: r.Workspace, Name: clearText("Una riunione")},
+		&commandv1.OpenInitiative{Workspace: r.Workspace, Initiative: initiative, Title: clearText("La casa")},
+	)
+	if err != nil {
+		return err
+	}
+
+	for chunk := range slices.Chunk(refs, enrolledAtOnce) {
+		request := &peoplev1.EnrolRequest{Workspace: r.Workspace, Initiative: initiative, Refs: chunk}
+		enrolled, err := bus.Call(ctx, r.Ledger, peoplecall.Enrol, request)
+		if err != nil {
+			return err
+		}
+
+		var enrolments []*commandv1.Enrolment
+		for i, p := range enrolled.Participants {
+			n := len(r.People)
+			enrolments = append(enrolments, &commandv1.Enrolment{
+				Participant: p, Ref: clearText(chunk[i]), Name: clearText(fmt.Sprint("Persona ", n+1)),
+				Constituency: []string{"user", "family", "professional"}[n%3],
+			})
+			r.People = append(r.People, p)
+		}
+
+		enrol := &commandv1.EnrolParticipants{Workspace: r.Workspace, Initiative: initiative, Enrolments: enrolments}
+		if _, err := r.Record(ctx, enrol); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// enrolledAtOnce keeps a commit below the size limit of the log: a sealed name and short id take some 300 bytes.
+const enrolledAtOnce = 1000
+
+// SimpleMajority is a charter under which more than half of the ballots decide.
+func SimpleMajority() *eventv1.Charter {
+	return &eventv1.Charter{Rule: &eventv1.Rule{
+		Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO,
+	}}
+}
+
+// Electors lists all participants, each with a binding vote.
+func (r *Room) Electors() (electors []*eventv1.Elector) {
+	for _, p := range r.People {
+		electors = append(electors, &eventv1.Elector{
+			Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
+		})
+	}
+	return electors
+}
+
+func (r *Room) contribution(item, participant string, letters int) *commandv1.RecordContributions {
+	text := slices.Repeat([]byte("La porta sul retro. "), letters/20+1)[:letters]
+	return &commandv1.RecordContributions{
+		Workspace: r.Workspace, Item: item, Session: r.Session,
+		Contributions: []*commandv1.Contribution{{
+			By: participant, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(string(text)),
+		}},
+	}
+}
+
+// OpenMeeting opens a meeting in a workspace of its own, with its contributions and closed votes already recorded.
+func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*Room, error) {
+	room := &Room{Workspace: fmt.Sprint("riunione-", index), Session: "casa:oggi", Item: "casa:punto-0"}
+	var err error
+	if room.Ledger, err = node.Dial(bus.Operator); err != nil {
+		return nil, err
+	}
+	if err := room.enrol(ctx, size.People); err != nil {
+		return nil, err
+	}
+
+	commands := room.sessionCommands("Assemblea")
+
+	var items []string
+	for i := range size.Items {
+		id := fmt.Sprint("casa:punto-", i)
+		items = append(items, id)
+		commands = append(commands, room.itemCommands(id, fmt.Sprint("La porta sul retro, parte ", i+1))...)
+	}
+
+	commands = append(commands,
+		&commandv1.SetAgenda{Workspace: room.Workspace, Session: room.Session, Items: items},
+		&commandv1.SetCurrentItem{Workspace: room.Workspace, Session: room.Session, Item: room.Item})
+	for i := range size.Contributions {
+		commands = append(commands, room.contribution(items[i%len(items)], room.People[i%len(room.People)], 200))
+	}
+
+	last, err := room.Record(ctx, commands...)
+	if err != nil {
+		return nil, err
+	}
+
+	for range size.votes {
+		id, _, err := room.openVote(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if last, err = room.closeVoting(ctx, id); err != nil {
+			return nil, err
+		}
+	}
+
+	return room, room.awaitSession(ctx, last)
+}
+
+// Room is an open session with its participants.
+type Room struct {
+	Workspace, Session, Item string
+	People                   []string
+	Ledger                   *nats.Conn // the operator's connection
+	announced                chan announcement
+	Votes                    int
+}
+
+type announcement struct {
+	sequence   uint64
+	receivedAt time.Time
+}
+
+// OpenRoom records the example minutes and opens the next session of their group.
+func OpenRoom(ctx context.Context, node Node) (*Room, error) {
+	if err := node.RecordExamples(ctx); err != nil {
+		return nil, err
+	}
+
+	room := &Room{
+		Workspace: "dsm-esempio", Session: "csm-orari:2026-06-11", Item: "csm-orari:porta",
+		announced: make(chan announcement, 1024),
+	}
+
+	var err error
+	if room.Ledger, err = node.Dial(bus.Operator); err != nil {
+		return nil, err
+	}
+
+	listener, err := node.Dial(bus.Gateway)
+	if err != nil {
+		return nil, err
+	}
+
+	if _, err := listener.Subscribe(announce.Changed(room.Workspace, ">"), func(m *nats.Msg) {
+		now := time.Now()
+		if sequence, err := strconv.ParseUint(string(m.Data), 10, 64); err == nil {
+			room.announced <- announcement{sequence, now}
+		}
+	}); err != nil {
+		return nil, err
+	}
+
+	if err := listener.Flush(); err != nil { // the server has the subscription before the first announcement
+		return nil, err
+	}
+
+	request := &apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "csm-orari"}
+	view, err := bus.Call(ctx, room.Ledger, query.GetInitiative, request)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, p := range view.Participants {
+		room.People = append(room.People, p.Participant)
+	}
+
+	commands := slices.Concat(room.sessionCommands("Quinto incontro"), room.itemCommands(room.Item, "La porta sul retro"))
+	agenda := &commandv1.SetAgenda{Workspace: room.Workspace, Session: room.Session, Items: []string{room.Item}}
+	last, err := room.Record(ctx, append(commands, agenda)...)
+	if err != nil {
+		return nil, err
+	}
+
+	return room, room.awaitSession(ctx, last)
+}
+
+func clearText(text string) *commandv1.Text {
+	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
+}
+
+// record gives a command an id, sends it to the ledger and returns the sequence in its receipt.
+func record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (uint64, error) {
+	cmd.Id = NewCommandID()
+	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}
+	receipt, err := bus.Call(ctx, nc, ledgercall.Commands(workspace), batch)
+
+	return receipt.Sequence, err
+}
+
+// Send seals and records a command as the operator, and returns the sequence in its receipt.
+func (r *Room) Send(ctx context.Context, cmd *commandv1.Command) (uint64, error) {
+	if err := sealing.Seal(ctx, r.Ledger, r.Workspace, cmd); err != nil {
+		return 0, err
+	}
+	return record(ctx, r.Ledger, r.Workspace, cmd)
+}
+
+// Record sends the bodies of commands one after the other, and returns the sequence of the last.
+func (r *Room) Record(ctx context.Context, bodies ...proto.Message) (last uint64, err error) {
+	for _, body := range bodies {
+		if last, err = r.Send(ctx, commandv1.NewCommand(body)); err != nil {
+			return 0, err
+		}
+	}
+	return last, nil
+}
+
+// awaitSession returns when the views show the session at a sequence. A screen that subscribes earlier is refused.
+func (r *Room) awaitSession(ctx context.Context, sequence uint64) error {
+	request := &apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, AtLeastSequence: sequence}
+	_, err := bus.Call(ctx, r.Ledger, query.GetSession, request)
+	return err
+}
+
+// awaitViews returns when the views have read the whole log.
+func (r *Room) awaitViews(ctx context.Context) error {
+	request := &apiv1.RecordedRequest{Workspace: r.Workspace, Initiative: "none", Session: "none", CaughtUp: true}
+	_, err := bus.Call(ctx, r.Ledger, query.Recorded, request)
+	return err
+}
+
+// sessionCommands prepare and open the session, and seat all participants.
+func (r *Room) sessionCommands(title string) []proto.Message {
+	var seats []*eventv1.ParticipantSeated
+	for _, participant := range r.People {
+		seats = append(seats, &eventv1.ParticipantSeated{Participant: participant})
+	}
+
+	return []proto.Message{
+		&commandv1.PrepareSession{
+			Workspace: r.Workspace, Session: r.Session, Kind: eventv1.SessionKind_SESSION_KIND_MEETING, Title: clearText(title),
+		},
+		&commandv1.OpenSession{Workspace: r.Workspace, Session: r.Session},
+		&commandv1.SeatParticipants{Workspace: r.Workspace, Session: r.Session, Seats: seats},
+	}
+}
+
+// itemCommands propose and admit an agenda item.
+func (r *Room) itemCommands(item, title string) []proto.Message {
+	return []proto.Message{
+		&commandv1.ProposeItem{Workspace: r.Workspace, Item: item, Title: clearText(title)},
+		&commandv1.AdmitItem{Workspace: r.Workspace, Item: item, Reason: clearText("Riguarda tutti.")},
+	}
+}
+
+// openingCommands pose a question, state the simple majority and open the vote for all participants.
+func (r *Room) openingCommands(vote string) []proto.Message {
+	return []proto.Message{
+		&commandv1.PoseDecision{
+			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clearText("Tenere aperta la porta sul retro?"),
+		},
+		&commandv1.WriteCharter{Workspace: r.Workspace, Decision: vote, Charter: SimpleMajority()},
+		&commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: r.Electors()},
+	}
+}
+
+func (r *Room) ballot(vote, participant string, choice eventv1.Choice) *commandv1.CastBallots {
+	return &commandv1.CastBallots{
+		Workspace: r.Workspace, Decision: vote, Ballots: []*eventv1.BallotCast{{Participant: participant, Choice: choice}},
+	}
+}
+
+func (r *Room) closeVoting(ctx context.Context, vote string) (sequence uint64, err error) {
+	return r.Record(ctx, &commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote})
+}
+
+// openVote opens a vote and casts the ballots of all participants.
+func (r *Room) openVote(ctx context.Context) (id string, sequence uint64, err error) {
+	r.Votes++
+	id = r.Session + ":d" + strconv.Itoa(r.Votes)
+
+	cast := &commandv1.CastBallots{Workspace: r.Workspace, Decision: id}
+	for i, participant := range r.People {
+		cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: participant, Choice: eventv1.Choice(1 + i%2)})
+	}
+
+	sequence, err = r.Record(ctx, append(r.openingCommands(id), cast)...)
+
+	return id, sequence, err
+}

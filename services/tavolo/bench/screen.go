@@ -1,0 +1,85 @@
+package bench
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gorilla/websocket"
+)
+
+// screen is the live connection of one client.
+type screen struct{ conn *websocket.Conn }
+
+func (s *screen) close() { _ = s.conn.Close() }
+
+// next waits for the next message of a kind and returns its size.
+func (s *screen) next(kind string) (size int, err error) {
+	if err := s.conn.SetReadDeadline(time.Now().Add(benchTimeout)); err != nil {
+		return 0, err
+	}
+
+	for {
+		_, data, err := s.conn.ReadMessage()
+		if err != nil {
+			return 0, err
+		}
+		if bytes.HasPrefix(data, fmt.Appendf(nil, `{%q`, kind)) {
+			return len(data), nil
+		}
+	}
+}
+
+// screenIdleTimeout is how long a screen that has received messages must receive none to count as up to date.
+const screenIdleTimeout = 5 * time.Second
+
+// until reads messages up to a sequence and returns their total size. The last message may already include changes
+// after the sequence that it names. Then no other message follows: until returns after a silence, and the screen
+// cannot be read again.
+func (s *screen) until(sequence uint64) (size int, err error) {
+	within := benchTimeout // for the first message
+	for reached := uint64(0); reached < sequence; within = screenIdleTimeout {
+		var messageSize int
+		reached, messageSize, err = s.read(within)
+
+		// The WebSocket library does not pass on os.ErrDeadlineExceeded.
+		if netErr, ok := errors.AsType[net.Error](err); ok && netErr.Timeout() && size > 0 {
+			return size, nil
+		}
+		if err != nil {
+			return 0, err
+		}
+
+		size += messageSize
+	}
+
+	return size, nil
+}
+
+// read waits for one message, at most for within, and returns its sequence and size.
+func (s *screen) read(within time.Duration) (sequence uint64, size int, err error) {
+	if err := s.conn.SetReadDeadline(time.Now().Add(within)); err != nil {
+		return 0, 0, err
+	}
+
+	_, data, err := s.conn.ReadMessage()
+	// On a busy machine, messages in between say that a view is behind, or current again.
+	for err == nil && bytes.HasPrefix(data, []byte(`{"standing"`)) {
+		_, data, err = s.conn.ReadMessage()
+	}
+	if err != nil {
+		return 0, 0, err
+	}
+
+	_, after, _ := bytes.Cut(data, sequenceMark)
+	digits, _, _ := strings.Cut(strings.TrimPrefix(string(after), `"`), `"`)
+	if sequence, err = strconv.ParseUint(digits, 10, 64); err != nil {
+		return 0, 0, fmt.Errorf("find the sequence in a live message: %s", data[:min(200, len(data))])
+	}
+
+	return sequence, len(data), nil
+}
