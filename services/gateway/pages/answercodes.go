@@ -7,8 +7,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// CodeSheet is the page that prints codes on paper for a questionnaire: one sheet for each person, with the questions to
-// answer with a pen.
+// CodeSheet is the page that prints codes on paper for a questionnaire: one sheet for each person, with the questions
+// to answer with a pen.
 type CodeSheet struct {
 	People []FormOption
 	Slips  []AnswerSlip
@@ -31,11 +31,11 @@ type SlipQuestion struct {
 	Lines []int
 }
 
-// OffersCodes reports whether people can get a code: not if everyone has the link, or if participants answer with names.
+// OffersCodes reports whether people can get a code: not if everyone has the link, or participants answer with names.
 func OffersCodes(q *apiv1.QuestionnaireView) bool {
 	outside := len(q.Recipients) > 0 && q.Recipients[len(q.Recipients)-1].Respondent[0] == '#'
-	return q.Respondents != eventv1.Respondents_RESPONDENTS_LINK && (q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED ||
-		outside)
+	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	return q.Respondents != eventv1.Respondents_RESPONDENTS_LINK && (!named || outside)
 }
 
 // AnswerCodesPage builds the page. codes has the new codes by respondent; without them, it asks for whom to print.
@@ -45,10 +45,11 @@ func AnswerCodesPage(
 	l := locale(lang)
 	page := QuestionnairePage{Kind: l.say("page/ask-paper"), Title: q.Title, Sheet: &CodeSheet{}}
 	page.Links = []PageLink{{l.say("page/ask-back-to"), QuestionnaireAddress(workspace, q.Id)}}
-	people, chosen := newGroupPeople(l, participants), len(codes) == 0
+	people := newGroupPeople(l, participants)
 
-	add := func(respondent, name string, first bool) {
-		page.Sheet.People = append(page.Sheet.People, FormOption{Value: respondent, Text: name, Chosen: first && chosen})
+	add := func(respondent, name string, preselected bool) {
+		option := FormOption{Value: respondent, Text: name, Chosen: preselected && len(codes) == 0}
+		page.Sheet.People = append(page.Sheet.People, option)
 		if code := codes[respondent]; code != "" {
 			page.Sheet.Slips = append(page.Sheet.Slips, AnswerSlip{
 				Name: name, Code: groupByFour(code), Questions: locale(easyLanguage(lang)).slipQuestions(q),

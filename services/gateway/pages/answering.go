@@ -23,30 +23,7 @@ func QuestionPage(lang string, q *apiv1.QuestionnaireView, at int, given url.Val
 		given = url.Values{}
 	}
 
-	page := QuestionnairePage{Kind: l.say("page/ask"), Title: q.Title}
-	switch {
-	case q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
-		page.Says = []string{l.say("page/ask-with-name")}
-	case x.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT: // readers see more than totals
-		page.Says = []string{l.say("page/ask-text-without-name")}
-	default:
-		page.Says = []string{l.say("page/ask-without-name")}
-		if !OfOrganisations(q) { // their counts need no protection
-			page.Says = append(page.Says, l.say("page/ask-hidden-result", "fewest", n(disclosure.People)))
-		}
-	}
-
-	if q.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS {
-		page.Says = append(page.Says, l.say("page/ask-rows-read"))
-	}
-
-	if at == 0 && OfOrganisations(q) && roleQuestion(q) != nil {
-		page.Says = append(page.Says, l.say("page/ask-compares"))
-		if q.EvidencedRoles {
-			page.Says = append(page.Says, l.say("page/ask-adds-role"))
-		}
-	}
-
+	page := QuestionnairePage{Kind: l.say("page/ask"), Title: q.Title, Says: privacyNotes(l, q, at)}
 	page.Question = &QuestionForm{
 		At: at, Last: NextQuestion(q, at, given) == len(q.Questions),
 		Code: x.Code, Text: x.Text, Typed: given.Get(x.Code), Most: questionnaire.MostCharacters,
@@ -55,7 +32,7 @@ func QuestionPage(lang string, q *apiv1.QuestionnaireView, at int, given url.Val
 		Several: x.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
 		Number:  x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER,
 		Note:    x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE,
-		// Without names, nobody can read the answers to continue them.
+		// Answers without names cannot be read again, so they cannot be continued.
 		Stops: q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && len(q.Questions) > 1,
 	}
 
@@ -80,6 +57,34 @@ func QuestionPage(lang string, q *apiv1.QuestionnaireView, at int, given url.Val
 	return page
 }
 
+// privacyNotes tells a respondent who will read their answer to a question, and with what it will be compared.
+func privacyNotes(l locale, q *apiv1.QuestionnaireView, index int) (notes []string) {
+	switch {
+	case q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
+		notes = append(notes, l.say("page/ask-with-name"))
+	case q.Questions[index].Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT: // readers see more than totals
+		notes = append(notes, l.say("page/ask-text-without-name"))
+	default:
+		notes = append(notes, l.say("page/ask-without-name"))
+		if !OfOrganisations(q) { // their counts need no protection
+			notes = append(notes, l.say("page/ask-hidden-result", "fewest", n(disclosure.People)))
+		}
+	}
+
+	if q.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS {
+		notes = append(notes, l.say("page/ask-rows-read"))
+	}
+
+	if index == 0 && OfOrganisations(q) && roleQuestion(q) != nil {
+		notes = append(notes, l.say("page/ask-compares"))
+		if q.EvidencedRoles {
+			notes = append(notes, l.say("page/ask-adds-role"))
+		}
+	}
+
+	return notes
+}
+
 // WarnOfRestore tells a respondent not to answer twice after a restore. The device of a respondent without a seat and
 // without a code finds its answers again, and needs no warning.
 func (p *QuestionnairePage) WarnOfRestore(lang string, q *apiv1.QuestionnaireView) {
@@ -89,8 +94,8 @@ func (p *QuestionnairePage) WarnOfRestore(lang string, q *apiv1.QuestionnaireVie
 	}
 }
 
-// FirstMissing returns the index of the first question that the respondent is asked and has not answered, and the number
-// of all such questions. Without any, it returns 0, 0.
+// FirstMissing returns the index of the first question that the respondent is asked and has not answered, and the
+// number of all such questions. Without any, it returns 0, 0.
 func FirstMissing(q *apiv1.QuestionnaireView, given url.Values) (at, missing int) {
 	for i, x := range q.Questions {
 		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[x.Code]) > 0 || !IsAsked(x, given) {
@@ -201,4 +206,21 @@ func CodePage(lang, code, problem string) QuestionnairePage {
 	return QuestionnairePage{
 		Kind: l.say("page/ask"), Title: l.say("page/ask-with-a-code"), AsksCode: true, Code: code, Problem: problem,
 	}
+}
+
+// QuestionForm is the question to answer.
+type QuestionForm struct {
+	// At is its index, from 0; Last reports that the answers are sent after it.
+	At                       int
+	Last                     bool
+	Code, Text, Place, Typed string
+	Words, Several           bool
+	// Number asks for a whole number, and Note only shows the text.
+	Number, Note bool
+	Most         int
+	// Limits says when a group agrees with a statement.
+	Limits  string
+	Options []FormOption
+	// Stops offers to send the answers so far and to continue later.
+	Stops bool
 }

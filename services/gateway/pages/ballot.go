@@ -1,11 +1,8 @@
 package pages
 
 import (
-	"crypto/sha256"
 	"strconv"
-	"strings"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -86,26 +83,16 @@ type BallotInput struct {
 	Now *timestamppb.Timestamp
 }
 
-// values maps the values in a form to choices. They never appear in addresses.
-var values = map[string]eventv1.Choice{"for": eventv1.Choice_CHOICE_FOR, "against": eventv1.Choice_CHOICE_AGAINST, "abstain": eventv1.Choice_CHOICE_ABSTAIN}
+// choiceValues are the values of the choices in a form, in the order of the slip. They never appear in addresses.
+var choiceValues = []string{"for", "against", "abstain"}
+
+// choices maps the values in a form to choices.
+var choices = map[string]eventv1.Choice{"for": eventv1.Choice_CHOICE_FOR, "against": eventv1.Choice_CHOICE_AGAINST, "abstain": eventv1.Choice_CHOICE_ABSTAIN}
 
 // ParseChoice parses the choice in a form; ok is false if it is invalid.
 func ParseChoice(value string) (c eventv1.Choice, ok bool) {
-	c, ok = values[value]
+	c, ok = choices[value]
 	return c, ok
-}
-
-// CommandID derives the command id from a form's UUIDv7 and the choice. Sending the same form
-// twice gives the same id and counts once; a different choice, after going back in the
-// browser, gives another id. ok is false if form is no UUIDv7.
-func CommandID(form, participant, choice string) (id string, ok bool) {
-	u, err := uuid.Parse(form)
-	if err != nil || u.Version() != 7 || u.String() != form {
-		return "", false
-	}
-	sum := sha256.Sum256([]byte(strings.Join([]string{form, participant, choice}, "\n")))
-	copy(u[9:], sum[:7]) // keeps time, version and variant, so that ids sort by time
-	return u.String(), true
 }
 
 // BallotPage builds the page of a ballot.
@@ -121,7 +108,7 @@ func BallotPage(lang string, in BallotInput) Ballot {
 		b.Proposal = ""
 	}
 
-	for _, block := range (decisionPage{people: p, d: d}).askedAgain() {
+	for _, block := range (decisionPage{people: p, d: d}).repeatNotes() {
 		b.Again = append(b.Again, block.Para.Line)
 	}
 
@@ -137,7 +124,7 @@ func BallotPage(lang string, in BallotInput) Ballot {
 	case d.Stopped:
 		b.Until = l.say("page/stopped")
 	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
-		b.Until, b.Elsewhere = cancelled(l, d), voteAgain(l, in.Workspace, in.Again)
+		b.Until, b.Elsewhere = cancellationText(l, d), repeatLink(l, in.Workspace, in.Again)
 	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && d.ClosesAt != nil:
 		b.Until = l.say("page/ballot-until", "when", l.moment(d.ClosesAt))
 	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
@@ -147,80 +134,81 @@ func BallotPage(lang string, in BallotInput) Ballot {
 	return b
 }
 
+// newSlip builds the slip for one of the reader's ballots.
 func newSlip(p people, in BallotInput, own *apiv1.OwnBallot) Slip {
 	d := in.Decision
-	s := Slip{
-		Participant: own.Participant, Open: own.Open && !d.Reworded, Of: p.say("page/my-ballot"), Button: p.say("page/vote"),
-	}
+	s := Slip{Participant: own.Participant}
+	s.Now, s.Open = slipStatus(p.locale, d, own)
 
-	if own.Participant != in.Me {
-		who := p.name(own.Participant)
-		s.Of, s.Button = p.say("page/proxy-ballot", "who", who), p.say("page/vote-for", "who", who)
-	}
-
-	recorded, blind := hasBallot(own), d.GetBox().GetBlind()
-	switch {
-	case own.PaperTaken:
-		s.Open, s.Now = false, p.say("page/paper-taken")
-	case s.Open && blind != nil && !blind.Unlocked:
-		s.Open, s.Now = false, p.say("page/box-locked")
-	case d.Reworded: // the recorded ballot is about the earlier text
-		s.Now = p.say("page/reworded")
-	case own.Receipt != "": // a secret ballot is never shown
-		s.Now = p.say("page/in-box")
-	case own.Selection != nil:
-		s.Now = p.say("page/recorded-is", "choice", selectionText(p.locale, d, own.Selection))
-	case recorded:
-		s.Now = p.say("page/recorded-is", "choice", choice(p.locale, d, own.Choice))
-	case own.Open:
-		s.Now = p.say("page/not-cast-yet")
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED: // the views no longer have its ballots
-		s.Now = p.say("page/cancelled")
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED, d.Stopped:
-		s.Now = p.say("page/not-cast-late")
-	default:
-		s.Now = p.say("page/not-open-yet")
-	}
-
-	if recorded {
-		s.Button = p.say("page/change-vote")
-		if own.Participant != in.Me {
-			s.Button = p.say("page/change-vote-for", "who", p.name(own.Participant))
-		}
-	}
-
-	if own.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED && own.Participant == in.Me {
+	title, button := "page/my-ballot", "page/vote"
+	switch byProxy := own.Participant != in.Me; {
+	case byProxy && hasBallot(own):
+		title, button = "page/proxy-ballot", "page/change-vote-for"
+	case byProxy:
+		title, button = "page/proxy-ballot", "page/vote-for"
+	case own.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED:
+		button = "page/confirm-vote"
 		s.Now += " " + p.say("page/entered-for-you", "who", p.name(own.EnteredBy))
-		s.Button = p.say("page/confirm-vote")
+	case hasBallot(own):
+		button = "page/change-vote"
 	}
+	s.Of = p.say(title, "who", p.name(own.Participant))
+	s.Button = p.say(button, "who", p.name(own.Participant))
 
-	if s.Open {
-		s.Notes = notesFor(p.locale, d)
+	if !s.Open {
+		return s
 	}
+	s.Command = in.Command()
+	s.Notes = voterNotes(p.locale, d)
 
-	if s.Open && len(d.Options) > 0 {
-		s.Command, s.Options, s.Several = in.Command(), shuffle(
-			slipOptions(p.locale, d, own.Selection), d.Id+" "+own.Participant,
-		), d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_ONE
+	if len(d.Options) > 0 {
+		s.Options = shuffle(slipOptions(p.locale, d, own.Selection), d.Id+" "+own.Participant)
+		s.Several = d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_ONE
 		return s
 	}
 
-	if s.Open {
-		s.Command, s.Consent, s.Round = in.Command(), asksConsent(d), d.ConsentRound
-		for _, value := range []string{"for", "against", "abstain"} {
-			c := Choice{Value: value, Says: choice(p.locale, d, values[value]), Chosen: own.Choice == values[value]}
-			if asksConsent(d) {
-				c.Means = p.say("page/means-" + value)
-			}
-			s.Choices = append(s.Choices, c)
+	s.Consent, s.Round = asksConsent(d), d.ConsentRound
+	for _, value := range choiceValues {
+		c := Choice{Value: value, Says: choiceName(p.locale, d, choices[value]), Chosen: own.Choice == choices[value]}
+		if s.Consent {
+			c.Means = p.say("page/means-" + value)
 		}
+		s.Choices = append(s.Choices, c)
 	}
 
 	return s
 }
 
-// notesFor returns the explanations for voters.
-func notesFor(l locale, d *apiv1.DecisionView) (all []string) {
+// slipStatus says what is recorded of a ballot, and reports whether it can be cast on this page now.
+func slipStatus(l locale, d *apiv1.DecisionView, own *apiv1.OwnBallot) (status string, open bool) {
+	blind := d.GetBox().GetBlind()
+
+	switch {
+	case own.PaperTaken:
+		return l.say("page/paper-taken"), false
+	case d.Reworded: // the recorded ballot is about the earlier text
+		return l.say("page/reworded"), false
+	case own.Open && blind != nil && !blind.Unlocked:
+		return l.say("page/box-locked"), false
+	case own.Receipt != "": // a secret ballot is never shown
+		return l.say("page/in-box"), own.Open
+	case own.Selection != nil:
+		return l.say("page/recorded-is", "choice", selectionText(l, d, own.Selection)), own.Open
+	case hasBallot(own):
+		return l.say("page/recorded-is", "choice", choiceName(l, d, own.Choice)), own.Open
+	case own.Open:
+		return l.say("page/not-cast-yet"), true
+	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED: // the views no longer have its ballots
+		return l.say("page/cancelled"), false
+	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED, d.Stopped:
+		return l.say("page/not-cast-late"), false
+	}
+
+	return l.say("page/not-open-yet"), false
+}
+
+// voterNotes returns the explanations for voters.
+func voterNotes(l locale, d *apiv1.DecisionView) (all []string) {
 	rule := d.Charter.GetRule()
 	switch {
 	case len(d.Options) == 0:
@@ -278,11 +266,11 @@ func UnsentBallot(lang, workspace, decision string, sent SentBallot) (b Ballot, 
 	s := Slip{
 		Participant: sent.Participant, Open: true, Of: l.say("page/not-sent-choice"), Command: sent.Command,
 		Consent: sent.Consent != "", Round: ConsentRound(sent.Consent), Button: l.say("page/send-again"),
-		Notes: notesFor(l, d),
+		Notes: voterNotes(l, d),
 	}
 
-	for _, value := range []string{"for", "against", "abstain"} {
-		s.Choices = append(s.Choices, Choice{Value: value, Says: choice(l, d, values[value]), Chosen: value == sent.Choice})
+	for _, value := range choiceValues {
+		s.Choices = append(s.Choices, Choice{Value: value, Says: choiceName(l, d, choices[value]), Chosen: value == sent.Choice})
 	}
 
 	return Ballot{Question: l.say("page/not-sent"), Page: "/w/" + workspace + "/d/" + decision + "/page", Problem: l.say("page/not-sent-what"), Slips: []Slip{s}}, true
@@ -292,19 +280,18 @@ func UnsentBallot(lang, workspace, decision string, sent SentBallot) (b Ballot, 
 func Recorded(lang string, in BallotInput) Doc {
 	l, d := locale(lang), in.Decision
 	p := newGroupPeople(l, in.Initiative.GetParticipants())
-	doc := Doc{Kind: l.say("page/ballot-page"), Title: plain(l.say("page/recorded")), Renews: true}
-	f := []Fact{{l.say("page/question"), orNone(ownWords(decisionHeading(d)))}}
+	doc := Doc{Kind: l.say("page/ballot-page"), Title: l.Plain("page/recorded"), Renews: true}
+	f := []Fact{l.FactLines("page/question", optionalLine(ownWords(decisionHeading(d))))}
 
 	if d.Proposal != "" && d.Proposal != decisionHeading(d) {
-		f = append(f, Fact{l.say("page/proposal"), orNone(ownWords(d.Proposal))})
+		f = append(f, l.FactLines("page/proposal", optionalLine(ownWords(d.Proposal))))
 	}
 
 	page := "/w/" + in.Workspace + "/d/" + d.Id
 	if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
-		doc.Title, doc.Blocks = plain(cancelled(l, d)), []Block{facts(f...)}
-		doc.Actions = append(voteAgain(l, in.Workspace, in.Again), Piece{
-			Text: l.say("page/to-decision"), Href: page + "/page",
-		})
+		doc.Title = plain(cancellationText(l, d))
+		doc.Blocks = []Block{facts(f...)}
+		doc.Actions = append(repeatLink(l, in.Workspace, in.Again), l.Link("page/to-decision", page+"/page"))
 		return doc
 	}
 
@@ -312,29 +299,30 @@ func Recorded(lang string, in BallotInput) Doc {
 	for _, own := range in.Own {
 		if own.Decision == d.Id {
 			s := newSlip(p, BallotInput{Decision: d, Me: in.Me, Command: func() string { return "" }}, own)
-			f = append(f, fact(s.Of, s.Now))
-			open, recorded = open || own.Open, recorded || hasBallot(own)
+			f = append(f, Fact{Of: s.Of, Says: optionalLine(plain(s.Now))})
+			open = open || own.Open
+			recorded = recorded || hasBallot(own)
 		}
 	}
 
 	doc.Blocks = append(doc.Blocks, facts(f...))
 	if !recorded { // the reader opened the address without voting
-		doc.Title = plain(l.say("page/nothing-recorded"))
+		doc.Title = l.Plain("page/nothing-recorded")
 	}
 
 	if in.Now != nil {
-		doc.Blocks = append(doc.Blocks, note(l.say("page/recorded-now", "time", formatClock(in.Now))))
-		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/look-again"), Href: page + "/ballot/recorded"})
+		doc.Blocks = append(doc.Blocks, l.Note("page/recorded-now", "time", formatClock(in.Now)))
+		doc.Actions = append(doc.Actions, l.Link("page/look-again", page+"/ballot/recorded"))
 	}
 
 	switch {
 	case open && recorded:
-		doc.Blocks = append(doc.Blocks, para(plain(l.say("page/may-change"))))
-		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/change-vote"), Href: page + "/ballot"})
+		doc.Blocks = append(doc.Blocks, l.Paragraph("page/may-change"))
+		doc.Actions = append(doc.Actions, l.Link("page/change-vote", page+"/ballot"))
 	case open:
-		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/vote"), Href: page + "/ballot"})
+		doc.Actions = append(doc.Actions, l.Link("page/vote", page+"/ballot"))
 	}
 
-	doc.Actions = append(doc.Actions, Piece{Text: l.say("page/to-decision"), Href: page + "/page"})
+	doc.Actions = append(doc.Actions, l.Link("page/to-decision", page+"/page"))
 	return doc
 }

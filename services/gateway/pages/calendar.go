@@ -18,8 +18,7 @@ func Calendar(workspace string, v *apiv1.SessionView, address string, now time.T
 		return nil, false
 	}
 
-	c := ics.NewCalendarFor("Tavolo")
-	c.SetMethod(ics.MethodPublish)
+	c := newCalendar()
 	e := c.AddEvent(s.Id + "@" + workspace + ".tavolo")
 	e.SetDtStampTime(now)
 	e.SetSequence(int(v.Sequence))
@@ -67,18 +66,20 @@ type Meeting struct {
 func DatedMeetings(workspace string, v *apiv1.InitiativeView) (all []Meeting) {
 	for _, s := range v.Sessions {
 		if s.StartsAt != nil {
-			all = append(all, Meeting{s.Id + "@" + workspace + ".tavolo", v.Sequence, v.GetInitiative().GetTitle(), s.StartsAt.AsTime(), s.Minutes, s.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF})
+			all = append(all, Meeting{
+				UID: s.Id + "@" + workspace + ".tavolo", Sequence: v.Sequence, Initiative: v.GetInitiative().GetTitle(),
+				Starts: s.StartsAt.AsTime(), Minutes: s.Minutes, CalledOff: s.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF,
+			})
 		}
 	}
 	return all
 }
 
-// PublicCalendar writes sessions as a calendar file (RFC 5545). of names the department or
+// PublicCalendar writes sessions as a calendar file (RFC 5545). scope names the department or
 // initiative, or is "" for all. stamp is the time stamp of the file. Without sessions the file
 // contains a time zone, because a calendar must not be empty.
 func PublicCalendar(lang, of string, meetings []Meeting, stamp time.Time) []byte {
-	c := ics.NewCalendarFor("Tavolo")
-	c.SetMethod(ics.MethodPublish)
+	c := newCalendar()
 	name := locale(lang).say("page/feeds-calendar-all")
 	if of != "" {
 		name = locale(lang).say("page/feeds-calendar-of", "what", of)
@@ -91,8 +92,8 @@ func PublicCalendar(lang, of string, meetings []Meeting, stamp time.Time) []byte
 		e := c.AddEvent(m.UID)
 		e.SetDtStampTime(stamp)
 		e.SetSequence(int(m.Sequence))
-		title := locale(lang).say("page/feeds-meeting", "title", m.Initiative)
 
+		title := locale(lang).say("page/feeds-meeting", "title", m.Initiative)
 		if m.CalledOff {
 			title = CalledOffTitle(lang, title)
 		}
@@ -121,8 +122,7 @@ func PublicCalendar(lang, of string, meetings []Meeting, stamp time.Time) []byte
 // Tasks writes a participant's tasks as all-day events on their due dates. Each task keeps its UID, so that a
 // newer file updates the events.
 func Tasks(lang, workspace, participant, address string, v *apiv1.InitiativeView, now time.Time) []byte {
-	c := ics.NewCalendarFor("Tavolo")
-	c.SetMethod(ics.MethodPublish)
+	c := newCalendar()
 
 	for _, t := range v.GetTasks() {
 		day, err := time.Parse(time.DateOnly, t.Due)
@@ -133,8 +133,8 @@ func Tasks(lang, workspace, participant, address string, v *apiv1.InitiativeView
 		e := c.AddEvent(v.GetInitiative().GetId() + ":task:" + n(t.Number) + "@" + workspace + ".tavolo")
 		e.SetDtStampTime(now)
 		e.SetSequence(int(v.Sequence))
-		title := "page/task-in-calendar"
 
+		title := "page/task-in-calendar"
 		if t.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED {
 			title = "page/calendar-task-over"
 		}
@@ -150,4 +150,10 @@ func Tasks(lang, workspace, participant, address string, v *apiv1.InitiativeView
 	}
 
 	return []byte(c.Serialize(ics.WithNewLineWindows))
+}
+
+func newCalendar() *ics.Calendar {
+	calendar := ics.NewCalendarFor("Tavolo")
+	calendar.SetMethod(ics.MethodPublish)
+	return calendar
 }

@@ -26,23 +26,23 @@ type Part struct {
 	From, Width int
 }
 
-// bar computes the positions of the parts. The last part absorbs rounding errors, so that the bar is always full.
+// newBar computes the positions of the parts. The last part absorbs rounding errors, so that the bar is always full.
 // A bar without values has no parts.
-func bar(name string, parts ...Part) Bar {
-	const whole = 1000
-	sum, at, seen := 0, 0, 0
+func newBar(name string, parts ...Part) Bar {
+	sum := 0
 	for _, p := range parts {
 		sum += p.Value
 	}
 
 	b := Bar{Name: name}
+	position, cumulated := 0, 0
 	for _, p := range parts {
 		if p.Value == 0 {
 			continue
 		}
-		seen += p.Value
-		p.From, p.Width = at, whole*seen/sum-at
-		at += p.Width
+		cumulated += p.Value
+		p.From, p.Width = position, barWidth*cumulated/sum-position
+		position += p.Width
 		b.Parts = append(b.Parts, p)
 	}
 

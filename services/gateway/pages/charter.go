@@ -2,7 +2,6 @@ package pages
 
 import (
 	"slices"
-	"strconv"
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"
@@ -16,7 +15,7 @@ import (
 func (c decisionPage) charter() Block {
 	charter, rule := c.d.Charter, c.d.Charter.GetRule()
 	if rule == nil {
-		return emptyNote(c.say("page/no-rule"))
+		return c.Empty("page/no-rule")
 	}
 
 	ballots := c.say("page/ballots-open")
@@ -42,25 +41,25 @@ func (c decisionPage) charter() Block {
 	}
 
 	return facts(
-		fact(c.say("page/method"), c.label(rule.Method)),
-		Fact{c.say("page/options"), c.options()},
-		Fact{c.say("page/conditions"), c.choosingRule(rule)},
-		Fact{c.say("page/standing-rule"), c.standingRuleSource()},
-		fact(c.say("page/who-votes"), c.label(charter.GetElectorate().GetRule())),
-		fact(c.say("page/holder"), c.nameOr(rule.Holder, "")),
-		Fact{c.say("page/threshold"), c.thresholds(rule)},
-		Fact{c.say("page/conditions"), c.furtherConditions(rule)},
-		Fact{c.say("page/quorum"), c.quorumAsked(rule)},
-		fact(c.say("page/tie"), c.tie(rule)),
-		Fact{c.say("page/ratification"), []Line{c.ratifiedBy(ratification)}},
-		fact(c.say("page/precommitted"), c.nameOr(charter.PrecommittedBy, "")),
-		fact(c.say("page/ballots"), ballots),
-		fact(c.say("page/comparable-name"), compares),
-		Fact{c.say("page/codes"), codes},
-		fact(c.say("page/role-promised"), c.label(charter.RolePromised)),
-		fact(c.say("page/role-asked"), c.label(charter.RoleAsked)),
-		fact(c.say("page/implementer"), c.nameOr(charter.Implementer, "")),
-		fact(c.say("page/due"), c.due(charter.Due)),
+		c.Fact("page/method", c.label(rule.Method)),
+		c.FactLines("page/options", c.options()),
+		c.FactLines("page/conditions", c.optionConditions(rule)),
+		c.FactLines("page/standing-rule", c.standingRuleSource()),
+		c.Fact("page/who-votes", c.label(charter.GetElectorate().GetRule())),
+		c.Fact("page/holder", c.optionalName(rule.Holder)),
+		c.FactLines("page/threshold", c.thresholds(rule)),
+		c.FactLines("page/conditions", c.furtherConditions(rule)),
+		c.FactLines("page/quorum", c.requiredQuorum(rule)),
+		c.Fact("page/tie", c.tie(rule)),
+		c.FactLines("page/ratification", []Line{c.ratification(ratification)}),
+		c.Fact("page/precommitted", c.optionalName(charter.PrecommittedBy)),
+		c.Fact("page/ballots", ballots),
+		c.Fact("page/comparable-name", compares),
+		c.FactLines("page/codes", codes),
+		c.Fact("page/role-promised", c.label(charter.RolePromised)),
+		c.Fact("page/role-asked", c.label(charter.RoleAsked)),
+		c.Fact("page/implementer", c.optionalName(charter.Implementer)),
+		c.Fact("page/due", c.formatDay(charter.Due)),
 	)
 }
 
@@ -73,38 +72,36 @@ func (c decisionPage) standingRuleSource() []Line {
 	return []Line{source}
 }
 
-// ratifiedBy returns the type of ratification and the ratifier as written in the charter. A public page omits the
+// ratification returns the type of ratification and the ratifier as written in the charter. A public page omits the
 // ratifier, who may be a person.
-func (c decisionPage) ratifiedBy(kind string) Line {
+func (c decisionPage) ratification(kind string) Line {
 	if who := c.quote("", c.d.Ratifier); who != nil {
 		return append(plain(kind+": "), who...)
 	}
 	return plain(kind)
 }
 
-func (c decisionPage) nameOr(id, none string) string {
+// optionalName returns the name of a participant, or "" for no participant.
+func (c decisionPage) optionalName(id string) string {
 	if id == "" {
-		return none
+		return ""
 	}
 	return c.name(id)
 }
 
-// countsVotes reports whether the rule counts votes against a threshold.
+// usesThreshold reports whether the rule counts votes against a threshold.
 // Other methods need all voters, no objection, or a single person.
-func countsVotes(rule *eventv1.Rule) bool {
+func usesThreshold(rule *eventv1.Rule) bool {
 	return rule.Method == eventv1.Method_METHOD_MAJORITY || rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
 }
 
 func (c decisionPage) thresholds(rule *eventv1.Rule) (lines []Line) {
 	for _, each := range rule.Constituencies {
-		var of []string
-		for _, code := range each.Of {
-			of = append(of, c.constituency(code))
-		}
-		lines = append(lines, plain(c.list(of)+": "+ruletext.Threshold(string(c.locale), each.Threshold, each.Base)))
+		lines = append(lines, plain(c.constituencies(each.Of)+": "+ruletext.Threshold(string(c.locale), each.Threshold, each.Base)))
 	}
 
-	if rule.Method == eventv1.Method_METHOD_MAJORITY || rule.Method == eventv1.Method_METHOD_CONSTITUENCIES && rule.Threshold != nil {
+	byConstituency := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
+	if rule.Method == eventv1.Method_METHOD_MAJORITY || byConstituency && rule.Threshold != nil {
 		lines = append(lines, plain(ruletext.Threshold(string(c.locale), rule.Threshold, rule.Base)))
 	}
 
@@ -118,23 +115,25 @@ func (c decisionPage) furtherConditions(rule *eventv1.Rule) []Line {
 	))
 }
 
-// quorumAsked describes the quorum of this call, and that of a possible second call.
-func (c decisionPage) quorumAsked(rule *eventv1.Rule) (lines []Line) {
+// requiredQuorum describes the quorum of this call, and that of a possible second call.
+func (c decisionPage) requiredQuorum(rule *eventv1.Rule) (lines []Line) {
 	if rule.Call == decision.SecondCall {
 		lines = append(lines, plain(c.say("outcome_reason/second_call")+"."))
 	}
-	if lines = append(lines, c.quorumLines(rule.Quorum)...); len(lines) == 0 || rule.SecondCall == nil {
-		return c.presentAsked(rule, lines)
+
+	lines = append(lines, c.quorumLines(rule.Quorum)...)
+	if len(lines) == 0 || rule.SecondCall == nil {
+		return c.addRequiredAttendance(rule, lines)
 	}
 
-	lines = append(c.presentAsked(rule, lines), plain(c.say("page/second-call")))
+	lines = append(c.addRequiredAttendance(rule, lines), c.Plain("page/second-call"))
 	if after := rule.SecondCall.AfterMinutes; after > 0 {
-		lines = append(lines, plain(c.say("page/second-call-after", "n", n(after))))
+		lines = append(lines, c.Plain("page/second-call-after", "n", n(after)))
 	}
 
 	second := c.quorumLines(rule.SecondCall.Quorum)
 	if len(second) == 0 {
-		second = []Line{plain(c.say("page/quorum-none-now"))}
+		second = []Line{c.Plain("page/quorum-none-now")}
 	}
 
 	return append(lines, second...)
@@ -151,8 +150,8 @@ func plainLines(sentences []string) (lines []Line) {
 	return lines
 }
 
-// presentAsked adds the attendance that each constituency needs, or says that no number is needed.
-func (c decisionPage) presentAsked(rule *eventv1.Rule, lines []Line) []Line {
+// addRequiredAttendance adds the attendance that each constituency needs, or says that no number is needed.
+func (c decisionPage) addRequiredAttendance(rule *eventv1.Rule, lines []Line) []Line {
 	for _, each := range rule.Constituencies {
 		if each.MinPresent > 0 && len(each.Of) > 0 {
 			lines = append(lines, plain(ruletext.Present(string(c.locale), c.constituency(each.Of[0]), each.MinPresent)))
@@ -163,14 +162,14 @@ func (c decisionPage) presentAsked(rule *eventv1.Rule, lines []Line) []Line {
 		return lines
 	}
 	if c.d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		return []Line{plain(c.say("page/quorum-none"))}
+		return []Line{c.Plain("page/quorum-none")}
 	}
 
-	return []Line{plain(c.say("page/quorum-none-now"))}
+	return []Line{c.Plain("page/quorum-none-now")}
 }
 
 func (c decisionPage) tie(rule *eventv1.Rule) string {
-	if !countsVotes(rule) {
+	if !usesThreshold(rule) {
 		return ""
 	}
 
@@ -198,7 +197,7 @@ func (c decisionPage) acts() []Block {
 	}
 
 	if len(items) == 0 {
-		return []Block{emptyNote(c.say("page/no-acts"))}
+		return []Block{c.Empty("page/no-acts")}
 	}
 
 	return []Block{bullets(items)}
@@ -214,11 +213,11 @@ func (c decisionPage) act(a *apiv1.ActView) Line {
 	act := a.Act
 	l := Line{}
 	if a.At != nil {
-		l = append(l, Piece{Text: c.date(a.At) + ": "})
+		l = l.Add(c.date(a.At) + ": ")
 	}
 
 	l = append(l, Piece{Text: c.label(act.GetKind()) + ".", Strong: true})
-	add := func(text string) { l = append(l, Piece{Text: " " + text}) }
+	add := func(text string) { l = l.Add(" " + text) }
 	if !c.anonymous {
 		if act.GetBy() != "" {
 			add(c.say("page/act-by", "who", c.name(act.By)))
@@ -235,15 +234,19 @@ func (c decisionPage) act(a *apiv1.ActView) Line {
 		add(c.say("page/by-electorate"))
 	}
 
-	switch act.GetKind() {
-	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		add(c.say(map[bool]string{true: "page/act-same", false: "page/act-other"}[act.SameAsOutcome]))
-	case eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		add(c.say(map[bool]string{true: "page/act-allowed", false: "page/act-not-allowed"}[act.AllowedByRule]))
+	switch kind := act.GetKind(); {
+	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && act.SameAsOutcome:
+		add(c.say("page/act-same"))
+	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT:
+		add(c.say("page/act-other"))
+	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED && act.AllowedByRule:
+		add(c.say("page/act-allowed"))
+	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
+		add(c.say("page/act-not-allowed"))
 	}
 
 	if act.GetDue() != "" {
-		add(c.say("page/act-due", "day", c.due(act.Due)))
+		add(c.say("page/act-due", "day", c.formatDay(act.Due)))
 	}
 
 	whose := act.GetBy()
@@ -251,14 +254,11 @@ func (c decisionPage) act(a *apiv1.ActView) Line {
 		whose = act.GetObjector() // a proxy holder or a facilitator may have entered it
 	}
 	if words := c.quote(whose, a.Reason); words != nil {
-		l = append(append(l, Piece{Text: " " + c.say("page/because") + " "}), words...)
+		l = l.Add(" "+c.say("page/because")+" ", words...)
 	}
 
 	return l
 }
-
-// sideCount returns the number of people present for a side.
-func sideCount(name string, heads int) string { return name + ": " + strconv.Itoa(heads) }
 
 // describeCodes describes each code that was given: to whom, by whom and when.
 func describeCodes(p people, d *apiv1.DecisionView) (all []string) {

@@ -13,7 +13,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// A decision among several options: the slip, a selection in words, and the result. Only readers of the record see
+// A decision among several options: the slip, a selection as text, and the result. Only readers of the record see
 // the figures of each option; a public page shows only what was chosen.
 
 // noneOfThese is the id of the option "none of these", which every decision has.
@@ -42,7 +42,7 @@ func optionTitle(l locale, o *apiv1.OptionView) string {
 	return cmp.Or(o.Title, o.Id)
 }
 
-// selectionText describes a selection in words, in the order of the slip or, for a ranking, by rank.
+// selectionText describes a selection as text, in the order of the slip or, for a ranking, by rank.
 func selectionText(l locale, d *apiv1.DecisionView, x *eventv1.Selection) string {
 	method := d.Charter.GetRule().GetMethod()
 
@@ -79,7 +79,8 @@ func selectionText(l locale, d *apiv1.DecisionView, x *eventv1.Selection) string
 func slipOptions(l locale, d *apiv1.DecisionView, own *eventv1.Selection) (all []SlipOption) {
 	rule := d.Charter.GetRule()
 	for _, o := range d.Options {
-		line, number := SlipOption{ID: o.Id, Says: optionTitle(l, o)}, uint32(0)
+		line := SlipOption{ID: o.Id, Says: optionTitle(l, o)}
+		number := uint32(0)
 		for _, m := range own.GetMarks() {
 			if m.Option == o.Id {
 				line.Chosen, number = true, m.Number
@@ -150,26 +151,26 @@ func ParseSelection(d *apiv1.DecisionView, form url.Values) (x *eventv1.Selectio
 // result describes the outcome: the chosen options, with their votes if
 // these are disclosed, or the outcome of the proposal.
 func (c decisionPage) result() (l Line) {
-	won := slices.DeleteFunc(byPlace(c.d.Options), func(o *apiv1.OptionView) bool { return o.Place == 0 })
+	won := slices.DeleteFunc(sortByPlace(c.d.Options), func(o *apiv1.OptionView) bool { return o.Place == 0 })
 	for i, o := range won {
 		switch {
 		case i > 0 && i == len(won)-1:
-			l = append(l, Piece{Text: " " + c.say("page/and") + " "})
+			l = l.Add(" " + c.say("page/and") + " ")
 		case i > 0:
-			l = append(l, Piece{Text: ", "})
+			l = l.Add(", ")
 		}
 
 		l = append(l, Piece{Text: optionTitle(c.locale, o), Strong: true, Said: true})
-		if c.anonymous || c.withheldBecause() != "" {
+		if c.anonymous || c.withholdingReason() != "" {
 			continue
 		}
 
 		switch c.d.Charter.GetRule().GetMethod() {
 		case eventv1.Method_METHOD_RANKED: // pairwise comparisons yield no single number
 		case eventv1.Method_METHOD_DOTS:
-			l = append(l, Piece{Text: " (" + c.say("page/with-dots", "n", n(o.Votes)) + ")"})
+			l = l.Add(" (" + c.say("page/with-dots", "n", n(o.Votes)) + ")")
 		default:
-			l = append(l, Piece{Text: " (" + c.say("page/with-votes", "n", n(o.Votes)) + ")"})
+			l = l.Add(" (" + c.say("page/with-votes", "n", n(o.Votes)) + ")")
 		}
 	}
 
@@ -199,9 +200,9 @@ func (c decisionPage) tiedOptions() Line {
 	return append(plain(c.say("page/level")+" "), ownWords(c.list(tied))...)
 }
 
-// withheldBecause returns why the figures of a vote are withheld: the vote was secret, or the reader is an evaluator.
+// withholdingReason returns why the figures of a vote are withheld: the vote was secret, or the reader is an evaluator.
 // It returns "" if they are disclosed.
-func (c decisionPage) withheldBecause() string {
+func (c decisionPage) withholdingReason() string {
 	if c.d.CountsWithheld {
 		return c.say("page/counts-withheld")
 	}
@@ -218,15 +219,18 @@ func (c decisionPage) optionResults() (all []Block) {
 	}
 
 	all = append(all, c.lot()...)
-	if c.anonymous || c.withheldBecause() != "" {
+	if c.anonymous || c.withholdingReason() != "" {
 		return all
 	}
 
-	how, rule := "page/option-votes", c.d.Charter.GetRule()
+	rule := c.d.Charter.GetRule()
+	inRounds := rule.GetPlaces() > 1 || rule.GetCounting() == eventv1.Counting_COUNTING_IRV ||
+		rule.GetCounting() == eventv1.Counting_COUNTING_STV
+	how := "page/option-votes"
 	switch {
 	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
 		how = "page/option-dots"
-	case rule.GetMethod() == eventv1.Method_METHOD_RANKED && (rule.Places > 1 || rule.Counting == eventv1.Counting_COUNTING_IRV || rule.Counting == eventv1.Counting_COUNTING_STV):
+	case rule.GetMethod() == eventv1.Method_METHOD_RANKED && inRounds:
 		how = "page/option-rounds"
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
 		how = "page/option-order"
@@ -234,7 +238,7 @@ func (c decisionPage) optionResults() (all []Block) {
 
 	voted := slices.ContainsFunc(c.d.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
 	advised := slices.ContainsFunc(c.d.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
-	t := &Table{Caption: c.say("page/options-caption"), Columns: []string{c.say("page/option")}}
+	t := c.Table("page/options-caption", "page/option")
 	if voted || !advised { // no votes are possible if the group gave only advice
 		t.Columns = append(t.Columns, c.say(how))
 	}
@@ -245,7 +249,7 @@ func (c decisionPage) optionResults() (all []Block) {
 	for _, o := range c.d.Options {
 		title := ownWords(optionTitle(c.locale, o))
 		if o.Place > 0 {
-			title = append(title, Piece{Text: " – " + c.say("page/option-won")})
+			title = title.Add(" – " + c.say("page/option-won"))
 		}
 
 		row := []Line{title}
@@ -271,7 +275,8 @@ func (c decisionPage) lot() (all []Block) {
 
 	seed := "page/lot-seed"
 	if len(c.d.Options) == 0 {
-		all, seed = append(all, para(plain(c.say("page/lot-yes-no")))), "page/lot-seed-yes-no"
+		all = append(all, c.Paragraph("page/lot-yes-no"))
+		seed = "page/lot-seed-yes-no"
 	} else {
 		var level []string
 		for _, o := range c.d.Options {
@@ -283,13 +288,13 @@ func (c decisionPage) lot() (all []Block) {
 	}
 
 	if lot.Seed != "" {
-		all = append(all, para(plain(c.say(seed, "seed", lot.Seed, "hash", lot.Hash))))
+		all = append(all, c.Paragraph(seed, "seed", lot.Seed, "hash", lot.Hash))
 	}
 
 	return all
 }
 
-func byPlace(all []*apiv1.OptionView) []*apiv1.OptionView {
+func sortByPlace(all []*apiv1.OptionView) []*apiv1.OptionView {
 	return slices.SortedStableFunc(slices.Values(all), func(a, b *apiv1.OptionView) int { return cmp.Compare(a.Place, b.Place) })
 }
 
@@ -304,27 +309,23 @@ func (c decisionPage) options() []Line {
 	return lines
 }
 
-// choosingRule describes the conditions of a rule for several options.
-func (c decisionPage) choosingRule(rule *eventv1.Rule) (lines []Line) {
+// optionConditions describes the conditions of a rule for several options.
+func (c decisionPage) optionConditions(rule *eventv1.Rule) (lines []Line) {
 	if len(rule.Requires) > 0 {
-		var of []string
-		for _, code := range rule.Requires {
-			of = append(of, c.constituency(code))
-		}
-		lines = append(lines, plain(c.say("page/requires-side", "who", c.list(of))))
+		lines = append(lines, c.Plain("page/requires-side", "who", c.constituencies(rule.Requires)))
 	}
 
 	if f := rule.MinSupport; f != nil {
-		lines = append(lines, plain(c.say("page/min-support", "share", n(f.Numerator)+"/"+n(f.Denominator))))
+		lines = append(lines, c.Plain("page/min-support", "share", n(f.Numerator)+"/"+n(f.Denominator)))
 	}
 	if rule.Dots > 0 {
-		lines = append(lines, plain(c.say("page/dots", "n", n(rule.Dots), "most", n(rule.Most))))
+		lines = append(lines, c.Plain("page/dots", "n", n(rule.Dots), "most", n(rule.Most)))
 	}
 	if rule.Places > 1 {
-		lines = append(lines, plain(c.say("page/places", "n", n(rule.Places))))
+		lines = append(lines, c.Plain("page/places", "n", n(rule.Places)))
 	}
 	if hash := c.d.GetLot().GetHash(); hash != "" {
-		lines = append(lines, plain(c.say("page/lot-hash", "hash", hash)))
+		lines = append(lines, c.Plain("page/lot-hash", "hash", hash))
 	}
 
 	if says := c.label(rule.Counting); says != "" {
@@ -332,30 +333,4 @@ func (c decisionPage) choosingRule(rule *eventv1.Rule) (lines []Line) {
 	}
 
 	return lines
-}
-
-// listedDecision is a decision in a list.
-type listedDecision interface {
-	GetOutcome() eventv1.Outcome
-	GetOptions() uint32
-	GetWinners() []string
-	GetWinnerTitles() []string
-	GetTied() []string
-	GetTiedTitles() []string
-}
-
-// outcomeIn returns the outcome for a list: the chosen options or the outcome
-// of the proposal. It is empty before the result.
-func (l locale) outcomeIn(d listedDecision) Line {
-	titles := func(ids, called []string) Line { return ownWords(l.list(apiv1.Titles(ids, called))) }
-	switch {
-	case len(d.GetWinners()) > 0:
-		return titles(d.GetWinners(), d.GetWinnerTitles())
-	case len(d.GetTied()) > 0:
-		return append(plain(l.say("page/level")+" "), titles(d.GetTied(), d.GetTiedTitles())...)
-	case d.GetOptions() > 0 && d.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
-		return plain(l.say("page/chosen-nothing"))
-	}
-
-	return plain(l.label(d.GetOutcome()))
 }

@@ -1,7 +1,6 @@
 package pages
 
 import (
-	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -98,40 +97,36 @@ func CodingStart(lang, workspace, name, problem string, own []CodingOwn) Coding 
 		Doc: Doc{Kind: l.say("page/coding"), Title: ownWords(name)}, Problem: problem,
 		Begin: &CodingBegin{DefaultSampleSize, MaxSampleSize},
 	}
-	c.Blocks = []Block{para(plain(l.say("page/coding-what"))), para(plain(l.say("page/coding-blind"))), note(l.say("page/coding-yours"))}
-	var lines []Line
+	c.Blocks = []Block{l.Paragraph("page/coding-what"), l.Paragraph("page/coding-blind"), l.Note("page/coding-yours")}
 
+	var lines []Line
 	for _, o := range own {
-		says := l.say("page/coding-so-far", "done", strconv.Itoa(o.Done), "n", strconv.Itoa(o.N))
+		says := l.say("page/coding-so-far", "done", n(o.Done), "n", n(o.N))
 		if o.FinishedAt != nil {
 			says = l.say("page/coding-finished-on", "day", l.date(o.FinishedAt))
 		}
-		lines = append(lines, Line{{Text: l.say("page/coding-of-day", "day", l.date(o.BegunAt), "n", strconv.Itoa(o.N)), Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + says}})
+		title := l.say("page/coding-of-day", "day", l.date(o.BegunAt), "n", n(o.N))
+		lines = append(lines, Line{{Text: title, Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + says}})
 	}
 
 	if len(lines) > 0 {
-		c.Blocks = append(c.Blocks, section("own", plain(l.say("page/coding-own")), bullets(lines)))
+		c.Blocks = append(c.Blocks, l.Section("own", "page/coding-own", bullets(lines)))
 	}
 
-	level(c.Blocks, 2)
+	setLevels(c.Blocks, 2)
 	return c
 }
 
 // describe describes how the sample was drawn, in enough detail to repeat it.
 func (s Sample) describe(l locale) []Block {
-	period := report{l, ReportInput{From: s.From, To: s.To}}.period()
-	whose := l.say("page/users-strict")
-	if s.Who == usersBroad {
-		whose = l.say("page/users-broad")
-	}
-
+	period := l.dayRange(s.From, s.To)
 	return []Block{facts(
-		fact(l.say("page/report-whose"), whose),
-		fact(l.say("page/coding-sample"), l.say("page/coding-drawn", "n", strconv.Itoa(len(s.Decisions)), "all", strconv.Itoa(s.Of))),
-		fact(l.say("page/report-period"), period),
-		fact(l.say("page/report-known-at"), l.moment(s.KnownAt)),
-		fact(l.say("page/coding-seed"), s.Seed),
-	), note(l.say("page/coding-again"))}
+		l.Fact("page/report-whose", l.users(s.Who)),
+		l.Fact("page/coding-sample", l.say("page/coding-drawn", "n", n(len(s.Decisions)), "all", n(s.Of))),
+		l.Fact("page/report-period", period),
+		l.Fact("page/report-known-at", l.moment(s.KnownAt)),
+		l.Fact("page/coding-seed", s.Seed),
+	), l.Note("page/coding-again")}
 }
 
 // Participation counts what the judged group did in a decision.
@@ -165,29 +160,29 @@ func CodingDecision(
 	x := decisionPage{people: p, d: d}
 	c := Coding{
 		Doc: Doc{
-			Kind:  l.say("page/coding-at", "n", strconv.Itoa(at+1), "all", strconv.Itoa(len(s.Decisions))),
+			Kind:  l.say("page/coding-at", "n", n(at+1), "all", n(len(s.Decisions))),
 			Title: ownWords(d.Question),
 		},
 		Problem: problem,
 	}
 
 	if d.Question == "" {
-		c.Title = plain(l.say("page/decision"))
+		c.Title = l.Plain("page/decision")
 	}
 
-	electorate, unnamed := x.electorate(), x
+	unnamed := x
 	unnamed.anonymous = true // warnings without the texts, which are about persons
-	c.Blocks = append(unnamed.warnings(),
+	c.Blocks = append(unnamed.disputeWarnings(),
 		facts(
-			Fact{l.say("page/initiative"), orNone(ownWords(in.Initiative.GetInitiative().GetTitle()))},
-			Fact{l.say("page/session"), orNone(sessionLine(l, d.Id, in))}, fact(l.say("page/state"), x.state()),
+			l.FactLines("page/initiative", optionalLine(ownWords(in.Initiative.GetInitiative().GetTitle()))),
+			l.FactLines("page/session", optionalLine(sessionLine(l, d.Id, in))), l.Fact("page/state", x.state()),
 		),
-		section("outcome", plain(l.say("page/outcome")), x.outcome()...),
-		section("charter", plain(l.say("page/charter")), x.charter()),
+		l.Section("outcome", "page/outcome", x.outcome()...),
+		l.Section("charter", "page/charter", x.charter()),
 		// Without the list of people, which has no sides for evaluators.
-		section("electorate", plain(l.say("page/electorate")), electorate[0]),
-		section("did", plain(l.say("page/coding-did")), did.facts(l, s.Who)...),
-		section("follow-up", plain(l.say("page/follow-up")), x.acts()...),
+		l.Section("electorate", "page/electorate", x.electorate()[0]),
+		l.Section("did", "page/coding-did", did.facts(l, s.Who)...),
+		l.Section("follow-up", "page/follow-up", x.acts()...),
 	)
 
 	j := &CodingJudge{Asks: l.say("page/coding-asks"), Decision: d.Id, Role: sent.Role, Reason: sent.Reason}
@@ -196,13 +191,14 @@ func CodingDecision(
 	}
 
 	c.Judge = j
+
 	var lines []Line
 	done := 0
 	for _, one := range s.Decisions {
 		line := Line{{Text: questionOrID(one), Href: "/w/" + s.Workspace + "/coding?" + s.Query + "&decision=" + one.ID}}
 		if own := one.Judgements[0]; own.Role != "" {
 			done++
-			line = append(line, Piece{Text: " – " + l.judgedRole(own.Role)})
+			line = line.Add(" – " + l.judgedRole(own.Role))
 		}
 		lines = append(lines, line)
 	}
@@ -212,7 +208,7 @@ func CodingDecision(
 		Blocks: append([]Block{numbered(lines)}, s.describe(l)...),
 	}}}
 	c.Finish = done == len(s.Decisions)
-	level(c.Blocks, 2)
+	setLevels(c.Blocks, 2)
 
 	return c
 }
@@ -233,43 +229,41 @@ func questionOrID(d SampledDecision) string {
 }
 
 func (p Participation) facts(l locale, who string) []Block {
-	whose := "page/users-strict"
-	if who == usersBroad {
-		whose = "page/users-broad"
-	}
-
-	voted := strconv.Itoa(p.Voted)
+	voted := n(p.Voted)
 	if p.VotedUnknown {
 		voted = l.say("page/coding-voted-unknown")
 	}
 
 	all := []Fact{
-		fact(l.say("page/coding-with-vote"), strconv.Itoa(p.WithVote)),
-		fact(l.say("page/coding-weight"), l.say("page/coding-weight-of", "n", n(p.Weight), "all", n(p.AllWeight))),
-		fact(l.say("page/coding-voted"), voted),
-		fact(l.say("page/coding-proxy"), strconv.Itoa(p.ByProxy)),
-		fact(l.say("page/coding-proxy-outside"), strconv.Itoa(p.ProxyOutside)),
-		fact(l.say("page/coding-recused"), strconv.Itoa(p.Recused)),
-		fact(l.say("page/coding-present"), strconv.Itoa(p.Present)),
-		fact(l.say("page/coding-asked"), strconv.Itoa(p.Asked)),
-		fact(l.say("page/coding-advised"), strconv.Itoa(p.Advised)),
-		fact(l.say("page/coding-informed"), strconv.Itoa(p.Informed)),
-		fact(l.say("page/coding-spoke"), strconv.Itoa(p.Spoke)),
-		fact(l.say("page/coding-spoke-without-vote"), strconv.Itoa(p.SpokeWithoutVote)),
-		fact(l.say("page/coding-undeclared"), strconv.Itoa(p.Undeclared)),
+		l.Fact("page/coding-with-vote", n(p.WithVote)),
+		l.Fact("page/coding-weight", l.say("page/coding-weight-of", "n", n(p.Weight), "all", n(p.AllWeight))),
+		l.Fact("page/coding-voted", voted),
+		l.Fact("page/coding-proxy", n(p.ByProxy)),
+		l.Fact("page/coding-proxy-outside", n(p.ProxyOutside)),
+		l.Fact("page/coding-recused", n(p.Recused)),
+		l.Fact("page/coding-present", n(p.Present)),
+		l.Fact("page/coding-asked", n(p.Asked)),
+		l.Fact("page/coding-advised", n(p.Advised)),
+		l.Fact("page/coding-informed", n(p.Informed)),
+		l.Fact("page/coding-spoke", n(p.Spoke)),
+		l.Fact("page/coding-spoke-without-vote", n(p.SpokeWithoutVote)),
+		l.Fact("page/coding-undeclared", n(p.Undeclared)),
 	}
 
-	blocks := []Block{note(l.say(whose) + "."), facts(all...)}
+	blocks := []Block{note(l.users(who) + "."), facts(all...)}
 	if p.ConsensusClaimed {
-		blocks = append(blocks, note(l.say("page/coding-consensus-claimed")))
+		blocks = append(blocks, l.Note("page/coding-consensus-claimed"))
 	}
 
 	return blocks
 }
 
-// roleBy returns the role from the judgement with index of in Hands, or from Tavolo for -1.
+// tavoloJudge is the index that stands for Tavolo among the judges. Evaluators have theirs in Judgements.
+const tavoloJudge = -1
+
+// roleBy returns the role that a judge chose.
 func (d SampledDecision) roleBy(of int) string {
-	if of >= 0 {
+	if of != tavoloJudge {
 		return d.Judgements[of].Role
 	}
 	return d.Tavolo.GetRole()
@@ -280,13 +274,14 @@ func (d SampledDecision) judgedByBoth(one, other int) bool {
 	return d.roleBy(one) != NotJudged && d.roleBy(other) != NotJudged
 }
 
-// Agreement returns the agreement between two judges of the sample; -1 stands for Tavolo. Rows and columns of the
+// Agreement returns the agreement between two judges of the sample. Rows and columns of the
 // table are in the order of roleOrder.
 func (s Sample) Agreement(one, other int) (evidence.Agreement, [][]int) {
 	table := make([][]int, len(roleOrder))
 	place := map[string]int{}
 	for i, code := range roleOrder {
-		table[i], place[code] = make([]int, len(roleOrder)), i
+		table[i] = make([]int, len(roleOrder))
+		place[code] = i
 	}
 
 	for _, d := range s.Decisions {
@@ -303,54 +298,53 @@ func (s Sample) Agreement(one, other int) (evidence.Agreement, [][]int) {
 func CodingResult(lang string, s Sample, name string) Coding {
 	l := locale(lang)
 	c := Coding{Doc: Doc{Kind: l.say("page/coding-result"), Title: ownWords(name)}}
-	query := s.Query
-	c.Actions = Line{{Text: l.say("page/coding-as-csv"), Href: "/v1/workspaces/" + s.Workspace + "/coding.csv?" + query}, {Text: l.say("page/coding-another"), Href: "/w/" + s.Workspace + "/coding"}}
-	c.Blocks = append(c.Blocks, section("tavolo", plain(l.say("page/coding-with-tavolo")), s.compare(l, 0, -1)...))
-	hands := 0
+	c.Actions = Line{l.Link("page/coding-as-csv", "/v1/workspaces/"+s.Workspace+"/coding.csv?"+s.Query), l.Link("page/coding-another", "/w/"+s.Workspace+"/coding")}
+	c.Blocks = append(c.Blocks, l.Section("tavolo", "page/coding-with-tavolo", s.compare(l, 0, tavoloJudge)...))
 
+	hands := 0
 	if len(s.Decisions) > 0 {
 		hands = len(s.Decisions[0].Judgements)
 	}
 
 	for k := 1; k < hands; k++ {
-		title := l.say("page/coding-with-other", "n", strconv.Itoa(k+1))
-		c.Blocks = append(c.Blocks, section("other-"+strconv.Itoa(k), plain(title), s.compare(l, 0, k)...))
+		title := l.say("page/coding-with-other", "n", n(k+1))
+		c.Blocks = append(c.Blocks, section("other-"+n(k), plain(title), s.compare(l, 0, k)...))
 	}
 
 	c.Blocks = append(
-		c.Blocks, section("sample", plain(l.say("page/coding-sample")), s.describe(l)...),
-		section("method", plain(l.say("page/report-method")), para(plain(l.say("page/coding-method")))),
+		c.Blocks, l.Section("sample", "page/coding-sample", s.describe(l)...),
+		l.Section("method", "page/report-method", l.Paragraph("page/coding-method")),
 	)
-	level(c.Blocks, 2)
+	setLevels(c.Blocks, 2)
 
 	return c
 }
 
-// judge returns the name of a judge: -1 for Tavolo, 0 for the reader.
+// judge returns the name of a judge: Tavolo, the reader or another evaluator.
 func (l locale) judge(k int) string {
 	switch k {
-	case -1:
+	case tavoloJudge:
 		return "Tavolo"
 	case 0:
 		return l.say("page/coding-you")
 	}
-	return l.say("page/coding-other", "n", strconv.Itoa(k+1))
+	return l.say("page/coding-other", "n", n(k+1))
 }
 
 // wideInterval is the width of kappa's interval above which the sample is too small to tell moderate from good
 // agreement. Each level of Landis and Koch (1977) spans 0.2.
 const wideInterval = 0.4
 
+// compare shows how well two judges agree, and each decision on which they differ.
 func (s Sample) compare(l locale, one, other int) []Block {
 	a, table := s.Agreement(one, other)
-	same := l.say("page/coding-same", "same", strconv.Itoa(a.Same), "n", strconv.Itoa(a.Cases))
+	same := l.say("page/coding-same", "same", n(a.Same), "n", n(a.Cases))
 	kappa := l.say("page/coding-no-kappa")
 	switch {
 	case a.Cases == 0:
-		return []Block{emptyNote(l.say("page/coding-none-shared"))}
+		return []Block{l.Empty("page/coding-none-shared")}
 	case a.Defined:
-		two := func(v float64) string { return l.decimals(strconv.FormatFloat(v, 'f', 2, 64)) }
-		kappa = l.say("page/coding-kappa", "kappa", two(a.Kappa), "low", two(a.Low), "high", two(a.High))
+		kappa = l.say("page/coding-kappa", "kappa", l.hundredths(a.Kappa), "low", l.hundredths(a.Low), "high", l.hundredths(a.High))
 		if a.Low <= 0 {
 			kappa += " " + l.say("page/coding-perhaps-chance")
 		} else if a.High-a.Low > wideInterval {
@@ -358,21 +352,22 @@ func (s Sample) compare(l locale, one, other int) []Block {
 		}
 	}
 
-	blocks := []Block{para(append(strong(same), Piece{Text: " " + kappa}))}
+	blocks := []Block{para(strong(same).Add(" " + kappa))}
 	t := &Table{Caption: l.say("page/coding-crossed", "one", l.judge(one), "other", l.judge(other)), Columns: []string{l.judge(one)}}
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, l.judge(other)+": "+strings.ToLower(l.say("role/"+code)))
 	}
 
 	for i, code := range roleOrder {
-		row := []Line{plain(l.say("role/" + code))}
+		row := []Line{l.Plain("role/" + code)}
 		for j := range roleOrder {
-			row = append(row, plain(strconv.Itoa(table[i][j])))
+			row = append(row, plain(n(table[i][j])))
 		}
 		t.Rows = append(t.Rows, row)
 	}
 
 	blocks = append(blocks, Block{Table: t})
+
 	different := &Table{Caption: l.say("page/coding-differences"), Columns: []string{l.say("page/decision"), l.judge(one), l.judge(other)}}
 	for _, d := range s.Decisions {
 		if d.judgedByBoth(one, other) && d.roleBy(one) != d.roleBy(other) {
@@ -384,7 +379,7 @@ func (s Sample) compare(l locale, one, other int) []Block {
 	}
 
 	if len(different.Rows) == 0 {
-		return append(blocks, emptyNote(l.say("page/coding-no-difference")))
+		return append(blocks, l.Empty("page/coding-no-difference"))
 	}
 
 	return append(blocks, Block{Table: different})
@@ -393,24 +388,20 @@ func (s Sample) compare(l locale, one, other int) []Block {
 // judgementLine returns a judgement with its reason.
 func (d SampledDecision) judgementLine(l locale, of int) Line {
 	line := strong(l.say("role/" + d.roleBy(of)))
-	if of >= 0 {
-		return append(append(line, Piece{Text: ". "}), ownWords(d.Judgements[of].Reason)...)
+	if of != tavoloJudge {
+		return line.Add(". ", ownWords(d.Judgements[of].Reason)...)
 	}
-	return append(line, Piece{Text: ". " + l.say("reason/"+d.Tavolo.GetReason())})
+	return line.Add(". " + l.say("reason/"+d.Tavolo.GetReason()))
 }
 
 // CodingTable returns a finished sample as a table, with a row for each decision and judge. It contains the
 // reasons of the evaluators, but no words of the group.
 func CodingTable(s Sample) *export.Table {
-	var roles []export.Value
-	for _, code := range roleOrder {
-		roles = append(roles, export.Value{Code: code, Labels: export.LabelsFor("role/" + code)})
-	}
 
 	t := export.NewTable("coding", []export.Column{
 		{Name: "decision"},
 		{Name: "rater", Kind: export.Integer},
-		{Name: "role", Kind: export.Code, Values: roles},
+		{Name: "role", Kind: export.Code, Values: roleValues()},
 		{Name: "reason"},
 		{Name: "rule", Kind: export.Integer},
 	})

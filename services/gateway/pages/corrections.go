@@ -29,13 +29,13 @@ func (c decisionPage) recordCorrections() (all []Block) {
 		l := plain(c.say("page/correction-when", "when", c.moment(x.RecordedAt), "by", by) + " ")
 		reason := c.quote(x.By, x.Reason)
 		if reason == nil {
-			reason = plain(c.say("page/inquiry-gone"))
+			reason = c.Plain("page/inquiry-gone")
 		}
 
 		if x.WithoutReason {
-			l = append(l, Piece{Text: c.say("page/correction-no-reason")})
+			l = l.Add(c.say("page/correction-no-reason"))
 		} else {
-			l = append(append(l, Piece{Text: c.say("page/correction-why") + " "}), reason...)
+			l = l.Add(c.say("page/correction-why")+" ", reason...)
 		}
 
 		all = append(all, para(l))
@@ -44,13 +44,11 @@ func (c decisionPage) recordCorrections() (all []Block) {
 		}
 	}
 
-	return []Block{section("corrections", plain(c.say("page/corrections")), all...)}
+	return []Block{c.Section("corrections", "page/corrections", all...)}
 }
 
 func (c decisionPage) correctedFields(x *apiv1.CorrectionView) *Table {
-	t := &Table{Caption: c.say("page/correction-what"), Columns: []string{
-		c.say("page/correction-field"), c.say("page/correction-before"), c.say("page/correction-after"),
-	}}
+	t := c.Table("page/correction-what", "page/correction-field", "page/correction-before", "page/correction-after")
 
 	add := func(key string, changed bool, before, after Line) {
 		for _, value := range []*Line{&before, &after} {
@@ -59,7 +57,7 @@ func (c decisionPage) correctedFields(x *apiv1.CorrectionView) *Table {
 			}
 		}
 		if changed {
-			t.Rows = append(t.Rows, []Line{plain(c.say(key)), before, after})
+			t.Rows = append(t.Rows, []Line{c.Plain(key), before, after})
 		}
 	}
 
@@ -70,8 +68,8 @@ func (c decisionPage) correctedFields(x *apiv1.CorrectionView) *Table {
 	add("page/charter", x.RuleChanged, plain(c.ruleText(x.RuleBefore)), plain(c.ruleText(x.RuleAfter)))
 	add("page/ratification", x.RatificationBefore != x.RatificationAfter, plain(c.label(x.RatificationBefore)),
 		plain(c.label(x.RatificationAfter)))
-	add("page/precommitted", x.PrecommittedBefore != x.PrecommittedAfter, plain(c.nameOr(x.PrecommittedBefore, "")),
-		plain(c.nameOr(x.PrecommittedAfter, "")))
+	add("page/precommitted", x.PrecommittedBefore != x.PrecommittedAfter, plain(c.optionalName(x.PrecommittedBefore)),
+		plain(c.optionalName(x.PrecommittedAfter)))
 
 	return t
 }
@@ -114,7 +112,7 @@ func (c decisionPage) inquiries() []Block {
 	text := func(label, text string) Block {
 		l := plain(label + ": ")
 		if text == "" {
-			return para(append(l, Piece{Text: c.say("page/inquiry-gone")}))
+			return para(l.Add(c.say("page/inquiry-gone")))
 		}
 		return para(append(l, ownWords(text)...))
 	}
@@ -122,11 +120,11 @@ func (c decisionPage) inquiries() []Block {
 	for _, q := range c.d.Inquiries {
 		all = append(all, text(c.say("page/inquiry-asked", "day", c.date(q.AskedAt)), q.Text))
 		if q.AnsweredAt == nil {
-			all = append(all, note(c.say("page/inquiry-waits")))
+			all = append(all, c.Note("page/inquiry-waits"))
 		} else {
 			all = append(all, text(c.say("page/inquiry-answer", "day", c.date(q.AnsweredAt)), q.Answer))
 		}
 	}
 
-	return []Block{section("inquiries", plain(c.say("page/inquiries")), all...)}
+	return []Block{c.Section("inquiries", "page/inquiries", all...)}
 }

@@ -94,7 +94,8 @@ func DatesPage(lang string, in DatesInput) Dates {
 		return page
 	}
 
-	page.Open, page.Command, page.AsksName, page.Name = true, in.Command, in.Own == nil, in.Name
+	page.Open, page.AsksName = true, in.Own == nil
+	page.Command, page.Name = in.Command, in.Name
 	page.Button = l.say("page/dates-send")
 	switch {
 	case in.Own != nil:

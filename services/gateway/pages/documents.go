@@ -1,71 +1,26 @@
 package pages
 
 import (
-	"fmt"
-	"html/template"
 	"strconv"
 
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // The pictures and PDFs of a session, in the minutes and on the page for
 // adding and withdrawing them without JavaScript.
 
-// Picture is an image. Web pages display it; files contain only its name.
-type Picture struct {
-	Src, Alt string
-	// Drawn is a generated picture as a data URL, used instead of Src.
-	Drawn template.URL
-}
-
 // documentTypes are the types that the browser's file dialog offers.
 const documentTypes = "image/jpeg,image/png,application/pdf"
 
-// documentAddress returns the address of a document's content.
-func documentAddress(workspace, session string, number uint32) string {
-	return "/w/" + workspace + "/s/" + session + "/documents/" + n(number)
-}
-
-// megabytes formats a size in MB, at least 0.1.
-func (l locale) megabytes(bytes uint32) string {
-	return l.say("page/document-size", "mb", l.decimals(fmt.Sprintf("%.1f", max(0.1, float64(bytes)/(1<<20)))))
-}
-
-// documents returns the section with the documents of the session; nil if there are none.
-func (m sessionPage) documents() []Block {
-	var blocks []Block
-	for _, d := range m.in.Session.GetDocuments() {
-		who := m.name(d.By)
-		switch d.Gone {
-		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN: // a withdrawal needs no explanation
-			continue
-		case apiv1.WordsGone_WORDS_GONE_HIDDEN:
-			blocks = append(blocks, note(m.say("page/document-hidden", "who", who)))
-			continue
-		}
-
-		href := documentAddress(m.in.Workspace, m.in.Session.GetSession().GetId(), d.Number)
-		line := Line{{Text: d.Title, Said: true}, {Text: " – " + m.label(d.Kind) + ", " + m.megabytes(d.Bytes)}}
-		if d.By != "" {
-			line = append(line, Piece{Text: " – " + m.say("page/document-by", "who", who)})
-		}
-
-		blocks = append(blocks, para(line))
-		if d.Kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF {
-			blocks = append(blocks, Block{Picture: &Picture{Src: href, Alt: d.Title}})
-		}
-
-		blocks = append(blocks, Block{Picture: nil, Link: &Piece{Text: m.say("page/document-get"), Href: href}})
-	}
-
-	if blocks == nil {
-		return nil
-	}
-
-	return []Block{section("documents", plain(m.say("page/documents")), blocks...)}
-}
+// The acts on a document.
+var (
+	DoAddDocument      = DeclareAct("document-add", ActTexts{Title: "page/document-add", TextLabel: "page/document-title", Button: "page/document-add-yes", IfEmpty: "page/lacks-text"})
+	DoWithdrawDocument = DeclareAct("document-withdraw", ActTexts{Title: "page/document-withdraw", Explanation: "page/document-withdraw-what", Button: "page/document-withdraw-yes"})
+	DoHideDocument     = DeclareAct("document-hide", ActTexts{Title: "page/document-hide", Explanation: "page/document-hide-what", TextLabel: "page/document-hide-text", Button: "page/document-hide-yes", IfEmpty: "page/lacks-reason"})
+	DoShowDocument     = DeclareAct("document-show", ActTexts{Title: "page/document-show", Button: "page/document-show-yes"})
+	DoForgetDocument   = DeclareAct("document-forget", ActTexts{Title: "page/document-forget", Explanation: "page/document-forget-what", TextLabel: "page/do-forget-text", Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason"})
+)
 
 // DocumentsPage builds the page with the reader's acts on the documents of a session.
 func DocumentsPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
@@ -107,5 +62,5 @@ func DocumentsPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		}
 	}
 
-	return page.orNothing(l)
+	return page.noteIfEmpty(l)
 }

@@ -23,9 +23,9 @@ func DOCX(w io.Writer, lang string, d Doc) error {
 	x.para("Title", d.Title, "")
 	x.para("Subtitle", plain(d.Kind), "")
 	x.blocks(d.Blocks)
+
 	language, country := officeLanguage(lang)
 	var relations, numbers strings.Builder
-
 	for i, address := range x.links {
 		fmt.Fprintf(
 			&relations,
@@ -42,7 +42,7 @@ func DOCX(w io.Writer, lang string, d Doc) error {
 		fmt.Fprintf(&relations, `<Relationship Id="picture%d" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/image" Target="media/picture%d.png"/>`, i+1, i+1)
 	}
 
-	entries := []entry{
+	entries := []zipEntry{
 		{"[Content_Types].xml", xmlHead + `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="xml" ContentType="application/xml"/><Default Extension="png" ContentType="image/png"/>` +
 			`<Override PartName="/word/document.xml" ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.document.main+xml"/>` +
 			`<Override PartName="/word/styles.xml" ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.styles+xml"/>` +
@@ -50,7 +50,7 @@ func DOCX(w io.Writer, lang string, d Doc) error {
 			`<Override PartName="/docProps/core.xml" ContentType="application/vnd.openxmlformats-package.core-properties+xml"/></Types>`},
 		{"_rels/.rels", xmlHead + `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="document" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/officeDocument" Target="word/document.xml"/>` +
 			`<Relationship Id="core" Type="http://schemas.openxmlformats.org/package/2006/relationships/metadata/core-properties" Target="docProps/core.xml"/></Relationships>`},
-		{"docProps/core.xml", xmlHead + `<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/"><dc:title>` + escapeXML(text(d.Title)) + `</dc:title><dc:language>` + language + "-" + country + `</dc:language></cp:coreProperties>`},
+		{"docProps/core.xml", xmlHead + `<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/"><dc:title>` + escapeXML(plainText(d.Title)) + `</dc:title><dc:language>` + language + "-" + country + `</dc:language></cp:coreProperties>`},
 		{"word/_rels/document.xml.rels", xmlHead + `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="styles" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/styles" Target="styles.xml"/>` +
 			`<Relationship Id="numbering" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/numbering" Target="numbering.xml"/>` + relations.String() + `</Relationships>`},
 		{"word/numbering.xml", xmlHead + `<w:numbering ` + wordSpace + `>` + wordList(0, "bullet", "•") + wordList(1, "decimal", "%1.") + `<w:num w:numId="1"><w:abstractNumId w:val="0"/></w:num>` + numbers.String() + `</w:numbering>`},
@@ -60,10 +60,10 @@ func DOCX(w io.Writer, lang string, d Doc) error {
 	}
 
 	for i, picture := range x.pictures {
-		entries = append(entries, entry{fmt.Sprintf("word/media/picture%d.png", i+1), picture})
+		entries = append(entries, zipEntry{fmt.Sprintf("word/media/picture%d.png", i+1), picture})
 	}
 
-	return pack(w, entries)
+	return writeZip(w, entries)
 }
 
 const wordSpace = `xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"`
@@ -180,7 +180,7 @@ const emuPerPixel = 4320
 
 // picture writes an inline picture with an alternative text.
 func (x *docx) picture(width int, says string, parts ...Part) {
-	x.pictures = append(x.pictures, string(draw(width, parts...)))
+	x.pictures = append(x.pictures, string(drawBar(width, parts...)))
 	n, size := len(x.pictures), fmt.Sprintf(`cx="%d" cy="%d"`, width*emuPerPixel, barHeight*emuPerPixel)
 	fmt.Fprintf(x, `<w:r><w:drawing><wp:inline xmlns:wp="http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing" distT="0" distB="0" distL="0" distR="0"><wp:extent %s/><wp:docPr id="%d" name="%d" descr="%s"/>`+
 		`<a:graphic xmlns:a="http://schemas.openxmlformats.org/drawingml/2006/main"><a:graphicData uri="http://schemas.openxmlformats.org/drawingml/2006/picture"><pic:pic xmlns:pic="http://schemas.openxmlformats.org/drawingml/2006/picture">`+

@@ -26,7 +26,7 @@ func (m sessionPage) forms() []Block {
 		return nil
 	}
 
-	return []Block{section("forms", plain(m.say("page/forms")), bullets(lines))}
+	return []Block{m.Section("forms", "page/forms", bullets(lines))}
 }
 
 func (m sessionPage) form(f *apiv1.FormView) string {
@@ -51,13 +51,20 @@ func (m sessionPage) form(f *apiv1.FormView) string {
 	return m.say("page/form-unclear")
 }
 
-// openedUnclear returns a note if the vote was opened while a participant was waiting for an explanation.
-func (m sessionPage) openedUnclear(d *apiv1.DecisionView) []Block {
-	opened := d.GetOpenedAt().AsTime()
-	if d.OpenedAt == nil || !slices.ContainsFunc(m.in.Session.GetForms(), func(f *apiv1.FormView) bool {
-		return f.Kind == "unclear" && f.Item == d.Item && !f.At.AsTime().After(opened) && (f.Until == nil || f.Until.AsTime().After(opened))
-	}) {
+// unclearOpeningNote returns a note if the vote was opened while a participant was waiting for an explanation.
+func (m sessionPage) unclearOpeningNote(d *apiv1.DecisionView) []Block {
+	if d.OpenedAt == nil {
 		return nil
 	}
-	return []Block{note(m.say("page/opened-unclear"))}
+
+	opened := d.OpenedAt.AsTime()
+	waitedAtOpening := func(f *apiv1.FormView) bool {
+		unanswered := f.Until == nil || f.Until.AsTime().After(opened)
+		return f.Kind == "unclear" && f.Item == d.Item && !f.At.AsTime().After(opened) && unanswered
+	}
+	if !slices.ContainsFunc(m.in.Session.GetForms(), waitedAtOpening) {
+		return nil
+	}
+
+	return []Block{m.Note("page/opened-unclear")}
 }

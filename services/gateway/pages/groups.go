@@ -9,11 +9,11 @@ import (
 // The working groups of a plenary (docs/rules/joint-documents.md).
 
 // The acts on working groups.
-const (
-	DoAddGroup    = "group-add"
-	DoDealOut     = "group-deal"
-	DoChooseGroup = "group-choose"
-	DoReport      = "group-report"
+var (
+	DoAddGroup    = DeclareAct("group-add", ActTexts{Title: "page/groups-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes", IfEmpty: "page/lacks-text"})
+	DoDealOut     = DeclareAct("group-deal", ActTexts{Title: "page/groups-deal", Explanation: "page/groups-deal-what", Button: "page/groups-deal-yes"})
+	DoChooseGroup = DeclareAct("group-choose", ActTexts{Title: "page/groups-choose", Button: "page/groups-choose-yes"})
+	DoReport      = DeclareAct("group-report", ActTexts{Title: "page/groups-report", TextLabel: "page/groups-report-text", Button: "page/groups-report-yes", IfEmpty: "page/lacks-text"})
 )
 
 // WorkingGroups builds the page of a plenary's working groups. item is the agenda item for their reports, or "".
@@ -29,9 +29,7 @@ func WorkingGroups(
 	choice := &ChoiceField{Label: t.say("page/groups-group")}
 
 	for i, g := range all {
-		blocks := []Block{para(plain(t.say(
-			"page/groups-people", "n", n(len(g.Participants)), "who", t.names(g.Participants),
-		)))}
+		blocks := []Block{t.Paragraph("page/groups-people", "n", n(len(g.Participants)), "who", t.names(g.Participants))}
 		if slices.Contains(g.Participants, in.Me) && in.Me != "" {
 			blocks = append([]Block{para(strong(t.say("page/groups-yours")))}, blocks...)
 		} else {
@@ -39,11 +37,9 @@ func WorkingGroups(
 		}
 
 		if g.Speaker == "" {
-			blocks = append(blocks, para(Line{{
-				Text: t.say("page/groups-speaker-none"), Href: "/w/" + in.Workspace + "/s/" + g.Session.Id + "/lead",
-			}}))
+			blocks = append(blocks, para(Line{t.Link("page/groups-speaker-none", "/w/"+in.Workspace+"/s/"+g.Session.Id+"/lead")}))
 		} else {
-			blocks = append(blocks, para(plain(t.say("page/groups-speaker", "who", t.name(g.Speaker)))))
+			blocks = append(blocks, t.Paragraph("page/groups-speaker", "who", t.name(g.Speaker)))
 		}
 
 		if g.Report != "" {
@@ -59,10 +55,10 @@ func WorkingGroups(
 	}
 
 	if len(all) == 0 {
-		t.show(emptyNote(t.say("page/groups-none")))
+		t.show(t.Empty("page/groups-none"))
 	}
 	if over {
-		return t.finished()
+		return t.build()
 	}
 
 	if in.Me != "" && len(choice.Options) > 0 {
@@ -77,5 +73,5 @@ func WorkingGroups(
 		t.offer(DoAddGroup, "", "")
 	}
 
-	return t.finished()
+	return t.build()
 }

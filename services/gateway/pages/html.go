@@ -51,7 +51,7 @@ type Frame struct {
 
 // HTML writes a document as a page.
 func (f Frame) HTML(w io.Writer, d Doc) error {
-	return f.write(w, "doc.html", page{Frame: f, Title: text(d.Title), Doc: d})
+	return f.write(w, "doc.html", page{Frame: f, Title: plainText(d.Title), Doc: d})
 }
 
 // Ballot writes the page of a ballot.
@@ -78,7 +78,7 @@ func (f Frame) Questionnaire(w io.Writer, a QuestionnairePage) error {
 
 // Coding writes a page for judging decisions.
 func (f Frame) Coding(w io.Writer, c Coding) error {
-	return f.write(w, "coding.html", page{Frame: f, Title: c.Kind + ": " + text(c.Title), Coding: c})
+	return f.write(w, "coding.html", page{Frame: f, Title: c.Kind + ": " + plainText(c.Title), Coding: c})
 }
 
 type page struct {
@@ -164,8 +164,8 @@ func (f Frame) write(w io.Writer, name string, p page) error {
 	return t().Execute(w, p)
 }
 
-// text returns a line without formatting.
-func text(l Line) string {
+// plainText returns a line without formatting.
+func plainText(l Line) string {
 	var b strings.Builder
 	for _, p := range l {
 		if p.Said {

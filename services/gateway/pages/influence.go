@@ -13,8 +13,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Perceived influence (docs/rules/asking.md): three questions after a meeting, each answered with one tap, then the role
-// that the record proves. The results are on a page for the whole department.
+// Perceived influence (docs/rules/asking.md): three questions after a meeting, each answered with one tap, then the
+// role that the record proves. The results are on a page for the whole department.
 
 // Influence is a page on perceived influence. Each part appears only if it is set.
 type Influence struct {
@@ -27,7 +27,7 @@ type Influence struct {
 	// Links lead to the explanation of the role.
 	Links   []PageLink
 	Periods []InfluencePeriod
-	// Months offers to begin, with periods of these lengths.
+	// Months lists the period lengths in the start form.
 	Months []int
 }
 
@@ -75,7 +75,7 @@ func InfluenceQuestion(lang, title string, form url.Values) (page Influence, don
 	options := func(e protoreflect.Enum) (all []FormOption) {
 		values := e.Descriptor().Values()
 		for i := 1; i < values.Len(); i++ {
-			all = append(all, FormOption{Value: n(i), Text: l.label(enumValue{e.Descriptor(), protoreflect.EnumNumber(i)})})
+			all = append(all, FormOption{Value: n(i), Text: l.enumLabel(e.Descriptor(), protoreflect.EnumNumber(i))})
 		}
 		return all
 	}
@@ -136,7 +136,8 @@ func InfluenceResults(lang, name string, periods []*apiv1.InfluencePeriodView, b
 		)}
 		switch r := p.Result; {
 		case r == nil:
-			line.Says, open = l.say("page/influence-open"), true
+			line.Says = l.say("page/influence-open")
+			open = true
 		case len(r.Results) == 0:
 			line.Says = l.say("page/influence-too-few", "n", n(r.People))
 		default:
@@ -170,7 +171,7 @@ func (l locale) influenceLine(c *eventv1.InfluenceResult) InfluenceLine {
 		counts := l.say(
 			"page/influence-counts", "higher", n(c.Roles.Higher), "equal", n(c.Roles.Equal), "lower", n(c.Roles.Lower),
 		)
-		line.Says = append(line.Says, l.say(key), counts+" "+l.say("page/influence-gap", "gap", l.signed(gap)))
+		line.Says = append(line.Says, l.say(key), counts+" "+l.say("page/influence-gap", "gap", l.signedGap(gap)))
 	}
 
 	if c.Extent > 0 {
@@ -178,12 +179,8 @@ func (l locale) influenceLine(c *eventv1.InfluenceResult) InfluenceLine {
 	}
 
 	if s := c.Same; s != nil {
-		line.Says = append(
-			line.Says,
-			l.say("page/influence-same")+" "+l.say(
-				"page/influence-same-counts", "yes", n(s.Yes), "no", n(s.No), "unknown", n(s.DoNotKnow),
-			),
-		)
+		counts := l.say("page/influence-same-counts", "yes", n(s.Yes), "no", n(s.No), "unknown", n(s.DoNotKnow))
+		line.Says = append(line.Says, l.say("page/influence-same")+" "+counts)
 	}
 
 	if len(line.Says) == 0 {
@@ -193,13 +190,9 @@ func (l locale) influenceLine(c *eventv1.InfluenceResult) InfluenceLine {
 	return line
 }
 
-// signed writes a gap with two decimals and its sign.
-func (l locale) signed(gap float64) string {
-	sign, point := "", ","
-	if l == "en" {
-		point = "."
-	}
-
+// signedGap writes a gap with two decimals and its sign.
+func (l locale) signedGap(gap float64) string {
+	sign, point := "", l.inLanguage(",", ".")
 	if gap > 0 {
 		sign = "+"
 	} else if gap < 0 {

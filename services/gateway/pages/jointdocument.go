@@ -1,44 +1,33 @@
 package pages
 
 import (
-	"math"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
-	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Joint documents (docs/rules/joint-documents.md): the list of a group, the draft, a passage with its forms, a published
-// version with its endorsements, and the organisations with their delegates.
+// Joint documents (docs/rules/joint-documents.md): the list of a group, the draft, a passage with its forms, a
+// published version with its endorsements, and the organisations with their delegates.
 
 // The acts on joint documents.
-const (
-	DoBeginText      = "text-begin"
-	DoAddPassage     = "passage-add"
-	DoWritePassage   = "passage-write"
-	DoInsertPassage  = "passage-insert"
-	DoRemovePassage  = "passage-remove"
-	DoDispute        = "passage-dispute"
-	DoEndDispute     = "passage-agree"
-	DoTableText      = "text-table"
-	DoPublishText    = "text-publish"
-	DoEndorse        = "endorse"
-	DoNotEndorse     = "endorse-not"
-	DoTakeAnswerBack = "endorse-back"
-	DoAddBody        = "body-add"
-	DoSendDelegate   = "delegate-send"
-	DoRecallDelegate = "delegate-recall"
-	DoSetSeats       = "seats-set"
+var (
+	DoBeginText      = DeclareAct("text-begin", ActTexts{Title: "page/text-begin", TextLabel: "page/text-title", Button: "page/text-begin-yes", IfEmpty: "page/lacks-text"})
+	DoAddPassage     = DeclareAct("passage-add", ActTexts{Title: "page/text-add", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text"})
+	DoWritePassage   = DeclareAct("passage-write", ActTexts{Title: "page/text-write", TextLabel: "page/text-text", Button: "page/text-write-yes", IfEmpty: "page/lacks-text"})
+	DoInsertPassage  = DeclareAct("passage-insert", ActTexts{Title: "page/text-insert", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text"})
+	DoRemovePassage  = DeclareAct("passage-remove", ActTexts{Title: "page/text-remove", Explanation: "page/text-remove-what", Button: "page/text-remove-yes"})
+	DoDispute        = DeclareAct("passage-dispute", ActTexts{Title: "page/text-dispute", Explanation: "page/text-dispute-what", TextLabel: "page/text-dispute-text", Button: "page/text-dispute-yes", IfEmpty: "page/lacks-reason"})
+	DoEndDispute     = DeclareAct("passage-agree", ActTexts{Title: "page/text-agree", Button: "page/text-agree-yes"})
+	DoTableText      = DeclareAct("text-table", ActTexts{Title: "page/text-table", Explanation: "page/text-table-what", Button: "page/text-dispute-yes"})
+	DoPublishText    = DeclareAct("text-publish", ActTexts{Title: "page/text-publish", Explanation: "page/text-publish-what", Button: "page/text-publish-yes"})
+	DoEndorse        = DeclareAct("endorse", ActTexts{Title: "page/text-endorse", Explanation: "page/text-endorse-what", Button: "page/text-endorse-yes"})
+	DoNotEndorse     = DeclareAct("endorse-not", ActTexts{Title: "page/text-endorse-not", Button: "page/text-endorse-not-yes"})
+	DoTakeAnswerBack = DeclareAct("endorse-back", ActTexts{Title: "page/text-endorse-back", Button: "page/text-endorse-back-yes"})
 )
-
-func groupAddress(workspace, initiative, page string) string {
-	return (&url.URL{Path: "/w/" + workspace + "/i/" + initiative + page}).EscapedPath()
-}
 
 // TextAddress returns the address of a joint document's draft, or of one of its versions.
 func TextAddress(workspace, id string, version uint32) string {
@@ -82,9 +71,9 @@ func (t *textPage) offer(do, who, value string, pairs ...string) {
 	t.page.Forms = append(t.page.Forms, t.in.form(t.locale, do, who, "", value, pairs...))
 }
 
-// finished sets the levels of the headings, which begin below the title.
-func (t *textPage) finished() FormPage {
-	level(t.page.Blocks, 2)
+// build sets the levels of the headings, which begin below the title.
+func (t *textPage) build() FormPage {
+	setLevels(t.page.Blocks, 2)
 	return t.page
 }
 
@@ -93,12 +82,12 @@ func TextList(lang string, in FormReader, group *apiv1.InitiativeView, all []*ap
 	t := newTextPage(lang, in, group, nil, group.GetInitiative().GetTitle())
 	id := group.GetInitiative().GetId()
 	t.page.Kind = t.say("page/texts")
-	t.link("page/ask-to-group", groupAddress(in.Workspace, id, ""))
-	t.link("page/text-bodies", groupAddress(in.Workspace, id, "/organisations"))
+	t.link("page/ask-to-group", initiativeAddress(in.Workspace, id, ""))
+	t.link("page/text-bodies", initiativeAddress(in.Workspace, id, "/organisations"))
 	t.page.Says = []string{t.say("page/texts-what")}
 
 	if len(all) == 0 {
-		t.show(emptyNote(t.say("page/texts-none")))
+		t.show(t.Empty("page/texts-none"))
 	}
 
 	var lines []Line
@@ -106,9 +95,9 @@ func TextList(lang string, in FormReader, group *apiv1.InitiativeView, all []*ap
 		last := uint32(len(d.Versions))
 		line := Line{{Text: d.Title, Href: TextAddress(in.Workspace, d.Id, last)}, {Text: " – "}}
 		if last == 0 {
-			line = append(line, Piece{Text: t.say("page/text-draft")})
+			line = line.Add(t.say("page/text-draft"))
 		} else {
-			line = append(line, Piece{Text: t.say("page/text-version", "n", n(last)) + ", " + t.endorsed(d.Versions[last-1])})
+			line = line.Add(t.say("page/text-version", "n", n(last)) + ", " + t.endorsementCount(d.Versions[last-1]))
 		}
 		lines = append(lines, line)
 	}
@@ -120,11 +109,11 @@ func TextList(lang string, in FormReader, group *apiv1.InitiativeView, all []*ap
 		t.offer(DoBeginText, "", "")
 	}
 
-	return t.finished()
+	return t.build()
 }
 
-// endorsed returns how many organisations endorse a version.
-func (t *textPage) endorsed(v *apiv1.VersionView) string {
+// endorsementCount returns how many organisations endorse a version.
+func (t *textPage) endorsementCount(v *apiv1.VersionView) string {
 	yes := 0
 	for _, e := range v.Endorsements {
 		if e.Endorsement == eventv1.Endorsement_ENDORSEMENT_YES {
@@ -151,7 +140,7 @@ func TextDraft(lang string, in FormReader, group *apiv1.InitiativeView, d *apiv1
 		change := Piece{
 			Text: t.say("page/text-change", "n", n(i+1)), Href: passageAddress(in.Workspace, d.Id, p.Passage),
 		}
-		t.passage(i, p, append(append(append(t.texts(p.Texts), t.status(p)), t.disputes(p)...), Block{Link: &change}))
+		t.passage(i, p, append(t.draftPassage(p), Block{Link: &change}))
 	}
 
 	if in.Me != "" {
@@ -165,10 +154,10 @@ func TextDraft(lang string, in FormReader, group *apiv1.InitiativeView, d *apiv1
 	case in.Facilitates && ready:
 		t.offer(DoPublishText, n(d.Change), "", "n", n(last+1))
 	case in.Facilitates && len(d.Passages) > 0:
-		t.show(notice(t.say("page/text-not-ready")))
+		t.show(t.Notice("page/text-not-ready"))
 	}
 
-	return t.finished()
+	return t.build()
 }
 
 // Undecided returns the numbers of the passages that the group has neither decided on nor brought to a meeting.
@@ -187,7 +176,7 @@ func Undecided(d *apiv1.JointDocumentView) (passages []uint32) {
 // links adds the links to the other pages of the document.
 func (t *textPage) links() {
 	initiative, _, _ := strings.Cut(t.d.Id, ":")
-	t.link("page/texts", groupAddress(t.in.Workspace, initiative, "/texts"))
+	t.link("page/texts", initiativeAddress(t.in.Workspace, initiative, "/texts"))
 
 	if t.d.Version > 0 {
 		t.link("page/text-draft", TextAddress(t.in.Workspace, t.d.Id, 0))
@@ -209,17 +198,17 @@ func (t *textPage) passage(place int, p *apiv1.PassageView, blocks []Block) {
 // texts returns the texts of a passage, with a note if there are several.
 func (t *textPage) texts(all []*apiv1.PassageText) (blocks []Block) {
 	if len(all) > 1 {
-		blocks = append(blocks, notice(t.say("page/text-several")))
+		blocks = append(blocks, t.Notice("page/text-several"))
 	}
 	for _, text := range all {
-		blocks = append(blocks, t.text(text))
+		blocks = append(blocks, t.wording(text))
 	}
 	return blocks
 }
 
-func (t *textPage) text(text *apiv1.PassageText) Block {
+func (t *textPage) wording(text *apiv1.PassageText) Block {
 	if text.GetText() == "" {
-		return note(t.say("page/text-erased"))
+		return t.Note("page/text-erased")
 	}
 	return para(ownWords(text.Text))
 }
@@ -232,13 +221,15 @@ func (t *textPage) status(p *apiv1.PassageView) Block {
 		line = append(line, Piece{Text: " – "}, Piece{Text: p.StatedIn, Said: true})
 	case p.Decision != "":
 		href := "/w/" + t.in.Workspace + "/d/" + p.Decision + "/page"
-		line = append(line, Piece{Text: " – "}, Piece{Text: t.say("page/text-decision"), Href: href})
+		line = append(line, Piece{Text: " – "}, t.Link("page/text-decision", href))
 	}
 
 	return para(line)
 }
 
-func (t *textPage) disputes(p *apiv1.PassageView) (blocks []Block) {
+// draftPassage returns the texts of a passage in the draft, its status and the open disputes.
+func (t *textPage) draftPassage(p *apiv1.PassageView) []Block {
+	blocks := append(t.texts(p.Texts), t.status(p))
 	for _, i := range p.Items {
 		if !i.Disputes || i.Withdrawn || !p.Disputed {
 			continue
@@ -260,14 +251,14 @@ func TextPassage(
 	place := slices.IndexFunc(d.Passages, func(p *apiv1.PassageView) bool { return p.Passage == passage })
 	if place < 0 {
 		t.page.Says = []string{t.say("page/text-gone")}
-		return t.finished()
+		return t.build()
 	}
 
 	p := d.Passages[place]
-	t.passage(place, p, append(append(t.texts(p.Texts), t.status(p)), t.disputes(p)...))
+	t.passage(place, p, t.draftPassage(p))
 
 	if in.Me == "" {
-		return t.finished()
+		return t.build()
 	}
 
 	read := ReadTexts(p)
@@ -289,7 +280,7 @@ func TextPassage(
 
 	t.offer(DoInsertPassage, "", "")
 	t.offer(DoRemovePassage, read, "")
-	return t.finished()
+	return t.build()
 }
 
 // ReadTexts returns the numbers of the texts that a reader of the page sees, for its forms.
@@ -314,275 +305,4 @@ func ParseTexts(who string) (numbers []uint32) {
 // PassageTitle returns the title of the agenda item about a disputed passage.
 func PassageTitle(lang, document, place string) string {
 	return document + ": " + strings.ToLower(locale(lang).say("page/text-passage", "n", place))
-}
-
-// changes are the texts for the changes of a passage since an earlier version.
-var changes = map[apiv1.PassageChange]string{
-	apiv1.PassageChange_PASSAGE_CHANGE_SAME:    "page/text-same",
-	apiv1.PassageChange_PASSAGE_CHANGE_CHANGED: "page/text-changed",
-	apiv1.PassageChange_PASSAGE_CHANGE_NEW:     "page/text-new",
-	apiv1.PassageChange_PASSAGE_CHANGE_REMOVED: "page/text-removed",
-}
-
-// TextVersion builds the page of a published version. base is the address of this server, for the citation, and since the
-// version that it is compared with, or 0.
-func TextVersion(
-	lang string, in FormReader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, base string, since uint32,
-) FormPage {
-	t := newTextPage(lang, in, group, d, d.Title)
-	v, last := d.Versions[d.Version-1], uint32(len(d.Versions))
-	of := t.say("page/text-version-of", "n", n(d.Version), "day", t.date(v.At))
-	t.page.Kind += " – " + of
-	t.links()
-	here := TextAddress(in.Workspace, d.Id, d.Version)
-
-	if since == 0 && d.Version > 1 {
-		t.link("page/text-compare", here+"?since="+n(d.Version-1), "n", n(d.Version-1))
-	}
-	if d.Source != "" {
-		t.page.Says = append(t.page.Says, t.say("page/text-source", "source", d.Source))
-	}
-	if last > d.Version {
-		t.page.Says = append(t.page.Says, t.say("page/text-newer", "n", n(last)))
-	}
-	if since > 0 {
-		t.page.Says = append(t.page.Says, t.say("page/text-compared", "n", n(since)))
-	}
-
-	place := 0
-	for _, p := range d.Passages {
-		var blocks []Block
-		if key := changes[p.Change]; key != "" {
-			blocks = append(blocks, para(strong(t.say(key))))
-		}
-
-		if p.Before != nil {
-			blocks = append(blocks, para(plain(t.say("page/text-before"))), t.text(p.Before))
-			if len(p.Texts) > 0 {
-				blocks = append(blocks, para(plain(t.say("page/text-now"))))
-			}
-		}
-
-		if len(p.Texts) == 0 {
-			t.show(section("p"+n(p.Passage), plain(t.say("page/text-removed-title")), blocks...))
-			continue
-		}
-
-		t.passage(place, p, append(append(blocks, t.texts(p.Texts)...), t.status(p)))
-		place++
-	}
-
-	t.endorsements(v, v.Version == last)
-	t.show(section("cite", plain(t.say("page/text-cite")), para(Line{
-		{Text: d.Title, Said: true}, {Text: ", " + of + ". "}, {Text: base + here, Href: here},
-	})))
-
-	return t.finished()
-}
-
-// endorsements shows the answers of the organisations, and offers a delegate to answer for their own.
-func (t *textPage) endorsements(v *apiv1.VersionView, latest bool) {
-	answers, lines := map[string]eventv1.Endorsement{}, []Line{}
-	for _, e := range v.Endorsements {
-		answers[e.Organisation] = e.Endorsement
-		says := t.label(e.Endorsement) + ", " + t.date(e.At)
-		if e.By != "" && e.By != e.Organisation {
-			says = t.say("page/text-endorsed-by", "says", says, "who", t.name(e.By))
-		}
-		lines = append(lines, Line{{Text: t.name(e.Organisation), Strong: true}, {Text: ": " + says}})
-	}
-
-	blocks := []Block{para(plain(t.endorsed(v)))}
-	if len(lines) > 0 {
-		blocks = append(blocks, bullets(lines))
-	}
-
-	var silent []string
-	for _, p := range t.group.GetParticipants() {
-		if _, answered := answers[p.Participant]; p.Body != "" && !p.Forgotten && !answered {
-			silent = append(silent, p.Participant)
-		}
-	}
-
-	if latest && len(silent) > 0 {
-		blocks = append(blocks, para(plain(t.say("page/text-unanswered", "who", t.names(silent)))))
-	}
-
-	t.show(section("endorsements", plain(t.say("page/text-endorsements")), blocks...))
-	for _, p := range t.group.GetParticipants() {
-		own := t.in.Me != "" && (slices.Contains(p.GetDelegation().GetDelegates(), t.in.Me) || p.Participant == t.in.Me &&
-			p.Body != "")
-		if !own {
-			continue
-		}
-
-		who := t.name(p.Participant)
-		switch answers[p.Participant] {
-		case eventv1.Endorsement_ENDORSEMENT_YES, eventv1.Endorsement_ENDORSEMENT_NO:
-			t.offer(DoTakeAnswerBack, p.Participant, "", "who", who)
-		default:
-			if latest {
-				t.offer(DoEndorse, p.Participant, "", "who", who)
-				t.offer(DoNotEndorse, p.Participant, "", "who", who)
-			}
-		}
-	}
-}
-
-// Organisations builds the page with the organisations of a group and their delegates. Facilitators change the delegates of
-// one of them at a time: of, or "" for the list.
-func Organisations(lang string, in FormReader, group *apiv1.InitiativeView, of string) FormPage {
-	t := newTextPage(lang, in, group, nil, group.GetInitiative().GetTitle())
-	id := group.GetInitiative().GetId()
-	here := groupAddress(in.Workspace, id, "/organisations")
-	t.page.Kind = t.say("page/text-bodies")
-	t.link("page/ask-to-group", groupAddress(in.Workspace, id, ""))
-	t.link("page/texts", groupAddress(in.Workspace, id, "/texts"))
-	t.page.Says = []string{t.say("page/text-bodies-what")}
-	var lines []Line
-
-	for _, p := range group.GetParticipants() {
-		if p.Body == "" && p.Delegation == nil || p.Forgotten {
-			continue
-		}
-
-		name := Piece{Text: t.name(p.Participant), Strong: true}
-		if in.Facilitates {
-			name = Piece{Text: name.Text, Href: here + "?of=" + url.QueryEscape(p.Participant)}
-		}
-
-		delegates := t.names(p.GetDelegation().GetDelegates())
-		if delegates == "" {
-			delegates = t.say("page/text-no-delegate")
-		}
-
-		if seats := p.GetDelegation().GetSeats(); seats > 0 {
-			taken := n(len(p.Delegation.Delegates))
-			delegates += " (" + t.say("page/text-seats-taken", "n", taken, "seats", n(seats)) + ")"
-		}
-
-		lines = append(lines, Line{name, {Text: ": " + delegates}})
-		if in.Facilitates && p.Participant == of {
-			t.offerDelegates(p)
-		}
-	}
-
-	if len(lines) == 0 {
-		t.show(emptyNote(t.say("page/text-no-bodies")))
-	} else {
-		t.show(bullets(lines))
-	}
-
-	if in.Facilitates { // among few delegates, the numbers would tell the others who uses the services
-		t.balance()
-	}
-
-	t.plenaries()
-	if in.Facilitates && of == "" {
-		t.offer(DoAddBody, "", "")
-	}
-
-	return t.finished()
-}
-
-// plannedExperts is the number of experts for each professional that conferences plan.
-const plannedExperts = 3
-
-// balance shows the free seats of the organisations, and how many of their delegates are experts and professionals.
-func (t *textPage) balance() {
-	constituency := map[string]string{}
-	for _, p := range t.group.GetParticipants() {
-		constituency[p.Participant] = p.Constituency
-	}
-
-	experts, professionals, free := 0, 0, 0
-	for _, p := range t.group.GetParticipants() {
-		if p.Forgotten {
-			continue
-		}
-
-		delegates := p.GetDelegation().GetDelegates()
-		free += max(0, int(p.GetDelegation().GetSeats())-len(delegates))
-
-		for _, who := range delegates {
-			switch constituency[who] {
-			case role.User, role.Family, role.PSW:
-				experts++
-			case "professional", "director":
-				professionals++
-			}
-		}
-	}
-
-	if free > 0 {
-		t.show(para(plain(t.say("page/text-seats-free", "n", n(free)))))
-	}
-	if professionals == 0 {
-		return
-	}
-
-	ratio := t.decimal(math.Round(100*float64(experts)/float64(professionals)) / 100)
-	blocks := []Block{para(plain(t.say(
-		"page/text-experts-count", "experts", n(experts), "professionals", n(professionals), "ratio", ratio,
-	)))}
-
-	if missing, changes := initiative.MissingExperts(experts, professionals, plannedExperts); missing > 0 {
-		blocks = append(blocks, para(plain(t.say("page/text-experts-missing", "n", n(missing), "seats", n(changes)))))
-	}
-
-	blocks = append(blocks, note(t.say("page/text-experts-what")))
-	t.show(section("experts", plain(t.say("page/text-experts")), blocks...))
-}
-
-func groupsAddress(workspace, session string) string {
-	return "/w/" + workspace + "/s/" + session + "/groups"
-}
-
-// plenaries links to the working groups of the meetings that are not over.
-func (t *textPage) plenaries() {
-	var lines []Line
-	for _, s := range t.group.GetSessions() {
-		going := s.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
-		if going && s.GetPartOf() == "" {
-			lines = append(lines, Line{{Text: s.Title, Href: groupsAddress(t.in.Workspace, s.Id)}})
-		}
-	}
-
-	if len(lines) > 0 {
-		t.show(section("groups", plain(t.say("page/groups")), bullets(lines)))
-	}
-}
-
-// offerDelegates offers to change who represents an organisation. People who represent another one are omitted.
-func (t *textPage) offerDelegates(organisation *apiv1.ParticipantView) {
-	sent, who := map[string]bool{}, t.name(organisation.Participant)
-	for _, p := range t.group.GetParticipants() {
-		for _, delegate := range p.GetDelegation().GetDelegates() {
-			sent[delegate] = true
-		}
-	}
-
-	free := &ChoiceField{Label: t.say("page/text-person")}
-	for _, p := range t.group.GetParticipants() {
-		if p.Body == "" && p.Delegation == nil && !sent[p.Participant] && !p.Forgotten && p.MergedInto == "" {
-			free.Options = append(free.Options, FormOption{
-				Value: organisation.Participant + " " + p.Participant, Text: t.name(p.Participant),
-			})
-		}
-	}
-
-	if len(free.Options) > 0 {
-		t.offer(DoSendDelegate, organisation.Participant, "", "who", who)
-		t.page.Forms[len(t.page.Forms)-1].Choice = free
-	}
-
-	seats := ""
-	if limit := organisation.GetDelegation().GetSeats(); limit > 0 {
-		seats = n(limit)
-	}
-
-	t.offer(DoSetSeats, organisation.Participant, seats, "who", who)
-	for _, delegate := range organisation.GetDelegation().GetDelegates() {
-		t.offer(DoRecallDelegate, organisation.Participant+" "+delegate, "", "who", who, "person", t.name(delegate))
-	}
 }

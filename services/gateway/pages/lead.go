@@ -29,7 +29,9 @@ func LeadPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 	if leader != "" {
 		page.Says = []string{l.say("page/lead-is", "who", p.name(leader))}
 	}
-	if phase := s.GetSession().GetPhase(); phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
+
+	phase := s.GetSession().GetPhase()
+	if phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		return page
 	}
 
@@ -41,7 +43,8 @@ func LeadPage(lang string, in FormReader, s *apiv1.SessionView) FormPage {
 		return slices.ContainsFunc(s.GetSeats(), func(x *apiv1.ParticipantView) bool { return x.Participant == id && x.Present })
 	}
 
-	leads, asks := in.Me != "" && leader == in.Me, s.GetLead().GetAsks()
+	leads := in.Me != "" && leader == in.Me
+	asks := s.GetLead().GetAsks()
 	own := slices.ContainsFunc(asks, func(a *apiv1.LeadAsk) bool { return a.Participant == in.Me })
 
 	for _, a := range asks {

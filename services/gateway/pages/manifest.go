@@ -26,3 +26,12 @@ func Icon() []byte {
 	}
 	return data
 }
+
+// Worker returns the content of /worker.js, the service worker that shows push messages while no page is open.
+func Worker() []byte {
+	data, err := embedded.ReadFile("worker.js")
+	if err != nil {
+		panic("pages: " + err.Error()) // the file is embedded
+	}
+	return data
+}

@@ -16,7 +16,7 @@ import (
 // Markdown writes a document as a Markdown file.
 func Markdown(w io.Writer, d Doc) error {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "# %s\n\n%s\n", heading(d.Title), escape(d.Kind))
+	fmt.Fprintf(&b, "# %s\n\n%s\n", markdownHeading(d.Title), escapeMarkdown(d.Kind))
 	markdownBlocks(&b, d.Blocks)
 	_, err := w.Write(b.Bytes())
 	return err
@@ -26,15 +26,15 @@ func markdownBlocks(b *bytes.Buffer, blocks []Block) {
 	for _, x := range blocks {
 		switch {
 		case x.Section != nil:
-			fmt.Fprintf(b, "\n%s %s\n", strings.Repeat("#", x.Section.Level), heading(x.Section.Title))
+			fmt.Fprintf(b, "\n%s %s\n", strings.Repeat("#", x.Section.Level), markdownHeading(x.Section.Title))
 			markdownBlocks(b, x.Section.Blocks)
 		case x.Fold != nil:
-			fmt.Fprintf(b, "\n---\n\n*%s*\n", escape(x.Fold.Title))
+			fmt.Fprintf(b, "\n---\n\n*%s*\n", escapeMarkdown(x.Fold.Title))
 			markdownBlocks(b, x.Fold.Blocks)
 		case x.Para != nil && x.Para.Class == "notice":
-			fmt.Fprintf(b, "\n> %s\n", lines(x.Para.Line, "> "))
+			fmt.Fprintf(b, "\n> %s\n", multiline(x.Para.Line, "> "))
 		case x.Para != nil:
-			fmt.Fprintf(b, "\n%s\n", lines(x.Para.Line, ""))
+			fmt.Fprintf(b, "\n%s\n", multiline(x.Para.Line, ""))
 		case x.List != nil:
 			b.WriteByte('\n')
 			for i, l := range x.List.Items {
@@ -42,7 +42,7 @@ func markdownBlocks(b *bytes.Buffer, blocks []Block) {
 				if x.List.Numbered {
 					mark = fmt.Sprintf("%d.", i+1)
 				}
-				fmt.Fprintf(b, "%s %s\n", mark, lines(l, strings.Repeat(" ", len(mark)+1)))
+				fmt.Fprintf(b, "%s %s\n", mark, multiline(l, strings.Repeat(" ", len(mark)+1)))
 			}
 		case x.Table != nil:
 			markdownTable(b, x.Table)
@@ -50,12 +50,12 @@ func markdownBlocks(b *bytes.Buffer, blocks []Block) {
 			b.WriteByte('\n')
 			for _, f := range x.Facts {
 				if len(f.Says) == 1 {
-					fmt.Fprintf(b, "- **%s**: %s\n", escape(f.Of), lines(f.Says[0], "  "))
+					fmt.Fprintf(b, "- **%s**: %s\n", escapeMarkdown(f.Of), multiline(f.Says[0], "  "))
 					continue
 				}
-				fmt.Fprintf(b, "- **%s**:\n", escape(f.Of))
+				fmt.Fprintf(b, "- **%s**:\n", escapeMarkdown(f.Of))
 				for _, l := range f.Says {
-					fmt.Fprintf(b, "  - %s\n", lines(l, "    "))
+					fmt.Fprintf(b, "  - %s\n", multiline(l, "    "))
 				}
 			}
 		}
@@ -63,45 +63,47 @@ func markdownBlocks(b *bytes.Buffer, blocks []Block) {
 }
 
 func markdownTable(b *bytes.Buffer, t *Table) {
-	fmt.Fprintf(b, "\n%s\n\n|", escape(t.Caption))
+	fmt.Fprintf(b, "\n%s\n\n|", escapeMarkdown(t.Caption))
 	for _, c := range t.Columns {
-		fmt.Fprintf(b, " %s |", oneLine(escape(c)))
+		fmt.Fprintf(b, " %s |", oneLine(escapeMarkdown(c)))
 	}
 
 	b.WriteString("\n|" + strings.Repeat(" --- |", len(t.Columns)) + "\n")
 	for _, row := range t.Rows {
 		b.WriteByte('|')
 		for _, cell := range row {
-			fmt.Fprintf(b, " %s |", oneLine(inline(cell)))
+			fmt.Fprintf(b, " %s |", oneLine(markdownLine(cell)))
 		}
 		b.WriteByte('\n')
 	}
 }
 
-// heading writes a title. It needs no escape for a leading number, which cannot start a list there.
-func heading(l Line) string {
-	return escapedNumber.ReplaceAllString(oneLine(inline(l)), "$1$2")
+// markdownHeading writes a title. It needs no escape for a leading number, which cannot start a list there.
+func markdownHeading(l Line) string {
+	return escapedNumber.ReplaceAllString(oneLine(markdownLine(l)), "$1$2")
 }
 
 var escapedNumber = regexp.MustCompile(`^([0-9]+)\\([.)])`)
 
-// lines writes a text with its line breaks. begin starts each further line, to keep it in its list or quotation.
-func lines(l Line, begin string) string { return strings.ReplaceAll(inline(l), "\n", "\\\n"+begin) }
+// multiline writes a text with its line breaks. begin starts each further line, to keep it in its list or quotation.
+func multiline(l Line, begin string) string {
+	return strings.ReplaceAll(markdownLine(l), "\n", "\\\n"+begin)
+}
 
 // oneLine replaces line breaks, which tables and headings do not support reliably.
 func oneLine(text string) string { return strings.ReplaceAll(text, "\n", " ") }
 
-// inline writes a text; lines or oneLine convert the line breaks in it.
-func inline(l Line) string {
+// markdownLine writes a text; lines or oneLine convert the line breaks in it.
+func markdownLine(l Line) string {
 	var b strings.Builder
 	for _, p := range l {
 		switch {
 		case p.Strong && strings.TrimSpace(p.Text) != "":
-			b.WriteString("**" + escape(p.Text) + "**")
+			b.WriteString("**" + escapeMarkdown(p.Text) + "**")
 		case p.Said:
-			b.WriteString(typed.Own(escape(p.Text)))
+			b.WriteString(typed.Own(escapeMarkdown(p.Text)))
 		default:
-			b.WriteString(escape(p.Text))
+			b.WriteString(escapeMarkdown(p.Text))
 		}
 	}
 
@@ -112,15 +114,15 @@ func inline(l Line) string {
 const markdownSigns = "\\`*_{}[]<>#|~!&"
 
 var (
-	// address matches a web address without the punctuation that follows it. Without <> around it, Markdown would
+	// webAddress matches a web address without the punctuation that follows it. Without <> around it, Markdown would
 	// end the link at the first escaped character.
-	address = regexp.MustCompile(`https?://[^\s<>\\]*[^\s<>\\.,;:!?)'"»”’\]]`)
+	webAddress = regexp.MustCompile(`https?://[^\s<>\\]*[^\s<>\\.,;:!?)'"»”’\]]`)
 	// numbering matches a number that would start a list.
 	numbering = regexp.MustCompile(`^( *[0-9]{1,9})([.)])`)
 )
 
-// escape writes a text so that no line of it starts a Markdown block, such as a list or a heading.
-func escape(text string) string {
+// escapeMarkdown writes a text so that no line of it starts a Markdown block, such as a list or a heading.
+func escapeMarkdown(text string) string {
 	var b strings.Builder
 	for i, line := range strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' }) {
 		if i > 0 {
@@ -136,7 +138,7 @@ func escape(text string) string {
 		}
 
 		at := 0
-		for _, place := range address.FindAllStringIndex(line, -1) {
+		for _, place := range webAddress.FindAllStringIndex(line, -1) {
 			escapeSigns(&b, line[at:place[0]], at == 0)
 			b.WriteString("<" + strings.ReplaceAll(line[place[0]:place[1]], "|", "%7C") + ">")
 			at = place[1]

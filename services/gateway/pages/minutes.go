@@ -1,12 +1,12 @@
 package pages
 
 import (
+	"fmt"
 	"html/template"
 	"slices"
-	"strconv"
-	"strings"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // The minutes of a session are generated from the record. While the session
@@ -50,73 +50,90 @@ func Minutes(lang string, in MinutesInput) Doc {
 	p := newPeople(l, in.Initiative.GetParticipants())
 	p.unnamed = in.Initiative.GetMinutesWithoutNames()
 	m := sessionPage{people: p, in: in}
-	doc := Doc{Kind: l.say("page/minutes"), Title: ownWords(s.GetTitle())}
-
+	doc := Doc{Kind: l.say("page/minutes"), Title: ownWords(s.GetTitle()), Actions: append(m.downloads(), m.acts()...)}
 	if s.GetTitle() == "" {
-		doc.Title = plain(l.say("page/session"))
+		doc.Title = l.Plain("page/session")
 	}
 
 	doc.Blocks = append(doc.Blocks, m.head())
 	switch s.GetPhase() {
 	case apiv1.SessionPhase_SESSION_PHASE_PREPARED:
-		doc.Blocks = append(doc.Blocks, notice(l.say("page/session-prepared")))
+		doc.Blocks = append(doc.Blocks, l.Notice("page/session-prepared"))
 	case apiv1.SessionPhase_SESSION_PHASE_OPEN:
-		doc.Blocks = append(doc.Blocks, notice(l.say("page/session-open")))
+		doc.Blocks = append(doc.Blocks, l.Notice("page/session-open"))
 	case apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
-		doc.Blocks = append(doc.Blocks, notice(l.say("page/session-called-off")))
+		doc.Blocks = append(doc.Blocks, l.Notice("page/session-called-off"))
 		if why := s.GetCalledOffBecause(); why != "" {
 			doc.Blocks = append(doc.Blocks, para(ownWords(why)))
 		}
 	}
 
 	if moved := s.GetMovedFrom(); len(moved) > 0 && s.GetOpenedAt() == nil {
-		doc.Blocks = append(doc.Blocks, note(l.say("page/session-moved", "when", l.moment(moved[len(moved)-1]))))
+		doc.Blocks = append(doc.Blocks, l.Note("page/session-moved", "when", l.moment(moved[len(moved)-1])))
 	}
 
-	rest := []Block{
-		section("people", plain(l.say("page/people")), m.present()...),
-		section("agenda", plain(l.say("page/agenda")), m.agenda()...),
-	}
-
-	for i, item := range in.Session.GetItems() {
-		title := append(plain(strconv.Itoa(i+1)+". "), ownWords(item.Title)...)
-		rest = append(rest, section("item-"+strconv.Itoa(i+1), title, m.item(item)...))
-	}
-
-	rest = append(append(rest, m.forms()...), m.documents()...)
-	if t := m.talk(); t != nil {
-		rest = append(rest, section("talk", plain(l.say("page/talk")), m.tables("talk", Block{Table: t})...))
-	}
-
-	rest = append(rest, section("approval", plain(l.say("page/approval")), m.approval()...))
-	if p := s.GetPhase(); p == apiv1.SessionPhase_SESSION_PHASE_PREPARED || p == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
-		doc.Blocks = append(append(doc.Blocks, m.tasks()...), rest...)
+	phase := s.GetPhase()
+	if phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
+		doc.Blocks = slices.Concat(doc.Blocks, m.tasks(), m.details())
 	} else {
 		title := l.say("page/minutes-rest")
-		doc.Blocks = append(append(doc.Blocks, m.summary()...), Block{Fold: &Fold{Title: title, Blocks: rest,
-			Open:      in.Whole || p == apiv1.SessionPhase_SESSION_PHASE_OPEN,
-			Unprinted: l.say("page/minutes-unprinted", "what", title)}})
+		details := &Fold{
+			Title: title, Blocks: m.details(), Open: in.Whole || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN,
+			Unprinted: l.say("page/minutes-unprinted", "what", title),
+		}
+		doc.Blocks = slices.Concat(doc.Blocks, m.summary(), []Block{{Fold: details}})
 	}
 
-	if c := in.Checkpoint; c != nil && s.GetClosedAt() != nil {
-		doc.Blocks = append(doc.Blocks, section("checkpoint", plain(l.say("page/checkpoint")), para(plain(l.say("page/checkpoint-why"))),
-			para(Line{{Text: l.say("page/record-link"), Href: "/w/" + in.Workspace + "/record"}}),
-			Block{Picture: &Picture{Drawn: template.URL(c.QR), Alt: l.say("page/checkpoint-picture")}},
-			Block{Fold: &Fold{Title: l.say("page/checkpoint-text"), Blocks: []Block{{Code: &Code{ID: "checkpoint-text", Text: c.Text, Copy: l.say("page/copy"), Copied: l.say("page/copied")}}}}}))
+	if in.Checkpoint != nil && s.GetClosedAt() != nil {
+		doc.Blocks = append(doc.Blocks, m.checkpoint())
 	}
 
-	file := "/v1/workspaces/" + in.Workspace + "/sessions/" + s.GetId() + "/minutes."
-	doc.Actions = Line{
-		{Text: l.say("page/as-docx"), Href: file + "docx?lang=" + lang}, {Text: l.say("page/as-odt"), Href: file + "odt?lang=" + lang}, {Text: l.say("page/as-markdown"), Href: file + "md?lang=" + lang},
-	}
-
-	if s.GetPhase() != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
-		doc.Actions = append(doc.Actions, Piece{Text: l.say("page/as-json"), Href: file + "json"})
-	}
-
-	doc.Actions = append(doc.Actions, m.acts()...)
-	level(doc.Blocks, 2)
+	setLevels(doc.Blocks, 2)
 	return doc
+}
+
+// details returns everything that follows the summary: people, agenda, each item, documents and the approval.
+func (m sessionPage) details() []Block {
+	blocks := []Block{m.Section("people", "page/people", m.attendance()...), m.Section("agenda", "page/agenda", m.agenda()...)}
+	for i, item := range m.in.Session.GetItems() {
+		title := append(plain(n(i+1)+". "), ownWords(item.Title)...)
+		blocks = append(blocks, section("item-"+n(i+1), title, m.item(item)...))
+	}
+
+	blocks = slices.Concat(blocks, m.forms(), m.documents())
+	if table := m.speakingTime(); table != nil {
+		blocks = append(blocks, m.Section("talk", "page/talk", m.shortenTables("talk", Block{Table: table})...))
+	}
+
+	return append(blocks, m.Section("approval", "page/approval", m.approval()...))
+}
+
+// checkpoint returns the section with the signed state of the record.
+func (m sessionPage) checkpoint() Block {
+	text := m.Copyable("checkpoint-text", m.in.Checkpoint.Text)
+	return m.Section("checkpoint", "page/checkpoint",
+		m.Paragraph("page/checkpoint-why"),
+		para(Line{m.Link("page/record-link", "/w/"+m.in.Workspace+"/record")}),
+		Block{Picture: &Picture{Drawn: template.URL(m.in.Checkpoint.QR), Alt: m.say("page/checkpoint-picture")}},
+		Block{Fold: &Fold{Title: m.say("page/checkpoint-text"), Blocks: []Block{text}}},
+	)
+}
+
+// downloads returns the links to the minutes as files.
+func (m sessionPage) downloads() Line {
+	session := m.in.Session.GetSession()
+	file := "/v1/workspaces/" + m.in.Workspace + "/sessions/" + session.GetId() + "/minutes."
+	query := "?lang=" + string(m.locale)
+
+	links := Line{
+		m.Link("page/as-docx", file+"docx"+query), m.Link("page/as-odt", file+"odt"+query),
+		m.Link("page/as-markdown", file+"md"+query),
+	}
+	if session.GetPhase() != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
+		links = append(links, m.Link("page/as-json", file+"json"))
+	}
+
+	return links
 }
 
 // acts returns links to what the reader may do with the session.
@@ -127,19 +144,19 @@ func (m sessionPage) acts() (links Line) {
 	mine := func(c *apiv1.ContributionView) bool {
 		return r.AdministersData || r.Me != "" && (c.By == r.Me || c.EnteredBy == r.Me)
 	}
-
-	if slices.ContainsFunc(m.in.Session.GetItems(), func(i *apiv1.ItemView) bool { return slices.ContainsFunc(i.Contributions, mine) }) {
-		links = append(links, Piece{Text: m.say("page/to-words"), Href: page + "/words"})
+	hasOwnWords := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mine) }
+	if slices.ContainsFunc(m.in.Session.GetItems(), hasOwnWords) {
+		links = append(links, m.Link("page/to-words", page+"/words"))
 	}
-	if over := s.GetClosedAt() != nil || s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF; !over &&
-		(r.Me != "" || r.Facilitates) {
-		links = append(links, Piece{Text: m.say("page/to-lead"), Href: page + "/lead"})
+	over := s.GetClosedAt() != nil || s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
+	if !over && (r.Me != "" || r.Facilitates) {
+		links = append(links, m.Link("page/to-lead", page+"/lead"))
 	}
 	if r.Me != "" || r.Facilitates {
-		links = append(links, Piece{Text: m.say("page/to-documents"), Href: page + "/documents"})
+		links = append(links, m.Link("page/to-documents", page+"/documents"))
 	}
 	if r.Leads {
-		links = append(links, Piece{Text: m.say("page/to-change-session"), Href: page + "/change"})
+		links = append(links, m.Link("page/to-change-session", page+"/change"))
 	}
 
 	return links
@@ -167,26 +184,26 @@ func (m sessionPage) head() Block {
 
 	var all []Fact
 	if m.in.Department != "" {
-		all = append(all, Fact{m.say("page/of-department"), []Line{ownWords(m.in.Department)}})
+		all = append(all, m.FactLines("page/of-department", []Line{ownWords(m.in.Department)}))
 	}
 
 	if s.GetClosedAt() != nil {
-		came, approved := strconv.Itoa(m.came()), strconv.Itoa(len(m.in.Session.GetApprovedBy()))
+		came, approved := n(m.attendeeCount()), n(len(m.in.Session.GetApprovedBy()))
 		all = append(all,
-			fact(m.say("page/came"), came),
-			fact(m.say("page/approval"), m.say("page/approved-n", "n", approved, "all", came)))
+			m.Fact("page/came", came),
+			m.Fact("page/approval", m.say("page/approved-n", "n", approved, "all", came)))
 	}
 
 	return facts(append(all,
-		Fact{m.say("page/initiative"), orNone(ownWords(m.in.Initiative.GetInitiative().GetTitle()))},
-		fact(m.say("page/session-kind"), m.label(s.GetKind())),
-		fact(m.say("page/when"), when),
-		Fact{m.say("page/where"), orNone(ownWords(s.GetPlace()))},
+		m.FactLines("page/initiative", optionalLine(ownWords(m.in.Initiative.GetInitiative().GetTitle()))),
+		m.Fact("page/session-kind", m.label(s.GetKind())),
+		m.Fact("page/when", when),
+		m.FactLines("page/where", optionalLine(ownWords(s.GetPlace()))),
 	)...)
 }
 
-// came counts the people who attended, because absent people cannot approve minutes.
-func (m sessionPage) came() (n int) {
+// attendeeCount counts the people who attended, because absent people cannot approve minutes.
+func (m sessionPage) attendeeCount() (n int) {
 	for _, s := range m.in.Session.GetSeats() {
 		if !s.Absent {
 			n++
@@ -195,11 +212,11 @@ func (m sessionPage) came() (n int) {
 	return n
 }
 
-// present returns who attended, and the number of people for each side.
-func (m sessionPage) present() []Block {
+// attendance returns who attended, and the number of people for each side.
+func (m sessionPage) attendance() []Block {
 	seats := m.in.Session.GetSeats()
 	if len(seats) == 0 {
-		return []Block{emptyNote(m.say("page/nobody-yet"))}
+		return []Block{m.Empty("page/nobody-yet")}
 	}
 
 	var lines []Line
@@ -207,14 +224,14 @@ func (m sessionPage) present() []Block {
 		lines = append(lines, m.seat(s))
 	}
 
-	f := []Fact{{sideCount(m.say("page/who"), m.came()), lines}}
+	f := []Fact{{Of: sideCount(m.say("page/who"), m.attendeeCount()), Says: lines}}
 	var sides []Line
 	for _, s := range mergeSmall(m.in.Session.GetSides()) {
-		sides = append(sides, plain(sideCount(m.side(s), int(s.people))))
+		sides = append(sides, plain(sideCount(m.constituencies(s.codes), int(s.people))))
 	}
 
 	if len(sides) > 0 {
-		f = append(f, Fact{m.say("page/constituency"), sides})
+		f = append(f, m.FactLines("page/constituency", sides))
 	}
 
 	return append([]Block{facts(f...)}, m.leadChanges()...)
@@ -227,11 +244,11 @@ func (m sessionPage) leadChanges() []Block {
 		who, at := m.name(c.Participant), formatClock(c.At)
 		switch {
 		case c.Participant == "":
-			lines = append(lines, plain(m.say("page/led-usual", "at", at)))
+			lines = append(lines, m.Plain("page/led-usual", "at", at))
 		case c.Agreed > 0:
-			lines = append(lines, plain(m.say("page/led-agreed", "at", at, "who", who, "agreed", n(c.Agreed), "present", n(c.Present))))
+			lines = append(lines, m.Plain("page/led-agreed", "at", at, "who", who, "agreed", n(c.Agreed), "present", n(c.Present)))
 		default:
-			lines = append(lines, plain(m.say("page/led-handed", "at", at, "who", who)))
+			lines = append(lines, m.Plain("page/led-handed", "at", at, "who", who))
 		}
 	}
 
@@ -245,14 +262,14 @@ func (m sessionPage) leadChanges() []Block {
 func (m sessionPage) seat(s *apiv1.ParticipantView) Line {
 	l := plain(m.name(s.Participant))
 	for _, o := range s.Offices {
-		l = append(l, Piece{Text: ". " + m.label(o)})
+		l = l.Add(". " + m.label(o))
 	}
 
 	switch {
 	case s.Absent:
-		l = append(l, Piece{Text: ". " + m.say("page/is-away")})
+		l = l.Add(". " + m.say("page/is-away"))
 	case !s.Present && m.in.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_OPEN:
-		l = append(l, Piece{Text: ". " + m.say("page/has-left")})
+		l = l.Add(". " + m.say("page/has-left"))
 	}
 
 	return l
@@ -263,140 +280,29 @@ func (m sessionPage) agenda() []Block {
 	for _, i := range m.in.Session.GetItems() {
 		l := ownWords(i.Title)
 		if i.ProposedBy != "" {
-			l = append(l, Piece{Text: " – " + m.say("page/proposed-by", "who", m.name(i.ProposedBy))})
+			l = l.Add(" – " + m.say("page/proposed-by", "who", m.name(i.ProposedBy)))
 		}
 		if i.Minutes > 0 {
-			l = append(l, Piece{Text: " – " + m.say("page/estimated", "time", m.say("page/minutes-n", "n", n(i.Minutes)))})
+			l = l.Add(" – " + m.say("page/estimated", "time", m.say("page/minutes-n", "n", n(i.Minutes))))
 		}
 		items = append(items, l)
 	}
 
 	if len(items) == 0 {
-		return []Block{emptyNote(m.say("page/no-agenda"))}
+		return []Block{m.Empty("page/no-agenda")}
 	}
 
 	return []Block{numbered(items)}
 }
 
-// item returns the contributions and decisions on an agenda item.
-func (m sessionPage) item(i *apiv1.ItemView) (all []Block) {
-	all = m.sources(i)
-	for _, a := range i.Attachments {
-		all = append(all, para(append(plain(m.say("page/attachment")+" "), Piece{Text: a.Title, Said: true}, Piece{Text: " – "}, Piece{Text: a.Url, Said: true})))
-	}
-
-	var lines []Line
-	for _, c := range i.Contributions {
-		lines = append(lines, m.contribution(c, i.Contributions))
-	}
-
-	if len(lines) > 0 {
-		all = append(all, numbered(lines))
-	} else {
-		all = append(all, emptyNote(m.say("page/nothing-said")))
-	}
-
-	for _, d := range i.Decisions {
-		all = append(all, m.decision(d))
-	}
-
-	return all
-}
-
-// wordsGone maps the reason why words are missing to its text.
-var wordsGone = map[apiv1.WordsGone]string{
-	apiv1.WordsGone_WORDS_GONE_WITHDRAWN: "page/words-withdrawn", apiv1.WordsGone_WORDS_GONE_HIDDEN: "page/words-hidden", apiv1.WordsGone_WORDS_GONE_WITHHELD: "page/words-withheld",
-	apiv1.WordsGone_WORDS_GONE_OF_GROUP: "page/words-of-group", apiv1.WordsGone_WORDS_GONE_FORGOTTEN: "page/words-forgotten",
-}
-
-func (m sessionPage) contribution(c *apiv1.ContributionView, all []*apiv1.ContributionView) Line {
-	l := strong(m.name(c.By))
-	about := m.label(c.Kind)
-	if c.Seconds > 0 {
-		about = m.say("page/kind-and-time", "kind", about, "time", m.duration(c.Seconds))
-	}
-
-	l = append(l, Piece{Text: " (" + about + "): "})
-	if gone := wordsGone[c.WordsGone]; gone != "" {
-		l = append(l, Piece{Text: m.say(gone)})
-	} else if words := m.quote(c.By, c.Text); words != nil {
-		l = append(l, words...)
-	} else {
-		l = append(l, Piece{Text: m.say("page/no-words")})
-	}
-
-	for _, to := range all {
-		if c.Answers > 0 && to.Number == c.Answers {
-			text := m.say("page/answers", "n", n(to.Number), "who", m.name(to.By))
-			if reply := m.label(c.Reply); reply != "" {
-				text += " " + reply + "."
-			}
-			l = append(l, Piece{Text: " " + text})
-		}
-	}
-
-	if c.Amends > 0 {
-		l = append(l, Piece{Text: " " + m.say("page/amends", "n", n(c.Amends))})
-	}
-	if c.TakesUp > 0 {
-		l = append(l, Piece{Text: " " + m.say("page/takes-up", "n", n(c.TakesUp))})
-	}
-	if c.EnteredBy != "" && c.EnteredBy != c.By {
-		l = append(l, Piece{Text: " " + m.say("page/entered-by", "who", m.name(c.EnteredBy))})
-	}
-	if c.Corrections > 0 {
-		l = append(l, Piece{Text: " " + m.say("page/words-corrected", "when", m.moment(c.CorrectedAt))})
-	}
-
-	return l
-}
-
-// decision returns everything about a decision, as on its own page, and the role of each person.
-func (m sessionPage) decision(d *apiv1.DecisionView) Block {
-	c := decisionPage{people: m.people, d: d}
-	for _, r := range m.in.Roles {
-		if r.Initiative+":"+r.Session+":"+r.Id == d.Id {
-			c.roles = r.Roles
-		}
-	}
-
-	id := "decision-" + strings.TrimPrefix(d.Id, sessionID(d.Id)+":")
-	title := append(plain(m.say("page/decision")+": "), ownWords(decisionHeading(d))...)
-	blocks := append([]Block{facts(fact(m.say("page/state"), c.state()))}, append(c.warnings(), m.openedUnclear(d)...)...)
-	if d.Proposal != "" {
-		blocks = append(blocks, section(id+"-proposal", plain(m.say("page/proposal")), append([]Block{para(ownWords(d.Proposal))}, c.askedAgain()...)...))
-	}
-
-	for _, a := range d.Amendments {
-		text := m.say("page/amended", "when", m.moment(a.At))
-		if a.TakesUp > 0 {
-			text += " " + m.say("page/takes-up", "n", n(a.TakesUp))
-		}
-		if a.Objector != "" {
-			text += " " + m.say("page/act-objector", "who", m.name(a.Objector))
-		}
-		blocks = append(blocks, note(text))
-	}
-
-	blocks = append(blocks,
-		section(id+"-outcome", plain(m.say("page/outcome")), c.outcome()...),
-		section(id+"-charter", plain(m.say("page/charter")), c.charter()),
-		section(id+"-electorate", plain(m.say("page/electorate")), m.tables(id+"-electorate", c.electorate()...)...),
-		section(id+"-roles", plain(m.say("page/roles")), m.tables(id+"-roles", append(c.groupRoles(""), c.personRoles()...)...)...),
-		section(id+"-follow-up", plain(m.say("page/follow-up")), c.acts()...),
-	)
-
-	return section(id, title, blocks...)
-}
-
-// tables replaces long tables by their number of rows and a link to the same section with all names.
-func (m sessionPage) tables(part string, blocks ...Block) []Block {
+// shortenTables replaces long tables by their number of rows and a link to the same section with all names.
+func (m sessionPage) shortenTables(part string, blocks ...Block) []Block {
 	for i, b := range blocks {
 		if !m.in.Short || b.Table == nil || len(b.Table.Rows) <= maxShortRows {
 			continue
 		}
 		blocks[i] = para(append(plain(b.Table.Caption+": "), Piece{
-			Text: m.say("page/all-names", "n", strconv.Itoa(len(b.Table.Rows))),
+			Text: m.say("page/all-names", "n", n(len(b.Table.Rows))),
 			Href: "?all&lang=" + string(m.locale) + "#" + part,
 		}))
 	}
@@ -404,9 +310,9 @@ func (m sessionPage) tables(part string, blocks ...Block) []Block {
 	return blocks
 }
 
-// talk returns the speaking time by person and by side; nil if none was measured.
-func (m sessionPage) talk() *Table {
-	t := &Table{Caption: m.say("page/talk-caption"), Columns: []string{m.say("page/who"), m.say("page/time"), m.say("page/contributions")}}
+// speakingTime returns the speaking time by person and by side; nil if none was measured.
+func (m sessionPage) speakingTime() *Table {
+	t := m.Table("page/talk-caption", "page/who", "page/time", "page/contributions")
 	measured := false
 	for _, x := range m.in.Session.GetTalk() {
 		measured = measured || x.Seconds > 0
@@ -428,9 +334,9 @@ func (m sessionPage) talk() *Table {
 func (m sessionPage) approval() (all []Block) {
 	by := m.in.Session.GetApprovedBy()
 	if len(by) == 0 {
-		all = append(all, emptyNote(m.say("page/not-approved")))
+		all = append(all, m.Empty("page/not-approved"))
 	} else {
-		all = append(all, para(plain(m.say("page/approved-by", "n", strconv.Itoa(len(by)), "all", strconv.Itoa(m.came()), "who", m.names(by)))))
+		all = append(all, m.Paragraph("page/approved-by", "n", n(len(by)), "all", n(m.attendeeCount()), "who", m.names(by)))
 	}
 
 	var contested []Line
@@ -443,8 +349,50 @@ func (m sessionPage) approval() (all []Block) {
 	}
 
 	if len(contested) > 0 {
-		all = append(all, notice(m.say("page/contested-list")), bullets(contested))
+		all = append(all, m.Notice("page/contested-list"), bullets(contested))
 	}
 
-	return append(all, note(m.say("page/up-to", "sequence", n(m.in.Session.GetSequence()))))
+	return append(all, m.Note("page/up-to", "sequence", n(m.in.Session.GetSequence())))
+}
+
+// sideCount returns the number of people present for a side.
+func sideCount(name string, heads int) string { return name + ": " + n(heads) }
+
+// megabytes formats a size in MB, at least 0.1.
+func (l locale) megabytes(bytes uint32) string {
+	return l.say("page/document-size", "mb", l.decimals(fmt.Sprintf("%.1f", max(0.1, float64(bytes)/(1<<20)))))
+}
+
+// documents returns the section with the documents of the session; nil if there are none.
+func (m sessionPage) documents() []Block {
+	var blocks []Block
+	for _, d := range m.in.Session.GetDocuments() {
+		who := m.name(d.By)
+		switch d.Gone {
+		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN: // a withdrawal needs no explanation
+			continue
+		case apiv1.WordsGone_WORDS_GONE_HIDDEN:
+			blocks = append(blocks, m.Note("page/document-hidden", "who", who))
+			continue
+		}
+
+		href := documentAddress(m.in.Workspace, m.in.Session.GetSession().GetId(), d.Number)
+		line := Line{{Text: d.Title, Said: true}, {Text: " – " + m.label(d.Kind) + ", " + m.megabytes(d.Bytes)}}
+		if d.By != "" {
+			line = line.Add(" – " + m.say("page/document-by", "who", who))
+		}
+
+		blocks = append(blocks, para(line))
+		if d.Kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF {
+			blocks = append(blocks, Block{Picture: &Picture{Src: href, Alt: d.Title}})
+		}
+
+		blocks = append(blocks, Block{Link: &Piece{Text: m.say("page/document-get"), Href: href}})
+	}
+
+	if blocks == nil {
+		return nil
+	}
+
+	return []Block{m.Section("documents", "page/documents", blocks...)}
 }

@@ -27,29 +27,41 @@ var questionKinds = []eventv1.QuestionKind{
 // OpenDays are the periods for which a questionnaire can be open, in days.
 var OpenDays = []int{1, 3, 7, 14, 30, 45, 60, 120}
 
-// NewQuestionnairePage builds the form for a new questionnaire from its fields. It has one question more than the form if
-// another one was requested.
+// NewQuestionnairePage builds the form for a new questionnaire from its fields.
 func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Values) QuestionnairePage {
-	l, items, title := locale(lang), group.GetItems(), group.GetInitiative().GetTitle()
-	if form.Get("who") == "present" && OpenSession(group, "") == "" {
+	l := locale(lang)
+	inMeeting := OpenSession(group, "") != ""
+	if form.Get("who") == "present" && !inMeeting {
 		form.Del("who")
 	}
 
-	one := func(name, value, text, means string, first bool) FormOption {
-		return FormOption{
-			Value: value, Text: text, Means: means, Chosen: form.Get(name) == value || first && !form.Has(name),
-		}
-	}
-
-	f := &NewQuestionnaire{
+	draft := &NewQuestionnaire{
 		Title: form.Get("title"), Repeats: form.Get("repeats"), Session: form.Get("session"), Outside: form.Get("people"),
+		Organisations: form.Get("organisations"), Questions: draftQuestions(l, form),
+		ListOpen: form.Get("who") == "listed", MoreOpen: form.Get("rows") == "yes" || form.Get("breakdown") > "0",
 	}
-	for _, i := range items {
-		if i.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || i.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
-			f.Items = append(f.Items, one("item", i.Id, i.Title, "", false))
+	draft.addTerms(l, form, inMeeting)
+
+	for _, item := range group.GetItems() {
+		if item.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || item.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
+			draft.Items = append(draft.Items, FormOption{Value: item.Id, Text: item.Title, Chosen: form.Get("item") == item.Id})
 		}
 	}
 
+	people := newGroupPeople(l, group.GetParticipants())
+	for _, p := range group.GetParticipants() {
+		if !p.Forgotten && p.MergedInto == "" {
+			draft.People = append(draft.People, FormOption{
+				Value: p.Participant, Text: people.name(p.Participant), Chosen: slices.Contains(form["recipient"], p.Participant),
+			})
+		}
+	}
+
+	return QuestionnairePage{Kind: l.say("page/ask-new"), Title: group.GetInitiative().GetTitle(), New: draft}
+}
+
+// draftQuestions returns the questions of the form, and an empty one if the facilitator asked for another.
+func draftQuestions(l locale, form url.Values) (questions []NewQuestion) {
 	count := max(1, len(form["text"]))
 	if form.Get("do") == "more" && count < questionnaire.MostQuestions {
 		count++
@@ -63,78 +75,72 @@ func NewQuestionnairePage(lang string, group *apiv1.InitiativeView, form url.Val
 	}
 
 	for i := range count {
-		options := l.say("page/ask-options-usual") // of the most frequent question, which needs no typing then
-		if i < len(form["options"]) {
-			options = form["options"][i]
-		}
-
-		q := NewQuestion{
-			N: i + 1, Place: l.say("page/ask-number", "n", n(i+1)), Text: value("text", i), Options: options,
+		question := NewQuestion{
+			N: i + 1, Place: l.say("page/ask-number", "n", n(i+1)), Text: value("text", i), Options: value("options", i),
 			Condition: value("condition", i),
 		}
-		if of, _ := ParseCondition(q.Condition); of > 0 {
-			q.OnlyIf = l.say("page/ask-only-if", "n", n(of))
+		if i >= len(form["options"]) { // those of the most frequent question, which then needs no typing
+			question.Options = l.say("page/ask-options-usual")
+		}
+		if dependsOn, _ := ParseCondition(question.Condition); dependsOn > 0 {
+			question.OnlyIf = l.say("page/ask-only-if", "n", n(dependsOn))
+		}
+		if form.Has("same") {
+			question.Same = l.sameOptions(value("same", i))
 		}
 
 		for _, kind := range questionKinds {
 			code := n(int(kind))
-			q.Kinds = append(q.Kinds, FormOption{Value: code, Text: l.label(kind), Chosen: value("kind", i) == code})
+			question.Kinds = append(question.Kinds, FormOption{Value: code, Text: l.label(kind), Chosen: value("kind", i) == code})
 		}
 
-		if form.Has("same") {
-			q.Same = l.sameOptions(value("same", i))
+		questions = append(questions, question)
+	}
+
+	return questions
+}
+
+// addTerms adds the choices about names, respondents, duration and what is released.
+func (d *NewQuestionnaire) addTerms(l locale, form url.Values, inMeeting bool) {
+	term := func(name, key, defaultValue string, options ...FormOption) NewTerm {
+		for i, option := range options {
+			options[i].Chosen = form.Get(name) == option.Value || !form.Has(name) && option.Value == defaultValue
 		}
-
-		f.Questions = append(f.Questions, q)
+		return NewTerm{Name: name, Text: l.say(key), Options: options}
+	}
+	explained := func(value, text, key string) FormOption {
+		return FormOption{Value: value, Text: text, Means: l.say(key)}
 	}
 
-	f.Terms = []NewTerm{
-		{"names", l.say("page/ask-names"), []FormOption{
-			one("names", "no", l.say("page/ask-names-no"), l.say("page/ask-names-no-means"), true),
-			one("names", "yes", l.say("page/ask-names-yes"), l.say("page/ask-names-yes-means"), false),
-		}},
-		{"who", l.say("page/ask-who"), []FormOption{one(
-			"who", "group", l.label(eventv1.Respondents_RESPONDENTS_GROUP), "", true,
-		)}},
+	respondents := []FormOption{{Value: "group", Text: l.label(eventv1.Respondents_RESPONDENTS_GROUP)}}
+	if inMeeting {
+		respondents = append(respondents, FormOption{Value: "present", Text: l.label(eventv1.Respondents_RESPONDENTS_PRESENT)})
+	}
+	respondents = append(respondents,
+		explained("listed", l.label(eventv1.Respondents_RESPONDENTS_LISTED), "page/ask-who-listed-means"),
+		explained("link", l.label(eventv1.Respondents_RESPONDENTS_LINK), "page/ask-who-link-means"))
+
+	var durations []FormOption
+	for _, days := range OpenDays {
+		durations = append(durations, FormOption{Value: n(days), Text: l.say("page/ask-days-n", "n", n(days))})
 	}
 
-	who := &f.Terms[1]
-	if OpenSession(group, "") != "" {
-		who.Options = append(who.Options, one("who", "present", l.label(eventv1.Respondents_RESPONDENTS_PRESENT), "", false))
+	d.Terms = []NewTerm{
+		term("names", "page/ask-names", "no",
+			explained("no", l.say("page/ask-names-no"), "page/ask-names-no-means"),
+			explained("yes", l.say("page/ask-names-yes"), "page/ask-names-yes-means")),
+		term("who", "page/ask-who", "group", respondents...),
+		term("days", "page/ask-days", "7", durations...),
 	}
-
-	who.Options = append(who.Options,
-		one("who", "listed", l.label(eventv1.Respondents_RESPONDENTS_LISTED), l.say("page/ask-who-listed-means"), false),
-		one("who", "link", l.label(eventv1.Respondents_RESPONDENTS_LINK), l.say("page/ask-who-link-means"), false),
-	)
-	people := newGroupPeople(l, group.GetParticipants())
-
-	for _, p := range group.GetParticipants() {
-		if !p.Forgotten && p.MergedInto == "" {
-			f.People = append(f.People, FormOption{
-				Value: p.Participant, Text: people.name(p.Participant), Chosen: slices.Contains(form["recipient"], p.Participant),
-			})
-		}
+	d.More = []NewTerm{
+		term("breakdown", "page/ask-breakdown", "0",
+			FormOption{Value: "0", Text: l.say("page/ask-breakdown-none")},
+			explained("1", l.say("page/ask-breakdown-first"), "page/ask-breakdown-first-means"),
+			explained("2", l.say("page/ask-breakdown-only"), "page/ask-breakdown-only-means")),
+		term("rows", "page/ask-rows", "no",
+			FormOption{Value: "no", Text: l.say("page/ask-rows-no")},
+			explained("yes", l.say("page/ask-rows-yes"), "page/ask-rows-yes-means")),
 	}
-
-	f.Organisations, f.ListOpen = form.Get("organisations"), form.Get("who") == "listed"
-	f.More = []NewTerm{{"breakdown", l.say("page/ask-breakdown"), []FormOption{
-		one("breakdown", "0", l.say("page/ask-breakdown-none"), "", true),
-		one("breakdown", "1", l.say("page/ask-breakdown-first"), l.say("page/ask-breakdown-first-means"), false),
-		one("breakdown", "2", l.say("page/ask-breakdown-only"), l.say("page/ask-breakdown-only-means"), false),
-	}}, {"rows", l.say("page/ask-rows"), []FormOption{
-		one("rows", "no", l.say("page/ask-rows-no"), "", true),
-		one("rows", "yes", l.say("page/ask-rows-yes"), l.say("page/ask-rows-yes-means"), false),
-	}}}
-
-	f.MoreOpen = form.Get("rows") == "yes" || form.Get("breakdown") > "0"
-	days := NewTerm{Name: "days", Text: l.say("page/ask-days")}
-	for _, d := range OpenDays {
-		days.Options = append(days.Options, one("days", n(d), l.say("page/ask-days-n", "n", n(d)), "", d == 7))
-	}
-
-	f.Terms = append(f.Terms, days)
-	return QuestionnairePage{Kind: l.say("page/ask-new"), Title: title, New: f}
 }
 
 // ClosesIn returns the closing time for a number of days.
@@ -200,8 +206,8 @@ func RepeatForm(q *apiv1.QuestionnaireView) url.Values {
 		form.Add("text", x.Text)
 		form.Add("kind", n(int(x.Kind)))
 		form.Add("options", strings.Join(options, "\n"))
-		condition := ""
 
+		condition := ""
 		if at := slices.IndexFunc(q.Questions, func(of *apiv1.QuestionView) bool { return of.Code == x.AskedIf }); at >= 0 {
 			condition = n(at+1) + ":" + strings.Join(x.AnyOf, ",")
 		}
@@ -223,8 +229,8 @@ const (
 	manyQuestions, questionsPerMinute = 10, 4
 )
 
-// QuestionnaireWarnings says what the group should know before it opens a questionnaire: how much it asks of people, and
-// who could be recognized. There are none for most questionnaires.
+// QuestionnaireWarnings says what the group should know before it opens a questionnaire: how much it asks of people,
+// and who could be recognized. There are none for most questionnaires.
 func QuestionnaireWarnings(
 	lang string, c *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, earlier []*apiv1.QuestionnaireView,
 	now time.Time,
@@ -278,4 +284,41 @@ func QuestionnaireWarnings(
 	}
 
 	return says
+}
+
+// NewQuestionnaire is the form for a new questionnaire.
+type NewQuestionnaire struct {
+	Title     string
+	Items     []FormOption
+	Questions []NewQuestion
+	Terms     []NewTerm
+	// Repeats is the questionnaire whose questions are put again, or "".
+	Repeats string
+	// Session is the full id of the meeting from which the form was opened, or "".
+	Session string
+	// People are the participants to choose from, and Outside the number of other people.
+	People                 []FormOption
+	Outside, Organisations string
+	// More has the terms that few groups need. MoreOpen shows them.
+	More               []NewTerm
+	ListOpen, MoreOpen bool
+	// Warnings appear once, before the questionnaire opens.
+	Warnings []string
+}
+
+// NewQuestion is a question in that form.
+type NewQuestion struct {
+	N                    int
+	Place, Text, Options string
+	// Condition says on which options of another question it depends, for the form, and OnlyIf for people.
+	Condition, OnlyIf string
+	Kinds             []FormOption
+	// Same are the questions of 2025 to choose from, if the questions were imported.
+	Same []FormOption
+}
+
+// NewTerm is a choice among terms.
+type NewTerm struct {
+	Name, Text string
+	Options    []FormOption
 }

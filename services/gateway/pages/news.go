@@ -27,12 +27,3 @@ func NewsPage(lang string, known, confirmed, stopped bool) FormPage {
 
 	return page
 }
-
-// Worker returns the content of /worker.js, the service worker that shows push messages while no page is open.
-func Worker() []byte {
-	data, err := embedded.ReadFile("worker.js")
-	if err != nil {
-		panic("pages: " + err.Error()) // the file is embedded
-	}
-	return data
-}

@@ -22,11 +22,11 @@ func ODT(w io.Writer, lang string, d Doc) error {
 	x.blocks(d.Blocks)
 	language, country := officeLanguage(lang)
 
-	return pack(w, []entry{
+	return writeZip(w, []zipEntry{
 		{"mimetype", odtKind},
 		{"META-INF/manifest.xml", xmlHead + `<manifest:manifest xmlns:manifest="urn:oasis:names:tc:opendocument:xmlns:manifest:1.0" manifest:version="1.3"><manifest:file-entry manifest:full-path="/" manifest:media-type="` + odtKind + `"/>` +
 			`<manifest:file-entry manifest:full-path="content.xml" manifest:media-type="text/xml"/><manifest:file-entry manifest:full-path="styles.xml" manifest:media-type="text/xml"/><manifest:file-entry manifest:full-path="meta.xml" manifest:media-type="text/xml"/></manifest:manifest>`},
-		{"meta.xml", xmlHead + `<office:document-meta ` + odtSpaces + `><office:meta><dc:title>` + escapeXML(text(d.Title)) + `</dc:title><dc:language>` + language + "-" + country + `</dc:language></office:meta></office:document-meta>`},
+		{"meta.xml", xmlHead + `<office:document-meta ` + odtSpaces + `><office:meta><dc:title>` + escapeXML(plainText(d.Title)) + `</dc:title><dc:language>` + language + "-" + country + `</dc:language></office:meta></office:document-meta>`},
 		{"styles.xml", xmlHead + odtStyles(language, country)},
 		{"content.xml", xmlHead + `<office:document-content ` + odtSpaces + `><office:automatic-styles><style:style style:name="Strong" style:family="text"><style:text-properties fo:font-weight="bold"/></style:style>` +
 			`<style:style style:name="Rest" style:family="paragraph" style:parent-style-name="Subtitle"><style:paragraph-properties fo:break-before="page"/></style:style>` +

@@ -14,12 +14,12 @@ import (
 // files. Tavolo needs so little of them that it writes them without a library. Headings, lists and tables are
 // semantic, so that screen readers and tables of contents find them.
 
-// entry is a file in the ZIP.
-type entry struct{ name, text string }
+// zipEntry is a file in the ZIP.
+type zipEntry struct{ name, content string }
 
-// pack writes the entries in order. The entry mimetype of an OpenDocument file must be stored uncompressed, so
+// writeZip writes the entries in order. The entry mimetype of an OpenDocument file must be stored uncompressed, so
 // that programs find it at a fixed offset.
-func pack(w io.Writer, entries []entry) error {
+func writeZip(w io.Writer, entries []zipEntry) error {
 	z := zip.NewWriter(w)
 	for _, e := range entries {
 		method := zip.Deflate
@@ -32,7 +32,7 @@ func pack(w io.Writer, entries []entry) error {
 			return err
 		}
 
-		if _, err := io.WriteString(f, e.text); err != nil {
+		if _, err := io.WriteString(f, e.content); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"cmp"
 	"encoding/base64"
 	"html/template"
 	"io"
@@ -48,13 +49,7 @@ type ownLine struct {
 	Image, File template.URL
 }
 
-var ownDataPage = func() *template.Template {
-	t, err := template.ParseFS(embedded, "owndata.html")
-	if err != nil {
-		panic("pages: " + err.Error()) // the template is embedded
-	}
-	return t
-}()
+var ownDataPage = template.Must(template.ParseFS(embedded, "owndata.html"))
 
 // HTML writes the data as a single file without external resources.
 func (d OwnData) HTML(w io.Writer, lang string) error {
@@ -63,18 +58,17 @@ func (d OwnData) HTML(w io.Writer, lang string) error {
 		return ownLine{Says: l.say("page/own-data-since", "what", what, "when", l.day(at))}
 	}
 
-	who := ownPart{Title: l.say("page/own-data-account"), Lines: []ownLine{{Says: l.say("page/own-data-name") + ": " + d.Account.GetName()}}}
-	devices, news := ownPart{Title: l.say("page/own-data-devices")}, ownPart{Title: l.say("page/own-data-news")}
+	name := ownLine{Says: l.say("page/own-data-name") + ": " + d.Account.GetName()}
+	who := ownPart{Title: l.say("page/own-data-account"), Lines: []ownLine{name}}
+
+	devices := ownPart{Title: l.say("page/own-data-devices")}
 	for _, x := range d.Devices {
 		devices.Lines = append(devices.Lines, since(x.Kind, x.Since.AsTime()))
 	}
 
+	news := ownPart{Title: l.say("page/own-data-news")}
 	for _, x := range d.News {
-		what := x.Mail
-		if what == "" {
-			what = l.say("page/own-data-browser")
-		}
-		news.Lines = append(news.Lines, since(what, x.Since.AsTime()))
+		news.Lines = append(news.Lines, since(cmp.Or(x.Mail, l.say("page/own-data-browser")), x.Since.AsTime()))
 	}
 
 	parts := []ownPart{who, devices, news}
@@ -102,7 +96,7 @@ func (l locale) ownEntry(e *apiv1.OfOneEntry, file OwnFile) ownLine {
 		case t.Text == "":
 			t.Text = l.say("page/own-data-gone")
 		case t.Field == "degree":
-			t.Text = l.say(scaleDegrees[t.Text])
+			t.Text = l.scaleDegree(t.Text)
 		case t.Field == "none":
 			t.Text = l.say("page/ask-none")
 		}
@@ -140,64 +134,11 @@ func (l locale) codes(e *apiv1.OfOneEntry) (all []string) {
 	fields := m.Descriptor().Fields()
 	for i := range fields.Len() {
 		if f := fields.Get(i); f.Enum() != nil && !f.IsList() && m.Has(f) {
-			if said := l.label(enumValue{f.Enum(), m.Get(f).Enum()}); said != "" {
+			if said := l.enumLabel(f.Enum(), m.Get(f).Enum()); said != "" {
 				all = append(all, said)
 			}
 		}
 	}
 
 	return all
-}
-
-// enumValue is an enum value read from the API's descriptors.
-type enumValue struct {
-	of protoreflect.EnumDescriptor
-	n  protoreflect.EnumNumber
-}
-
-func (v enumValue) Descriptor() protoreflect.EnumDescriptor { return v.of }
-func (v enumValue) Type() protoreflect.EnumType             { return nil }
-func (v enumValue) Number() protoreflect.EnumNumber         { return v.n }
-
-// OwnMeeting is a session with contributions or documents of the reader.
-type OwnMeeting struct {
-	Workspace, Session, Title string
-	Said, Added               bool
-}
-
-// OwnWords builds the list of these sessions by group, with links to withdraw the reader's own words.
-func OwnWords(lang string, groups []string, meetings map[string][]OwnMeeting) Doc {
-	l := locale(lang)
-	doc := Doc{Kind: "Tavolo", Title: plain(l.say("page/own-words")), Blocks: []Block{para(plain(l.say("page/own-words-what")))}}
-	for i, group := range groups {
-		var lines []Line
-		for _, m := range meetings[group] {
-			line, page := Line{{Text: m.Title, Said: true}, {Text: ": "}}, "/w/"+m.Workspace+"/s/"+m.Session
-			if m.Title == "" {
-				line[0] = Piece{Text: l.say("page/session")}
-			}
-			if m.Said {
-				line = append(line, Piece{Text: l.say("page/own-words-said"), Href: page + "/words"})
-			}
-			if m.Said && m.Added {
-				line = append(line, Piece{Text: ", "})
-			}
-			if m.Added {
-				line = append(line, Piece{Text: l.say("page/own-words-added"), Href: page + "/documents"})
-			}
-
-			lines = append(lines, line)
-		}
-
-		if len(lines) > 0 {
-			doc.Blocks = append(doc.Blocks, section("group-"+n(i+1), ownWords(group), bullets(lines)))
-		}
-	}
-
-	if len(doc.Blocks) == 1 {
-		doc.Blocks = append(doc.Blocks, emptyNote(l.say("page/own-words-none")))
-	}
-
-	level(doc.Blocks, 2)
-	return doc
 }

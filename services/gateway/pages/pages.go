@@ -18,6 +18,7 @@
 package pages
 
 import (
+	"html/template"
 	"slices"
 	"strings"
 )
@@ -37,6 +38,11 @@ type Piece struct {
 
 // Line is a line of text.
 type Line []Piece
+
+// Add appends plain text to a line, and then more pieces.
+func (l Line) Add(text string, more ...Piece) Line {
+	return append(append(l, Piece{Text: text}), more...)
+}
 
 // Block is a part of a document; exactly one of its fields is set.
 type Block struct {
@@ -126,17 +132,31 @@ type Doc struct {
 	Feed string
 }
 
-func plain(text string) Line    { return Line{{Text: text}} }
-func strong(text string) Line   { return Line{{Text: text, Strong: true}} }
+// plain returns a line without formatting.
+func plain(text string) Line { return Line{{Text: text}} }
+
+// strong returns an emphasized line.
+func strong(text string) Line { return Line{{Text: text, Strong: true}} }
+
+// ownWords returns a line with a participant's own words.
 func ownWords(text string) Line { return Line{{Text: text, Said: true}} }
 
-func para(l Line) Block           { return Block{Para: &Para{Line: l}} }
-func note(text string) Block      { return Block{Para: &Para{Line: plain(text), Class: "note"}} }
-func notice(text string) Block    { return Block{Para: &Para{Line: plain(text), Class: "notice"}} }
-func emptyNote(text string) Block { return Block{Para: &Para{Line: plain(text), Class: "empty"}} }
-func bullets(items []Line) Block  { return Block{List: &List{Items: items}} }
+// para returns a paragraph.
+func para(l Line) Block { return Block{Para: &Para{Line: l}} }
+
+// note returns a paragraph in small print.
+func note(text string) Block { return Block{Para: &Para{Line: plain(text), Class: "note"}} }
+
+// notice returns a paragraph that stands out.
+func notice(text string) Block { return Block{Para: &Para{Line: plain(text), Class: "notice"}} }
+
+// bullets returns a list without numbers.
+func bullets(items []Line) Block { return Block{List: &List{Items: items}} }
+
+// numbered returns a numbered list.
 func numbered(items []Line) Block { return Block{List: &List{Items: items, Numbered: true}} }
 
+// section returns a section with a heading.
 func section(id string, title Line, blocks ...Block) Block {
 	return Block{Section: &Section{ID: id, Title: title, Blocks: blocks}}
 }
@@ -152,23 +172,15 @@ func facts(all ...Fact) Block {
 	return Block{Facts: stated}
 }
 
-// fact returns a fact with one value. An empty text gives a fact without a value.
-func fact(of, text string) Fact {
-	if text == "" {
-		return Fact{}
-	}
-	return Fact{of, []Line{plain(text)}}
-}
-
-// level sets the levels of the headings, starting at the given level.
-func level(blocks []Block, at int) {
+// setLevels sets the levels of the headings, starting at the given level.
+func setLevels(blocks []Block, at int) {
 	for _, b := range blocks {
 		if b.Section != nil {
 			b.Section.Level = min(at, 6)
-			level(b.Section.Blocks, at+1)
+			setLevels(b.Section.Blocks, at+1)
 		}
 		if b.Fold != nil {
-			level(b.Fold.Blocks, at)
+			setLevels(b.Fold.Blocks, at)
 		}
 	}
 }
@@ -237,5 +249,20 @@ func Say(lang, key string, pairs ...string) string { return locale(lang).say(key
 // Problem builds the page for a refusal.
 func Problem(lang, sentence string) Doc {
 	l := locale(lang)
-	return Doc{Kind: "Tavolo", Title: plain(l.say("page/problem")), Blocks: []Block{notice(sentence), para(Line{{Text: l.say("page/to-start"), Href: "/"}})}}
+	return Doc{Kind: "Tavolo", Title: l.Plain("page/problem"), Blocks: []Block{notice(sentence), para(Line{l.Link("page/to-start", "/")})}}
+}
+
+// optionalLine returns a line as the value of a fact, or no value if the line is empty.
+func optionalLine(l Line) []Line {
+	if len(l) == 0 || l[0].Text == "" {
+		return nil
+	}
+	return []Line{l}
+}
+
+// Picture is an image. Web pages display it; files contain only its name.
+type Picture struct {
+	Src, Alt string
+	// Drawn is a generated picture as a data URL, used instead of Src.
+	Drawn template.URL
 }

@@ -38,9 +38,8 @@ func PaperSlip(lang, code string, in BallotInput) Paper {
 	in.Own = []*apiv1.OwnBallot{{Decision: d.Id, Participant: in.Me, Open: true}}
 	b := BallotPage(lang, in)
 	slip := b.Slips[0]
-	slip.Of, slip.Now = l.say(
-		"page/paper-slip", "who", newGroupPeople(l, in.Initiative.GetParticipants()).name(in.Me),
-	), l.say("page/paper-alone")
+	slip.Of = l.say("page/paper-slip", "who", newGroupPeople(l, in.Initiative.GetParticipants()).name(in.Me))
+	slip.Now = l.say("page/paper-alone")
 
 	return Paper{Kind: l.say("page/ballot-page"), Title: d.Question, Problem: in.Problem, Code: code, Of: in.Workspace + " " + d.Id, Slip: &slip, Proposal: b.Proposal, Until: b.Until}
 }
@@ -97,9 +96,9 @@ func CodesPage(lang string, in CodesInput) Codes {
 	l, d := locale(lang), in.Decision
 	p := newGroupPeople(l, in.Initiative.GetParticipants())
 	page := "/w/" + in.Workspace + "/d/" + d.Id
-	c := Codes{Title: d.Question, Problem: in.Problem, Links: Line{{Text: l.say("page/to-decision"), Href: page + "/page"}}, Command: in.Command(), Address: in.Address}
-	has := map[string]bool{}
+	c := Codes{Title: d.Question, Problem: in.Problem, Links: Line{l.Link("page/to-decision", page+"/page")}, Command: in.Command(), Address: in.Address}
 
+	has := map[string]bool{}
 	for _, given := range d.PaperCodes {
 		if !given.Ended {
 			has[given.Participant] = true
@@ -107,7 +106,9 @@ func CodesPage(lang string, in CodesInput) Codes {
 	}
 
 	c.Given = describeCodes(p, d)
-	c.May = in.Leads && d.Charter.GetBoxed() && (d.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !d.Stopped)
+
+	accepting := d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !d.Stopped
+	c.May = in.Leads && d.Charter.GetBoxed() && (accepting || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
 	for _, who := range codeRecipients(in) {
 		c.People = append(c.People, CodeFor{Participant: who, Name: p.name(who), Has: has[who]})
 		if code := in.Made[who]; code != "" {

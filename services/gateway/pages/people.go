@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -25,6 +26,7 @@ type people struct {
 	unnamed bool
 }
 
+// newPeople returns the names for a page that may leave the group.
 func newPeople(l locale, all []*apiv1.ParticipantView) people {
 	p := people{locale: l, byID: map[string]*apiv1.ParticipantView{}}
 	for _, v := range all {
@@ -59,6 +61,7 @@ func (p people) name(id string) string {
 	return typed.Own(v.Name)
 }
 
+// names lists the names of participants.
 func (p people) names(ids []string) string {
 	var all []string
 	for _, id := range ids {
@@ -74,7 +77,7 @@ func (p people) quote(by, text string) Line {
 	case text == "" || p.anonymous:
 		return nil
 	case p.byID[by] != nil && p.refusedConsent(p.byID[by], initiative.WordsInMinutes):
-		return plain(p.say("page/words-withheld"))
+		return p.Plain("page/words-withheld")
 	}
 	return ownWords(text)
 }
@@ -93,19 +96,11 @@ func (p people) subject(j *apiv1.Judgement) string {
 	switch {
 	case j.Participant != "":
 		return p.name(j.Participant)
-	case j.Who == usersStrict:
-		return p.say("page/users-strict")
-	case j.Who == usersBroad:
-		return p.say("page/users-broad")
+	case j.Who == evidence.Strict, j.Who == evidence.Broad:
+		return p.users(j.Who)
 	case group:
 		return p.constituency(of)
 	}
 
 	return j.Who
 }
-
-// The two definitions of users.
-const (
-	usersStrict = "users:strict"
-	usersBroad  = "users:broad"
-)

@@ -21,12 +21,15 @@ var chartStyles = map[string]struct {
 }{
 	"decisive":     {color.NRGBA{0x00, 0x67, 0x4a, 0xff}, func(int, int) bool { return false }},
 	"consultative": {color.NRGBA{0xd4, 0x8a, 0x00, 0xff}, func(x, y int) bool { return (x+y)%17 < 7 }},
-	"none":         {color.NRGBA{0xa3, 0x20, 0x32, 0xff}, func(x, y int) bool { dx, dy := x%12-6, y%12-6; return dx*dx+dy*dy <= 12 }},
-	"other":        {color.NRGBA{0x5b, 0x6f, 0x82, 0xff}, func(_, y int) bool { return y%10 < 7 }},
+	"none": {color.NRGBA{0xa3, 0x20, 0x32, 0xff}, func(x, y int) bool {
+		dx, dy := x%12-6, y%12-6
+		return dx*dx+dy*dy <= 12
+	}},
+	"other": {color.NRGBA{0x5b, 0x6f, 0x82, 0xff}, func(_, y int) bool { return y%10 < 7 }},
 }
 
-// draw returns a PNG image of parts side by side, width pixels wide.
-func draw(width int, parts ...Part) []byte {
+// drawBar returns a PNG image of parts side by side, width pixels wide.
+func drawBar(width int, parts ...Part) []byte {
 	m := image.NewPaletted(image.Rect(0, 0, width, barHeight), color.Palette{color.White})
 	for _, p := range parts {
 		look := chartStyles[p.Look]

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tavolo/pkg/domain/disclosure"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -20,12 +21,12 @@ func (c decisionPage) figures() disclosure.Figures {
 		return export.Figures(c.d)
 	}
 
-	v, n := export.Count(c.d), 0
-	for _, of := range v.Voters {
-		n += of
+	count, voters := export.Count(c.d), 0
+	for _, size := range count.Voters {
+		voters += size
 	}
 
-	return disclosure.Figures{Voters: &n, Sizes: v.Voters, Tally: &v.All, Parts: map[string]disclosure.Tally{}}
+	return disclosure.Figures{Voters: &voters, Sizes: count.Voters, Tally: &count.All, Parts: map[string]disclosure.Tally{}}
 }
 
 // isSmall reports whether n people are too few for a published figure.
@@ -38,20 +39,21 @@ func (c decisionPage) showsCondition(k int, x *apiv1.ConditionView) bool {
 		return true
 	}
 
-	rule, told := c.d.Charter.GetRule(), c.figures()
-	thresholds := Thresholds(rule)
-	size, of := told.Voters, told.Tally != nil
+	figures := c.figures()
+	size, hasTally := figures.Voters, figures.Tally != nil
 	if len(x.Of) > 0 {
-		n := 0
+		sum := 0
 		for _, code := range x.Of {
-			n += told.Sizes[code]
+			sum += figures.Sizes[code]
 		}
-		size, of = &n, told.Parts != nil
+		size, hasTally = &sum, figures.Parts != nil
 	}
 
-	asked := rule.GetMinMembersFor() > 0
+	rule := c.d.Charter.GetRule()
+	thresholds := Thresholds(rule)
+	namesPeople := k > thresholds || k == thresholds && rule.GetMinMembersFor() == 0
 	switch {
-	case !of || k > thresholds || k == thresholds && !asked:
+	case !hasTally || namesPeople:
 		return false
 	case uint64(x.Base) == x.For+x.Against && k < thresholds: // the votes cast, which are disclosed
 		return true
@@ -106,7 +108,7 @@ func PublicRoles(d *apiv1.DecisionView, roles []*apiv1.Judgement) (shown []*apiv
 		for _, e := range d.Electors {
 			user := e.Constituency == "user" && !e.EmployedByDepartment
 			broad := slices.Contains([]string{"user", "family", "psw"}, e.Constituency)
-			if one && e.Constituency == of || j.Who == usersStrict && user || j.Who == usersBroad && broad {
+			if one && e.Constituency == of || j.Who == evidence.Strict && user || j.Who == evidence.Broad && broad {
 				size++
 			}
 		}

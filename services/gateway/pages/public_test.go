@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"tavolo/pkg/domain/disclosure"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -149,7 +150,7 @@ func TestPublicRoles_OmitSmallGroups(t *testing.T) {
 	}
 
 	var all []*apiv1.Judgement
-	for _, who := range []string{usersStrict, usersBroad, "constituency:director", "constituency:professional"} {
+	for _, who := range []string{evidence.Strict, evidence.Broad, "constituency:director", "constituency:professional"} {
 		all = append(all, &apiv1.Judgement{Who: who, Role: "none", Flags: []string{"outvoted"}})
 	}
 
@@ -162,7 +163,7 @@ func TestPublicRoles_OmitSmallGroups(t *testing.T) {
 		}
 	}
 
-	if !slices.Equal(shown, []string{usersBroad, "constituency:professional"}) {
+	if !slices.Equal(shown, []string{evidence.Broad, "constituency:professional"}) {
 		t.Error(shown)
 	}
 }

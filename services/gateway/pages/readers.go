@@ -45,42 +45,42 @@ type Opened struct{ Day, Initiative, Kind, About string }
 func Readers(lang string, in ReadersInput) Doc {
 	l := locale(lang)
 	doc := Doc{Kind: l.say("page/readers"), Title: ownWords(DepartmentName(in.Workspace))}
-	doc.Blocks = []Block{para(plain(l.say("page/readers-what")))}
+	doc.Blocks = []Block{l.Paragraph("page/readers-what")}
 	for i, r := range in.Readers {
-		var lines []Line
-		for from := 0; from < len(r.Opened); {
-			to := from
-			line := strong(l.due(r.Opened[from].Day) + ": ")
-			for ; to < len(r.Opened) && r.Opened[to].Day == r.Opened[from].Day; to++ {
-				if to > from {
-					line = append(line, Piece{Text: "; "})
-				}
-				line = append(line, in.describe(l, r.Opened[to])...)
-			}
-			lines, from = append(lines, append(line, Piece{Text: "."})), to
-		}
-
-		blocks := []Block{note(l.say("page/readers-may"))}
+		status := "page/readers-may"
 		if !r.HasAccess {
-			blocks = []Block{note(l.say("page/readers-may-not"))}
+			status = "page/readers-may-not"
 		}
-
-		if len(lines) == 0 {
-			blocks = append(blocks, emptyNote(l.say("page/readers-nothing")))
-		} else {
-			blocks = append(blocks, bullets(lines))
-		}
-
-		doc.Blocks = append(doc.Blocks, section("reader-"+n(i+1), ownWords(r.Name), blocks...))
+		accesses := l.BulletsOr(in.linesByDay(l, r.Opened), "page/readers-nothing")
+		doc.Blocks = append(doc.Blocks, section("reader-"+n(i+1), ownWords(r.Name), l.Note(status), accesses))
 	}
 
 	if len(in.Readers) == 0 {
-		doc.Blocks = append(doc.Blocks, emptyNote(l.say("page/readers-none")))
+		doc.Blocks = append(doc.Blocks, l.Empty("page/readers-none"))
 	}
 
-	doc.Blocks = append(doc.Blocks, note(l.say("page/readers-kept")))
-	level(doc.Blocks, 2)
+	doc.Blocks = append(doc.Blocks, l.Note("page/readers-kept"))
+	setLevels(doc.Blocks, 2)
 	return doc
+}
+
+// linesByDay describes accesses in one line for each day.
+func (in ReadersInput) linesByDay(l locale, accesses []Opened) (lines []Line) {
+	var line Line
+	for i, access := range accesses {
+		if line == nil {
+			line = append(strong(l.formatDay(access.Day)+": "), in.describe(l, access)...)
+		} else {
+			line = line.Add("; ", in.describe(l, access)...)
+		}
+
+		if lastOfDay := i+1 == len(accesses) || accesses[i+1].Day != access.Day; lastOfDay {
+			lines = append(lines, line.Add("."))
+			line = nil
+		}
+	}
+
+	return lines
 }
 
 // describe describes what was opened.
@@ -95,7 +95,7 @@ func (in ReadersInput) describe(l locale, o Opened) Line {
 			s := i.Sessions[at]
 			title, href = s.Title, page+"/s/"+s.Id+"/minutes"
 			if title == "" {
-				title = l.date(startOf(s))
+				title = l.date(sessionStart(s))
 			}
 		}
 	case OpenedDecision:
@@ -106,7 +106,7 @@ func (in ReadersInput) describe(l locale, o Opened) Line {
 		title = o.About
 	}
 
-	line := plain(l.say(accessTexts[o.Kind]))
+	line := l.Plain(accessTexts[o.Kind])
 	if title != "" {
 		line = append(line, Piece{Text: " "}, Piece{Text: title, Said: href == "", Href: href})
 	}
@@ -114,6 +114,9 @@ func (in ReadersInput) describe(l locale, o Opened) Line {
 	return line
 }
 
-var accessTexts = map[string]string{OpenedFigures: "page/opened-figures", OpenedFindings: "page/opened-findings",
+var accessTexts = map[string]string{
+	OpenedFigures: "page/opened-figures", OpenedFindings: "page/opened-findings",
 	OpenedGroup: "page/opened-group", OpenedMeeting: "page/opened-meeting",
-	OpenedDecision: "page/opened-decision", OpenedFile: "page/opened-file", OpenedPeople: "page/opened-people", OpenedDocument: "page/opened-document"}
+	OpenedDecision: "page/opened-decision", OpenedFile: "page/opened-file",
+	OpenedPeople: "page/opened-people", OpenedDocument: "page/opened-document",
+}

@@ -13,15 +13,14 @@ import (
 func Record(lang string, w *apiv1.WorkspaceView, s *history.Standing) Doc {
 	l := locale(lang)
 	doc := Doc{Kind: l.say("page/record"), Title: ownWords(DepartmentName(w))}
-	doc.Blocks = []Block{para(plain(l.say("page/record-size", "n", n(s.Size))))}
-	var lines []Line
+	doc.Blocks = []Block{l.Paragraph("page/record-size", "n", n(s.Size))}
 
+	var lines []Line
 	for _, r := range s.Restores {
-		line := plain(l.say(
-			"page/record-copied", "entry", n(r.Sequence), "when", l.date(timestamppb.New(r.At)), "kept", n(r.Kept),
-		) + " ")
+		day := l.date(timestamppb.New(r.At))
+		line := plain(l.say("page/record-copied", "entry", n(r.Sequence), "when", day, "kept", n(r.Kept)) + " ")
 		if r.Explanation == "" {
-			line = append(line, Piece{Text: l.say("page/record-unexplained")})
+			line = line.Add(l.say("page/record-unexplained"))
 		} else {
 			why := catalogue.Sentence("restore_explanation/"+r.Explanation, lang, nil)
 			line = append(line, strong(l.say("page/record-explained")+" "+why)...)
@@ -30,15 +29,15 @@ func Record(lang string, w *apiv1.WorkspaceView, s *history.Standing) Doc {
 	}
 
 	if len(lines) == 0 {
-		doc.Blocks = append(doc.Blocks, note(l.say("page/record-whole")))
+		doc.Blocks = append(doc.Blocks, l.Note("page/record-whole"))
 	} else {
 		doc.Blocks = append(doc.Blocks, bullets(lines))
 	}
 
-	doc.Blocks = append(doc.Blocks, section("check", plain(l.say("page/record-check")),
-		para(plain(l.say("page/record-how"))),
-		para(Line{{Text: l.say("page/record-file"), Href: "/v1/workspaces/" + w.GetId() + "/export/history.txt"}})))
-	level(doc.Blocks, 2)
+	doc.Blocks = append(doc.Blocks, l.Section("check", "page/record-check",
+		l.Paragraph("page/record-how"),
+		para(Line{l.Link("page/record-file", "/v1/workspaces/"+w.GetId()+"/export/history.txt")})))
+	setLevels(doc.Blocks, 2)
 
 	return doc
 }

@@ -12,8 +12,8 @@ import (
 // What people must know about a vote that did not go as they remember: a new round
 // began with a changed text, a counted ballot was corrected, or the vote was cancelled.
 
-// askedAgain explains why there is a new round of voting, and what changed in the text.
-func (c decisionPage) askedAgain() (all []Block) {
+// repeatNotes explains why there is a new round of voting, and what changed in the text.
+func (c decisionPage) repeatNotes() (all []Block) {
 	again := c.d.AskedAgain
 	if again == nil || c.anonymous {
 		return nil
@@ -24,11 +24,11 @@ func (c decisionPage) askedAgain() (all []Block) {
 		title = "page/again-changed"
 	}
 
-	all = append(all, notice(c.say(title)))
+	all = append(all, c.Notice(title))
 	for _, o := range again.Objections {
-		l := plain(c.say("page/again-because", "who", c.name(o.By)))
+		l := c.Plain("page/again-because", "who", c.name(o.By))
 		if why := c.quote(o.By, o.Reason); why != nil {
-			l = append(append(l, Piece{Text: " "}), why...)
+			l = l.Add(" ", why...)
 		}
 		all = append(all, para(l))
 	}
@@ -43,23 +43,22 @@ func (c decisionPage) askedAgain() (all []Block) {
 	return all
 }
 
-// corrected lists the corrected ballots with both counts. A public page mentions only that there was a correction.
-func (c decisionPage) corrected() (all []Block) {
+// correctedBallots lists the corrected ballots with both counts. A public page mentions only that there was a correction.
+func (c decisionPage) correctedBallots() (all []Block) {
 	for _, x := range c.d.CorrectedBallots {
 		if c.anonymous {
-			all = append(all, note(c.say("page/ballot-corrected", "day", c.date(x.At))))
+			all = append(all, c.Note("page/ballot-corrected", "day", c.date(x.At)))
 			continue
 		}
 
 		text := c.say("page/ballot-corrected", "day", c.date(x.At)) + " " + c.say("page/ballot-corrected-what",
 			"who", c.name(x.Participant),
 			"choice", c.ballotText(x.Choice, x.Selection), "counted", c.ballotText(x.Counted, x.CountedSelection))
+		before := c.countText(x.OutcomeBefore, x.TallyBefore, x.WinnersBefore)
 		all = append(all, notice(text),
-			para(plain(c.say("page/ballot-corrected-now", "what", c.countText(x.Outcome, x.Tally, x.Winners)))),
-			para(plain(c.say(
-				"page/ballot-corrected-before", "what", c.countText(x.OutcomeBefore, x.TallyBefore, x.WinnersBefore),
-			))),
-			note(c.say("page/ballot-corrected-agreed", "who", c.names(x.Agreed))))
+			c.Paragraph("page/ballot-corrected-now", "what", c.countText(x.Outcome, x.Tally, x.Winners)),
+			c.Paragraph("page/ballot-corrected-before", "what", before),
+			c.Note("page/ballot-corrected-agreed", "who", c.names(x.Agreed)))
 	}
 
 	return all
@@ -70,7 +69,7 @@ func (c decisionPage) ballotText(x eventv1.Choice, s *eventv1.Selection) string 
 	if s != nil {
 		return selectionText(c.locale, c.d, s)
 	}
-	return choice(c.locale, c.d, x)
+	return choiceName(c.locale, c.d, x)
 }
 
 // countText describes an outcome and its totals.
@@ -85,7 +84,7 @@ func (c decisionPage) countText(o eventv1.Outcome, t *eventv1.Tally, winners []s
 	}
 
 	if t != nil {
-		text += ". " + c.say("page/tally", "for", n(t.For), "against", n(t.Against), "abstain", n(t.Abstain))
+		text += ". " + c.tallyText(t)
 	}
 
 	return text
@@ -99,8 +98,8 @@ func (c decisionPage) claimText(x *apiv1.OpenDisputeView) string {
 	)
 }
 
-// cancelled returns that a vote was cancelled, and why.
-func cancelled(l locale, d *apiv1.DecisionView) string {
+// cancellationText returns that a vote was cancelled, and why.
+func cancellationText(l locale, d *apiv1.DecisionView) string {
 	switch {
 	case d.KeyLost:
 		return l.say("page/cancelled-key-lost")
@@ -110,12 +109,12 @@ func cancelled(l locale, d *apiv1.DecisionView) string {
 	return l.say("page/cancelled")
 }
 
-// voteAgain links to the open vote that repeats a cancelled one; nil if the reader has no vote in it.
-func voteAgain(l locale, workspace, again string) Line {
+// repeatLink links to the open vote that repeats a cancelled one; nil if the reader has no vote in it.
+func repeatLink(l locale, workspace, again string) Line {
 	if again == "" {
 		return nil
 	}
-	return Line{{Text: l.say("page/vote-again"), Href: "/w/" + workspace + "/d/" + again + "/ballot"}}
+	return Line{l.Link("page/vote-again", "/w/"+workspace+"/d/"+again+"/ballot")}
 }
 
 // maxHeadingLength is the maximum length, in characters, of a proposal that replaces the question as heading.
@@ -136,8 +135,8 @@ func decisionHeading(d *apiv1.DecisionView) string {
 	return d.Question
 }
 
-// choice returns the name of a choice under the rule of the decision.
-func choice(l locale, d *apiv1.DecisionView, x eventv1.Choice) string {
+// choiceName returns the name of a choice under the rule of the decision.
+func choiceName(l locale, d *apiv1.DecisionView, x eventv1.Choice) string {
 	if asksConsent(d) {
 		return l.say(map[eventv1.Choice]string{
 			eventv1.Choice_CHOICE_FOR: "page/consent", eventv1.Choice_CHOICE_AGAINST: "page/objection",

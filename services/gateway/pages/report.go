@@ -2,14 +2,14 @@ package pages
 
 import (
 	"cmp"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/export"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -44,38 +44,35 @@ type ReportInput struct {
 func Report(lang string, in ReportInput) Doc {
 	r := report{locale(lang), in}
 	doc := Doc{Kind: r.kind("page/report"), Title: ownWords(DepartmentName(in.Workspace))}
-	doc.Blocks = append(doc.Blocks, r.replaced()...)
+	doc.Blocks = append(doc.Blocks, r.replacementNotices()...)
 
 	doc.Blocks = append(doc.Blocks,
-		section("role", plain(r.say("page/report-role")), r.role()...),
-		r.actOn(countsIn(in.Findings), func(code string) string {
+		r.Section("role", "page/report-role", r.role()...),
+		r.actionsSection(countByKind(in.Findings), func(code string) string {
 			return "/w/" + in.Workspace.GetId() + "/report" + in.Query + "#finding-" + code
 		}),
-		section("trend", plain(r.say("page/report-trend")), r.trend()...),
-		section("strength", plain(r.say("page/report-strength")), r.strength()...),
-		section("findings", plain(r.say("page/report-findings")), r.findings()...),
-		section("decisions", plain(r.say("page/report-decisions")), r.decisions()...),
-		section("method", plain(r.say("page/report-method")), r.method()...),
+		r.Section("trend", "page/report-trend", r.trend()...),
+		r.Section("strength", "page/report-strength", r.strength()...),
+		r.Section("findings", "page/report-findings", r.findings()...),
+		r.Section("decisions", "page/report-decisions", r.decisions()...),
+		r.Section("method", "page/report-method", r.method()...),
 	)
 
 	files := "/v1/workspaces/" + in.Workspace.GetId() + "/export/"
-	doc.Actions = Line{{Text: r.say("page/as-docx"), Href: "/v1/workspaces/" + in.Workspace.GetId() + "/report.docx" + in.Query}, {Text: r.say("page/report-as-xlsx"), Href: files + "tavolo.xlsx" + in.Query}, {Text: r.say("page/report-as-zip"), Href: files + "tavolo-data.zip" + in.Query}}
-	level(doc.Blocks, 2)
+	doc.Actions = Line{r.Link("page/as-docx", "/v1/workspaces/"+in.Workspace.GetId()+"/report.docx"+in.Query), r.Link("page/report-as-xlsx", files+"tavolo.xlsx"+in.Query), r.Link("page/report-as-zip", files+"tavolo-data.zip"+in.Query)}
+	setLevels(doc.Blocks, 2)
 
 	return doc
 }
 
-// DepartmentName returns the name of a department, with what tells it from others of the same name.
-func DepartmentName(w *apiv1.WorkspaceView) string { return export.DepartmentName(w) }
-
 // kind returns the line above the title: without period, group and filter the figures could be misread.
 func (r report) kind(what string) string {
-	parts := []string{r.say(what), r.period(), r.view(r.in.Who), r.chosen()}
+	parts := []string{r.say(what), r.period(), r.users(r.in.Who), r.filterText()}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
 }
 
-// replaced lists on the first page which rules and votes were replaced after a vote.
-func (r report) replaced() (all []Block) {
+// replacementNotices lists on the first page which rules and votes were replaced after a vote.
+func (r report) replacementNotices() (all []Block) {
 	for _, f := range r.in.Findings {
 		x := f.Replacement
 		if x == nil || len(f.Decisions) == 0 {
@@ -100,9 +97,9 @@ func (r report) replaced() (all []Block) {
 
 		for _, c := range x.Roles {
 			if c.Who == r.in.Who {
-				all = append(all, notice(r.say("page/report-replaced", "question", r.question(f.Decisions[0]),
+				all = append(all, r.Notice("page/report-replaced", "question", r.question(f.Decisions[0]),
 					"before", r.say("role/"+c.Before), "after", r.say("role/"+c.After),
-					"when", r.moment(x.RecordedAt), "by", by, "reason", reason)))
+					"when", r.moment(x.RecordedAt), "by", by, "reason", reason))
 			}
 		}
 	}
@@ -110,8 +107,8 @@ func (r report) replaced() (all []Block) {
 	return all
 }
 
-// chosen describes the filter; "" if there is none.
-func (r report) chosen() string {
+// filterText describes the filter; "" if there is none.
+func (r report) filterText() string {
 	c := r.in.Chosen
 	if c == nil {
 		return ""
@@ -142,29 +139,7 @@ type report struct {
 	in ReportInput
 }
 
-func (r report) period() string {
-	from, to := r.due(r.in.From), r.due(r.in.To)
-	switch {
-	case from == "" && to == "":
-		return r.say("page/report-ever")
-	case from == "":
-		return r.say("page/report-until", "to", to)
-	case to == "":
-		return r.say("page/report-since", "from", from)
-	}
-
-	return r.say("page/report-from-to", "from", from, "to", to)
-}
-
-func (r report) view(who string) string {
-	if who == usersBroad {
-		return r.say("page/users-broad")
-	}
-	return r.say("page/users-strict")
-}
-
-// roleOrder lists the roles in the order of charts and tables.
-var roleOrder = []string{"decisive", "consultative", "none", "other"}
+func (r report) period() string { return r.dayRange(r.in.From, r.in.To) }
 
 func (r report) parts(row *apiv1.LedgerRow) (all []Part) {
 	for _, code := range roleOrder {
@@ -180,23 +155,23 @@ func (r report) chart(bars ...Bar) Block {
 // role begins the report: one sentence, the bar and its counts. Everything else about it is in roleDetails.
 func (r report) role() []Block {
 	d := r.in.Department
-	first := notice(r.say("page/report-too-few"))
+	first := r.Notice("page/report-too-few")
 	if !d.GetTooFew() {
 		first = para(Line{{Text: r.say(medianTexts[cmp.Or(d.GetRole(), "other")]), Strong: true}})
 	}
 
 	blocks := []Block{first}
 	if d.GetIncluded() > 0 {
-		counted := r.chart(bar("", r.parts(d)...))
+		counted := r.chart(newBar("", r.parts(d)...))
 		counted.Chart.Key = r.parts(d)
 		for i, p := range counted.Chart.Key {
-			counted.Chart.Key[i].Name = p.Name + ": " + strconv.Itoa(p.Value)
+			counted.Chart.Key[i].Name = p.Name + ": " + n(p.Value)
 		}
 		blocks = append(blocks, counted)
 	}
 
 	if d.GetMissing() > 0 && d.GetLowest() != "" {
-		blocks = append(blocks, notice(r.say("page/report-missing", "n", n(d.Missing), "lowest", r.say("role/"+d.Lowest), "highest", r.say("role/"+d.Highest))))
+		blocks = append(blocks, r.Notice("page/report-missing", "n", n(d.Missing), "lowest", r.say("role/"+d.Lowest), "highest", r.say("role/"+d.Highest)))
 	}
 
 	return blocks
@@ -208,12 +183,12 @@ func (r report) roleDetails() []Block {
 	d := r.in.Department
 	basis := r.say("page/report-stands-on", "n", n(d.GetIncluded()))
 	if !d.GetTooFew() {
-		basis = strings.TrimSpace(r.frequent(d) + " " + basis)
+		basis = strings.TrimSpace(r.frequentRolesText(d) + " " + basis)
 	}
 
 	blocks := []Block{para(plain(basis))}
 	if d.GetIncluded() > 0 {
-		t := &Table{Caption: r.say("page/report-role-caption"), Columns: []string{r.say("page/role"), r.say("page/report-n"), r.say("page/report-percent"), r.say("page/report-interval")}}
+		t := r.Table("page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval")
 		if d.GetMissing() > 0 {
 			t.Columns = append(t.Columns, r.say("page/report-possible"))
 		}
@@ -230,13 +205,14 @@ func (r report) roleDetails() []Block {
 		}
 
 		blocks = append(blocks, Block{Table: t}, facts(
-			Fact{r.say("page/report-best"), r.extreme(d.GetBest(), d.GetBestDecision())},
-			Fact{r.say("page/report-worst"), r.extreme(d.GetWorst(), d.GetWorstDecision())},
+			r.FactLines("page/report-best", r.extremeRole(d.GetBest(), d.GetBestDecision())),
+			r.FactLines("page/report-worst", r.extremeRole(d.GetWorst(), d.GetWorstDecision())),
 		))
 	}
 
-	blocks = append(blocks, r.excluded(d)...)
-	return append(blocks, note(r.say("page/report-other-view", "view", r.view(otherUsers(r.in.Who)), "role", r.medianRole(r.in.Other), "n", n(r.in.Other.GetIncluded()))))
+	blocks = append(blocks, r.exclusions(d)...)
+	return append(blocks, r.Note("page/report-other-view",
+		"view", r.users(otherUsers(r.in.Who)), "role", r.medianRole(r.in.Other), "n", n(r.in.Other.GetIncluded())))
 }
 
 // medianTexts maps a median role to the sentence that explains it.
@@ -245,8 +221,8 @@ var medianTexts = map[string]string{
 	"none": "page/report-median-none", "other": "page/report-median-other",
 }
 
-// frequent names the most frequent roles, which can differ from the median.
-func (r report) frequent(row *apiv1.LedgerRow) string {
+// frequentRolesText names the most frequent roles, which can differ from the median.
+func (r report) frequentRolesText(row *apiv1.LedgerRow) string {
 	if len(row.GetFrequent()) == 0 {
 		return ""
 	}
@@ -265,20 +241,18 @@ func (r report) frequent(row *apiv1.LedgerRow) string {
 }
 
 func otherUsers(who string) string {
-	if who == usersBroad {
-		return usersStrict
+	if who == evidence.Broad {
+		return evidence.Strict
 	}
-	return usersBroad
+	return evidence.Broad
 }
 
 func (r report) medianRole(row *apiv1.LedgerRow) string {
-	if row.GetRole() == "" {
-		return r.say("role/other")
-	}
-	return r.say("role/" + row.GetRole())
+	return r.say("role/" + cmp.Or(row.GetRole(), "other"))
 }
 
-func (r report) extreme(code, decision string) []Line {
+// extremeRole returns the best or the worst role, with a link to its decision.
+func (r report) extremeRole(code, decision string) []Line {
 	if code == "" {
 		return nil
 	}
@@ -314,41 +288,25 @@ func (r report) interval(i *apiv1.TableInterval) string {
 	return r.decimals(i.Low) + "–" + r.decimals(i.High) + "%"
 }
 
-// decimals formats a number with the decimal separator of the language.
-func (l locale) decimals(number string) string {
-	if l == "en" {
-		return number
-	}
-	return strings.ReplaceAll(number, ".", ",")
-}
-
-func (r report) excluded(d *apiv1.LedgerRow) []Block {
+func (r report) exclusions(d *apiv1.LedgerRow) []Block {
 	var lines []Line
-	for _, reason := range sorted(d.GetExcluded()) {
+	for _, reason := range slices.Sorted(maps.Keys(d.GetExcluded())) {
 		lines = append(lines, plain(n(d.Excluded[reason])+": "+r.say("reason/"+reason)))
 	}
 
 	if len(lines) == 0 {
-		return []Block{note(r.say("page/report-nothing-excluded"))}
+		return []Block{r.Note("page/report-nothing-excluded")}
 	}
 
-	return []Block{para(plain(r.say("page/report-excluded"))), bullets(lines)}
-}
-
-func sorted(by map[string]uint32) (keys []string) {
-	for k := range by {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
+	return []Block{r.Paragraph("page/report-excluded"), bullets(lines)}
 }
 
 func (r report) trend() []Block {
 	if len(r.in.Quarters) == 0 {
-		return []Block{emptyNote(r.say("page/report-no-decisions"))}
+		return []Block{r.Empty("page/report-no-decisions")}
 	}
 
-	t := &Table{Caption: r.say("page/report-trend-caption"), Columns: []string{r.say("page/report-quarter"), r.say("page/report-n")}}
+	t := r.Table("page/report-trend-caption", "page/report-quarter", "page/report-n")
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, r.say("role/"+code))
 	}
@@ -357,7 +315,7 @@ func (r report) trend() []Block {
 	var bars []Bar
 	for _, q := range r.in.Quarters {
 		name := r.quarter(q.Key)
-		bars = append(bars, bar(name, r.parts(q)...))
+		bars = append(bars, newBar(name, r.parts(q)...))
 		row := []Line{plain(name), plain(n(q.Included))}
 		for _, code := range roleOrder {
 			row = append(row, plain(n(q.Distribution[code])))
@@ -371,7 +329,7 @@ func (r report) trend() []Block {
 		t.Rows = append(t.Rows, append(row, plain(median)))
 	}
 
-	return []Block{r.chart(bars...), {Table: t}, note(r.say("page/report-trend-what"))}
+	return []Block{r.chart(bars...), {Table: t}, r.Note("page/report-trend-what")}
 }
 
 // quarter formats a key such as dsm/2026-Q1.
@@ -381,82 +339,12 @@ func (r report) quarter(key string) string {
 	return r.say("page/report-quarter-of", "n", number, "year", year)
 }
 
-// measure returns a table row with a figure, its value and its explanation.
-func (r report) measure(name, means, value string) []Line {
-	return []Line{plain(r.say(name)), plain(value), plain(r.say(means))}
-}
-
-func (r report) shareText(s *apiv1.TableShare) string {
-	if s.GetOf() == 0 {
-		return r.say("page/strength-nothing")
-	}
-	return r.say("page/strength-of", "n", n(s.N), "all", n(s.Of), "percent", r.percent(s))
-}
-
-func (r report) number(v float64, digits int) string {
-	return r.decimals(strconv.FormatFloat(v, 'f', digits, 64))
-}
-
-func (r report) strength() []Block {
-	f := r.in.Figures
-
-	over := func(value float64, digits int, decisions uint32) string {
-		if decisions == 0 {
-			return r.say("page/strength-nothing")
-		}
-		return r.say("page/strength-over", "value", r.number(value, digits), "n", n(decisions))
-	}
-
-	conditional := r.say("page/strength-needs-five", "n", n(f.GetConditionalSuccess().GetOf()))
-	if f.GetEnough() {
-		conditional = r.shareText(f.ConditionalSuccess) + ". " + r.say(
-			"page/strength-between", "interval", r.interval(f.ConditionalInterval),
-		)
-	}
-
-	voice := r.say("page/strength-nothing")
-	if f.GetVoice() > 0 || f != nil && f.Voice != nil {
-		voice = r.number(f.GetVoice(), 2)
-	}
-
-	middle := func(value float64, digits int, cases uint32) string {
-		if cases == 0 {
-			return r.say("page/strength-nothing")
-		}
-		return r.number(value, digits)
-	}
-
-	pivotal, margin := r.shareText(f.GetPivotal()), over(f.GetMedianMargin(), -1, f.GetWithMargin())
-	if f.GetBallotsWithheld() {
-		pivotal = r.say("page/strength-withheld")
-		margin = pivotal
-	}
-
-	t := &Table{Caption: r.say("page/strength-caption"), Columns: []string{r.say("page/strength-measure"), r.say("page/strength-value"), r.say("page/strength-what")}, Rows: [][]Line{
-		r.measure("page/strength-power", "page/strength-power-means", over(f.GetMedianPower()*100, 0, f.GetWithPower())),
-		r.measure("page/strength-pivotal", "page/strength-pivotal-means", pivotal),
-		r.measure("page/strength-margin", "page/strength-margin-means", margin),
-		r.measure("page/strength-conditional", "page/strength-conditional-means", conditional),
-		r.measure("page/strength-agenda", "page/strength-agenda-means", r.shareText(f.GetAgenda())),
-		r.measure("page/strength-refused", "page/strength-refused-means", r.shareText(f.GetRefused())),
-		r.measure("page/strength-voice", "page/strength-voice-means", voice),
-		r.measure("page/strength-gini", "page/strength-gini-means", middle(f.GetGini(), 2, f.GetSeconds().GetOf())),
-		r.measure("page/strength-answered", "page/strength-answered-means", r.shareText(f.GetAnswered())),
-		r.measure("page/strength-days", "page/strength-days-means", middle(f.GetMedianDays(), 1, f.GetAnswered().GetN())),
-		r.measure("page/strength-changed", "page/strength-changed-means", r.shareText(f.GetChanged())),
-		r.measure("page/strength-implemented", "page/strength-implemented-means", r.shareText(f.GetImplemented())),
-		r.measure("page/strength-delay", "page/strength-delay-means", middle(f.GetMedianDelay(), 1, f.GetWithDate())),
-	}}
-
-	return []Block{para(plain(r.say("page/strength-intro"))), {Table: t}}
-}
-
 func (r report) findings() []Block {
 	if len(r.in.Findings) == 0 {
-		return []Block{emptyNote(r.say("page/report-no-findings"))}
+		return []Block{r.Empty("page/report-no-findings")}
 	}
 
-	blocks := []Block{para(plain(r.say("page/report-findings-what")))}
+	blocks := []Block{r.Paragraph("page/report-findings-what")}
 	var codes []string
 	by := map[string][]*apiv1.FindingView{}
 	for _, f := range r.in.Findings {
@@ -471,7 +359,7 @@ func (r report) findings() []Block {
 		for _, f := range by[code] {
 			lines = append(lines, r.findingLine(f))
 		}
-		blocks = append(blocks, section("finding-"+code, plain(r.say("finding/"+code)+" ("+strconv.Itoa(len(lines))+")"), bullets(lines)))
+		blocks = append(blocks, section("finding-"+code, plain(r.say("finding/"+code)+" ("+n(len(lines))+")"), bullets(lines)))
 	}
 
 	return blocks
@@ -485,7 +373,7 @@ func (r report) findingLine(f *apiv1.FindingView) Line {
 	}
 
 	if len(f.Decisions) == 0 {
-		l = append(l, Piece{Text: " – " + r.say("page/report-in-initiative", "initiative", f.Initiative)})
+		l = l.Add(" – " + r.say("page/report-in-initiative", "initiative", f.Initiative))
 	}
 
 	return l
@@ -493,13 +381,13 @@ func (r report) findingLine(f *apiv1.FindingView) Line {
 
 func (r report) decisions() []Block {
 	if len(r.in.Decisions) == 0 {
-		return []Block{emptyNote(r.say("page/report-no-decisions"))}
+		return []Block{r.Empty("page/report-no-decisions")}
 	}
 
-	t := &Table{Caption: r.say("page/report-decisions-caption"), Columns: []string{r.say("page/decision"), r.say("page/report-closed"), r.say("page/outcome"), r.say("page/role"), r.say("page/why")}}
+	t := r.Table("page/report-decisions-caption", "page/decision", "page/report-closed", "page/outcome", "page/role", "page/why")
 	for _, d := range r.in.Decisions {
 		id := d.Initiative + ":" + d.Session + ":" + d.Id
-		row := []Line{{{Text: r.question(id), Href: r.href(id)}}, plain(r.date(d.ClosedAt)), r.outcomeIn(d)}
+		row := []Line{{{Text: r.question(id), Href: r.href(id)}}, plain(r.date(d.ClosedAt)), r.listedOutcome(d)}
 		var j *apiv1.Judgement
 		for _, x := range d.Roles {
 			if x.Who == r.in.Who {
@@ -508,9 +396,9 @@ func (r report) decisions() []Block {
 		}
 
 		if j == nil {
-			row = append(row, plain("–"), plain(r.say("page/report-no-users")))
+			row = append(row, plain("–"), r.Plain("page/report-no-users"))
 		} else {
-			row = append(row, r.roleName(j.Role), plain(r.say("reason/"+j.Reason)))
+			row = append(row, r.roleName(j.Role), r.Plain("reason/"+j.Reason))
 		}
 
 		t.Rows = append(t.Rows, row)
@@ -519,20 +407,16 @@ func (r report) decisions() []Block {
 	return []Block{{Table: t}}
 }
 
-func (r report) method() []Block { return append(r.roleDetails(), r.basis()...) }
+func (r report) method() []Block { return append(r.roleDetails(), r.methodNotes()...) }
 
-// basis says how the figures come about and which part of the record they cover.
-func (r report) basis() []Block {
-	var lines []Line
-	for _, key := range []string{"page/report-method-role", "page/report-method-median", "page/report-method-interval", "page/report-method-limits"} {
-		lines = append(lines, plain(r.say(key)))
-	}
-
+// methodNotes says how the figures come about and which part of the record they cover.
+func (r report) methodNotes() []Block {
 	in := r.in
+	lines := r.Lines("page/report-method-role", "page/report-method-median", "page/report-method-interval", "page/report-method-limits")
 	return []Block{bullets(lines), facts(
-		fact(r.say("page/report-region"), in.Workspace.GetRegion()), fact(r.say("page/report-period"), r.period()),
-		fact(r.say("page/report-only"), r.chosen()), fact(r.say("page/report-whose"), r.view(in.Who)),
-		fact(r.say("page/report-as-of"), r.moment(in.AsOf)), fact(r.say("page/report-known-at"), r.moment(in.KnownAt)),
-		fact(r.say("page/report-rules"), in.Rules),
+		r.Fact("page/report-region", in.Workspace.GetRegion()), r.Fact("page/report-period", r.period()),
+		r.Fact("page/report-only", r.filterText()), r.Fact("page/report-whose", r.users(in.Who)),
+		r.Fact("page/report-as-of", r.moment(in.AsOf)), r.Fact("page/report-known-at", r.moment(in.KnownAt)),
+		r.Fact("page/report-rules", in.Rules),
 	)}
 }

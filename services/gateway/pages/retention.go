@@ -34,11 +34,10 @@ type AdministratorAccess struct {
 	Opened
 }
 
-const (
-	// DoRetain sets a retention period.
-	DoRetain = "retain"
-	// DoRetainSuggested sets the suggested periods of the kinds of data in the subject of the form.
-	DoRetainSuggested = "retain-suggested"
+// DoRetain sets a retention period. DoRetainSuggested sets the suggested periods of the kinds of data in its subject.
+var (
+	DoRetain          = DeclareAct("retain", ActTexts{Title: "page/data-do", TextLabel: "page/data-do-text", TextHint: "page/data-do-hint", Button: "page/data-do-yes", IfEmpty: "page/lacks-text"})
+	DoRetainSuggested = DeclareAct("retain-suggested", ActTexts{Title: "page/data-suggested", Button: "page/data-suggested-yes"})
 )
 
 // retentionMonths lists the selectable periods in months; 0 means unlimited.
@@ -60,23 +59,24 @@ func Data(lang string, in DataInput) Doc {
 	l := locale(lang)
 	doc := Doc{
 		Kind: l.say("page/data"), Title: ownWords(DepartmentName(in.Workspace)),
-		Blocks: []Block{para(plain(l.say("page/data-what")))},
+		Blocks: []Block{l.Paragraph("page/data-what")},
 	}
 
 	for _, r := range in.Retention.GetRules() {
-		blocks := []Block{para(plain(l.rule(r)))}
+		blocks := []Block{para(plain(l.retentionText(r)))}
 		if r.Basis != "" {
-			blocks = append(blocks, facts(Fact{l.say("page/data-basis"), []Line{ownWords(r.Basis)}}))
+			blocks = append(blocks, facts(l.FactLines("page/data-basis", []Line{ownWords(r.Basis)})))
 		}
 		if r.Gone > 0 {
-			blocks = append(blocks, note(l.say("page/data-gone", "n", n(r.Gone), "when", l.date(r.GoneAt))))
+			blocks = append(blocks, l.Note("page/data-gone", "n", n(r.Gone), "when", l.date(r.GoneAt)))
 		}
 
 		if in.CanChange {
 			line := plain(l.say("page/data-change") + " ")
 			for _, months := range retentionMonths {
 				if months != r.Months {
-					line = append(line, Piece{Text: l.period(months), Href: "/w/" + in.Workspace.GetId() + "/data/" + DataCode(r.Data) + "/" + n(months)}, Piece{Text: " · "})
+					address := "/w/" + in.Workspace.GetId() + "/data/" + DataCode(r.Data) + "/" + n(months)
+					line = append(line, Piece{Text: l.monthsText(months), Href: address}, Piece{Text: " · "})
 				}
 			}
 			blocks = append(blocks, para(line[:len(line)-1]))
@@ -85,17 +85,14 @@ func Data(lang string, in DataInput) Doc {
 		doc.Blocks = append(doc.Blocks, section(DataCode(r.Data), plain(l.label(r.Data)), blocks...))
 	}
 
-	doc.Blocks = append(doc.Blocks, in.smallCells(l), section("looked", plain(l.say("page/looked")), in.looked(l)...),
-		para(Line{{Text: l.say("page/record-link"), Href: "/w/" + in.Workspace.GetId() + "/record"}}))
+	link := func(key, page string) Block { return para(Line{l.Link(key, "/w/"+in.Workspace.GetId()+page)}) }
+	doc.Blocks = append(doc.Blocks,
+		in.smallCells(l), l.Section("looked", "page/looked", in.administratorAccesses(l)...), link("page/record-link", "/record"))
 	if in.CanChange {
-		doc.Blocks = append(doc.Blocks, para(Line{{
-			Text: l.say("page/rights"), Href: "/w/" + in.Workspace.GetId() + "/rights",
-		}}), para(Line{{
-			Text: l.say("page/tokens-link"), Href: "/w/" + in.Workspace.GetId() + "/tokens",
-		}}))
+		doc.Blocks = append(doc.Blocks, link("page/rights", "/rights"), link("page/tokens-link", "/tokens"))
 	}
 
-	level(doc.Blocks, 2)
+	setLevels(doc.Blocks, 2)
 	return doc
 }
 
@@ -126,7 +123,7 @@ func DataActs(lang string, reader FormReader, in DataInput) FormPage {
 	var periods []string
 	for _, r := range in.Retention.GetRules() {
 		if slices.Contains(undecided, DataCode(r.Data)) {
-			periods = append(periods, l.label(r.Data)+": "+l.period(suggested.For(r.Data)))
+			periods = append(periods, l.label(r.Data)+": "+l.monthsText(suggested.For(r.Data)))
 		}
 	}
 
@@ -137,8 +134,7 @@ func DataActs(lang string, reader FormReader, in DataInput) FormPage {
 	return page
 }
 
-func (in DataInput) looked(l locale) []Block {
-	blocks := []Block{para(plain(l.say("page/looked-what")))}
+func (in DataInput) administratorAccesses(l locale) []Block {
 	var lines []Line
 	titles := ReadersInput{Workspace: in.Workspace, Initiatives: in.Initiatives}
 	for _, x := range in.Looked {
@@ -153,21 +149,18 @@ func (in DataInput) looked(l locale) []Block {
 		lines = append(lines, line)
 	}
 
-	if len(lines) == 0 {
-		blocks = append(blocks, emptyNote(l.say("page/looked-none")))
-	} else {
-		blocks = append(blocks, bullets(lines))
+	return []Block{
+		l.Paragraph("page/looked-what"), l.BulletsOr(lines, "page/looked-none"),
+		l.Note("page/looked-kept"), l.Note("page/looked-shell"),
 	}
-
-	return append(blocks, note(l.say("page/looked-kept")), note(l.say("page/looked-shell")))
 }
 
-// rule describes a retention period and what it deletes next.
-func (l locale) rule(r *apiv1.RetentionRule) string {
+// retentionText describes a retention period and what it deletes next.
+func (l locale) retentionText(r *apiv1.RetentionRule) string {
 	if r.GetMonths() == 0 {
 		return l.say("page/data-kept")
 	}
-	return l.say("page/data-goes", "time", l.period(r.Months)) + " " + l.firstDeletion(r)
+	return l.say("page/data-goes", "time", l.monthsText(r.Months)) + " " + l.firstDeletion(r)
 }
 
 // firstDeletion describes how much a period affects on its first day. People are notified on that day, and forgotten a
@@ -184,8 +177,8 @@ func (l locale) firstDeletion(r *apiv1.RetentionRule) string {
 	return l.say("page/data-due", "n", n(r.Due), "when", when)
 }
 
-// period formats a number of months.
-func (l locale) period(months uint32) string {
+// monthsText formats a number of months.
+func (l locale) monthsText(months uint32) string {
 	switch {
 	case months == 0:
 		return l.say("page/data-no-end")
@@ -200,24 +193,21 @@ func RetentionActs(
 	lang string, in FormReader, view *apiv1.RetentionView, data eventv1.PersonalData, months uint32,
 ) FormPage {
 	l := locale(lang)
-	page := FormPage{Kind: l.say("page/data"), Title: l.label(data), Problem: in.Problem, Links: Line{{
-		Text: l.say("page/data-all"), Href: "/w/" + in.Workspace + "/data",
-	}}}
+	page := FormPage{Kind: l.say("page/data"), Title: l.label(data), Problem: in.Problem, Links: Line{l.Link("page/data-all", "/w/"+in.Workspace+"/data")}}
 
 	if at := slices.IndexFunc(view.GetRules(), func(r *apiv1.RetentionRule) bool { return r.Data == data }); at >= 0 {
-		page.Says = append(page.Says, l.say("page/data-now")+" "+l.rule(view.Rules[at]))
+		page.Says = append(page.Says, l.say("page/data-now")+" "+l.retentionText(view.Rules[at]))
 		if view.Rules[at].Months == months {
 			return page
 		}
 	}
 
-	f := in.form(l, DoRetain, DataCode(data)+" "+n(months), "", "", "time", l.period(months))
+	f := in.form(l, DoRetain, DataCode(data)+" "+n(months), "", "", "time", l.monthsText(months))
 	if months == 0 {
 		f.Says = l.say("page/data-no-more")
 	} else {
-		f.Says = l.say(
-			retentionEffects[data], "time", l.period(months),
-		) + " " + l.firstDeletion(view.GetTried()) + " " + l.say("page/data-told")
+		effect := l.say(retentionEffects[data], "time", l.monthsText(months))
+		f.Says = effect + " " + l.firstDeletion(view.GetTried()) + " " + l.say("page/data-told")
 	}
 
 	page.Forms = []Form{f}

@@ -22,8 +22,8 @@ const (
 	DoWithdrawToken = "withdraw-token"
 )
 
-// RightsDefaultYears is the last day that the page suggests, in years from today. endsSoon is how long before it the page
-// reminds administrators, so that a monthly meeting can still decide about it.
+// RightsDefaultYears is the last day that the page suggests, in years from today. endsSoon is how long before it the
+// page reminds administrators, so that a monthly meeting can still decide about it.
 const (
 	RightsDefaultYears = 1
 	endsSoon           = 30 * 24 * time.Hour
@@ -76,12 +76,6 @@ type RightLine struct {
 	LastDay string
 }
 
-// LastDay returns the end of the day that the form names, in the time zone of the sessions.
-func (f SubmittedForm) LastDay() (*timestamppb.Timestamp, bool) {
-	day, err := time.ParseInLocation(time.DateOnly, f.When, rome)
-	return timestamppb.New(day.AddDate(0, 0, 1).Add(-time.Second)), err == nil
-}
-
 // Day formats the day of an instant in Italy.
 func Day(lang string, at *timestamppb.Timestamp) string { return locale(lang).date(at) }
 
@@ -94,7 +88,7 @@ func NewRights(lang string, in RightsInput) Rights {
 	}
 
 	if in.Link != "" {
-		page.Code = []Block{{Code: &Code{ID: "link", Text: in.Link, Copy: l.say("page/copy"), Copied: l.say("page/copied")}}}
+		page.Code = []Block{l.Copyable("link", in.Link)}
 	}
 
 	soon := 0
@@ -171,7 +165,7 @@ func (in RightsInput) person(l locale, r *apiv1.RightView) RightLine {
 	line := RightLine{Name: r.Name, Do: DoWithdrawRight, Button: l.say("page/token-withdraw"), Who: r.Account}
 	used := l.say("page/right-unknown")
 	if r.UsedOn != "" {
-		used = l.say("page/token-used", "when", l.due(r.UsedOn))
+		used = l.say("page/token-used", "when", l.formatDay(r.UsedOn))
 	}
 
 	if r.Initiative != "" {

@@ -23,7 +23,8 @@ func mergeSmall(all []*apiv1.SideView) (sides []side) {
 	small := side{}
 	for _, s := range all {
 		if s.People <= identifyingSize {
-			small.codes, small.people = append(small.codes, s.Constituency), small.people+s.People
+			small.codes = append(small.codes, s.Constituency)
+			small.people += s.People
 		} else {
 			sides = append(sides, side{[]string{s.Constituency}, s.People})
 		}
@@ -40,18 +41,10 @@ func mergeSmall(all []*apiv1.SideView) (sides []side) {
 				least = i
 			}
 		}
-		sides[least].codes, sides[least].people = append(sides[least].codes, small.codes...), sides[least].people+small.people
+		sides[least].codes = append(sides[least].codes, small.codes...)
+		sides[least].people += small.people
 		return sides
 	}
 
 	return append(sides, small)
-}
-
-// side returns the names of constituencies that are counted together.
-func (l locale) side(s side) string {
-	var names []string
-	for _, code := range s.codes {
-		names = append(names, l.constituency(code))
-	}
-	return l.list(names)
 }

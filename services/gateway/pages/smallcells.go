@@ -10,13 +10,15 @@ import (
 // The threshold for small counts on the page of a department's data, and the page on which administrators set it.
 
 // DoSmallCells sets the threshold for small counts.
-const DoSmallCells = "small-cells"
+var DoSmallCells = DeclareAct("small-cells", ActTexts{Title: "page/small-do", Button: "page/data-do-yes"})
 
-func smallCellsOf(w *apiv1.WorkspaceView) uint32 { return cmp.Or(w.GetSmallCells(), disclosure.People) }
+func smallCellThreshold(w *apiv1.WorkspaceView) uint32 {
+	return cmp.Or(w.GetSmallCells(), disclosure.People)
+}
 
 func (in DataInput) smallCells(l locale) Block {
-	current := smallCellsOf(in.Workspace)
-	blocks := []Block{para(plain(l.say("page/small-what", "n", n(current))))}
+	current := smallCellThreshold(in.Workspace)
+	blocks := []Block{l.Paragraph("page/small-what", "n", n(current))}
 	if in.CanChange {
 		line := plain(l.say("page/small-change") + " ")
 		for threshold := uint32(disclosure.ThresholdLeast); threshold <= disclosure.ThresholdMost; threshold++ {
@@ -28,14 +30,14 @@ func (in DataInput) smallCells(l locale) Block {
 		blocks = append(blocks, para(line[:len(line)-1]))
 	}
 
-	return section(DoSmallCells, plain(l.say("page/small")), blocks...)
+	return l.Section(DoSmallCells, "page/small", blocks...)
 }
 
 // SmallCellsActs builds the page that sets the threshold and says to which groups it will apply.
 func SmallCellsActs(lang string, in FormReader, of *apiv1.WorkspaceView, threshold uint32) FormPage {
-	l, current := locale(lang), smallCellsOf(of)
+	l, current := locale(lang), smallCellThreshold(of)
 	page := FormPage{Kind: l.say("page/data"), Title: l.say("page/small"), Problem: in.Problem,
-		Links: Line{{Text: l.say("page/data-all"), Href: "/w/" + in.Workspace + "/data"}},
+		Links: Line{l.Link("page/data-all", "/w/"+in.Workspace+"/data")},
 		Says:  []string{l.say("page/small-what", "n", n(current))}}
 
 	if threshold == current {
@@ -43,7 +45,8 @@ func SmallCellsActs(lang string, in FormReader, of *apiv1.WorkspaceView, thresho
 	}
 
 	f := in.form(l, DoSmallCells, n(threshold), "", "", "n", n(threshold))
-	if f.Says = l.say("page/small-higher"); threshold < current {
+	f.Says = l.say("page/small-higher")
+	if threshold < current {
 		f.Says = l.say("page/small-lower")
 	}
 

@@ -18,11 +18,11 @@ import (
 // the session is not in its minutes.
 func (m sessionPage) sources(item *apiv1.ItemView) (all []Block) {
 	end := m.in.Session.GetSession().GetClosedAt()
+	later := func(at *timestamppb.Timestamp) bool { return end != nil && at.AsTime().After(end.AsTime()) }
+
 	for _, q := range m.in.Sources {
 		linked := q.Item == item.Id ||
 			slices.ContainsFunc(item.Sources, func(s *apiv1.ItemSource) bool { return s.Questionnaire == q.Id })
-
-		later := func(at *timestamppb.Timestamp) bool { return end != nil && at.AsTime().After(end.AsTime()) }
 		if !linked || q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || later(q.ClosesAt) {
 			continue
 		}
@@ -43,11 +43,12 @@ func (m sessionPage) sources(item *apiv1.ItemView) (all []Block) {
 		line := plain(m.say("page/ask-source") + " ")
 		switch q := s.Stated; {
 		case q != nil:
-			line = append(append(line, m.sourceName(s, "")...), Piece{Text: " – " + m.respondents(s, q.Answered, q.Asked)})
+			line = append(line, m.sourceName(s, "")...).Add(" – " + m.respondents(s, q.Answered, q.Asked))
 			// Minutes state only the day of a reply.
 			at := q.Reply.GetAt()
 			inTime := end == nil || at == nil || at.AsTime().Before(end.AsTime()) || m.date(at) == m.date(end)
-			all = append(append(all, para(line)), m.sourceResult(q, inTime)...)
+			all = append(all, para(line))
+			all = append(all, m.sourceResult(q, inTime)...)
 		case s.FocusGroup:
 			all = append(all, para(append(line, m.sourceName(s, sourceAddress(m.in.Workspace, s))...)))
 		}
@@ -104,7 +105,7 @@ func (l locale) mostChosen(x *apiv1.QuestionView) Line {
 		case people > most:
 			most, chosen = people, nil
 		default:
-			chosen = append(chosen, Piece{Text: ", "})
+			chosen = chosen.Add(", ")
 		}
 
 		chosen = append(chosen, Piece{Text: l.optionText(x.Kind, o), Said: true})
@@ -116,70 +117,8 @@ func (l locale) mostChosen(x *apiv1.QuestionView) Line {
 
 	says := append(plain(" – "+l.say("page/ask-most-chosen")+" "), chosen...)
 	if most >= disclosure.People && x.Answered >= disclosure.People+most {
-		says = append(says, Piece{Text: " (" + l.say("page/ask-people", "n", n(most), "all", n(x.Answered)) + ")"})
+		says = says.Add(" (" + l.say("page/ask-people", "n", n(most), "all", n(x.Answered)) + ")")
 	}
 
 	return says
-}
-
-// sourceName returns the title of a source, as a link if href is not empty. It names the kind of a focus group, and of a
-// source without a title.
-func (l locale) sourceName(s *apiv1.ItemSource, href string) Line {
-	kind := l.say("page/ask")
-	if s.FocusGroup {
-		kind = l.label(eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP)
-	}
-
-	title := Piece{Text: s.Title, Said: true, Href: href}
-	switch {
-	case s.Title == "":
-		return Line{{Text: kind, Href: href}}
-	case s.FocusGroup:
-		return Line{{Text: kind + ", "}, title}
-	}
-
-	return Line{title}
-}
-
-// respondents says how many people answered, or spoke in a focus group. asked is 0 if it is unknown.
-func (l locale) respondents(s *apiv1.ItemSource, answered, asked uint32) string {
-	switch {
-	case s.FocusGroup:
-		return l.say("page/ask-spoke", "n", n(answered))
-	case asked >= max(answered, 1):
-		return l.say("page/ask-answered-of", "n", n(answered), "asked", n(asked))
-	}
-	return l.say("page/ask-answered", "n", n(answered))
-}
-
-// sourceAddress returns the page of a questionnaire, or the minutes that have a source. It returns "" if the reader may
-// not open them.
-func sourceAddress(workspace string, s *apiv1.ItemSource) string {
-	switch {
-	case s.Questionnaire != "":
-		return QuestionnaireAddress(workspace, s.Questionnaire)
-	case s.Session == "":
-		return ""
-	}
-	return SessionAddress(workspace, s.Session) + "/minutes"
-}
-
-// sources returns the section with the sources that count for the roles, or nothing. A public page names only their
-// kinds, because a title may name a person.
-func (c decisionPage) sources(workspace string) []Block {
-	var lines []Line
-	for _, s := range c.d.Sources {
-		if c.anonymous {
-			lines = append(lines, c.sourceName(&apiv1.ItemSource{FocusGroup: s.FocusGroup}, ""))
-			continue
-		}
-		name := c.sourceName(s, sourceAddress(workspace, s))
-		lines = append(lines, append(name, Piece{Text: " – " + c.respondents(s, s.Answered, s.Asked)}))
-	}
-
-	if len(lines) == 0 {
-		return nil
-	}
-
-	return []Block{section("sources", plain(c.say("page/ask-sources")), note(c.say("page/ask-sources-count")), bullets(lines))}
 }

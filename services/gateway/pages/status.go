@@ -13,26 +13,28 @@ import (
 // Status builds the page.
 func Status(lang string, s upkeep.State) Doc {
 	l := locale(lang)
-	doc := Doc{Kind: "Tavolo", Title: plain(l.say("page/status")), Blocks: []Block{note(l.say("page/status-what"))}}
+	doc := Doc{Kind: "Tavolo", Title: l.Plain("page/status"), Blocks: []Block{l.Note("page/status-what")}}
 	var todo []Block
 	var rest []Fact
 
 	for _, m := range s.Matters() {
 		of, says := l.say(topicTitles[m.Of]), l.statusText(m)
 		if m.Todo {
-			todo = append(todo, section("status-"+m.Of, plain(of), Block{Para: &Para{Line: commands(says), Class: "notice"}}))
+			todo = append(todo, section("status-"+m.Of, plain(of), Block{Para: &Para{Line: emphasizeCommands(says), Class: "notice"}}))
 		} else {
-			rest = append(rest, Fact{of, []Line{commands(says)}})
+			rest = append(rest, Fact{Of: of, Says: []Line{emphasizeCommands(says)}})
 		}
 	}
 
 	if len(todo) > 0 {
-		doc.Blocks = append(doc.Blocks, section("todo", plain(l.say("page/status-todo", "n", n(len(todo)))), todo...), section("rest", plain(l.say("page/status-rest")), facts(rest...)))
+		doc.Blocks = append(doc.Blocks,
+			section("todo", l.Plain("page/status-todo", "n", n(len(todo))), todo...),
+			l.Section("rest", "page/status-rest", facts(rest...)))
 	} else {
-		doc.Blocks = append(doc.Blocks, section("rest", plain(l.say("page/status-fine")), facts(rest...)))
+		doc.Blocks = append(doc.Blocks, l.Section("rest", "page/status-fine", facts(rest...)))
 	}
 
-	level(doc.Blocks, 2)
+	setLevels(doc.Blocks, 2)
 	return doc
 }
 
@@ -40,13 +42,13 @@ func Status(lang string, s upkeep.State) Doc {
 func StatusTodo(lang string, s upkeep.State) []string {
 	all := []string{}
 	for _, m := range s.Todo() {
-		all = append(all, text(commands(locale(lang).statusText(m))))
+		all = append(all, plainText(emphasizeCommands(locale(lang).statusText(m))))
 	}
 	return all
 }
 
-// commands emphasizes commands to type, which the sentences mark with backquotes for terminals.
-func commands(says string) (line Line) {
+// emphasizeCommands emphasizes commands to type, which the sentences mark with backquotes for terminals.
+func emphasizeCommands(says string) (line Line) {
 	for i, part := range strings.Split(says, "`") {
 		line = append(line, Piece{Text: part, Strong: i%2 == 1})
 	}
@@ -56,13 +58,14 @@ func commands(says string) (line Line) {
 func (l locale) statusText(m upkeep.Matter) string {
 	args := maps.Clone(m.Says.Args)
 	if day := args["day"]; day != "" {
-		args["day"] = l.due(day)
+		args["day"] = l.formatDay(day)
 	}
 	return catalogue.Pages.Sentence(m.Says.Code, string(l), args)
 }
 
-var topicTitles = map[string]string{"disk": "page/status-disk", "clock": "page/status-clock",
-	"views": "page/status-views", "backup": "page/status-backup", "drill": "page/status-drill", "mail": "page/status-mail",
-	"push":        "page/status-push",
-	"certificate": "page/status-certificate", "witness": "page/status-witness", "copies": "page/status-copies", "pages": "page/status-pages",
-	"standby": "page/status-standby"}
+var topicTitles = map[string]string{
+	"disk": "page/status-disk", "clock": "page/status-clock", "views": "page/status-views",
+	"backup": "page/status-backup", "drill": "page/status-drill", "mail": "page/status-mail",
+	"push": "page/status-push", "certificate": "page/status-certificate", "witness": "page/status-witness",
+	"copies": "page/status-copies", "pages": "page/status-pages", "standby": "page/status-standby",
+}

@@ -3,9 +3,7 @@ package pages
 import (
 	"slices"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
-
-	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -15,12 +13,12 @@ import (
 // due dates, open questions, and the next session.
 
 func (m sessionPage) summary() []Block {
-	blocks := []Block{section("decided", plain(m.say("page/decided")), m.decisions()...)}
+	blocks := []Block{m.Section("decided", "page/decided", m.decisions()...)}
 	blocks = append(blocks, m.tasks()...)
-	if open := m.open(); len(open) > 0 {
-		blocks = append(blocks, section("open", plain(m.say("page/stays-open")), bullets(open)))
+	if open := m.openQuestions(); len(open) > 0 {
+		blocks = append(blocks, m.Section("open", "page/stays-open", bullets(open)))
 	}
-	return append(blocks, section("next", plain(m.say("page/next-session")), m.next()))
+	return append(blocks, m.Section("next", "page/next-session", m.next()))
 }
 
 // hasResult reports whether a decision is closed with a result.
@@ -37,12 +35,11 @@ func (m sessionPage) decisions() []Block {
 				continue
 			}
 
-			l := append(append(subjectOf(d), Piece{Text: " – "}), decisionPage{people: m.people, d: d}.result()...)
-			l = append(l, Piece{Text: "."})
+			l := decisionSubject(d).Add(" – ", decisionPage{people: m.people, d: d}.result()...).Add(".")
 			if d.Contested { // the role is withheld until the dispute is settled
-				l = append(l, Piece{Text: " " + m.say("page/contested")})
+				l = l.Add(" " + m.say("page/contested"))
 			} else if role := m.usersRole(d); role != "" {
-				l = append(l, Piece{Text: " " + role})
+				l = l.Add(" " + role)
 			}
 
 			lines = append(lines, l)
@@ -50,31 +47,14 @@ func (m sessionPage) decisions() []Block {
 	}
 
 	if len(lines) == 0 {
-		return []Block{emptyNote(m.say("page/nothing-decided"))}
+		return []Block{m.Empty("page/nothing-decided")}
 	}
 
 	return []Block{bullets(lines)}
 }
 
-// whyOutcome returns whether the second call decided, and why there is no decision or how a tie was resolved; "" if
-// none of these applies.
-func (l locale) whyOutcome(d *apiv1.DecisionView) string {
-	why := l.label(d.OutcomeReason)
-	if d.Undecided != "" {
-		why = l.say("outcome_reason/" + d.Undecided)
-	}
-	if d.Charter.GetRule().GetCall() != decision.SecondCall || d.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		return why
-	}
-	if why != "" {
-		why = ". " + why
-	}
-
-	return l.say("outcome_reason/second_call") + why
-}
-
-// subjectOf returns the subject of a decision: the proposal that was voted on, or the question.
-func subjectOf(d *apiv1.DecisionView) Line {
+// decisionSubject returns the subject of a decision: the proposal that was voted on, or the question.
+func decisionSubject(d *apiv1.DecisionView) Line {
 	if d.Proposal != "" {
 		return ownWords(d.Proposal)
 	}
@@ -90,7 +70,7 @@ func (m sessionPage) usersRole(d *apiv1.DecisionView) string {
 			continue
 		}
 		for _, j := range r.Roles {
-			if j.Who == usersStrict {
+			if j.Who == evidence.Strict {
 				return m.say(usersRoles[j.Role])
 			}
 		}
@@ -114,10 +94,10 @@ func (m sessionPage) tasks() []Block {
 
 		l := append(strong(who), Piece{Text: ": "}, Piece{Text: t.Text, Said: true})
 		if t.Due != "" {
-			l = append(l, Piece{Text: " – " + m.say("page/task-due", "day", m.due(t.Due))})
+			l = l.Add(" – " + m.say("page/task-due", "day", m.formatDay(t.Due)))
 		}
 		if t.End == eventv1.TaskEnd_TASK_END_DONE {
-			l = append(l, Piece{Text: " – " + m.label(t.End)})
+			l = l.Add(" – " + m.label(t.End))
 		}
 
 		lines = append(lines, l)
@@ -125,12 +105,12 @@ func (m sessionPage) tasks() []Block {
 
 	switch {
 	case len(lines) > 0:
-		return []Block{section("tasks", plain(m.say("page/tasks")), bullets(lines))}
+		return []Block{m.Section("tasks", "page/tasks", bullets(lines))}
 	case m.in.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_PREPARED:
 		return nil
 	}
 
-	return []Block{section("tasks", plain(m.say("page/tasks")), emptyNote(m.say("page/no-tasks")))}
+	return []Block{m.Section("tasks", "page/tasks", m.Empty("page/no-tasks"))}
 }
 
 // taskOwner returns the name of a task's owner, or a few words if the minutes do not name the person. A short id would
@@ -142,10 +122,10 @@ func (m sessionPage) taskOwner(id string) string {
 	return m.name(id)
 }
 
-// withoutNotes describes an agenda item without contributions and decisions. The minutes
+// emptyItemText describes an agenda item without contributions and decisions. The minutes
 // call it "not reached" only if the session is closed and recorded its progress
 // through the agenda. Otherwise people may have discussed the item without notes.
-func (m sessionPage) withoutNotes(i *apiv1.ItemView) string {
+func (m sessionPage) emptyItemText(i *apiv1.ItemView) string {
 	reached := func(x *apiv1.ItemView) bool { return x.ReachedAt != nil }
 	switch s := m.in.Session; {
 	case reached(i):
@@ -157,18 +137,17 @@ func (m sessionPage) withoutNotes(i *apiv1.ItemView) string {
 	return m.say("page/nothing-written")
 }
 
-// open lists questions without a result, and items without contributions and decisions.
-func (m sessionPage) open() (lines []Line) {
+// openQuestions lists questions without a result, and items without contributions and decisions.
+func (m sessionPage) openQuestions() (lines []Line) {
 	for _, i := range m.in.Session.GetItems() {
-		if len(i.Decisions) == 0 && len(i.Contributions) == 0 && i.EarlierContributions == 0 && i.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
-			lines = append(lines, append(ownWords(i.Title), Piece{Text: " – " + m.withoutNotes(i)}))
+		empty := len(i.Decisions) == 0 && len(i.Contributions) == 0 && i.EarlierContributions == 0
+		if empty && i.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
+			lines = append(lines, ownWords(i.Title).Add(" – "+m.emptyItemText(i)))
 		}
 
 		for _, d := range i.Decisions {
-			if hasResult(d) || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK || slices.ContainsFunc(i.Decisions,
-				func(x *apiv1.DecisionView) bool {
-					return x.Repeats == d.Id
-				}) {
+			repeated := slices.ContainsFunc(i.Decisions, func(other *apiv1.DecisionView) bool { return other.Repeats == d.Id })
+			if hasResult(d) || repeated || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
 				continue
 			}
 
@@ -176,14 +155,14 @@ func (m sessionPage) open() (lines []Line) {
 			why := c.state()
 			if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 				why = m.label(d.Outcome) + "."
-				if reason := m.whyOutcome(d); reason != "" {
+				if reason := m.outcomeReason(d); reason != "" {
 					why += " " + reason + "."
 				}
 			}
 
-			l := append(subjectOf(d), Piece{Text: " – " + why})
+			l := decisionSubject(d).Add(" – " + why)
 			if level := c.tiedOptions(); level != nil {
-				l = append(append(append(l, Piece{Text: " "}), level...), Piece{Text: "."})
+				l = l.Add(" ", level...).Add(".")
 			}
 
 			lines = append(lines, l)
@@ -195,10 +174,11 @@ func (m sessionPage) open() (lines []Line) {
 
 // next returns the next planned session after this one.
 func (m sessionPage) next() Block {
-	here := startOf(m.in.Session.GetSession())
+	here := sessionStart(m.in.Session.GetSession())
 	var next *apiv1.SessionSummary
 	for _, s := range m.in.Initiative.GetSessions() {
-		if s.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED || s.Forgotten || s.StartsAt == nil || here != nil && !s.StartsAt.AsTime().After(here.AsTime()) {
+		later := s.StartsAt != nil && (here == nil || s.StartsAt.AsTime().After(here.AsTime()))
+		if !later || s.Forgotten || s.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
 			continue
 		}
 		if next == nil || s.StartsAt.AsTime().Before(next.StartsAt.AsTime()) {
@@ -207,7 +187,7 @@ func (m sessionPage) next() Block {
 	}
 
 	if next == nil {
-		return emptyNote(m.say("page/no-next-session"))
+		return m.Empty("page/no-next-session")
 	}
 
 	l := strong(m.moment(next.StartsAt))
@@ -218,37 +198,4 @@ func (m sessionPage) next() Block {
 	}
 
 	return para(l)
-}
-
-// startOf returns when a session began or is planned to begin; nil if neither is known.
-func startOf(s *apiv1.SessionSummary) *timestamppb.Timestamp {
-	if s.OpenedAt != nil {
-		return s.OpenedAt
-	}
-	return s.StartsAt
-}
-
-func (c decisionPage) state() string {
-	d := c.d
-	switch {
-	case d.Stopped:
-		return c.say("page/stopped")
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
-		if c.anonymous {
-			return c.say("page/cancelled")
-		}
-		return cancelled(c.locale, d)
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && d.ClosesAt != nil:
-		return c.say("page/open-until", "when", c.moment(d.ClosesAt))
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
-		return c.say("page/open")
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && d.ClosedAt != nil:
-		return c.say("page/closed-at", "when", c.moment(d.ClosedAt))
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED:
-		return c.say("page/closed")
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK:
-		return c.say("page/struck")
-	}
-
-	return c.say("page/not-open")
 }

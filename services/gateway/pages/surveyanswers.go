@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/csv"
+	"fmt"
 	"io"
 	"math"
 	"slices"
@@ -24,12 +25,10 @@ import (
 // SurveyFormat writes a table in the format of a file.
 type SurveyFormat func(w io.Writer, t *export.Table, lang string, at time.Time) error
 
-// LimeSurveyFiles returns a ZIP file with the answers, tables, codebook and questions of a survey in all formats, and a text
-// that lists the questions that Tavolo could not read.
-func LimeSurveyFiles(
-	lang string, s *limesurvey.Survey, formats map[string]SurveyFormat, at time.Time,
-) ([]byte, error) {
-	s, err := answered(s)
+// LimeSurveyFiles returns a ZIP file with the answers, tables, codebook and questions of a survey in all formats, and
+// a text that lists the questions that Tavolo could not read.
+func LimeSurveyFiles(lang string, s *limesurvey.Survey, formats map[string]SurveyFormat, at time.Time) ([]byte, error) {
+	s, err := answeredOnly(s)
 	if err != nil {
 		return nil, err
 	}
@@ -43,17 +42,14 @@ func LimeSurveyFiles(
 	tables := map[string]*export.Table{
 		"answers": answers, "tables": tablesFile(q, rows), "codebook": codebookFile(q), "questions": questionsFile(q),
 	}
+
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
-
 	create := func(name string) (io.Writer, error) {
 		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: at})
 	}
 
-	labels := export.English
-	if lang != export.English {
-		labels = export.Italian
-	}
+	labels := locale(lang).inLanguage(export.Italian, export.English)
 
 	for _, name := range SurveyFileNames {
 		if err := tables[name].Check(); err != nil {
@@ -66,7 +62,7 @@ func LimeSurveyFiles(
 				err = formats[end](w, tables[name], labels, at)
 			}
 			if err != nil {
-				return nil, err
+				return nil, fmt.Errorf("write %s.%s: %w", name, end, err)
 			}
 		}
 	}
@@ -77,7 +73,7 @@ func LimeSurveyFiles(
 			_, err = io.WriteString(w, missing)
 		}
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("write list of missing questions: %w", err)
 		}
 	}
 
@@ -85,8 +81,8 @@ func LimeSurveyFiles(
 	return file.Bytes(), err
 }
 
-// missingQuestions lists the questions of a kind that Tavolo does not have. Conditions need no check, because the file says
-// who was asked.
+// missingQuestions lists the questions of a kind that Tavolo does not have. Conditions need no check, because the file
+// says who was asked.
 func missingQuestions(l locale, s *limesurvey.Survey) (text string) {
 	for _, note := range s.Notes {
 		if note.Reason == limesurvey.UnknownType {
@@ -102,8 +98,8 @@ func limeSurveyView(s *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionn
 		Title: s.Title, Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, // the tables then say how many were not asked
 		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
 	}
-	rows := make([]questionnaire.Row, len(s.Rows))
 
+	rows := make([]questionnaire.Row, len(s.Rows))
 	for i := range rows {
 		rows[i] = questionnaire.Row{Answers: map[string]questionnaire.Given{}, Shown: map[string]bool{}}
 	}
@@ -154,8 +150,8 @@ func limeSurveyView(s *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionn
 	return q, rows
 }
 
-// optionCodes returns the codes of a question's options, and then those that only the answers have, because the option was
-// deleted later.
+// optionCodes returns the codes of a question's options, and then those that only the answers have, because the option
+// was deleted later.
 func optionCodes(s *limesurvey.Survey, x *limesurvey.Question) (codes []string) {
 	for _, o := range x.Options {
 		codes = append(codes, o.Code)
@@ -205,7 +201,7 @@ func markPublished(view *apiv1.QuestionView) {
 func limeSurveyAnswers(
 	q *apiv1.QuestionnaireView, s *limesurvey.Survey, rows []questionnaire.Row,
 ) (*export.Table, error) {
-	questions := questionsOf(q)
+	questions := domainQuestions(q)
 	var heading []string
 	for _, c := range questionnaire.Columns(questions) {
 		heading = append(heading, c.Name())
@@ -252,9 +248,9 @@ func limeSurveyAnswers(
 	return t, nil
 }
 
-// answered returns the survey without the responses that have no answer. It refuses a survey without answers, and numbers
-// that mean a missing value in files.
-func answered(s *limesurvey.Survey) (*limesurvey.Survey, error) {
+// answeredOnly returns the survey without the responses that have no answer. It refuses a survey without answers, and
+// numbers that mean a missing value in files.
+func answeredOnly(s *limesurvey.Survey) (*limesurvey.Survey, error) {
 	c := *s
 	c.Rows = nil
 	for _, r := range s.Rows {

@@ -19,8 +19,8 @@ import (
 
 // The files of a survey: answers, tables, codebook and questions.
 
-// questionsOf returns the questions of a view with their options, as the rules read them.
-func questionsOf(q *apiv1.QuestionnaireView) (all []questionnaire.Question) {
+// domainQuestions returns the questions of a view with their options, as the rules read them.
+func domainQuestions(q *apiv1.QuestionnaireView) (all []questionnaire.Question) {
 	for _, x := range q.Questions {
 		one := questionnaire.Question{Code: x.Code, Kind: x.Kind, AskedIf: x.AskedIf, AnyOf: x.AnyOf}
 		for _, o := range x.Options {
@@ -39,7 +39,8 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 		row, known := by[respondent]
 		if !known {
 			row = questionnaire.Row{Answers: map[string]questionnaire.Given{}}
-			by[respondent], respondents = row, append(respondents, respondent)
+			by[respondent] = row
+			respondents = append(respondents, respondent)
 		}
 		row.Answers[question] = given(row.Answers[question])
 	}
@@ -68,10 +69,10 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 	return rows, respondents
 }
 
-// AnswersTable returns the answers for files, one row for each respondent. rows is the table of whole answers without names
-// (CSV), or "" if the answers have names.
+// AnswersTable returns the answers for files, one row for each respondent. rows is the table of whole answers without
+// names (CSV), or "" if the answers have names.
 func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
-	questions := questionsOf(q)
+	questions := domainQuestions(q)
 	t := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers")}
 	var lines [][]string
 	var respondents []string
@@ -79,7 +80,7 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 	if rows != "" {
 		all, err := csv.NewReader(strings.NewReader(rows)).ReadAll()
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("parse answers: %w", err)
 		}
 
 		for _, name := range all[0][:len(all[0])-len(questionnaire.Columns(questions))] {
@@ -102,25 +103,10 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 	}
 
 	for _, line := range lines {
-		var row []any
-		for i, cell := range line {
-			if t.Columns[i].Kind == export.Integer {
-				number, err := strconv.Atoi(cell)
-				if err != nil {
-					return nil, err
-				}
-				row = append(row, number)
-				continue
-			}
-
-			if t.Columns[i].Name == evidencedColumn && cell == "" {
-				row = append(row, nil)
-				continue
-			}
-
-			row = append(row, cell)
+		row, err := parseRow(t.Columns, line)
+		if err != nil {
+			return nil, err
 		}
-
 		t.Rows = append(t.Rows, row)
 	}
 
@@ -129,6 +115,23 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 	}
 
 	return t, t.Check()
+}
+
+// parseRow converts the cells of a line to the kinds of their columns.
+func parseRow(columns []export.Column, cells []string) (row []any, err error) {
+	for i, cell := range cells {
+		var value any = cell
+		if columns[i].Kind == export.Integer {
+			if value, err = strconv.Atoi(cell); err != nil {
+				return nil, fmt.Errorf("parse column %s: %w", columns[i].Name, err)
+			}
+		} else if columns[i].Name == evidencedColumn && cell == "" {
+			value = nil
+		}
+		row = append(row, value)
+	}
+
+	return row, nil
 }
 
 // answerLines returns the cells of whole answers, without those columns that are not answers.
@@ -148,16 +151,12 @@ func answerLines(questions []questionnaire.Question, answers []questionnaire.Row
 const evidencedColumn = "evidenced_role"
 
 func evidencedRoleColumn() export.Column {
-	column := export.Column{Name: evidencedColumn, Kind: export.Code, Labels: export.LabelsFor("column/evidenced_role")}
-	for _, role := range roleOrder {
-		column.Values = append(column.Values, export.Value{Code: role, Labels: export.LabelsFor("role/" + role)})
-	}
-
-	return column
+	labels := export.LabelsFor("column/evidenced_role")
+	return export.Column{Name: evidencedColumn, Kind: export.Code, Values: roleValues(), Labels: labels}
 }
 
-// RemoveEvidencedRoles removes their column from the answers, for readers who may not evaluate all departments. The rows
-// are sorted again, because their order would reveal the roles.
+// RemoveEvidencedRoles removes their column from the answers, for readers who may not evaluate all departments. The
+// rows are sorted again, because their order would reveal the roles.
 func RemoveEvidencedRoles(t *export.Table) {
 	at := slices.IndexFunc(t.Columns, func(c export.Column) bool { return c.Name == evidencedColumn })
 	if at < 0 {
@@ -215,7 +214,8 @@ func answerColumn(q *apiv1.QuestionnaireView, c questionnaire.Column) export.Col
 		if c.Option == "" {
 			value(o.Code, func(l locale) string { return l.optionText(x.Kind, o) })
 		} else if o.Code == c.Option {
-			column.It, column.En = x.Text+": "+locale("it").optionText(x.Kind, o), x.Text+": "+locale("en").optionText(x.Kind, o)
+			column.It = x.Text + ": " + locale("it").optionText(x.Kind, o)
+			column.En = x.Text + ": " + locale("en").optionText(x.Kind, o)
 		}
 	}
 
@@ -293,28 +293,29 @@ func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Ta
 		return float64(questionnaire.Percent(part, whole)) / 10
 	}
 
-	tables := questionnaire.Tables(questionsOf(q), rows)
+	tables := questionnaire.Tables(domainQuestions(q), rows)
 	for _, x := range q.Questions {
+		index := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code })
 		for _, o := range x.Options {
 			base, people := int(x.Answered), int(o.People)
-			row := []any{
-				x.Code, x.Text, locale("it").optionText(x.Kind, o), people, base, percent(people, base), nil, nil, nil, nil, nil, nil,
+			var count, share any = people, percent(people, base)
+			var notAsked, notAnswered, lowest, highest, publishedCount, publishedBase any
+
+			if x.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS || o.Bound != 0 {
+				count, share = export.Suppressed{}, export.Suppressed{}
+			} else if q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && index >= 0 {
+				silent := tables[index].NotAnswered
+				notAsked, notAnswered = tables[index].NotAsked, silent
+				lowest, highest = percent(people, base+silent), percent(people+silent, base+silent)
+			}
+			if published, ok := survey2025.Published(x.SameAs, o.SameAs); ok {
+				publishedCount, publishedBase = published.N, published.Base
 			}
 
-			hidden := x.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS || o.Bound != 0
-			if at := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code }); hidden {
-				row[3], row[5] = export.Suppressed{}, export.Suppressed{}
-			} else if q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && at >= 0 {
-				silent := tables[at].NotAnswered
-				row[6], row[7] = tables[at].NotAsked, silent
-				row[8], row[9] = percent(people, base+silent), percent(people+silent, base+silent)
-			}
-
-			if f, ok := survey2025.Published(x.SameAs, o.SameAs); ok {
-				row[10], row[11] = f.N, f.Base
-			}
-
-			t.Rows = append(t.Rows, row)
+			t.Rows = append(t.Rows, []any{
+				x.Code, x.Text, locale("it").optionText(x.Kind, o), count, base, share,
+				notAsked, notAnswered, lowest, highest, publishedCount, publishedBase,
+			})
 		}
 	}
 
@@ -328,7 +329,7 @@ func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
 		{Name: "value", Kind: export.Integer}, {Name: "value_label"},
 	})
 
-	for _, c := range questionnaire.Columns(questionsOf(q)) {
+	for _, c := range questionnaire.Columns(domainQuestions(q)) {
 		column := answerColumn(q, c)
 		for _, v := range column.Values {
 			code, _ := strconv.Atoi(v.Code) // all codes of answers are numbers

@@ -36,9 +36,8 @@ func ImportedForm(s *limesurvey.Survey) url.Values {
 			same = published.Code
 		}
 
-		if at := slices.IndexFunc(s.Questions, func(x limesurvey.Question) bool {
-			return x.Code == q.AskedIf
-		}); at >= 0 && q.AskedIf != "" {
+		at := slices.IndexFunc(s.Questions, func(other limesurvey.Question) bool { return other.Code == q.AskedIf })
+		if at >= 0 && q.AskedIf != "" {
 			var numbers []int
 			for _, code := range q.AnyOf {
 				numbers = append(numbers, 1+slices.IndexFunc(s.Questions[at].Options, func(o limesurvey.Option) bool {

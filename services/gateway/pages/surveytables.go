@@ -40,7 +40,7 @@ type SurveyRow struct {
 // addTables adds the tables of a closed survey to its results.
 func (l locale) addTables(q *apiv1.QuestionnaireView, results []QuestionResult) {
 	rows, _ := namedRows(q)
-	tables := questionnaire.Tables(questionsOf(q), rows)
+	tables := questionnaire.Tables(domainQuestions(q), rows)
 	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	for i, x := range q.Questions {
 		if len(x.Options) == 0 || results[i].Options == nil {
@@ -48,7 +48,8 @@ func (l locale) addTables(q *apiv1.QuestionnaireView, results []QuestionResult) 
 		}
 
 		base := int(x.Answered)
-		if at := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code }); named && at >= 0 {
+		at := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code })
+		if named && at >= 0 {
 			t := tables[at]
 			results[i].Says = l.say(
 				"page/ask-base", "n", n(t.Base), "unasked", n(t.NotAsked), "unanswered", n(t.NotAnswered),
@@ -58,14 +59,14 @@ func (l locale) addTables(q *apiv1.QuestionnaireView, results []QuestionResult) 
 		results[i].Table = l.surveyTable(q, x, base)
 		results[i].Table.Named = named && base > 0
 		for j, o := range x.Options {
-			results[i].Options[j].Count = l.share(uint64(o.People), uint64(base))
+			results[i].Options[j].Count = l.shareWithPercent(uint64(o.People), uint64(base))
 		}
 	}
 }
 
 // completeRespondents returns how many respondents with names answered every question that they were asked.
 func completeRespondents(q *apiv1.QuestionnaireView) (complete int) {
-	questions := questionsOf(q)
+	questions := domainQuestions(q)
 	for _, r := range q.Recipients {
 		chosen, all := map[string][]string{}, r.Answered
 		for i, x := range q.Questions {
@@ -96,12 +97,12 @@ func (l locale) surveyTable(q *apiv1.QuestionnaireView, x *apiv1.QuestionView, b
 		row := SurveyRow{
 			Text: l.optionText(x.Kind, o), people: int(o.People), Tenths: questionnaire.Percent(int(o.People), base),
 		}
-		row.Cells = []string{n(row.people), l.tenths(row.Tenths)}
+		row.Cells = []string{n(row.people), l.formatTenths(row.Tenths)}
 
 		if x.SameAs != "" {
 			cell := "–"
 			if f, ok := survey2025.Published(x.SameAs, o.SameAs); ok {
-				cell = l.share(uint64(f.N), uint64(f.Base))
+				cell = l.shareWithPercent(uint64(f.N), uint64(f.Base))
 			}
 			row.Cells = append(row.Cells, cell)
 		}
@@ -135,27 +136,24 @@ func (l locale) estimate(q *apiv1.QuestionnaireView, x *apiv1.QuestionView, o *a
 	areas = append(areas, "") // without a region
 	strata := make([]questionnaire.Stratum, len(areas))
 	for _, r := range q.Recipients {
-		s := &strata[slices.Index(areas, areaOf(r.Region))]
+		s := &strata[slices.Index(areas, regionArea(r.Region))]
 		s.Asked++
-		if slices.ContainsFunc(x.Options, func(any *apiv1.OptionResult) bool {
-			return slices.Contains(any.ChosenBy, r.Respondent)
-		}) {
+		chose := func(option *apiv1.OptionResult) bool { return slices.Contains(option.ChosenBy, r.Respondent) }
+		if slices.ContainsFunc(x.Options, chose) {
 			s.Answered++
 		}
-		if slices.Contains(o.ChosenBy, r.Respondent) {
+		if chose(o) {
 			s.Chose++
 		}
 	}
 
-	share, low, high, ok := questionnaire.Estimate(slices.DeleteFunc(strata, func(s questionnaire.Stratum) bool {
-		return s.Asked == 0
-	}))
-
+	strata = slices.DeleteFunc(strata, func(s questionnaire.Stratum) bool { return s.Asked == 0 })
+	share, low, high, ok := questionnaire.Estimate(strata)
 	if !ok {
 		return ""
 	}
 
-	percent := func(share float64) string { return l.tenths(int(math.Floor(share*1000 + 0.5))) }
+	percent := func(share float64) string { return l.formatTenths(int(math.Floor(share*1000 + 0.5))) }
 	return l.say("page/ask-estimated", "percent", percent(share), "low", percent(low), "high", percent(high))
 }
 

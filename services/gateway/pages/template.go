@@ -66,7 +66,7 @@ func templateODS(w io.Writer, lang string) error {
 		cells.WriteString("</table:table-row>")
 	}
 
-	return pack(w, []entry{
+	return writeZip(w, []zipEntry{
 		{"mimetype", odsKind},
 		{"META-INF/manifest.xml", xmlHead + `<manifest:manifest xmlns:manifest="urn:oasis:names:tc:opendocument:xmlns:manifest:1.0" manifest:version="1.3"><manifest:file-entry manifest:full-path="/" manifest:media-type="` + odsKind +
 			`"/><manifest:file-entry manifest:full-path="content.xml" manifest:media-type="text/xml"/></manifest:manifest>`},
@@ -97,7 +97,7 @@ func templateXLSX(w io.Writer, lang string) error {
 		return xmlHead + `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="rId1" Type="` + office + "/" + kind + `" Target="` + target + `"/></Relationships>`
 	}
 
-	return pack(w, []entry{
+	return writeZip(w, []zipEntry{
 		{"[Content_Types].xml", xmlHead + `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
 			part("xl/workbook.xml", "sheet.main") + part("xl/worksheets/sheet1.xml", "worksheet") + `</Types>`},
 		{"_rels/.rels", related("officeDocument", "xl/workbook.xml")},

@@ -45,30 +45,30 @@ type territoryReport struct {
 func TerritoryReport(lang string, in TerritoryInput) Doc {
 	r := territoryReport{report{locale(lang), in.ReportInput}, in}
 	doc := Doc{Kind: r.kind("page/territory-report"), Title: plain(in.Name)}
-	doc.Blocks = append([]Block{r.sentence()}, r.received()...)
+	doc.Blocks = append([]Block{r.headline()}, r.receivedDepartments()...)
 	doc.Blocks = append(doc.Blocks,
-		r.besideSurvey(),
-		r.actOn(in.Counts, func(code string) string { return r.address("findings", nil) + "#finding-" + code }),
+		r.surveySection(),
+		r.actionsSection(in.Counts, func(code string) string { return r.pageAddress("findings", nil) + "#finding-" + code }),
 		Block{Fold: &Fold{Title: r.say("page/territory-annexes"), Open: true, Blocks: []Block{
-			section("shares", plain(r.say("page/territory-shares")), r.shares()...),
-			section("departments", plain(r.say("page/territory-departments")), r.departments()...),
-			section("strength", plain(r.say("page/report-strength")), r.strength()...),
-			section("findings", plain(r.say("page/report-findings")), r.findings()...),
-			section("method", plain(r.say("page/report-method")), r.method()...),
+			r.Section("shares", "page/territory-shares", r.shares()...),
+			r.Section("departments", "page/territory-departments", r.departments()...),
+			r.Section("strength", "page/report-strength", r.strength()...),
+			r.Section("findings", "page/report-findings", r.findings()...),
+			r.Section("method", "page/report-method", r.method()...),
 		}}},
 	)
 
 	query := "?" + strings.TrimPrefix(in.Query, "?")
-	doc.Actions = Line{{Text: r.say("page/as-docx"), Href: "/v1/report.docx" + query},
+	doc.Actions = Line{r.Link("page/as-docx", "/v1/report.docx"+query),
 		{Text: r.say("page/report-as-xlsx"), Href: "/v1/export/tavolo.xlsx" + query},
 		{Text: r.say("page/report-as-zip"), Href: "/v1/export/tavolo-data.zip" + query}}
-	level(doc.Blocks, 2)
+	setLevels(doc.Blocks, 2)
 
 	return doc
 }
 
-// address returns the address of a page of the territory with the same filter, changed by more.
-func (r territoryReport) address(page string, more map[string]string) string {
+// pageAddress returns the address of a page of the territory with the same filter, changed by parameters.
+func (r territoryReport) pageAddress(page string, more map[string]string) string {
 	return r.addressIn(r.in.Place, page, more)
 }
 
@@ -95,17 +95,17 @@ var territoryMedians = map[string]string{"decisive": "page/territory-median-deci
 	"consultative": "page/territory-median-consultative",
 	"none":         "page/territory-median-none", "other": "page/territory-median-other"}
 
-// sentence begins the report.
-func (r territoryReport) sentence() Block {
+// headline begins the report.
+func (r territoryReport) headline() Block {
 	d := r.in.Department
 	if d.GetIncluded() == 0 {
-		return notice(r.say("page/territory-too-few"))
+		return r.Notice("page/territory-too-few")
 	}
 	return para(Line{{Text: r.say(territoryMedians[cmp.Or(d.Role, "other")], "n", n(d.Included)), Strong: true}})
 }
 
-func (r territoryReport) besideSurvey() Block {
-	return section("survey", plain(r.say("page/territory-survey")), r.survey()...)
+func (r territoryReport) surveySection() Block {
+	return r.Section("survey", "page/territory-survey", r.survey()...)
 }
 
 // survey shows the departments of the record beside those of the survey, and whether the difference can be chance.
@@ -125,8 +125,8 @@ func (r territoryReport) survey() []Block {
 	t := &Table{Caption: r.say("page/territory-survey-caption"), Columns: []string{
 		r.say("page/role"), record, published, r.say("page/territory-chance"),
 	}}
-	known := false
 
+	known := false
 	for _, code := range roleOrder {
 		for _, row := range r.in.Table3.GetRows() {
 			if row.Item != "role" || row.Option != code {
@@ -135,23 +135,21 @@ func (r territoryReport) survey() []Block {
 			known = known || row.GetEvidenced().GetOf() > 0
 			t.Rows = append(t.Rows, []Line{
 				r.roleName(code), plain(r.shareText(row.Evidenced)), plain(r.shareText(row.Published)),
-				plain(r.chance(row.Difference)),
+				plain(r.chanceText(row.Difference)),
 			})
 		}
 	}
 
 	if !known {
-		return []Block{emptyNote(r.say("page/territory-no-planning"))}
+		return []Block{r.Empty("page/territory-no-planning")}
 	}
 
-	return []Block{r.chart(
-		bar(record, in((*apiv1.Table3Row).GetEvidenced)...), bar(published, in((*apiv1.Table3Row).GetPublished)...),
-	),
-		{Table: t}, note(r.say("page/territory-chance-how"))}
+	bars := r.chart(newBar(record, in((*apiv1.Table3Row).GetEvidenced)...), newBar(published, in((*apiv1.Table3Row).GetPublished)...))
+	return []Block{bars, {Table: t}, r.Note("page/territory-chance-how")}
 }
 
-// received lists the departments of other machines that count, and says how many do not.
-func (r territoryReport) received() (blocks []Block) {
+// receivedDepartments lists the departments of other machines that count, and says how many do not.
+func (r territoryReport) receivedDepartments() (blocks []Block) {
 	if all := r.in.Received; len(all) > 0 {
 		var lines []Line
 		for _, d := range all {
@@ -176,18 +174,18 @@ func (r territoryReport) received() (blocks []Block) {
 		title := r.say("page/territory-received", "n", n(uint32(len(all))))
 		blocks = append(blocks, Block{Fold: &Fold{
 			Title: title, Unprinted: title,
-			Blocks: []Block{para(plain(r.say("page/territory-received-what"))), bullets(lines)},
+			Blocks: []Block{r.Paragraph("page/territory-received-what"), bullets(lines)},
 		}})
 	}
 
 	if left := r.in.ReceivedLeftOut; left > 0 {
-		blocks = append(blocks, note(r.say("page/territory-received-left-out", "n", n(left))))
+		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", n(left)))
 	}
 
 	return blocks
 }
 
-func (r territoryReport) chance(d *apiv1.ShareDifference) string {
+func (r territoryReport) chanceText(d *apiv1.ShareDifference) string {
 	if d == nil {
 		return "–"
 	}
@@ -198,12 +196,12 @@ func (r territoryReport) chance(d *apiv1.ShareDifference) string {
 	}
 
 	return r.say(
-		verdict, "points", r.signed(d.Points), "low", r.signed(d.Interval.GetLow()), "high", r.signed(d.Interval.GetHigh()),
+		verdict, "points", r.signedPoints(d.Points), "low", r.signedPoints(d.Interval.GetLow()), "high", r.signedPoints(d.Interval.GetHigh()),
 	)
 }
 
-// signed formats percentage points with their sign. The minus sign (U+2212) is as wide as a plus.
-func (r report) signed(points string) string {
+// signedPoints formats percentage points with their sign. The minus sign (U+2212) is as wide as a plus.
+func (r report) signedPoints(points string) string {
 	switch {
 	case points == "0.0":
 		return r.decimals(points)
@@ -215,9 +213,7 @@ func (r report) signed(points string) string {
 
 // shares is the table of shares by region, area and quarter; each number leads to its decisions.
 func (r territoryReport) shares() []Block {
-	t := &Table{Caption: r.say("page/territory-shares-caption"), Columns: []string{
-		r.say("page/territory-group"), r.say("page/report-n"),
-	}}
+	t := r.Table("page/territory-shares-caption", "page/territory-group", "page/report-n")
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, r.say("role/"+code))
 	}
@@ -226,14 +222,15 @@ func (r territoryReport) shares() []Block {
 		if g.By == "region" && strings.HasPrefix(r.in.Place, "region/") {
 			continue // the territory is this region
 		}
-		row := []Line{plain(r.groupName(g)), r.count(g.Included, r.behind(g, "counted"), "")}
+		row := []Line{plain(r.groupName(g)), r.count(g.Included, r.decisionsAddress(g, "counted"), "")}
 		for _, s := range g.Shares {
-			row = append(row, append(r.count(s.GetShare().GetN(), r.behind(g, s.Role), " ("+r.percent(s.Share)+")"), Piece{Text: ", " + r.interval(s.Interval)}))
+			count := r.count(s.GetShare().GetN(), r.decisionsAddress(g, s.Role), " ("+r.percent(s.Share)+")")
+			row = append(row, count.Add(", "+r.interval(s.Interval)))
 		}
 		t.Rows = append(t.Rows, row)
 	}
 
-	return []Block{{Table: t}, note(r.say("page/territory-shares-how"))}
+	return []Block{{Table: t}, r.Note("page/territory-shares-how")}
 }
 
 // count is a number that leads to what it counts.
@@ -262,18 +259,14 @@ func (r territoryReport) groupName(g *apiv1.ShareGroup) string {
 
 func (r report) region(code string) string {
 	found, known := territory.Find(code)
-	switch {
-	case !known:
+	if !known {
 		return r.say("page/territory-region-unknown")
-	case r.locale == "en":
-		return found.En
 	}
-
-	return found.It
+	return r.inLanguage(found.It, found.En)
 }
 
-// behind returns the address of the decisions of a group with one role.
-func (r territoryReport) behind(g *apiv1.ShareGroup, role string) string {
+// decisionsAddress returns the address of the decisions of a group with one role.
+func (r territoryReport) decisionsAddress(g *apiv1.ShareGroup, role string) string {
 	more := map[string]string{"role": role}
 	switch {
 	case g.By == "region":
@@ -290,7 +283,7 @@ func (r territoryReport) behind(g *apiv1.ShareGroup, role string) string {
 		}
 	}
 
-	return r.address("ledger", more)
+	return r.pageAddress("ledger", more)
 }
 
 // quarterDays returns the first and the last day of a quarter such as 2026-Q1.
@@ -304,10 +297,7 @@ func quarterDays(key string) (from, to string) {
 
 // departments lists the departments by name, each with its role, its decisions and its own report.
 func (r territoryReport) departments() []Block {
-	t := &Table{Caption: r.say("page/territory-departments-caption"), Columns: []string{
-		r.say("page/territory-department"), r.say("page/report-region"), r.say("page/report-median-short"),
-		r.say("page/report-n"),
-	}}
+	t := r.Table("page/territory-departments-caption", "page/territory-department", "page/report-region", "page/report-median-short", "page/report-n")
 
 	for _, code := range roleOrder {
 		t.Columns = append(t.Columns, r.say("role/"+code))
@@ -316,15 +306,14 @@ func (r territoryReport) departments() []Block {
 	q, _ := url.ParseQuery(strings.TrimPrefix(r.in.Query, "?"))
 	q.Del("place")
 	q.Del("departments")
-	query := ""
 
+	query := ""
 	if len(q) > 0 {
 		query = "?" + q.Encode()
 	}
 
-	for _, w := range slices.SortedFunc(slices.Values(r.in.Departments), func(a, b *apiv1.WorkspaceView) int {
-		return cmp.Compare(DepartmentName(a), DepartmentName(b))
-	}) {
+	byName := func(a, b *apiv1.WorkspaceView) int { return cmp.Compare(DepartmentName(a), DepartmentName(b)) }
+	for _, w := range slices.SortedFunc(slices.Values(r.in.Departments), byName) {
 		i := slices.IndexFunc(r.in.Rows, func(row *apiv1.LedgerRow) bool { return row.Key == w.Id })
 		if i < 0 {
 			continue
@@ -333,7 +322,7 @@ func (r territoryReport) departments() []Block {
 		d := r.in.Rows[i]
 		role := r.roleName(cmp.Or(d.Role, "other"))
 		if d.TooFew {
-			role = plain(r.say("page/territory-few"))
+			role = r.Plain("page/territory-few")
 		}
 
 		row := []Line{
@@ -354,30 +343,29 @@ func (r territoryReport) departments() []Block {
 // findings counts each kind of finding and the departments that have it.
 func (r territoryReport) findings() []Block {
 	if len(r.in.Counts) == 0 {
-		return []Block{emptyNote(r.say("page/report-no-findings"))}
+		return []Block{r.Empty("page/report-no-findings")}
 	}
 
-	t := &Table{Caption: r.say("page/territory-findings-caption"), Columns: []string{
-		r.say("page/territory-finding"), r.say("page/territory-times"), r.say("page/territory-departments"),
-	}}
+	t := r.Table("page/territory-findings-caption", "page/territory-finding", "page/territory-times", "page/territory-departments")
+
 	times, where := map[string]uint32{}, map[string]uint32{}
 	var codes []string
-
 	for _, c := range r.in.Counts {
 		if times[c.Code] == 0 {
 			codes = append(codes, c.Code)
 		}
-		times[c.Code], where[c.Code] = times[c.Code]+c.N, where[c.Code]+1
+		times[c.Code] += c.N
+		where[c.Code]++
 	}
 
 	for _, code := range codes {
 		t.Rows = append(t.Rows, []Line{
-			{{Text: r.say("finding/" + code), Href: r.address("findings", nil) + "#finding-" + code}}, plain(n(times[code])),
+			{{Text: r.say("finding/" + code), Href: r.pageAddress("findings", nil) + "#finding-" + code}}, plain(n(times[code])),
 			plain(n(where[code])),
 		})
 	}
 
-	return []Block{para(plain(r.say("page/report-findings-what"))), {Table: t}}
+	return []Block{r.Paragraph("page/report-findings-what"), {Table: t}}
 }
 
 // method says how the figures come about, and what they leave out.
@@ -391,10 +379,10 @@ func (r territoryReport) method() []Block {
 
 	var blocks []Block
 	if few := r.in.Department.GetExcluded()["too_few"]; few > 0 {
-		blocks = append(blocks, para(plain(r.say("page/territory-left-out", "n", n(few)))))
+		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", n(few)))
 	}
 
 	blocks = append(blocks, para(plain(r.say("page/territory-method")+" "+r.say("page/territory-act-how"))))
-	blocks = append(blocks, r.excluded(&apiv1.LedgerRow{Excluded: maps.Clone(excluded)})...)
-	return append(blocks, r.basis()...)
+	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: maps.Clone(excluded)})...)
+	return append(blocks, r.methodNotes()...)
 }

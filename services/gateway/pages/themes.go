@@ -1,7 +1,9 @@
 package pages
 
 import (
+	"cmp"
 	"io"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -110,14 +112,12 @@ func ThemesToAssign(lang string, in ThemeSource, own *peoplev1.Coding, at int, t
 			missing = i
 		}
 
-		says := l.say("page/themes-missing")
-		if done {
-			says = theme
-			if theme == "" {
-				says = l.say("page/themes-leave")
-			} else {
-				counts[theme]++
-			}
+		says := cmp.Or(theme, l.say("page/themes-leave"))
+		if !done {
+			says = l.say("page/themes-missing")
+		}
+		if theme != "" {
+			counts[theme]++
 		}
 
 		page.All = append(page.All, PageLink{l.say("page/themes-text", "n", n(i+1)) + ": " + says, in.Path + "?text=" + n(i+1)})
@@ -148,19 +148,9 @@ func ThemesToAssign(lang string, in ThemeSource, own *peoplev1.Coding, at int, t
 
 // sortedThemes returns themes, the most used first.
 func sortedThemes(counts map[string]int) []string {
-	var names []string
-	for name := range counts {
-		names = append(names, name)
-	}
-
-	slices.SortFunc(names, func(a, b string) int {
-		if counts[a] != counts[b] {
-			return counts[b] - counts[a]
-		}
-		return strings.Compare(a, b)
+	return slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(counts[b]-counts[a], strings.Compare(a, b))
 	})
-
-	return names
 }
 
 // assignedThemes returns a person's theme for each text, "" for a text without one.
@@ -198,11 +188,11 @@ func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.
 
 	var pairs [][2]int
 	for _, pair := range alike {
-		one, other, _ := strings.Cut(pair, "-")
-		a, err := strconv.Atoi(one)
-		b, failed := strconv.Atoi(other)
-		if err == nil && failed == nil {
-			pairs = append(pairs, [2]int{a, b})
+		left, right, _ := strings.Cut(pair, "-")
+		first, firstErr := strconv.Atoi(left)
+		second, secondErr := strconv.Atoi(right)
+		if firstErr == nil && secondErr == nil {
+			pairs = append(pairs, [2]int{first, second})
 		}
 	}
 
@@ -258,17 +248,7 @@ func ThemesCompared(
 	l := locale(lang)
 	page := l.themesPage(in)
 	page.Merged, page.Records = alike, records
-	page.Says = append(page.Says, l.say("page/themes-same", "same", n(c.Same), "n", n(c.Cases)))
-
-	if c.Defined {
-		says := l.say("page/coding-kappa", "kappa", l.hundredths(c.Kappa), "low", l.hundredths(c.Low), "high", l.hundredths(c.High))
-		if c.High-c.Low > wideInterval {
-			says += " " + l.say("page/themes-few")
-		}
-		page.Says = append(page.Says, says)
-	} else {
-		page.Says = append(page.Says, l.say("page/themes-no-kappa"))
-	}
+	page.Says = append(page.Says, l.say("page/themes-same", "same", n(c.Same), "n", n(c.Cases)), kappaNote(l, c.Agreement))
 
 	text := map[string]string{}
 	for _, t := range in.Texts {
@@ -314,6 +294,19 @@ func ThemesCompared(
 	return page
 }
 
+// kappaNote states Cohen's kappa with its interval, and warns if there are too few texts for it.
+func kappaNote(l locale, a evidence.Agreement) string {
+	if !a.Defined {
+		return l.say("page/themes-no-kappa")
+	}
+
+	text := l.say("page/coding-kappa", "kappa", l.hundredths(a.Kappa), "low", l.hundredths(a.Low), "high", l.hundredths(a.High))
+	if a.High-a.Low > wideInterval {
+		text += " " + l.say("page/themes-few")
+	}
+	return text
+}
+
 // CoderAgreement returns how well two people agreed, as the record states it.
 func CoderAgreement(a evidence.Agreement) *eventv1.CoderAgreement {
 	out := &eventv1.CoderAgreement{Texts: uint32(a.Cases), Same: uint32(a.Same)}
@@ -322,34 +315,6 @@ func CoderAgreement(a evidence.Agreement) *eventv1.CoderAgreement {
 		out.Kappa, out.Low, out.High = two(a.Kappa), two(a.Low), two(a.High)
 	}
 	return out
-}
-
-// ThemeLinks returns links to the pages on which people find themes in the answers to a questionnaire.
-func ThemeLinks(lang, workspace string, q *apiv1.QuestionnaireView) (all []PageLink) {
-	for _, x := range q.Questions {
-		if len(x.Texts) > 0 && x.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT {
-			all = append(all, PageLink{
-				locale(lang).say("page/themes-find") + " " + typed.Own(x.Text),
-				QuestionnaireAddress(workspace, q.Id) + "/themes/" + url.PathEscape(x.Code),
-			})
-		}
-	}
-
-	return all
-}
-
-// FocusGroupThemes returns links to the same pages for the focus groups that are over.
-func FocusGroupThemes(lang, workspace string, group *apiv1.InitiativeView) (all []PageLink) {
-	for _, s := range group.GetSessions() {
-		if s.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP && s.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
-			all = append(all, PageLink{
-				locale(lang).say("page/themes-find") + " " + typed.Own(s.Title),
-				(&url.URL{Path: "/w/" + workspace + "/s/" + s.Id + "/themes"}).EscapedPath(),
-			})
-		}
-	}
-
-	return all
 }
 
 // hundredths writes a number with two decimals.
@@ -367,17 +332,4 @@ func NumberedTexts(texts []SourceText) []byte {
 		b.WriteString("[" + n(i+1) + "] " + strings.ReplaceAll(strings.TrimSpace(t.Text), "\n", "\n    ") + "\n\n")
 	}
 	return []byte(b.String())
-}
-
-// ThemesForm returns the form for a new questionnaire that asks how much people agree with each theme.
-func ThemesForm(t *apiv1.ThemesView) url.Values {
-	form := url.Values{"who": {"present"}}
-	for _, theme := range t.GetThemes() {
-		form.Add("text", theme.Text)
-		form.Add("kind", n(int(eventv1.QuestionKind_QUESTION_KIND_SCALE)))
-		form.Add("options", "")
-		form.Add("condition", "")
-	}
-
-	return form
 }

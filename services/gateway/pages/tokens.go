@@ -8,11 +8,17 @@ import (
 
 // Tokens of programs, for administrators of a department.
 
-// TokenRights maps the acts that create a token to its right, in the order of the page. DoWithdraw withdraws one.
-var TokenRights = []struct {
+// doWithdrawFromList is the act that withdraws a token on this page.
+const doWithdrawFromList = "withdraw"
+
+// tokenOffer is an act that creates a token, with the token's right.
+type tokenOffer = struct {
 	Do    string
 	Right apiv1.TokenRight
-}{
+}
+
+// TokenRights lists the offers in the order of the page.
+var TokenRights = []tokenOffer{
 	{"figures", apiv1.TokenRight_TOKEN_RIGHT_FIGURES}, {"feeds", apiv1.TokenRight_TOKEN_RIGHT_FEEDS},
 	{"minutes", apiv1.TokenRight_TOKEN_RIGHT_MINUTES},
 }
@@ -24,25 +30,27 @@ func TokensPage(
 ) FormPage {
 	l := locale(lang)
 	page := FormPage{
-		Kind: l.say("page/tokens"), Title: text(ownWords(DepartmentName(w))), Problem: in.Problem,
+		Kind: l.say("page/tokens"), Title: plainText(ownWords(DepartmentName(w))), Problem: in.Problem,
 		Says: []string{l.say("page/tokens-what")},
 	}
-	groups, titles := []FormOption{}, map[string]string{}
 
+	var groups []FormOption
+	titles := map[string]string{}
 	for _, i := range w.GetInitiatives() {
-		groups, titles[i.Id] = append(groups, FormOption{Value: i.Id, Text: i.Title}), i.Title
+		groups = append(groups, FormOption{Value: i.Id, Text: i.Title})
+		titles[i.Id] = i.Title
 	}
 
 	if made != nil {
-		page.Blocks = append(page.Blocks, notice(l.say("page/token-once", "name", made.Token.Name)),
-			Block{Code: &Code{ID: "token", Text: made.Secret, Copy: l.say("page/copy"), Copied: l.say("page/copied")}})
+		page.Blocks = append(page.Blocks, l.Notice("page/token-once", "name", made.Token.Name),
+			l.Copyable("token", made.Secret))
 	}
 
 	var lines []Line
 	for _, t := range all {
-		line := append(strong(t.Name), Piece{Text: ": " + l.label(t.Right)})
+		line := strong(t.Name).Add(": " + l.label(t.Right))
 		if t.Initiative != "" {
-			line = append(line, Piece{Text: " («" + titles[t.Initiative] + "»)"})
+			line = line.Add(" («" + titles[t.Initiative] + "»)")
 		}
 
 		used := l.say("page/token-unused")
@@ -59,20 +67,20 @@ func TokensPage(
 			used += " " + l.say("page/token-until", "when", l.date(t.ExpiresAt))
 			page.Forms = append(page.Forms, Form{
 				Title: t.Name, Says: l.say("page/token-withdraw-what"), Button: l.say("page/token-withdraw"),
-				Command: in.Command(), Do: DoWithdraw, Who: t.Id,
+				Command: in.Command(), Do: doWithdrawFromList, Who: t.Id,
 			})
 		}
 
-		lines = append(lines, append(line, Piece{Text: ". " + used}))
+		lines = append(lines, line.Add(". "+used))
 	}
 
-	if len(lines) > 0 {
-		page.Blocks = append(page.Blocks, bullets(lines))
-	} else {
-		page.Blocks = append(page.Blocks, emptyNote(l.say("page/tokens-none")))
-	}
+	page.Blocks = append(page.Blocks, l.BulletsOr(lines, "page/tokens-none"))
+	page.Forms = append(newTokenForms(l, in, groups, made == nil, now), page.Forms...)
+	return page
+}
 
-	var offers []Form
+// newTokenForms returns a form for each right. With keepInput, the last form keeps what the administrator typed.
+func newTokenForms(l locale, in FormReader, groups []FormOption, keepInput bool, now time.Time) (offers []Form) {
 	for _, r := range TokenRights {
 		form := Form{
 			Title: l.say("page/token-new") + " " + l.label(r.Right), Button: l.say("page/token-create"),
@@ -88,13 +96,12 @@ func TokensPage(
 			form.Choice = &ChoiceField{Label: l.say("page/token-group"), Options: groups}
 		}
 
-		if in.Last.Do == r.Do && made == nil {
+		if in.Last.Do == r.Do && keepInput {
 			form.Text.Value, form.When.Value = in.Last.Text, in.Last.When
 		}
 
 		offers = append(offers, form)
 	}
 
-	page.Forms = append(offers, page.Forms...)
-	return page
+	return offers
 }

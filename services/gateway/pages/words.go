@@ -95,8 +95,8 @@ func (l locale) moment(at *timestamppb.Timestamp) string {
 
 func formatClock(at *timestamppb.Timestamp) string { return at.AsTime().In(rome).Format("15:04") }
 
-// due formats a date (yyyy-mm-dd) or an instant (RFC 3339), and returns other texts unchanged.
-func (l locale) due(s string) string {
+// formatDay formats a date (yyyy-mm-dd) or an instant (RFC 3339), and returns other texts unchanged.
+func (l locale) formatDay(s string) string {
 	if t, err := time.Parse(time.DateOnly, s); err == nil {
 		return l.day(t)
 	}
@@ -136,4 +136,19 @@ func groupByFour(code string) string {
 		all = append(all, string(part))
 	}
 	return strings.Join(all, " ")
+}
+
+// dayRange describes the period between two days (yyyy-mm-dd), each of which may be "" for an open end.
+func (l locale) dayRange(first, last string) string {
+	from, to := l.formatDay(first), l.formatDay(last)
+	switch {
+	case from == "" && to == "":
+		return l.say("page/report-ever")
+	case from == "":
+		return l.say("page/report-until", "to", to)
+	case to == "":
+		return l.say("page/report-since", "from", from)
+	}
+
+	return l.say("page/report-from-to", "from", from, "to", to)
 }
