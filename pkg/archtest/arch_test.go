@@ -92,14 +92,14 @@ var allowedImports = []struct {
 	},
 	{
 		"tavolo/services/gateway/live",
-		sharedAnd("tavolo/services/gateway/access", "tavolo/services/gateway/reply"),
-		"live documents read the views through a function",
+		sharedAnd("tavolo/services/gateway/access", "tavolo/services/gateway/reply", "tavolo/services/gateway/rpc"),
+		"live documents are responses of the API",
 	},
 	{
 		"tavolo/services/gateway/rpc",
 		sharedAnd(
 			"tavolo/services/gateway/access", "tavolo/services/gateway/edge",
-			"tavolo/services/gateway/live", "tavolo/services/gateway/reply",
+			"tavolo/services/gateway/reply",
 		),
 		"the API knows no pages and no files",
 	},

@@ -5,9 +5,11 @@ import (
 	"net/http"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/live"
+	"tavolo/services/gateway/rpc"
 )
 
 // Access to internals for tests: lower limits and single functions.
@@ -76,24 +78,28 @@ func (g *Gateway) FlushBus() error { return g.options.Conn.Flush() }
 
 // Contract returns the methods of the API with their grants.
 func Contract() (map[string]apiv1.Grant, error) {
-	methods, err := access.Methods()
+	methods, err := rpc.Methods()
 	grants := map[string]apiv1.Grant{}
-	for name, m := range methods {
-		grants[name] = m.Grant
+	for _, m := range methods {
+		grants[string(m.Descriptor.FullName())] = m.Grant
 	}
 	return grants, err
 }
 
 // TopicDocuments returns the document type of each kind of topic.
 func TopicDocuments() map[string]string {
-	methods, err := access.Methods()
+	methods, err := rpc.Methods()
 	if err != nil {
 		panic(err)
 	}
 
 	documents := map[string]string{}
 	for word, k := range live.TopicKinds {
-		documents[word] = string(methods[k.Method].Descriptor.Output().FullName())
+		for _, m := range methods {
+			if m.Descriptor.Input().FullName() == proto.MessageName(k.Request("", "", 0)) {
+				documents[word] = string(m.Descriptor.Output().FullName())
+			}
+		}
 	}
 
 	return documents

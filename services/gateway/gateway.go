@@ -39,7 +39,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/documents"
@@ -139,7 +138,6 @@ type Gateway struct {
 	cancel   context.CancelFunc
 	options  Options
 	limits   allLimits
-	methods  map[string]*access.Method // by full name
 	hub      *live.Hub
 	edge     *edge.Edge
 	guard    *access.Guard
@@ -180,11 +178,8 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	}}
 
 	g.ctx, g.cancel = context.WithCancel(context.Background())
-	var err error
-	if g.methods, err = access.Methods(); err != nil {
-		return nil, err
-	}
-	if err := rpc.CheckAccountMethods(g.methods); err != nil {
+	methods, err := rpc.Methods()
+	if err != nil {
 		return nil, err
 	}
 	if g.public, err = access.ParsePublicURL(o.PublicURL); err != nil {
@@ -212,35 +207,41 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	}
 
 	g.guard = &access.Guard{
-		Conn: o.Conn, Logger: o.Logger, Replies: g.replies, Methods: g.methods, OperatorToken: o.OperatorToken,
+		Conn: o.Conn, Logger: o.Logger, Replies: g.replies, Methods: map[string]*access.Method{}, OperatorToken: o.OperatorToken,
 		Public: g.public, Proxies: proxies,
 	}
+	for _, method := range methods {
+		g.guard.Methods[method.Procedure] = method.Method
+	}
+
 	g.edge = edge.New(edge.Config{
 		Limits: l.Limits, Replies: g.replies, Guard: g.guard, Logger: o.Logger, Public: g.public, Client: o.Client,
 	})
 	g.guard.Identified = g.edge.NoteDevice
 
 	g.api = rpc.New(rpc.Config{Conn: o.Conn, Logger: o.Logger, Limits: l.Limits, Replies: g.replies, Guard: g.guard,
-		Edge: g.edge, Methods: g.methods,
-		Version: o.Version, Import: o.Import, Read: o.Read, Recorded: g.recorded, BlindVotes: o.BlindVotes})
+		Edge: g.edge, Methods: methods,
+		Version: o.Version, Import: o.Import, Read: o.Read, BlindVotes: o.BlindVotes})
 	if g.hub, err = live.New(live.Config{
-		Conn: o.Conn, Logger: o.Logger, Limits: l.topics, Replies: g.replies, Guard: g.guard, Methods: g.methods,
-		Public: g.public, Read: g.api.ReadViews,
+		Conn: o.Conn, Logger: o.Logger, Limits: l.topics, Replies: g.replies, Guard: g.guard,
+		Public: g.public, API: g.api,
 	}); err != nil {
 		return nil, errors.Join(err, g.listener.Close())
 	}
 
-	g.guard.Sockets, g.api.Hub = g.hub, g.hub
+	g.guard.Sockets, g.api.SetFreshness = g.hub, g.hub.SetFreshness
 	if g.files, err = files.New(files.Config{Ctx: g.ctx, Conn: o.Conn, Logger: o.Logger, Replies: g.replies,
-		Guard: g.guard, Edge: g.edge, API: g.api, Methods: g.methods,
+		Guard: g.guard, Edge: g.edge, API: g.api,
 		Documents: o.Documents, Releases: o.Releases, Checkpoint: o.Checkpoint,
 		History: o.History}, l.Addresses); err != nil {
 		g.hub.Close(context.Background())
 		return nil, errors.Join(err, g.listener.Close())
 	}
 
+	g.api.RemoveWithdrawnFiles = g.files.RemoveWithdrawnDocuments
+
 	g.site = site.New(site.Config{Conn: o.Conn, Limits: l.Limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
-		API: g.api, Files: g.files, Methods: g.methods,
+		API: g.api, Files: g.files,
 		Style: o.Style, ReadersURL: o.ReadersURL, Web: g.web})
 
 	handler, err := g.handler()
@@ -322,8 +323,8 @@ func (g *Gateway) Stop(ctx context.Context) error {
 // handler registers all routes and wraps them with the edge.
 func (g *Gateway) handler() (http.Handler, error) {
 	mux := http.NewServeMux()
-	for _, m := range g.methods {
-		mux.Handle(m.Procedure, g.edge.Limited(g.guard.Authenticated(g.api.Rpc(m))))
+	for _, m := range g.api.Methods {
+		mux.Handle(m.Procedure, g.edge.Limited(g.guard.Authenticated(g.api.Handler(m))))
 	}
 
 	for _, a := range rpc.Aliases {
@@ -331,7 +332,7 @@ func (g *Gateway) handler() (http.Handler, error) {
 		if err != nil {
 			return nil, err
 		}
-		if a.Method == access.APIPrefix+"SessionService.GetSession" {
+		if a == rpc.SessionAlias {
 			h = g.files.CalendarOr(h)
 		}
 		mux.Handle("GET "+a.Path, g.edge.Limited(g.guard.Authenticated(h)))
@@ -377,14 +378,4 @@ func (g *Gateway) web(w http.ResponseWriter, r *http.Request) {
 	}
 
 	g.options.Web.ServeHTTP(w, r)
-}
-
-// recorded is called after a command: files of withdrawn documents are deleted at once.
-func (g *Gateway) recorded(ctx context.Context, workspace string, req proto.Message) {
-	switch q := req.(type) {
-	case *commandv1.WithdrawDocument:
-		g.files.RemoveWithdrawnDocuments(ctx, workspace, q.Session)
-	case *commandv1.ForgetDocument:
-		g.files.RemoveWithdrawnDocuments(ctx, workspace, q.Session)
-	}
 }

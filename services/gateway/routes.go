@@ -28,11 +28,7 @@ func (g *Gateway) documentRoutes(page, file func(string, func(http.ResponseWrite
 			if err != nil {
 				return err
 			}
-			data, err := reply.EncodeJSON(receipt)
-			if err == nil {
-				reply.WriteBytes(w, http.StatusOK, "application/json", data)
-			}
-			return err
+			return reply.WriteMessage(w, receipt)
 		})
 }
 

@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"
@@ -104,12 +106,12 @@ func (g *Gateway) state(ctx context.Context) upkeep.State {
 
 // viewProgress queries the progress of the views; records checks that the ledger can write.
 func (g *Gateway) viewProgress(ctx context.Context) (*apiv1.StandingResponse, error) {
-	standing := &apiv1.StandingResponse{}
-	return standing, bus.Request(ctx, g.options.Conn, "query.standing", &apiv1.StandingRequest{}, standing)
+	return bus.Call(ctx, g.options.Conn, query.Progress, &apiv1.StandingRequest{})
 }
 
 func (g *Gateway) checkLedger(ctx context.Context) error {
-	return bus.Request(ctx, g.options.Conn, "cmd.trial", &commandv1.CommandBatch{Trial: true}, &commandv1.Receipt{})
+	_, err := bus.Call(ctx, g.options.Conn, ledgercall.Trial, &commandv1.CommandBatch{Trial: true})
+	return err
 }
 
 // ready responds that the service is ready if the ledger can write and every view is current. Otherwise it returns

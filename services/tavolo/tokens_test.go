@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +17,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
 )
 
 // request sends a request with a token and returns the status, the code of a refusal, and the body.
@@ -42,7 +42,7 @@ func (r *running) request(method, path, token, body string) (status int, code, s
 	return a.StatusCode, a.Header.Get("Tavolo-Code"), string(data)
 }
 
-// Each token of a program allows the methods in access.ProgramMethods and nothing else. A withdrawn one allows nothing.
+// Each token of a program allows the methods whose row names its right, and nothing else. A withdrawn one allows nothing.
 func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	t.Parallel()
 
@@ -50,7 +50,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	r := s.start(data, "--demo")
 
-	methods, err := access.Methods()
+	methods, err := rpc.Methods()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,12 +79,11 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 
 	tried := 0
 	for right, token := range tokens {
-		for name, m := range methods {
-			short := strings.TrimPrefix(name, access.APIPrefix)
+		for _, m := range methods {
 			_, code, body := r.request(http.MethodPost, m.Procedure, token.Secret, `{"workspace":"dsm-esempio"}`)
-			allowed := slices.Contains(access.ProgramMethods[right], short)
+			allowed := m.Token == right
 			if refused := code == "token/not-allowed" || strings.Contains(body, "token/not-allowed"); refused == allowed {
-				t.Errorf("%v, %s: allowed %v, and the response is %s %s", right, short, allowed, code, body)
+				t.Errorf("%v, %s: allowed %v, and the response is %s %s", right, m.Procedure, allowed, code, body)
 			}
 			tried++
 		}

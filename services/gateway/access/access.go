@@ -17,7 +17,7 @@ type Guard struct {
 	Conn    *nats.Conn
 	Logger  *slog.Logger
 	Replies *reply.Replies
-	// Methods are the methods of the API by full name.
+	// Methods are the methods of the API by procedure.
 	Methods map[string]*Method
 	// OperatorToken authenticates programs of the operator; "" disables it.
 	OperatorToken string

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -20,19 +18,12 @@ import (
 // /w/{workspace}/readers: who, on which day, what. What administrators open in groups that they do
 // not belong to is listed at /w/{workspace}/data (site/retention.go). The people service stores both.
 
-// openedByEvaluator maps a query to what an evaluator opens with it. All other queries are about figures.
-var openedByEvaluator = map[string]string{
-	"GetDecision": pages.OpenedDecision, "Why": pages.OpenedDecision, "GetSession": pages.OpenedMeeting,
-	"ListContributions": pages.OpenedMeeting, "GetInitiative": pages.OpenedGroup,
-	"ListFindings": pages.OpenedFindings,
-}
-
-// OpenedByAdministrator maps a query to what an administrator opens with it. Responses to other queries name no person.
-var OpenedByAdministrator = map[string]string{
-	"GetDecision": pages.OpenedDecision, "GetSession": pages.OpenedMeeting, "ListContributions": pages.OpenedMeeting,
-	"ExportMinutes": pages.OpenedMeeting, "GetInitiative": pages.OpenedGroup,
-	"ListGrants": pages.OpenedPeople, "SetGrant": pages.OpenedPeople,
-}
+// Kinds of entry in the access log.
+const (
+	LogFigures, LogFindings = pages.OpenedFigures, pages.OpenedFindings
+	LogGroup, LogPeople     = pages.OpenedGroup, pages.OpenedPeople
+	LogMeeting, LogDecision = pages.OpenedMeeting, pages.OpenedDecision
+)
 
 // ReadsAsAdministrator reports whether the caller reads an initiative only as
 // administrator of the workspace, without belonging to the group.
@@ -79,52 +70,40 @@ func accessKey(account string, x *peoplev1.Opened) string {
 	)
 }
 
-// LogQuery logs a query of an evaluator, and one of an
-// administrator about people in a group that is not theirs.
-func (g *Guard) LogQuery(ctx context.Context, c Caller, m *Method, req proto.Message) {
-	if c.Account == "" {
+// LogRead logs the request of an evaluator, and that of an administrator about people in a group that is not theirs.
+func (g *Guard) LogRead(ctx context.Context, req *Request) {
+	caller, method := req.sender, req.Method
+	if caller.Account == "" || method.LogEvaluator == "" && method.LogAdministrator == "" {
 		return
 	}
 
-	name, about := string(m.Descriptor.Name()), ""
-	switch q := req.(type) {
+	subject := ""
+	switch message := req.Message.(type) {
 	case interface{ GetDecision() string }:
-		about = q.GetDecision()
+		subject = message.GetDecision()
 	case interface{ GetSession() string }:
-		about = q.GetSession()
+		subject = message.GetSession()
 	}
 
-	if name == "GetRetention" { // retention periods are not personal data
-		return
-	}
-
-	kind := openedByEvaluator[name]
-	var all []*peoplev1.Opened
-	for _, h := range Targets(req.ProtoReflect()) {
-		if OpenedByAdministrator[name] != "" && c.ReadsAsAdministrator(h) {
-			all = append(all, &peoplev1.Opened{
-				Workspace: h.Workspace, Initiative: h.Initiative, Kind: OpenedByAdministrator[name], About: about,
-				Administers: true,
-			})
-		}
-	}
-
-	if kind == "" {
-		kind, about = pages.OpenedFigures, ""
-	}
-
-	for _, h := range Targets(req.ProtoReflect()) {
-		if h.Workspace == "" || !c.Evaluates(h) {
+	var entries []*peoplev1.Opened
+	for _, target := range req.Targets {
+		entry := &peoplev1.Opened{Workspace: target.Workspace, Initiative: target.Initiative, About: subject}
+		switch {
+		case method.LogAdministrator != "" && caller.ReadsAsAdministrator(target):
+			entry.Kind, entry.Administers = method.LogAdministrator, true
+		case method.LogEvaluator == "" || target.Workspace == "" || !caller.Evaluates(target):
 			continue
+		case method.LogEvaluator == LogFigures: // the whole department sees the figures, and so this entry
+			entry = &peoplev1.Opened{Workspace: target.Workspace, Kind: LogFigures}
+		case method.LogEvaluator == LogFindings:
+			entry.Kind, entry.Initiative = LogFindings, ""
+		default:
+			entry.Kind = method.LogEvaluator
 		}
-		x := &peoplev1.Opened{Workspace: h.Workspace, Initiative: h.Initiative, Kind: kind, About: about}
-		if kind == pages.OpenedFigures || kind == pages.OpenedFindings {
-			x.Initiative = "" // figures are visible to the whole department, and so is this access
-		}
-		all = append(all, x)
+		entries = append(entries, entry)
 	}
 
-	g.LogAccess(ctx, c, all...)
+	g.LogAccess(ctx, caller, entries...)
 }
 
 // LogAccess sends accesses to the people service. If that fails, the reader still gets the

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/disclosure"
@@ -60,30 +60,6 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 
 	return fields
 }()
-
-// removeWords removes what people wrote from the views that contain it.
-func removeWords(answer proto.Message) {
-	switch v := answer.(type) {
-	case *apiv1.InitiativeView:
-		v.Tasks = nil
-		for _, i := range v.Items {
-			i.Attachments, i.Contributions, i.Decisions = nil, nil, nil
-		}
-	case *apiv1.SessionView:
-		v.Tasks, v.Waiting, v.Documents, v.Dates = nil, nil, nil, nil
-		for _, i := range v.Items {
-			i.Attachments, i.Sources = nil, nil
-			clearContributions(i.Contributions)
-		}
-	case *apiv1.ListContributionsResponse:
-		clearContributions(v.Contributions)
-	case *apiv1.DecisionView:
-	default:
-		return
-	}
-
-	clearHiddenText(answer.ProtoReflect())
-}
 
 // clearContributions clears the text of contributions and sets the reason.
 func clearContributions(all []*apiv1.ContributionView) {
@@ -229,13 +205,14 @@ func disclosedReason(reason string) string {
 // withoutPersons removes the roles of persons if an objection was dismissed: the
 // objector's role differs from that of those who agreed.
 func withoutPersons(all []*apiv1.Judgement) []*apiv1.Judgement {
-	aside := func(j *apiv1.Judgement) bool {
-		return j.Participant != "" && j.Reason == string(role.ObjectionDismissed)
-	}
-	if !slices.ContainsFunc(all, aside) {
+	if !slices.ContainsFunc(all, isDismissedObjector) {
 		return all
 	}
 	return slices.DeleteFunc(all, func(j *apiv1.Judgement) bool { return j.Participant != "" })
+}
+
+func isDismissedObjector(j *apiv1.Judgement) bool {
+	return j.Participant != "" && j.Reason == string(role.ObjectionDismissed)
 }
 
 // limitStrength removes the figures that depend on votes and keeps those from the rule, speaking time and advice. For a
@@ -250,24 +227,26 @@ func limitStrength(s *apiv1.Strength, ofPerson bool) {
 	}
 }
 
-// RestrictRequest restricts a request to what evaluators may read. It returns the person it asked
-// about and widens it to all persons, because whether a result exists must not depend on the person.
-func RestrictRequest(req proto.Message) (person string) {
-	switch q := req.(type) {
-	case *apiv1.ListRolesRequest:
-		q.ForResearch = true
-		if q.Who != "" && !role.IsGroup(q.Who) {
-			person, q.Who = q.Who, ""
-		}
-	case *apiv1.GetSessionRequest: // the electorate decides which counts are disclosed
-		q.WithoutLists = false
-	case *apiv1.GetFiguresRequest:
-		q.Period = evaluatorPeriod(q.Period)
-	case *apiv1.ListTrendsRequest:
-		q.Period = evaluatorPeriod(q.Period)
+// RestrictRoles restricts an evaluator's request for roles. A request about one person is widened to all persons,
+// because whether a result exists must not depend on the person; RedactRoles then selects that person.
+func RestrictRoles(reader *Reader, req *apiv1.ListRolesRequest) {
+	req.ForResearch = true
+	if req.Who != "" && !role.IsGroup(req.Who) {
+		reader.onlyPerson, req.Who = req.Who, ""
 	}
+}
 
-	return person
+// RestrictSession makes an evaluator's request include the electorates, which decide which counts are disclosed.
+func RestrictSession(_ *Reader, req *apiv1.GetSessionRequest) { req.WithoutLists = false }
+
+// RestrictFigures restricts an evaluator's request for figures.
+func RestrictFigures(_ *Reader, req *apiv1.GetFiguresRequest) {
+	req.Period = evaluatorPeriod(req.Period)
+}
+
+// RestrictTrends restricts an evaluator's request for trends.
+func RestrictTrends(_ *Reader, req *apiv1.ListTrendsRequest) {
+	req.Period = evaluatorPeriod(req.Period)
 }
 
 func evaluatorPeriod(p *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
@@ -278,15 +257,10 @@ func evaluatorPeriod(p *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 	return p
 }
 
-// KeepPerson keeps the roles of one person, given by participant id or by persona.
-func KeepPerson(person string, answer proto.Message) {
-	list, ok := answer.(*apiv1.ListRolesResponse)
-	if !ok || person == "" {
-		return
-	}
-
-	for _, d := range list.Decisions {
-		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool {
+// keepPerson keeps the roles of one person, given by participant id or by persona.
+func keepPerson(list *apiv1.ListRolesResponse, person string) {
+	for _, decision := range list.Decisions {
+		decision.Roles = slices.DeleteFunc(decision.Roles, func(j *apiv1.Judgement) bool {
 			return j.Participant == "" || j.Participant != person && j.Who != person
 		})
 	}
@@ -294,24 +268,23 @@ func KeepPerson(person string, answer proto.Message) {
 	list.Decisions = slices.DeleteFunc(list.Decisions, func(d *apiv1.DecisionRoles) bool { return len(d.Roles) == 0 })
 }
 
-// CheckPersonsDisclosed refuses an evaluator's query why a person had their role if withoutPersons removes the roles of
-// persons. Refusal: role/persons-withheld.
-func (g *Guard) CheckPersonsDisclosed(ctx context.Context, q *apiv1.WhyRequest) error {
-	if role.IsGroup(q.Who) {
+// RequirePersonsDisclosed refuses an evaluator's query why a person had their role if withoutPersons removes the roles
+// of persons. Refusal: role/persons-withheld.
+func (g *Guard) RequirePersonsDisclosed(ctx context.Context, req *Request, why *apiv1.WhyRequest) error {
+	if !req.Reader().Evaluates || role.IsGroup(why.Who) {
 		return nil
 	}
 
-	asked := &apiv1.ListRolesRequest{
-		Workspace: q.Workspace, Decision: q.Decision, AsOf: q.AsOf, KnownAt: q.KnownAt, AtLeastSequence: q.AtLeastSequence,
-	}
-
-	list := &apiv1.ListRolesResponse{}
-	if err := bus.Request(ctx, g.Conn, "query.list_roles", asked, list); err != nil {
+	list, err := bus.Call(ctx, g.Conn, query.ListRoles, &apiv1.ListRolesRequest{
+		Workspace: why.Workspace, Decision: why.Decision, AsOf: why.AsOf, KnownAt: why.KnownAt,
+		AtLeastSequence: why.AtLeastSequence,
+	})
+	if err != nil {
 		return err
 	}
 
-	for _, d := range list.Decisions {
-		if len(withoutPersons(slices.Clone(d.Roles))) < len(d.Roles) {
+	for _, decision := range list.Decisions {
+		if slices.ContainsFunc(decision.Roles, isDismissedObjector) {
 			return decider.Refuse("role/persons-withheld")
 		}
 	}

@@ -18,19 +18,19 @@ func fill(m protoreflect.Message, depth int) {
 	fields := m.Descriptor().Fields()
 	for i := range fields.Len() {
 		f := fields.Get(i)
-		said := protoreflect.ValueOfString("words in " + string(f.Name()))
+		text := protoreflect.ValueOfString("words in " + string(f.Name()))
 		switch {
 		case f.IsMap() || f.ContainingOneof() != nil && f.Message() != nil:
 		case f.IsList() && f.Message() != nil && depth > 0:
 			line := m.Mutable(f).List().AppendMutable().Message()
 			fill(line, depth-1)
 		case f.IsList() && f.Kind() == protoreflect.StringKind:
-			m.Mutable(f).List().Append(said)
+			m.Mutable(f).List().Append(text)
 		case f.IsList():
 		case f.Message() != nil && depth > 0:
 			fill(m.Mutable(f).Message(), depth-1)
 		case f.Kind() == protoreflect.StringKind:
-			m.Set(f, said)
+			m.Set(f, text)
 		}
 	}
 }
@@ -43,33 +43,35 @@ func TestEvaluatorsReadNoNamesWordsOrVotes(t *testing.T) {
 		"hidden_reason", "url", "mandate",
 	}
 
-	for _, answer := range []proto.Message{
-		&apiv1.InitiativeView{}, &apiv1.SessionView{}, &apiv1.DecisionView{}, &apiv1.ListContributionsResponse{},
-	} {
-		fill(answer.ProtoReflect(), 5)
-		Narrow(Caller{}, Audience{Evaluates: true}, "", answer)
+	group, session := &apiv1.InitiativeView{}, &apiv1.SessionView{}
+	decision, contributions := &apiv1.DecisionView{}, &apiv1.ListContributionsResponse{}
+	responses := []proto.Message{group, session, decision, contributions}
+	for _, response := range responses {
+		fill(response.ProtoReflect(), 5)
+	}
 
-		switch v := answer.(type) {
-		case *apiv1.InitiativeView:
-			// Evaluators may read unlogged decisions and the reasons why items were refused.
-			v.Unlogged, v.Items[0].Reason = nil, ""
-		case *apiv1.SessionView:
-			v.Items[0].Reason = ""
-			v.Items[0].Decisions[0].Inquiries, v.Items[0].Decisions[0].RecordCorrections = nil, nil
-		case *apiv1.DecisionView: // evaluators read the answers to their questions, and why a record was corrected
-			v.Inquiries, v.RecordCorrections = nil, nil
-		}
+	evaluator.RedactInitiative(group)
+	evaluator.RedactSession(session)
+	evaluator.RedactDecision(decision)
+	evaluator.RedactContributions(contributions)
 
-		read := protojson.Format(answer)
+	// Evaluators may read unlogged decisions, why items were refused, the answers to their questions, and why a record
+	// was corrected.
+	group.Unlogged, group.Items[0].Reason, session.Items[0].Reason = nil, "", ""
+	session.Items[0].Decisions[0].Inquiries, session.Items[0].Decisions[0].RecordCorrections = nil, nil
+	decision.Inquiries, decision.RecordCorrections = nil, nil
+
+	for _, response := range responses {
+		read := protojson.Format(response)
 		for _, field := range forbidden {
 			if strings.Contains(read, `"words in `+field+`"`) {
-				t.Errorf("%T: evaluators read %s", answer, field)
+				t.Errorf("%T: evaluator reads the field %s, want it cleared", response, field)
 			}
 		}
 
-		if _, lists := answer.(*apiv1.ListContributionsResponse); !lists && !strings.Contains(read, "words in title") &&
+		if _, lists := response.(*apiv1.ListContributionsResponse); !lists && !strings.Contains(read, "words in title") &&
 			!strings.Contains(read, "words in question") {
-			t.Errorf("%T: evaluators do not read what it is about", answer)
+			t.Errorf("%T: evaluator reads no title and no question, want one of them", response)
 		}
 	}
 
@@ -77,10 +79,10 @@ func TestEvaluatorsReadNoNamesWordsOrVotes(t *testing.T) {
 		Ballots: []*eventv1.BallotCast{{Participant: "a", Choice: eventv1.Choice_CHOICE_AGAINST}},
 		Advice:  []*eventv1.AdviceGiven{{Participant: "b", Advice: eventv1.Choice_CHOICE_FOR}},
 	}
-	Narrow(Caller{}, Audience{Evaluates: true}, "", d)
+	evaluator.RedactDecision(d)
 
 	if d.Ballots[0].Participant != "a" || d.Ballots[0].Choice != 0 || d.Advice[0].Advice != 0 {
-		t.Errorf("that somebody voted is told, not how: %v", d)
+		t.Errorf("evaluator reads %v, want who voted but not how", d)
 	}
 }
 
@@ -110,20 +112,20 @@ func TestEvaluatorsReadTotalsThatRevealNoBallot(t *testing.T) {
 		return d
 	}
 
-	for yes, told := range map[int]bool{5: true, 7: true, 8: false, 9: false} {
+	for yes, disclosed := range map[int]bool{5: true, 7: true, 8: false, 9: false} {
 		d := vote(yes)
-		Narrow(Caller{}, Audience{Evaluates: true}, "", d)
+		evaluator.RedactDecision(d)
 
-		if (d.Tally != nil) != told || d.CountsWithheld == told || len(d.Count.Conditions) > 1 ||
-			len(d.Count.Conditions) == 1 != told || len(d.Acts) != 0 {
-			t.Errorf("%d of nine: %v", yes, d)
+		if (d.Tally != nil) != disclosed || d.CountsWithheld == disclosed || len(d.Count.Conditions) > 1 ||
+			len(d.Count.Conditions) == 1 != disclosed || len(d.Acts) != 0 {
+			t.Errorf("%d of nine: evaluator reads %v, want no objection and the total disclosed: %v", yes, d, disclosed)
 		}
 
 		group := vote(yes)
-		Narrow(Caller{}, Audience{}, "", group)
+		member.RedactDecision(group)
 
 		if group.Tally == nil || len(group.Count.Conditions) != 3 || len(group.Acts) != 1 || group.CountsWithheld {
-			t.Errorf("%d of nine, to the group: %v", yes, group)
+			t.Errorf("%d of nine: member reads %v, want all counts and acts", yes, group)
 		}
 	}
 }
@@ -149,21 +151,21 @@ func TestPersonaNumbersAreOnlyForEvaluators(t *testing.T) {
 	}
 
 	s, l := seats(), roles()
-	Narrow(Caller{}, Audience{Evaluates: true}, "", s)
-	Narrow(Caller{}, Audience{Evaluates: true}, "", l)
+	evaluator.RedactSession(s)
+	evaluator.RedactRoleLedger(l)
 
 	if j := l.Rows[0].Roles.Roles; s.Seats[0].Ref != "persona 7" || s.Seats[0].Name != "" || j[0].Who != "persona 7" ||
 		j[0].Role != "decisive" || fmt.Sprint(j[0].Flags) != "[weak]" || j[1].Who != "users:strict" {
-		t.Errorf("%v\n%v", s, l)
+		t.Errorf("evaluator reads %v and %v, want persona 7 without a name", s, l)
 	}
 
 	s, l = seats(), roles()
-	Narrow(Caller{}, Audience{}, "", s)
-	Narrow(Caller{}, Audience{}, "", l)
+	member.RedactSession(s)
+	member.RedactRoleLedger(l)
 
 	if s.Seats[0].Name != "Ada" || s.Seats[0].Number != 0 || l.Rows[0].Roles.Roles[0].Number != 0 ||
 		l.Rows[0].Roles.Roles[0].Who != "a" {
-		t.Errorf("who belongs to the group: %v\n%v", s, l)
+		t.Errorf("member reads %v and %v, want the name and no number", s, l)
 	}
 }
 
@@ -175,11 +177,11 @@ func TestMembersOfAGroupAreNotEvaluators(t *testing.T) {
 		Workspace: "dsm", Initiative: "csm", Grant: read,
 	}}}
 
-	for h, evaluates := range map[InitiativeRef]bool{
+	for target, evaluates := range map[InitiativeRef]bool{
 		{"dsm", "csm"}: false, {"dsm", "other"}: true, {"dsm", ""}: true, {"elsewhere", "csm"}: false,
 	} {
-		if got := c.Evaluates(h); got != evaluates {
-			t.Errorf("%v: %v", h, got)
+		if got := c.Evaluates(target); got != evaluates {
+			t.Errorf("Evaluates(%v) = %v, want %v", target, got, evaluates)
 		}
 	}
 
@@ -187,6 +189,6 @@ func TestMembersOfAGroupAreNotEvaluators(t *testing.T) {
 		(Caller{Account: "a", Memberships: []*apiv1.Membership{{
 			Workspace: "dsm", Grant: apiv1.Grant_GRANT_TAKE_PART,
 		}}}).Evaluates(InitiativeRef{"dsm", "csm"}) {
-		t.Error("who takes part or runs the house is no evaluator")
+		t.Error("Evaluates = true for the operator or a participant, want false")
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -21,38 +23,10 @@ import (
 // the gateway checks it again as the session's leader. The lead never covers anything
 // beyond the session, and gives no access to what participants said about themselves.
 
-// leaderMethods lists the methods that a temporary leader may call like a facilitator. It excludes everything that
-// outlasts the session: corrections, refusals of proposals, disputes and grants.
-var leaderMethods = map[protoreflect.Name]bool{
-	"OpenSession": true, "SeatParticipants": true, "UnseatParticipant": true, "SetAgenda": true, "SetCurrentItem": true,
-	"PauseSession": true, "ResumeSession": true,
-	"BeginWriting": true, "EndWriting": true, "GiveClarity": true, "BeginCircle": true, "AnswerCircle": true,
-	"TakeTemperature": true,
-	"CloseSession":    true, "HandOverLead": true, "AdmitItem": true, "GiveFloor": true, "LowerHand": true,
-	"ReturnFloor": true, "RecordContributions": true,
-	"WordContribution": true, "PoseDecision": true, "WriteCharter": true, "OpenVoting": true, "NotePresence": true,
-	"CastBallots": true, "GiveAdvice": true,
-	"ClaimConsensus": true, "CloseVoting": true, "CancelVoting": true, "TakeBackOpening": true, "RecordAct": true,
-	"BeginRound": true, "AmendProposal": true, "ConfirmReturn": true, "UnlockBox": true,
-}
-
-// leaderMayCall reports whether a temporary leader may send a request. StrikeDecision without a reason removes a
-// draft question; with a reason it strikes a decision, which outlasts the session. A leader may invite to take
-// part in this session, but not into the group.
-func leaderMayCall(m *Method, req proto.Message) bool {
-	switch q := req.(type) {
-	case *commandv1.StrikeDecision:
-		return q.Reason == nil
-	case *apiv1.InviteRequest:
-		return q.Session != "" && q.Grant <= apiv1.Grant_GRANT_TAKE_PART
-	}
-	return leaderMethods[m.Descriptor.Name()]
-}
-
 // namedSessions returns the sessions that a request names, directly or in the id of a decision.
-func namedSessions(m protoreflect.Message) (sessions []string) {
+func namedSessions(message protoreflect.Message) (sessions []string) {
 	for _, name := range []protoreflect.Name{"session", "decision"} {
-		for _, id := range stringValues(m, m.Descriptor().Fields().ByName(name)) {
+		for _, id := range stringValues(message, name) {
 			if parts := strings.SplitN(id, ":", 3); len(parts) > 1 {
 				sessions = append(sessions, parts[0]+":"+parts[1])
 			}
@@ -62,70 +36,41 @@ func namedSessions(m protoreflect.Message) (sessions []string) {
 	return sessions
 }
 
-// CallerAsLeader returns the caller with the rights of the session's leader. ok is false if they do not lead it, or if
-// the request goes beyond the session.
-func (g *Guard) CallerAsLeader(
-	ctx context.Context, c Caller, m *Method, req proto.Message,
-) (leader Caller, ok bool, err error) {
-	h := Target(req)
-	own := c.ParticipantIn(h)
-	if !leaderMayCall(m, req) || own == "" || c.Facilitates(h) || c.GrantIn(h) < apiv1.Grant_GRANT_TAKE_PART {
-		return c, false, nil
+// leadsSession reports whether the caller is the temporary leader of every session that a request names, and the
+// request stays within what a leader may do.
+func (g *Guard) leadsSession(ctx context.Context, req *Request) bool {
+	target, participant := req.Target(), req.Participant()
+	if req.Method.LeaderMay == nil || !req.Method.LeaderMay(req.Message) {
+		return false
+	}
+	if participant == "" || req.Caller.GrantIn(target) != apiv1.Grant_GRANT_TAKE_PART {
+		return false
+	}
+	if slices.ContainsFunc(req.Targets, func(other InitiativeRef) bool { return other != target }) {
+		return false
 	}
 
-	for _, other := range Targets(req.ProtoReflect()) {
-		if other != h {
-			return c, false, nil
-		}
+	led, err := bus.Call(ctx, g.Conn, query.LedSessions, &apiv1.LeadsRequest{
+		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant,
+	})
+	if err != nil { // the caller gets the first refusal, which must not depend on the availability of the views
+		return false
 	}
 
-	answer := &apiv1.LeadsResponse{}
-	if err := bus.Request(
-		ctx, g.Conn, "query.leads", &apiv1.LeadsRequest{Workspace: h.Workspace, Initiative: h.Initiative, Participant: own},
-		answer,
-	); err != nil {
-		return c, false, err
-	}
-
-	if len(answer.Sessions) == 0 || slices.ContainsFunc(namedSessions(req.ProtoReflect()), func(s string) bool {
-		return !slices.Contains(answer.Sessions, s)
-	}) {
-		return c, false, nil
-	}
-
-	leader = c
-	leader.Memberships = nil
-	for _, m := range c.Memberships {
-		if m = proto.CloneOf(m); m.Workspace == h.Workspace && m.Initiative == h.Initiative {
-			m.Grant = apiv1.Grant_GRANT_FACILITATE
-		}
-		leader.Memberships = append(leader.Memberships, m)
-	}
-
-	return leader, true, nil
+	return len(led.Sessions) > 0 && containsAll(led.Sessions, namedSessions(req.Message.ProtoReflect()))
 }
 
-// Authorize authorizes a command. It returns the caller unchanged or, if their own
-// rights do not suffice and they lead the session, with the rights of its leader.
-func (g *Guard) Authorize(ctx context.Context, c Caller, m *Method, req proto.Message) (Caller, error) {
-	look := func(c Caller) error {
-		if err := Permit(c, m, req); err != nil {
-			return err
+// asFacilitator returns a copy of the caller who facilitates an initiative.
+func (c Caller) asFacilitator(target InitiativeRef) Caller {
+	c.Memberships = slices.Clone(c.Memberships)
+	for i, membership := range c.Memberships {
+		if membership.Workspace == target.Workspace && membership.Initiative == target.Initiative {
+			c.Memberships[i] = proto.CloneOf(membership)
+			c.Memberships[i].Grant = apiv1.Grant_GRANT_FACILITATE
 		}
-		return g.CheckSpeaker(ctx, c, m, req)
 	}
 
-	refused := look(c)
-	if refused == nil || c.Operator || c.Account == "" {
-		return c, refused
-	}
-
-	leader, ok, err := g.CallerAsLeader(ctx, c, m, req)
-	if err != nil || !ok {
-		return c, refused // the refusal must not depend on the availability of the views
-	}
-
-	return leader, look(leader)
+	return c
 }
 
 // leaderPresence is how long a leader counts as present after their last command as a leader. It is short, because a
@@ -170,54 +115,52 @@ func (l *recentLeaders) recently(account string, h InitiativeRef, now time.Time)
 }
 
 // NoteLeader records a command that needs the rights of a leader.
-func (g *Guard) NoteLeader(c Caller, m *Method, req proto.Message) {
-	if c.Account != "" && m.Grant >= apiv1.Grant_GRANT_FACILITATE {
-		g.recentLeaders.note(c.Account, Target(req), time.Now())
+func (g *Guard) NoteLeader(req *Request) {
+	if req.Caller.Account != "" && req.Method.Grant >= apiv1.Grant_GRANT_FACILITATE {
+		g.recentLeaders.note(req.Caller.Account, req.Target(), time.Now())
 	}
 }
 
-// allowAskToLead allows a participant to ask for the lead while all people who can lead are
-// absent. It adds these people to the request, because the client must not choose them. A
-// leader is present if a device of theirs shows the session and they led within leaderPresence. A
-// sleeping phone does not count; a leader who returns can end the request with one tap.
+// RequireLeadersAbsent allows a participant to ask for the lead while all people who can lead are absent. It adds
+// these people to the request, because the client must not choose them. A leader is present if a device of theirs
+// shows the session and they led within leaderPresence. A sleeping phone does not count; a leader who returns can end
+// the request with one tap.
 //
 // Refusals: session/leads-already, session/leader-here.
-func allowAskToLead(g *Guard, ctx context.Context, own string, req proto.Message) error {
-	q, _ := req.(*commandv1.AskToLead)
-	h := Target(req)
-
-	view := &apiv1.SessionView{}
-	if err := bus.Request(
-		ctx, g.Conn, "query.get_session", &apiv1.GetSessionRequest{Workspace: q.Workspace, Session: q.Session}, view,
-	); err != nil {
+func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *commandv1.AskToLead) error {
+	view, err := g.querySession(ctx, req)
+	if err != nil {
 		return err
 	}
 
-	people := &apiv1.ListGrantsResponse{}
-	if err := bus.Request(
-		ctx, g.Conn, "people.grants", &apiv1.ListGrantsRequest{Workspace: h.Workspace, Initiative: h.Initiative}, people,
-	); err != nil {
+	target := req.Target()
+	members, err := bus.Call(ctx, g.Conn, peoplecall.ListGrants, &apiv1.ListGrantsRequest{
+		Workspace: target.Workspace, Initiative: target.Initiative,
+	})
+	if err != nil {
 		return err
 	}
 
-	q.CanLead = nil
-	now := time.Now()
-	for _, l := range people.Grants {
-		leads := l.Participant != "" && l.Participant == view.GetLead().GetParticipant()
-		if l.Grant < apiv1.Grant_GRANT_FACILITATE && !leads {
+	// A working group chooses its speaker, also while an organiser is there.
+	isWorkingGroup := view.Session.GetPartOf() != ""
+
+	cmd.CanLead = nil
+	for _, member := range members.Grants {
+		leads := member.Participant != "" && member.Participant == view.GetLead().GetParticipant()
+		if member.Grant < apiv1.Grant_GRANT_FACILITATE && !leads {
 			continue
 		}
-		if l.Participant == own {
+
+		if member.Participant == req.Participant() {
 			return decider.Refuse("session/leads-already")
 		}
-
-		// A working group chooses its speaker, also while an organiser is there.
-		if view.Session.GetPartOf() == "" && g.recentLeaders.recently(l.Account, h, now) &&
-			g.Sockets.HasOpen(l.Account, q.Workspace, q.Session) {
+		if !isWorkingGroup && g.recentLeaders.recently(member.Account, target, time.Now()) &&
+			g.Sockets.HasOpen(member.Account, cmd.Workspace, cmd.Session) {
 			return decider.Refuse("session/leader-here")
 		}
-		if l.Participant != "" {
-			q.CanLead = append(q.CanLead, l.Participant)
+
+		if member.Participant != "" {
+			cmd.CanLead = append(cmd.CanLead, member.Participant)
 		}
 	}
 

@@ -2,134 +2,72 @@ package access
 
 import (
 	"errors"
-	"fmt"
+	"path"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"tavolo/pkg/apidoc"
+	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// accountService is the service for accounts and invitations.
-const accountService = "AccountService"
-
-// APIPrefix precedes the name of a service in the full name of a method.
-const APIPrefix = "tavolo.api.v1."
-
-// FeedService is the service for subscriptions of feeds.
-const FeedService = "FeedService"
-
-// APIPackage contains the services of the API.
-const APIPackage = "tavolo.api.v1"
-
-// Method describes one RPC.
+// Method describes an RPC: what the contract declares, and the rules that the gateway adds (rpc/methods.go).
 type Method struct {
-	Descriptor    protoreflect.MethodDescriptor
-	Procedure     string // the path: /tavolo.api.v1.RoleService/Why
-	Grant         apiv1.Grant
-	anyone        bool // needs no authentication
-	Input, Output protoreflect.MessageType
-	// Command is the field of the command envelope for the request; nil for other methods.
-	Command protoreflect.FieldDescriptor
-	// QuerySubject is the NATS subject of a query; "" for other methods.
-	QuerySubject string
-	// ReadsDocument marks ReadDocument, which Options.Read handles and which stores nothing.
-	ReadsDocument bool
-	// Account marks the methods of accountService and FeedService.
-	Account bool
+	Descriptor protoreflect.MethodDescriptor
+	// Procedure is the path of the method, as in the constants of package apiv1connect.
+	Procedure string
+	// Grant is the lowest grant that the method needs.
+	Grant apiv1.Grant
+	Rules
+
+	anyone bool // the method needs no authentication
+}
+
+// Rules say who may call a method apart from its grant, and how the call is logged.
+type Rules struct {
+	// NeedsAccount refuses programs and devices that are signed out.
+	NeedsAccount bool
+	// Speaker says in whose name a participant may call. Each method open to GRANT_TAKE_PART needs one.
+	Speaker *SpeakerRule
+	// LeaderMay reports whether the temporary leader of a session may send a request like a facilitator. If it is nil,
+	// they may not.
+	LeaderMay func(message proto.Message) bool
+	// Token is the right with which the token of a program may call the method.
+	Token apiv1.TokenRight
+	// Passive marks a method that pages post by themselves, so that a call does not show that a person is at the device.
+	Passive bool
+	// LogEvaluator and LogAdministrator are the kinds of entry in the access log for these readers; "" for no entry.
+	LogEvaluator, LogAdministrator string
+}
+
+// NewMethod combines a method of the contract with its rules. It fails if the contract does not declare the access, or
+// if participants may call the method and it has no speaker rule.
+func NewMethod(descriptor protoreflect.MethodDescriptor, rules Rules) (*Method, error) {
+	declared, _ := proto.GetExtension(descriptor.Options(), apiv1.E_Access).(*apiv1.Access)
+	method := &Method{
+		Descriptor: descriptor, Procedure: "/" + string(descriptor.Parent().FullName()) + "/" + string(descriptor.Name()),
+		Grant: declared.GetGrant(), anyone: declared.GetAnyone(), Rules: rules,
+	}
+
+	hasGrant := method.Grant != apiv1.Grant_GRANT_UNSPECIFIED
+	switch {
+	case method.anyone == hasGrant:
+		return nil, errors.New("option (tavolo.api.v1.access) must declare either a grant or anyone")
+	case method.Grant == apiv1.Grant_GRANT_TAKE_PART && rules.Speaker == nil:
+		return nil, errors.New("participants may call it, but it has no speaker rule")
+	}
+
+	return method, nil
 }
 
 // ReadOnly reports whether the method changes nothing, so that GET is allowed.
 func (m *Method) ReadOnly() bool {
-	o, ok := m.Descriptor.Options().(*descriptorpb.MethodOptions)
-	return ok && o.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
+	options, _ := m.Descriptor.Options().(*descriptorpb.MethodOptions)
+	return options.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
 }
 
-// Imports reports whether the method is ImportMinutes, which has a large body and runs Options.Import.
-func (m *Method) Imports() bool {
-	return m.Command == nil && m.QuerySubject == "" && !m.Account && !m.ReadsDocument
-}
-
-// HasLists reports whether a request contains a list that grows with the number
-// of people, such as an electorate, seats or ballots.
-func (m *Method) HasLists() bool {
-	fields := m.Descriptor.Input().Fields()
-	for i := range fields.Len() {
-		if f := fields.Get(i); f.IsList() && f.Message() != nil {
-			return true
-		}
-	}
-	return false
-}
-
-// Methods returns all methods of the API by full name.
-func Methods() (map[string]*Method, error) {
-	methods := map[string]*Method{}
-	var failed error
-
-	protoregistry.GlobalFiles.RangeFilesByPackage(APIPackage, func(file protoreflect.FileDescriptor) bool {
-		for i := range file.Services().Len() {
-			service := file.Services().Get(i)
-			for j := range service.Methods().Len() {
-				m, err := newMethod(service.Methods().Get(j))
-				if err != nil {
-					failed = errors.Join(failed, err)
-					continue
-				}
-				methods[string(m.Descriptor.FullName())] = m
-			}
-		}
-
-		return true
-	})
-
-	return methods, failed
-}
-
-func newMethod(d protoreflect.MethodDescriptor) (*Method, error) {
-	m := &Method{Descriptor: d, Procedure: "/" + string(d.Parent().FullName()) + "/" + string(d.Name())}
-	var err error
-	if m.Grant, m.anyone, err = declaredAccess(d); err != nil {
-		return nil, err
-	}
-	if m.Input, err = protoregistry.GlobalTypes.FindMessageByName(d.Input().FullName()); err != nil {
-		return nil, fmt.Errorf("gateway: %s: %w", d.FullName(), err)
-	}
-	if m.Output, err = protoregistry.GlobalTypes.FindMessageByName(d.Output().FullName()); err != nil {
-		return nil, fmt.Errorf("gateway: %s: %w", d.FullName(), err)
-	}
-
-	of := (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
-	for i := range of.Len() {
-		if of.Get(i).Message().FullName() == d.Input().FullName() {
-			m.Command = of.Get(i)
-		}
-	}
-
-	if service := d.Parent().Name(); service == accountService || service == FeedService {
-		m.Account = true
-		return m, nil
-	}
-
-	if _, ok := SpeakerRules[d.Name()]; !ok && m.Grant == apiv1.Grant_GRANT_TAKE_PART {
-		return nil, fmt.Errorf("gateway: %s: it is not said who may speak in it for whom; add a row to voices", d.FullName())
-	}
-
-	_, imports := m.Input.Zero().Interface().(*apiv1.ImportMinutesRequest)
-	_, receipt := m.Output.Zero().Interface().(*commandv1.Receipt)
-	if writes := m.Command != nil || imports; writes != receipt || writes == m.ReadOnly() {
-		return nil, fmt.Errorf(
-			"gateway: %s: a command is answered by a Receipt, and only a question is NO_SIDE_EFFECTS", d.FullName(),
-		)
-	}
-
-	_, m.ReadsDocument = m.Input.Zero().Interface().(*apiv1.ReadDocumentRequest)
-	if m.Command == nil && !imports && !m.ReadsDocument {
-		m.QuerySubject = apidoc.Question(d)
-	}
-
-	return m, nil
+// NotPermitted returns the refusal for a caller who lacks the right to call a procedure.
+func NotPermitted(procedure string) error {
+	return decider.Refuse("gateway/not-permitted", "method", path.Base(procedure))
 }

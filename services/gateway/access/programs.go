@@ -3,28 +3,19 @@ package access
 import (
 	"context"
 	"net/http"
-	"slices"
-	"strings"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// Programs with a token of limited rights. Such a token is refused everywhere except for what the tables below allow.
+// Programs with a token of limited rights. Such a token is refused everywhere except for the methods whose
+// Rules name its right, and for ProgramFeeds.
 
 // ProgramPrefix begins each token of a program, which distinguishes it from the operator's and those of subscriptions.
 const ProgramPrefix = "tavolo_"
-
-// ProgramMethods are the only methods that each right allows.
-var ProgramMethods = map[apiv1.TokenRight][]string{
-	apiv1.TokenRight_TOKEN_RIGHT_FIGURES: {
-		"EvidenceService.CompareRoles", "EvidenceService.CompareShares", "EvidenceService.GetFigures",
-		"EvidenceService.GetTable3", "EvidenceService.ListShares", "EvidenceService.ListTrends",
-	},
-	apiv1.TokenRight_TOKEN_RIGHT_MINUTES: {"MinutesService.ImportMinutes"},
-}
 
 // ProgramFeeds are the only feeds that TOKEN_RIGHT_FEEDS allows, below /v1/feeds/. Live connections are not among them,
 // because they would outlast a withdrawal.
@@ -38,8 +29,7 @@ var programGrants = map[apiv1.TokenRight]apiv1.Grant{
 
 // IdentifyProgram returns what a token allows now. Refusals: account/token-unknown, token/withdrawn, token/expired.
 func (g *Guard) IdentifyProgram(ctx context.Context, hash []byte) (*apiv1.TokenView, error) {
-	t := &apiv1.TokenView{}
-	return t, bus.Request(ctx, g.Conn, "people.identify_token", &peoplev1.IdentifyTokenRequest{Secret: hash}, t)
+	return bus.Call(ctx, g.Conn, peoplecall.IdentifyToken, &peoplev1.IdentifyTokenRequest{Secret: hash})
 }
 
 // authenticateProgram authenticates a program for a method that its token allows. Refusal: token/not-allowed.
@@ -49,8 +39,7 @@ func (g *Guard) authenticateProgram(r *http.Request, hash []byte) (Caller, error
 		return Caller{}, err
 	}
 
-	method, procedure := strings.CutPrefix(r.URL.Path, "/"+APIPrefix)
-	if !procedure || !slices.Contains(ProgramMethods[t.Right], strings.Replace(method, "/", ".", 1)) {
+	if method := g.Methods[r.URL.Path]; method == nil || method.Token == 0 || method.Token != t.Right {
 		return Caller{}, decider.Refuse("token/not-allowed")
 	}
 

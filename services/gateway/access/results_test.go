@@ -12,9 +12,7 @@ import (
 )
 
 func readAsEvaluator(q *apiv1.QuestionnaireView) {
-	Narrow(Caller{}, Audience{Evaluates: true}, "", &apiv1.ListQuestionnairesResponse{
-		Questionnaires: []*apiv1.QuestionnaireView{q},
-	})
+	evaluator.RedactQuestionnaires(&apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{q}})
 }
 
 func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
@@ -44,8 +42,8 @@ func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
 			SmallCells: c.threshold, Questions: []*apiv1.QuestionView{x},
 			Recipients: []*apiv1.RecipientView{{Organisation: c.organisation}},
 		})
-		var got []string
 
+		var got []string
 		for _, o := range x.Options {
 			if got = append(got, fmt.Sprint(o.People)); o.Bound == eventv1.CountBound_COUNT_BOUND_HIDDEN && o.People == 0 {
 				got[len(got)-1] = "–"
@@ -53,7 +51,7 @@ func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
 		}
 
 		if strings.Join(got, " ") != c.want {
-			t.Errorf("%v reads %v, want %s", c.counts, got, c.want)
+			t.Errorf("evaluator reads the counts %v as %v, want %s", c.counts, got, c.want)
 		}
 	}
 }
@@ -75,12 +73,12 @@ func TestEvaluatorsReadNoTextsOrAnswersWithNames(t *testing.T) {
 		read := protojson.Format(q)
 		for _, field := range []string{"texts", "authors", "chosen_by", "respondent", "link", "cancelled_because"} {
 			if strings.Contains(read, `"words in `+field+`"`) {
-				t.Errorf("%v: evaluators read %s", anonymity, field)
+				t.Errorf("%v: evaluator reads the field %s, want it cleared", anonymity, field)
 			}
 		}
 
 		if strings.Contains(read, "77") == (anonymity == eventv1.Anonymity_ANONYMITY_NAMED) {
-			t.Errorf("%v: evaluators read %s", anonymity, read)
+			t.Errorf("%v: evaluator reads %s, want the count 77 only of answers without names", anonymity, read)
 		}
 	}
 }

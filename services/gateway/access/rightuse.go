@@ -5,8 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -76,23 +75,20 @@ func (c Caller) rightFor(h InitiativeRef) (right InitiativeRef, ok bool) {
 
 // NoteRights notes that the caller used their rights today. If that fails, the request still succeeds, and the next one
 // notes it.
-func (g *Guard) NoteRights(ctx context.Context, c Caller, req proto.Message) {
-	if c.Account == "" {
-		return
-	}
-
-	for _, h := range Targets(req.ProtoReflect()) {
-		of, ok := c.rightFor(h)
-		x := rightUse{c.Account, of}
-		if !ok || !g.rightUses.first(x, time.Now().UTC().Format(time.DateOnly)) {
+func (g *Guard) NoteRights(ctx context.Context, req *Request) {
+	for _, target := range req.Targets {
+		right, ok := req.sender.rightFor(target)
+		use := rightUse{req.sender.Account, right}
+		if !ok || !g.rightUses.first(use, time.Now().UTC().Format(time.DateOnly)) {
 			continue
 		}
 
-		if err := bus.Request(ctx, g.Conn, "people.right_used", &peoplev1.RightUsedRequest{
-			Account: c.Account, Workspace: of.Workspace, Initiative: of.Initiative,
-		}, &peoplev1.RightUsedResponse{}); err != nil {
-			g.rightUses.forget(x)
-			g.Logger.Warn("gateway: the use of a right is not noted", "error", err)
+		_, err := bus.Call(ctx, g.Conn, peoplecall.RecordRightUse, &peoplev1.RightUsedRequest{
+			Account: use.account, Workspace: right.Workspace, Initiative: right.Initiative,
+		})
+		if err != nil {
+			g.rightUses.forget(use)
+			g.Logger.Warn("gateway: failed to record the use of a right", "error", err)
 		}
 	}
 }

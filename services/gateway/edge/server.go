@@ -32,8 +32,8 @@ type Limits struct {
 	// ListBody is the limit for requests that list people: an assembly of 2,000 takes up to 400 KiB.
 	ListBody int
 	// HeaderTimeout limits the time to send the headers (slowloris);
-	// BodyTimeout and importTimeout limit the time for a body.
-	HeaderTimeout, BodyTimeout, importTimeout time.Duration
+	// BodyTimeout and ImportTimeout limit the time for a body.
+	HeaderTimeout, BodyTimeout, ImportTimeout time.Duration
 	// InFlight limits the requests in progress. Because a whole meeting votes in the same second, further requests
 	// queue for up to WaitTimeout. If the queue already contains as many as Waiting allows, the edge refuses them.
 	InFlight, Waiting int
@@ -56,7 +56,7 @@ type Limits struct {
 // DefaultLimits are the limits outside tests.
 var DefaultLimits = Limits{
 	Body: 64 << 10, ListBody: 1 << 20, ImportBody: 16 << 20,
-	HeaderTimeout: 5 * time.Second, BodyTimeout: 10 * time.Second, importTimeout: time.Minute,
+	HeaderTimeout: 5 * time.Second, BodyTimeout: 10 * time.Second, ImportTimeout: time.Minute,
 	InFlight: 256, Waiting: 2000, WaitTimeout: 2 * time.Second,
 	DevicePerSecond: 50, DeviceBurst: 600, DeviceQueryBurst: 140, DeviceConcurrency: 6,
 	DeviceWaitTimeout: 10 * time.Second,
@@ -240,15 +240,10 @@ func (e *Edge) withSlot(
 }
 
 // Body checks method and content type and reads the body within its limits, before Connect parses it.
-func (e *Edge) Body(m *access.Method, limit int, next http.Handler) http.Handler {
-	within := e.Limits.BodyTimeout
-	if m.Imports() || m.ReadsDocument {
-		within = e.Limits.importTimeout
-	}
-
+func (e *Edge) Body(allowGet bool, limit int, timeout time.Duration, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
-		case r.Method == http.MethodGet && m.ReadOnly():
+		case r.Method == http.MethodGet && allowGet:
 			next.ServeHTTP(w, r)
 			return
 		case r.Method != http.MethodPost:
@@ -260,7 +255,7 @@ func (e *Edge) Body(m *access.Method, limit int, next http.Handler) http.Handler
 			return
 		}
 
-		data, err := e.Read(w, r, int64(limit), within)
+		data, err := e.Read(w, r, int64(limit), timeout)
 		if err != nil {
 			w.Header().Set("Connection", "close") // do not wait for the rest of the body
 			e.Replies.Refuse(w, r, err)

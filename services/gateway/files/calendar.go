@@ -37,10 +37,9 @@ func (fl *Files) CalendarOr(next http.Handler) http.Handler {
 func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 	h := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
 	c := access.CallerFrom(r.Context())
-	v, err := rpc.QueryAs[*apiv1.InitiativeView](
-		r.Context(), fl.API, c, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: h.Workspace, Initiative: h.Initiative},
-	)
+	v, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
+		Workspace: h.Workspace, Initiative: h.Initiative,
+	})
 	if err != nil {
 		return err
 	}
@@ -61,10 +60,9 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 //
 // Refusal: gateway/no-day (no day is fixed for the session).
 func (fl *Files) calendar(w http.ResponseWriter, r *http.Request, workspace, id string) error {
-	v, err := rpc.QueryAs[*apiv1.SessionView](
-		r.Context(), fl.API, access.CallerFrom(r.Context()), "SessionService.GetSession",
-		&apiv1.GetSessionRequest{Workspace: workspace, Session: id},
-	)
+	v, err := rpc.GetSession.Call(r.Context(), fl.API, &apiv1.GetSessionRequest{
+		Workspace: workspace, Session: id,
+	})
 	if err != nil {
 		return err
 	}

@@ -63,10 +63,7 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 		return decider.Refuse("gateway/not-found")
 	}
 
-	if err := access.Permit(
-		access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"SessionService.GetSession"],
-		&apiv1.GetSessionRequest{Workspace: ws, Session: id},
-	); err != nil {
+	if err := fl.API.Permit(r.Context(), &apiv1.GetSessionRequest{Workspace: ws, Session: id}); err != nil {
 		return err
 	}
 
@@ -77,10 +74,10 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 		return decider.Refuse("evidence/minutes-of-the-group")
 	}
 
-	d := &apiv1.DocumentResponse{}
-	if err := bus.Request(
-		r.Context(), fl.Conn, "query.document", &apiv1.DocumentRequest{Workspace: ws, Session: id, Number: uint32(number)}, d,
-	); err != nil {
+	d, err := rpc.Document.Unredacted(r.Context(), fl.API, &apiv1.DocumentRequest{
+		Workspace: ws, Session: id, Number: uint32(number),
+	})
+	if err != nil {
 		return err
 	}
 
@@ -177,10 +174,8 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 	}
 
 	// A form sent twice is one command, and the record names the file of the first upload.
-	needed := &apiv1.DocumentResponse{}
-	if err := bus.Request(
-		ctx, fl.Conn, "query.document", &apiv1.DocumentRequest{Workspace: ws, Session: id}, needed,
-	); err == nil && !slices.Contains(needed.Files, file) {
+	needed, err := rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{Workspace: ws, Session: id})
+	if err == nil && !slices.Contains(needed.Files, file) {
 		err = fl.Documents.Remove(ws, id, file)
 		if err != nil {
 			fl.Logger.Warn("gateway: a file that nobody needs could not be removed", "workspace", ws, "error", err)
@@ -257,8 +252,7 @@ func (fl *Files) RemoveWithdrawnDocuments(ctx context.Context, workspace, sessio
 		return
 	}
 
-	d := &apiv1.DocumentResponse{}
-	err := bus.Request(ctx, fl.Conn, "query.document", &apiv1.DocumentRequest{Workspace: workspace, Session: session}, d)
+	d, err := rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{Workspace: workspace, Session: session})
 	for _, file := range d.Withdrawn {
 		err = errors.Join(err, fl.Documents.Remove(workspace, session, file))
 	}

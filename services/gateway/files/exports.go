@@ -117,7 +117,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWr
 	handle("GET /v1/workspaces/{workspace}/export/{file}", func(w http.ResponseWriter, r *http.Request) error {
 		q, err := ExportRequest(r)
 		if err == nil { // authorize before the request waits
-			err = access.Permit(access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"], q)
+			err = fl.API.Permit(r.Context(), q)
 		}
 		if err != nil {
 			return err
@@ -128,7 +128,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWr
 	handle("GET /v1/workspaces/{workspace}/snapshot", func(w http.ResponseWriter, r *http.Request) error {
 		q, err := ExportRequest(r)
 		if err == nil {
-			err = access.Permit(access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"], q)
+			err = fl.API.Permit(r.Context(), q)
 		}
 
 		if err != nil {
@@ -163,7 +163,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWr
 		defer end()
 		q, err := fl.exportRequestForMany(r)
 		if err == nil {
-			err = access.Permit(access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"], q)
+			err = fl.API.Permit(r.Context(), q)
 		}
 		if err != nil {
 			return err
@@ -185,7 +185,7 @@ func (fl *Files) exportFile(w http.ResponseWriter, r *http.Request, q *apiv1.Lis
 		return decider.Refuse("gateway/not-found")
 	}
 
-	ctx, ask := r.Context(), rpc.QueriesFor(fl.API, access.CallerFrom(r.Context()))
+	ctx, ask := r.Context(), rpc.Queries{API: fl.API}
 	e, err := export.GatherFor(ctx, ask, q, f.table)
 	if err != nil {
 		return err
@@ -221,7 +221,7 @@ func (fl *Files) exportFile(w http.ResponseWriter, r *http.Request, q *apiv1.Lis
 
 	var opened []*peoplev1.Opened
 	c := access.CallerFrom(ctx)
-	for _, h := range access.Targets(q.ProtoReflect()) {
+	for _, h := range access.Targets(q) {
 		if c.Account != "" && c.Evaluates(h) {
 			opened = append(opened, &peoplev1.Opened{Workspace: h.Workspace, Kind: pages.OpenedFile, About: name})
 		}

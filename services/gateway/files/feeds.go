@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"time"
 
+	"tavolo/internal/call/feedcall"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -73,8 +75,8 @@ func (fl *Files) reportRefused(ctx context.Context, token []byte) {
 	if !fl.feedState.refusalReports.Allow(hex.EncodeToString(token)) {
 		return
 	}
-	if err := fl.API.Feeds(ctx, "refused", &feedv1.RefusedRequest{Token: token}, &feedv1.RefusedResponse{}); err != nil &&
-		ctx.Err() == nil {
+	_, err := bus.Call(ctx, fl.Conn, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: token})
+	if err != nil && ctx.Err() == nil {
 		fl.Logger.Warn("gateway: that a token of the feeds was refused is not noted", "error", err)
 	}
 }
@@ -86,14 +88,12 @@ func (fl *Files) FeedEntries(w http.ResponseWriter, r *http.Request, token []byt
 		return err
 	}
 
-	var page feedv1.PullResponse
-	if err := fl.pull(
-		r.Context(), &feedv1.PullRequest{Token: token, After: after, Limit: limit, Network: network(r)}, &page,
-	); err != nil {
+	page, err := fl.pull(r.Context(), &feedv1.PullRequest{Token: token, After: after, Limit: limit, Network: network(r)})
+	if err != nil {
 		return err
 	}
 
-	data, err := feed.Entries(feedSite(r, page.Authority), &page, limit)
+	data, err := feed.Entries(feedSite(r, page.Authority), page, limit)
 	if err != nil {
 		return err
 	}
@@ -114,12 +114,11 @@ func (fl *Files) FeedDocument(
 
 		from, further := network(r), false
 		page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
-			page := &feedv1.PullResponse{}
 			q := &feedv1.PullRequest{
 				Token: token, After: before, Limit: limit, NewestFirst: true, Network: from, Uncounted: further,
 			}
 			from, further = "", true
-			return page, fl.pull(r.Context(), q, page)
+			return fl.pull(r.Context(), q)
 		})
 		if err != nil {
 			return err
@@ -144,10 +143,8 @@ func (fl *Files) FeedDocument(
 
 // FeedCalendar serves the dates of meetings in the public initiatives of a subscription, without further details.
 func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []byte) error {
-	var page feedv1.PullResponse
-	if err := fl.pull(
-		r.Context(), &feedv1.PullRequest{Token: token, After: 1 << 62, Limit: 1, Network: network(r)}, &page,
-	); err != nil {
+	page, err := fl.pull(r.Context(), &feedv1.PullRequest{Token: token, After: 1 << 62, Limit: 1, Network: network(r)})
+	if err != nil {
 		return err
 	}
 
@@ -187,9 +184,10 @@ type publicInitiative struct {
 
 // FeedKeys serves the public keys of v1a signatures; with a token, those of its subscription.
 func (fl *Files) FeedKeys(w http.ResponseWriter, r *http.Request) {
-	var keys feedv1.KeysResponse
+
 	token, _ := feedToken(r) // the token is optional
-	if err := fl.API.Feeds(r.Context(), "keys", &feedv1.KeysRequest{Token: token}, &keys); err != nil {
+	keys, err := bus.Call(r.Context(), fl.Conn, feedcall.Keys, &feedv1.KeysRequest{Token: token})
+	if err != nil {
 		fl.Replies.Refuse(w, r, err)
 		return
 	}

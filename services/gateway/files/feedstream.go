@@ -13,6 +13,9 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/feedcall"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -62,7 +65,7 @@ func newFeeding(nc *nats.Conn, addresses int) (*feedState, error) {
 	}
 	var err error
 
-	f.sub, err = nc.Subscribe("fed", func(*nats.Msg) {
+	f.sub, err = nc.Subscribe(announce.FeedEntries, func(*nats.Msg) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		close(f.changed)
@@ -213,10 +216,8 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 	defer done()
 
 	// Refuse an invalid token while an HTTP response is still possible.
-	if err := fl.API.Feeds(
-		ctx, "pull", &feedv1.PullRequest{Token: token, After: 1 << 62, Limit: 1, Uncounted: true, Network: network(r)},
-		&feedv1.PullResponse{},
-	); err != nil {
+	probe := &feedv1.PullRequest{Token: token, After: 1 << 62, Limit: 1, Uncounted: true, Network: network(r)}
+	if _, err := bus.Call(ctx, fl.Conn, feedcall.Pull, probe); err != nil {
 		return err
 	}
 
@@ -325,11 +326,9 @@ func (fl *Files) followFeed(
 
 	for first := true; ; first = false {
 		news := fl.feedState.nextChange() // before the query, so that no entry is missed
-		var page feedv1.PullResponse
-		err := fl.API.Feeds(
-			ctx, "pull",
-			&feedv1.PullRequest{Token: token, After: after, Limit: defaultPageSize, Uncounted: !first, Network: from}, &page,
-		)
+		page, err := bus.Call(ctx, fl.Conn, feedcall.Pull, &feedv1.PullRequest{
+			Token: token, After: after, Limit: defaultPageSize, Uncounted: !first, Network: from,
+		})
 		from = "" // reported only once
 
 		switch {

@@ -28,8 +28,6 @@ type Config struct {
 	Guard   *access.Guard
 	Edge    *edge.Edge
 	API     *rpc.API
-	// Methods are the methods of the API by full name.
-	Methods map[string]*access.Method
 	// Documents stores the pictures and PDFs of sessions.
 	Documents *documents.Store
 	// Releases record which counts of people were published in files.

@@ -172,9 +172,7 @@ func (fl *Files) writeOpenData(
 
 // department returns the view of a department. Refusal: gateway/not-found.
 func (fl *Files) department(ctx context.Context, workspace string) (*apiv1.WorkspaceView, error) {
-	all, err := rpc.QueryUnrestricted(
-		ctx, fl.API, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{},
-	)
+	all, err := rpc.ListWorkspaces.Unredacted(ctx, fl.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -190,10 +188,9 @@ func (fl *Files) department(ctx context.Context, workspace string) (*apiv1.Works
 // publicInitiatives returns the ids of a department's public initiatives.
 func (fl *Files) publicInitiatives(ctx context.Context, of *apiv1.WorkspaceView) (public []string, err error) {
 	for _, i := range of.Initiatives {
-		view, err := rpc.QueryUnrestricted(
-			ctx, fl.API, "InitiativeService.GetInitiative", &apiv1.GetInitiativeRequest{Workspace: of.Id, Initiative: i.Id},
-			&apiv1.InitiativeView{},
-		)
+		view, err := rpc.GetInitiative.Unredacted(ctx, fl.API, &apiv1.GetInitiativeRequest{
+			Workspace: of.Id, Initiative: i.Id,
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -224,10 +221,9 @@ func (fl *Files) publicEvidence(
 	votes := &export.Published{Departments: map[string]string{of.Id: of.Name}}
 
 	for _, initiative := range initiatives {
-		list, err := rpc.QueryUnrestricted(
-			ctx, fl.API, "RoleService.ListRoles", &apiv1.ListRolesRequest{Workspace: of.Id, Initiative: initiative},
-			&apiv1.ListRolesResponse{},
-		)
+		list, err := rpc.ListRoles.Unredacted(ctx, fl.API, &apiv1.ListRolesRequest{
+			Workspace: of.Id, Initiative: initiative,
+		})
 		if err != nil {
 			return nil, nil, err
 		}
@@ -235,10 +231,9 @@ func (fl *Files) publicEvidence(
 		e.Roles.Rules, e.Roles.AsOf = list.Rules, list.AsOf
 		for _, x := range list.Decisions {
 			id := x.Initiative + ":" + x.Session + ":" + x.Id
-			view, err := rpc.QueryUnrestricted(
-				ctx, fl.API, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: of.Id, Decision: id},
-				&apiv1.DecisionView{},
-			)
+			view, err := rpc.GetDecision.Unredacted(ctx, fl.API, &apiv1.GetDecisionRequest{
+				Workspace: of.Id, Decision: id,
+			})
 			if err != nil {
 				return nil, nil, err
 			}

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/bus"
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -18,6 +18,7 @@ import (
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
 )
 
 // A file with all data about a person (GDPR, articles 15 and 20). Only the
@@ -65,7 +66,7 @@ func (fl *Files) OwnData(read bool) func(http.ResponseWriter, *http.Request) err
 }
 
 func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (*pages.OwnData, error) {
-	me, err := fl.API.GetMe(ctx, v, nil)
+	me, err := rpc.GetMe.Call(ctx, fl.API, &apiv1.GetMeRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -74,13 +75,13 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 		me.People = nil
 	}
 
-	devices, err := fl.API.ListDevices(ctx, v, nil)
+	devices, err := rpc.ListDevices.Call(ctx, fl.API, &apiv1.ListDevicesRequest{})
 	if err != nil {
 		return nil, err
 	}
 
-	news := &apiv1.NewsView{}
-	if err := fl.API.People(ctx, "news", &peoplev1.NewsRequest{Account: v.Account, Whole: true}, news); err != nil {
+	news, err := rpc.CallPeople(ctx, fl.API, peoplecall.News, &peoplev1.NewsRequest{Account: v.Account, Whole: true})
+	if err != nil {
 		return nil, err
 	}
 
@@ -91,13 +92,11 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 			continue
 		}
 
-		s := pages.OwnSeat{
-			Workspace: m.Workspace, Initiative: m.Initiative, Record: &apiv1.OfOneResponse{}, Files: map[int]pages.OwnFile{},
-		}
-		if err := bus.Request(
-			ctx, fl.Conn, "query.of_one",
-			&apiv1.OfOneRequest{Workspace: m.Workspace, Initiative: m.Initiative, Participant: m.Participant}, s.Record,
-		); err != nil {
+		s := pages.OwnSeat{Workspace: m.Workspace, Initiative: m.Initiative, Files: map[int]pages.OwnFile{}}
+		s.Record, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
+			Workspace: m.Workspace, Initiative: m.Initiative, Participant: m.Participant,
+		})
+		if err != nil {
 			return nil, err
 		}
 
@@ -108,11 +107,10 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 				continue
 			}
 
-			found := &apiv1.DocumentResponse{}
-			if err := bus.Request(
-				ctx, fl.Conn, "query.document", &apiv1.DocumentRequest{Workspace: m.Workspace, Session: e.Id, Number: added.Number},
-				found,
-			); err != nil {
+			found, err := rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{
+				Workspace: m.Workspace, Session: e.Id, Number: added.Number,
+			})
+			if err != nil {
 				return nil, err
 			}
 

@@ -13,7 +13,6 @@ import (
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 )
 
@@ -71,7 +70,7 @@ func (fl *Files) placeRequest(r *http.Request, located bool) (*apiv1.ListRoleLed
 
 	if len(only) > 0 {
 		q.Period.Departments = only
-		err := access.Permit(access.CallerFrom(r.Context()), fl.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"], q)
+		err := fl.API.Permit(r.Context(), q)
 		if err != nil || !located {
 			return q, nil, err
 		}
@@ -111,8 +110,7 @@ func (p *Place) hasOtherMachines() bool { return p.Code == "" || len(p.Regions) 
 // placeOf returns a territory with the departments that belong to it. Refusals: account/signed-out,
 // gateway/not-permitted, gateway/bad-parameter.
 func (fl *Files) placeOf(ctx context.Context, code string, period *apiv1.EvidencePeriod) (*Place, error) {
-	c, method := access.CallerFrom(ctx), fl.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"]
-	all, err := rpc.QueriesFor(fl.API, c).ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+	all, err := rpc.Queries{API: fl.API}.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
 		WithPartitions: true, AsOf: export.PlacedAt(period, time.Now()), KnownAt: period.KnownAt})
 	if err != nil {
 		return nil, err
@@ -125,7 +123,7 @@ func (fl *Files) placeOf(ctx context.Context, code string, period *apiv1.Evidenc
 
 	var refused error
 	for _, w := range all.Workspaces {
-		err := access.Permit(c, method, &apiv1.ListRoleLedgerRequest{Workspace: w.Id})
+		err := fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: w.Id})
 		if err == nil {
 			p.open = append(p.open, w.Id)
 		}
@@ -139,7 +137,7 @@ func (fl *Files) placeOf(ctx context.Context, code string, period *apiv1.Evidenc
 		}
 	}
 
-	if len(p.Departments) == 0 && !fl.onlyOtherMachines(ctx, c, p) {
+	if len(p.Departments) == 0 && !fl.onlyOtherMachines(ctx, p) {
 		return nil, cmp.Or(refused, error(decider.Refuse("gateway/not-found")))
 	}
 
@@ -147,12 +145,12 @@ func (fl *Files) placeOf(ctx context.Context, code string, period *apiv1.Evidenc
 }
 
 // onlyOtherMachines reports whether a territory without departments of this machine has some of other machines.
-func (fl *Files) onlyOtherMachines(ctx context.Context, c access.Caller, p *Place) bool {
+func (fl *Files) onlyOtherMachines(ctx context.Context, p *Place) bool {
 	if !p.hasOtherMachines() {
 		return false
 	}
 
-	found, err := rpc.QueriesFor(fl.API, c).ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
+	found, err := rpc.Queries{API: fl.API}.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
 		Level:  apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 		Period: &apiv1.EvidencePeriod{Departments: p.open, Regions: p.Regions, OtherMachines: true},
 	})

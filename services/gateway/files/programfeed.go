@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/call/feedcall"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -39,16 +41,16 @@ func (fl *Files) asProgram(r *http.Request, hash []byte) (*http.Request, error) 
 }
 
 // pull reads a page of a subscription, or of the department of a program.
-func (fl *Files) pull(ctx context.Context, q *feedv1.PullRequest, page *feedv1.PullResponse) error {
+func (fl *Files) pull(ctx context.Context, q *feedv1.PullRequest) (*feedv1.PullResponse, error) {
 	scope, ok := ctx.Value(programScope{}).(*feedv1.FeedScope)
 	if !ok {
-		return fl.API.Feeds(ctx, "pull", q, page)
+		return bus.Call(ctx, fl.Conn, feedcall.Pull, q)
 	}
 
-	err := fl.API.Feeds(ctx, "entries", &feedv1.EntriesRequest{
+	page, err := bus.Call(ctx, fl.Conn, feedcall.Entries, &feedv1.EntriesRequest{
 		Scope: scope, After: q.After, Limit: q.Limit, NewestFirst: q.NewestFirst,
-	}, page)
+	})
 	page.Scope, page.Subscription = scope, "public/"+scope.Places[0].Workspace
 
-	return err
+	return page, err
 }

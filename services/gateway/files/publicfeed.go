@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/call/feedcall"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -147,11 +149,9 @@ func (fl *Files) publicFeed(
 				}
 
 				page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
-					page := &feedv1.PullResponse{}
-					return page, fl.API.Feeds(
-						r.Context(), "entries", &feedv1.EntriesRequest{Scope: scope, After: before, Limit: limit, NewestFirst: true},
-						page,
-					)
+					return bus.Call(r.Context(), fl.Conn, feedcall.Entries, &feedv1.EntriesRequest{
+						Scope: scope, After: before, Limit: limit, NewestFirst: true,
+					})
 				})
 				if err != nil {
 					return err
@@ -264,10 +264,9 @@ func (fl *Files) publicMeetings(ctx context.Context) ([]publicInitiative, error)
 				continue
 			}
 
-			view, err := rpc.QueryUnrestricted(
-				ctx, fl.API, "InitiativeService.GetInitiative", &apiv1.GetInitiativeRequest{Workspace: ws.Id, Initiative: i.Id},
-				&apiv1.InitiativeView{},
-			)
+			view, err := rpc.GetInitiative.Unredacted(ctx, fl.API, &apiv1.GetInitiativeRequest{
+				Workspace: ws.Id, Initiative: i.Id,
+			})
 			if err != nil {
 				return nil, err
 			}

@@ -7,12 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/access"
 )
 
 // Freshness of responses, and readiness. Views that stopped or are behind still answer
@@ -104,8 +102,7 @@ func (h *Hub) watchFreshness() {
 
 	for {
 		ctx, cancel := context.WithTimeout(h.ctx, freshnessInterval)
-		answer := &apiv1.StandingResponse{}
-		err := bus.Request(ctx, h.Conn, "query.standing", &apiv1.StandingRequest{}, answer)
+		answer, err := bus.Call(ctx, h.Conn, query.Progress, &apiv1.StandingRequest{})
 		cancel()
 
 		if h.ctx.Err() != nil {
@@ -190,8 +187,8 @@ func freshnessFrame(workspace string, a freshness) *frame {
 }
 
 // SetFreshness sets the header with the freshness of a response.
-func (h *Hub) SetFreshness(header http.Header, req proto.Message) {
-	if a := h.freshness.ofWorkspace(access.Target(req).Workspace); !a.currentUntil.IsZero() {
+func (h *Hub) SetFreshness(header http.Header, workspace string) {
+	if a := h.freshness.ofWorkspace(workspace); !a.currentUntil.IsZero() {
 		header.Set(headerCurrentUntil, a.currentUntil.UTC().Format(time.RFC3339))
 	}
 }

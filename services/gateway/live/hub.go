@@ -325,13 +325,11 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 		return nil, decider.Refuse("gateway/topic")
 	}
 
-	m := h.Methods[k.Method]
-	asks := k.request(key.workspace, id, 0)
-	if err := access.Permit(s.caller, m, asks); err != nil {
+	// A socket has no request context.
+	if err := h.API.AuthorizeSubscription(context.Background(), s.caller, k.Request(key.workspace, id, 0)); err != nil {
 		return nil, err
 	}
 
-	h.Guard.LogQuery(context.Background(), s.caller, m, asks) // a socket has no request context
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
@@ -344,21 +342,12 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 		var seats knownSeats
 		t = newTopic(h, key, access.InitiativeRef{Workspace: key.workspace, Initiative: initiative}, k.exactCommit,
 			func(ctx context.Context, atLeast uint64, calm bool) (proto.Message, error) {
-				req := k.request(key.workspace, id, atLeast)
-				if key.audience.Evaluates {
-					access.RestrictRequest(req)
-				}
 				if calm {
 					ctx = bus.WithKnownSequence(ctx, seats.sequence)
 				}
-
-				answer, err := h.Read(ctx, m, req)
-				if err == nil {
-					seats.complete(answer, calm)
-					access.Narrow(access.Caller{}, key.audience, "", answer)
-				}
-
-				return answer, err
+				return h.API.ReadFor(ctx, key.audience, k.Request(key.workspace, id, atLeast), func(response proto.Message) {
+					seats.complete(response, calm)
+				})
 			})
 
 		h.topics[key] = t

@@ -2,15 +2,14 @@
 package live
 
 import (
-	"context"
 	"log/slog"
 	"net/url"
 
 	"github.com/nats-io/nats.go"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
 )
 
 // Config is what live documents need from the gateway.
@@ -20,10 +19,7 @@ type Config struct {
 	Limits  Limits
 	Replies *reply.Replies
 	Guard   *access.Guard
-	// Methods are the methods of the API by full name.
-	Methods map[string]*access.Method
+	API     *rpc.API
 	// Public is the public address; nil without one.
 	Public *url.URL
-	// Read queries the views without authorization.
-	Read func(ctx context.Context, m *access.Method, req proto.Message) (proto.Message, error)
 }

@@ -14,7 +14,6 @@ import (
 
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/access"
 )
 
 // Live documents: one WebSocket at /v1/live carries any number of documents as they change. Each text frame is a
@@ -169,8 +168,7 @@ func validID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8
 
 // topicKind is a type of topic: the query whose response is the document.
 type topicKind struct {
-	Method  string
-	request func(workspace, id string, atLeast uint64) proto.Message
+	Request func(workspace, id string, atLeast uint64) proto.Message
 	// exactCommit reports that the response shows exactly the commit that it
 	// names, so that a single read is consistent.
 	exactCommit bool
@@ -178,29 +176,26 @@ type topicKind struct {
 
 // TopicKinds maps the prefix of a topic, before the first colon, to its kind. The rest of the topic is the id.
 var TopicKinds = map[string]topicKind{
-	"initiative": {access.APIPrefix + "InitiativeService.GetInitiative",
-		func(workspace, id string, atLeast uint64) proto.Message {
-			return &apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: id, AtLeastSequence: atLeast}
-		}, false},
-	"group": {access.APIPrefix + "InitiativeService.GetInitiative",
-		func(workspace, id string, atLeast uint64) proto.Message {
-			return &apiv1.GetInitiativeRequest{
-				Workspace: workspace, Initiative: id, AtLeastSequence: atLeast, WithoutLists: true,
-			}
-		}, false},
-	"session": {access.APIPrefix + "SessionService.GetSession", func(workspace, id string, atLeast uint64) proto.Message {
-		return &apiv1.GetSessionRequest{Workspace: workspace, Session: id, AtLeastSequence: atLeast}
-	}, false},
-	"room": {access.APIPrefix + "SessionService.GetSession", func(workspace, id string, atLeast uint64) proto.Message {
-		return &apiv1.GetSessionRequest{Workspace: workspace, Session: id, AtLeastSequence: atLeast, WithoutLists: true}
-	}, true},
-	"decision": {access.APIPrefix + "DecisionService.GetDecision",
-		func(workspace, id string, atLeast uint64) proto.Message {
-			return &apiv1.GetDecisionRequest{Workspace: workspace, Decision: id, AtLeastSequence: atLeast}
-		}, false},
-	"roles": {access.APIPrefix + "RoleService.ListRoles", func(workspace, id string, atLeast uint64) proto.Message {
-		return &apiv1.ListRolesRequest{Workspace: workspace, Initiative: id, AtLeastSequence: atLeast}
-	}, false},
+	"initiative": {Request: func(workspace, id string, minSequence uint64) proto.Message {
+		return &apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: id, AtLeastSequence: minSequence}
+	}},
+	"group": {Request: func(workspace, id string, minSequence uint64) proto.Message {
+		return &apiv1.GetInitiativeRequest{
+			Workspace: workspace, Initiative: id, AtLeastSequence: minSequence, WithoutLists: true,
+		}
+	}},
+	"session": {Request: func(workspace, id string, minSequence uint64) proto.Message {
+		return &apiv1.GetSessionRequest{Workspace: workspace, Session: id, AtLeastSequence: minSequence}
+	}},
+	"room": {exactCommit: true, Request: func(workspace, id string, minSequence uint64) proto.Message {
+		return &apiv1.GetSessionRequest{Workspace: workspace, Session: id, AtLeastSequence: minSequence, WithoutLists: true}
+	}},
+	"decision": {Request: func(workspace, id string, minSequence uint64) proto.Message {
+		return &apiv1.GetDecisionRequest{Workspace: workspace, Decision: id, AtLeastSequence: minSequence}
+	}},
+	"roles": {Request: func(workspace, id string, minSequence uint64) proto.Message {
+		return &apiv1.ListRolesRequest{Workspace: workspace, Initiative: id, AtLeastSequence: minSequence}
+	}},
 }
 
 // splitTopic parses a topic such as session:orari:2026-03-05 into its kind, its id, and the initiative in whose

@@ -24,6 +24,18 @@ func EncodeJSON(m proto.Message) ([]byte, error) {
 	return b.Bytes(), err
 }
 
+// WriteMessage writes a message as JSON. After an error it has written nothing.
+func WriteMessage(w http.ResponseWriter, message proto.Message) error {
+	data, err := EncodeJSON(message)
+	if err != nil {
+		return err
+	}
+
+	WriteBytes(w, http.StatusOK, "application/json", data)
+
+	return nil
+}
+
 // WriteJSON writes a value as JSON.
 func WriteJSON(w http.ResponseWriter, status int, v any) {
 	data, err := json.Marshal(v)

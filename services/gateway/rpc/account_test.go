@@ -41,13 +41,7 @@ func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
 func TestDerivedCommandIDsAreDeterministic(t *testing.T) {
 	t.Parallel()
 	from := uuid.Must(uuid.NewV7())
-	one, err := derivedID(from.String(), "a")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	again, _ := derivedID(from.String(), "a")
-	other, _ := derivedID(from.String(), "b")
+	one, again, other := derivedID(from, "a"), derivedID(from, "a"), derivedID(from, "b")
 
 	id, err := uuid.Parse(one)
 	if err != nil || id.Version() != 7 || id.Variant() != uuid.RFC4122 || one != again || one == other ||

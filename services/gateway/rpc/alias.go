@@ -10,14 +10,13 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/apidoc"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/access"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/reply"
 )
 
@@ -27,135 +26,137 @@ import (
 
 // Aliases are the short addresses.
 var Aliases = []apidoc.Alias{
-	{Method: access.APIPrefix + "WorkspaceService.ListWorkspaces", Path: "/v1/workspaces"},
-	{
-		Method: access.APIPrefix + "InitiativeService.GetInitiative",
-		Path:   "/v1/workspaces/{workspace}/initiatives/{initiative}",
-	},
-	{Method: access.APIPrefix + "SessionService.GetSession", Path: "/v1/workspaces/{workspace}/sessions/{session}"},
-	{Method: access.APIPrefix + "DecisionService.GetDecision", Path: "/v1/workspaces/{workspace}/decisions/{decision}"},
-	{Method: access.APIPrefix + "RoleService.ListRoles", Path: "/v1/workspaces/{workspace}/roles"},
-	{Method: access.APIPrefix + "RoleService.Why", Path: "/v1/workspaces/{workspace}/decisions/{decision}/why/{who}"},
-	{
-		Method: access.APIPrefix + "MinutesService.ExportMinutes",
-		Path:   "/v1/workspaces/{workspace}/sessions/{session}/minutes", File: true,
-	},
+	alias(apiv1connect.WorkspaceServiceListWorkspacesProcedure, ""),
+	alias(apiv1connect.InitiativeServiceGetInitiativeProcedure, "/{workspace}/initiatives/{initiative}"),
+	SessionAlias,
+	alias(apiv1connect.DecisionServiceGetDecisionProcedure, "/{workspace}/decisions/{decision}"),
+	alias(apiv1connect.RoleServiceListRolesProcedure, "/{workspace}/roles"),
+	alias(apiv1connect.RoleServiceWhyProcedure, "/{workspace}/decisions/{decision}/why/{who}"),
+	alias(apiv1connect.MinutesServiceExportMinutesProcedure, "/{workspace}/sessions/{session}/minutes"),
+}
+
+// SessionAlias is the short address of a session, whose pattern also matches its calendar file.
+var SessionAlias = alias(apiv1connect.SessionServiceGetSessionProcedure, "/{workspace}/sessions/{session}")
+
+func alias(procedure, path string) apidoc.Alias {
+	return apidoc.Alias{
+		Method: strings.ReplaceAll(procedure[1:], "/", "."), Path: "/v1/workspaces" + path,
+		File: procedure == apiv1connect.MinutesServiceExportMinutesProcedure,
+	}
 }
 
 // HeaderSequence carries the sequence up to which a minutes file is current; other responses contain it.
 const HeaderSequence = "Tavolo-Sequence"
 
 // Alias returns the handler of one short address.
-func (api *API) Alias(a apidoc.Alias) (http.Handler, error) {
-	m := api.Methods[a.Method]
-	if m == nil || m.QuerySubject == "" {
-		return nil, fmt.Errorf("gateway: %s is the address of %s, which is no question of the contract", a.Path, a.Method)
+func (api *API) Alias(alias apidoc.Alias) (http.Handler, error) {
+	i := slices.IndexFunc(api.Methods, func(m *Method) bool { return string(m.Descriptor.FullName()) == alias.Method })
+	if i < 0 || api.Methods[i].querySubject == "" {
+		return nil, fmt.Errorf("gateway: serve %s: %s is no query", alias.Path, alias.Method)
 	}
 
-	inPath := a.Fields()
-	for _, name := range inPath {
-		if m.Input.Descriptor().Fields().ByName(protoreflect.Name(name)) == nil {
-			return nil, fmt.Errorf(
-				"gateway: %s has no field %s, which the address %s names", m.Input.Descriptor().Name(), name, a.Path,
-			)
+	method, pathFields := api.Methods[i], alias.Fields()
+	for _, name := range pathFields {
+		if method.Descriptor.Input().Fields().ByName(protoreflect.Name(name)) == nil {
+			return nil, fmt.Errorf("gateway: serve %s: the request has no field %s", alias.Path, name)
 		}
 	}
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		req, err := parseRequest(m, inPath, r)
-		if err != nil {
+		if err := api.serveAlias(w, r, method, pathFields); err != nil {
 			api.Replies.Refuse(w, r, err)
-			return
 		}
-
-		answer, err := api.query(r.Context(), access.CallerFrom(r.Context()), m, req)
-		if err != nil {
-			api.Replies.Refuse(w, r, err)
-			return
-		}
-
-		api.Hub.SetFreshness(w.Header(), req)
-		api.show(w, r, answer)
 	}), nil
 }
 
-// show writes a response as JSON, or as the file that it contains.
-func (api *API) show(w http.ResponseWriter, r *http.Request, answer proto.Message) {
-	if file, ok := answer.(*apiv1.ExportMinutesResponse); ok {
-		w.Header().Set(HeaderSequence, strconv.FormatUint(file.Sequence, 10))
-		reply.WriteBytes(w, http.StatusOK, "application/json", file.File)
-		return
+// serveAlias writes the response as JSON, or as the file that it contains.
+func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Method, pathFields []string) error {
+	message := method.request.New()
+	if err := parseRequest(r, pathFields, message); err != nil {
+		return err
 	}
 
-	data, err := reply.EncodeJSON(answer)
+	req := api.newRequest(r.Context(), message.Interface())
+	response, err := api.run(r.Context(), method, req, "")
 	if err != nil {
-		api.Replies.Refuse(w, r, err)
-		return
+		return err
 	}
 
-	reply.WriteBytes(w, http.StatusOK, "application/json", data)
+	api.SetFreshness(w.Header(), req.Target().Workspace)
+	if minutes, ok := response.(*apiv1.ExportMinutesResponse); ok {
+		w.Header().Set(HeaderSequence, strconv.FormatUint(minutes.Sequence, 10))
+		reply.WriteBytes(w, http.StatusOK, "application/json", minutes.File)
+		return nil
+	}
+
+	return reply.WriteMessage(w, response)
 }
 
-// parseRequest fills a request from path and query parameters.
-func parseRequest(m *access.Method, inPath []string, r *http.Request) (proto.Message, error) {
-	req := m.Input.New()
-	fields := req.Descriptor().Fields()
-	for _, name := range inPath {
-		v, ok := parameter(fields.ByName(protoreflect.Name(name)), r.PathValue(name))
-		if !ok {
-			return nil, decider.Refuse("gateway/bad-parameter", "parameter", name)
+// parseRequest fills a message from path and query parameters.
+func parseRequest(r *http.Request, pathFields []string, message protoreflect.Message) error {
+	fields := message.Descriptor().Fields()
+	set := func(field protoreflect.FieldDescriptor, texts ...string) error {
+		value, ok := parseParameter(field, texts[0])
+		if !ok || len(texts) != 1 {
+			return decider.Refuse("gateway/bad-parameter", "parameter", string(field.Name()))
 		}
-		req.Set(fields.ByName(protoreflect.Name(name)), v)
+		message.Set(field, value)
+		return nil
 	}
 
-	query, err := url.ParseQuery(r.URL.RawQuery)
+	for _, name := range pathFields {
+		if err := set(fields.ByName(protoreflect.Name(name)), r.PathValue(name)); err != nil {
+			return err
+		}
+	}
+
+	parameters, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return nil, decider.Refuse("gateway/unknown-parameter", "known", strings.Join(parameters(m, inPath), ", "))
+		return unknownParameter(fields, pathFields)
 	}
 
-	for name, values := range query {
-		f := fields.ByName(protoreflect.Name(name))
-		if f == nil || f.IsList() || slices.Contains(inPath, name) {
-			return nil, decider.Refuse("gateway/unknown-parameter", "known", strings.Join(parameters(m, inPath), ", "))
+	for name, texts := range parameters {
+		field := fields.ByName(protoreflect.Name(name))
+		if field == nil || field.IsList() || slices.Contains(pathFields, name) {
+			return unknownParameter(fields, pathFields)
 		}
-		v, ok := parameter(f, values[0])
-		if !ok || len(values) != 1 {
-			return nil, decider.Refuse("gateway/bad-parameter", "parameter", string(f.Name()))
+		if err := set(field, texts...); err != nil {
+			return err
 		}
-		req.Set(f, v)
 	}
 
-	return req.Interface(), nil
+	return nil
 }
 
-// parameters returns the fields that may be set as query parameters.
-func parameters(m *access.Method, inPath []string) (names []string) {
-	fields := m.Input.Descriptor().Fields()
+// unknownParameter returns a refusal that lists the fields that may be set as query parameters.
+func unknownParameter(fields protoreflect.FieldDescriptors, pathFields []string) error {
+	var names []string
 	for i := range fields.Len() {
-		if name := string(fields.Get(i).Name()); !slices.Contains(inPath, name) {
+		if name := string(fields.Get(i).Name()); !slices.Contains(pathFields, name) {
 			names = append(names, name)
 		}
 	}
-	return names
+
+	return decider.Refuse("gateway/unknown-parameter", "known", strings.Join(names, ", "))
 }
 
-func parameter(f protoreflect.FieldDescriptor, s string) (v protoreflect.Value, ok bool) {
-	switch f.Kind() {
+func parseParameter(field protoreflect.FieldDescriptor, text string) (value protoreflect.Value, ok bool) {
+	switch field.Kind() {
 	case protoreflect.StringKind:
-		return protoreflect.ValueOfString(s), utf8.ValidString(s)
+		return protoreflect.ValueOfString(text), utf8.ValidString(text)
 	case protoreflect.Uint64Kind:
-		n, err := strconv.ParseUint(s, 10, 64)
-		return protoreflect.ValueOfUint64(n), err == nil
+		number, err := strconv.ParseUint(text, 10, 64)
+		return protoreflect.ValueOfUint64(number), err == nil
 	case protoreflect.BoolKind:
-		b, err := strconv.ParseBool(s)
-		return protoreflect.ValueOfBool(b), err == nil
+		flag, err := strconv.ParseBool(text)
+		return protoreflect.ValueOfBool(flag), err == nil
 	case protoreflect.MessageKind:
-		t, ok := ParseInstant(s)
-		return protoreflect.ValueOfMessage(timestamppb.New(t).ProtoReflect()), ok &&
-			f.Message().FullName() == "google.protobuf.Timestamp"
+		instant, ok := ParseInstant(text)
+		isTimestamp := field.Message().FullName() == "google.protobuf.Timestamp"
+		return protoreflect.ValueOfMessage(timestamppb.New(instant).ProtoReflect()), ok && isTimestamp
 	}
 
-	return v, false
+	return value, false
 }
 
 // ParseInstant parses RFC 3339, or a day, which starts at midnight UTC as in `tavolo audit --as-of`.

@@ -3,6 +3,9 @@ package rpc
 import (
 	"net/http"
 
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"tavolo/internal/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -14,17 +17,18 @@ import (
 // BallotBox serves POST /v1/ballot-box, where voters of a blind vote cast their ballot papers. The signature of the
 // paper is the only authorization.
 func (api *API) BallotBox(w http.ResponseWriter, r *http.Request) {
-	data, err := api.castPaper(w, r)
+	receipt, err := api.castPaper(w, r)
+	if err == nil {
+		err = reply.WriteMessage(w, receipt)
+	}
 	if err != nil {
 		api.Replies.Refuse(w, r, err)
-		return
 	}
-	reply.WriteBytes(w, http.StatusOK, "application/json", data)
 }
 
-// castPaper returns the receipt as JSON. It refuses a request that names its sender, so that a client which reveals
+// castPaper refuses a request that names its sender, so that a client which reveals
 // its voters fails at its first ballot.
-func (api *API) castPaper(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+func (api *API) castPaper(w http.ResponseWriter, r *http.Request) (*commandv1.Receipt, error) {
 	if access.NamesSender(r) {
 		return nil, decider.Refuse("ballots/names-voter")
 	}
@@ -35,16 +39,10 @@ func (api *API) castPaper(w http.ResponseWriter, r *http.Request) ([]byte, error
 		return nil, err
 	}
 
-	ballot, receipt := &envelope{Message: &apiv1.CastBallotPaperRequest{}}, &commandv1.Receipt{}
-	if err := (jsonCodec{}).Unmarshal(body, ballot); err != nil {
-		return nil, err
-	}
-	if ballot.unreadable != nil {
-		return nil, ballot.unreadable
-	}
-	if err := bus.Request(r.Context(), api.Conn, "ballots.paper", ballot.Message, receipt); err != nil {
-		return nil, err
+	paper := &apiv1.CastBallotPaperRequest{}
+	if err := protojson.Unmarshal(body, paper); err != nil {
+		return nil, unreadable("json", err)
 	}
 
-	return reply.EncodeJSON(receipt)
+	return bus.Call(r.Context(), api.Conn, ballotcall.CastPaper, paper)
 }

@@ -24,26 +24,38 @@ type envelope struct {
 	unreadable error
 }
 
-// where and wrong extract the position and the unknown or wrong field from the error text of protojson. The rest is
+// These patterns extract the position and the unknown or wrong field from the error text of protojson. The rest is
 // dropped, because it may quote the request.
 var (
 	positionPattern = regexp.MustCompile(`\(line (\d{1,9}):(\d{1,9})\)`)
-	wrong           = regexp.MustCompile(
-		`(?:unknown field "|invalid value for \w+ field )([A-Za-z_][A-Za-z0-9_]{0,63})[":]`,
-	)
+	fieldPattern    = regexp.MustCompile(`(?:unknown field "|invalid value for \w+ field )([A-Za-z_]\w{0,63})[":]`)
 )
 
-// refuse stores a refusal with the position and the field, if the error names them.
-func (e *envelope) refuse(encoding string, cause error) {
-	r := decider.Refuse("gateway/unreadable", "encoding", encoding)
-	if at := positionPattern.FindStringSubmatch(cause.Error()); at != nil {
-		r.Args["line"], r.Args["column"] = at[1], at[2]
+// unreadable returns the refusal for a decoding error, with the position and the field if the error names them.
+func unreadable(encoding string, cause error) error {
+	refusal := decider.Refuse("gateway/unreadable", "encoding", encoding)
+	if position := positionPattern.FindStringSubmatch(cause.Error()); position != nil {
+		refusal.Args["line"], refusal.Args["column"] = position[1], position[2]
 	}
-	if f := wrong.FindStringSubmatch(cause.Error()); f != nil {
-		r.Args["field"] = f[1]
+	if field := fieldPattern.FindStringSubmatch(cause.Error()); field != nil {
+		refusal.Args["field"] = field[1]
 	}
 
-	e.unreadable = r
+	return refusal
+}
+
+// decodeInto decodes a request into its envelope, and stores an error there.
+func decodeInto(target any, encoding string, data []byte, unmarshal func([]byte, proto.Message) error) error {
+	request, ok := target.(*envelope)
+	if !ok {
+		return fmt.Errorf("gateway: decode request: unexpected type %T", target)
+	}
+
+	if err := unmarshal(data, request.Message); err != nil {
+		request.unreadable = unreadable(encoding, err)
+	}
+
+	return nil
 }
 
 type jsonCodec struct{ name string }
@@ -55,7 +67,7 @@ func (c jsonCodec) Name() string { return c.name }
 func (c jsonCodec) Marshal(message any) ([]byte, error) {
 	m, ok := message.(proto.Message)
 	if !ok {
-		return nil, fmt.Errorf("gateway: cannot write a %T", message)
+		return nil, fmt.Errorf("gateway: encode response: unexpected type %T", message)
 	}
 
 	if e, ok := message.(*envelope); ok {
@@ -75,15 +87,7 @@ func onlyPosition(r *commandv1.Receipt) bool {
 
 // Unmarshal parses JSON strictly and stores an error in the envelope.
 func (c jsonCodec) Unmarshal(data []byte, message any) error {
-	e, ok := message.(*envelope)
-	if !ok {
-		return fmt.Errorf("gateway: cannot read a %T", message)
-	}
-	if err := protojson.Unmarshal(data, e.Message); err != nil {
-		e.refuse("json", err)
-	}
-
-	return nil
+	return decodeInto(message, "json", data, protojson.Unmarshal)
 }
 
 // IsBinary returns false, so that a GET request carries the message as text.
@@ -98,22 +102,14 @@ func (binaryCodec) Name() string { return "proto" }
 func (binaryCodec) Marshal(message any) ([]byte, error) {
 	m, ok := message.(proto.Message)
 	if !ok {
-		return nil, fmt.Errorf("gateway: cannot write a %T", message)
+		return nil, fmt.Errorf("gateway: encode response: unexpected type %T", message)
 	}
 	return proto.Marshal(m)
 }
 
 // Unmarshal parses the binary encoding and stores an error in the envelope.
 func (binaryCodec) Unmarshal(data []byte, message any) error {
-	e, ok := message.(*envelope)
-	if !ok {
-		return fmt.Errorf("gateway: cannot read a %T", message)
-	}
-	if err := proto.Unmarshal(data, e.Message); err != nil {
-		e.refuse("proto", err)
-	}
-
-	return nil
+	return decodeInto(message, "proto", data, proto.Unmarshal)
 }
 
 // ClearText wraps a text for a command; nil if it is empty.

@@ -2,144 +2,133 @@ package rpc
 
 import (
 	"context"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/call"
+	"tavolo/internal/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
 )
 
-// Feed methods: administrators and facilitators let associations follow the decisions of an initiative. The feeds
-// service stores the subscriptions. The gateway creates the token, returns it once and keeps only its hash, and
-// authorizes the caller. files/feeds.go serves the feeds.
-
-// feedMethods maps the name of each method to its implementation, like accountMethods.
-var feedMethods = map[protoreflect.Name]accountMethod{
-	"CreateSubscription": adaptAccount((*API).createSubscription),
-	"ListSubscriptions":  adaptAccount((*API).listSubscriptions),
-	"RevokeSubscription": adaptAccount((*API).revokeSubscription),
-	"AddWebhook":         adaptAccount((*API).addWebhook),
-	"TestWebhook": adaptAccount(func(
-		api *API, ctx context.Context, v *access.RequestContext, q *apiv1.TestWebhookRequest,
-	) (*feedv1.WebhookTested, error) {
-		return onWebhook(ctx, api, v, "test_webhook", &feedv1.WebhookActRequest{Webhook: q.Webhook}, &feedv1.WebhookTested{})
-	}),
-	"EnableWebhook": adaptAccount(func(
-		api *API, ctx context.Context, v *access.RequestContext, q *apiv1.EnableWebhookRequest,
-	) (*feedv1.Webhook, error) {
-		return onWebhook(ctx, api, v, "enable", &feedv1.WebhookActRequest{Webhook: q.Webhook}, &feedv1.Webhook{})
-	}),
-	"EndWebhook": adaptAccount(func(
-		api *API, ctx context.Context, v *access.RequestContext, q *apiv1.EndWebhookRequest,
-	) (*apiv1.EndWebhookResponse, error) {
-		_, err := onWebhook(ctx, api, v, "end_webhook", &feedv1.WebhookActRequest{Webhook: q.Webhook}, &feedv1.WebhookEnded{})
-		return &apiv1.EndWebhookResponse{}, err
-	}),
-	"ListDeadLetters": adaptAccount(func(
-		api *API, ctx context.Context, v *access.RequestContext, q *apiv1.ListDeadLettersRequest,
-	) (*feedv1.DeadLettersResponse, error) {
-		return onWebhook(
-			ctx, api, v, "dead_letters", &feedv1.WebhookActRequest{Webhook: q.Webhook}, &feedv1.DeadLettersResponse{},
-		)
-	}),
-	"ReplayDeadLetters": adaptAccount(func(
-		api *API, ctx context.Context, v *access.RequestContext, q *apiv1.ReplayDeadLettersRequest,
-	) (*feedv1.ReplayResponse, error) {
-		return onWebhook(
-			ctx, api, v, "replay", &feedv1.WebhookActRequest{Webhook: q.Webhook, Numbers: q.Numbers}, &feedv1.ReplayResponse{},
-		)
-	}),
-	"ListEntries": adaptAccount((*API).listEntries),
-}
-
-// Feeds sends a request to the feeds service.
-func (api *API) Feeds(ctx context.Context, verb string, req, answer proto.Message) error {
-	return bus.Request(ctx, api.Conn, "feeds."+verb, req, answer)
-}
+// Administrators and facilitators let associations follow the decisions of an initiative. The feeds service stores the
+// subscriptions. The gateway creates the token, returns it once and keeps only its hash, and authorizes the caller.
+// files/feeds.go serves the feeds.
 
 // requireManager refuses an unknown subscription and one that the caller may not manage with the same code.
-func (api *API) requireManager(ctx context.Context, v *access.RequestContext, q *feedv1.SubscriptionsRequest) error {
-	var found feedv1.SubscriptionsResponse
-	if q.Id != "" || q.Webhook != "" { // without either, the query would return all subscriptions
-		if err := api.Feeds(ctx, "subscriptions", q, &found); err != nil {
-			return err
-		}
+func (api *API) requireManager(ctx context.Context, filter *feedv1.SubscriptionsRequest) error {
+	if filter.Id == "" && filter.Webhook == "" { // an empty filter would return all subscriptions
+		return decider.Refuse("feeds/unknown")
 	}
 
-	if len(found.Subscriptions) != 1 || !v.ManagesScope(found.Subscriptions[0].Scope) {
+	list, err := bus.Call(ctx, api.Conn, feedcall.ListSubscriptions, filter)
+	if err != nil {
+		return err
+	}
+	if len(list.Subscriptions) != 1 || !access.CallerFrom(ctx).ManagesScope(list.Subscriptions[0].Scope) {
 		return decider.Refuse("feeds/unknown")
 	}
 
 	return nil
 }
 
-func onWebhook[A proto.Message](
-	ctx context.Context, api *API, v *access.RequestContext, verb string, q *feedv1.WebhookActRequest, answer A,
-) (A, error) {
-	if err := api.requireManager(ctx, v, &feedv1.SubscriptionsRequest{Webhook: q.Webhook}); err != nil {
-		return answer, err
+// callOnWebhook sends a request about a webhook if the caller manages its subscription.
+func callOnWebhook[Resp proto.Message](
+	ctx context.Context, api *API, method call.Method[*feedv1.WebhookActRequest, Resp], webhook string, numbers ...uint64,
+) (response Resp, err error) {
+	if err := api.requireManager(ctx, &feedv1.SubscriptionsRequest{Webhook: webhook}); err != nil {
+		return response, err
 	}
-	return answer, api.Feeds(ctx, verb, q, answer)
+	return bus.Call(ctx, api.Conn, method, &feedv1.WebhookActRequest{Webhook: webhook, Numbers: numbers})
 }
 
 func (api *API) createSubscription(
-	ctx context.Context, v *access.RequestContext, q *apiv1.CreateSubscriptionRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.CreateSubscriptionRequest,
 ) (*apiv1.SubscriptionMade, error) {
-	if !v.ManagesScope(q.Scope) {
-		return nil, decider.Refuse("gateway/not-permitted", "method", "CreateSubscription")
+	if !visit.ManagesScope(req.Scope) {
+		return nil, access.NotPermitted(apiv1connect.FeedServiceCreateSubscriptionProcedure)
 	}
 
-	made := &apiv1.SubscriptionMade{Token: access.NewSecret(access.TokenBytes), Subscription: &feedv1.Subscription{}}
-	return made, api.Feeds(
-		ctx, "subscribe",
-		&feedv1.SubscribeRequest{Scope: q.Scope, Label: q.Label, Days: q.Days, Token: access.HashSecret(made.Token)},
-		made.Subscription,
-	)
+	token := NewToken()
+	subscription, err := bus.Call(ctx, api.Conn, feedcall.Subscribe, &feedv1.SubscribeRequest{
+		Scope: req.Scope, Label: req.Label, Days: req.Days, Token: access.HashSecret(token),
+	})
+
+	return &apiv1.SubscriptionMade{Token: token, Subscription: subscription}, err
 }
 
 func (api *API) listSubscriptions(
-	ctx context.Context, v *access.RequestContext, _ *apiv1.ListSubscriptionsRequest,
+	ctx context.Context, _ *access.RequestContext, _ *apiv1.ListSubscriptionsRequest,
 ) (*apiv1.ListSubscriptionsResponse, error) {
-	var all feedv1.SubscriptionsResponse
-	err := api.Feeds(ctx, "subscriptions", &feedv1.SubscriptionsRequest{}, &all)
-	theirs := slices.DeleteFunc(all.Subscriptions, func(s *feedv1.Subscription) bool { return !v.ManagesScope(s.Scope) })
-	return &apiv1.ListSubscriptionsResponse{Subscriptions: theirs}, err
+	list, err := bus.Call(ctx, api.Conn, feedcall.ListSubscriptions, &feedv1.SubscriptionsRequest{})
+	return &apiv1.ListSubscriptionsResponse{Subscriptions: list.Subscriptions}, err
 }
 
 func (api *API) revokeSubscription(
-	ctx context.Context, v *access.RequestContext, q *apiv1.RevokeSubscriptionRequest,
+	ctx context.Context, _ *access.RequestContext, req *apiv1.RevokeSubscriptionRequest,
 ) (*feedv1.Subscription, error) {
-	if err := api.requireManager(ctx, v, &feedv1.SubscriptionsRequest{Id: q.Subscription}); err != nil {
+	if err := api.requireManager(ctx, &feedv1.SubscriptionsRequest{Id: req.Subscription}); err != nil {
 		return nil, err
 	}
-	answer := &feedv1.Subscription{}
-	return answer, api.Feeds(ctx, "revoke", &feedv1.SubscriptionRequest{Id: q.Subscription}, answer)
+	return bus.Call(ctx, api.Conn, feedcall.Revoke, &feedv1.SubscriptionRequest{Id: req.Subscription})
 }
 
 func (api *API) addWebhook(
-	ctx context.Context, v *access.RequestContext, q *apiv1.AddWebhookRequest,
+	ctx context.Context, _ *access.RequestContext, req *apiv1.AddWebhookRequest,
 ) (*feedv1.WebhookAdded, error) {
-	if err := api.requireManager(ctx, v, &feedv1.SubscriptionsRequest{Id: q.Subscription}); err != nil {
+	if err := api.requireManager(ctx, &feedv1.SubscriptionsRequest{Id: req.Subscription}); err != nil {
 		return nil, err
 	}
-	answer := &feedv1.WebhookAdded{}
-	return answer, api.Feeds(
-		ctx, "add_webhook", &feedv1.WebhookRequest{Subscription: q.Subscription, Url: q.Url, After: q.After}, answer,
-	)
+	return bus.Call(ctx, api.Conn, feedcall.AddWebhook, &feedv1.WebhookRequest{
+		Subscription: req.Subscription, Url: req.Url, After: req.After,
+	})
+}
+
+func (api *API) testWebhook(
+	ctx context.Context, _ *access.RequestContext, req *apiv1.TestWebhookRequest,
+) (*feedv1.WebhookTested, error) {
+	return callOnWebhook(ctx, api, feedcall.TestWebhook, req.Webhook)
+}
+
+func (api *API) enableWebhook(
+	ctx context.Context, _ *access.RequestContext, req *apiv1.EnableWebhookRequest,
+) (*feedv1.Webhook, error) {
+	return callOnWebhook(ctx, api, feedcall.EnableWebhook, req.Webhook)
+}
+
+func (api *API) endWebhook(
+	ctx context.Context, _ *access.RequestContext, req *apiv1.EndWebhookRequest,
+) (*apiv1.EndWebhookResponse, error) {
+	_, err := callOnWebhook(ctx, api, feedcall.EndWebhook, req.Webhook)
+	return &apiv1.EndWebhookResponse{}, err
+}
+
+func (api *API) listDeadLetters(
+	ctx context.Context, _ *access.RequestContext, req *apiv1.ListDeadLettersRequest,
+) (*feedv1.DeadLettersResponse, error) {
+	return callOnWebhook(ctx, api, feedcall.DeadLetters, req.Webhook)
+}
+
+func (api *API) replayDeadLetters(
+	ctx context.Context, _ *access.RequestContext, req *apiv1.ReplayDeadLettersRequest,
+) (*feedv1.ReplayResponse, error) {
+	return callOnWebhook(ctx, api, feedcall.Replay, req.Webhook, req.Numbers...)
 }
 
 func (api *API) listEntries(
-	ctx context.Context, v *access.RequestContext, q *apiv1.ListEntriesRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.ListEntriesRequest,
 ) (*apiv1.ListEntriesResponse, error) {
-	if !v.ManagesScope(q.Scope) {
-		return nil, decider.Refuse("gateway/not-permitted", "method", "ListEntries")
+	if !visit.ManagesScope(req.Scope) {
+		return nil, access.NotPermitted(apiv1connect.FeedServiceListEntriesProcedure)
 	}
-	var page feedv1.PullResponse
-	err := api.Feeds(ctx, "entries", &feedv1.EntriesRequest{Scope: q.Scope, After: q.After, Limit: q.Limit}, &page)
+
+	page, err := bus.Call(ctx, api.Conn, feedcall.Entries, &feedv1.EntriesRequest{
+		Scope: req.Scope, After: req.After, Limit: req.Limit,
+	})
+
 	return &apiv1.ListEntriesResponse{Entries: page.Entries, CompleteTo: page.CompleteTo, More: page.More}, err
 }

@@ -1,11 +1,12 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
-	"github.com/google/uuid"
-
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/initiative"
@@ -20,60 +21,74 @@ import (
 // then sends it to the people service. After a crash in between, the second sign-in has no vote until the same
 // request is repeated.
 
-// known reports whether the group that an invitation leads to has a member of this name. It answers only for
+// hasMemberNamed reports whether the group that an invitation leads to has a member of this name. It answers only for
 // invitations to take part, and ignores members who refuse to have their name shown. A visitor can test whether a
 // name exists, but each name that does not exist adds them to the list of members, which the group sees.
-func (api *API) known(
-	ctx context.Context, v *access.RequestContext, look *peoplev1.LookRequest, name string,
-) (bool, error) {
-	answer := &peoplev1.LookResponse{}
-	if err := api.lookupWithLimit(ctx, v, look, func() error {
-		return api.People(ctx, "look_at_invitation", look, answer)
-	}); err != nil {
-		return false, err
-	}
-
-	i := answer.Invitation
-	if i.GetInitiative() == "" || i.Grant < apiv1.Grant_GRANT_TAKE_PART {
-		return false, nil
-	}
-
-	view, err := api.roll(ctx, access.InitiativeRef{Workspace: i.Workspace, Initiative: i.Initiative}, 0)
+func (api *API) hasMemberNamed(ctx context.Context, lookup *peoplev1.LookRequest, name string) (bool, error) {
+	response, err := callWithInvitation(ctx, api, lookup, peoplecall.ViewInvitation, lookup)
 	if err != nil {
 		return false, err
 	}
 
-	return slices.ContainsFunc(view.Participants, func(p *apiv1.ParticipantView) bool {
+	invitation := response.Invitation
+	if invitation.GetInitiative() == "" || invitation.Grant < apiv1.Grant_GRANT_TAKE_PART {
+		return false, nil
+	}
+
+	target := access.InitiativeRef{Workspace: invitation.Workspace, Initiative: invitation.Initiative}
+	group, err := api.queryMembers(ctx, target, 0)
+	if err != nil {
+		return false, err
+	}
+
+	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
 		return p.MergedInto == "" && !p.Forgotten && !access.HasConsent(p.Consents, initiative.NameInMinutes, false) &&
 			initiative.SameName(p.Name, name)
 	}), nil
 }
 
-func (api *API) roll(ctx context.Context, h access.InitiativeRef, atLeast uint64) (*apiv1.InitiativeView, error) {
-	view := &apiv1.InitiativeView{}
-	return view, bus.Request(ctx, api.Conn, "query.get_initiative",
-		&apiv1.GetInitiativeRequest{
-			Workspace: h.Workspace, Initiative: h.Initiative, WithoutLists: true, AtLeastSequence: atLeast,
-		}, view)
+// queryMembers returns an initiative with its participants and sessions, at least at a sequence.
+func (api *API) queryMembers(
+	ctx context.Context, target access.InitiativeRef, minSequence uint64,
+) (*apiv1.InitiativeView, error) {
+	return bus.Call(ctx, api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
+		Workspace: target.Workspace, Initiative: target.Initiative, WithoutLists: true, AtLeastSequence: minSequence,
+	})
 }
 
-// mergeSeats merges two participants who are one person.
+func openSessions(group *apiv1.InitiativeView) (ids []string) {
+	for _, session := range group.Sessions {
+		if session.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN {
+			ids = append(ids, session.Id)
+		}
+	}
+	return ids
+}
+
 func (api *API) mergeSeats(
-	ctx context.Context, v *access.RequestContext, q *apiv1.MergeSeatsRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.MergeSeatsRequest,
 ) (*apiv1.MergeSeatsResponse, error) {
-	h := access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative}
-	return &apiv1.MergeSeatsResponse{}, api.merge(ctx, h, v.Actor(h), q.Participant, q.With)
+	target := access.Target(req)
+	return &apiv1.MergeSeatsResponse{}, api.merge(ctx, target, visit.Actor(target), req.Participant, req.With)
 }
 
-// merge records that two participants are one person. proved lists those whose owner has proved their identity, so
+// merge records that two participants are one person. verified lists those whose owner has proved their identity, so
 // that they need not confirm the merge.
 func (api *API) merge(
-	ctx context.Context, h access.InitiativeRef, actor *eventv1.Actor, participant, with string, proved ...string,
+	ctx context.Context, target access.InitiativeRef, actor *eventv1.Actor, participant, other string, verified ...string,
 ) error {
-	return api.regroup(ctx, h, actor, proved, func(open []string) *commandv1.Command {
-		return &commandv1.Command{Of: &commandv1.Command_MergeSeats{MergeSeats: &commandv1.MergeSeats{
-			Workspace: h.Workspace, Initiative: h.Initiative, Participant: participant, With: with, Sessions: open}}}
-	})
+	group, err := api.queryMembers(ctx, target, 0)
+	if err != nil {
+		return err
+	}
+
+	cmd := newCommand(ctx, actor)
+	cmd.Of = &commandv1.Command_MergeSeats{MergeSeats: &commandv1.MergeSeats{
+		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant, With: other,
+		Sessions: openSessions(group),
+	}}
+
+	return api.recordMerges(ctx, target, cmd, verified)
 }
 
 // splitSeats records that two participants are two people. Each of the two can undo a merge. Only the facilitator
@@ -81,142 +96,123 @@ func (api *API) merge(
 //
 // Refusal: gateway/for-oneself.
 func (api *API) splitSeats(
-	ctx context.Context, v *access.RequestContext, q *apiv1.SplitSeatsRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.SplitSeatsRequest,
 ) (*apiv1.MergeSeatsResponse, error) {
-	h, actor := access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative}, v.Actor(
-		access.InitiativeRef{Workspace: q.Workspace, Initiative: q.Initiative},
-	)
-
-	if !v.Authenticated() {
+	if !visit.Authenticated() {
 		return nil, decider.Refuse("account/signed-out")
 	}
 
-	if !v.Operator && !v.Facilitates(h) {
-		own := []string{v.ParticipantIn(h), v.SecondIn(h)}
-		view, err := api.roll(ctx, h, 0)
-		if err != nil {
-			return nil, err
-		}
-
-		person := func(who string) string {
-			for _, p := range view.Participants {
-				if p.Participant == who && p.MergedInto != "" {
-					return p.MergedInto
-				}
-			}
-			return who
-		}
-
-		if own[0] == "" || !slices.Contains(own, q.Participant) && !slices.Contains(own, q.From) ||
-			person(q.Participant) != person(q.From) {
-			return nil, decider.Refuse("gateway/for-oneself")
-		}
-	}
-
-	return &apiv1.MergeSeatsResponse{}, api.regroup(ctx, h, actor, nil, func(open []string) *commandv1.Command {
-		return &commandv1.Command{Of: &commandv1.Command_SplitSeats{SplitSeats: &commandv1.SplitSeats{
-			Workspace: h.Workspace, Initiative: h.Initiative, Participant: q.Participant, From: q.From, Sessions: open}}}
-	})
-}
-
-// regroup records a merge or a split, and then sends all merges of the initiative to the people service.
-func (api *API) regroup(
-	ctx context.Context, h access.InitiativeRef, actor *eventv1.Actor, proved []string,
-	of func(open []string) *commandv1.Command,
-) error {
-	view, err := api.roll(ctx, h, 0)
+	target := access.Target(req)
+	group, err := api.queryMembers(ctx, target, 0)
 	if err != nil {
-		return err
-	}
-
-	var open []string
-	for _, s := range view.Sessions {
-		if s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN {
-			open = append(open, s.Id)
-		}
-	}
-
-	id, err := uuid.NewV7()
-	if err != nil {
-		return err
-	}
-
-	cmd := of(open)
-	cmd.Id, cmd.Actor, cmd.Correlation = id.String(), actor, bus.Correlation(ctx)
-	receipt, err := bus.Record(ctx, api.Conn, h.Workspace, cmd)
-	if err != nil {
-		return err
-	}
-
-	if view, err = api.roll(ctx, h, receipt.Sequence); err != nil {
-		return err
-	}
-
-	said := &peoplev1.SetMergedRequest{
-		Workspace: h.Workspace, Initiative: h.Initiative, Merged: map[string]string{}, Proved: proved,
-	}
-	for _, p := range view.Participants {
-		if p.MergedInto != "" {
-			said.Merged[p.Participant] = p.MergedInto
-		}
-	}
-
-	return api.People(ctx, "set_merged", said, &peoplev1.SetMergedResponse{})
-}
-
-// knowSeat confirms that another participant is the same person as the sender.
-func (api *API) knowSeat(
-	ctx context.Context, v *access.RequestContext, q *apiv1.KnowSeatRequest,
-) (*apiv1.MeView, error) {
-	if v.Account == "" {
-		return nil, decider.Refuse("account/signed-out")
-	}
-
-	if err := api.People(
-		ctx, "know_seat", &peoplev1.KnowSeatRequest{Account: v.Account, Here: v.Device, Seat: q},
-		&peoplev1.KnowSeatResponse{},
-	); err != nil {
 		return nil, err
 	}
 
-	return api.GetMe(ctx, v, nil)
+	ownIDs := []string{visit.ParticipantIn(target), visit.SecondIn(target)}
+	namesCaller := ownIDs[0] != "" && (slices.Contains(ownIDs, req.Participant) || slices.Contains(ownIDs, req.From))
+	mergedID := func(id string) string { return cmp.Or(findParticipant(group, id).GetMergedInto(), id) }
+	undoesOwnMerge := namesCaller && mergedID(req.Participant) == mergedID(req.From)
+	if !visit.Facilitates(target) && !undoesOwnMerge {
+		return nil, decider.Refuse("gateway/for-oneself")
+	}
+
+	cmd := newCommand(ctx, visit.Actor(target))
+	cmd.Of = &commandv1.Command_SplitSeats{SplitSeats: &commandv1.SplitSeats{
+		Workspace: target.Workspace, Initiative: target.Initiative, Participant: req.Participant, From: req.From,
+		Sessions: openSessions(group),
+	}}
+
+	return &apiv1.MergeSeatsResponse{}, api.recordMerges(ctx, target, cmd, nil)
 }
 
-// mergeLeftBehind merges the seats that a person took under a new sign-in with their earlier seats in own. Where
-// there is no earlier seat, or the merge fails, the new seat leaves the session. A failure is logged; the
-// facilitator still sees that the two names are similar.
-func (api *API) mergeLeftBehind(
-	ctx context.Context, actor func(own *apiv1.Membership) *eventv1.Actor, own, leftBehind []*apiv1.Membership,
-	proved bool,
-) {
-	for _, m := range leftBehind {
-		if m.Initiative == "" || m.Participant == "" || m.Second != "" {
+// recordMerges records a merge or a split, and then sends all merges of the initiative to the people service.
+func (api *API) recordMerges(
+	ctx context.Context, target access.InitiativeRef, cmd *commandv1.Command, verified []string,
+) error {
+	receipt, err := bus.Record(ctx, api.Conn, target.Workspace, cmd)
+	if err != nil {
+		return err
+	}
+
+	group, err := api.queryMembers(ctx, target, receipt.Sequence)
+	if err != nil {
+		return err
+	}
+
+	mergedInto := map[string]string{}
+	for _, participant := range group.Participants {
+		if participant.MergedInto != "" {
+			mergedInto[participant.Participant] = participant.MergedInto
+		}
+	}
+
+	_, err = CallPeople(ctx, api, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
+		Workspace: target.Workspace, Initiative: target.Initiative, Merged: mergedInto, Proved: verified,
+	})
+
+	return err
+}
+
+// confirmSeat confirms that another participant is the same person as the sender.
+func (api *API) confirmSeat(
+	ctx context.Context, visit *access.RequestContext, req *apiv1.KnowSeatRequest,
+) (*apiv1.MeView, error) {
+	return changeAccount(ctx, api, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
+		Account: visit.Account, Here: visit.Device, Seat: req,
+	})
+}
+
+// mergeLeftBehind merges the seats that a person took under a new sign-in with their earlier seats. confirmer is the
+// leader who confirmed the person, or nil if the person proved their identity. Where there is no earlier seat, or the
+// merge fails, the new seat leaves the session. Failures are only logged: the facilitator still sees that the two names
+// are similar, and can remove the seat.
+func (api *API) mergeLeftBehind(ctx context.Context, confirmer *eventv1.Actor, earlier, leftBehind []*apiv1.Membership) {
+	for _, seat := range leftBehind {
+		if seat.Initiative == "" || seat.Participant == "" || seat.Second != "" {
 			continue // no seat, or already merged
 		}
 
-		i := slices.IndexFunc(own, func(o *apiv1.Membership) bool {
-			return o.Workspace == m.Workspace && o.Initiative == m.Initiative && o.Participant != "" &&
-				o.Participant != m.Participant
+		target := access.InitiativeRef{Workspace: seat.Workspace, Initiative: seat.Initiative}
+		i := slices.IndexFunc(earlier, func(m *apiv1.Membership) bool {
+			return m.Workspace == seat.Workspace && m.Initiative == seat.Initiative &&
+				m.Participant != "" && m.Participant != seat.Participant
 		})
+		if i >= 0 {
+			actor, verified := confirmer, []string(nil)
+			if confirmer == nil {
+				actor = participantActor(earlier[i].Participant)
+				verified = []string{seat.Participant, earlier[i].Participant}
+			}
 
-		if i < 0 {
-			api.leaveSessions(ctx, []*apiv1.Membership{m})
-			continue
+			err := api.merge(ctx, target, actor, earlier[i].Participant, seat.Participant, verified...)
+			if err == nil {
+				continue
+			}
+			api.warn(ctx, "gateway: failed to merge the two seats of a returning person", seat.Workspace, err)
 		}
 
-		var seconds []string
-		if proved {
-			seconds = []string{m.Participant, own[i].Participant} // the later one is the second
-		}
-
-		if err := api.merge(ctx, access.InitiativeRef{
-			Workspace: m.Workspace, Initiative: m.Initiative,
-		}, actor(own[i]), own[i].Participant, m.Participant, seconds...); err != nil {
-			api.Logger.Warn(
-				"gateway: merge the two seats of a person who came back", "workspace", m.Workspace,
-				"correlation", bus.Correlation(ctx), "error", api.Replies.RefusalFor(ctx, err),
-			)
-			api.leaveSessions(ctx, []*apiv1.Membership{m})
+		if err := api.leaveSessions(ctx, seat); err != nil {
+			api.warn(ctx, "gateway: failed to remove an abandoned seat from its session", seat.Workspace, err)
 		}
 	}
+}
+
+// leaveSessions removes a seat from the open sessions of its initiative.
+func (api *API) leaveSessions(ctx context.Context, seat *apiv1.Membership) error {
+	group, err := api.queryInitiative(ctx, seat.Workspace, seat.Initiative)
+	if err != nil {
+		return err
+	}
+
+	for _, session := range openSessions(group) {
+		cmd := newCommand(ctx, participantActor(seat.Participant))
+		cmd.Of = &commandv1.Command_UnseatParticipant{UnseatParticipant: &commandv1.UnseatParticipant{
+			Workspace: seat.Workspace, Session: session, Participant: seat.Participant,
+		}}
+		if err := api.sendBatch(ctx, seat.Workspace, cmd); err != nil && decider.CodeOf(err) != "session/not-in-the-room" {
+			return err
+		}
+	}
+
+	return nil
 }

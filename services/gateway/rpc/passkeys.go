@@ -7,112 +7,137 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
 
-// Passkeys of people. The people service verifies them; the gateway knows the page's origin, which is part of each one.
+// The people service verifies passkeys. The gateway knows the page's origin, which is part of each one.
 
-func originOf(v *access.RequestContext) string {
-	u, err := url.Parse(v.Base)
+// checkPasskey refuses an action that concerns many people until the caller has used a passkey on this device, if they
+// have one or the workspace requires it. Refusals: account/passkey-needed, account/passkey-missing.
+func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspace string) error {
+	if caller.Account == "" {
+		return nil // programs have tokens
+	}
+
+	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+		Account: caller.Account, Here: caller.Device, Workspace: workspace,
+	})
+
+	return err
+}
+
+// CheckNamesExport does the same for minutes with names. It concerns people who can export those of every group of a
+// workspace that requires passkeys.
+func (api *API) CheckNamesExport(ctx context.Context, caller access.Caller, workspace string) error {
+	if caller.Account == "" || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
+		return nil
+	}
+
+	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+		Account: caller.Account, Here: caller.Device, Workspace: workspace, OnlyIfRequired: true,
+	})
+
+	return err
+}
+
+func pageOrigin(visit *access.RequestContext) string {
+	base, err := url.Parse(visit.Base)
 	if err != nil {
 		return ""
 	}
-	return access.BrowserOrigin(u)
+	return access.BrowserOrigin(base)
 }
 
 func (api *API) askPasskey(
-	ctx context.Context, v *access.RequestContext, q *apiv1.AskPasskeyRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.AskPasskeyRequest,
 ) (*apiv1.PasskeyChallenge, error) {
-	made := &apiv1.PasskeyChallenge{}
-	return made, api.People(ctx, "ask_passkey", &peoplev1.AskPasskeyRequest{
-		Account: v.Account, Here: v.Device, Use: q.Use, Origin: originOf(v),
-	}, made)
+	return CallPeople(ctx, api, peoplecall.BeginPasskey, &peoplev1.AskPasskeyRequest{
+		Account: visit.Account, Here: visit.Device, Use: req.Use, Origin: pageOrigin(visit),
+	})
 }
 
 // usePasskey completes the use of a passkey. If it signs the device in, this works as with recovery words.
 func (api *API) usePasskey(
-	ctx context.Context, v *access.RequestContext, q *apiv1.UsePasskeyRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.UsePasskeyRequest,
 ) (*apiv1.MeView, error) {
-	token := access.NewSecret(access.TokenBytes)
-	ask := &peoplev1.UsePasskeyRequest{
-		Said: q, Account: v.Account, Here: v.Device, Origin: originOf(v), NewToken: access.HashSecret(token), Kind: v.Kind,
-	}
-
-	if v.Token != "" {
-		ask.Token = access.HashSecret(v.Token)
-	}
-
-	answer := &peoplev1.ComeBackResponse{}
-	if err := api.LimitGuesses(ctx, v, func() error { return api.People(ctx, "use_passkey", ask, answer) }); err != nil {
-		return nil, err
-	}
-
-	return api.signedBackIn(ctx, v, token, answer)
-}
-
-func (api *API) listPasskeys(
-	ctx context.Context, v *access.RequestContext, _ *apiv1.ListPasskeysRequest,
-) (*apiv1.ListPasskeysResponse, error) {
-	if v.Account == "" {
-		return nil, decider.Refuse("account/signed-out")
-	}
-
-	all, err := api.Workspaces(ctx)
+	token := NewToken()
+	signIn, err := CallWithCode(ctx, api, peoplecall.UsePasskey, &peoplev1.UsePasskeyRequest{
+		Said: req, Account: visit.Account, Here: visit.Device, Origin: pageOrigin(visit),
+		Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
+	})
 	if err != nil {
 		return nil, err
 	}
 
-	q, names := &peoplev1.PasskeysRequest{Account: v.Account}, map[string]string{}
-	for _, w := range all {
-		if v.GrantIn(access.InitiativeRef{Workspace: w.Id}) == apiv1.Grant_GRANT_ADMINISTER {
-			q.Workspaces, names[w.Id] = append(q.Workspaces, w.Id), w.Name
+	return api.completeSignIn(ctx, visit, token, signIn)
+}
+
+// listPasskeys returns the caller's passkeys, and the rules of the departments that they administer.
+func (api *API) listPasskeys(
+	ctx context.Context, visit *access.RequestContext, _ *apiv1.ListPasskeysRequest,
+) (*apiv1.ListPasskeysResponse, error) {
+	if visit.Account == "" {
+		return nil, decider.Refuse("account/signed-out")
+	}
+
+	workspaces, err := api.Workspaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	req, names := &peoplev1.PasskeysRequest{Account: visit.Account}, map[string]string{}
+	for _, workspace := range workspaces {
+		if visit.AdministersWorkspace(workspace.Id) {
+			req.Workspaces = append(req.Workspaces, workspace.Id)
+			names[workspace.Id] = workspace.Name
 		}
 	}
 
-	answer := &apiv1.ListPasskeysResponse{}
-	err = api.People(ctx, "passkeys", q, answer)
-
-	for _, r := range answer.Rules {
-		r.Name = names[r.Workspace]
+	list, err := CallPeople(ctx, api, peoplecall.ListPasskeys, req)
+	for _, rule := range list.Rules {
+		rule.Name = names[rule.Workspace]
 	}
 
-	return answer, err
+	return list, err
 }
 
 // removePasskey removes a passkey of the caller. The operator can remove those of a person who lost theirs.
 func (api *API) removePasskey(
-	ctx context.Context, v *access.RequestContext, q *apiv1.RemovePasskeyRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.RemovePasskeyRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
-	account, err := deviceAccount(v, q.Account)
+	account, err := selectAccount(visit.Caller, req.Account)
 	if err != nil {
 		return nil, err
 	}
 
-	id, err := base64.RawURLEncoding.DecodeString(q.Id)
-	if err != nil || len(id) == 0 && !v.Operator {
+	id, err := base64.RawURLEncoding.DecodeString(req.Id)
+	if err != nil || len(id) == 0 && !visit.Operator {
 		return nil, decider.Refuse("account/wrong-passkey")
 	}
 
-	answer := &apiv1.ListPasskeysResponse{}
-	if err := api.People(
-		ctx, "remove_passkey", &peoplev1.RemovePasskeyRequest{Account: account, Here: v.Device, Id: id}, answer,
-	); err != nil || v.Operator {
-		return answer, err
+	remaining, err := CallPeople(ctx, api, peoplecall.RemovePasskey, &peoplev1.RemovePasskeyRequest{
+		Account: account, Here: visit.Device, Id: id,
+	})
+	if err != nil || visit.Operator {
+		return remaining, err
 	}
 
-	return api.listPasskeys(ctx, v, nil)
+	return api.listPasskeys(ctx, visit, nil)
 }
 
 func (api *API) requirePasskeys(
-	ctx context.Context, v *access.RequestContext, q *apiv1.RequirePasskeysRequest,
+	ctx context.Context, visit *access.RequestContext, req *apiv1.RequirePasskeysRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
-	if err := api.People(ctx, "check_passkey", &peoplev1.CheckPasskeyRequest{
-		Account: v.Account, Here: v.Device, Workspace: q.Workspace, Required: proto.Bool(q.Required),
-	}, &peoplev1.CheckPasskeyResponse{}); err != nil || v.Operator {
+	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+		Account: visit.Account, Here: visit.Device, Workspace: req.Workspace, Required: proto.Bool(req.Required),
+	})
+	if err != nil || visit.Operator {
 		return &apiv1.ListPasskeysResponse{}, err
 	}
-	return api.listPasskeys(ctx, v, nil)
+
+	return api.listPasskeys(ctx, visit, nil)
 }

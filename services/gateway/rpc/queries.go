@@ -2,111 +2,130 @@ package rpc
 
 import (
 	"context"
-	"errors"
+	"slices"
 
-	"google.golang.org/protobuf/proto"
-
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/export"
+	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 )
 
-// CallerQueries queries the views with the rights of a caller.
-type CallerQueries struct {
-	g *API
-	C access.Caller
+// Steps that the rows of single queries add to the pipeline, and queries that several handlers need.
+
+// requireResearchConsent limits the roles to those released for research, unless the caller takes part in the group.
+func (*API) requireResearchConsent(_ context.Context, req *access.Request, roles *apiv1.ListRolesRequest) error {
+	if req.Caller.GrantIn(req.Target()) < apiv1.Grant_GRANT_TAKE_PART {
+		roles.ForResearch = true
+	}
+	return nil
 }
 
-// QueriesFor returns the queries of a caller.
-func QueriesFor(api *API, c access.Caller) CallerQueries { return CallerQueries{api, c} }
-
-// ListRoleLedger implements the queries of package export.
-func (a CallerQueries) ListRoleLedger(
-	ctx context.Context, q *apiv1.ListRoleLedgerRequest,
-) (*apiv1.ListRoleLedgerResponse, error) {
-	return QueryAs[*apiv1.ListRoleLedgerResponse](ctx, a.g, a.C, "EvidenceService.ListRoleLedger", q)
+func (api *API) requirePersonsDisclosed(ctx context.Context, req *access.Request, why *apiv1.WhyRequest) error {
+	return api.Guard.RequirePersonsDisclosed(ctx, req, why)
 }
 
-// GetTable3 implements the queries of package export.
-func (a CallerQueries) GetTable3(ctx context.Context, q *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
-	return QueryAs[*apiv1.GetTable3Response](ctx, a.g, a.C, "EvidenceService.GetTable3", q)
+// setRespondent makes a list of questionnaires say which ones wait for the caller, and for no other person.
+func (*API) setRespondent(_ context.Context, req *access.Request, list *apiv1.ListQuestionnairesRequest) error {
+	list.Participant = req.Participant()
+	return nil
 }
 
-// ListFindings implements the queries of package export.
-func (a CallerQueries) ListFindings(
-	ctx context.Context, q *apiv1.ListFindingsRequest,
-) (*apiv1.ListFindingsResponse, error) {
-	return QueryAs[*apiv1.ListFindingsResponse](ctx, a.g, a.C, "EvidenceService.ListFindings", q)
-}
-
-// GetFigures implements the queries of package export.
-func (a CallerQueries) GetFigures(ctx context.Context, q *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error) {
-	return QueryAs[*apiv1.GetFiguresResponse](ctx, a.g, a.C, "EvidenceService.GetFigures", q)
-}
-
-// ListTrends implements the queries of package export.
-func (a CallerQueries) ListTrends(ctx context.Context, q *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
-	return QueryAs[*apiv1.ListTrendsResponse](ctx, a.g, a.C, "EvidenceService.ListTrends", q)
-}
-
-// ListEvents implements the queries of package export.
-func (a CallerQueries) ListEvents(ctx context.Context, q *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {
-	return QueryAs[*apiv1.ListEventsResponse](ctx, a.g, a.C, "EvidenceService.ListEvents", q)
-}
-
-// ListWorkspaces implements the queries of package export.
-func (a CallerQueries) ListWorkspaces(
-	ctx context.Context, q *apiv1.ListWorkspacesRequest,
-) (*apiv1.ListWorkspacesResponse, error) {
-	return QueryAs[*apiv1.ListWorkspacesResponse](ctx, a.g, a.C, "WorkspaceService.ListWorkspaces", q)
-}
-
-// ListRoles implements the queries of package export.
-func (a CallerQueries) ListRoles(ctx context.Context, q *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
-	return QueryAs[*apiv1.ListRolesResponse](ctx, a.g, a.C, "RoleService.ListRoles", q)
-}
-
-// GetDecision implements the queries of package export.
-func (a CallerQueries) GetDecision(ctx context.Context, q *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
-	// Readers need the whole decision here: the file counts people by side and
-	// names none, and for that it needs the side of each person.
-	if err := access.Permit(a.C, a.g.Methods[access.APIPrefix+"DecisionService.GetDecision"], q); err != nil {
-		return nil, err
+// queryPower requests the figures that several voters share only once, because two thousand voters with all their
+// figures exceed a NATS message. Unless the client requested that form, it copies them to each voter.
+func (api *API) queryPower(ctx context.Context, req *apiv1.PowerRequest) (*apiv1.PowerResponse, error) {
+	if req.Once {
+		return bus.Call(ctx, api.Conn, query.Power, req)
 	}
 
-	d, err := QueryUnrestricted(ctx, a.g, "DecisionService.GetDecision", q, &apiv1.DecisionView{})
-	if err == nil && a.C.CommonAudience(q).Evaluates {
-		sides := export.Count(d).ForEvaluators(export.Thresholds(d).Current()).Sides
-		if access.WithholdCounts(d); !sides {
-			d.Ballots = nil
+	response, err := bus.Call(ctx, api.Conn, query.Power, &apiv1.PowerRequest{
+		Rule: req.Rule, Electors: req.Electors, Recorded: req.Recorded, Once: true,
+	})
+	for _, seat := range response.Seats {
+		if position := int(seat.SameAs); position > 0 && position <= len(response.Seats) {
+			source := response.Seats[position-1]
+			seat.Power, seat.Shapley, seat.PowerAmongBlocs = source.Power, source.Shapley, source.PowerAmongBlocs
+			seat.Prevent, seat.Initiate, seat.Estimated = source.Prevent, source.Initiate, source.Estimated
+			seat.SameAs = 0
 		}
 	}
 
-	return d, err
+	return response, err
 }
 
-// QueryAs sends a query of the API with the rights of a caller.
-func QueryAs[A proto.Message](
-	ctx context.Context, api *API, c access.Caller, name string, req proto.Message,
-) (answer A, err error) {
-	a, err := api.query(ctx, c, api.Methods[access.APIPrefix+name], req)
+// Workspaces returns all workspaces, without authorization.
+func (api *API) Workspaces(ctx context.Context) ([]*apiv1.WorkspaceView, error) {
+	list, err := bus.Call(ctx, api.Conn, query.ListWorkspaces, &apiv1.ListWorkspacesRequest{})
+	return list.Workspaces, err
+}
+
+// queryInitiative returns an initiative, without authorization.
+func (api *API) queryInitiative(ctx context.Context, workspace, initiative string) (*apiv1.InitiativeView, error) {
+	req := &apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative}
+	return bus.Call(ctx, api.Conn, query.GetInitiative, req)
+}
+
+func findParticipant(group *apiv1.InitiativeView, id string) *apiv1.ParticipantView {
+	for _, participant := range group.Participants {
+		if participant.Participant == id {
+			return participant
+		}
+	}
+	return nil
+}
+
+// findInViews returns a workspace and one of its initiatives; nil for one that the views do not have.
+func (api *API) findInViews(
+	ctx context.Context, workspaceID, initiativeID string,
+) (*apiv1.WorkspaceView, *apiv1.InitiativeSummary, error) {
+	workspaces, err := api.Workspaces(ctx)
+	i := slices.IndexFunc(workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == workspaceID })
+	if err != nil || i < 0 {
+		return nil, nil, err
+	}
+
+	for _, initiative := range workspaces[i].Initiatives {
+		if initiative.Id == initiativeID {
+			return workspaces[i], initiative, nil
+		}
+	}
+
+	return workspaces[i], nil, nil
+}
+
+// requireExists refuses an unknown workspace or initiative (workspace/unknown, initiative/unknown). The initiative may
+// be "".
+func (api *API) requireExists(ctx context.Context, workspace, initiative string) error {
+	return api.retryCaughtUp(ctx, workspace, func() error { return api.requireInViews(ctx, workspace, initiative) })
+}
+
+// requireInViews is like requireExists, but does not wait until the views have caught up.
+func (api *API) requireInViews(ctx context.Context, workspaceID, initiativeID string) error {
+	workspace, initiative, err := api.findInViews(ctx, workspaceID, initiativeID)
+	switch {
+	case err != nil:
+		return err
+	case workspace == nil:
+		return decider.Refuse("workspace/unknown", "workspace", workspaceID)
+	case initiative == nil && initiativeID != "":
+		return decider.Refuse("initiative/unknown")
+	}
+
+	return nil
+}
+
+// retryCaughtUp runs a lookup, and repeats it with caught-up views if its subject is unknown. A client that invites
+// into a workspace it has just created may be ahead of the views.
+func (api *API) retryCaughtUp(ctx context.Context, workspace string, lookup func() error) error {
+	err := lookup()
+	if !slices.Contains([]string{"workspace/unknown", "initiative/unknown", "session/unknown"}, decider.CodeOf(err)) {
+		return err
+	}
+
+	_, err = bus.Call(ctx, api.Conn, query.Recorded, &apiv1.RecordedRequest{Workspace: workspace, CaughtUp: true})
 	if err != nil {
-		return answer, err
+		return err
 	}
 
-	answer, ok := a.(A)
-	if !ok {
-		return answer, errors.New("gateway: " + name + " is answered by something else")
-	}
-
-	return answer, nil
-}
-
-// QueryUnrestricted sends a query without authorization and returns the full response. Use it only for public
-// pages, for readers who were already authorized, or for consents, which minutes respect but do not show.
-func QueryUnrestricted[A proto.Message](
-	ctx context.Context, api *API, name string, req proto.Message, answer A,
-) (A, error) {
-	return answer, bus.Request(ctx, api.Conn, api.Methods[access.APIPrefix+name].QuerySubject, req, answer)
+	return lookup()
 }

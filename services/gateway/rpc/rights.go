@@ -3,48 +3,78 @@ package rpc
 import (
 	"context"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
 
-// Rights in a department, for its administrators.
+func (api *API) setGrant(
+	ctx context.Context, visit *access.RequestContext, req *apiv1.SetGrantRequest,
+) (*apiv1.ListGrantsResponse, error) {
+	if req.Initiative == "" {
+		if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
+			return nil, err
+		}
+	}
 
-// ListRights lists who has which right in a department, and when it was last used.
-func (api *API) ListRights(
-	ctx context.Context, _ *access.RequestContext, q *apiv1.ListRightsRequest,
-) (*apiv1.ListRightsResponse, error) {
-	all := &apiv1.ListRightsResponse{}
-	return all, api.People(ctx, "rights", q, all)
+	return CallPeople(ctx, api, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
+		Change: req, Own: visit.GrantIn(access.Target(req)),
+		OwnInWorkspace: visit.GrantIn(access.InitiativeRef{Workspace: req.Workspace}),
+	})
 }
 
-// WithdrawRight withdraws a right at once, also on open pages. The response lists the rights of the whole department, so
-// administrators of a single group use SetGrant instead.
-func (api *API) WithdrawRight(
-	ctx context.Context, v *access.RequestContext, q *apiv1.WithdrawRightRequest,
+// withdrawRight withdraws a right at once, also on open pages. The response lists the rights of the whole department,
+// so administrators of a single group use SetGrant instead.
+func (api *API) withdrawRight(
+	ctx context.Context, visit *access.RequestContext, req *apiv1.WithdrawRightRequest,
 ) (*apiv1.ListRightsResponse, error) {
-	if v.GrantIn(access.InitiativeRef{Workspace: q.Workspace}) < apiv1.Grant_GRANT_ADMINISTER {
-		return nil, decider.Refuse("gateway/not-permitted", "method", "WithdrawRight")
+	if !visit.AdministersWorkspace(req.Workspace) {
+		return nil, access.NotPermitted(apiv1connect.AccountServiceWithdrawRightProcedure)
 	}
-	if err := api.checkPasskey(ctx, v.Caller, q.Workspace); err != nil {
+	if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
 		return nil, err
 	}
 
-	all := &apiv1.ListRightsResponse{}
-	return all, api.People(ctx, "withdraw_right", q, all)
+	return CallPeople(ctx, api, peoplecall.WithdrawRight, req)
 }
 
-// RenewRight sets the last day of another person's right. Refusal: account/own-right.
-func (api *API) RenewRight(
-	ctx context.Context, v *access.RequestContext, q *apiv1.RenewRightRequest,
+// renewRight sets the last day of another person's right. Refusal: account/own-right.
+func (api *API) renewRight(
+	ctx context.Context, visit *access.RequestContext, req *apiv1.RenewRightRequest,
 ) (*apiv1.ListRightsResponse, error) {
-	if v.Account != "" && q.Account == v.Account {
+	if visit.Account != "" && req.Account == visit.Account {
 		return nil, decider.Refuse("account/own-right")
 	}
-	if err := api.checkPasskey(ctx, v.Caller, q.Workspace); err != nil {
+	if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
 		return nil, err
 	}
 
-	all := &apiv1.ListRightsResponse{}
-	return all, api.People(ctx, "renew_right", q, all)
+	return CallPeople(ctx, api, peoplecall.RenewRight, req)
+}
+
+// createToken creates a token for a program. Only this response has its secret.
+func (api *API) createToken(
+	ctx context.Context, visit *access.RequestContext, req *apiv1.CreateTokenRequest,
+) (*apiv1.CreateTokenResponse, error) {
+	if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
+		return nil, err
+	}
+
+	requireExists := api.requireExists
+	if req.Initiative == "" {
+		requireExists = api.requireInViews
+	}
+	if err := requireExists(ctx, req.Workspace, req.Initiative); err != nil {
+		return nil, err
+	}
+
+	secret := access.ProgramPrefix + NewToken()
+	token, err := CallPeople(ctx, api, peoplecall.StoreToken, &peoplev1.KeepTokenRequest{
+		Token: req, Secret: access.HashSecret(secret),
+	})
+
+	return &apiv1.CreateTokenResponse{Token: token, Secret: secret}, err
 }

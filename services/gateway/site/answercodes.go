@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	"tavolo/pkg/bus"
+	"tavolo/internal/call/ballotcall"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -139,10 +139,8 @@ func (st *Site) AnswerWithCode(w http.ResponseWriter, r *http.Request) error {
 
 // respondentWithCode returns the respondent of a code. It limits wrong codes like those of invitations.
 func (st *Site) respondentWithCode(ctx context.Context, code string) (*respondent, error) {
-	of := &ballotsv1.CodeResponse{}
-	if err := st.API.LimitGuesses(ctx, access.FromContext(ctx), func() error {
-		return bus.Request(ctx, st.Conn, "ballots.code", &ballotsv1.CodeRequest{Code: hashTypedCode(code)}, of)
-	}); err != nil {
+	of, err := rpc.CallWithCode(ctx, st.API, ballotcall.LookUpCode, &ballotsv1.CodeRequest{Code: hashTypedCode(code)})
+	if err != nil {
 		return nil, err
 	}
 
@@ -150,10 +148,10 @@ func (st *Site) respondentWithCode(ctx context.Context, code string) (*responden
 		return nil, decider.Refuse("ballots/code-for-a-vote")
 	}
 
-	all, req := &apiv1.ListQuestionnairesResponse{}, &apiv1.ListQuestionnairesRequest{
+	all, err := rpc.ListQuestionnaires.Unredacted(ctx, st.API, &apiv1.ListQuestionnairesRequest{
 		Workspace: of.Workspace, Questionnaire: of.Decision, Respondent: of.Participant,
-	}
-	if err := bus.Request(ctx, st.Conn, "query.list_questionnaires", req, all); err != nil {
+	})
+	if err != nil {
 		return nil, err
 	}
 

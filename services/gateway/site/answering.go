@@ -58,9 +58,9 @@ type respondent struct {
 func (st *Site) respondentOf(w http.ResponseWriter, r *http.Request, at uint64) (*respondent, error) {
 	p := &respondent{workspace: r.PathValue("workspace")}
 	id, unknown := r.PathValue("questionnaire"), decider.Refuse("gateway/ask-link")
-	all, mark := &apiv1.ListQuestionnairesResponse{}, ""
+	mark := ""
 	req := &apiv1.ListQuestionnairesRequest{Workspace: p.workspace, Questionnaire: id, AtLeastSequence: at}
-	err := bus.Request(r.Context(), st.Conn, "query.list_questionnaires", req, all)
+	all, err := rpc.ListQuestionnaires.Unredacted(r.Context(), st.API, req)
 
 	switch {
 	case err != nil && reply.IsTemporary(st.Replies.RefusalFor(r.Context(), err).Code):
@@ -182,9 +182,9 @@ func (st *Site) isAsked(ctx context.Context, p *respondent) (bool, error) {
 	}
 
 	initiative, _, _ := strings.Cut(p.q.Id, ":")
-	awaited := &apiv1.AwaitedAnswersResponse{}
+
 	req := &apiv1.AwaitedAnswersRequest{Workspace: p.workspace, Initiative: initiative, Participant: p.id}
-	err := bus.Request(ctx, st.Conn, "query.awaited_answers", req, awaited)
+	awaited, err := rpc.AwaitedAnswers.Unredacted(ctx, st.API, req)
 
 	return slices.ContainsFunc(awaited.Questionnaires, func(a *apiv1.AwaitedAnswers) bool {
 		return a.Questionnaire == p.q.Id
@@ -198,10 +198,9 @@ func (st *Site) earlierAnswers(ctx context.Context, p *respondent, at uint64) (u
 		return nil, nil
 	}
 
-	own := &apiv1.OwnAnswersResponse{}
-	err := bus.Request(ctx, st.Conn, "query.own_answers", &apiv1.OwnAnswersRequest{
+	own, err := rpc.OwnAnswers.Unredacted(ctx, st.API, &apiv1.OwnAnswersRequest{
 		Workspace: p.workspace, Questionnaire: p.q.Id, Respondent: p.id, AtLeastSequence: at,
-	}, own)
+	})
 
 	return pages.GivenAnswers(own.Answers), err
 }
@@ -258,10 +257,9 @@ func (st *Site) question(
 // facilitator may have changed the other questions, so the text identifies it. Without the result the questions still
 // work, so errors are ignored.
 func (st *Site) earlierResult(ctx context.Context, lang string, p *respondent, text string) []pages.QuestionResult {
-	all := &apiv1.ListQuestionnairesResponse{}
 	req := &apiv1.ListQuestionnairesRequest{Workspace: p.workspace, Questionnaire: p.q.Repeats}
-	if err := bus.Request(ctx, st.Conn, "query.list_questionnaires", req, all); err != nil ||
-		len(all.Questionnaires) == 0 {
+	all, err := rpc.ListQuestionnaires.Unredacted(ctx, st.API, req)
+	if err != nil || len(all.Questionnaires) == 0 {
 		return nil
 	}
 
@@ -413,7 +411,7 @@ func answersIn(q *apiv1.QuestionnaireView, form url.Values) (all []*commandv1.Se
 func (st *Site) sendAnswers(
 	ctx context.Context, p *respondent, answers []*commandv1.SecretAnswer, id string,
 ) (*commandv1.Receipt, error) {
-	name, req := "SubmitSecretAnswers", proto.Message(&commandv1.SubmitSecretAnswers{
+	req := proto.Message(&commandv1.SubmitSecretAnswers{
 		Workspace: p.workspace, Questionnaire: p.q.Id, Respondent: p.id, Answers: answers,
 	})
 	if p.q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
@@ -423,14 +421,11 @@ func (st *Site) sendAnswers(
 				Question: a.Question, Options: a.Options, Text: rpc.ClearText(a.Words), By: p.id, Number: a.Number,
 			})
 		}
-		name, req = "SubmitAnswers", named
+		req = named
 	}
 
 	if p.seated {
-		method := st.Methods[access.APIPrefix+"QuestionnaireService."+name]
-		answer, err := st.API.Command(ctx, access.CallerFrom(ctx), method, req, id)
-		receipt, _ := answer.(*commandv1.Receipt)
-		return receipt, err
+		return st.API.Command(ctx, req, id)
 	}
 
 	cmd := &commandv1.Command{

@@ -75,9 +75,8 @@ func (st *Site) LinkFocusGroup(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 
-	method := st.Methods[access.APIPrefix+"ItemService.LinkSource"]
 	req := &commandv1.LinkSource{Workspace: r.PathValue("workspace"), Item: form.Get("item"), Session: form.Get("session")}
-	if _, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), method, req, id); err != nil {
+	if _, err := st.API.Command(r.Context(), req, id); err != nil {
 		return err
 	}
 
@@ -130,9 +129,7 @@ func (st *Site) themesToAsk(r *http.Request) (url.Values, error) {
 	of, question := r.URL.Query().Get("themes"), r.URL.Query().Get("question")
 	if question == "" {
 		req := &apiv1.GetSessionRequest{Workspace: r.PathValue("workspace"), Session: of, WithoutLists: true}
-		view, err := rpc.QueryAs[*apiv1.SessionView](
-			r.Context(), st.API, access.CallerFrom(r.Context()), "SessionService.GetSession", req,
-		)
+		view, err := rpc.GetSession.Call(r.Context(), st.API, req)
 		return pages.ThemesForm(view.GetThemes()), err
 	}
 
@@ -230,7 +227,7 @@ func (st *Site) OpenQuestions(w http.ResponseWriter, r *http.Request) error {
 	next := pages.QuestionnaireAddress(h.Workspace, c.Questionnaire)
 	codes, _ := pages.CommandID(form.Get("command"), "invitations", id)
 
-	return st.sendQuestionnaireForm(w, r, "OpenQuestionnaire", c, id, next, again, func(at uint64) error {
+	return st.sendQuestionnaireForm(w, r, c, id, next, again, func(at uint64) error {
 		return st.invite(r.Context(), h.Workspace, c.Questionnaire, at, codes, list, lang)
 	})
 }
@@ -309,12 +306,10 @@ func questionsIn(form url.Values) (all []*commandv1.NewQuestion) {
 // sendQuestionnaireForm sends a command of a form with the caller's rights, calls then with its sequence, and shows the next
 // page. A refusal appears on the form.
 func (st *Site) sendQuestionnaireForm(
-	w http.ResponseWriter, r *http.Request, name string, req proto.Message, id, next string,
+	w http.ResponseWriter, r *http.Request, req proto.Message, id, next string,
 	again func(status int, problems ...string) error, then ...func(at uint64) error,
 ) error {
-	method := st.Methods[access.APIPrefix+"QuestionnaireService."+name]
-	answer, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), method, req, id)
-	receipt, _ := answer.(*commandv1.Receipt)
+	receipt, err := st.API.Command(r.Context(), req, id)
 	for _, do := range then {
 		if err == nil {
 			err = do(receipt.GetSequence())
@@ -360,28 +355,28 @@ func (st *Site) ChangeQuestionnaire(w http.ResponseWriter, r *http.Request) erro
 	}
 
 	command, whole := pages.CommandID(form.Get("command"), form.Get("do"), text+form.Get("days")+form.Get("which"))
-	name, req := "", proto.Message(nil)
+	var req proto.Message
 	switch form.Get("do") {
 	case "close":
-		name, req = "CloseQuestionnaire", &commandv1.CloseQuestionnaire{Workspace: workspace, Questionnaire: id}
+		req = &commandv1.CloseQuestionnaire{Workspace: workspace, Questionnaire: id}
 	case "cancel":
-		name, req = "CancelQuestionnaire", &commandv1.CancelQuestionnaire{
+		req = &commandv1.CancelQuestionnaire{
 			Workspace: workspace, Questionnaire: id, Reason: rpc.ClearText(text),
 		}
 	case "move":
 		days, _ := strconv.Atoi(form.Get("days"))
-		name, req = "MoveClosingTime", &commandv1.MoveClosingTime{
+		req = &commandv1.MoveClosingTime{
 			Workspace: workspace, Questionnaire: id, ClosesAt: pages.ClosesIn(time.Now(), days),
 		}
 	case "delete":
 		question, which, _ := strings.Cut(form.Get("which"), "-")
 		number, _ := strconv.ParseUint(which, 10, 32)
-		name, req = "DeleteAnswerText", &commandv1.DeleteAnswerText{
+		req = &commandv1.DeleteAnswerText{
 			Workspace: workspace, Questionnaire: id, Question: question, Number: uint32(number),
 		}
 	case "reply":
 		reply, _ := strconv.Atoi(form.Get("reply"))
-		name, req = "PublishReply", &commandv1.PublishReply{
+		req = &commandv1.PublishReply{
 			Workspace: workspace, Questionnaire: id,
 			Reply: eventv1.AnswerReply(reply), Text: rpc.ClearText(text), Due: form.Get("due"),
 		}
@@ -391,5 +386,5 @@ func (st *Site) ChangeQuestionnaire(w http.ResponseWriter, r *http.Request) erro
 		return again(http.StatusConflict, pages.Say(access.PageLanguage(w, r), "page/stale"))
 	}
 
-	return st.sendQuestionnaireForm(w, r, name, req, command, pages.QuestionnaireAddress(workspace, id), again)
+	return st.sendQuestionnaireForm(w, r, req, command, pages.QuestionnaireAddress(workspace, id), again)
 }

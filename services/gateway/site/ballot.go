@@ -2,7 +2,6 @@ package site
 
 import (
 	"bytes"
-	"fmt"
 	"mime"
 	"net/http"
 	"net/url"
@@ -42,17 +41,15 @@ func (st *Site) ballotsFor(r *http.Request) (in pages.BallotInput, err error) {
 			return uuid.Must(uuid.NewV7()).String()
 		}}
 
-	if in.Decision, err = rpc.QueryAs[*apiv1.DecisionView](
-		ctx, st.API, c, "DecisionService.GetDecision",
-		&apiv1.GetDecisionRequest{Workspace: workspace, Decision: id, AtLeastSequence: minimumSequence(r)},
-	); err != nil {
+	if in.Decision, err = rpc.GetDecision.Call(ctx, st.API, &apiv1.GetDecisionRequest{
+		Workspace: workspace, Decision: id, AtLeastSequence: minimumSequence(r),
+	}); err != nil {
 		return in, err
 	}
 
-	if in.Initiative, err = rpc.QueryAs[*apiv1.InitiativeView](
-		ctx, st.API, c, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative},
-	); err != nil {
+	if in.Initiative, err = rpc.GetInitiative.Call(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: workspace, Initiative: initiative,
+	}); err != nil {
 		return in, err
 	}
 
@@ -60,7 +57,7 @@ func (st *Site) ballotsFor(r *http.Request) (in pages.BallotInput, err error) {
 		return in, nil // without a seat there is no ballot
 	}
 
-	own, err := rpc.QueryAs[*apiv1.GetOwnBallotsResponse](ctx, st.API, c, "DecisionService.GetOwnBallots", &apiv1.GetOwnBallotsRequest{
+	own, err := rpc.GetOwnBallots.Call(ctx, st.API, &apiv1.GetOwnBallotsRequest{
 		Workspace: workspace, Session: id[:max(0, strings.LastIndex(id, ":"))], Participant: in.Me,
 		AtLeastSequence: minimumSequence(r),
 	})
@@ -138,28 +135,21 @@ func (st *Site) CastFromPage(w http.ResponseWriter, r *http.Request) error {
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
 	}
 
-	method, req := "CastBallots", proto.Message(&commandv1.CastBallots{
+	req := proto.Message(&commandv1.CastBallots{
 		Workspace: in.Workspace, Decision: in.Decision.Id, Ballots: []*eventv1.BallotCast{ballot},
 		ConsentRound: pages.ConsentRound(form.Get("consent")),
 	})
 
 	if in.Decision.Charter.GetBoxed() {
-		method, req = "CastSecretBallot", &commandv1.CastSecretBallot{
+		req = &commandv1.CastSecretBallot{
 			Workspace: in.Workspace, Decision: in.Decision.Id, Participant: ballot.Participant, Choice: ballot.Choice,
 			Selection: ballot.Selection,
 		}
 	}
 
-	answer, err := st.API.Command(
-		r.Context(), access.CallerFrom(r.Context()), st.Methods[access.APIPrefix+"DecisionService."+method], req, id,
-	)
+	receipt, err := st.API.Command(r.Context(), req, id)
 	if err != nil {
 		return st.showRefusedBallot(w, r, in, err)
-	}
-
-	receipt, ok := answer.(*commandv1.Receipt)
-	if !ok {
-		return fmt.Errorf("gateway: a ballot is answered by %T", answer)
 	}
 
 	http.Redirect(w, r, pageAtSequence(r.URL.Path+"/recorded", receipt.Sequence), http.StatusSeeOther)

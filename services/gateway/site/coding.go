@@ -13,6 +13,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
@@ -99,10 +100,9 @@ func (st *Site) evaluatorOf(r *http.Request) (access.Caller, error) {
 		return c, decider.Refuse("account/signed-out")
 	}
 
-	return c, access.Permit(
-		c, st.Methods[access.APIPrefix+"EvidenceService.ListRoleLedger"],
-		&apiv1.ListRoleLedgerRequest{Workspace: r.PathValue("workspace")},
-	)
+	return c, st.API.Permit(r.Context(), &apiv1.ListRoleLedgerRequest{
+		Workspace: r.PathValue("workspace"),
+	})
 }
 
 // draw adds the decisions of a sample and Tavolo's judgements.
@@ -115,7 +115,7 @@ func (st *Site) draw(ctx context.Context, c access.Caller, s *pages.Sample, n in
 		q.To = timestamppb.New(day.AddDate(0, 0, 1))
 	}
 
-	all, err := rpc.QueryAs[*apiv1.ListRolesResponse](ctx, st.API, c, "RoleService.ListRoles", q)
+	all, err := rpc.ListRoles.Call(ctx, st.API, q)
 	if err != nil {
 		return err
 	}
@@ -179,9 +179,7 @@ func (st *Site) sampled(r *http.Request) (x sampled, err error) {
 		return x, err
 	}
 
-	all, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
-		r.Context(), st.API, x.Caller, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
-	)
+	all, err := rpc.ListWorkspaces.Call(r.Context(), st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return x, err
 	}
@@ -200,10 +198,9 @@ func (st *Site) sampled(r *http.Request) (x sampled, err error) {
 		return x, err
 	}
 
-	coding := &peoplev1.CodingResponse{}
-	err = st.API.People(
-		r.Context(), "coding", &peoplev1.CodingRequest{Account: x.Account, Workspace: workspace, Sample: x.Query}, coding,
-	)
+	coding, err := rpc.CallPeople(r.Context(), st.API, peoplecall.Coding, &peoplev1.CodingRequest{
+		Account: x.Account, Workspace: workspace, Sample: x.Query,
+	})
 	x.finished = addJudgements(x.Sample, coding)
 
 	return x, err
@@ -237,10 +234,10 @@ func (st *Site) showCoding(
 
 	switch {
 	case x.Sample == nil || len(x.Decisions) == 0:
-		var mine peoplev1.CodingsResponse
-		if err := st.API.People(
-			r.Context(), "codings", &peoplev1.CodingsRequest{Account: x.Account, Workspace: r.PathValue("workspace")}, &mine,
-		); err != nil {
+		mine, err := rpc.CallPeople(r.Context(), st.API, peoplecall.ListCodings, &peoplev1.CodingsRequest{
+			Account: x.Account, Workspace: r.PathValue("workspace"),
+		})
+		if err != nil {
 			return err
 		}
 
@@ -270,10 +267,9 @@ func (st *Site) showCoding(
 		return err
 	}
 
-	st.Guard.LogQuery(
-		r.Context(), x.Caller, st.Methods[access.APIPrefix+"DecisionService.GetDecision"],
-		&apiv1.GetDecisionRequest{Workspace: x.Workspace, Decision: x.Decisions[at].ID},
-	)
+	st.API.LogRead(r.Context(), &apiv1.GetDecisionRequest{
+		Workspace: x.Workspace, Decision: x.Decisions[at].ID,
+	})
 
 	if sent == (pages.ManualJudgement{}) {
 		sent = x.Decisions[at].Judgements[0]
@@ -289,30 +285,24 @@ func (st *Site) decisionToJudge(
 ) (in pages.DecisionInput, did pages.Participation, err error) {
 	initiative, _, _ := strings.Cut(decision, ":")
 	in = pages.DecisionInput{Workspace: s.Workspace}
-	if in.Decision, err = rpc.QueryUnrestricted(
-		ctx, st.API, "DecisionService.GetDecision",
-		&apiv1.GetDecisionRequest{Workspace: s.Workspace, Decision: decision, KnownAt: s.KnownAt}, &apiv1.DecisionView{},
-	); err != nil {
+	if in.Decision, err = rpc.GetDecision.Unredacted(ctx, st.API, &apiv1.GetDecisionRequest{
+		Workspace: s.Workspace, Decision: decision, KnownAt: s.KnownAt,
+	}); err != nil {
 		return in, did, err
 	}
 
-	if in.Initiative, err = rpc.QueryUnrestricted(
-		ctx, st.API, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: s.Workspace, Initiative: initiative}, &apiv1.InitiativeView{},
-	); err != nil {
+	if in.Initiative, err = rpc.GetInitiative.Unredacted(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: s.Workspace, Initiative: initiative,
+	}); err != nil {
 		return in, did, err
 	}
 
 	spoke := map[string]bool{}
 	for from, more := uint32(0), true; more; more = from > 0 {
-		page, err := rpc.QueryUnrestricted(
-			ctx, st.API, "ItemService.ListContributions",
-			&apiv1.ListContributionsRequest{
-				Workspace: s.Workspace, Item: in.Decision.Item, Session: decision[:max(0, strings.LastIndex(decision, ":"))],
-				From: from,
-			},
-			&apiv1.ListContributionsResponse{},
-		)
+		page, err := rpc.ListContributions.Unredacted(ctx, st.API, &apiv1.ListContributionsRequest{
+			Workspace: s.Workspace, Item: in.Decision.Item, Session: decision[:max(0, strings.LastIndex(decision, ":"))],
+			From: from,
+		})
 		if err != nil {
 			return in, did, err
 		}
@@ -327,9 +317,9 @@ func (st *Site) decisionToJudge(
 	}
 
 	did = CountParticipation(in.Decision, in.Initiative.GetParticipants(), spoke, s.Who)
-	evaluator := access.Audience{Evaluates: true}
-	access.Narrow(access.Caller{}, evaluator, "", in.Decision)
-	access.Narrow(access.Caller{}, evaluator, "", in.Initiative)
+	evaluator := access.Reader{Audience: access.Audience{Evaluates: true}}
+	evaluator.RedactDecision(in.Decision)
+	evaluator.RedactInitiative(in.Initiative)
 
 	return in, did, nil
 }
@@ -486,7 +476,7 @@ func (st *Site) TakeCoding(w http.ResponseWriter, r *http.Request) error {
 		return st.showCoding(w, r, x, "", pages.Say(lang, "page/stale"), pages.ManualJudgement{})
 	}
 
-	if err := st.API.People(r.Context(), "coding", req, &peoplev1.CodingResponse{}); err != nil {
+	if _, err := rpc.CallPeople(r.Context(), st.API, peoplecall.Coding, req); err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		w.Header().Set(reply.HeaderCode, refusal.Code)
 		return st.showCoding(w, r, x, decision, st.Replies.SentenceFor(refusal, lang), sent)

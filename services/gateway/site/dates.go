@@ -100,15 +100,13 @@ func (d *datesVisit) ownAnswer() *apiv1.DatesAnswerView {
 //
 // Refusal: gateway/dates-link.
 func (st *Site) loadDates(w http.ResponseWriter, r *http.Request, at uint64) (*datesVisit, error) {
-	d := &datesVisit{
-		workspace: r.PathValue("workspace"), session: r.PathValue("session"), response: &apiv1.DatesResponse{},
-	}
+	d := &datesVisit{workspace: r.PathValue("workspace"), session: r.PathValue("session")}
 	unknown := decider.Refuse("gateway/dates-link")
 
-	err := bus.Request(
-		r.Context(), st.Conn, "query.dates",
-		&apiv1.DatesRequest{Workspace: d.workspace, Session: d.session, AtLeastSequence: at}, d.response,
-	)
+	var err error
+	d.response, err = rpc.Dates.Unredacted(r.Context(), st.API, &apiv1.DatesRequest{
+		Workspace: d.workspace, Session: d.session, AtLeastSequence: at,
+	})
 	if err != nil {
 		if reply.IsTemporary(st.Replies.RefusalFor(r.Context(), err).Code) {
 			return nil, err
@@ -156,11 +154,10 @@ func (d *datesVisit) setCookie(w http.ResponseWriter, r *http.Request) {
 
 // nameIn returns the participant's name in their group, or "" if the query fails.
 func (st *Site) nameIn(ctx context.Context, h access.InitiativeRef, participant string) string {
-	view := &apiv1.InitiativeView{}
-	if err := bus.Request(
-		ctx, st.Conn, "query.get_initiative", &apiv1.GetInitiativeRequest{Workspace: h.Workspace, Initiative: h.Initiative},
-		view,
-	); err != nil {
+	view, err := rpc.GetInitiative.Unredacted(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: h.Workspace, Initiative: h.Initiative,
+	})
+	if err != nil {
 		return ""
 	}
 

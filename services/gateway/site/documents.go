@@ -49,29 +49,29 @@ func DocumentActs(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.DocumentsPage(lang, in, s) },
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			number, err := strconv.ParseUint(f.Who, 10, 32)
 			if err != nil {
-				return "", nil
+				return nil
 			}
 
 			switch f.Do {
 			case pages.DoWithdrawDocument:
-				return "SessionService.WithdrawDocument", &commandv1.WithdrawDocument{
+				return &commandv1.WithdrawDocument{
 					Workspace: ws, Session: id, Number: uint32(number),
 				}
 			case pages.DoForgetDocument:
-				return "SessionService.ForgetDocument", &commandv1.ForgetDocument{
+				return &commandv1.ForgetDocument{
 					Workspace: ws, Session: id, Number: uint32(number), Reason: rpc.ClearText(f.Text),
 				}
 			case pages.DoHideDocument, pages.DoShowDocument:
-				return "SessionService.HideDocument", &commandv1.HideDocument{
+				return &commandv1.HideDocument{
 					Workspace: ws, Session: id, Number: uint32(number), Reason: rpc.ClearText(f.Text),
 					Show: f.Do == pages.DoShowDocument,
 				}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }

@@ -32,8 +32,8 @@ const textFormBytes = 256 << 10
 type formPage struct {
 	// page renders the page, with the input of the last form.
 	page func(lang string, in pages.FormReader) pages.FormPage
-	// command returns the method and the request for a form, or nil if the form does not belong to this page.
-	command func(f pages.SubmittedForm) (method string, req proto.Message)
+	// command returns the command for a form, or nil if the form does not belong to this page.
+	command func(f pages.SubmittedForm) proto.Message
 	// first sends the commands that must be recorded before it; nil if there are none.
 	first func(lang string, f pages.SubmittedForm, send sendCommand) error
 	// problem returns why a form makes no sense, or ""; nil if every form does.
@@ -43,7 +43,7 @@ type formPage struct {
 }
 
 // sendCommand sends a further command of a form.
-type sendCommand func(method string, req proto.Message) error
+type sendCommand func(req proto.Message) error
 
 // NewFormPage queries what the page shows and returns its desk.
 type NewFormPage func(st *Site, r *http.Request, in pages.FormReader) (formPage, error)
@@ -113,7 +113,7 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 	}
 
 	id, whole := sent.ID()
-	name, req := d.command(sent)
+	req := d.command(sent)
 	switch {
 	case req == nil || !whole:
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
@@ -125,10 +125,10 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 
 	// The ids of all commands follow from the form, so that sending it again completes what a failure interrupted.
 	further := 0
-	send := func(method string, req proto.Message) error {
+	send := func(req proto.Message) error {
 		further++
 		own, _ := pages.CommandID(sent.Command, id, strconv.Itoa(further))
-		_, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), st.Methods[access.APIPrefix+method], req, own)
+		_, err := st.API.Command(r.Context(), req, own)
 		return err
 	}
 
@@ -136,9 +136,9 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 		err = d.first(lang, sent, send)
 	}
 
-	var answer proto.Message
+	var receipt *commandv1.Receipt
 	if err == nil {
-		answer, err = st.API.Command(r.Context(), access.CallerFrom(r.Context()), st.Methods[access.APIPrefix+name], req, id)
+		receipt, err = st.API.Command(r.Context(), req, id)
 	}
 
 	if err != nil {
@@ -150,7 +150,6 @@ func (st *Site) takeForm(w http.ResponseWriter, r *http.Request, of NewFormPage,
 		return again(http.StatusConflict, st.Replies.SentenceFor(refusal, lang))
 	}
 
-	receipt, _ := answer.(*commandv1.Receipt)
 	http.Redirect(w, r, pageAtSequence(cmp.Or(d.next, r.URL.Path), receipt.GetSequence()), http.StatusSeeOther)
 	return nil
 }
@@ -160,11 +159,9 @@ func (st *Site) showActs(w http.ResponseWriter, r *http.Request, status int, a p
 }
 
 func (st *Site) querySession(r *http.Request) (*apiv1.SessionView, error) {
-	return rpc.QueryAs[*apiv1.SessionView](r.Context(), st.API, access.CallerFrom(r.Context()),
-		"SessionService.GetSession",
-		&apiv1.GetSessionRequest{
-			Workspace: r.PathValue("workspace"), Session: r.PathValue("session"), AtLeastSequence: minimumSequence(r),
-		})
+	return rpc.GetSession.Call(r.Context(), st.API, &apiv1.GetSessionRequest{
+		Workspace: r.PathValue("workspace"), Session: r.PathValue("session"), AtLeastSequence: minimumSequence(r),
+	})
 }
 
 // LeadForms offers to hand over the lead, to ask for it and to agree to a request.
@@ -174,19 +171,19 @@ func LeadForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error)
 
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.LeadPage(lang, in, s) },
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			switch f.Do {
 			case pages.LeadHandOver:
-				return "SessionService.HandOverLead", &commandv1.HandOverLead{Workspace: ws, Session: id, Participant: f.Who}
+				return &commandv1.HandOverLead{Workspace: ws, Session: id, Participant: f.Who}
 			case pages.LeadAsk:
-				return "SessionService.AskToLead", &commandv1.AskToLead{Workspace: ws, Session: id, Participant: in.Me}
+				return &commandv1.AskToLead{Workspace: ws, Session: id, Participant: in.Me}
 			case pages.LeadAgree:
-				return "SessionService.AgreeToLead", &commandv1.AgreeToLead{
+				return &commandv1.AgreeToLead{
 					Workspace: ws, Session: id, Participant: in.Me, With: f.Who,
 				}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }
@@ -198,25 +195,25 @@ func SessionForms(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.SessionActs(lang, in, s) },
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			switch f.Do {
 			case pages.DoMove: // keeps everything but the start
 				at, _ := f.Moment()
-				return "SessionService.DescribeSession", &commandv1.DescribeSession{
+				return &commandv1.DescribeSession{
 					Workspace: ws, Session: of.GetId(), Title: rpc.ClearText(of.GetTitle()), Kind: of.GetKind(), StartsAt: at,
 					Minutes: of.GetMinutes(), Place: rpc.ClearText(of.GetPlace()),
 				}
 			case pages.DoCallOff:
-				return "SessionService.CallOffSession", &commandv1.CallOffSession{
+				return &commandv1.CallOffSession{
 					Workspace: ws, Session: of.GetId(), Reason: rpc.ClearText(f.Text),
 				}
 			case pages.DoReopen, pages.DoAnnounce:
-				return "SessionService.ReopenSession", &commandv1.ReopenSession{Workspace: ws, Session: of.GetId()}
+				return &commandv1.ReopenSession{Workspace: ws, Session: of.GetId()}
 			case pages.DoNotBegun:
-				return "SessionService.TakeBackOpening", &commandv1.TakeBackOpening{Workspace: ws, Session: of.GetId()}
+				return &commandv1.TakeBackOpening{Workspace: ws, Session: of.GetId()}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }
@@ -230,25 +227,25 @@ func ContributionForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.WordsActs(lang, in, s) },
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			item, number, by := namedContribution(s, f.Who)
 			switch {
 			case number == 0:
 			case f.Do == pages.DoCorrect:
-				return "ItemService.WordContribution", &commandv1.WordContribution{
+				return &commandv1.WordContribution{
 					Workspace: in.Workspace, Item: item, Session: s.Session.Id, Number: number, By: by, Text: rpc.ClearText(f.Text),
 				}
 			case f.Do == pages.DoForgetWords:
-				return "ItemService.ForgetContribution", &commandv1.ForgetContribution{
+				return &commandv1.ForgetContribution{
 					Workspace: in.Workspace, Item: item, Session: s.Session.Id, Number: number, Reason: rpc.ClearText(f.Text),
 				}
 			case f.Do == pages.DoWithdraw:
-				return "ItemService.WithdrawContribution", &commandv1.WithdrawContribution{
+				return &commandv1.WithdrawContribution{
 					Workspace: in.Workspace, Item: item, Session: s.Session.Id, Number: number, By: by,
 				}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }
@@ -274,60 +271,59 @@ func namedContribution(s *apiv1.SessionView, named string) (item string, number 
 
 // DecisionForms offers to reword or strike a question, cancel a vote, contest the minutes, and settle a dispute.
 func DecisionForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error) {
-	ctx, c, ws := r.Context(), access.CallerFrom(r.Context()), in.Workspace
-	d, err := rpc.QueryAs[*apiv1.DecisionView](
-		ctx, st.API, c, "DecisionService.GetDecision",
-		&apiv1.GetDecisionRequest{Workspace: ws, Decision: r.PathValue("decision"), AtLeastSequence: minimumSequence(r)},
-	)
+	ctx, ws := r.Context(), in.Workspace
+	d, err := rpc.GetDecision.Call(ctx, st.API, &apiv1.GetDecisionRequest{
+		Workspace: ws, Decision: r.PathValue("decision"), AtLeastSequence: minimumSequence(r),
+	})
 	if err != nil {
 		return formPage{}, err
 	}
 
 	initiative, _, _ := strings.Cut(d.Id, ":")
-	home, err := rpc.QueryAs[*apiv1.InitiativeView](
-		ctx, st.API, c, "InitiativeService.GetInitiative", &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: initiative},
-	)
+	home, err := rpc.GetInitiative.Call(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: ws, Initiative: initiative,
+	})
 
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.DecisionActs(lang, in, d, home) },
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			switch f.Do {
 			case pages.DoReword:
-				return "DecisionService.PoseDecision", &commandv1.PoseDecision{
+				return &commandv1.PoseDecision{
 					Workspace: ws, Decision: d.Id, Item: d.Item, Question: rpc.ClearText(f.Text), Reword: true,
 				}
 			case pages.DoThrowAway:
-				return "DecisionService.StrikeDecision", &commandv1.StrikeDecision{Workspace: ws, Decision: d.Id}
+				return &commandv1.StrikeDecision{Workspace: ws, Decision: d.Id}
 			case pages.DoCancel:
-				return "DecisionService.CancelVoting", &commandv1.CancelVoting{
+				return &commandv1.CancelVoting{
 					Workspace: ws, Decision: d.Id, Reason: rpc.ClearText(f.Text),
 				}
 			case pages.DoContest:
-				return "DecisionService.ContestMinutes", &commandv1.ContestMinutes{
+				return &commandv1.ContestMinutes{
 					Workspace: ws, Decision: d.Id, By: in.Me, Text: rpc.ClearText(f.Text),
 				}
 			case pages.DoClaim:
 				chosen, _ := pages.ParseChoice(f.Who)
-				return "DecisionService.ContestMinutes", &commandv1.ContestMinutes{
+				return &commandv1.ContestMinutes{
 					Workspace: ws, Decision: d.Id, By: in.Me, Ballot: &eventv1.BallotClaim{Choice: chosen},
 				}
 			case pages.DoConfirm, pages.DoDeny:
-				return "DecisionService.AnswerBallotClaim", &commandv1.AnswerBallotClaim{
+				return &commandv1.AnswerBallotClaim{
 					Workspace: ws, Decision: d.Id, By: in.Me, ClaimedBy: f.Who, Agreed: f.Do == pages.DoConfirm,
 				}
 			case pages.DoSettle:
-				return "DecisionService.SettleDispute", &commandv1.SettleDispute{
+				return &commandv1.SettleDispute{
 					Workspace: ws, Decision: d.Id, By: in.Me, ContestedBy: f.Who, Text: rpc.ClearText(f.Text),
 				}
 			case pages.DoAgree, pages.DoDecline:
-				return "DecisionService.AnswerSettlement", &commandv1.AnswerSettlement{
+				return &commandv1.AnswerSettlement{
 					Workspace: ws, Decision: d.Id, By: in.Me, Agreed: f.Do == pages.DoAgree, Text: rpc.ClearText(f.Text),
 				}
 			case pages.DoTakeBack:
-				return "DecisionService.WithdrawDispute", &commandv1.WithdrawDispute{Workspace: ws, Decision: d.Id, By: in.Me}
+				return &commandv1.WithdrawDispute{Workspace: ws, Decision: d.Id, By: in.Me}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }

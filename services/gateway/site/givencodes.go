@@ -3,6 +3,7 @@ package site
 import (
 	"context"
 
+	"tavolo/internal/call/ballotcall"
 	"tavolo/pkg/bus"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
@@ -22,5 +23,6 @@ func (st *Site) giveCodes(
 		cmd.Box.Codes = append(cmd.Box.Codes, access.HashSecret(codes[respondent]))
 	}
 
-	return codes, bus.Request(ctx, st.Conn, "ballots.do", cmd, &commandv1.Receipt{})
+	_, err := bus.Call(ctx, st.Conn, ballotcall.Execute, cmd)
+	return codes, err
 }

@@ -11,7 +11,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/rpc"
 )
@@ -31,8 +30,7 @@ func GroupForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error
 		return formPage{}, err
 	}
 
-	c, method := access.CallerFrom(r.Context()), "SessionService.ListWorkingGroups"
-	all, err := rpc.QueryAs[*apiv1.ListWorkingGroupsResponse](r.Context(), st.API, c, method, &apiv1.ListWorkingGroupsRequest{
+	all, err := rpc.ListWorkingGroups.Call(r.Context(), st.API, &apiv1.ListWorkingGroupsRequest{
 		Workspace: in.Workspace, Session: id, AtLeastSequence: minimumSequence(r),
 	})
 	item := plenary.CurrentItem
@@ -45,11 +43,11 @@ func GroupForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.WorkingGroups(lang, in, group, plenary.Session, all.GetGroups(), item)
 		},
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			switch f.Do {
 			case pages.DoAddGroup:
 				command, _ := f.ID()
-				return "SessionService.PrepareSession", &commandv1.PrepareSession{
+				return &commandv1.PrepareSession{
 					Workspace: in.Workspace, Session: newID(initiative, "s", command), PartOf: id,
 					Title: rpc.ClearText(typed.Line(f.Text)), Kind: eventv1.SessionKind_SESSION_KIND_WORKING_GROUP,
 					StartsAt: plenary.Session.StartsAt,
@@ -59,21 +57,21 @@ func GroupForms(st *Site, r *http.Request, in pages.FormReader) (formPage, error
 				for _, g := range all.GetGroups() {
 					deal.Groups = append(deal.Groups, g.Session.Id)
 				}
-				return "SessionService.AssignWorkingGroups", deal
+				return deal
 			case pages.DoChooseGroup:
-				return "SessionService.ChooseWorkingGroup", &commandv1.ChooseWorkingGroup{
+				return &commandv1.ChooseWorkingGroup{
 					Workspace: in.Workspace, Session: id, Participant: in.Me, Group: f.Who,
 				}
 			case pages.DoReport:
 				report := &commandv1.Contribution{
 					By: in.Me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT, Text: rpc.ClearText(f.Text), ReportsOn: f.Who,
 				}
-				return "ItemService.RecordContributions", &commandv1.RecordContributions{
+				return &commandv1.RecordContributions{
 					Workspace: in.Workspace, Item: item, Session: id, Contributions: []*commandv1.Contribution{report},
 				}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/catalogue"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
@@ -19,11 +20,10 @@ import (
 func (st *Site) Manifest(w http.ResponseWriter, r *http.Request) error {
 	v, start := access.FromContext(r.Context()), "/"
 	if v.Account != "" && isIOS(r.UserAgent()) {
-		secret, kept := access.NewSecret(access.TokenBytes), &peoplev1.MakeIconResponse{}
-		err := st.API.People(
-			r.Context(), "make_icon",
-			&peoplev1.MakeIconRequest{Account: v.Account, Device: v.Device, Secret: access.HashSecret(secret)}, kept,
-		)
+		secret := access.NewSecret(access.TokenBytes)
+		kept, err := rpc.CallPeople(r.Context(), st.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
+			Account: v.Account, Device: v.Device, Secret: access.HashSecret(secret),
+		})
 		if err == nil && kept.Made { // otherwise the icon asks for the recovery phrase
 			start = "/enter#" + rpc.IconPrefix + chosenLanguage(r) + "." + secret
 		}

@@ -34,16 +34,17 @@ func (st *Site) showInfluence(w http.ResponseWriter, r *http.Request, status int
 
 // meetingInfluence returns what the record proves about a meeting, and its title.
 func (st *Site) meetingInfluence(r *http.Request) (title string, of *apiv1.MeetingInfluence, err error) {
-	c, workspace, session := access.CallerFrom(r.Context()), r.PathValue("workspace"), r.PathValue("session")
+	workspace, session := r.PathValue("workspace"), r.PathValue("session")
 	req := &apiv1.GetMeetingInfluenceRequest{Workspace: workspace, Session: session}
-	of, err = rpc.QueryAs[*apiv1.MeetingInfluence](r.Context(), st.API, c, "QuestionnaireService.GetMeetingInfluence", req)
+	of, err = rpc.GetMeetingInfluence.Call(r.Context(), st.API, req)
 	if err != nil {
 		return "", nil, err
 	}
 
 	initiative, _, _ := strings.Cut(session, ":")
-	group, err := rpc.QueryAs[*apiv1.InitiativeView](r.Context(), st.API, c, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative, WithoutLists: true})
+	group, err := rpc.GetInitiative.Call(r.Context(), st.API, &apiv1.GetInitiativeRequest{
+		Workspace: workspace, Initiative: initiative, WithoutLists: true,
+	})
 	if err != nil {
 		return "", nil, err
 	}
@@ -102,9 +103,7 @@ func (st *Site) TakeInfluence(w http.ResponseWriter, r *http.Request) error {
 		return st.showInfluence(w, r, http.StatusUnprocessableEntity, page)
 	}
 
-	if _, err := st.API.Command(
-		r.Context(), c, st.Methods[access.APIPrefix+"QuestionnaireService.SubmitInfluence"], answers, id,
-	); err != nil {
+	if _, err := st.API.Command(r.Context(), answers, id); err != nil {
 		return err
 	}
 
@@ -119,16 +118,12 @@ func (st *Site) InfluenceResultsPage(w http.ResponseWriter, r *http.Request) err
 func (st *Site) showInfluenceResults(w http.ResponseWriter, r *http.Request, status int, problem string) error {
 	c, workspace := access.CallerFrom(r.Context()), r.PathValue("workspace")
 	req := &apiv1.ListInfluenceRequest{Workspace: workspace, AtLeastSequence: minimumSequence(r)}
-	all, err := rpc.QueryAs[*apiv1.ListInfluenceResponse](
-		r.Context(), st.API, c, "QuestionnaireService.ListInfluence", req,
-	)
+	all, err := rpc.ListInfluence.Call(r.Context(), st.API, req)
 	if err != nil {
 		return err
 	}
 
-	departments, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
-		r.Context(), st.API, c, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
-	)
+	departments, err := rpc.ListWorkspaces.Call(r.Context(), st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return err
 	}
@@ -169,9 +164,8 @@ func (st *Site) BeginInfluence(w http.ResponseWriter, r *http.Request) error {
 	req := &commandv1.OpenInfluencePeriod{
 		Workspace: r.PathValue("workspace"), ClosesAt: timestamppb.New(time.Now().AddDate(0, length, 0)),
 	}
-	method := st.Methods[access.APIPrefix+"QuestionnaireService.OpenInfluencePeriod"]
 
-	answer, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), method, req, id)
+	receipt, err := st.API.Command(r.Context(), req, id)
 	if err != nil {
 		refusal := st.Replies.RefusalFor(r.Context(), err)
 		if reply.IsTemporary(refusal.Code) {
@@ -181,7 +175,6 @@ func (st *Site) BeginInfluence(w http.ResponseWriter, r *http.Request) error {
 		return st.showInfluenceResults(w, r, http.StatusConflict, st.Replies.SentenceFor(refusal, lang))
 	}
 
-	receipt, _ := answer.(*commandv1.Receipt)
 	http.Redirect(w, r, pageAtSequence(r.URL.Path, receipt.GetSequence()), http.StatusSeeOther)
 	return nil
 }

@@ -26,23 +26,19 @@ import (
 //	/w/{workspace}/t/{jointdocument}/passages/{passage} a passage of the draft, to change or dispute it
 //	/w/{workspace}/t/{jointdocument}/{version}          a published version; ?since= compares it with an earlier one
 
-const documentService = "JointDocumentService."
-
 // textGroup returns the group of a page, with its people.
 func (st *Site) textGroup(r *http.Request, initiative string) (*apiv1.InitiativeView, error) {
 	req := &apiv1.GetInitiativeRequest{
 		Workspace: r.PathValue("workspace"), Initiative: initiative, AtLeastSequence: minimumSequence(r),
 	}
-	c := access.CallerFrom(r.Context())
-	return rpc.QueryAs[*apiv1.InitiativeView](r.Context(), st.API, c, "InitiativeService.GetInitiative", req)
+	return rpc.GetInitiative.Call(r.Context(), st.API, req)
 }
 
 func (st *Site) listTexts(
 	r *http.Request, req *apiv1.ListJointDocumentsRequest,
 ) ([]*apiv1.JointDocumentView, error) {
 	req.Workspace, req.AtLeastSequence = r.PathValue("workspace"), minimumSequence(r)
-	c, method := access.CallerFrom(r.Context()), documentService+"ListJointDocuments"
-	all, err := rpc.QueryAs[*apiv1.ListJointDocumentsResponse](r.Context(), st.API, c, method, req)
+	all, err := rpc.ListJointDocuments.Call(r.Context(), st.API, req)
 	return all.GetDocuments(), err
 }
 
@@ -77,12 +73,12 @@ func TextListForms(st *Site, r *http.Request, in pages.FormReader) (formPage, er
 	group, err := st.textGroup(r, initiative)
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.TextList(lang, in, group, all) },
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			id, whole := f.ID()
 			if f.Do != pages.DoBeginText || !whole {
-				return "", nil
+				return nil
 			}
-			return documentService + "CreateJointDocument", &commandv1.CreateJointDocument{
+			return &commandv1.CreateJointDocument{
 				Workspace: in.Workspace, Jointdocument: newID(initiative, "t", id), Title: rpc.ClearText(typed.Line(f.Text)),
 			}
 		},
@@ -102,7 +98,7 @@ func proposeText(
 	send sendCommand,
 ) error {
 	address := access.FromContext(r.Context()).Base + pages.TextAddress(in.Workspace, d.Id, 0) + anchor
-	err := send("ItemService.ProposeItem", &commandv1.ProposeItem{
+	err := send(&commandv1.ProposeItem{
 		Workspace: in.Workspace, Item: textItem(d, f), Title: rpc.ClearText(title), ProposedBy: in.Me,
 		Purpose: eventv1.ItemPurpose_ITEM_PURPOSE_DECIDE,
 	})
@@ -110,7 +106,7 @@ func proposeText(
 		return err
 	}
 
-	return send("ItemService.LinkAttachment", &commandv1.LinkAttachment{
+	return send(&commandv1.LinkAttachment{
 		Workspace: in.Workspace, Item: textItem(d, f), Title: rpc.ClearText(title), Url: rpc.ClearText(address), By: in.Me,
 	})
 }
@@ -135,30 +131,30 @@ func TextDraftForms(st *Site, r *http.Request, in pages.FormReader) (formPage, e
 			err := proposeText(r, in, d, f, d.Title, "", send)
 			for i, c := range table(f) {
 				if err == nil && i > 0 { // the first one is the command of the form
-					err = send(documentService+"TablePassage", c)
+					err = send(c)
 				}
 			}
 			return err
 		},
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.TextDraft(lang, in, group, d) },
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			switch f.Do {
 			case pages.DoAddPassage:
-				return documentService + "WritePassage", &commandv1.WritePassage{
+				return &commandv1.WritePassage{
 					Workspace: in.Workspace, Jointdocument: d.Id, Text: rpc.ClearText(f.Text), By: in.Me,
 				}
 			case pages.DoTableText:
 				if all := table(f); len(all) > 0 {
-					return documentService + "TablePassage", all[0]
+					return all[0]
 				}
 			case pages.DoPublishText:
 				change, _ := strconv.ParseUint(f.Who, 10, 32)
-				return documentService + "PublishVersion", &commandv1.PublishVersion{
+				return &commandv1.PublishVersion{
 					Workspace: in.Workspace, Jointdocument: d.Id, Change: uint32(change),
 				}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }
@@ -203,30 +199,30 @@ func PassageForms(st *Site, r *http.Request, in pages.FormReader) (formPage, err
 			}
 			return proposeText(r, in, d, f, pages.PassageTitle(lang, d.Title, f.Who), "#p"+r.PathValue("passage"), send)
 		},
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			switch f.Do {
 			case pages.DoWritePassage:
 				c := write(f)
 				c.Passage, c.Replaces = passage, pages.ParseTexts(f.Who)
-				return documentService + "WritePassage", c
+				return c
 			case pages.DoInsertPassage:
 				c := write(f)
 				c.After = passage
-				return documentService + "WritePassage", c
+				return c
 			case pages.DoRemovePassage:
-				return documentService + "RemovePassage", &commandv1.RemovePassage{
+				return &commandv1.RemovePassage{
 					Workspace: in.Workspace, Jointdocument: d.Id, Passage: passage, Texts: pages.ParseTexts(f.Who), By: in.Me,
 				}
 			case pages.DoDispute:
-				return documentService + "TablePassage", &commandv1.TablePassage{
+				return &commandv1.TablePassage{
 					Workspace: in.Workspace, Jointdocument: d.Id, Passage: passage, Item: textItem(d, f), By: in.Me,
 					Objection: rpc.ClearText(f.Text),
 				}
 			case pages.DoEndDispute:
-				return "ItemService.WithdrawItem", &commandv1.WithdrawItem{Workspace: in.Workspace, Item: f.Who}
+				return &commandv1.WithdrawItem{Workspace: in.Workspace, Item: f.Who}
 			}
 
-			return "", nil
+			return nil
 		},
 	}, nil
 }
@@ -252,12 +248,12 @@ func TextVersionForms(st *Site, r *http.Request, in pages.FormReader) (formPage,
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.TextVersion(lang, in, group, d, access.FromContext(r.Context()).Base, since)
 		},
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			answer, known := endorsements[f.Do]
 			if !known {
-				return "", nil
+				return nil
 			}
-			return documentService + "StateEndorsement", &commandv1.StateEndorsement{
+			return &commandv1.StateEndorsement{
 				Workspace: in.Workspace, Jointdocument: d.Id, Version: d.Version, Organisation: f.Who, Endorsement: answer,
 				By: in.Me,
 			}
@@ -301,33 +297,33 @@ func OrganisationForms(st *Site, r *http.Request, in pages.FormReader) (formPage
 			added := &commandv1.Enrolment{
 				Ref: rpc.ClearText(name), Name: rpc.ClearText(name), Constituency: "association", Body: "association",
 			}
-			err := send("InitiativeService.EnrolParticipants", &commandv1.EnrolParticipants{
+			err := send(&commandv1.EnrolParticipants{
 				Workspace: in.Workspace, Initiative: initiative, Enrolments: []*commandv1.Enrolment{added},
 			})
 			begun.Organisation = added.Participant // the gateway assigned it
 
 			return err
 		},
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			organisation, person, _ := strings.Cut(f.Who, " ")
 			switch f.Do {
 			case pages.DoAddBody:
-				return "InitiativeService.SetDelegation", begun
+				return begun
 			case pages.DoSendDelegate:
-				return "InitiativeService.SetDelegation", set(organisation, func(delegates []string) []string {
+				return set(organisation, func(delegates []string) []string {
 					return append(delegates, person)
 				})
 			case pages.DoRecallDelegate:
-				return "InitiativeService.SetDelegation", set(organisation, func(delegates []string) []string {
+				return set(organisation, func(delegates []string) []string {
 					return slices.DeleteFunc(delegates, func(who string) bool { return who == person })
 				})
 			case pages.DoSetSeats:
 				c := set(f.Who, func(delegates []string) []string { return delegates })
 				c.Seats, _ = pages.ParseNumber(f.Text) // an empty field removes the limit
-				return "InitiativeService.SetDelegation", c
+				return c
 			}
 
-			return "", nil
+			return nil
 		},
 	}, err
 }

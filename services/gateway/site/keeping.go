@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -51,8 +53,9 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 		return again(http.StatusUnprocessableEntity, pages.Say(lang, "page/stale"))
 	}
 
-	view, err := rpc.QueryAs[*apiv1.SessionView](r.Context(), st.API, c, "SessionService.GetSession",
-		&apiv1.GetSessionRequest{Workspace: h.Workspace, Session: session, WithoutLists: true})
+	view, err := rpc.GetSession.Call(r.Context(), st.API, &apiv1.GetSessionRequest{
+		Workspace: h.Workspace, Session: session, WithoutLists: true,
+	})
 	if err != nil {
 		return err
 	}
@@ -66,27 +69,27 @@ func (st *Site) KeepStatements(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 
-	return st.sendSteps(w, r, form.Get("command"), id, pages.SessionAddress(h.Workspace, session), []step{
-		{"ItemService.ProposeItem", &commandv1.ProposeItem{
+	return st.sendSteps(w, r, form.Get("command"), id, pages.SessionAddress(h.Workspace, session), []proto.Message{
+		&commandv1.ProposeItem{
 			Workspace: h.Workspace, Item: item, Title: rpc.ClearText(q.Title),
-		}},
-		{"ItemService.LinkSource", &commandv1.LinkSource{Workspace: h.Workspace, Item: item, Questionnaire: q.Id}},
-		{"SessionService.SetAgenda", &commandv1.SetAgenda{
+		},
+		&commandv1.LinkSource{Workspace: h.Workspace, Item: item, Questionnaire: q.Id},
+		&commandv1.SetAgenda{
 			Workspace: h.Workspace, Session: session, Items: append(agenda, item),
-		}},
-		{"SessionService.SetCurrentItem", &commandv1.SetCurrentItem{Workspace: h.Workspace, Session: session, Item: item}},
-		{"DecisionService.PoseDecision", &commandv1.PoseDecision{
+		},
+		&commandv1.SetCurrentItem{Workspace: h.Workspace, Session: session, Item: item},
+		&commandv1.PoseDecision{
 			Workspace: h.Workspace, Decision: decision, Item: item,
 			Question: rpc.ClearText(pages.Say(lang, "page/keep-question")),
-		}},
-		{"DecisionService.AmendProposal", &commandv1.AmendProposal{
+		},
+		&commandv1.AmendProposal{
 			Workspace: h.Workspace, Decision: decision, Text: rpc.ClearText(strings.Join(kept, "\n")),
-		}},
-		{"DecisionService.WriteCharter", &commandv1.WriteCharter{
+		},
+		&commandv1.WriteCharter{
 			Workspace: h.Workspace, Decision: decision, Charter: &eventv1.Charter{
 				Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT},
 				Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
 			},
-		}},
+		},
 	})
 }

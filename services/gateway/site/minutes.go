@@ -30,17 +30,14 @@ func (st *Site) minutesFor(r *http.Request) (in pages.MinutesInput, err error) {
 		return in, decider.Refuse("evidence/minutes-of-the-group")
 	}
 
-	if in.Session, err = rpc.QueryAs[*apiv1.SessionView](
-		ctx, st.API, c, "SessionService.GetSession",
-		&apiv1.GetSessionRequest{Workspace: workspace, Session: session, AtLeastSequence: minimumSequence(r)},
-	); err != nil {
+	if in.Session, err = rpc.GetSession.Call(ctx, st.API, &apiv1.GetSessionRequest{
+		Workspace: workspace, Session: session, AtLeastSequence: minimumSequence(r),
+	}); err != nil {
 		return in, err
 	}
 
 	// Minutes are printed and passed on, so they show only what every reader may see.
-	all, err := rpc.QueryUnrestricted(
-		ctx, st.API, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{},
-	)
+	all, err := rpc.ListWorkspaces.Unredacted(ctx, st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return in, err
 	}
@@ -56,10 +53,9 @@ func (st *Site) minutesFor(r *http.Request) (in pages.MinutesInput, err error) {
 
 	// The reader may read the session but not the consents of others, which the minutes depend on. So this query
 	// runs without the reader's rights.
-	in.Initiative, err = rpc.QueryUnrestricted(
-		ctx, st.API, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative}, &apiv1.InitiativeView{},
-	)
+	in.Initiative, err = rpc.GetInitiative.Unredacted(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: workspace, Initiative: initiative,
+	})
 	if err != nil {
 		return in, err
 	}
@@ -68,16 +64,16 @@ func (st *Site) minutesFor(r *http.Request) (in pages.MinutesInput, err error) {
 		return in, err
 	}
 
-	questionnaires, err := rpc.QueryUnrestricted(ctx, st.API, "QuestionnaireService.ListQuestionnaires",
-		&apiv1.ListQuestionnairesRequest{Workspace: workspace, Initiative: initiative}, &apiv1.ListQuestionnairesResponse{})
+	questionnaires, err := rpc.ListQuestionnaires.Unredacted(ctx, st.API, &apiv1.ListQuestionnairesRequest{
+		Workspace: workspace, Initiative: initiative,
+	})
 	if in.Sources = questionnaires.GetQuestionnaires(); err != nil {
 		return in, err
 	}
 
-	roles, err := rpc.QueryAs[*apiv1.ListRolesResponse](
-		ctx, st.API, c, "RoleService.ListRoles",
-		&apiv1.ListRolesRequest{Workspace: workspace, Initiative: initiative, Session: session},
-	)
+	roles, err := rpc.ListRoles.Call(ctx, st.API, &apiv1.ListRolesRequest{
+		Workspace: workspace, Initiative: initiative, Session: session,
+	})
 	in.Roles = roles.GetDecisions()
 
 	return in, err
@@ -90,11 +86,9 @@ func (st *Site) loadOmitted(ctx context.Context, workspace string, s *apiv1.Sess
 		if i.EarlierContributions > 0 || slices.ContainsFunc(i.Contributions, (*apiv1.ContributionView).GetTextLeftOut) {
 			i.Contributions, i.EarlierContributions = nil, 0
 			for from, more := uint32(0), true; more; more = from > 0 {
-				page, err := rpc.QueryUnrestricted(
-					ctx, st.API, "ItemService.ListContributions",
-					&apiv1.ListContributionsRequest{Workspace: workspace, Item: i.Id, Session: s.Session.GetId(), From: from},
-					&apiv1.ListContributionsResponse{},
-				)
+				page, err := rpc.ListContributions.Unredacted(ctx, st.API, &apiv1.ListContributionsRequest{
+					Workspace: workspace, Item: i.Id, Session: s.Session.GetId(), From: from,
+				})
 				if err != nil {
 					return err
 				}
@@ -107,10 +101,9 @@ func (st *Site) loadOmitted(ctx context.Context, workspace string, s *apiv1.Sess
 				continue
 			}
 
-			full, err := rpc.QueryUnrestricted(
-				ctx, st.API, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: workspace, Decision: d.Id},
-				&apiv1.DecisionView{},
-			)
+			full, err := rpc.GetDecision.Unredacted(ctx, st.API, &apiv1.GetDecisionRequest{
+				Workspace: workspace, Decision: d.Id,
+			})
 			if err != nil {
 				return err
 			}
@@ -180,9 +173,7 @@ func (st *Site) MinutesDownload(end string) func(http.ResponseWriter, *http.Requ
 // MinutesFile serves the session as a minutes file, tavolo-minutes/1. The
 // views omit what people did not consent to have in it.
 func (st *Site) MinutesFile(w http.ResponseWriter, r *http.Request) error {
-	file, err := rpc.QueryAs[*apiv1.ExportMinutesResponse](r.Context(), st.API, access.CallerFrom(
-		r.Context(),
-	), "MinutesService.ExportMinutes", &apiv1.ExportMinutesRequest{
+	file, err := rpc.ExportMinutes.Call(r.Context(), st.API, &apiv1.ExportMinutesRequest{
 		Workspace: r.PathValue("workspace"), Session: r.PathValue("session"), AtLeastSequence: minimumSequence(r),
 	})
 	if err != nil {

@@ -5,9 +5,11 @@ import (
 	"net/http"
 	"net/url"
 
+	"tavolo/internal/call/peoplecall"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/pages"
+	"tavolo/services/gateway/rpc"
 )
 
 // oneClick is the value that a mail program sends for "unsubscribe" (RFC 8058).
@@ -28,8 +30,8 @@ func (st *Site) NewsPage(w http.ResponseWriter, r *http.Request) error {
 		q.Confirm = !q.Stop && form.Get("do") == pages.DoConfirmNews
 	}
 
-	answer := &peoplev1.NewsLinkResponse{}
-	if err := st.API.People(r.Context(), "news_link", q, answer); err != nil {
+	answer, err := rpc.CallPeople(r.Context(), st.API, peoplecall.NewsLink, q)
+	if err != nil {
 		return err
 	}
 

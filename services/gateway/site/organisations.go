@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"slices"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/draft"
@@ -86,9 +87,7 @@ func readTable(form url.Values, file []byte) error {
 // newOrganisations returns the organisations of a list for a command, with their departments in this Tavolo as far as the
 // caller may see them.
 func (st *Site) newOrganisations(ctx context.Context, list []questionnaire.Listed) []*commandv1.NewOrganisation {
-	found, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
-		ctx, st.API, access.CallerFrom(ctx), "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
-	)
+	found, err := rpc.ListWorkspaces.Call(ctx, st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil { // the comparison with the record is then missing, not the survey
 		found = &apiv1.ListWorkspacesResponse{}
 	}
@@ -155,7 +154,8 @@ func (st *Site) invite(
 		a.Code = codes[a.Respondent]
 	}
 
-	return st.API.People(ctx, "invite_organisations", req, &peoplev1.InviteOrganisationsResponse{})
+	_, err = rpc.CallPeople(ctx, st.API, peoplecall.InviteOrganisations, req)
+	return err
 }
 
 // replaceSentCodes puts newly printed codes into later reminders, because the earlier ones no longer work.
@@ -178,7 +178,8 @@ func (st *Site) replaceSentCodes(ctx context.Context, ws, id string, codes map[s
 		return nil
 	}
 
-	return st.API.People(ctx, "invite_organisations", req, &peoplev1.InviteOrganisationsResponse{})
+	_, err = rpc.CallPeople(ctx, st.API, peoplecall.InviteOrganisations, req)
+	return err
 }
 
 // changeOrganisations adds organisations to an open survey, and corrects the addresses of those already listed.
@@ -238,16 +239,13 @@ func (st *Site) changeOrganisations(w http.ResponseWriter, r *http.Request) erro
 
 	receipt := &commandv1.Receipt{}
 	if len(added) > 0 {
-		answer, err := st.API.Command(
-			r.Context(), access.CallerFrom(r.Context()), st.Methods[access.APIPrefix+"QuestionnaireService.AddRecipients"],
-			&commandv1.AddRecipients{Workspace: h.Workspace, Questionnaire: q.Id, Recipients: &commandv1.NewRecipients{
-				Organisations: st.newOrganisations(r.Context(), added),
-			}}, id,
-		)
+		receipt, err = st.API.Command(r.Context(), &commandv1.AddRecipients{
+			Workspace: h.Workspace, Questionnaire: q.Id,
+			Recipients: &commandv1.NewRecipients{Organisations: st.newOrganisations(r.Context(), added)},
+		}, id)
 		if err != nil {
 			return st.refusedForm(w, r, err, again)
 		}
-		receipt, _ = answer.(*commandv1.Receipt)
 	}
 
 	codes, _ := pages.CommandID(form.Get("command"), "invitations", id)

@@ -6,7 +6,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -33,18 +32,16 @@ func (st *Site) OwnWordsPage(w http.ResponseWriter, r *http.Request) error {
 			continue
 		}
 
-		record := &apiv1.OfOneResponse{}
-		if err := bus.Request(
-			r.Context(), st.Conn, "query.of_one",
-			&apiv1.OfOneRequest{Workspace: m.Workspace, Initiative: m.Initiative, Participant: m.Participant}, record,
-		); err != nil {
+		record, err := rpc.PersonalRecord.Unredacted(r.Context(), st.API, &apiv1.OfOneRequest{
+			Workspace: m.Workspace, Initiative: m.Initiative, Participant: m.Participant,
+		})
+		if err != nil {
 			return err
 		}
 
-		view, err := rpc.QueryAs[*apiv1.InitiativeView](
-			r.Context(), st.API, v.Caller, "InitiativeService.GetInitiative",
-			&apiv1.GetInitiativeRequest{Workspace: m.Workspace, Initiative: m.Initiative},
-		)
+		view, err := rpc.GetInitiative.Call(r.Context(), st.API, &apiv1.GetInitiativeRequest{
+			Workspace: m.Workspace, Initiative: m.Initiative,
+		})
 		if err != nil {
 			return err
 		}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
@@ -75,22 +74,21 @@ func (st *Site) decisionFor(
 	in = pages.DecisionInput{
 		Workspace: workspace, Me: c.ParticipantIn(h), Acts: c.GrantIn(h) >= apiv1.Grant_GRANT_TAKE_PART,
 	}
-	if in.Decision, err = rpc.QueryAs[*apiv1.DecisionView](
-		ctx, st.API, c, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: workspace, Decision: decision},
-	); err != nil {
+	if in.Decision, err = rpc.GetDecision.Call(ctx, st.API, &apiv1.GetDecisionRequest{
+		Workspace: workspace, Decision: decision,
+	}); err != nil {
 		return in, err
 	}
 
-	if in.Initiative, err = rpc.QueryAs[*apiv1.InitiativeView](
-		ctx, st.API, c, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative},
-	); err != nil {
+	if in.Initiative, err = rpc.GetInitiative.Call(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: workspace, Initiative: initiative,
+	}); err != nil {
 		return in, err
 	}
 
-	roles, err := rpc.QueryAs[*apiv1.ListRolesResponse](
-		ctx, st.API, c, "RoleService.ListRoles", &apiv1.ListRolesRequest{Workspace: workspace, Decision: decision},
-	)
+	roles, err := rpc.ListRoles.Call(ctx, st.API, &apiv1.ListRolesRequest{
+		Workspace: workspace, Decision: decision,
+	})
 	if err != nil {
 		return in, err
 	}
@@ -100,10 +98,9 @@ func (st *Site) decisionFor(
 		return in, nil
 	}
 
-	own, err := rpc.QueryAs[*apiv1.GetOwnBallotsResponse](ctx, st.API, c, "DecisionService.GetOwnBallots",
-		&apiv1.GetOwnBallotsRequest{
-			Workspace: workspace, Session: decision[:max(0, strings.LastIndex(decision, ":"))], Participant: in.Me,
-		})
+	own, err := rpc.GetOwnBallots.Call(ctx, st.API, &apiv1.GetOwnBallotsRequest{
+		Workspace: workspace, Session: decision[:max(0, strings.LastIndex(decision, ":"))], Participant: in.Me,
+	})
 	if err != nil {
 		return in, err
 	}
@@ -117,10 +114,9 @@ func (st *Site) decisionFor(
 func (st *Site) decisionForAnyone(ctx context.Context, workspace, decision string) (in pages.DecisionInput, err error) {
 	id, _, _ := strings.Cut(decision, ":")
 	in = pages.DecisionInput{Workspace: workspace, Public: true}
-	in.Initiative, err = rpc.QueryUnrestricted(
-		ctx, st.API, "InitiativeService.GetInitiative", &apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: id},
-		&apiv1.InitiativeView{},
-	)
+	in.Initiative, err = rpc.GetInitiative.Unredacted(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: workspace, Initiative: id,
+	})
 	if err != nil {
 		return in, err
 	}
@@ -129,17 +125,15 @@ func (st *Site) decisionForAnyone(ctx context.Context, workspace, decision strin
 		return in, decider.Refuse("gateway/not-found")
 	}
 
-	if in.Decision, err = rpc.QueryUnrestricted(
-		ctx, st.API, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: workspace, Decision: decision},
-		&apiv1.DecisionView{},
-	); err != nil {
+	if in.Decision, err = rpc.GetDecision.Unredacted(ctx, st.API, &apiv1.GetDecisionRequest{
+		Workspace: workspace, Decision: decision,
+	}); err != nil {
 		return in, err
 	}
 
-	roles, err := rpc.QueryUnrestricted(
-		ctx, st.API, "RoleService.ListRoles", &apiv1.ListRolesRequest{Workspace: workspace, Decision: decision},
-		&apiv1.ListRolesResponse{},
-	)
+	roles, err := rpc.ListRoles.Unredacted(ctx, st.API, &apiv1.ListRolesRequest{
+		Workspace: workspace, Decision: decision,
+	})
 	in.Roles = firstRoles(roles)
 
 	return in, err
@@ -158,13 +152,11 @@ const maxFullInitiatives = 3
 
 // IndexPage lists the pages that the caller may read: all, or those of the initiative in the address.
 func (st *Site) IndexPage(w http.ResponseWriter, r *http.Request) error {
-	c, workspace, initiative := access.CallerFrom(r.Context()), r.URL.Query().Get("workspace"), r.URL.Query().Get(
+	workspace, initiative := r.URL.Query().Get("workspace"), r.URL.Query().Get(
 		"initiative",
 	)
 
-	all, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
-		r.Context(), st.API, c, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
-	)
+	all, err := rpc.ListWorkspaces.Call(r.Context(), st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return err
 	}
@@ -192,10 +184,9 @@ func (st *Site) IndexPage(w http.ResponseWriter, r *http.Request) error {
 				continue
 			}
 
-			view, err := rpc.QueryAs[*apiv1.InitiativeView](
-				r.Context(), st.API, c, "InitiativeService.GetInitiative",
-				&apiv1.GetInitiativeRequest{Workspace: ws.Id, Initiative: i.Id},
-			)
+			view, err := rpc.GetInitiative.Call(r.Context(), st.API, &apiv1.GetInitiativeRequest{
+				Workspace: ws.Id, Initiative: i.Id,
+			})
 			if decider.CodeOf(err) == "gateway/not-permitted" {
 				continue // belongs to another group
 			}
@@ -290,11 +281,10 @@ func (st *Site) pageReader(r *http.Request) (in pages.FormReader, err error) {
 	}
 
 	if in.Leads = in.Facilitates; !in.Leads && in.Me != "" && len(parts) > 1 {
-		answer := &apiv1.LeadsResponse{}
-		if err := bus.Request(
-			r.Context(), st.Conn, "query.leads",
-			&apiv1.LeadsRequest{Workspace: h.Workspace, Initiative: h.Initiative, Participant: in.Me}, answer,
-		); err != nil {
+		answer, err := rpc.LedSessions.Unredacted(r.Context(), st.API, &apiv1.LeadsRequest{
+			Workspace: h.Workspace, Initiative: h.Initiative, Participant: in.Me,
+		})
+		if err != nil {
 			return in, err
 		}
 		in.Leads = slices.Contains(answer.Sessions, parts[0]+":"+parts[1])
@@ -311,10 +301,9 @@ func (st *Site) repeatedVote(
 		return "", nil
 	}
 
-	s, err := rpc.QueryAs[*apiv1.SessionView](
-		ctx, st.API, c, "SessionService.GetSession",
-		&apiv1.GetSessionRequest{Workspace: workspace, Session: d.Id[:max(0, strings.LastIndex(d.Id, ":"))]},
-	)
+	s, err := rpc.GetSession.Call(ctx, st.API, &apiv1.GetSessionRequest{
+		Workspace: workspace, Session: d.Id[:max(0, strings.LastIndex(d.Id, ":"))],
+	})
 	if err != nil {
 		return "", err
 	}

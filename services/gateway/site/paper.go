@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
@@ -67,21 +68,17 @@ func (st *Site) codesFor(r *http.Request) (in pages.CodesInput, err error) {
 		return in, err
 	}
 
-	ctx, c := r.Context(), access.CallerFrom(r.Context())
-	if in.Decision, err = rpc.QueryAs[*apiv1.DecisionView](
-		ctx, st.API, c, "DecisionService.GetDecision",
-		&apiv1.GetDecisionRequest{
-			Workspace: in.Workspace, Decision: r.PathValue("decision"), AtLeastSequence: minimumSequence(r),
-		},
-	); err != nil {
+	ctx := r.Context()
+	if in.Decision, err = rpc.GetDecision.Call(ctx, st.API, &apiv1.GetDecisionRequest{
+		Workspace: in.Workspace, Decision: r.PathValue("decision"), AtLeastSequence: minimumSequence(r),
+	}); err != nil {
 		return in, err
 	}
 
 	initiative, _, _ := strings.Cut(in.Decision.Id, ":")
-	in.Initiative, err = rpc.QueryAs[*apiv1.InitiativeView](
-		ctx, st.API, c, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: in.Workspace, Initiative: initiative},
-	)
+	in.Initiative, err = rpc.GetInitiative.Call(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: in.Workspace, Initiative: initiative,
+	})
 
 	return in, err
 }
@@ -145,7 +142,8 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 		Correlation: bus.Correlation(r.Context()),
 	}
 
-	receipt, made := &commandv1.Receipt{}, map[string]string{}
+	var receipt *commandv1.Receipt
+	made := map[string]string{}
 	if do == "take-back" {
 		cmd.Of = &commandv1.Command_TakeBackPaperCodes{TakeBackPaperCodes: &commandv1.TakeBackPaperCodes{
 			Workspace: in.Workspace, Decision: in.Decision.Id, Participants: who,
@@ -159,7 +157,7 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 			made[one] = st.paperCode(id, one)
 			cmd.Box.Codes = append(cmd.Box.Codes, access.HashSecret(made[one]))
 		}
-		err = bus.Request(r.Context(), st.Conn, "ballots.do", cmd, receipt)
+		receipt, err = bus.Call(r.Context(), st.Conn, ballotcall.Execute, cmd)
 	}
 
 	if err != nil {
@@ -182,10 +180,8 @@ func (st *Site) CodesFromPage(w http.ResponseWriter, r *http.Request) error {
 
 // paperFor returns the ballot of a code. It limits wrong codes like those of invitations.
 func (st *Site) paperFor(ctx context.Context, code []byte) (in pages.BallotInput, used bool, err error) {
-	of := &ballotsv1.CodeResponse{}
-	if err := st.API.LimitGuesses(ctx, access.FromContext(ctx), func() error {
-		return bus.Request(ctx, st.Conn, "ballots.code", &ballotsv1.CodeRequest{Code: code}, of)
-	}); err != nil {
+	of, err := rpc.CallWithCode(ctx, st.API, ballotcall.LookUpCode, &ballotsv1.CodeRequest{Code: code})
+	if err != nil {
 		return in, false, err
 	}
 
@@ -193,18 +189,16 @@ func (st *Site) paperFor(ctx context.Context, code []byte) (in pages.BallotInput
 		return uuid.Must(uuid.NewV7()).String()
 	}}
 
-	if in.Decision, err = rpc.QueryUnrestricted(
-		ctx, st.API, "DecisionService.GetDecision", &apiv1.GetDecisionRequest{Workspace: of.Workspace, Decision: of.Decision},
-		&apiv1.DecisionView{},
-	); err != nil {
+	if in.Decision, err = rpc.GetDecision.Unredacted(ctx, st.API, &apiv1.GetDecisionRequest{
+		Workspace: of.Workspace, Decision: of.Decision,
+	}); err != nil {
 		return in, false, err
 	}
 
 	initiative, _, _ := strings.Cut(of.Decision, ":")
-	in.Initiative, err = rpc.QueryUnrestricted(
-		ctx, st.API, "InitiativeService.GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: of.Workspace, Initiative: initiative}, &apiv1.InitiativeView{},
-	)
+	in.Initiative, err = rpc.GetInitiative.Unredacted(ctx, st.API, &apiv1.GetInitiativeRequest{
+		Workspace: of.Workspace, Initiative: initiative,
+	})
 
 	return in, of.Used, err
 }
@@ -308,8 +302,7 @@ func (st *Site) castOnPaper(ctx context.Context, id, code string, ballot *comman
 		Correlation: bus.Correlation(ctx),
 		Box:         &commandv1.BoxWork{Code: hashTypedCode(code)},
 		Of:          &commandv1.Command_CastSecretBallot{CastSecretBallot: ballot}}
-	receipt := &commandv1.Receipt{}
-	err := bus.Request(ctx, st.Conn, "ballots.do", cmd, receipt)
+	receipt, err := bus.Call(ctx, st.Conn, ballotcall.Execute, cmd)
 
 	return receipt.GetBallot(), err
 }

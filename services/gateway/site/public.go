@@ -14,10 +14,7 @@ import (
 // PublicPage lists what anyone may read: the departments with public
 // decisions, or the decisions of the department in the address.
 func (st *Site) PublicPage(w http.ResponseWriter, r *http.Request) error {
-	all, err := rpc.QueryUnrestricted(
-		r.Context(), st.API, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
-		&apiv1.ListWorkspacesResponse{},
-	)
+	all, err := rpc.ListWorkspaces.Unredacted(r.Context(), st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return err
 	}
@@ -39,10 +36,9 @@ func (st *Site) PublicPage(w http.ResponseWriter, r *http.Request) error {
 
 	var views []*apiv1.InitiativeView
 	for _, i := range open[n].Initiatives {
-		view, err := rpc.QueryUnrestricted(
-			r.Context(), st.API, "InitiativeService.GetInitiative",
-			&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: i.Id}, &apiv1.InitiativeView{},
-		)
+		view, err := rpc.GetInitiative.Unredacted(r.Context(), st.API, &apiv1.GetInitiativeRequest{
+			Workspace: workspace, Initiative: i.Id,
+		})
 		if err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -29,8 +30,7 @@ func (st *Site) showQuestionnairePage(
 func (st *Site) groupOfPage(r *http.Request, initiative string) (access.InitiativeRef, *apiv1.InitiativeView, error) {
 	h := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: initiative}
 	req := &apiv1.GetInitiativeRequest{Workspace: h.Workspace, Initiative: h.Initiative, WithoutLists: true}
-	c, method := access.CallerFrom(r.Context()), "InitiativeService.GetInitiative"
-	view, err := rpc.QueryAs[*apiv1.InitiativeView](r.Context(), st.API, c, method, req)
+	view, err := rpc.GetInitiative.Call(r.Context(), st.API, req)
 	return h, view, err
 }
 
@@ -163,10 +163,9 @@ func (st *Site) addSurvey(
 
 // mailOf returns what became of the invitations of a questionnaire.
 func (st *Site) mailOf(ctx context.Context, ws, id string) (*peoplev1.InviteOrganisationsResponse, error) {
-	state := &peoplev1.InviteOrganisationsResponse{}
-	return state, st.API.People(ctx, "invite_organisations", &peoplev1.InviteOrganisationsRequest{
+	return rpc.CallPeople(ctx, st.API, peoplecall.InviteOrganisations, &peoplev1.InviteOrganisationsRequest{
 		Workspace: ws, Questionnaire: id,
-	}, state)
+	})
 }
 
 // evidencedRoles returns the role of users that the record of each department proves for the year before the close. It
@@ -174,11 +173,9 @@ func (st *Site) mailOf(ctx context.Context, ws, id string) (*peoplev1.InviteOrga
 func (st *Site) evidencedRoles(ctx context.Context, q *apiv1.QuestionnaireView) map[string]string {
 	roles := map[string]string{}
 	for _, ws := range pages.ComparedDepartments(q) {
-		table, err := rpc.QueryAs[*apiv1.GetTable3Response](
-			ctx, st.API, access.CallerFrom(ctx), "EvidenceService.GetTable3", &apiv1.GetTable3Request{
-				Workspace: ws, Period: pages.YearBefore(q.ClosesAt.AsTime()),
-			},
-		)
+		table, err := rpc.GetTable3.Call(ctx, st.API, &apiv1.GetTable3Request{
+			Workspace: ws, Period: pages.YearBefore(q.ClosesAt.AsTime()),
+		})
 		if err != nil {
 			continue
 		}
@@ -197,7 +194,6 @@ func (st *Site) evidencedRoles(ctx context.Context, q *apiv1.QuestionnaireView) 
 func (st *Site) listQuestionnaires(
 	ctx context.Context, req *apiv1.ListQuestionnairesRequest,
 ) ([]*apiv1.QuestionnaireView, error) {
-	c, method := access.CallerFrom(ctx), "QuestionnaireService.ListQuestionnaires"
-	all, err := rpc.QueryAs[*apiv1.ListQuestionnairesResponse](ctx, st.API, c, method, req)
+	all, err := rpc.ListQuestionnaires.Call(ctx, st.API, req)
 	return all.GetQuestionnaires(), err
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -27,9 +28,7 @@ func (st *Site) ReadersPage(w http.ResponseWriter, r *http.Request) error {
 		return decider.Refuse("gateway/not-permitted", "method", "ListGrants")
 	}
 
-	all, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
-		r.Context(), st.API, c, "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
-	)
+	all, err := rpc.ListWorkspaces.Call(r.Context(), st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return err
 	}
@@ -41,10 +40,10 @@ func (st *Site) ReadersPage(w http.ResponseWriter, r *http.Request) error {
 		in.Workspace = all.Workspaces[at]
 	}
 
-	answer := &peoplev1.EvaluatorsResponse{}
-	if err := st.API.People(
-		r.Context(), "evaluators", &peoplev1.EvaluatorsRequest{Workspace: workspace}, answer,
-	); err != nil {
+	answer, err := rpc.CallPeople(r.Context(), st.API, peoplecall.ListEvaluators, &peoplev1.EvaluatorsRequest{
+		Workspace: workspace,
+	})
+	if err != nil {
 		return err
 	}
 
@@ -57,10 +56,9 @@ func (st *Site) ReadersPage(w http.ResponseWriter, r *http.Request) error {
 				}
 
 				if in.Initiatives[o.Initiative] == nil {
-					view, err := rpc.QueryAs[*apiv1.InitiativeView](
-						r.Context(), st.API, c, "InitiativeService.GetInitiative",
-						&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: o.Initiative},
-					)
+					view, err := rpc.GetInitiative.Call(r.Context(), st.API, &apiv1.GetInitiativeRequest{
+						Workspace: workspace, Initiative: o.Initiative,
+					})
 					if err != nil {
 						return err
 					}

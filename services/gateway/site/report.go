@@ -51,7 +51,7 @@ func (st *Site) reportFor(r *http.Request) (in pages.ReportInput, err error) {
 	}
 
 	p := c.Period
-	ctx, ask, workspace := r.Context(), rpc.QueriesFor(st.API, access.CallerFrom(r.Context())), r.PathValue("workspace")
+	ctx, ask, workspace := r.Context(), rpc.Queries{API: st.API}, r.PathValue("workspace")
 	q := r.URL.Query()
 	in = pages.ReportInput{From: q.Get("from"), To: q.Get("to"), Who: p.Who, Chosen: c}
 	q.Del("lang")
@@ -83,13 +83,10 @@ func (st *Site) reportFor(r *http.Request) (in pages.ReportInput, err error) {
 	}
 
 	in.Quarters = quarters.Rows
-	if in.Figures, err = rpc.QueryAs[*apiv1.GetFiguresResponse](
-		ctx, st.API, ask.C, "EvidenceService.GetFigures",
-		&apiv1.GetFiguresRequest{
-			Workspace: workspace, Period: p, Initiative: c.Initiative, Scope: c.Scope, Area: c.Area, Stage: c.Stage,
-			Kind: c.Kind,
-		},
-	); err != nil {
+	if in.Figures, err = rpc.GetFigures.Call(ctx, st.API, &apiv1.GetFiguresRequest{
+		Workspace: workspace, Period: p, Initiative: c.Initiative, Scope: c.Scope, Area: c.Area, Stage: c.Stage,
+		Kind: c.Kind,
+	}); err != nil {
 		return in, err
 	}
 

@@ -48,28 +48,21 @@ func (st *Site) ProposeFromResult(w http.ResponseWriter, r *http.Request) error 
 
 	item := h.Initiative + ":" + itemOfCommand(id)
 	group := (&url.URL{Path: "/w/" + h.Workspace + "/i/" + h.Initiative}).EscapedPath()
-	return st.sendSteps(w, r, form.Get("command"), id, group, []step{
-		{"ItemService.ProposeItem", &commandv1.ProposeItem{Workspace: h.Workspace, Item: item, Title: rpc.ClearText(title)}},
-		{"ItemService.LinkSource", &commandv1.LinkSource{Workspace: h.Workspace, Item: item, Questionnaire: q.Id}},
+	return st.sendSteps(w, r, form.Get("command"), id, group, []proto.Message{
+		&commandv1.ProposeItem{Workspace: h.Workspace, Item: item, Title: rpc.ClearText(title)},
+		&commandv1.LinkSource{Workspace: h.Workspace, Item: item, Questionnaire: q.Id},
 	})
 }
 
 // itemOfCommand returns the own id of the item that a form proposes. A form sent twice gives the same id.
 func itemOfCommand(id string) string { return "r-" + strings.ReplaceAll(id, "-", "")[22:] }
 
-// step is one of several commands that a form on the page of a questionnaire sends.
-type step struct {
-	method string
-	req    proto.Message
-}
-
 // sendSteps sends commands in order and then leads to the address next. After a refusal it shows the questionnaire
 // again. form and id determine the ids of the commands, so that a form sent twice has the same ones.
-func (st *Site) sendSteps(w http.ResponseWriter, r *http.Request, form, id, next string, steps []step) error {
+func (st *Site) sendSteps(w http.ResponseWriter, r *http.Request, form, id, next string, steps []proto.Message) error {
 	for n, s := range steps {
 		stepID, _ := pages.CommandID(form, strconv.Itoa(n), id)
-		method := st.Methods[access.APIPrefix+s.method]
-		if _, err := st.API.Command(r.Context(), access.CallerFrom(r.Context()), method, s.req, stepID); err != nil {
+		if _, err := st.API.Command(r.Context(), s, stepID); err != nil {
 			refusal := st.Replies.RefusalFor(r.Context(), err)
 			if reply.IsTemporary(refusal.Code) {
 				return refusal

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/workspace"
@@ -60,23 +61,22 @@ func SuggestedRetentionForm(st *Site, r *http.Request, in pages.FormReader) (for
 		return all
 	}
 
-	const method = "WorkspaceService.StateRetention"
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage { return pages.DataActs(lang, in, data) },
 		first: func(_ string, f pages.SubmittedForm, send sendCommand) error {
 			all := commands(f)
 			for _, c := range all[:len(all)-1] {
-				if err := send(method, c); err != nil {
+				if err := send(c); err != nil {
 					return err
 				}
 			}
 			return nil
 		},
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			if all := commands(f); len(all) > 0 {
-				return method, all[len(all)-1]
+				return all[len(all)-1]
 			}
-			return "", nil
+			return nil
 		},
 	}, err
 }
@@ -103,9 +103,7 @@ func (st *Site) personalData(r *http.Request) (in pages.DataInput, err error) {
 		}
 	}
 
-	if in.Retention, err = rpc.QueryAs[*apiv1.RetentionView](
-		ctx, st.API, c, "WorkspaceService.GetRetention", ask,
-	); err != nil {
+	if in.Retention, err = rpc.GetRetention.Call(ctx, st.API, ask); err != nil {
 		return in, err
 	}
 
@@ -119,8 +117,8 @@ func (st *Site) personalData(r *http.Request) (in pages.DataInput, err error) {
 	}
 
 	if in.CanChange || len(looked.Initiatives) > 0 {
-		answer := &peoplev1.LookedResponse{}
-		if err := st.API.People(ctx, "looked", looked, answer); err != nil {
+		answer, err := rpc.CallPeople(ctx, st.API, peoplecall.ListAdminAccesses, looked)
+		if err != nil {
 			return in, err
 		}
 
@@ -139,9 +137,7 @@ func (st *Site) personalData(r *http.Request) (in pages.DataInput, err error) {
 
 // workspaceOf returns the department as the caller may see it.
 func (st *Site) workspaceOf(ctx context.Context, ws string) (*apiv1.WorkspaceView, error) {
-	all, err := rpc.QueryAs[*apiv1.ListWorkspacesResponse](
-		ctx, st.API, access.CallerFrom(ctx), "WorkspaceService.ListWorkspaces", &apiv1.ListWorkspacesRequest{},
-	)
+	all, err := rpc.ListWorkspaces.Call(ctx, st.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -165,11 +161,11 @@ func smallCellsForm(st *Site, r *http.Request, ws string) (formPage, error) {
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.SmallCellsActs(lang, in, of, uint32(threshold))
 		},
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			if f.Do != pages.DoSmallCells {
-				return "", nil
+				return nil
 			}
-			return "WorkspaceService.SetSmallCells", &commandv1.SetSmallCells{Workspace: ws, Threshold: uint32(threshold)}
+			return &commandv1.SetSmallCells{Workspace: ws, Threshold: uint32(threshold)}
 		},
 	}, err
 }
@@ -194,22 +190,19 @@ func RetentionForm(st *Site, r *http.Request, in pages.FormReader) (formPage, er
 		return formPage{}, decider.Refuse("gateway/not-found")
 	}
 
-	view, err := rpc.QueryAs[*apiv1.RetentionView](
-		r.Context(), st.API, c, "WorkspaceService.GetRetention",
-		&apiv1.GetRetentionRequest{
-			Workspace: ws, Data: kinds[at], Months: uint32(months), AtLeastSequence: minimumSequence(r),
-		},
-	)
+	view, err := rpc.GetRetention.Call(r.Context(), st.API, &apiv1.GetRetentionRequest{
+		Workspace: ws, Data: kinds[at], Months: uint32(months), AtLeastSequence: minimumSequence(r),
+	})
 
 	return formPage{
 		page: func(lang string, in pages.FormReader) pages.FormPage {
 			return pages.RetentionActs(lang, in, view, kinds[at], uint32(months))
 		},
-		command: func(f pages.SubmittedForm) (string, proto.Message) {
+		command: func(f pages.SubmittedForm) proto.Message {
 			if f.Do != pages.DoRetain {
-				return "", nil
+				return nil
 			}
-			return "WorkspaceService.StateRetention", &commandv1.StateRetention{
+			return &commandv1.StateRetention{
 				Workspace: ws, Data: kinds[at], Months: uint32(months), Basis: rpc.ClearText(f.Text),
 			}
 		},

@@ -8,9 +8,11 @@ import (
 
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
 )
 
 // invitationDays is how long the link of an invitation from this page is valid.
@@ -22,38 +24,36 @@ func (st *Site) RightsPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 // checkAdministers refuses a reader who does not administer the department.
-func checkAdministers(r *http.Request, method string) error {
+func checkAdministers(r *http.Request, procedure string) error {
 	v := access.FromContext(r.Context())
 	switch {
 	case !v.Authenticated():
 		return decider.Refuse("account/signed-out")
 	case v.GrantIn(access.InitiativeRef{Workspace: r.PathValue("workspace")}) < apiv1.Grant_GRANT_ADMINISTER:
-		return decider.Refuse("gateway/not-permitted", "method", method)
+		return access.NotPermitted(procedure)
 	}
 
 	return nil
 }
 
 func (st *Site) showRights(w http.ResponseWriter, r *http.Request, status int, in pages.RightsInput) error {
-	if err := checkAdministers(r, "ListRights"); err != nil {
+	if err := checkAdministers(r, apiv1connect.AccountServiceListRightsProcedure); err != nil {
 		return err
 	}
 
 	ctx, ws, v := r.Context(), r.PathValue("workspace"), access.FromContext(r.Context())
-	asks := &apiv1.ListRightsRequest{Workspace: ws}
-	st.Guard.NoteRights(ctx, v.Caller, asks)
 
-	rights, err := st.API.ListRights(ctx, v, asks)
+	rights, err := rpc.ListRights.Call(ctx, st.API, &apiv1.ListRightsRequest{Workspace: ws})
 	if err != nil {
 		return err
 	}
 
-	tokens, err := st.API.ListTokens(ctx, v, &apiv1.ListTokensRequest{Workspace: ws})
+	tokens, err := rpc.ListTokens.Call(ctx, st.API, &apiv1.ListTokensRequest{Workspace: ws})
 	if err != nil {
 		return err
 	}
 
-	invitations, err := st.API.ListInvitations(ctx, v, &apiv1.ListInvitationsRequest{Workspace: ws})
+	invitations, err := rpc.ListInvitations.Call(ctx, st.API, &apiv1.ListInvitationsRequest{Workspace: ws})
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (st *Site) ChangeRights(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if err := checkAdministers(r, "WithdrawRight"); err != nil {
+	if err := checkAdministers(r, apiv1connect.AccountServiceWithdrawRightProcedure); err != nil {
 		return err
 	}
 
@@ -110,7 +110,7 @@ func (st *Site) ChangeRights(w http.ResponseWriter, r *http.Request) error {
 
 // changeRight does what a form says, and returns what the page says about it.
 func (st *Site) changeRight(r *http.Request, lang string, f pages.SubmittedForm) (in pages.RightsInput, err error) {
-	ctx, ws, v := r.Context(), r.PathValue("workspace"), access.FromContext(r.Context())
+	ctx, ws := r.Context(), r.PathValue("workspace")
 	lastDay, dated := f.LastDay()
 	if (f.Do == pages.DoRenewRight || f.Do == pages.DoInviteRight) && !dated {
 		return in, decider.Refuse("account/last-day")
@@ -123,28 +123,34 @@ func (st *Site) changeRight(r *http.Request, lang string, f pages.SubmittedForm)
 		if initiative != "" {
 			in.Done = pages.Say(lang, "page/right-withdrawn-group", "who", f.Text)
 		}
-		_, err = st.API.WithdrawRight(ctx, v, &apiv1.WithdrawRightRequest{
+		_, err = rpc.WithdrawRight.Call(ctx, st.API, &apiv1.WithdrawRightRequest{
 			Workspace: ws, Initiative: initiative, Account: account,
 		})
 	case pages.DoRenewRight:
 		in.Done = pages.Say(lang, "page/right-renewed", "who", f.Text, "when", pages.Day(lang, lastDay))
-		_, err = st.API.RenewRight(ctx, v, &apiv1.RenewRightRequest{Workspace: ws, Account: f.Who, EndsAt: lastDay})
+		_, err = rpc.RenewRight.Call(ctx, st.API, &apiv1.RenewRightRequest{
+			Workspace: ws, Account: f.Who, EndsAt: lastDay,
+		})
 	case pages.DoInviteRight:
 		grant := apiv1.Grant_GRANT_READ
 		if f.Who == "administer" {
 			grant = apiv1.Grant_GRANT_ADMINISTER
 		}
-		made, err := st.API.Invite(ctx, v, &apiv1.InviteRequest{
+		made, err := rpc.Invite.Call(ctx, st.API, &apiv1.InviteRequest{
 			Workspace: ws, Grant: grant, Hours: invitationDays * 24, Uses: 1, RightEndsAt: lastDay,
 		})
 		in.Done, in.Link = pages.Say(lang, "page/right-link"), made.GetLink()
 		return in, err
 	case pages.DoRevoke:
 		in.Done = pages.Say(lang, "page/right-revoked")
-		_, err = st.API.RevokeInvitation(ctx, v, &apiv1.RevokeInvitationRequest{Workspace: ws, Id: f.Who})
+		_, err = rpc.RevokeInvitation.Call(ctx, st.API, &apiv1.RevokeInvitationRequest{
+			Workspace: ws, Id: f.Who,
+		})
 	case pages.DoWithdrawToken:
 		in.Done = pages.Say(lang, "page/right-withdrawn-program", "who", f.Text)
-		_, err = st.API.WithdrawToken(ctx, v, &apiv1.WithdrawTokenRequest{Workspace: ws, Token: f.Who})
+		_, err = rpc.WithdrawToken.Call(ctx, st.API, &apiv1.WithdrawTokenRequest{
+			Workspace: ws, Token: f.Who,
+		})
 	default:
 		err = decider.Refuse("gateway/not-found")
 	}

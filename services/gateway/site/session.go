@@ -9,8 +9,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/web"
 )
 
@@ -33,22 +35,21 @@ func (st *Site) SessionPage(w http.ResponseWriter, r *http.Request) {
 
 // embeddedResponses returns the available responses, keyed by the procedure of the method.
 func (st *Site) embeddedResponses(ctx context.Context, r *http.Request) map[string]json.RawMessage {
-	answers := map[string]json.RawMessage{}
-	for name, req := range map[string]proto.Message{
-		"AccountService.GetMe": &apiv1.GetMeRequest{},
-		"SessionService.GetSession": &apiv1.GetSessionRequest{
-			Workspace: r.PathValue("workspace"), Session: r.PathValue("session"), WithoutLists: true,
-		},
-	} {
-		m := st.Methods[access.APIPrefix+name]
-		answer, err := st.API.Call(ctx, m, req, "")
-		if err != nil {
-			continue
-		}
-		if data, err := reply.EncodeJSON(answer); err == nil {
-			answers[m.Procedure] = data
+	responses := map[string]json.RawMessage{}
+	embed := func(procedure string, response proto.Message) {
+		if data, err := reply.EncodeJSON(response); err == nil {
+			responses[procedure] = data
 		}
 	}
 
-	return answers
+	if me, err := rpc.GetMe.Call(ctx, st.API, &apiv1.GetMeRequest{}); err == nil {
+		embed(apiv1connect.AccountServiceGetMeProcedure, me)
+	}
+
+	req := &apiv1.GetSessionRequest{Workspace: r.PathValue("workspace"), Session: r.PathValue("session"), WithoutLists: true}
+	if session, err := rpc.GetSession.Call(ctx, st.API, req); err == nil {
+		embed(apiv1connect.SessionServiceGetSessionProcedure, session)
+	}
+
+	return responses
 }

@@ -23,8 +23,6 @@ type Config struct {
 	Edge    *edge.Edge
 	API     *rpc.API
 	Files   *files.Files
-	// Methods are the methods of the API by full name.
-	Methods map[string]*access.Method
 	// Style is the address of the style sheet; "" for none.
 	Style string
 	// ReadersURL is the NATS address for feed readers; "" for none.

@@ -6,15 +6,16 @@ import (
 	"net/http"
 	"time"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	"tavolo/pkg/limesurvey"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
 )
 
 const (
@@ -104,7 +105,7 @@ func (st *Site) SurveyFile(name, end string) func(http.ResponseWriter, *http.Req
 			if all, err = st.listQuestionnaires(r.Context(), req); err == nil {
 				q = all[0]
 				if q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
-					return decider.Refuse("gateway/not-permitted", "method", "ListQuestionnaires")
+					return access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
 				}
 				t = build(q)
 				err = t.Check()
@@ -137,27 +138,26 @@ func (st *Site) SurveyFile(name, end string) func(http.ResponseWriter, *http.Req
 func (st *Site) answers(
 	r *http.Request, req *apiv1.ListQuestionnairesRequest,
 ) (*apiv1.QuestionnaireView, *export.Table, error) {
-	all, rows := &apiv1.ListQuestionnairesResponse{}, &apiv1.QuestionnaireRows{}
-	if err := bus.Request(r.Context(), st.Conn, "query.list_questionnaires", req, all); err != nil {
+	all, err := rpc.ListQuestionnaires.Unredacted(r.Context(), st.API, req)
+	if err != nil {
 		return nil, nil, err
 	}
 
+	rows := &apiv1.QuestionnaireRows{}
 	q, c := all.Questionnaires[0], access.CallerFrom(r.Context())
 	if q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
 		if !c.Facilitates(access.Target(req)) || q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
-			return nil, nil, decider.Refuse("gateway/not-permitted", "method", "ListQuestionnaires")
+			return nil, nil, access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
 		}
 	} else {
-		evaluator, err := st.evaluatorOf(r)
+		_, err := st.evaluatorOf(r)
 		if err == nil {
-			err = bus.Request(r.Context(), st.Conn, "query.questionnaire_rows", req, rows)
+			rows, err = rpc.QuestionnaireRows.Unredacted(r.Context(), st.API, req)
 		}
 		if err != nil {
 			return nil, nil, err
 		}
-		st.Guard.LogQuery(
-			r.Context(), evaluator, st.Methods[access.APIPrefix+"QuestionnaireService.ListQuestionnaires"], req,
-		)
+		st.API.LogRead(r.Context(), req)
 	}
 
 	t, err := pages.AnswersTable(q, rows.Rows)

@@ -74,8 +74,7 @@ func (st *Site) territoryReport(r *http.Request) (in territoryInput, names map[s
 		return in, nil, err
 	}
 
-	c := access.CallerFrom(r.Context())
-	ctx, ask, values, p := r.Context(), rpc.QueriesFor(st.API, c), r.URL.Query(), q.Period
+	ctx, ask, values, p := r.Context(), rpc.Queries{API: st.API}, r.URL.Query(), q.Period
 	in.From, in.To, in.Who, in.Chosen = values.Get("from"), values.Get("to"), p.Who, q
 	if in.Who != evidence.Broad {
 		in.Who = evidence.Strict
@@ -112,8 +111,9 @@ func (st *Site) territoryReport(r *http.Request) (in territoryInput, names map[s
 			return err
 		},
 		func() error {
-			shares, err := rpc.QueryAs[*apiv1.ListSharesResponse](ctx, st.API, c, "EvidenceService.ListShares",
-				&apiv1.ListSharesRequest{Period: p, Scope: q.Scope, Area: q.Area, Stage: q.Stage, Kind: q.Kind})
+			shares, err := rpc.ListShares.Call(ctx, st.API, &apiv1.ListSharesRequest{
+				Period: p, Scope: q.Scope, Area: q.Area, Stage: q.Stage, Kind: q.Kind,
+			})
 			in.Shares = shares.GetGroups()
 			return err
 		},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
@@ -109,10 +110,9 @@ func (st *Site) answerTexts(r *http.Request, x *themed) error {
 
 // focusGroupTexts loads the contributions to a focus group.
 func (st *Site) focusGroupTexts(r *http.Request, x *themed) error {
-	view, err := rpc.QueryAs[*apiv1.SessionView](r.Context(), st.API, x.Caller, "SessionService.GetSession",
-		&apiv1.GetSessionRequest{
-			Workspace: r.PathValue("workspace"), Session: x.session, WithoutLists: true, AtLeastSequence: minimumSequence(r),
-		})
+	view, err := rpc.GetSession.Call(r.Context(), st.API, &apiv1.GetSessionRequest{
+		Workspace: r.PathValue("workspace"), Session: x.session, WithoutLists: true, AtLeastSequence: minimumSequence(r),
+	})
 	if err != nil {
 		return err
 	}
@@ -129,10 +129,9 @@ func (st *Site) focusGroupTexts(r *http.Request, x *themed) error {
 	x.Path = (&url.URL{Path: "/w/" + x.h.Workspace + "/s/" + x.session + "/themes"}).EscapedPath()
 	for i, item := range view.Items {
 		for from, more := uint32(0), true; more; more = from > 0 {
-			page, err := rpc.QueryAs[*apiv1.ListContributionsResponse](
-				r.Context(), st.API, x.Caller, "ItemService.ListContributions", &apiv1.ListContributionsRequest{
-					Workspace: x.h.Workspace, Item: item.Id, Session: x.session, From: from,
-				})
+			page, err := rpc.ListContributions.Call(r.Context(), st.API, &apiv1.ListContributionsRequest{
+				Workspace: x.h.Workspace, Item: item.Id, Session: x.session, From: from,
+			})
 			if err != nil {
 				return err
 			}
@@ -152,11 +151,11 @@ func (st *Site) focusGroupTexts(r *http.Request, x *themed) error {
 }
 
 // themedBy adds what the reader has assigned, and what both people have after they finished.
-func (st *Site) themedBy(r *http.Request, x *themed, put *peoplev1.Coded, finish bool) error {
-	x.coding = &peoplev1.CodingResponse{}
-	return st.API.People(r.Context(), "theming", &peoplev1.CodingRequest{
+func (st *Site) themedBy(r *http.Request, x *themed, put *peoplev1.Coded, finish bool) (err error) {
+	x.coding, err = rpc.CallPeople(r.Context(), st.API, peoplecall.Theming, &peoplev1.CodingRequest{
 		Account: x.Account, Workspace: x.h.Workspace, Sample: x.sample, Put: put, Finish: finish,
-	}, x.coding)
+	})
+	return err
 }
 
 // ThemesPage shows the current step.

@@ -8,9 +8,11 @@ import (
 
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
 )
 
 // TokensPage shows administrators the tokens of programs.
@@ -27,7 +29,7 @@ func (st *Site) showTokens(
 		if !v.Authenticated() {
 			return decider.Refuse("account/signed-out")
 		}
-		return decider.Refuse("gateway/not-permitted", "method", "ListTokens")
+		return access.NotPermitted(apiv1connect.AccountServiceListTokensProcedure)
 	}
 
 	in, err := st.pageReader(r)
@@ -41,7 +43,7 @@ func (st *Site) showTokens(
 		return err
 	}
 
-	all, err := st.API.ListTokens(r.Context(), v, &apiv1.ListTokensRequest{Workspace: ws})
+	all, err := rpc.ListTokens.Call(r.Context(), st.API, &apiv1.ListTokensRequest{Workspace: ws})
 	if err != nil {
 		return err
 	}
@@ -61,7 +63,7 @@ func (st *Site) ChangeTokens(w http.ResponseWriter, r *http.Request) error {
 
 	ws, v := r.PathValue("workspace"), access.FromContext(r.Context())
 	if v.GrantIn(access.InitiativeRef{Workspace: ws}) < apiv1.Grant_GRANT_ADMINISTER {
-		return decider.Refuse("gateway/not-permitted", "method", "CreateToken")
+		return access.NotPermitted(apiv1connect.AccountServiceCreateTokenProcedure)
 	}
 
 	sent := pages.SubmittedForm{
@@ -78,10 +80,12 @@ func (st *Site) ChangeTokens(w http.ResponseWriter, r *http.Request) error {
 
 	switch {
 	case sent.Do == pages.DoWithdraw:
-		_, err = st.API.WithdrawToken(r.Context(), v, &apiv1.WithdrawTokenRequest{Workspace: ws, Token: sent.Who})
+		_, err = rpc.WithdrawToken.Call(r.Context(), st.API, &apiv1.WithdrawTokenRequest{
+			Workspace: ws, Token: sent.Who,
+		})
 	case at >= 0:
 		expires, _ := sent.Moment()
-		made, err = st.API.CreateToken(r.Context(), v, &apiv1.CreateTokenRequest{
+		made, err = rpc.CreateToken.Call(r.Context(), st.API, &apiv1.CreateTokenRequest{
 			Workspace: ws, Initiative: sent.Who, Name: sent.Text, Right: pages.TokenRights[at].Right, ExpiresAt: expires,
 		})
 	default:

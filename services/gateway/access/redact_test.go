@@ -1,6 +1,7 @@
 package access
 
 import (
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -9,8 +10,15 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
+// Readers of the tests. The participant id of a member is "me".
+var (
+	member      = Reader{participant: "me"}
+	facilitator = Reader{Audience: Audience{Facilitates: true}, participant: "me"}
+	evaluator   = Reader{Audience: Audience{Evaluates: true}}
+)
+
 // Participants must not infer another person's side from figures or ids. Facilitators see everything.
-func TestNarrow_FiguresAndIDsRevealNoSide(t *testing.T) {
+func TestRedact_FiguresAndIDsRevealNoSide(t *testing.T) {
 	t.Parallel()
 
 	session := func(users uint32) *apiv1.SessionView {
@@ -25,63 +33,63 @@ func TestNarrow_FiguresAndIDsRevealNoSide(t *testing.T) {
 			}}
 	}
 
-	few, many, whole := session(4), session(5), session(4)
-	Narrow(Caller{}, Audience{}, "me", few)
-	Narrow(Caller{}, Audience{}, "me", many)
-	Narrow(Caller{}, Audience{Facilitates: true}, "me", whole)
+	few, many, unredacted := session(4), session(5), session(4)
+	member.RedactSession(few)
+	member.RedactSession(many)
+	facilitator.RedactSession(unredacted)
 
 	if len(few.Talk) != 1 || few.Talk[0].Who != "a" {
-		t.Errorf("with a side of four: %v", few.Talk)
+		t.Errorf("talk with a side of four = %v, want only the person", few.Talk)
 	}
 	if len(many.Talk) != 3 || many.Talk[1].Seconds != 120 || many.Talk[1].Contributions != 0 ||
 		many.Talk[0].Seconds != 100 {
-		t.Errorf("with sides of five and more: %v", many.Talk)
+		t.Errorf("talk with sides of five or more = %v, want the sides in whole minutes", many.Talk)
 	}
-	if !proto.Equal(whole, session(4)) {
-		t.Errorf("whoever facilitates reads %v", whole)
+	if !proto.Equal(unredacted, session(4)) {
+		t.Errorf("facilitator reads %v, want the whole session", unredacted)
 	}
 	if s := few.Seats; s[0].Ref != "" || s[1].Ref != "u5" || s[2].Ref != "p1" {
-		t.Errorf("an id stands beside a name, or is missing where there is none: %v", s)
+		t.Errorf("seats = %v, want an id only for the reader and for people without a name", s)
 	}
 
-	asked := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
+	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
 		{Participant: "a", Name: "Ada", Consents: []*eventv1.ConsentStated{{Consent: "name_in_minutes", Unasked: true}}},
 		{Participant: "b", Name: "Bea", Consents: []*eventv1.ConsentStated{{Consent: "name_in_minutes"}}}}}
-	Narrow(Caller{}, Audience{}, "me", asked)
+	member.RedactInitiative(group)
 
-	if p := asked.Participants; p[0].Name != "Ada" || p[1].Name != "" {
-		t.Errorf("at the table people go by their name until they refuse it: %v", p)
+	if p := group.Participants; p[0].Name != "Ada" || p[1].Name != "" {
+		t.Errorf("participants = %v, want names except where refused", p)
 	}
 
 	roles := &apiv1.ListRolesResponse{Decisions: []*apiv1.DecisionRoles{{Roles: []*apiv1.Judgement{
 		{Who: "u4", Participant: "a", Role: "decisive", Power: "1/2"}, {Who: "p1", Participant: "me", Power: "1/4"},
 		{Who: "users:strict", Power: "1/2"},
 	}}}}
-	Narrow(Caller{}, Audience{}, "me", roles)
+	member.RedactRoles(roles)
 
 	if r := roles.Decisions[0].Roles; r[0].Who != "a" || r[0].Power != "" || r[0].Role != "decisive" ||
 		r[1].Power != "1/4" || r[2].Power != "1/2" {
-		t.Errorf("roles: %v", r)
+		t.Errorf("roles = %v, want no id and no power of another person", r)
 	}
 }
 
 // The reader's own ballots show their own side, but not the side of a person whose proxy they hold.
-func TestNarrow_OwnBallotsRevealNoOtherSide(t *testing.T) {
+func TestRedact_OwnBallotsRevealNoOtherSide(t *testing.T) {
 	t.Parallel()
 	own := &apiv1.GetOwnBallotsResponse{Lines: []*apiv1.OwnLines{{Electors: []*eventv1.Elector{
 		{Participant: "me", Constituency: "user"},
 		{Participant: "a", Constituency: "family", Proxy: &eventv1.Proxy{To: "me", Constituency: "user"}},
 	}}}}
-	Narrow(Caller{}, Audience{}, "me", own)
+	member.RedactOwnBallots(own)
 
 	if e := own.Lines[0].Electors; e[0].Constituency != "user" || e[1].Constituency != "" ||
 		e[1].Proxy.Constituency != "user" {
-		t.Errorf("lines: %v", e)
+		t.Errorf("electors = %v, want only the reader's side", e)
 	}
 }
 
 // If others saw how many people of a side are present, the number would reveal a person's side when they leave.
-func TestNarrow_HidesPresencePerSide(t *testing.T) {
+func TestRedact_HidesPresencePerSide(t *testing.T) {
 	t.Parallel()
 
 	vote := func() *apiv1.DecisionView {
@@ -91,13 +99,37 @@ func TestNarrow_HidesPresencePerSide(t *testing.T) {
 	}
 
 	others, lead := vote(), vote()
-	Narrow(Caller{}, Audience{}, "me", others)
-	Narrow(Caller{}, Audience{Facilitates: true}, "me", lead)
+	member.RedactDecision(others)
+	facilitator.RedactDecision(lead)
 
 	if q := others.QuorumsNow; q[0].Present == nil || q[1].Present != nil || q[1].Needed != 1 {
-		t.Errorf("others read %v", q)
+		t.Errorf("quorums for a member = %v, want no presence per side", q)
 	}
 	if q := lead.QuorumsNow; q[1].GetPresent() != 2 {
-		t.Errorf("the facilitator reads %v", q)
+		t.Errorf("quorums for the facilitator = %v, want 2 users present", q)
+	}
+}
+
+// A facilitator lists departments and answers for them. Their evidenced roles are only for readers of each of them.
+func TestEvidencedRoles_AreForEvaluatorsOfAllDepartments(t *testing.T) {
+	t.Parallel()
+
+	for departments, want := range map[string]int{"a b": 1, "a": 0, "": 0} {
+		reader := facilitator
+		for _, workspace := range strings.Fields(departments) {
+			grant := &apiv1.Membership{Workspace: workspace, Grant: apiv1.Grant_GRANT_READ}
+			reader.caller.Memberships = append(reader.caller.Memberships, grant)
+		}
+
+		survey := &apiv1.QuestionnaireView{
+			Recipients: []*apiv1.RecipientView{
+				{Organisation: "DSM A", Department: "a"}, {Organisation: "DSM B", Department: "b"}, {Organisation: "Ospedale"},
+			},
+			Roles: []*eventv1.RoleCount{{Option: "1", Evidenced: "none", Departments: 3}},
+		}
+		reader.RedactQuestionnaires(&apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{survey}})
+		if got := len(survey.Roles); got != want {
+			t.Errorf("evaluator of %q reads %d counts, want %d", departments, got, want)
+		}
 	}
 }

@@ -5,14 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // Removes from a response what its reader may not see. The side that a person sits for is health data:
@@ -20,92 +19,146 @@ import (
 // members read how many people sit for each side. If a person does not want their name shown, others
 // read the short id. Redacted words never reach the gateway, because the views do not decrypt them.
 
-// Reader is the person for whom a response is narrowed.
+// Reader is the person, or the audience of a live document, for whom a response is redacted.
 type Reader struct {
 	Audience
-	// participant is the reader's participant id, or "".
-	participant string
+	caller      Caller
+	participant string // the reader's participant id, or ""
+	onlyPerson  string // the person whose roles an evaluator requested, or ""
 }
 
-// Narrow removes from a response what its reader may not see. own is the reader's participant id.
-func Narrow(c Caller, a Audience, own string, answer proto.Message) {
-	r := Reader{a, own}
-	if a.Evaluates {
-		removeWords(answer)
+// RedactWorkspaces removes the workspaces and initiatives that the reader may not read.
+func (r Reader) RedactWorkspaces(list *apiv1.ListWorkspacesResponse) {
+	list.Workspaces = slices.DeleteFunc(list.Workspaces, func(w *apiv1.WorkspaceView) bool {
+		w.Initiatives = slices.DeleteFunc(w.Initiatives, func(i *apiv1.InitiativeSummary) bool {
+			return r.caller.GrantIn(InitiativeRef{w.Id, i.Id}) < apiv1.Grant_GRANT_READ
+		})
+		return len(w.Initiatives) == 0 && r.caller.GrantIn(InitiativeRef{Workspace: w.Id}) < apiv1.Grant_GRANT_READ
+	})
+}
+
+// RedactInitiative redacts the participants, and for evaluators also what they wrote.
+func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
+	if r.Evaluates {
+		view.Tasks = nil
+		for _, item := range view.Items {
+			item.Attachments, item.Contributions, item.Decisions = nil, nil, nil
+		}
+		clearHiddenText(view.ProtoReflect())
 	}
 
-	switch v := answer.(type) {
-	case *apiv1.ListWorkspacesResponse:
-		v.Workspaces = slices.DeleteFunc(v.Workspaces, func(w *apiv1.WorkspaceView) bool {
-			w.Initiatives = slices.DeleteFunc(w.Initiatives, func(i *apiv1.InitiativeSummary) bool {
-				return c.GrantIn(InitiativeRef{w.Id, i.Id}) < apiv1.Grant_GRANT_READ
-			})
-			return len(w.Initiatives) == 0 && c.GrantIn(InitiativeRef{Workspace: w.Id}) < apiv1.Grant_GRANT_READ
-		})
-	case *apiv1.InitiativeView:
-		r.people(v.Participants)
-	case *apiv1.SessionView:
-		r.people(v.Seats)
-		r.floor(v.Floor)
+	r.people(view.Participants)
+}
 
-		for _, d := range v.Documents {
-			if !r.maySee(d.By) {
-				d.HiddenReason = ""
-			}
+// RedactSession redacts the seats, the floor, the speaking times and the agenda with its decisions.
+func (r Reader) RedactSession(view *apiv1.SessionView) {
+	if r.Evaluates {
+		view.Tasks, view.Waiting, view.Documents, view.Dates = nil, nil, nil, nil
+		for _, item := range view.Items {
+			item.Attachments, item.Sources = nil, nil
+			clearContributions(item.Contributions)
 		}
+		clearHiddenText(view.ProtoReflect())
+	}
 
-		if d := v.Dates; d != nil && !r.Facilitates {
-			d.Answers = nil
-		}
+	r.people(view.Seats)
+	r.floor(view.Floor)
+	view.Talk = r.Talk(view)
 
-		v.Talk = r.Talk(v)
-		for _, i := range v.Items {
-			r.contributions(i.Contributions)
-			for _, d := range i.Decisions {
-				r.decision(d)
-			}
+	for _, document := range view.Documents {
+		if !r.maySee(document.By) {
+			document.HiddenReason = ""
 		}
-	case *apiv1.ListQuestionnairesResponse:
-		for _, q := range v.Questionnaires {
-			if !EvaluatesAll(c, q) {
-				q.Roles = nil
-			}
-			if r.Evaluates {
-				restrictResult(q)
-			}
-			if q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
-				q.Link = ""
-			}
-			if !r.Facilitates { // who of the group was chosen is for those who chose them
-				q.Recipients = slices.DeleteFunc(q.Recipients, func(x *apiv1.RecipientView) bool { return x.Organisation == "" })
-			}
+	}
+	if view.Dates != nil && !r.Facilitates {
+		view.Dates.Answers = nil
+	}
+
+	for _, item := range view.Items {
+		r.contributions(item.Contributions)
+		for _, decision := range item.Decisions {
+			r.decision(decision)
 		}
-	case *apiv1.ListContributionsResponse:
-		r.contributions(v.Contributions)
-	case *apiv1.DecisionView:
-		r.decision(v)
-	case *apiv1.GetOwnBallotsResponse:
-		for _, l := range v.Lines {
-			r.electors(l.Electors)
+	}
+}
+
+// RedactQuestionnaires redacts links and recipients, and for evaluators the results.
+func (r Reader) RedactQuestionnaires(list *apiv1.ListQuestionnairesResponse) {
+	for _, view := range list.Questionnaires {
+		if !EvaluatesAll(r.caller, view) {
+			view.Roles = nil
 		}
-	case *apiv1.ListRolesResponse:
-		for _, d := range v.Decisions {
-			r.roles(d)
+		if r.Evaluates {
+			restrictResult(view)
 		}
-	case *apiv1.ListRoleLedgerResponse:
-		for _, row := range v.Rows {
-			r.roles(row.Roles)
+		if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
+			view.Link = ""
 		}
-	case *apiv1.WhyResponse:
-		r.why(v)
-	case *apiv1.ListFindingsResponse:
-		for _, f := range v.Findings {
-			if r.Evaluates && f.Code == string(evidence.ObjectionDismissed) { // how many people objected
-				f.People = 0
-			}
+		if !r.Facilitates { // only facilitators see which members of the group they chose
+			view.Recipients = slices.DeleteFunc(view.Recipients, isPerson)
 		}
-	case *apiv1.ListEventsResponse:
-		v.Events = slices.DeleteFunc(v.Events, func(e *apiv1.EventView) bool { return r.Evaluates && isObjection(e.Act) })
+	}
+}
+
+func isPerson(recipient *apiv1.RecipientView) bool { return recipient.Organisation == "" }
+
+// RedactContributions removes why words were hidden, and for evaluators the words.
+func (r Reader) RedactContributions(list *apiv1.ListContributionsResponse) {
+	if r.Evaluates {
+		clearContributions(list.Contributions)
+		clearHiddenText(list.ProtoReflect())
+	}
+
+	r.contributions(list.Contributions)
+}
+
+// RedactDecision removes the sides of the electors, and for evaluators also words and votes.
+func (r Reader) RedactDecision(view *apiv1.DecisionView) {
+	if r.Evaluates {
+		clearHiddenText(view.ProtoReflect())
+	}
+
+	r.decision(view)
+}
+
+// RedactOwnBallots removes the sides of the people whose proxy the reader holds.
+func (r Reader) RedactOwnBallots(ballots *apiv1.GetOwnBallotsResponse) {
+	for _, lines := range ballots.Lines {
+		r.electors(lines.Electors)
+	}
+}
+
+// RedactRoles removes what reveals a person's side or vote.
+func (r Reader) RedactRoles(list *apiv1.ListRolesResponse) {
+	for _, decision := range list.Decisions {
+		r.roles(decision)
+	}
+
+	if r.onlyPerson != "" {
+		keepPerson(list, r.onlyPerson)
+	}
+}
+
+// RedactRoleLedger is like RedactRoles, for the rows of the role ledger.
+func (r Reader) RedactRoleLedger(ledger *apiv1.ListRoleLedgerResponse) {
+	for _, row := range ledger.Rows {
+		r.roles(row.Roles)
+	}
+}
+
+// RedactFindings removes for evaluators how many people objected.
+func (r Reader) RedactFindings(list *apiv1.ListFindingsResponse) {
+	for _, finding := range list.Findings {
+		if r.Evaluates && finding.Code == string(evidence.ObjectionDismissed) {
+			finding.People = 0
+		}
+	}
+}
+
+// RedactEvents removes objections for evaluators.
+func (r Reader) RedactEvents(list *apiv1.ListEventsResponse) {
+	if r.Evaluates {
+		list.Events = slices.DeleteFunc(list.Events, func(e *apiv1.EventView) bool { return isObjection(e.Act) })
 	}
 }
 
@@ -237,7 +290,8 @@ func (r Reader) roles(d *apiv1.DecisionRoles) {
 	}
 }
 
-func (r Reader) why(v *apiv1.WhyResponse) {
+// RedactWhy is like RedactRoles, for one role with its obstacles.
+func (r Reader) RedactWhy(v *apiv1.WhyResponse) {
 	if ofPerson := v.Judgement.GetParticipant() != ""; r.Evaluates {
 		limitStrength(v.Strength, ofPerson)
 		if ofPerson {
@@ -273,4 +327,11 @@ func (r Reader) judgement(j *apiv1.Judgement) {
 	if j != nil {
 		j.Number = 0
 	}
+}
+
+// RedactSubscriptions removes the subscriptions that the reader does not manage.
+func (r Reader) RedactSubscriptions(list *apiv1.ListSubscriptionsResponse) {
+	list.Subscriptions = slices.DeleteFunc(list.Subscriptions, func(s *feedv1.Subscription) bool {
+		return !r.caller.ManagesScope(s.Scope)
+	})
 }

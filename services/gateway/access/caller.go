@@ -1,23 +1,14 @@
 package access
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
-
-// Authorization. Every method in the API declares the lowest grant that it needs; startup fails if
-// one declares none. A grant covers an initiative or a whole workspace. A request needs the grant
-// in every initiative that it names, or in the whole workspace if it names only that. The rules for
-// acting in another person's name are in speakers.go.
 
 // InitiativeRef identifies an initiative, or a workspace if initiative is empty.
 type InitiativeRef struct{ Workspace, Initiative string }
@@ -95,25 +86,13 @@ func (c Caller) Facilitates(h InitiativeRef) bool {
 	return c.GrantIn(h) >= apiv1.Grant_GRANT_FACILITATE
 }
 
+// AdministersWorkspace reports whether the caller administers a whole workspace.
+func (c Caller) AdministersWorkspace(workspace string) bool {
+	return c.GrantIn(InitiativeRef{Workspace: workspace}) >= apiv1.Grant_GRANT_ADMINISTER
+}
+
 // Audience returns what the caller may see of an initiative.
 func (c Caller) Audience(h InitiativeRef) Audience { return Audience{c.Facilitates(h), c.Evaluates(h)} }
-
-// CommonAudience returns the audience for a response about several
-// initiatives or departments: the most restricted of all.
-func (c Caller) CommonAudience(req proto.Message) Audience {
-	homes := Targets(req.ProtoReflect())
-	if len(homes) == 0 {
-		homes = []InitiativeRef{{}}
-	}
-
-	a := Audience{Facilitates: true}
-	for _, h := range homes {
-		of := c.Audience(h)
-		a.Facilitates, a.Evaluates = a.Facilitates && of.Facilitates, a.Evaluates || of.Evaluates
-	}
-
-	return a
-}
 
 // Actor returns the caller as the ledger records it.
 func (c Caller) Actor(h InitiativeRef) *eventv1.Actor {
@@ -127,130 +106,6 @@ func (c Caller) Actor(h InitiativeRef) *eventv1.Actor {
 	}
 
 	return &eventv1.Actor{Participant: c.ParticipantIn(h), Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
-}
-
-// Permit refuses a request if the caller lacks the method's grant in any initiative or workspace that it names.
-// Grants are ordered; each includes the lower ones. A request without a workspace (ListWorkspaces, Power,
-// ImportMinutes) needs the grant anywhere, and its response or its commands are checked again. Refusals:
-// account/signed-out, gateway/not-permitted.
-func Permit(c Caller, m *Method, req proto.Message) error {
-	refused := decider.Refuse("gateway/not-permitted", "method", string(m.Descriptor.Name()))
-	switch {
-	case m.anyone:
-		return nil
-	case m.Grant == apiv1.Grant_GRANT_UNSPECIFIED:
-		return refused
-	case !c.Authenticated():
-		return decider.Refuse("account/signed-out")
-	}
-
-	homes := Targets(req.ProtoReflect())
-	for _, h := range homes {
-		if c.GrantIn(h) < m.Grant {
-			return refused
-		}
-	}
-
-	if len(homes) == 0 && c.highestGrant() < m.Grant {
-		return refused
-	}
-
-	return nil
-}
-
-// idFields are the fields whose value starts with the id of an initiative and a colon.
-var idFields = []protoreflect.Name{"session", "item", "decision", "items", "questionnaire", "jointdocument"}
-
-// Targets returns all initiatives that a request names, directly or in the id of a session, item, decision or
-// questionnaire, including those in nested messages such as a filter or the steps of a correction. If it names none,
-// Targets returns the selected departments or the workspace. An id without a colon names no initiative.
-func Targets(m protoreflect.Message) (homes []InitiativeRef) {
-	fields := m.Descriptor().Fields()
-	if ws := fields.ByName("workspace"); ws != nil && ws.Kind() == protoreflect.StringKind {
-		h := InitiativeRef{Workspace: m.Get(ws).String()}
-		if f := fields.ByName("initiative"); f != nil && m.Get(f).String() != "" {
-			homes = append(homes, InitiativeRef{h.Workspace, m.Get(f).String()})
-		}
-
-		for _, name := range idFields {
-			for _, id := range stringValues(m, fields.ByName(name)) {
-				if initiative, _, full := strings.Cut(id, ":"); full {
-					homes = append(homes, InitiativeRef{h.Workspace, initiative})
-				}
-			}
-		}
-
-		if len(homes) == 0 && h.Workspace == "" {
-			homes = selectedWorkspaces(m)
-		}
-		if len(homes) == 0 {
-			homes = append(homes, h)
-		}
-	}
-
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		switch {
-		case f.Message() == nil || f.IsMap():
-		case f.IsList():
-			for i := range v.List().Len() {
-				homes = append(homes, Targets(v.List().Get(i).Message())...)
-			}
-		default:
-			homes = append(homes, Targets(v.Message())...)
-		}
-		return true
-	})
-
-	return homes
-}
-
-// selectedWorkspaces returns the workspaces that the period of a query selects. The response covers only these.
-func selectedWorkspaces(m protoreflect.Message) (homes []InitiativeRef) {
-	q, ok := m.Interface().(interface{ GetPeriod() *apiv1.EvidencePeriod })
-	if !ok {
-		return nil
-	}
-
-	for _, workspace := range q.GetPeriod().GetDepartments() {
-		homes = append(homes, InitiativeRef{Workspace: workspace})
-	}
-
-	return homes
-}
-
-// stringValues returns the values of a string field, single or repeated; nil if the field does not exist.
-func stringValues(m protoreflect.Message, f protoreflect.FieldDescriptor) (all []string) {
-	switch {
-	case f == nil || f.Kind() != protoreflect.StringKind:
-	case f.IsList():
-		for i := range m.Get(f).List().Len() {
-			all = append(all, m.Get(f).List().Get(i).String())
-		}
-	default:
-		all = []string{m.Get(f).String()}
-	}
-
-	return all
-}
-
-// Target returns the first initiative or workspace that a request names.
-func Target(req proto.Message) InitiativeRef {
-	if homes := Targets(req.ProtoReflect()); len(homes) > 0 {
-		return homes[0]
-	}
-	return InitiativeRef{}
-}
-
-// declaredAccess returns the declared access of a method: either a grant or
-// anyone. It fails if both or neither are declared.
-func declaredAccess(m protoreflect.MethodDescriptor) (grant apiv1.Grant, anyone bool, err error) {
-	row, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
-	if row.GetAnyone() == (row.GetGrant() != apiv1.Grant_GRANT_UNSPECIFIED) {
-		return 0, false, fmt.Errorf(
-			"gateway: %s carries no authorisation row; add option (tavolo.api.v1.access)", m.FullName(),
-		)
-	}
-	return row.GetGrant(), row.GetAnyone(), nil
 }
 
 // ManagesScope reports whether the caller facilitates every initiative of a scope. A scope without initiatives covers

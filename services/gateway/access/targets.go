@@ -1,0 +1,98 @@
+package access
+
+import (
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// idFields are the fields whose value starts with the id of an initiative and a colon.
+var idFields = []protoreflect.Name{"session", "item", "decision", "items", "questionnaire", "jointdocument"}
+
+// Targets returns all initiatives that a request names, directly or in the id of a session, item, decision or
+// questionnaire, including those in nested messages such as a filter or the steps of a correction. If it names none,
+// Targets returns the selected departments or the workspace. An id without a colon names no initiative.
+func Targets(req proto.Message) []InitiativeRef { return appendTargets(nil, req.ProtoReflect()) }
+
+// Target returns the first initiative or workspace that a request names.
+func Target(req proto.Message) InitiativeRef { return firstTarget(Targets(req)) }
+
+func firstTarget(targets []InitiativeRef) InitiativeRef {
+	if len(targets) == 0 {
+		return InitiativeRef{}
+	}
+	return targets[0]
+}
+
+func appendTargets(targets []InitiativeRef, message protoreflect.Message) []InitiativeRef {
+	if workspace := stringValues(message, "workspace"); len(workspace) > 0 {
+		targets = append(targets, directTargets(message, workspace[0])...)
+	}
+
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		switch {
+		case field.Message() == nil || field.IsMap():
+		case field.IsList():
+			for i := range value.List().Len() {
+				targets = appendTargets(targets, value.List().Get(i).Message())
+			}
+		default:
+			targets = appendTargets(targets, value.Message())
+		}
+		return true
+	})
+
+	return targets
+}
+
+// directTargets returns the targets in the fields of a message, without those of nested messages.
+func directTargets(message protoreflect.Message, workspace string) (targets []InitiativeRef) {
+	for _, initiative := range stringValues(message, "initiative") {
+		if initiative != "" {
+			targets = append(targets, InitiativeRef{workspace, initiative})
+		}
+	}
+
+	for _, name := range idFields {
+		for _, id := range stringValues(message, name) {
+			if initiative, _, found := strings.Cut(id, ":"); found {
+				targets = append(targets, InitiativeRef{workspace, initiative})
+			}
+		}
+	}
+
+	// The response to a query about selected departments covers only these.
+	selection, hasPeriod := message.Interface().(interface{ GetPeriod() *apiv1.EvidencePeriod })
+	if len(targets) == 0 && workspace == "" && hasPeriod {
+		for _, department := range selection.GetPeriod().GetDepartments() {
+			targets = append(targets, InitiativeRef{Workspace: department})
+		}
+	}
+
+	if len(targets) == 0 {
+		return []InitiativeRef{{Workspace: workspace}}
+	}
+
+	return targets
+}
+
+// stringValues returns the values of a string field, single or repeated; nil if the message has no such field.
+func stringValues(message protoreflect.Message, name protoreflect.Name) (values []string) {
+	field := message.Descriptor().Fields().ByName(name)
+	if field == nil || field.Kind() != protoreflect.StringKind {
+		return nil
+	}
+	if !field.IsList() {
+		return []string{message.Get(field).String()}
+	}
+
+	list := message.Get(field).List()
+	for i := range list.Len() {
+		values = append(values, list.Get(i).String())
+	}
+
+	return values
+}

@@ -1,0 +1,135 @@
+package rpc
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"strings"
+
+	"connectrpc.com/connect"
+	"github.com/google/uuid"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"tavolo/pkg/decider"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/reply"
+)
+
+// headerCommandID lets a client choose the id of a command, so that it can retry after a broken connection. The
+// response repeats the id.
+const headerCommandID = "Tavolo-Command-Id"
+
+// IsProcedure reports whether a path belongs to an RPC.
+func IsProcedure(path string) bool { return strings.HasPrefix(path, "/"+access.APIPackage+".") }
+
+// Handler serves one method over Connect.
+func (api *API) Handler(method *Method) http.Handler {
+	idempotency := connect.IdempotencyUnknown
+	if method.ReadOnly() {
+		idempotency = connect.IdempotencyNoSideEffects
+	}
+
+	limit, timeout := api.Limits.Body, api.Limits.BodyTimeout
+	switch {
+	case method.largeBody:
+		limit, timeout = api.Limits.ImportBody, api.Limits.ImportTimeout
+	case hasLists(method.Descriptor.Input()):
+		limit = api.Limits.ListBody
+	}
+
+	handler := connect.NewUnaryHandler(method.Procedure,
+		func(ctx context.Context, r *connect.Request[envelope]) (*connect.Response[envelope], error) {
+			return api.serveConnect(ctx, method, r)
+		},
+		connect.WithSchema(method.Descriptor),
+		connect.WithIdempotency(idempotency),
+		connect.WithRequestInitializer(func(_ connect.Spec, message any) error {
+			message.(*envelope).Message = method.request.New().Interface()
+			return nil
+		}),
+		connect.WithReadMaxBytes(limit), // also limits the size after decompression
+		connect.WithCompressMinBytes(reply.CompressFrom),
+		connect.WithCodec(jsonCodec{"json"}), connect.WithCodec(jsonCodec{"json; charset=utf-8"}),
+		connect.WithCodec(binaryCodec{}),
+	)
+
+	return api.Edge.Body(method.ReadOnly(), limit, timeout, handler)
+}
+
+func (api *API) serveConnect(
+	ctx context.Context, method *Method, r *connect.Request[envelope],
+) (*connect.Response[envelope], error) {
+	id, err := commandID(method, r.Header())
+	refuse := func(err error) error {
+		refusal := api.Replies.ConnectError(ctx, r.Header(), err)
+		setCommandID(refusal.Meta(), id)
+		return refusal
+	}
+	if err := cmp.Or(err, r.Msg.unreadable); err != nil {
+		return nil, refuse(err)
+	}
+
+	visit := access.FromContext(ctx)
+	req := access.NewRequest(visit.Caller, method.Method, r.Msg.Message)
+	message, err := api.run(ctx, method, req, id)
+	if err != nil {
+		return nil, refuse(err)
+	}
+
+	response := connect.NewResponse(&envelope{Message: message})
+	setCommandID(response.Header(), id)
+	if method.querySubject != "" {
+		api.SetFreshness(response.Header(), req.Target().Workspace)
+	}
+	if visit.Cookie != nil {
+		response.Header().Set("Set-Cookie", visit.Cookie.String())
+	}
+
+	return response, nil
+}
+
+// hasLists reports whether a request has a list that grows with the number of people, such as seats or ballots.
+func hasLists(request protoreflect.MessageDescriptor) bool {
+	fields := request.Fields()
+	for i := range fields.Len() {
+		if field := fields.Get(i); field.IsList() && field.Message() != nil {
+			return true
+		}
+	}
+
+	return false
+}
+
+// commandID returns the id that the client chose for a command, or a new one; "" for other methods.
+func commandID(method *Method, header http.Header) (string, error) {
+	if method.commandField == nil {
+		return "", nil
+	}
+
+	id := header.Get(headerCommandID)
+	if id == "" {
+		return newCommandID(), nil
+	}
+	if err := checkCommandID(id); err != nil {
+		return "", err
+	}
+
+	return id, nil
+}
+
+// newCommandID returns a UUIDv7, because ids in order of time keep the log and its tables fast.
+func newCommandID() string { return uuid.Must(uuid.NewV7()).String() }
+
+// checkCommandID refuses an id that is not a UUIDv7 in its canonical form (gateway/command-id).
+func checkCommandID(id string) error {
+	if parsed, err := uuid.Parse(id); err != nil || parsed.Version() != 7 || parsed.String() != id {
+		return decider.Refuse("gateway/command-id")
+	}
+	return nil
+}
+
+func setCommandID(header http.Header, id string) {
+	if id != "" {
+		header.Set(headerCommandID, id)
+	}
+}

@@ -1,0 +1,99 @@
+package rpc
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"tavolo/pkg/apidoc"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/access"
+)
+
+// Methods returns all methods of the API. It fails if one lacks a decision, or if a row does not fit the contract.
+func Methods() ([]*Method, error) { return bindRows(rows) }
+
+// bindRows combines each method of the contract with its row.
+func bindRows(rows map[protoreflect.FullName]*row) (methods []*Method, err error) {
+	unused := maps.Clone(rows)
+	for descriptor := range contractMethods {
+		request := descriptor.Input().FullName()
+		delete(unused, request)
+
+		method, bindErr := bind(descriptor, rows[request])
+		if bindErr != nil {
+			err = errors.Join(err, fmt.Errorf("gateway: %s (rpc/methods.go): %w", descriptor.FullName(), bindErr))
+			continue
+		}
+		methods = append(methods, method)
+	}
+
+	for request := range unused {
+		err = errors.Join(err, fmt.Errorf("gateway: rpc/methods.go has a row for %s, which no method takes", request))
+	}
+
+	return methods, err
+}
+
+// contractMethods iterates over the methods of all services of the API.
+func contractMethods(yield func(protoreflect.MethodDescriptor) bool) {
+	protoregistry.GlobalFiles.RangeFilesByPackage(access.APIPackage, func(file protoreflect.FileDescriptor) bool {
+		for i := range file.Services().Len() {
+			methods := file.Services().Get(i).Methods()
+			for j := range methods.Len() {
+				if !yield(methods.Get(j)) {
+					return false
+				}
+			}
+		}
+		return true
+	})
+}
+
+// bind combines a method with its row, which is nil for a command that needs no decision.
+func bind(descriptor protoreflect.MethodDescriptor, declared *row) (*Method, error) {
+	field := commandField(descriptor.Input())
+	if field != nil && declared == nil {
+		request := (&commandv1.Command{}).ProtoReflect().NewField(field).Message().Type()
+		declared = &row{steps: steps{request: request, response: (&commandv1.Receipt{}).ProtoReflect().Type()}}
+	}
+	if field == nil && (declared == nil || declared.redact == nil) {
+		return nil, errors.New("it has no row with a decision about redaction")
+	}
+
+	method, err := access.NewMethod(descriptor, declared.Rules)
+	if err != nil {
+		return nil, err
+	}
+
+	switch subject := declared.querySubject; {
+	case declared.response.Descriptor().FullName() != descriptor.Output().FullName():
+		return nil, fmt.Errorf("the response must be a %s", declared.response.Descriptor().FullName())
+	case field != nil && method.ReadOnly(), subject != "" && !method.ReadOnly():
+		return nil, errors.New("a query must be marked NO_SIDE_EFFECTS, and a command must not")
+	case subject != "" && subject != apidoc.Question(descriptor):
+		return nil, fmt.Errorf("the subject must be %s", apidoc.Question(descriptor))
+	}
+
+	return &Method{Method: method, steps: declared.steps, commandField: field}, nil
+}
+
+// commandFields are the fields of tavolo.command.v1.Command, of which a command sets one.
+func commandFields() protoreflect.OneofDescriptor {
+	return (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of")
+}
+
+// commandField returns the field of tavolo.command.v1.Command for a request, or nil if it is no command.
+func commandField(request protoreflect.MessageDescriptor) protoreflect.FieldDescriptor {
+	fields := commandFields().Fields()
+	for i := range fields.Len() {
+		if fields.Get(i).Message().FullName() == request.FullName() {
+			return fields.Get(i)
+		}
+	}
+
+	return nil
+}

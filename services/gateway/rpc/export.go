@@ -1,0 +1,71 @@
+package rpc
+
+import (
+	"context"
+
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
+)
+
+// Queries implements export.FigureAsker with the rights of the caller in the context.
+type Queries struct{ API *API }
+
+func (q Queries) ListRoleLedger(
+	ctx context.Context, req *apiv1.ListRoleLedgerRequest,
+) (*apiv1.ListRoleLedgerResponse, error) {
+	return ListRoleLedger.Call(ctx, q.API, req)
+}
+
+func (q Queries) GetTable3(ctx context.Context, req *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
+	return GetTable3.Call(ctx, q.API, req)
+}
+
+func (q Queries) ListFindings(
+	ctx context.Context, req *apiv1.ListFindingsRequest,
+) (*apiv1.ListFindingsResponse, error) {
+	return ListFindings.Call(ctx, q.API, req)
+}
+
+func (q Queries) GetFigures(ctx context.Context, req *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error) {
+	return GetFigures.Call(ctx, q.API, req)
+}
+
+func (q Queries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
+	return ListTrends.Call(ctx, q.API, req)
+}
+
+func (q Queries) ListEvents(ctx context.Context, req *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {
+	return ListEvents.Call(ctx, q.API, req)
+}
+
+func (q Queries) ListWorkspaces(
+	ctx context.Context, req *apiv1.ListWorkspacesRequest,
+) (*apiv1.ListWorkspacesResponse, error) {
+	return ListWorkspaces.Call(ctx, q.API, req)
+}
+
+func (q Queries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
+	return ListRoles.Call(ctx, q.API, req)
+}
+
+// GetDecision does not redact the sides of people, because a file counts people by side and names none.
+func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
+	request := q.API.newRequest(ctx, req)
+	if err := request.Permit(); err != nil {
+		return nil, err
+	}
+
+	decision, err := GetDecision.Unredacted(ctx, q.API, req)
+	if err != nil || !request.Reader().Evaluates {
+		return decision, err
+	}
+
+	disclosed := export.Count(decision).ForEvaluators(export.Thresholds(decision).Current())
+	access.WithholdCounts(decision)
+	if !disclosed.Sides {
+		decision.Ballots = nil
+	}
+
+	return decision, nil
+}

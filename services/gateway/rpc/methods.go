@@ -1,0 +1,244 @@
+package rpc
+
+import (
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/access"
+)
+
+// One row for each method of the API says what the pipeline (pipeline.go) does for it; method.go explains the words.
+// The contract declares the grants. A command needs a row only if participants may send it or if it needs an option.
+// Any other method without a row stops the start, because its row has the decision about redaction.
+
+// Queries.
+var (
+	ListWorkspaces = view(query.ListWorkspaces, access.Reader.RedactWorkspaces)
+	GetRetention   = view(query.GetRetention, coveredByGrant, logEvaluator("")) // periods are not personal data
+	GetInitiative  = view(query.GetInitiative, access.Reader.RedactInitiative, logBoth(access.LogGroup))
+	GetTutoring    = view(query.GetTutoring, ownData, speaker("participant"), inPerson)
+	GetSignals     = view(query.GetSignals, ownData, speaker("participant"), inPerson, orTutor)
+
+	GetSession = view(query.GetSession, access.Reader.RedactSession, logBoth(access.LogMeeting)).
+			restricted(access.RestrictSession)
+	ListWorkingGroups = view(query.ListWorkingGroups, coveredByGrant, noSpeaker)
+	ListContributions = view(query.ListContributions, access.Reader.RedactContributions, logBoth(access.LogMeeting))
+	ExportMinutes     = view(query.ExportMinutes, coveredByGrant, logAdministrator(access.LogMeeting)).
+				prepared((*API).restrictMinutes)
+
+	GetDecision     = view(query.GetDecision, access.Reader.RedactDecision, logBoth(access.LogDecision))
+	GetOwnBallots   = view(query.GetOwnBallots, access.Reader.RedactOwnBallots, speaker("participant"), inPerson)
+	GetBallotPapers = view(query.GetBallotPapers, coveredByGrant, noSpeaker)
+	Power           = view(query.Power, coveredByGrant).sentBy((*API).queryPower)
+
+	ListRoles = view(query.ListRoles, access.Reader.RedactRoles).
+			prepared((*API).requireResearchConsent).restricted(access.RestrictRoles)
+	Why = view(query.Why, access.Reader.RedactWhy, logEvaluator(access.LogDecision)).
+		prepared((*API).requirePersonsDisclosed)
+	SummariseRoles = view(query.SummariseRoles, coveredByGrant)
+	ListRoleLedger = view(query.ListRoleLedger, access.Reader.RedactRoleLedger)
+	ListFindings   = view(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.LogFindings))
+	ListEvents     = view(query.ListEvents, access.Reader.RedactEvents)
+	ListRevisions  = view(query.ListRevisions, coveredByGrant)
+
+	GetTable3     = view(query.GetTable3, coveredByGrant, forFiguresToken)
+	GetFigures    = view(query.GetFigures, coveredByGrant, forFiguresToken).restricted(access.RestrictFigures)
+	ListTrends    = view(query.ListTrends, coveredByGrant, forFiguresToken).restricted(access.RestrictTrends)
+	ListShares    = view(query.ListShares, coveredByGrant, forFiguresToken)
+	CompareShares = view(query.CompareShares, coveredByGrant, forFiguresToken)
+	CompareRoles  = view(query.CompareRoles, coveredByGrant, forFiguresToken)
+
+	ListQuestionnaires  = view(query.ListQuestionnaires, access.Reader.RedactQuestionnaires).prepared((*API).setRespondent)
+	GetMeetingInfluence = view(query.GetMeetingInfluence, coveredByGrant, noSpeaker)
+	ListInfluence       = view(query.ListInfluence, coveredByGrant)
+	ListJointDocuments  = view(query.ListJointDocuments, coveredByGrant, noSpeaker)
+)
+
+// Queries of pages and files that are not part of the API. They are never redacted; each row says what authorizes it.
+var (
+	Dates             = internal(query.Dates)             // the secret in the link
+	AwaitedAnswers    = internal(query.AwaitedAnswers)    // it is about the caller's own seat
+	OwnAnswers        = internal(query.OwnAnswers)        // the respondent's own seat, device or code
+	PersonalRecord    = internal(query.PersonalRecord)    // it is about the caller's own seats
+	LedSessions       = internal(query.LedSessions)       // it is about the caller's own seat
+	Document          = internal(query.Document)          // the grant of GetSession but not for evaluators, or the caller's own upload
+	QuestionnaireRows = internal(query.QuestionnaireRows) // the grant of ListRoleLedger in the whole department
+)
+
+// Commands of workspaces and initiatives.
+var (
+	_ = command[*commandv1.FoundWorkspace](then((*API).grantToFounder))
+	_ = command[*commandv1.OpenInitiative](then((*API).grantToFounder))
+	_ = command[*commandv1.EnrolParticipants]().prepared((*API).assignParticipantIDs)
+	_ = command[*commandv1.SetStandingRule]().prepared((*API).addClosedDecisions)
+	_ = command[*commandv1.DeclareCapacity](speaker("participant"))
+	_ = command[*commandv1.NameParticipant](speaker("participant"))
+	_ = command[*commandv1.StateConsents](speaker("participant", "consents.participant"))
+	_ = command[*commandv1.ReportUnloggedDecision](speaker("by"))
+	_ = command[*commandv1.ChooseTutor](speaker("participant"), inPerson)
+	_ = command[*commandv1.TakeTask](speaker("participant"))
+	_ = command[*commandv1.EndTask](noSpeaker) // the initiative checks whose task it is
+)
+
+// Commands of sessions.
+var (
+	_ = command[*commandv1.OpenSession](forLeader)
+	_ = command[*commandv1.TakeBackOpening](forLeader)
+	_ = command[*commandv1.CloseSession](forLeader)
+	_ = command[*commandv1.SeatParticipants](speaker("seats.participant"), forLeader).
+		checked((*access.Guard).RefuseOffices)
+	_ = command[*commandv1.UnseatParticipant](speaker("participant"), forLeader)
+	_ = command[*commandv1.SetAgenda](forLeader)
+	_ = command[*commandv1.SetCurrentItem](forLeader)
+	_ = command[*commandv1.ChooseWorkingGroup](speaker("participant"))
+	_ = command[*commandv1.PauseSession](anonymousSeat, forLeader)
+	_ = command[*commandv1.ResumeSession](forLeader)
+	_ = command[*commandv1.AskClarity](anonymousSeat)
+	_ = command[*commandv1.GiveClarity](forLeader)
+	_ = command[*commandv1.BeginWriting](forLeader)
+	_ = command[*commandv1.WriteNote](anonymousSeat)
+	_ = command[*commandv1.EndWriting](forLeader)
+	_ = command[*commandv1.CallTutor](speaker("participant"), inPerson, orTutor)
+	_ = command[*commandv1.BeginCircle](forLeader)
+	_ = command[*commandv1.AnswerCircle](speaker("participant"), forLeader)
+	_ = command[*commandv1.TakeTemperature](forLeader)
+	_ = command[*commandv1.AskToLead](speaker("participant"), inPerson).checked((*access.Guard).RequireLeadersAbsent)
+	_ = command[*commandv1.AgreeToLead](speaker("participant"), inPerson)
+	_ = command[*commandv1.HandOverLead](forLeader)
+	_ = command[*commandv1.ApproveMinutes](speaker("participant"))
+	_ = command[*commandv1.WithdrawDocument](noSpeaker, then((*API).removeFiles)) // the session checks whose it is
+	_ = command[*commandv1.ForgetDocument](then((*API).removeFiles))
+	_ = command[*commandv1.AskDates]().prepared((*API).setDatesLink)
+)
+
+// Commands of agenda items.
+var (
+	_ = command[*commandv1.ProposeItem](speaker("proposed_by"))
+	_ = command[*commandv1.AdmitItem](forLeader)
+	_ = command[*commandv1.WithdrawItem](noSpeaker).checked((*access.Guard).RequireProposer)
+	_ = command[*commandv1.LinkAttachment](speaker("by")).prepared((*API).requireWebAddress)
+	_ = command[*commandv1.RaiseHand](speaker("participant"))
+	_ = command[*commandv1.LowerHand](speaker("participant"), forLeader)
+	_ = command[*commandv1.GiveFloor](forLeader)
+	_ = command[*commandv1.ReturnFloor](speaker("participant"), orSecretary, forLeader)
+	_ = command[*commandv1.RecordContributions](speaker("contributions.by"), orSecretary, forLeader)
+	_ = command[*commandv1.WordContribution](speaker("by"), orSecretary, forLeader) // the item checks whose words they are
+	_ = command[*commandv1.WithdrawContribution](speaker("by"), notFacilitator, refusedAs("gateway/words-of-speaker"))
+)
+
+// Commands of decisions.
+var (
+	_ = command[*commandv1.PoseDecision](forLeader)
+	_ = command[*commandv1.AmendProposal](forLeader)
+	_ = command[*commandv1.WriteCharter](forLeader).prepared((*API).commitLotSeed)
+	_ = command[*commandv1.OpenVoting](forLeader)
+	_ = command[*commandv1.BeginRound](forLeader)
+	_ = command[*commandv1.NotePresence](forLeader)
+	_ = command[*commandv1.GiveProxy](speaker("participant"), inPerson)
+	_ = command[*commandv1.TakeBackProxy](speaker("participant"), inPerson)
+	_ = command[*commandv1.CastBallots](speaker("ballots.participant"), orProxy, forLeader).prepared((*API).protectBallot)
+	_ = command[*commandv1.CastSecretBallot](speaker("participant"), inPerson, orProxy).
+		prepared((*API).protectSecretBallot)
+	_ = command[*commandv1.TakeBallotPaper](speaker("participant"), inPerson, orProxy)
+	_ = command[*commandv1.UnlockBox](forLeader)
+	_ = command[*commandv1.GiveAdvice](speaker("advice.participant"), forLeader)
+	_ = command[*commandv1.ClaimConsensus](forLeader)
+	_ = command[*commandv1.CloseVoting](forLeader)
+	_ = command[*commandv1.CancelVoting](forLeader)
+	_ = command[*commandv1.StrikeDecision]().forLeaderIf(removesDraft)
+	_ = command[*commandv1.RecordAct](speaker("act.by"), forLeader).checked((*access.Guard).RequireObjector)
+
+	_ = command[*commandv1.ContestMinutes](speaker("by")).prepared((*API).protectBallotClaim)
+	_ = command[*commandv1.SettleDispute]().prepared((*API).protectOwnDispute)
+	_ = command[*commandv1.AnswerBallotClaim](speaker("by"), inPerson, refusedAs("decision/claim-not-yours-to-answer")).
+		prepared(refuseNewDevice)
+	_ = command[*commandv1.AnswerSettlement](speaker("by"), inPerson, refusedAs("decision/not-your-dispute")).
+		prepared(refuseNewDevice)
+	_ = command[*commandv1.WithdrawDispute](speaker("by"), inPerson, refusedAs("decision/not-your-dispute")).
+		prepared(refuseNewDevice)
+)
+
+// Commands of questionnaires and joint documents.
+var (
+	_ = command[*commandv1.OpenQuestionnaire]().prepared((*API).setQuestionnaireLink)
+	_ = command[*commandv1.SubmitAnswers](speaker("respondent", "answers.by"), inPerson)
+	_ = command[*commandv1.SubmitSecretAnswers](speaker("respondent"), inPerson)
+	_ = command[*commandv1.SubmitInfluence](speaker("participant"), inPerson)
+
+	_ = command[*commandv1.WritePassage](speaker("by"))
+	_ = command[*commandv1.RemovePassage](speaker("by"))
+	_ = command[*commandv1.TablePassage](speaker("by"))
+	_ = command[*commandv1.PublishVersion]().prepared((*API).addPassageDecisions)
+	_ = command[*commandv1.StateEndorsement](speaker("by"), inPerson) // only a delegate answers for an organisation
+)
+
+// Accounts and devices.
+var (
+	GetMe       = handled((*API).getMe, ownData, passive)
+	ListDevices = handled((*API).listDevices, ownData)
+
+	_ = handled((*API).lookAtInvitation, ownData)
+	_ = handled((*API).enter, ownData)
+	_ = handled((*API).becomeParticipant, ownData, signedIn)
+	_ = handled((*API).rename, ownData, signedIn)
+	_ = handled((*API).switchPerson, ownData)
+	_ = handled((*API).signOut, ownData)
+	_ = handled((*API).createRecoveryPhrase, ownData, signedIn)
+	_ = handled((*API).recoverAccount, ownData)
+	_ = handled((*API).askForConfirmation, ownData)
+	_ = handled((*API).confirmReturn, coveredByGrant, forLeader)
+	_ = handled((*API).trustDevice, ownData, signedIn)
+	_ = handled((*API).mergeSeats, coveredByGrant)
+	_ = handled((*API).splitSeats, ownData)
+	_ = handled((*API).confirmSeat, ownData, signedIn)
+	_ = handled((*API).getNews, ownData, signedIn)
+	_ = handled((*API).askForNews, ownData, signedIn)
+	_ = handled((*API).stopNews, ownData, signedIn)
+	_ = handled((*API).askToBeForgotten, ownData, signedIn)
+	_ = handled((*API).cancelForgetting, ownData, signedIn)
+	_ = handled((*API).forgetPerson, coveredByGrant)
+	_ = handled((*API).askPasskey, ownData)
+	_ = handled((*API).usePasskey, ownData)
+	_ = handled((*API).listPasskeys, ownData)
+	_ = handled((*API).removePasskey, ownData)
+	_ = handled((*API).requirePasskeys, ownData)
+	_ = handled((*API).askLogin, ownData)
+	_ = handled((*API).useLogin, ownData)
+	_ = handled((*API).removeLogin, ownData, signedIn)
+)
+
+// Invitations, rights and the tokens of programs.
+var (
+	Invite           = handled((*API).invite, coveredByGrant).forLeaderIf(invitesToSession)
+	ListInvitations  = handled(toPeople(peoplecall.ListInvitations), coveredByGrant)
+	RevokeInvitation = handled(toPeople(peoplecall.RevokeInvitation), coveredByGrant)
+	ListRights       = handled(toPeople(peoplecall.ListRights), coveredByGrant)
+	WithdrawRight    = handled((*API).withdrawRight, coveredByGrant)
+	RenewRight       = handled((*API).renewRight, coveredByGrant)
+	CreateToken      = handled((*API).createToken, coveredByGrant)
+	ListTokens       = handled(toPeople(peoplecall.ListTokens), coveredByGrant)
+	WithdrawToken    = handled(toPeople(peoplecall.WithdrawToken), coveredByGrant)
+
+	_ = handled(toPeople(peoplecall.ListGrants), coveredByGrant, logAdministrator(access.LogPeople))
+	_ = handled((*API).setGrant, coveredByGrant, logAdministrator(access.LogPeople))
+)
+
+// Subscriptions to feeds. Each handler also checks that the caller manages the scope.
+var (
+	_ = handled((*API).createSubscription, coveredByGrant)
+	_ = handled((*API).listSubscriptions, access.Reader.RedactSubscriptions)
+	_ = handled((*API).revokeSubscription, coveredByGrant)
+	_ = handled((*API).addWebhook, coveredByGrant)
+	_ = handled((*API).testWebhook, coveredByGrant)
+	_ = handled((*API).enableWebhook, coveredByGrant)
+	_ = handled((*API).endWebhook, coveredByGrant)
+	_ = handled((*API).listDeadLetters, coveredByGrant)
+	_ = handled((*API).replayDeadLetters, coveredByGrant)
+	_ = handled((*API).listEntries, coveredByGrant)
+)
+
+// Minutes of past meetings.
+var (
+	_ = handled((*API).importMinutes, coveredByGrant, withFile, forMinutesToken)
+	_ = handled((*API).readDocument, coveredByGrant, withFile)
+)

@@ -1,0 +1,125 @@
+package rpc
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+)
+
+func allMethods(t *testing.T) []*Method {
+	t.Helper()
+
+	methods, err := Methods()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(methods) < 180 {
+		t.Fatalf("the API has %d methods, want at least 180", len(methods))
+	}
+
+	return methods
+}
+
+// wantStartError checks that the start fails, and names the method, if the method has another row; nil for none.
+func wantStartError(t *testing.T, method protoreflect.MethodDescriptor, replacement *row, want string) {
+	t.Helper()
+
+	changed := maps.Clone(rows)
+	changed[method.Input().FullName()] = replacement
+
+	_, err := bindRows(changed)
+	if err == nil || !strings.Contains(err.Error(), string(method.FullName())) || !strings.Contains(err.Error(), want) {
+		t.Errorf("start with a wrong row for %s: error %v, want one about %q", method.Name(), err, want)
+	}
+}
+
+func TestMethodWithoutRedactionStopsTheStart(t *testing.T) {
+	t.Parallel()
+
+	for method := range contractMethods {
+		if commandField(method.Input()) != nil {
+			continue
+		}
+
+		undecided := *rows[method.Input().FullName()]
+		undecided.redact = nil
+		wantStartError(t, method, &undecided, "redaction")
+		wantStartError(t, method, nil, "redaction")
+	}
+}
+
+func TestRowWithWrongResponseStopsTheStart(t *testing.T) {
+	t.Parallel()
+	for _, method := range allMethods(t) {
+		wrong := &row{method.Rules, method.steps}
+		wrong.response = wrong.request
+		wantStartError(t, method.Descriptor, wrong, "the response must be")
+	}
+}
+
+func TestEveryMethodDeclaresItsAccess(t *testing.T) {
+	t.Parallel()
+
+	grants := map[string]apiv1.Grant{}
+	for _, method := range allMethods(t) {
+		grants[method.Procedure] = method.Grant
+	}
+
+	for procedure, want := range map[string]apiv1.Grant{
+		apiv1connect.AccountServiceEnterProcedure:            apiv1.Grant_GRANT_UNSPECIFIED,
+		apiv1connect.AccountServiceSetGrantProcedure:         apiv1.Grant_GRANT_FACILITATE,
+		apiv1connect.WorkspaceServiceFoundWorkspaceProcedure: apiv1.Grant_GRANT_ADMINISTER,
+		apiv1connect.DecisionServiceOpenVotingProcedure:      apiv1.Grant_GRANT_FACILITATE,
+		apiv1connect.DecisionServiceCastBallotsProcedure:     apiv1.Grant_GRANT_TAKE_PART,
+		apiv1connect.RoleServiceWhyProcedure:                 apiv1.Grant_GRANT_READ,
+	} {
+		if got := grants[procedure]; got != want {
+			t.Errorf("%s needs %v, want %v", procedure, got, want)
+		}
+	}
+}
+
+func TestLeaderMethodsNeedNoAdministrator(t *testing.T) {
+	t.Parallel()
+	for _, method := range allMethods(t) {
+		if method.LeaderMay != nil && method.Grant > apiv1.Grant_GRANT_FACILITATE {
+			t.Errorf("%s is for leaders and needs %v, want at most GRANT_FACILITATE", method.Procedure, method.Grant)
+		}
+	}
+}
+
+func TestEveryParticipantMethodHasASpeakerRule(t *testing.T) {
+	t.Parallel()
+
+	for _, method := range allMethods(t) {
+		if method.Speaker == nil {
+			continue
+		}
+		if method.Grant != apiv1.Grant_GRANT_TAKE_PART {
+			t.Errorf("%s has a speaker rule and needs %v, want GRANT_TAKE_PART", method.Procedure, method.Grant)
+		}
+
+		wantStartError(t, method.Descriptor, &row{steps: method.steps}, "speaker rule")
+
+		for _, path := range method.Speaker.Fields {
+			if !isStringField(method.Descriptor.Input(), path) {
+				t.Errorf("%s names its speaker in %s, want the path of a string field", method.Procedure, path)
+			}
+		}
+	}
+}
+
+func isStringField(message protoreflect.MessageDescriptor, path string) bool {
+	name, rest, nested := strings.Cut(path, ".")
+	field := message.Fields().ByName(protoreflect.Name(name))
+	if field == nil || !nested {
+		return field != nil && field.Kind() == protoreflect.StringKind
+	}
+
+	return field.Message() != nil && isStringField(field.Message(), rest)
+}

@@ -1,0 +1,106 @@
+package rpc
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/access"
+)
+
+// A device that a leader recently confirmed must not change votes cast on the person's other devices, nor end their
+// disputes: the leader who confirmed it could be a party to them. The same holds for a second sign-in that a
+// facilitator merged (merging.go), except for votes cast from itself.
+
+func isNewDevice(req *access.Request) bool {
+	return req.Caller.RecentlyConfirmed || req.Caller.MembershipIn(req.Target()).GetUnconfirmed()
+}
+
+func refuseNewDevice[Command proto.Message](_ *API, _ context.Context, req *access.Request, _ Command) error {
+	if isNewDevice(req) {
+		return decider.Refuse("gateway/device-new")
+	}
+	return nil
+}
+
+func (api *API) protectBallotClaim(ctx context.Context, req *access.Request, cmd *commandv1.ContestMinutes) error {
+	if cmd.Ballot == nil {
+		return nil
+	}
+	return refuseNewDevice(api, ctx, req, cmd)
+}
+
+func (api *API) protectOwnDispute(ctx context.Context, req *access.Request, cmd *commandv1.SettleDispute) error {
+	if cmd.ContestedBy != "" && cmd.ContestedBy != req.Participant() {
+		return nil
+	}
+	return refuseNewDevice(api, ctx, req, cmd)
+}
+
+func (api *API) protectSecretBallot(ctx context.Context, req *access.Request, cmd *commandv1.CastSecretBallot) error {
+	if !isNewDevice(req) || cmd.Participant != req.Participant() {
+		return nil
+	}
+
+	ballots, err := api.queryOwnBallots(ctx, req, cmd.Decision)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(ballots, func(ballot *apiv1.OwnBallot) bool { return ballot.Receipt != "" }) {
+		return decider.Refuse("gateway/voted-elsewhere")
+	}
+
+	return nil
+}
+
+func (api *API) protectBallot(ctx context.Context, req *access.Request, cmd *commandv1.CastBallots) error {
+	isOwn := func(ballot *eventv1.BallotCast) bool { return ballot.Participant == req.Participant() }
+	if !isNewDevice(req) || !slices.ContainsFunc(cmd.Ballots, isOwn) {
+		return nil
+	}
+
+	if earlierID := req.Caller.SecondIn(req.Target()); earlierID != "" {
+		ballots, err := api.queryOwnBallots(ctx, req, cmd.Decision)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(ballots, func(ballot *apiv1.OwnBallot) bool { return ballot.CastAs == earlierID }) {
+			return nil
+		}
+	}
+
+	decision, err := bus.Call(ctx, api.Conn, query.GetDecision, &apiv1.GetDecisionRequest{
+		Workspace: cmd.Workspace, Decision: cmd.Decision,
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, ballot := range decision.Ballots {
+		if isOwn(ballot) && ballot.EnteredBy == "" {
+			return decider.Refuse("gateway/voted-elsewhere")
+		}
+	}
+
+	return nil
+}
+
+// queryOwnBallots returns the caller's ballots in a decision, without those that they cast as a proxy.
+func (api *API) queryOwnBallots(ctx context.Context, req *access.Request, decision string) ([]*apiv1.OwnBallot, error) {
+	session := decision[:max(0, strings.LastIndex(decision, ":"))]
+	response, err := bus.Call(ctx, api.Conn, query.GetOwnBallots, &apiv1.GetOwnBallotsRequest{
+		Workspace: req.Target().Workspace, Session: session, Participant: req.Participant(),
+	})
+
+	return slices.DeleteFunc(response.Ballots, func(ballot *apiv1.OwnBallot) bool {
+		return ballot.Decision != decision || ballot.Participant != req.Participant()
+	}), err
+}

@@ -1,0 +1,209 @@
+package rpc
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/sealing"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/access"
+)
+
+// Every request of an RPC, a short address, a page or a file passes run. A live document passes its two halves:
+// AuthorizeSubscription once for each reader, and ReadFor once for all readers of an audience.
+
+// run carries out a request according to the row of its method. commandID is "" for other methods than commands.
+func (api *API) run(ctx context.Context, method *Method, req *access.Request, commandID string) (proto.Message, error) {
+	if err := api.Guard.Authorize(ctx, req); err != nil {
+		return nil, err
+	}
+	if method.commandField != nil {
+		if parent := findUnknownField(req.Message.ProtoReflect()); parent != "" {
+			return nil, decider.Refuse("command/unknown-field", "in", parent)
+		}
+	}
+
+	if method.prepare != nil {
+		if err := method.prepare(api, ctx, req); err != nil {
+			return nil, err
+		}
+	}
+
+	if method.logging == logBeforeSending {
+		api.logAccess(ctx, req)
+	}
+
+	var response proto.Message
+	var err error
+	if method.commandField != nil {
+		response, err = api.sendCommand(ctx, method, req, commandID)
+	} else {
+		response, err = api.sendAndRedact(ctx, method, req.Reader(), req.Message, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	if method.logging == logAfterSuccess {
+		api.logAccess(ctx, req)
+	}
+	if method.finish != nil {
+		method.finish(api, ctx, req)
+	}
+
+	return response, nil
+}
+
+// sendCommand wraps a request in a command with its actor, and records it.
+func (api *API) sendCommand(
+	ctx context.Context, method *Method, req *access.Request, id string,
+) (*commandv1.Receipt, error) {
+	cmd := &commandv1.Command{Id: id, Actor: req.Caller.Actor(req.Target()), Correlation: bus.Correlation(ctx)}
+	if method.Speaker != nil && method.Speaker.Anonymous {
+		cmd.Actor = participantActor("")
+	}
+	cmd.ProtoReflect().Set(method.commandField, protoreflect.ValueOfMessage(req.Message.ProtoReflect()))
+
+	workspace, _, err := aggregate.Of(cmd) // refuses ids that would change the subject
+	if err != nil {
+		return nil, err
+	}
+
+	receipt, err := api.Send(ctx, workspace, cmd)
+	if err != nil {
+		return nil, err
+	}
+
+	api.Guard.NoteLeader(req)
+
+	return receipt, nil
+}
+
+// sendAndRedact returns the response to a request as a reader may see it. complete, unless it is nil, receives the
+// response before the redaction.
+func (api *API) sendAndRedact(
+	ctx context.Context, method *Method, reader access.Reader, message proto.Message, complete func(proto.Message),
+) (proto.Message, error) {
+	if reader.Evaluates && method.restrict != nil {
+		method.restrict(&reader, message)
+	}
+
+	response, err := method.send(api, ctx, message)
+	if err != nil {
+		return nil, err
+	}
+
+	if complete != nil {
+		complete(response)
+	}
+	method.redact(reader, response)
+
+	return response, nil
+}
+
+func (api *API) logAccess(ctx context.Context, req *access.Request) {
+	api.Guard.LogRead(ctx, req)
+	api.Guard.NoteRights(ctx, req)
+}
+
+// method returns the method that takes a message as its request. It panics if there is none, which is a mistake in the
+// calling code.
+func (api *API) method(message proto.Message) *Method {
+	method := api.byRequest[proto.MessageName(message)]
+	if method == nil {
+		panic("gateway: no method of the API takes " + proto.MessageName(message))
+	}
+	return method
+}
+
+// newRequest returns the request of the caller in ctx.
+func (api *API) newRequest(ctx context.Context, message proto.Message) *access.Request {
+	return access.NewRequest(access.CallerFrom(ctx), api.method(message).Method, message)
+}
+
+func (api *API) call(ctx context.Context, message proto.Message, commandID string) (proto.Message, error) {
+	return api.run(ctx, api.method(message), api.newRequest(ctx, message), commandID)
+}
+
+// Command sends a command of the API through the pipeline, with the rights of the caller in ctx.
+func (api *API) Command(ctx context.Context, command proto.Message, id string) (*commandv1.Receipt, error) {
+	response, err := api.call(ctx, command, id)
+	if err != nil {
+		return nil, err
+	}
+	return response.(*commandv1.Receipt), nil
+}
+
+// Send encrypts the texts of a command and records it, without authorization. It is for commands that have no method,
+// and for senders whom a link or a code authorizes.
+func (api *API) Send(ctx context.Context, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+	if err := sealing.Seal(ctx, api.Conn, workspace, cmd); err != nil {
+		return nil, err
+	}
+	return api.recorder.Record(ctx, workspace, cmd)
+}
+
+// Permit checks that the caller in ctx has the grant for a request, without sending it.
+func (api *API) Permit(ctx context.Context, message proto.Message) error {
+	return api.newRequest(ctx, message).Permit()
+}
+
+// LogRead writes the access log as if the caller in ctx had sent a query, for pages that read it unredacted.
+func (api *API) LogRead(ctx context.Context, query proto.Message) {
+	api.Guard.LogRead(ctx, api.newRequest(ctx, query))
+}
+
+// AuthorizeSubscription authorizes a caller to follow the response to a query, and logs the access.
+func (api *API) AuthorizeSubscription(ctx context.Context, caller access.Caller, query proto.Message) error {
+	req := access.NewRequest(caller, api.method(query).Method, query)
+	if err := api.Guard.Authorize(ctx, req); err != nil {
+		return err
+	}
+
+	api.Guard.LogRead(ctx, req)
+
+	return nil
+}
+
+// ReadFor returns the response to a query as all subscribers of an audience may see it. complete receives the response
+// before the redaction.
+func (api *API) ReadFor(
+	ctx context.Context, audience access.Audience, query proto.Message, complete func(proto.Message),
+) (proto.Message, error) {
+	return api.sendAndRedact(ctx, api.method(query), access.Reader{Audience: audience}, query, complete)
+}
+
+// findUnknownField returns the name of a message that contains a field unknown to the API, or "". Such a field would
+// be stored unchecked.
+func findUnknownField(message protoreflect.Message) (parent string) {
+	if len(message.GetUnknown()) > 0 {
+		return string(message.Descriptor().Name())
+	}
+
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		switch {
+		case field.IsMap():
+			if field.MapValue().Message() != nil {
+				value.Map().Range(func(_ protoreflect.MapKey, element protoreflect.Value) bool {
+					parent = findUnknownField(element.Message())
+					return parent == ""
+				})
+			}
+		case field.Message() == nil:
+		case field.IsList():
+			for i := 0; i < value.List().Len() && parent == ""; i++ {
+				parent = findUnknownField(value.List().Get(i).Message())
+			}
+		default:
+			parent = findUnknownField(value.Message())
+		}
+		return parent == ""
+	})
+
+	return parent
+}
