@@ -48,9 +48,9 @@ func benchDB(b *testing.B) *sqlite.DB {
 	return db
 }
 
-// floor measures the lower bound: an ordered consumer and prepared inserts, 500 per transaction. decode also
+// readWithoutProjection is the lower bound: an ordered consumer and prepared inserts, 500 per transaction. decode also
 // decodes the messages, as every view must.
-func floor(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, decode bool) {
+func readWithoutProjection(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, decode bool) {
 	consumer, err := js.OrderedConsumer(b.Context(), eventlog.Stream("w"), jetstream.OrderedConsumerConfig{})
 	if err != nil {
 		b.Fatal(err)
@@ -62,7 +62,7 @@ func floor(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, dec
 	}
 	defer messages.Stop()
 
-	for left := commits; left > 0; {
+	for remaining := commits; remaining > 0; {
 		err := db.Write(b.Context(), func(tx *sql.Tx) error {
 			insert, err := tx.Prepare(insertRead)
 			if err != nil {
@@ -70,31 +70,31 @@ func floor(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, dec
 			}
 			defer insert.Close()
 
-			for range min(500, left) {
-				m, err := messages.Next()
+			for range min(500, remaining) {
+				msg, err := messages.Next()
 				if err != nil {
 					return err
 				}
 
-				meta, err := m.Metadata()
+				meta, err := msg.Metadata()
 				if err != nil {
 					return err
 				}
 
-				id, events := m.Headers().Get(jetstream.MsgIDHeader), 0
+				id, events := msg.Headers().Get(jetstream.MsgIDHeader), 0
 				if decode {
-					c, err := eventlog.Decode(m.Subject(), m.Data())
+					commit, err := eventlog.Decode(msg.Subject(), msg.Data())
 					if err != nil {
 						return err
 					}
-					id, events = c.GetId(), len(c.GetEvents())
+					id, events = commit.GetId(), len(commit.GetEvents())
 				}
 
 				if _, err := insert.Exec(meta.Sequence.Stream, id, events); err != nil {
 					return err
 				}
 
-				left--
+				remaining--
 			}
 
 			return nil
@@ -105,7 +105,7 @@ func floor(b *testing.B, js jetstream.JetStream, db *sqlite.DB, commits int, dec
 	}
 }
 
-// BenchmarkRebuild alternates all ways over the same log and reports the median of each and its ratio to the
+// BenchmarkRebuild alternates all variants over the same log and reports the median of each and its ratio to the
 // floor. The user views may respond to requests, so the server tracks every message delivered to it; the clerk may
 // not (DESIGN.md).
 func BenchmarkRebuild(b *testing.B) {
@@ -116,43 +116,45 @@ func BenchmarkRebuild(b *testing.B) {
 
 func benchmarkRebuild(b *testing.B, service string) {
 	const commits, rounds = 20_000, 7
-	w := newWorld(b)
-	w.found("w", 1)
-	w.grow("w", commits)
+	env := newTestEnv(b)
+	env.createLog("w", 1)
+	env.appendCommits("w", commits)
+
 	var err error
-	w.views, err = w.server.Connect(service)
-	w.must(err)
-	w.reader, err = eventlog.New(w.views)
-	w.must(err)
-	js, err := jetstream.NewWithAPIPrefix(w.views, bus.LogAPI)
-	w.must(err)
+	env.views, err = env.server.Connect(service)
+	env.must(err)
+	env.reader, err = eventlog.New(env.views)
+	env.must(err)
+	js, err := jetstream.NewWithAPIPrefix(env.views, bus.LogAPI)
+	env.must(err)
+
 	view := projection.View{Name: "read", Apply: foldRead}
-	ways := []struct {
+	variants := []struct {
 		name string
 		run  func(db *sqlite.DB)
 	}{
-		{"floor", func(db *sqlite.DB) { floor(b, js, db, commits, false) }},
-		{"floor-decoded", func(db *sqlite.DB) { floor(b, js, db, commits, true) }},
-		{"rebuild", func(db *sqlite.DB) { w.must(projection.Rebuild(b.Context(), w.views, w.reader, "w", db, view)) }},
+		{"floor", func(db *sqlite.DB) { readWithoutProjection(b, js, db, commits, false) }},
+		{"floor-decoded", func(db *sqlite.DB) { readWithoutProjection(b, js, db, commits, true) }},
+		{"rebuild", func(db *sqlite.DB) { env.must(projection.Rebuild(b.Context(), env.views, env.reader, "w", db, view)) }},
 	}
 
-	took := make([][]time.Duration, len(ways))
+	durations := make([][]time.Duration, len(variants))
 	for b.Loop() {
 		for range rounds {
-			for i, way := range ways {
+			for i, variant := range variants {
 				db := benchDB(b)
-				began := time.Now()
-				way.run(db)
-				took[i] = append(took[i], time.Since(began))
+				start := time.Now()
+				variant.run(db)
+				durations[i] = append(durations[i], time.Since(start))
 				db.Close()
 			}
 		}
 	}
 
-	for i, way := range ways {
-		b.ReportMetric(commits/median(took[i]).Seconds(), way.name+"/s")
+	for i, variant := range variants {
+		b.ReportMetric(commits/median(durations[i]).Seconds(), variant.name+"/s")
 		if i > 0 {
-			b.ReportMetric(float64(median(took[0]))/float64(median(took[i])), way.name+":floor")
+			b.ReportMetric(float64(median(durations[0]))/float64(median(durations[i])), variant.name+":floor")
 		}
 	}
 }
@@ -162,44 +164,48 @@ func benchmarkRebuild(b *testing.B, service string) {
 func BenchmarkVisible(b *testing.B) {
 	for _, workspaces := range []int{1, 61} {
 		b.Run(fmt.Sprint("workspaces=", workspaces), func(b *testing.B) {
-			w := newWorld(b)
-			r := w.start(benchDB(b), projection.View{Name: "read", Apply: func(_ context.Context, tx *sql.Tx, _ string, batch []eventlog.Recorded) error {
+			env := newTestEnv(b)
+			const insert = `INSERT INTO read (id, events) VALUES (?, ?)`
+			apply := func(_ context.Context, tx *sql.Tx, _ string, batch []eventlog.Recorded) error {
 				for _, rec := range batch {
-					if _, err := tx.Exec(`INSERT INTO read (id, events) VALUES (?, ?)`, rec.Commit.GetId(), len(rec.Commit.GetEvents())); err != nil {
+					if _, err := tx.Exec(insert, rec.Commit.GetId(), len(rec.Commit.GetEvents())); err != nil {
 						return err
 					}
 				}
 				return nil
-			}})
+			}
+			runner := env.start(benchDB(b), projection.View{Name: "read", Apply: apply})
 
 			for i := range workspaces {
-				w.found(fmt.Sprint("w", i), uint64(i))
-				w.must(r.Follow(fmt.Sprint("w", i)))
+				env.createLog(fmt.Sprint("w", i), uint64(i))
+				env.must(runner.Follow(fmt.Sprint("w", i)))
 			}
 
 			var appended, visible []time.Duration
 			for i := 0; b.Loop(); i++ {
 				ws := fmt.Sprint("w", i%workspaces)
-				p := w.commit(ws)
-				began := time.Now()
-				seq, err := w.writer.Append(b.Context(), ws, p.Commit, p.After)
-				w.must(err)
-				appended = append(appended, time.Since(began))
-				w.must(r.Wait(b.Context(), ws, seq))
-				visible = append(visible, time.Since(began))
+				pending := env.nextCommit(ws)
+
+				start := time.Now()
+				seq, err := env.writer.Append(b.Context(), ws, pending.Commit, pending.After)
+
+				env.must(err)
+				appended = append(appended, time.Since(start))
+				env.must(runner.Wait(b.Context(), ws, seq))
+				visible = append(visible, time.Since(start))
 			}
 
-			us := func(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1000 }
-			b.ReportMetric(us(median(appended)), "append-p50-µs")
-			b.ReportMetric(us(median(visible)), "visible-p50-µs")
-			b.ReportMetric(us(visible[len(visible)*99/100]), "visible-p99-µs")
+			microseconds := func(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1000 }
+			b.ReportMetric(microseconds(median(appended)), "append-p50-µs")
+			b.ReportMetric(microseconds(median(visible)), "visible-p50-µs")
+			b.ReportMetric(microseconds(visible[len(visible)*99/100]), "visible-p99-µs")
 			b.ReportMetric(float64(median(visible))/float64(median(appended)), "visible:append")
 		})
 	}
 }
 
-// median sorts d and returns its middle value.
-func median(d []time.Duration) time.Duration {
-	slices.Sort(d)
-	return d[len(d)/2]
+// median sorts durations and returns its middle value.
+func median(durations []time.Duration) time.Duration {
+	slices.Sort(durations)
+	return durations[len(durations)/2]
 }

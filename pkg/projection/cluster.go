@@ -11,8 +11,8 @@ import (
 )
 
 // In a cluster a consumer is on one server and falls silent when that server fails. A new consumer needs the cluster's
-// leader, which may have failed too. So a follower whose consumer is silent also reads the log directly, from any server.
-// It skips these commits when a consumer delivers them later.
+// leader, which may have failed too. So a follower whose consumer is silent also reads the log directly, from any
+// server. It skips these commits when a consumer delivers them later.
 
 const (
 	// quietInterval is how long a consumer is silent before the follower reads directly. bypassInterval replaces it once
@@ -33,10 +33,10 @@ func (f *follower) clusterOptions() []jetstream.PullConsumeOpt {
 	return []jetstream.PullConsumeOpt{jetstream.PullHeartbeat(clusterHeartbeat)}
 }
 
-// take returns the next batch, from the consumer or from a direct read.
-func (f *follower) take(ctx context.Context) ([]eventlog.Recorded, error) {
+// nextBatch returns the next commits, from the consumer or from a direct read.
+func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 	if !bus.InCluster(f.js.Conn()) {
-		return f.in.take(ctx)
+		return f.intake.take(ctx)
 	}
 
 	for {
@@ -45,20 +45,19 @@ func (f *follower) take(ctx context.Context) ([]eventlog.Recorded, error) {
 			wait = bypassInterval
 		}
 
-		silent, cancel := context.WithTimeout(ctx, wait)
-		commits, err := f.in.take(silent)
-		timedOut := err != nil && err == silent.Err() && ctx.Err() == nil
+		consumerCtx, cancel := context.WithTimeout(ctx, wait)
+		commits, err := f.intake.take(consumerCtx)
+		timedOut := err != nil && err == consumerCtx.Err() && ctx.Err() == nil
 		cancel()
-
 		if !timedOut {
 			f.bypassed = false
 			return commits, err
 		}
 
-		within, cancel := context.WithTimeout(ctx, quietInterval)
-		commits, _ = f.log.After(within, f.ws, f.progress.sequence(), f.view.Batch) // a consumer reports a damaged log
+		readCtx, cancel := context.WithTimeout(ctx, quietInterval)
+		// The error is ignored: the next consumer reports a damaged log.
+		commits, _ = f.log.After(readCtx, f.ws, f.progress.sequence(), f.view.Batch)
 		cancel()
-
 		if len(commits) > 0 {
 			f.bypassed = true
 			return commits, nil
@@ -66,17 +65,14 @@ func (f *follower) take(ctx context.Context) ([]eventlog.Recorded, error) {
 	}
 }
 
-// last returns the last sequence of the log, of which the view has read up to position.
-func (f *follower) last(ctx context.Context, position uint64) (uint64, error) {
+// lastLogSequence returns the last sequence of the log. A cluster that reports less than position is asked again.
+func (f *follower) lastLogSequence(ctx context.Context, position uint64) (uint64, error) {
 	last, err := f.log.Last(ctx, f.ws)
 	if err != nil || last >= position || !bus.InCluster(f.js.Conn()) {
 		return last, err
 	}
 
-	select {
-	case <-time.After(formerLeaderWait):
-	case <-ctx.Done():
-	}
+	sleep(ctx, formerLeaderWait)
 
 	return f.log.Last(ctx, f.ws)
 }

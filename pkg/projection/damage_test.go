@@ -45,7 +45,7 @@ func flipBit(t *testing.T, store, ws, text string) {
 		}
 	}
 
-	t.Fatalf("%s is in no block", text)
+	t.Fatalf("no block contains %s", text)
 }
 
 // T8, INV-02. The server does not report the damaged message: it delivers 59 messages and counts 60.
@@ -53,22 +53,21 @@ func TestView_StopsBeforeGap(t *testing.T) {
 	t.Parallel()
 
 	store := t.TempDir()
-	w := openWorld(t, store, bus.Options{})
-	w.found("sick", 1)
-	w.found("well", 2)
-	var ids []string
+	env := openTestEnv(t, store, bus.Options{})
+	env.createLog("damaged", 1)
+	env.createLog("intact", 2)
 
+	var ids []string
 	for range 60 {
-		p := w.commit("sick")
-		_, err := w.writer.Append(t.Context(), "sick", p.Commit, p.After)
-		w.must(err)
+		p := env.nextCommit("damaged")
+		_, err := env.writer.Append(t.Context(), "damaged", p.Commit, p.After)
+		env.must(err)
 		ids = append(ids, p.Commit.GetId())
 	}
 
-	w.grow("well", 10)
-	half := newDB(t) // a view that had not reached the gap
-	view := plain
-
+	env.appendCommits("intact", 10)
+	dbBeforeGap := newDB(t) // a view that had not reached the gap
+	view := digestView
 	view.Apply = func(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
 		if batch[len(batch)-1].Seq > 20 {
 			return context.DeadlineExceeded
@@ -76,62 +75,63 @@ func TestView_StopsBeforeGap(t *testing.T) {
 		return fold(ctx, tx, ws, batch)
 	}
 
-	w.waitStopped(w.start(half, view, "sick"), "sick", 21, 20, projection.CodePoisoned)
-	past := newDB(t) // a view that had read past the gap before it appeared
-	w.must(projection.Rebuild(t.Context(), w.views, w.reader, "sick", past, plain))
-	w.server.Shutdown()
+	env.waitStopped(env.start(dbBeforeGap, view, "damaged"), "damaged", 21, 20, projection.CodePoisoned)
+	dbAfterGap := newDB(t) // a view that had read past the gap before it appeared
+	env.must(projection.Rebuild(t.Context(), env.views, env.reader, "damaged", dbAfterGap, digestView))
+	env.server.Shutdown()
 
-	flipBit(t, store, "sick", ids[39])
-	w = openWorld(t, store, bus.Options{})
-	if last, err := w.reader.Last(t.Context(), "sick"); err != nil || last != 60 {
-		t.Fatalf("the server noticed (%d, %v): this test does not test what it should", last, err)
+	flipBit(t, store, "damaged", ids[39])
+	env = openTestEnv(t, store, bus.Options{})
+	if last, err := env.reader.Last(t.Context(), "damaged"); err != nil || last != 60 {
+		t.Fatalf("Last = %d, %v; want 60, because the server must not notice the damage", last, err)
 	}
 
 	for _, size := range []int{1, 7, 500} {
-		view := plain
+		view := digestView
 		view.Batch = size
 		db := newDB(t)
-		r := w.start(db, view, "sick", "well")
-		w.waitStopped(r, "sick", 40, 39, projection.CodeHole)
-		w.reach(r, "well", 10)
+		runner := env.start(db, view, "damaged", "intact")
+		env.waitStopped(runner, "damaged", 40, 39, projection.CodeHole)
+		env.waitApplied(runner, "intact", 10)
 
-		if r.Stop(); !strings.Contains(dump(t, db), `"sick"	39	`) {
-			t.Errorf("batches of %d left\n%s", size, dump(t, db))
+		runner.Stop()
+		if got := dump(t, db); !strings.Contains(got, `"damaged"	39	`) {
+			t.Errorf("tables with batches of %d:\n%s\nwant position 39", size, got)
 		}
 
 		fresh := newDB(t)
-		wantCode(t, projection.Rebuild(t.Context(), w.views, w.reader, "sick", fresh, view), projection.CodeHole)
+		wantCode(t, projection.Rebuild(t.Context(), env.views, env.reader, "damaged", fresh, view), projection.CodeHole)
 
-		if !strings.Contains(dump(t, fresh), `"sick"	39	`) {
-			t.Errorf("rebuilt in batches of %d up to the hole:\n%s", size, dump(t, fresh))
+		if !strings.Contains(dump(t, fresh), `"damaged"	39	`) {
+			t.Errorf("tables rebuilt in batches of %d:\n%s\nwant position 39", size, dump(t, fresh))
 		}
 	}
 
-	w.waitStopped(w.start(half, plain, "sick"), "sick", 40, 39, projection.CodeHole)
-	r := w.start(past, plain, "sick")
-	w.reach(r, "sick", 60)
+	env.waitStopped(env.start(dbBeforeGap, digestView, "damaged"), "damaged", 40, 39, projection.CodeHole)
+	runner := env.start(dbAfterGap, digestView, "damaged")
+	env.waitApplied(runner, "damaged", 60)
 
-	if seq, unverified := r.Position("sick"); seq != 60 || unverified != "" {
-		t.Errorf("the view that had read it stands at %d %q", seq, unverified)
+	if seq, unverified := runner.Position("damaged"); seq != 60 || unverified != "" {
+		t.Errorf("Position of the view past the gap = %d, %q; want 60, no code", seq, unverified)
 	}
 }
 
 func TestView_StopsAtGapReportedByServer(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
-	w.must(err)
+	env := newTestEnv(t)
+	js, err := jetstream.NewWithAPIPrefix(env.ledger, bus.LogAPI)
+	env.must(err)
 	_, err = js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "LOG_w", Subjects: []string{"log.w.>"}, MaxMsgsPerSubject: 1, AllowDirect: true})
-	w.must(err)
+	env.must(err)
 
 	// the third message replaces the second
 	for _, subject := range []string{"log.w.item.a", "log.w.item.b", "log.w.item.b"} {
 		_, err := js.Publish(t.Context(), subject, nil)
-		w.must(err)
+		env.must(err)
 	}
 
-	w.waitStopped(w.start(newDB(t), plain, "w"), "w", 1, 0, eventlog.CodeHole)
-	wantCode(t, projection.Rebuild(t.Context(), w.views, w.reader, "w", newDB(t), plain), eventlog.CodeHole)
+	env.waitStopped(env.start(newDB(t), digestView, "w"), "w", 1, 0, eventlog.CodeHole)
+	wantCode(t, projection.Rebuild(t.Context(), env.views, env.reader, "w", newDB(t), digestView), eventlog.CodeHole)
 }
 
 func TestView_StopsWhenLogWasReplaced(t *testing.T) {
@@ -139,16 +139,16 @@ func TestView_StopsWhenLogWasReplaced(t *testing.T) {
 
 	db := newDB(t)
 	func() {
-		w := newWorld(t)
-		w.found("w", 1)
-		w.grow("w", 20)
-		r := w.start(db, plain, "w")
-		w.reach(r, "w", 20)
-		r.Stop()
+		env := newTestEnv(t)
+		env.createLog("w", 1)
+		env.appendCommits("w", 20)
+		runner := env.start(db, digestView, "w")
+		env.waitApplied(runner, "w", 20)
+		runner.Stop()
 	}()
 
 	before := dump(t, db)
-	for name, c := range map[string]struct {
+	for name, tc := range map[string]struct {
 		seed    uint64
 		commits int
 		code    string
@@ -161,30 +161,30 @@ func TestView_StopsWhenLogWasReplaced(t *testing.T) {
 		"the same, and longer": {1, 25, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			w.found("w", c.seed)
+			env := newTestEnv(t)
+			env.createLog("w", tc.seed)
 
-			if c.commits > 0 {
-				w.grow("w", c.commits)
+			if tc.commits > 0 {
+				env.appendCommits("w", tc.commits)
 			}
 
-			r := w.start(db, plain, "w")
-			if c.code != "" {
-				w.waitStopped(r, "w", 21, 20, c.code)
+			runner := env.start(db, digestView, "w")
+			if tc.code != "" {
+				env.waitStopped(runner, "w", 21, 20, tc.code)
 				if got := dump(t, db); got != before {
-					t.Errorf("the tables changed:\n%s", got)
+					t.Errorf("tables:\n%s\nwant them unchanged:\n%s", got, before)
 				}
 				return
 			}
 
-			w.reach(r, "w", uint64(c.commits))
-			r.Stop()
+			env.waitApplied(runner, "w", uint64(tc.commits))
+			runner.Stop()
 
-			if got, want := dump(t, db), w.replayed("w"); got != want {
-				t.Errorf("got\n%s\nwant\n%s", got, want)
+			if got, want := dump(t, db), env.referenceDump("w"); got != want {
+				t.Errorf("tables:\n%s\nwant\n%s", got, want)
 			}
 
-			w.must(db.Write(t.Context(), func(tx *sql.Tx) error { // restores the tables for the other cases
+			env.must(db.Write(t.Context(), func(tx *sql.Tx) error { // restores the tables for the other cases
 				for _, table := range []string{"chain", "item", "projection_position"} {
 					if _, err := tx.Exec(`DELETE FROM ` + table); err != nil {
 						return err
@@ -193,10 +193,10 @@ func TestView_StopsWhenLogWasReplaced(t *testing.T) {
 				return nil
 			}))
 
-			again := newWorld(t)
-			again.found("w", 1)
-			again.grow("w", 20)
-			w.must(projection.Rebuild(t.Context(), again.views, again.reader, "w", db, plain))
+			original := newTestEnv(t)
+			original.createLog("w", 1)
+			original.appendCommits("w", 20)
+			env.must(projection.Rebuild(t.Context(), original.views, original.reader, "w", db, digestView))
 		})
 	}
 }
@@ -204,36 +204,36 @@ func TestView_StopsWhenLogWasReplaced(t *testing.T) {
 func TestView_AppliesCommitsOnceAcrossReconnects(t *testing.T) {
 	t.Parallel()
 
-	w := openWorld(t, t.TempDir(), bus.Options{})
-	w.found("w", 1)
+	env := openTestEnv(t, t.TempDir(), bus.Options{})
+	env.createLog("w", 1)
 	db := newDB(t)
-	view := plain
+	view := digestView
 	view.Batch = 3
-	r := w.start(db, view, "w")
+	runner := env.start(db, view, "w")
 
 	for range 6 {
-		w.grow("w", 40)
-		w.must(w.views.ForceReconnect())
-		w.grow("w", 1)
+		env.appendCommits("w", 40)
+		env.must(env.views.ForceReconnect())
+		env.appendCommits("w", 1)
 	}
 
-	w.reach(r, "w", 246)
-	r.Stop()
+	env.waitApplied(runner, "w", 246)
+	runner.Stop()
 
-	if got, want := dump(t, db), w.replayed("w"); got != want {
+	if got, want := dump(t, db), env.referenceDump("w"); got != want {
 		t.Errorf("after six reconnections:\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestPosition_ReportsClosedConnection(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.found("w", 1)
-	w.grow("w", 3)
-	r := w.start(newDB(t), plain, "w")
-	w.reach(r, "w", 3)
-	w.views.Close()
-	w.waitStopped(r, "w", 4, 3, projection.CodeDisconnected)
+	env := newTestEnv(t)
+	env.createLog("w", 1)
+	env.appendCommits("w", 3)
+	runner := env.start(newDB(t), digestView, "w")
+	env.waitApplied(runner, "w", 3)
+	env.views.Close()
+	env.waitStopped(runner, "w", 4, 3, projection.CodeDisconnected)
 }
 
 // Text that people wrote must never reach the program's log, whatever fails.
@@ -241,12 +241,12 @@ func TestNoContentReachesTheLog(t *testing.T) {
 	t.Parallel()
 
 	const canary = "parola segreta"
-	w := newWorld(t)
-	w.found("w", 1)
-	p := w.commit("w")
+	env := newTestEnv(t)
+	env.createLog("w", 1)
+	p := env.nextCommit("w")
 	p.Commit.GetEvents()[0].GetItemProposed().ProposedBy = canary
-	_, err := w.writer.Append(t.Context(), "w", p.Commit, 0)
-	w.must(err)
+	_, err := env.writer.Append(t.Context(), "w", p.Commit, 0)
+	env.must(err)
 
 	for name, fault := range map[string]func(c *eventv1.Commit){
 		"a string": func(c *eventv1.Commit) { panic(c.GetEvents()[0].GetItemProposed().GetProposedBy()) },
@@ -254,10 +254,10 @@ func TestNoContentReachesTheLog(t *testing.T) {
 		"an error": func(c *eventv1.Commit) { panic(fmt.Errorf("cannot fold %v", c)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := *w
-			w.TB = t
-			var out logged
-			view := plain
+			env := *env
+			env.TB = t
+			var output logBuffer
+			view := digestView
 
 			view.Apply = func(_ context.Context, _ *sql.Tx, _ string, batch []eventlog.Recorded) error {
 				fault(batch[0].Commit)
@@ -265,18 +265,18 @@ func TestNoContentReachesTheLog(t *testing.T) {
 			}
 
 			level := slog.HandlerOptions{Level: slog.LevelDebug - 8}
-			r := w.startLogging(slog.New(slog.NewTextHandler(&out, &level)), newDB(t), view, "w")
-			w.waitStopped(r, "w", 1, 0, projection.CodePoisoned)
-			r.Stop()
+			runner := env.startLogging(slog.New(slog.NewTextHandler(&output, &level)), newDB(t), view, "w")
+			env.waitStopped(runner, "w", 1, 0, projection.CodePoisoned)
+			runner.Stop()
 
-			text := out.String()
+			text := output.String()
 			if strings.Contains(text, canary) || strings.Contains(text, "p1") {
-				t.Errorf("logged:\n%s", text)
+				t.Errorf("log:\n%s\nwant no content of the commit", text)
 			}
 
 			for _, want := range []string{"workspace=w", "view=record", "code=projection/poisoned", "since=1", "TestNoContentReachesTheLog"} {
 				if !strings.Contains(text, want) {
-					t.Errorf("%q is missing in what was logged:\n%s", want, text)
+					t.Errorf("log:\n%s\nwant it to contain %q", text, want)
 				}
 			}
 		})

@@ -35,8 +35,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// world is a running server with the connections of the ledger and the views.
-type world struct {
+// testEnv is a running server with the connections of the ledger and the views.
+type testEnv struct {
 	testing.TB
 	server     *bus.Server
 	ledger     *nats.Conn
@@ -48,95 +48,94 @@ type world struct {
 
 // workspaceState is the writer's state in a workspace.
 type workspaceState struct {
-	chance  *rand.Rand
+	random  *rand.Rand
 	seq     uint64
-	last    map[string]uint64
+	lastSeq map[string]uint64
 	version map[string]uint64
 }
 
-func newWorld(t testing.TB) *world { return openWorld(t, t.TempDir(), bus.Options{}) }
+func newTestEnv(t testing.TB) *testEnv { return openTestEnv(t, t.TempDir(), bus.Options{}) }
 
-func openWorld(t testing.TB, dir string, o bus.Options) *world {
+func openTestEnv(t testing.TB, dir string, options bus.Options) *testEnv {
 	t.Helper()
 
-	o.StoreDir = dir
-	w := &world{TB: t, workspaces: map[string]*workspaceState{}}
+	options.StoreDir = dir
+	env := &testEnv{TB: t, workspaces: map[string]*workspaceState{}}
 	var err error
-	w.server, err = bus.Start(o)
-	w.must(err)
-	t.Cleanup(w.server.Shutdown)
+	env.server, err = bus.Start(options)
+	env.must(err)
+	t.Cleanup(env.server.Shutdown)
 
-	w.ledger, err = w.server.Connect(bus.Ledger)
-	w.must(err)
-	w.views, err = w.server.Connect(bus.Views)
-	w.must(err)
-	w.writer, err = eventlog.New(w.ledger)
-	w.must(err)
-	w.reader, err = eventlog.New(w.views)
-	w.must(err)
+	env.ledger, err = env.server.Connect(bus.Ledger)
+	env.must(err)
+	env.views, err = env.server.Connect(bus.Views)
+	env.must(err)
+	env.writer, err = eventlog.New(env.ledger)
+	env.must(err)
+	env.reader, err = eventlog.New(env.views)
+	env.must(err)
 
-	return w
+	return env
 }
 
-func (w *world) must(err error) {
-	w.Helper()
+func (env *testEnv) must(err error) {
+	env.Helper()
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 }
 
-// found creates the log of a workspace. The seed determines its commits.
-func (w *world) found(ws string, seed uint64) {
-	w.Helper()
-	w.must(w.writer.Create(w.Context(), ws))
-	w.workspaces[ws] = &workspaceState{
-		chance: rand.New(rand.NewPCG(seed, seed)), last: map[string]uint64{}, version: map[string]uint64{},
+// createLog creates the log of a workspace. The seed determines its commits.
+func (env *testEnv) createLog(ws string, seed uint64) {
+	env.Helper()
+	env.must(env.writer.Create(env.Context(), ws))
+	env.workspaces[ws] = &workspaceState{
+		random: rand.New(rand.NewPCG(seed, seed)), lastSeq: map[string]uint64{}, version: map[string]uint64{},
 	}
 }
 
-// commit returns the next commit of a workspace.
-func (w *world) commit(ws string) eventlog.Pending {
-	s := w.workspaces[ws]
-	s.seq++
-	item := fmt.Sprintf("item-%d", s.chance.IntN(12))
-	at := timestamppb.New(time.Date(2026, 3, 5, 9, 0, int(s.seq), 0, time.UTC))
-	events := []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ItemProposed{ProposedBy: fmt.Sprint("p", s.chance.IntN(9))})}
+// nextCommit returns the next commit of a workspace.
+func (env *testEnv) nextCommit(ws string) eventlog.Pending {
+	state := env.workspaces[ws]
+	state.seq++
+	item := fmt.Sprintf("item-%d", state.random.IntN(12))
+	occurredAt := timestamppb.New(time.Date(2026, 3, 5, 9, 0, int(state.seq), 0, time.UTC))
+	events := []*eventv1.Event{eventv1.NewEvent(occurredAt, &eventv1.ItemProposed{ProposedBy: fmt.Sprint("p", state.random.IntN(9))})}
 
-	for range s.chance.IntN(3) {
-		events = append(events, eventv1.NewEvent(at, &eventv1.ContributionRecorded{Session: "s", Number: s.chance.Uint32N(100)}))
+	for range state.random.IntN(3) {
+		events = append(events, eventv1.NewEvent(occurredAt, &eventv1.ContributionRecorded{Session: "s", Number: state.random.Uint32N(100)}))
 	}
 
-	s.version[item]++
-	c := &eventv1.Commit{
-		Id: fmt.Sprintf("%016x-%06d", s.chance.Uint64(), s.seq), Aggregate: "item", AggregateId: item, Version: s.version[item],
-		RecordedAt: at, Schema: 1, Events: events,
+	state.version[item]++
+	commit := &eventv1.Commit{
+		Id: fmt.Sprintf("%016x-%06d", state.random.Uint64(), state.seq), Aggregate: "item", AggregateId: item, Version: state.version[item],
+		RecordedAt: occurredAt, Schema: 1, Events: events,
 	}
-	p := eventlog.Pending{Commit: c, After: s.last[item]}
-	s.last[item] = s.seq
+	p := eventlog.Pending{Commit: commit, After: state.lastSeq[item]}
+	state.lastSeq[item] = state.seq
 
 	return p
 }
 
-// grow appends n commits and returns the sequence of the last.
-func (w *world) grow(ws string, n int) uint64 {
-	w.Helper()
+// appendCommits appends n commits and returns the sequence of the last.
+func (env *testEnv) appendCommits(ws string, n int) uint64 {
+	env.Helper()
 
-	list := make([]eventlog.Pending, n)
-	for i := range list {
-		list[i] = w.commit(ws)
+	commits := make([]eventlog.Pending, n)
+	for i := range commits {
+		commits[i] = env.nextCommit(ws)
 	}
 
 	var seq uint64
 	var err error
 	if n == 1 {
-		seq, err = w.writer.Append(w.Context(), ws, list[0].Commit, list[0].After)
+		seq, err = env.writer.Append(env.Context(), ws, commits[0].Commit, commits[0].After)
 	} else {
-		seq, err = w.writer.AppendAll(w.Context(), ws, list)
+		seq, err = env.writer.AppendAll(env.Context(), ws, commits)
 	}
-
-	w.must(err)
-	if seq != w.workspaces[ws].seq {
-		w.Fatalf("the log is at %d, the test at %d", seq, w.workspaces[ws].seq)
+	env.must(err)
+	if seq != env.workspaces[ws].seq {
+		env.Fatalf("append returned sequence %d, want %d", seq, env.workspaces[ws].seq)
 	}
 
 	return seq
@@ -158,13 +157,13 @@ func fold(_ context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) e
 }
 
 func foldOne(tx *sql.Tx, ws string, rec eventlog.Recorded) error {
-	var before string
-	err := tx.QueryRow(`SELECT digest FROM chain WHERE workspace = ?`, ws).Scan(&before)
+	var previous string
+	err := tx.QueryRow(`SELECT digest FROM chain WHERE workspace = ?`, ws).Scan(&previous)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return err
 	}
 
-	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, before, rec.Seq, rec.Commit.GetId(), len(rec.Commit.GetEvents()))))
+	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, previous, rec.Seq, rec.Commit.GetId(), len(rec.Commit.GetEvents()))))
 	_, err = tx.Exec(`INSERT INTO chain VALUES (?, 1, ?) ON CONFLICT DO UPDATE SET commits = commits + 1, digest = excluded.digest`, ws, digest)
 	if err != nil {
 		return err
@@ -175,7 +174,7 @@ func foldOne(tx *sql.Tx, ws string, rec eventlog.Recorded) error {
 	return err
 }
 
-var plain = projection.View{Name: "record", Apply: fold}
+var digestView = projection.View{Name: "record", Apply: fold}
 
 func openDB(t testing.TB, path string) *sqlite.DB {
 	t.Helper()
@@ -199,57 +198,57 @@ func dump(t testing.TB, db *sqlite.DB) string {
 }
 
 // start runs a view and follows workspaces. The runner stops at the latest when the test ends.
-func (w *world) start(db *sqlite.DB, view projection.View, workspaces ...string) *projection.Runner {
-	w.Helper()
-	return w.startLogging(slog.New(slog.DiscardHandler), db, view, workspaces...)
+func (env *testEnv) start(db *sqlite.DB, view projection.View, workspaces ...string) *projection.Runner {
+	env.Helper()
+	return env.startLogging(slog.New(slog.DiscardHandler), db, view, workspaces...)
 }
 
-func (w *world) startLogging(l *slog.Logger, db *sqlite.DB, view projection.View, workspaces ...string) *projection.Runner {
-	w.Helper()
-	r, err := projection.Start(context.Background(), w.views, w.reader, db, view, l)
-	w.must(err)
-	w.Cleanup(r.Stop)
+func (env *testEnv) startLogging(logger *slog.Logger, db *sqlite.DB, view projection.View, workspaces ...string) *projection.Runner {
+	env.Helper()
+	runner, err := projection.Start(context.Background(), env.views, env.reader, db, view, logger)
+	env.must(err)
+	env.Cleanup(runner.Stop)
 
 	for _, ws := range workspaces {
-		w.must(r.Follow(ws))
+		env.must(runner.Follow(ws))
 	}
 
-	return r
+	return runner
 }
 
-// reach waits until a view has applied a sequence.
-func (w *world) reach(r *projection.Runner, ws string, seq uint64) {
-	w.Helper()
-	ctx, cancel := context.WithTimeout(w.Context(), time.Minute)
+// waitApplied waits until a view has applied a sequence.
+func (env *testEnv) waitApplied(runner *projection.Runner, ws string, seq uint64) {
+	env.Helper()
+	ctx, cancel := context.WithTimeout(env.Context(), time.Minute)
 	defer cancel()
-	if err := r.Wait(ctx, ws, seq); err != nil {
-		w.Fatal(err)
+	if err := runner.Wait(ctx, ws, seq); err != nil {
+		env.Fatal(err)
 	}
 }
 
 // waitStopped waits until a view has stopped before a sequence, then checks its position and code.
-func (w *world) waitStopped(r *projection.Runner, ws string, before, at uint64, code string) {
-	w.Helper()
-	ctx, cancel := context.WithTimeout(w.Context(), time.Minute)
+func (env *testEnv) waitStopped(runner *projection.Runner, ws string, awaited, wantSeq uint64, code string) {
+	env.Helper()
+	ctx, cancel := context.WithTimeout(env.Context(), time.Minute)
 	defer cancel()
-	wantCode(w, r.Wait(ctx, ws, before), projection.CodeStopped)
-	if seq, unverified := r.Position(ws); seq != at || unverified != code {
-		w.Fatalf("%s stands at %d, %q; want %d, %q", ws, seq, unverified, at, code)
+	wantCode(env, runner.Wait(ctx, ws, awaited), projection.CodeStopped)
+	if seq, unverified := runner.Position(ws); seq != wantSeq || unverified != code {
+		env.Fatalf("Position(%s) = %d, %q; want %d, %q", ws, seq, unverified, wantSeq, code)
 	}
 }
 
-// replayed returns the dump of an independent replay: it reads the log with Read and applies it in one
+// referenceDump returns the dump of an independent replay: it reads the log with Read and applies it in one
 // transaction.
-func (w *world) replayed(workspaces ...string) string {
-	w.Helper()
+func (env *testEnv) referenceDump(workspaces ...string) string {
+	env.Helper()
 
-	db := newDB(w)
-	w.must(projection.Prepare(w.Context(), db, plain))
+	db := newDB(env)
+	env.must(projection.Prepare(env.Context(), db, digestView))
 
 	for _, ws := range workspaces {
-		w.must(db.Write(w.Context(), func(tx *sql.Tx) error {
+		env.must(db.Write(env.Context(), func(tx *sql.Tx) error {
 			var last eventlog.Recorded
-			for rec, err := range w.reader.Read(w.Context(), ws, 1, 0) {
+			for rec, err := range env.reader.Read(env.Context(), ws, 1, 0) {
 				if err != nil {
 					return err
 				}
@@ -264,55 +263,55 @@ func (w *world) replayed(workspaces ...string) string {
 		}))
 	}
 
-	return dump(w, db)
+	return dump(env, db)
 }
 
-// rebuild rebuilds workspaces and returns the dump.
-func (w *world) rebuild(view projection.View, workspaces ...string) string {
-	w.Helper()
-	db := newDB(w)
+// rebuildAndDump rebuilds workspaces and returns the dump.
+func (env *testEnv) rebuildAndDump(view projection.View, workspaces ...string) string {
+	env.Helper()
+	db := newDB(env)
 	for _, ws := range workspaces {
-		w.must(projection.Rebuild(w.Context(), w.views, w.reader, ws, db, view))
+		env.must(projection.Rebuild(env.Context(), env.views, env.reader, ws, db, view))
 	}
-	return dump(w, db)
+	return dump(env, db)
 }
 
 func wantCode(t testing.TB, err error, code string) {
 	t.Helper()
 	if decider.CodeOf(err) != code {
-		t.Fatalf("got %v, want the refusal %s", err, code)
+		t.Fatalf("error = %v, want the refusal %s", err, code)
 	}
 }
 
-func waitFor(t testing.TB, what string, holds func() bool) {
+func waitFor(t testing.TB, what string, condition func() bool) {
 	t.Helper()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
 
-	late := time.After(time.Minute)
-	for !holds() {
+	timeout := time.After(time.Minute)
+	for !condition() {
 		select {
 		case <-tick.C:
-		case <-late:
-			t.Fatalf("waited in vain: %s", what)
+		case <-timeout:
+			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }
 
-// logged collects log output.
-type logged struct {
-	mu sync.Mutex
-	b  bytes.Buffer
+// logBuffer collects log output.
+type logBuffer struct {
+	mu   sync.Mutex
+	text bytes.Buffer
 }
 
-func (l *logged) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.b.Write(p)
+	return l.text.Write(p)
 }
 
-func (l *logged) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.b.String()
+	return l.text.String()
 }

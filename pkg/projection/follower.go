@@ -6,33 +6,28 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
-	"sync"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 )
 
-// A follower keeps one workspace of a view up to date. It is a Watermill subscriber whose messages each carry a
-// batch of commits, and also the handler of these messages. It acknowledges nothing to the server, because the
-// cursor is in the view's own database.
+// A follower keeps one workspace of a view up to date: one goroutine takes batches from the intake and applies them.
+// It acknowledges nothing to the server, because the cursor is in the view's own database.
 
 const (
-	// ahead is how many messages the server may send in advance: two full batches, so that it sends while a
-	// transaction is stored. It stays the same for a smaller View.Batch. The client library requests more messages
-	// when half are used, except while a request is just being sent. If all messages are used up in that moment,
-	// it stalls until the missed heartbeat, 10 s later (observed with 14 ahead).
-	ahead = 2 * batchMax
-	// aheadBytes limits one request for messages, in bytes, so that large commits do not pile up in memory. It
-	// must exceed the largest message.
-	aheadBytes = 4 * eventlog.MaxCommit
+	// prefetchMessages is how many messages the server may send in advance: two full batches, so that it sends while
+	// a transaction is stored. A smaller View.Batch must not lower it, or the client library stalls (DESIGN.md).
+	prefetchMessages = 2 * defaultBatchSize
+	// prefetchBytes limits one request for messages, so that large commits do not pile up in memory. It must exceed
+	// the largest message.
+	prefetchBytes = 4 * eventlog.MaxCommit
 	// firstPause and longestPause limit the pause before the next attempt after an error; it doubles each time.
 	firstPause   = 50 * time.Millisecond
 	longestPause = time.Second
-	// burstSize is the batch size from which many people seem to be active. The next batch then waits up to company
+	// burstSize is the batch size from which many people seem to be active. The next batch then waits up to burstWait
 	// for more commits, because each transaction, with its announcement, costs as much as ten ballots.
 	burstSize = 4
 	burstWait = 10 * time.Millisecond
@@ -41,8 +36,8 @@ const (
 	// consumerDeleteTimeout limits how long deleting the server's consumer may take. If that fails, the server drops the
 	// consumer after consumerIdleTimeout.
 	consumerDeleteTimeout = 2 * time.Second
-	// consumerIdleTimeout is the time after which the server drops an unused consumer. It must exceed the interval between a
-	// reader's requests (30 s).
+	// consumerIdleTimeout is the time after which the server drops an unused consumer. It must exceed the interval
+	// between a reader's requests (30 s).
 	consumerIdleTimeout = 2 * time.Minute
 )
 
@@ -55,43 +50,34 @@ type follower struct {
 	logger   *slog.Logger
 	progress progress
 
-	// The current consumer and its intake. After open, only the goroutine of Subscribe uses these fields.
-	in          *intake
+	// After Follow has started run, only that goroutine uses these fields.
+	intake      *intake
 	consumer    jetstream.Consumer
-	reading     jetstream.ConsumeContext
+	consuming   jetstream.ConsumeContext
 	fullBatches int  // number of full batches in a row
 	bypassed    bool // the last batch was read without the consumer
 }
 
-// open starts reading a workspace's log at the view's position.
-func (r *Runner) open(ctx context.Context, ws string) (*follower, error) {
-	f := &follower{ws: ws, view: r.view, tables: r.tables, log: r.log, js: r.js, logger: r.logger.With("workspace", ws)}
-	if err := f.begin(ctx); err != nil {
-		return nil, err
-	}
-	return f, nil
-}
-
-// begin creates an intake, and a consumer that fills it from the stored position on.
-func (f *follower) begin(ctx context.Context) error {
-	seq, commit, err := f.tables.position(ctx, f.ws)
+// startReading creates an intake, and a consumer that fills it from the stored position on.
+func (f *follower) startReading(ctx context.Context) error {
+	seq, commitID, err := f.tables.position(ctx, f.ws)
 	if err != nil {
 		return err
 	}
 
 	f.progress.advance(seq)
-	in := newIntake(f.ws, f.view.Batch, seq, commit)
-	f.in, f.consumer, f.reading = in, nil, nil
-	last, err := f.last(ctx, seq)
+	intake := newIntake(f.ws, f.view.Batch, seq, commitID)
+	f.intake, f.consumer, f.consuming = intake, nil, nil
 
+	lastSeq, err := f.lastLogSequence(ctx, seq)
 	switch {
 	case decider.CodeOf(err) == eventlog.CodeHole: // the server itself counts a gap
-		in.fail(err)
+		intake.fail(err)
 		return nil
 	case err != nil:
 		return err
-	case last < seq:
-		in.fail(rewritten(f.ws, last))
+	case lastSeq < seq:
+		intake.fail(rewrittenError(f.ws, lastSeq))
 		return nil
 	}
 
@@ -100,173 +86,150 @@ func (f *follower) begin(ctx context.Context) error {
 		InactiveThreshold: consumerIdleTimeout,
 	})
 	if err != nil {
-		return unavailable(f.ws, err)
+		return unavailableError(f.ws, err)
 	}
 
-	f.reading, err = f.consumer.Consume(in.receive, append(f.clusterOptions(),
-		jetstream.PullMaxMessagesWithBytesLimit(ahead, aheadBytes),
-		jetstream.ConsumeErrHandler(func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(in, err) }))...)
+	onError := func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(intake, err) }
+	f.consuming, err = f.consumer.Consume(intake.receive, append(f.clusterOptions(),
+		jetstream.PullMaxMessagesWithBytesLimit(prefetchMessages, prefetchBytes), jetstream.ConsumeErrHandler(onError))...)
 	if err != nil {
-		return unavailable(f.ws, err)
+		return unavailableError(f.ws, err)
 	}
 
 	return nil
 }
 
-func unavailable(ws string, err error) error {
-	return fmt.Errorf("%w: %w", decider.Refuse(eventlog.CodeUnavailable, "workspace", ws), err)
-}
-
-// handleConsumerError handles errors of the consumer. A closed connection ends the intake; from other errors the consumer
-// recovers itself.
-func (f *follower) handleConsumerError(in *intake, err error) {
+// handleConsumerError ends the intake if the connection was closed. The consumer recovers from other errors.
+func (f *follower) handleConsumerError(intake *intake, err error) {
 	if errors.Is(err, jetstream.ErrConnectionClosed) {
-		in.fail(fmt.Errorf("%w: the connection was closed", decider.Refuse(CodeDisconnected, "workspace", f.ws)))
+		intake.fail(fmt.Errorf("%w: the connection was closed", decider.Refuse(CodeDisconnected, "workspace", f.ws)))
 		return
 	}
-	f.logger.Debug("projection: the reading of the log was interrupted", "error", err)
+	f.logger.Debug("projection: the log consumer was interrupted", "error", err)
 }
 
-// Subscribe delivers batches until ctx ends. The channel stays open when the view stops, because the router ends
-// with its last handler.
-func (f *follower) Subscribe(ctx context.Context, _ string) (<-chan *message.Message, error) {
-	out := make(chan *message.Message)
-	go func() {
-		defer close(out)
-		if err := f.run(ctx, out); ctx.Err() == nil {
-			f.stop(err)
-		}
-		f.stopReading()
-		<-ctx.Done()
-	}()
+// run follows the log until ctx ends or an error stops the view.
+func (f *follower) run(ctx context.Context) {
+	defer f.stopReading()
 
-	return out, nil
-}
-
-// Close does nothing: a subscription ends with its context.
-func (f *follower) Close() error { return nil }
-
-// run delivers batches until ctx ends or an error stops the view.
-func (f *follower) run(ctx context.Context, out chan<- *message.Message) error {
-	for {
-		commits, err := f.take(ctx)
-		f.adjustCache(len(commits) == f.view.Batch)
-
-		if err != nil {
-			if err = f.resume(ctx, err); err != nil {
-				return err
-			}
-			continue
-		}
-
-		err = applyUpToFailure(commits, func(commits []eventlog.Recorded) error {
-			return f.deliverUntilStored(ctx, out, commits)
-		})
-		if err != nil {
-			return err
-		}
-
-		if len(commits) >= burstSize {
-			f.waitForMore(ctx)
+	for ctx.Err() == nil {
+		if err := f.applyNextBatch(ctx); err != nil && ctx.Err() == nil {
+			f.logger.Error("projection: the view has stopped",
+				"code", decider.CodeOf(err), "since", f.progress.sequence()+1, "error", err)
+			f.progress.setStopped(err)
+			return
 		}
 	}
+}
+
+// applyNextBatch waits for commits and applies them. An error stops the view.
+func (f *follower) applyNextBatch(ctx context.Context) error {
+	batch, err := f.nextBatch(ctx)
+	f.adjustCache(len(batch) == f.view.Batch)
+	if errors.Is(err, errInterrupted) {
+		return f.restartReading(ctx)
+	}
+	if err != nil {
+		return err
+	}
+
+	// A failed batch is applied commit by commit, so that the view keeps everything before the failing one.
+	if len(batch) == 1 || f.apply(ctx, batch) != nil {
+		for i := range batch {
+			if err := f.applyUntilStored(ctx, batch[i:i+1]); err != nil {
+				return err
+			}
+		}
+	}
+
+	if len(batch) >= burstSize {
+		f.waitForMore(ctx)
+	}
+
+	return nil
 }
 
 // adjustCache gives the database a larger cache while a long log is read. For short logs it does not pay: after an
 // upgrade, sixty departments are rebuilt one after another.
-func (f *follower) adjustCache(full bool) {
-	switch {
-	case full:
-		if f.fullBatches++; f.fullBatches == longLogBatches {
-			f.tables.db.Fill(true)
+func (f *follower) adjustCache(batchIsFull bool) {
+	if !batchIsFull {
+		if f.fullBatches >= longLogBatches {
+			f.tables.db.Fill(false)
 		}
-	case f.fullBatches >= longLogBatches:
-		f.tables.db.Fill(false)
-		fallthrough
-	default:
 		f.fullBatches = 0
+		return
+	}
+
+	f.fullBatches++
+	if f.fullBatches == longLogBatches {
+		f.tables.db.Fill(true)
 	}
 }
 
-// waitForMore waits until a batch is full, a caller of Wait needs a commit, or the time is over.
+// waitForMore waits until a batch is full, a caller of Wait needs a commit, or burstWait is over.
 func (f *follower) waitForMore(ctx context.Context) {
-	for until := time.Now().Add(burstWait); ctx.Err() == nil && time.Now().Before(until) && !f.in.enough() &&
-		!f.progress.awaited(); {
+	deadline := time.Now().Add(burstWait)
+	for ctx.Err() == nil && time.Now().Before(deadline) && !f.intake.fullOrEnded() && !f.progress.hasWaiters() {
 		time.Sleep(burstWait / 10)
 	}
 }
 
-// resume restarts reading at the stored position after an interruption. Any other reason stops the view, and
-// resume returns it.
-func (f *follower) resume(ctx context.Context, reason error) error {
-	if !errors.Is(reason, errInterrupted) {
-		return reason
-	}
-
+// restartReading replaces the consumer by one that starts at the stored position. It retries until ctx ends.
+func (f *follower) restartReading(ctx context.Context) error {
 	f.stopReading()
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		err := f.begin(ctx)
+
+	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
+		err := f.startReading(ctx)
 		if err == nil {
 			return nil
 		}
 
 		f.stopReading()
-		f.logger.Warn("projection: the log cannot be read, trying again", "error", err)
-
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+		f.logger.Warn("projection: failed to read the log, retrying", "error", err)
+		sleep(ctx, pause)
 	}
+
+	return ctx.Err()
 }
 
-// deliverUntilStored delivers a batch and repeats a single commit until the database stores it. A refused batch of several
-// commits returns an error, since its commits are then tried one by one.
-func (f *follower) deliverUntilStored(
-	ctx context.Context, out chan<- *message.Message, commits []eventlog.Recorded,
-) error {
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		err := deliver(ctx, out, commits)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if decider.CodeOf(err) != CodeNotStored || len(commits) > 1 {
+// applyUntilStored applies a batch, and retries while the database refuses the transaction.
+func (f *follower) applyUntilStored(ctx context.Context, batch []eventlog.Recorded) error {
+	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
+		err := f.apply(ctx, batch)
+		if decider.CodeOf(err) != CodeNotStored || ctx.Err() != nil {
 			return err
 		}
 
 		f.progress.setRetrying(err)
-		f.logger.Error("projection: not stored, trying again", "seq", commits[0].Seq, "error", err)
-
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+		f.logger.Error("projection: failed to store a commit, retrying", "seq", batch[0].Seq, "error", err)
+		sleep(ctx, pause)
 	}
+
+	return ctx.Err()
 }
 
-// stop records why the view of this workspace ends at its current position.
-func (f *follower) stop(err error) {
-	seq := f.progress.sequence()
-	code := decider.CodeOf(err)
-	f.logger.Error("projection: the view has stopped", "code", code, "since", seq+1, "error", err)
-	f.progress.setStopped(err)
+// sleep waits until the duration is over or ctx ends.
+func sleep(ctx context.Context, duration time.Duration) {
+	select {
+	case <-time.After(duration):
+	case <-ctx.Done():
+	}
 }
 
 // stopReading stops reading and deletes the server's consumer.
 func (f *follower) stopReading() {
-	f.in.fail(context.Canceled) // unblocks a delivery that waits for space
-	reading, consumer := f.reading, f.consumer
-	if reading == nil {
+	f.intake.fail(context.Canceled) // unblocks a delivery that waits for space
+	consuming, consumer := f.consuming, f.consumer
+	if consuming == nil {
 		return
 	}
 
-	gone := make(chan struct{})
+	deleted := make(chan struct{})
 	go func() {
-		defer close(gone)
-		reading.Stop() // waits until a pending request to the server ends
-		<-reading.Closed()
+		defer close(deleted)
+		consuming.Stop() // waits until a pending request to the server ends
+		<-consuming.Closed()
+
 		if info := consumer.CachedInfo(); info != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), consumerDeleteTimeout)
 			defer cancel()
@@ -276,34 +239,37 @@ func (f *follower) stopReading() {
 	}()
 
 	select {
-	case <-gone:
+	case <-deleted:
 	case <-time.After(consumerDeleteTimeout):
-		f.logger.Warn("projection: the server does not answer a goodbye")
+		f.logger.Warn("projection: timed out deleting the log consumer")
 	}
 }
 
-// project is the message handler: it applies a batch and announces it. It skips commits up to the position, which
-// are already applied.
-func (f *follower) project(m *message.Message) error {
-	commits := batchOf(m).commits
-	seq := f.progress.sequence()
-	for len(commits) > 0 && commits[0].Seq <= seq {
-		commits = commits[1:]
+// apply stores a batch in one transaction and announces it. It skips commits that are already applied.
+func (f *follower) apply(ctx context.Context, batch []eventlog.Recorded) (err error) {
+	position := f.progress.sequence()
+	for len(batch) > 0 && batch[0].Seq <= position {
+		batch = batch[1:]
 	}
-
-	if len(commits) == 0 {
+	if len(batch) == 0 {
 		return nil
 	}
-	if err := f.tables.advance(m.Context(), f.ws, commits); err != nil {
+
+	defer func() {
+		if value := recover(); value != nil { // outside View.Apply, for example in View.Undone
+			err = poisonedError(f.ws, batch[0].Seq, panicError(value))
+		}
+	}()
+	if err := f.tables.advance(ctx, f.ws, batch); err != nil {
 		return err
 	}
 
-	last := commits[len(commits)-1].Seq
-	if f.progress.advance(last) {
+	lastSeq := batch[len(batch)-1].Seq
+	if hadWaiters := f.progress.advance(lastSeq); hadWaiters {
 		runtime.Gosched() // lets callers of Wait continue before the announcement
 	}
+	f.announce(lastSeq)
 
-	f.announce(last)
 	return nil
 }
 
@@ -312,75 +278,11 @@ func (f *follower) announce(upTo uint64) {
 	if f.view.After == nil {
 		return
 	}
+
 	defer func() {
 		if v := recover(); v != nil {
 			f.logger.Error("projection: After failed", "up_to", upTo, "error", panicError(v))
 		}
 	}()
-
 	f.view.After(f.ws, upTo)
-}
-
-// checkpointState is the state of a view in a workspace.
-type checkpointState struct {
-	seq    uint64
-	reason error // the reason why the next commit is not applied, or nil
-	final  bool  // the view does not recover by itself
-}
-
-func (s checkpointState) code() string { return decider.CodeOf(s.reason) }
-
-// progress is a standing whose changes can be awaited.
-type progress struct {
-	mu sync.Mutex // guards the fields below
-	checkpointState
-	changed chan struct{} // closed at the next change; nil while no caller waits
-}
-
-// watch returns the standing and a channel that is closed when it changes.
-func (p *progress) watch() (checkpointState, <-chan struct{}) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.changed == nil {
-		p.changed = make(chan struct{})
-	}
-	return p.checkpointState, p.changed
-}
-
-// awaited reports whether a caller of look may be waiting for the next change.
-func (p *progress) awaited() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.changed != nil
-}
-
-// current returns the standing without subscribing to changes.
-func (p *progress) current() checkpointState {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.checkpointState
-}
-
-// sequence returns the sequence of the last applied commit.
-func (p *progress) sequence() uint64 { return p.current().seq }
-
-// advance reports whether a caller was waiting.
-func (p *progress) advance(seq uint64) bool { return p.set(checkpointState{seq: seq}) }
-func (p *progress) setRetrying(err error)   { p.set(checkpointState{seq: p.sequence(), reason: err}) }
-func (p *progress) setStopped(err error) {
-	p.set(checkpointState{seq: p.sequence(), reason: err, final: true})
-}
-
-// set must only be called by one goroutine at a time. It reports whether a caller was waiting.
-func (p *progress) set(s checkpointState) (awaited bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	p.checkpointState = s
-	if awaited = p.changed != nil; awaited {
-		close(p.changed)
-		p.changed = nil
-	}
-
-	return awaited
 }

@@ -14,16 +14,16 @@ import (
 func TestView_ResumesAfterFullDisk(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("a", 1)
-	last := w.grow("a", 30)
+	env := newTestEnv(t)
+	env.createLog("a", 1)
+	last := env.appendCommits("a", 30)
 	db := newDB(t)
 
-	pages := func(most string) {
+	limitPages := func(limit string) {
 		t.Helper()
-		w.must(db.Write(t.Context(), func(tx *sql.Tx) error {
-			var now int
-			return tx.QueryRow("PRAGMA max_page_count = " + most).Scan(&now)
+		env.must(db.Write(t.Context(), func(tx *sql.Tx) error {
+			var newLimit int
+			return tx.QueryRow("PRAGMA max_page_count = " + limit).Scan(&newLimit)
 		}))
 	}
 
@@ -39,15 +39,16 @@ func TestView_ResumesAfterFullDisk(t *testing.T) {
 		return fold(ctx, tx, ws, batch)
 	}, Undone: func() { remembered, undone = 0, undone+1 }}
 
-	r := w.start(db, view)
-	pages("1") // no growth beyond the current size
-	w.must(r.Follow("a"))
-	waitFor(t, "the view waits for room", func() bool { _, why := r.Position("a"); return why == projection.CodeNotStored })
-	pages("1000000")
-	w.reach(r, "a", last)
-	r.Stop()
+	runner := env.start(db, view)
+	limitPages("1") // no growth beyond the current size
+	env.must(runner.Follow("a"))
+	waitFor(t, "the view waits for disk space", func() bool { _, why := runner.Position("a"); return why == projection.CodeNotStored })
+
+	limitPages("1000000")
+	env.waitApplied(runner, "a", last)
+	runner.Stop()
 
 	if undone == 0 || remembered != int(last) {
-		t.Errorf("undone %d times; %d commits are remembered, %d are there", undone, remembered, last)
+		t.Errorf("Undone was called %d times and %d commits are remembered; want at least one call and %d", undone, remembered, last)
 	}
 }

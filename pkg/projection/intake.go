@@ -18,11 +18,11 @@ import (
 // consecutive from the view's position on.
 
 const (
-	// batchBytes limits a batch in bytes. A commit has up to 1 MiB, and two batches are in memory at once.
-	batchBytes = 4 * eventlog.MaxCommit
-	// gather is how long a batch waits for more commits when the server has announced some. A reader that has
+	// maxBatchBytes limits a batch in bytes. A commit has up to 1 MiB, and two batches are in memory at once.
+	maxBatchBytes = 4 * eventlog.MaxCommit
+	// fillWait is how long a batch waits for more commits when the server has announced some. A reader that has
 	// caught up never waits.
-	gather = 5 * time.Millisecond
+	fillWait = 5 * time.Millisecond
 )
 
 // errInterrupted means that the client library has replaced the consumer, for example after a lost connection. The
@@ -33,50 +33,50 @@ var errInterrupted = errors.New("projection: the reading was interrupted")
 
 // intake buffers the decoded commits of one workspace.
 type intake struct {
-	ws   string
-	most int // maximum number of commits in a batch
+	ws        string
+	batchSize int // maximum number of commits in a batch
 
-	mu         sync.Mutex // guards the fields below
-	from       string     // name of the consumer that delivers the messages, "" before the first one
-	next       uint64     // the expected sequence
-	expectedID string     // id that the commit at next must have, "" to accept any
-	commits    []eventlog.Recorded
-	bytes      int
-	behind     bool  // the server has more messages after the last of commits
-	end        error // why no further commits follow; set once
+	mu           sync.Mutex // guards the fields below
+	consumerName string     // name of the consumer that delivers the messages, "" before the first one
+	nextSeq      uint64     // the expected sequence
+	expectedID   string     // id that the commit at nextSeq must have, "" to accept any
+	commits      []eventlog.Recorded
+	bytes        int
+	morePending  bool  // the server has more messages after the last of commits
+	endErr       error // why no further commits follow; set once
 
 	taken chan struct{} // signals that a batch was taken
 	added chan struct{} // signals a new commit
-	over  chan struct{} // closed when end is set
+	ended chan struct{} // closed when endErr is set
 }
 
 // newIntake expects the log from the view's position on. The last commit that the view has read must come first
 // and have the same id. This detects a log that was replaced, or truncated and extended again, at the cost of one
 // message.
-func newIntake(ws string, most int, seq uint64, commit string) *intake {
-	return &intake{ws: ws, most: most, next: max(1, seq), expectedID: commit,
-		taken: make(chan struct{}, 1), added: make(chan struct{}, 1), over: make(chan struct{})}
+func newIntake(ws string, batchSize int, seq uint64, commitID string) *intake {
+	return &intake{ws: ws, batchSize: batchSize, nextSeq: max(1, seq), expectedID: commitID,
+		taken: make(chan struct{}, 1), added: make(chan struct{}, 1), ended: make(chan struct{})}
 }
 
 // receive adds one message, in the order of the log. It blocks while a full batch waits to be taken.
-func (in *intake) receive(m jetstream.Msg) {
+func (in *intake) receive(msg jetstream.Msg) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 
-	for in.end == nil && in.full() {
+	for in.endErr == nil && in.full() {
 		in.mu.Unlock()
 		select {
 		case <-in.taken:
-		case <-in.over:
+		case <-in.ended:
 		}
 		in.mu.Lock()
 	}
 
-	if in.end != nil {
+	if in.endErr != nil {
 		return
 	}
-	if err := in.add(m); err != nil {
-		in.close(err)
+	if err := in.add(msg); err != nil {
+		in.endLocked(err)
 	}
 
 	signal(in.added)
@@ -86,84 +86,84 @@ func (in *intake) receive(m jetstream.Msg) {
 func (in *intake) fail(err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.close(err)
+	in.endLocked(err)
 }
 
-func (in *intake) close(err error) {
-	if in.end == nil {
-		in.end = err
-		close(in.over)
+func (in *intake) endLocked(err error) {
+	if in.endErr == nil {
+		in.endErr = err
+		close(in.ended)
 	}
 }
 
-func (in *intake) add(m jetstream.Msg) error {
-	meta, err := m.Metadata()
+func (in *intake) add(msg jetstream.Msg) error {
+	meta, err := msg.Metadata()
 	if err != nil {
 		return fmt.Errorf("%w: %w", decider.Refuse(eventlog.CodeUnknownEvent, "why", "not a message of a log"), err)
 	}
 
-	if in.from == "" {
-		in.from = meta.Consumer
+	if in.consumerName == "" {
+		in.consumerName = meta.Consumer
 	}
 
 	seq := meta.Sequence.Stream
 	switch {
-	case meta.Consumer != in.from:
+	case meta.Consumer != in.consumerName:
 		return errInterrupted
-	case seq != in.next:
-		return hole(in.ws, in.next, seq)
+	case seq != in.nextSeq:
+		return holeError(in.ws, in.nextSeq, seq)
 	}
 
-	commit, err := eventlog.Decode(m.Subject(), m.Data())
+	commit, err := eventlog.Decode(msg.Subject(), msg.Data())
 	if err != nil {
 		return err
 	}
 
-	in.next++
+	in.nextSeq++
 	if in.expectedID != "" {
 		if commit.GetId() != in.expectedID {
-			return rewritten(in.ws, seq)
+			return rewrittenError(in.ws, seq)
 		}
 		in.expectedID = ""
 		return nil
 	}
 
-	in.commits = append(in.commits, eventlog.Recorded{Seq: seq, Commit: commit, Data: m.Data()})
-	in.bytes += len(m.Data())
-	in.behind = meta.NumPending > 0
+	in.commits = append(in.commits, eventlog.Recorded{Seq: seq, Commit: commit, Data: msg.Data()})
+	in.bytes += len(msg.Data())
+	in.morePending = meta.NumPending > 0
 
 	return nil
 }
 
-func (in *intake) full() bool { return len(in.commits) >= in.most || in.bytes >= batchBytes }
+func (in *intake) full() bool { return len(in.commits) >= in.batchSize || in.bytes >= maxBatchBytes }
 
-// enough reports whether waiting for more commits is pointless: the batch is full, or none will follow.
-func (in *intake) enough() bool {
+// fullOrEnded reports whether waiting for more commits is pointless: the batch is full, or none will follow.
+func (in *intake) fullOrEnded() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	return in.full() || in.end != nil
+	return in.full() || in.endErr != nil
 }
 
 // take returns the buffered commits, at most one batch. It returns at once if the batch is full or the server has
 // no more, otherwise after a short wait. It returns an error if ctx ends or no further commits follow.
 func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
-	var late <-chan time.Time
+	var fillTimeout <-chan time.Time
 	for waited := false; ; {
-		batch, wait, err := in.nextBatch(waited)
+		batch, wait, err := in.tryTake(waited)
 		if batch != nil || err != nil {
 			return batch, err
 		}
 
-		if wait && late == nil {
-			timer := time.NewTimer(gather)
+		if wait && fillTimeout == nil {
+			timer := time.NewTimer(fillWait)
 			defer timer.Stop()
-			late = timer.C
+			fillTimeout = timer.C
 		}
 
 		select {
 		case <-in.added:
-		case <-in.over:
-		case <-late:
+		case <-in.ended:
+		case <-fillTimeout:
 			waited = true
 		case <-ctx.Done():
 			return nil, ctx.Err()
@@ -171,27 +171,28 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 	}
 }
 
-// nextBatch returns a batch, or wait if more commits are worth waiting for.
-func (in *intake) nextBatch(waited bool) (batch []eventlog.Recorded, wait bool, err error) {
+// tryTake returns the buffered commits without blocking, or reports that the batch should wait to fill.
+func (in *intake) tryTake(waited bool) (batch []eventlog.Recorded, wait bool, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 
 	switch {
 	case len(in.commits) == 0:
-		return nil, false, in.end
-	case in.behind && !waited && in.end == nil && !in.full():
+		return nil, false, in.endErr
+	case in.morePending && !waited && in.endErr == nil && !in.full():
 		return nil, true, nil
 	}
 
 	batch, in.commits, in.bytes = in.commits, nil, 0
 	signal(in.taken)
+
 	return batch, false, nil
 }
 
 // signal wakes the goroutine that waits on the channel, or the next one that does.
-func signal(c chan struct{}) {
+func signal(wake chan struct{}) {
 	select {
-	case c <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
 }

@@ -18,10 +18,10 @@ import (
 	"tavolo/pkg/projection"
 )
 
-// Tests with an outside server that stops and returns at the same address while a view follows it.
+// Tests with an external server that stops and returns at the same address while a view follows it.
 
-// outside starts a nats-server from the configuration that the bus writes. Port -1 picks a free one.
-func outside(t *testing.T, store string, port int) *server.Server {
+// startExternalServer starts a nats-server from the configuration that the bus writes. Port -1 picks a free one.
+func startExternalServer(t *testing.T, store string, port int) *server.Server {
 	t.Helper()
 
 	passwords := map[string]string{}
@@ -40,57 +40,57 @@ func outside(t *testing.T, store string, port int) *server.Server {
 	}
 
 	opts.Host, opts.Port, opts.StoreDir, opts.NoSigs, opts.NoLog = "127.0.0.1", port, store, true, true
-	s, err := server.NewServer(opts)
+	natsServer, err := server.NewServer(opts)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	s.Start()
-	t.Cleanup(func() { shutDown(s) })
+	natsServer.Start()
+	t.Cleanup(func() { shutDown(natsServer) })
 
-	if !s.ReadyForConnections(time.Minute) {
+	if !natsServer.ReadyForConnections(time.Minute) {
 		t.Fatal("the server did not start")
 	}
 
-	return s
+	return natsServer
 }
 
 func password(service string) string { return service + strings.Repeat("x", 16) }
 
-func shutDown(s *server.Server) {
-	s.Shutdown()
-	s.WaitForShutdown()
+func shutDown(natsServer *server.Server) {
+	natsServer.Shutdown()
+	natsServer.WaitForShutdown()
 }
 
-// outsideWorld returns a world that uses an outside server.
-func outsideWorld(t *testing.T, s *server.Server) *world {
+// connectTestEnv connects the ledger and the views to an external server.
+func connectTestEnv(t *testing.T, natsServer *server.Server) *testEnv {
 	t.Helper()
 
-	w := &world{TB: t, workspaces: map[string]*workspaceState{}}
+	env := &testEnv{TB: t, workspaces: map[string]*workspaceState{}}
 	var err error
-	w.ledger, err = bus.Dial(s.ClientURL(), bus.Ledger, password(bus.Ledger))
-	w.must(err)
-	t.Cleanup(w.ledger.Close)
+	env.ledger, err = bus.Dial(natsServer.ClientURL(), bus.Ledger, password(bus.Ledger))
+	env.must(err)
+	t.Cleanup(env.ledger.Close)
 
-	w.views, err = bus.Dial(s.ClientURL(), bus.Views, password(bus.Views))
-	w.must(err)
-	t.Cleanup(w.views.Close)
+	env.views, err = bus.Dial(natsServer.ClientURL(), bus.Views, password(bus.Views))
+	env.must(err)
+	t.Cleanup(env.views.Close)
 
-	w.writer, err = eventlog.New(w.ledger)
-	w.must(err)
-	w.reader, err = eventlog.New(w.views)
-	w.must(err)
+	env.writer, err = eventlog.New(env.ledger)
+	env.must(err)
+	env.reader, err = eventlog.New(env.views)
+	env.must(err)
 
-	return w
+	return env
 }
 
-func port(s *server.Server) int { return s.Addr().(*net.TCPAddr).Port }
+func port(natsServer *server.Server) int { return natsServer.Addr().(*net.TCPAddr).Port }
 
-// isBack waits until both services have reconnected.
-func (w *world) isBack() {
-	w.Helper()
-	for _, nc := range []*nats.Conn{w.ledger, w.views} {
-		waitFor(w, "the server is back", func() bool { return nc.Stats().Reconnects > 0 && nc.IsConnected() })
+// waitReconnected waits until both services have reconnected.
+func (env *testEnv) waitReconnected() {
+	env.Helper()
+	for _, nc := range []*nats.Conn{env.ledger, env.views} {
+		waitFor(env, "the server is back", func() bool { return nc.Stats().Reconnects > 0 && nc.IsConnected() })
 	}
 }
 
@@ -98,28 +98,29 @@ func TestView_ResumesAfterServerOutage(t *testing.T) {
 	t.Parallel()
 
 	store := t.TempDir()
-	s := outside(t, store, -1)
-	w := outsideWorld(t, s)
-	w.found("w", 1)
-	w.grow("w", 50)
+	natsServer := startExternalServer(t, store, -1)
+	env := connectTestEnv(t, natsServer)
+	env.createLog("w", 1)
+	env.appendCommits("w", 50)
 	db := newDB(t)
-	r := w.start(db, plain, "w")
-	w.reach(r, "w", 50)
-	at := port(s)
-	shutDown(s)
-	waitFor(t, "the connections notice", func() bool { return !w.views.IsConnected() && !w.ledger.IsConnected() })
+	runner := env.start(db, digestView, "w")
+	env.waitApplied(runner, "w", 50)
 
-	if seq, unverified := r.Position("w"); seq != 50 || unverified != "" {
-		t.Errorf("without a server it stands at %d %q", seq, unverified)
+	listenPort := port(natsServer)
+	shutDown(natsServer)
+	waitFor(t, "the connections notice", func() bool { return !env.views.IsConnected() && !env.ledger.IsConnected() })
+
+	if seq, unverified := runner.Position("w"); seq != 50 || unverified != "" {
+		t.Errorf("Position without a server = %d, %q; want 50, no code", seq, unverified)
 	}
 
-	outside(t, store, at)
-	w.isBack()
-	w.grow("w", 50)
-	w.reach(r, "w", 100)
-	r.Stop()
+	startExternalServer(t, store, listenPort)
+	env.waitReconnected()
+	env.appendCommits("w", 50)
+	env.waitApplied(runner, "w", 100)
+	runner.Stop()
 
-	if got, want := dump(t, db), w.replayed("w"); got != want {
+	if got, want := dump(t, db), env.referenceDump("w"); got != want {
 		t.Errorf("after an outage:\n%s\nwant\n%s", got, want)
 	}
 }
@@ -129,37 +130,38 @@ func TestView_ResumesAfterServerOutage(t *testing.T) {
 func TestView_StopsWhenOlderLogIsRestored(t *testing.T) {
 	t.Parallel()
 
-	old := filepath.Join(t.TempDir(), "old")
-	s := outside(t, old, -1)
-	w := outsideWorld(t, s)
-	w.found("w", 1)
-	w.grow("w", 10)
-	shutDown(s)
+	oldStore := filepath.Join(t.TempDir(), "old")
+	natsServer := startExternalServer(t, oldStore, -1)
+	env := connectTestEnv(t, natsServer)
+	env.createLog("w", 1)
+	env.appendCommits("w", 10)
+	shutDown(natsServer)
 
-	s = outside(t, t.TempDir(), -1)
-	w = outsideWorld(t, s)
-	w.found("w", 1)
-	w.grow("w", 20)
+	natsServer = startExternalServer(t, t.TempDir(), -1)
+	env = connectTestEnv(t, natsServer)
+	env.createLog("w", 1)
+	env.appendCommits("w", 20)
 	db := newDB(t)
-	r := w.start(db, plain, "w")
-	w.reach(r, "w", 20)
+	runner := env.start(db, digestView, "w")
+	env.waitApplied(runner, "w", 20)
 	before := dump(t, db)
-	at := port(s)
-	shutDown(s)
-	outside(t, old, at)
-	w.isBack()
-	w.found("w", 1)
+
+	listenPort := port(natsServer)
+	shutDown(natsServer)
+	startExternalServer(t, oldStore, listenPort)
+	env.waitReconnected()
+	env.createLog("w", 1)
 
 	for range 10 {
-		w.commit("w") // exists already
+		env.nextCommit("w") // exists already
 	}
 
-	w.workspaces["w"].chance = rand.New(rand.NewPCG(2, 2)) // a different history from here on
-	w.grow("w", 15)
-	w.waitStopped(r, "w", 21, 20, projection.CodeRewritten)
+	env.workspaces["w"].random = rand.New(rand.NewPCG(2, 2)) // a different history from here on
+	env.appendCommits("w", 15)
+	env.waitStopped(runner, "w", 21, 20, projection.CodeRewritten)
 
 	if got := dump(t, db); got != before {
-		t.Errorf("the tables changed:\n%s", got)
+		t.Errorf("tables:\n%s\nwant them unchanged:\n%s", got, before)
 	}
 }
 
@@ -169,27 +171,29 @@ func TestStop_DoesNotWaitForServer(t *testing.T) {
 	t.Parallel()
 
 	for _, comesBack := range []bool{false, true} {
-		s := outside(t, t.TempDir(), -1)
-		w := outsideWorld(t, s)
-		w.found("w", 1)
-		w.found("v", 1)
-		said := &logged{}
-		r := w.startLogging(slog.New(slog.NewTextHandler(said, nil)), newDB(t), plain, "w", "v")
-		w.reach(r, "w", w.grow("w", 5))
-		at := port(s)
-		shutDown(s)
-		waitFor(t, "the connection notices", func() bool { return !w.views.IsConnected() })
+		natsServer := startExternalServer(t, t.TempDir(), -1)
+		env := connectTestEnv(t, natsServer)
+		env.createLog("w", 1)
+		env.createLog("v", 1)
+		output := &logBuffer{}
+		runner := env.startLogging(slog.New(slog.NewTextHandler(output, nil)), newDB(t), digestView, "w", "v")
+		env.waitApplied(runner, "w", env.appendCommits("w", 5))
+
+		listenPort := port(natsServer)
+		shutDown(natsServer)
+		waitFor(t, "the connection notices", func() bool { return !env.views.IsConnected() })
 
 		if comesBack {
-			outside(t, t.TempDir(), at)
-			w.isBack()
-			asked := w.views.Stats().InMsgs
-			waitFor(t, "the consumer was asked for", func() bool { return w.views.Stats().InMsgs > asked+1 })
+			startExternalServer(t, t.TempDir(), listenPort)
+			env.waitReconnected()
+			received := env.views.Stats().InMsgs
+			waitFor(t, "the consumer is requested again", func() bool { return env.views.Stats().InMsgs > received+1 })
 		}
 
-		r.Stop()
-		if s := said.String(); strings.Contains(s, "still runs after Stop") { // Stop logs this line after its maximum wait
-			t.Errorf("back %v: Stop waited for the log:\n%s", comesBack, s)
+		runner.Stop()
+		// Stop logs this line after its maximum wait.
+		if text := output.String(); strings.Contains(text, "still runs after Stop") {
+			t.Errorf("server restarted: %v; log:\n%s\nwant Stop to return without a timeout", comesBack, text)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 // Package projection maintains views: database tables that are derived from the log alone.
 //
-//	LOG_<workspace> ──ordered consumer (no acks)──► intake (decoded, in order) ──one message per batch──►
-//	Watermill router ──► one SQLite transaction (Apply + position) ──► After ("changed")
+//	LOG_<workspace> ──ordered consumer (no acks)──► intake (decoded, in order) ──batch──►
+//	one SQLite transaction (Apply + position) ──► After ("changed")
 //
 // Guarantees: after any history of crashes and with any batch size, a view equals a fresh replay of the log, byte
 // for byte (INV-21). The transaction that changes a view's rows also stores its position, so every commit is
@@ -21,12 +21,9 @@ import (
 	"database/sql"
 	"fmt"
 	"log/slog"
-	"strconv"
 	"sync"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -36,52 +33,15 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-// Reasons why a view stops or waits in a workspace. Further ones are eventlog.CodeUnknownEvent, eventlog.CodeHole
-// (the server itself counts missing commits, so nothing is read) and the codes with which an Apply refuses.
 const (
-	// CodeHole: a commit is missing from the log. Restore the log from its archive. Arguments workspace, expected,
-	// found: sequences.
-	CodeHole = "projection/hole"
-	// CodeRewritten: the log is shorter than the view's position or has another commit there, because it was
-	// restored or replaced. Find out which log is right, then rebuild the view. Arguments workspace, seq.
-	CodeRewritten = "projection/rewritten"
-	// CodePoisoned: Apply failed or panicked; the program's log has the details. Arguments workspace, seq.
-	CodePoisoned = "projection/poisoned"
-	// CodeNotStored: the database refused the transaction, for example because the disk is full. The view retries
-	// until it succeeds.
-	CodeNotStored = "projection/not-stored"
-	// CodePositionMoved: another program has changed the view's position in the same database. Only one program
-	// may maintain a view. Arguments workspace, expected, found.
-	CodePositionMoved = "projection/position-moved"
-	// CodeDisconnected: the connection to the log was closed for good. The rows stay correct up to the position.
-	CodeDisconnected = "projection/disconnected"
-)
-
-// Other refusals.
-const (
-	// CodeNotFollowed: the view does not follow the workspace, or not yet.
-	CodeNotFollowed = "projection/not-followed"
-	// CodeNotYet: the view did not reach the sequence in time. Retrying is fine. Arguments workspace, seq,
-	// position.
-	CodeNotYet = "projection/not-yet"
-	// CodeStopped: the view has stopped before the sequence and needs intervention. Arguments workspace, position,
-	// why: one of the codes above.
-	CodeStopped = "projection/stopped"
-	// CodeNotEmpty: the database already contains the view of that workspace. Arguments view, workspace.
-	CodeNotEmpty = "projection/not-empty"
-	// CodeView: the View has no Name or no Apply.
-	CodeView = "projection/view"
-)
-
-const (
-	// batchMax is the default number of commits in a transaction. Larger batches would hardly save time per
+	// defaultBatchSize is the default number of commits in a transaction. Larger batches would hardly save time per
 	// commit. Batches of 500 write frequently changed pages four times as often, which makes a rebuild a tenth
 	// slower.
-	batchMax = 2000
-	// openWithin limits the requests of Follow to the server.
-	openWithin = 10 * time.Second
-	// closeWithin limits how long Stop waits for an Apply that ignores its context.
-	closeWithin = 30 * time.Second
+	defaultBatchSize = 2000
+	// followTimeout limits the requests of Follow to the server.
+	followTimeout = 10 * time.Second
+	// stopTimeout limits how long Stop waits for an Apply that ignores its context.
+	stopTimeout = 30 * time.Second
 )
 
 // View describes a set of tables that a Runner maintains.
@@ -108,12 +68,12 @@ type View struct {
 	Batch int
 }
 
-func (v View) check() (View, error) {
+func (v View) withDefaults() (View, error) {
 	if v.Name == "" || v.Apply == nil {
 		return v, fmt.Errorf("%w: a view needs a name and an Apply", decider.Refuse(CodeView))
 	}
 	if v.Batch <= 0 {
-		v.Batch = batchMax
+		v.Batch = defaultBatchSize
 	}
 	return v, nil
 }
@@ -126,60 +86,43 @@ type Runner struct {
 	tables tables
 	logger *slog.Logger
 
-	router *message.Router
-	ctx    context.Context // ends with Stop
-	end    context.CancelFunc
-	ended  chan struct{} // closed when the router has returned
+	ctx     context.Context // ends with Stop
+	cancel  context.CancelFunc
+	running sync.WaitGroup // the followers' goroutines
 
-	following sync.Mutex // held during Follow and while the router closes
+	followMu sync.Mutex // held during Follow
 
-	mu        sync.Mutex // guards the fields below
-	followers map[string]*follower
-	grown     chan struct{} // closed and replaced when followers grows
+	mu            sync.Mutex // guards the fields below
+	followers     map[string]*follower
+	followerAdded chan struct{} // closed and replaced when followers grows
 }
 
 // Start prepares the view in db, which must be open and contain the view's tables, and runs until Stop or the end
 // of ctx. It reads nothing before Follow. Several views may share a database, but each view needs its own Runner.
-func Start(ctx context.Context, nc *nats.Conn, log *eventlog.Log, db *sqlite.DB, view View, logger *slog.Logger) (*Runner, error) {
-	view, err := view.check()
+func Start(
+	ctx context.Context, nc *nats.Conn, log *eventlog.Log, db *sqlite.DB, view View, logger *slog.Logger,
+) (*Runner, error) {
+	view, err := view.withDefaults()
 	if err != nil {
 		return nil, err
 	}
 
 	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI)
 	if err != nil {
-		return nil, fmt.Errorf("projection: %w", err)
+		return nil, fmt.Errorf("projection: open JetStream: %w", err)
 	}
 
-	tables, err := prepare(ctx, db, view)
+	tables, err := prepareTables(ctx, db, view)
 	if err != nil {
 		return nil, err
 	}
 
-	logger = logger.With("view", view.Name)
-	router, err := message.NewRouter(message.RouterConfig{CloseTimeout: closeWithin}, routerLog{logger})
-	if err != nil {
-		return nil, fmt.Errorf("projection: %w", err)
-	}
-
-	// tables.advance converts a panic of Apply into an error without the stack's arguments; Recoverer handles all
-	// others.
-	router.AddMiddleware(keepCause, middleware.Recoverer)
 	r := &Runner{
-		view: view, log: log, js: js, tables: tables, logger: logger,
-		router: router, ended: make(chan struct{}),
-		followers: map[string]*follower{}, grown: make(chan struct{}),
+		view: view, log: log, js: js, tables: tables, logger: logger.With("view", view.Name),
+		followers: map[string]*follower{}, followerAdded: make(chan struct{}),
 	}
-	r.ctx, r.end = context.WithCancel(ctx)
+	r.ctx, r.cancel = context.WithCancel(ctx)
 
-	go func() {
-		defer close(r.ended)
-		// The router returns an error only if it is run twice or a subscription fails, which these never do.
-		_ = router.Run(r.ctx)
-	}()
-
-	<-router.Running()
-	context.AfterFunc(r.ctx, r.close)
 	return r, nil
 }
 
@@ -189,8 +132,8 @@ func Start(ctx context.Context, nc *nats.Conn, log *eventlog.Log, db *sqlite.DB,
 // After an error nothing is followed and the caller may retry: eventlog.CodeNoWorkspace, eventlog.CodeUnavailable,
 // or CodeStopped after Stop. If the log itself is not acceptable, Follow succeeds and Position reports the reason.
 func (r *Runner) Follow(ws string) error {
-	r.following.Lock()
-	defer r.following.Unlock()
+	r.followMu.Lock()
+	defer r.followMu.Unlock()
 
 	if r.ctx.Err() != nil {
 		return decider.Refuse(CodeStopped, "workspace", ws)
@@ -199,21 +142,15 @@ func (r *Runner) Follow(ws string) error {
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(r.ctx, openWithin)
+	ctx, cancel := context.WithTimeout(r.ctx, followTimeout)
 	defer cancel()
 
-	f, err := r.open(ctx, ws)
-	if err != nil {
+	f := &follower{ws: ws, view: r.view, tables: r.tables, log: r.log, js: r.js, logger: r.logger.With("workspace", ws)}
+	if err := f.startReading(ctx); err != nil {
 		return err
 	}
-
-	handler := r.router.AddConsumerHandler(r.view.Name+" "+ws, eventlog.Stream(ws), f, f.project)
-	if err := r.router.RunHandlers(r.ctx); err != nil {
-		return fmt.Errorf("projection: %w", err)
-	}
-
-	if r.ctx.Err() != nil { // Stop was called meanwhile, and the router may have closed without this handler
-		<-handler.Stopped()
+	r.running.Go(func() { f.run(r.ctx) })
+	if r.ctx.Err() != nil { // Stop was called meanwhile
 		return decider.Refuse(CodeStopped, "workspace", ws)
 	}
 
@@ -221,8 +158,8 @@ func (r *Runner) Follow(ws string) error {
 	defer r.mu.Unlock()
 
 	r.followers[ws] = f
-	close(r.grown)
-	r.grown = make(chan struct{})
+	close(r.followerAdded)
+	r.followerAdded = make(chan struct{})
 
 	return nil
 }
@@ -232,7 +169,7 @@ func (r *Runner) Follow(ws string) error {
 func (r *Runner) follower(ws string) (*follower, <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.followers[ws], r.grown
+	return r.followers[ws], r.followerAdded
 }
 
 // Position returns the state of a workspace's view: the tables contain every commit up to and including seq.
@@ -243,8 +180,8 @@ func (r *Runner) Position(ws string) (seq uint64, unverified string) {
 	if f == nil {
 		return 0, CodeNotFollowed
 	}
-	at := f.progress.current()
-	return at.seq, at.code()
+	state := f.progress.current()
+	return state.seq, state.code()
 }
 
 // Wait returns when the tables contain everything up to and including seq, so that callers can read their own
@@ -253,58 +190,45 @@ func (r *Runner) Position(ws string) (seq uint64, unverified string) {
 // CodeNotYet: ctx ended first; its error is wrapped. CodeStopped: the view stopped before seq, or Stop was called.
 func (r *Runner) Wait(ctx context.Context, ws string, seq uint64) error {
 	for {
-		var at checkpointState
+		var state followerState
 		f, changed := r.follower(ws)
 		if f != nil {
-			at, changed = f.progress.watch()
+			state, changed = f.progress.watch()
 			switch {
-			case at.seq >= seq:
+			case state.seq >= seq:
 				return nil
-			case at.final:
-				return stoppedError(ws, at)
+			case state.stopped:
+				return stoppedError(ws, state)
 			}
 		}
 
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return fmt.Errorf("%w: %w", decider.Refuse(CodeNotYet, "workspace", ws, "seq", number(seq), "position", number(at.seq)), ctx.Err())
+			notYet := decider.Refuse(CodeNotYet, "workspace", ws, "seq", decimal(seq), "position", decimal(state.seq))
+			return fmt.Errorf("%w: %w", notYet, ctx.Err())
 		case <-r.ctx.Done():
-			return stoppedError(ws, at)
+			return stoppedError(ws, state)
 		}
 	}
-}
-
-func stoppedError(ws string, at checkpointState) error {
-	return decider.Refuse(CodeStopped, "workspace", ws, "position", number(at.seq), "why", at.code())
 }
 
 // Stop ends all work and waits for it. It rolls back a running transaction, whose commits come again after the
 // next Start. It may be called more than once. The database and the connection belong to the caller and stay open.
 func (r *Runner) Stop() {
-	r.end()
-	<-r.ended
-	r.following.Lock() // waits for a running Follow
-	defer r.following.Unlock()
-}
+	r.cancel()
+	r.followMu.Lock() // waits for a running Follow
+	defer r.followMu.Unlock()
 
-// close closes the router, which waits for its handlers. The lock keeps Follow from running meanwhile.
-func (r *Runner) close() {
-	r.following.Lock()
-	defer r.following.Unlock()
-	if err := r.router.Close(); err != nil {
-		r.logger.Error("projection: an Apply still runs after Stop", "waited", closeWithin)
+	stopped := make(chan struct{})
+	go func() {
+		r.running.Wait()
+		close(stopped)
+	}()
+
+	select {
+	case <-stopped:
+	case <-time.After(stopTimeout):
+		r.logger.Error("projection: an Apply still runs after Stop", "waited", stopTimeout)
 	}
-}
-
-func number(n uint64) string { return strconv.FormatUint(n, 10) }
-
-func hole(ws string, expected, found uint64) error {
-	return fmt.Errorf("%w: the log is damaged; stop writing to this workspace and restore it from its archive",
-		decider.Refuse(CodeHole, "workspace", ws, "expected", number(expected), "found", number(found)))
-}
-
-func rewritten(ws string, seq uint64) error {
-	return fmt.Errorf("%w: this is not the log that the view has read before; find out which is right, then build the view anew",
-		decider.Refuse(CodeRewritten, "workspace", ws, "seq", number(seq)))
 }

@@ -25,115 +25,114 @@ import (
 func TestWait_MakesAppendedCommitsVisible(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("w", 1)
+	env := newTestEnv(t)
+	env.createLog("w", 1)
 	db := newDB(t)
-	r := w.start(db, plain, "w")
+	runner := env.start(db, digestView, "w")
 
 	for want := 1; want <= 50; want++ {
-		w.reach(r, "w", w.grow("w", 1))
+		env.waitApplied(runner, "w", env.appendCommits("w", 1))
 		var got int
 		if err := db.Read().QueryRow(`SELECT commits FROM chain`).Scan(&got); err != nil || got != want {
 			t.Fatalf("%d commits in the tables (%v), want %d", got, err, want)
 		}
 	}
 
-	if seq, unverified := r.Position("w"); seq != 50 || unverified != "" {
-		t.Errorf("position %d %q", seq, unverified)
+	if seq, unverified := runner.Position("w"); seq != 50 || unverified != "" {
+		t.Errorf("Position = %d, %q; want 50, no code", seq, unverified)
 	}
-	if err := r.Wait(t.Context(), "w", 3); err != nil {
-		t.Errorf("waiting for what has been: %v", err)
+	if err := runner.Wait(t.Context(), "w", 3); err != nil {
+		t.Errorf("Wait for an applied commit = %v, want nil", err)
 	}
 }
 
 func TestWait_ReturnsWhenContextEnds(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("w", 1)
-	r := w.start(newDB(t), plain, "w")
+	env := newTestEnv(t)
+	env.createLog("w", 1)
+	runner := env.start(newDB(t), digestView, "w")
 	for _, ws := range []string{"w", "nowhere"} {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 		defer cancel()
-		err := r.Wait(ctx, ws, 1)
+		err := runner.Wait(ctx, ws, 1)
 		wantCode(t, err, projection.CodeNotYet)
 		if !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("%s: the context's error is not in %v", ws, err)
+			t.Errorf("Wait(%s) = %v, want it to wrap DeadlineExceeded", ws, err)
 		}
 	}
 
-	if _, unverified := r.Position("nowhere"); unverified != projection.CodeNotFollowed {
-		t.Errorf("what is not followed is %q", unverified)
+	if _, unverified := runner.Position("nowhere"); unverified != projection.CodeNotFollowed {
+		t.Errorf("code of a workspace that is not followed = %q, want %q", unverified, projection.CodeNotFollowed)
 	}
 }
 
 func TestWait_WorksBeforeFollow(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	r := w.start(newDB(t), plain)
-	got := make(chan error)
+	env := newTestEnv(t)
+	runner := env.start(newDB(t), digestView)
+	waitResult := make(chan error)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 
-	go func() { got <- r.Wait(ctx, "w", 2) }()
-	wantCode(t, r.Follow("w"), eventlog.CodeNoWorkspace)
-	w.found("w", 1)
-	w.must(r.Follow("w"))
-	w.must(r.Follow("w"))
-	w.grow("w", 1)
-	w.grow("w", 1)
-	w.must(<-got)
+	go func() { waitResult <- runner.Wait(ctx, "w", 2) }()
+	wantCode(t, runner.Follow("w"), eventlog.CodeNoWorkspace)
+	env.createLog("w", 1)
+	env.must(runner.Follow("w"))
+	env.must(runner.Follow("w"))
+	env.appendCommits("w", 1)
+	env.appendCommits("w", 1)
+	env.must(<-waitResult)
 }
 
 func TestAfter_AnnouncesVisibleCommitsInOrder(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("w", 1)
-	w.grow("w", 30)
+	env := newTestEnv(t)
+	env.createLog("w", 1)
+	env.appendCommits("w", 30)
 	db := newDB(t)
 	var mu sync.Mutex
-	var told []uint64
-	view := plain
+	var announced []uint64
+	view := digestView
 	view.Batch = 4
-
 	view.After = func(_ string, upTo uint64) {
 		var visible uint64
 		if err := db.Read().QueryRow(`SELECT commits FROM chain`).Scan(&visible); err != nil || visible != upTo {
-			t.Errorf("told of %d, %d are visible (%v)", upTo, visible, err)
+			t.Errorf("visible commits during After = %d, %v; want %d", visible, err, upTo)
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		told = append(told, upTo)
-		if len(told) == 2 {
+		announced = append(announced, upTo)
+		if len(announced) == 2 {
 			panic("announcing failed")
 		}
 	}
 
-	var out logged
-	r := w.startLogging(slog.New(slog.NewTextHandler(&out, nil)), db, view, "w")
-	w.reach(r, "w", 30)
-	r.Stop()
+	var output logBuffer
+	runner := env.startLogging(slog.New(slog.NewTextHandler(&output, nil)), db, view, "w")
+	env.waitApplied(runner, "w", 30)
+	runner.Stop()
 
-	if text := out.String(); !strings.Contains(text, "After failed") || strings.Contains(text, "announcing") {
-		t.Errorf("logged of the panic:\n%s", text)
+	if text := output.String(); !strings.Contains(text, "After failed") || strings.Contains(text, "announcing") {
+		t.Errorf("log:\n%s\nwant the failure of After without the panic's value", text)
 	}
 
-	before := uint64(0)
-	for _, upTo := range told { // a busy machine makes smaller batches
-		if upTo <= before || upTo > before+4 {
-			t.Errorf("told of %d after %d: %v", upTo, before, told)
+	previous := uint64(0)
+	for _, upTo := range announced { // a busy machine makes smaller batches
+		if upTo <= previous || upTo > previous+4 {
+			t.Errorf("announced %d after %d, want steps of 1 to 4: %v", upTo, previous, announced)
 		}
-		before = upTo
+		previous = upTo
 	}
 
-	if before != 30 {
-		t.Errorf("told %v, want up to 30", told)
+	if previous != 30 {
+		t.Errorf("announced %v, want up to 30", announced)
 	}
 }
 
-var none []error
+var noErrors []error
 
 // The view stops at a commit that it cannot apply: with any batch size it keeps everything before that commit and
 // nothing after it, while the other workspace continues.
@@ -148,24 +147,24 @@ func TestView_StopsAtFailingCommit(t *testing.T) {
 		"an error":        {func() error { return errors.New("no such row") }, projection.CodePoisoned},
 		"a refusal":       {func() error { return fmt.Errorf("wrapped: %w", refusal) }, "record/impossible"},
 		"a panic":         {func() error { panic("broken") }, projection.CodePoisoned},
-		"a runtime error": {func() error { return none[0] }, projection.CodePoisoned},
+		"a runtime error": {func() error { return noErrors[0] }, projection.CodePoisoned},
 		"a wrong context": {func() error { return context.Canceled }, projection.CodePoisoned},
 	}
 
-	w := newWorld(t)
-	w.found("sick", 1)
-	w.found("well", 2)
-	w.grow("sick", 60)
-	w.grow("well", 10)
+	env := newTestEnv(t)
+	env.createLog("damaged", 1)
+	env.createLog("intact", 2)
+	env.appendCommits("damaged", 60)
+	env.appendCommits("intact", 10)
 
-	poison := func(at uint64, fault func() error) projection.View {
-		view := plain
+	poison := func(failingSeq uint64, fault func() error) projection.View {
+		view := digestView
 		view.Apply = func(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
 			for _, rec := range batch {
 				if err := foldOne(tx, ws, rec); err != nil {
 					return err
 				}
-				if ws == "sick" && rec.Seq == at {
+				if ws == "damaged" && rec.Seq == failingSeq {
 					return fault()
 				}
 			}
@@ -178,43 +177,43 @@ func TestView_StopsAtFailingCommit(t *testing.T) {
 	want := map[uint64]string{} // the tables after the first n commits
 	for _, n := range []uint64{0, 19, 59} {
 		db := newDB(t)
-		_ = projection.Rebuild(t.Context(), w.views, w.reader, "sick", db, poison(n+1, func() error { return refusal }))
+		_ = projection.Rebuild(t.Context(), env.views, env.reader, "damaged", db, poison(n+1, func() error { return refusal }))
 		want[n] = dump(t, db)
 	}
 
-	whole := w.replayed("sick", "well")
-	for name, c := range faults {
+	complete := env.referenceDump("damaged", "intact")
+	for name, tc := range faults {
 		for _, size := range []int{1, 7, 500} {
 			t.Run(fmt.Sprintf("%s in batches of %d", name, size), func(t *testing.T) {
-				w := *w
-				w.TB = t
-				for _, kept := range []uint64{0, 19, 59} {
+				env := *env
+				env.TB = t
+				for _, applied := range []uint64{0, 19, 59} {
 					db := newDB(t)
-					view := poison(kept+1, c.fault)
+					view := poison(applied+1, tc.fault)
 					view.Batch = size
-					r := w.start(db, view, "sick")
-					w.waitStopped(r, "sick", kept+1, kept, c.code)
+					runner := env.start(db, view, "damaged")
+					env.waitStopped(runner, "damaged", applied+1, applied, tc.code)
 
-					if got := dump(t, db); got != want[kept] {
-						t.Errorf("the tables hold\n%s\nwant the first %d:\n%s", got, kept, want[kept])
+					if got := dump(t, db); got != want[applied] {
+						t.Errorf("the tables hold\n%s\nwant the first %d:\n%s", got, applied, want[applied])
 					}
-					if err := r.Wait(t.Context(), "sick", kept); err != nil {
-						t.Errorf("what is in the tables: %v", err)
+					if err := runner.Wait(t.Context(), "damaged", applied); err != nil {
+						t.Errorf("Wait for an applied commit = %v, want nil", err)
 					}
 
-					w.must(r.Follow("well"))
-					w.reach(r, "well", 10)
-					w.must(r.Follow("sick"))
-					w.waitStopped(r, "sick", kept+1, kept, c.code)
-					r.Stop()
+					env.must(runner.Follow("intact"))
+					env.waitApplied(runner, "intact", 10)
+					env.must(runner.Follow("damaged"))
+					env.waitStopped(runner, "damaged", applied+1, applied, tc.code)
+					runner.Stop()
 
 					// An upgraded program that can apply the commit continues there.
-					r = w.start(db, plain, "sick", "well")
-					w.reach(r, "sick", 60)
-					r.Stop()
+					runner = env.start(db, digestView, "damaged", "intact")
+					env.waitApplied(runner, "damaged", 60)
+					runner.Stop()
 
-					if got := dump(t, db); got != whole {
-						t.Errorf("mended:\n%s\nwant\n%s", got, whole)
+					if got := dump(t, db); got != complete {
+						t.Errorf("tables after the upgrade:\n%s\nwant\n%s", got, complete)
 					}
 				}
 			})
@@ -225,9 +224,9 @@ func TestView_StopsAtFailingCommit(t *testing.T) {
 func TestView_StopsAtUnknownRecord(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
-	w.must(err)
+	env := newTestEnv(t)
+	js, err := jetstream.NewWithAPIPrefix(env.ledger, bus.LogAPI)
+	env.must(err)
 
 	for i, stored := range [][]byte{
 		[]byte("not a commit"),
@@ -235,16 +234,16 @@ func TestView_StopsAtUnknownRecord(t *testing.T) {
 		{0x52, 0x03, 0xfa, 0x7f, 0x00}, // an event whose type this program does not know
 	} {
 		ws := fmt.Sprint("w", i)
-		w.found(ws, 1)
-		w.grow(ws, 5)
+		env.createLog(ws, 1)
+		env.appendCommits(ws, 5)
 		_, err := js.Publish(t.Context(), "log."+ws+".item.i", stored)
-		w.must(err)
+		env.must(err)
 
 		for _, size := range []int{1, 7} {
-			view := plain
+			view := digestView
 			view.Batch = size
-			r := w.start(newDB(t), view, ws)
-			w.waitStopped(r, ws, 6, 5, eventlog.CodeUnknownEvent)
+			runner := env.start(newDB(t), view, ws)
+			env.waitStopped(runner, ws, 6, 5, eventlog.CodeUnknownEvent)
 		}
 	}
 }
@@ -252,18 +251,18 @@ func TestView_StopsAtUnknownRecord(t *testing.T) {
 func TestView_RetriesRefusedTransaction(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("w", 1)
-	w.grow("w", 9)
+	env := newTestEnv(t)
+	env.createLog("w", 1)
+	env.appendCommits("w", 9)
 	db := newDB(t)
 
-	w.must(db.Write(t.Context(), func(tx *sql.Tx) error {
+	env.must(db.Write(t.Context(), func(tx *sql.Tx) error {
 		_, err := tx.Exec(`CREATE TABLE room (id INTEGER PRIMARY KEY); CREATE TABLE taken (room INTEGER REFERENCES room (id) DEFERRABLE INITIALLY DEFERRED)`)
 		return err
 	}))
 
 	// The deferred foreign key makes COMMIT fail until row 1 exists in room, which simulates a full disk.
-	view := plain
+	view := digestView
 	view.Apply = func(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
 		if batch[len(batch)-1].Seq >= 5 {
 			if _, err := tx.Exec(`INSERT INTO taken VALUES (1)`); err != nil {
@@ -273,68 +272,66 @@ func TestView_RetriesRefusedTransaction(t *testing.T) {
 		return fold(ctx, tx, ws, batch)
 	}
 
-	r := w.start(db, view, "w")
-	waitFor(t, "it is not stored", func() bool {
-		seq, unverified := r.Position("w")
+	runner := env.start(db, view, "w")
+	waitFor(t, "the transaction is refused", func() bool {
+		seq, unverified := runner.Position("w")
 		return seq == 4 && unverified == projection.CodeNotStored
 	})
 
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 
-	wantCode(t, r.Wait(ctx, "w", 5), projection.CodeNotYet)
-	w.must(db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec(`INSERT INTO room VALUES (1)`); return err }))
-	w.reach(r, "w", 9)
+	wantCode(t, runner.Wait(ctx, "w", 5), projection.CodeNotYet)
+	env.must(db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec(`INSERT INTO room VALUES (1)`); return err }))
+	env.waitApplied(runner, "w", 9)
 
-	if _, unverified := r.Position("w"); unverified != "" {
-		t.Errorf("it is stored and still %s", unverified)
+	if _, unverified := runner.Position("w"); unverified != "" {
+		t.Errorf("code after the retry = %q, want none", unverified)
 	}
 }
 
 func TestView_DetectsSecondRunner(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("w", 1)
-	w.grow("w", 20)
+	env := newTestEnv(t)
+	env.createLog("w", 1)
+	env.appendCommits("w", 20)
 	db := newDB(t)
-	first, second := make(chan uint64), make(chan struct{})
-	slow := plain
-
+	paused, completed := make(chan uint64), make(chan struct{})
+	slow := digestView
 	slow.Apply = func(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
 		if batch[0].Seq == 20 {
-			close(second)
+			close(completed)
 		}
 		return fold(ctx, tx, ws, batch)
 	}
 
 	// The first Runner pauses between two batches while the second completes the same view.
-	early := plain
+	early := digestView
 	early.Batch = 10
 	var once sync.Once
-
 	early.After = func(_ string, upTo uint64) { // a busy machine makes smaller batches
-		once.Do(func() { first <- upTo; <-second })
+		once.Do(func() { paused <- upTo; <-completed })
 	}
 
-	one := w.start(db, early, "w")
-	at := <-first
+	firstRunner := env.start(db, early, "w")
+	pausedSeq := <-paused
 	slow.Batch = 1
-	two := w.start(db, slow, "w")
-	w.reach(two, "w", 20)
-	w.waitStopped(one, "w", 20, at, projection.CodePositionMoved)
+	secondRunner := env.start(db, slow, "w")
+	env.waitApplied(secondRunner, "w", 20)
+	env.waitStopped(firstRunner, "w", 20, pausedSeq, projection.CodePositionMoved)
 
-	if got, want := dump(t, db), w.replayed("w"); got != want {
-		t.Errorf("two of them made\n%s\nwant\n%s", got, want)
+	if got, want := dump(t, db), env.referenceDump("w"); got != want {
+		t.Errorf("tables after two runners:\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestView_PositionsAreSeparatePerView(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("w", 1)
-	w.grow("w", 10)
+	env := newTestEnv(t)
+	env.createLog("w", 1)
+	env.appendCommits("w", 10)
 	db := newDB(t)
 
 	count := projection.View{Name: "count", Batch: 3, Apply: func(_ context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
@@ -342,8 +339,8 @@ func TestView_PositionsAreSeparatePerView(t *testing.T) {
 		return err
 	}}
 
-	w.reach(w.start(db, plain, "w"), "w", 10)
-	w.reach(w.start(db, count, "w"), "w", 10)
+	env.waitApplied(env.start(db, digestView, "w"), "w", 10)
+	env.waitApplied(env.start(db, count, "w"), "w", 10)
 
 	var n int
 	if err := db.Read().QueryRow(`SELECT commits FROM item WHERE workspace = 'all'`).Scan(&n); err != nil || n != 10 {
@@ -353,144 +350,148 @@ func TestView_PositionsAreSeparatePerView(t *testing.T) {
 
 func TestStart_RefusesIncompleteView(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	env := newTestEnv(t)
 	for _, view := range []projection.View{{}, {Name: "record"}, {Apply: fold}} {
-		_, err := projection.Start(t.Context(), w.views, w.reader, newDB(t), view, slog.Default())
+		_, err := projection.Start(t.Context(), env.views, env.reader, newDB(t), view, slog.Default())
 		wantCode(t, err, projection.CodeView)
-		wantCode(t, projection.Rebuild(t.Context(), w.views, w.reader, "w", newDB(t), view), projection.CodeView)
+		wantCode(t, projection.Rebuild(t.Context(), env.views, env.reader, "w", newDB(t), view), projection.CodeView)
 	}
 }
 
 func TestRebuild_RefusesDatabaseWithWorkspace(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("a", 1)
-	w.found("b", 2)
-	w.grow("a", 20)
-	w.grow("b", 20)
+	env := newTestEnv(t)
+	env.createLog("a", 1)
+	env.createLog("b", 2)
+	env.appendCommits("a", 20)
+	env.appendCommits("b", 20)
 	db := newDB(t)
-	w.must(projection.Rebuild(t.Context(), w.views, w.reader, "a", db, plain))
-	wantCode(t, projection.Rebuild(t.Context(), w.views, w.reader, "a", db, plain), projection.CodeNotEmpty)
-	w.must(projection.Rebuild(t.Context(), w.views, w.reader, "b", db, plain))
-	wantCode(t, projection.Rebuild(t.Context(), w.views, w.reader, "c", db, plain), eventlog.CodeNoWorkspace)
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
 
-	if err := projection.Rebuild(ended, w.views, w.reader, "a", newDB(t), plain); !errors.Is(err, context.Canceled) {
-		t.Errorf("an ended context gave %v", err)
+	env.must(projection.Rebuild(t.Context(), env.views, env.reader, "a", db, digestView))
+	wantCode(t, projection.Rebuild(t.Context(), env.views, env.reader, "a", db, digestView), projection.CodeNotEmpty)
+	env.must(projection.Rebuild(t.Context(), env.views, env.reader, "b", db, digestView))
+	wantCode(t, projection.Rebuild(t.Context(), env.views, env.reader, "c", db, digestView), eventlog.CodeNoWorkspace)
+
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := projection.Rebuild(cancelled, env.views, env.reader, "a", newDB(t), digestView); !errors.Is(err, context.Canceled) {
+		t.Errorf("Rebuild with a cancelled context = %v, want Canceled", err)
 	}
 
 	// A rebuilt view can be followed in the same database.
-	r := w.start(db, plain, "a", "b")
-	w.grow("a", 5)
-	w.reach(r, "a", 25)
-	r.Stop()
+	runner := env.start(db, digestView, "a", "b")
+	env.appendCommits("a", 5)
+	env.waitApplied(runner, "a", 25)
+	runner.Stop()
 
-	if got, want := dump(t, db), w.replayed("a", "b"); got != want {
+	if got, want := dump(t, db), env.referenceDump("a", "b"); got != want {
 		t.Errorf("rebuilt, then live:\n%s\nwant\n%s", got, want)
 	}
 }
 
 func TestStop_LeavesNoGoroutinesOrConsumers(t *testing.T) {
-	w := newWorld(t)
+	env := newTestEnv(t)
 	for i := range 5 {
-		w.found(fmt.Sprint("w", i), uint64(i))
-		w.grow(fmt.Sprint("w", i), 20)
+		env.createLog(fmt.Sprint("w", i), uint64(i))
+		env.appendCommits(fmt.Sprint("w", i), 20)
 	}
 
-	_, err := w.reader.Last(t.Context(), "w0") // the first request on a connection starts a goroutine that stays
-	w.must(err)
-	running := goleak.IgnoreCurrent()
-	r := w.start(newDB(t), plain, "w0", "w1", "w2", "w3", "w4")
-	w.reach(r, "w4", 20)
-	held := make(chan error)
-	go func() { held <- r.Wait(context.Background(), "w0", 1000) }()
+	_, err := env.reader.Last(t.Context(), "w0") // the first request on a connection starts a goroutine that stays
+	env.must(err)
+
+	ignoreRunning := goleak.IgnoreCurrent()
+	runner := env.start(newDB(t), digestView, "w0", "w1", "w2", "w3", "w4")
+	env.waitApplied(runner, "w4", 20)
+
+	waitResult := make(chan error)
+	go func() { waitResult <- runner.Wait(context.Background(), "w0", 1000) }()
 
 	for range 3 {
-		r.Stop()
+		runner.Stop()
 	}
 
-	wantCode(t, <-held, projection.CodeStopped)
-	wantCode(t, r.Follow("w0"), projection.CodeStopped)
-	wantCode(t, r.Follow("other"), projection.CodeStopped)
-	goleak.VerifyNone(t, running, goleak.IgnoreAnyFunction("database/sql.(*DB).connectionOpener"), goleak.IgnoreAnyFunction("database/sql.(*DB).connectionCleaner"))
-	js, err := jetstream.NewWithAPIPrefix(w.views, bus.LogAPI)
-	w.must(err)
+	wantCode(t, <-waitResult, projection.CodeStopped)
+	wantCode(t, runner.Follow("w0"), projection.CodeStopped)
+	wantCode(t, runner.Follow("other"), projection.CodeStopped)
+	goleak.VerifyNone(t, ignoreRunning, goleak.IgnoreAnyFunction("database/sql.(*DB).connectionOpener"), goleak.IgnoreAnyFunction("database/sql.(*DB).connectionCleaner"))
+
+	js, err := jetstream.NewWithAPIPrefix(env.views, bus.LogAPI)
+	env.must(err)
 	stream, err := js.Stream(t.Context(), "LOG_w0")
-	w.must(err)
+	env.must(err)
 
 	if n := stream.CachedInfo().State.Consumers; n != 0 {
-		t.Errorf("the server keeps %d consumers", n)
+		t.Errorf("the server keeps %d consumers, want 0", n)
 	}
 }
 
 func TestStart_ContextEndStopsRunner(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.found("w", 1)
+	env := newTestEnv(t)
+	env.createLog("w", 1)
 
 	for _, follow := range []bool{true, false} {
 		ctx, cancel := context.WithCancel(t.Context())
-		r, err := projection.Start(ctx, w.views, w.reader, newDB(t), plain, slog.New(slog.DiscardHandler))
-		w.must(err)
+		runner, err := projection.Start(ctx, env.views, env.reader, newDB(t), digestView, slog.New(slog.DiscardHandler))
+		env.must(err)
 		if follow {
-			w.must(r.Follow("w"))
+			env.must(runner.Follow("w"))
 		}
 		cancel()
-		wantCode(t, r.Wait(context.Background(), "w", 1), projection.CodeStopped)
-		r.Stop()
+		wantCode(t, runner.Wait(context.Background(), "w", 1), projection.CodeStopped)
+		runner.Stop()
 	}
 }
 
 func TestFollow_ConcurrentWithStop(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
+	env := newTestEnv(t)
 	for i := range 8 {
-		w.found(fmt.Sprint("w", i), 1)
+		env.createLog(fmt.Sprint("w", i), 1)
 	}
 
-	chance := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(1, 1))
 	for range 30 {
-		r := w.start(newDB(t), plain)
-		var all sync.WaitGroup
+		runner := env.start(newDB(t), digestView)
+		var followers sync.WaitGroup
 		for i := range 8 {
-			all.Go(func() {
-				if err := r.Follow(fmt.Sprint("w", i)); err != nil && decider.CodeOf(err) != projection.CodeStopped && !errors.Is(err, context.Canceled) {
-					t.Error(err)
+			followers.Go(func() {
+				if err := runner.Follow(fmt.Sprint("w", i)); err != nil && decider.CodeOf(err) != projection.CodeStopped && !errors.Is(err, context.Canceled) {
+					t.Errorf("Follow during Stop = %v, want success, %s or Canceled", err, projection.CodeStopped)
 				}
 			})
 		}
 
-		for range chance.IntN(2000) {
+		for range random.IntN(2000) {
 			runtime.Gosched()
 		}
 
-		r.Stop()
-		all.Wait()
+		runner.Stop()
+		followers.Wait()
 	}
 }
 
 // A region has up to 61 departments, each with its own workspace.
 func TestIdleWorkspaces_ResourceLimits(t *testing.T) {
 	const workspaces, goroutinesMax, kibMax = 61, 16, 128
-	w := newWorld(t)
+	env := newTestEnv(t)
 	for i := range workspaces {
-		w.found(fmt.Sprint("w", i), 1)
-		w.grow(fmt.Sprint("w", i), 3)
+		env.createLog(fmt.Sprint("w", i), 1)
+		env.appendCommits(fmt.Sprint("w", i), 3)
 	}
 
-	r := w.start(newDB(t), plain)
+	runner := env.start(newDB(t), digestView)
 	heap, stacks, goroutines := memory()
 
 	for i := range workspaces {
-		w.must(r.Follow(fmt.Sprint("w", i)))
+		env.must(runner.Follow(fmt.Sprint("w", i)))
 	}
 
 	for i := range workspaces {
-		w.reach(r, fmt.Sprint("w", i), 3)
+		env.waitApplied(runner, fmt.Sprint("w", i), 3)
 	}
 
 	heapAfter, stacksAfter, goroutinesAfter := memory()
@@ -498,18 +499,18 @@ func TestIdleWorkspaces_ResourceLimits(t *testing.T) {
 		workspaces, (heapAfter-heap)/workspaces, (stacksAfter-stacks)/workspaces, (goroutinesAfter-goroutines)/workspaces)
 
 	if n := (goroutinesAfter - goroutines) / workspaces; n > goroutinesMax {
-		t.Errorf("%d goroutines for each workspace", n)
+		t.Errorf("%d goroutines per workspace, want at most %d", n, goroutinesMax)
 	}
 	if kib := (heapAfter + stacksAfter - heap - stacks) / workspaces; kib > kibMax {
-		t.Errorf("%d KiB for each workspace", kib)
+		t.Errorf("%d KiB per workspace, want at most %d", kib, kibMax)
 	}
 }
 
 // memory returns heap and stacks in KiB and the number of goroutines.
 func memory() (heap, stacks, goroutines int) {
-	var m runtime.MemStats
+	var stats runtime.MemStats
 	runtime.GC()
 	runtime.GC()
-	runtime.ReadMemStats(&m)
-	return int(m.HeapAlloc >> 10), int(m.StackInuse >> 10), runtime.NumGoroutine()
+	runtime.ReadMemStats(&stats)
+	return int(stats.HeapAlloc >> 10), int(stats.StackInuse >> 10), runtime.NumGoroutine()
 }

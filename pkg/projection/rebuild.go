@@ -21,43 +21,82 @@ import (
 // tables contain everything before that commit. It refuses a database that already has a position (CodeNotEmpty).
 func Rebuild(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws string, db *sqlite.DB, view View) error {
 	view.After = nil
-	r, err := Start(ctx, nc, log, db, view, slog.New(slog.DiscardHandler))
+	runner, err := Start(ctx, nc, log, db, view, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}
-	defer r.Stop()
+	defer runner.Stop()
 
-	last, err := log.Last(ctx, ws)
-	if err != nil {
-		return err
-	}
-
-	seq, _, err := r.tables.position(ctx, ws)
+	lastSeq, err := log.Last(ctx, ws)
 	if err != nil {
 		return err
 	}
 
-	if seq > 0 {
-		return fmt.Errorf("%w: rebuild into a new file", decider.Refuse(CodeNotEmpty, "view", view.Name, "workspace", ws))
+	if err := runner.tables.requireEmpty(ctx, ws); err != nil {
+		return err
 	}
-	if err := r.Follow(ws); err != nil {
+	if err := runner.Follow(ws); err != nil {
 		return err
 	}
 
-	f, _ := r.follower(ws)
+	f, _ := runner.follower(ws)
 	for {
-		at, changed := f.progress.watch()
-		if at.seq >= last {
+		state, changed := f.progress.watch()
+		if state.seq >= lastSeq {
 			return nil
 		}
-		if at.reason != nil {
-			return at.reason
+		if state.reason != nil {
+			return state.reason
 		}
 
 		select {
 		case <-changed:
-		case <-r.ctx.Done():
+		case <-runner.ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
+}
+
+// RebuildTo replays a workspace's log up to and including the sequence upTo, to show the view as it was at that
+// commit. The database must have the view's tables but no data of that workspace (CodeNotEmpty). Nothing follows
+// the log afterwards.
+func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB, view View, upTo uint64) error {
+	view, err := view.withDefaults()
+	if err != nil {
+		return err
+	}
+
+	tables, err := prepareTables(ctx, db, view)
+	if err != nil {
+		return err
+	}
+	if err := tables.requireEmpty(ctx, ws); err != nil {
+		return err
+	}
+
+	batch := make([]eventlog.Recorded, 0, view.Batch)
+	for recorded, err := range log.Read(ctx, ws, 1, upTo) {
+		if err != nil {
+			return err
+		}
+
+		batch = append(batch, recorded)
+		if len(batch) == view.Batch || recorded.Seq == upTo {
+			if err := tables.advance(ctx, ws, batch); err != nil {
+				return err
+			}
+			batch = batch[:0]
+		}
+	}
+
+	return ctx.Err()
+}
+
+// requireEmpty refuses tables that already have a position in the workspace.
+func (t tables) requireEmpty(ctx context.Context, ws string) error {
+	seq, _, err := t.position(ctx, ws)
+	if err != nil || seq == 0 {
+		return err
+	}
+	return fmt.Errorf("%w: rebuild into a new file", decider.Refuse(CodeNotEmpty, "view", t.view.Name, "workspace", ws))
 }

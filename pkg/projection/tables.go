@@ -1,12 +1,11 @@
 package projection
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
-	"runtime"
-	"strings"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
@@ -31,25 +30,27 @@ type tables struct {
 	view View
 }
 
-func prepare(ctx context.Context, db *sqlite.DB, view View) (tables, error) {
+// prepareTables creates the table of positions if it is missing.
+func prepareTables(ctx context.Context, db *sqlite.DB, view View) (tables, error) {
 	err := db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(ctx, positionTable)
 		return err
 	})
 	if err != nil {
-		return tables{}, fmt.Errorf("projection: %s: %w", view.Name, err)
+		return tables{}, fmt.Errorf("projection: create position table of %s: %w", view.Name, err)
 	}
 
 	return tables{db, view}, nil
 }
 
-// position reads the view's position in a workspace.
-func (t tables) position(ctx context.Context, ws string) (seq uint64, commit string, err error) {
-	err = t.db.Read().QueryRowContext(ctx, `SELECT seq, commit_id FROM projection_position WHERE view = ? AND workspace = ?`, t.view.Name, ws).Scan(&seq, &commit)
+// position returns the sequence and the id of the last applied commit of a workspace.
+func (t tables) position(ctx context.Context, ws string) (seq uint64, commitID string, err error) {
+	const query = `SELECT seq, commit_id FROM projection_position WHERE view = ? AND workspace = ?`
+	err = t.db.Read().QueryRowContext(ctx, query, t.view.Name, ws).Scan(&seq, &commitID)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
-		return 0, "", fmt.Errorf("projection: position of %s: %w", t.view.Name, err)
+		return 0, "", fmt.Errorf("projection: read position of %s: %w", t.view.Name, err)
 	}
-	return seq, commit, nil
+	return seq, commitID, nil
 }
 
 // advance applies a batch, completely or not at all.
@@ -58,137 +59,76 @@ func (t tables) position(ctx context.Context, ws string) (seq uint64, commit str
 // be applied: CodeHole, CodePositionMoved, CodePoisoned or the code of Apply's refusal. If ctx has ended, ignore
 // the error.
 func (t tables) advance(ctx context.Context, ws string, batch []eventlog.Recorded) error {
-	var cannot error
+	var batchErr error // the batch is at fault, not the database
 
 	// database/sql starts an extra goroutine for a transaction with a cancellable context, which delays every
 	// single commit. So this code checks ctx itself.
 	err := t.db.Write(context.WithoutCancel(ctx), func(tx *sql.Tx) error {
-		if err := t.movePosition(ctx, tx, ws, batch, &cannot); err != nil {
-			return err
+		err := t.movePosition(tx, ws, batch)
+		if err == nil {
+			err = t.apply(ctx, tx, ws, batch)
 		}
-
-		err := t.apply(ctx, tx, ws, batch)
-		if sqlite.DiskRefused(err) { // the disk is full, which is not the commit's fault
-			return err
+		if decider.CodeOf(err) != "" && !sqlite.DiskRefused(err) {
+			batchErr = err
 		}
-
-		if cannot = err; err == nil {
-			err = ctx.Err()
-		}
-
-		return err
+		return cmp.Or(err, ctx.Err())
 	})
-	if err == nil || cannot != nil {
-		return cannot
+	if err == nil || batchErr != nil {
+		return batchErr
 	}
 
 	if t.view.Undone != nil {
 		t.view.Undone()
 	}
 
-	return fmt.Errorf("%w: the database refused the transaction; it is tried again: %w", decider.Refuse(CodeNotStored, "workspace", ws), err)
+	return fmt.Errorf("%w: the database refused the transaction: %w", decider.Refuse(CodeNotStored, "workspace", ws), err)
 }
 
 // movePosition advances the position, provided that it is at the commit before the batch.
-func (t tables) movePosition(
-	ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded, cannot *error,
-) error {
-	ctx = context.WithoutCancel(ctx)
-	first, last := batch[0].Seq, batch[len(batch)-1]
-	if last.Seq-first+1 != uint64(len(batch)) {
-		*cannot = hole(ws, first+uint64(len(batch))-1, last.Seq)
-		return *cannot
+func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
+	previousSeq, last := batch[0].Seq-1, batch[len(batch)-1]
+	if expected := previousSeq + uint64(len(batch)); last.Seq != expected {
+		return holeError(ws, expected, last.Seq)
 	}
 
-	var moved sql.Result
+	var result sql.Result
 	var err error
-	if first == 1 {
-		moved, err = tx.ExecContext(ctx, `INSERT OR IGNORE INTO projection_position (view, workspace, seq, commit_id) VALUES (?, ?, ?, ?)`,
-			t.view.Name, ws, last.Seq, last.Commit.GetId())
+	if previousSeq == 0 {
+		result, err = tx.Exec(`INSERT OR IGNORE INTO projection_position (view, workspace, seq, commit_id)
+			VALUES (?, ?, ?, ?)`, t.view.Name, ws, last.Seq, last.Commit.GetId())
 	} else {
-		moved, err = tx.ExecContext(ctx, `UPDATE projection_position SET seq = ?, commit_id = ? WHERE view = ? AND workspace = ? AND seq = ?`,
-			last.Seq, last.Commit.GetId(), t.view.Name, ws, first-1)
+		result, err = tx.Exec(`UPDATE projection_position SET seq = ?, commit_id = ?
+			WHERE view = ? AND workspace = ? AND seq = ?`, last.Seq, last.Commit.GetId(), t.view.Name, ws, previousSeq)
 	}
-
 	if err != nil {
-		return err
+		return fmt.Errorf("move position: %w", err)
 	}
-	if n, err := moved.RowsAffected(); err != nil || n == 1 {
-		return err
-	}
-
-	var found uint64
-	err = tx.QueryRowContext(ctx, `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`, t.view.Name, ws).Scan(&found)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+	if changedRows, err := result.RowsAffected(); err != nil || changedRows == 1 {
 		return err
 	}
 
-	*cannot = fmt.Errorf("%w: another program keeps the same view; let only one run",
-		decider.Refuse(CodePositionMoved, "workspace", ws, "expected", number(first-1), "found", number(found)))
-	return *cannot
+	var storedSeq uint64
+	const query = `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`
+	if err := tx.QueryRow(query, t.view.Name, ws).Scan(&storedSeq); err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return fmt.Errorf("read position: %w", err)
+	}
+
+	return fmt.Errorf("%w: another program maintains the same view; run only one",
+		decider.Refuse(CodePositionMoved, "workspace", ws, "expected", decimal(previousSeq), "found", decimal(storedSeq)))
 }
 
 // apply calls the view's Apply. It converts a panic into an error, so that a bad commit cannot crash the program.
 func (t tables) apply(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) (err error) {
 	defer func() {
-		if v := recover(); v != nil {
-			err = poisoned(ws, batch, panicError(v))
+		if value := recover(); value != nil {
+			err = poisonedError(ws, batch[0].Seq, panicError(value))
 		}
 	}()
 
-	if err := t.view.Apply(ctx, tx, ws, batch); err != nil {
-		if decider.CodeOf(err) != "" {
-			return err
-		}
-		return poisoned(ws, batch, err)
+	err = t.view.Apply(ctx, tx, ws, batch)
+	if err != nil && decider.CodeOf(err) == "" {
+		return poisonedError(ws, batch[0].Seq, err)
 	}
 
-	return nil
-}
-
-func poisoned(ws string, batch []eventlog.Recorded, err error) error {
-	return fmt.Errorf("%w: the program cannot fold this commit; upgrade it: %w", decider.Refuse(CodePoisoned, "workspace", ws, "seq", number(batch[0].Seq)), err)
-}
-
-// panicError describes where a panic happened. Panic values and the arguments in a stack trace may contain text
-// that people wrote, so it reports only the value's type and the code lines. The runtime's own errors contain no
-// such text, so it includes them.
-func panicError(v any) error {
-	what := fmt.Sprintf("%T", v)
-	if e, ok := v.(runtime.Error); ok {
-		what = e.Error()
-	}
-
-	var pcs [64]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])]) // starts at the caller of panic
-	var where []string
-	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		if strings.HasSuffix(f.Function, "projection.tables.apply") {
-			break
-		}
-		if !strings.HasPrefix(f.Function, "runtime.") {
-			where = append(where, fmt.Sprintf("%s:%d", f.Function, f.Line))
-		}
-	}
-
-	return fmt.Errorf("panic (%s) at %s", what, strings.Join(where, ", called by "))
-}
-
-// applyUpToFailure applies a batch. If that fails, it applies the commits one by one, so that the view keeps everything
-// before the failing commit, with any batch size.
-func applyUpToFailure(batch []eventlog.Recorded, fold func([]eventlog.Recorded) error) error {
-	err := fold(batch)
-	if err == nil || len(batch) == 1 {
-		return err
-	}
-
-	for i := range batch {
-		if err := fold(batch[i : i+1]); err != nil {
-			return err
-		}
-	}
-
-	return nil
+	return err
 }
