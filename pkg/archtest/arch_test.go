@@ -60,6 +60,7 @@ var allowedImports = []struct {
 	{"tavolo/pkg/domain", []string{"tavolo/pkg/domain", "tavolo/pkg/decider", "tavolo/proto/tavolo/event/", "tavolo/proto/tavolo/command/"}, "the rules are pure: they know events and commands, no storage and no transport"},
 	{"tavolo/internal/", sharedAnd(), "a package that services share knows no service"},
 	{"tavolo/internal/call", []string{"tavolo/internal/call", "tavolo/proto/"}, "declarations of requests send nothing"},
+	{"tavolo/internal/messaging", []string{"tavolo/pkg/decider", "tavolo/pkg/eventlog"}, "it delivers commits undecoded"},
 	{"tavolo/pkg/", sharedAnd(), "a package that services share knows no service"},
 	{
 		"tavolo/pkg/natsfiles", []string{"tavolo/pkg/decider", "tavolo/internal/atomicfile"},
@@ -140,7 +141,11 @@ var libraryUsers = []struct {
 }{
 	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus"}, "who runs a server is decided in one place"},
 	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/sqlite"}, "SQLite is opened the one right way"},
-	{"github.com/ThreeDotsLabs/watermill", []string{"tavolo/pkg/projection", "tavolo/services/clerk"}, "event handling"},
+	{
+		"github.com/ThreeDotsLabs/watermill",
+		[]string{"tavolo/internal/messaging", "tavolo/services/clerk", "tavolo/services/feeds"},
+		"the clerk and the feeds have handlers; the router, the subscriber and the log adapter exist once",
+	},
 	{
 		"github.com/gorilla/websocket",
 		[]string{"tavolo/services/gateway/live", "tavolo/services/gateway/files", "tavolo/services/tavolo/bench"},
@@ -162,7 +167,7 @@ var libraryUsers = []struct {
 		"github.com/nats-io/nats.go/jetstream",
 		[]string{
 			"tavolo/pkg/bus", "tavolo/pkg/eventlog", "tavolo/pkg/projection", "tavolo/services/ballots", "tavolo/services/clerk",
-			"tavolo/services/tavolo/bench", "tavolo/pkg/standby",
+			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/messaging",
 		},
 		"the log is read and written through eventlog; the bench measures its floor without it",
 	},

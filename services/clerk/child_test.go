@@ -19,8 +19,8 @@ const (
 	childPassword = "CLERK_TEST_PASSWORD"
 )
 
-// child runs a clerk in the child process until the parent kills it.
-func child() {
+// runChildClerk runs a clerk in the child process until the parent kills it.
+func runChildClerk() {
 	nc, err := bus.Dial(os.Getenv(childURL), bus.Clerk, os.Getenv(childPassword))
 	if err == nil {
 		_, err = clerk.Start(context.Background(), clerk.Options{Conn: nc, Logger: slog.New(slog.NewTextHandler(os.Stderr, nil))})
@@ -37,30 +37,30 @@ func child() {
 
 // startProcess starts a clerk in another process and returns when it is ready. kill sends SIGKILL, so the clerk cannot
 // clean up.
-func (w *world) startProcess() (kill func()) {
-	w.Helper()
+func (env *testEnv) startProcess() (kill func()) {
+	env.Helper()
 
 	cmd := exec.Command(os.Args[0])
-	cmd.Env = append(os.Environ(), childURL+"="+w.server.URL(), childPassword+"="+w.server.Password(bus.Clerk))
-	cmd.Stderr = w.logged
+	cmd.Env = append(os.Environ(), childURL+"="+env.server.URL(), childPassword+"="+env.server.Password(bus.Clerk))
+	cmd.Stderr = env.output
 
 	out, err := cmd.StdoutPipe()
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 
 	if err := cmd.Start(); err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 
 	kill = func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	}
-	w.Cleanup(kill)
+	env.Cleanup(kill)
 
 	if line, err := bufio.NewReader(out).ReadString('\n'); line != "ready\n" {
-		w.Fatalf("the process says %q, %v\n%s", line, err, w.logged)
+		env.Fatalf("the child process printed %q, %v; want ready\n%s", line, err, env.output)
 	}
 
 	return kill

@@ -15,23 +15,23 @@
 // at least once; closing a closed vote changes nothing, so several clerks may run. A hole in a log stops the
 // reading of this log (INV-02), not of the others.
 //
-// Both halves are Watermill handlers that process one message at a time: openings.go has one per workspace,
-// deadlines.go has one. timers.go defines the stream between them. pkg/domain/decision has the rules on closing a
+// Both halves are Watermill handlers: openings.go gets the commits of each workspace in order, and deadlines.go one
+// due timer at a time. timers.go defines the stream between them. pkg/domain/decision has the rules on closing a
 // vote and on late ballots.
 package clerk
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"tavolo/internal/messaging"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/clock"
 	"tavolo/pkg/eventlog"
@@ -42,8 +42,8 @@ const (
 	discoverInterval = 2 * time.Second
 	// discoverTimeout is the timeout of that request.
 	discoverTimeout = 10 * time.Second
-	// closeTimeout is how long Stop waits for a handler. Handlers end soon after their context does.
-	closeTimeout = 10 * time.Second
+	// firstPause and longestPause bound the wait after an error. The wait doubles each time.
+	firstPause, longestPause = 250 * time.Millisecond, 30 * time.Second
 )
 
 type Options struct {
@@ -63,15 +63,15 @@ type Clerk struct {
 	log    *eventlog.Log
 	logAPI jetstream.JetStream
 	timers *timers
-	steady *clock.Steady
-	clock  func() time.Time // steady.Now
+	clock  *clock.Steady
 	logger *slog.Logger
 
-	router   *message.Router
-	followed map[string]bool // by workspace; used by Start, then by discoverWorkspaces only
+	commits, dueTimers *messaging.Subscriber
+	followed           map[string]bool // by workspace; used by Start, then by discoverWorkspaces only
 
-	cancel context.CancelFunc
-	done   chan struct{}
+	workers sync.WaitGroup
+	cancel  context.CancelFunc
+	done    chan struct{} // closed when the workers and the router have ended
 }
 
 // Start creates the timer stream if it is missing, and works until Stop or the end of ctx. It returns once the
@@ -79,79 +79,46 @@ type Clerk struct {
 //
 // Several clerks may run, in one process or in several: the server gives each timer to one of them. Start fails
 // with CodeTimersDrift, CodeTimersUnavailable, or eventlog.CodeUnavailable if it cannot list the logs.
-func Start(ctx context.Context, o Options) (*Clerk, error) {
+func Start(ctx context.Context, options Options) (*Clerk, error) {
 	c := &Clerk{
-		conn: o.Conn, steady: clock.New(o.Clock), logger: o.Logger, followed: map[string]bool{}, done: make(chan struct{}),
-	}
-
-	c.clock = c.steady.Now
-	if c.logger == nil {
-		c.logger = slog.Default()
+		conn: options.Conn, clock: clock.New(options.Clock), logger: cmp.Or(options.Logger, slog.Default()),
+		commits: messaging.NewSubscriber(), dueTimers: messaging.NewSubscriber(),
+		followed: map[string]bool{}, done: make(chan struct{}),
 	}
 
 	var err error
-	if c.log, err = eventlog.New(o.Conn); err != nil {
+	if c.log, err = eventlog.New(c.conn); err != nil {
 		return nil, err
 	}
-	if c.logAPI, err = jetstream.NewWithAPIPrefix(o.Conn, bus.LogAPI); err != nil {
-		return nil, fmt.Errorf("clerk: %w", err)
+	if c.logAPI, err = jetstream.NewWithAPIPrefix(c.conn, bus.LogAPI); err != nil {
+		return nil, fmt.Errorf("clerk: open JetStream of the log: %w", err)
 	}
-	if c.timers, err = openTimers(ctx, o.Conn, o.Replicas); err != nil {
+	if c.timers, err = openTimers(ctx, c.conn, options.Replicas); err != nil {
 		return nil, err
 	}
-	if c.router, err = newRouter(c.logger); err != nil {
-		return nil, fmt.Errorf("clerk: %w", err)
-	}
 
-	d := newDeadlines(c)
-	c.router.AddConsumerHandler("deadlines", subjectDue+">", subscriber{d}, d.handle)
+	routerLog := messaging.Logger{Service: "clerk", Output: c.logger}
+	stopRouter := messaging.StartRouter(routerLog, c.openingsHandler(routerLog), c.deadlinesHandler())
 
-	if err := c.run(ctx); err != nil {
+	ctx, c.cancel = context.WithCancel(ctx)
+	c.workers.Go(func() { c.consumeDueTimers(ctx) })
+	c.workers.Go(func() { c.runErasures(ctx) })
+	c.workers.Go(func() { c.runRetention(ctx) })
+	err = c.followNewWorkspaces(ctx)
+
+	go func() {
+		defer close(c.done)
+		c.discoverWorkspaces(ctx)
+		c.workers.Wait()
+		stopRouter()
+	}()
+
+	if err != nil {
+		c.Stop()
 		return nil, err
 	}
 
 	return c, nil
-}
-
-// run starts the router, then discoverWorkspaces. The router stops last, because discoverWorkspaces adds handlers to
-// it.
-func (c *Clerk) run(ctx context.Context) error {
-	ctx, c.cancel = context.WithCancel(ctx)
-	handling, stop := context.WithCancel(context.WithoutCancel(ctx))
-	routed := make(chan struct{})
-
-	go func() {
-		defer close(routed)
-		// Run fails only if it runs twice or if a subscription fails; neither can happen here.
-		_ = c.router.Run(handling)
-	}()
-
-	<-c.router.Running()
-	var forgetting sync.WaitGroup
-	forgetting.Go(func() { c.forget(ctx) })
-	forgetting.Go(func() { c.retain(ctx) })
-
-	err := c.followNewWorkspaces(ctx, handling)
-	if err != nil {
-		c.cancel()
-	}
-
-	go func() {
-		defer close(c.done)
-		c.discoverWorkspaces(ctx, handling)
-		stop()
-		if err := c.router.Close(); err != nil {
-			c.logger.Error("clerk: a handler still runs after Stop", "waited", closeTimeout)
-		}
-		<-routed
-		forgetting.Wait()
-	}()
-
-	if err != nil {
-		<-c.done
-	}
-
-	return err
 }
 
 // Stop ends all work and waits for it. The ledger may have executed a command in progress; its timer then fires
@@ -162,48 +129,45 @@ func (c *Clerk) Stop() {
 }
 
 // discoverWorkspaces starts reading new workspaces as they appear, until ctx ends.
-func (c *Clerk) discoverWorkspaces(ctx, handling context.Context) {
-	tick := time.NewTicker(discoverInterval)
-	defer tick.Stop()
-
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			if err := c.followNewWorkspaces(ctx, handling); err != nil && ctx.Err() == nil {
-				c.logger.Warn("clerk: cannot look for new workspaces", "error", err)
-			}
+func (c *Clerk) discoverWorkspaces(ctx context.Context) {
+	for sleep(ctx, discoverInterval) {
+		if err := c.followNewWorkspaces(ctx); err != nil && ctx.Err() == nil {
+			c.logger.Warn("clerk: failed to list workspaces", "error", err)
 		}
 	}
 }
 
 // followNewWorkspaces starts reading every workspace that has a log and is not yet followed.
-func (c *Clerk) followNewWorkspaces(ctx, handling context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, discoverTimeout)
+func (c *Clerk) followNewWorkspaces(ctx context.Context) error {
+	listCtx, cancel := context.WithTimeout(ctx, discoverTimeout)
 	defer cancel()
 
-	workspaces, err := c.log.Workspaces(ctx)
+	workspaces, err := c.log.Workspaces(listCtx)
 	if err != nil {
 		return err
 	}
 
-	var added bool
 	for _, ws := range workspaces {
-		if c.followed[ws] {
-			continue
+		if !c.followed[ws] {
+			c.followed[ws] = true
+			c.workers.Go(func() { c.followLog(ctx, ws) })
 		}
-		o := newOpenings(c, ws)
-		c.router.AddConsumerHandler("openings "+ws, eventlog.Stream(ws), subscriber{o}, o.handle)
-		c.followed[ws], added = true, true
 	}
 
-	if !added {
-		return nil
-	}
-
-	return c.router.RunHandlers(handling)
+	return nil
 }
 
-// errStopped reports that the context ended during a wait.
-var errStopped = errors.New("clerk: stopped")
+// sleep waits for the duration, and reports false if ctx ends first.
+func sleep(ctx context.Context, duration time.Duration) bool {
+	select {
+	case <-time.After(duration):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// nextPause returns the wait after an error, from the previous wait or 0.
+func nextPause(previous time.Duration) time.Duration {
+	return min(max(firstPause, 2*previous), longestPause)
+}

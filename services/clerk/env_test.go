@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
@@ -32,174 +33,175 @@ import (
 
 func TestMain(m *testing.M) {
 	if os.Getenv(childURL) != "" {
-		child()
+		runChildClerk()
 	}
 	goleak.VerifyTestMain(m)
 }
 
-// patience is the timeout for expected events.
-const patience = time.Minute
+// waitTimeout is the timeout for expected events.
+const waitTimeout = time.Minute
 
-// retryWithMoreTime runs a test that must do something before a deadline. try sets the deadline after the duration within, and
-// reports whether it was fast enough. If not, retryWithMoreTime repeats it with twice the time.
+// retryWithMoreTime runs a test that must do something before a deadline. try sets the deadline after the duration
+// within, and reports whether it was fast enough. If not, retryWithMoreTime repeats it with twice the time.
 func retryWithMoreTime(t *testing.T, try func(within time.Duration) bool) {
 	t.Helper()
 	for within := 2 * time.Second; !try(within); within *= 2 {
-		if within > patience {
-			t.Fatalf("not done within %v", within)
+		if within > waitTimeout {
+			t.Fatalf("the steps before the deadline took more than %v", within)
 		}
 	}
 }
 
 func passed(deadline time.Time) bool { return !time.Now().Before(deadline) }
 
-type world struct {
+type testEnv struct {
 	*testing.T
 	server   *bus.Server
 	operator *nats.Conn
 	log      *eventlog.Log
 	timers   jetstream.Stream // as the clerk sees it; see timerStream
-	logged   *logBuffer
+	output   *logBuffer
 }
 
-func open(t *testing.T, o bus.Options) *world {
+func newTestEnv(t *testing.T, options bus.Options) *testEnv {
 	t.Helper()
 
-	if o.StoreDir == "" {
-		o.StoreDir, o.Temporary = t.TempDir(), true
+	if options.StoreDir == "" {
+		options.StoreDir, options.Temporary = t.TempDir(), true
 	}
 
-	server, err := bus.Start(o)
+	server, err := bus.Start(options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Shutdown)
 
-	w := &world{T: t, server: server, logged: &logBuffer{}}
-	w.operator = w.connect(bus.Operator)
-	if w.log, err = eventlog.New(w.operator); err != nil {
+	env := &testEnv{T: t, server: server, output: &logBuffer{}}
+	env.operator = env.connect(bus.Operator)
+	if env.log, err = eventlog.New(env.operator); err != nil {
 		t.Fatal(err)
 	}
 
-	return w
+	return env
 }
 
-func (w *world) connect(service string) *nats.Conn {
-	w.Helper()
-	nc, err := w.server.Connect(service)
+func (env *testEnv) connect(service string) *nats.Conn {
+	env.Helper()
+	nc, err := env.server.Connect(service)
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 	return nc
 }
 
-// ledger starts a ledger that runs until stop or the end of the test.
-func (w *world) ledger() (stop func()) {
-	w.Helper()
-	l, err := ledger.Start(ledger.Options{Conn: w.connect(bus.Ledger), Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
+// startLedger starts a ledger that runs until stop or the end of the test.
+func (env *testEnv) startLedger() (stop func()) {
+	env.Helper()
+	l, err := ledger.Start(ledger.Options{Conn: env.connect(bus.Ledger), Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 
 	stop = sync.OnceFunc(l.Stop)
-	w.Cleanup(stop)
+	env.Cleanup(stop)
 
 	return stop
 }
 
-// clerk starts a clerk that runs until stop or the end of the test.
-func (w *world) clerk(clock func() time.Time) (stop func()) {
-	w.Helper()
-	c, err := clerk.Start(w.Context(), clerk.Options{Conn: w.connect(bus.Clerk), Logger: w.logged.logger(), Clock: clock})
+// startClerk starts a clerk that runs until stop or the end of the test.
+func (env *testEnv) startClerk(clock func() time.Time) (stop func()) {
+	env.Helper()
+	c, err := clerk.Start(env.Context(), clerk.Options{Conn: env.connect(bus.Clerk), Logger: env.output.logger(), Clock: clock})
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
-	w.Cleanup(c.Stop)
+	env.Cleanup(c.Stop)
 	return c.Stop
 }
 
 // timerStream returns the timer stream, which a clerk must have created.
-func (w *world) timerStream() jetstream.Stream {
-	w.Helper()
-	if w.timers == nil {
-		js, err := jetstream.New(w.connect(bus.Clerk))
+func (env *testEnv) timerStream() jetstream.Stream {
+	env.Helper()
+	if env.timers == nil {
+		js, err := jetstream.New(env.connect(bus.Clerk))
 		if err != nil {
-			w.Fatal(err)
+			env.Fatal(err)
 		}
-		if w.timers, err = js.Stream(w.Context(), "TIMERS"); err != nil {
-			w.Fatal(err)
+		if env.timers, err = js.Stream(env.Context(), "TIMERS"); err != nil {
+			env.Fatal(err)
 		}
 	}
 
-	return w.timers
+	return env.timers
 }
 
 // timerSequence returns the sequence of the message on a subject of TIMERS, or 0 if there is none.
-func (w *world) timerSequence(subject string) uint64 {
-	w.Helper()
-	m, err := w.timerStream().GetLastMsgForSubject(w.Context(), subject)
+func (env *testEnv) timerSequence(subject string) uint64 {
+	env.Helper()
+	m, err := env.timerStream().GetLastMsgForSubject(env.Context(), subject)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return 0
 	}
 
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 
 	return m.Sequence
 }
 
-// put writes a message into TIMERS with the clerk's permissions.
-func (w *world) put(subject, body string) {
-	w.Helper()
-	js, err := jetstream.New(w.connect(bus.Clerk))
+// publishTimer writes a message into TIMERS with the clerk's permissions.
+func (env *testEnv) publishTimer(subject, body string) {
+	env.Helper()
+	js, err := jetstream.New(env.connect(bus.Clerk))
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 
-	if _, err := js.Publish(w.Context(), subject, []byte(body)); err != nil {
-		w.Fatal(err)
+	if _, err := js.Publish(env.Context(), subject, []byte(body)); err != nil {
+		env.Fatal(err)
 	}
 }
 
 // dueConsumer returns the state of the consumer of due timers.
-func (w *world) dueConsumer() *jetstream.ConsumerInfo {
-	w.Helper()
-	c, err := w.timerStream().Consumer(w.Context(), "clerk")
+func (env *testEnv) dueConsumer() *jetstream.ConsumerInfo {
+	env.Helper()
+	c, err := env.timerStream().Consumer(env.Context(), "clerk")
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 	return c.CachedInfo()
 }
 
-// until waits for a condition.
-func (w *world) until(what string, holds func() bool) {
-	w.Helper()
+// waitUntil waits for a condition.
+func (env *testEnv) waitUntil(what string, condition func() bool) {
+	env.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 
-	late := time.After(patience)
-	for !holds() {
+	timeout := time.After(waitTimeout)
+	for !condition() {
 		select {
 		case <-tick.C:
-		case <-late:
-			w.Fatalf("waited %v in vain: %s\n%s", patience, what, w.logged)
+		case <-timeout:
+			env.Fatalf("timed out after %v waiting until %s\n%s", waitTimeout, what, env.output)
 		}
 	}
 }
 
-func (w *world) send(ws string, bodies ...any) error {
+func (env *testEnv) send(ws string, bodies ...any) error {
 	batch := &commandv1.CommandBatch{}
 	for _, b := range bodies {
 		batch.Commands = append(batch.Commands, command(b))
 	}
-	return bus.Request(context.Background(), w.operator, "cmd."+ws, batch, &commandv1.Receipt{})
+	_, err := bus.Call(context.Background(), env.operator, ledgercall.Commands(ws), batch)
+	return err
 }
 
-func (w *world) must(ws string, bodies ...any) {
-	w.Helper()
-	if err := w.send(ws, bodies...); err != nil {
-		w.Fatal(err)
+func (env *testEnv) mustSend(ws string, bodies ...any) {
+	env.Helper()
+	if err := env.send(ws, bodies...); err != nil {
+		env.Fatal(err)
 	}
 }
 
@@ -209,25 +211,18 @@ func command(body any) *commandv1.Command {
 		return whole
 	}
 
-	c := &commandv1.Command{Id: uuid.Must(uuid.NewV7()).String(), Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, Correlation: "a-correlation"}
-	m := c.ProtoReflect()
-	b := body.(proto.Message).ProtoReflect()
-	fields := m.Descriptor().Oneofs().ByName("of").Fields()
+	wrapped := commandv1.NewCommand(proto.Clone(body.(proto.Message)))
+	wrapped.Id = uuid.Must(uuid.NewV7()).String()
+	wrapped.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	wrapped.Correlation = "a-correlation"
 
-	for i := range fields.Len() {
-		if fields.Get(i).Message() == b.Descriptor() {
-			m.Set(fields.Get(i), m.NewField(fields.Get(i)))
-			proto.Merge(m.Mutable(fields.Get(i)).Message().Interface(), b.Interface())
-		}
-	}
-
-	return c
+	return wrapped
 }
 
 // foundWorkspace creates a workspace in which two people can vote.
-func (w *world) foundWorkspace(ws string) {
-	w.Helper()
-	w.must(ws,
+func (env *testEnv) foundWorkspace(ws string) {
+	env.Helper()
+	env.mustSend(ws,
 		&commandv1.FoundWorkspace{Workspace: ws, Region: "Lazio"},
 		&commandv1.OpenInitiative{Workspace: ws, Initiative: "a"},
 		&commandv1.EnrolParticipants{Workspace: ws, Initiative: "a", Enrolments: []*commandv1.Enrolment{
@@ -239,30 +234,30 @@ func (w *world) foundWorkspace(ws string) {
 
 // openVoteCommands returns the commands that open a vote. A zero closesAt means no deadline.
 func openVoteCommands(ws, decision string, closesAt time.Time) []any {
-	o := &commandv1.OpenVoting{Workspace: ws, Decision: decision}
+	opening := &commandv1.OpenVoting{Workspace: ws, Decision: decision}
 	for _, p := range []string{"p1", "p2"} {
-		o.Electors = append(o.Electors, &eventv1.Elector{Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
+		opening.Electors = append(opening.Electors, &eventv1.Elector{Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 	}
 
 	if !closesAt.IsZero() {
-		o.ClosesAt = timestamppb.New(closesAt)
+		opening.ClosesAt = timestamppb.New(closesAt)
 	}
 
 	return []any{
 		&commandv1.PoseDecision{Workspace: ws, Decision: decision, Item: "a:i"},
 		&commandv1.WriteCharter{Workspace: ws, Decision: decision, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}}},
-		o,
+		opening,
 	}
 }
 
 // vote opens votes and casts one ballot in favour in each, all in one batch.
-func (w *world) vote(ws string, closesAt time.Time, decisions ...string) {
-	w.Helper()
-	var all []any
+func (env *testEnv) vote(ws string, closesAt time.Time, decisions ...string) {
+	env.Helper()
+	var commands []any
 	for _, d := range decisions {
-		all = append(append(all, openVoteCommands(ws, d, closesAt)...), ballot(ws, d))
+		commands = append(append(commands, openVoteCommands(ws, d, closesAt)...), ballot(ws, d))
 	}
-	w.must(ws, all...)
+	env.mustSend(ws, commands...)
 }
 
 func ballot(ws, decision string) *commandv1.CastBallots {
@@ -272,11 +267,13 @@ func ballot(ws, decision string) *commandv1.CastBallots {
 // reopen returns a correction that opens a decision again with another deadline. more are further commands of the
 // correction.
 func reopen(ws, decision string, closesAt time.Time, more ...any) *commandv1.CorrectDecision {
-	c := &commandv1.CorrectDecision{Workspace: ws, Decision: decision, Reason: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{KeyId: []byte("key-of-16-bytes!"), Version: 1, Ciphertext: []byte("words")}}}}
-	for _, s := range append(openVoteCommands(ws, decision, closesAt), more...) {
-		c.Steps = append(c.Steps, command(s))
+	sealed := &eventv1.Sealed{KeyId: []byte("key-of-16-bytes!"), Version: 1, Ciphertext: []byte("words")}
+	reason := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}}
+	correction := &commandv1.CorrectDecision{Workspace: ws, Decision: decision, Reason: reason}
+	for _, step := range append(openVoteCommands(ws, decision, closesAt), more...) {
+		correction.Steps = append(correction.Steps, command(step))
 	}
-	return c
+	return correction
 }
 
 // closing is a commit that closed a vote.
@@ -286,50 +283,50 @@ type closing struct {
 }
 
 // closings returns the commits that closed a vote, in order.
-func (w *world) closings(ws, decision string) (all []closing) {
-	w.Helper()
-	commits, err := w.log.Load(context.Background(), ws, "decision", decision, 0)
+func (env *testEnv) closings(ws, decision string) (found []closing) {
+	env.Helper()
+	commits, err := env.log.Load(context.Background(), ws, "decision", decision, 0)
 	if err != nil {
-		w.Fatal(err)
+		env.Fatal(err)
 	}
 
-	for _, r := range commits {
-		for _, e := range r.Commit.Events {
+	for _, recorded := range commits {
+		for _, e := range recorded.Commit.Events {
 			if c := e.GetVotingClosed(); c != nil {
-				all = append(all, closing{r.Commit, c})
+				found = append(found, closing{recorded.Commit, c})
 			}
 		}
 	}
 
-	return all
+	return found
 }
 
-func (w *world) closed(ws, decision string) func() bool {
-	return func() bool { return len(w.closings(ws, decision)) > 0 }
+func (env *testEnv) closed(ws, decision string) func() bool {
+	return func() bool { return len(env.closings(ws, decision)) > 0 }
 }
 
-// wantOnce checks that the clerk closed a vote exactly once, and not before its deadline.
-func (w *world) wantOnce(ws, decision string, closesAt time.Time) {
-	w.Helper()
-	all := w.closings(ws, decision)
-	if len(all) != 1 {
-		w.Fatalf("closed %d times, want once", len(all))
+// wantClosedOnce checks that the clerk closed a vote exactly once, and not before its deadline.
+func (env *testEnv) wantClosedOnce(ws, decision string, closesAt time.Time) {
+	env.Helper()
+	closings := env.closings(ws, decision)
+	if len(closings) != 1 {
+		env.Fatalf("closed %d times, want once", len(closings))
 	}
 
-	c := all[0]
-	if at := c.RecordedAt.AsTime(); at.Before(closesAt) {
-		w.Errorf("closed %v before its deadline", closesAt.Sub(at))
+	closed := closings[0]
+	if at := closed.RecordedAt.AsTime(); at.Before(closesAt) {
+		env.Errorf("closed %v before its deadline, want after it", closesAt.Sub(at))
 	}
-	if !c.event.ByDeadline || c.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_CLERK {
-		w.Errorf("not closed by the clerk: %v", c.Commit)
+	if !closed.event.ByDeadline || closed.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_CLERK {
+		env.Errorf("closing commit = %v, want one by the clerk at the deadline", closed.Commit)
 	}
 }
 
-func (w *world) wantNoTimer(decision string) {
-	w.Helper()
+func (env *testEnv) wantNoTimer(decision string) {
+	env.Helper()
 	for _, kind := range []string{"timer.at.dsm.", "timer.due.dsm."} {
-		if w.timerSequence(kind+decision) > 0 {
-			w.Errorf("there is a %s%s", kind, decision)
+		if env.timerSequence(kind+decision) > 0 {
+			env.Errorf("found %s%s, want no timer", kind, decision)
 		}
 	}
 }
@@ -337,7 +334,7 @@ func (w *world) wantNoTimer(decision string) {
 func wantCode(t *testing.T, err error, code string) {
 	t.Helper()
 	if !errors.Is(err, decider.Refuse(code)) {
-		t.Errorf("got %v, want %s", err, code)
+		t.Errorf("error = %v, want %s", err, code)
 	}
 }
 

@@ -2,10 +2,13 @@ package clerk
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -19,60 +22,64 @@ import (
 // the rest. Interrupted work starts again from the beginning; erasing twice changes nothing.
 
 const (
-	// forgetInterval is how often the clerk asks the people service for due erasures.
-	forgetInterval = 5 * time.Second
-	// forgetTimeout is the timeout of one such run. Reading a group with many years of records takes seconds.
-	forgetTimeout = 2 * time.Minute
+	// erasureInterval is the pause between two requests to the people service for due erasures.
+	erasureInterval = 5 * time.Second
+	// erasureTimeout is the timeout of one run. Reading a group with many years of records takes seconds.
+	erasureTimeout = 2 * time.Minute
 )
 
-// forget erases due people until ctx ends.
-func (c *Clerk) forget(ctx context.Context) {
-	for tick := time.NewTicker(forgetInterval); ; {
-		if err := c.forgetDue(ctx); err != nil && ctx.Err() == nil {
-			c.logger.Warn("clerk: somebody is not forgotten yet; trying again", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-			tick.Stop()
-			return
-		case <-tick.C:
+// runErasures erases due people until ctx ends.
+func (c *Clerk) runErasures(ctx context.Context) {
+	for wait := time.Duration(0); sleep(ctx, wait); wait = erasureInterval {
+		if err := c.eraseDuePeople(ctx); err != nil && ctx.Err() == nil {
+			c.logger.Warn("clerk: failed to erase a person, retrying", "error", err)
 		}
 	}
 }
 
-func (c *Clerk) forgetDue(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), forgetTimeout)
+func (c *Clerk) eraseDuePeople(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), erasureTimeout)
 	defer cancel()
 
-	due := &peoplev1.LeavingResponse{}
-	if err := bus.Request(ctx, c.conn, "people.leaving", &peoplev1.LeavingRequest{}, due); err != nil {
-		if decider.CodeOf(err) == bus.CodeUnavailable { // the people service is not running; the clerk tries again later
-			return nil
-		}
-		return err
+	due, err := bus.Call(ctx, c.conn, peoplecall.BeginErasures, &peoplev1.LeavingRequest{})
+	if decider.CodeOf(err) == bus.CodeUnavailable { // the people service is not running; the next run tries again
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("list due erasures: %w", err)
 	}
 
-	for _, p := range due.People {
-		for _, s := range p.Seats {
-			if err := c.forgetSeat(ctx, p, s); err != nil {
-				return err
-			}
-		}
-
-		if err := bus.Request(ctx, c.conn, "people.forget", &peoplev1.ForgetRequest{Id: p.Id}, &peoplev1.ForgetResponse{}); err != nil {
+	for _, person := range due.People {
+		if err := c.erasePerson(ctx, person); err != nil {
 			return err
 		}
+	}
 
-		if p.Unused && !p.Again && len(p.Seats) > 0 {
-			if err := c.recordRetention(ctx, p.Seats[0].Workspace, eventv1.PersonalData_PERSONAL_DATA_PEOPLE, 1); err != nil {
-				return err
-			}
-		}
+	return nil
+}
 
-		if !p.Again {
-			c.logger.Info("clerk: somebody was forgotten", "seats", len(p.Seats))
+func (c *Clerk) erasePerson(ctx context.Context, person *peoplev1.Leaving) error {
+	for _, seat := range person.Seats {
+		err := c.eraseSeat(ctx, person, seat)
+		if err != nil && !notRecordedCodes[decider.CodeOf(err)] {
+			return fmt.Errorf("erase texts in %s: %w", seat.Workspace, err)
 		}
 	}
+
+	if _, err := bus.Call(ctx, c.conn, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: person.Id}); err != nil {
+		return fmt.Errorf("complete erasure: %w", err)
+	}
+	if person.Again { // the first erasure was counted and logged
+		return nil
+	}
+
+	if person.Unused && len(person.Seats) > 0 {
+		err := c.recordRetention(ctx, person.Seats[0].Workspace, eventv1.PersonalData_PERSONAL_DATA_PEOPLE, 1)
+		if err != nil {
+			return err
+		}
+	}
+	c.logger.Info("clerk: erased a person", "seats", len(person.Seats))
 
 	return nil
 }
@@ -83,35 +90,40 @@ var notRecordedCodes = map[string]bool{
 	"initiative/not-enrolled": true, "initiative/unknown": true, "workspace/unknown": true,
 }
 
-// forgetSeat erases a participant's texts in one group. It repeats until none is left, because others may enter
+// eraseSeat erases a participant's texts in one group. It repeats until none is left, because others may enter
 // more texts for the participant meanwhile.
-func (c *Clerk) forgetSeat(ctx context.Context, p *peoplev1.Leaving, s *peoplev1.Seat) error {
-	ask := &apiv1.WordsOfRequest{Workspace: s.Workspace, Initiative: s.Initiative, Participant: s.Participant, OnlyKnown: p.Again}
-	for {
-		words := &apiv1.WordsOfResponse{}
-		err := bus.Request(ctx, c.conn, "query.words_of", ask, words)
-		switch {
-		case notRecordedCodes[decider.CodeOf(err)], err == nil && ask.OnlyKnown && words.Forgotten:
-			return nil
-		case err != nil:
+func (c *Clerk) eraseSeat(ctx context.Context, person *peoplev1.Leaving, seat *peoplev1.Seat) error {
+	request := &apiv1.WordsOfRequest{Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: seat.Participant}
+
+	if person.Again { // a repeated erasure has nothing to do if the log still has the first one
+		request.OnlyKnown = true
+		texts, err := bus.Call(ctx, c.conn, query.PersonalTexts, request)
+		if err != nil || texts.Forgotten {
 			return err
-		case ask.OnlyKnown:
-			ask.OnlyKnown = false
-			continue
+		}
+		request.OnlyKnown = false
+	}
+
+	for {
+		texts, err := bus.Call(ctx, c.conn, query.PersonalTexts, request)
+		if err != nil {
+			return err
 		}
 
-		forget := &commandv1.ForgetParticipant{Workspace: s.Workspace, Initiative: s.Initiative, Participant: s.Participant, Keys: words.Keys}
-		if p.Reason != "" {
-			forget.Reason = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: p.Reason}}
+		command := &commandv1.ForgetParticipant{
+			Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: seat.Participant, Keys: texts.Keys,
+		}
+		if person.Reason != "" {
+			command.Reason = clearText(person.Reason)
 		}
 
-		receipt, err := c.record(ctx, s.Workspace, p.Actor, forget)
-		if notRecordedCodes[decider.CodeOf(err)] {
-			return nil
-		}
-
+		receipt, err := c.record(ctx, seat.Workspace, person.Actor, command)
 		if err != nil || receipt.Commits == 0 {
 			return err
 		}
 	}
+}
+
+func clearText(text string) *commandv1.Text {
+	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
 }

@@ -2,255 +2,151 @@ package clerk
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/nats-io/nats.go/jetstream"
+	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
+	"tavolo/internal/messaging"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// openings reads the log of one workspace and sets a timer for each vote that opens with a deadline, for each tied
-// vote that may need a lot, and for each proposed settlement of a dispute.
-//
-// It receives every commit, to detect holes, but passes only those of decisions to the handler. It stores its
-// position in TIMERS and acknowledges nothing to the server. If handling a commit fails, openings retries with
-// growing pauses and reads no further.
+// The handler "openings" gets the commits of decisions. It sets a timer for each vote that opens with a deadline, for
+// each tied vote that may need a lot, and for each proposed settlement of a dispute. It stores each log's position in
+// TIMERS.
 
 const (
-	// storePositionEvery is after how many commits without a timer the position is stored. A restart reads at most this many
-	// again.
-	storePositionEvery = 1000
-	// prefetch is how many commits the server may send in advance. A commit can be up to 1 MiB.
-	prefetch = 100
-	// consumerTTL is after how long the server deletes an unused consumer. It must exceed the 30 s between a reader's
-	// requests.
-	consumerTTL = 2 * time.Minute
+	// positionInterval is the distance between commits at which the position is stored even without a timer. A
+	// restart reads at most this many again.
+	positionInterval = 1000
+	// ballotsOnly is the event type of commits that contain only ballots. Most commits of a decision do, and they
+	// set no timer.
+	ballotsOnly = "BallotCast"
 )
 
-// openings is the source of one workspace's commits and their handler.
-type openings struct {
-	ws     string
-	log    *eventlog.Log
-	api    jetstream.JetStream
-	timers *timers
-	logger *slog.Logger
+// openingsHandler retries a commit without end. Later commits of its workspace wait meanwhile.
+func (c *Clerk) openingsHandler(log messaging.Logger) messaging.Handler {
+	const unlimited = -1
+	retry := middleware.Retry{
+		MaxRetries: unlimited, InitialInterval: firstPause, Multiplier: 2, MaxInterval: longestPause, Logger: log,
+	}
 
-	nextSeq    uint64                    // the next expected sequence; 0 before the position is loaded
-	storedSeq  uint64                    // the sequence of the stored position
-	reading    jetstream.MessagesContext // nil: next opens it at want
-	current    jetstream.Msg             // received, and not yet handled
-	currentSeq uint64
-	pause      pause
+	return messaging.Handler{Name: "openings", Subscriber: c.commits, Handle: c.handleCommit, Middleware: retry.Middleware}
 }
 
-func newOpenings(c *Clerk, ws string) *openings {
-	return &openings{ws: ws, log: c.log, api: c.logAPI, timers: c.timers, logger: c.logger.With("workspace", ws)}
-}
+// followLog delivers the commits of a workspace to the handler until ctx ends. After an error it pauses and continues
+// at the same commit.
+func (c *Clerk) followLog(ctx context.Context, ws string) {
+	wanted := func(seq uint64, subject, eventTypes string) bool {
+		isDecision := strings.HasPrefix(subject, "log."+ws+".decision.")
+		return (isDecision && eventTypes != ballotsOnly) || seq%positionInterval == 0
+	}
 
-// next returns the current commit if it must be handled again, or else waits for the next one.
-func (o *openings) next(ctx context.Context) (*message.Message, error) {
-	for o.current == nil && ctx.Err() == nil {
-		if err := o.receive(ctx); err != nil && ctx.Err() == nil {
-			o.stopReading()
-			level := slog.LevelWarn // usually a server restart
-			if decider.CodeOf(err) == eventlog.CodeHole {
-				level = slog.LevelError
+	var next uint64 // 0 until the stored position is loaded
+	for pause := time.Duration(0); sleep(ctx, pause); pause = nextPause(pause) {
+		var err error
+		if next == 0 {
+			next, err = c.firstUnreadSequence(ctx, ws)
+		}
+		if from := next; err == nil {
+			next, err = c.commits.FollowLog(ctx, c.logAPI, ws, from, wanted)
+			if next > from {
+				pause = 0
 			}
-			o.logger.Log(
-				ctx, level, "clerk: cannot read the log; deadlines set from here on are not known", "next", o.nextSeq, "error", err,
-			)
-			o.pause.wait(ctx)
 		}
-	}
-
-	if ctx.Err() != nil {
-		o.stopReading()
-		return nil, errStopped
-	}
-
-	m := message.NewMessage(o.ws+"/"+strconv.FormatUint(o.currentSeq, 10), o.current.Data())
-	m.Metadata.Set(keySubject, o.current.Subject())
-	m.Metadata.Set(keySequence, strconv.FormatUint(o.currentSeq, 10))
-
-	return m, nil
-}
-
-// finish releases a handled commit. After a failure it pauses, and next returns the same commit again.
-func (o *openings) finish(ctx context.Context, done bool) {
-	if !done {
-		o.pause.wait(ctx)
-		return
-	}
-	o.current = nil
-	o.pause = pause{}
-}
-
-// receive waits for the next commit that the handler needs and stores it in held. It returns an error at a hole in
-// the log.
-func (o *openings) receive(ctx context.Context) error {
-	if o.reading == nil {
-		if err := o.open(ctx); err != nil {
-			return err
-		}
-	}
-
-	for {
-		m, err := o.reading.Next(jetstream.NextContext(ctx))
-		if err != nil {
-			return err
+		if ctx.Err() != nil {
+			return
 		}
 
-		meta, err := m.Metadata()
-		if err != nil {
-			return err
+		level := slog.LevelWarn // usually a server restart
+		if decider.CodeOf(err) == eventlog.CodeHole {
+			level = slog.LevelError
 		}
-
-		seq := meta.Sequence.Stream
-		if seq != o.nextSeq {
-			return fmt.Errorf("%w: the log is damaged; restore it from its archive", decider.Refuse(eventlog.CodeHole,
-				"workspace", o.ws, "expected", strconv.FormatUint(o.nextSeq, 10), "found", strconv.FormatUint(seq, 10)))
-		}
-
-		o.nextSeq++
-		worth := strings.HasPrefix(m.Subject(), "log."+o.ws+".decision.") && eventlog.Types(m.Headers()) != ballotsOnly
-		if worth || seq >= o.storedSeq+storePositionEvery {
-			o.current, o.currentSeq = m, seq
-			return nil
-		}
+		c.logger.Log(ctx, level, "clerk: failed to read the log; later deadlines have no timer yet",
+			"workspace", ws, "next", next, "error", err)
 	}
 }
 
-// open starts to read after the stored position.
-func (o *openings) open(ctx context.Context) error {
-	if o.nextSeq == 0 {
-		if err := o.resume(ctx); err != nil {
-			return err
-		}
-	}
-
-	consumer, err := o.api.OrderedConsumer(ctx, eventlog.Stream(o.ws), jetstream.OrderedConsumerConfig{
-		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: o.nextSeq, InactiveThreshold: consumerTTL,
-		MaxResetAttempts: 1,
-	})
+// firstUnreadSequence returns the sequence after the stored position. If the log does not have that commit there,
+// because it was restored or replaced, it returns 1: reading commits again is harmless, missing some is not.
+func (c *Clerk) firstUnreadSequence(ctx context.Context, ws string) (uint64, error) {
+	stored, err := c.timers.loadPosition(ctx, ws)
 	if err != nil {
-		return err
+		return 0, err
+	}
+	if stored.Seq == 0 {
+		return 1, nil
 	}
 
-	o.reading, err = consumer.Messages(jetstream.PullMaxMessages(prefetch))
-	return err
+	for recorded, err := range c.log.Read(ctx, ws, stored.Seq, stored.Seq) {
+		if err != nil && decider.CodeOf(err) != eventlog.CodeHole {
+			return 0, err
+		}
+		if err == nil && recorded.Commit.GetId() == stored.Commit {
+			return stored.Seq + 1, nil
+		}
+	}
+
+	c.logger.Warn("clerk: the stored position belongs to another log; reading from the beginning",
+		"workspace", ws, "position", stored.Seq)
+	return 1, nil
 }
 
-// resume loads the stored position. If the log does not have that commit there, because it was restored or
-// replaced, resume starts from the beginning: reading commits again is harmless, missing some is not.
-func (o *openings) resume(ctx context.Context) error {
-	p, err := o.timers.loadPosition(ctx, o.ws)
+// handleCommit sets the timer that a commit calls for, and stores the position.
+func (c *Clerk) handleCommit(msg *message.Message) error {
+	ws, seq := msg.Metadata.Get(messaging.KeyWorkspace), messaging.Number(msg, messaging.KeySequence)
+	commit, err := eventlog.Decode(msg.Metadata.Get(messaging.KeySubject), msg.Payload)
 	if err != nil {
-		return err
+		return fmt.Errorf("clerk: decode commit %s: %w", msg.UUID, err)
 	}
 
-	if p.Seq > 0 {
-		same, err := o.hasCommit(ctx, p)
-		if err != nil {
+	timer, deadline, needsTimer := timerForCommit(ws, seq, commit)
+	if needsTimer {
+		if err := c.timers.set(msg.Context(), timer, deadline); err != nil {
 			return err
 		}
-		if !same {
-			o.logger.Warn("clerk: the log is not the one read before; it is read from its beginning", "position", p.Seq)
-			p.Seq = 0
-		}
+		c.logger.Debug("clerk: timer set", "workspace", ws, "decision", timer.decision, "at", deadline)
 	}
 
-	o.nextSeq, o.storedSeq = p.Seq+1, p.Seq
-	return nil
-}
-
-func (o *openings) hasCommit(ctx context.Context, p position) (bool, error) {
-	for r, err := range o.log.Read(ctx, o.ws, p.Seq, p.Seq) {
-		switch {
-		case decider.CodeOf(err) == eventlog.CodeHole:
-			return false, nil
-		case err != nil:
-			return false, err
-		}
-		return r.Commit.GetId() == p.Commit, nil
-	}
-
-	return false, nil
-}
-
-// ballotsOnly is the event type of commits that contain only ballots. Most commits of a decision do, and they set no
-// timer.
-const ballotsOnly = "BallotCast"
-
-// stopReading stops reading; the next receive starts again at want.
-func (o *openings) stopReading() {
-	if o.reading != nil {
-		o.reading.Stop()
-		o.reading = nil
-	}
-}
-
-// handle handles a commit: it sets the timer that the commit calls for and stores the position.
-func (o *openings) handle(m *message.Message) error {
-	commit, err := eventlog.Decode(m.Metadata.Get(keySubject), m.Payload)
-	if err != nil {
-		return err
-	}
-
-	seq, err := strconv.ParseUint(m.Metadata.Get(keySequence), 10, 64)
-	if err != nil {
-		return errors.New("clerk: a message without its sequence")
-	}
-
-	t, at, asked := deadline(commit, seq)
-	if asked {
-		t.workspace = o.ws
-		if err := o.timers.set(m.Context(), t, at); err != nil {
-			return err
-		}
-		o.logger.Debug("clerk: timer set", "decision", t.decision, "at", at)
-	}
-
-	if asked || seq >= o.storedSeq+storePositionEvery {
-		if err := o.timers.storePosition(m.Context(), o.ws, position{seq, commit.GetId()}); err != nil {
-			return err
-		}
-		o.storedSeq = seq
+	if needsTimer || seq%positionInterval == 0 {
+		return c.timers.storePosition(msg.Context(), ws, position{Seq: seq, Commit: commit.GetId()})
 	}
 
 	return nil
 }
 
-// deadline returns the timer that a commit calls for, if any: for a vote that it opens with a deadline, for a tied
-// vote, or for a settlement that it proposes. Later events count, because a correction may open and close a vote in
-// one commit. Deadlines after farthest get no timer.
-func deadline(c *eventv1.Commit, seq uint64) (t timer, at time.Time, ok bool) {
-	t = timer{decision: c.GetAggregateId(), Opened: seq, Correlation: c.GetCorrelation()}
-	for _, e := range c.GetEvents() {
-		switch f := e.GetFact().(type) {
+// timerForCommit returns the timer that a commit calls for, if any: for a vote that it opens with a deadline, for a
+// tied vote, or for a settlement that it proposes. Later events count, because a correction may open and close a vote
+// in one commit. Deadlines after latestDeadline get no timer.
+func timerForCommit(ws string, seq uint64, commit *eventv1.Commit) (t timer, deadline time.Time, needed bool) {
+	t = timer{workspace: ws, decision: commit.GetAggregateId(), Opened: seq, Correlation: commit.GetCorrelation()}
+
+	for _, event := range commit.GetEvents() {
+		switch fact := event.GetFact().(type) {
 		case *eventv1.Event_SettlementProposed:
-			t.Opened, t.Proposed, t.ContestedBy = 0, seq, f.SettlementProposed.GetContestedBy()
-			return t, e.GetOccurredAt().AsTime().Add(decision.LapsesAfter), true
+			t.Opened, t.Proposed = 0, seq
+			t.ContestedBy = fact.SettlementProposed.GetContestedBy()
+			return t, event.GetOccurredAt().AsTime().Add(decision.LapsesAfter), true
 		case *eventv1.Event_VotingOpened:
-			ok = f.VotingOpened.GetClosesAt() != nil
-			at = f.VotingOpened.GetClosesAt().AsTime()
+			needed = fact.VotingOpened.GetClosesAt() != nil
+			deadline = fact.VotingOpened.GetClosesAt().AsTime()
 		case *eventv1.Event_VotingClosed:
 			// The timer fires at once; readDeadline then checks whether the charter breaks ties by lot.
-			if ok = f.VotingClosed.GetReason() == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED; ok {
-				t.Opened, t.Closed, at = 0, seq, e.GetOccurredAt().AsTime()
+			needed = fact.VotingClosed.GetReason() == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
+			if needed {
+				t.Opened, t.Closed = 0, seq
+				deadline = event.GetOccurredAt().AsTime()
 			}
 		case *eventv1.Event_LotDrawn:
-			ok = false
+			needed = false
 		}
 	}
 
-	return t, at, ok && !at.After(latestDeadline)
+	return t, deadline, needed && !deadline.After(latestDeadline)
 }

@@ -15,21 +15,21 @@ import (
 func TestRestartContinuesAtTheStoredPosition(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, bus.Options{})
-	w.ledger()
-	w.foundWorkspace("dsm")
-	stop := w.clerk(nil)
+	env := newTestEnv(t, bus.Options{})
+	env.startLedger()
+	env.foundWorkspace("dsm")
+	stop := env.startClerk(nil)
 	far := time.Now().Add(time.Hour)
-	w.vote("dsm", far, "a:1:d1")
-	w.until("the position is kept", func() bool { return w.timerSequence("timer.position.dsm") > 0 })
-	first := w.timerSequence("timer.at.dsm.a:1:d1")
+	env.vote("dsm", far, "a:1:d1")
+	env.waitUntil("the position is stored", func() bool { return env.timerSequence("timer.position.dsm") > 0 })
+	first := env.timerSequence("timer.at.dsm.a:1:d1")
 	stop()
-	w.clerk(nil)
-	w.vote("dsm", far, "a:1:d2")
-	w.until("the second timer is set", func() bool { return w.timerSequence("timer.at.dsm.a:1:d2") > 0 })
+	env.startClerk(nil)
+	env.vote("dsm", far, "a:1:d2")
+	env.waitUntil("the second timer is set", func() bool { return env.timerSequence("timer.at.dsm.a:1:d2") > 0 })
 
-	if w.timerSequence("timer.at.dsm.a:1:d1") != first {
-		t.Error("the first vote was read again")
+	if env.timerSequence("timer.at.dsm.a:1:d1") != first {
+		t.Error("the first timer was set again after the restart, want it unchanged")
 	}
 }
 
@@ -37,21 +37,21 @@ func TestRestartContinuesAtTheStoredPosition(t *testing.T) {
 func TestPositionIsStoredWithoutTimers(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, bus.Options{})
-	w.ledger()
-	w.foundWorkspace("dsm")
-	w.clerk(nil)
-	w.timerStream()
+	env := newTestEnv(t, bus.Options{})
+	env.startLedger()
+	env.foundWorkspace("dsm")
+	env.startClerk(nil)
+	env.timerStream()
 
 	for range 11 {
 		var batch []any
 		for range 100 {
 			batch = append(batch, &commandv1.DescribeItem{Workspace: "dsm", Item: "a:i"})
 		}
-		w.must("dsm", batch...)
+		env.mustSend("dsm", batch...)
 	}
 
-	w.until("the position is kept", func() bool { return w.timerSequence("timer.position.dsm") > 0 })
+	env.waitUntil("the position is stored", func() bool { return env.timerSequence("timer.position.dsm") > 0 })
 }
 
 // After a restore, the log may contain openings that the stored position claims to have passed.
@@ -64,14 +64,14 @@ func TestPositionOfAnotherLogIsIgnored(t *testing.T) {
 		"unreadable":           `what`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := open(t, bus.Options{})
-			w.ledger()
-			w.foundWorkspace("dsm")
-			w.clerk(nil)() // creates the stream, then stops
-			w.put("timer.position.dsm", position)
-			w.must("dsm", openVoteCommands("dsm", "a:1:d", time.Now())...)
-			w.clerk(nil)
-			w.until("the vote closes", w.closed("dsm", "a:1:d"))
+			env := newTestEnv(t, bus.Options{})
+			env.startLedger()
+			env.foundWorkspace("dsm")
+			env.startClerk(nil)() // creates the stream, then stops
+			env.publishTimer("timer.position.dsm", position)
+			env.mustSend("dsm", openVoteCommands("dsm", "a:1:d", time.Now())...)
+			env.startClerk(nil)
+			env.waitUntil("the vote closes", env.closed("dsm", "a:1:d"))
 		})
 	}
 }
@@ -80,11 +80,11 @@ func TestPositionOfAnotherLogIsIgnored(t *testing.T) {
 func TestDamagedLogStopsOnlyItsOwnReader(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, bus.Options{})
-	w.ledger()
-	w.foundWorkspace("dsm")
+	env := newTestEnv(t, bus.Options{})
+	env.startLedger()
+	env.foundWorkspace("dsm")
 
-	js, err := jetstream.NewWithAPIPrefix(w.connect(bus.Ledger), bus.LogAPI)
+	js, err := jetstream.NewWithAPIPrefix(env.connect(bus.Ledger), bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,20 +103,20 @@ func TestDamagedLogStopsOnlyItsOwnReader(t *testing.T) {
 		}
 	}
 
-	w.clerk(nil)
-	w.until("the hole is told", w.logged.contains("eventlog/hole expected=1 found=2 workspace=holey"))
+	env.startClerk(nil)
+	env.waitUntil("the hole is logged", env.output.contains("eventlog/hole expected=1 found=2 workspace=holey"))
 
-	if !strings.Contains(w.logged.String(), "level=ERROR") {
-		t.Error("the hole is no error")
+	if !strings.Contains(env.output.String(), "level=ERROR") {
+		t.Error("the log has no line of level ERROR, want one for the hole")
 	}
 
-	w.until("the strange record is told", w.logged.contains("eventlog/unknown-event"))
-	w.vote("dsm", time.Now().Add(shortDeadline), "a:1:d")
-	w.until("the vote of a sound log closes", w.closed("dsm", "a:1:d"))
+	env.waitUntil("the strange record is logged", env.output.contains("eventlog/unknown-event"))
+	env.vote("dsm", time.Now().Add(shortDeadline), "a:1:d")
+	env.waitUntil("the vote of a sound log closes", env.closed("dsm", "a:1:d"))
 
 	for _, ws := range []string{"holey", "strange"} {
-		if w.timerSequence("timer.position."+ws) > 0 {
-			t.Errorf("%s was read on", ws)
+		if env.timerSequence("timer.position."+ws) > 0 {
+			t.Errorf("%s has a stored position, want none before the damage", ws)
 		}
 	}
 }
@@ -124,29 +124,29 @@ func TestDamagedLogStopsOnlyItsOwnReader(t *testing.T) {
 func TestManyVotesInManyWorkspacesAllClose(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, bus.Options{})
-	w.ledger()
+	env := newTestEnv(t, bus.Options{})
+	env.startLedger()
 	workspaces, votes := []string{"w1", "w2", "w3", "w4", "w5"}, []string{"a:1:d1", "a:1:d2", "a:1:d3", "a:1:d4"}
 	for _, ws := range workspaces {
-		w.foundWorkspace(ws)
+		env.foundWorkspace(ws)
 	}
 
-	w.clerk(nil)
+	env.startClerk(nil)
 	closesAt := map[string]time.Time{}
 	for _, ws := range workspaces {
 		closesAt[ws] = time.Now().Add(shortDeadline)
-		w.vote(ws, closesAt[ws], votes...)
+		env.vote(ws, closesAt[ws], votes...)
 	}
 
 	var latest time.Duration
 	for _, ws := range workspaces {
-		for _, d := range votes {
-			w.until(ws+" "+d+" closes", w.closed(ws, d))
-			w.wantOnce(ws, d, closesAt[ws])
-			c := w.closings(ws, d)[0]
-			latest = max(latest, c.RecordedAt.AsTime().Sub(closesAt[ws]))
-			if c.event.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
-				t.Errorf("%s %s: %v", ws, d, c.event.Outcome)
+		for _, decisionID := range votes {
+			env.waitUntil(ws+" "+decisionID+" closes", env.closed(ws, decisionID))
+			env.wantClosedOnce(ws, decisionID, closesAt[ws])
+			closed := env.closings(ws, decisionID)[0]
+			latest = max(latest, closed.RecordedAt.AsTime().Sub(closesAt[ws]))
+			if closed.event.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
+				t.Errorf("outcome of %s %s = %v, want adopted", ws, decisionID, closed.event.Outcome)
 			}
 		}
 	}

@@ -17,14 +17,14 @@ import (
 	"tavolo/services/ledger"
 )
 
-// startExternalServer starts a separate NATS server as an operator would. A test can stop it and start it again with the same
-// address and passwords.
+// startExternalServer starts a separate NATS server as an operator would. A test can stop it and start it again with
+// the same address and passwords.
 func startExternalServer(t *testing.T, dir string, port int) (stop func()) {
 	t.Helper()
 
 	passwords := map[string]string{}
-	for _, s := range bus.Services() {
-		passwords[s] = password(s)
+	for _, service := range bus.Services() {
+		passwords[service] = password(service)
 	}
 
 	var text bytes.Buffer
@@ -32,8 +32,8 @@ func startExternalServer(t *testing.T, dir string, port int) (stop func()) {
 		t.Fatal(err)
 	}
 
-	own := fmt.Sprintf("listen: \"127.0.0.1:%d\"\nstore_dir: %q\ninclude \"tavolo.conf\"\n", port, filepath.Join(dir, "store"))
-	for name, content := range map[string]string{"tavolo.conf": text.String(), "nats-server.conf": own} {
+	mainConfig := fmt.Sprintf("listen: \"127.0.0.1:%d\"\nstore_dir: %q\ninclude \"tavolo.conf\"\n", port, filepath.Join(dir, "store"))
+	for name, content := range map[string]string{"tavolo.conf": text.String(), "nats-server.conf": mainConfig} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -45,16 +45,16 @@ func startExternalServer(t *testing.T, dir string, port int) (stop func()) {
 	}
 
 	opts.NoSigs, opts.NoLog = true, true
-	s, err := server.NewServer(opts)
+	natsServer, err := server.NewServer(opts)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	s.Start()
-	stop = func() { s.Shutdown(); s.WaitForShutdown() }
-	if !s.ReadyForConnections(patience) {
+	natsServer.Start()
+	stop = func() { natsServer.Shutdown(); natsServer.WaitForShutdown() }
+	if !natsServer.ReadyForConnections(waitTimeout) {
 		stop()
-		t.Fatal("the server does not take connections")
+		t.Fatal("the server does not accept connections")
 	}
 
 	return stop
@@ -82,7 +82,7 @@ func TestClerkSurvivesAServerRestart(t *testing.T) {
 	stop := startExternalServer(t, dir, port)
 	defer func() { stop() }()
 
-	w := &world{T: t, logged: &logBuffer{}}
+	env := &testEnv{T: t, output: &logBuffer{}}
 	for _, service := range []string{bus.Operator, bus.Ledger, bus.Clerk} {
 		nc, err := bus.Dial(url, service, password(service))
 		if err != nil {
@@ -92,16 +92,16 @@ func TestClerkSurvivesAServerRestart(t *testing.T) {
 
 		switch service {
 		case bus.Operator:
-			w.operator = nc
-			w.log, err = eventlog.New(nc)
+			env.operator = nc
+			env.log, err = eventlog.New(nc)
 		case bus.Ledger:
 			var l *ledger.Ledger
-			if l, err = ledger.Start(ledger.Options{Conn: nc, Version: "0.0.1", Logger: w.logged.logger()}); err == nil {
+			if l, err = ledger.Start(ledger.Options{Conn: nc, Version: "0.0.1", Logger: env.output.logger()}); err == nil {
 				defer l.Stop()
 			}
 		case bus.Clerk:
 			var c *clerk.Clerk
-			if c, err = clerk.Start(t.Context(), clerk.Options{Conn: nc, Logger: w.logged.logger()}); err == nil {
+			if c, err = clerk.Start(t.Context(), clerk.Options{Conn: nc, Logger: env.output.logger()}); err == nil {
 				defer c.Stop()
 			}
 		}
@@ -111,31 +111,33 @@ func TestClerkSurvivesAServerRestart(t *testing.T) {
 		}
 	}
 
-	w.foundWorkspace("dsm")
-	try := 0
+	env.foundWorkspace("dsm")
+	attempt := 0
 
 	retryWithMoreTime(t, func(within time.Duration) bool {
-		try++
-		before, after := fmt.Sprint("a:1:before", try), fmt.Sprint("a:1:after", try)
+		attempt++
+		before, after := fmt.Sprint("a:1:before", attempt), fmt.Sprint("a:1:after", attempt)
 		closesAt := time.Now().Add(within)
-		w.vote("dsm", closesAt, before)
-		w.until("its opening is read", w.logged.contains("decision="+before))
-		stop()
-		early := !passed(closesAt)
-		w.until("the deadline passes", func() bool { return passed(closesAt) })
-		stop = startExternalServer(t, dir, port)
-		back := time.Now()
+		env.vote("dsm", closesAt, before)
+		env.waitUntil("its opening is read", env.output.contains("decision="+before))
 
-		w.until("the ledger answers again", func() bool {
-			return w.send("dsm", openVoteCommands("dsm", after, time.Now())...) == nil
+		stop()
+		stoppedInTime := !passed(closesAt)
+		env.waitUntil("the deadline passes", func() bool { return passed(closesAt) })
+
+		stop = startExternalServer(t, dir, port)
+		restartedAt := time.Now()
+
+		env.waitUntil("the ledger answers again", func() bool {
+			return env.send("dsm", openVoteCommands("dsm", after, time.Now())...) == nil
 		})
 
-		for _, d := range []string{before, after} {
-			w.until(d+" closes", w.closed("dsm", d))
-			t.Logf("%s closed %v after the server was back", d, time.Since(back))
+		for _, decisionID := range []string{before, after} {
+			env.waitUntil(decisionID+" closes", env.closed("dsm", decisionID))
+			t.Logf("%s closed %v after the server was back", decisionID, time.Since(restartedAt))
 		}
 
-		w.wantOnce("dsm", before, closesAt)
-		return early
+		env.wantClosedOnce("dsm", before, closesAt)
+		return stoppedInTime
 	})
 }

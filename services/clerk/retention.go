@@ -1,13 +1,17 @@
 package clerk
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sealing"
@@ -23,30 +27,25 @@ import (
 // overdue; only the recorded count can then be too low.
 
 const (
-	// retainInterval is the interval between runs: periods are months long. retainTimeout is the timeout of one run
-	// over all departments.
-	retainInterval, retainTimeout = time.Hour, 30 * time.Minute
-	// firstRetainDelay delays the first run, so that it does not slow down the start.
-	firstRetainDelay = 2 * time.Second
+	// retentionInterval is the pause between runs: periods are months long.
+	retentionInterval = time.Hour
+	// retentionTimeout is the timeout of one run over all departments.
+	retentionTimeout = 30 * time.Minute
+	// firstRetentionDelay delays the first run, so that it does not slow down the start.
+	firstRetentionDelay = 2 * time.Second
 )
 
-// retain enforces the retention periods until ctx ends.
-func (c *Clerk) retain(ctx context.Context) {
-	for wait := time.NewTimer(firstRetainDelay); ; wait.Reset(retainInterval) {
-		select {
-		case <-ctx.Done():
-			wait.Stop()
-			return
-		case <-wait.C:
-		}
-		if err := c.retainAll(ctx); err != nil && ctx.Err() == nil {
-			c.logger.Warn("clerk: what is kept for too long is not forgotten yet; trying again", "error", err)
+// runRetention enforces the retention periods until ctx ends.
+func (c *Clerk) runRetention(ctx context.Context) {
+	for wait := firstRetentionDelay; sleep(ctx, wait); wait = retentionInterval {
+		if err := c.eraseAllOverdue(ctx); err != nil && ctx.Err() == nil {
+			c.logger.Warn("clerk: failed to erase overdue data, retrying", "error", err)
 		}
 	}
 }
 
-func (c *Clerk) retainAll(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), retainTimeout)
+func (c *Clerk) eraseAllOverdue(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), retentionTimeout)
 	defer cancel()
 
 	workspaces, err := c.log.Workspaces(ctx)
@@ -55,82 +54,85 @@ func (c *Clerk) retainAll(ctx context.Context) error {
 	}
 
 	for _, ws := range workspaces {
-		for more := true; more; {
-			if more, err = c.retainWorkspace(ctx, ws); err != nil {
-				// a service is not running yet, or the workspace has no record yet
-				if code := decider.CodeOf(err); code == bus.CodeUnavailable || notRecordedCodes[code] {
-					break
-				}
-				return err
-			}
+		erased, err := c.eraseOverdue(ctx, ws)
+		for erased && err == nil {
+			erased, err = c.eraseOverdue(ctx, ws)
+		}
+
+		code := decider.CodeOf(err)
+		notReady := code == bus.CodeUnavailable || notRecordedCodes[code] // no service, or no record yet
+		if err != nil && !notReady {
+			return fmt.Errorf("workspace %s: %w", ws, err)
 		}
 	}
 
 	return nil
 }
 
-// retainWorkspace erases overdue data of one department and reports whether there was any.
-func (c *Clerk) retainWorkspace(ctx context.Context, ws string) (more bool, err error) {
-	due := &apiv1.OverdueResponse{}
-	if err := bus.Request(ctx, c.conn, "query.overdue", &apiv1.OverdueRequest{Workspace: ws}, due); err != nil {
-		return false, err
-	}
-
-	unused, answer := &peoplev1.UnusedRequest{Workspace: ws, Since: due.UnusedSince, Reason: due.Basis[int32(eventv1.PersonalData_PERSONAL_DATA_PEOPLE)]}, &peoplev1.UnusedResponse{}
-	for _, s := range due.Seats {
-		unused.Seats = append(unused.Seats, &peoplev1.Seat{Workspace: ws, Initiative: s.Initiative, Participant: s.Participant})
-	}
-
-	if err := bus.Request(ctx, c.conn, "people.unused", unused, answer); err != nil || answer.Held {
-		return false, err
-	}
-
-	reason := func(data eventv1.PersonalData) *commandv1.Text {
-		return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: due.Basis[int32(data)]}}
-	}
-
-	var words, documents []proto.Message
-	for _, x := range due.Words {
-		words = append(words, &commandv1.ForgetContribution{Workspace: ws, Item: x.Item, Session: x.Session, Number: x.Number, Reason: reason(eventv1.PersonalData_PERSONAL_DATA_WORDS)})
-	}
-
-	for _, id := range due.Questionnaires {
-		words = append(words, &commandv1.ForgetAnswers{Workspace: ws, Questionnaire: id})
-	}
-
-	for _, x := range due.Documents {
-		documents = append(documents, &commandv1.ForgetDocument{Workspace: ws, Session: x.Session, Number: x.Number, Reason: reason(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS)})
-	}
-
-	saidGone, err := c.forgetAll(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_WORDS, words)
+// eraseOverdue erases overdue data of one department and reports whether there was any.
+func (c *Clerk) eraseOverdue(ctx context.Context, ws string) (erased bool, err error) {
+	overdue, err := bus.Call(ctx, c.conn, query.Overdue, &apiv1.OverdueRequest{Workspace: ws})
 	if err != nil {
 		return false, err
 	}
+	legalBasis := func(data eventv1.PersonalData) string { return overdue.Basis[int32(data)] }
 
-	addedGone, err := c.forgetAll(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS, documents)
-	return saidGone || addedGone, err
+	inactive := &peoplev1.UnusedRequest{
+		Workspace: ws, Since: overdue.UnusedSince, Reason: legalBasis(eventv1.PersonalData_PERSONAL_DATA_PEOPLE),
+	}
+	for _, seat := range overdue.Seats {
+		inactive.Seats = append(inactive.Seats,
+			&peoplev1.Seat{Workspace: ws, Initiative: seat.Initiative, Participant: seat.Participant})
+	}
+	if response, err := bus.Call(ctx, c.conn, peoplecall.ScheduleInactive, inactive); err != nil || response.Held {
+		return false, err
+	}
+
+	var textCommands, documentCommands []proto.Message
+	for _, text := range overdue.Words {
+		textCommands = append(textCommands, &commandv1.ForgetContribution{
+			Workspace: ws, Item: text.Item, Session: text.Session, Number: text.Number,
+			Reason: clearText(legalBasis(eventv1.PersonalData_PERSONAL_DATA_WORDS)),
+		})
+	}
+	for _, id := range overdue.Questionnaires {
+		textCommands = append(textCommands, &commandv1.ForgetAnswers{Workspace: ws, Questionnaire: id})
+	}
+	for _, document := range overdue.Documents {
+		documentCommands = append(documentCommands, &commandv1.ForgetDocument{
+			Workspace: ws, Session: document.Session, Number: document.Number,
+			Reason: clearText(legalBasis(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS)),
+		})
+	}
+
+	erasedTexts, err := c.sendErasures(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_WORDS, textCommands)
+	if err != nil {
+		return false, err
+	}
+	erasedDocuments, err := c.sendErasures(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS, documentCommands)
+
+	return erasedTexts || erasedDocuments, err
 }
 
-// forgetAll sends commands one after another and records how many changed something. It continues after a refusal,
+// sendErasures sends commands one after another and records how many changed something. It continues after a refusal,
 // but not after other errors.
-func (c *Clerk) forgetAll(ctx context.Context, ws string, data eventv1.PersonalData, all []proto.Message) (some bool, err error) {
-	done := uint32(0)
-	for _, body := range all {
-		receipt, failed := c.record(ctx, ws, nil, body)
-		code := decider.CodeOf(failed)
-		if failed != nil && (code == "" || code == bus.CodeUnavailable || ctx.Err() != nil) {
-			err = failed
-			break
-		}
-
-		if failed != nil {
-			c.logger.Error("clerk: something overdue cannot be forgotten", "workspace", ws, "code", code)
-		} else if receipt.Commits > 0 {
-			done++
+func (c *Clerk) sendErasures(
+	ctx context.Context, ws string, data eventv1.PersonalData, commands []proto.Message,
+) (erased bool, err error) {
+	var count uint32
+	for _, command := range commands {
+		receipt, err := c.record(ctx, ws, nil, command)
+		switch code := decider.CodeOf(err); {
+		case err != nil && (code == "" || code == bus.CodeUnavailable || ctx.Err() != nil):
+			return count > 0, errors.Join(err, c.recordRetention(ctx, ws, data, count))
+		case err != nil:
+			c.logger.Error("clerk: the ledger refused to erase overdue data", "workspace", ws, "code", code)
+		case receipt.Commits > 0:
+			count++
 		}
 	}
 
-	return done > 0, errors.Join(err, c.recordRetention(ctx, ws, data, done))
+	return count > 0, c.recordRetention(ctx, ws, data, count)
 }
 
 // recordRetention records how much data was erased.
@@ -142,19 +144,15 @@ func (c *Clerk) recordRetention(ctx context.Context, ws string, data eventv1.Per
 	return err
 }
 
-// record records a command for actor, or for the clerk itself if actor is nil.
+// record seals and records a command for actor, or for the clerk itself if actor is nil.
 func (c *Clerk) record(
 	ctx context.Context, ws string, actor *eventv1.Actor, body proto.Message,
 ) (*commandv1.Receipt, error) {
-	if actor == nil {
-		actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}
-	}
-
-	cmd := commandv1.NewCommand(body)
-	cmd.Id, cmd.Actor, cmd.Correlation = uuid.Must(uuid.NewV7()).String(), actor, bus.Correlation(ctx)
-	if err := sealing.Seal(ctx, c.conn, ws, cmd); err != nil {
+	command := newCommand(body, bus.Correlation(ctx))
+	command.Actor = cmp.Or(actor, command.Actor)
+	if err := sealing.Seal(ctx, c.conn, ws, command); err != nil {
 		return nil, err
 	}
 
-	return bus.Record(ctx, c.conn, ws, cmd)
+	return bus.Record(ctx, c.conn, ws, command)
 }

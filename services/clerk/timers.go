@@ -98,19 +98,19 @@ func (t timer) name() string {
 	return name
 }
 
+// sequence returns the sequence of the commit that set the timer.
+func (t timer) sequence() uint64 { return max(t.Opened, t.Proposed, t.Closed) }
+
 // id identifies the timer. Commits that it causes have it as their causation.
-func (t timer) id() string {
-	return subjectDue + t.name() + "@" + strconv.FormatUint(max(t.Opened, t.Proposed, t.Closed), 10)
-}
+func (t timer) id() string { return subjectDue + t.name() + "@" + strconv.FormatUint(t.sequence(), 10) }
 
-// readTimer decodes a due timer.
-func readTimer(subject string, data []byte) (timer, error) {
-	var t timer
-	var ok bool
-	t.workspace, t.decision, ok = strings.Cut(strings.TrimPrefix(subject, subjectDue), ".")
+// decodeTimer decodes a due timer.
+func decodeTimer(subject string, data []byte) (timer, error) {
+	ws, rest, hasDecision := strings.Cut(strings.TrimPrefix(subject, subjectDue), ".")
+	decision, _, _ := strings.Cut(rest, ".")
 
-	t.decision, _, _ = strings.Cut(t.decision, ".")
-	if !ok || json.Unmarshal(data, &t) != nil || t.Opened+t.Proposed+t.Closed == 0 {
+	t := timer{workspace: ws, decision: decision}
+	if !hasDecision || json.Unmarshal(data, &t) != nil || t.sequence() == 0 {
 		return timer{}, decider.Refuse(CodeTimerUnreadable, "subject", subject)
 	}
 
@@ -133,7 +133,7 @@ type timers struct {
 func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, error) {
 	js, err := jetstream.New(nc)
 	if err != nil {
-		return nil, fmt.Errorf("clerk: %w", err)
+		return nil, fmt.Errorf("clerk: open JetStream of the timers: %w", err)
 	}
 
 	t := &timers{js: js}
@@ -148,12 +148,11 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 			err = checkTimersConfig(t.stream.CachedInfo().Config)
 		}
 	}
-
 	if err != nil {
 		return nil, timersError(err)
 	}
 
-	due := jetstream.ConsumerConfig{
+	dueConfig := jetstream.ConsumerConfig{
 		Durable:       consumerDue,
 		FilterSubject: subjectDue + ">",
 		AckPolicy:     jetstream.AckExplicitPolicy,
@@ -161,9 +160,8 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 		MaxDeliver:    -1,
 		MaxAckPending: maxAckPending,
 	}
-
 	t.due, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Consumer, error) {
-		return t.stream.CreateOrUpdateConsumer(ctx, due)
+		return t.stream.CreateOrUpdateConsumer(ctx, dueConfig)
 	})
 	if err != nil {
 		return nil, timersError(err)
@@ -174,78 +172,76 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 
 // checkTimersConfig refuses a stream that would lose timers or keep finished ones. The operator may choose replicas and
 // placement.
-func checkTimersConfig(c jetstream.StreamConfig) error {
+func checkTimersConfig(got jetstream.StreamConfig) error {
 	want := timersConfig
-	if slices.Equal(c.Subjects, want.Subjects) && c.Retention == want.Retention && c.Storage == want.Storage && c.Discard == want.Discard &&
-		c.MaxMsgsPerSubject == want.MaxMsgsPerSubject && c.AllowMsgSchedules && c.AllowDirect &&
-		c.MaxAge == 0 && c.MaxMsgs <= 0 && c.MaxBytes <= 0 && !c.Sealed {
+	sameStorage := slices.Equal(got.Subjects, want.Subjects) && got.Retention == want.Retention &&
+		got.Storage == want.Storage && got.Discard == want.Discard && got.MaxMsgsPerSubject == want.MaxMsgsPerSubject
+	unlimited := got.MaxAge == 0 && got.MaxMsgs <= 0 && got.MaxBytes <= 0
+	if sameStorage && unlimited && got.AllowMsgSchedules && got.AllowDirect && !got.Sealed {
 		return nil
 	}
 
-	return fmt.Errorf("%w: the stream %s was not made by this program or was changed; delete it while no clerk runs, and it is made anew from the log",
-		decider.Refuse(CodeTimersDrift), streamTimers)
+	return fmt.Errorf("%w: the stream %s has other settings; delete it while no clerk runs, "+
+		"and the next start restores it from the log", decider.Refuse(CodeTimersDrift), streamTimers)
 }
 
 func timersError(err error) error {
 	if decider.CodeOf(err) != "" {
 		return err
 	}
-	return fmt.Errorf("%w: look at the server's log and start the clerk again: %w", decider.Refuse(CodeTimersUnavailable), err)
+	return fmt.Errorf("%w: look at the server's log and start the clerk again: %w",
+		decider.Refuse(CodeTimersUnavailable), err)
 }
 
 // set schedules a timer, which replaces an earlier one with the same name. If the time has passed, the timer fires
 // soon.
-func (ts *timers) set(ctx context.Context, t timer, at time.Time) error {
+func (ts *timers) set(ctx context.Context, t timer, deadline time.Time) error {
 	data, err := json.Marshal(t)
 	if err != nil {
-		return fmt.Errorf("clerk: %w", err)
+		return fmt.Errorf("clerk: encode timer: %w", err)
 	}
 
-	if epoch := time.Unix(0, 0); at.Before(epoch) { // times before 1678 would overflow the server's counter
-		at = epoch
+	if epoch := time.Unix(0, 0); deadline.Before(epoch) { // times before 1678 would overflow the server's counter
+		deadline = epoch
 	}
 
-	m := nats.NewMsg(subjectAt + t.name())
-	m.Data = data
-
+	msg := nats.NewMsg(subjectAt + t.name())
+	msg.Data = data
 	// The library's WithScheduleAt truncates to seconds, and so fires up to a second early.
-	m.Header.Set(jetstream.ScheduleHeader, "@at "+at.UTC().Format(time.RFC3339Nano))
-	m.Header.Set(jetstream.ScheduleTargetHeader, subjectDue+t.name())
+	msg.Header.Set(jetstream.ScheduleHeader, "@at "+deadline.UTC().Format(time.RFC3339Nano))
+	msg.Header.Set(jetstream.ScheduleTargetHeader, subjectDue+t.name())
 
-	if _, err := ts.js.PublishMsg(ctx, m); err != nil {
-		return fmt.Errorf("clerk: timer %s: %w", t.id(), err)
+	if _, err := ts.js.PublishMsg(ctx, msg); err != nil {
+		return fmt.Errorf("clerk: set timer %s: %w", t.id(), err)
 	}
 
 	return nil
 }
 
-// storePosition stores the position in a log.
 func (ts *timers) storePosition(ctx context.Context, ws string, p position) error {
 	data, err := json.Marshal(p)
 	if err != nil {
-		return fmt.Errorf("clerk: %w", err)
+		return fmt.Errorf("clerk: encode position: %w", err)
 	}
 
 	if _, err := ts.js.Publish(ctx, subjectPosition+ws, data); err != nil {
-		return fmt.Errorf("clerk: position of %s: %w", ws, err)
+		return fmt.Errorf("clerk: store position of %s: %w", ws, err)
 	}
 
 	return nil
 }
 
-// loadPosition returns the stored position in a log. If none is stored or it is unreadable, position returns the
-// beginning.
+// loadPosition returns the stored position in a log, or the beginning if none is stored or it is unreadable.
 func (ts *timers) loadPosition(ctx context.Context, ws string) (position, error) {
-	var p position
-	m, err := ts.stream.GetLastMsgForSubject(ctx, subjectPosition+ws)
-	switch {
-	case errors.Is(err, jetstream.ErrMsgNotFound):
-		return p, nil
-	case err != nil:
-		return p, fmt.Errorf("clerk: position of %s: %w", ws, err)
-	case json.Unmarshal(m.Data, &p) != nil:
+	msg, err := ts.stream.GetLastMsgForSubject(ctx, subjectPosition+ws)
+	if err != nil && !errors.Is(err, jetstream.ErrMsgNotFound) {
+		return position{}, fmt.Errorf("clerk: load position of %s: %w", ws, err)
+	}
+
+	var stored position
+	if err != nil || json.Unmarshal(msg.Data, &stored) != nil {
 		return position{}, nil
 	}
 
-	return p, nil
+	return stored, nil
 }

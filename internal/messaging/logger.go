@@ -1,0 +1,45 @@
+package messaging
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
+)
+
+// Logger adapts a service's log to Watermill. It keeps only the names and counts among the fields, and only the type
+// of a panic, because messages and panic values may contain personal data.
+type Logger struct {
+	Service string // begins each line
+	Output  *slog.Logger
+}
+
+func (l Logger) write(level slog.Level, text string, fields watermill.LogFields, attrs ...slog.Attr) {
+	for _, name := range []string{"handler_name", "topic", "message_uuid", "count"} {
+		if value, ok := fields[name]; ok {
+			attrs = append(attrs, slog.Any(name, value))
+		}
+	}
+	l.Output.LogAttrs(context.Background(), level, l.Service+": watermill: "+text, attrs...)
+}
+
+func (l Logger) Error(text string, err error, fields watermill.LogFields) {
+	var panicErr middleware.RecoveredPanicError
+	switch {
+	case errors.Is(err, ErrPostponed):
+		l.write(slog.LevelDebug, text, fields, slog.Any("error", err))
+	case errors.As(err, &panicErr):
+		l.write(slog.LevelError, text, fields,
+			slog.String("panic", fmt.Sprintf("%T", panicErr.V)), slog.String("stack", panicErr.Stacktrace))
+	default:
+		l.write(slog.LevelError, text, fields, slog.Any("error", err))
+	}
+}
+
+func (l Logger) Info(text string, fields watermill.LogFields)     { l.write(slog.LevelDebug, text, fields) }
+func (l Logger) Debug(string, watermill.LogFields)                {}
+func (l Logger) Trace(string, watermill.LogFields)                {}
+func (l Logger) With(watermill.LogFields) watermill.LoggerAdapter { return l }

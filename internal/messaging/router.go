@@ -1,0 +1,86 @@
+// Package messaging connects Tavolo's services to Watermill's router.
+//
+// A service names its handlers once, at its start. Any number of goroutines then deliver messages to a handler through
+// its Subscriber, each one message at a time: the commits of a log (FollowLog), the messages of a work queue
+// (ConsumeQueue), or messages of the service's own (Deliver). So messages of one goroutine keep their order, and
+// a slow one delays no other goroutine.
+package messaging
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
+)
+
+// Handler handles the messages of a Subscriber. Handle must return soon after the message's context ends.
+type Handler struct {
+	Name       string
+	Subscriber *Subscriber
+	Handle     message.NoPublishHandlerFunc
+	// Middleware wraps Handle, and gets a panic of Handle as an error.
+	Middleware message.HandlerMiddleware
+}
+
+// StartRouter runs handlers until stop. The caller ends all deliveries before it calls stop.
+func StartRouter(log Logger, handlers ...Handler) (stop func()) {
+	router := message.NewDefaultRouter(log)
+	for _, handler := range handlers {
+		router.AddConsumerHandler(handler.Name, handler.Name, handler.Subscriber, handler.Handle).
+			AddMiddleware(handler.Middleware, middleware.Recoverer)
+	}
+
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		_ = router.Run(context.Background()) // fails only if it runs twice or if Subscribe fails
+	}()
+	<-router.Running()
+
+	return func() {
+		if err := router.Close(); err != nil {
+			log.Error("failed to close the router", err, nil)
+		}
+		<-stopped
+	}
+}
+
+// Subscriber is a Watermill subscriber for one handler.
+type Subscriber struct{ messages chan *message.Message }
+
+func NewSubscriber() *Subscriber { return &Subscriber{make(chan *message.Message)} }
+
+// Subscribe returns the messages of Deliver until ctx ends.
+func (s *Subscriber) Subscribe(ctx context.Context, _ string) (<-chan *message.Message, error) {
+	context.AfterFunc(ctx, func() { close(s.messages) })
+	return s.messages, nil
+}
+
+// Close does nothing: the subscription ends with its context.
+func (s *Subscriber) Close() error { return nil }
+
+// Deliver passes a message with the context ctx to the handler, waits for it, and reports whether it succeeded.
+// The router logs the handler's error.
+func (s *Subscriber) Deliver(ctx context.Context, msg *message.Message) (acked bool) {
+	msg.SetContext(ctx)
+	s.messages <- msg
+
+	select {
+	case <-msg.Acked():
+		return true
+	case <-msg.Nacked():
+		return false
+	}
+}
+
+// SetNumber stores a number in the metadata of a message.
+func SetNumber(msg *message.Message, key string, n uint64) {
+	msg.Metadata.Set(key, strconv.FormatUint(n, 10))
+}
+
+// Number returns what SetNumber stored, or 0.
+func Number(msg *message.Message, key string) uint64 {
+	n, _ := strconv.ParseUint(msg.Metadata.Get(key), 10, 64)
+	return n
+}
