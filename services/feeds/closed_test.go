@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/internal/call/feedcall"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
@@ -15,60 +16,58 @@ import (
 func TestEntriesOfAClosedInitiativeAreWithheld(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	s := h.subscribe("t", nil)
-	h.release("a", 1, 2, 3)
-	eventually(t, "the entries of a", func() bool { return len(h.pull("t", 0, 50).Entries) == 3 })
-	h.release("b", 1)
-	eventually(t, "the entry of b", func() bool { return len(h.pull("t", 0, 50).Entries) == 4 })
-	h.setClosed("a", true)
+	server := newTestServer(t)
+	subscription := server.subscribe("t", nil)
+	server.release("a", 1, 2, 3)
+	eventually(t, "the entries of a", func() bool { return len(server.pull("t", 0, 50).Entries) == 3 })
+	server.release("b", 1)
+	eventually(t, "the entry of b", func() bool { return len(server.pull("t", 0, 50).Entries) == 4 })
+	server.setClosed("a", true)
 
 	newest := func(before uint64, limit uint32) *feedv1.PullResponse {
-		q := &feedv1.PullRequest{Token: hash("t"), After: before, Limit: limit, NewestFirst: true}
-		return must[*feedv1.PullResponse](t)(request[feedv1.PullResponse](h, "pull", q))
+		request := &feedv1.PullRequest{Token: hash("t"), After: before, Limit: limit, NewestFirst: true}
+		return mustSend(server, feedcall.Pull, request)
 	}
 
-	if p := h.pull("t", 0, 50); !slices.Equal(ids(p.Entries), []string{"4=b:1"}) || p.CompleteTo != 4 || p.More {
-		t.Errorf("in order: %v up to %d, more %v", ids(p.Entries), p.CompleteTo, p.More)
+	if page := server.pull("t", 0, 50); !slices.Equal(ids(page.Entries), []string{"4=b:1"}) || page.CompleteTo != 4 || page.More {
+		t.Errorf("ascending page = %v up to %d, more %v; want 4=b:1 up to 4 and no more", ids(page.Entries), page.CompleteTo, page.More)
 	}
-	if p := h.pull("t", 0, 2); len(p.Entries) != 0 || p.CompleteTo != 2 || !p.More {
-		t.Errorf("a page of which all are withheld: %v up to %d, more %v", ids(p.Entries), p.CompleteTo, p.More)
+	if page := server.pull("t", 0, 2); len(page.Entries) != 0 || page.CompleteTo != 2 || !page.More {
+		t.Errorf("page of withheld entries = %v up to %d, more %v; want none up to 2, and more", ids(page.Entries), page.CompleteTo, page.More)
 	}
-	if p := newest(0, 50); !slices.Equal(ids(p.Entries), []string{"4=b:1"}) {
-		t.Errorf("the newest: %v", ids(p.Entries))
+	if page := newest(0, 50); !slices.Equal(ids(page.Entries), []string{"4=b:1"}) {
+		t.Errorf("newest entries = %v, want 4=b:1", ids(page.Entries))
 	}
-	if p := newest(4, 1); len(p.Entries) != 0 || p.More {
-		t.Errorf("below the entry of b: %v, more %v", ids(p.Entries), p.More)
+	if page := newest(4, 1); len(page.Entries) != 0 || page.More {
+		t.Errorf("entries below 4 = %v, more %v; want none", ids(page.Entries), page.More)
 	}
 
-	listed := must[*feedv1.PullResponse](t)(request[feedv1.PullResponse](h, "entries", &feedv1.EntriesRequest{}))
+	listed := mustSend(server, feedcall.Entries, &feedv1.EntriesRequest{})
 	if !slices.Equal(ids(listed.Entries), []string{"4=b:1"}) {
-		t.Errorf("without a token: %v", ids(listed.Entries))
+		t.Errorf("entries without a token = %v, want 4=b:1", ids(listed.Entries))
 	}
-	if got, last := readEntries(t, h.connectReader("t", s.Id), s.Id, 0, 1); last != 4 ||
+	if got, last := readEntries(t, server.connectReader("t", subscription.Id), subscription.Id, 0, 1); last != 4 ||
 		!strings.HasSuffix(got[0], feed.ID("b", 1)) {
-		t.Errorf("on NATS %v", got)
+		t.Errorf("entries on NATS = %v, want b:1 as number 4", got)
 	}
 
-	r := receive(t, func(string) int { return http.StatusNoContent })
-	must[*feedv1.WebhookAdded](t)(request[feedv1.WebhookAdded](
-		h, "add_webhook", &feedv1.WebhookRequest{Subscription: s.Id, Url: r.URL},
-	))
-	eventually(t, "the webhook is up to date", func() bool { return h.webhook(s.Id).Cursor == 4 })
+	receiver := newReceiver(t, func(string) int { return http.StatusNoContent })
+	mustSend(server, feedcall.AddWebhook, &feedv1.WebhookRequest{Subscription: subscription.Id, Url: receiver.URL})
+	eventually(t, "the webhook is up to date", func() bool { return server.webhook(subscription.Id).Cursor == 4 })
 
-	if got := r.arrived(); !slices.Equal(got, []string{feed.ID("b", 1)}) {
-		t.Errorf("the webhook got %v", got)
+	if got := receiver.acceptedIDs(); !slices.Equal(got, []string{feed.ID("b", 1)}) {
+		t.Errorf("the webhook got %v, want b:1", got)
 	}
 
-	h.setClosed("a", false)
-	h.release("a", 9)
+	server.setClosed("a", false)
+	server.release("a", 9)
 
-	eventually(t, "what comes later", func() bool {
-		return slices.Equal(ids(h.pull("t", 4, 50).Entries), []string{"5=a:9"})
+	eventually(t, "the later entry", func() bool {
+		return slices.Equal(ids(server.pull("t", 4, 50).Entries), []string{"5=a:9"})
 	})
 
-	if got := ids(h.pull("t", 0, 50).Entries); !slices.Equal(got, []string{"1=a:1", "2=a:2", "3=a:3", "4=b:1", "5=a:9"}) {
-		t.Errorf("public again: %v", got)
+	if got := ids(server.pull("t", 0, 50).Entries); !slices.Equal(got, []string{"1=a:1", "2=a:2", "3=a:3", "4=b:1", "5=a:9"}) {
+		t.Errorf("entries when public again = %v, want all five with their numbers", got)
 	}
 }
 
@@ -76,22 +75,20 @@ func TestEntriesOfAClosedInitiativeAreWithheld(t *testing.T) {
 func TestDeadLettersOfAClosedInitiativeStayAside(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	r := receive(t, func(string) int { return http.StatusBadRequest })
-	s := h.subscribe("t", nil)
-	w := must[*feedv1.WebhookAdded](t)(request[feedv1.WebhookAdded](
-		h, "add_webhook", &feedv1.WebhookRequest{Subscription: s.Id, Url: r.URL},
-	)).Webhook
-	h.release("a", 1)
-	eventually(t, "the first letter", func() bool { return h.webhook(s.Id).DeadLetters == 1 })
-	h.release("b", 1)
-	eventually(t, "both letters", func() bool { return h.webhook(s.Id).DeadLetters == 2 })
-	h.setClosed("a", true)
-	r.set(func(string) int { return http.StatusNoContent })
-	must[*feedv1.ReplayResponse](t)(request[feedv1.ReplayResponse](h, "replay", &feedv1.WebhookActRequest{Webhook: w.Id}))
-	eventually(t, "the letter of b arrives", func() bool { return h.webhook(s.Id).DeadLetters == 1 })
+	server := newTestServer(t)
+	receiver := newReceiver(t, func(string) int { return http.StatusBadRequest })
+	subscription := server.subscribe("t", nil)
+	webhook := mustSend(server, feedcall.AddWebhook, &feedv1.WebhookRequest{Subscription: subscription.Id, Url: receiver.URL}).Webhook
+	server.release("a", 1)
+	eventually(t, "the first letter", func() bool { return server.webhook(subscription.Id).DeadLetters == 1 })
+	server.release("b", 1)
+	eventually(t, "both letters", func() bool { return server.webhook(subscription.Id).DeadLetters == 2 })
+	server.setClosed("a", true)
+	receiver.setResponse(func(string) int { return http.StatusNoContent })
+	mustSend(server, feedcall.Replay, &feedv1.WebhookActRequest{Webhook: webhook.Id})
+	eventually(t, "the letter of b arrives", func() bool { return server.webhook(subscription.Id).DeadLetters == 1 })
 
-	if got := r.arrived(); !slices.Equal(got, []string{feed.ID("b", 1)}) {
-		t.Errorf("arrived: %v", got)
+	if got := receiver.acceptedIDs(); !slices.Equal(got, []string{feed.ID("b", 1)}) {
+		t.Errorf("accepted entries = %v, want b:1", got)
 	}
 }

@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// ScanAtMost lowers the number of rows that one scan reads, until the test ends.
-func ScanAtMost(t testing.TB, n int) {
-	kept := scanMax
-	scanMax = n
-	t.Cleanup(func() { scanMax = kept })
+// LimitScanRows lowers the number of rows that one scan reads, until the test ends.
+func LimitScanRows(t testing.TB, n int) {
+	previous := maxScanRows
+	maxScanRows = n
+	t.Cleanup(func() { maxScanRows = previous })
 }
 
 // EndRequestsAfter shortens the requests of readers on NATS, until the test ends.
 func EndRequestsAfter(t testing.TB, d time.Duration) {
-	kept := requestDuration
+	previous := requestDuration
 	requestDuration = d
-	t.Cleanup(func() { requestDuration = kept })
+	t.Cleanup(func() { requestDuration = previous })
 }

@@ -1,10 +1,11 @@
 // Package feeds delivers entries about the decisions of public initiatives to associations. All entries have one
 // order, and each subscription selects some of them.
 //
-//	views ──query.feed_entries──► order: n = 1, 2, 3 …, durable ──feeds.pull──► gateway: Atom, JSON Feed, JSON, events, sockets
-//	                                     │                      ├─► webhooks, each at its own pace (deliver.go)
-//	                                     │                      └─► readers on NATS, on request (herald.go)
-//	                                     └─fed─► notifies waiting streams
+//	views ──query.FeedEntries──► order: n = 1, 2, 3 …, durable
+//	                               ├─► gateway (feedcall.Pull): Atom, JSON Feed, JSON, events, sockets
+//	                               ├─► webhooks, each at its own pace (deliver.go, post.go)
+//	                               ├─► readers on NATS, on request (natsreaders.go)
+//	                               └─► waiting streams (announce.FeedEntries)
 //
 // Invariants:
 //   - An entry keeps its number in this installation. Numbers have no gaps and are never reused (order.go). They
@@ -25,8 +26,10 @@
 package feeds
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -34,10 +37,11 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/feedcall"
+	"tavolo/internal/messaging"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 )
 
@@ -73,184 +77,188 @@ type Options struct {
 }
 
 type Service struct {
-	o       Options
-	clock   func() time.Time
-	log     *slog.Logger
-	store   *store
-	notices *notices
-	order   *order
-	post    *http.Client
-	ctx     context.Context // ends with Stop
-	cancel  context.CancelFunc
-	work    sync.WaitGroup
-	subs    []*nats.Subscription
-	stop    func()
-	herald  *herald // nil if Options.Herald is nil
+	options     Options
+	clock       func() time.Time
+	log         *slog.Logger
+	store       *store
+	notices     *notices
+	order       *order
+	client      *http.Client
+	attempts    *messaging.Subscriber // of the handler that posts entries to webhooks
+	natsReaders *natsReaders          // nil if Options.Herald is nil
 
-	mu       sync.Mutex
-	news     chan struct{}        // closed when there are new entries
-	used     map[string]tokenUses // by subscription: uses not written yet
-	delivery map[string]*delivery
+	ctx           context.Context // ends with Stop
+	cancel        context.CancelFunc
+	work          sync.WaitGroup
+	changes       *nats.Subscription
+	stopEndpoints func()
+	stopRouter    func()
+
+	mu          sync.Mutex
+	newEntries  chan struct{}        // closed when there are new entries
+	pendingUses map[string]tokenUses // by subscription: uses not written yet
+	deliveries  map[string]*delivery
 }
 
 // Start follows the views and delivers webhooks until Stop. The views service may start later.
-func Start(ctx context.Context, o Options) (*Service, error) {
+func Start(ctx context.Context, options Options) (*Service, error) {
+	if options.Clock == nil {
+		options.Clock = time.Now
+	}
+	if options.Retry == nil {
+		options.Retry = backoff
+	}
+
 	s := &Service{
-		o: o, clock: o.Clock, log: o.Logger, news: make(chan struct{}), used: map[string]tokenUses{},
-		delivery: map[string]*delivery{},
+		options: options, clock: options.Clock, log: cmp.Or(options.Logger, slog.Default()),
+		client: newClient(options.Loopback, options.Receivers...), attempts: messaging.NewSubscriber(),
+		newEntries: make(chan struct{}), pendingUses: map[string]tokenUses{}, deliveries: map[string]*delivery{},
 	}
-	if s.clock == nil {
-		s.clock = time.Now
+
+	var err error
+	if s.store, err = openStore(options.Dir, options.Mirror); err != nil {
+		return nil, err
 	}
-	if s.log == nil {
-		s.log = slog.Default()
-	}
-	if s.o.Retry == nil {
-		s.o.Retry = backoff
+	if s.notices, err = openNotices(options.Dir, s.store.key[:]); err != nil {
+		return nil, errors.Join(err, s.store.db.Close())
 	}
 
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	var err error
-	if s.store, err = openStore(o.Dir, o.Mirror); err != nil {
-		return nil, err
-	}
-	if s.notices, err = openNotices(o.Dir, s.store.key[:]); err != nil {
-		return nil, errors.Join(err, s.store.db.Close())
-	}
-	if _, err := s.store.subscriptionKeysSince(ctx); err != nil { // record the time before any new webhook is added
-		return nil, errors.Join(err, s.shutdown())
-	}
-
-	s.post = newClient(o.Loopback, o.Receivers...)
-	if s.order, err = newOrder(s.store, o.Conn, s.clock, s.authority); err != nil {
-		return nil, errors.Join(err, s.shutdown())
-	}
-
-	changes, err := o.Conn.Subscribe("changed.>", func(m *nats.Msg) {
-		if m.Header.Get(bus.HeaderCalm) == "" { // ballots and raised hands change no feed
-			s.order.changed(m.Subject)
-		}
-	})
-	if err != nil {
-		return nil, errors.Join(err, s.shutdown())
-	}
-
-	s.subs = append(s.subs, changes)
-	s.work.Go(s.follow)
-	s.work.Go(s.flushUses)
-
-	if err := s.resume(); err != nil {
-		return nil, errors.Join(err, s.shutdown())
-	}
-
-	if o.Herald != nil {
-		if err := s.startHerald(); err != nil {
-			return nil, errors.Join(err, s.shutdown())
-		}
-	}
-
-	if s.stop, err = bus.Serve(o.Conn, bus.Feeds, "1.0.0", s.endpoints()); err != nil {
+	s.stopRouter = messaging.StartRouter(messaging.Logger{Service: "feeds", Output: s.log}, s.webhookHandler())
+	if err := s.startWork(ctx); err != nil {
 		return nil, errors.Join(err, s.shutdown())
 	}
 
 	return s, nil
 }
 
+// startWork starts the import of entries, the deliveries, the readers on NATS and the endpoints.
+func (s *Service) startWork(ctx context.Context) (err error) {
+	if _, err := s.store.subscriptionKeysSince(ctx); err != nil { // record the time before any new webhook is added
+		return err
+	}
+	if s.order, err = newOrder(s.store, s.options.Conn, s.clock, s.authority); err != nil {
+		return err
+	}
+
+	s.changes, err = s.options.Conn.Subscribe(announce.AnyInitiative, func(msg *nats.Msg) {
+		if msg.Header.Get(bus.HeaderCalm) == "" { // ballots and raised hands change no feed
+			ws, _ := announce.ParseChanged(msg.Subject)
+			s.order.markChanged(ws)
+		}
+	})
+	if err != nil {
+		return fmt.Errorf("feeds: subscribe to changes: %w", err)
+	}
+
+	s.work.Go(s.followViews)
+	s.work.Go(s.flushUsesPeriodically)
+	if err := s.resumeDeliveries(); err != nil {
+		return err
+	}
+
+	if s.options.Herald != nil {
+		if s.natsReaders, err = startNATSReaders(s); err != nil {
+			return err
+		}
+	}
+
+	s.stopEndpoints, err = bus.ServeEndpoints(s.options.Conn, bus.Feeds, "1.0.0", s.endpoints()...)
+	return err
+}
+
 // Stop waits for requests in progress, stops the deliveries and closes the database. An interrupted delivery is
 // repeated after the next start.
 func (s *Service) Stop() error {
-	s.stop()
+	s.stopEndpoints()
 	return s.shutdown()
 }
 
 func (s *Service) shutdown() error {
-	if s.herald != nil {
-		s.herald.stop()
+	if s.natsReaders != nil {
+		s.natsReaders.stop()
 	}
-
-	for _, sub := range s.subs {
-		_ = sub.Unsubscribe() // fails only if the connection is closed
+	if s.changes != nil {
+		_ = s.changes.Unsubscribe() // fails only if the connection is closed
 	}
 
 	s.cancel()
 	s.work.Wait()
-	s.post.CloseIdleConnections()
+	s.stopRouter()
+	s.client.CloseIdleConnections()
 
-	return errors.Join(s.flush(context.Background()), s.notices.db.Close(), s.store.db.Close())
+	return errors.Join(s.flushUses(context.Background()), s.notices.db.Close(), s.store.db.Close())
 }
 
-// follow adds new entries from the views to the order, and notifies waiting readers.
-func (s *Service) follow() {
+// followViews adds new entries from the views to the order, and notifies waiting readers.
+func (s *Service) followViews() {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 
-	for first := true; ; first = false {
-		if !first {
-			select {
-			case <-s.ctx.Done():
-				return
-			case <-tick.C:
-				s.order.markAll()
-			case <-s.order.wake:
-			}
-		}
-
-		grown, err := s.order.importEntries(s.ctx)
+	for {
+		imported, err := s.order.importEntries(s.ctx)
 		if err != nil && s.ctx.Err() == nil {
-			s.log.Warn("feeds: the views could not be read; tried again in a moment", "error", err)
+			s.log.Warn("feeds: failed to import entries from the views, retrying", "error", err)
+		}
+		if imported {
+			s.announce()
 		}
 
-		if grown {
-			s.announce()
+		select {
+		case <-s.ctx.Done():
+			return
+		case <-tick.C:
+			s.order.markAllChanged()
+		case <-s.order.wake:
 		}
 	}
 }
 
 // announce notifies waiting readers, here and in the gateway, of new entries.
 func (s *Service) announce() {
-	if err := s.o.Conn.Publish("fed", nil); err != nil {
-		s.log.Warn("feeds: news could not be announced", "error", err)
+	if err := s.options.Conn.Publish(announce.FeedEntries, nil); err != nil {
+		s.log.Warn("feeds: failed to announce new entries", "error", err)
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	close(s.news)
-	s.news = make(chan struct{})
-	for _, d := range s.delivery {
-		d.nudge()
+	close(s.newEntries)
+	s.newEntries = make(chan struct{})
+	for _, delivery := range s.deliveries {
+		signal(delivery.wake)
 	}
 }
 
-// newsChannel returns a channel that is closed when there are new entries.
-func (s *Service) newsChannel() <-chan struct{} {
+// watchNewEntries returns a channel that is closed when there are new entries.
+func (s *Service) watchNewEntries() <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.news
+	return s.newEntries
 }
 
-func (s *Service) endpoints() map[string]bus.Handler {
-	return map[string]bus.Handler{
-		"feeds.subscribe":     typedHandler(s.subscribe),
-		"feeds.subscriptions": typedHandler(s.subscriptions),
-		"feeds.revoke":        typedHandler(s.revoke),
-		"feeds.pull":          typedHandler(s.pull),
-		"feeds.refused":       typedHandler(s.recordRefusal),
-		"feeds.entries":       typedHandler(s.entries),
-		"feeds.add_webhook":   typedHandler(s.addWebhook),
-		"feeds.test_webhook":  typedHandler(s.testWebhook),
-		"feeds.enable":        typedHandler(s.enableWebhook),
-		"feeds.end_webhook":   typedHandler(s.endWebhook),
-		"feeds.dead_letters":  typedHandler(s.deadLetters),
-		"feeds.replay":        typedHandler(s.replay),
-		"feeds.keys":          typedHandler(s.keys),
+// signal wakes the goroutine that waits on the channel, or the next one that does.
+func signal(wake chan struct{}) {
+	select {
+	case wake <- struct{}{}:
+	default:
 	}
 }
 
-// typedHandler turns a handler of typed messages into a handler of bytes.
-func typedHandler[Q any, R proto.Message, PQ interface {
-	*Q
-	proto.Message
-}](handle func(context.Context, PQ) (R, error)) bus.Handler {
-	return bus.Typed(handle, decider.Refuse("query/unreadable"))
+func (s *Service) endpoints() []bus.Endpoint {
+	return []bus.Endpoint{
+		bus.Handle(feedcall.Subscribe, s.subscribe),
+		bus.Handle(feedcall.ListSubscriptions, s.listSubscriptions),
+		bus.Handle(feedcall.Revoke, s.revoke),
+		bus.Handle(feedcall.Pull, s.pull),
+		bus.Handle(feedcall.Entries, s.entries),
+		bus.Handle(feedcall.RecordRefusal, s.recordRefusal),
+		bus.Handle(feedcall.AddWebhook, s.addWebhook),
+		bus.Handle(feedcall.TestWebhook, s.testWebhook),
+		bus.Handle(feedcall.EnableWebhook, s.enableWebhook),
+		bus.Handle(feedcall.EndWebhook, s.endWebhook),
+		bus.Handle(feedcall.DeadLetters, s.deadLetters),
+		bus.Handle(feedcall.Replay, s.replay),
+		bus.Handle(feedcall.Keys, s.keys),
+	}
 }

@@ -22,8 +22,8 @@ func TestIsPublic(t *testing.T) {
 		"::ffff:127.0.0.1": false, "::ffff:10.0.0.1": false, "::127.0.0.1": false, "64:ff9b::7f00:1": false, "64:ff9b::a9fe:a9fe": false, "2002:7f00:1::": false, "2002:c0a8:101::": false,
 		"2001:db8::1": false, "2001::1": false, "ff02::1": false, "240.0.0.1": false, "192.0.2.1": false,
 	} {
-		if got := isPublic(netip.MustParseAddr(address)); got != want {
-			t.Errorf("%s is public: %v", address, got)
+		if got := outside.IsPublic(netip.MustParseAddr(address)); got != want {
+			t.Errorf("IsPublic(%s) = %v, want %v", address, got, want)
 		}
 	}
 }
@@ -38,7 +38,7 @@ func TestCheckURL(t *testing.T) {
 		"https://127.0.0.1/": "feeds/webhook-address", "https://localhost/": "feeds/webhook-address", "https://[::1]/": "feeds/webhook-address", "https://169.254.169.254/": "feeds/webhook-address",
 	} {
 		if got := decider.CodeOf(checkURL(address, false)); got != want {
-			t.Errorf("%s: %q, want %q", address, got, want)
+			t.Errorf("checkURL(%s) = %q, want %q", address, got, want)
 		}
 	}
 }
@@ -48,46 +48,46 @@ func TestCheckURL(t *testing.T) {
 func TestClientRefusesNamesThatResolveToLoopback(t *testing.T) {
 	t.Parallel()
 
-	asked := false
-	inside := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked = true }))
-	defer inside.Close()
+	reached := false
+	local := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { reached = true }))
+	defer local.Close()
 
-	port := inside.URL[strings.LastIndex(inside.URL, ":"):]
+	port := local.URL[strings.LastIndex(local.URL, ":"):]
 	for _, host := range []string{"localhost", "127.0.0.1", "[::ffff:127.0.0.1]"} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+host+port, strings.NewReader("x"))
+		request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+host+port, strings.NewReader("x"))
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		answer, err := newClient(false).Do(r)
+		response, err := newClient(false).Do(request)
 		if err == nil {
-			_ = answer.Body.Close()
-			t.Errorf("%s was reached", host)
+			_ = response.Body.Close()
+			t.Errorf("request to %s succeeded, want a refusal", host)
 		} else if decider.CodeOf(err) != "feeds/webhook-address" {
-			t.Errorf("%s: %v", host, err)
+			t.Errorf("request to %s = %v, want feeds/webhook-address", host, err)
 		}
 
 		cancel()
 	}
 
-	if asked {
-		t.Error("something was sent to this machine")
+	if reached {
+		t.Error("the local server got a request, want none")
 	}
 
 	client := newClient(true)
 	defer client.CloseIdleConnections()
 
-	answer, err := client.Post(inside.URL, "text/plain", strings.NewReader("x"))
-	if err != nil || !asked {
-		t.Fatalf("with the switch of the tests: %v", err)
+	response, err := client.Post(local.URL, "text/plain", strings.NewReader("x"))
+	if err != nil || !reached {
+		t.Fatalf("request with loopback allowed = %v, reached %v; want success", err, reached)
 	}
 
-	_ = answer.Body.Close()
+	_ = response.Body.Close()
 	// only checked, never dialled: a faulty guard must not contact anyone
 	for _, private := range []string{"10.0.0.1:80", "169.254.169.254:80", "[fe80::1%eth0]:80"} {
 		if outside.Reaches(private, true) {
-			t.Errorf("the switch that opens this machine opens %s", private)
+			t.Errorf("Reaches(%s) with loopback allowed = true, want false", private)
 		}
 	}
 }
@@ -97,8 +97,8 @@ func TestClientRefusesNamesThatResolveToLoopback(t *testing.T) {
 func TestClientReachesOnlyNamedInternalReceivers(t *testing.T) {
 	t.Parallel()
 
-	asked := 0
-	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked++ }))
+	requests := 0
+	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests++ }))
 	defer receiver.Close()
 
 	named := netip.MustParseAddrPort(strings.TrimPrefix(receiver.URL, "http://"))
@@ -109,21 +109,21 @@ func TestClientReachesOnlyNamedInternalReceivers(t *testing.T) {
 		"http://example.org/": "feeds/webhook-url", "https://10.0.0.1/": "feeds/webhook-address",
 	} {
 		if got := decider.CodeOf(checkURL(address, false, named)); got != want {
-			t.Errorf("%s: %q, want %q", address, got, want)
+			t.Errorf("checkURL(%s) = %q, want %q", address, got, want)
 		}
 	}
 
 	client := newClient(false, named)
 	defer client.CloseIdleConnections()
 
-	answer, err := client.Post(receiver.URL, "text/plain", strings.NewReader("x"))
-	if err != nil || asked != 1 {
-		t.Fatalf("the receiver was asked %d times: %v", asked, err)
+	response, err := client.Post(receiver.URL, "text/plain", strings.NewReader("x"))
+	if err != nil || requests != 1 {
+		t.Fatalf("the receiver got %d requests, %v; want 1", requests, err)
 	}
 
-	_ = answer.Body.Close()
+	_ = response.Body.Close()
 	if outside.Reaches(other, false, named) || outside.Reaches("10.0.0.1:80", false, named) {
-		t.Error("something else inside can be reached")
+		t.Error("Reaches = true for an internal address that is not named, want false")
 	}
 }
 
@@ -131,25 +131,25 @@ func TestBackoffGrowsWithJitter(t *testing.T) {
 	t.Parallel()
 
 	total := time.Duration(0)
-	for n := 1; n < maxAttempts; n++ {
-		most := min(longestRetry, firstRetry<<min(n-1, 20))
+	for failures := 1; failures < maxAttempts; failures++ {
+		longest := min(longestRetry, firstRetry<<min(failures-1, 20))
 		seen := map[time.Duration]bool{}
 		for range 20 {
-			wait := backoff(n)
-			if wait < most/2 || wait > most {
-				t.Errorf("after %d failures: %s, want %s to %s", n, wait, most/2, most)
+			wait := backoff(failures)
+			if wait < longest/2 || wait > longest {
+				t.Errorf("after %d failures: %s, want %s to %s", failures, wait, longest/2, longest)
 			}
 			seen[wait] = true
 		}
 
 		if len(seen) < 15 {
-			t.Errorf("after %d failures only %d different waits", n, len(seen))
+			t.Errorf("after %d failures %d different waits, want at least 15", failures, len(seen))
 		}
 
-		total += most
+		total += longest
 	}
 
 	if total < 20*time.Hour || total > 40*time.Hour {
-		t.Errorf("it gives up after %s", total)
+		t.Errorf("sum of the longest waits = %s, want 20 to 40 hours", total)
 	}
 }

@@ -3,8 +3,6 @@ package feeds
 import (
 	"context"
 	"database/sql"
-	"errors"
-	"net/url"
 	"slices"
 	"strconv"
 
@@ -38,67 +36,60 @@ type liveSubscription struct {
 // scopeWorkspaces returns the workspaces whose limits a scope counts against. A scope without workspaces covers
 // everything and has its own limit, under "".
 func scopeWorkspaces(s *feedv1.FeedScope) map[string]bool {
-	all := map[string]bool{}
-	for _, p := range s.GetPlaces() {
-		all[p.Workspace] = true
+	workspaces := map[string]bool{}
+	for _, place := range s.GetPlaces() {
+		workspaces[place.Workspace] = true
 	}
 
-	if len(all) == 0 {
-		all[""] = true
+	if len(workspaces) == 0 {
+		workspaces[""] = true
 	}
 
-	return all
+	return workspaces
 }
 
-// liveSubscriptions returns the live subscriptions.
-func (s *Service) liveSubscriptions(ctx context.Context, tx *sql.Tx) (all []liveSubscription, err error) {
-	rows, err := tx.QueryContext(ctx, `SELECT s.id, s.scope, count(w.id) FROM subscription s LEFT JOIN webhook w ON w.subscription = s.id WHERE s.revoked = 0 AND s.expires > ? GROUP BY s.id`, s.clock().Unix())
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-
-	for rows.Next() {
-		h, kept, scope := liveSubscription{}, []byte(nil), &feedv1.FeedScope{}
-		if err := rows.Scan(&h.id, &kept, &h.webhooks); err != nil {
-			return nil, err
+func (s *Service) liveSubscriptions(ctx context.Context, tx *sql.Tx) ([]liveSubscription, error) {
+	scan := func(rows *sql.Rows) (subscription liveSubscription, err error) {
+		var encodedScope []byte
+		if err := rows.Scan(&subscription.id, &encodedScope, &subscription.webhooks); err != nil {
+			return subscription, err
 		}
-		if err := proto.Unmarshal(kept, scope); err != nil {
-			return nil, err
-		}
-		h.workspaces = scopeWorkspaces(scope)
-		all = append(all, h)
+		scope := &feedv1.FeedScope{}
+		err = proto.Unmarshal(encodedScope, scope)
+		subscription.workspaces = scopeWorkspaces(scope)
+		return subscription, err
 	}
 
-	return all, rows.Err()
+	live, err := queryRows(ctx, tx, scan, `SELECT s.id, s.scope, count(w.id)
+		FROM subscription s LEFT JOIN webhook w ON w.subscription = s.id
+		WHERE s.revoked = 0 AND s.expires > ? GROUP BY s.id`, s.clock().Unix())
+	return live, wrap("list live subscriptions", err)
 }
 
-// limitReached reports whether one of the workspaces has reached the limit most.
-func limitReached(all []liveSubscription, workspaces map[string]bool, count func(liveSubscription) int, most int) bool {
+// highestUsage returns the most subscriptions and the most webhooks that any of the workspaces has.
+func highestUsage(live []liveSubscription, workspaces map[string]bool) (maxSubscriptions, maxWebhooks int) {
 	for ws := range workspaces {
-		n := 0
-		for _, h := range all {
-			if h.workspaces[ws] {
-				n += count(h)
+		var subscriptions, webhooks int
+		for _, subscription := range live {
+			if subscription.workspaces[ws] {
+				subscriptions++
+				webhooks += subscription.webhooks
 			}
 		}
-		if n >= most {
-			return true
-		}
+		maxSubscriptions = max(maxSubscriptions, subscriptions)
+		maxWebhooks = max(maxWebhooks, webhooks)
 	}
 
-	return false
+	return maxSubscriptions, maxWebhooks
 }
 
 // checkSubscriptionLimit checks the limits within the transaction that adds a subscription.
 //
 // Refusals: feeds/subscriptions-too-many.
 func (s *Service) checkSubscriptionLimit(ctx context.Context, tx *sql.Tx, scope *feedv1.FeedScope) error {
-	all, err := s.liveSubscriptions(ctx, tx)
-	if err == nil && limitReached(all, scopeWorkspaces(scope), func(liveSubscription) int {
-		return 1
-	}, subscriptionsPerWorkspace) {
-		err = decider.Refuse("feeds/subscriptions-too-many", "most", strconv.Itoa(subscriptionsPerWorkspace))
+	live, err := s.liveSubscriptions(ctx, tx)
+	if subscriptions, _ := highestUsage(live, scopeWorkspaces(scope)); subscriptions >= subscriptionsPerWorkspace {
+		return decider.Refuse("feeds/subscriptions-too-many", "most", strconv.Itoa(subscriptionsPerWorkspace))
 	}
 	return err
 }
@@ -107,97 +98,21 @@ func (s *Service) checkSubscriptionLimit(ctx context.Context, tx *sql.Tx, scope 
 //
 // Refusals: feeds/subscription-ended, feeds/webhooks-too-many, feeds/webhooks-too-many-here.
 func (s *Service) checkWebhookLimit(ctx context.Context, tx *sql.Tx, subscription string) error {
-	all, err := s.liveSubscriptions(ctx, tx)
+	live, err := s.liveSubscriptions(ctx, tx)
 	if err != nil {
 		return err
 	}
 
-	at := slices.IndexFunc(all, func(h liveSubscription) bool { return h.id == subscription })
-	switch {
-	case at < 0:
+	i := slices.IndexFunc(live, func(candidate liveSubscription) bool { return candidate.id == subscription })
+	if i < 0 {
 		return decider.Refuse("feeds/subscription-ended")
-	case all[at].webhooks >= webhooksPerSubscription:
+	}
+	if live[i].webhooks >= webhooksPerSubscription {
 		return decider.Refuse("feeds/webhooks-too-many", "most", strconv.Itoa(webhooksPerSubscription))
-	case limitReached(all, all[at].workspaces, func(h liveSubscription) int { return h.webhooks }, webhooksPerWorkspace):
+	}
+	if _, webhooks := highestUsage(live, live[i].workspaces); webhooks >= webhooksPerWorkspace {
 		return decider.Refuse("feeds/webhooks-too-many-here", "most", strconv.Itoa(webhooksPerWorkspace))
 	}
 
 	return nil
-}
-
-// checkLive refuses a webhook whose subscription has ended.
-//
-// Refusals: feeds/unknown, feeds/subscription-ended.
-func (s *Service) checkLive(ctx context.Context, webhook string) error {
-	t, err := s.target(ctx, webhook)
-	if err != nil {
-		return err
-	}
-
-	if _, err = s.findReader(ctx, `id = ?`, t.subscription); subscriptionEnded(err) {
-		return decider.Refuse("feeds/subscription-ended")
-	}
-
-	return err
-}
-
-// wipe disables the webhooks of an ended subscription. It deletes their secrets and the parameters of their
-// addresses, which may be secret too; the rest of the address stays visible. It returns the ids of these webhooks,
-// and none when repeated.
-func (s *Service) wipe(ctx context.Context, tx *sql.Tx, subscription, reason string) ([]string, error) {
-	addresses, err := s.webhooksWithSecret(ctx, tx, subscription)
-	if err != nil {
-		return nil, err
-	}
-
-	var ids []string
-	for id, sealed := range addresses {
-		address, err := s.store.open(id, "url", sealed)
-		if err != nil {
-			return nil, err
-		}
-
-		if sealed, err = s.store.seal(id, "url", withoutParameters(address)); err != nil {
-			return nil, err
-		}
-		if _, err := tx.ExecContext(ctx, `UPDATE webhook SET enabled = 0, reason = ?, next_try = 0, failures = 0, secret = x'', url = ? WHERE id = ?`, reason, sealed, id); err != nil {
-			return nil, err
-		}
-
-		ids = append(ids, id)
-	}
-
-	return ids, nil
-}
-
-// webhooksWithSecret returns the webhooks of a subscription that still have a secret, with their encrypted addresses.
-func (s *Service) webhooksWithSecret(
-	ctx context.Context, tx *sql.Tx, subscription string,
-) (all map[string][]byte, err error) {
-	rows, err := tx.QueryContext(ctx, `SELECT id, url FROM webhook WHERE subscription = ? AND length(secret) > 0`, subscription)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-
-	all = map[string][]byte{}
-	for rows.Next() {
-		var id string
-		var sealed []byte
-		if err := rows.Scan(&id, &sealed); err != nil {
-			return nil, err
-		}
-		all[id] = sealed
-	}
-
-	return all, rows.Err()
-}
-
-func withoutParameters(address string) string {
-	u, err := url.Parse(address)
-	if err != nil { // cannot happen for an address that checkURL accepted
-		return ""
-	}
-	u.RawQuery, u.Fragment = "", ""
-	return u.String()
 }

@@ -8,48 +8,49 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/call/feedcall"
 	"tavolo/pkg/sqlite"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 func scopeFor(workspaces ...string) *feedv1.FeedScope {
-	s := &feedv1.FeedScope{}
+	scope := &feedv1.FeedScope{}
 	for _, ws := range workspaces {
-		s.Places = append(s.Places, &feedv1.FeedPlace{Workspace: ws, Initiative: "i"})
+		scope.Places = append(scope.Places, &feedv1.FeedPlace{Workspace: ws, Initiative: "i"})
 	}
-	return s
+	return scope
 }
 
-func (h *testServer) addHook(subscription, url string) (*feedv1.WebhookAdded, error) {
-	return request[feedv1.WebhookAdded](h, "add_webhook", &feedv1.WebhookRequest{Subscription: subscription, Url: url})
+func (server *testServer) addWebhook(subscription, url string) (*feedv1.WebhookAdded, error) {
+	return send(server, feedcall.AddWebhook, &feedv1.WebhookRequest{Subscription: subscription, Url: url})
 }
 
-func (h *testServer) endHook(id string) error {
-	_, err := request[feedv1.WebhookEnded](h, "end_webhook", &feedv1.WebhookActRequest{Webhook: id})
+func (server *testServer) endWebhook(id string) error {
+	_, err := send(server, feedcall.EndWebhook, &feedv1.WebhookActRequest{Webhook: id})
 	return err
 }
 
-func (h *testServer) revoke(id string) {
-	h.t.Helper()
-	must[*feedv1.Subscription](h.t)(request[feedv1.Subscription](h, "revoke", &feedv1.SubscriptionRequest{Id: id}))
+func (server *testServer) revoke(id string) {
+	server.t.Helper()
+	mustSend(server, feedcall.Revoke, &feedv1.SubscriptionRequest{Id: id})
 }
 
 // countRows returns the result of a count query on the database.
-func (h *testServer) countRows(query string) (n int) {
-	h.t.Helper()
+func (server *testServer) countRows(query string) (n int) {
+	server.t.Helper()
 
-	db, err := sqlite.Open(filepath.Join(h.dir, "feeds.db"), sqlite.Options{})
+	db, err := sqlite.Open(filepath.Join(server.dir, "feeds.db"), sqlite.Options{})
 	if err != nil {
-		h.t.Fatal(err)
+		server.t.Fatal(err)
 	}
 	defer func() {
 		if err := db.Close(); err != nil {
-			h.t.Error(err)
+			server.t.Error(err)
 		}
 	}()
 
 	if err := db.Read().QueryRow(query).Scan(&n); err != nil {
-		h.t.Fatal(err)
+		server.t.Fatal(err)
 	}
 
 	return n
@@ -59,88 +60,84 @@ func (h *testServer) countRows(query string) (n int) {
 func TestSubscriptionLimitIsPerDepartment(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
+	server := newTestServer(t)
 	token := 0
 
-	try := func(s *feedv1.FeedScope) (*feedv1.Subscription, error) {
+	subscribe := func(scope *feedv1.FeedScope) (*feedv1.Subscription, error) {
 		token++
-		return request[feedv1.Subscription](h, "subscribe", &feedv1.SubscribeRequest{
-			Token: hash(fmt.Sprint("t", token)), Scope: s, Days: 30,
+		return send(server, feedcall.Subscribe, &feedv1.SubscribeRequest{
+			Token: hash(fmt.Sprint("t", token)), Scope: scope, Days: 30,
 		})
 	}
 
 	var last *feedv1.Subscription
 	for range 50 {
-		last = must[*feedv1.Subscription](t)(try(scopeFor("a")))
+		last = must[*feedv1.Subscription](t)(subscribe(scopeFor("a")))
 	}
 
-	_, err := try(scopeFor("a"))
+	_, err := subscribe(scopeFor("a"))
 	wantCode(t, err, "feeds/subscriptions-too-many")
-	_, err = try(scopeFor("b", "a"))
+	_, err = subscribe(scopeFor("b", "a"))
 	wantCode(t, err, "feeds/subscriptions-too-many")
 
-	for _, s := range []*feedv1.FeedScope{scopeFor("b"), nil} { // another department, and a subscription to everything
-		if _, err := try(s); err != nil {
-			t.Errorf("%v: %v", s, err)
+	for _, scope := range []*feedv1.FeedScope{scopeFor("b"), nil} { // another department, and a subscription to everything
+		if _, err := subscribe(scope); err != nil {
+			t.Errorf("subscribing to %v = %v, want success", scope, err)
 		}
 	}
 
-	h.revoke(last.Id)
-	if _, err := try(scopeFor("a", "a")); err != nil {
-		t.Errorf("one was revoked: %v", err)
+	server.revoke(last.Id)
+	if _, err := subscribe(scopeFor("a", "a")); err != nil {
+		t.Errorf("subscribing after a revocation = %v, want success", err)
 	}
 
-	_, err = try(scopeFor("a"))
+	_, err = subscribe(scopeFor("a"))
 	wantCode(t, err, "feeds/subscriptions-too-many")
-	h.advanceClock(31 * 24 * time.Hour)
+	server.advanceClock(31 * 24 * time.Hour)
 
-	if _, err := try(scopeFor("a")); err != nil {
-		t.Errorf("all have expired: %v", err)
+	if _, err := subscribe(scopeFor("a")); err != nil {
+		t.Errorf("subscribing after all have expired = %v, want success", err)
 	}
 }
 
 func TestWebhookLimitIsPerDepartment(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	r := receive(t, accept)
+	server := newTestServer(t)
+	receiver := newReceiver(t, accept)
 	for n := range 5 {
-		s := h.subscribe(fmt.Sprint("a", n), scopeFor("a"))
+		subscription := server.subscribe(fmt.Sprint("a", n), scopeFor("a"))
 		for range 10 {
-			must[*feedv1.WebhookAdded](t)(h.addHook(s.Id, r.URL))
+			must[*feedv1.WebhookAdded](t)(server.addWebhook(subscription.Id, receiver.URL))
 		}
-		_, err := h.addHook(s.Id, r.URL)
+		_, err := server.addWebhook(subscription.Id, receiver.URL)
 		wantCode(t, err, "feeds/webhooks-too-many")
 	}
 
-	more := h.subscribe("more", scopeFor("a", "b"))
-	_, err := h.addHook(more.Id, r.URL)
+	shared := server.subscribe("more", scopeFor("a", "b"))
+	_, err := server.addWebhook(shared.Id, receiver.URL)
 	wantCode(t, err, "feeds/webhooks-too-many-here")
-	other := must[*feedv1.WebhookAdded](t)(h.addHook(h.subscribe("b", scopeFor("b")).Id, r.URL))
+	other := must[*feedv1.WebhookAdded](t)(server.addWebhook(server.subscribe("b", scopeFor("b")).Id, receiver.URL))
 
-	full := must[*feedv1.SubscriptionsResponse](t)(request[feedv1.SubscriptionsResponse](
-		h, "subscriptions", &feedv1.SubscriptionsRequest{},
-	)).Subscriptions[0]
-	if err := h.endHook(full.Webhooks[0].Id); err != nil {
+	full := mustSend(server, feedcall.ListSubscriptions, &feedv1.SubscriptionsRequest{}).Subscriptions[0]
+	if err := server.endWebhook(full.Webhooks[0].Id); err != nil {
 		t.Fatal(err)
 	}
 
-	must[*feedv1.WebhookAdded](t)(h.addHook(more.Id, r.URL))
-	_, err = h.addHook(more.Id, r.URL)
+	must[*feedv1.WebhookAdded](t)(server.addWebhook(shared.Id, receiver.URL))
+	_, err = server.addWebhook(shared.Id, receiver.URL)
 	wantCode(t, err, "feeds/webhooks-too-many-here")
-	h.revoke(full.Id)
-	must[*feedv1.WebhookAdded](t)(h.addHook(more.Id, r.URL))
-	h.release("b", 1)
-	eventually(t, "the other department's arrives", func() bool { return len(r.arrived()) >= 1 && h.hookOf(other).Cursor == 1 })
+	server.revoke(full.Id)
+	must[*feedv1.WebhookAdded](t)(server.addWebhook(shared.Id, receiver.URL))
+	server.release("b", 1)
+	eventually(t, "the other department's entry", func() bool { return len(receiver.acceptedIDs()) >= 1 && server.currentWebhook(other).Cursor == 1 })
 }
 
-func (h *testServer) hookOf(w *feedv1.WebhookAdded) *feedv1.Webhook {
-	h.t.Helper()
-	for _, x := range must[*feedv1.SubscriptionsResponse](h.t)(request[feedv1.SubscriptionsResponse](
-		h, "subscriptions", &feedv1.SubscriptionsRequest{Id: w.Webhook.Subscription},
-	)).Subscriptions[0].Webhooks {
-		if x.Id == w.Webhook.Id {
-			return x
+func (server *testServer) currentWebhook(added *feedv1.WebhookAdded) *feedv1.Webhook {
+	server.t.Helper()
+	for _, webhook := range mustSend(server, feedcall.ListSubscriptions, &feedv1.SubscriptionsRequest{Id: added.Webhook.Subscription}).Subscriptions[0].Webhooks {
+		if webhook.Id == added.Webhook.Id {
+			return webhook
 		}
 	}
 
@@ -151,50 +148,52 @@ func (h *testServer) hookOf(w *feedv1.WebhookAdded) *feedv1.Webhook {
 func TestEndedWebhookIsDeleted(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	asked, release := make(chan struct{}, 1), make(chan struct{})
+	server := newTestServer(t)
+	requestStarted, release := make(chan struct{}, 1), make(chan struct{})
 
-	r := receive(t, func(id string) int {
+	receiver := newReceiver(t, func(id string) int {
 		switch id {
 		case "a:1":
 			return http.StatusBadRequest
 		case "a:2":
-			asked <- struct{}{}
+			requestStarted <- struct{}{}
 			<-release
 		}
 		return http.StatusNoContent
 	})
 
-	s, w := h.subscribeWebhook("t", r.URL)
-	h.release("a", 1)
-	eventually(t, "one is put aside", func() bool { return h.webhook(s.Id).DeadLetters == 1 })
-	h.release("a", 2)
-	<-asked // a request is in progress
+	subscription, added := server.subscribeWebhook("t", receiver.URL)
+	server.release("a", 1)
+	eventually(t, "the dead letter", func() bool { return server.webhook(subscription.Id).DeadLetters == 1 })
+	server.release("a", 2)
+	<-requestStarted // a request is in progress
 
-	if err := h.endHook(w.Webhook.Id); err != nil {
+	if err := server.endWebhook(added.Webhook.Id); err != nil {
 		t.Fatal(err)
 	}
 
 	close(release)
 	for _, table := range []string{"webhook", "dead_letter"} {
-		if n := h.countRows("SELECT count(*) FROM " + table); n != 0 {
-			t.Errorf("%d rows of %s are kept", n, table)
+		if n := server.countRows("SELECT count(*) FROM " + table); n != 0 {
+			t.Errorf("%d rows in %s, want 0", n, table)
 		}
 	}
 
-	for _, verb := range []string{"end_webhook", "enable", "test_webhook", "replay", "dead_letters"} {
-		_, err := request[feedv1.WebhookEnded](h, verb, &feedv1.WebhookActRequest{Webhook: w.Webhook.Id})
-		wantCode(t, err, "feeds/unknown")
-	}
+	id := added.Webhook.Id
+	wantRefusal(server, feedcall.EndWebhook, id, "feeds/unknown")
+	wantRefusal(server, feedcall.EnableWebhook, id, "feeds/unknown")
+	wantRefusal(server, feedcall.TestWebhook, id, "feeds/unknown")
+	wantRefusal(server, feedcall.Replay, id, "feeds/unknown")
+	wantRefusal(server, feedcall.DeadLetters, id, "feeds/unknown")
 
-	other := receive(t, accept)
-	must[*feedv1.WebhookAdded](t)(h.addHook(s.Id, other.URL))
-	h.release("a", 3)
-	eventually(t, "another one has all", func() bool { return len(other.arrived()) == 3 })
+	other := newReceiver(t, accept)
+	must[*feedv1.WebhookAdded](t)(server.addWebhook(subscription.Id, other.URL))
+	server.release("a", 3)
+	eventually(t, "a new webhook has all entries", func() bool { return len(other.acceptedIDs()) == 3 })
 
-	for _, g := range r.all() {
-		if strings.HasPrefix(g, "a:3") {
-			t.Error("sent after the end")
+	for _, attempt := range receiver.allAttempts() {
+		if strings.HasPrefix(attempt, "a:3") {
+			t.Errorf("attempt %s after the end of the webhook, want none", attempt)
 		}
 	}
 }
@@ -204,51 +203,53 @@ func TestEndedSubscriptionLosesItsWebhookSecrets(t *testing.T) {
 	t.Parallel()
 
 	const secrets = "SELECT count(*) FROM webhook WHERE length(secret) > 0"
-	ends := map[string]func(h *testServer, s *feedv1.Subscription){
-		"feeds/token-revoked": func(h *testServer, s *feedv1.Subscription) {
-			h.revoke(s.Id)
-			if n := h.countRows(secrets); n != 0 {
-				h.t.Errorf("%d secrets are kept", n)
+	ends := map[string]func(server *testServer, subscription *feedv1.Subscription){
+		"feeds/token-revoked": func(server *testServer, subscription *feedv1.Subscription) {
+			server.revoke(subscription.Id)
+			if n := server.countRows(secrets); n != 0 {
+				server.t.Errorf("%d secrets after the revocation, want 0", n)
 			}
 		},
 		// noticed with the next entry or at the next start
-		"feeds/token-expired": func(h *testServer, _ *feedv1.Subscription) {
-			h.stop()
-			h.advanceClock(91 * 24 * time.Hour)
-			h.start()
+		"feeds/token-expired": func(server *testServer, _ *feedv1.Subscription) {
+			server.stop()
+			server.advanceClock(91 * 24 * time.Hour)
+			server.start()
 		},
 	}
 
 	for reason, end := range ends {
 		t.Run(reason, func(t *testing.T) {
-			h := open(t)
-			r := receive(t, accept)
-			s, w := h.subscribeWebhook("t", r.URL+"/in?key=secret")
+			server := newTestServer(t)
+			receiver := newReceiver(t, accept)
+			subscription, added := server.subscribeWebhook("t", receiver.URL+"/in?key=secret")
 
-			if n := h.countRows(secrets); n != 1 {
-				t.Fatalf("%d secrets", n)
+			if n := server.countRows(secrets); n != 1 {
+				t.Fatalf("%d secrets before the end, want 1", n)
 			}
 
-			end(h, s)
-			eventually(t, "it has ended", func() bool { x := h.webhook(s.Id); return !x.Enabled && x.Reason == reason })
+			end(server, subscription)
+			eventually(t, "the webhook is disabled", func() bool {
+				webhook := server.webhook(subscription.Id)
+				return !webhook.Enabled && webhook.Reason == reason
+			})
 
-			if x := h.webhook(s.Id); x.Url != r.URL+"/in" || h.countRows(secrets) != 0 {
-				t.Errorf("%v, %d secrets", x, h.countRows(secrets))
+			if webhook := server.webhook(subscription.Id); webhook.Url != receiver.URL+"/in" || server.countRows(secrets) != 0 {
+				t.Errorf("webhook = %v with %d secrets, want no parameters and no secret", webhook, server.countRows(secrets))
 			}
 
-			for _, verb := range []string{"enable", "test_webhook", "replay"} {
-				_, err := request[feedv1.WebhookEnded](h, verb, &feedv1.WebhookActRequest{Webhook: w.Webhook.Id})
-				wantCode(t, err, "feeds/subscription-ended")
-			}
+			wantRefusal(server, feedcall.EnableWebhook, added.Webhook.Id, "feeds/subscription-ended")
+			wantRefusal(server, feedcall.TestWebhook, added.Webhook.Id, "feeds/subscription-ended")
+			wantRefusal(server, feedcall.Replay, added.Webhook.Id, "feeds/subscription-ended")
 
-			_, err := h.addHook(s.Id, r.URL)
+			_, err := server.addWebhook(subscription.Id, receiver.URL)
 			wantCode(t, err, "feeds/subscription-ended")
 
-			if err := h.endHook(w.Webhook.Id); err != nil {
-				t.Errorf("it cannot be removed from the list: %v", err)
+			if err := server.endWebhook(added.Webhook.Id); err != nil {
+				t.Errorf("ending the disabled webhook = %v, want success", err)
 			}
-			if len(r.all()) != 0 {
-				t.Errorf("sent: %v", r.all())
+			if len(receiver.allAttempts()) != 0 {
+				t.Errorf("attempts = %v, want none", receiver.allAttempts())
 			}
 		})
 	}

@@ -1,6 +1,7 @@
 package feeds
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -17,16 +18,16 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Readers on NATS connect with the token of their subscription
-// (bus.OpenDoor). They may only publish requests and receive entries:
+// Readers on NATS connect with the token of their subscription (bus.OpenDoor). They may only publish requests and
+// receive entries:
 //
 //	reader ──► ask.<subscription>    {"after":"17"}, and optionally a reply subject below feed.<subscription>.
 //	reader ◄── feed.<subscription>.… entries 18, 19 …, one CloudEvent each; at last an empty message with the cursor
 //
-// A request ends after entriesPerRequest entries or after requestDuration. The reader then sends another
-// one with the last number that it has. So the service stores no state for a reader: after
-// a crash or a lost message, the reader continues from its own cursor. A slow reader
-// simply sends no new request, and never has more messages in flight than it requested.
+// A request ends after entriesPerRequest entries or after requestDuration. The reader then sends another one with the
+// last number that it has. So the service stores no state for a reader: after a crash or a lost message, the reader
+// continues from its own cursor. A slow reader sends no new request, and never has more messages in flight than it
+// requested.
 
 // requestDuration is how long a request lasts at most. Tests shorten it.
 var requestDuration = 30 * time.Second
@@ -43,133 +44,134 @@ const (
 	headerCompleteTo, headerCode = "Tavolo-Complete-To", "Nats-Service-Error-Code"
 )
 
-// herald serves the readers on NATS.
-type herald struct {
-	s    *Service
-	nc   *nats.Conn
-	door *bus.Door
-	sub  *nats.Subscription
+// natsReaders serves the readers on NATS.
+type natsReaders struct {
+	service      *Service
+	nc           *nats.Conn
+	door         *bus.Door
+	subscription *nats.Subscription
 
-	mu       sync.Mutex
-	requests map[string]map[string]*readerRequest // by subscription and reply subject
-	open     int
-	limiters map[string]*rate.Limiter // by subscription; at most one each
+	mu             sync.Mutex
+	requests       map[string]map[string]*readerRequest // by subscription and reply subject
+	activeRequests int
+	limiters       map[string]*rate.Limiter // by subscription; at most one each
 }
 
 // readerRequest is a request in progress.
 type readerRequest struct{ cancel context.CancelFunc }
 
-// startHerald accepts connections and requests of readers.
-func (s *Service) startHerald() (err error) {
-	h := &herald{
-		s: s, nc: s.o.Herald, requests: map[string]map[string]*readerRequest{}, limiters: map[string]*rate.Limiter{},
-	}
-	if h.sub, err = h.nc.Subscribe(bus.Asks, h.handleRequest); err != nil {
-		return err
+// startNATSReaders accepts connections and requests of readers.
+func startNATSReaders(service *Service) (*natsReaders, error) {
+	n := &natsReaders{
+		service: service, nc: service.options.Herald,
+		requests: map[string]map[string]*readerRequest{}, limiters: map[string]*rate.Limiter{},
 	}
 
-	if h.door, err = bus.OpenDoor(h.nc, s.o.Issuer, h.admit); err != nil {
-		_ = h.sub.Unsubscribe() // fails only if the connection is closed
-		return err
+	var err error
+	if n.subscription, err = n.nc.Subscribe(bus.Asks, n.handleRequest); err != nil {
+		return nil, wrap("subscribe to requests of readers", err)
+	}
+	if n.door, err = bus.OpenDoor(n.nc, service.options.Issuer, n.admit); err != nil {
+		_ = n.subscription.Unsubscribe() // fails only if the connection is closed
+		return nil, err
 	}
 
-	s.herald = h
-	return nil
+	return n, nil
 }
 
-func (h *herald) stop() {
-	h.door.Close()
-	_ = h.sub.Unsubscribe() // fails only if the connection is closed
+func (n *natsReaders) stop() {
+	n.door.Close()
+	_ = n.subscription.Unsubscribe() // fails only if the connection is closed
 }
 
 // admit accepts a reader with a valid token.
 //
 // Refusals: feeds/token-missing, feeds/token-in-clear, and those of findReader. The reader does not see these codes:
 // NATS only refuses the connection.
-func (h *herald) admit(ctx context.Context, n bus.Newcomer) (bus.Admission, error) {
+func (n *natsReaders) admit(ctx context.Context, newcomer bus.Newcomer) (bus.Admission, error) {
 	switch {
-	case n.Token == "":
+	case newcomer.Token == "":
 		return bus.Admission{}, decider.Refuse("feeds/token-missing")
-	case n.InClear:
+	case newcomer.InClear:
 		return bus.Admission{}, decider.Refuse("feeds/token-in-clear")
 	}
 
-	token := sha256.Sum256([]byte(n.Token))
-	r, err := h.s.findReader(ctx, `token = ?`, token[:])
-	h.s.recordTokenUse(r, feed.Network(n.Host), err)
+	token := sha256.Sum256([]byte(newcomer.Token))
+	reader, err := n.service.readerByToken(ctx, token[:])
+	n.service.recordTokenUse(reader, feed.Network(newcomer.Host), err)
 
-	return bus.Admission{ID: r.id, Until: r.until}, err
+	return bus.Admission{ID: reader.id, Until: reader.expires}, err
 }
 
-// handleRequest starts a request. The subject identifies the reader, because
-// the server lets each reader publish only to its own subject.
-func (h *herald) handleRequest(m *nats.Msg) {
-	id := bus.ReaderOf(m.Subject)
-	to, own := bus.TellSubject(id, m.Reply)
-	if !own {
+// handleRequest starts a request. The subject identifies the reader, because the server lets each reader publish only
+// to its own subject.
+func (n *natsReaders) handleRequest(msg *nats.Msg) {
+	id := bus.ReaderOf(msg.Subject)
+	replySubject, isOwnSubject := bus.TellSubject(id, msg.Reply)
+	if !isOwnSubject {
 		return
 	}
 
-	after, err := parseCursor(m.Data)
+	after, err := parseCursor(msg.Data)
 	if err != nil {
-		h.finish(to, 0, err)
+		n.finish(replySubject, 0, err)
 		return
 	}
 
-	h.mu.Lock()
-	defer h.mu.Unlock()
+	n.mu.Lock()
+	defer n.mu.Unlock()
 
-	if h.s.ctx.Err() != nil {
+	if n.service.ctx.Err() != nil {
 		return
 	}
 
-	limiter := h.limiters[id]
+	limiter := n.limiters[id]
 	if limiter == nil {
 		limiter = rate.NewLimiter(requestsPerSecond, requestBurst)
-		h.limiters[id] = limiter
+		n.limiters[id] = limiter
 	}
 
-	before := h.requests[id][to] // a new request on the same reply subject replaces the earlier one
+	previous := n.requests[id][replySubject] // a new request on the same reply subject replaces the earlier one
 	switch {
 	case !limiter.Allow():
-		h.s.notices.note(id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
-		h.finish(to, after, decider.Refuse("feeds/too-fast"))
+		n.service.notices.count(id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
+		n.finish(replySubject, after, decider.Refuse("feeds/too-fast"))
 		return
-	case before == nil && (len(h.requests[id]) >= requestsPerReader || h.open >= requestsInTotal):
-		h.finish(to, after, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(requestsPerReader)))
+	case previous == nil && (len(n.requests[id]) >= requestsPerReader || n.activeRequests >= requestsInTotal):
+		n.finish(replySubject, after, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(requestsPerReader)))
 		return
-	case before != nil:
-		before.cancel()
+	case previous != nil:
+		previous.cancel()
 	default:
-		h.open++
+		n.activeRequests++
 	}
 
-	ctx, cancel := context.WithTimeout(h.s.ctx, requestDuration)
-	a := &readerRequest{cancel}
-
-	if h.requests[id] == nil {
-		h.requests[id] = map[string]*readerRequest{}
+	ctx, cancel := context.WithTimeout(n.service.ctx, requestDuration)
+	request := &readerRequest{cancel}
+	if n.requests[id] == nil {
+		n.requests[id] = map[string]*readerRequest{}
 	}
 
-	h.requests[id][to] = a
-	h.s.work.Go(func() {
-		defer h.release(id, to, a)
-		h.streamEntries(ctx, id, to, after)
+	n.requests[id][replySubject] = request
+	n.service.work.Go(func() {
+		defer n.release(id, replySubject, request)
+		n.streamEntries(ctx, id, replySubject, after)
 	})
 }
 
-func (h *herald) release(id, to string, a *readerRequest) {
-	a.cancel()
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (n *natsReaders) release(id, replySubject string, request *readerRequest) {
+	request.cancel()
+	n.mu.Lock()
+	defer n.mu.Unlock()
 
-	if h.requests[id][to] != a { // replaced by a newer request
+	if n.requests[id][replySubject] != request { // replaced by a newer request
 		return
 	}
 
-	h.open--
-	if delete(h.requests[id], to); len(h.requests[id]) == 0 {
-		delete(h.requests, id)
+	n.activeRequests--
+	delete(n.requests[id], replySubject)
+	if len(n.requests[id]) == 0 {
+		delete(n.requests, id)
 	}
 }
 
@@ -179,11 +181,11 @@ func parseCursor(data []byte) (after uint64, err error) {
 		return 0, nil
 	}
 
-	var w struct {
+	var body struct {
 		After json.Number `json:"after"`
 	}
-	if err = json.Unmarshal(data, &w); err == nil && w.After != "" {
-		after, err = strconv.ParseUint(w.After.String(), 10, 63)
+	if err = json.Unmarshal(data, &body); err == nil && body.After != "" {
+		after, err = strconv.ParseUint(body.After.String(), 10, 63)
 	}
 	if err != nil {
 		return 0, decider.Refuse("query/unreadable")
@@ -193,95 +195,83 @@ func parseCursor(data []byte) (after uint64, err error) {
 }
 
 // streamEntries sends the entries after a number to a reader until the request ends.
-func (h *herald) streamEntries(ctx context.Context, id, to string, after uint64) {
-	h.s.countUse(id)
-	for sent := 0; ; {
-		news := h.s.newsChannel() // before reading, so that no news is missed in between
-		p, err := h.nextPage(ctx, id, after, min(entriesPerRequest-sent, pageSize))
-		switch {
-		case ctx.Err() != nil:
-		case decider.CodeOf(err) != "" && subscriptionEnded(err):
-			h.finish(to, after, err)
-			return
-		case err != nil: // the views or the bus are unavailable for the moment
-			h.s.log.Warn("feeds: a reader on NATS has to wait", "subscription", id, "error", err)
-		default:
-			if err := h.send(ctx, to, p.entries); err != nil {
-				h.s.log.Warn("feeds: a reader on NATS has to wait", "subscription", id, "error", err)
-				break // the request must still end with its last message, or the reader would not ask again
-			}
+func (n *natsReaders) streamEntries(ctx context.Context, id, replySubject string, after uint64) {
+	n.service.countUse(id)
 
-			sent += len(p.entries)
-			moved := p.completeTo > after
-			after = p.completeTo
-			if sent >= entriesPerRequest {
-				h.finish(to, after, nil)
+	for remaining := entriesPerRequest; ctx.Err() == nil; {
+		newEntries := n.service.watchNewEntries() // before reading, so that no entry is missed in between
+		page, err := n.sendPage(ctx, id, replySubject, after, min(remaining, pageSize))
+		if subscriptionEnded(err) {
+			n.finish(replySubject, after, err)
+			return
+		}
+
+		if err == nil {
+			advanced := page.completeTo > after
+			after = page.completeTo
+			remaining -= len(page.entries)
+			if remaining <= 0 {
+				n.finish(replySubject, after, nil)
 				return
 			}
-
-			if p.more && moved {
+			if page.more && advanced {
 				continue
 			}
+		} else if ctx.Err() == nil { // the request must still end with its last message, or the reader would not ask again
+			n.service.log.Warn("feeds: failed to send entries to a reader on NATS", "subscription", id, "error", err)
 		}
 
 		select {
 		case <-ctx.Done():
-			if h.s.ctx.Err() == nil && ctx.Err() == context.DeadlineExceeded {
-				h.finish(to, after, nil)
-			}
-			return
-		case <-news:
+		case <-newEntries:
 		}
+	}
+
+	if timedOut := ctx.Err() == context.DeadlineExceeded; timedOut && n.service.ctx.Err() == nil {
+		n.finish(replySubject, after, nil)
 	}
 }
 
-// nextPage returns the next page if the subscription is still valid.
-func (h *herald) nextPage(ctx context.Context, id string, after uint64, limit int) (page, error) {
-	r, err := h.s.findReader(ctx, `id = ?`, id)
+// sendPage publishes the next page of a subscription that has not ended, and returns it.
+func (n *natsReaders) sendPage(ctx context.Context, id, replySubject string, after uint64, limit int) (page, error) {
+	reader, err := n.service.readerByID(ctx, id)
 	if err != nil {
 		return page{}, err
 	}
-	return h.s.order.after(ctx, r.scope, after, limit)
-}
 
-// subscriptionEnded reports whether err means that the subscription has ended. Other errors are temporary.
-func subscriptionEnded(err error) bool {
-	switch decider.CodeOf(err) {
-	case "feeds/token-unknown", "feeds/token-revoked", "feeds/token-expired":
-		return true
-	}
-	return false
-}
-
-func (h *herald) send(ctx context.Context, to string, entries []*feedv1.NumberedEntry) error {
-	site, err := h.s.site(ctx)
+	site, err := n.service.site(ctx)
 	if err != nil {
-		return err
+		return page{}, err
 	}
 
-	for _, e := range entries {
-		m := nats.NewMsg(to)
-		if m.Data, err = feed.CloudEvent(site, e); err != nil {
-			return err
+	next, err := n.service.order.pageAfter(ctx, reader.scope, after, limit)
+	if err != nil || ctx.Err() != nil {
+		return page{}, cmp.Or(err, ctx.Err())
+	}
+
+	for _, entry := range next.entries {
+		msg := nats.NewMsg(replySubject)
+		msg.Header.Set("content-type", feed.CloudEventType) // lower case, as in the NATS binding of CloudEvents
+		if msg.Data, err = feed.CloudEvent(site, entry); err != nil {
+			return page{}, err
 		}
-		m.Header.Set("content-type", feed.CloudEventType) // lower case, as in the NATS binding of CloudEvents
-		if err := h.nc.PublishMsg(m); err != nil {
-			return err
+		if err := n.nc.PublishMsg(msg); err != nil {
+			return page{}, wrap("publish entry", err)
 		}
 	}
 
-	return nil
+	return next, nil
 }
 
 // finish ends a request: it sends the number after which to continue, or the reason why the reader cannot.
-func (h *herald) finish(to string, after uint64, why error) {
-	m := nats.NewMsg(to)
-	m.Header.Set(headerCompleteTo, strconv.FormatUint(after, 10))
-
-	if why != nil {
-		m.Header.Set(headerCode, decider.CodeOf(why))
+func (n *natsReaders) finish(replySubject string, after uint64, reason error) {
+	msg := nats.NewMsg(replySubject)
+	msg.Header.Set(headerCompleteTo, strconv.FormatUint(after, 10))
+	if reason != nil {
+		msg.Header.Set(headerCode, decider.CodeOf(reason))
 	}
-	if err := h.nc.PublishMsg(m); err != nil {
-		h.s.log.Warn("feeds: a reader on NATS could not be told; it asks again", "error", err)
+
+	if err := n.nc.PublishMsg(msg); err != nil {
+		n.service.log.Warn("feeds: failed to end the request of a reader on NATS", "error", err)
 	}
 }

@@ -9,8 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -21,15 +23,15 @@ import (
 const timeout = 2 * time.Minute
 
 // connectReader connects a reader as an association does.
-func (h *testServer) connectReader(token, id string, o ...nats.Option) *nats.Conn {
-	h.t.Helper()
-	nc, err := nats.Connect(h.server.URL(), append(
-		o, nats.Token(token), nats.CustomInboxPrefix("feed."+id), nats.Timeout(timeout),
+func (server *testServer) connectReader(token, id string, options ...nats.Option) *nats.Conn {
+	server.t.Helper()
+	nc, err := nats.Connect(server.bus.URL(), append(
+		options, nats.Token(token), nats.CustomInboxPrefix("feed."+id), nats.Timeout(timeout),
 	)...)
 	if err != nil {
-		h.t.Fatal(err)
+		server.t.Fatal(err)
 	}
-	h.t.Cleanup(nc.Close)
+	server.t.Cleanup(nc.Close)
 
 	return nc
 }
@@ -40,70 +42,70 @@ type feedMessage struct {
 	n                    uint64
 }
 
-func nextMessage(t testing.TB, sub *nats.Subscription) (x feedMessage) {
+func nextMessage(t testing.TB, sub *nats.Subscription) (msg feedMessage) {
 	t.Helper()
 
-	m, err := sub.NextMsg(timeout)
+	raw, err := sub.NextMsg(timeout)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	x.completeTo, x.code = m.Header.Get("Tavolo-Complete-To"), m.Header.Get("Nats-Service-Error-Code")
-	if len(m.Data) == 0 {
-		return x
+	msg.completeTo, msg.code = raw.Header.Get("Tavolo-Complete-To"), raw.Header.Get("Nats-Service-Error-Code")
+	if len(raw.Data) == 0 {
+		return msg
 	}
 
-	var e struct {
+	var event struct {
 		SpecVersion, ID, Sequence string
 		Data                      struct {
 			N     string
 			Entry struct{ ID string }
 		}
 	}
-	if err := json.Unmarshal(m.Data, &e); err != nil || e.SpecVersion != "1.0" || e.ID != e.Data.Entry.ID || m.Header.Get("content-type") != feed.CloudEventType || x.completeTo != "" {
-		t.Fatalf("%s %v %v", m.Data, m.Header, err)
+	if err := json.Unmarshal(raw.Data, &event); err != nil || event.SpecVersion != "1.0" || event.ID != event.Data.Entry.ID || raw.Header.Get("content-type") != feed.CloudEventType || msg.completeTo != "" {
+		t.Fatalf("message = %s with header %v (%v), want a CloudEvent of an entry", raw.Data, raw.Header, err)
 	}
 
-	x.id = e.ID
-	if x.n, err = strconv.ParseUint(e.Data.N, 10, 64); err != nil || fmt.Sprintf("%020d", x.n) != e.Sequence {
-		t.Fatalf("%s %v", m.Data, err)
+	msg.id = event.ID
+	if msg.n, err = strconv.ParseUint(event.Data.N, 10, 64); err != nil || fmt.Sprintf("%020d", msg.n) != event.Sequence {
+		t.Fatalf("message = %s (%v), want its number as the sequence", raw.Data, err)
 	}
 
-	return x
+	return msg
 }
 
 // requestEntries sends one request. An empty reply subject means the default one.
-func requestEntries(t testing.TB, nc *nats.Conn, id, to string, after uint64) {
+func requestEntries(t testing.TB, nc *nats.Conn, id, replySubject string, after uint64) {
 	t.Helper()
-	m := &nats.Msg{Subject: "ask." + id, Reply: to, Data: []byte(`{"after":"` + strconv.FormatUint(after, 10) + `"}`)}
-	if err := nc.PublishMsg(m); err != nil {
+	raw := &nats.Msg{Subject: "ask." + id, Reply: replySubject, Data: []byte(`{"after":"` + strconv.FormatUint(after, 10) + `"}`)}
+	if err := nc.PublishMsg(raw); err != nil {
 		t.Fatal(err)
 	}
 }
 
 // readEntries reads the given number of entries and sends a new request whenever one ends.
-func readEntries(t testing.TB, nc *nats.Conn, id string, after uint64, many int) (ids []string, last uint64) {
+func readEntries(t testing.TB, nc *nats.Conn, id string, after uint64, count int) (ids []string, last uint64) {
 	t.Helper()
 
-	to := nc.NewInbox()
-	sub, err := nc.SubscribeSync(to)
+	replySubject := nc.NewInbox()
+	sub, err := nc.SubscribeSync(replySubject)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = sub.Unsubscribe() }()
 
-	requestEntries(t, nc, id, to, after)
-	for len(ids) < many {
-		switch x := nextMessage(t, sub); {
-		case x.code != "":
-			t.Fatalf("after %d entries: %s", len(ids), x.code)
-		case x.id != "":
-			if x.n <= after {
-				t.Fatalf("entry %d after %d", x.n, after)
+	requestEntries(t, nc, id, replySubject, after)
+	for len(ids) < count {
+		switch msg := nextMessage(t, sub); {
+		case msg.code != "":
+			t.Fatalf("request refused after %d entries with %s, want more entries", len(ids), msg.code)
+		case msg.id != "":
+			if msg.n <= after {
+				t.Fatalf("got entry %d, want one after %d", msg.n, after)
 			}
-			ids, after = append(ids, x.id), x.n
+			ids, after = append(ids, msg.id), msg.n
 		default:
-			requestEntries(t, nc, id, to, after)
+			requestEntries(t, nc, id, replySubject, after)
 		}
 	}
 
@@ -115,39 +117,39 @@ func readEntries(t testing.TB, nc *nats.Conn, id string, after uint64, many int)
 func TestNATSReaderMissesNoEntry(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	s := h.subscribe("secret", nil)
+	server := newTestServer(t)
+	subscription := server.subscribe("secret", nil)
 	var want []string
 
-	release := func(from, to uint64) {
-		var all []uint64
-		for n := from; n <= to; n++ {
-			all = append(all, n)
+	release := func(from, replySubject uint64) {
+		var sequences []uint64
+		for n := from; n <= replySubject; n++ {
+			sequences = append(sequences, n)
 			want = append(want, feed.Tag("tavolo.example.it", feed.ID("w", n)))
 		}
-		h.release("w", all...)
+		server.release("w", sequences...)
 	}
 
 	release(1, 450)
-	nc := h.connectReader("secret", s.Id)
-	ids, last := readEntries(t, nc, s.Id, 0, 230)
+	nc := server.connectReader("secret", subscription.Id)
+	ids, last := readEntries(t, nc, subscription.Id, 0, 230)
 	nc.Close()
 	release(451, 470)
-	h.stop()
-	h.start()
-	nc = h.connectReader("secret", s.Id)
-	rest, last := readEntries(t, nc, s.Id, last, 240)
+	server.stop()
+	server.start()
+	nc = server.connectReader("secret", subscription.Id)
+	rest, last := readEntries(t, nc, subscription.Id, last, 240)
 	ids = append(ids, rest...)
 	released := make(chan struct{})
 
 	go func() { // while the reader waits
 		defer close(released)
 		for n := range uint64(30) {
-			h.release("w", 471+n)
+			server.release("w", 471+n)
 		}
 	}()
 
-	rest, _ = readEntries(t, nc, s.Id, last, 30)
+	rest, _ = readEntries(t, nc, subscription.Id, last, 30)
 	<-released
 
 	for n := range uint64(30) {
@@ -155,38 +157,36 @@ func TestNATSReaderMissesNoEntry(t *testing.T) {
 	}
 
 	if ids = append(ids, rest...); !slices.Equal(ids, want) {
-		t.Errorf("%d entries %v, want %d", len(ids), ids, len(want))
+		t.Errorf("entries (-want +got):\n%s", cmp.Diff(want, ids))
 	}
 
-	all := must[*feedv1.SubscriptionsResponse](t)(request[feedv1.SubscriptionsResponse](
-		h, "subscriptions", &feedv1.SubscriptionsRequest{Id: s.Id},
-	))
-	if all.Subscriptions[0].Uses < 3 {
-		t.Errorf("%d uses are counted", all.Subscriptions[0].Uses)
+	response := mustSend(server, feedcall.ListSubscriptions, &feedv1.SubscriptionsRequest{Id: subscription.Id})
+	if response.Subscriptions[0].Uses < 3 {
+		t.Errorf("Uses = %d, want at least 3", response.Subscriptions[0].Uses)
 	}
 }
 
 // A reader asks again only after the last message of its request, so that must come also when sending fails.
 func TestNATSRequestEndsAfterFailureToSend(t *testing.T) {
 	feeds.EndRequestsAfter(t, time.Second)
-	h := open(t)
-	s := h.subscribe("secret", nil)
+	server := newTestServer(t)
+	subscription := server.subscribe("secret", nil)
 	tooLong := strings.Repeat("\x01", bus.MaxPayload/5) // JSON needs six bytes for each
 
-	h.mu.Lock()
-	h.entries["w"] = []*feedv1.ReleasedEntry{{Released: 1, Entry: &feedv1.Entry{
+	server.mu.Lock()
+	server.entries["w"] = []*feedv1.ReleasedEntry{{Released: 1, Entry: &feedv1.Entry{
 		Id: feed.ID("w", 1), Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Workspace: "w", Initiative: "i", Question: tooLong,
 	}}}
-	h.mu.Unlock()
+	server.mu.Unlock()
 
-	h.release("w")
-	eventually(t, "the entry", func() bool { return len(h.pull("secret", 0, 1).Entries) == 1 })
-	nc := h.connectReader("secret", s.Id)
+	server.release("w")
+	eventually(t, "the entry", func() bool { return len(server.pull("secret", 0, 1).Entries) == 1 })
+	nc := server.connectReader("secret", subscription.Id)
 	sub := must[*nats.Subscription](t)(nc.SubscribeSync(nc.NewInbox()))
-	requestEntries(t, nc, s.Id, sub.Subject, 0)
+	requestEntries(t, nc, subscription.Id, sub.Subject, 0)
 
 	if got, want := nextMessage(t, sub), (feedMessage{completeTo: "0"}); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
+		t.Errorf("last message = %+v, want %+v", got, want)
 	}
 }
 
@@ -194,46 +194,46 @@ func TestNATSRequestEndsAfterFailureToSend(t *testing.T) {
 func TestNATSRequestEndsWithACursor(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	s := h.subscribe("secret", &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: "w"}}})
+	server := newTestServer(t)
+	subscription := server.subscribe("secret", &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: "w"}}})
 
 	for n := range uint64(300) {
-		h.release("w", n+1)
+		server.release("w", n+1)
 	}
 
-	h.release("other", 1, 2, 3)
-	h.subscribe("everything", nil)
-	eventually(t, "all are there", func() bool { return h.pull("everything", 302, 1).CompleteTo == 303 })
-	nc := h.connectReader("secret", s.Id)
+	server.release("other", 1, 2, 3)
+	server.subscribe("everything", nil)
+	eventually(t, "all are there", func() bool { return server.pull("everything", 302, 1).CompleteTo == 303 })
+	nc := server.connectReader("secret", subscription.Id)
 
-	sub, err := nc.SubscribeSync("feed." + s.Id + ".>")
+	sub, err := nc.SubscribeSync("feed." + subscription.Id + ".>")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if err := nc.Publish("ask."+s.Id, nil); err != nil { // from the beginning, to the default subject
+	if err := nc.Publish("ask."+subscription.Id, nil); err != nil { // from the beginning, to the default subject
 		t.Fatal(err)
 	}
 
 	var last uint64
 	for range 200 {
-		x := nextMessage(t, sub)
-		if x.id == "" || x.n <= last {
-			t.Fatalf("%+v after %d", x, last)
+		msg := nextMessage(t, sub)
+		if msg.id == "" || msg.n <= last {
+			t.Fatalf("message = %+v, want an entry after %d", msg, last)
 		}
-		last = x.n
+		last = msg.n
 	}
 
-	if x := nextMessage(t, sub); x.id != "" || x.code != "" || x.completeTo != strconv.FormatUint(last, 10) {
-		t.Errorf("the asking ends with %+v, want %d", x, last)
+	if msg := nextMessage(t, sub); msg.id != "" || msg.code != "" || msg.completeTo != strconv.FormatUint(last, 10) {
+		t.Errorf("last message = %+v, want the cursor %d", msg, last)
 	}
 
 	for _, bad := range []string{"17", "{", `{"after":"-1"}`, `{"after":"x"}`} {
-		if err := nc.Publish("ask."+s.Id, []byte(bad)); err != nil {
+		if err := nc.Publish("ask."+subscription.Id, []byte(bad)); err != nil {
 			t.Fatal(err)
 		}
-		if x := nextMessage(t, sub); x.code != "query/unreadable" {
-			t.Errorf("%s: %+v", bad, x)
+		if msg := nextMessage(t, sub); msg.code != "query/unreadable" {
+			t.Errorf("response to %s = %+v, want query/unreadable", bad, msg)
 		}
 	}
 }
@@ -241,11 +241,11 @@ func TestNATSRequestEndsWithACursor(t *testing.T) {
 func TestNATSReaderCannotRedirectEntriesToAnother(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	a, b := h.subscribe("a", nil), h.subscribe("b", &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: "v"}}})
-	h.release("w", 1)
-	h.release("v", 1)
-	other := h.connectReader("b", b.Id)
+	server := newTestServer(t)
+	a, b := server.subscribe("a", nil), server.subscribe("b", &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: "v"}}})
+	server.release("w", 1)
+	server.release("v", 1)
+	other := server.connectReader("b", b.Id)
 
 	sub, err := other.SubscribeSync("feed." + b.Id + ".>")
 	if err != nil {
@@ -256,19 +256,19 @@ func TestNATSReaderCannotRedirectEntriesToAnother(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	nc := h.connectReader("a", a.Id)
-	for _, to := range []string{"feed." + b.Id + ".entries", "feed." + b.Id + ".x", "feed." + a.Id + "." + b.Id, "ask." + b.Id} {
-		requestEntries(t, nc, a.Id, to, 0)
+	nc := server.connectReader("a", a.Id)
+	for _, replySubject := range []string{"feed." + b.Id + ".entries", "feed." + b.Id + ".x", "feed." + a.Id + "." + b.Id, "ask." + b.Id} {
+		requestEntries(t, nc, a.Id, replySubject, 0)
 	}
 
 	readEntries(t, nc, a.Id, 0, 2) // the service has handled the earlier requests by then
 	requestEntries(t, other, b.Id, "", 0)
 
-	if x := nextMessage(t, sub); x.id != feed.Tag("tavolo.example.it", feed.ID("v", 1)) {
-		t.Errorf("the other reader was told %+v", x)
+	if msg := nextMessage(t, sub); msg.id != feed.Tag("tavolo.example.it", feed.ID("v", 1)) {
+		t.Errorf("the other reader got %+v, want only its own entry v:1", msg)
 	}
 	if n, _, err := sub.Pending(); err != nil || n != 0 {
-		t.Errorf("%d more, %v", n, err)
+		t.Errorf("the other reader has %d more messages (%v), want 0", n, err)
 	}
 }
 
@@ -276,60 +276,60 @@ func TestNATSReaderCannotRedirectEntriesToAnother(t *testing.T) {
 func TestEndedSubscriptionDisconnectsItsNATSReader(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	h.release("w", 1)
+	server := newTestServer(t)
+	server.release("w", 1)
 
-	for what, finish := range map[string]func(*feedv1.Subscription){
-		"feeds/token-revoked": func(s *feedv1.Subscription) {
-			must[*feedv1.Subscription](t)(request[feedv1.Subscription](h, "revoke", &feedv1.SubscriptionRequest{Id: s.Id}))
+	for code, endSubscription := range map[string]func(*feedv1.Subscription){
+		"feeds/token-revoked": func(subscription *feedv1.Subscription) {
+			server.revoke(subscription.Id)
 		},
-		"feeds/token-expired": func(*feedv1.Subscription) { h.advanceClock(91 * 24 * time.Hour) },
+		"feeds/token-expired": func(*feedv1.Subscription) { server.advanceClock(91 * 24 * time.Hour) },
 	} {
-		s := h.subscribe(what, nil)
+		subscription := server.subscribe(code, nil)
 		closed := make(chan struct{})
-		nc := h.connectReader(what, s.Id, nats.NoReconnect(), nats.ClosedHandler(func(*nats.Conn) { close(closed) }))
-		readEntries(t, nc, s.Id, 0, 1)
+		nc := server.connectReader(code, subscription.Id, nats.NoReconnect(), nats.ClosedHandler(func(*nats.Conn) { close(closed) }))
+		readEntries(t, nc, subscription.Id, 0, 1)
 
-		if what == "feeds/token-revoked" {
-			finish(s)
+		if code == "feeds/token-revoked" {
+			endSubscription(subscription)
 			select {
 			case <-closed:
 			case <-time.After(timeout):
-				t.Error("a revoked reader stays connected")
+				t.Error("the revoked reader is still connected, want it disconnected")
 			}
 		} else { // the server uses the real clock and keeps the connection open; the service must refuse the request
-			sub, err := nc.SubscribeSync("feed." + s.Id + ".>")
+			sub, err := nc.SubscribeSync("feed." + subscription.Id + ".>")
 			if err != nil {
 				t.Fatal(err)
 			}
-			finish(s)
-			requestEntries(t, nc, s.Id, "", 0)
-			if x := nextMessage(t, sub); x.code != what {
-				t.Errorf("%+v", x)
+			endSubscription(subscription)
+			requestEntries(t, nc, subscription.Id, "", 0)
+			if msg := nextMessage(t, sub); msg.code != code {
+				t.Errorf("response = %+v, want %s", msg, code)
 			}
 		}
 
-		if again, err := nats.Connect(h.server.URL(), nats.Token(what), nats.Timeout(timeout)); err == nil {
+		if again, err := nats.Connect(server.bus.URL(), nats.Token(code), nats.Timeout(timeout)); err == nil {
 			again.Close()
-			t.Errorf("%s: it came back", what)
+			t.Errorf("connecting after %s succeeded, want a refusal", code)
 		}
 	}
 
 	// After a restart, the service no longer knows about an open connection. It must refuse its requests too.
-	s := h.subscribe("kept", nil)
-	nc := h.connectReader("kept", s.Id)
-	sub, err := nc.SubscribeSync("feed." + s.Id + ".>")
+	subscription := server.subscribe("old-connection", nil)
+	nc := server.connectReader("old-connection", subscription.Id)
+	sub, err := nc.SubscribeSync("feed." + subscription.Id + ".>")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	h.stop()
-	h.start()
-	must[*feedv1.Subscription](t)(request[feedv1.Subscription](h, "revoke", &feedv1.SubscriptionRequest{Id: s.Id}))
-	requestEntries(t, nc, s.Id, "", 0)
+	server.stop()
+	server.start()
+	server.revoke(subscription.Id)
+	requestEntries(t, nc, subscription.Id, "", 0)
 
-	if x := nextMessage(t, sub); x.code != "feeds/token-revoked" {
-		t.Errorf("%+v", x)
+	if msg := nextMessage(t, sub); msg.code != "feeds/token-revoked" {
+		t.Errorf("response after the restart = %+v, want feeds/token-revoked", msg)
 	}
 }
 
@@ -337,13 +337,13 @@ func TestEndedSubscriptionDisconnectsItsNATSReader(t *testing.T) {
 func TestNATSReaderIsRateLimited(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
+	server := newTestServer(t)
 	for n := range uint64(200) {
-		h.release("w", n+1)
+		server.release("w", n+1)
 	}
 
-	bad, good := h.subscribe("bad", nil), h.subscribe("good", nil)
-	nc := h.connectReader("bad", bad.Id)
+	bad, good := server.subscribe("bad", nil), server.subscribe("good", nil)
+	nc := server.connectReader("bad", bad.Id)
 	sub, err := nc.SubscribeSync("feed." + bad.Id + ".code")
 	if err != nil {
 		t.Fatal(err)
@@ -354,8 +354,8 @@ func TestNATSReaderIsRateLimited(t *testing.T) {
 	}
 
 	requestEntries(t, nc, bad.Id, "feed."+bad.Id+".code", 1<<40)
-	if x := nextMessage(t, sub); x.code != "feeds/too-many-streams" {
-		t.Errorf("%+v", x)
+	if msg := nextMessage(t, sub); msg.code != "feeds/too-many-streams" {
+		t.Errorf("response = %+v, want feeds/too-many-streams", msg)
 	}
 
 	for range 200 {
@@ -363,12 +363,12 @@ func TestNATSReaderIsRateLimited(t *testing.T) {
 	}
 
 	for {
-		if x := nextMessage(t, sub); x.code == "feeds/too-fast" {
+		if msg := nextMessage(t, sub); msg.code == "feeds/too-fast" {
 			break
 		}
 	}
 
-	if ids, _ := readEntries(t, h.connectReader("good", good.Id), good.Id, 0, 200); len(ids) != 200 {
-		t.Errorf("%d entries", len(ids))
+	if ids, _ := readEntries(t, server.connectReader("good", good.Id), good.Id, 0, 200); len(ids) != 200 {
+		t.Errorf("the other reader got %d entries, want 200", len(ids))
 	}
 }

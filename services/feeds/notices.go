@@ -5,7 +5,6 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"database/sql"
-	"errors"
 	"path/filepath"
 	"sync"
 	"time"
@@ -17,9 +16,8 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// The service records unusual uses of a token for those who manage the subscription.
-// It blocks nothing because of them. The records are in a separate database that may
-// be lost: then the next network of each token counts as its first.
+// The service records unusual uses of a token for the subscription's managers, and blocks nothing because of them.
+// The records are in a separate database that may be lost: then the next network of each token counts as its first.
 
 const noticesFile = "notices.db"
 
@@ -49,7 +47,7 @@ CREATE TABLE notice (
 `
 
 const (
-	// A day has many uses if they are at least manyUsesFactor those of the busiest earlier day, and at least manyUsesMinimum.
+	// A day has many uses from manyUsesFactor times those of the busiest earlier day on, and from manyUsesMinimum.
 	manyUsesFactor, manyUsesMinimum = 10, 1000
 	// maxNotices is how many notices of a subscription are listed.
 	// noticeRetentionDays is how many days notices and daily counts are kept.
@@ -80,21 +78,23 @@ type notices struct {
 func openNotices(dir string, key []byte) (*notices, error) {
 	mac := hmac.New(sha256.New, key)
 	mac.Write([]byte("networks"))
+
 	n := &notices{key: mac.Sum(nil), pending: map[unusualUse]uint64{}, networks: map[string]map[string]bool{}}
 	var err error
 	n.db, err = sqlite.Open(filepath.Join(dir, noticesFile), sqlite.Options{SecureDelete: true, Schema: noticesSchema})
+
 	return n, err
 }
 
-// note counts an unusual use.
-func (n *notices) note(subscription string, kind feedv1.NoticeKind) {
+// count counts an unusual use.
+func (n *notices) count(subscription string, kind feedv1.NoticeKind) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.pending[unusualUse{subscription, kind}]++
 }
 
-// used records a use from a network in the form of feed.Network. It stores only a keyed hash of the network.
-func (n *notices) used(subscription, network string) {
+// recordNetwork records a use from a network in the form of feed.Network. It stores only a keyed hash of the network.
+func (n *notices) recordNetwork(subscription, network string) {
 	if network == "" {
 		return
 	}
@@ -113,66 +113,65 @@ func (n *notices) used(subscription, network string) {
 	n.networks[subscription][hash] = true
 }
 
-// recordTokenUse records from which network a token was used, or that
-// it was used after its end. err is the result of findReader.
-func (s *Service) recordTokenUse(r reader, network string, err error) {
-	switch decider.CodeOf(err) {
-	case "feeds/token-revoked", "feeds/token-expired":
-		s.notices.note(r.id, feedv1.NoticeKind_NOTICE_KIND_AFTER_END)
-	case "":
-		if err == nil {
-			s.notices.used(r.id, network)
-		}
+// recordTokenUse records from which network a token was used, or that it was used after its end. err is the result
+// of readerByToken.
+func (s *Service) recordTokenUse(reader reader, network string, err error) {
+	switch code := decider.CodeOf(err); {
+	case err == nil:
+		s.notices.recordNetwork(reader.id, network)
+	case code == "feeds/token-revoked", code == "feeds/token-expired":
+		s.notices.count(reader.id, feedv1.NoticeKind_NOTICE_KIND_AFTER_END)
 	}
 }
 
 // recordRefusal records that the gateway rejected a token because of too many requests.
-func (s *Service) recordRefusal(ctx context.Context, q *feedv1.RefusedRequest) (*feedv1.RefusedResponse, error) {
-	r, err := s.findReader(ctx, `token = ?`, q.Token)
-	if r.id != "" && (err == nil || subscriptionEnded(err)) {
-		s.notices.note(r.id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
+func (s *Service) recordRefusal(ctx context.Context, request *feedv1.RefusedRequest) (*feedv1.RefusedResponse, error) {
+	reader, err := s.readerByToken(ctx, request.Token)
+	if reader.id != "" && (err == nil || subscriptionEnded(err)) {
+		s.notices.count(reader.id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
 	}
 	return &feedv1.RefusedResponse{}, nil
 }
 
-// write stores the pending notices. used has the uses of each token since the last write.
-func (n *notices) write(ctx context.Context, now time.Time, used map[string]tokenUses) error {
+// write stores the pending notices. usesByToken has the uses of each token since the last write.
+func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[string]tokenUses) error {
 	n.mu.Lock()
-	waits, from := n.pending, n.networks
+	pending, networks := n.pending, n.networks
 	n.pending, n.networks = map[unusualUse]uint64{}, map[string]map[string]bool{}
 	n.mu.Unlock()
 
-	if len(waits) == 0 && len(from) == 0 && len(used) == 0 {
+	if len(pending) == 0 && len(networks) == 0 && len(usesByToken) == 0 {
 		return nil
 	}
 
 	day := now.Unix() / secondsPerDay
 	return n.db.Write(ctx, func(tx *sql.Tx) error {
-		for id, hashes := range from {
+		for id, hashes := range networks {
 			for hash := range hashes {
-				fresh, err := newNetwork(ctx, tx, id, hash)
+				isNew, err := storeNetwork(ctx, tx, id, hash)
 				if err != nil {
 					return err
 				}
-				if fresh {
-					waits[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_NEW_NETWORK}]++
+				if isNew {
+					pending[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_NEW_NETWORK}]++
 				}
 			}
 		}
 
-		for id, u := range used {
-			many, err := manyUses(ctx, tx, id, day, u.times)
+		for id, uses := range usesByToken {
+			many, err := addDailyUses(ctx, tx, id, day, uses.times)
 			if err != nil {
 				return err
 			}
 			if many {
-				waits[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_MANY_USES}]++
+				pending[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_MANY_USES}]++
 			}
 		}
 
-		for o, times := range waits {
-			_, err := tx.ExecContext(ctx, `INSERT INTO notice (subscription, day, kind, at, times) VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET times = times + excluded.times`,
-				o.subscription, day, int64(o.kind), now.Truncate(time.Hour).Unix(), int64(times))
+		for use, times := range pending {
+			_, err := tx.ExecContext(ctx, `INSERT INTO notice (subscription, day, kind, at, times) VALUES (?, ?, ?, ?, ?)
+				ON CONFLICT DO UPDATE SET times = times + excluded.times`,
+				use.subscription, day, int64(use.kind), now.Truncate(time.Hour).Unix(), int64(times))
 			if err != nil {
 				return err
 			}
@@ -188,32 +187,35 @@ func (n *notices) write(ctx context.Context, now time.Time, used map[string]toke
 	})
 }
 
-// newNetwork stores a network and reports whether it is new.
-// The first network of a subscription does not count as new.
-func newNetwork(ctx context.Context, tx *sql.Tx, id, hash string) (bool, error) {
-	var known, this int
-	err := tx.QueryRowContext(ctx, `SELECT count(*), count(*) FILTER (WHERE hash = ?) FROM network WHERE subscription = ?`, []byte(hash), id).Scan(&known, &this)
-	if err != nil || this > 0 {
+// storeNetwork stores a network and reports whether it is new. The first network of a subscription is not.
+func storeNetwork(ctx context.Context, tx *sql.Tx, id, hash string) (bool, error) {
+	var stored, matching int
+	const query = `SELECT count(*), count(*) FILTER (WHERE hash = ?) FROM network WHERE subscription = ?`
+	err := tx.QueryRowContext(ctx, query, []byte(hash), id).Scan(&stored, &matching)
+	if err != nil || matching > 0 {
 		return false, err
 	}
 
-	if known < maxNetworks {
+	if stored < maxNetworks {
 		_, err = tx.ExecContext(ctx, `INSERT INTO network (subscription, hash) VALUES (?, ?)`, id, []byte(hash))
 	}
 
-	return known > 0, err
+	return stored > 0, err
 }
 
-// manyUses adds uses to a day's count and reports whether this made them unusually many. The first day has no
+// addDailyUses adds uses to a day's count and reports whether this made them unusually many. The first day has no
 // earlier one to compare with.
-func manyUses(ctx context.Context, tx *sql.Tx, id string, day int64, times uint64) (bool, error) {
+func addDailyUses(ctx context.Context, tx *sql.Tx, id string, day int64, times uint64) (bool, error) {
 	var busiest, today sql.NullInt64
-	err := tx.QueryRowContext(ctx, `SELECT max(uses) FILTER (WHERE day < ?), max(uses) FILTER (WHERE day = ?) FROM day WHERE subscription = ?`, day, day, id).Scan(&busiest, &today)
+	err := tx.QueryRowContext(ctx, `SELECT max(uses) FILTER (WHERE day < ?), max(uses) FILTER (WHERE day = ?)
+		FROM day WHERE subscription = ?`, day, day, id).Scan(&busiest, &today)
 	if err != nil {
 		return false, err
 	}
 
-	if _, err := tx.ExecContext(ctx, `INSERT INTO day (subscription, day, uses) VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET uses = uses + excluded.uses`, id, day, int64(times)); err != nil {
+	_, err = tx.ExecContext(ctx, `INSERT INTO day (subscription, day, uses) VALUES (?, ?, ?)
+		ON CONFLICT DO UPDATE SET uses = uses + excluded.uses`, id, day, int64(times))
+	if err != nil {
 		return false, err
 	}
 
@@ -222,24 +224,16 @@ func manyUses(ctx context.Context, tx *sql.Tx, id string, day int64, times uint6
 }
 
 // list returns the notices of a subscription, newest first.
-func (n *notices) list(ctx context.Context, subscription string) (all []*feedv1.Notice, err error) {
-	rows, err := n.db.Read().QueryContext(
-		ctx, `SELECT kind, at, times FROM notice WHERE subscription = ? ORDER BY day DESC, kind LIMIT ?`, subscription,
-		maxNotices,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-
-	for rows.Next() {
-		var kind int32
-		var at, times int64
-		if err := rows.Scan(&kind, &at, &times); err != nil {
-			return nil, err
-		}
-		all = append(all, &feedv1.Notice{Kind: feedv1.NoticeKind(kind), At: timestamppb.New(time.Unix(at, 0)), Times: uint64(times)})
+func (n *notices) list(ctx context.Context, subscription string) ([]*feedv1.Notice, error) {
+	scan := func(rows *sql.Rows) (*feedv1.Notice, error) {
+		notice := &feedv1.Notice{}
+		var hour int64
+		err := rows.Scan(&notice.Kind, &hour, &notice.Times)
+		notice.At = timestamppb.New(time.Unix(hour, 0))
+		return notice, err
 	}
 
-	return all, rows.Err()
+	list, err := queryRows(ctx, n.db.Read(), scan,
+		`SELECT kind, at, times FROM notice WHERE subscription = ? ORDER BY day DESC, kind LIMIT ?`, subscription, maxNotices)
+	return list, wrap("list notices", err)
 }

@@ -3,6 +3,7 @@ package feeds_test
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,114 +12,103 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/call/feedcall"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // noticeCounts returns how often each kind of notice was recorded for a subscription. Keys have the number of the day,
 // counted from 0 for today, and the kind.
-func (h *testServer) noticeCounts(id string) (all map[string]uint64) {
-	h.t.Helper()
-	found := must[*feedv1.SubscriptionsResponse](h.t)(request[feedv1.SubscriptionsResponse](
-		h, "subscriptions", &feedv1.SubscriptionsRequest{Id: id},
-	))
-	all = map[string]uint64{}
+func (server *testServer) noticeCounts(id string) (counts map[string]uint64) {
+	server.t.Helper()
+	response := mustSend(server, feedcall.ListSubscriptions, &feedv1.SubscriptionsRequest{Id: id})
+	counts = map[string]uint64{}
 
-	for _, n := range found.Subscriptions[0].Notices {
-		all[fmt.Sprint(int(n.At.AsTime().Sub(today()).Hours()/24), " ", n.Kind.String()[len("NOTICE_KIND_"):])] += n.Times
+	for _, notice := range response.Subscriptions[0].Notices {
+		counts[fmt.Sprint(int(notice.At.AsTime().Sub(today()).Hours()/24), " ", notice.Kind.String()[len("NOTICE_KIND_"):])] += notice.Times
 	}
 
-	return all
+	return counts
 }
 
-func (h *testServer) wantNoticed(id string, want map[string]uint64) {
-	h.t.Helper()
-	got := h.noticeCounts(id)
-	same := len(got) == len(want)
-	for what, n := range want {
-		same = same && got[what] == n
-	}
-
-	if !same {
-		h.t.Errorf("noticed %v, want %v", got, want)
+func (server *testServer) wantNotices(id string, want map[string]uint64) {
+	server.t.Helper()
+	if got := server.noticeCounts(id); !maps.Equal(got, want) {
+		server.t.Errorf("notices = %v, want %v", got, want)
 	}
 }
 
-func (h *testServer) pullFrom(token, network string) error {
-	_, err := request[feedv1.PullResponse](h, "pull", &feedv1.PullRequest{Token: hash(token), Limit: 1, Network: network})
+func (server *testServer) pullFrom(token, network string) error {
+	_, err := send(server, feedcall.Pull, &feedv1.PullRequest{Token: hash(token), Limit: 1, Network: network})
 	return err
 }
 
-// Unusual uses of a token are a new network, too many requests, and
-// attempts after its end. No file may contain a network address.
+// Unusual uses of a token are a new network, too many requests, and attempts after its end. No file may contain a
+// network address.
 func TestUnusualTokenUsesAreRecorded(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	s, other := h.subscribe("t", nil), h.subscribe("other", nil)
+	server := newTestServer(t)
+	subscription, other := server.subscribe("t", nil), server.subscribe("other", nil)
 
 	for range 3 { // the first network does not count as new
-		if err := h.pullFrom("t", "198.51.0.0/16"); err != nil {
+		if err := server.pullFrom("t", "198.51.0.0/16"); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	h.wantNoticed(s.Id, nil)
+	server.wantNotices(subscription.Id, nil)
 	for range 3 {
-		if err := h.pullFrom("t", "203.0.0.0/16"); err != nil {
+		if err := server.pullFrom("t", "203.0.0.0/16"); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	h.wantNoticed(s.Id, map[string]uint64{"0 NEW_NETWORK": 1})
-	h.stop()
-	h.start() // the networks are stored
-	h.advanceClock(24 * time.Hour)
+	server.wantNotices(subscription.Id, map[string]uint64{"0 NEW_NETWORK": 1})
+	server.stop()
+	server.start() // the networks are stored
+	server.advanceClock(24 * time.Hour)
 
 	for _, network := range []string{"203.0.0.0/16", "198.51.0.0/16", ""} {
-		if err := h.pullFrom("t", network); err != nil {
+		if err := server.pullFrom("t", network); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	must[*feedv1.RefusedResponse](t)(request[feedv1.RefusedResponse](
-		h, "refused", &feedv1.RefusedRequest{Token: hash("t")},
-	))
-	must[*feedv1.RefusedResponse](t)(request[feedv1.RefusedResponse](
-		h, "refused", &feedv1.RefusedRequest{Token: hash("nobody's")},
-	))
-	h.wantNoticed(s.Id, map[string]uint64{"0 NEW_NETWORK": 1, "1 TOO_FAST": 1})
+	mustSend(server, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: hash("t")})
+	mustSend(server, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: hash("unknown")})
+	server.wantNotices(subscription.Id, map[string]uint64{"0 NEW_NETWORK": 1, "1 TOO_FAST": 1})
 
-	h.connectReader("t", s.Id) // connects from 127.0.0.1
-	h.noticeCounts(s.Id)       // writes the pending notices
-	h.advanceClock(100 * 24 * time.Hour)
-	wantCode(t, h.pullFrom("t", "203.0.0.0/16"), "feeds/token-expired")
+	server.connectReader("t", subscription.Id) // connects from 127.0.0.1
+	server.noticeCounts(subscription.Id)       // writes the pending notices
+	server.advanceClock(100 * 24 * time.Hour)
+	wantCode(t, server.pullFrom("t", "203.0.0.0/16"), "feeds/token-expired")
 
 	// an open stream that notices the end is no attempt to use the token
-	_, err := request[feedv1.PullResponse](h, "pull", &feedv1.PullRequest{Token: hash("t"), Uncounted: true})
+	_, err := send(server, feedcall.Pull, &feedv1.PullRequest{Token: hash("t"), Uncounted: true})
 	wantCode(t, err, "feeds/token-expired")
 
-	if again, err := nats.Connect(h.server.URL(), nats.Token("t"), nats.Timeout(timeout)); err == nil {
+	if again, err := nats.Connect(server.bus.URL(), nats.Token("t"), nats.Timeout(timeout)); err == nil {
 		again.Close()
-		t.Error("it came in")
+		t.Error("connecting with an expired token succeeded, want a refusal")
 	}
 
-	h.wantNoticed(s.Id, map[string]uint64{"0 NEW_NETWORK": 1, "1 TOO_FAST": 1, "1 NEW_NETWORK": 1, "101 AFTER_END": 2})
-	h.wantNoticed(other.Id, nil)
-	h.stop()
+	server.wantNotices(subscription.Id, map[string]uint64{"0 NEW_NETWORK": 1, "1 TOO_FAST": 1, "1 NEW_NETWORK": 1, "101 AFTER_END": 2})
+	server.wantNotices(other.Id, nil)
+	server.stop()
 
-	files, err := filepath.Glob(filepath.Join(h.dir, "*"))
-	if err != nil || !slices.ContainsFunc(files, func(f string) bool { return filepath.Base(f) == "notices.db" }) {
-		t.Fatalf("%v %v", files, err)
+	files, err := filepath.Glob(filepath.Join(server.dir, "*"))
+	if err != nil || !slices.ContainsFunc(files, func(file string) bool { return filepath.Base(file) == "notices.db" }) {
+		t.Fatalf("files = %v (%v), want notices.db among them", files, err)
 	}
 
-	for _, f := range files {
-		content, err := os.ReadFile(f)
+	for _, file := range files {
+		content, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, network := range []string{"203.0", "198.51", "127.0.0.1"} {
 			if bytes.Contains(content, []byte(network)) {
-				t.Errorf("%s is in %s", network, f)
+				t.Errorf("found %s in %s, want no network address", network, file)
 			}
 		}
 	}
@@ -128,33 +118,33 @@ func TestUnusualTokenUsesAreRecorded(t *testing.T) {
 func TestSuddenRiseInTokenUsesIsRecorded(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	s := h.subscribe("t", nil)
+	server := newTestServer(t)
+	subscription := server.subscribe("t", nil)
 
 	use := func(times int) {
 		t.Helper()
 		for range times {
-			h.pull("t", 0, 1)
+			server.pull("t", 0, 1)
 		}
 	}
 
 	use(1200) // there is no earlier day to compare with
-	h.wantNoticed(s.Id, nil)
-	quiet := h.subscribe("quiet", nil)
-	h.pull("quiet", 0, 1)
-	h.noticeCounts(quiet.Id) // writes the pending uses
-	h.advanceClock(24 * time.Hour)
+	server.wantNotices(subscription.Id, nil)
+	quiet := server.subscribe("quiet", nil)
+	server.pull("quiet", 0, 1)
+	server.noticeCounts(quiet.Id) // writes the pending uses
+	server.advanceClock(24 * time.Hour)
 	use(1200)
 
 	for range 999 {
-		h.pull("quiet", 0, 1)
+		server.pull("quiet", 0, 1)
 	}
 
-	h.wantNoticed(s.Id, nil)
-	h.wantNoticed(quiet.Id, nil)
+	server.wantNotices(subscription.Id, nil)
+	server.wantNotices(quiet.Id, nil)
 
 	for range 2 {
-		h.pull("quiet", 0, 1)
-		h.wantNoticed(quiet.Id, map[string]uint64{"1 MANY_USES": 1})
+		server.pull("quiet", 0, 1)
+		server.wantNotices(quiet.Id, map[string]uint64{"1 MANY_USES": 1})
 	}
 }

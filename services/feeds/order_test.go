@@ -2,8 +2,8 @@ package feeds
 
 import (
 	"context"
-	"database/sql"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -14,20 +14,20 @@ import (
 func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 	t.Parallel()
 
-	st, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
+	store, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = st.db.Close() }()
+	defer func() { _ = store.db.Close() }()
 
-	o, err := newOrder(st, nil, time.Now, func(context.Context) (string, error) { return "localhost", nil })
+	order, err := newOrder(store, nil, time.Now, func(context.Context) (string, error) { return "localhost", nil })
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	write := func(statement string, args ...any) {
 		t.Helper()
-		if err := st.db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec(statement, args...); return err }); err != nil {
+		if err := store.exec(t.Context(), "write", statement, args...); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -39,26 +39,20 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 
 	newest := func(workspace string, before uint64) (numbers []uint64) {
 		t.Helper()
-		f, err := o.findPage(t.Context(), &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: workspace}}}, before, 10)
+		page, err := order.findPage(t.Context(), &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: workspace}}}, before, 10)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, p := range f.places {
-			numbers = append(numbers, p.n)
+		for _, ref := range page.refs {
+			numbers = append(numbers, ref.number)
 		}
 		return numbers
 	}
 
-	want := func(what string, got []uint64, n ...uint64) {
+	want := func(what string, got []uint64, numbers ...uint64) {
 		t.Helper()
-		if len(got) != len(n) {
-			t.Errorf("%s: %v, want %v", what, got, n)
-			return
-		}
-		for i := range n {
-			if got[i] != n[i] {
-				t.Errorf("%s: %v, want %v", what, got, n)
-			}
+		if !slices.Equal(got, numbers) {
+			t.Errorf("%s = %v, want %v", what, got, numbers)
 		}
 	}
 
@@ -67,7 +61,7 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 	want("the newest of a", newest("a", 0), 1)
 	want("the newest of b", newest("b", 0), 2)
 	write(`UPDATE entry SET workspace = 'c' WHERE n = 1`) // never happens in production; a new scan would reveal it
-	want("the newest of a, known", newest("a", 0), 1)
+	want("the newest of a, cached", newest("a", 0), 1)
 	add(3, "a")
 	want("after a new entry", newest("a", 0), 3)
 	want("below another number", newest("b", 3), 2)
@@ -77,20 +71,20 @@ func TestNewestPageIsCachedUntilTheNextEntry(t *testing.T) {
 func TestAuthority_IsPublicNameOncePublic(t *testing.T) {
 	t.Parallel()
 
-	st, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
+	store, err := openStore(filepath.Join(t.TempDir(), "feeds"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = st.db.Close() }()
+	defer func() { _ = store.db.Close() }()
 
-	s := &Service{store: st}
-	for _, c := range []struct{ address, want string }{
+	service := &Service{store: store}
+	for _, tc := range []struct{ address, want string }{
 		{"", "localhost"}, {"https://tavolo.example.it", "tavolo.example.it"},
 		{"https://other.example.it", "tavolo.example.it"}, {"", "tavolo.example.it"},
 	} {
-		s.o.PublicURL = c.address
-		if got, err := s.authority(t.Context()); err != nil || got != c.want {
-			t.Errorf("with the address %q the ids have %q, %v, want %q", c.address, got, err, c.want)
+		service.options.PublicURL = tc.address
+		if got, err := service.authority(t.Context()); err != nil || got != tc.want {
+			t.Errorf("with the address %q the ids have %q, %v, want %q", tc.address, got, err, tc.want)
 		}
 	}
 }

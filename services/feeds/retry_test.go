@@ -9,17 +9,17 @@ import (
 // A receiver that is repaired within a night misses no entry, even if it responded with 4xx meanwhile.
 func TestEntryIsRetriedForAtLeastADay(t *testing.T) {
 	t.Parallel()
-	all := time.Duration(0)
+	total := time.Duration(0)
 	for failures := 1; failures < maxAttempts; failures++ {
 		wait := backoff(failures)
 		if failures == 1 && wait > firstRetry || wait > longestRetry {
-			t.Errorf("after %d failures %s", failures, wait)
+			t.Errorf("backoff(%d) = %s, want at most %s at first and %s later", failures, wait, firstRetry, longestRetry)
 		}
-		all += wait
+		total += wait
 	}
 
-	if all < 19*time.Hour || all > 39*time.Hour {
-		t.Errorf("the last attempt is made after %s", all)
+	if total < 19*time.Hour || total > 39*time.Hour {
+		t.Errorf("the last attempt is made after %s, want 19 to 39 hours", total)
 	}
 }
 
@@ -31,7 +31,7 @@ func TestRetryAfterIsParsed(t *testing.T) {
 		now.Add(time.Hour).Format(http.TimeFormat): time.Hour, now.Add(-time.Hour).Format(http.TimeFormat): 0,
 	} {
 		if got := parseRetryAfter(header, now); got != want {
-			t.Errorf("%q: %s, want %s", header, got, want)
+			t.Errorf("parseRetryAfter(%q) = %s, want %s", header, got, want)
 		}
 	}
 }

@@ -18,6 +18,10 @@ import (
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call"
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/feedcall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
@@ -32,7 +36,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // testServer runs the service on a real bus, with stubs for the views whose entries the test defines.
 type testServer struct {
 	t       testing.TB
-	server  *bus.Server
+	bus     *bus.Server
 	service *feeds.Service
 	dir     string
 	views   *nats.Conn
@@ -45,146 +49,157 @@ type testServer struct {
 	now       time.Time
 }
 
-// today is the date when the tests started. NATS uses the real
-// clock, so the test clock has to start on the same day, at noon.
+// today is the date when the tests started. NATS uses the real clock, so the test clock starts on the same day.
 var today = sync.OnceValue(func() time.Time { return time.Now().UTC().Truncate(24 * time.Hour) })
 
-func open(t testing.TB) *testServer {
+func newTestServer(t testing.TB) *testServer {
 	t.Helper()
 
-	h := &testServer{
+	server := &testServer{
 		t: t, dir: filepath.Join(t.TempDir(), "feeds"), entries: map[string][]*feedv1.ReleasedEntry{},
 		now: today().Add(12 * time.Hour),
 	}
 
 	var err error
-	if h.server, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Readers: "127.0.0.1:0"}); err != nil {
+	if server.bus, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Readers: "127.0.0.1:0"}); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(h.server.Shutdown)
+	t.Cleanup(server.bus.Shutdown)
 
-	h.views, h.gateway = h.connect(bus.Views), h.connect(bus.Gateway)
-	stop, err := bus.Serve(h.views, bus.Views, "0.0.0", map[string]bus.Handler{"query.feed_entries": h.feedEntries, "query.list_workspaces": h.listWorkspaces})
+	server.views, server.gateway = server.connect(bus.Views), server.connect(bus.Gateway)
+	stop, err := bus.ServeEndpoints(server.views, bus.Views, "0.0.0",
+		bus.Handle(query.FeedEntries, server.feedEntries), bus.Handle(query.ListWorkspaces, server.listWorkspaces))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(stop)
 
-	h.start()
-	t.Cleanup(func() { h.stop() })
+	server.start()
+	t.Cleanup(func() { server.stop() })
 
-	return h
+	return server
 }
 
-func (h *testServer) connect(service string) *nats.Conn {
-	nc, err := h.server.Connect(service)
+func (server *testServer) connect(service string) *nats.Conn {
+	nc, err := server.bus.Connect(service)
 	if err != nil {
-		h.t.Fatal(err)
+		server.t.Fatal(err)
 	}
 	return nc
 }
 
-func (h *testServer) start() {
-	h.t.Helper()
+func (server *testServer) start() {
+	server.t.Helper()
 	var err error
-	h.service, err = feeds.Start(context.Background(), feeds.Options{Conn: h.connect(bus.Feeds), Herald: h.connect(bus.Herald), Issuer: h.server.Password(bus.Issuer), Dir: h.dir, PublicURL: "https://tavolo.example.it", Loopback: true, Clock: h.clock,
-		Retry: func(int) time.Duration { return 0 }, Logger: slog.New(slog.DiscardHandler)})
+	server.service, err = feeds.Start(context.Background(), feeds.Options{
+		Conn: server.connect(bus.Feeds), Herald: server.connect(bus.Herald), Issuer: server.bus.Password(bus.Issuer), Dir: server.dir,
+		PublicURL: "https://tavolo.example.it", Loopback: true, Clock: server.clock,
+		Retry: func(int) time.Duration { return 0 }, Logger: slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
-		h.t.Fatal(err)
+		server.t.Fatal(err)
 	}
 }
 
-func (h *testServer) stop() {
-	if h.service != nil {
-		if err := h.service.Stop(); err != nil {
-			h.t.Errorf("stop: %v", err)
+func (server *testServer) stop() {
+	if server.service != nil {
+		if err := server.service.Stop(); err != nil {
+			server.t.Errorf("Stop = %v, want nil", err)
 		}
-		h.service = nil
+		server.service = nil
 	}
 }
 
-func (h *testServer) clock() time.Time {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.now
+func (server *testServer) clock() time.Time {
+	server.mu.Lock()
+	defer server.mu.Unlock()
+	return server.now
 }
 
-func (h *testServer) advanceClock(d time.Duration) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.now = h.now.Add(d)
+func (server *testServer) advanceClock(d time.Duration) {
+	server.mu.Lock()
+	defer server.mu.Unlock()
+	server.now = server.now.Add(d)
 }
 
 // release adds entries of a workspace and announces the change.
-func (h *testServer) release(ws string, sequences ...uint64) {
-	h.mu.Lock()
-	for _, s := range sequences {
-		e := &feedv1.Entry{Id: feed.ID(ws, s), About: feed.ID(ws, s), Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Workspace: ws, Initiative: "i", Decision: "i:s:d", Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Sequence: s}
-		h.entries[ws] = append(h.entries[ws], &feedv1.ReleasedEntry{Released: s, Entry: e})
+func (server *testServer) release(ws string, sequences ...uint64) {
+	server.mu.Lock()
+	for _, seq := range sequences {
+		entry := &feedv1.Entry{
+			Id: feed.ID(ws, seq), About: feed.ID(ws, seq), Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Sequence: seq,
+			Workspace: ws, Initiative: "i", Decision: "i:s:d", Outcome: eventv1.Outcome_OUTCOME_ADOPTED,
+		}
+		server.entries[ws] = append(server.entries[ws], &feedv1.ReleasedEntry{Released: seq, Entry: entry})
 	}
+	server.mu.Unlock()
 
-	h.mu.Unlock()
-
-	if err := h.views.Publish("changed."+ws+".i", nil); err != nil {
-		h.t.Fatal(err)
+	if err := server.views.Publish(announce.Changed(ws, "i"), nil); err != nil {
+		server.t.Fatal(err)
 	}
 }
 
-func (h *testServer) setViewsLost(lost bool) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.viewsLost = lost
+func (server *testServer) setViewsLost(lost bool) {
+	server.mu.Lock()
+	defer server.mu.Unlock()
+	server.viewsLost = lost
 }
 
 // setClosed closes the initiative of a workspace, or makes it public again, without an announcement.
-func (h *testServer) setClosed(ws string, closed bool) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.closed = map[string]bool{ws: closed}
+func (server *testServer) setClosed(ws string, closed bool) {
+	server.mu.Lock()
+	defer server.mu.Unlock()
+	server.closed = map[string]bool{ws: closed}
 }
 
-func (h *testServer) feedEntries(_ context.Context, data []byte) ([]byte, error) {
-	q, out := &feedv1.FeedEntriesRequest{}, &feedv1.FeedEntriesResponse{}
-	if err := proto.Unmarshal(data, q); err != nil {
-		return nil, err
-	}
+func (server *testServer) feedEntries(_ context.Context, request *feedv1.FeedEntriesRequest) (*feedv1.FeedEntriesResponse, error) {
+	server.mu.Lock()
+	defer server.mu.Unlock()
 
-	h.mu.Lock()
-	defer h.mu.Unlock()
+	response := &feedv1.FeedEntriesResponse{}
+	listsAll := len(request.Sequences)+len(request.Cached) == 0
+	for _, released := range server.entries[request.Workspace] {
+		released = proto.CloneOf(released)
+		released.Withheld = server.closed[request.Workspace]
+		seq := released.Entry.Sequence
 
-	for _, e := range h.entries[q.Workspace] {
-		if e = proto.CloneOf(e); h.closed[q.Workspace] {
-			e.Withheld = true
+		isAfterCursor := released.Released > request.AfterReleased ||
+			released.Released == request.AfterReleased && seq > request.AfterSequence
+		isRequested := slices.Contains(request.Sequences, seq) && !server.viewsLost ||
+			slices.Contains(request.Cached, seq) && released.Withheld
+		if listsAll && isAfterCursor && len(response.Entries) < int(request.Limit) || isRequested {
+			response.Entries = append(response.Entries, released)
 		}
-		after := e.Released > q.AfterReleased || e.Released == q.AfterReleased && e.Entry.Sequence > q.AfterSequence
-		chosen := slices.Contains(q.Sequences, e.Entry.Sequence) && !h.viewsLost ||
-			slices.Contains(q.Cached, e.Entry.Sequence) && e.Withheld
-		if len(q.Sequences)+len(q.Cached) == 0 && after && len(out.Entries) < int(q.Limit) || chosen {
-			out.Entries = append(out.Entries, e)
-		}
 	}
 
-	return proto.Marshal(out)
+	return response, nil
 }
 
-func (h *testServer) listWorkspaces(context.Context, []byte) ([]byte, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	out := &apiv1.ListWorkspacesResponse{}
-	for ws := range h.entries {
-		out.Workspaces = append(out.Workspaces, &apiv1.WorkspaceView{Id: ws})
+func (server *testServer) listWorkspaces(context.Context, *apiv1.ListWorkspacesRequest) (*apiv1.ListWorkspacesResponse, error) {
+	server.mu.Lock()
+	defer server.mu.Unlock()
+	response := &apiv1.ListWorkspacesResponse{}
+	for ws := range server.entries {
+		response.Workspaces = append(response.Workspaces, &apiv1.WorkspaceView{Id: ws})
 	}
-	return proto.Marshal(out)
+	return response, nil
 }
 
-// request sends a request as the gateway does.
-func request[A any, PA interface {
-	*A
-	proto.Message
-}](h *testServer, verb string, q proto.Message) (PA, error) {
-	answer := PA(new(A))
-	err := bus.Request(context.Background(), h.gateway, "feeds."+verb, q, answer)
-	return answer, err
+// send sends a request as the gateway does.
+func send[Req, Resp proto.Message](server *testServer, method call.Method[Req, Resp], request Req) (Resp, error) {
+	return bus.Call(context.Background(), server.gateway, method, request)
+}
+
+func mustSend[Req, Resp proto.Message](server *testServer, method call.Method[Req, Resp], request Req) Resp {
+	server.t.Helper()
+	return must[Resp](server.t)(send(server, method, request))
+}
+
+// wantRefusal sends a request about a webhook and checks the code of its refusal.
+func wantRefusal[Resp proto.Message](server *testServer, method call.Method[*feedv1.WebhookActRequest, Resp], id, code string) {
+	server.t.Helper()
+	_, err := send(server, method, &feedv1.WebhookActRequest{Webhook: id})
+	wantCode(server.t, err, code)
 }
 
 func must[A any](t testing.TB) func(a A, err error) A {
@@ -202,44 +217,40 @@ func hash(token string) []byte {
 	return sum[:]
 }
 
-func (h *testServer) subscribe(token string, scope *feedv1.FeedScope) *feedv1.Subscription {
-	h.t.Helper()
-	return must[*feedv1.Subscription](h.t)(request[feedv1.Subscription](
-		h, "subscribe", &feedv1.SubscribeRequest{Token: hash(token), Scope: scope, Label: "Associazione"},
-	))
+func (server *testServer) subscribe(token string, scope *feedv1.FeedScope) *feedv1.Subscription {
+	server.t.Helper()
+	return mustSend(server, feedcall.Subscribe, &feedv1.SubscribeRequest{Token: hash(token), Scope: scope, Label: "Associazione"})
 }
 
-func (h *testServer) pull(token string, after uint64, limit uint32) *feedv1.PullResponse {
-	h.t.Helper()
-	return must[*feedv1.PullResponse](h.t)(request[feedv1.PullResponse](h, "pull", &feedv1.PullRequest{
+func (server *testServer) pull(token string, after uint64, limit uint32) *feedv1.PullResponse {
+	server.t.Helper()
+	return mustSend(server, feedcall.Pull, &feedv1.PullRequest{
 		Token: hash(token), After: after, Limit: limit,
-	}))
+	})
 }
 
-func (h *testServer) webhook(subscription string) *feedv1.Webhook {
-	h.t.Helper()
-	all := must[*feedv1.SubscriptionsResponse](h.t)(request[feedv1.SubscriptionsResponse](
-		h, "subscriptions", &feedv1.SubscriptionsRequest{Id: subscription},
-	))
-	return all.Subscriptions[0].Webhooks[0]
+func (server *testServer) webhook(subscription string) *feedv1.Webhook {
+	server.t.Helper()
+	response := mustSend(server, feedcall.ListSubscriptions, &feedv1.SubscriptionsRequest{Id: subscription})
+	return response.Subscriptions[0].Webhooks[0]
 }
 
 // receiver is a webhook endpoint that responds as the test defines and records what arrives.
 type receiver struct {
 	*httptest.Server
-	mu     sync.Mutex
-	answer func(id string) int
-	got    []string // ids, each with the status of the response
+	mu       sync.Mutex
+	respond  func(id string) int
+	attempts []string // ids, each with the status of the response
 }
 
-func receive(t *testing.T, answer func(id string) int) *receiver {
-	r := &receiver{answer: answer}
+func newReceiver(t *testing.T, respond func(id string) int) *receiver {
+	r := &receiver{respond: respond}
 	r.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		id := req.Header.Get("webhook-id")
-		status := r.answer(id)
-		r.got = append(r.got, fmt.Sprintf("%s %d", id, status))
+		status := r.respond(id)
+		r.attempts = append(r.attempts, fmt.Sprintf("%s %d", id, status))
 		if status >= 300 && status < 400 {
 			w.Header().Set("Location", r.URL+"/elsewhere")
 		}
@@ -250,33 +261,33 @@ func receive(t *testing.T, answer func(id string) int) *receiver {
 	return r
 }
 
-func (r *receiver) set(answer func(id string) int) {
+func (r *receiver) setResponse(respond func(id string) int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.answer = answer
+	r.respond = respond
 }
 
-func (r *receiver) all() []string {
+func (r *receiver) allAttempts() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.got)
+	return slices.Clone(r.attempts)
 }
 
-// arrived returns the ids of accepted messages, in order.
-func (r *receiver) arrived() (ids []string) {
-	for _, g := range r.all() {
-		if id, ok := strings.CutSuffix(g, " 204"); ok {
+// acceptedIDs returns the ids of accepted messages, in order.
+func (r *receiver) acceptedIDs() (ids []string) {
+	for _, attempt := range r.allAttempts() {
+		if id, ok := strings.CutSuffix(attempt, " 204"); ok {
 			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
-func eventually(t testing.TB, what string, holds func() bool) {
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not within a minute", what)
+	for deadline := time.Now().Add(time.Minute); !condition(); time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting for: %s", what)
 		}
 	}
 }
@@ -284,6 +295,6 @@ func eventually(t testing.TB, what string, holds func() bool) {
 func wantCode(t testing.TB, err error, want string) {
 	t.Helper()
 	if decider.CodeOf(err) != want {
-		t.Errorf("%v, want %s", err, want)
+		t.Errorf("error = %v, want %s", err, want)
 	}
 }

@@ -27,9 +27,9 @@ const (
 )
 
 func newSecret() string {
-	b := make([]byte, secretBytes)
-	rand.Read(b) // never fails: the program crashes if the system has no randomness
-	return secretPrefix + base64.StdEncoding.EncodeToString(b)
+	secret := make([]byte, secretBytes)
+	rand.Read(secret) // never fails: the program crashes if the system has no randomness
+	return secretPrefix + base64.StdEncoding.EncodeToString(secret)
 }
 
 func publicKey(key ed25519.PrivateKey) string {
@@ -38,30 +38,32 @@ func publicKey(key ed25519.PrivateKey) string {
 }
 
 // sign adds the three headers. The first key must be the subscription's.
-func sign(h http.Header, endpoint, id string, at time.Time, body []byte, secret string, keys ...ed25519.PrivateKey) error {
-	raw, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, secretPrefix))
+func sign(
+	header http.Header, endpoint, id string, now time.Time, body []byte, secret string, keys ...ed25519.PrivateKey,
+) error {
+	secretKey, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, secretPrefix))
 	if err != nil {
 		return decider.Refuse("feeds/key-damaged", "file", databaseFile)
 	}
 
-	stamp := strconv.FormatInt(at.Unix(), 10)
-	signed := append([]byte(id+"."+stamp+"."), body...)
-	mac := hmac.New(sha256.New, raw)
-	mac.Write(signed)
+	timestamp := strconv.FormatInt(now.Unix(), 10)
+	signed := append([]byte(id+"."+timestamp+"."), body...)
 	encode := base64.StdEncoding.EncodeToString
-	h.Set("Webhook-Id", id)
-	h.Set("Webhook-Timestamp", stamp)
-	signatures := "v1," + encode(mac.Sum(nil))
 
+	mac := hmac.New(sha256.New, secretKey)
+	mac.Write(signed)
+	signatures := "v1," + encode(mac.Sum(nil))
 	if len(keys) > 0 {
 		digest := sha256.Sum256(append([]byte(endpoint+"."), signed...))
 		signatures += " v2a," + encode(ed25519.Sign(keys[0], digest[:]))
 	}
-
 	for _, key := range keys {
 		signatures += " v1a," + encode(ed25519.Sign(key, signed))
 	}
 
-	h.Set("Webhook-Signature", signatures)
+	header.Set("Webhook-Id", id)
+	header.Set("Webhook-Timestamp", timestamp)
+	header.Set("Webhook-Signature", signatures)
+
 	return nil
 }

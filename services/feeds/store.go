@@ -9,6 +9,7 @@ import (
 	"database/sql"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -92,23 +93,23 @@ type store struct {
 	key vault.Key
 
 	mu              sync.Mutex
-	permanentValues map[string][]byte // cache of fix: the values never change
+	permanentValues map[string][]byte // cache of the table fixed, whose values never change
 }
 
 // openStore opens or creates the database and its key.
 //
-// Refusals: feeds/key-missing (a database without its key),
-// feeds/key-file-open (other users can read the key), feeds/key-damaged.
+// Refusals: feeds/key-missing (a database without its key), feeds/key-file-open (other users can read the key),
+// feeds/key-damaged.
 func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
+		return nil, wrap("create folder", err)
 	}
 
 	_, err := os.Stat(filepath.Join(dir, databaseFile))
-	made := err == nil
+	databaseExists := err == nil
 
 	s := &store{permanentValues: map[string][]byte{}}
-	if s.key, err = openKey(filepath.Join(dir, keyFile), made); err != nil {
+	if s.key, err = openKey(filepath.Join(dir, keyFile), databaseExists); err != nil {
 		return nil, err
 	}
 
@@ -118,21 +119,17 @@ func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 		return s, err
 	}
 
-	// Earlier versions stored it also while no other machine could read an entry.
-	return s, s.db.Write(context.Background(), func(tx *sql.Tx) error {
-		_, err := tx.Exec(
-			`DELETE FROM fixed WHERE what = 'authority' AND value = ? AND NOT EXISTS (SELECT 1 FROM subscription)`,
-			[]byte(localAuthority),
-		)
-		return err
-	})
+	// Earlier versions stored the local authority even while no other machine could read an entry.
+	return s, s.exec(context.Background(), "reset authority",
+		`DELETE FROM fixed WHERE what = 'authority' AND value = ? AND NOT EXISTS (SELECT 1 FROM subscription)`,
+		[]byte(localAuthority))
 }
 
 // openKey reads the key. It creates one only if there is no database yet, which would need the earlier key.
-func openKey(path string, made bool) (key vault.Key, err error) {
+func openKey(path string, databaseExists bool) (key vault.Key, err error) {
 	info, err := os.Stat(path)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && made:
+	case errors.Is(err, fs.ErrNotExist) && databaseExists:
 		return key, decider.Refuse("feeds/key-missing", "file", keyFile)
 	case errors.Is(err, fs.ErrNotExist):
 		key = vault.NewKey()
@@ -170,80 +167,124 @@ func (s *store) seal(row, field, text string) ([]byte, error) {
 	return proto.Marshal(sealed)
 }
 
-func (s *store) open(row, field string, data []byte) (string, error) {
+func (s *store) unseal(row, field string, data []byte) (string, error) {
 	if len(data) == 0 {
 		return "", nil
 	}
 
 	sealed := &eventv1.Sealed{}
 	if err := proto.Unmarshal(data, sealed); err != nil {
-		return "", err
+		return "", wrap("decode encrypted "+field, err)
 	}
 
 	return vault.Open(s.key, vault.Place{Workspace: databaseFile, Commit: row, Field: field}, sealed)
 }
 
-// getOrCreate returns a permanent value: the stored one or, the first time, the result of make.
-func (s *store) getOrCreate(ctx context.Context, what string, make func() ([]byte, error)) (value []byte, err error) {
+// exec runs one statement in a transaction of its own. operation names it in errors.
+func (s *store) exec(ctx context.Context, operation, statement string, args ...any) error {
+	return wrap(operation, s.db.Write(ctx, func(tx *sql.Tx) error {
+		_, err := tx.ExecContext(ctx, statement, args...)
+		return err
+	}))
+}
+
+// querier is a database or a transaction.
+type querier interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+}
+
+// queryRows returns what scan makes of each row of a query.
+func queryRows[T any](
+	ctx context.Context, db querier, scan func(*sql.Rows) (T, error), query string, args ...any,
+) (values []T, err error) {
+	rows, err := db.QueryContext(ctx, query, args...)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, rows.Close()) }()
+
+	for rows.Next() {
+		value, err := scan(rows)
+		if err != nil {
+			return nil, err
+		}
+		values = append(values, value)
+	}
+
+	return values, rows.Err()
+}
+
+// wrap adds the failed operation to an error. It returns nil for nil.
+func wrap(operation string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("feeds: %s: %w", operation, err)
+}
+
+func ignoreNoRows(err error) error {
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil
+	}
+	return err
+}
+
+// getOrCreate returns a permanent value: the stored one or, the first time, the result of create.
+func (s *store) getOrCreate(ctx context.Context, name string, create func() ([]byte, error)) (value []byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if value, known := s.permanentValues[what]; known {
+	if value, cached := s.permanentValues[name]; cached {
 		return value, nil
 	}
-	defer func() {
-		if err == nil {
-			s.permanentValues[what] = value
-		}
-	}()
 
 	err = s.db.Write(ctx, func(tx *sql.Tx) error {
-		err := tx.QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, what).Scan(&value)
+		err := tx.QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, name).Scan(&value)
 		if !errors.Is(err, sql.ErrNoRows) {
 			return err
 		}
-		if value, err = make(); err != nil {
+		if value, err = create(); err != nil {
 			return err
 		}
-		_, err = tx.ExecContext(ctx, `INSERT INTO fixed (what, value) VALUES (?, ?)`, what, value)
+		_, err = tx.ExecContext(ctx, `INSERT INTO fixed (what, value) VALUES (?, ?)`, name, value)
 		return err
 	})
+	if err != nil {
+		return nil, wrap("store "+name, err)
+	}
+	s.permanentValues[name] = value
 
-	return value, err
+	return value, nil
 }
 
 // permanent returns a permanent value, or nil if there is none yet.
-func (s *store) permanent(ctx context.Context, what string) (value []byte, err error) {
+func (s *store) permanent(ctx context.Context, name string) (value []byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if value, known := s.permanentValues[what]; known {
+	if value, cached := s.permanentValues[name]; cached {
 		return value, nil
 	}
 
-	err = s.db.Read().QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, what).Scan(&value)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil, nil
-	}
-
-	return value, err
+	err = s.db.Read().QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, name).Scan(&value)
+	return value, wrap("read "+name, ignoreNoRows(err))
 }
 
 // installationKey returns the installation's signing key.
 func (s *store) installationKey(ctx context.Context) (ed25519.PrivateKey, error) {
-	const what = "signing"
-	sealed, err := s.getOrCreate(ctx, what, func() ([]byte, error) {
+	const name = "signing"
+	sealed, err := s.getOrCreate(ctx, name, func() ([]byte, error) {
 		_, private, err := ed25519.GenerateKey(rand.Reader)
 		if err != nil {
 			return nil, err
 		}
-		return s.seal(what, what, hex.EncodeToString(private.Seed()))
+		return s.seal(name, name, hex.EncodeToString(private.Seed()))
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	text, err := s.open(what, what, sealed)
+	text, err := s.unseal(name, name, sealed)
 	if err != nil {
 		return nil, err
 	}
@@ -259,11 +300,12 @@ func (s *store) installationKey(ctx context.Context) (ed25519.PrivateKey, error)
 // subscriptionKey returns the signing key for the webhooks of one subscription. With a common key, a receiver could
 // present a message to another receiver as meant for them.
 func (s *store) subscriptionKey(ctx context.Context, subscription string) (ed25519.PrivateKey, error) {
-	all, err := s.installationKey(ctx)
+	installationKey, err := s.installationKey(ctx)
 	if err != nil {
 		return nil, err
 	}
-	mac := hmac.New(sha256.New, all.Seed())
+
+	mac := hmac.New(sha256.New, installationKey.Seed())
 	mac.Write([]byte("subscription " + subscription))
 	return ed25519.NewKeyFromSeed(mac.Sum(nil)), nil
 }
@@ -278,17 +320,17 @@ func (s *store) subscriptionKeysSince(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 
-	at, err := strconv.ParseInt(string(value), 10, 64)
+	millis, err := strconv.ParseInt(string(value), 10, 64)
 	if err != nil {
 		return time.Time{}, decider.Refuse("feeds/key-damaged", "file", databaseFile)
 	}
 
-	return time.UnixMilli(at), nil
+	return time.UnixMilli(millis), nil
 }
 
 // signers returns the keys that sign messages to a webhook, the subscription's first.
 func (s *store) signers(ctx context.Context, webhook, subscription string) ([]ed25519.PrivateKey, error) {
-	own, err := s.subscriptionKey(ctx, subscription)
+	subscriptionKey, err := s.subscriptionKey(ctx, subscription)
 	if err != nil {
 		return nil, err
 	}
@@ -304,9 +346,9 @@ func (s *store) signers(ctx context.Context, webhook, subscription string) ([]ed
 	}
 
 	if seconds, nanos := id.Time().UnixTime(); !time.Unix(seconds, nanos).Before(since) {
-		return []ed25519.PrivateKey{own}, nil
+		return []ed25519.PrivateKey{subscriptionKey}, nil
 	}
 
-	all, err := s.installationKey(ctx)
-	return []ed25519.PrivateKey{own, all}, err
+	installationKey, err := s.installationKey(ctx)
+	return []ed25519.PrivateKey{subscriptionKey, installationKey}, err
 }

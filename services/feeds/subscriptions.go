@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"net/url"
 	"strconv"
 	"time"
@@ -19,15 +20,15 @@ import (
 )
 
 const (
-	// defaultDays is the default lifetime of a token, and daysMax the maximum.
-	defaultDays, daysMax = 90, 366
-	labelCharactersMax   = 80
-	placesMax            = 500
-	// defaultEntries is the default number of entries in a response, and entriesMax the maximum.
-	defaultEntries, entriesMax = 50, 500
+	// defaultDays is the default lifetime of a token, and maxDays the maximum.
+	defaultDays, maxDays = 90, 366
+	maxLabelLength       = 80
+	maxPlaces            = 500
+	// defaultEntries is the default number of entries in a response, and maxEntries the maximum.
+	defaultEntries, maxEntries = 50, 500
 	hashBytes                  = 32
-	// flushEvery is how often the uses of tokens are written.
-	flushEvery = 10 * time.Second
+	// flushInterval is how often the uses of tokens are written.
+	flushInterval = 10 * time.Second
 )
 
 // tokenUses counts the uses of a token that are not written yet.
@@ -40,39 +41,37 @@ type tokenUses struct {
 //
 // Refusals: feeds/label-too-long, feeds/days-out-of-range, feeds/scope-too-large, feeds/scope-without-workspace,
 // feeds/scope-malformed, feeds/subscriptions-too-many.
-func (s *Service) subscribe(ctx context.Context, q *feedv1.SubscribeRequest) (*feedv1.Subscription, error) {
-	days, label := cmp.Or(q.Days, defaultDays), typed.Line(q.Label)
-	over := typed.Over(label, labelCharactersMax)
-	switch {
-	case len(q.Token) != hashBytes:
+func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeRequest) (*feedv1.Subscription, error) {
+	days := cmp.Or(request.Days, defaultDays)
+	label := typed.Line(request.Label)
+	places := len(request.Scope.GetPlaces())
+
+	switch excess := typed.Over(label, maxLabelLength); {
+	case len(request.Token) != hashBytes:
 		return nil, decider.Refuse("query/unreadable")
-	case over > 0:
-		return nil, decider.Refuse("feeds/label-too-long", "over", strconv.Itoa(over), "most", strconv.Itoa(labelCharactersMax))
-	case days > daysMax:
-		return nil, decider.Refuse("feeds/days-out-of-range", "found", strconv.Itoa(int(days)), "most", strconv.Itoa(daysMax))
-	case len(q.Scope.GetPlaces()) > placesMax:
-		return nil, decider.Refuse("feeds/scope-too-large", "found", strconv.Itoa(len(q.Scope.Places)), "most", strconv.Itoa(placesMax))
+	case excess > 0:
+		return nil, decider.Refuse("feeds/label-too-long", "over", strconv.Itoa(excess), "most", strconv.Itoa(maxLabelLength))
+	case days > maxDays:
+		return nil, decider.Refuse("feeds/days-out-of-range", "found", fmt.Sprint(days), "most", strconv.Itoa(maxDays))
+	case places > maxPlaces:
+		return nil, decider.Refuse("feeds/scope-too-large", "found", strconv.Itoa(places), "most", strconv.Itoa(maxPlaces))
 	}
 
-	if err := checkScope(q.Scope); err != nil {
+	if err := checkScope(request.Scope); err != nil {
 		return nil, err
 	}
 	if _, err := s.authority(ctx); err != nil { // fix the authority now: from here on clients may read ids
 		return nil, err
 	}
 
-	scope := q.Scope
-	if scope == nil {
-		scope = &feedv1.FeedScope{}
-	}
-
-	id := uuid.Must(uuid.NewV7()).String()
-	kept, err := proto.Marshal(scope)
+	scope := cmp.Or(request.Scope, &feedv1.FeedScope{})
+	encodedScope, err := proto.Marshal(scope)
 	if err != nil {
 		return nil, err
 	}
 
-	sealed, err := s.store.seal(id, "label", label)
+	id := uuid.Must(uuid.NewV7()).String()
+	sealedLabel, err := s.store.seal(id, "label", label)
 	if err != nil {
 		return nil, err
 	}
@@ -82,15 +81,16 @@ func (s *Service) subscribe(ctx context.Context, q *feedv1.SubscribeRequest) (*f
 		if err := s.checkSubscriptionLimit(ctx, tx, scope); err != nil {
 			return err
 		}
-		_, err := tx.ExecContext(ctx, `INSERT INTO subscription (id, token, label, scope, created, expires, revoked, used, uses) VALUES (?, ?, ?, ?, ?, ?, 0, 0, 0)`,
-			id, q.Token, sealed, kept, now.Unix(), now.AddDate(0, 0, int(days)).Unix())
-		return err
+		_, err := tx.ExecContext(ctx, `INSERT INTO subscription
+			(id, token, label, scope, created, expires, revoked, used, uses) VALUES (?, ?, ?, ?, ?, ?, 0, 0, 0)`,
+			id, request.Token, sealedLabel, encodedScope, now.Unix(), now.AddDate(0, 0, int(days)).Unix())
+		return wrap("store subscription", err)
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	return s.subscription(ctx, id)
+	return s.loadSubscription(ctx, id)
 }
 
 // localAuthority is the host name in tag: URIs while Tavolo has no public address.
@@ -99,79 +99,75 @@ const localAuthority = "localhost"
 // authority returns the host name in tag: URIs. It is that of the first public address, and never changes once other
 // machines can read entries.
 func (s *Service) authority(ctx context.Context) (string, error) {
-	u, err := url.Parse(s.o.PublicURL)
-	if err != nil || u.Hostname() == "" {
+	publicURL, err := url.Parse(s.options.PublicURL)
+	if err != nil || publicURL.Hostname() == "" {
 		value, err := s.store.permanent(ctx, "authority")
 		return cmp.Or(string(value), localAuthority), err
 	}
-	value, err := s.store.getOrCreate(ctx, "authority", func() ([]byte, error) { return []byte(u.Hostname()), nil })
+
+	value, err := s.store.getOrCreate(ctx, "authority", func() ([]byte, error) { return []byte(publicURL.Hostname()), nil })
 	return string(value), err
 }
 
-func (s *Service) subscription(ctx context.Context, id string) (*feedv1.Subscription, error) {
-	all, err := s.subscriptions(ctx, &feedv1.SubscriptionsRequest{Id: id})
+func (s *Service) loadSubscription(ctx context.Context, id string) (*feedv1.Subscription, error) {
+	response, err := s.listSubscriptions(ctx, &feedv1.SubscriptionsRequest{Id: id})
 	if err != nil {
 		return nil, err
 	}
-
-	if len(all.Subscriptions) == 0 {
+	if len(response.Subscriptions) == 0 {
 		return nil, decider.Refuse("feeds/unknown")
 	}
 
-	return all.Subscriptions[0], nil
+	return response.Subscriptions[0], nil
 }
 
-// subscriptions returns all subscriptions that match the request, with their webhooks and notices.
-func (s *Service) subscriptions(ctx context.Context, q *feedv1.SubscriptionsRequest) (out *feedv1.SubscriptionsResponse, err error) {
-	if err := s.flush(ctx); err != nil {
+// listSubscriptions returns all subscriptions that match the request, with their webhooks and notices.
+func (s *Service) listSubscriptions(
+	ctx context.Context, request *feedv1.SubscriptionsRequest,
+) (*feedv1.SubscriptionsResponse, error) {
+	if err := s.flushUses(ctx); err != nil {
 		return nil, err
 	}
 
-	rows, err := s.store.db.Read().QueryContext(ctx, `SELECT id, label, scope, created, expires, revoked, used, uses FROM subscription
-		WHERE (? = '' OR id = ?) AND (? = '' OR id = (SELECT subscription FROM webhook WHERE id = ?)) ORDER BY id`, q.Id, q.Id, q.Webhook, q.Webhook)
+	subscriptions, err := queryRows(ctx, s.store.db.Read(), s.scanSubscription,
+		`SELECT id, label, scope, created, expires, revoked, used, uses FROM subscription
+		WHERE (? = '' OR id = ?) AND (? = '' OR id = (SELECT subscription FROM webhook WHERE id = ?)) ORDER BY id`,
+		request.Id, request.Id, request.Webhook, request.Webhook)
+	if err != nil {
+		return nil, wrap("list subscriptions", err)
+	}
+
+	for _, subscription := range subscriptions {
+		if subscription.Notices, err = s.notices.list(ctx, subscription.Id); err != nil {
+			return nil, err
+		}
+		if subscription.Webhooks, err = s.listWebhooks(ctx, `subscription = ? ORDER BY id`, subscription.Id); err != nil {
+			return nil, err
+		}
+	}
+
+	return &feedv1.SubscriptionsResponse{Subscriptions: subscriptions}, nil
+}
+
+func (s *Service) scanSubscription(rows *sql.Rows) (*feedv1.Subscription, error) {
+	var id string
+	var sealedLabel, encodedScope []byte
+	var created, expires, revoked, used int64
+	var uses uint64
+	if err := rows.Scan(&id, &sealedLabel, &encodedScope, &created, &expires, &revoked, &used, &uses); err != nil {
+		return nil, err
+	}
+
+	label, err := s.store.unseal(id, "label", sealedLabel)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
 
-	out = &feedv1.SubscriptionsResponse{}
-	for rows.Next() {
-		x := &feedv1.Subscription{Scope: &feedv1.FeedScope{}}
-		var label, scope []byte
-
-		var created, expires, revoked, used int64
-		if err := rows.Scan(&x.Id, &label, &scope, &created, &expires, &revoked, &used, &x.Uses); err != nil {
-			return nil, err
-		}
-		if x.Label, err = s.store.open(x.Id, "label", label); err != nil {
-			return nil, err
-		}
-
-		x.Label = typed.Line(x.Label)
-		if err := proto.Unmarshal(scope, x.Scope); err != nil {
-			return nil, err
-		}
-
-		x.CreatedAt, x.ExpiresAt, x.RevokedAt, x.UsedAt = toTimestamp(
-			created,
-		), toTimestamp(expires), toTimestamp(revoked), toTimestamp(used)
-		out.Subscriptions = append(out.Subscriptions, x)
+	subscription := &feedv1.Subscription{
+		Id: id, Label: typed.Line(label), Scope: &feedv1.FeedScope{}, Uses: uses, UsedAt: toTimestamp(used),
+		CreatedAt: toTimestamp(created), ExpiresAt: toTimestamp(expires), RevokedAt: toTimestamp(revoked),
 	}
-
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-
-	for _, x := range out.Subscriptions {
-		if x.Notices, err = s.notices.list(ctx, x.Id); err != nil {
-			return nil, err
-		}
-		if x.Webhooks, err = s.webhooksOf(ctx, x.Id); err != nil {
-			return nil, err
-		}
-	}
-
-	return out, nil
+	return subscription, proto.Unmarshal(encodedScope, subscription.Scope)
 }
 
 // toTimestamp converts Unix seconds to a timestamp, and 0 to nil.
@@ -182,15 +178,15 @@ func toTimestamp(unix int64) *timestamppb.Timestamp {
 	return timestamppb.New(time.Unix(unix, 0))
 }
 
-// revoke ends a subscription, deletes the secrets of its
-// webhooks and closes its streams. Repeating it changes nothing.
-func (s *Service) revoke(ctx context.Context, q *feedv1.SubscriptionRequest) (*feedv1.Subscription, error) {
+// revoke ends a subscription, deletes the secrets of its webhooks and closes its streams. Repeating it changes nothing.
+func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionRequest) (*feedv1.Subscription, error) {
 	var webhooks []string
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) (err error) {
-		if _, err = tx.ExecContext(ctx, `UPDATE subscription SET revoked = ? WHERE id = ? AND revoked = 0`, s.clock().Unix(), q.Id); err != nil {
-			return err
+		const update = `UPDATE subscription SET revoked = ? WHERE id = ? AND revoked = 0`
+		if _, err := tx.ExecContext(ctx, update, s.clock().Unix(), request.Id); err != nil {
+			return wrap("revoke subscription", err)
 		}
-		webhooks, err = s.wipe(ctx, tx, q.Id, "feeds/token-revoked")
+		webhooks, err = s.wipeWebhooks(ctx, tx, request.Id, "feeds/token-revoked")
 		return err
 	})
 	if err != nil {
@@ -202,151 +198,159 @@ func (s *Service) revoke(ctx context.Context, q *feedv1.SubscriptionRequest) (*f
 	}
 
 	s.announce()
-	if s.herald != nil {
-		if err := s.herald.door.Dismiss(ctx, q.Id); err != nil { // the reader gets no more entries in any case
-			s.log.Warn("feeds: the connections of a subscription that ended could not be closed", "subscription", q.Id, "error", err)
+	if s.natsReaders != nil {
+		if err := s.natsReaders.door.Dismiss(ctx, request.Id); err != nil { // the reader gets no more entries in any case
+			s.log.Warn("feeds: failed to disconnect a revoked reader", "subscription", request.Id, "error", err)
 		}
 	}
 
-	return s.subscription(ctx, q.Id)
+	return s.loadSubscription(ctx, request.Id)
 }
 
 // reader is the holder of a token.
 type reader struct {
-	id    string
-	until time.Time
-	scope *feedv1.FeedScope
+	id      string
+	expires time.Time
+	scope   *feedv1.FeedScope
 }
 
-// findReader finds the subscription with a token or an id.
+func (s *Service) readerByID(ctx context.Context, subscription string) (reader, error) {
+	return s.findReader(ctx, `id = ?`, subscription)
+}
+
+func (s *Service) readerByToken(ctx context.Context, tokenHash []byte) (reader, error) {
+	return s.findReader(ctx, `token = ?`, tokenHash)
+}
+
+// findReader finds the subscription that meets a condition. The result has the id even if the subscription has ended.
 //
 // Refusals: feeds/token-unknown, feeds/token-revoked, feeds/token-expired.
-func (s *Service) findReader(ctx context.Context, where string, arg any) (r reader, err error) {
-	var scope []byte
+func (s *Service) findReader(ctx context.Context, where string, arg any) (found reader, err error) {
+	var encodedScope []byte
 	var expires, revoked int64
-	err = s.store.db.Read().QueryRowContext(ctx, `SELECT id, scope, expires, revoked FROM subscription WHERE `+where, arg).Scan(&r.id, &scope, &expires, &revoked)
+	err = s.store.db.Read().QueryRowContext(ctx, `SELECT id, scope, expires, revoked FROM subscription WHERE `+where, arg).
+		Scan(&found.id, &encodedScope, &expires, &revoked)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return r, decider.Refuse("feeds/token-unknown")
+		return found, decider.Refuse("feeds/token-unknown")
 	case err != nil:
-		return r, err
+		return found, wrap("find subscription", err)
 	case revoked != 0:
-		return r, decider.Refuse("feeds/token-revoked")
+		return found, decider.Refuse("feeds/token-revoked")
 	case s.clock().Unix() >= expires:
-		return r, decider.Refuse("feeds/token-expired")
+		return found, decider.Refuse("feeds/token-expired")
 	}
 
-	r.scope, r.until = &feedv1.FeedScope{}, time.Unix(expires, 0)
-	return r, proto.Unmarshal(scope, r.scope)
+	found.scope, found.expires = &feedv1.FeedScope{}, time.Unix(expires, 0)
+	return found, proto.Unmarshal(encodedScope, found.scope)
+}
+
+// subscriptionEnded reports whether err is a refusal of findReader. Other errors are temporary.
+func subscriptionEnded(err error) bool {
+	code := decider.CodeOf(err)
+	return code == "feeds/token-unknown" || code == "feeds/token-revoked" || code == "feeds/token-expired"
 }
 
 // pull returns the entries after a number, or the newest, to the holder of a token.
-func (s *Service) pull(ctx context.Context, q *feedv1.PullRequest) (*feedv1.PullResponse, error) {
-	r, err := s.findReader(ctx, `token = ?`, q.Token)
-	if q.Network != "" { // set for new requests, and empty for open streams
-		s.recordTokenUse(r, q.Network, err)
+func (s *Service) pull(ctx context.Context, request *feedv1.PullRequest) (*feedv1.PullResponse, error) {
+	reader, err := s.readerByToken(ctx, request.Token)
+	if request.Network != "" { // set for new requests, and empty for open streams
+		s.recordTokenUse(reader, request.Network, err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if !q.Uncounted {
-		s.countUse(r.id)
+	if !request.Uncounted {
+		s.countUse(reader.id)
 	}
 
-	look := s.order.after
-	if q.NewestFirst {
-		look = s.order.before
-	}
-
-	p, err := look(ctx, r.scope, q.After, limit(q.Limit))
+	response, err := s.readPage(ctx, reader.scope, request.After, request.Limit, request.NewestFirst)
 	if err != nil {
 		return nil, err
 	}
+	response.Subscription = reader.id
+	response.Authority, err = s.authority(ctx)
 
-	authority, err := s.authority(ctx)
-	return &feedv1.PullResponse{Entries: p.entries, Subscription: r.id, Scope: r.scope, CompleteTo: p.completeTo, More: p.more, Authority: authority}, err
+	return response, err
 }
 
 // entries returns entries without a token, for the managers of feeds and for public pages.
-func (s *Service) entries(ctx context.Context, q *feedv1.EntriesRequest) (*feedv1.PullResponse, error) {
-	if err := checkScope(q.Scope); err != nil {
+func (s *Service) entries(ctx context.Context, request *feedv1.EntriesRequest) (*feedv1.PullResponse, error) {
+	if err := checkScope(request.Scope); err != nil {
 		return nil, err
 	}
 
-	look := s.order.after
-	if q.NewestFirst {
-		look = s.order.before
+	response, err := s.readPage(ctx, request.Scope, request.After, request.Limit, request.NewestFirst)
+	if err == nil && request.NewestFirst { // only public pages need the ids
+		response.Authority, err = s.authority(ctx)
 	}
 
-	p, err := look(ctx, q.Scope, q.After, limit(q.Limit))
-	if err != nil {
-		return nil, err
-	}
-
-	out := &feedv1.PullResponse{Entries: p.entries, Scope: q.Scope, CompleteTo: p.completeTo, More: p.more}
-	if q.NewestFirst { // only public pages need the ids
-		out.Authority, err = s.authority(ctx)
-	}
-
-	return out, err
+	return response, err
 }
 
-func limit(asked uint32) int { return int(min(cmp.Or(asked, defaultEntries), entriesMax)) }
+// readPage returns the entries of a scope that follow the cursor, in ascending or descending order.
+func (s *Service) readPage(
+	ctx context.Context, scope *feedv1.FeedScope, cursor uint64, limit uint32, newestFirst bool,
+) (*feedv1.PullResponse, error) {
+	read := s.order.pageAfter
+	if newestFirst {
+		read = s.order.pageBefore
+	}
 
-// countUse counts a use of a token.
+	page, err := read(ctx, scope, cursor, int(min(cmp.Or(limit, defaultEntries), maxEntries)))
+	return &feedv1.PullResponse{Entries: page.entries, Scope: scope, CompleteTo: page.completeTo, More: page.more}, err
+}
+
+// countUse counts a use of a subscription's token.
 func (s *Service) countUse(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	u := s.used[id]
-	s.used[id] = tokenUses{u.times + 1, s.clock()}
+	s.pendingUses[id] = tokenUses{times: s.pendingUses[id].times + 1, last: s.clock()}
 }
 
-// flushUses writes the uses periodically: a durable write for each would take longer than the response.
-func (s *Service) flushUses() {
-	tick := time.NewTicker(flushEvery)
-	defer tick.Stop()
-
+// flushUsesPeriodically runs until Stop. A durable write for each use would take longer than the response.
+func (s *Service) flushUsesPeriodically() {
 	for {
 		select {
 		case <-s.ctx.Done():
 			return
-		case <-tick.C:
-			if err := s.flush(s.ctx); err != nil && s.ctx.Err() == nil {
-				s.log.Warn("feeds: the uses of tokens could not be written; tried again in a moment", "error", err)
+		case <-time.After(flushInterval):
+			if err := s.flushUses(s.ctx); err != nil && s.ctx.Err() == nil {
+				s.log.Warn("feeds: failed to store token uses, retrying", "error", err)
 			}
 		}
 	}
 }
 
-func (s *Service) flush(ctx context.Context) error {
+func (s *Service) flushUses(ctx context.Context) error {
 	s.mu.Lock()
-	used := s.used
-	s.used = map[string]tokenUses{}
+	pending := s.pendingUses
+	s.pendingUses = map[string]tokenUses{}
 	s.mu.Unlock()
 
-	if err := s.notices.write(ctx, s.clock(), used); err != nil { // these notices may be lost
-		s.log.Warn("feeds: unusual uses of tokens could not be written", "error", err)
+	if err := s.notices.write(ctx, s.clock(), pending); err != nil { // these notices may be lost
+		s.log.Warn("feeds: failed to store unusual token uses", "error", err)
 	}
-	if len(used) == 0 {
+	if len(pending) == 0 {
 		return nil
 	}
 
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		for id, u := range used {
-			if _, err := tx.ExecContext(ctx, `UPDATE subscription SET uses = uses + ?, used = max(used, ?) WHERE id = ?`, int64(u.times), u.last.Truncate(time.Minute).Unix(), id); err != nil {
+		const update = `UPDATE subscription SET uses = uses + ?, used = max(used, ?) WHERE id = ?`
+		for id, uses := range pending {
+			if _, err := tx.ExecContext(ctx, update, int64(uses.times), uses.last.Truncate(time.Minute).Unix(), id); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
-	if err != nil { // count them again with the next write
+	if err != nil { // the next flush writes them
 		s.mu.Lock()
-		for id, u := range used {
-			now := s.used[id]
-			s.used[id] = tokenUses{now.times + u.times, u.last}
+		defer s.mu.Unlock()
+		for id, uses := range pending {
+			s.pendingUses[id] = tokenUses{times: s.pendingUses[id].times + uses.times, last: uses.last}
 		}
-		s.mu.Unlock()
 	}
 
-	return err
+	return wrap("store token uses", err)
 }

@@ -3,9 +3,10 @@ package feeds
 import (
 	"context"
 	"database/sql"
-	"errors"
+	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -15,249 +16,241 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// replayMax is how many dead letters one request can resend.
-const replayMax = 1000
+// maxReplays is how many dead letters one request can resend.
+const maxReplays = 1000
 
 // addWebhook adds a webhook. Only this response contains its secret.
 //
 // Refusals: feeds/unknown, feeds/webhook-url, feeds/webhook-address, and those of checkWebhookLimit.
-func (s *Service) addWebhook(ctx context.Context, q *feedv1.WebhookRequest) (*feedv1.WebhookAdded, error) {
-	if err := checkURL(q.Url, s.o.Loopback, s.o.Receivers...); err != nil {
+func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest) (*feedv1.WebhookAdded, error) {
+	if err := checkURL(request.Url, s.options.Loopback, s.options.Receivers...); err != nil {
 		return nil, err
 	}
-	if _, err := s.subscription(ctx, q.Subscription); err != nil {
+	if _, err := s.loadSubscription(ctx, request.Subscription); err != nil {
 		return nil, err
 	}
 
-	key, err := s.store.subscriptionKey(ctx, q.Subscription)
+	key, err := s.store.subscriptionKey(ctx, request.Subscription)
 	if err != nil {
 		return nil, err
 	}
 
 	id, secret := uuid.Must(uuid.NewV7()).String(), newSecret()
-	address, err := s.store.seal(id, "url", q.Url)
+	sealedURL, err := s.store.seal(id, "url", request.Url)
 	if err != nil {
 		return nil, err
 	}
 
-	sealed, err := s.store.seal(id, "secret", secret)
+	sealedSecret, err := s.store.seal(id, "secret", secret)
 	if err != nil {
 		return nil, err
 	}
 
 	err = s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		if err := s.checkWebhookLimit(ctx, tx, q.Subscription); err != nil {
+		if err := s.checkWebhookLimit(ctx, tx, request.Subscription); err != nil {
 			return err
 		}
-		_, err := tx.ExecContext(ctx, `INSERT INTO webhook (id, subscription, url, secret, enabled, reason, cursor, failures, next_try, status) VALUES (?, ?, ?, ?, 1, '', ?, 0, 0, 0)`,
-			id, q.Subscription, address, sealed, int64(min(q.After, 1<<62)))
-		return err
+		_, err := tx.ExecContext(ctx, `INSERT INTO webhook
+			(id, subscription, url, secret, enabled, reason, cursor, failures, next_try, status)
+			VALUES (?, ?, ?, ?, 1, '', ?, 0, 0, 0)`,
+			id, request.Subscription, sealedURL, sealedSecret, int64(min(request.After, maxNumber)))
+		return wrap("store webhook", err)
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	s.deliver(id)
-	w, err := s.webhook(ctx, id)
-	return &feedv1.WebhookAdded{Webhook: w, Secret: secret, PublicKey: publicKey(key)}, err
+	s.startDelivery(id)
+	webhook, err := s.loadWebhook(ctx, id)
+	return &feedv1.WebhookAdded{Webhook: webhook, Secret: secret, PublicKey: publicKey(key)}, err
 }
 
-func (s *Service) webhooksOf(ctx context.Context, subscription string) ([]*feedv1.Webhook, error) {
-	return s.listWebhooks(ctx, `subscription = ? ORDER BY id`, subscription)
-}
-
-func (s *Service) webhook(ctx context.Context, id string) (*feedv1.Webhook, error) {
-	all, err := s.listWebhooks(ctx, `id = ?`, id)
-	if err == nil && len(all) == 0 {
-		err = decider.Refuse("feeds/unknown")
-	}
-
+func (s *Service) loadWebhook(ctx context.Context, id string) (*feedv1.Webhook, error) {
+	webhooks, err := s.listWebhooks(ctx, `id = ?`, id)
 	if err != nil {
 		return nil, err
 	}
+	if len(webhooks) == 0 {
+		return nil, decider.Refuse("feeds/unknown")
+	}
 
-	return all[0], nil
+	return webhooks[0], nil
 }
 
-func (s *Service) listWebhooks(ctx context.Context, where string, arg any) (all []*feedv1.Webhook, err error) {
-	rows, err := s.store.db.Read().QueryContext(ctx, `SELECT id, subscription, url, enabled, reason, cursor, failures, next_try, status,
+func (s *Service) listWebhooks(ctx context.Context, where string, arg any) ([]*feedv1.Webhook, error) {
+	webhooks, err := queryRows(ctx, s.store.db.Read(), s.scanWebhook,
+		`SELECT id, subscription, url, enabled, reason, cursor, failures, next_try, status,
 		(SELECT count(*) FROM dead_letter WHERE webhook = webhook.id) FROM webhook WHERE `+where, arg)
+	return webhooks, wrap("list webhooks", err)
+}
+
+func (s *Service) scanWebhook(rows *sql.Rows) (*feedv1.Webhook, error) {
+	webhook := &feedv1.Webhook{}
+	var sealedURL []byte
+	var nextAttempt int64
+	err := rows.Scan(&webhook.Id, &webhook.Subscription, &sealedURL, &webhook.Enabled, &webhook.Reason, &webhook.Cursor,
+		&webhook.Failures, &nextAttempt, &webhook.Status, &webhook.DeadLetters)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
 
-	for rows.Next() {
-		w := &feedv1.Webhook{}
-		var sealed []byte
+	if nextAttempt > 0 {
+		webhook.NextTryAt = timestamppb.New(time.UnixMilli(nextAttempt))
+	}
+	address, err := s.store.unseal(webhook.Id, "url", sealedURL)
+	webhook.Url = withoutParameters(address)
 
-		var next int64
-		if err := rows.Scan(&w.Id, &w.Subscription, &sealed, &w.Enabled, &w.Reason, &w.Cursor, &w.Failures, &next, &w.Status, &w.DeadLetters); err != nil {
-			return nil, err
-		}
+	return webhook, err
+}
 
-		address, err := s.store.open(w.Id, "url", sealed)
-		if err != nil {
-			return nil, err
-		}
-
-		w.Url = withoutParameters(address)
-		if next > 0 {
-			w.NextTryAt = &timestamppb.Timestamp{Seconds: next / 1000, Nanos: int32(next%1000) * 1e6}
-		}
-
-		all = append(all, w)
+// loadLiveTarget returns a webhook whose subscription has not ended.
+//
+// Refusals: feeds/unknown, feeds/subscription-ended.
+func (s *Service) loadLiveTarget(ctx context.Context, id string) (target, error) {
+	webhook, err := s.loadTarget(ctx, id)
+	if err != nil {
+		return webhook, err
 	}
 
-	return all, rows.Err()
+	if _, err = s.readerByID(ctx, webhook.subscription); subscriptionEnded(err) {
+		return webhook, decider.Refuse("feeds/subscription-ended")
+	}
+
+	return webhook, err
 }
 
 // testWebhook sends a test message at once.
 //
-// Refusals: those of lives.
-func (s *Service) testWebhook(ctx context.Context, q *feedv1.WebhookActRequest) (*feedv1.WebhookTested, error) {
-	if err := s.checkLive(ctx, q.Webhook); err != nil {
-		return nil, err
-	}
-
-	to, err := s.target(ctx, q.Webhook)
+// Refusals: those of loadLiveTarget.
+func (s *Service) testWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.WebhookTested, error) {
+	webhook, err := s.loadLiveTarget(ctx, request.Webhook)
 	if err != nil {
 		return nil, err
 	}
 
-	id := "test-" + uuid.Must(uuid.NewV7()).String()
 	site, err := s.site(ctx)
 	if err != nil {
 		return nil, err
 	}
 
+	id := "test-" + uuid.Must(uuid.NewV7()).String()
 	body, err := feed.TestEvent(site, id)
 	if err != nil {
 		return nil, err
 	}
 
-	got, err := s.send(ctx, to, id, body)
-	return &feedv1.WebhookTested{Status: uint32(got.status), Reason: failureCode(got.status, err)}, nil
+	response, err := s.post(ctx, webhook, id, body)
+	return &feedv1.WebhookTested{Status: uint32(response.status), Reason: failureCode(response.status, err)}, nil
 }
 
 // enableWebhook lets a disabled webhook continue after the last delivered entry.
 //
-// Refusals: those of lives.
-func (s *Service) enableWebhook(ctx context.Context, q *feedv1.WebhookActRequest) (*feedv1.Webhook, error) {
-	if err := s.checkLive(ctx, q.Webhook); err != nil {
+// Refusals: those of loadLiveTarget.
+func (s *Service) enableWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.Webhook, error) {
+	if _, err := s.loadLiveTarget(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
 
-	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := tx.ExecContext(ctx, `UPDATE webhook SET enabled = 1, reason = '', failures = 0, next_try = 0 WHERE id = ? AND length(secret) > 0`, q.Webhook)
-		return err
-	})
+	err := s.store.exec(ctx, "enable webhook", `UPDATE webhook SET enabled = 1, reason = '', failures = 0, next_try = 0
+		WHERE id = ? AND length(secret) > 0`, request.Webhook)
 	if err != nil {
 		return nil, err
 	}
 
-	w, err := s.webhook(ctx, q.Webhook)
+	webhook, err := s.loadWebhook(ctx, request.Webhook)
 	if err == nil {
-		s.deliver(q.Webhook)
+		s.startDelivery(request.Webhook)
 	}
 
-	return w, err
+	return webhook, err
 }
 
 // endWebhook deletes a webhook with its secret and dead letters. When it returns, no request to the webhook is in
 // progress. Repeating it returns feeds/unknown.
-func (s *Service) endWebhook(ctx context.Context, q *feedv1.WebhookActRequest) (*feedv1.WebhookEnded, error) {
-	if _, err := s.webhook(ctx, q.Webhook); err != nil {
+func (s *Service) endWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.WebhookEnded, error) {
+	if _, err := s.loadWebhook(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
 
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		if _, err := tx.ExecContext(ctx, `DELETE FROM dead_letter WHERE webhook = ?`, q.Webhook); err != nil {
+		if _, err := tx.ExecContext(ctx, `DELETE FROM dead_letter WHERE webhook = ?`, request.Webhook); err != nil {
 			return err
 		}
-		_, err := tx.ExecContext(ctx, `DELETE FROM webhook WHERE id = ?`, q.Webhook)
+		_, err := tx.ExecContext(ctx, `DELETE FROM webhook WHERE id = ?`, request.Webhook)
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return nil, wrap("delete webhook", err)
 	}
 
-	s.stopDelivery(q.Webhook)
+	s.stopDelivery(request.Webhook)
 	return &feedv1.WebhookEnded{}, nil
 }
 
 // deadLetters returns the entries that the receiver rejected.
-func (s *Service) deadLetters(ctx context.Context, q *feedv1.WebhookActRequest) (out *feedv1.DeadLettersResponse, err error) {
-	if _, err := s.webhook(ctx, q.Webhook); err != nil {
+func (s *Service) deadLetters(
+	ctx context.Context, request *feedv1.WebhookActRequest,
+) (*feedv1.DeadLettersResponse, error) {
+	if _, err := s.loadWebhook(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
 
-	rows, err := s.store.db.Read().QueryContext(ctx, `SELECT d.n, d.status, d.at, e.workspace || ':' || e.seq FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? ORDER BY d.n`, q.Webhook)
-	if err != nil {
-		return nil, err
+	scan := func(rows *sql.Rows) (*feedv1.DeadLetter, error) {
+		letter := &feedv1.DeadLetter{}
+		var rejectedAt int64
+		err := rows.Scan(&letter.N, &letter.Status, &rejectedAt, &letter.Entry)
+		letter.At = toTimestamp(rejectedAt)
+		return letter, err
 	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
+	letters, err := queryRows(ctx, s.store.db.Read(), scan, `SELECT d.n, d.status, d.at, e.workspace || ':' || e.seq
+		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? ORDER BY d.n`, request.Webhook)
 
-	out = &feedv1.DeadLettersResponse{}
-	for rows.Next() {
-		d := &feedv1.DeadLetter{}
-		var at int64
-		if err := rows.Scan(&d.N, &d.Status, &at, &d.Entry); err != nil {
-			return nil, err
-		}
-		d.At = toTimestamp(at)
-		out.DeadLetters = append(out.DeadLetters, d)
-	}
-
-	return out, rows.Err()
+	return &feedv1.DeadLettersResponse{DeadLetters: letters}, wrap("list dead letters", err)
 }
 
 // replay schedules dead letters to be resent before new entries.
 //
-// Refusals: feeds/replay-too-many, and those of lives.
-func (s *Service) replay(ctx context.Context, q *feedv1.WebhookActRequest) (*feedv1.ReplayResponse, error) {
-	if err := s.checkLive(ctx, q.Webhook); err != nil {
+// Refusals: feeds/replay-too-many, and those of loadLiveTarget.
+func (s *Service) replay(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.ReplayResponse, error) {
+	if _, err := s.loadLiveTarget(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
-	if len(q.Numbers) > replayMax {
-		return nil, decider.Refuse("feeds/replay-too-many", "found", strconv.Itoa(len(q.Numbers)), "most", strconv.Itoa(replayMax))
+	if count := len(request.Numbers); count > maxReplays {
+		return nil, decider.Refuse("feeds/replay-too-many", "found", strconv.Itoa(count), "most", strconv.Itoa(maxReplays))
 	}
 
-	where, args := `webhook = ?`, []any{q.Webhook}
-	if len(q.Numbers) > 0 {
-		where += ` AND n IN (` + strings.TrimSuffix(strings.Repeat("?,", len(q.Numbers)), ",") + `)`
-		for _, n := range q.Numbers {
+	where, args := `webhook = ?`, []any{request.Webhook}
+	if len(request.Numbers) > 0 {
+		where += ` AND n IN (` + strings.TrimSuffix(strings.Repeat("?,", len(request.Numbers)), ",") + `)`
+		for _, n := range request.Numbers {
 			args = append(args, int64(n))
 		}
 	}
 
-	out := &feedv1.ReplayResponse{}
+	var replayed int64
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		result, err := tx.ExecContext(ctx, `UPDATE dead_letter SET again = again + 1 WHERE `+where, args...)
-		if err != nil {
-			return err
+		if err == nil {
+			replayed, err = result.RowsAffected()
 		}
-		n, err := result.RowsAffected()
-		out.Replayed = uint32(n)
 		return err
 	})
+	s.startDelivery(request.Webhook)
 
-	s.deliver(q.Webhook)
-	return out, err
+	return &feedv1.ReplayResponse{Replayed: uint32(replayed)}, wrap("schedule resend", err)
 }
 
 // keys returns the public key for verifying signatures: the subscription's if the request has a token, or else the
 // installation's, which receivers of older webhooks use.
-func (s *Service) keys(ctx context.Context, q *feedv1.KeysRequest) (*feedv1.KeysResponse, error) {
+func (s *Service) keys(ctx context.Context, request *feedv1.KeysRequest) (*feedv1.KeysResponse, error) {
 	key, err := s.store.installationKey(ctx)
-	if len(q.Token) > 0 {
-		r, unknown := s.findReader(ctx, `token = ?`, q.Token)
-		if unknown != nil {
-			return nil, unknown
+	if len(request.Token) > 0 {
+		reader, readerErr := s.readerByToken(ctx, request.Token)
+		if readerErr != nil {
+			return nil, readerErr
 		}
-		key, err = s.store.subscriptionKey(ctx, r.id)
+		key, err = s.store.subscriptionKey(ctx, reader.id)
 	}
-
 	if err != nil {
 		return nil, err
 	}
@@ -267,5 +260,49 @@ func (s *Service) keys(ctx context.Context, q *feedv1.KeysRequest) (*feedv1.Keys
 
 func (s *Service) site(ctx context.Context) (feed.Site, error) {
 	authority, err := s.authority(ctx)
-	return feed.Site{Base: strings.TrimRight(s.o.PublicURL, "/"), Authority: authority}, err
+	return feed.Site{Base: strings.TrimRight(s.options.PublicURL, "/"), Authority: authority}, err
+}
+
+// wipeWebhooks disables the webhooks of an ended subscription. It deletes their secrets and the parameters of their
+// addresses, which may be secret too; the rest of the address stays visible. It returns the ids of these webhooks,
+// and none when repeated.
+func (s *Service) wipeWebhooks(ctx context.Context, tx *sql.Tx, subscription, reason string) (ids []string, err error) {
+	scan := func(rows *sql.Rows) (webhook target, err error) {
+		var sealedURL []byte
+		if err = rows.Scan(&webhook.id, &sealedURL); err == nil {
+			webhook.url, err = s.store.unseal(webhook.id, "url", sealedURL)
+		}
+		return webhook, err
+	}
+	webhooks, err := queryRows(ctx, tx, scan,
+		`SELECT id, url FROM webhook WHERE subscription = ? AND length(secret) > 0`, subscription)
+	if err != nil {
+		return nil, wrap("list webhooks", err)
+	}
+
+	for _, webhook := range webhooks {
+		sealedURL, err := s.store.seal(webhook.id, "url", withoutParameters(webhook.url))
+		if err != nil {
+			return nil, err
+		}
+
+		_, err = tx.ExecContext(ctx, `UPDATE webhook
+			SET enabled = 0, reason = ?, next_try = 0, failures = 0, secret = x'', url = ? WHERE id = ?`,
+			reason, sealedURL, webhook.id)
+		if err != nil {
+			return nil, wrap("delete secret of webhook", err)
+		}
+		ids = append(ids, webhook.id)
+	}
+
+	return ids, nil
+}
+
+func withoutParameters(address string) string {
+	parsed, err := url.Parse(address)
+	if err != nil { // cannot happen for an address that checkURL accepted
+		return ""
+	}
+	parsed.RawQuery, parsed.Fragment = "", ""
+	return parsed.String()
 }

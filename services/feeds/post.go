@@ -1,0 +1,282 @@
+package feeds
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/messaging"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/feed"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// The handler "webhooks" posts an entry once and stores the outcome. A failed entry is retried with growing waits;
+// after the last attempt the webhook is disabled with a reason, and continues from there when it is enabled again.
+// The schedule is in feeds.db, because Watermill's Retry would forget it at a restart.
+//
+// Following Standard Webhooks, a 4xx response counts as a failure like any other, because the receiver's operator
+// usually fixes it. Only an entry that the receiver itself has rejected on the last attempt becomes a dead letter,
+// so that it does not block the others forever.
+
+const (
+	// maxAttempts is how often an entry is tried before the webhook is disabled or the entry becomes a dead letter:
+	// a day and a half at most (see backoff).
+	maxAttempts = feed.DeliveryAttempts
+	// maxDeadLetters is the number of dead letters at which a webhook is disabled.
+	maxDeadLetters = 1000
+	// The wait starts at firstRetry and doubles up to longestRetry. A random part of up to half is subtracted.
+	firstRetry, longestRetry = 5 * time.Second, 16 * time.Hour
+	// maxRetryAfter is the longest Retry-After that the service respects.
+	maxRetryAfter = 24 * time.Hour
+)
+
+// Metadata of a message, whose payload is a feedv1.Entry.
+const (
+	keyWebhook        = "webhook"
+	keyNumber         = "number"
+	keyResendRequests = "resend_requests" // how often a manager asked to resend the dead letter; 0 for a new entry
+	keyStatus         = "status"          // with which the receiver rejected the entry
+)
+
+// errRejected sends a message to the poison queue, which is the table of dead letters.
+var errRejected = errors.New("feeds: the receiver rejected the entry")
+
+func (s *Service) webhookHandler() messaging.Handler {
+	isRejected := func(err error) bool { return errors.Is(err, errRejected) }
+	poisonQueue, _ := middleware.PoisonQueueWithFilter(deadLetterQueue{s}, "dead_letter", isRejected) // the topic is valid
+
+	return messaging.Handler{
+		Name: "webhooks", Subscriber: s.attempts, Middleware: poisonQueue,
+		Handle: func(msg *message.Message) error {
+			err := s.handleAttempt(msg.Context(), msg)
+			return cmp.Or(msg.Context().Err(), err) // the router does not log a cancellation
+		},
+	}
+}
+
+// handleAttempt posts the entry of a message to its webhook and stores the outcome.
+func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error {
+	entry := &feedv1.NumberedEntry{N: messaging.Number(msg, keyNumber), Entry: &feedv1.Entry{}}
+	if err := proto.Unmarshal(msg.Payload, entry.Entry); err != nil {
+		return wrap("decode entry", err)
+	}
+
+	webhook, err := s.loadTarget(ctx, msg.Metadata.Get(keyWebhook))
+	if err != nil && decider.CodeOf(err) != "feeds/unknown" {
+		return err
+	}
+	if !webhook.enabled { // it has just been deleted or revoked
+		return nil
+	}
+
+	response, postErr := s.postEntry(ctx, webhook, entry)
+	if ctx.Err() != nil {
+		return ctx.Err() // interrupted by Stop: sent again after the next start
+	}
+
+	isResend := messaging.Number(msg, keyResendRequests) > 0
+	isLastAttempt := webhook.failures+1 >= maxAttempts
+	switch verdict := classify(response.status); {
+	case verdict == accepted && isResend:
+		return s.store.exec(ctx, "delete dead letter",
+			`DELETE FROM dead_letter WHERE webhook = ? AND n = ?`, webhook.id, int64(entry.N))
+	case verdict == accepted:
+		return s.advanceCursor(ctx, webhook.id, entry.N, response.status)
+	case verdict == rejected && (isResend || isLastAttempt):
+		messaging.SetNumber(msg, keyStatus, uint64(response.status))
+		return errRejected
+	case isLastAttempt, verdict == endpointGone && !isResend:
+		return s.disable(ctx, webhook.id, failureCode(response.status, postErr), response.status)
+	default:
+		nextAttempt := s.clock().Add(max(s.options.Retry(webhook.failures+1), response.retryAfter))
+		return s.store.exec(ctx, "schedule retry",
+			`UPDATE webhook SET failures = failures + 1, next_try = ?, status = ? WHERE id = ?`,
+			nextAttempt.UnixMilli(), response.status, webhook.id)
+	}
+}
+
+// advanceCursorSQL takes the number, the status (0 keeps the previous one) and the webhook's id.
+const advanceCursorSQL = `UPDATE webhook
+	SET cursor = ?, failures = 0, next_try = 0, status = coalesce(nullif(?, 0), status) WHERE id = ?`
+
+func (s *Service) advanceCursor(ctx context.Context, id string, number uint64, status int) error {
+	return s.store.exec(ctx, "advance cursor", advanceCursorSQL, int64(number), status, id)
+}
+
+func (s *Service) disable(ctx context.Context, id, reason string, status int) error {
+	s.log.Warn("feeds: a webhook was disabled", "webhook", id, "reason", reason, "status", status)
+	return s.store.exec(ctx, "disable webhook", `UPDATE webhook SET enabled = 0, reason = ?, next_try = 0, status = ?
+		WHERE id = ? AND length(secret) > 0`, reason, status, id)
+}
+
+// deadLetterQueue is the publisher of Watermill's poison queue.
+type deadLetterQueue struct{ service *Service }
+
+// Publish stores a dead letter. The poison queue publishes one message at a time.
+func (q deadLetterQueue) Publish(_ string, messages ...*message.Message) error {
+	return q.service.storeDeadLetter(messages[0].Context(), messages[0])
+}
+
+func (deadLetterQueue) Close() error { return nil }
+
+// storeDeadLetter updates a resent dead letter, or adds a new one and moves the cursor past it. It disables the
+// webhook when there are too many.
+func (s *Service) storeDeadLetter(ctx context.Context, msg *message.Message) error {
+	id := msg.Metadata.Get(keyWebhook)
+	number := int64(messaging.Number(msg, keyNumber))
+	status := int(messaging.Number(msg, keyStatus))
+
+	if served := int64(messaging.Number(msg, keyResendRequests)); served > 0 { // later requests remain
+		return s.store.exec(ctx, "update dead letter",
+			`UPDATE dead_letter SET again = again - ?, status = ?, at = ? WHERE webhook = ? AND n = ?`,
+			served, status, s.clock().Unix(), id, number)
+	}
+
+	var letters int
+	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
+		_, err := tx.ExecContext(ctx, `INSERT INTO dead_letter (webhook, n, status, at, again)
+			SELECT id, ?, ?, ?, 0 FROM webhook WHERE id = ? ON CONFLICT DO NOTHING`, number, status, s.clock().Unix(), id)
+		if err != nil {
+			return err
+		}
+		if _, err := tx.ExecContext(ctx, advanceCursorSQL, number, status, id); err != nil {
+			return err
+		}
+		return tx.QueryRowContext(ctx, `SELECT count(*) FROM dead_letter WHERE webhook = ?`, id).Scan(&letters)
+	})
+	if err == nil && letters >= maxDeadLetters {
+		return s.disable(ctx, id, "feeds/webhook-refuses", status)
+	}
+
+	return wrap("add dead letter", err)
+}
+
+// response is the receiver's response.
+type response struct {
+	status     int           // 0 if there was no response
+	retryAfter time.Duration // the wait that the receiver asked for, or 0
+}
+
+func (s *Service) postEntry(ctx context.Context, webhook target, entry *feedv1.NumberedEntry) (response, error) {
+	site, err := s.site(ctx)
+	if err != nil {
+		return response{}, err
+	}
+
+	body, err := feed.CloudEvent(site, entry)
+	if err != nil {
+		return response{}, err
+	}
+
+	// The id omits the host name, because dots separate the parts of the signed text.
+	return s.post(ctx, webhook, feed.ID(entry.Entry.Workspace, entry.Entry.Sequence), body)
+}
+
+// post signs and posts a message. It returns the response, or an error if there was none.
+func (s *Service) post(ctx context.Context, webhook target, id string, body []byte) (response, error) {
+	keys, err := s.store.signers(ctx, webhook.id, webhook.subscription)
+	if err != nil {
+		return response{}, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, postTimeout)
+	defer cancel()
+
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, webhook.url, bytes.NewReader(body))
+	if err != nil {
+		return response{}, err
+	}
+	request.Header.Set("Content-Type", feed.CloudEventType)
+	request.Header.Set("User-Agent", "Tavolo")
+	if err := sign(request.Header, webhook.id, id, s.clock(), body, webhook.secret, keys...); err != nil {
+		return response{}, err
+	}
+
+	reply, err := s.client.Do(request)
+	if err != nil {
+		return response{}, err
+	}
+	_, _ = io.CopyN(io.Discard, reply.Body, maxResponseBytes)
+
+	return response{reply.StatusCode, parseRetryAfter(reply.Header.Get("Retry-After"), s.clock())}, reply.Body.Close()
+}
+
+// parseRetryAfter parses Retry-After, in seconds or as a date (RFC 9110, 10.2.3). It returns 0 if the value is invalid
+// or past.
+func parseRetryAfter(header string, now time.Time) time.Duration {
+	var wait time.Duration
+	if seconds, err := strconv.ParseUint(header, 10, 31); err == nil {
+		wait = time.Duration(seconds) * time.Second
+	} else if date, err := http.ParseTime(header); err == nil {
+		wait = date.Sub(now)
+	}
+	return min(max(wait, 0), maxRetryAfter)
+}
+
+// backoff returns the wait after the given number of failures.
+func backoff(failures int) time.Duration {
+	wait := min(longestRetry, firstRetry<<min(failures-1, 20))
+	return wait/2 + rand.N(wait/2)
+}
+
+// verdict classifies the result of an attempt.
+type verdict int
+
+const (
+	accepted     verdict = iota // 2xx
+	rejected                    // 4xx: the receiver rejects this message
+	failed                      // no response, 5xx, a redirect, or one of receiverNotReady
+	endpointGone                // 410: the receiver wants no more messages
+)
+
+// receiverNotReady lists the 4xx statuses that concern the receiver's setup or load, not the message.
+var receiverNotReady = []int{
+	http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusRequestTimeout, http.StatusConflict,
+	http.StatusTooEarly, http.StatusTooManyRequests,
+}
+
+func classify(status int) verdict {
+	switch {
+	case status >= 200 && status < 300:
+		return accepted
+	case status == http.StatusGone:
+		return endpointGone
+	case status >= 400 && status < 500 && !slices.Contains(receiverNotReady, status):
+		return rejected
+	default:
+		return failed
+	}
+}
+
+// failureCode returns the stable code for a failed attempt, or "" if the receiver accepted the message.
+func failureCode(status int, err error) string {
+	switch verdict := classify(status); {
+	case verdict == accepted:
+		return ""
+	case verdict == endpointGone:
+		return "feeds/webhook-gone"
+	case verdict == rejected:
+		return "feeds/webhook-refuses"
+	case decider.CodeOf(err) != "":
+		return decider.CodeOf(err)
+	case status >= 300 && status < 400:
+		return "feeds/webhook-redirects"
+	case status == 0:
+		return "feeds/webhook-unreachable"
+	default:
+		return "feeds/webhook-fails"
+	}
+}
