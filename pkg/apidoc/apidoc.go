@@ -12,6 +12,7 @@
 package apidoc
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"regexp"
@@ -49,11 +50,11 @@ type Alias struct {
 	File bool
 }
 
-var braces = regexp.MustCompile(`\{([a-z_]+)\}`)
+var pathParameter = regexp.MustCompile(`\{([a-z_]+)\}`)
 
 // Fields returns the names in braces, in order.
 func (a Alias) Fields() (names []string) {
-	for _, m := range braces.FindAllStringSubmatch(a.Path, -1) {
+	for _, m := range pathParameter.FindAllStringSubmatch(a.Path, -1) {
 		names = append(names, m[1])
 	}
 	return names
@@ -61,19 +62,21 @@ func (a Alias) Fields() (names []string) {
 
 // Files returns the contract with its comments.
 var Files = sync.OnceValues(func() (*protoregistry.Files, error) {
-	var s descriptorpb.FileDescriptorSet
-	if err := proto.Unmarshal(descriptorSet, &s); err != nil {
-		return nil, fmt.Errorf("apidoc: api.binpb: %w; write it again with buf build", err)
+	var set descriptorpb.FileDescriptorSet
+	if err := proto.Unmarshal(descriptorSet, &set); err != nil {
+		return nil, fmt.Errorf("apidoc: decode api.binpb: %w; write it again with buf build", err)
 	}
-	files, err := protodesc.NewFiles(&s)
+
+	files, err := protodesc.NewFiles(&set)
 	if err != nil {
-		return nil, fmt.Errorf("apidoc: api.binpb: %w; write it again with buf build", err)
+		return nil, fmt.Errorf("apidoc: resolve api.binpb: %w; write it again with buf build", err)
 	}
+
 	return files, nil
 })
 
-// services returns the API's services in the order of the contract.
-func services() (all []protoreflect.ServiceDescriptor, err error) {
+// apiServices returns the API's services in the order of the contract.
+func apiServices() (descriptors []protoreflect.ServiceDescriptor, err error) {
 	files, err := Files()
 	if err != nil {
 		return nil, err
@@ -81,49 +84,46 @@ func services() (all []protoreflect.ServiceDescriptor, err error) {
 
 	files.RangeFilesByPackage(apiPackage, func(f protoreflect.FileDescriptor) bool {
 		for i := range f.Services().Len() {
-			all = append(all, f.Services().Get(i))
+			descriptors = append(descriptors, f.Services().Get(i))
 		}
 		return true
 	})
 
-	slices.SortStableFunc(all, func(a, b protoreflect.ServiceDescriptor) int {
-		if c := strings.Compare(a.ParentFile().Path(), b.ParentFile().Path()); c != 0 {
-			return c
-		}
-		return a.Index() - b.Index()
+	slices.SortStableFunc(descriptors, func(a, b protoreflect.ServiceDescriptor) int {
+		return cmp.Or(strings.Compare(a.ParentFile().Path(), b.ParentFile().Path()), a.Index()-b.Index())
 	})
 
-	return all, nil
+	return descriptors, nil
 }
 
-func methods(s protoreflect.ServiceDescriptor) (all []protoreflect.MethodDescriptor) {
+func methods(s protoreflect.ServiceDescriptor) (descriptors []protoreflect.MethodDescriptor) {
 	for i := range s.Methods().Len() {
-		all = append(all, s.Methods().Get(i))
+		descriptors = append(descriptors, s.Methods().Get(i))
 	}
-	return all
+	return descriptors
 }
 
 // comment returns the contract's comment on d as one paragraph.
 func comment(d protoreflect.Descriptor) string {
-	at := d.ParentFile().SourceLocations().ByDescriptor(d)
-	return strings.Join(strings.Fields(at.LeadingComments), " ")
+	location := d.ParentFile().SourceLocations().ByDescriptor(d)
+	return strings.Join(strings.Fields(location.LeadingComments), " ")
 }
 
 func procedure(m protoreflect.MethodDescriptor) string {
 	return "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
 }
 
-// readOnly reports whether a method is read-only.
-func readOnly(m protoreflect.MethodDescriptor) bool {
+// isReadOnly reports whether a method is read-only.
+func isReadOnly(m protoreflect.MethodDescriptor) bool {
 	o, ok := m.Options().(*descriptorpb.MethodOptions)
 	return ok && o.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
 }
 
 // takesCommand reports whether a method's request is a command.
 func takesCommand(m protoreflect.MethodDescriptor) bool {
-	of := (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
-	for i := range of.Len() {
-		if of.Get(i).Message().FullName() == m.Input().FullName() {
+	bodies := (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
+	for i := range bodies.Len() {
+		if bodies.Get(i).Message().FullName() == m.Input().FullName() {
 			return true
 		}
 	}
@@ -133,9 +133,9 @@ func takesCommand(m protoreflect.MethodDescriptor) bool {
 // grant returns the lowest grant that a method requires, as the contract names it: read, take_part, facilitate,
 // administer, or anyone if none is required.
 func grant(m protoreflect.MethodDescriptor) string {
-	row, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
-	if row.GetAnyone() {
+	access, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
+	if access.GetAnyone() {
 		return "anyone"
 	}
-	return strings.ToLower(strings.TrimPrefix(row.GetGrant().String(), "GRANT_"))
+	return strings.ToLower(strings.TrimPrefix(access.GetGrant().String(), "GRANT_"))
 }

@@ -17,26 +17,29 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"tavolo/pkg/apidoc"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	_ "tavolo/proto/tavolo/ballots/v1" // registers the package for the comparison
 	_ "tavolo/proto/tavolo/people/v1"
 )
 
 var aliases = []apidoc.Alias{
-	{Method: "tavolo.api.v1.RoleService.Why", Path: "/v1/workspaces/{workspace}/decisions/{decision}/why/{who}"},
-	{Method: "tavolo.api.v1.MinutesService.ExportMinutes", Path: "/v1/workspaces/{workspace}/sessions/{session}/minutes", File: true},
+	{Method: methodName(apiv1connect.RoleServiceWhyProcedure), Path: "/v1/workspaces/{workspace}/decisions/{decision}/why/{who}"},
+	{Method: methodName(apiv1connect.MinutesServiceExportMinutesProcedure), Path: "/v1/workspaces/{workspace}/sessions/{session}/minutes", File: true},
 }
 
-func rpcs() (all []protoreflect.MethodDescriptor) {
+func methodName(procedure string) string { return strings.ReplaceAll(procedure[1:], "/", ".") }
+
+func apiMethods() (methods []protoreflect.MethodDescriptor) {
 	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(f protoreflect.FileDescriptor) bool {
 		for i := range f.Services().Len() {
 			for j := range f.Services().Get(i).Methods().Len() {
-				all = append(all, f.Services().Get(i).Methods().Get(j))
+				methods = append(methods, f.Services().Get(i).Methods().Get(j))
 			}
 		}
 		return true
 	})
 
-	return all
+	return methods
 }
 
 func TestFiles_MatchCompiledContract(t *testing.T) {
@@ -77,7 +80,7 @@ func TestFiles_MatchCompiledContract(t *testing.T) {
 	})
 
 	if compared < 8 {
-		t.Errorf("compared %d files of the contract, fewer than there are", compared)
+		t.Errorf("compared %d files of the contract, want at least 8", compared)
 	}
 }
 
@@ -106,18 +109,18 @@ func asyncAPI(t *testing.T) map[string]any {
 	return parse(t, data, err)
 }
 
-// at resolves a JSON pointer that begins with #/.
-func at(doc map[string]any, ref string) any {
-	var here any = doc
+// resolve resolves a JSON pointer that begins with #/.
+func resolve(doc map[string]any, ref string) any {
+	var current any = doc
 	for _, part := range strings.Split(strings.TrimPrefix(ref, "#/"), "/") {
-		o, ok := here.(map[string]any)
+		o, ok := current.(map[string]any)
 		if !ok {
 			return nil
 		}
-		here = o[strings.NewReplacer("~1", "/", "~0", "~").Replace(part)]
+		current = o[strings.NewReplacer("~1", "/", "~0", "~").Replace(part)]
 	}
 
-	return here
+	return current
 }
 
 func TestDocuments_ReferencesResolve(t *testing.T) {
@@ -125,30 +128,30 @@ func TestDocuments_ReferencesResolve(t *testing.T) {
 
 	for name, doc := range map[string]map[string]any{"OpenAPI": openAPI(t), "AsyncAPI": asyncAPI(t)} {
 		refs := 0
-		var look func(v any)
+		var visit func(v any)
 
-		look = func(v any) {
+		visit = func(v any) {
 			switch v := v.(type) {
 			case map[string]any:
 				if ref, ok := v["$ref"].(string); ok {
 					refs++
-					if at(doc, ref) == nil {
-						t.Errorf("%s: nothing at %s", name, ref)
+					if resolve(doc, ref) == nil {
+						t.Errorf("%s refers to %s, which does not exist", name, ref)
 					}
 				}
 				for _, inner := range v {
-					look(inner)
+					visit(inner)
 				}
 			case []any:
 				for _, inner := range v {
-					look(inner)
+					visit(inner)
 				}
 			}
 		}
 
-		look(doc)
+		visit(doc)
 		if refs < 50 {
-			t.Errorf("%s: only %d references", name, refs)
+			t.Errorf("%s has %d references, want at least 50", name, refs)
 		}
 	}
 }
@@ -157,43 +160,43 @@ func TestOpenAPI_DescribesEveryMethod(t *testing.T) {
 	t.Parallel()
 
 	doc := openAPI(t)
-	if doc["openapi"] != "3.1.0" || at(doc, "#/info/version") != "1.2.3" {
-		t.Errorf("openapi %v, version %v", doc["openapi"], at(doc, "#/info/version"))
+	if doc["openapi"] != "3.1.0" || resolve(doc, "#/info/version") != "1.2.3" {
+		t.Errorf("openapi = %v, version = %v; want 3.1.0 and 1.2.3", doc["openapi"], resolve(doc, "#/info/version"))
 	}
 
 	ids := map[string]bool{}
-	for _, m := range rpcs() {
-		path := "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
-		operations, _ := at(doc, "#/paths/"+strings.ReplaceAll(path, "/", "~1")).(map[string]any)
+	for _, method := range apiMethods() {
+		path := "/" + string(method.Parent().FullName()) + "/" + string(method.Name())
+		operations, _ := resolve(doc, "#/paths/"+strings.ReplaceAll(path, "/", "~1")).(map[string]any)
 		post, _ := operations["post"].(map[string]any)
 		if post == nil {
-			t.Errorf("%s is missing", path)
+			t.Errorf("the document lacks the path %s", path)
 			continue
 		}
 
 		if g, _ := post["x-tavolo-grant"].(string); !slices.Contains([]string{"anyone", "read", "take_part", "facilitate", "administer"}, g) {
-			t.Errorf("%s: grant %q", path, g)
+			t.Errorf("grant of %s = %q, want a known grant", path, g)
 		}
-		if s, _ := post["summary"].(string); !strings.HasPrefix(s, string(m.Name())) {
+		if s, _ := post["summary"].(string); !strings.HasPrefix(s, string(method.Name())) {
 			t.Errorf("%s: summary %q is not the method's comment", path, s)
 		}
 
 		for _, o := range operations {
 			id := o.(map[string]any)["operationId"].(string)
 			if ids[id] {
-				t.Errorf("operationId %s twice", id)
+				t.Errorf("operationId %s is used twice", id)
 			}
 			ids[id] = true
 		}
 
 		_, get := operations["get"]
-		if asks := strings.Contains(fmt.Sprint(m.Options()), "NO_SIDE_EFFECTS"); get != asks {
-			t.Errorf("%s: GET %v, want %v", path, get, asks)
+		if isReadOnly := strings.Contains(fmt.Sprint(method.Options()), "NO_SIDE_EFFECTS"); get != isReadOnly {
+			t.Errorf("%s has GET = %v, want %v", path, get, isReadOnly)
 		}
 	}
 
 	if len(ids) < 50 {
-		t.Errorf("%d operations, fewer than there are", len(ids))
+		t.Errorf("the document has %d operations, want at least 50", len(ids))
 	}
 }
 
@@ -202,9 +205,9 @@ func TestOpenAPI_AliasesDeclareParameters(t *testing.T) {
 
 	doc := openAPI(t)
 	for _, a := range aliases {
-		get, _ := at(doc, "#/paths/"+strings.ReplaceAll(a.Path, "/", "~1")+"/get").(map[string]any)
+		get, _ := resolve(doc, "#/paths/"+strings.ReplaceAll(a.Path, "/", "~1")+"/get").(map[string]any)
 		if get == nil {
-			t.Errorf("%s is missing", a.Path)
+			t.Errorf("the document lacks the path %s", a.Path)
 			continue
 		}
 
@@ -220,9 +223,9 @@ func TestOpenAPI_AliasesDeclareParameters(t *testing.T) {
 		}
 	}
 
-	file := at(doc, "#/paths/"+strings.ReplaceAll(aliases[1].Path, "/", "~1")+"/get/responses/200/content/application~1json/schema/$ref")
+	file := resolve(doc, "#/paths/"+strings.ReplaceAll(aliases[1].Path, "/", "~1")+"/get/responses/200/content/application~1json/schema/$ref")
 	if file != "#/components/schemas/Minutes" {
-		t.Errorf("the minutes are answered as %v, want the file", file)
+		t.Errorf("response of the minutes' alias = %v, want the schema Minutes", file)
 	}
 }
 
@@ -230,27 +233,27 @@ func TestOpenAPI_ExamplesAreValidRequests(t *testing.T) {
 	t.Parallel()
 
 	doc := openAPI(t)
-	for _, m := range rpcs() {
-		path := "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
-		content, _ := at(doc, "#/paths/"+strings.ReplaceAll(path, "/", "~1")+"/post/requestBody/content/application~1json").(map[string]any)
+	for _, method := range apiMethods() {
+		path := "/" + string(method.Parent().FullName()) + "/" + string(method.Name())
+		content, _ := resolve(doc, "#/paths/"+strings.ReplaceAll(path, "/", "~1")+"/post/requestBody/content/application~1json").(map[string]any)
 		sample, err := json.Marshal(content["example"])
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		of, err := protoregistry.GlobalTypes.FindMessageByName(m.Input().FullName())
+		requestType, err := protoregistry.GlobalTypes.FindMessageByName(method.Input().FullName())
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if err := protojson.Unmarshal(sample, of.New().Interface()); err != nil {
-			t.Errorf("%s: %v in %s", m.Name(), err, sample)
+		if err := protojson.Unmarshal(sample, requestType.New().Interface()); err != nil {
+			t.Errorf("decode example of %s: %v in %s", method.Name(), err, sample)
 		}
-		if m.Input().Fields().Len() > 0 && len(sample) < 10 {
-			t.Errorf("%s: the example says nothing: %s", m.Name(), sample)
+		if method.Input().Fields().Len() > 0 && len(sample) < 10 {
+			t.Errorf("example of %s = %s, want some fields", method.Name(), sample)
 		}
-		if err := valid(doc, content["schema"].(map[string]any), content["example"]); err != nil {
-			t.Errorf("%s: %v in %s", m.Name(), err, sample)
+		if err := validate(doc, content["schema"].(map[string]any), content["example"]); err != nil {
+			t.Errorf("example of %s violates its schema: %v in %s", method.Name(), err, sample)
 		}
 	}
 }
@@ -272,68 +275,68 @@ func TestSchemas_RefuseInvalidMessages(t *testing.T) {
 		if err := json.Unmarshal([]byte(c.value), &v); err != nil {
 			t.Fatal(err)
 		}
-		if valid(doc, map[string]any{"$ref": "#/components/schemas/" + c.schema}, v) == nil {
+		if validate(doc, map[string]any{"$ref": "#/components/schemas/" + c.schema}, v) == nil {
 			t.Errorf("%s accepts %s", c.schema, c.value)
 		}
 	}
 }
 
-// valid checks a value against the subset of JSON Schema that the documents use.
-func valid(doc, schema map[string]any, v any) error {
+// validate checks a value against the subset of JSON Schema that the documents use.
+func validate(doc, schema map[string]any, v any) error {
 	if ref, ok := schema["$ref"].(string); ok {
-		to, ok := at(doc, ref).(map[string]any)
+		target, ok := resolve(doc, ref).(map[string]any)
 		if !ok {
 			return fmt.Errorf("nothing at %s", ref)
 		}
-		if err := valid(doc, to, v); err != nil {
+		if err := validate(doc, target, v); err != nil {
 			return fmt.Errorf("%s: %w", ref, err)
 		}
 		return nil
 	}
 
-	if err := validType(doc, schema, v); err != nil {
+	if err := validateType(doc, schema, v); err != nil {
 		return err
 	}
 
-	count := func(of any) (n int) {
-		list, _ := of.([]any)
+	countMatches := func(alternatives any) (n int) {
+		list, _ := alternatives.([]any)
 		for _, s := range list {
-			if valid(doc, s.(map[string]any), v) == nil {
+			if validate(doc, s.(map[string]any), v) == nil {
 				n++
 			}
 		}
 		return n
 	}
 
-	all, _ := schema["allOf"].([]any)
+	required, _ := schema["allOf"].([]any)
 	switch not, negated := schema["not"].(map[string]any); {
-	case schema["oneOf"] != nil && count(schema["oneOf"]) != 1:
+	case schema["oneOf"] != nil && countMatches(schema["oneOf"]) != 1:
 		return fmt.Errorf("%v is not exactly one of %v", v, schema["oneOf"])
-	case schema["anyOf"] != nil && count(schema["anyOf"]) == 0:
+	case schema["anyOf"] != nil && countMatches(schema["anyOf"]) == 0:
 		return fmt.Errorf("%v is none of %v", v, schema["anyOf"])
-	case count(schema["allOf"]) != len(all):
-		return fmt.Errorf("%v is not all of %v", v, all)
-	case negated && valid(doc, not, v) == nil:
+	case countMatches(schema["allOf"]) != len(required):
+		return fmt.Errorf("%v is not all of %v", v, required)
+	case negated && validate(doc, not, v) == nil:
 		return fmt.Errorf("%v is %v", v, not)
 	}
 
 	return nil
 }
 
-func validType(doc, schema map[string]any, v any) error {
+func validateType(doc, schema map[string]any, v any) error {
 	if codes, ok := schema["enum"].([]any); ok && !slices.Contains(codes, v) {
 		return fmt.Errorf("%v is none of %v", v, codes)
 	}
 
 	switch v := v.(type) {
 	case map[string]any:
-		return validObject(doc, schema, v)
+		return validateObject(doc, schema, v)
 	case []any:
 		if schema["type"] != "array" {
 			return fmt.Errorf("a list where %v is wanted", schema["type"])
 		}
 		for _, e := range v {
-			if err := valid(doc, schema["items"].(map[string]any), e); err != nil {
+			if err := validate(doc, schema["items"].(map[string]any), e); err != nil {
 				return err
 			}
 		}
@@ -357,7 +360,7 @@ func validType(doc, schema map[string]any, v any) error {
 	return nil
 }
 
-func validObject(doc, schema map[string]any, v map[string]any) error {
+func validateObject(doc, schema map[string]any, v map[string]any) error {
 	if schema["type"] != nil && schema["type"] != "object" {
 		return fmt.Errorf("an object where %v is wanted", schema["type"])
 	}
@@ -373,7 +376,7 @@ func validObject(doc, schema map[string]any, v map[string]any) error {
 	for name, inner := range v {
 		switch s := properties[name].(type) {
 		case map[string]any:
-			if err := valid(doc, s, inner); err != nil {
+			if err := validate(doc, s, inner); err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
 		default:
@@ -391,7 +394,7 @@ func TestAsyncAPI_DescribesAllChannels(t *testing.T) {
 
 	doc := asyncAPI(t)
 	if doc["asyncapi"] != "3.0.0" {
-		t.Errorf("asyncapi %v", doc["asyncapi"])
+		t.Errorf("asyncapi = %v, want 3.0.0", doc["asyncapi"])
 	}
 
 	addresses := map[string]bool{}
@@ -399,11 +402,12 @@ func TestAsyncAPI_DescribesAllChannels(t *testing.T) {
 		addresses[c.(map[string]any)["address"].(string)] = true
 	}
 
+	// These are the published addresses, so they are written out.
 	for _, want := range []string{"/v1/live", "cmd.{workspace}", "changed.{workspace}.{initiative}", "people.seal", "people.open", "people.enrol",
 		"query.list_roles", "query.why", "query.power", "query.summarise_roles", "query.list_workspaces", "query.get_initiative", "query.get_session",
 		"query.get_decision", "query.export_minutes", "/events", "/live", "{url}"} {
 		if !addresses[want] {
-			t.Errorf("%s is missing", want)
+			t.Errorf("the document lacks the channel %s", want)
 		}
 	}
 
@@ -423,13 +427,13 @@ func TestAsyncAPI_DescribesAllChannels(t *testing.T) {
 		if err := json.Unmarshal([]byte(good), &v); err != nil {
 			t.Fatal(err)
 		}
-		if err := valid(doc, payload, v); err != nil {
+		if err := validate(doc, payload, v); err != nil {
 			t.Errorf("%s refuses %s: %v", name, good, err)
 		}
 		if err := json.Unmarshal([]byte(strings.Replace(good, "{\"", "{\"x", 1)), &v); err != nil {
 			t.Fatal(err)
 		}
-		if valid(doc, payload, v) == nil {
+		if validate(doc, payload, v) == nil {
 			t.Errorf("%s accepts another message", name)
 		}
 	}
@@ -475,33 +479,33 @@ func TestPage_IsAccessible(t *testing.T) {
 	}
 
 	if tables, captions := strings.Count(page, "<table>"), strings.Count(page, "<caption>"); tables != captions || tables < 50 {
-		t.Errorf("%d tables, %d captions", tables, captions)
+		t.Errorf("the page has %d tables and %d captions, want at least 50 tables, each with a caption", tables, captions)
 	}
 
 	ids := map[string]bool{}
 	for _, m := range regexp.MustCompile(` id="([^"]+)"`).FindAllStringSubmatch(page, -1) {
 		if ids[m[1]] {
-			t.Errorf("id %s twice", m[1])
+			t.Errorf("id %s is used twice", m[1])
 		}
 		ids[m[1]] = true
 	}
 
 	for _, m := range regexp.MustCompile(`(?:href="#|aria-labelledby=")([^"]+)"`).FindAllStringSubmatch(page, -1) {
 		if !ids[m[1]] {
-			t.Errorf("nothing has the id %s", m[1])
+			t.Errorf("the page refers to the id %s, which no element has", m[1])
 		}
 	}
 
-	before := 0
+	previousLevel := 0
 	for _, m := range regexp.MustCompile(`<h([1-6])`).FindAllStringSubmatch(page, -1) {
 		level := int(m[1][0] - '0')
-		if level > before+1 {
-			t.Errorf("a heading of level %d follows one of level %d", level, before)
+		if level > previousLevel+1 {
+			t.Errorf("a heading of level %d follows one of level %d", level, previousLevel)
 		}
-		before = level
+		previousLevel = level
 	}
 
-	for _, m := range rpcs() {
+	for _, m := range apiMethods() {
 		if !strings.Contains(page, ">"+string(m.Name())+"</h3>") {
 			t.Errorf("%s is not on the page", m.Name())
 		}

@@ -2,6 +2,7 @@ package apidoc
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,7 +10,14 @@ import (
 	"unicode"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/known/emptypb"
 
+	"tavolo/internal/call"
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/feed"
 )
 
@@ -22,55 +30,65 @@ func AsyncAPI(version string) ([]byte, error) {
 		return nil, err
 	}
 
-	services, err := services()
+	services, err := apiServices()
 	if err != nil {
 		return nil, err
 	}
 
-	a := &async{schemas: schemas{named: object{}}, channels: object{}, operations: object{}, messages: object{}, find: func(name string) (protoreflect.MessageDescriptor, error) {
-		d, err := files.FindDescriptorByName(protoreflect.FullName(name))
-		if err != nil {
-			return nil, fmt.Errorf("apidoc: %s: %w", name, err)
-		}
-		m, ok := d.(protoreflect.MessageDescriptor)
-		if !ok {
-			return nil, fmt.Errorf("apidoc: %s is not a message", name)
-		}
-		return m, nil
-	}}
-
-	if err := a.room(); err != nil {
-		return nil, err
+	document := &asyncDocument{
+		schemas: schemas{named: object{}}, channels: object{}, operations: object{}, messages: object{}, files: files,
 	}
-	if err := a.feeds(); err != nil {
-		return nil, err
-	}
-	if err := a.subjects(services); err != nil {
-		return nil, err
+	document.addLiveChannel()
+	document.addFeedChannels()
+	document.addSubjects(services)
+	if document.err != nil {
+		return nil, document.err
 	}
 
 	return json.MarshalIndent(object{
 		"asyncapi": "3.0.0",
 		"info": object{"title": title, "version": orUnversioned(version),
-			"description": "Documents as they change, over a WebSocket; and the NATS subjects inside one installation, which no browser reaches."},
+			"description": "Documents as they change, over a WebSocket; and the NATS subjects inside one " +
+				"installation, which no browser reaches."},
 		"defaultContentType": "application/json",
 		"servers": object{
 			"gateway": object{"host": "localhost", "protocol": "ws", "pathname": "/v1/live"},
 			"feeds":   object{"host": "localhost", "protocol": "https", "pathname": "/v1/feeds"},
-			"readers": object{"host": "localhost:4222", "protocol": "nats", "description": "Where whoever runs the installation has opened NATS for readers; /feeds says whether and where. The token of a subscription is the token, or the password of any name; it may do what the channels of this server say, with its own id, which is in the answers of /v1/feeds/entries. Who hears nothing for a minute asks again."},
-			"bus":     object{"host": "localhost", "protocol": "nats"},
+			"readers": object{
+				"host": "localhost:4222", "protocol": "nats",
+				"description": "Where whoever runs the installation has opened NATS for readers; /feeds says " +
+					"whether and where. The token of a subscription is the token, or the password of any name; " +
+					"it may do what the channels of this server say, with its own id, which is in the answers " +
+					"of /v1/feeds/entries. Who hears nothing for a minute asks again.",
+			},
+			"bus": object{"host": "localhost", "protocol": "nats"},
 		},
-		"channels":   a.channels,
-		"operations": a.operations,
-		"components": object{"messages": a.messages, "schemas": a.named},
+		"channels":   document.channels,
+		"operations": document.operations,
+		"components": object{"messages": document.messages, "schemas": document.named},
 	}, "", "  ")
 }
 
-// async collects the parts of the document.
-type async struct {
+// asyncDocument collects the parts of the document.
+type asyncDocument struct {
 	schemas
 	channels, operations, messages object
-	find                           func(string) (protoreflect.MessageDescriptor, error)
+	// files is the contract with its comments.
+	files *protoregistry.Files
+	// err reports the messages that files lacks.
+	err error
+}
+
+// find returns a message of the contract with its comments. If there is none, it sets err and returns an empty message.
+func (a *asyncDocument) find(name protoreflect.FullName) protoreflect.MessageDescriptor {
+	descriptor, _ := a.files.FindDescriptorByName(name)
+	if message, ok := descriptor.(protoreflect.MessageDescriptor); ok {
+		return message
+	}
+
+	a.err = errors.Join(a.err, fmt.Errorf("apidoc: find message %s: not in api.binpb", name))
+
+	return (*emptypb.Empty)(nil).ProtoReflect().Descriptor()
 }
 
 // Topic is a type of document to which live clients subscribe.
@@ -88,145 +106,217 @@ var Topics = []Topic{
 	{"initiative", "the initiative's id", "tavolo.api.v1.InitiativeView"},
 	{"group", "the initiative's id, for the same without who is awaited in open votes", "tavolo.api.v1.InitiativeView"},
 	{"session", "the session's full id", "tavolo.api.v1.SessionView"},
-	{"room", "the session's full id, for the same without who could vote and who did where a vote is over", "tavolo.api.v1.SessionView"},
+	{
+		"room", "the session's full id, for the same without who could vote and who did where a vote is over",
+		"tavolo.api.v1.SessionView",
+	},
 	{"decision", "the decision's full id", "tavolo.api.v1.DecisionView"},
 	{"roles", "the initiative's id", "tavolo.api.v1.ListRolesResponse"},
 }
 
-// lineByLine describes how a client applies a change.
-const lineByLine = "a merge patch in which an object that stands for a list says what changed in it. Its lines are known by the member that by names, or by " +
-	"themselves: gone are taken out, then each of put comes after the line that it names first (the empty text: at the beginning), and one that is there already moves; " +
-	"in has merge patches for lines. sum is, over the UTF-16 units of all identities with a comma between two, 31 times the sum plus the unit, in 32 bits with a " +
-	"sign: where it is another one, subscribe without since."
+// changeDescription describes how a client applies a change.
+const changeDescription = "a merge patch in which an object that stands for a list says what changed in it. Its " +
+	"lines are known by the member that by names, or by themselves: gone are taken out, then each of put comes after " +
+	"the line that it names first (the empty text: at the beginning), and one that is there already moves; in has " +
+	"merge patches for lines. sum is, over the UTF-16 units of all identities with a comma between two, 31 times the " +
+	"sum plus the unit, in 32 bits with a sign: where it is another one, subscribe without since."
 
-const channelRef = "#/channels/"
+const (
+	channelRef    = "#/channels/"
+	jsonType      = "application/json"
+	digitsPattern = "^[0-9]+$"
+)
 
-func (a *async) message(name, title, contentType string, payload object) object {
+func (a *asyncDocument) addMessage(name, title, contentType string, payload object) object {
 	a.messages[name] = object{"name": name, "title": title, "contentType": contentType, "payload": payload}
 	return object{"$ref": "#/components/messages/" + name}
 }
 
-// room describes /v1/live.
-func (a *async) room() error {
+// addLiveChannel describes /v1/live.
+func (a *asyncDocument) addLiveChannel() {
 	var documents []object
-	words := []string{}
-	says := "The document: "
-	for i, t := range Topics {
-		m, err := a.find(t.Message)
-		if err != nil {
-			return err
-		}
-		documents = append(documents, a.ref(m))
-		words = append(words, t.Word)
-		if i > 0 {
-			says += ", "
-		}
-		says += t.Word + ":<" + t.ID + ">"
+	var words, forms []string
+	for _, topic := range Topics {
+		documents = append(documents, a.ref(a.find(protoreflect.FullName(topic.Message))))
+		words = append(words, topic.Word)
+		forms = append(forms, topic.Word+":<"+topic.ID+">")
 	}
 
-	id := object{"type": "string", "maxLength": 256}
-	topic := object{"type": "string", "maxLength": 256, "pattern": "^(" + strings.Join(words, "|") + "):.+$", "description": says + "."}
-	sequence := object{"type": "string", "pattern": "^[0-9]+$"}
+	topicSchema := object{
+		"type": "string", "maxLength": 256, "pattern": "^(" + strings.Join(words, "|") + "):.+$",
+		"description": "The document: " + strings.Join(forms, ", ") + ".",
+	}
+	fromClient := a.addClientMessages(topicSchema)
+	fromServer := a.addServerMessages(topicSchema, documents)
 
-	wish := func(name string, since bool) object {
-		p := object{"workspace": id, "topic": topic}
-		if since {
-			p["since"] = object{"type": "string", "pattern": "^[0-9]+$", "description": "The last sequence seen of this topic. Left out: the whole document is sent."}
-			p["lines"] = object{"type": "boolean", "description": "Send what changed line by line (change), not lists as a whole (patch)."}
-		}
-		return wrapped(name, p, "workspace", "topic")
+	messages := maps.Clone(fromClient)
+	maps.Copy(messages, fromServer)
+	a.channels["live"] = object{
+		"address": "/v1/live", "servers": []object{{"$ref": "#/servers/gateway"}}, "messages": messages,
+		"description": "Text frames of one JSON object each. A client that is too slow is closed with code 4000 and " +
+			"the reason \"resume <topic> <sequence>\"; it subscribes again with since.",
 	}
 
-	told := func(name string, data object) object {
-		p := object{"workspace": id, "topic": topic, "sequence": sequence}
+	a.addOperation("wish", "receive", "live", "What a client may say", fromClient, nil)
+	a.addOperation("show", "send", "live", "What a client is shown", fromServer, nil)
+}
+
+var (
+	workspaceSchema = object{"type": "string", "maxLength": 256}
+	sequenceSchema  = object{"type": "string", "pattern": digitsPattern}
+)
+
+// addLiveMessage adds a message of /v1/live to the document and to messages.
+func (a *asyncDocument) addLiveMessage(messages object, name, title string, properties object, required ...string) {
+	messages[name] = a.addMessage(name, title, jsonType, envelope(name, properties, required...))
+}
+
+// addClientMessages adds the messages that a client sends to /v1/live, and returns references to them by name.
+func (a *asyncDocument) addClientMessages(topic object) object {
+	messages := object{}
+	a.addLiveMessage(messages, "subscribe", "See a document from now on", object{
+		"workspace": workspaceSchema, "topic": topic,
+		"since": object{
+			"type": "string", "pattern": digitsPattern,
+			"description": "The last sequence seen of this topic. Left out: the whole document is sent.",
+		},
+		"lines": object{
+			"type":        "boolean",
+			"description": "Send what changed line by line (change), not lists as a whole (patch).",
+		},
+	}, "workspace", "topic")
+	a.addLiveMessage(messages, "unsubscribe", "See it no longer",
+		object{"workspace": workspaceSchema, "topic": topic}, "workspace", "topic")
+	a.addLiveMessage(messages, "ping", "Ask whether the connection is alive", object{})
+
+	return messages
+}
+
+// addServerMessages adds the messages that a client receives from /v1/live, and returns references to them by name.
+func (a *asyncDocument) addServerMessages(topic object, documents []object) object {
+	messages := object{}
+	addUpdate := func(name, title string, data object) {
+		properties := object{"workspace": workspaceSchema, "topic": topic, "sequence": sequenceSchema}
 		required := []string{"workspace", "topic", "sequence"}
 		if data != nil {
-			p["data"] = data
+			properties["data"] = data
 			required = append(required, "data")
 		}
-		return wrapped(name, p, required...)
+		a.addLiveMessage(messages, name, title, properties, required...)
 	}
 
-	refusal := wrapped("error", object{"code": object{"type": "string"}, "sentence": object{"type": "string"}, "workspace": id, "topic": object{"type": "string"}}, "code", "sentence")
-	standing := wrapped("standing", object{"workspace": id, "code": object{"type": "string"},
-		"currentUntil": object{"type": "string", "format": "date-time", "description": "Left out: what is shown is current again."}}, "workspace")
-	const json = "application/json"
-	in := object{
-		"subscribe":   a.message("subscribe", "See a document from now on", json, wish("subscribe", true)),
-		"unsubscribe": a.message("unsubscribe", "See it no longer", json, wish("unsubscribe", false)),
-		"ping":        a.message("ping", "Ask whether the connection is alive", json, wrapped("ping", object{})),
-	}
-	out := object{
-		"snapshot": a.message("snapshot", "The whole document", json, told("snapshot", object{"anyOf": documents})),
-		"patch":    a.message("patch", "What changed in it: JSON Merge Patch, RFC 7386", json, told("patch", object{"type": "object"})),
-		"change":   a.message("change", "The same for who asked for lines: "+lineByLine, json, told("change", object{"type": "object"})),
-		"current":  a.message("current", "Nothing changed since the client's sequence", json, told("current", nil)),
-		"pong":     a.message("pong", "The answer to ping, sent at once", json, wrapped("pong", object{})),
-		"standing": a.message("standing", "What is shown of this workspace is the record as it stood at a moment: a view does not get on", json, standing),
-		"error":    a.message("error", "A wish was not granted; with the code gateway/behind the subscription stands and what is shown may be out of date", json, refusal),
-	}
+	addUpdate("snapshot", "The whole document", object{"anyOf": documents})
+	addUpdate("patch", "What changed in it: JSON Merge Patch, RFC 7386", object{"type": "object"})
+	addUpdate("change", "The same for who asked for lines: "+changeDescription, object{"type": "object"})
+	addUpdate("current", "Nothing changed since the client's sequence", nil)
 
-	all := object{}
-	for _, of := range []object{in, out} {
-		for name, m := range of {
-			all[name] = m
-		}
+	text := object{"type": "string"}
+	currentUntil := object{
+		"type": "string", "format": "date-time", "description": "Left out: what is shown is current again.",
 	}
+	a.addLiveMessage(messages, "pong", "The answer to ping, sent at once", object{})
+	a.addLiveMessage(messages, "standing",
+		"What is shown of this workspace is the record as it stood at a moment: a view does not get on",
+		object{"workspace": workspaceSchema, "code": text, "currentUntil": currentUntil}, "workspace")
+	a.addLiveMessage(messages, "error",
+		"A wish was not granted; with the code gateway/behind the subscription stands and what is shown may be out of date",
+		object{"code": text, "sentence": text, "workspace": workspaceSchema, "topic": text}, "code", "sentence")
 
-	a.channels["live"] = object{
-		"address": "/v1/live", "servers": []object{{"$ref": "#/servers/gateway"}}, "messages": all,
-		"description": "Text frames of one JSON object each. A client that is too slow is closed with code 4000 and the reason \"resume <topic> <sequence>\"; " +
-			"it subscribes again with since.",
-	}
-	a.operation("wish", "receive", "live", "What a client may say", in, nil)
-	a.operation("show", "send", "live", "What a client is shown", out, nil)
-
-	return nil
+	return messages
 }
 
-// feeds describes how associations receive entries: as server-sent events, over a WebSocket, by webhook and over
-// NATS.
-func (a *async) feeds() error {
-	m, err := a.find("tavolo.feed.v1.NumberedEntry")
-	if err != nil {
-		return err
+const cloudEventType = "application/cloudevents+json"
+
+// addFeedChannels describes how associations receive entries: as server-sent events, over a WebSocket, by webhook and
+// over NATS.
+func (a *asyncDocument) addFeedChannels() {
+	const tokenNote = "The token of a subscription stands in the header Authorization, never in the address. "
+	servers := []object{{"$ref": "#/servers/feeds"}}
+	entrySchema := a.ref(a.find("tavolo.feed.v1.NumberedEntry"))
+	entry := a.addMessage("feed-entry", "An entry about a decision, with its number", jsonType, entrySchema)
+	begin := a.addMessage("feed-begin", "Where to begin", jsonType,
+		object{"type": "object", "properties": object{"after": sequenceSchema}})
+
+	a.channels["feed-events"] = object{
+		"address": "/events", "servers": servers, "messages": object{"entry": entry},
+		"description": tokenNote + "Server-sent events; id is the entry's number, and with Last-Event-ID a " +
+			"reader goes on after it. An event named end says why the stream ends.",
 	}
+	a.addOperation("feed-events", "send", "feed-events", "Entries as they come", object{"entry": entry}, nil)
 
-	feeds := []object{{"$ref": "#/servers/feeds"}}
-	entry := object{"entry": a.message("feed-entry", "An entry about a decision, with its number", "application/json", a.ref(m))}
-	event := object{"type": "object", "required": []string{"specversion", "id", "source", "type", "data"}, "properties": object{
-		"specversion": object{"const": "1.0"}, "id": object{"type": "string", "description": "The entry's id."}, "source": object{"type": "string", "description": "A tag: URI of the workspace."},
-		"type": object{"type": "string", "pattern": "^it\\.tavolo\\."}, "subject": object{"type": "string", "description": "The decision's full id."}, "time": object{"type": "string", "format": "date-time"},
-		"datacontenttype": object{"const": "application/json"}, "sequence": object{"type": "string", "description": "The entry's number, padded so that texts sort as numbers do."}, "data": a.ref(m)}}
-	hook := object{"event": a.message("feed-webhook", "The same as a CloudEvent, signed as Standard Webhooks say (v1, v1a)", "application/cloudevents+json", event)}
-	told := object{"event": a.message("feed-told", "The same as a CloudEvent; the header content-type says so", "application/cloudevents+json", event),
-		"over": a.message("feed-over", "An asking is over: no contents; the header Tavolo-Complete-To is the number to go on from, and Nats-Service-Error-Code, if it is there, why not", "text/plain", object{"type": "string", "maxLength": 0})}
-	begin := object{"begin": a.message("feed-begin", "Where to begin", "application/json", object{"type": "object", "properties": object{"after": object{"type": "string", "pattern": "^[0-9]+$"}}})}
-	const token = "The token of a subscription stands in the header Authorization, never in the address. "
-	a.channels["feed-events"] = object{"address": "/events", "servers": feeds, "messages": entry,
-		"description": token + "Server-sent events; id is the entry's number, and with Last-Event-ID a reader goes on after it. An event named end says why the stream ends."}
-	a.channels["feed-live"] = object{"address": "/live", "servers": feeds, "messages": object{"entry": entry["entry"], "begin": begin["begin"]},
-		"description": token + "A WebSocket. The first message of the client says where to begin; then each frame is an entry."}
-	a.channels["feed-webhook"] = object{"address": "{url}", "messages": hook, "parameters": object{"url": object{"description": "The address of the webhook."}},
-		"description": fmt.Sprintf("The address that the manager of the subscription gave. Each message arrives at least once, in order. 2xx accepts it, and 410 ends the webhook. "+
-			"After any other response, also 4xx, Tavolo sends it again, up to %d times within a day and a half. If the receiver rejects the last attempt with 4xx, Tavolo continues with the next message.", feed.DeliveryAttempts)}
-	readers, id := []object{{"$ref": "#/servers/readers"}}, object{"subscription": object{"description": "The subscription's id."}}
-	a.channels["feed-ask"] = object{"address": "ask.{subscription}", "servers": readers, "messages": begin, "parameters": id,
-		"description": "A reader asks for what comes after a number. One asking is good for 200 entries or 30 seconds. A reply subject below feed.{subscription}. says where it is told; without one it is feed.{subscription}.entries."}
-	a.channels["feed-told"] = object{"address": "feed.{subscription}.entries", "servers": readers, "messages": told, "parameters": id,
-		"description": "Entries as they come, at least once and in order, while an asking is good."}
-	a.operation("feed-ask", "receive", "feed-ask", "Where a reader goes on", begin, nil)
-	a.operation("feed-told", "send", "feed-told", "Entries as they come", told, nil)
-	a.operation("feed-events", "send", "feed-events", "Entries as they come", entry, nil)
-	a.operation("feed-live-begin", "receive", "feed-live", "Where a reader begins", begin, nil)
-	a.operation("feed-live", "send", "feed-live", "Entries as they come", entry, nil)
-	a.operation("feed-webhook", "send", "feed-webhook", "Entries, sent", hook, nil)
+	a.channels["feed-live"] = object{
+		"address": "/live", "servers": servers, "messages": object{"entry": entry, "begin": begin},
+		"description": tokenNote + "A WebSocket. The first message of the client says where to begin; then each " +
+			"frame is an entry.",
+	}
+	a.addOperation("feed-live-begin", "receive", "feed-live", "Where a reader begins", object{"begin": begin}, nil)
+	a.addOperation("feed-live", "send", "feed-live", "Entries as they come", object{"entry": entry}, nil)
 
-	return nil
+	a.addWebhookChannel(cloudEventSchema(entrySchema))
+	a.addReaderChannels(cloudEventSchema(entrySchema), object{"begin": begin})
 }
 
-// wrapped returns the schema of an object with a single member, whose name identifies the message.
-func wrapped(name string, properties object, required ...string) object {
+func cloudEventSchema(data object) object {
+	return object{
+		"type": "object", "required": []string{"specversion", "id", "source", "type", "data"},
+		"properties": object{
+			"specversion":     object{"const": "1.0"},
+			"id":              describedString("The entry's id."),
+			"source":          describedString("A tag: URI of the workspace."),
+			"type":            object{"type": "string", "pattern": "^it\\.tavolo\\."},
+			"subject":         describedString("The decision's full id."),
+			"time":            object{"type": "string", "format": "date-time"},
+			"datacontenttype": object{"const": jsonType},
+			"sequence":        describedString("The entry's number, padded so that texts sort as numbers do."),
+			"data":            data,
+		},
+	}
+}
+
+func (a *asyncDocument) addWebhookChannel(eventSchema object) {
+	const title = "The same as a CloudEvent, signed as Standard Webhooks say (v1, v1a)"
+	messages := object{"event": a.addMessage("feed-webhook", title, cloudEventType, eventSchema)}
+
+	a.channels["feed-webhook"] = object{
+		"address": "{url}", "messages": messages,
+		"parameters": object{"url": object{"description": "The address of the webhook."}},
+		"description": fmt.Sprintf("The address that the manager of the subscription gave. Each message arrives at least "+
+			"once, in order. 2xx accepts it, and 410 ends the webhook. After any other response, also 4xx, Tavolo sends it "+
+			"again, up to %d times within a day and a half. If the receiver rejects the last attempt with 4xx, Tavolo "+
+			"continues with the next message.", feed.DeliveryAttempts),
+	}
+	a.addOperation("feed-webhook", "send", "feed-webhook", "Entries, sent", messages, nil)
+}
+
+// addReaderChannels describes the subjects of readers on NATS.
+func (a *asyncDocument) addReaderChannels(eventSchema, requests object) {
+	servers := []object{{"$ref": "#/servers/readers"}}
+	parameters := object{"subscription": object{"description": "The subscription's id."}}
+	responses := object{
+		"event": a.addMessage("feed-told", "The same as a CloudEvent; the header content-type says so",
+			cloudEventType, eventSchema),
+		"over": a.addMessage("feed-over", "An asking is over: no contents; the header Tavolo-Complete-To is the number "+
+			"to go on from, and Nats-Service-Error-Code, if it is there, why not",
+			"text/plain", object{"type": "string", "maxLength": 0}),
+	}
+
+	a.channels["feed-ask"] = object{
+		"address": "ask.{subscription}", "servers": servers, "messages": requests, "parameters": parameters,
+		"description": "A reader asks for what comes after a number. One asking is good for 200 entries or 30 " +
+			"seconds. A reply subject below feed.{subscription}. says where it is told; without one it is " +
+			"feed.{subscription}.entries.",
+	}
+	a.addOperation("feed-ask", "receive", "feed-ask", "Where a reader goes on", requests, nil)
+
+	a.channels["feed-told"] = object{
+		"address": "feed.{subscription}.entries", "servers": servers, "messages": responses, "parameters": parameters,
+		"description": "Entries as they come, at least once and in order, while an asking is good.",
+	}
+	a.addOperation("feed-told", "send", "feed-told", "Entries as they come", responses, nil)
+}
+
+// envelope returns the schema of an object with a single member, whose name identifies the message.
+func envelope(name string, properties object, required ...string) object {
 	return object{"type": "object", "required": []string{name}, "additionalProperties": false, "properties": object{
 		name: object{
 			"type": "object", "required": append([]string{}, required...), "additionalProperties": false,
@@ -235,97 +325,95 @@ func wrapped(name string, properties object, required ...string) object {
 	}}
 }
 
-func sortedKeys(o object) []string { return slices.Sorted(maps.Keys(o)) }
-
-func (a *async) operation(name, action, channel, summary string, messages, reply object) {
-	refs := func(of object) []object {
-		var all []object
-		for _, message := range sortedKeys(of) {
-			all = append(all, object{"$ref": channelRef + channel + "/messages/" + message})
+func (a *asyncDocument) addOperation(name, action, channel, summary string, messages, reply object) {
+	references := func(messages object) (refs []object) {
+		for _, message := range slices.Sorted(maps.Keys(messages)) {
+			refs = append(refs, object{"$ref": channelRef + channel + "/messages/" + message})
 		}
-		return all
+		return refs
 	}
 
-	o := object{"action": action, "channel": object{"$ref": channelRef + channel}, "summary": summary, "messages": refs(messages)}
+	operation := object{
+		"action": action, "channel": object{"$ref": channelRef + channel}, "summary": summary,
+		"messages": references(messages),
+	}
 	if reply != nil {
-		o["reply"] = object{"messages": refs(reply)}
+		operation["reply"] = object{"messages": references(reply)}
 	}
 
-	a.operations[name] = o
+	a.operations[name] = operation
 }
 
-// subjects describes requests and announcements over NATS.
-func (a *async) subjects(services []protoreflect.ServiceDescriptor) error {
-	const v1 = ".v1."
-	requests := [][4]string{
-		{"cmd", "cmd.{workspace}", "tavolo.command" + v1 + "CommandBatch", "tavolo.command" + v1 + "Receipt"},
-		{"people.seal", "people.seal", "tavolo.people" + v1 + "SealRequest", "tavolo.people" + v1 + "SealResponse"},
-		{"people.open", "people.open", "tavolo.people" + v1 + "OpenRequest", "tavolo.people" + v1 + "OpenResponse"},
-		{"people.enrol", "people.enrol", "tavolo.people" + v1 + "EnrolRequest", "tavolo.people" + v1 + "EnrolResponse"},
+// addSubjects describes requests and announcements over NATS.
+func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
+	commands := ledgercall.Commands("{workspace}")
+	a.addRequest(
+		ledgercall.Service.Prefix, commands.Subject, commands.Request.Descriptor(),
+		commands.Response.Descriptor(),
+	)
+
+	for _, method := range []call.Description{
+		peoplecall.Seal.Description, peoplecall.Open.Description, peoplecall.Enrol.Description,
+	} {
+		a.addRequest(method.Subject, method.Subject, method.Request.Descriptor(), method.Response.Descriptor())
 	}
 
-	for _, s := range services {
-		for _, m := range methods(s) {
-			if readOnly(m) {
-				requests = append(requests, [4]string{Question(m), Question(m), string(m.Input().FullName()), string(m.Output().FullName())})
+	for _, service := range services {
+		for _, method := range methods(service) {
+			if isReadOnly(method) {
+				a.addRequest(Question(method), Question(method), method.Input(), method.Output())
 			}
 		}
 	}
 
-	for _, r := range requests {
-		if err := a.request(r[0], r[1], r[2], r[3]); err != nil {
-			return err
-		}
+	const title = "The sequence up to which the views have read, decimal"
+	changed := object{"sequence": a.addMessage("changed", title, "text/plain", sequenceSchema)}
+	a.channels["changed"] = object{
+		"address": announce.Changed("{workspace}", "{initiative}"), "servers": busServers, "messages": changed,
+		"parameters": object{
+			"workspace":  object{"description": "The workspace's id."},
+			"initiative": object{"description": "The initiative's id."},
+		},
 	}
-
-	changed := object{"sequence": a.message("changed", "The sequence up to which the views have read, decimal", "text/plain", object{"type": "string", "pattern": "^[0-9]+$"})}
-	a.channels["changed"] = object{"address": "changed.{workspace}.{initiative}", "servers": bus, "messages": changed,
-		"parameters": object{"workspace": object{"description": "The workspace's id."}, "initiative": object{"description": "The initiative's id."}}}
-	a.operation("changed", "send", "changed", "The views of an initiative have changed", changed, nil)
-
-	return nil
+	a.addOperation("changed", "send", "changed", "The views of an initiative have changed", changed, nil)
 }
 
-var bus = []object{{"$ref": "#/servers/bus"}}
+var busServers = []object{{"$ref": "#/servers/bus"}}
 
-// request describes a subject with requests and responses.
-func (a *async) request(name, address, input, output string) error {
-	in, err := a.find(input)
-	if err != nil {
-		return err
+// addRequest describes a subject with requests and responses.
+func (a *asyncDocument) addRequest(name, address string, input, output protoreflect.MessageDescriptor) {
+	addMessage := func(compiled protoreflect.MessageDescriptor) object {
+		message := a.find(compiled.FullName())
+		title := firstSentence(comment(message))
+		return a.addMessage(string(message.FullName()), title, "application/protobuf", a.ref(message))
 	}
+	request, response := addMessage(input), addMessage(output)
 
-	out, err := a.find(output)
-	if err != nil {
-		return err
+	channel := object{
+		"address": address, "servers": busServers, "messages": object{"request": request, "answer": response},
+		"description": "A refusal is answered with its code in the header Nats-Service-Error-Code and its " +
+			"arguments, as JSON, in Tavolo-Args.",
 	}
-
-	const binary = "application/protobuf"
-	asked := object{"request": a.message(input, firstSentence(comment(in)), binary, a.ref(in))}
-	answered := object{"answer": a.message(output, firstSentence(comment(out)), binary, a.ref(out))}
-	channel := object{"address": address, "servers": bus, "messages": object{"request": asked["request"], "answer": answered["answer"]},
-		"description": "A refusal is answered with its code in the header Nats-Service-Error-Code and its arguments, as JSON, in Tavolo-Args."}
-
 	if strings.Contains(address, "{workspace}") {
 		channel["parameters"] = object{"workspace": object{"description": "The workspace's id."}}
 	}
-
 	a.channels[name] = channel
-	a.operation(name, "receive", name, firstSentence(comment(in)), asked, answered)
-	return nil
+
+	summary := firstSentence(comment(a.find(input.FullName())))
+	a.addOperation(name, "receive", name, summary, object{"request": request}, object{"answer": response})
 }
 
 // Question returns the NATS subject of a read-only method: query.list_roles for ListRoles.
 func Question(m protoreflect.MethodDescriptor) string {
-	var b strings.Builder
-	b.WriteString("query.")
+	var subject strings.Builder
+	subject.WriteString(query.Service.Prefix + ".")
 
 	for i, r := range string(m.Name()) {
 		if unicode.IsUpper(r) && i > 0 {
-			b.WriteByte('_')
+			subject.WriteByte('_')
 		}
-		b.WriteRune(unicode.ToLower(r))
+		subject.WriteRune(unicode.ToLower(r))
 	}
 
-	return b.String()
+	return subject.String()
 }

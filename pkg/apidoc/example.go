@@ -1,6 +1,7 @@
 package apidoc
 
 import (
+	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -53,11 +54,13 @@ var exampleValues = map[string]string{
 // omittedFields lists fields that would make examples less clear: those about other people, and those that the server
 // fills in.
 var omittedFields = map[string]bool{
-	"entered_by": true, "Command.id": true, "actor": true, "occurred_at": true, "correlation": true, "causation": true, "proxy": true, "recused": true,
-	"mandate": true, "veto": true, "requires_for": true, "chair": true, "holder": true, "objector": true, "answers": true, "reply": true,
-	"precommitted_by": true, "min_members_for": true, "caught_up": true, "as_of": true, "from": true, "to": true, "owner": true,
-	"quorum": true, "constituencies": true, "Charter.secret": true, "employed_by_department": true, "closes_at": true,
-	"Enrolment.participant": true, "ActRecorded.reason": true, "ActRecorded.by_electorate": true, "ActRecorded.due": true, "ActRecorded.allowed_by_rule": true,
+	"entered_by": true, "Command.id": true, "actor": true, "occurred_at": true, "correlation": true, "causation": true,
+	"proxy": true, "recused": true, "mandate": true, "veto": true, "requires_for": true, "chair": true, "holder": true,
+	"objector": true, "answers": true, "reply": true, "precommitted_by": true, "min_members_for": true,
+	"caught_up": true, "as_of": true, "from": true, "to": true, "owner": true, "quorum": true, "constituencies": true,
+	"Charter.secret": true, "employed_by_department": true, "closes_at": true, "Enrolment.participant": true,
+	"ActRecorded.reason": true, "ActRecorded.by_electorate": true, "ActRecorded.due": true,
+	"ActRecorded.allowed_by_rule": true,
 }
 
 // oneofChoices selects the field of a oneof that examples use; the default is the first.
@@ -66,8 +69,8 @@ var oneofChoices = map[protoreflect.FullName]protoreflect.Name{
 	"tavolo.event.v1.Threshold.of": "majority",
 }
 
-// codes selects the enumeration value that examples use; the default is the first after the unspecified one.
-var codes = map[protoreflect.FullName]protoreflect.Name{
+// enumChoices selects the enumeration value that examples use; the default is the first after the unspecified one.
+var enumChoices = map[protoreflect.FullName]protoreflect.Name{
 	"tavolo.event.v1.Standing": "STANDING_BINDING_VOTE",
 	"tavolo.event.v1.Role":     "ROLE_DECISIVE",
 }
@@ -77,66 +80,68 @@ const maxDepth = 4
 
 // example returns an example request as JSON.
 func example(m protoreflect.MessageDescriptor) ([]byte, error) {
-	return protojson.Marshal(filled(m, "", 0))
+	return protojson.Marshal(exampleMessage(m, "", 0))
 }
 
-func filled(m protoreflect.MessageDescriptor, called protoreflect.Name, depth int) *dynamicpb.Message {
-	msg := dynamicpb.NewMessage(m)
-	for i := range m.Fields().Len() {
-		f := m.Fields().Get(i)
-		if one := f.ContainingOneof(); one != nil {
-			want, ok := oneofChoices[one.FullName()]
+func exampleMessage(
+	descriptor protoreflect.MessageDescriptor, valueName protoreflect.Name, depth int,
+) *dynamicpb.Message {
+	msg := dynamicpb.NewMessage(descriptor)
+	for i := range descriptor.Fields().Len() {
+		field := descriptor.Fields().Get(i)
+		if oneof := field.ContainingOneof(); oneof != nil {
+			want, ok := oneofChoices[oneof.FullName()]
 			if !ok {
-				want = one.Fields().Get(0).Name()
+				want = oneof.Fields().Get(0).Name()
 			}
-			if f.Name() != want {
+			if field.Name() != want {
 				continue
 			}
 		}
 
-		if omittedFields[string(f.Name())] || omittedFields[string(m.Name()+"."+f.Name())] || f.Message() != nil &&
-			depth == maxDepth {
+		omitted := omittedFields[string(field.Name())] || omittedFields[string(descriptor.Name()+"."+field.Name())]
+		if omitted || field.Message() != nil && depth == maxDepth {
 			continue
 		}
 
-		called := called
-		if f.Name() != "clear" { // the value of a Text depends on the field that contains the Text
-			called = f.Name()
+		valueName := valueName
+		if field.Name() != "clear" { // the value of a Text depends on the field that contains the Text
+			valueName = field.Name()
 		}
 
 		switch {
-		case f.IsMap():
+		case field.IsMap():
 			// Maps stay empty: their schema is clear, and empty maps are common.
-		case f.IsList():
-			list := msg.Mutable(f).List()
-			list.Append(sample(f, called, depth))
+		case field.IsList():
+			list := msg.Mutable(field).List()
+			list.Append(exampleValue(field, valueName, depth))
 		default:
-			msg.Set(f, sample(f, called, depth))
+			msg.Set(field, exampleValue(field, valueName, depth))
 		}
 	}
 
 	return msg
 }
 
-// sample returns a value for a field. called is the field name that determines the value, for the content of a
+// exampleValue returns a value for a field. valueName is the field name that determines the value, for the content of a
 // Text that of the containing field.
-func sample(f protoreflect.FieldDescriptor, called protoreflect.Name, depth int) protoreflect.Value {
-	word := exampleValues[string(called)]
-	if special, ok := exampleValues[string(f.Parent().Name())+"."+string(f.Name())]; ok {
-		word = special
+func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Name, depth int) protoreflect.Value {
+	text := exampleValues[string(valueName)]
+	if special, ok := exampleValues[string(field.Parent().Name())+"."+string(field.Name())]; ok {
+		text = special
 	}
 
-	switch f.Kind() {
+	switch field.Kind() {
 	case protoreflect.BoolKind:
 		return protoreflect.ValueOfBool(true)
 	case protoreflect.Int32Kind, protoreflect.Sint32Kind, protoreflect.Sfixed32Kind:
 		return protoreflect.ValueOfInt32(1)
 	case protoreflect.Uint32Kind, protoreflect.Fixed32Kind:
-		return protoreflect.ValueOfUint32(uint32(number(word)))
+		return protoreflect.ValueOfUint32(uint32(parseCount(text)))
 	case protoreflect.Int64Kind, protoreflect.Sint64Kind, protoreflect.Sfixed64Kind:
 		return protoreflect.ValueOfInt64(1)
 	case protoreflect.Uint64Kind, protoreflect.Fixed64Kind:
-		return protoreflect.ValueOfUint64(number(word))
+		return protoreflect.ValueOfUint64(parseCount(text))
 	case protoreflect.FloatKind:
 		return protoreflect.ValueOfFloat32(1)
 	case protoreflect.DoubleKind:
@@ -144,35 +149,30 @@ func sample(f protoreflect.FieldDescriptor, called protoreflect.Name, depth int)
 	case protoreflect.BytesKind:
 		return protoreflect.ValueOfBytes([]byte("format: tavolo-minutes/1\n"))
 	case protoreflect.EnumKind:
-		values := f.Enum().Values()
-		if v := values.ByName(codes[f.Enum().FullName()]); v != nil {
+		values := field.Enum().Values()
+		if v := values.ByName(enumChoices[field.Enum().FullName()]); v != nil {
 			return protoreflect.ValueOfEnum(v.Number())
 		}
 		return protoreflect.ValueOfEnum(values.Get(min(1, values.Len()-1)).Number())
 	case protoreflect.MessageKind, protoreflect.GroupKind:
-		if f.Message().FullName() == timestamp {
-			at := dynamicpb.NewMessage(f.Message())
-			at.Set(f.Message().Fields().ByName("seconds"), protoreflect.ValueOfInt64(1772726400)) // 2026-03-05T16:00:00Z
-			return protoreflect.ValueOfMessage(at)
+		if field.Message().FullName() == timestampName {
+			instant := dynamicpb.NewMessage(field.Message())
+			instant.Set(
+				field.Message().Fields().ByName("seconds"), protoreflect.ValueOfInt64(1772726400),
+			) // 2026-03-05T16:00:00Z
+			return protoreflect.ValueOfMessage(instant)
 		}
-		return protoreflect.ValueOfMessage(filled(f.Message(), called, depth+1))
+		return protoreflect.ValueOfMessage(exampleMessage(field.Message(), valueName, depth+1))
 	default:
-		if word == "" {
-			word = strings.ReplaceAll(string(called), "_", "-")
+		if text == "" {
+			text = strings.ReplaceAll(string(valueName), "_", "-")
 		}
-		return protoreflect.ValueOfString(word)
+		return protoreflect.ValueOfString(text)
 	}
 }
 
-// number parses a number; anything else gives 1.
-func number(word string) uint64 {
-	n := uint64(0)
-	for _, r := range word {
-		if r < '0' || r > '9' {
-			return 1
-		}
-		n = n*10 + uint64(r-'0')
-	}
-
-	return max(n, 1)
+// parseCount parses a number; anything else gives 1.
+func parseCount(text string) uint64 {
+	count, _ := strconv.ParseUint(text, 10, 64)
+	return max(count, 1)
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	_ "embed"
 	"encoding/json"
+	"fmt"
 	"html/template"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -25,26 +26,26 @@ func Style() []byte { return style }
 // The data for the page template.
 type (
 	pageService struct {
-		Name, Says string
-		Methods    []pageMethod
+		Name, Description string
+		Methods           []pageMethod
 	}
 	pageMethod struct {
-		Name, Says, Path, Grant string
-		Asks                    bool
-		Addresses               []string
-		Example                 string
-		Request, Answer         pageMessage
+		Name, Description, Path, Grant string
+		ReadOnly                       bool
+		Addresses                      []string
+		Example                        string
+		Request, Response              pageMessage
 	}
 	pageMessage struct {
-		Name, Says string
-		Fields     []pageField
+		Name, Description string
+		Fields            []pageField
 	}
-	pageField struct{ Name, Type, Says string }
+	pageField struct{ Name, Type, Description string }
 )
 
 // Page returns the contract as an HTML page for people. It needs no script.
 func Page(version string, aliases []Alias) ([]byte, error) {
-	services, err := services()
+	services, err := apiServices()
 	if err != nil {
 		return nil, err
 	}
@@ -55,24 +56,27 @@ func Page(version string, aliases []Alias) ([]byte, error) {
 		Topics   []Topic
 	}{Version: orUnversioned(version), Topics: Topics}
 
-	for _, s := range services {
-		p := pageService{Name: string(s.Name()), Says: comment(s)}
-		for _, m := range methods(s) {
-			one, err := pageOf(m, aliases)
+	for _, descriptor := range services {
+		service := pageService{Name: string(descriptor.Name()), Description: comment(descriptor)}
+		for _, m := range methods(descriptor) {
+			method, err := newPageMethod(m, aliases)
 			if err != nil {
 				return nil, err
 			}
-			p.Methods = append(p.Methods, one)
+			service.Methods = append(service.Methods, method)
 		}
-		data.Services = append(data.Services, p)
+		data.Services = append(data.Services, service)
 	}
 
-	var b bytes.Buffer
-	err = pageTemplate.Execute(&b, data)
-	return b.Bytes(), err
+	var page bytes.Buffer
+	if err := pageTemplate.Execute(&page, data); err != nil {
+		return nil, fmt.Errorf("apidoc: render page: %w", err)
+	}
+
+	return page.Bytes(), nil
 }
 
-func pageOf(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error) {
+func newPageMethod(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error) {
 	sample, err := example(m.Input())
 	if err != nil {
 		return pageMethod{}, err
@@ -80,28 +84,29 @@ func pageOf(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error
 
 	var indented bytes.Buffer
 	if err := json.Indent(&indented, sample, "", "  "); err != nil {
-		return pageMethod{}, err
+		return pageMethod{}, fmt.Errorf("apidoc: indent example of %s: %w", m.Name(), err)
 	}
 
-	p := pageMethod{Name: string(m.Name()), Says: comment(m), Path: procedure(m), Grant: grant(m), Asks: readOnly(m),
-		Example: indented.String(),
-		Request: messageOf(m.Input()), Answer: messageOf(m.Output())}
+	method := pageMethod{
+		Name: string(m.Name()), Description: comment(m), Path: procedure(m), Grant: grant(m), ReadOnly: isReadOnly(m),
+		Example: indented.String(), Request: newPageMessage(m.Input()), Response: newPageMessage(m.Output()),
+	}
 	for _, a := range aliases {
 		if a.Method == string(m.FullName()) {
-			p.Addresses = append(p.Addresses, a.Path)
+			method.Addresses = append(method.Addresses, a.Path)
 		}
 	}
 
-	return p, nil
+	return method, nil
 }
 
-func messageOf(m protoreflect.MessageDescriptor) pageMessage {
-	p := pageMessage{Name: string(m.Name()), Says: comment(m)}
+func newPageMessage(m protoreflect.MessageDescriptor) pageMessage {
+	message := pageMessage{Name: string(m.Name()), Description: comment(m)}
 	for i := range m.Fields().Len() {
 		f := m.Fields().Get(i)
-		p.Fields = append(p.Fields, pageField{f.JSONName(), typeName(f), comment(f)})
+		message.Fields = append(message.Fields, pageField{f.JSONName(), typeName(f), comment(f)})
 	}
-	return p
+	return message
 }
 
 // typeName names the type of a field.

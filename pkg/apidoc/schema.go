@@ -10,29 +10,37 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
+// describedString returns the schema of a string with a description.
+func describedString(description string) object {
+	return object{"type": "string", "description": description}
+}
+
+// jsonContent returns the content of a request or a response in JSON.
+func jsonContent(schema object) object { return object{"application/json": object{"schema": schema}} }
+
 // schemas collects the messages and enumerations that a document references.
 type schemas struct {
 	named object
-	// sent has the messages that clients send. All others come from the server, which writes every field that has a
+	// inRequests has the messages that clients send. All others come from the server, which writes every field that has a
 	// default. Nil: unknown.
-	sent map[protoreflect.FullName]bool
+	inRequests map[protoreflect.FullName]bool
 }
 
-// markSent adds a message of a request, and those in it.
-func (s *schemas) markSent(m protoreflect.MessageDescriptor) {
-	if s.sent[m.FullName()] {
+// markInRequest adds a message of a request, and those in it.
+func (s *schemas) markInRequest(m protoreflect.MessageDescriptor) {
+	if s.inRequests[m.FullName()] {
 		return
 	}
 
-	s.sent[m.FullName()] = true
+	s.inRequests[m.FullName()] = true
 	for i := range m.Fields().Len() {
 		if inner := m.Fields().Get(i).Message(); inner != nil {
-			s.markSent(inner)
+			s.markInRequest(inner)
 		}
 	}
 }
 
-const timestamp = "google.protobuf.Timestamp"
+const timestampName = "google.protobuf.Timestamp"
 
 // ref returns a reference to a message or enumeration and adds its schema on first use.
 func (s *schemas) ref(d protoreflect.Descriptor) object {
@@ -43,71 +51,72 @@ func (s *schemas) ref(d protoreflect.Descriptor) object {
 		case protoreflect.MessageDescriptor:
 			s.named[name] = s.message(d)
 		case protoreflect.EnumDescriptor:
-			s.named[name] = enum(d)
+			s.named[name] = enumSchema(d)
 		}
 	}
 
 	return object{"$ref": "#/components/schemas/" + name}
 }
 
-func (s *schemas) message(m protoreflect.MessageDescriptor) object {
+func (s *schemas) message(message protoreflect.MessageDescriptor) object {
 	properties, required := object{}, []string{}
-	for i := range m.Fields().Len() {
-		f := m.Fields().Get(i)
+	for i := range message.Fields().Len() {
+		f := message.Fields().Get(i)
 		properties[f.JSONName()] = s.field(f)
 		if !f.HasPresence() {
 			required = append(required, f.JSONName())
 		}
 	}
 
-	o := object{"type": "object", "properties": properties, "additionalProperties": false}
-	if s.sent != nil && !s.sent[m.FullName()] && len(required) > 0 {
-		o["required"] = required
+	schema := object{"type": "object", "properties": properties, "additionalProperties": false}
+	if s.inRequests != nil && !s.inRequests[message.FullName()] && len(required) > 0 {
+		schema["required"] = required
 	}
-	if c := comment(m); c != "" {
-		o["description"] = c
+	if c := comment(message); c != "" {
+		schema["description"] = c
 	}
 
-	var only []any
-	for i := range m.Oneofs().Len() {
-		if one := m.Oneofs().Get(i); !one.IsSynthetic() {
-			only = append(only, atMostOne(one))
+	var oneofs []any
+	for i := range message.Oneofs().Len() {
+		if oneof := message.Oneofs().Get(i); !oneof.IsSynthetic() {
+			oneofs = append(oneofs, atMostOne(oneof))
 		}
 	}
 
-	if len(only) > 0 {
-		o["allOf"] = only
+	if len(oneofs) > 0 {
+		schema["allOf"] = oneofs
 	}
 
-	return o
+	return schema
 }
 
 // atMostOne returns a schema that allows at most one field of a oneof.
-func atMostOne(one protoreflect.OneofDescriptor) object {
-	var each, any_ []any
-	for i := range one.Fields().Len() {
-		has := object{"required": []string{one.Fields().Get(i).JSONName()}}
-		each, any_ = append(each, has), append(any_, has)
+func atMostOne(oneof protoreflect.OneofDescriptor) object {
+	var alternatives []any
+	for i := range oneof.Fields().Len() {
+		alternatives = append(alternatives, object{"required": []string{oneof.Fields().Get(i).JSONName()}})
 	}
-	return object{"oneOf": append(each, object{"not": object{"anyOf": any_}})}
+
+	none := object{"not": object{"anyOf": alternatives}}
+	return object{"oneOf": append(alternatives, none)}
 }
 
 func (s *schemas) field(f protoreflect.FieldDescriptor) object {
-	var o object
+	var schema object
 	switch {
 	case f.IsMap():
-		o = object{"type": "object", "additionalProperties": s.value(f.MapValue())}
+		schema = object{"type": "object", "additionalProperties": s.value(f.MapValue())}
 	case f.IsList():
-		o = object{"type": "array", "items": s.value(f)}
+		schema = object{"type": "array", "items": s.value(f)}
 	default:
-		o = s.value(f)
+		schema = s.value(f)
 	}
 
 	if c := comment(f); c != "" {
-		o["description"] = c
+		schema["description"] = c
 	}
 
-	return o
+	return schema
 }
 
 func (s *schemas) value(f protoreflect.FieldDescriptor) object {
@@ -129,7 +138,7 @@ func (s *schemas) value(f protoreflect.FieldDescriptor) object {
 	case protoreflect.EnumKind:
 		return s.ref(f.Enum())
 	case protoreflect.MessageKind, protoreflect.GroupKind:
-		if f.Message().FullName() == timestamp {
+		if f.Message().FullName() == timestampName {
 			return object{"type": "string", "format": "date-time"}
 		}
 		return s.ref(f.Message())
@@ -138,15 +147,15 @@ func (s *schemas) value(f protoreflect.FieldDescriptor) object {
 	}
 }
 
-// enum returns the schema of an enumeration, with a description of each value.
-func enum(e protoreflect.EnumDescriptor) object {
+// enumSchema returns the schema of an enumeration, with a description of each value.
+func enumSchema(e protoreflect.EnumDescriptor) object {
 	var names []string
-	says := comment(e)
+	description := comment(e)
 	for i := range e.Values().Len() {
 		v := e.Values().Get(i)
 		names = append(names, string(v.Name()))
-		says += "\n* `" + string(v.Name()) + "`: " + comment(v)
+		description += "\n* `" + string(v.Name()) + "`: " + comment(v)
 	}
 
-	return object{"type": "string", "enum": names, "description": says}
+	return object{"type": "string", "enum": names, "description": description}
 }

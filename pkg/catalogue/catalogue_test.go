@@ -73,21 +73,21 @@ func readBook(t *testing.T, book, lang string) map[string]entry {
 	return texts
 }
 
-var argument = regexp.MustCompile(`\{\{\.([a-z_]+)\}\}`)
+var placeholderPattern = regexp.MustCompile(`\{\{\.([a-z_]+)\}\}`)
 
 // arguments returns the sorted names of a text's arguments.
 func arguments(text string) []string {
 	var names []string
-	for _, found := range argument.FindAllStringSubmatch(text, -1) {
+	for _, found := range placeholderPattern.FindAllStringSubmatch(text, -1) {
 		names = append(names, found[1])
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-func area(code string) string {
-	a, _, _ := strings.Cut(code, "/")
-	return a
+func codePrefix(code string) string {
+	prefix, _, _ := strings.Cut(code, "/")
+	return prefix
 }
 
 func TestSentence_UsesRequestedLanguage(t *testing.T) {
@@ -99,7 +99,7 @@ func TestSentence_UsesRequestedLanguage(t *testing.T) {
 		"en": english, "en-GB": english, "de": english, "": english, "-": english, "ita": english,
 	} {
 		if got := catalogue.Sentence("decision/too-late", lang, nil); got != want {
-			t.Errorf("in %q: %q, want %q", lang, got, want)
+			t.Errorf("Sentence in %q = %q, want %q", lang, got, want)
 		}
 	}
 }
@@ -108,7 +108,7 @@ func TestSentence_InsertsArgumentsUnchanged(t *testing.T) {
 	t.Parallel()
 	got := catalogue.Sentence("decision/no-vote", "en", map[string]string{"participant": "{{.code}} $1 <b>", "code": "x", "other": "y"})
 	if want := "{{.code}} $1 <b> has no vote in this decision. Speaking in the discussion is still possible."; got != want {
-		t.Errorf("%q, want %q", got, want)
+		t.Errorf("Sentence = %q, want %q", got, want)
 	}
 }
 
@@ -116,13 +116,13 @@ func TestSentence_ShowsEllipsisForMissingArgument(t *testing.T) {
 	t.Parallel()
 	if got, want := catalogue.Sentence("decision/out-of-reach", "en", map[string]string{"needs": "5", "there_are": ""}),
 		"The rule asks for 5, but … is the most there can be. Lower the threshold, or add voters."; got != want {
-		t.Errorf("%q, want %q", got, want)
+		t.Errorf("Sentence = %q, want %q", got, want)
 	}
 
 	for _, lang := range catalogue.Languages() {
 		for _, code := range catalogue.Codes("it") {
 			if got := catalogue.Sentence(code, lang, nil); strings.Contains(got, "{{") || strings.Contains(got, "no value") {
-				t.Errorf("%s in %s without arguments: %q", code, lang, got)
+				t.Errorf("%s in %s without arguments = %q, want no placeholder", code, lang, got)
 			}
 		}
 	}
@@ -138,7 +138,7 @@ func TestSentence_UsesSingularForCountOfOne(t *testing.T) {
 	} {
 		got := catalogue.Sentence("power/users", c.lang, map[string]string{"voters": c.voters, "hundred": "7", "hundred_blocs": "4"})
 		if !strings.HasPrefix(got, c.want) || !strings.Contains(got, "4 ") {
-			t.Errorf("%s, %q voters: %q, want %q …", c.lang, c.voters, got, c.want)
+			t.Errorf("Sentence in %s for %q voters = %q, want %q …", c.lang, c.voters, got, c.want)
 		}
 	}
 }
@@ -151,25 +151,25 @@ func TestSentence_NamesUnknownCode(t *testing.T) {
 		"it-x-facile": "Qui manca la spiegazione (decision/never-heard). Dillo a chi ti aiuta con Tavolo.",
 	} {
 		if got := catalogue.Sentence("decision/never-heard", lang, map[string]string{"code": "another"}); got != want {
-			t.Errorf("in %s: %q, want %q", lang, got, want)
+			t.Errorf("Sentence in %s = %q, want %q", lang, got, want)
 		}
 	}
 }
 
 func TestEasyItalianFallsBackToItalian(t *testing.T) {
 	t.Parallel()
-	own, fell := catalogue.Codes("it-x-facile"), 0
+	easyCodes, fallbacks := catalogue.Codes("it-x-facile"), 0
 	for _, code := range catalogue.Codes("it") {
-		if !slices.Contains(own, code) {
-			fell++
+		if !slices.Contains(easyCodes, code) {
+			fallbacks++
 			if easy, it := catalogue.Sentence(code, "it-x-facile", nil), catalogue.Sentence(code, "it", nil); easy != it {
-				t.Errorf("%s: %q, want the Italian %q", code, easy, it)
+				t.Errorf("%s in easy Italian = %q, want the Italian %q", code, easy, it)
 			}
 		}
 	}
 
-	if fell == 0 {
-		t.Error("no code falls back, so nothing was tried")
+	if fallbacks == 0 {
+		t.Error("no code falls back to Italian, want some to test")
 	}
 }
 
@@ -181,25 +181,25 @@ func TestJSON_IsCompleteInEachLanguage(t *testing.T) {
 		raw := catalogue.JSON(lang)
 		served := map[string]entry{}
 		if err := json.Unmarshal(raw, &served); err != nil {
-			t.Fatalf("%s: %v", lang, err)
+			t.Fatalf("decode JSON(%s): %v", lang, err)
 		}
 		if len(served) != len(catalogue.Codes("it")) {
-			t.Errorf("%s serves %d texts of %d", lang, len(served), len(catalogue.Codes("it")))
+			t.Errorf("JSON(%s) has %d texts, want %d", lang, len(served), len(catalogue.Codes("it")))
 		}
 
-		for code, e := range served {
+		for code, text := range served {
 			args := map[string]string{}
-			for _, name := range arguments(e.Other) {
+			for _, name := range arguments(text.Other) {
 				args[name] = "{{." + name + "}}"
 			}
-			if got := catalogue.Sentence(code, lang, args); got != e.Other {
-				t.Errorf("%s in %s: the client reads %q, Go says %q", code, lang, e.Other, got)
+			if got := catalogue.Sentence(code, lang, args); got != text.Other {
+				t.Errorf("%s in %s: the client reads %q, Go says %q", code, lang, text.Other, got)
 			}
 		}
 
 		raw[0] = 'x'
 		if again := catalogue.JSON(lang); again[0] != '{' || !bytes.Equal(raw[1:], again[1:]) {
-			t.Errorf("%s: a caller's change reached the next answer", lang)
+			t.Errorf("JSON(%s) returns bytes that an earlier caller changed", lang)
 		}
 	}
 }
@@ -244,22 +244,22 @@ func TestTranslationsNameTheSameArguments(t *testing.T) {
 	t.Parallel()
 
 	it, en := readBook(t, "codes", "it"), readBook(t, "codes", "en")
-	for code, e := range it {
-		for _, other := range append(en[code].forms(), e.forms()...) {
-			if got, want := arguments(other), arguments(e.Other); !slices.Equal(got, want) {
+	for code, text := range it {
+		for _, other := range append(en[code].forms(), text.forms()...) {
+			if got, want := arguments(other), arguments(text.Other); !slices.Equal(got, want) {
 				t.Errorf("%s: %q names %v, the Italian %v", code, other, got, want)
 			}
 		}
-		if (e.One == "") != (en[code].One == "") {
+		if (text.One == "") != (en[code].One == "") {
 			t.Errorf("%s has {one, other} in one language only", code)
 		}
 	}
 
-	for code, e := range readBook(t, "codes", "it-x-facile") {
-		if (e.One == "") != (it[code].One == "") {
+	for code, text := range readBook(t, "codes", "it-x-facile") {
+		if (text.One == "") != (it[code].One == "") {
 			t.Errorf("%s has {one, other} in one language only", code)
 		}
-		for _, form := range e.forms() {
+		for _, form := range text.forms() {
 			for _, name := range arguments(form) {
 				if !slices.Contains(arguments(it[code].Other), name) {
 					t.Errorf("%s: easy Italian names %s, Italian does not", code, name)
@@ -274,11 +274,11 @@ func TestTranslationsUseSameCountArgument(t *testing.T) {
 	t.Parallel()
 	it := readBook(t, "codes", "it")
 	for _, lang := range []string{"en", "it-x-facile"} {
-		for code, e := range readBook(t, "codes", lang) {
-			if e.One == "" {
+		for code, text := range readBook(t, "codes", lang) {
+			if text.One == "" {
 				continue
 			}
-			if got, want := argument.FindString(e.Other), argument.FindString(it[code].Other); got == "" || got != want {
+			if got, want := placeholderPattern.FindString(text.Other), placeholderPattern.FindString(it[code].Other); got == "" || got != want {
 				t.Errorf("%s in %s counts %q, in Italian %q", code, lang, got, want)
 			}
 		}
@@ -315,15 +315,15 @@ func TestFilesAreSorted(t *testing.T) {
 
 // Technical terms that participants should not have to learn, words that blame them, and words for people that
 // Tavolo does not use.
-var notOurs = regexp.MustCompile(`(?i)\b(aggregat\w*|commits?|null|projections?|proiezion[ei]|event-?sourc\w*|payload|streams?|backend|endpoint|token|` +
+var avoidedWords = regexp.MustCompile(`(?i)\b(aggregat\w*|commits?|null|projections?|proiezion[ei]|event-?sourc\w*|payload|streams?|backend|endpoint|token|` +
 	`patients?|pazient[ei]|malat[oiae]|consumers?|banzhaf|invalid\w*|illegal\w*|forbidden|vietat\w*|must|devi|failed|hai sbagliato|your (error|mistake))\b`)
 
 func TestTextsAvoidJargonAndBlame(t *testing.T) {
 	t.Parallel()
 	for _, lang := range catalogue.Languages() {
-		for code, e := range readBook(t, "codes", lang) {
-			for _, form := range e.forms() {
-				if found := notOurs.FindString(argument.ReplaceAllString(form, "")); found != "" {
+		for code, text := range readBook(t, "codes", lang) {
+			for _, form := range text.forms() {
+				if found := avoidedWords.FindString(placeholderPattern.ReplaceAllString(form, "")); found != "" {
 					t.Errorf("%s in %s says %q: %q", code, lang, found, form)
 				}
 			}
@@ -334,13 +334,13 @@ func TestTextsAvoidJargonAndBlame(t *testing.T) {
 func TestTextsHaveNoStraySpaces(t *testing.T) {
 	t.Parallel()
 	for _, lang := range catalogue.Languages() {
-		for code, e := range readBook(t, "codes", lang) {
-			for _, form := range e.forms() {
+		for code, text := range readBook(t, "codes", lang) {
+			for _, form := range text.forms() {
 				if form == "" || form != strings.Join(strings.Fields(form), " ") {
 					t.Errorf("%s in %s is empty or has stray spaces: %q", code, lang, form)
 				}
-				if strings.Contains(argument.ReplaceAllString(form, ""), "{{") {
-					t.Errorf("%s in %s has a place that no argument fills: %q", code, lang, form)
+				if strings.Contains(placeholderPattern.ReplaceAllString(form, ""), "{{") {
+					t.Errorf("%s in %s has a placeholder that no argument fills: %q", code, lang, form)
 				}
 			}
 		}
@@ -353,7 +353,7 @@ func TestEasyItalianCoversParticipantTexts(t *testing.T) {
 	t.Parallel()
 	easy := catalogue.Codes("it-x-facile")
 	for _, code := range catalogue.Codes("it") {
-		switch area(code) {
+		switch codePrefix(code) {
 		case "role", "reason", "flag", "remedy", "outcome", "why", "power", "method", "standing", "choice", "decision", "session", "item":
 			if !slices.Contains(easy, code) {
 				t.Errorf("%s is not in easy Italian", code)
@@ -371,13 +371,13 @@ func FuzzSentenceTakesAnything(f *testing.F) {
 		args := map[string]string{name: value}
 		got := catalogue.Sentence(code, lang, args)
 		if got == "" {
-			t.Errorf("nothing is said of %q", code)
+			t.Errorf("Sentence(%q) is empty", code)
 		}
 		if !slices.Contains(catalogue.Codes("it"), code) && !strings.Contains(got, code) {
-			t.Errorf("%q does not name %q", got, code)
+			t.Errorf("Sentence = %q, want it to name the unknown code %q", got, code)
 		}
 		if len(args) != 1 || args[name] != value {
-			t.Errorf("the arguments were changed: %v", args)
+			t.Errorf("Sentence changed its arguments: %v", args)
 		}
 	})
 }

@@ -30,13 +30,13 @@ import (
 // module is the import prefix of this module, root the path of its folder.
 const module, root = "tavolo/", "../.."
 
-// notRead is a package with its own sentences, which the tests skip.
-const notRead = "pkg/minutes"
+// skippedPackage is a package with its own sentences, which the tests skip.
+const skippedPackage = "pkg/minutes"
 
-// site is a place in the source that creates a refusal.
-type site struct {
-	at   string
-	code string
+// refusalSite is a place in the source that creates a refusal.
+type refusalSite struct {
+	position string
+	code     string
 	// args are the names of the refusal's arguments.
 	args []string
 }
@@ -52,11 +52,11 @@ type source struct {
 	t       *testing.T
 	set     *token.FileSet
 	folders map[string]*folder // by path relative to the root
-	sites   []site
-	// written contains all string literals in the form of a code.
-	written map[string]bool
-	// asked contains the literals passed to functions named sentence or Sentence.
-	asked map[string]bool
+	sites   []refusalSite
+	// codeLiterals contains all string literals in the form of a code.
+	codeLiterals map[string]bool
+	// requested contains the literals passed to functions named sentence or Sentence.
+	requested map[string]bool
 	// flags are set by package role, proposals are the rules that it proposes.
 	flags, proposals map[string]bool
 }
@@ -83,26 +83,26 @@ func readSource(t *testing.T) *source {
 func parseSource(t *testing.T) *source {
 	t.Helper()
 
-	s := &source{t: t, set: token.NewFileSet(), folders: map[string]*folder{}, written: map[string]bool{}, asked: map[string]bool{}, flags: map[string]bool{}, proposals: map[string]bool{}}
+	s := &source{t: t, set: token.NewFileSet(), folders: map[string]*folder{}, codeLiterals: map[string]bool{}, requested: map[string]bool{}, flags: map[string]bool{}, proposals: map[string]bool{}}
 	for _, top := range []string{"internal", "pkg", "services"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, d fs.DirEntry, err error) error {
 			if err != nil {
 				return err
 			}
 
-			from, err := filepath.Rel(root, path)
+			relative, err := filepath.Rel(root, path)
 			if err != nil {
 				return err
 			}
 
 			switch {
-			case d.IsDir() && (from == notRead || d.Name() == "testdata" || d.Name() == "node_modules"):
+			case d.IsDir() && (relative == skippedPackage || d.Name() == "testdata" || d.Name() == "node_modules"):
 				return filepath.SkipDir
 			case d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 				return nil
 			}
 
-			return s.parse(path, filepath.ToSlash(filepath.Dir(from)))
+			return s.parse(path, filepath.ToSlash(filepath.Dir(relative)))
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -111,12 +111,12 @@ func parseSource(t *testing.T) *source {
 
 	for path, f := range s.folders {
 		for _, file := range f.files {
-			s.look(path, file)
+			s.scanFile(path, file)
 		}
 	}
 
 	if len(s.sites) < 100 {
-		t.Fatalf("only %d refusals found: the source is not read as it should be", len(s.sites))
+		t.Fatalf("found %d refusals in the source, want at least 100", len(s.sites))
 	}
 
 	return s
@@ -166,19 +166,19 @@ func literal(e ast.Expr) (string, bool) {
 	return "", false
 }
 
-// look collects codes and refusals from one file.
-func (s *source) look(dir string, file *ast.File) {
+// scanFile collects codes and refusals from one file.
+func (s *source) scanFile(dir string, file *ast.File) {
 	for _, d := range file.Decls {
 		ast.Inspect(d, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.BasicLit:
 				if text, ok := literal(n); ok && codeForm.MatchString(text) {
-					s.written[text] = true
+					s.codeLiterals[text] = true
 				}
 			case *ast.CallExpr:
-				s.call(dir, file, d, n)
+				s.scanCall(dir, file, d, n)
 			case *ast.CompositeLit:
-				s.composite(dir, file, d, n)
+				s.scanComposite(dir, file, d, n)
 			}
 
 			return true
@@ -186,7 +186,7 @@ func (s *source) look(dir string, file *ast.File) {
 	}
 }
 
-func (s *source) call(dir string, file *ast.File, in ast.Decl, c *ast.CallExpr) {
+func (s *source) scanCall(dir string, file *ast.File, declaration ast.Decl, c *ast.CallExpr) {
 	called := types.ExprString(c.Fun)
 	name := called[strings.LastIndex(called, ".")+1:]
 	switch {
@@ -195,16 +195,16 @@ func (s *source) call(dir string, file *ast.File, in ast.Decl, c *ast.CallExpr) 
 			return // the code is in the declaration of a call.Service
 		}
 
-		codes := s.codes(dir, file, in, c.Args[0])
+		codes := s.codes(dir, file, declaration, c.Args[0])
 		if len(codes) == 0 {
 			s.t.Errorf("%s: the code of this refusal cannot be read from the source; write it as a literal or a constant", s.set.Position(c.Pos()))
 		}
 		for _, code := range codes {
-			s.sites = append(s.sites, site{s.set.Position(c.Pos()).String(), code, names(c, code)})
+			s.sites = append(s.sites, refusalSite{s.set.Position(c.Pos()).String(), code, argumentNames(c, code)})
 		}
 	case len(c.Args) > 0 && (name == "sentence" || name == "Sentence"):
 		if text, ok := literal(c.Args[0]); ok {
-			s.asked[text] = true
+			s.requested[text] = true
 		}
 	case dir == "pkg/domain/role" && len(c.Args) == 1 && (name == "flag" || name == "addFlag"):
 		if text, ok := literal(c.Args[0]); ok {
@@ -213,9 +213,9 @@ func (s *source) call(dir string, file *ast.File, in ast.Decl, c *ast.CallExpr) 
 	}
 }
 
-// composite finds refusals that are created without Refuse, except copies of another refusal, and the rules that
+// scanComposite finds refusals that are created without Refuse, except copies of another refusal, and the rules that
 // package role proposes.
-func (s *source) composite(dir string, file *ast.File, in ast.Decl, c *ast.CompositeLit) {
+func (s *source) scanComposite(dir string, file *ast.File, declaration ast.Decl, c *ast.CompositeLit) {
 	for _, e := range c.Elts {
 		kv, ok := e.(*ast.KeyValueExpr)
 		if !ok {
@@ -225,8 +225,8 @@ func (s *source) composite(dir string, file *ast.File, in ast.Decl, c *ast.Compo
 		switch key := types.ExprString(kv.Key); {
 		case key == "Code" && c.Type != nil && types.ExprString(c.Type) == "decider.Refusal",
 			key == "Unreadable" && c.Type != nil && types.ExprString(c.Type) == "call.Service":
-			for _, code := range s.codes(dir, file, in, kv.Value) {
-				s.sites = append(s.sites, site{s.set.Position(c.Pos()).String(), code, nil})
+			for _, code := range s.codes(dir, file, declaration, kv.Value) {
+				s.sites = append(s.sites, refusalSite{s.set.Position(c.Pos()).String(), code, nil})
 			}
 		case key == "Kind" && dir == "pkg/domain/role":
 			if kind, ok := literal(kv.Value); ok {
@@ -236,15 +236,15 @@ func (s *source) composite(dir string, file *ast.File, in ast.Decl, c *ast.Compo
 	}
 }
 
-// names returns the argument names of a refusal, which are every second argument of the call. If a name is the
+// argumentNames returns the argument names of a refusal, which are every second argument of the call. If a name is the
 // variable for the aggregate's kind, it uses the kind in the code.
-func names(c *ast.CallExpr, code string) []string {
+func argumentNames(c *ast.CallExpr, code string) []string {
 	var given []string
 	for i := 1; i < len(c.Args); i += 2 {
 		if name, ok := literal(c.Args[i]); ok {
 			given = append(given, name)
 		} else if b, ok := c.Args[0].(*ast.BinaryExpr); ok && types.ExprString(b.X) == types.ExprString(c.Args[i]) {
-			given = append(given, area(code))
+			given = append(given, codePrefix(code))
 		}
 	}
 
@@ -253,7 +253,7 @@ func names(c *ast.CallExpr, code string) []string {
 
 // codes returns the possible values of an expression: a literal, a constant, a variable that is set to one of
 // these, or the kind of an aggregate followed by a literal.
-func (s *source) codes(dir string, file *ast.File, in ast.Decl, e ast.Expr) []string {
+func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.Expr) []string {
 	if text, ok := literal(e); ok {
 		return []string{text}
 	}
@@ -263,23 +263,23 @@ func (s *source) codes(dir string, file *ast.File, in ast.Decl, e ast.Expr) []st
 		if text, ok := s.folders[dir].consts[e.Name]; ok {
 			return []string{text}
 		}
-		return s.assigned(dir, file, in, e.Name)
+		return s.assignedCodes(dir, file, declaration, e.Name)
 	case *ast.SelectorExpr:
 		for _, i := range file.Imports {
 			path, _ := literal(i.Path)
-			from, ours := strings.CutPrefix(path, module)
-			if !ours || s.folders[from] == nil || types.ExprString(e.X) != filepath.Base(path) && (i.Name == nil || i.Name.Name != types.ExprString(e.X)) {
+			relative, inModule := strings.CutPrefix(path, module)
+			if !inModule || s.folders[relative] == nil || types.ExprString(e.X) != filepath.Base(path) && (i.Name == nil || i.Name.Name != types.ExprString(e.X)) {
 				continue
 			}
-			if text, ok := s.folders[from].consts[e.Sel.Name]; ok {
+			if text, ok := s.folders[relative].consts[e.Sel.Name]; ok {
 				return []string{text}
 			}
 		}
 	case *ast.BinaryExpr:
-		if what, ok := literal(e.Y); ok && e.Op == token.ADD && strings.HasPrefix(what, "/") {
+		if suffix, ok := literal(e.Y); ok && e.Op == token.ADD && strings.HasPrefix(suffix, "/") {
 			var codes []string
 			for _, kind := range []aggregate.Kind{aggregate.Workspace, aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Decision} {
-				codes = append(codes, string(kind)+what)
+				codes = append(codes, string(kind)+suffix)
 			}
 			return codes
 		}
@@ -288,14 +288,14 @@ func (s *source) codes(dir string, file *ast.File, in ast.Decl, e ast.Expr) []st
 	return nil
 }
 
-// assigned returns the codes that a function assigns to a variable.
-func (s *source) assigned(dir string, file *ast.File, in ast.Decl, name string) []string {
+// assignedCodes returns the codes that a function assigns to a variable.
+func (s *source) assignedCodes(dir string, file *ast.File, declaration ast.Decl, name string) []string {
 	var codes []string
-	ast.Inspect(in, func(n ast.Node) bool {
+	ast.Inspect(declaration, func(n ast.Node) bool {
 		if a, ok := n.(*ast.AssignStmt); ok && len(a.Lhs) == len(a.Rhs) {
 			for i, l := range a.Lhs {
 				if id, ok := l.(*ast.Ident); ok && id.Name == name {
-					codes = append(codes, s.codes(dir, file, in, a.Rhs[i])...)
+					codes = append(codes, s.codes(dir, file, declaration, a.Rhs[i])...)
 				}
 			}
 		}
@@ -309,9 +309,9 @@ func TestEveryRefusalHasASentence(t *testing.T) {
 	t.Parallel()
 	for _, lang := range []string{"it", "en"} {
 		codes := catalogue.Codes(lang)
-		for _, x := range readSource(t).sites {
-			if !slices.Contains(codes, x.code) {
-				t.Errorf("%s: the refusal %s has no sentence in %s.json", x.at, x.code, lang)
+		for _, site := range readSource(t).sites {
+			if !slices.Contains(codes, site.code) {
+				t.Errorf("%s: the refusal %s has no sentence in %s", site.position, site.code, lang)
 			}
 		}
 	}
@@ -321,10 +321,10 @@ func TestEveryRefusalHasASentence(t *testing.T) {
 func TestSentencesUseOnlyProvidedArguments(t *testing.T) {
 	t.Parallel()
 	it := readBook(t, "codes", "it")
-	for _, x := range readSource(t).sites {
-		for _, name := range arguments(it[x.code].Other) {
-			if !slices.Contains(x.args, name) {
-				t.Errorf("%s: %s names {{.%s}}, and this refusal gives %v", x.at, x.code, name, x.args)
+	for _, site := range readSource(t).sites {
+		for _, name := range arguments(it[site.code].Other) {
+			if !slices.Contains(site.args, name) {
+				t.Errorf("%s: %s names {{.%s}}, and this refusal gives %v", site.position, site.code, name, site.args)
 			}
 		}
 	}
@@ -334,14 +334,14 @@ func TestEverySentenceBelongsToARefusal(t *testing.T) {
 	t.Parallel()
 	s := readSource(t)
 	areas := map[string]bool{}
-	for _, x := range s.sites {
-		areas[area(x.code)] = true
+	for _, site := range s.sites {
+		areas[codePrefix(site.code)] = true
 	}
 
-	words := wordsOfTheRecord(s)
+	labelCodes := recordCodes(s)
 	for _, code := range catalogue.Codes("en") {
-		if areas[area(code)] && !s.written[code] && !slices.Contains(words, code) {
-			t.Errorf("%s has a sentence and nothing in pkg or services says %s", code, code)
+		if areas[codePrefix(code)] && !s.codeLiterals[code] && !slices.Contains(labelCodes, code) {
+			t.Errorf("%s has a sentence, but the source does not use it", code)
 		}
 	}
 }
@@ -351,103 +351,103 @@ func TestRefusalsExplainReasonAndNextStep(t *testing.T) {
 	t.Parallel()
 	s := readSource(t)
 	for _, lang := range []string{"it", "en"} {
-		all := readBook(t, "codes", lang)
-		for _, x := range s.sites {
-			for _, form := range all[x.code].forms() {
-				if n := measure(spoken(form)).sentences; n < 2 || !strings.HasSuffix(form, ".") {
-					t.Errorf("%s in %s: %q", x.code, lang, form)
+		texts := readBook(t, "codes", lang)
+		for _, site := range s.sites {
+			for _, form := range texts[site.code].forms() {
+				if n := measure(withSampleArguments(form)).sentences; n < 2 || !strings.HasSuffix(form, ".") {
+					t.Errorf("%s in %s = %q, want two sentences or more", site.code, lang, form)
 				}
 			}
 		}
 	}
 }
 
-// beyond matches the Italian and English words with which a sentence describes a limit.
-var beyond = regexp.MustCompile(`(?i)al massimo|il massimo|tropp[oaie] (grand|lung|alt|pesant)|più lung[oa] di|at most|is the most|too (large|long|high|big)|longer than`)
+// limitWords matches the Italian and English words with which a sentence describes a limit.
+var limitWords = regexp.MustCompile(`(?i)al massimo|il massimo|tropp[oaie] (grand|lung|alt|pesant)|più lung[oa] di|at most|is the most|too (large|long|high|big)|longer than`)
 
-// full lists limits on a number of things. Each refuses the first one beyond the limit, so the sentence need not
+// countLimits lists limits on a number of things. Each refuses the first one beyond the limit, so the sentence need not
 // also state the number reached.
-var full = []string{"feeds/subscriptions-too-many", "feeds/too-many-streams", "feeds/webhooks-too-many", "feeds/webhooks-too-many-here", "gateway/too-many-sockets", "gateway/too-many-subscriptions",
+var countLimits = []string{"feeds/subscriptions-too-many", "feeds/too-many-streams", "feeds/webhooks-too-many", "feeds/webhooks-too-many-here", "gateway/too-many-sockets", "gateway/too-many-subscriptions",
 	"initiative/task-too-many", "session/dates-too-many", "session/documents-too-many"}
 
 // Without the limit and the actual size, people could only guess how much to remove.
 func TestLimitRefusalsNameLimitAndActualSize(t *testing.T) {
 	t.Parallel()
 
-	came := []string{"found", "size", "count", "bytes", "over", "there_are"}
-	limits := []string{"most", "limit", "needs"}
+	sizeArguments := []string{"found", "size", "count", "bytes", "over", "there_are"}
+	limitArguments := []string{"most", "limit", "needs"}
 	seen := map[string]bool{}
 
-	names := func(form string, any []string) bool {
-		return slices.ContainsFunc(arguments(form), func(name string) bool { return slices.Contains(any, name) })
+	namesAny := func(form string, candidates []string) bool {
+		return slices.ContainsFunc(arguments(form), func(name string) bool { return slices.Contains(candidates, name) })
 	}
 
 	for _, lang := range []string{"it", "en", "it-x-facile"} {
-		all := readBook(t, "codes", lang)
-		for _, x := range readSource(t).sites {
-			for _, form := range all[x.code].forms() {
-				isFull := slices.Contains(full, x.code)
+		texts := readBook(t, "codes", lang)
+		for _, site := range readSource(t).sites {
+			for _, form := range texts[site.code].forms() {
+				isFull := slices.Contains(countLimits, site.code)
 
 				// easy Italian has no such text, or the refusal is about an id, whose length is rarely the problem
-				if form == "" || x.code == "id/malformed" {
+				if form == "" || site.code == "id/malformed" {
 					continue
 				}
-				if !isFull && !beyond.MatchString(form) && !names(form, limits) && !slices.Contains(x.args, "most") {
+				if !isFull && !limitWords.MatchString(form) && !namesAny(form, limitArguments) && !slices.Contains(site.args, "most") {
 					continue
 				}
 
-				seen[x.code] = true
-				limit := names(form, limits) || regexp.MustCompile(`[0-9]`).MatchString(form)
+				seen[site.code] = true
+				namesLimit := namesAny(form, limitArguments) || regexp.MustCompile(`[0-9]`).MatchString(form)
 				switch {
-				case names(form, []string{"over"}): // the excess implies both numbers
-				case !limit:
-					t.Errorf("%s in %s does not name the limit: %q", x.code, lang, form)
-				case !isFull && !names(form, came):
-					t.Errorf("%s in %s does not name what came: %q", x.code, lang, form)
+				case namesAny(form, []string{"over"}): // the excess implies both numbers
+				case !namesLimit:
+					t.Errorf("%s in %s does not name the limit: %q", site.code, lang, form)
+				case !isFull && !namesAny(form, sizeArguments):
+					t.Errorf("%s in %s does not name the actual size: %q", site.code, lang, form)
 				}
 			}
 		}
 	}
 
 	if len(seen) < 25 {
-		t.Errorf("only %d refusals for a limit were found", len(seen))
+		t.Errorf("found %d refusals for a limit, want at least 25", len(seen))
 	}
 }
 
 func TestRequestedTextsExist(t *testing.T) {
 	t.Parallel()
 	s := readSource(t)
-	if len(s.asked) == 0 {
-		t.Fatal("nothing asks for a sentence by name: the source is not read as it should be")
+	if len(s.requested) == 0 {
+		t.Fatal("found no call of Sentence with a literal in the source, want some")
 	}
 
-	for code := range s.asked {
+	for code := range s.requested {
 		if codeForm.MatchString(code) && !slices.Contains(catalogue.Codes("en"), code) {
-			t.Errorf("a sentence %s is asked for and does not exist", code)
+			t.Errorf("the source requests the text %s, which does not exist", code)
 		}
 	}
 }
 
 func TestEveryRecordCodeHasAText(t *testing.T) {
 	t.Parallel()
-	words := wordsOfTheRecord(readSource(t))
+	labelCodes := recordCodes(readSource(t))
 	for _, lang := range []string{"it", "en"} {
 		codes := catalogue.Codes(lang)
-		for _, w := range words {
+		for _, w := range labelCodes {
 			if !slices.Contains(codes, w) {
-				t.Errorf("%s has no text in %s.json", w, lang)
+				t.Errorf("%s has no text in %s", w, lang)
 			}
 		}
 	}
 }
 
-// wordsOfTheRecord returns the codes that are not refusals: those of the events' enumerations, the role rules, and
+// recordCodes returns the codes that are not refusals: those of the events' enumerations, the role rules, and
 // the lists below.
-func wordsOfTheRecord(s *source) []string {
-	words := []string{"catalogue/missing"}
+func recordCodes(s *source) []string {
+	labelCodes := []string{"catalogue/missing"}
 	add := func(area string, codes ...string) {
 		for _, c := range codes {
-			words = append(words, area+"/"+c)
+			labelCodes = append(labelCodes, area+"/"+c)
 		}
 	}
 
@@ -456,7 +456,7 @@ func wordsOfTheRecord(s *source) []string {
 			e := f.Enums().Get(i)
 			for j := 1; j < e.Values().Len(); j++ { // 0 means unspecified
 				name := strings.ToLower(string(e.Values().Get(j).Name()))
-				add(areaOf(e), strings.TrimPrefix(name, snake(string(e.Name()))+"_"))
+				add(enumPrefix(e), strings.TrimPrefix(name, snakeCase(string(e.Name()))+"_"))
 			}
 		}
 		return true
@@ -513,22 +513,24 @@ func wordsOfTheRecord(s *source) []string {
 		"questionnaire_opened", "questions_set", "reply_published")
 	add("event", "delegation_set", "endorsement_stated", "joint_document_created", "passage_removed", "passage_tabled",
 		"passage_written", "version_published", "working_groups_assigned")
-	slices.Sort(words)
+	slices.Sort(labelCodes)
 
-	return slices.Compact(words)
+	return slices.Compact(labelCodes)
 }
 
-// areaOf returns the code prefix for an enumeration: its name, except for two with a shorter prefix.
-func areaOf(e protoreflect.EnumDescriptor) string {
+// enumPrefix returns the code prefix for an enumeration: its name, except for two with a shorter prefix.
+func enumPrefix(e protoreflect.EnumDescriptor) string {
 	switch e.Name() {
 	case "ActKind":
 		return "act"
 	case "ContributionKind":
 		return "kind"
 	}
-	return snake(string(e.Name()))
+	return snakeCase(string(e.Name()))
 }
 
 var capital = regexp.MustCompile(`([a-z])([A-Z])`)
 
-func snake(name string) string { return strings.ToLower(capital.ReplaceAllString(name, "${1}_${2}")) }
+func snakeCase(name string) string {
+	return strings.ToLower(capital.ReplaceAllString(name, "${1}_${2}"))
+}

@@ -68,7 +68,7 @@ func TestTextsMatchAcrossLanguages(t *testing.T) {
 	t.Parallel()
 
 	placeholders := func(text entry) []string {
-		return slices.Sorted(slices.Values(argument.FindAllString(text.Other, -1)))
+		return slices.Sorted(slices.Values(placeholderPattern.FindAllString(text.Other, -1)))
 	}
 
 	italian := readBook(t, "page", "it")
@@ -94,7 +94,7 @@ func TestTextsReachTheGulpeaseIndex(t *testing.T) {
 		var total, longTotal size
 		for key, text := range texts {
 			for _, form := range text.forms() {
-				formSize := measure(argument.ReplaceAllString(form, "Ada"))
+				formSize := measure(placeholderPattern.ReplaceAllString(form, "Ada"))
 				total = total.plus(formSize)
 				if formSize.words < longPageText {
 					continue

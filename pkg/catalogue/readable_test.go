@@ -58,10 +58,10 @@ func (s size) gulpease() float64 {
 	return 89 + float64(300*s.sentences-10*s.letters)/float64(s.words)
 }
 
-// spoken replaces the arguments of a text with values of typical length.
-func spoken(text string) string {
-	return argument.ReplaceAllStringFunc(text, func(place string) string {
-		switch argument.FindStringSubmatch(place)[1] {
+// withSampleArguments replaces the arguments of a text with values of typical length.
+func withSampleArguments(text string) string {
+	return placeholderPattern.ReplaceAllStringFunc(text, func(placeholder string) string {
+		switch placeholderPattern.FindStringSubmatch(placeholder)[1] {
 		case "participant":
 			return "Daniela"
 		case "role":
@@ -83,7 +83,7 @@ func TestGulpease_MatchesPublishedFormula(t *testing.T) {
 		"La regola 2/3 vale – dal 2026-03-19 – .": 89 + (300.0*1-10*25)/6,
 	} {
 		if got := measure(text).gulpease(); math.Abs(got-want) > 1e-9 {
-			t.Errorf("%q: %.2f, want %.2f", text, got, want)
+			t.Errorf("Gulpease of %q = %.2f, want %.2f", text, got, want)
 		}
 	}
 }
@@ -95,32 +95,32 @@ func TestItalianIsReadable(t *testing.T) {
 		lang           string
 		together, each float64
 	}{{"it", italianTogether, italianEach}, {"it-x-facile", easyTogether, easyEach}} {
-		var all, long size
-		var single []float64
+		var total, longTotal size
+		var indexes []float64
 		for code, e := range readBook(t, "codes", c.lang) {
 			for _, form := range e.forms() {
-				s := measure(spoken(form))
-				all = all.plus(s)
-				if s.words < longText {
+				formSize := measure(withSampleArguments(form))
+				total = total.plus(formSize)
+				if formSize.words < longText {
 					continue
 				}
-				long = long.plus(s)
-				single = append(single, s.gulpease())
-				if s.gulpease() < c.each {
-					t.Errorf("%s in %s has Gulpease %.0f, less than %.0f: shorter sentences, shorter words: %q", code, c.lang, s.gulpease(), c.each, form)
+				longTotal = longTotal.plus(formSize)
+				indexes = append(indexes, formSize.gulpease())
+				if formSize.gulpease() < c.each {
+					t.Errorf("%s in %s has Gulpease %.0f, less than %.0f: shorter sentences, shorter words: %q", code, c.lang, formSize.gulpease(), c.each, form)
 				}
 			}
 		}
 
 		// Labels are short and would improve the total, so the longer texts must also reach the minimum on their
 		// own.
-		for what, s := range map[string]size{"all texts": all, "the longer texts": long} {
+		for selection, s := range map[string]size{"all texts": total, "the longer texts": longTotal} {
 			if s.gulpease() < c.together {
-				t.Errorf("%s of %s together have Gulpease %.1f, less than %.0f", what, c.lang, s.gulpease(), c.together)
+				t.Errorf("%s of %s together have Gulpease %.1f, less than %.0f", selection, c.lang, s.gulpease(), c.together)
 			}
 		}
 
-		slices.Sort(single)
-		t.Logf("%s: all texts %.1f; %d longer texts together %.1f, least %.1f, median %.1f", c.lang, all.gulpease(), len(single), long.gulpease(), single[0], single[len(single)/2])
+		slices.Sort(indexes)
+		t.Logf("%s: all texts %.1f; %d longer texts together %.1f, least %.1f, median %.1f", c.lang, total.gulpease(), len(indexes), longTotal.gulpease(), indexes[0], indexes[len(indexes)/2])
 	}
 }

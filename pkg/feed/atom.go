@@ -1,8 +1,9 @@
 package feed
 
 import (
-	"bytes"
 	"encoding/xml"
+	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,21 +16,21 @@ import (
 // decision is in its text.
 
 type atomFeed struct {
-	XMLName xml.Name    `xml:"http://www.w3.org/2005/Atom feed"`
-	Lang    string      `xml:"xml:lang,attr"`
-	History string      `xml:"xmlns:fh,attr"`
-	ID      string      `xml:"id"`
-	Title   string      `xml:"title"`
-	Updated string      `xml:"updated"`
-	Author  atomAuthor  `xml:"author"`
-	Links   []atomLink  `xml:"link"`
-	Archive *struct{}   `xml:"fh:archive"`
-	Sealed  *atomSealed `xml:"checkpoints"`
-	Entries []atomEntry `xml:"entry"`
+	XMLName     xml.Name         `xml:"http://www.w3.org/2005/Atom feed"`
+	Lang        string           `xml:"xml:lang,attr"`
+	History     string           `xml:"xmlns:fh,attr"`
+	ID          string           `xml:"id"`
+	Title       string           `xml:"title"`
+	Updated     string           `xml:"updated"`
+	Author      atomAuthor       `xml:"author"`
+	Links       []atomLink       `xml:"link"`
+	Archive     *struct{}        `xml:"fh:archive"`
+	Checkpoints *atomCheckpoints `xml:"checkpoints"`
+	Entries     []atomEntry      `xml:"entry"`
 }
 
-// atomSealed holds the checkpoints for `tavolo verify`. Feed readers ignore elements of other namespaces.
-type atomSealed struct {
+// atomCheckpoints holds the checkpoints for `tavolo verify`. Feed readers ignore elements of other namespaces.
+type atomCheckpoints struct {
 	Namespace string `xml:"xmlns,attr"`
 	Text      string `xml:",chardata"`
 }
@@ -66,67 +67,77 @@ type atomText struct {
 // historyNamespace is the namespace of RFC 5005.
 const historyNamespace = "http://purl.org/syndication/history/1.0"
 
-// sealedNamespace is Tavolo's own namespace. It is a name, not an address.
-const sealedNamespace = "urn:tavolo:checkpoints"
+// checkpointsNamespace is Tavolo's own namespace. It is a name, not an address.
+const checkpointsNamespace = "urn:tavolo:checkpoints"
 
 // Atom writes a page, newest entry first, from the response to a pull with newest_first. before is the number
 // below which the page's entries had to be, 0 for the newest page. A page with before is an archive: its entries
 // never change, and none are added.
-func Atom(s Site, lang string, p *feedv1.PullResponse, before, limit uint64) ([]byte, error) {
-	const kind = "application/atom+xml"
-	path, home := s.feed("atom")
+func Atom(site Site, lang string, page *feedv1.PullResponse, before, limit uint64) ([]byte, error) {
+	const mediaType = "application/atom+xml"
+	path, homePath := site.paths("atom")
 
-	at := func(before uint64) string {
-		return s.Query(path, "before", number(before), "limit", number(limit), "lang", lang)
+	pageURL := func(before uint64) string {
+		return site.Query(path, "before", formatNonZero(before), "limit", formatNonZero(limit), "lang", lang)
 	}
 
-	f := atomFeed{Lang: language(lang), History: historyNamespace, ID: Tag(s.Authority, "feeds/"+p.Subscription), Title: clean(s.title(lang)),
-		Updated: instant(time.Unix(0, 0)), Author: atomAuthor{"Tavolo"},
-		Links: []atomLink{{"self", kind, at(before)}, {"alternate", "text/html", s.link(home)}, {"current", kind, at(0)}}}
+	document := atomFeed{
+		Lang: languageTag(lang), History: historyNamespace, ID: Tag(site.Authority, "feeds/"+page.Subscription),
+		Title: removeInvalidXML(site.title(lang)), Updated: formatTime(time.Unix(0, 0)),
+		Author: atomAuthor{"Tavolo"},
+		Links: []atomLink{
+			{"self", mediaType, pageURL(before)}, {"alternate", "text/html", site.link(homePath)},
+			{"current", mediaType, pageURL(0)},
+		},
+	}
 	if before > 0 {
-		f.Archive = &struct{}{}
-	} else if s.Sealed != "" {
-		f.Sealed = &atomSealed{sealedNamespace, "\n" + s.Sealed}
+		document.Archive = &struct{}{}
+	} else if site.Sealed != "" {
+		document.Checkpoints = &atomCheckpoints{checkpointsNamespace, "\n" + site.Sealed}
 	}
 
-	if p.More && len(p.Entries) > 0 {
-		older := at(p.Entries[len(p.Entries)-1].N)
-		f.Links = append(f.Links, atomLink{"prev-archive", kind, older}, atomLink{"next", kind, older})
+	if page.More && len(page.Entries) > 0 {
+		older := pageURL(page.Entries[len(page.Entries)-1].N)
+		document.Links = append(
+			document.Links, atomLink{"prev-archive", mediaType, older}, atomLink{"next", mediaType, older},
+		)
 	}
 
-	for _, e := range combineFollowUps(p.Entries) {
-		x := e.Entry
-		entry := atomEntry{ID: x.Id, Title: clean(Title(lang, x)), Updated: instant(e.updated), Published: instant(e.published),
-			Links:   []atomLink{{"alternate", "text/html", s.link(x.Page)}},
-			Content: atomText{"text", clean(strings.Join(append([]string{Title(lang, x)}, Lines(lang, x)...), "\n"))}}
-
-		if x.About != x.Id {
-			entry.Links = append(entry.Links, atomLink{"related", "", x.About})
-		}
-
-		for _, t := range tags(x) {
-			entry.Categories = append(entry.Categories, atomCategory{t})
-		}
-
-		f.Updated = max(f.Updated, entry.Updated)
-		f.Entries = append(f.Entries, entry)
+	for _, combined := range combineFollowUps(page.Entries) {
+		entry := newAtomEntry(site, lang, combined)
+		document.Updated = max(document.Updated, entry.Updated)
+		document.Entries = append(document.Entries, entry)
 	}
 
-	var b bytes.Buffer
-	b.WriteString(xml.Header)
-	e := xml.NewEncoder(&b)
-	e.Indent("", " ")
-
-	if err := e.Encode(f); err != nil {
-		return nil, err
+	encoded, err := xml.MarshalIndent(document, "", " ")
+	if err != nil {
+		return nil, fmt.Errorf("feed: encode Atom: %w", err)
 	}
 
-	b.WriteByte('\n')
-	return b.Bytes(), nil
+	return slices.Concat([]byte(xml.Header), encoded, []byte("\n")), nil
 }
 
-// clean removes the characters that XML does not allow.
-func clean(text string) string {
+func newAtomEntry(site Site, lang string, combined combinedEntry) atomEntry {
+	source := combined.Entry
+	entry := atomEntry{
+		ID: source.Id, Title: removeInvalidXML(Title(lang, source)),
+		Updated: formatTime(combined.updated), Published: formatTime(combined.published),
+		Links:   []atomLink{{"alternate", "text/html", site.link(source.Page)}},
+		Content: atomText{"text", removeInvalidXML(contentText(lang, source))},
+	}
+
+	if source.About != source.Id {
+		entry.Links = append(entry.Links, atomLink{"related", "", source.About})
+	}
+	for _, tag := range tags(source) {
+		entry.Categories = append(entry.Categories, atomCategory{tag})
+	}
+
+	return entry
+}
+
+// removeInvalidXML removes the characters that XML does not allow.
+func removeInvalidXML(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r < 0x20 && r != '\t' && r != '\n' && r != '\r' || r == 0xFFFE || r == 0xFFFF {
 			return -1

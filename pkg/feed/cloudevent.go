@@ -2,6 +2,7 @@ package feed
 
 import (
 	"encoding/json"
+	"fmt"
 
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
@@ -32,22 +33,25 @@ type cloudEvent struct {
 }
 
 // CloudEvent writes an entry. Its id is the entry's, its source the workspace; both are globally unique.
-func CloudEvent(s Site, e *feedv1.NumberedEntry) ([]byte, error) {
-	data, err := JSON(e)
+func CloudEvent(site Site, numbered *feedv1.NumberedEntry) ([]byte, error) {
+	data, err := JSON(numbered)
 	if err != nil {
 		return nil, err
 	}
-	x := e.Entry
-	return write(cloudEvent{SpecVersion: "1.0", ID: x.Id, Source: Tag(s.Authority, x.Workspace), Type: typePrefix + code(x.Kind.String(), "ENTRY_KIND_") + typeVersion,
-		Subject: x.Decision, Time: instant(x.RecordedAt.AsTime()), ContentType: "application/json", Sequence: padded(e.N), Data: data})
+
+	entry := numbered.Entry
+	return encodeJSON(cloudEvent{
+		SpecVersion: "1.0", ID: entry.Id, Source: Tag(site.Authority, entry.Workspace),
+		Type: typePrefix + enumCode(entry.Kind.String(), "ENTRY_KIND_") + typeVersion, Subject: entry.Decision,
+		Time: formatTime(entry.RecordedAt.AsTime()), ContentType: "application/json",
+		Sequence: fmt.Sprintf("%020d", numbered.N), Data: data,
+	})
 }
 
 // TestEvent returns the event that tests a webhook. It contains no decision.
 func TestEvent(s Site, id string) ([]byte, error) {
-	return write(cloudEvent{SpecVersion: "1.0", ID: id, Source: Tag(s.Authority, "feeds"), Type: testType, ContentType: "application/json", Data: json.RawMessage(`{}`)})
-}
-
-func padded(n uint64) string {
-	digits := count(n)
-	return "00000000000000000000"[len(digits):] + digits
+	return encodeJSON(cloudEvent{
+		SpecVersion: "1.0", ID: id, Source: Tag(s.Authority, "feeds"), Type: testType,
+		ContentType: "application/json", Data: json.RawMessage(`{}`),
+	})
 }

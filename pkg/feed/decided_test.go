@@ -17,7 +17,7 @@ func TestDecided_NamesDecidingGroup(t *testing.T) {
 
 	e := feed.Sample().Entries[1].Entry
 	if got, want := feed.Title("it", e), "Approvata: Aprire il Centro diurno il sabato mattina, per tre mesi di prova? – Orari del Centro diurno, DSM Esempio"; got != want {
-		t.Errorf("%s", got)
+		t.Errorf("Title = %q, want %q", got, want)
 	}
 
 	for _, c := range []struct {
@@ -34,10 +34,10 @@ func TestDecided_NamesDecidingGroup(t *testing.T) {
 		{func(e *feedv1.Entry) { e.Contested = true }, ""},
 		{func(e *feedv1.Entry) { e.Outcome = eventv1.Outcome_OUTCOME_NO_DECISION }, ""},
 	} {
-		one := proto.CloneOf(e)
-		c.change(one)
-		if got := feed.Decided("en", one); !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("%q, want %q", got, c.want)
+		changed := proto.CloneOf(e)
+		c.change(changed)
+		if got := feed.Decided("en", changed); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("Decided = %q, want it to contain %q", got, c.want)
 		}
 	}
 }
@@ -64,7 +64,7 @@ func TestTitle_NamesChosenOption(t *testing.T) {
 			t.Errorf("the headline is %q, want %q", got, c.title)
 		}
 		if got := feed.Lines("it", e); !slices.Contains(got, c.line) || strings.Contains(strings.Join(got, "\n"), "Approvata") {
-			t.Errorf("%q lacks %q", got, c.line)
+			t.Errorf("Lines = %q, want %q and no Approvata", got, c.line)
 		}
 	}
 }

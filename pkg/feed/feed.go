@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -58,8 +59,8 @@ type Site struct {
 	Sealed string
 }
 
-// feed returns the path of the feed in a format and of the page that explains it.
-func (s Site) feed(format string) (path, home string) {
+// paths returns the path of the feed in a format and of the page that explains it.
+func (s Site) paths(format string) (path, homePath string) {
 	if s.Path == "" {
 		return "/v1/feeds/" + format, "/feeds"
 	}
@@ -72,41 +73,33 @@ func (s Site) link(path string) string { return s.Base + (&url.URL{Path: path}).
 // Query returns an address with parameters in the given order. Parameters are pairs of name and value; those with
 // an empty value are omitted.
 func (s Site) Query(path string, pairs ...string) string {
-	var q []string
-	for p := range slices.Chunk(pairs, 2) {
-		if p[1] != "" {
-			q = append(q, p[0]+"="+url.QueryEscape(p[1]))
+	var parameters []string
+	for pair := range slices.Chunk(pairs, 2) {
+		if pair[1] != "" {
+			parameters = append(parameters, pair[0]+"="+url.QueryEscape(pair[1]))
 		}
 	}
 
-	if len(q) == 0 {
+	if len(parameters) == 0 {
 		return s.link(path)
 	}
 
-	return s.link(path) + "?" + strings.Join(q, "&")
+	return s.link(path) + "?" + strings.Join(parameters, "&")
 }
 
 // Matches reports whether a subscription's scope includes an entry. firstOutcome is the outcome in the first entry
-// about the decision, so that later entries about it match too.
-func Matches(s *feedv1.FeedScope, workspace, initiative string, area, firstOutcome int32) bool {
-	here := len(s.GetPlaces()) == 0 || slices.ContainsFunc(s.Places, func(p *feedv1.FeedPlace) bool {
+// about the decision, so that later entries about it match too. A negative area or outcome matches every scope.
+func Matches(scope *feedv1.FeedScope, workspace, initiative string, area, firstOutcome int32) bool {
+	inPlaces := len(scope.GetPlaces()) == 0 || slices.ContainsFunc(scope.Places, func(p *feedv1.FeedPlace) bool {
 		return p.Workspace == workspace && (p.Initiative == "" || p.Initiative == initiative)
 	})
 
-	for _, a := range s.GetAreas() {
-		if int32(a) == area {
-			area = -1
-		}
-	}
+	areas, outcomes := scope.GetAreas(), scope.GetOutcomes()
+	inAreas := len(areas) == 0 || area < 0 || slices.Contains(areas, eventv1.Area(area))
+	inOutcomes := len(outcomes) == 0 || firstOutcome < 0 || slices.Contains(outcomes, eventv1.Outcome(firstOutcome))
 
-	for _, o := range s.GetOutcomes() {
-		if int32(o) == firstOutcome {
-			firstOutcome = -1
-		}
-	}
-
-	return here && (len(s.GetAreas()) == 0 || area < 0) && (len(s.GetOutcomes()) == 0 || firstOutcome < 0)
+	return inPlaces && inAreas && inOutcomes
 }
 
-// instant formats a time as RFC 3339 in UTC, with milliseconds, so that the texts sort chronologically.
-func instant(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z07:00") }
+// formatTime formats a time as RFC 3339 in UTC, with milliseconds, so that the texts sort chronologically.
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z07:00") }

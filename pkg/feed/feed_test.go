@@ -29,16 +29,16 @@ import (
 
 var site = feed.Site{Base: "https://tavolo.example.it", Authority: "tavolo.example.it"}
 
-// pages returns the test pages: empty, the sample, an older page, and every kind of entry with characters that XML
+// testPages returns the test pages: empty, the sample, an older page, and every kind of entry with characters that XML
 // treats specially.
-func pages(t *testing.T) (all []*feedv1.PullResponse) {
+func testPages(t *testing.T) (responses []*feedv1.PullResponse) {
 	t.Helper()
 
 	sample := feed.Sample()
-	all = append(all, &feedv1.PullResponse{Subscription: "s"}, sample)
+	responses = append(responses, &feedv1.PullResponse{Subscription: "s"}, sample)
 	older, _ := proto.Clone(sample).(*feedv1.PullResponse)
 	older.More = true
-	all = append(all, older)
+	responses = append(responses, older)
 	kinds := &feedv1.PullResponse{Subscription: "s"}
 
 	for k := range feedv1.EntryKind_name {
@@ -58,7 +58,7 @@ func pages(t *testing.T) (all []*feedv1.PullResponse) {
 	}
 
 	slices.SortFunc(kinds.Entries, func(a, b *feedv1.NumberedEntry) int { return int(b.N) - int(a.N) })
-	return append(all, kinds)
+	return append(responses, kinds)
 }
 
 // node is an XML element.
@@ -99,7 +99,7 @@ func parse(t *testing.T, data []byte) *node {
 	}
 }
 
-func (n *node) all(local string) (found []*node) {
+func (n *node) childrenNamed(local string) (found []*node) {
 	for _, c := range n.children {
 		if c.name.Space == atomNamespace && c.name.Local == local {
 			found = append(found, c)
@@ -108,7 +108,7 @@ func (n *node) all(local string) (found []*node) {
 	return found
 }
 
-func (n *node) get(name string) string {
+func (n *node) attribute(name string) string {
 	for _, a := range n.attr {
 		if a.Name.Local == name {
 			return a.Value
@@ -127,102 +127,102 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 	t.Helper()
 
 	if !bytes.HasPrefix(data, []byte(`<?xml version="1.0" encoding="UTF-8"?>`)) {
-		t.Error("no XML declaration")
+		t.Error("the feed lacks the XML declaration")
 	}
 
-	f := parse(t, data)
-	if f.name.Space != atomNamespace || f.name.Local != "feed" {
-		t.Fatalf("the document is a %v", f.name)
+	root := parse(t, data)
+	if root.name.Space != atomNamespace || root.name.Local != "feed" {
+		t.Fatalf("root element = %v, want an Atom feed", root.name)
 	}
 
-	one := func(n *node, name string, least, most int) {
-		if got := len(n.all(name)); got < least || got > most {
-			t.Errorf("%d %s in %s", got, name, n.name.Local)
+	checkCount := func(n *node, name string, least, most int) {
+		if got := len(n.childrenNamed(name)); got < least || got > most {
+			t.Errorf("%s has %d elements %s, want %d to %d", n.name.Local, got, name, least, most)
 		}
 	}
 
 	// 4.1.1: exactly one id, title, updated; at least one author unless every entry has one; one self; at most one
 	// alternate of a type and language.
-	known := map[string][]string{"feed": {"author", "category", "contributor", "generator", "icon", "id", "link", "logo", "rights", "subtitle", "title", "updated", "entry"},
+	allowedChildren := map[string][]string{"feed": {"author", "category", "contributor", "generator", "icon", "id", "link", "logo", "rights", "subtitle", "title", "updated", "entry"},
 		"entry": {"author", "category", "content", "contributor", "id", "link", "published", "rights", "source", "summary", "title", "updated"}}
 
 	for name, most := range map[string]int{"id": 1, "title": 1, "updated": 1} {
-		one(f, name, 1, most)
+		checkCount(root, name, 1, most)
 	}
 
-	one(f, "author", 1, 99)
-	for _, n := range append([]*node{f}, f.all("entry")...) {
+	checkCount(root, "author", 1, 99)
+	for _, n := range append([]*node{root}, root.childrenNamed("entry")...) {
 		for _, c := range n.children {
-			if c.name.Space == atomNamespace && !slices.Contains(known[n.name.Local], c.name.Local) {
+			if c.name.Space == atomNamespace && !slices.Contains(allowedChildren[n.name.Local], c.name.Local) {
 				t.Errorf("%s may not hold %s", n.name.Local, c.name.Local)
 			}
 		}
 
 		alternate := map[string]int{}
-		for _, l := range n.all("link") { // 4.2.7: href is an IRI, rel a name or an IRI
-			if u, err := url.Parse(l.get("href")); err != nil || l.get("href") == "" || !u.IsAbs() {
-				t.Errorf("link %q", l.get("href"))
+		for _, l := range n.childrenNamed("link") { // 4.2.7: href is an IRI, rel a name or an IRI
+			if u, err := url.Parse(l.attribute("href")); err != nil || l.attribute("href") == "" || !u.IsAbs() {
+				t.Errorf("href of a link = %q, want an absolute address", l.attribute("href"))
 			}
-			if l.get("rel") == "alternate" {
-				alternate[l.get("type")+l.get("hreflang")]++
+			if l.attribute("rel") == "alternate" {
+				alternate[l.attribute("type")+l.attribute("hreflang")]++
 			}
 		}
 
 		for kind, n := range alternate {
 			if n > 1 {
-				t.Errorf("%d alternates of %q", n, kind)
+				t.Errorf("%d alternate links of type %q, want at most 1", n, kind)
 			}
 		}
 
 		for _, name := range []string{"updated", "published"} { // 3.3: RFC 3339, T and Z in upper case
-			for _, at := range n.all(name) {
-				if _, err := time.Parse(time.RFC3339, at.text); err != nil || strings.ContainsAny(at.text, "tz") {
-					t.Errorf("%s %q", name, at.text)
+			for _, date := range n.childrenNamed(name) {
+				if _, err := time.Parse(time.RFC3339, date.text); err != nil || strings.ContainsAny(date.text, "tz") {
+					t.Errorf("%s = %q, want a time in RFC 3339", name, date.text)
 				}
 			}
 		}
 
-		for _, id := range n.all("id") { // 4.2.6: an IRI, never to be changed
+		for _, id := range n.childrenNamed("id") { // 4.2.6: an IRI, never to be changed
 			if !tagURI.MatchString(id.text) {
 				t.Errorf("id %q is no tag: URI", id.text)
 			}
 		}
 
-		for _, c := range n.all("category") { // 4.2.2: a category needs a term
-			if c.get("term") == "" {
-				t.Error("a category without a term")
+		for _, c := range n.childrenNamed("category") { // 4.2.2: a category needs a term
+			if c.attribute("term") == "" {
+				t.Error("the feed has a category without a term")
 			}
 		}
 	}
 
-	if xmlLang := f.get("lang"); xmlLang == "" {
-		t.Error("no xml:lang")
+	if xmlLang := root.attribute("lang"); xmlLang == "" {
+		t.Error("the feed lacks xml:lang")
 	}
 
 	ids := map[string]bool{}
-	for _, e := range f.all("entry") {
+	for _, e := range root.childrenNamed("entry") {
 		// 4.1.2: exactly one id, title and updated; at most one content and published; an entry without content
 		// needs an alternate link.
 		for name, least := range map[string]int{"id": 1, "title": 1, "updated": 1, "content": 0, "published": 0} {
-			one(e, name, least, 1)
+			checkCount(e, name, least, 1)
 		}
 
-		if len(e.all("content")) == 0 && !slices.ContainsFunc(e.all("link"), func(l *node) bool { return l.get("rel") == "alternate" }) {
-			t.Error("an entry without content and without alternate")
+		if len(e.childrenNamed("content")) == 0 && !slices.ContainsFunc(e.childrenNamed("link"), func(l *node) bool { return l.attribute("rel") == "alternate" }) {
+			t.Error("the feed has an entry without content and without alternate")
 		}
 
 		// 4.1.3.3: text has no child elements
-		if c := e.all("content"); len(c) == 1 && (c[0].get("type") != "text" || len(c[0].children) != 0 ||
+		if c := e.childrenNamed("content"); len(c) == 1 && (c[0].attribute("type") != "text" || len(c[0].children) != 0 ||
 			strings.TrimSpace(c[0].text) == "") {
-			t.Errorf("content %q of type %q", c[0].text, c[0].get("type"))
+			t.Errorf("content = %q of type %q, want plain text", c[0].text, c[0].attribute("type"))
 		}
-		if strings.TrimSpace(e.all("title")[0].text) == "" {
-			t.Error("an entry without a title")
+		if strings.TrimSpace(e.childrenNamed("title")[0].text) == "" {
+			t.Error("the feed has an entry without a title")
 		}
 
-		id := e.all("id")[0].text
+		id := e.childrenNamed("id")[0].text
 		if ids[id] { // 4.1.1: a feed may repeat an id only with another updated; Tavolo never does
-			t.Errorf("%s is there twice", id)
+			t.Errorf("the feed has the id %s twice", id)
 		}
 
 		ids[id] = true
@@ -230,38 +230,38 @@ func checkAtom(t *testing.T, data []byte, archive bool) {
 
 	// RFC 5005: current and prev-archive links, and the archive marker.
 	rels := map[string]int{}
-	for _, l := range f.all("link") {
-		rels[l.get("rel")]++
+	for _, l := range root.childrenNamed("link") {
+		rels[l.attribute("rel")]++
 	}
 
 	for _, rel := range []string{"self", "current"} {
 		if rels[rel] != 1 {
-			t.Errorf("%d links of rel %s", rels[rel], rel)
+			t.Errorf("the feed has %d links of rel %s, want 1", rels[rel], rel)
 		}
 	}
 
-	marked := slices.ContainsFunc(f.children, func(n *node) bool {
+	marked := slices.ContainsFunc(root.children, func(n *node) bool {
 		return n.name.Space == "http://purl.org/syndication/history/1.0" && n.name.Local == "archive"
 	})
 
 	if marked != archive || rels["prev-archive"] > 1 || rels["next"] > 1 {
-		t.Errorf("archive %v, links %v", marked, rels)
+		t.Errorf("archive marker = %v, links = %v; want %v and at most one older page", marked, rels, archive)
 	}
 }
 
 func TestAtom_ConformsToRFC(t *testing.T) {
 	t.Parallel()
 
-	for n, p := range pages(t) {
+	for n, response := range testPages(t) {
 		for _, lang := range catalogue.Languages() {
 			for _, before := range []uint64{0, 99} {
-				data, err := feed.Atom(site, lang, p, before, 50)
+				data, err := feed.Atom(site, lang, response, before, 50)
 				if err != nil {
 					t.Fatal(err)
 				}
 				t.Run(fmt.Sprint(n, lang, before), func(t *testing.T) { checkAtom(t, data, before > 0) })
-				if again, _ := feed.Atom(site, lang, p, before, 50); !bytes.Equal(data, again) {
-					t.Error("the same entries give other bytes")
+				if again, _ := feed.Atom(site, lang, response, before, 50); !bytes.Equal(data, again) {
+					t.Error("a second Atom of the same entries differs from the first")
 				}
 			}
 		}
@@ -296,12 +296,12 @@ func TestCheckAtom_DetectsInvalidFeeds(t *testing.T) {
 		<-done
 
 		if !inner.Failed() {
-			t.Errorf("%q for %q is not noticed", to, from)
+			t.Errorf("checkAtom accepts %q in place of %q, want a failure", to, from)
 		}
 	}
 }
 
-func schema(t *testing.T, name string) *jsonschema.Schema {
+func compileSchema(t *testing.T, name string) *jsonschema.Schema {
 	t.Helper()
 	c := jsonschema.NewCompiler()
 	c.AssertFormat()
@@ -314,7 +314,7 @@ func schema(t *testing.T, name string) *jsonschema.Schema {
 	return s
 }
 
-func valid(t *testing.T, s *jsonschema.Schema, data []byte) {
+func checkValid(t *testing.T, s *jsonschema.Schema, data []byte) {
 	t.Helper()
 	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(data))
 	if err != nil {
@@ -322,61 +322,62 @@ func valid(t *testing.T, s *jsonschema.Schema, data []byte) {
 	}
 
 	if err := s.Validate(v); err != nil {
-		t.Errorf("%v in %s", err, data)
+		t.Errorf("schema violation: %v in %s", err, data)
 	}
 }
 
 func TestJSONFeed_ConformsToSchema(t *testing.T) {
 	t.Parallel()
 
-	s := schema(t, "jsonfeed-1.1.schema.json")
-	for _, p := range pages(t) {
+	s := compileSchema(t, "jsonfeed-1.1.schema.json")
+	for _, response := range testPages(t) {
 		for _, lang := range catalogue.Languages() {
-			data, err := feed.JSONFeed(site, lang, p, 0, 50)
+			data, err := feed.JSONFeed(site, lang, response, 0, 50)
 			if err != nil {
 				t.Fatal(err)
 			}
 
-			valid(t, s, data)
+			checkValid(t, s, data)
 			var f struct {
 				Next  string `json:"next_url"`
 				Items []struct {
 					Tavolo struct{ N string } `json:"_tavolo"`
 				}
 			}
-			if err := json.Unmarshal(data, &f); err != nil || len(f.Items) != len(p.Entries) || (f.Next != "") != p.More {
-				t.Errorf("%d items, next %q: %v", len(f.Items), f.Next, err)
+			if err := json.Unmarshal(data, &f); err != nil || len(f.Items) != len(response.Entries) || (f.Next != "") != response.More {
+				t.Errorf("JSONFeed has %d items and next %q (error %v), want %d and more = %v",
+					len(f.Items), f.Next, err, len(response.Entries), response.More)
 			}
 
 			for i, item := range f.Items {
-				if item.Tavolo.N != fmt.Sprint(p.Entries[i].N) {
-					t.Errorf("item %d is entry %s", i, item.Tavolo.N)
+				if item.Tavolo.N != fmt.Sprint(response.Entries[i].N) {
+					t.Errorf("item %d is entry %s, want %d", i, item.Tavolo.N, response.Entries[i].N)
 				}
 			}
 		}
 	}
 
 	if err := s.Validate(map[string]any{"version": "https://jsonfeed.org/version/1.1", "title": "x", "items": []any{map[string]any{"id": "1"}}}); err == nil {
-		t.Error("an item without content is not noticed")
+		t.Error("the schema accepts an item without content")
 	}
 }
 
 func TestCloudEvent_ConformsToSchema(t *testing.T) {
 	t.Parallel()
 
-	s := schema(t, "cloudevents-1.0.schema.json")
+	s := compileSchema(t, "cloudevents-1.0.schema.json")
 	last := ""
 
-	for _, p := range pages(t) {
-		for _, e := range slices.Backward(p.Entries) {
+	for _, response := range testPages(t) {
+		for _, e := range slices.Backward(response.Entries) {
 			data, err := feed.CloudEvent(site, e)
 			if err != nil {
 				t.Fatal(err)
 			}
-			valid(t, s, data)
+			checkValid(t, s, data)
 			var c map[string]any
 			if err := json.Unmarshal(data, &c); err != nil || c["id"] != e.Entry.Id || !strings.HasPrefix(fmt.Sprint(c["type"]), "it.tavolo.decision.") {
-				t.Errorf("%v %v", c["id"], c["type"])
+				t.Errorf("CloudEvent has id %v and type %v, want %s and a decision's type", c["id"], c["type"], e.Entry.Id)
 			}
 		}
 	}
@@ -402,9 +403,9 @@ func TestCloudEvent_ConformsToSchema(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	valid(t, s, test)
+	checkValid(t, s, test)
 	if err := s.Validate(map[string]any{"specversion": "1.0", "id": "1", "source": "/", "type": "x", "not_allowed": "y"}); err == nil {
-		t.Error("an extension with an underscore is not noticed")
+		t.Error("the schema accepts an extension with an underscore")
 	}
 }
 
@@ -412,19 +413,19 @@ func TestCloudEvent_ConformsToSchema(t *testing.T) {
 func TestFormats_HaveSameEntries(t *testing.T) {
 	t.Parallel()
 
-	for _, p := range pages(t)[1:] {
+	for _, response := range testPages(t)[1:] {
 		var ids []string
-		for _, e := range p.Entries {
+		for _, e := range response.Entries {
 			ids = append(ids, e.Entry.Id)
 		}
 
-		atom, _ := feed.Atom(site, "it", p, 0, 50)
+		atom, _ := feed.Atom(site, "it", response, 0, 50)
 		var inAtom []string
-		for _, e := range parse(t, atom).all("entry") {
-			inAtom = append(inAtom, e.all("id")[0].text)
+		for _, e := range parse(t, atom).childrenNamed("entry") {
+			inAtom = append(inAtom, e.childrenNamed("id")[0].text)
 		}
 
-		plain, err := feed.Entries(site, p, 50)
+		plain, err := feed.Entries(site, response, 50)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -442,7 +443,7 @@ func TestFormats_HaveSameEntries(t *testing.T) {
 		}
 
 		if !slices.Equal(ids, inAtom) || !slices.Equal(ids, inJSON) {
-			t.Errorf("%v, Atom %v, JSON %v", ids, inAtom, inJSON)
+			t.Errorf("ids in Atom = %v, in JSON = %v; want %v", inAtom, inJSON, ids)
 		}
 	}
 }
@@ -468,7 +469,7 @@ func TestRuleInWords_DescribesEveryRule(t *testing.T) {
 		for _, lang := range catalogue.Languages() {
 			words := feed.RuleInWords(lang, r)
 			if words == "" || strings.Contains(words, "…") || strings.Contains(words, "{{") || strings.ContainsRune(words, '_') && !strings.Contains(words, "own_code") {
-				t.Errorf("%s: %q", lang, words)
+				t.Errorf("RuleInWords in %s = %q, want a text without placeholders or codes", lang, words)
 			}
 		}
 	})
@@ -479,7 +480,7 @@ func TestRuleInWords_DescribesEveryRule(t *testing.T) {
 func TestRuleInWords_DescribesEveryField(t *testing.T) {
 	t.Parallel()
 
-	elsewhere := []protoreflect.Name{"role_promised", "role_asked"} // described beside the roles
+	describedElsewhere := []protoreflect.Name{"role_promised", "role_asked"} // described beside the roles
 	samples := map[protoreflect.Name]proto.Message{
 		"Threshold": &eventv1.Threshold{Of: &eventv1.Threshold_Votes{Votes: 3}}, "Quorum": &eventv1.Quorum{Count: 3}, "ConstituencyRule": &eventv1.ConstituencyRule{Of: []string{"user"}},
 	}
@@ -507,7 +508,7 @@ func TestRuleInWords_DescribesEveryField(t *testing.T) {
 
 	fields := (&feedv1.DecisionRule{}).ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() {
-		f, said := fields.Get(i), false
+		f, described := fields.Get(i), false
 		for method := range eventv1.Method_name {
 			rule := &feedv1.DecisionRule{Method: eventv1.Method(method), Tie: eventv1.Tie_TIE_CHAIR}
 			without := feed.RuleInWords("it", rule)
@@ -516,66 +517,40 @@ func TestRuleInWords_DescribesEveryField(t *testing.T) {
 			} else {
 				rule.ProtoReflect().Set(f, sample(f))
 			}
-			said = said || feed.RuleInWords("it", rule) != without
+			described = described || feed.RuleInWords("it", rule) != without
 		}
 
-		if said == slices.Contains(elsewhere, f.Name()) {
-			t.Errorf("%s of a rule: said is %v", f.Name(), said)
+		if described == slices.Contains(describedElsewhere, f.Name()) {
+			t.Errorf("RuleInWords describes the field %s = %v, want %v", f.Name(), described, !described)
 		}
 	}
 }
 
+// Package catalogue tests that both languages have the same keys and arguments.
 func TestWords_AreUsedAndTranslated(t *testing.T) {
 	t.Parallel()
-
-	read := func(lang string) map[string]json.RawMessage {
-		data, err := os.ReadFile("../catalogue/" + lang + "/feed.json")
-		if err != nil {
-			t.Fatal(err)
-		}
-		all := map[string]json.RawMessage{}
-		if err := json.Unmarshal(data, &all); err != nil {
-			t.Fatal(err)
-		}
-		return all
-	}
 
 	source, err := os.ReadFile("words.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	more, err := os.ReadFile("atom.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	it, en := read("it"), read("en")
-	argument := regexp.MustCompile(`\{\{\.[a-z]+\}\}`)
-	for key := range it {
-		if fmt.Sprint(slices.Sorted(slices.Values(argument.FindAllString(string(it[key]), -1)))) != fmt.Sprint(slices.Sorted(slices.Values(argument.FindAllString(string(en[key]), -1)))) {
-			t.Errorf("%s: it %s, en %s", key, it[key], en[key])
+	for _, key := range catalogue.Feeds.Codes("it") {
+		isComputed := strings.HasPrefix(key, "entry/") || strings.HasPrefix(key, "feed/users-")
+		if !isComputed && !bytes.Contains(source, []byte(`"`+key+`"`)) {
+			t.Errorf("%s has a text, but words.go does not use it", key)
 		}
-		built := strings.HasPrefix(key, "entry/") || strings.HasPrefix(key, "feed/users-")
-		if !built && !strings.Contains(string(source)+string(more), `"`+key+`"`) {
-			t.Errorf("%s is used nowhere", key)
+
+		text := catalogue.Feeds.Template("it", key)
+		if !strings.HasPrefix(text, "{{") && !unicode.IsUpper([]rune(text)[0]) {
+			t.Errorf("%s = %q, want a capital letter at the start", key, text)
 		}
 	}
 
-	if len(it) != len(en) {
-		t.Errorf("%d Italian texts, %d English ones", len(it), len(en))
-	}
-
-	for k, name := range feedv1.EntryKind_name {
-		if key := "entry/" + strings.ToLower(strings.TrimPrefix(name, "ENTRY_KIND_")); k != 0 && it[key] == nil {
-			t.Errorf("no words for %s", key)
-		}
-	}
-
-	for key, text := range it {
-		var s string
-		if json.Unmarshal(text, &s) == nil && s != "" && !unicode.IsUpper([]rune(strings.TrimPrefix(s, "{{.who}}: r"))[0]) && !strings.HasPrefix(s, "{{") {
-			t.Errorf("%s does not begin as a sentence does: %s", key, s)
+	for kind, name := range feedv1.EntryKind_name {
+		key := "entry/" + strings.ToLower(strings.TrimPrefix(name, "ENTRY_KIND_"))
+		if kind != 0 && !catalogue.Feeds.Has(key) {
+			t.Errorf("%s has no text", key)
 		}
 	}
 }

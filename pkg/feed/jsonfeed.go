@@ -14,18 +14,18 @@ import (
 const jsonFeedVersion = "https://jsonfeed.org/version/1.1"
 
 type jsonFeed struct {
-	Version  string      `json:"version"`
-	Title    string      `json:"title"`
-	HomePage string      `json:"home_page_url,omitempty"`
-	FeedURL  string      `json:"feed_url,omitempty"`
-	NextURL  string      `json:"next_url,omitempty"`
-	Language string      `json:"language"`
-	Items    []jsonItem  `json:"items"`
-	Tavolo   *jsonRecord `json:"_tavolo,omitempty"`
+	Version  string           `json:"version"`
+	Title    string           `json:"title"`
+	HomePage string           `json:"home_page_url,omitempty"`
+	FeedURL  string           `json:"feed_url,omitempty"`
+	NextURL  string           `json:"next_url,omitempty"`
+	Language string           `json:"language"`
+	Items    []jsonItem       `json:"items"`
+	Tavolo   *jsonCheckpoints `json:"_tavolo,omitempty"`
 }
 
-// jsonRecord holds the checkpoints for `tavolo verify`.
-type jsonRecord struct {
+// jsonCheckpoints holds the checkpoints for `tavolo verify`.
+type jsonCheckpoints struct {
 	Checkpoints string `json:"checkpoints"`
 }
 
@@ -43,59 +43,67 @@ type jsonItem struct {
 
 // JSONFeed writes a page, newest entry first, from the response to a pull with newest_first. before is the number
 // below which the page's entries had to be, 0 for the newest page.
-func JSONFeed(s Site, lang string, p *feedv1.PullResponse, before, limit uint64) ([]byte, error) {
-	path, home := s.feed("json")
-	f := jsonFeed{Version: jsonFeedVersion, Title: s.title(lang), HomePage: s.link(home), Language: language(lang),
-		FeedURL: s.Query(path, "before", number(before), "limit", number(limit), "lang", lang), Items: []jsonItem{}}
-	if s.Sealed != "" && before == 0 { // older pages never change
-		f.Tavolo = &jsonRecord{s.Sealed}
-	}
-	if p.More && len(p.Entries) > 0 {
-		f.NextURL = s.Query(path, "before", number(p.Entries[len(p.Entries)-1].N), "limit", number(limit), "lang", lang)
+func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit uint64) ([]byte, error) {
+	path, homePath := site.paths("json")
+	pageURL := func(before uint64) string {
+		return site.Query(path, "before", formatNonZero(before), "limit", formatNonZero(limit), "lang", lang)
 	}
 
-	for _, e := range combineFollowUps(p.Entries) {
-		data, err := JSON(e.NumberedEntry)
+	document := jsonFeed{
+		Version: jsonFeedVersion, Title: site.title(lang), HomePage: site.link(homePath), Language: languageTag(lang),
+		FeedURL: pageURL(before), Items: []jsonItem{},
+	}
+	if site.Sealed != "" && before == 0 { // older pages never change
+		document.Tavolo = &jsonCheckpoints{site.Sealed}
+	}
+	if page.More && len(page.Entries) > 0 {
+		document.NextURL = pageURL(page.Entries[len(page.Entries)-1].N)
+	}
+
+	for _, combined := range combineFollowUps(page.Entries) {
+		data, err := JSON(combined.NumberedEntry)
 		if err != nil {
 			return nil, err
 		}
-		x := e.Entry
-		f.Items = append(f.Items, jsonItem{
-			ID: x.Id, URL: s.link(x.Page), Title: Title(lang, x), ContentText: strings.Join(append([]string{Title(lang, x)}, Lines(lang, x)...), "\n"),
-			Published: instant(e.published), Modified: modified(e), Tags: tags(x), Language: language(lang), Tavolo: data,
+
+		entry := combined.Entry
+		document.Items = append(document.Items, jsonItem{
+			ID: entry.Id, URL: site.link(entry.Page), Title: Title(lang, entry), ContentText: contentText(lang, entry),
+			Published: formatTime(combined.published), Modified: dateModified(combined), Tags: tags(entry),
+			Language: languageTag(lang), Tavolo: data,
 		})
 	}
 
-	return write(f)
+	return encodeJSON(document)
 }
 
-// modified returns the time of an entry's last change, or "" if it has not changed since it was published.
-func modified(e combinedEntry) string {
+// dateModified returns the time of an entry's last change, or "" if it has not changed since it was published.
+func dateModified(e combinedEntry) string {
 	if e.updated.Equal(e.published) {
 		return ""
 	}
-	return instant(e.updated)
+	return formatTime(e.updated)
 }
 
-// language returns the standard language tag: "easy Italian" becomes Italian.
-func language(lang string) string {
-	if main, _, private := strings.Cut(lang, "-x-"); private {
-		return main
+// languageTag returns the standard language tag: "easy Italian" becomes Italian.
+func languageTag(lang string) string {
+	if base, _, isPrivateUse := strings.Cut(lang, "-x-"); isPrivateUse {
+		return base
 	}
 	return lang
 }
 
 // tags returns codes by which programs can filter.
 func tags(e *feedv1.Entry) []string {
-	all := []string{code(e.Kind.String(), "ENTRY_KIND_"), "workspace:" + e.Workspace, "initiative:" + e.Initiative}
+	codes := []string{enumCode(e.Kind.String(), "ENTRY_KIND_"), "workspace:" + e.Workspace, "initiative:" + e.Initiative}
 	if e.Outcome != 0 {
-		all = append(all, "outcome:"+code(e.Outcome.String(), "OUTCOME_"))
+		codes = append(codes, "outcome:"+enumCode(e.Outcome.String(), "OUTCOME_"))
 	}
 	if e.Area != 0 {
-		all = append(all, "area:"+code(e.Area.String(), "AREA_"))
+		codes = append(codes, "area:"+enumCode(e.Area.String(), "AREA_"))
 	}
 
-	return all
+	return codes
 }
 
-func code(value, prefix string) string { return strings.ToLower(strings.TrimPrefix(value, prefix)) }
+func enumCode(value, prefix string) string { return strings.ToLower(strings.TrimPrefix(value, prefix)) }

@@ -25,44 +25,56 @@ type combinedEntry struct {
 
 // amend makes the entry of a decision say that the decision was corrected or struck, with the correct values. It keeps
 // its id, so that feed readers show it as changed.
-func (t *combinedEntry) amend(x *feedv1.Entry) {
-	was := t.Entry
-	now := proto.CloneOf(x)
-	now.Id, now.About, now.Page, now.Question = was.Id, was.About, was.Page, cmp.Or(x.Question, was.Question)
-	t.NumberedEntry, t.updated = &feedv1.NumberedEntry{N: t.N, Entry: now}, x.RecordedAt.AsTime()
+func (c *combinedEntry) amend(correction *feedv1.Entry) {
+	amended := proto.CloneOf(correction)
+	amended.Id, amended.About, amended.Page = c.Entry.Id, c.Entry.About, c.Entry.Page
+	amended.Question = cmp.Or(correction.Question, c.Entry.Question)
+
+	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: amended}
+	c.updated = correction.RecordedAt.AsTime()
+}
+
+// accepts reports whether an entry is an immediate follow-up of a decision that was not struck.
+func (c *combinedEntry) accepts(e *feedv1.Entry) bool {
+	isFollowUp := e.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || e.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED
+	isImmediate := e.RecordedAt.AsTime().Sub(c.published) <= combineWithin
+	return isFollowUp && isImmediate && c.Entry.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK
+}
+
+// merge adds a follow-up to the entry of its decision, which alone has the figures.
+func (c *combinedEntry) merge(followUp *feedv1.Entry) {
+	merged := proto.CloneOf(c.Entry)
+	merged.Became, merged.Roles, merged.Proof = followUp.Became, followUp.Roles, followUp.Proof
+	merged.Outcome, merged.Contested = followUp.Outcome, followUp.Contested
+	if followUp.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED {
+		merged.Kind = followUp.Kind
+	}
+
+	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: merged}
+	c.updated = followUp.RecordedAt.AsTime()
 }
 
 // combineFollowUps merges immediate follow-ups into the entry of their decision, which keeps its id. Entries are sorted
 // newest first. An entry whose decision is on another page stays separate.
-func combineFollowUps(entries []*feedv1.NumberedEntry) (all []combinedEntry) {
-	for _, e := range slices.Backward(entries) { // oldest first
-		x := e.Entry
-		at := x.RecordedAt.AsTime()
-
-		first := slices.IndexFunc(all, func(t combinedEntry) bool { return t.Entry.Id == x.About })
-		if first >= 0 && (x.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED || x.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK) {
-			all[first].amend(x)
-			all = append(all, combinedEntry{e, at, at})
+func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry) {
+	for _, numbered := range slices.Backward(entries) { // oldest first
+		entry := numbered.Entry
+		decision := slices.IndexFunc(combined, func(c combinedEntry) bool { return c.Entry.Id == entry.About })
+		if decision >= 0 && combined[decision].accepts(entry) {
+			combined[decision].merge(entry)
 			continue
 		}
 
-		follows := x.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || x.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED
-		if first < 0 || !follows || all[first].Entry.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK ||
-			at.Sub(all[first].published) > combineWithin {
-			all = append(all, combinedEntry{e, at, at})
-			continue
+		isCorrection := entry.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED ||
+			entry.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK
+		if decision >= 0 && isCorrection {
+			combined[decision].amend(entry)
 		}
 
-		t := &all[first]
-		whole, _ := proto.Clone(t.Entry).(*feedv1.Entry) // the first entry alone contains the figures, and they stay
-		whole.Became, whole.Roles, whole.Outcome, whole.Contested, whole.Proof = x.Became, x.Roles, x.Outcome, x.Contested, x.Proof
-		if x.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED {
-			whole.Kind = x.Kind
-		}
-
-		t.NumberedEntry, t.updated = &feedv1.NumberedEntry{N: t.N, Entry: whole}, at
+		recordedAt := entry.RecordedAt.AsTime()
+		combined = append(combined, combinedEntry{numbered, recordedAt, recordedAt})
 	}
 
-	slices.Reverse(all)
-	return all
+	slices.Reverse(combined)
+	return combined
 }

@@ -19,11 +19,11 @@ import (
 func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 	t.Parallel()
 
-	at := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
+	start := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 	entry := func(n uint64, id, about string, kind feedv1.EntryKind, after time.Duration, became ...eventv1.ActKind) *feedv1.NumberedEntry {
-		e := &feedv1.Entry{Id: id, About: about, Kind: kind, Question: "Apriamo il sabato?", Outcome: eventv1.Outcome_OUTCOME_ADOPTED, RecordedAt: timestamppb.New(at.Add(after)), OccurredAt: timestamppb.New(at)}
+		e := &feedv1.Entry{Id: id, About: about, Kind: kind, Question: "Apriamo il sabato?", Outcome: eventv1.Outcome_OUTCOME_ADOPTED, RecordedAt: timestamppb.New(start.Add(after)), OccurredAt: timestamppb.New(start)}
 		for _, k := range became {
-			e.Became = append(e.Became, &feedv1.Became{Kind: k, At: timestamppb.New(at)})
+			e.Became = append(e.Became, &feedv1.Became{Kind: k, At: timestamppb.New(start)})
 		}
 		return &feedv1.NumberedEntry{N: n, Entry: e}
 	}
@@ -55,7 +55,7 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(atom.Entry) != 4 || atom.Entry[0].ID != "d:5" || atom.Entry[3].ID != "d:1" || atom.Entry[3].Updated != "2026-12-01T09:00:10.000Z" || atom.Entry[3].Published != "2026-12-01T09:00:00.000Z" || atom.Entry[3].Title != "Adopted: Apriamo il sabato?" {
-		t.Errorf("%+v", atom.Entry)
+		t.Errorf("Atom entries = %+v, want 4, the last being d:1 with the time of its follow-up as update", atom.Entry)
 	}
 
 	if data, err = feed.JSONFeed(feed.Site{Path: "/public/dsm/feed", Home: "/public/dsm", Of: "DSM"}, "en", page, 0, 0); err != nil {
@@ -76,10 +76,10 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 	}
 
 	if len(list.Items) != 4 || list.Items[3].Modified == "" || list.Items[0].Modified != "" || list.Title != "Decisions of DSM" || list.FeedURL != "/public/dsm/feed.json?lang=en" || list.HomePage != "/public/dsm" {
-		t.Errorf("%+v", list)
+		t.Errorf("JSON feed = %+v, want the department's title and addresses, and 4 items of which the last is modified", list)
 	}
 	if page.Entries[4].Entry.Became != nil {
-		t.Error("the entries themselves were changed")
+		t.Error("Atom or JSONFeed changed the entries that it was given")
 	}
 }
 
@@ -88,13 +88,13 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 	t.Parallel()
 
-	at := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
+	start := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 	entry := func(
 		n uint64, id, about string, kind feedv1.EntryKind, question string, outcome eventv1.Outcome,
 	) *feedv1.NumberedEntry {
 		return &feedv1.NumberedEntry{N: n, Entry: &feedv1.Entry{
 			Id: id, About: about, Kind: kind, Question: question, Outcome: outcome,
-			RecordedAt: timestamppb.New(at.Add(time.Duration(n) * time.Hour)),
+			RecordedAt: timestamppb.New(start.Add(time.Duration(n) * time.Hour)),
 		}}
 	}
 
@@ -123,7 +123,7 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(atom.Entry) != 4 {
-		t.Fatalf("%+v", atom.Entry)
+		t.Fatalf("Atom entries = %+v, want 4", atom.Entry)
 	}
 
 	for i, want := range []string{
@@ -136,6 +136,6 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 	}
 
 	if atom.Entry[2].ID != "d:2" || atom.Entry[2].Updated != atom.Entry[0].Updated {
-		t.Errorf("a feed reader does not see the change of %+v", atom.Entry[2])
+		t.Errorf("struck entry = %+v, want d:2, updated when it was struck", atom.Entry[2])
 	}
 }

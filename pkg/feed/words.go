@@ -34,9 +34,9 @@ func (l textLanguage) label(e protoreflect.Enum) string {
 
 // group names the group to which a role belongs.
 func (l textLanguage) group(who string) string {
-	code, constituency := strings.CutPrefix(who, "constituency:")
+	code, isConstituency := strings.CutPrefix(who, "constituency:")
 	switch {
-	case !constituency:
+	case !isConstituency:
 		return l.text("feed/" + strings.ReplaceAll(who, ":", "-"))
 	case catalogue.Feeds.Has("constituency/" + code):
 		return l.text("constituency/" + code)
@@ -79,168 +79,174 @@ func (l textLanguage) result(e *feedv1.Entry) string {
 }
 
 // Title describes an entry in one line.
-func Title(lang string, e *feedv1.Entry) string {
-	l := textLanguage(lang)
-	what := l.label(e.Kind)
-	if e.Kind == feedv1.EntryKind_ENTRY_KIND_RECORDED && e.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		what = l.result(e)
+func Title(lang string, entry *feedv1.Entry) string {
+	locale := textLanguage(lang)
+	title := locale.label(entry.Kind)
+	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_RECORDED && entry.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		title = locale.result(entry)
 	}
-	if e.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP && len(e.Became) > 0 {
-		what = l.label(e.Became[len(e.Became)-1].Kind)
+	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP && len(entry.Became) > 0 {
+		title = locale.label(entry.Became[len(entry.Became)-1].Kind)
 	}
-	if e.Question != "" {
-		what += ": " + typed.Own(e.Question)
+	if entry.Question != "" {
+		title += ": " + typed.Own(entry.Question)
 	}
-	if of := groupAndDepartment(e); of != "" {
-		what += " – " + of
+	if origin := groupAndDepartment(entry); origin != "" {
+		title += " – " + origin
 	}
 
-	return what
+	return title
 }
 
 // groupAndDepartment returns the names of the entry's group and department.
-func groupAndDepartment(e *feedv1.Entry) string {
-	return strings.Join(slices.DeleteFunc([]string{typed.Own(e.Group), typed.Own(e.Department)}, func(name string) bool { return name == "" }), ", ")
+func groupAndDepartment(entry *feedv1.Entry) string {
+	names := []string{typed.Own(entry.Group), typed.Own(entry.Department)}
+	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == "" }), ", ")
 }
 
 // Decided says in one sentence who decided. It returns "" if nothing was decided or the deciding group is unknown.
-func Decided(lang string, e *feedv1.Entry) string {
-	l := textLanguage(lang)
-	if e.Outcome != eventv1.Outcome_OUTCOME_ADOPTED && e.Outcome != eventv1.Outcome_OUTCOME_REJECTED || e.Contested {
+func Decided(lang string, entry *feedv1.Entry) string {
+	locale := textLanguage(lang)
+	isDecided := entry.Outcome == eventv1.Outcome_OUTCOME_ADOPTED || entry.Outcome == eventv1.Outcome_OUTCOME_REJECTED
+	if !isDecided || entry.Contested {
 		return ""
 	}
-	if holder := e.Rule.GetHolder(); holder != "" {
-		return l.text("feed/decided-holder", "who", l.constituencies([]string{holder}))
+	if holder := entry.Rule.GetHolder(); holder != "" {
+		return locale.text("feed/decided-holder", "who", locale.constituencies([]string{holder}))
 	}
 
-	for _, r := range e.Roles {
-		if r.Who != "users:strict" {
+	for _, role := range entry.Roles {
+		if role.Who != "users:strict" {
 			continue
 		}
 
 		switch {
-		case r.Role == "decisive" && r.Reason == "delegated_power":
-			return l.text("feed/decided-users")
-		case r.Role == "decisive":
-			return l.text("feed/decided-together")
-		case r.Role == "consultative":
-			return l.text("feed/decided-asked")
-		case r.Role == "none":
-			return l.text("feed/decided-without")
+		case role.Role == "decisive" && role.Reason == "delegated_power":
+			return locale.text("feed/decided-users")
+		case role.Role == "decisive":
+			return locale.text("feed/decided-together")
+		case role.Role == "consultative":
+			return locale.text("feed/decided-asked")
+		case role.Role == "none":
+			return locale.text("feed/decided-without")
 		}
 	}
 
 	return ""
 }
 
+// contentText returns the title and the lines of an entry as one text.
+func contentText(lang string, entry *feedv1.Entry) string {
+	return strings.Join(append([]string{Title(lang, entry)}, Lines(lang, entry)...), "\n")
+}
+
 // Lines describes an entry in sentences: outcome, rule, the role of each group with its reason, and the follow-up.
-func Lines(lang string, e *feedv1.Entry) (lines []string) {
-	l := textLanguage(lang)
-	if says := Decided(lang, e); says != "" {
-		lines = append(lines, says)
+func Lines(lang string, entry *feedv1.Entry) (lines []string) {
+	locale := textLanguage(lang)
+	if sentence := Decided(lang, entry); sentence != "" {
+		lines = append(lines, sentence)
 	}
-	if e.ClosedAt != nil { // the dates of the feed entry itself differ from the day of the decision
-		lines = append(lines, l.text("feed/closed-on", "day", e.ClosedAt.AsTime().UTC().Format(time.DateOnly)))
+	if entry.ClosedAt != nil { // the dates of the feed entry itself differ from the day of the decision
+		lines = append(lines, locale.text("feed/closed-on", "day", entry.ClosedAt.AsTime().UTC().Format(time.DateOnly)))
 	}
 
-	if e.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		says := l.text("feed/outcome", "outcome", l.result(e))
-		why := l.label(e.OutcomeReason)
-		if e.Undecided != "" {
-			why = l.text("outcome_reason/" + e.Undecided)
+	if entry.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		sentence := locale.text("feed/outcome", "outcome", locale.result(entry))
+		reason := locale.label(entry.OutcomeReason)
+		if entry.Undecided != "" {
+			reason = locale.text("outcome_reason/" + entry.Undecided)
 		}
-		if why != "" {
-			says += " " + why + "."
+		if reason != "" {
+			sentence += " " + reason + "."
 		}
-		lines = append(lines, says)
+		lines = append(lines, sentence)
 	}
 
-	if words := RuleInWords(lang, e.Rule); words != "" {
-		lines = append(lines, l.text("feed/rule", "rule", words))
+	if words := RuleInWords(lang, entry.Rule); words != "" {
+		lines = append(lines, locale.text("feed/rule", "rule", words))
 	}
-	if len(e.Asked) > 0 {
-		lines = append(lines, l.text("feed/asked", "who", l.constituencies(e.Asked)))
-	}
-
-	for _, r := range e.Roles {
-		lines = append(
-			lines,
-			l.text("feed/role", "who", l.group(r.Who), "role", l.text("role/"+r.Role), "reason", l.text("reason/"+r.Reason)),
-		)
+	if len(entry.Asked) > 0 {
+		lines = append(lines, locale.text("feed/asked", "who", locale.constituencies(entry.Asked)))
 	}
 
-	if t := e.Figures.GetTally(); t != nil {
-		lines = append(
-			lines, l.text("feed/tally", "for", count(t.For), "against", count(t.Against), "abstain", count(t.Abstain)),
-		)
+	for _, role := range entry.Roles {
+		lines = append(lines, locale.text("feed/role",
+			"who", locale.group(role.Who), "role", locale.text("role/"+role.Role), "reason", locale.text("reason/"+role.Reason)))
 	}
 
-	for _, b := range e.Became {
-		says := b.At.AsTime().UTC().Format("2006-01-02") + ": " + l.label(b.Kind)
-		if b.Due != "" {
-			says += " (" + b.Due + ")"
+	if tally := entry.Figures.GetTally(); tally != nil {
+		lines = append(lines, locale.text("feed/tally",
+			"for", formatUint(tally.For), "against", formatUint(tally.Against), "abstain", formatUint(tally.Abstain)))
+	}
+
+	for _, followUp := range entry.Became {
+		sentence := followUp.At.AsTime().UTC().Format(time.DateOnly) + ": " + locale.label(followUp.Kind)
+		if followUp.Due != "" {
+			sentence += " (" + followUp.Due + ")"
 		}
-		lines = append(lines, says+".")
+		lines = append(lines, sentence+".")
 	}
 
-	if e.Contested {
-		lines = append(lines, l.text("feed/contested"))
+	if entry.Contested {
+		lines = append(lines, locale.text("feed/contested"))
 	}
 
 	return lines
 }
 
 // RuleInWords describes how the decision was made. It returns "" without a rule.
-func RuleInWords(lang string, r *feedv1.DecisionRule) string {
-	if r == nil {
+func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
+	if rule == nil {
 		return ""
 	}
 
-	l := textLanguage(lang)
-	says := []string{l.label(r.Method) + "."}
-	add := func(key string, pairs ...string) { says = append(says, l.text(key, pairs...)) }
-	if r.Holder != "" {
-		add("feed/holder", "who", l.constituencies([]string{r.Holder}))
+	locale := textLanguage(lang)
+	sentences := []string{locale.label(rule.Method) + "."}
+	add := func(key string, pairs ...string) { sentences = append(sentences, locale.text(key, pairs...)) }
+	if rule.Holder != "" {
+		add("feed/holder", "who", locale.constituencies([]string{rule.Holder}))
 	}
 
-	for _, c := range r.Constituencies {
-		says = append(says, l.constituencies(c.Of)+": "+ruletext.Threshold(lang, c.Threshold, c.Base))
-		if c.MinPresent > 0 {
-			says = append(says, ruletext.Present(lang, l.constituencies(c.Of), c.MinPresent))
+	for _, part := range rule.Constituencies {
+		sentences = append(sentences, locale.constituencies(part.Of)+": "+ruletext.Threshold(lang, part.Threshold, part.Base))
+		if part.MinPresent > 0 {
+			sentences = append(sentences, ruletext.Present(lang, locale.constituencies(part.Of), part.MinPresent))
 		}
 	}
 
-	if r.Method == eventv1.Method_METHOD_MAJORITY || r.Method == eventv1.Method_METHOD_CONSTITUENCIES && r.Threshold != nil {
-		says = append(says, ruletext.Threshold(lang, r.Threshold, r.Base))
+	if rule.Method == eventv1.Method_METHOD_MAJORITY ||
+		rule.Method == eventv1.Method_METHOD_CONSTITUENCIES && rule.Threshold != nil {
+		sentences = append(sentences, ruletext.Threshold(lang, rule.Threshold, rule.Base))
 	}
 
-	says = append(says, ruletext.Conditions(
-		lang, l.constituencies(r.Veto), l.constituencies(r.RequiresFor), r.MinMembersFor,
+	sentences = append(sentences, ruletext.Conditions(
+		lang, locale.constituencies(rule.Veto), locale.constituencies(rule.RequiresFor), rule.MinMembersFor,
 	)...)
-	if r.Call == decision.SecondCall {
-		says = append(says, l.text("outcome_reason/second_call")+".")
+	if rule.Call == decision.SecondCall {
+		sentences = append(sentences, locale.text("outcome_reason/second_call")+".")
 	}
 
-	constituency := func(code string) string { return l.constituencies([]string{code}) }
-	says = append(says, ruletext.Quorum(lang, r.Quorum, constituency)...)
-	if tie := l.label(r.Tie); tie != "" {
-		if r.Chair != "" {
-			tie += " (" + l.constituencies([]string{r.Chair}) + ")"
+	constituency := func(code string) string { return locale.constituencies([]string{code}) }
+	sentences = append(sentences, ruletext.Quorum(lang, rule.Quorum, constituency)...)
+	if tie := locale.label(rule.Tie); tie != "" {
+		if rule.Chair != "" {
+			tie += " (" + locale.constituencies([]string{rule.Chair}) + ")"
 		}
-		says = append(says, tie+".")
+		sentences = append(sentences, tie+".")
 	}
 
-	if r.Secret {
+	if rule.Secret {
 		add("feed/secret")
 	}
-	if r.Precommitted {
+	if rule.Precommitted {
 		add("feed/precommitted")
 	}
-	if r.Ratification == eventv1.Ratification_RATIFICATION_LEGALITY || r.Ratification == eventv1.Ratification_RATIFICATION_MERIT {
-		says = append(says, l.label(r.Ratification)+".")
+	if rule.Ratification == eventv1.Ratification_RATIFICATION_LEGALITY ||
+		rule.Ratification == eventv1.Ratification_RATIFICATION_MERIT {
+		sentences = append(sentences, locale.label(rule.Ratification)+".")
 	}
 
-	return strings.Join(says, " ")
+	return strings.Join(sentences, " ")
 }
 
-func count(n uint64) string { return strconv.FormatUint(n, 10) }
+func formatUint(n uint64) string { return strconv.FormatUint(n, 10) }

@@ -13,7 +13,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-const ruled3 = `format: tavolo-minutes/1
+const threeElectors = `format: tavolo-minutes/1
 department: {id: d1}
 initiative: {id: i1, title: Mensa, scope: area, area: rehabilitation}
 session: {id: s1, kind: meeting, opened_at: 2026-03-06T16:00:00+01:00, closed_at: 2026-03-06T18:00:00+01:00}
@@ -36,15 +36,15 @@ func TestParserAndDeciderRefuseTheSameRules(t *testing.T) {
 
 	users, both := []minutes.Constituency{"user"}, []minutes.ConstituencyRule{{Of: []minutes.Constituency{"user"}, Threshold: minutes.Majority}, {Of: []minutes.Constituency{"professional"}, Threshold: minutes.Majority}}
 	votes := func(n int64) minutes.Threshold { return minutes.Threshold{Kind: minutes.ThresholdVotes, Votes: n} }
-	two := &minutes.Quorum{Count: 2}
+	quorumOfTwo := &minutes.Quorum{Count: 2}
 
-	ofTwo := func(second *minutes.SecondCall, call minutes.Call) minutes.Rule {
-		return minutes.Rule{Method: "majority", Threshold: minutes.Majority, Quorum: two, SecondCall: second, Call: call}
+	withSecondCall := func(second *minutes.SecondCall, call minutes.Call) minutes.Rule {
+		return minutes.Rule{Method: "majority", Threshold: minutes.Majority, Quorum: quorumOfTwo, SecondCall: second, Call: call}
 	}
 
 	for name, c := range map[string]struct {
-		rule           minutes.Rule
-		file, recorded string
+		rule                    minutes.Rule
+		parserCode, deciderCode string
 	}{
 		"a majority":                       {minutes.Rule{Method: "majority", Threshold: minutes.Majority}, "", ""},
 		"both sides":                       {minutes.Rule{Method: "constituencies", Constituencies: both}, "", ""},
@@ -60,16 +60,16 @@ func TestParserAndDeciderRefuseTheSameRules(t *testing.T) {
 		"more users than there are":        {minutes.Rule{Method: "constituencies", Constituencies: []minutes.ConstituencyRule{{Of: users, Threshold: minutes.Majority, MinPresent: 2}}}, "minutes/min-present-unreachable", "decision/out-of-reach"},
 		"a quorum beyond all":              {minutes.Rule{Method: "majority", Threshold: minutes.Majority, Quorum: &minutes.Quorum{Count: 3}}, "minutes/quorum-unreachable", "decision/quorum-out-of-reach"},
 		"a quorum of users beyond them":    {minutes.Rule{Method: "majority", Threshold: minutes.Majority, Quorum: &minutes.Quorum{Constituencies: map[minutes.Constituency]int64{"user": 2}}}, "minutes/quorum-constituency-unreachable", "decision/quorum-out-of-reach"},
-		"a second call for fewer":          {ofTwo(&minutes.SecondCall{Quorum: &minutes.Quorum{Count: 1}}, ""), "", ""},
+		"a second call for fewer":          {withSecondCall(&minutes.SecondCall{Quorum: &minutes.Quorum{Count: 1}}, ""), "", ""},
 		"a second call for as many": {
-			ofTwo(&minutes.SecondCall{Quorum: two}, ""), "minutes/second-quorum", "decision/second-quorum-not-lower",
+			withSecondCall(&minutes.SecondCall{Quorum: quorumOfTwo}, ""), "minutes/second-quorum", "decision/second-quorum-not-lower",
 		},
 		"a third call": {
-			ofTwo(&minutes.SecondCall{}, "second"), "minutes/third-call", "decision/no-third-call",
+			withSecondCall(&minutes.SecondCall{}, "second"), "minutes/third-call", "decision/no-third-call",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f, err := minutes.Parse("m.yaml", []byte(ruled3))
+			f, err := minutes.Parse("m.yaml", []byte(threeElectors))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -82,35 +82,35 @@ func TestParserAndDeciderRefuseTheSameRules(t *testing.T) {
 
 			_, err = minutes.Parse("m.yaml", written.Bytes())
 			var problems minutes.Problems
-			if errors.As(err, &problems); (c.file == "") != (err == nil) || err != nil && problems[0].Code != c.file {
-				t.Errorf("the file: %v, want %q", err, c.file)
+			if errors.As(err, &problems); (c.parserCode == "") != (err == nil) || err != nil && problems[0].Code != c.parserCode {
+				t.Errorf("Parse = %v, want %q", err, c.parserCode)
 			}
-			if code := recordedWith(t, f); code != c.recorded {
-				t.Errorf("the record: %q, want %q", code, c.recorded)
+			if code := firstRefusal(t, f); code != c.deciderCode {
+				t.Errorf("refusal of the decider = %q, want %q", code, c.deciderCode)
 			}
 		})
 	}
 }
 
-// recordedWith records an unvalidated file and returns the code of the first refusal.
-func recordedWith(t *testing.T, f *minutes.File) string {
-	h := &held{t: t, all: map[aggregate.Key]*aggregate.Aggregate{}}
+// firstRefusal records an unvalidated file and returns the code of the first refusal.
+func firstRefusal(t *testing.T, f *minutes.File) string {
+	record := newTestRecord(t)
 	for _, s := range minutes.Steps(f, &minutes.Recorded{}, map[string]string{"": "", "u1": "u1", "p1": "p1", "p2": "p2"}) {
 		_, key, err := aggregate.Of(s.Command)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		a, _ := h.load(key)
-		h.seq++
+		a, _ := record.load(key)
+		record.seq++
 		s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 
-		events, err := aggregate.Decide(a, s.Command, h.load, f.Session.ClosedAt.Add(time.Hour))
+		events, err := aggregate.Decide(a, s.Command, record.load, f.Session.ClosedAt.Add(time.Hour))
 		if err != nil {
 			return decider.CodeOf(err)
 		}
 
-		if err := a.Apply(h.seq, &eventv1.Commit{Id: fmt.Sprint("c", h.seq), Version: a.Version + 1, Events: events}); err != nil {
+		if err := a.Apply(record.seq, &eventv1.Commit{Id: fmt.Sprint("c", record.seq), Version: a.Version + 1, Events: events}); err != nil {
 			t.Fatal(err)
 		}
 	}

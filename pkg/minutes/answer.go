@@ -56,92 +56,103 @@ type AnswerRole struct {
 }
 
 // AnswerOf converts the API's response to its public format.
-func AnswerOf(r *apiv1.ListRolesResponse) *Answer {
-	a := &Answer{Rules: r.Rules, AsOf: r.AsOf.AsTime().UTC().Truncate(time.Second), Decisions: []AnswerDecision{}}
-	if r.KnownAt != nil {
-		known := r.KnownAt.AsTime().UTC().Truncate(time.Second)
-		a.KnownAt = &known
+func AnswerOf(response *apiv1.ListRolesResponse) *Answer {
+	answer := &Answer{
+		Rules: response.Rules, AsOf: response.AsOf.AsTime().UTC().Truncate(time.Second), Decisions: []AnswerDecision{},
+	}
+	if response.KnownAt != nil {
+		knownAt := response.KnownAt.AsTime().UTC().Truncate(time.Second)
+		answer.KnownAt = &knownAt
 	}
 
-	for _, d := range r.Decisions {
-		x := AnswerDecision{Department: d.Workspace, Initiative: d.Initiative, Session: d.Session, ID: d.Id, Outcome: Outcome(Word(d.Outcome)), StatedOutcome: Outcome(Word(d.StatedOutcome)), ClosedAt: d.ClosedAt.AsTime().UTC(), Winners: d.Winners, Tied: d.Tied, Roles: []AnswerRole{}}
-		for _, j := range d.Roles {
-			x.Roles = append(x.Roles, RoleOf(j))
+	for _, d := range response.Decisions {
+		decision := AnswerDecision{
+			Department: d.Workspace, Initiative: d.Initiative, Session: d.Session, ID: d.Id,
+			Outcome: Outcome(Word(d.Outcome)), StatedOutcome: Outcome(Word(d.StatedOutcome)),
+			ClosedAt: d.ClosedAt.AsTime().UTC(), Winners: d.Winners, Tied: d.Tied, Roles: []AnswerRole{},
 		}
-		a.Decisions = append(a.Decisions, x)
+		for _, judgement := range d.Roles {
+			decision.Roles = append(decision.Roles, RoleOf(judgement))
+		}
+		answer.Decisions = append(answer.Decisions, decision)
 	}
 
-	return a
+	return answer
 }
 
 // RoleOf converts one judgement of the API to its public format.
-func RoleOf(j *apiv1.Judgement) AnswerRole {
-	r := AnswerRole{
-		Who: j.Who, Role: j.Role, Rule: j.Rule, Reason: j.Reason, RoleAtDecision: j.RoleAtDecision, Power: j.Power,
-		Shapley: j.Shapley, Flags: j.Flags, CanStop: j.CanStop, Evidence: j.Evidence,
+func RoleOf(judgement *apiv1.Judgement) AnswerRole {
+	role := AnswerRole{
+		Who: judgement.Who, Role: judgement.Role, Rule: judgement.Rule, Reason: judgement.Reason,
+		RoleAtDecision: judgement.RoleAtDecision, Power: judgement.Power, Shapley: judgement.Shapley,
+		Flags: judgement.Flags, CanStop: judgement.CanStop, Evidence: judgement.Evidence,
 	}
 
-	switch j.Pivotal {
+	switch judgement.Pivotal {
 	case "true":
-		r.Pivotal = true
+		role.Pivotal = true
 	case "false":
-		r.Pivotal = false
+		role.Pivotal = false
 	case "":
 	default:
-		r.Pivotal = j.Pivotal
+		role.Pivotal = judgement.Pivotal
 	}
 
-	if r.Flags == nil {
-		r.Flags = []string{}
+	if role.Flags == nil {
+		role.Flags = []string{}
 	}
-	if r.Evidence == nil {
-		r.Evidence = []uint64{}
+	if role.Evidence == nil {
+		role.Evidence = []uint64{}
 	}
 
-	return r
+	return role
 }
 
 // WriteJSON writes the answer as a single object.
 func (a *Answer) WriteJSON(w io.Writer) error {
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", " ")
-	return e.Encode(a)
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", " ")
+	return encoder.Encode(a)
 }
 
 // WriteCSV writes one line for each role, for spreadsheets: UTF-8, with commas and a header with the keys of the
 // JSON format.
 func (a *Answer) WriteCSV(w io.Writer) error {
-	c := csv.NewWriter(w)
-	lines := [][]string{{"department", "initiative", "session", "decision", "outcome", "closed_at", "who", "role", "rule", "reason", "role_at_decision", "power", "shapley", "pivotal", "flags", "evidence", "as_of", "rules"}}
-	known := []string(nil)
+	header := []string{
+		"department", "initiative", "session", "decision", "outcome", "closed_at", "who", "role", "rule", "reason",
+		"role_at_decision", "power", "shapley", "pivotal", "flags", "evidence", "as_of", "rules",
+	}
+	lastColumns := []string{a.AsOf.Format(time.RFC3339), a.Rules}
 	if a.KnownAt != nil { // added as the last column, so that the position of the others does not change
-		lines[0], known = append(lines[0], "known_at"), []string{a.KnownAt.Format(time.RFC3339)}
+		header = append(header, "known_at")
+		lastColumns = append(lastColumns, a.KnownAt.Format(time.RFC3339))
 	}
 
-	for _, d := range a.Decisions {
-		for _, r := range d.Roles {
+	rows := [][]string{header}
+	for _, decision := range a.Decisions {
+
+		for _, role := range decision.Roles {
 			pivotal := ""
-			switch x := r.Pivotal.(type) {
+			switch value := role.Pivotal.(type) {
 			case bool:
-				pivotal = strconv.FormatBool(x)
+				pivotal = strconv.FormatBool(value)
 			case string:
-				pivotal = x
+				pivotal = value
 			}
 
 			var evidence []string
-			for _, s := range r.Evidence {
-				evidence = append(evidence, strconv.FormatUint(s, 10))
+			for _, sequence := range role.Evidence {
+				evidence = append(evidence, strconv.FormatUint(sequence, 10))
 			}
 
-			lines = append(lines, append([]string{d.Department, d.Initiative, d.Session, d.ID, string(d.Outcome), d.ClosedAt.Format(time.RFC3339), r.Who, r.Role, strconv.Itoa(int(r.Rule)), r.Reason, r.RoleAtDecision,
-				r.Power, r.Shapley, pivotal, strings.Join(r.Flags, " "), strings.Join(evidence, " "), a.AsOf.Format(time.RFC3339), a.Rules}, known...))
+			rows = append(rows, append([]string{
+				decision.Department, decision.Initiative, decision.Session, decision.ID, string(decision.Outcome),
+				decision.ClosedAt.Format(time.RFC3339), role.Who, role.Role, strconv.Itoa(int(role.Rule)), role.Reason,
+				role.RoleAtDecision, role.Power, role.Shapley, pivotal, strings.Join(role.Flags, " "), strings.Join(evidence, " "),
+			}, lastColumns...))
 		}
 	}
 
-	if err := c.WriteAll(lines); err != nil {
-		return err
-	}
-
-	return c.Error()
+	return csv.NewWriter(w).WriteAll(rows)
 }

@@ -36,36 +36,40 @@ func (c *checker) fillElectorates() {
 	}
 
 	for i := range c.file.Items {
-		nodes := decisionNodes(c.root().get("items").at(i))
-		for j := range c.file.Items[i].Decisions {
-			d := &c.file.Items[i].Decisions[j]
-			if j >= len(nodes) {
-				break
-			}
-
-			for n := range d.Electorate {
-				e, at := &d.Electorate[n], nodes[j].get("electorate").at(n)
-				if p := c.participants[e.Participant]; p != nil && p.Absent && at.get("present") == nil && e.Ballot == "" &&
-					!e.Cast && !e.hasChoice() {
-					e.Present = false
-				}
-			}
-
-			open := d.Charter == nil || !d.Charter.Secret
-			if nodes[j].get("electorate") != nil || !open || len(d.Options) > 0 || d.Tally == nil && d.StatedOutcome == "" || d.ClaimedConsensus {
-				continue
-			}
-
-			for _, p := range c.file.Participants {
-				if !p.Absent {
-					d.Electorate = append(d.Electorate, Elector{Participant: p.ID, Standing: StandingBindingVote, Weight: DefaultWeight, Present: true})
-				}
-			}
-
-			if d.PresentCount == nil {
-				d.PresentCount = c.file.Session.PresentCount
+		for j, decisionNode := range decisionNodes(c.root().get("items").entry(i)) {
+			if j < len(c.file.Items[i].Decisions) {
+				c.fillElectorate(&c.file.Items[i].Decisions[j], decisionNode.get("electorate"))
 			}
 		}
+	}
+}
+
+func (c *checker) fillElectorate(d *Decision, electorate *node) {
+	for i := range d.Electorate {
+		elector := &d.Electorate[i]
+		participant := c.participants[elector.Participant]
+		voted := elector.Ballot != "" || elector.Cast || elector.hasChoice()
+		if participant != nil && participant.Absent && electorate.entry(i).get("present") == nil && !voted {
+			elector.Present = false
+		}
+	}
+
+	secret := d.Charter != nil && d.Charter.Secret
+	hasResult := d.Tally != nil || d.StatedOutcome != ""
+	if electorate != nil || secret || len(d.Options) > 0 || !hasResult || d.ClaimedConsensus {
+		return
+	}
+
+	for _, participant := range c.file.Participants {
+		if !participant.Absent {
+			d.Electorate = append(d.Electorate, Elector{
+				Participant: participant.ID, Standing: StandingBindingVote, Weight: DefaultWeight, Present: true,
+			})
+		}
+	}
+
+	if d.PresentCount == nil {
+		d.PresentCount = c.file.Session.PresentCount
 	}
 }
 
@@ -89,8 +93,8 @@ func (c *checker) checkInitiative(n *node) {
 }
 
 func (c *checker) checkSession(n *node) {
-	s := c.file.Session
-	if isDecoded(n) && !s.ClosedAt.IsZero() && s.ClosedAt.Before(s.OpenedAt) {
+	session := c.file.Session
+	if isDecoded(n) && !session.ClosedAt.IsZero() && session.ClosedAt.Before(session.OpenedAt) {
 		c.refuse(n.get("closed_at"), "minutes/closed-before-opened")
 	}
 }
@@ -98,13 +102,13 @@ func (c *checker) checkSession(n *node) {
 // idSet detects duplicate ids.
 type idSet map[string]*node
 
-func (o idSet) check(c *checker, id string, n *node, code string) {
-	if first, taken := o[id]; taken {
+func (ids idSet) check(c *checker, id string, n *node, code string) {
+	if first, taken := ids[id]; taken {
 		c.refuse(n, code, "id", shorten(id), "first_line", strconv.Itoa(first.line))
 		return
 	}
 	if id != "" {
-		o[id] = n
+		ids[id] = n
 	}
 }
 
@@ -114,19 +118,19 @@ func (c *checker) checkParticipants(n *node) {
 	}
 
 	ids := idSet{}
-	known := make(map[string]*Participant, len(c.file.Participants))
+	byID := make(map[string]*Participant, len(c.file.Participants))
 	for i := range c.file.Participants {
-		p := &c.file.Participants[i]
-		if known[p.ID] == nil {
-			known[p.ID] = p
+		participant := &c.file.Participants[i]
+		if byID[participant.ID] == nil {
+			byID[participant.ID] = participant
 		}
-		if id := n.at(i).get("id"); id != nil {
-			ids.check(c, p.ID, id, "minutes/duplicate-participant")
+		if id := n.entry(i).get("id"); id != nil {
+			ids.check(c, participant.ID, id, "minutes/duplicate-participant")
 		}
 	}
 
 	if isDecoded(n) {
-		c.participants = known
+		c.participants = byID
 	}
 }
 
@@ -140,10 +144,10 @@ func (c *checker) checkParticipant(id string, n *node) {
 	}
 }
 
-// everyone calls someone for each id in the list n.
-func (c *checker) everyone(ids []string, n *node) {
+// checkParticipantList calls checkParticipant for each id in the list n.
+func (c *checker) checkParticipantList(ids []string, n *node) {
 	for i, id := range ids {
-		c.checkParticipant(id, n.at(i))
+		c.checkParticipant(id, n.entry(i))
 	}
 }
 
@@ -154,52 +158,52 @@ func (c *checker) checkItems(n, refused *node) {
 
 	items, decisions := idSet{}, idSet{}
 	for i := range c.file.Items {
-		item, at := &c.file.Items[i], n.at(i)
-		if id := at.get("id"); id != nil {
+		item, itemNode := &c.file.Items[i], n.entry(i)
+		if id := itemNode.get("id"); id != nil {
 			items.check(c, item.ID, id, "minutes/duplicate-item")
 		}
 
-		c.checkItemWords(item, at)
-		c.checkSources(item, at)
-		c.checkContributions(item.Contributions, at.get("contributions"))
+		c.checkItemAuthors(item, itemNode)
+		c.checkSources(item, itemNode)
+		c.checkContributions(item.Contributions, itemNode.get("contributions"))
 
-		for j, d := range decisionNodes(at) {
+		for j, decisionNode := range decisionNodes(itemNode) {
 			if j >= len(item.Decisions) {
 				break
 			}
-			if id := d.get("id"); id != nil {
+			if id := decisionNode.get("id"); id != nil {
 				decisions.check(c, item.Decisions[j].ID, id, "minutes/duplicate-decision")
 			}
-			if isDecoded(d) {
-				c.checkDecision(&item.Decisions[j], d)
+			if isDecoded(decisionNode) {
+				c.checkDecision(&item.Decisions[j], decisionNode)
 			}
 		}
 	}
 
 	for i := range c.file.Refused {
-		item, at := &c.file.Refused[i], refused.at(i)
-		if id := at.get("id"); id != nil {
+		item, itemNode := &c.file.Refused[i], refused.entry(i)
+		if id := itemNode.get("id"); id != nil {
 			items.check(c, item.ID, id, "minutes/duplicate-item") // an item cannot be both on the agenda and refused
 		}
-		c.checkItemWords(item, at)
+		c.checkItemAuthors(item, itemNode)
 	}
 }
 
-func (c *checker) checkItemWords(item *Item, n *node) {
+func (c *checker) checkItemAuthors(item *Item, n *node) {
 	c.checkParticipant(item.ProposedBy, n.get("proposed_by"))
-	for i, d := range item.Documents {
-		c.checkParticipant(d.By, n.get("documents").at(i).get("by"))
+	for i, document := range item.Documents {
+		c.checkParticipant(document.By, n.get("documents").entry(i).get("by"))
 	}
 }
 
 // decisionNodes returns the nodes of an item's decisions, in the order of Item.Decisions. It returns nil for an item
 // with both `decision` and `decisions`, which is already refused.
 func decisionNodes(item *node) []*node {
-	one, list := item.get("decision"), item.get("decisions")
+	single, list := item.get("decision"), item.get("decisions")
 	switch {
-	case one != nil && list == nil:
-		return []*node{one}
-	case one == nil && list != nil && list.kind == listNode:
+	case single != nil && list == nil:
+		return []*node{single}
+	case single == nil && list != nil && list.kind == listNode:
 		return list.children
 	}
 
@@ -208,16 +212,17 @@ func decisionNodes(item *node) []*node {
 
 func (c *checker) checkContributions(contributions []Contribution, n *node) {
 	for i := range contributions {
-		said, at := &contributions[i], n.at(i)
-		c.checkParticipant(said.By, at.get("by"))
-		number := int64(i) + 1
-		switch answers := at.get("answers"); {
-		case said.Answers > int64(len(contributions)):
-			c.refuse(answers, "minutes/answers-unknown", "number", strconv.FormatInt(said.Answers, 10), "last", strconv.Itoa(len(contributions)))
-		case said.Answers >= number:
-			c.refuse(answers, "minutes/answers-later", "number", strconv.FormatInt(said.Answers, 10), "own", strconv.FormatInt(number, 10))
-		case answers == nil && said.Reply != "":
-			c.refuse(at.get("reply"), "minutes/reply-without-answers")
+		contribution, entry := &contributions[i], n.entry(i)
+		c.checkParticipant(contribution.By, entry.get("by"))
+
+		number, target := int64(i)+1, formatInt(contribution.Answers)
+		switch answers := entry.get("answers"); {
+		case contribution.Answers > int64(len(contributions)):
+			c.refuse(answers, "minutes/answers-unknown", "number", target, "last", strconv.Itoa(len(contributions)))
+		case contribution.Answers >= number:
+			c.refuse(answers, "minutes/answers-later", "number", target, "own", formatInt(number))
+		case answers == nil && contribution.Reply != "":
+			c.refuse(entry.get("reply"), "minutes/reply-without-answers")
 		}
 	}
 }

@@ -9,18 +9,18 @@ import (
 // Acts after a decision: the required and the allowed keys of each kind, and times after the opening of the session.
 
 // actKeys lists the required and the optional keys of each kind, in addition to commonActKeys.
-var actKeys = map[ActKind]struct{ needs, may []string }{
-	ActFinalAct:                {needs: []string{"by", "same_as_outcome"}},
+var actKeys = map[ActKind]struct{ required, optional []string }{
+	ActFinalAct:                {required: []string{"by", "same_as_outcome"}},
 	ActDeferred:                {},
-	ActObjectionRaised:         {needs: []string{"objector"}},
-	ActObjectionIntegrated:     {needs: []string{"objector"}},
-	ActObjectionWithdrawn:      {needs: []string{"objector"}},
-	ActObjectionDismissed:      {needs: []string{"objector", "by"}, may: []string{"allowed_by_rule"}},
-	ActReversed:                {needs: []string{"by"}},
-	ActImplementationDue:       {needs: []string{"due"}, may: []string{"owner"}},
-	ActImplemented:             {may: []string{"owner"}},
-	ActImplementationRefused:   {may: []string{"owner"}},
-	ActImplementationExplained: {may: []string{"owner"}},
+	ActObjectionRaised:         {required: []string{"objector"}},
+	ActObjectionIntegrated:     {required: []string{"objector"}},
+	ActObjectionWithdrawn:      {required: []string{"objector"}},
+	ActObjectionDismissed:      {required: []string{"objector", "by"}, optional: []string{"allowed_by_rule"}},
+	ActReversed:                {required: []string{"by"}},
+	ActImplementationDue:       {required: []string{"due"}, optional: []string{"owner"}},
+	ActImplemented:             {optional: []string{"owner"}},
+	ActImplementationRefused:   {optional: []string{"owner"}},
+	ActImplementationExplained: {optional: []string{"owner"}},
 }
 
 // commonActKeys lists the keys that every kind allows.
@@ -28,24 +28,24 @@ var commonActKeys = []string{"kind", "by", "at", "reason"}
 
 func (c *checker) checkActs(acts []Act, n *node) {
 	for i := range acts {
-		act, at := &acts[i], n.at(i)
-		c.checkActKeys(act, at)
-		c.checkParticipant(act.Objector, at.get("objector"))
-		c.checkParticipant(act.Owner, at.get("owner"))
+		act, actNode := &acts[i], n.entry(i)
+		c.checkActKeys(act, actNode)
+		c.checkParticipant(act.Objector, actNode.get("objector"))
+		c.checkParticipant(act.Owner, actNode.get("owner"))
 		if act.By != Electorate || act.Kind != ActReversed && act.Kind != ActObjectionDismissed {
-			c.checkParticipant(act.By, at.get("by"))
+			c.checkParticipant(act.By, actNode.get("by"))
 		}
-		c.checkActTimes(act, at)
+		c.checkActTimes(act, actNode)
 	}
 }
 
 func (c *checker) checkActKeys(act *Act, n *node) {
 	keys := actKeys[act.Kind]
-	allowed := slices.Compact(slices.Sorted(slices.Values(slices.Concat(commonActKeys, keys.needs, keys.may))))
+	allowed := slices.Compact(slices.Sorted(slices.Values(slices.Concat(commonActKeys, keys.required, keys.optional))))
 
-	for _, key := range keys.needs {
+	for _, key := range keys.required {
 		if n.get(key) == nil {
-			c.refuseAt(n.line, n.column, join(n.path(), key), "minutes/act-needs", "kind", string(act.Kind), "key", key)
+			c.refuseAt(n.line, n.column, joinPath(n.path(), key), "minutes/act-needs", "kind", string(act.Kind), "key", key)
 		}
 	}
 
@@ -62,11 +62,11 @@ func (c *checker) checkActTimes(act *Act, n *node) {
 		return
 	}
 
-	before := act.At.Before(opened)
+	isBeforeSession := act.At.Before(opened)
 	if act.WholeDay || c.file.Session.WholeDay { // only the day of one of them is known
-		before = day(act.At) < day(opened)
+		isBeforeSession = formatDay(act.At) < formatDay(opened)
 	}
-	if !act.At.IsZero() && before {
+	if !act.At.IsZero() && isBeforeSession {
 		c.refuse(n.get("at"), "minutes/act-before-session", "kind", string(act.Kind))
 	}
 	if act.Due != (Deadline{}) && !act.Due.End(opened.Location()).After(opened) {

@@ -12,8 +12,8 @@ func (c *checker) checkDecision(d *Decision, n *node) {
 
 	entries := c.checkElectorate(d.Electorate, electorate)
 	for i := range d.Electorate {
-		c.checkElector(&d.Electorate[i], electorate.at(i), secret)
-		c.checkProxy(&d.Electorate[i], electorate.at(i), entries)
+		c.checkElector(&d.Electorate[i], electorate.entry(i), secret)
+		c.checkProxy(&d.Electorate[i], electorate.entry(i), entries)
 	}
 
 	c.checkOptions(d, n)
@@ -24,7 +24,7 @@ func (c *checker) checkDecision(d *Decision, n *node) {
 	c.checkTallies(d, n, secret)
 	c.checkClaim(d, n)
 	c.checkActs(d.Acts, n.get("acts"))
-	c.checkWordsAround(d, n)
+	c.checkRatifierAndDisputes(d, n)
 }
 
 // checkElectorate returns the entries by participant.
@@ -32,11 +32,11 @@ func (c *checker) checkElectorate(electorate []Elector, n *node) map[string]*Ele
 	ids := idSet{}
 	entries := make(map[string]*Elector, len(electorate))
 	for i := range electorate {
-		e, at := &electorate[i], n.at(i).get("participant")
-		c.checkParticipant(e.Participant, at)
-		ids.check(c, e.Participant, at, "minutes/duplicate-elector")
-		if entries[e.Participant] == nil {
-			entries[e.Participant] = e
+		elector, idNode := &electorate[i], n.entry(i).get("participant")
+		c.checkParticipant(elector.Participant, idNode)
+		ids.check(c, elector.Participant, idNode, "minutes/duplicate-elector")
+		if entries[elector.Participant] == nil {
+			entries[elector.Participant] = elector
 		}
 	}
 
@@ -44,67 +44,69 @@ func (c *checker) checkElectorate(electorate []Elector, n *node) map[string]*Ele
 }
 
 // checkElector checks that an elector's ballot, advice and mandate fit their standing.
-func (c *checker) checkElector(e *Elector, n *node, secret bool) {
+func (c *checker) checkElector(elector *Elector, n *node, secret bool) {
 	ballot, cast := n.get("ballot"), n.get("cast")
 	if ballot != nil {
-		c.checkVote(e, ballot)
+		c.checkVote(elector, ballot)
 		if secret {
-			c.refuse(ballot, "minutes/ballot-secret", "id", shorten(e.Participant))
+			c.refuse(ballot, "minutes/ballot-secret", "id", shorten(elector.Participant))
 		}
 	}
 
-	if e.Cast {
-		c.checkVote(e, cast)
+	if elector.Cast {
+		c.checkVote(elector, cast)
 		if !secret {
-			c.refuse(cast, "minutes/cast-not-secret", "id", shorten(e.Participant))
+			c.refuse(cast, "minutes/cast-not-secret", "id", shorten(elector.Participant))
 		}
 	}
 
-	if e.Mandate != "" && !e.Standing.HasVote() {
+	if elector.Mandate != "" && !elector.Standing.HasVote() {
 		c.refuse(
-			n.get("mandate"), "minutes/mandate-without-vote", "id", shorten(e.Participant), "standing", string(e.Standing),
+			n.get("mandate"), "minutes/mandate-without-vote",
+			"id", shorten(elector.Participant), "standing", string(elector.Standing),
 		)
 	}
 
-	if e.Advice != "" && e.Standing != StandingConsulted {
+	if elector.Advice != "" && elector.Standing != StandingConsulted {
 		c.refuse(
-			n.get("advice"), "minutes/advice-not-consulted", "id", shorten(e.Participant), "standing", string(e.Standing),
+			n.get("advice"), "minutes/advice-not-consulted",
+			"id", shorten(elector.Participant), "standing", string(elector.Standing),
 		)
 	}
 }
 
-// checkVote refuses a vote by an elector who cannot have cast one. at is the key that states the vote.
-func (c *checker) checkVote(e *Elector, at *node) {
-	args := []string{"id", shorten(e.Participant), "key", at.key, "standing", string(e.Standing)}
+// checkVote refuses a vote by an elector who cannot have cast one. voteNode is the key that states the vote.
+func (c *checker) checkVote(elector *Elector, voteNode *node) {
+	args := []string{"id", shorten(elector.Participant), "key", voteNode.key, "standing", string(elector.Standing)}
 	switch {
-	case !e.Standing.HasVote():
-		c.refuse(at, "minutes/vote-without-standing", args...)
-	case e.Recused:
-		c.refuse(at, "minutes/vote-recused", args...)
-	case !e.Present && e.Proxy == nil:
-		c.refuse(at, "minutes/vote-absent", args...)
+	case !elector.Standing.HasVote():
+		c.refuse(voteNode, "minutes/vote-without-standing", args...)
+	case elector.Recused:
+		c.refuse(voteNode, "minutes/vote-recused", args...)
+	case !elector.Present && elector.Proxy == nil:
+		c.refuse(voteNode, "minutes/vote-absent", args...)
 	}
 }
 
 // checkProxy checks a proxy. Its holder does not need to be in the electorate.
-func (c *checker) checkProxy(e *Elector, n *node, entries map[string]*Elector) {
-	if e.Proxy == nil {
+func (c *checker) checkProxy(elector *Elector, n *node, entries map[string]*Elector) {
+	if elector.Proxy == nil {
 		return
 	}
 
-	to := n.get("proxy").get("to")
-	c.checkParticipant(e.Proxy.To, to)
-	id, holderID := shorten(e.Participant), shorten(e.Proxy.To)
-	switch holder := entries[e.Proxy.To]; {
-	case !e.Standing.HasVote():
-		c.refuse(n.get("proxy"), "minutes/proxy-without-vote", "id", id, "standing", string(e.Standing))
-	case e.Proxy.To == e.Participant:
-		c.refuse(to, "minutes/proxy-to-self", "id", id)
+	holderNode := n.get("proxy").get("to")
+	c.checkParticipant(elector.Proxy.To, holderNode)
+	id, holderID := shorten(elector.Participant), shorten(elector.Proxy.To)
+	switch holder := entries[elector.Proxy.To]; {
+	case !elector.Standing.HasVote():
+		c.refuse(n.get("proxy"), "minutes/proxy-without-vote", "id", id, "standing", string(elector.Standing))
+	case elector.Proxy.To == elector.Participant:
+		c.refuse(holderNode, "minutes/proxy-to-self", "id", id)
 	case holder == nil:
 	case holder.Proxy != nil:
-		c.refuse(to, "minutes/proxy-chain", "id", id, "holder", holderID)
+		c.refuse(holderNode, "minutes/proxy-chain", "id", id, "holder", holderID)
 	case !holder.Present:
-		c.refuse(to, "minutes/proxy-holder-absent", "id", id, "holder", holderID)
+		c.refuse(holderNode, "minutes/proxy-holder-absent", "id", id, "holder", holderID)
 	}
 }
 

@@ -1,9 +1,6 @@
 package minutes
 
-import (
-	"slices"
-	"strconv"
-)
+import "slices"
 
 // Refusal of rules that contradict themselves or that the voters could never fulfil. Absent voters count and recused
 // ones do not, because these checks concern the rule, not the vote.
@@ -30,65 +27,60 @@ var ruleKeys = []struct {
 	{"places", optionMethods},
 }
 
-// voters are the people who can vote in one decision.
-type voters struct {
-	ids    map[string]bool
-	count  int64
-	weight int64
-	by     map[Constituency]*voterCount // nil when the participants could not be decoded
+// voterSet has the people who can vote in one decision.
+type voterSet struct {
+	ids            map[string]bool
+	count          int64
+	weight         int64
+	byConstituency map[Constituency]voterCount // nil when the participants could not be decoded
 }
 
 type voterCount struct{ count, weight int64 }
 
-func (c *checker) countVoters(d *Decision) voters {
-	v := voters{ids: map[string]bool{}}
+func (c *checker) countVoters(d *Decision) voterSet {
+	voters := voterSet{ids: map[string]bool{}}
 	if c.participants != nil {
-		v.by = map[Constituency]*voterCount{}
+		voters.byConstituency = map[Constituency]voterCount{}
 	}
 
 	for i := range d.Electorate {
-		e := &d.Electorate[i]
-		if !e.Standing.HasVote() || e.Recused || v.ids[e.Participant] {
+		elector := &d.Electorate[i]
+		if !elector.Standing.HasVote() || elector.Recused || voters.ids[elector.Participant] {
 			continue
 		}
 
-		v.ids[e.Participant] = true
-		v.count++
-		v.weight += e.Weight
-		if p := c.participants[e.Participant]; p != nil {
-			if v.by[p.Constituency] == nil {
-				v.by[p.Constituency] = &voterCount{}
-			}
-			v.by[p.Constituency].count++
-			v.by[p.Constituency].weight += e.Weight
+		voters.ids[elector.Participant] = true
+		voters.count++
+		voters.weight += elector.Weight
+		if participant := c.participants[elector.Participant]; participant != nil {
+			voters.addTo(participant.Constituency, 1, elector.Weight)
 		}
 	}
 
 	if d.PresentCount != nil {
-		for code, n := range *d.PresentCount {
-			v.count += n
-			v.weight += n
-			if v.by == nil {
-				continue
-			}
-			if v.by[code] == nil {
-				v.by[code] = &voterCount{}
-			}
-			v.by[code].count += n
-			v.by[code].weight += n
+		for code, people := range *d.PresentCount {
+			voters.count += people
+			voters.weight += people
+			voters.addTo(code, people, people)
 		}
 	}
 
-	return v
+	return voters
 }
 
-// of adds up the voters of some constituencies.
-func (v voters) of(codes ...Constituency) (sum voterCount) {
+// addTo adds voters to a constituency, if the constituencies are known.
+func (v voterSet) addTo(code Constituency, count, weight int64) {
+	if v.byConstituency != nil {
+		part := v.byConstituency[code]
+		v.byConstituency[code] = voterCount{part.count + count, part.weight + weight}
+	}
+}
+
+// total adds up the voters of some constituencies.
+func (voters voterSet) total(codes ...Constituency) (sum voterCount) {
 	for _, code := range codes {
-		if part := v.by[code]; part != nil {
-			sum.count += part.count
-			sum.weight += part.weight
-		}
+		sum.count += voters.byConstituency[code].count
+		sum.weight += voters.byConstituency[code].weight
 	}
 	return sum
 }
@@ -98,50 +90,55 @@ func (c *checker) checkRule(d *Decision, n *node) {
 	if !c.checkRuleKeys(rule, n) {
 		return
 	}
-	if d.Charter.Secret || d.Tally != nil && !slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Ballot != "" }) {
+
+	if d.Charter.Secret || d.Tally != nil && !d.hasBallots() {
 		c.checkSecretRule(d, n)
 	}
 
 	c.checkParticipant(rule.Holder, n.get("holder"))
 	c.checkParticipant(rule.Chair, n.get("chair"))
-	c.everyone(rule.Veto, n.get("veto"))
-	c.everyone(rule.RequiresFor, n.get("requires_for"))
+	c.checkParticipantList(rule.Veto, n.get("veto"))
+	c.checkParticipantList(rule.RequiresFor, n.get("requires_for"))
 
-	v := c.countVoters(d)
-	if v.count == 0 {
+	voters := c.countVoters(d)
+	if voters.count == 0 {
 		c.refuse(n, "minutes/rule-without-voters")
 		return
 	}
 
-	c.checkVoter(v, rule.Holder, n.get("holder"), "holder")
-	c.checkVoter(v, rule.Chair, n.get("chair"), "chair")
+	c.checkVoter(voters, rule.Holder, n.get("holder"), "holder")
+	c.checkVoter(voters, rule.Chair, n.get("chair"), "chair")
 
 	for i, id := range rule.Veto {
-		c.checkVoter(v, id, n.get("veto").at(i), "veto")
+		c.checkVoter(voters, id, n.get("veto").entry(i), "veto")
 	}
 
 	for i, id := range rule.RequiresFor {
-		c.checkVoter(v, id, n.get("requires_for").at(i), "requires_for")
+		c.checkVoter(voters, id, n.get("requires_for").entry(i), "requires_for")
 	}
 
-	c.checkReachable(rule.Threshold, v.weight, n.get("threshold"))
-	if rule.MinMembersFor > v.count {
-		c.refuseUnreachable(n.get("min_members_for"), "minutes/min-members-unreachable", rule.MinMembersFor, v.count)
+	c.checkReachable(rule.Threshold, voters.weight, n.get("threshold"))
+	if rule.MinMembersFor > voters.count {
+		c.refuseUnreachable(n.get("min_members_for"), "minutes/min-members-unreachable", rule.MinMembersFor, voters.count)
 	}
 
-	c.checkConstituencyRules(rule.Constituencies, v, n.get("constituencies"))
+	c.checkConstituencyRules(rule.Constituencies, voters, n.get("constituencies"))
 	for i, code := range rule.Requires {
-		if v.by != nil && v.of(code).count == 0 {
-			c.refuse(n.get("requires").at(i), "minutes/constituency-without-voters")
+		if voters.byConstituency != nil && voters.total(code).count == 0 {
+			c.refuse(n.get("requires").entry(i), "minutes/constituency-without-voters")
 		}
 	}
 
 	if rule.Quorum != nil {
-		c.checkQuorum(rule.Quorum, v, n.get("quorum"))
+		c.checkQuorum(rule.Quorum, voters, n.get("quorum"))
 	}
-	if second := n.get("second_call"); c.secondCallFits(rule, second) && rule.SecondCall.Quorum != nil {
-		c.checkQuorum(rule.SecondCall.Quorum, v, second.get("quorum"))
+	if second := n.get("second_call"); c.checkSecondCall(rule, second) && rule.SecondCall.Quorum != nil {
+		c.checkQuorum(rule.SecondCall.Quorum, voters, second.get("quorum"))
 	}
+}
+
+func (d *Decision) hasBallots() bool {
+	return slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Ballot != "" })
 }
 
 // checkSecretRule refuses rules that totals cannot decide: they do not show how a named person voted, nor how many
@@ -164,14 +161,14 @@ func (c *checker) checkSecretRule(d *Decision, n *node) {
 // checkRuleKeys refuses a rule that lacks a key which its method requires, or has one that does not fit the method.
 func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 	ok = true
-	for _, k := range ruleKeys {
-		if at := n.get(k.key); at != nil && !slices.Contains(k.methods, rule.Method) {
-			c.refuse(at, "minutes/rule-key", "key", k.key, "method", string(rule.Method))
+	for _, allowed := range ruleKeys {
+		if keyNode := n.get(allowed.key); keyNode != nil && !slices.Contains(allowed.methods, rule.Method) {
+			c.refuse(keyNode, "minutes/rule-key", "key", allowed.key, "method", string(rule.Method))
 			ok = false
 		}
 	}
 
-	if ok && !slices.Contains(tiesOf(rule.Method), rule.Tie) && rule.Tie != "" {
+	if ok && !slices.Contains(allowedTies(rule.Method), rule.Tie) && rule.Tie != "" {
 		c.refuse(n.get("tie"), "minutes/tie-of-method", "tie", string(rule.Tie), "method", string(rule.Method))
 		ok = false
 	}
@@ -204,8 +201,8 @@ func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 // contradicts itself. The chair of each meeting breaks ties.
 func (c *checker) checkStandingRule(rule *Rule, n *node) {
 	for _, key := range []string{"chair", "holder", "veto", "requires_for"} {
-		if at := n.get(key); at != nil {
-			c.refuse(at, "minutes/standing-rule-names", "key", key)
+		if keyNode := n.get(key); keyNode != nil {
+			c.refuse(keyNode, "minutes/standing-rule-names", "key", key)
 			return
 		}
 	}
@@ -215,17 +212,17 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 		return
 	}
 
-	unnamed := *rule
-	if unnamed.Tie == TieChair {
-		unnamed.Tie = DefaultTie
+	withoutChair := *rule
+	if withoutChair.Tie == TieChair {
+		withoutChair.Tie = DefaultTie
 	}
-	if !c.checkRuleKeys(&unnamed, n) {
+	if !c.checkRuleKeys(&withoutChair, n) {
 		return
 	}
 
 	for i := range rule.Constituencies {
 		if len(rule.Constituencies[i].Of) == 0 {
-			c.refuse(n.get("constituencies").at(i).get("of"), "minutes/no-constituencies")
+			c.refuse(n.get("constituencies").entry(i).get("of"), "minutes/no-constituencies")
 		}
 	}
 
@@ -236,12 +233,12 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 		c.refuse(n.get("call"), "minutes/third-call")
 	}
 
-	c.secondCallFits(rule, n.get("second_call"))
+	c.checkSecondCall(rule, n.get("second_call"))
 }
 
-// secondCallFits reports whether a rule has a valid second call. It refuses one after a second call, and one whose
+// checkSecondCall reports whether a rule has a valid second call. It refuses one after a second call, and one whose
 // quorum is not lower.
-func (c *checker) secondCallFits(rule *Rule, n *node) bool {
+func (c *checker) checkSecondCall(rule *Rule, n *node) bool {
 	switch {
 	case rule.SecondCall == nil:
 		return false
@@ -257,8 +254,8 @@ func (c *checker) secondCallFits(rule *Rule, n *node) bool {
 }
 
 // checkVoter refuses a person who is named in a rule but cannot vote. Ids of unknown participants are already refused.
-func (c *checker) checkVoter(v voters, id string, n *node, key string) {
-	if n == nil || id == "" || v.ids[id] {
+func (c *checker) checkVoter(voters voterSet, id string, n *node, key string) {
+	if n == nil || id == "" || voters.ids[id] {
 		return
 	}
 	if c.participants != nil && c.participants[id] == nil {
@@ -275,42 +272,42 @@ func (c *checker) checkReachable(t Threshold, weight int64, n *node) {
 }
 
 func (c *checker) refuseUnreachable(n *node, code string, wanted, possible int64, args ...string) {
-	args = append(args, "wanted", strconv.FormatInt(wanted, 10), "possible", strconv.FormatInt(possible, 10))
+	args = append(args, "wanted", formatInt(wanted), "possible", formatInt(possible))
 	c.refuse(n, code, args...)
 }
 
-func (c *checker) checkConstituencyRules(rules []ConstituencyRule, v voters, n *node) {
+func (c *checker) checkConstituencyRules(rules []ConstituencyRule, voters voterSet, n *node) {
 	for i := range rules {
-		rule, at := &rules[i], n.at(i)
+		rule, ruleNode := &rules[i], n.entry(i)
 		if len(rule.Of) == 0 {
-			c.refuse(at.get("of"), "minutes/no-constituencies")
+			c.refuse(ruleNode.get("of"), "minutes/no-constituencies")
 			continue
 		}
 
-		if v.by == nil {
+		if voters.byConstituency == nil {
 			continue
 		}
 
-		part := v.of(rule.Of...)
+		part := voters.total(rule.Of...)
 		if part.count == 0 {
-			c.refuse(at.get("of"), "minutes/constituency-without-voters")
+			c.refuse(ruleNode.get("of"), "minutes/constituency-without-voters")
 			continue
 		}
 
-		c.checkReachable(rule.Threshold, part.weight, at.get("threshold"))
+		c.checkReachable(rule.Threshold, part.weight, ruleNode.get("threshold"))
 		if rule.MinPresent > part.count {
-			c.refuseUnreachable(at.get("min_present"), "minutes/min-present-unreachable", rule.MinPresent, part.count)
+			c.refuseUnreachable(ruleNode.get("min_present"), "minutes/min-present-unreachable", rule.MinPresent, part.count)
 		}
 	}
 }
 
 // checkQuorumStated refuses a quorum without a number, or with both a fraction and a count.
-func (c *checker) checkQuorumStated(q *Quorum, n *node) bool {
-	stated := q.Fraction != Fraction{}
+func (c *checker) checkQuorumStated(quorum *Quorum, n *node) bool {
+	hasFraction := quorum.Fraction != Fraction{}
 	switch {
-	case !stated && q.Count == 0 && len(q.Constituencies) == 0:
+	case !hasFraction && quorum.Count == 0 && len(quorum.Constituencies) == 0:
 		c.refuse(n, "minutes/quorum-empty")
-	case stated && q.Count > 0:
+	case hasFraction && quorum.Count > 0:
 		c.refuse(n.get("count"), "minutes/quorum-twice")
 	default:
 		return true
@@ -319,22 +316,23 @@ func (c *checker) checkQuorumStated(q *Quorum, n *node) bool {
 	return false
 }
 
-func (c *checker) checkQuorum(q *Quorum, v voters, n *node) {
-	most := v.count
-	if q.ByWeight {
-		most = v.weight
+func (c *checker) checkQuorum(quorum *Quorum, voters voterSet, n *node) {
+	possible := voters.count
+	if quorum.ByWeight {
+		possible = voters.weight
 	}
-	if c.checkQuorumStated(q, n) && q.Count > most {
-		c.refuseUnreachable(n.get("count"), "minutes/quorum-unreachable", q.Count, most)
+	if c.checkQuorumStated(quorum, n) && quorum.Count > possible {
+		c.refuseUnreachable(n.get("count"), "minutes/quorum-unreachable", quorum.Count, possible)
 	}
-	if v.by == nil {
+	if voters.byConstituency == nil {
 		return
 	}
 
-	for _, at := range n.get("constituencies").list() {
-		code := Constituency(at.key)
-		if wanted, possible := q.Constituencies[code], v.of(code).count; wanted > possible {
-			c.refuseUnreachable(at, "minutes/quorum-constituency-unreachable", wanted, possible, "constituency", shorten(at.key))
+	for _, entry := range n.get("constituencies").list() {
+		code := Constituency(entry.key)
+		if wanted, possible := quorum.Constituencies[code], voters.total(code).count; wanted > possible {
+			c.refuseUnreachable(entry, "minutes/quorum-constituency-unreachable", wanted, possible,
+				"constituency", shorten(entry.key))
 		}
 	}
 }

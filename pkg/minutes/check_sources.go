@@ -24,22 +24,28 @@ func (c *checker) checkSources(item *Item, n *node) {
 	}
 
 	c.checkLength(list, len(item.Sources), maxSources)
-	timed := isDecoded(c.root().get("session"))
+
+	sessionDecoded := isDecoded(c.root().get("session"))
 	for i := range item.Sources {
-		s, at := &item.Sources[i], list.at(i)
-		ids.check(c, s.ID, at.get("id"), "minutes/duplicate-source")
-		if timed && s.ClosedOn > dayOf(c.file.end()) {
-			c.refuse(at.get("closed_on"), "minutes/source-after-session")
+		source, sourceNode := &item.Sources[i], list.entry(i)
+		ids.check(c, source.ID, sourceNode.get("id"), "minutes/duplicate-source")
+		if sessionDecoded && source.ClosedOn > toDay(c.file.end()) {
+			c.refuse(sourceNode.get("closed_on"), "minutes/source-after-session")
 		}
-		c.checkPeople(s, at)
-		c.checkLength(at.get("questions"), len(s.Questions), maxQuestions)
-		for j := range s.Questions {
-			c.checkQuestion(s, &s.Questions[j], at.get("questions").at(j))
+		c.checkPeople(source, sourceNode)
+		c.checkLength(sourceNode.get("questions"), len(source.Questions), maxQuestions)
+		for j := range source.Questions {
+			c.checkQuestion(source, &source.Questions[j], sourceNode.get("questions").entry(j))
 		}
 	}
 
-	for j, at := range decisionNodes(n) {
-		if j >= len(item.Decisions) || !isDecoded(at) {
+	c.checkCountedSources(item, n, ids, sessionDecoded)
+}
+
+// checkCountedSources checks which sources count for each decision. A file must list them if their days do not tell.
+func (c *checker) checkCountedSources(item *Item, n *node, ids idSet, sessionDecoded bool) {
+	for j, decisionNode := range decisionNodes(n) {
+		if j >= len(item.Decisions) || !isDecoded(decisionNode) {
 			continue
 		}
 
@@ -47,15 +53,15 @@ func (c *checker) checkSources(item *Item, n *node) {
 		if counted != nil {
 			for k, id := range *counted {
 				if ids[id] == nil {
-					c.refuse(at.get("sources").at(k), "minutes/unknown-source", "id", shorten(id))
+					c.refuse(decisionNode.get("sources").entry(k), "minutes/unknown-source", "id", shorten(id))
 				}
 			}
 			continue
 		}
 
 		for _, s := range item.Sources {
-			if timed && c.file.closedWithin(s) && s.ClosedOn <= dayOf(c.file.end()) {
-				c.refuse(at, "minutes/source-same-day", "id", shorten(s.ID))
+			if sessionDecoded && c.file.closedWithin(s) && s.ClosedOn <= toDay(c.file.end()) {
+				c.refuse(decisionNode, "minutes/source-same-day", "id", shorten(s.ID))
 			}
 		}
 	}
@@ -71,81 +77,83 @@ func (c *checker) checkLength(list *node, found, most int) {
 // is not. whole names that number.
 func (c *checker) checkWithin(n *node, found, most int64, whole string) bool {
 	if found > most {
-		c.refuse(n, "minutes/more-than-all", "found", numberOf(found).value, "most", numberOf(most).value, "whole", whole)
+		c.refuse(n, "minutes/more-than-all", "found", formatInt(found), "most", formatInt(most), "whole", whole)
 	}
 	return found <= most
 }
 
 // checkPeople checks who was asked and who answered.
-func (c *checker) checkPeople(s *Source, n *node) {
-	known, at := s.Answered.By, n.get("answered")
-	if s.AnsweredAtLeast != nil {
-		if known != nil {
+func (c *checker) checkPeople(source *Source, n *node) {
+	respondents, respondentsNode := source.Answered.By, n.get("answered")
+	if source.AnsweredAtLeast != nil {
+		if respondents != nil {
 			c.refuse(n.get("answered_at_least"), "minutes/at-least-without-total")
 			return
 		}
-		known, at = *s.AnsweredAtLeast, n.get("answered_at_least")
-		c.checkWithin(at, known.sum(), s.Answered.Total, "answered")
+		respondents, respondentsNode = *source.AnsweredAtLeast, n.get("answered_at_least")
+		c.checkWithin(respondentsNode, respondents.sum(), source.Answered.Total, "answered")
 	}
 
-	if s.Asked != nil && c.checkWithin(n.get("answered"), s.Answered.Total, s.Asked.sum(), "asked") {
-		for _, code := range slices.Sorted(maps.Keys(known)) {
+	if source.Asked != nil && c.checkWithin(n.get("answered"), source.Answered.Total, source.Asked.sum(), "asked") {
+		for _, code := range slices.Sorted(maps.Keys(respondents)) {
 			if code != "" { // people who were asked without a constituency may have stated one
-				c.checkWithin(at.get(string(code)), known[code], s.Asked.of(code)+s.Asked.of(""), "asked."+string(code))
+				asked := source.Asked.count(code) + source.Asked.count("")
+				c.checkWithin(respondentsNode.get(string(code)), respondents[code], asked, "asked."+string(code))
 			}
 		}
 	}
 
-	if s.Asked.sum() == s.Asked.of("") && known.sum() == known[""] && len(s.Respondents) == 0 {
-		c.remarkAt(n.line, n.column, n.path(), "minutes/source-without-constituencies", "id", shorten(s.ID))
+	allUndeclared := source.Asked.sum() == source.Asked.count("") && respondents.sum() == respondents[""]
+	if allUndeclared && len(source.Respondents) == 0 {
+		c.remarkAt(n.line, n.column, n.path(), "minutes/source-without-constituencies", "id", shorten(source.ID))
 	}
 
-	c.everyone(s.Respondents, n.get("respondents"))
-	if len(s.Respondents) > 0 && !s.isComplete() {
+	c.checkParticipantList(source.Respondents, n.get("respondents"))
+	if len(source.Respondents) > 0 && !source.isComplete() {
 		c.refuse(n.get("respondents"), "minutes/needs-constituencies", "key", "respondents")
 	} else {
-		c.checkWithin(n.get("respondents"), int64(len(s.Respondents)), s.Answered.Total, "answered")
+		c.checkWithin(n.get("respondents"), int64(len(source.Respondents)), source.Answered.Total, "answered")
 	}
 
-	if s.EmployedUsers != nil {
-		c.checkEmployed(s, n.get("employed_users"))
+	if source.EmployedUsers != nil {
+		c.checkEmployed(source, n.get("employed_users"))
 	}
 }
 
-func (c *checker) checkEmployed(s *Source, n *node) {
-	e, users := s.EmployedUsers, s.Answered.By[ConstituencyUser]
+func (c *checker) checkEmployed(source *Source, n *node) {
+	employed, users := source.EmployedUsers, source.Answered.By[ConstituencyUser]
 	switch {
-	case !c.checkWithin(n.get("asked"), e.Asked, s.Asked.of(ConstituencyUser), "asked.user"):
-	case e.Answered == nil:
-		if e.Asked > 0 && users > 0 && s.isComplete() {
+	case !c.checkWithin(n.get("asked"), employed.Asked, source.Asked.count(ConstituencyUser), "asked.user"):
+	case employed.Answered == nil:
+		if employed.Asked > 0 && users > 0 && source.isComplete() {
 			c.refuse(n, "minutes/employed-answered-missing")
 		}
-	case s.Answered.By == nil:
+	case source.Answered.By == nil:
 		c.refuse(n.get("answered"), "minutes/needs-constituencies", "key", "employed_users.answered")
-	case c.checkWithin(n.get("answered"), *e.Answered, users, "answered.user") && s.Asked != nil:
-		c.checkWithin(n.get("answered"), *e.Answered, e.Asked, "employed_users.asked")
+	case c.checkWithin(n.get("answered"), *employed.Answered, users, "answered.user") && source.Asked != nil:
+		c.checkWithin(n.get("answered"), *employed.Answered, employed.Asked, "employed_users.asked")
 	}
 }
 
-func (c *checker) checkQuestion(s *Source, q *SourceQuestion, n *node) {
-	rated, options := n.get("ratings") != nil, len(q.Options)
-	if rated && (len(q.Ratings) != degrees || options > 0) || options == 1 || options > maxAnswerOptions ||
-		q.Several && options == 0 || !q.Several && q.NoneOfThese != 0 {
+func (c *checker) checkQuestion(source *Source, question *SourceQuestion, n *node) {
+	hasRatings, options := n.get("ratings") != nil, len(question.Options)
+	if hasRatings && (len(question.Ratings) != degrees || options > 0) || options == 1 || options > maxAnswerOptions ||
+		question.Several && options == 0 || !question.Several && question.NoneOfThese != 0 {
 		c.refuse(n, "minutes/question-form", "most", strconv.Itoa(maxAnswerOptions))
 		return
 	}
 
-	base, counts := q.base(s), q.counts()
-	people, exact := q.sum()
+	base, counts := question.base(source), question.counts()
+	people, exact := question.sum()
 	switch {
-	case !c.checkWithin(n.get("answered"), q.Answered, s.Answered.Total, "answered"):
-	case base > s.Answered.Total:
-		c.refuse(n, "minutes/counts-over-total", "found", numberOf(base).value, "most", numberOf(s.Answered.Total).value)
-	case !exact && !q.hasProtectedForm(base):
+	case !c.checkWithin(n.get("answered"), question.Answered, source.Answered.Total, "answered"):
+	case base > source.Answered.Total:
+		c.refuse(n, "minutes/counts-over-total", "found", formatInt(base), "most", formatInt(source.Answered.Total))
+	case !exact && !question.hasProtectedForm(base):
 		c.refuse(n, "minutes/words-among-counts")
-	case q.Several && !c.checkWithin(n.get("options"), int64(slices.Max(counts)), base, "answered"):
-	case exact && len(counts) > 0 && (people < base || !q.Several && people > base):
-		c.refuse(n, "minutes/counts-differ", "found", numberOf(people).value, "answered", numberOf(base).value)
+	case question.Several && !c.checkWithin(n.get("options"), int64(slices.Max(counts)), base, "answered"):
+	case exact && len(counts) > 0 && (people < base || !question.Several && people > base):
+		c.refuse(n, "minutes/counts-differ", "found", formatInt(people), "answered", formatInt(base))
 	case base > 0 && base < fewAnswers:
 		c.remarkAt(n.line, n.column, n.path(), "minutes/counts-not-recorded")
 	}

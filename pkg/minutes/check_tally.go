@@ -1,79 +1,78 @@
 package minutes
 
-import (
-	"slices"
-	"strconv"
-)
+import "slices"
 
 // Totals must not exceed the votes of those who took part (`cast: true`), or if the file does not name them, of the
 // voters present.
 
 func (c *checker) checkTallies(d *Decision, n *node, secret bool) {
 	tally, parts, count := n.get("tally"), n.get("tally_by_constituency"), n.get("present_count")
-	balloted := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Ballot != "" })
-	named := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Cast })
-	cast, castBy := c.couldHaveVoted(d, named)
+	hasBallots := d.hasBallots()
+	namesVoters := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Cast })
+	possible, possibleByConstituency := c.possibleVotes(d, namesVoters)
 
 	switch {
-	case balloted && secret, named && !secret: // already refused elsewhere
-	case balloted && tally != nil:
+	case hasBallots && secret, namesVoters && !secret: // already refused elsewhere
+	case hasBallots && tally != nil:
 		c.refuse(tally, "minutes/tally-not-secret", "key", "tally")
-	case balloted && parts != nil:
+	case hasBallots && parts != nil:
 		c.refuse(parts, "minutes/tally-not-secret", "key", "tally_by_constituency")
-	case count != nil && (balloted || named || tally == nil && d.StatedOutcome == ""):
+	case count != nil && (hasBallots || namesVoters || tally == nil && d.StatedOutcome == ""):
 		c.refuse(count, "minutes/count-without-totals")
 	// For a small group, only the outcome of a secret vote is published.
-	case tally == nil && named && parts == nil && d.StatedOutcome != "":
-	case tally == nil && (parts != nil || named):
+	case tally == nil && namesVoters && parts == nil && d.StatedOutcome != "":
+	case tally == nil && (parts != nil || namesVoters):
 		c.refuse(n, "minutes/tally-missing")
 	// The list of participants has problems and is already refused.
-	case tally != nil && d.Tally.Sum() > cast && !named && !c.participantsValid():
-	case tally != nil && d.Tally.Sum() > cast && !named:
-		c.refuseUnreachable(tally, "minutes/tally-beyond-voters", d.Tally.Sum(), cast)
-	case tally != nil && d.Tally.Sum() > cast:
-		c.refuseUnreachable(tally, "minutes/tally-too-large", d.Tally.Sum(), cast)
+	case tally != nil && d.Tally.Sum() > possible && !namesVoters && !c.participantsValid():
+	case tally != nil && d.Tally.Sum() > possible && !namesVoters:
+		c.refuseUnreachable(tally, "minutes/tally-beyond-voters", d.Tally.Sum(), possible)
+	case tally != nil && d.Tally.Sum() > possible:
+		c.refuseUnreachable(tally, "minutes/tally-too-large", d.Tally.Sum(), possible)
 	case tally != nil && c.participants != nil:
-		if c.checkParts(d, parts, castBy) {
-			c.checkNeededParts(d, n, castBy)
+		if c.checkParts(d, parts, possibleByConstituency) {
+			c.checkNeededParts(d, n, possibleByConstituency)
 		}
 	}
 }
 
-// couldHaveVoted returns the votes of the people who took part or, if they are not named, of all voters present.
-func (c *checker) couldHaveVoted(d *Decision, named bool) (all int64, by map[Constituency]int64) {
-	by = map[Constituency]int64{}
+// possibleVotes returns the votes of the people who took part or, if they are not named, of all voters present.
+func (c *checker) possibleVotes(d *Decision, namesVoters bool) (total int64, byConstituency map[Constituency]int64) {
+	byConstituency = map[Constituency]int64{}
 	for i := range d.Electorate {
-		e := &d.Electorate[i]
-		if named && !e.Cast || !named && (!e.Standing.HasVote() || e.Recused || !e.Present && e.Proxy == nil) {
+		elector := &d.Electorate[i]
+		entitled := elector.Standing.HasVote() && !elector.Recused && (elector.Present || elector.Proxy != nil)
+		if namesVoters && !elector.Cast || !namesVoters && !entitled {
 			continue
 		}
-		all += e.Weight
-		if p := c.participants[e.Participant]; p != nil {
-			by[p.Constituency] += e.Weight
+
+		total += elector.Weight
+		if p := c.participants[elector.Participant]; p != nil {
+			byConstituency[p.Constituency] += elector.Weight
 		}
 	}
 
-	if !named && d.PresentCount != nil {
-		for code, n := range *d.PresentCount {
-			all += n
-			by[code] += n
+	if !namesVoters && d.PresentCount != nil {
+		for code, people := range *d.PresentCount {
+			total += people
+			byConstituency[code] += people
 		}
 	}
 
-	return all, by
+	return total, byConstituency
 }
 
 // checkNeededParts requires totals for every constituency that the rule refers to and that took part.
-func (c *checker) checkNeededParts(d *Decision, n *node, castBy map[Constituency]int64) {
+func (c *checker) checkNeededParts(d *Decision, n *node, possible map[Constituency]int64) {
 	if d.Charter == nil || d.Charter.Rule == nil || d.Tally.Sum() == 0 {
 		return
 	}
 
 	for _, rule := range d.Charter.Rule.Constituencies {
 		for _, code := range rule.Of {
-			if _, stated := d.TallyByConstituency[code]; !stated && castBy[code] > 0 {
+			if _, stated := d.TallyByConstituency[code]; !stated && possible[code] > 0 {
 				c.refuseAt(
-					n.line, n.column, join(n.path(), "tally_by_constituency"), "minutes/tally-part-missing",
+					n.line, n.column, joinPath(n.path(), "tally_by_constituency"), "minutes/tally-part-missing",
 					"constituency", shorten(string(code)),
 				)
 				return
@@ -84,26 +83,27 @@ func (c *checker) checkNeededParts(d *Decision, n *node, castBy map[Constituency
 
 // checkParts compares the totals by constituency with the overall totals. They must add up to them if every
 // constituency that took part is listed, and must not exceed them otherwise.
-func (c *checker) checkParts(d *Decision, n *node, castBy map[Constituency]int64) (ok bool) {
+func (c *checker) checkParts(d *Decision, n *node, possible map[Constituency]int64) (ok bool) {
 	if n == nil {
 		return true
 	}
 
 	var sum Tally
-	for _, at := range n.list() {
-		code := Constituency(at.key)
+	for _, partNode := range n.list() {
+		code := Constituency(partNode.key)
 		part := d.TallyByConstituency[code]
 		sum.For += part.For
 		sum.Against += part.Against
 		sum.Abstain += part.Abstain
-		if part.Sum() > castBy[code] {
-			c.refuseUnreachable(at, "minutes/tally-part-too-large", part.Sum(), castBy[code], "constituency", shorten(at.key))
+		if part.Sum() > possible[code] {
+			c.refuseUnreachable(partNode, "minutes/tally-part-too-large", part.Sum(), possible[code],
+				"constituency", shorten(partNode.key))
 			return false
 		}
 	}
 
 	complete := true
-	for code := range castBy {
+	for code := range possible {
 		if _, stated := d.TallyByConstituency[code]; !stated {
 			complete = false
 		}
@@ -112,10 +112,14 @@ func (c *checker) checkParts(d *Decision, n *node, castBy map[Constituency]int64
 	for _, choice := range []struct {
 		word         Choice
 		parts, whole int64
-	}{{ChoiceFor, sum.For, d.Tally.For}, {ChoiceAgainst, sum.Against, d.Tally.Against}, {ChoiceAbstain, sum.Abstain, d.Tally.Abstain}} {
+	}{
+		{ChoiceFor, sum.For, d.Tally.For},
+		{ChoiceAgainst, sum.Against, d.Tally.Against},
+		{ChoiceAbstain, sum.Abstain, d.Tally.Abstain},
+	} {
 		if choice.parts > choice.whole || complete && choice.parts != choice.whole {
 			c.refuse(n, "minutes/tally-parts-differ", "choice", string(choice.word),
-				"parts", strconv.FormatInt(choice.parts, 10), "whole", strconv.FormatInt(choice.whole, 10))
+				"parts", formatInt(choice.parts), "whole", formatInt(choice.whole))
 			return false
 		}
 	}

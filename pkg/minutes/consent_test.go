@@ -2,6 +2,7 @@ package minutes_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,58 +23,58 @@ import (
 // A vote by consent has rounds, objections and answers in a certain order. A minutes file has only one ballot for
 // each person and dated acts. Its audit must still match the record.
 
-// inRounds is a vote by consent that has just opened, with two users, two professionals and an adviser.
-func inRounds(t reporter, method eventv1.Method) *held {
-	h := &held{t: t, all: map[aggregate.Key]*aggregate.Aggregate{}}
-	h.asked(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"})
+// openConsentVote is a vote by consent that has just opened, with two users, two professionals and an adviser.
+func openConsentVote(t reporter, method eventv1.Method) *testRecord {
+	record := newTestRecord(t)
+	record.run(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"})
 	enrol, seat := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}, &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
 	var electors []*eventv1.Elector
 
 	for _, id := range []string{"u1", "u2", "p1", "p2", "f1"} {
 		code := map[byte]string{'u': "user", 'p': "professional", 'f': "family"}[id[0]]
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: id, Ref: text(id), Constituency: code})
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: id, Ref: sealedText(id), Constituency: code})
 		seat.Seats = append(seat.Seats, &eventv1.ParticipantSeated{Participant: id})
 		electors = append(electors, &eventv1.Elector{Participant: id, Standing: eventv1.Standing_STANDING_CONSENT, Present: true, Weight: 1})
 	}
 
 	electors[4].Standing = eventv1.Standing_STANDING_CONSULTED
-	h.asked(enrol, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1", StartsAt: timestamppb.New(opening)}, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, seat,
-		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", Title: text("bus")}, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
+	record.run(enrol, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1", StartsAt: timestamppb.New(opening)}, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, seat,
+		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", Title: sealedText("bus")}, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
 		&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"},
 		&commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}, Ratification: eventv1.Ratification_RATIFICATION_NONE, Implementer: "p1", Due: "2026-05-01"}},
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: "csm:s1:d1", Electors: electors})
 
-	return h
+	return record
 }
 
 // try runs a command and reports whether it was accepted.
-func (h *held) try(body proto.Message) bool {
+func (record *testRecord) try(body proto.Message) bool {
 	c := decidertest.Command(body)
 	_, key, _ := aggregate.Of(c)
-	a, _ := h.load(key)
+	a, _ := record.load(key)
 
-	events, err := aggregate.Decide(a, c, h.load, opening.Add(time.Duration(h.seq+1)*time.Minute))
+	events, err := aggregate.Decide(a, c, record.load, opening.Add(time.Duration(record.seq+1)*time.Minute))
 	if err != nil || len(events) == 0 {
 		return false
 	}
 
-	h.do(c)
+	record.execute(c)
 	return true
 }
 
-// judged returns the outcome and everyone's judgement without its evidence.
-func (h *held) judged() map[string]string {
-	r := h.record()
+// judgements returns the outcome and everyone's judgement without its evidence.
+func (record *testRecord) judgements() map[string]string {
+	r := record.snapshot()
 	d := r.Decisions[0].State
-	by := map[string]string{"outcome": d.Final().String()}
+	judgements := map[string]string{"outcome": d.Final().String()}
 	for _, j := range role.Judge(role.NewCase(d, r.Items[0].State, r.Session, opening.AddDate(1, 0, 0))) {
-		by[j.Who] = fmt.Sprint(j.Role, " R", j.Rule, " ", j.Reason, " then ", j.RoleAtDecision, " power ", j.Power, " ", j.Shapley, " ", j.Pivotal, " ", j.Flags)
+		judgements[j.Who] = fmt.Sprint(j.Role, " R", j.Rule, " ", j.Reason, " then ", j.RoleAtDecision, " power ", j.Power, " ", j.Shapley, " ", j.Pivotal, " ", j.Flags)
 	}
-	return by
+	return judgements
 }
 
-// step draws a possible event during or after a vote by consent.
-func step(t *rapid.T) proto.Message {
+// anyCommand draws a possible event during or after a vote by consent.
+func anyCommand(t *rapid.T) proto.Message {
 	const d1 = "csm:s1:d1"
 	who := rapid.SampledFrom([]string{"u1", "u2", "p1", "p2"})
 	switch rapid.SampledFrom([]string{"cast", "cast", "cast", "everyone", "everyone", "object", "act", "act", "act", "amend", "anew", "anew", "move", "claim", "put off", "close", "end"}).Draw(t, "what") {
@@ -81,11 +82,11 @@ func step(t *rapid.T) proto.Message {
 		choice := rapid.SampledFrom([]eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN}).Draw(t, "choice")
 		return &commandv1.CastBallots{Workspace: "dsm", Decision: d1, Ballots: []*eventv1.BallotCast{{Participant: who.Draw(t, "whose"), Choice: choice}}}
 	case "everyone":
-		all := &commandv1.CastBallots{Workspace: "dsm", Decision: d1}
+		ballots := &commandv1.CastBallots{Workspace: "dsm", Decision: d1}
 		for _, id := range []string{"u1", "u2", "p1", "p2"} {
-			all.Ballots = append(all.Ballots, &eventv1.BallotCast{Participant: id, Choice: rapid.SampledFrom([]eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST}).Draw(t, "choice")})
+			ballots.Ballots = append(ballots.Ballots, &eventv1.BallotCast{Participant: id, Choice: rapid.SampledFrom([]eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST}).Draw(t, "choice")})
 		}
-		return all
+		return ballots
 	case "object":
 		return &commandv1.CastBallots{Workspace: "dsm", Decision: d1, Ballots: []*eventv1.BallotCast{{Participant: who.Draw(t, "whose"), Choice: eventv1.Choice_CHOICE_AGAINST}}}
 	case "act":
@@ -94,7 +95,7 @@ func step(t *rapid.T) proto.Message {
 		a.AllowedByRule = a.AllowedByRule && a.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
 		return &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: a}
 	case "amend":
-		return &commandv1.AmendProposal{Workspace: "dsm", Decision: d1, Text: text("another"), Objector: rapid.SampledFrom([]string{"", "u1", "p1"}).Draw(t, "for")}
+		return &commandv1.AmendProposal{Workspace: "dsm", Decision: d1, Text: sealedText("another"), Objector: rapid.SampledFrom([]string{"", "u1", "p1"}).Draw(t, "for")}
 	case "anew":
 		return &commandv1.BeginRound{Workspace: "dsm", Decision: d1, Round: eventv1.Round_ROUND_CONSENT}
 	case "move":
@@ -116,79 +117,79 @@ func step(t *rapid.T) proto.Message {
 func TestExportedConsentVoteKeepsRoles(t *testing.T) {
 	t.Parallel()
 
-	met := map[string]int{}
+	coverage := map[string]int{}
 	run := func(t *rapid.T) {
-		h := inRounds(t, rapid.SampledFrom([]eventv1.Method{eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS}).Draw(t, "method"))
+		record := openConsentVote(t, rapid.SampledFrom([]eventv1.Method{eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS}).Draw(t, "method"))
 		for range rapid.IntRange(3, 25).Draw(t, "steps") {
-			h.try(step(t))
+			record.try(anyCommand(t))
 		}
 
-		if d := h.record().Decisions[0].State; d.Phase == decision.Open {
-			h.try(&commandv1.BeginRound{Workspace: "dsm", Decision: "csm:s1:d1", Round: eventv1.Round_ROUND_CONSENT})
-			h.try(step(t))
+		if d := record.snapshot().Decisions[0].State; d.Phase == decision.Open {
+			record.try(&commandv1.BeginRound{Workspace: "dsm", Decision: "csm:s1:d1", Round: eventv1.Round_ROUND_CONSENT})
+			record.try(anyCommand(t))
 
 			if d.Reworded { // the text has just changed, and everyone is asked again
-				h.try(&commandv1.BeginRound{Workspace: "dsm", Decision: "csm:s1:d1", Round: eventv1.Round_ROUND_CONSENT})
+				record.try(&commandv1.BeginRound{Workspace: "dsm", Decision: "csm:s1:d1", Round: eventv1.Round_ROUND_CONSENT})
 			}
 
-			if d.Phase == decision.Open && !h.try(&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"}) {
+			if d.Phase == decision.Open && !record.try(&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"}) {
 				// A new round is impossible after the meeting, so the vote is cancelled and no file contains it.
-				if h.record().Session.Phase == session.Closed && d.Reworded {
+				if record.snapshot().Session.Phase == session.Closed && d.Reworded {
 					return
 				}
-				t.Fatal("it does not close")
+				t.Fatal("CloseVoting was refused, want it accepted")
 			}
 
-			h.try(step(t))
+			record.try(anyCommand(t))
 		}
 
-		f, raw := rewritten(t, h.record().File(opened))
-		want, got := h.judged(), imported(t, f).judged()
+		f, raw := writeAndParse(t, record.snapshot().File(decrypt))
+		want, got := record.judgements(), importFile(t, f).judgements()
 		if diff := decidertest.Differ(want, got); diff != "" {
-			t.Fatalf("recorded (-) and audited (+):\n%s\n%s", diff, raw)
+			t.Fatalf("judgements after import (-want +got):\n%s\n%s", diff, raw)
 		}
 
-		d := h.record().Decisions[0].State
-		met[d.Outcome.String()]++
-		met["rounds"] += max(0, d.ConsentRound-1)
+		d := record.snapshot().Decisions[0].State
+		coverage[d.Outcome.String()]++
+		coverage["rounds"] += max(0, d.ConsentRound-1)
 		for _, a := range d.Acts {
 			if d.Superseded(a) {
-				met["superseded"]++
+				coverage["superseded"]++
 			}
 			if a.Late && a.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN {
-				met["late"]++
+				coverage["late"]++
 			}
 		}
 
 		for _, line := range want {
-			if len(line) > 20 && line[:12] == "consultative" {
-				met["consultative"]++
+			if strings.HasPrefix(line, "consultative") {
+				coverage["consultative"]++
 			}
 		}
 	}
 
 	decidertest.Draws(t, 2, run, func() string {
-		for _, m := range []string{eventv1.Outcome_OUTCOME_ADOPTED.String(), eventv1.Outcome_OUTCOME_REJECTED.String(),
+		for _, situation := range []string{eventv1.Outcome_OUTCOME_ADOPTED.String(), eventv1.Outcome_OUTCOME_REJECTED.String(),
 			eventv1.Outcome_OUTCOME_NO_DECISION.String(),
 			"rounds", "superseded", "late", "consultative"} {
-			if met[m] < 5 {
-				return fmt.Sprint(m, ": ", met)
+			if coverage[situation] < 5 {
+				return fmt.Sprint(situation, ": ", coverage)
 			}
 		}
 		return ""
 	})
 
-	t.Log(met)
+	t.Log(coverage)
 }
 
 func TestOpenVoteIsNotExported(t *testing.T) {
 	t.Parallel()
 
-	h := inRounds(t, eventv1.Method_METHOD_CONSENT)
-	h.asked(&commandv1.CastBallots{Workspace: "dsm", Decision: "csm:s1:d1", Ballots: []*eventv1.BallotCast{{Participant: "u1", Choice: eventv1.Choice_CHOICE_AGAINST}}},
+	record := openConsentVote(t, eventv1.Method_METHOD_CONSENT)
+	record.run(&commandv1.CastBallots{Workspace: "dsm", Decision: "csm:s1:d1", Ballots: []*eventv1.BallotCast{{Participant: "u1", Choice: eventv1.Choice_CHOICE_AGAINST}}},
 		&commandv1.GiveAdvice{Workspace: "dsm", Decision: "csm:s1:d1", Advice: []*eventv1.AdviceGiven{{Participant: "f1", Advice: eventv1.Choice_CHOICE_FOR}}})
 
-	told := func(f *minutes.File) (n int) {
+	countBallots := func(f *minutes.File) (n int) {
 		if len(f.Items[0].Decisions) == 0 {
 			return 0
 		}
@@ -200,23 +201,23 @@ func TestOpenVoteIsNotExported(t *testing.T) {
 		return n
 	}
 
-	f, _ := rewritten(t, h.record().File(opened))
+	f, _ := writeAndParse(t, record.snapshot().File(decrypt))
 	if len(f.Items[0].Decisions) != 0 {
-		t.Errorf("%v is told while the vote is open", f.Items[0].Decisions)
+		t.Errorf("export during the vote has the decisions %v, want none", f.Items[0].Decisions)
 	}
 
-	for _, s := range minutes.Steps(f, h.record().Recorded(opened), map[string]string{"u1": "u1", "u2": "u2", "p1": "p1", "p2": "p2", "f1": "f1"}) {
+	for _, s := range minutes.Steps(f, record.snapshot().Recorded(decrypt), map[string]string{"u1": "u1", "u2": "u2", "p1": "p1", "p2": "p2", "f1": "f1"}) {
 		if s.Command.GetStrikeDecision() != nil {
-			t.Error("reading the export again strikes the open vote")
+			t.Error("importing the export strikes the open vote, want it kept")
 		}
 	}
 
-	if n := told(h.record().Recorded(opened).Session); n != 2 {
-		t.Errorf("whoever compares a file with the record sees %d ballots of 2", n)
+	if n := countBallots(record.snapshot().Recorded(decrypt).Session); n != 2 {
+		t.Errorf("Recorded has %d ballots, want 2", n)
 	}
 
-	h.asked(&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
-	if n := told(h.record().File(opened)); n != 2 {
-		t.Errorf("%d ballots of 2 are told after the close", n)
+	record.run(&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
+	if n := countBallots(record.snapshot().File(decrypt)); n != 2 {
+		t.Errorf("export after the close has %d ballots, want 2", n)
 	}
 }

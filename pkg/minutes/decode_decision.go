@@ -21,8 +21,8 @@ var decisionObject = object[Decision]{
 		listField("electorate", &electorObject, func(d *Decision) *[]Elector { return &d.Electorate }),
 		headCountField("present_count", func(d *Decision) **HeadCount { return &d.PresentCount }),
 		objectField("tally", &tallyObject, func(d *Decision) **Tally { return &d.Tally }),
-		byConstituency("tally_by_constituency", &tallyObject, func(d *Decision) *map[Constituency]Tally { return &d.TallyByConstituency },
-			tallyObject.read, tallyObject.write),
+		constituencyMapField("tally_by_constituency", &tallyObject,
+			func(d *Decision) *map[Constituency]Tally { return &d.TallyByConstituency }, tallyObject.read, tallyObject.write),
 		flagField("claimed_consensus", false, func(d *Decision) *bool { return &d.ClaimedConsensus }),
 		wordField("claimed_outcome", outcomes, "", func(d *Decision) *Outcome { return &d.ClaimedOutcome }),
 		wordField("stated_outcome", statedOutcomes, "", func(d *Decision) *Outcome { return &d.StatedOutcome }),
@@ -33,8 +33,10 @@ var decisionObject = object[Decision]{
 	},
 }
 
-// byConstituency is a map from constituency codes to values.
-func byConstituency[T, V any](key string, child shape, at func(*T) *map[Constituency]V, read func(*reader, *node) V, write func(*V) *node) field[T] {
+// constituencyMapField is a map from constituency codes to values.
+func constituencyMapField[T, V any](
+	key string, child shape, locate func(*T) *map[Constituency]V, read func(*reader, *node) V, write func(*V) *node,
+) field[T] {
 	return field[T]{
 		key: key, child: child,
 		read: func(r *reader, n *node, into *T) {
@@ -55,11 +57,11 @@ func byConstituency[T, V any](key string, child shape, at func(*T) *map[Constitu
 			}
 
 			if len(values) > 0 {
-				*at(into) = values
+				*locate(into) = values
 			}
 		},
 		write: func(from *T) *node {
-			values := *at(from)
+			values := *locate(from)
 			if len(values) == 0 {
 				return nil
 			}
@@ -78,11 +80,12 @@ func byConstituency[T, V any](key string, child shape, at func(*T) *map[Constitu
 }
 
 var charterObject = object[Charter]{
-	name:  "charter",
-	fresh: Charter{Ratification: DefaultRatification},
+	name:     "charter",
+	defaults: Charter{Ratification: DefaultRatification},
 	fields: []field[Charter]{
 		objectField("rule", &ruleObject, func(c *Charter) **Rule { return &c.Rule }),
-		wordField("ratification", ratifications, DefaultRatification, func(c *Charter) *Ratification { return &c.Ratification }),
+		wordField("ratification", ratifications, DefaultRatification,
+			func(c *Charter) *Ratification { return &c.Ratification }),
 		textField("ratifier", func(c *Charter) *string { return &c.Ratifier }),
 		flagField("secret", false, func(c *Charter) *bool { return &c.Secret }),
 		idField("precommitted_by", func(c *Charter) *string { return &c.PrecommittedBy }),
@@ -91,19 +94,20 @@ var charterObject = object[Charter]{
 }
 
 var ruleObject = object[Rule]{
-	name: "rule", before: flattenMethod,
+	name: "rule", beforeRead: flattenMethod,
 	fields: []field[Rule]{
 		wordField("method", methods, "", func(r *Rule) *Method { return &r.Method }).asRequired(),
-		thresholdField("threshold", func(r *Rule) *Threshold { return &r.Threshold }, func(r *Rule) Threshold { return ruleDefaults(*r).Threshold }),
+		thresholdField("threshold", func(r *Rule) *Threshold { return &r.Threshold },
+			func(r *Rule) Threshold { return ruleDefaults(*r).Threshold }),
 		baseField("base", func(r *Rule) *Base { return &r.Base }, func(r *Rule) Base { return ruleDefaults(*r).Base }),
 		{
-			key: "tie", words: plainWords(ties),
+			key: "tie", words: toStrings(ties),
 			read: wordField("tie", ties, "", func(r *Rule) *Tie { return &r.Tie }).read,
 			write: func(from *Rule) *node {
 				if from.Tie == ruleDefaults(*from).Tie {
 					return nil
 				}
-				return textOf(string(from.Tie))
+				return newTextNode(string(from.Tie))
 			},
 		},
 		idField("chair", func(r *Rule) *string { return &r.Chair }),
@@ -122,7 +126,7 @@ var ruleObject = object[Rule]{
 		objectField("second_call", &secondCallObject, func(r *Rule) **SecondCall { return &r.SecondCall }),
 		wordField("call", calls, "", func(r *Rule) *Call { return &r.Call }),
 	},
-	after: func(_ *reader, _ *node, r *Rule) {
+	afterRead: func(_ *reader, _ *node, r *Rule) {
 		defaults := ruleDefaults(*r)
 		if r.Threshold.Kind == ThresholdUnstated {
 			r.Threshold = defaults.Threshold
@@ -160,7 +164,7 @@ func ruleDefaults(r Rule) Rule {
 	return Rule{}
 }
 
-func fractionField[T any](key string, at func(*T) *Fraction) field[T] {
+func fractionField[T any](key string, locate func(*T) *Fraction) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
@@ -169,29 +173,29 @@ func fractionField[T any](key string, at func(*T) *Fraction) field[T] {
 				r.refuseType(n, "minutes/fraction")
 				return
 			}
-			*at(into) = f
+			*locate(into) = f
 		},
 		write: func(from *T) *node {
-			if *at(from) == (Fraction{}) {
+			if *locate(from) == (Fraction{}) {
 				return nil
 			}
-			return textOf(at(from).String())
+			return newTextNode(locate(from).String())
 		},
 	}
 }
 
-func thresholdField[T any](key string, at func(*T) *Threshold, unwritten func(*T) Threshold) field[T] {
+func thresholdField[T any](key string, locate func(*T) *Threshold, defaultValue func(*T) Threshold) field[T] {
 	return field[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *at(into) = r.threshold(n) },
+		read: func(r *reader, n *node, into *T) { *locate(into) = r.threshold(n) },
 		write: func(from *T) *node {
-			switch t := *at(from); {
-			case t == unwritten(from) || t.Kind == ThresholdUnstated:
+			switch t := *locate(from); {
+			case t == defaultValue(from) || t.Kind == ThresholdUnstated:
 				return nil
 			case t.Kind == ThresholdVotes:
-				return numberOf(t.Votes)
+				return newNumberNode(t.Votes)
 			default:
-				return textOf(t.String())
+				return newTextNode(t.String())
 			}
 		},
 	}
@@ -216,28 +220,30 @@ func (r *reader) threshold(n *node) Threshold {
 	return Threshold{}
 }
 
-func baseField[T any](key string, at func(*T) *Base, unwritten func(*T) Base) field[T] {
+func baseField[T any](key string, locate func(*T) *Base, defaultValue func(*T) Base) field[T] {
 	return field[T]{
-		key: key, words: plainWords(bases),
-		read: wordField(key, bases, "", at).read,
+		key: key, words: toStrings(bases),
+		read: wordField(key, bases, "", locate).read,
 		write: func(from *T) *node {
-			if *at(from) == unwritten(from) {
+			if *locate(from) == defaultValue(from) {
 				return nil
 			}
-			return textOf(string(*at(from)))
+			return newTextNode(string(*locate(from)))
 		},
 	}
 }
 
 var constituencyRuleObject = object[ConstituencyRule]{
 	name: "constituency_rule", inline: true,
-	fresh: ConstituencyRule{Threshold: Majority, Base: DefaultBase},
+	defaults: ConstituencyRule{Threshold: Majority, Base: DefaultBase},
 	fields: []field[ConstituencyRule]{
 		codesField("of", nil, readConstituency, func(c *ConstituencyRule) *[]Constituency {
 			return &c.Of
 		}).asRequired().writeEmpty(),
-		thresholdField("threshold", func(c *ConstituencyRule) *Threshold { return &c.Threshold }, func(*ConstituencyRule) Threshold { return Majority }),
-		baseField("base", func(c *ConstituencyRule) *Base { return &c.Base }, func(*ConstituencyRule) Base { return DefaultBase }),
+		thresholdField("threshold", func(c *ConstituencyRule) *Threshold { return &c.Threshold },
+			func(*ConstituencyRule) Threshold { return Majority }),
+		baseField("base", func(c *ConstituencyRule) *Base { return &c.Base },
+			func(*ConstituencyRule) Base { return DefaultBase }),
 		numberField("min_present", 1, 0, func(c *ConstituencyRule) *int64 { return &c.MinPresent }),
 	},
 }
@@ -247,9 +253,9 @@ var quorumObject = object[Quorum]{
 	fields: []field[Quorum]{
 		fractionField("fraction", func(q *Quorum) *Fraction { return &q.Fraction }),
 		numberField("count", 1, 0, func(q *Quorum) *int64 { return &q.Count }),
-		byConstituency("constituencies", nil, func(q *Quorum) *map[Constituency]int64 { return &q.Constituencies },
+		constituencyMapField("constituencies", nil, func(q *Quorum) *map[Constituency]int64 { return &q.Constituencies },
 			func(r *reader, n *node) int64 { v, _ := r.wholeNumber(n, 1); return v },
-			func(v *int64) *node { return numberOf(*v) }),
+			func(v *int64) *node { return newNumberNode(*v) }),
 		flagField("by_weight", false, func(q *Quorum) *bool { return &q.ByWeight }),
 	},
 }
@@ -264,7 +270,7 @@ var secondCallObject = object[SecondCall]{
 
 var electorObject = object[Elector]{
 	name: "elector", inline: true,
-	fresh: Elector{Standing: DefaultStanding, Weight: DefaultWeight, Present: DefaultPresent},
+	defaults: Elector{Standing: DefaultStanding, Weight: DefaultWeight, Present: DefaultPresent},
 	fields: []field[Elector]{
 		idField("participant", func(e *Elector) *string { return &e.Participant }).asRequired(),
 		wordField("standing", standings, DefaultStanding, func(e *Elector) *Standing { return &e.Standing }),
@@ -292,14 +298,14 @@ var proxyObject = object[Proxy]{
 	},
 }
 
-// unwrittenNever is not a valid number of the format. A field with this default is always written.
-const unwrittenNever = -1
+// alwaysWritten is not a valid number of the format. A field with this default is always written.
+const alwaysWritten = -1
 
 var tallyObject = object[Tally]{
 	name: "tally", inline: true,
 	fields: []field[Tally]{
-		numberField("for", 0, unwrittenNever, func(t *Tally) *int64 { return &t.For }),
-		numberField("against", 0, unwrittenNever, func(t *Tally) *int64 { return &t.Against }),
+		numberField("for", 0, alwaysWritten, func(t *Tally) *int64 { return &t.For }),
+		numberField("against", 0, alwaysWritten, func(t *Tally) *int64 { return &t.Against }),
 		numberField("abstain", 0, 0, func(t *Tally) *int64 { return &t.Abstain }),
 	},
 }
@@ -322,7 +328,7 @@ var actObject = object[Act]{
 				if from.SameAsOutcome == nil {
 					return nil
 				}
-				return flagOf(*from.SameAsOutcome)
+				return newFlagNode(*from.SameAsOutcome)
 			},
 		},
 		idField("owner", func(a *Act) *string { return &a.Owner }),

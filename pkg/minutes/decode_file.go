@@ -55,16 +55,17 @@ var sessionObject = object[Session]{
 		textField("place", func(s *Session) *string { return &s.Place }),
 		headCountField("present_count", func(s *Session) **HeadCount { return &s.PresentCount }),
 	},
-	after: func(r *reader, n *node, s *Session) {
+	afterRead: func(r *reader, n *node, s *Session) {
 		opened, closed := n.get("opened_at"), n.get("closed_at")
 		if !s.WholeDay || closed == nil || opened == nil || isDay(opened) == isDay(closed) {
 			return
 		}
-		alone := opened // the other time has an hour
+
+		dayOnly := opened // the other time has an hour
 		if isDay(closed) {
-			alone = closed
+			dayOnly = closed
 		}
-		r.decodeProblem(alone, "minutes/time-of-day-missing", "key", alone.key)
+		r.decodeProblem(dayOnly, "minutes/time-of-day-missing", "key", dayOnly.key)
 	},
 }
 
@@ -89,14 +90,14 @@ var participantObject = object[Participant]{
 				if !from.Absent || from.Excused {
 					return nil
 				}
-				return flagOf(false)
+				return newFlagNode(false)
 			},
 		},
 		flagField("excused", false, func(p *Participant) *bool { return &p.Excused }),
 		clockField("from", func(p *Participant) *time.Time { return &p.From }),
 		clockField("until", func(p *Participant) *time.Time { return &p.Until }),
 	},
-	after: func(r *reader, n *node, p *Participant) {
+	afterRead: func(r *reader, n *node, p *Participant) {
 		if p.ID == Electorate {
 			r.decodeProblem(n.get("id"), "minutes/reserved-id", "id", Electorate)
 		}
@@ -110,8 +111,8 @@ var participantObject = object[Participant]{
 		}
 
 		for _, key := range []string{"from", "until"} {
-			if at := n.get(key); at != nil && p.Absent {
-				r.decodeProblem(at, "minutes/absent-and-there", "id", shorten(p.ID), "key", key)
+			if timeNode := n.get(key); timeNode != nil && p.Absent {
+				r.decodeProblem(timeNode, "minutes/absent-and-there", "id", shorten(p.ID), "key", key)
 			}
 		}
 
@@ -123,19 +124,19 @@ var participantObject = object[Participant]{
 	},
 }
 
-var officeWords = plainWords(offices)
+var officeWords = toStrings(offices)
 
 func readOffice(r *reader, n *node) string { return r.word(n, officeWords) }
 
-func constituencyField[T any](key string, at func(*T) *Constituency) field[T] {
+func constituencyField[T any](key string, locate func(*T) *Constituency) field[T] {
 	return field[T]{
 		key:   key,
-		read:  func(r *reader, n *node, into *T) { *at(into) = Constituency(readConstituency(r, n)) },
-		write: func(from *T) *node { return textOf(string(*at(from))) },
+		read:  func(r *reader, n *node, into *T) { *locate(into) = Constituency(readConstituency(r, n)) },
+		write: func(from *T) *node { return newTextNode(string(*locate(from))) },
 	}
 }
 
-var constituencyWords = plainWords(constituencies)
+var constituencyWords = toStrings(constituencies)
 
 // readConstituency reads a constituency code that is a value, not a key.
 func readConstituency(r *reader, n *node) string {
@@ -149,16 +150,14 @@ func readConstituency(r *reader, n *node) string {
 // constituency checks a constituency code. It accepts unknown codes as the department's own, unless they are so
 // similar to a known one that they are probably a typing error.
 func (r *reader) constituency(n *node, code string) string {
-	for _, known := range constituencyWords {
-		if code == known {
-			return code
-		}
+	if slices.Contains(constituencyWords, code) {
+		return code
 	}
 
-	near := r.nearest(code, constituencyWords)
+	suggestion := r.nearest(code, constituencyWords)
 	switch {
-	case near != "":
-		r.decodeProblem(n, "minutes/constituency", "near", near)
+	case suggestion != "":
+		r.decodeProblem(n, "minutes/constituency", "near", suggestion)
 	case !constituencyForm.MatchString(code):
 		r.decodeProblem(n, "minutes/constituency")
 	default:
@@ -168,8 +167,8 @@ func (r *reader) constituency(n *node, code string) string {
 	return ""
 }
 
-// itemWords are the keys of all items, on the agenda or refused.
-var itemWords = []field[Item]{
+// commonItemFields are the keys of all items, on the agenda or refused.
+var commonItemFields = []field[Item]{
 	idField("id", func(i *Item) *string { return &i.ID }).asRequired(),
 	textField("title", func(i *Item) *string { return &i.Title }),
 	idField("proposed_by", func(i *Item) *string { return &i.ProposedBy }),
@@ -179,20 +178,20 @@ var itemWords = []field[Item]{
 	listField("documents", &documentObject, func(i *Item) *[]Document { return &i.Documents }),
 }
 
-var refusedItemObject = object[Item]{name: "refused_item", fields: refusedWords()}
+var refusedItemObject = object[Item]{name: "refused_item", fields: refusedItemFields()}
 
-// refusedWords returns the same keys with a required reason for the refusal.
-func refusedWords() []field[Item] {
-	all := slices.Clone(itemWords)
-	for i := range all {
-		all[i].required = all[i].required || all[i].key == "refused_because"
+// refusedItemFields returns the same keys with a required reason for the refusal.
+func refusedItemFields() []field[Item] {
+	fields := slices.Clone(commonItemFields)
+	for i := range fields {
+		fields[i].required = fields[i].required || fields[i].key == "refused_because"
 	}
-	return all
+	return fields
 }
 
 var itemObject = object[Item]{
 	name: "item",
-	fields: append(slices.Clone(itemWords), []field[Item]{
+	fields: append(slices.Clone(commonItemFields), []field[Item]{
 		listField("sources", &sourceObject, func(i *Item) *[]Source { return &i.Sources }),
 		listField("contributions", &contributionObject, func(i *Item) *[]Contribution { return &i.Contributions }),
 		{
@@ -210,17 +209,17 @@ var itemObject = object[Item]{
 		{
 			key: "decisions", child: &decisionObject,
 			read: func(r *reader, n *node, into *Item) {
-				into.Decisions = append(into.Decisions, listOf(r, n, decisionObject.read)...)
+				into.Decisions = append(into.Decisions, readList(r, n, decisionObject.read)...)
 			},
 			write: func(from *Item) *node {
 				if len(from.Decisions) < 2 {
 					return nil
 				}
-				return listNodeOf(from.Decisions, false, decisionObject.write)
+				return newListNode(from.Decisions, false, decisionObject.write)
 			},
 		},
 	}...),
-	after: func(r *reader, n *node, _ *Item) {
+	afterRead: func(r *reader, n *node, _ *Item) {
 		if n.get("decision") != nil && n.get("decisions") != nil {
 			r.decodeProblem(n.get("decisions"), "minutes/decision-and-decisions")
 		}

@@ -16,13 +16,14 @@ var sourceObject = object[Source]{
 			key: "answered", required: true,
 			read: func(r *reader, n *node, into *Source) {
 				count := r.headCount(n)
-				if into.Answered.Total = count.sum(); count != nil && n.kind == objectNode {
+				into.Answered.Total = count.sum()
+				if count != nil && n.kind == objectNode {
 					into.Answered.By = *count
 				}
 			},
 			write: func(from *Source) *node {
 				if from.Answered.By == nil {
-					return numberOf(from.Answered.Total)
+					return newNumberNode(from.Answered.Total)
 				}
 				return from.Answered.By.node()
 			},
@@ -49,7 +50,7 @@ var employedUsersObject = object[EmployedUsers]{
 				if from.Answered == nil {
 					return nil
 				}
-				return numberOf(*from.Answered)
+				return newNumberNode(*from.Answered)
 			},
 		},
 	},
@@ -65,8 +66,8 @@ var sourceQuestionObject = object[SourceQuestion]{
 		countField("none_of_these", func(q *SourceQuestion) *Count { return &q.NoneOfThese }),
 		{
 			key:   "ratings",
-			read:  func(r *reader, n *node, into *SourceQuestion) { into.Ratings = listOf(r, n, readCount) },
-			write: func(from *SourceQuestion) *node { return listNodeOf(from.Ratings, true, countNode) },
+			read:  func(r *reader, n *node, into *SourceQuestion) { into.Ratings = readList(r, n, readCount) },
+			write: func(from *SourceQuestion) *node { return newListNode(from.Ratings, true, countNode) },
 		},
 	},
 }
@@ -110,12 +111,13 @@ var countedSourcesField = func() field[Decision] {
 }()
 
 // wordingField is a required text that must not be empty.
-func wordingField[T any](key string, at func(*T) *string) field[T] {
-	f := textField(key, at).asRequired()
+func wordingField[T any](key string, locate func(*T) *string) field[T] {
+	f := textField(key, locate).asRequired()
 	read := f.read
 
 	f.read = func(r *reader, n *node, into *T) {
-		if read(r, n, into); n.kind == textNode && strings.TrimSpace(n.value) == "" {
+		read(r, n, into)
+		if n.kind == textNode && strings.TrimSpace(n.value) == "" {
 			r.decodeProblem(n, "minutes/nothing-written", "key", key)
 		}
 	}
@@ -123,15 +125,15 @@ func wordingField[T any](key string, at func(*T) *string) field[T] {
 	return f
 }
 
-func countField[T any](key string, at func(*T) *Count) field[T] {
+func countField[T any](key string, locate func(*T) *Count) field[T] {
 	return field[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *at(into) = readCount(r, n) },
+		read: func(r *reader, n *node, into *T) { *locate(into) = readCount(r, n) },
 		write: func(from *T) *node {
-			if *at(from) == 0 {
+			if *locate(from) == 0 {
 				return nil
 			}
-			return countNode(at(from))
+			return countNode(locate(from))
 		},
 	}
 }
@@ -154,7 +156,7 @@ func readCount(r *reader, n *node) Count {
 
 func countNode(c *Count) *node {
 	if *c < 0 {
-		return textOf(countWords[*c])
+		return newTextNode(countWords[*c])
 	}
-	return numberOf(int64(*c))
+	return newNumberNode(int64(*c))
 }

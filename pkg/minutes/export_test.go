@@ -1,7 +1,7 @@
 package minutes
 
-// KeyOf describes one key of a key table.
-type KeyOf struct {
+// KeyInfo describes one key of a key table.
+type KeyInfo struct {
 	Object, Key string
 	Required    bool
 	Words       []string
@@ -9,8 +9,8 @@ type KeyOf struct {
 }
 
 // Keys lists the keys of all key tables once.
-func Keys() []KeyOf {
-	var keys []KeyOf
+func Keys() []KeyInfo {
+	var keys []KeyInfo
 	seen := map[shape]bool{}
 	var walk func(shape)
 
@@ -23,7 +23,7 @@ func Keys() []KeyOf {
 		var children []shape
 
 		s.describe(func(object, key string, required bool, words []string, child shape) {
-			k := KeyOf{Object: object, Key: key, Required: required, Words: words}
+			k := KeyInfo{Object: object, Key: key, Required: required, Words: words}
 			if child != nil {
 				child.describe(func(object, _ string, _ bool, _ []string, _ shape) { k.Child = object })
 				children = append(children, child)
@@ -48,11 +48,11 @@ func ActKinds() (kinds, rows []ActKind) {
 	return actKinds, rows
 }
 
-// RuleOf converts a recorded rule to the format.
-var RuleOf = ruleOf
+// ExportRule converts a recorded rule to the format.
+var ExportRule = exportRule
 
-// IDsOf and ValidID give tests access to the conversion of texts to ids.
+// ToIDs and ValidID give tests access to the conversion of texts to ids.
 var (
-	IDsOf   = toIDs
+	ToIDs   = toIDs
 	ValidID = validID
 )

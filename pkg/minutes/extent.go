@@ -11,7 +11,7 @@ import (
 
 // jsonExtent returns the number of values in a JSON text and its nesting depth.
 func jsonExtent(text []byte) (values, depth int) {
-	values, open := 1, 0
+	values, nesting := 1, 0
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
 		case '"':
@@ -23,21 +23,23 @@ func jsonExtent(text []byte) (values, depth int) {
 		case ',':
 			values++
 		case '[', '{':
-			// In ASCII, ] and } come two positions after [ and {.
-			if open++; !bytes.HasPrefix(bytes.TrimLeft(text[i+1:min(len(text), i+64)], " \t\r\n"), []byte{text[i] + 2}) {
-				values, depth = values+1, max(depth, open+1)
+			nesting++
+			closing := text[i] + 2 // in ASCII, ] and } come two positions after [ and {
+			isEmpty := bytes.HasPrefix(bytes.TrimLeft(text[i+1:min(len(text), i+64)], " \t\r\n"), []byte{closing})
+			if !isEmpty {
+				values, depth = values+1, max(depth, nesting+1)
 			}
 		case ']', '}':
-			open--
+			nesting--
 		}
 	}
 
-	return values, max(depth, open)
+	return values, max(depth, nesting)
 }
 
-// deeperThan returns the offset of the first bracket of a JSON text beyond the nesting limit, or -1.
-func deeperThan(limit int, text []byte) int {
-	open, quoted := 0, false
+// findTooDeepBracket returns the offset of the first bracket of a JSON text beyond the nesting limit, or -1.
+func findTooDeepBracket(limit int, text []byte) int {
+	nesting, quoted := 0, false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case quoted && c == '\\':
@@ -46,11 +48,11 @@ func deeperThan(limit int, text []byte) int {
 			quoted = !quoted
 		case quoted:
 		case c == '[', c == '{':
-			if open++; open > limit {
+			if nesting++; nesting > limit {
 				return i
 			}
 		case c == ']', c == '}':
-			open--
+			nesting--
 		}
 	}
 
@@ -63,12 +65,15 @@ func yamlExtent(n *yaml.Node) (values, depth int) {
 		if n.Kind == yaml.MappingNode && i%2 == 0 {
 			continue // a key
 		}
-		v, d := yamlExtent(child)
-		values, depth = values+v, max(depth, d)
+		childValues, childDepth := yamlExtent(child)
+		values, depth = values+childValues, max(depth, childDepth)
 	}
 
 	return values + 1, depth + 1
 }
 
 // mebibytes rounds up, so that a size over the limit never looks allowed.
-func mebibytes(bytes int) string { return strconv.Itoa((bytes+1<<20-1)>>20) + " MiB" }
+func mebibytes(size int) string {
+	const mebibyte = 1 << 20
+	return strconv.Itoa((size+mebibyte-1)/mebibyte) + " MiB"
+}

@@ -89,14 +89,14 @@ func (s Session) MarshalJSON() ([]byte, error) {
 
 	closed := ""
 	if !s.ClosedAt.IsZero() {
-		closed = day(s.ClosedAt)
+		closed = formatDay(s.ClosedAt)
 	}
 
 	return json.Marshal(struct {
 		plain
 		OpenedAt string `json:"opened_at"`
 		ClosedAt string `json:"closed_at,omitempty"`
-	}{plain(s), day(s.OpenedAt), closed})
+	}{plain(s), formatDay(s.OpenedAt), closed})
 }
 
 // MarshalJSON writes the key `present` of the format, the reverse of Absent.
@@ -122,28 +122,28 @@ func (a Act) MarshalJSON() ([]byte, error) {
 	return json.Marshal(struct {
 		plain
 		At string `json:"at"`
-	}{plain(a), day(a.At)})
+	}{plain(a), formatDay(a.At)})
 }
 
 // MarshalJSON writes one number, or numbers by constituency.
 func (h HeadCount) MarshalJSON() ([]byte, error) {
-	if only, alone := h[""]; alone && len(h) == 1 {
-		return json.Marshal(only)
+	if total, found := h[""]; found && len(h) == 1 {
+		return json.Marshal(total)
 	}
-	return json.Marshal(h.named())
+	return json.Marshal(h.withFileKeys())
 }
 
-// named returns the numbers with the keys of a file.
-func (h HeadCount) named() map[Constituency]int64 {
-	named := map[Constituency]int64{}
+// withFileKeys returns the numbers with the keys of a file.
+func (h HeadCount) withFileKeys() map[Constituency]int64 {
+	numbers := map[Constituency]int64{}
 	for code, n := range h {
-		named[cmp.Or(code, undeclared)] = n
+		numbers[cmp.Or(code, undeclared)] = n
 	}
-	return named
+	return numbers
 }
 
-// of returns the number of one constituency. h may be nil.
-func (h *HeadCount) of(code Constituency) int64 {
+// count returns the number of one constituency. h may be nil.
+func (h *HeadCount) count(code Constituency) int64 {
 	if h == nil {
 		return 0
 	}
@@ -152,7 +152,7 @@ func (h *HeadCount) of(code Constituency) int64 {
 
 // sum returns the number of all people. h may be nil.
 func (h *HeadCount) sum() (people int64) {
-	for _, n := range heads(h) {
+	for _, n := range headCountMap(h) {
 		people += int64(n)
 	}
 	return people
@@ -262,10 +262,11 @@ type Decision struct {
 	// ballots.
 	PresentCount *HeadCount `json:"present_count,omitempty"`
 	// Of a secret vote, or of an open one without known ballots.
-	Tally               *Tally                 `json:"tally,omitempty"`
-	TallyByConstituency map[Constituency]Tally `json:"tally_by_constituency,omitempty"` // parts of Tally; some may be missing
-	ClaimedConsensus    bool                   `json:"claimed_consensus,omitempty"`     // the minutes say "by consensus"
-	ClaimedOutcome      Outcome                `json:"claimed_outcome,omitempty"`       // only with ClaimedConsensus
+	Tally *Tally `json:"tally,omitempty"`
+	// Parts of Tally; some may be missing.
+	TallyByConstituency map[Constituency]Tally `json:"tally_by_constituency,omitempty"`
+	ClaimedConsensus    bool                   `json:"claimed_consensus,omitempty"` // the minutes say "by consensus"
+	ClaimedOutcome      Outcome                `json:"claimed_outcome,omitempty"`   // only with ClaimedConsensus
 	// The outcome that the minutes state.
 	StatedOutcome Outcome `json:"stated_outcome,omitempty"`
 	// How a tie was decided by lot; only if the rule has TieLot.

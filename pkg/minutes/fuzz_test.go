@@ -14,17 +14,17 @@ import (
 // FuzzParse checks that Parse never panics. Refused files have problems with known codes and positions within the
 // text, and accepted ones are equal after writing and reading them again.
 func FuzzParse(f *testing.F) {
-	good := read(f, "every-key.yaml")
+	good := readTestdata(f, "every-key.yaml")
 	file := parse(f, "every-key.yaml", good)
 	f.Add(good)
-	f.Add(written(f, file, "yaml"))
-	f.Add(written(f, file, "json"))
+	f.Add(encode(f, file, "yaml"))
+	f.Add(encode(f, file, "json"))
 
 	for _, c := range refusals {
 		f.Add([]byte(mutate(f, c.old, c.new)))
 	}
 
-	for _, c := range whole {
+	for _, c := range unreadableFiles {
 		if len(c.text) < 1000 {
 			f.Add([]byte(c.text))
 		}
@@ -41,10 +41,10 @@ func FuzzParse(f *testing.F) {
 			for _, p := range err.(minutes.Problems) {
 				lines := strings.Count(strings.ReplaceAll(string(data), "\r", "\n"), "\n") + 2
 				if !known[p.Code] || p.Line < 1 || p.Line > lines || p.Column < 1 {
-					t.Fatalf("a problem without a known code or a place in the text: %+v", p)
+					t.Fatalf("problem = %+v, want a known code and a position in the text", p)
 				}
 				if text := p.Text("it"); strings.ContainsAny(text, "\n\r") || !utf8.ValidString(text) {
-					t.Fatalf("not fit for a log: %q", text)
+					t.Fatalf("problem text = %q, want one line of UTF-8", text)
 				}
 			}
 			return
@@ -58,23 +58,23 @@ func FuzzParse(f *testing.F) {
 
 			again, err := minutes.Parse(format, text.Bytes())
 			if err != nil {
-				t.Fatalf("what was written as %s is refused: %v\n%s", format, err, text.Bytes())
+				t.Fatalf("Parse after Write as %s: %v\n%s", format, err, text.Bytes())
 			}
 
 			if diff := cmp.Diff(file, again, sameFile); diff != "" {
-				t.Fatalf("%s reads back as another file: %s", format, diff)
+				t.Fatalf("file after a round trip as %s (-want +got):\n%s", format, diff)
 			}
 			if err := minutes.Write(&second, again, format); err != nil || !bytes.Equal(text.Bytes(), second.Bytes()) {
-				t.Fatalf("%s is written differently the second time (%v)", format, err)
+				t.Fatalf("second Write as %s differs from the first (error %v)", format, err)
 			}
 		}
 	})
 }
 
 func BenchmarkParseConference(b *testing.B) {
-	asJSON := read(b, "conference-2021-09-27.json")
+	asJSON := readTestdata(b, "conference-2021-09-27.json")
 	file := parse(b, "conference", asJSON)
-	asYAML := written(b, file, "yaml")
+	asYAML := encode(b, file, "yaml")
 	for name, data := range map[string][]byte{"json": asJSON, "yaml": asYAML} {
 		b.Run(name, func(b *testing.B) {
 			b.SetBytes(int64(len(data)))
@@ -89,8 +89,8 @@ func BenchmarkParseConference(b *testing.B) {
 
 	b.Run("write", func(b *testing.B) {
 		for b.Loop() {
-			var out bytes.Buffer
-			if err := minutes.Write(&out, file, "yaml"); err != nil {
+			var output bytes.Buffer
+			if err := minutes.Write(&output, file, "yaml"); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -13,51 +13,52 @@ import (
 
 // toIDs maps each text to a valid id. It keeps valid ids and transliterates other texts. Different texts get
 // different ids, and the same list always gives the same ids. The empty text stays empty.
-func toIDs(words []string) map[string]string {
+func toIDs(texts []string) map[string]string {
 	ids, taken := map[string]string{"": ""}, map[string]bool{}
-	for _, w := range words {
-		if validID(w) && w != Electorate {
-			ids[w], taken[w] = w, true
+	for _, text := range texts {
+		if validID(text) && text != Electorate {
+			ids[text], taken[text] = text, true
 		}
 	}
 
-	for _, w := range words {
-		if _, known := ids[w]; known {
+	for _, text := range texts {
+		if _, known := ids[text]; known {
 			continue
 		}
-		stem := transliterate(w)
+
+		stem := transliterate(text)
 		id := stem
 		for n := 2; taken[id]; n++ {
-			end := "-" + strconv.Itoa(n)
-			id = stem[:min(len(stem), MaxIDLength-len(end))] + end
+			suffix := "-" + strconv.Itoa(n)
+			id = stem[:min(len(stem), MaxIDLength-len(suffix))] + suffix
 		}
-		ids[w], taken[id] = id, true
+		ids[text], taken[id] = id, true
 	}
 
 	return ids
 }
 
-// unnamed is the id of texts without a plain letter or digit.
-const unnamed = "x"
+// fallbackID is the id of texts without a plain letter or digit.
+const fallbackID = "x"
 
-func transliterate(words string) string {
-	var b strings.Builder
-	for _, c := range norm.NFKD.String(words) {
+func transliterate(text string) string {
+	var builder strings.Builder
+	for _, c := range norm.NFKD.String(text) {
 		switch {
 		case unicode.Is(unicode.M, c):
 		case isIDCharacter(c):
-			b.WriteRune(c)
-		case !strings.HasSuffix(b.String(), "-"):
-			b.WriteByte('-')
+			builder.WriteRune(c)
+		case !strings.HasSuffix(builder.String(), "-"):
+			builder.WriteByte('-')
 		}
-		if b.Len() == MaxIDLength {
+		if builder.Len() == MaxIDLength {
 			break
 		}
 	}
 
-	id := strings.Trim(b.String(), "-_")
+	id := strings.Trim(builder.String(), "-_")
 	if id == "" || id == Electorate {
-		return unnamed
+		return fallbackID
 	}
 
 	return id

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -21,12 +22,12 @@ type field[T any] struct {
 
 // object is the key table of an object.
 type object[T any] struct {
-	name   string // name in the schema
-	inline bool   // written on one line in YAML
-	fresh  T      // defaults of omitted keys
-	fields []field[T]
-	before func(n *node)                     // converts an alternative notation; may be nil
-	after  func(r *reader, n *node, into *T) // runs after all keys were read; may be nil
+	name       string // name in the schema
+	inline     bool   // written on one line in YAML
+	defaults   T      // defaults of omitted keys
+	fields     []field[T]
+	beforeRead func(n *node)                     // converts an alternative notation; may be nil
+	afterRead  func(r *reader, n *node, into *T) // runs after all keys were read; may be nil
 }
 
 // shape gives access to the keys of a table without its Go type.
@@ -49,14 +50,14 @@ func (o *object[T]) keys() []string {
 }
 
 func (o *object[T]) read(r *reader, n *node) T {
-	v := o.fresh
+	value := o.defaults
 	if n.kind != objectNode {
 		r.refuseType(n, "minutes/expects-object")
-		return v
+		return value
 	}
 
-	if o.before != nil {
-		o.before(n)
+	if o.beforeRead != nil {
+		o.beforeRead(n)
 	}
 
 	for _, child := range n.children {
@@ -67,27 +68,27 @@ func (o *object[T]) read(r *reader, n *node) T {
 		case child.kind == unreadableNode:
 		case child.kind == nullNode:
 			args := []string{"key", f.key}
-			if child.cut {
+			if child.cutAtComment {
 				args = append(args, "comment", "")
 			}
 			r.decodeProblem(child, "minutes/nothing-written", args...)
 		default:
-			f.read(r, child, &v)
+			f.read(r, child, &value)
 		}
 	}
 
 	for _, f := range o.fields {
 		if f.required && n.get(f.key) == nil {
-			r.refuseAt(n.line, n.column, join(n.path(), f.key), "minutes/missing-key", "key", f.key)
+			r.refuseAt(n.line, n.column, joinPath(n.path(), f.key), "minutes/missing-key", "key", f.key)
 			n.taint()
 		}
 	}
 
-	if o.after != nil {
-		o.after(r, n, &v)
+	if o.afterRead != nil {
+		o.afterRead(r, n, &value)
 	}
 
-	return v
+	return value
 }
 
 func (o *object[T]) field(key string) *field[T] {
@@ -142,9 +143,9 @@ func (f field[T]) writeEmpty() field[T] {
 	return f
 }
 
-// Constructors of fields, one for each type of value. The function at returns the address of the value in T.
+// Constructors of fields, one for each type of value. The function locate returns the address of the value in T.
 
-func textField[T any](key string, at func(*T) *string) field[T] {
+func textField[T any](key string, locate func(*T) *string) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
@@ -152,42 +153,42 @@ func textField[T any](key string, at func(*T) *string) field[T] {
 				r.refuseType(n, "minutes/expects-text")
 				return
 			}
-			if n.cut {
+			if n.cutAtComment {
 				r.remarkAt(n.line, n.column, n.path(), "minutes/comment-in-text", "key", key)
 			}
-			*at(into) = n.value
+			*locate(into) = n.value
 		},
-		write: func(from *T) *node { return textOf(*at(from)) },
+		write: func(from *T) *node { return newTextNode(*locate(from)) },
 	}
 }
 
 // textsField is a list of texts.
-func textsField[T any](key string, at func(*T) *[]string) field[T] {
-	one := textField(key, func(s *string) *string { return s })
+func textsField[T any](key string, locate func(*T) *[]string) field[T] {
+	entryField := textField(key, func(s *string) *string { return s })
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
-			*at(into) = listOf(r, n, func(r *reader, n *node) (s string) {
-				one.read(r, n, &s)
+			*locate(into) = readList(r, n, func(r *reader, n *node) (s string) {
+				entryField.read(r, n, &s)
 				return s
 			})
 		},
-		write: func(from *T) *node { return listNodeOf(*at(from), true, one.write) },
+		write: func(from *T) *node { return newListNode(*locate(from), true, entryField.write) },
 	}
 }
 
-func textOf(s string) *node {
+func newTextNode(s string) *node {
 	if s == "" {
 		return nil
 	}
 	return &node{kind: textNode, value: s}
 }
 
-func idField[T any](key string, at func(*T) *string) field[T] {
+func idField[T any](key string, locate func(*T) *string) field[T] {
 	return field[T]{
 		key:   key,
-		read:  func(r *reader, n *node, into *T) { *at(into), _ = r.id(n) },
-		write: func(from *T) *node { return textOf(*at(from)) },
+		read:  func(r *reader, n *node, into *T) { *locate(into), _ = r.id(n) },
+		write: func(from *T) *node { return newTextNode(*locate(from)) },
 	}
 }
 
@@ -200,21 +201,21 @@ func (r *reader) id(n *node) (id string, ok bool) {
 	return n.value, true
 }
 
-func wordField[T any, W ~string](key string, words []W, unwritten W, at func(*T) *W) field[T] {
-	known := plainWords(words)
+func wordField[T any, W ~string](key string, words []W, defaultValue W, locate func(*T) *W) field[T] {
+	allowed := toStrings(words)
 	return field[T]{
-		key: key, words: known,
-		read: func(r *reader, n *node, into *T) { *at(into) = W(r.word(n, known)) },
+		key: key, words: allowed,
+		read: func(r *reader, n *node, into *T) { *locate(into) = W(r.word(n, allowed)) },
 		write: func(from *T) *node {
-			if *at(from) == unwritten {
+			if *locate(from) == defaultValue {
 				return nil
 			}
-			return textOf(string(*at(from)))
+			return newTextNode(string(*locate(from)))
 		},
 	}
 }
 
-func plainWords[W ~string](words []W) []string {
+func toStrings[W ~string](words []W) []string {
 	plain := make([]string, len(words))
 	for i, w := range words {
 		plain[i] = string(w)
@@ -222,19 +223,15 @@ func plainWords[W ~string](words []W) []string {
 	return plain
 }
 
-func (r *reader) word(n *node, known []string) string {
-	if n.kind == textNode {
-		for _, w := range known {
-			if w == n.value {
-				return w
-			}
-		}
+func (r *reader) word(n *node, allowed []string) string {
+	if n.kind == textNode && slices.Contains(allowed, n.value) {
+		return n.value
 	}
 
 	if n.kind != unreadableNode {
-		args := []string{"allowed", strings.Join(known, ", ")}
-		if near := r.nearest(n.value, known); near != "" {
-			args = append(args, "near", near)
+		args := []string{"allowed", strings.Join(allowed, ", ")}
+		if suggestion := r.nearest(n.value, allowed); suggestion != "" {
+			args = append(args, "near", suggestion)
 		}
 		r.decodeProblem(n, "minutes/unknown-word", args...)
 	}
@@ -242,64 +239,67 @@ func (r *reader) word(n *node, known []string) string {
 	return ""
 }
 
-func numberField[T any](key string, least, unwritten int64, at func(*T) *int64) field[T] {
+func numberField[T any](key string, minimum, defaultValue int64, locate func(*T) *int64) field[T] {
 	return field[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *at(into), _ = r.wholeNumber(n, least) },
+		read: func(r *reader, n *node, into *T) { *locate(into), _ = r.wholeNumber(n, minimum) },
 		write: func(from *T) *node {
-			if *at(from) == unwritten {
+			if *locate(from) == defaultValue {
 				return nil
 			}
-			return numberOf(*at(from))
+			return newNumberNode(*locate(from))
 		},
 	}
 }
 
-func numberOf(v int64) *node { return &node{kind: numberNode, value: strconv.FormatInt(v, 10)} }
+func newNumberNode(v int64) *node { return &node{kind: numberNode, value: formatInt(v)} }
 
-// wholeNumber reads a whole number from least to MaxNumber, written only with digits.
-func (r *reader) wholeNumber(n *node, least int64) (v int64, ok bool) {
+func formatInt(v int64) string { return strconv.FormatInt(v, 10) }
+
+// wholeNumber reads a whole number from minimum to MaxNumber, written only with digits.
+func (r *reader) wholeNumber(n *node, minimum int64) (number int64, ok bool) {
 	if n.kind != numberNode || strings.Trim(n.value, "+-0123456789") != "" {
 		r.refuseType(n, "minutes/expects-whole-number")
 		return 0, false
 	}
 
-	v, err := strconv.ParseInt(n.value, 10, 64)
+	number, err := strconv.ParseInt(n.value, 10, 64)
 	switch negative := strings.HasPrefix(n.value, "-"); {
-	case negative && (err != nil || v < least), err == nil && v < least:
-		r.decodeProblem(n, "minutes/number-too-small", "found", digits(n.value), "least", strconv.FormatInt(least, 10))
-	case err != nil || v > MaxNumber:
-		r.decodeProblem(n, "minutes/number-too-large", "found", digits(n.value), "most", strconv.Itoa(MaxNumber))
+	case negative && (err != nil || number < minimum), err == nil && number < minimum:
+		r.decodeProblem(n, "minutes/number-too-small",
+			"found", shortenNumber(n.value), "least", formatInt(minimum))
+	case err != nil || number > MaxNumber:
+		r.decodeProblem(n, "minutes/number-too-large", "found", shortenNumber(n.value), "most", strconv.Itoa(MaxNumber))
 	default:
-		return v, true
+		return number, true
 	}
 
 	return 0, false
 }
 
-// digits shortens a long number for a message.
-func digits(s string) string {
-	const most = 20
-	if len(s) > most {
-		return s[:most] + "…"
+// shortenNumber shortens a long number for a message.
+func shortenNumber(s string) string {
+	const maxDigits = 20
+	if len(s) > maxDigits {
+		return s[:maxDigits] + "…"
 	}
 	return s
 }
 
-func flagField[T any](key string, unwritten bool, at func(*T) *bool) field[T] {
+func flagField[T any](key string, defaultValue bool, locate func(*T) *bool) field[T] {
 	return field[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *at(into), _ = r.flag(n) },
+		read: func(r *reader, n *node, into *T) { *locate(into), _ = r.flag(n) },
 		write: func(from *T) *node {
-			if *at(from) == unwritten {
+			if *locate(from) == defaultValue {
 				return nil
 			}
-			return flagOf(*at(from))
+			return newFlagNode(*locate(from))
 		},
 	}
 }
 
-func flagOf(v bool) *node { return &node{kind: flagNode, value: strconv.FormatBool(v)} }
+func newFlagNode(v bool) *node { return &node{kind: flagNode, value: strconv.FormatBool(v)} }
 
 func (r *reader) flag(n *node) (v, ok bool) {
 	if n.kind != flagNode {
@@ -310,43 +310,43 @@ func (r *reader) flag(n *node) (v, ok bool) {
 }
 
 // objectField is an optional object.
-func objectField[T, E any](key string, o *object[E], at func(*T) **E) field[T] {
+func objectField[T, E any](key string, o *object[E], locate func(*T) **E) field[T] {
 	return field[T]{
 		key: key, child: o,
 		read: func(r *reader, n *node, into *T) {
 			v := o.read(r, n)
-			*at(into) = &v
+			*locate(into) = &v
 		},
 		write: func(from *T) *node {
-			if *at(from) == nil {
+			if *locate(from) == nil {
 				return nil
 			}
-			return o.write(*at(from))
+			return o.write(*locate(from))
 		},
 	}
 }
 
 // requiredObjectField is a required object.
-func requiredObjectField[T, E any](key string, o *object[E], at func(*T) *E) field[T] {
+func requiredObjectField[T, E any](key string, o *object[E], locate func(*T) *E) field[T] {
 	return field[T]{
 		key: key, child: o, required: true,
-		read:  func(r *reader, n *node, into *T) { *at(into) = o.read(r, n) },
-		write: func(from *T) *node { return o.write(at(from)) },
+		read:  func(r *reader, n *node, into *T) { *locate(into) = o.read(r, n) },
+		write: func(from *T) *node { return o.write(locate(from)) },
 	}
 }
 
 // listField is a list of objects. An entry that could not be read keeps its position.
-func listField[T, E any](key string, o *object[E], at func(*T) *[]E) field[T] {
+func listField[T, E any](key string, o *object[E], locate func(*T) *[]E) field[T] {
 	return field[T]{
 		key: key, child: o,
-		read: func(r *reader, n *node, into *T) { *at(into) = listOf(r, n, o.read) },
+		read: func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, o.read) },
 		write: func(from *T) *node {
-			return listNodeOf(*at(from), false, func(e *E) *node { return o.write(e) })
+			return newListNode(*locate(from), false, func(e *E) *node { return o.write(e) })
 		},
 	}
 }
 
-func listOf[E any](r *reader, n *node, read func(*reader, *node) E) []E {
+func readList[E any](r *reader, n *node, read func(*reader, *node) E) []E {
 	if n.kind != listNode {
 		r.refuseType(n, "minutes/expects-list")
 		return nil
@@ -360,7 +360,7 @@ func listOf[E any](r *reader, n *node, read func(*reader, *node) E) []E {
 	return list
 }
 
-func listNodeOf[E any](list []E, inline bool, write func(*E) *node) *node {
+func newListNode[E any](list []E, inline bool, write func(*E) *node) *node {
 	if len(list) == 0 {
 		return nil
 	}
@@ -374,22 +374,24 @@ func listNodeOf[E any](list []E, inline bool, write func(*E) *node) *node {
 }
 
 // codesField is a list of ids, words or constituencies without duplicates.
-func codesField[T any, W ~string](key string, words []W, read func(*reader, *node) string, at func(*T) *[]W) field[T] {
+func codesField[T any, W ~string](
+	key string, words []W, read func(*reader, *node) string, locate func(*T) *[]W,
+) field[T] {
 	return field[T]{
-		key: key, words: plainWords(words),
+		key: key, words: toStrings(words),
 		read: func(r *reader, n *node, into *T) {
-			list := listOf(r, n, func(r *reader, entry *node) W { return W(read(r, entry)) })
+			list := readList(r, n, func(r *reader, entry *node) W { return W(read(r, entry)) })
 			seen := make(map[W]bool, len(list))
 			for i, w := range list {
 				if w != "" && seen[w] {
-					r.decodeProblem(n.at(i), "minutes/duplicate-entry", "id", shorten(string(w)))
+					r.decodeProblem(n.entry(i), "minutes/duplicate-entry", "id", shorten(string(w)))
 				}
 				seen[w] = true
 			}
-			*at(into) = list
+			*locate(into) = list
 		},
 		write: func(from *T) *node {
-			return listNodeOf(*at(from), true, func(w *W) *node { return &node{kind: textNode, value: string(*w)} })
+			return newListNode(*locate(from), true, func(w *W) *node { return &node{kind: textNode, value: string(*w)} })
 		},
 	}
 }

@@ -19,9 +19,9 @@ func (r *reader) moment(n *node) (t time.Time, ok bool) {
 		return time.Time{}, false
 	}
 
-	if had, other := otherOffset(t); other {
+	if italianOffset, isMistaken := hasOtherSeasonsOffset(t); isMistaken {
 		r.remarkAt(
-			n.line, n.column, n.path(), "minutes/other-offset", "written", t.Format("-07:00"), "had", had,
+			n.line, n.column, n.path(), "minutes/other-offset", "written", t.Format("-07:00"), "had", italianOffset,
 			"clock", t.In(italianTime()).Format("15:04"),
 		)
 	}
@@ -37,11 +37,11 @@ func momentNode(t time.Time) *node {
 }
 
 // momentField is a date with a time.
-func momentField[T any](key string, at func(*T) *time.Time) field[T] {
+func momentField[T any](key string, locate func(*T) *time.Time) field[T] {
 	return field[T]{
 		key:   key,
-		read:  func(r *reader, n *node, into *T) { *at(into), _ = r.moment(n) },
-		write: func(from *T) *node { return momentNode(*at(from)) },
+		read:  func(r *reader, n *node, into *T) { *locate(into), _ = r.moment(n) },
+		write: func(from *T) *node { return momentNode(*locate(from)) },
 	}
 }
 
@@ -57,11 +57,11 @@ func noon(day time.Time) time.Time {
 }
 
 // dayOrMoment is a date with a time, or a date whose time is unknown.
-func dayOrMoment[T any](key string, at func(*T) (moment *time.Time, wholeDay *bool)) field[T] {
+func dayOrMoment[T any](key string, locate func(*T) (moment *time.Time, wholeDay *bool)) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
-			moment, wholeDay := at(into)
+			moment, wholeDay := locate(into)
 			if !isDay(n) {
 				*moment, _ = r.moment(n)
 				return
@@ -76,9 +76,9 @@ func dayOrMoment[T any](key string, at func(*T) (moment *time.Time, wholeDay *bo
 			*moment, *wholeDay = noon(day), true
 		},
 		write: func(from *T) *node {
-			moment, wholeDay := at(from)
+			moment, wholeDay := locate(from)
 			if *wholeDay && !moment.IsZero() {
-				return &node{kind: textNode, value: day(*moment), bare: true}
+				return &node{kind: textNode, value: formatDay(*moment), bare: true}
 			}
 			return momentNode(*moment)
 		},
@@ -88,26 +88,26 @@ func dayOrMoment[T any](key string, at func(*T) (moment *time.Time, wholeDay *bo
 var hourForm = regexp.MustCompile(`^([0-9]{1,2})[:.]([0-9]{2})$`)
 
 // clockField is a date with a time, or a time on the day of the session.
-func clockField[T any](key string, at func(*T) *time.Time) field[T] {
+func clockField[T any](key string, locate func(*T) *time.Time) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
-			m := hourForm.FindStringSubmatch(n.value)
-			if m == nil || n.kind == flagNode {
-				*at(into), _ = r.moment(n)
+			match := hourForm.FindStringSubmatch(n.value)
+			if match == nil || n.kind == flagNode {
+				*locate(into), _ = r.moment(n)
 				return
 			}
 
-			hour := strings.Repeat("0", 2-len(m[1])) + m[1] + ":" + m[2]
+			hour := strings.Repeat("0", 2-len(match[1])) + match[1] + ":" + match[2]
 			t, err := parseMoment(r.sessionDay(n) + "T" + hour)
 			if err != nil {
 				r.refuseType(n, "minutes/time")
 				return
 			}
 
-			*at(into) = t
+			*locate(into) = t
 		},
-		write: func(from *T) *node { return momentNode(*at(from)) },
+		write: func(from *T) *node { return momentNode(*locate(from)) },
 	}
 }
 
@@ -133,7 +133,7 @@ func (r *reader) sessionDay(n *node) string {
 }
 
 // deadlineField is a whole day, or a date with a time.
-func deadlineField[T any](key string, at func(*T) *Deadline) field[T] {
+func deadlineField[T any](key string, locate func(*T) *Deadline) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
@@ -142,13 +142,13 @@ func deadlineField[T any](key string, at func(*T) *Deadline) field[T] {
 				r.refuseType(n, "minutes/due")
 				return
 			}
-			*at(into) = due
+			*locate(into) = due
 		},
 		write: func(from *T) *node {
-			if *at(from) == (Deadline{}) {
+			if *locate(from) == (Deadline{}) {
 				return nil
 			}
-			return &node{kind: textNode, value: at(from).String(), bare: true}
+			return &node{kind: textNode, value: locate(from).String(), bare: true}
 		},
 	}
 }
@@ -157,17 +157,17 @@ func deadlineField[T any](key string, at func(*T) *Deadline) field[T] {
 const undeclared = "undeclared"
 
 // headCountField is a number of people, or numbers by constituency.
-func headCountField[T any](key string, at func(*T) **HeadCount) field[T] {
+func headCountField[T any](key string, locate func(*T) **HeadCount) field[T] {
 	return field[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *at(into) = r.headCount(n) },
+		read: func(r *reader, n *node, into *T) { *locate(into) = r.headCount(n) },
 		write: func(from *T) *node {
-			if *at(from) == nil || len(**at(from)) == 0 {
+			if *locate(from) == nil || len(**locate(from)) == 0 {
 				return nil
 			}
-			count := **at(from)
-			if only, alone := count[""]; alone && len(count) == 1 {
-				return numberOf(only)
+			count := **locate(from)
+			if total, found := count[""]; found && len(count) == 1 {
+				return newNumberNode(total)
 			}
 			return count.node()
 		},
@@ -176,11 +176,11 @@ func headCountField[T any](key string, at func(*T) **HeadCount) field[T] {
 
 // headCount reads a number of people, or numbers by constituency. It returns nil if there are no people.
 func (r *reader) headCount(n *node) *HeadCount {
-	count, all := HeadCount{}, int64(0)
-	add := func(code Constituency, from *node) {
-		if v, ok := r.wholeNumber(from, 0); ok && v > 0 {
-			count[code] = v
-			all += v
+	count, total := HeadCount{}, int64(0)
+	add := func(code Constituency, entry *node) {
+		if people, ok := r.wholeNumber(entry, 0); ok && people > 0 {
+			count[code] = people
+			total += people
 		}
 	}
 
@@ -198,12 +198,12 @@ func (r *reader) headCount(n *node) *HeadCount {
 		add("", n)
 	}
 
-	if all > MaxUnnamed {
-		r.decodeProblem(n, "minutes/number-too-large", "found", numberOf(all).value, "most", numberOf(MaxUnnamed).value)
+	if total > MaxUnnamed {
+		r.decodeProblem(n, "minutes/number-too-large", "found", formatInt(total), "most", formatInt(MaxUnnamed))
 		return nil
 	}
 
-	if all == 0 {
+	if total == 0 {
 		return nil
 	}
 
@@ -214,7 +214,7 @@ func (r *reader) headCount(n *node) *HeadCount {
 func (h HeadCount) node() *node {
 	n := &node{kind: objectNode, inline: true}
 	for _, code := range slices.Sorted(maps.Keys(h)) {
-		child := numberOf(h[code])
+		child := newNumberNode(h[code])
 		child.key = cmp.Or(string(code), undeclared)
 		n.children = append(n.children, child)
 	}

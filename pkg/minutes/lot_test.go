@@ -27,7 +27,7 @@ items:
       lot: {` + drawn + `}
 `
 		if _, err := minutes.Parse("m.yaml", []byte(file)); err != nil {
-			t.Errorf("%s: %v", drawn, err)
+			t.Errorf("Parse with the lot %s: %v", drawn, err)
 		}
 	}
 }

@@ -4,8 +4,8 @@ import "strings"
 
 // Suggestions for misspelled words.
 
-// italian maps words of Italian minutes to the codes of the format.
-var italian = map[string]string{
+// italianWords maps words of Italian minutes to the codes of the format.
+var italianWords = map[string]string{
 	"utente": "user", "utenti": "user", "familiare": "family", "familiari": "family", "famiglia": "family",
 	"esp": "psw", "operatore": "professional", "operatrice": "professional", "operatori": "professional",
 	"professionista": "professional", "professionisti": "professional", "direttore": "director", "direttrice": "director",
@@ -21,21 +21,21 @@ var italian = map[string]string{
 // s, recognizes Italian words, and allows a number of typing errors that grows with the length.
 //
 // In a file with very many problems it returns "" at once.
-func (r *reader) nearest(wrong string, known []string) string {
-	if len(wrong) > MaxIDLength || len(r.problems) >= maxCollected {
+func (r *reader) nearest(input string, candidates []string) string {
+	if len(input) > MaxIDLength || len(r.problems) >= maxCollected {
 		return ""
 	}
 
-	plain := simplified(wrong)
-	best, bestSlips := "", 0
-	for _, word := range known {
-		target := simplified(word)
-		if plain == target || italian[strings.ToLower(wrong)] == word || plain == target+"s" {
+	plain := simplify(input)
+	best, bestDistance := "", 0
+	for _, word := range candidates {
+		target := simplify(word)
+		if plain == target || italianWords[strings.ToLower(input)] == word || plain == target+"s" {
 			return word
 		}
-		slips := distance(plain, target)
-		if slips <= allowedErrors(len(target)) && (best == "" || slips < bestSlips) {
-			best, bestSlips = word, slips
+		typos := distance(plain, target)
+		if typos <= allowedErrors(len(target)) && (best == "" || typos < bestDistance) {
+			best, bestDistance = word, typos
 		}
 	}
 
@@ -44,7 +44,7 @@ func (r *reader) nearest(wrong string, known []string) string {
 
 var separators = strings.NewReplacer("_", "", "-", "", " ", "")
 
-func simplified(s string) string { return separators.Replace(strings.ToLower(s)) }
+func simplify(s string) string { return separators.Replace(strings.ToLower(s)) }
 
 // allowedErrors returns the allowed number of typing errors. Short words are too similar to each other to allow any.
 func allowedErrors(length int) int {
@@ -60,36 +60,36 @@ func allowedErrors(length int) int {
 // distance returns the number of insertions, deletions, substitutions and swaps of adjacent letters between two
 // words (optimal string alignment).
 func distance(a, b string) int {
-	before, last, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
-	for j := range last {
-		last[j] = j
+	rowBeforeLast, lastRow, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
+	for j := range lastRow {
+		lastRow[j] = j
 	}
 
 	for i := 1; i <= len(a); i++ {
 		row[0] = i
 		for j := 1; j <= len(b); j++ {
-			change := 1
+			substitution := 1
 			if a[i-1] == b[j-1] {
-				change = 0
+				substitution = 0
 			}
-			row[j] = min(last[j]+1, row[j-1]+1, last[j-1]+change)
+			row[j] = min(lastRow[j]+1, row[j-1]+1, lastRow[j-1]+substitution)
 			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
+				row[j] = min(row[j], rowBeforeLast[j-2]+1)
 			}
 		}
 
-		before, last, row = last, row, before
+		rowBeforeLast, lastRow, row = lastRow, row, rowBeforeLast
 	}
 
-	return last[len(b)]
+	return lastRow[len(b)]
 }
 
 // unknownKey refuses an unknown key. It suggests a similar key, or the object where the key belongs, or else lists
 // the valid keys.
 func (r *reader) unknownKey(n *node, keys []string) {
 	args := []string{"key", shorten(n.key), "keys", strings.Join(keys, ", ")}
-	if near := r.nearest(n.key, keys); near != "" {
-		args = append(args, "near", near)
+	if suggestion := r.nearest(n.key, keys); suggestion != "" {
+		args = append(args, "near", suggestion)
 	} else if owners := keyOwners[n.key]; len(owners) > 0 && len(owners) <= maxKeyOwners {
 		args = append(args, "belongs", strings.Join(owners, ", "))
 	}

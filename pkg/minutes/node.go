@@ -31,8 +31,8 @@ type node struct {
 	line, column int    // of the key or of the list entry
 	// tainted is true if the node or a part of it could not be decoded, so its value as a whole is unknown.
 	tainted bool
-	// cut is true for text that ends at a "#" which may belong to it.
-	cut bool
+	// cutAtComment is true for text that ends at a "#" which may belong to it.
+	cutAtComment bool
 	// bare is text written without quotes in YAML; inline nodes are written on one line.
 	bare, inline bool
 }
@@ -52,8 +52,8 @@ func (n *node) get(key string) *node {
 	return nil
 }
 
-// at returns an entry of a list, or nil.
-func (n *node) at(index int) *node {
+// entry returns an entry of a list, or nil.
+func (n *node) entry(index int) *node {
 	if n == nil || n.kind != listNode || index < 0 || index >= len(n.children) {
 		return nil
 	}
@@ -81,15 +81,15 @@ func (n *node) path() string {
 		return ""
 	}
 
-	before := n.parent.path()
+	parentPath := n.parent.path()
 	if n.parent.kind == listNode {
-		return before + "[" + strconv.Itoa(n.index) + "]"
+		return parentPath + "[" + strconv.Itoa(n.index) + "]"
 	}
 
-	return join(before, n.key)
+	return joinPath(parentPath, n.key)
 }
 
-func join(path, key string) string {
+func joinPath(path, key string) string {
 	switch {
 	case !simpleKey.MatchString(key):
 		return path + `["` + shorten(key) + `"]`
@@ -111,7 +111,7 @@ func (f *File) Place(path string) (line, column int) {
 
 	for path != "" {
 		var next *node
-		next, path = step(n, path)
+		next, path = followPath(n, path)
 		if next == nil {
 			break
 		}
@@ -121,8 +121,8 @@ func (f *File) Place(path string) (line, column int) {
 	return n.line, n.column
 }
 
-// step follows the first part of a path from n, and returns the rest of the path.
-func step(n *node, path string) (next *node, rest string) {
+// followPath follows the first part of a path from n, and returns the rest of the path.
+func followPath(n *node, path string) (next *node, rest string) {
 	if inner, isIndex := strings.CutPrefix(path, "["); isIndex {
 		number, rest, _ := strings.Cut(inner, "]")
 		index, err := strconv.Atoi(number)
@@ -132,7 +132,7 @@ func step(n *node, path string) (next *node, rest string) {
 		if index == 0 && n.key == "decision" && n.kind == objectNode {
 			return n, rest
 		}
-		return n.at(index), rest
+		return n.entry(index), rest
 	}
 
 	path = strings.TrimPrefix(path, ".")
@@ -144,7 +144,7 @@ func step(n *node, path string) (next *node, rest string) {
 	key, rest := path[:end], path[end:]
 	switch next = n.get(key); {
 	case next == nil && key == "decision":
-		next = n.get("decisions").at(0)
+		next = n.get("decisions").entry(0)
 	case next == nil && key == "decisions":
 		next = n.get("decision")
 	}
@@ -157,7 +157,7 @@ func step(n *node, path string) (next *node, rest string) {
 func (f *File) DecisionPath(item, decision int) string {
 	path := "items[" + strconv.Itoa(item) + "]"
 	if f.root != nil {
-		if f.root.get("items").at(item).get("decision") != nil {
+		if f.root.get("items").entry(item).get("decision") != nil {
 			return path + ".decision"
 		}
 	} else if item < len(f.Items) && len(f.Items[item].Decisions) == 1 {

@@ -18,6 +18,8 @@ import (
 // NoneOfThese is the id of the implicit option "none of these", which files do not list.
 const NoneOfThese = "none"
 
+const minOptions, maxOptions = 2, 20
+
 // Option is one alternative that people could choose.
 type Option struct {
 	ID    string `json:"id"`
@@ -59,7 +61,7 @@ var optionObject = object[Option]{
 	},
 }
 
-func choicesField(key string, at func(*Elector) **Choices) field[Elector] {
+func choicesField(key string, locate func(*Elector) **Choices) field[Elector] {
 	return field[Elector]{
 		key: key,
 		read: func(r *reader, n *node, into *Elector) {
@@ -82,26 +84,26 @@ func choicesField(key string, at func(*Elector) **Choices) field[Elector] {
 				chosen[id] = 1
 			}
 
-			*at(into) = &chosen
+			*locate(into) = &chosen
 		},
 		write: func(from *Elector) *node {
-			chosen := *at(from)
+			chosen := *locate(from)
 			if chosen == nil {
 				return nil
 			}
 
-			ids, dots := slices.Sorted(maps.Keys(*chosen)), false
+			ids, hasDots := slices.Sorted(maps.Keys(*chosen)), false
 			for _, n := range *chosen {
-				dots = dots || n > 1
+				hasDots = hasDots || n > 1
 			}
 
-			if !dots {
-				return listNodeOf(ids, true, func(id *string) *node { return &node{kind: textNode, value: *id} })
+			if !hasDots {
+				return newListNode(ids, true, func(id *string) *node { return &node{kind: textNode, value: *id} })
 			}
 
 			n := &node{kind: objectNode, inline: true}
 			for _, id := range ids {
-				child := numberOf((*chosen)[id])
+				child := newNumberNode((*chosen)[id])
 				child.key = id
 				n.children = append(n.children, child)
 			}
@@ -111,12 +113,12 @@ func choicesField(key string, at func(*Elector) **Choices) field[Elector] {
 	}
 }
 
-func rankingField(key string, at func(*Elector) **Ranking) field[Elector] {
+func rankingField(key string, locate func(*Elector) **Ranking) field[Elector] {
 	return field[Elector]{
 		key: key,
 		read: func(r *reader, n *node, into *Elector) {
 			seen := map[string]bool{}
-			id := func(r *reader, n *node) string {
+			readOption := func(r *reader, n *node) string {
 				id, _ := r.id(n)
 				if id != "" && seen[id] {
 					r.decodeProblem(n, "minutes/duplicate-entry", "id", shorten(id))
@@ -125,27 +127,27 @@ func rankingField(key string, at func(*Elector) **Ranking) field[Elector] {
 				return id
 			}
 
-			order := Ranking(listOf(r, n, func(r *reader, place *node) []string {
+			order := Ranking(readList(r, n, func(r *reader, place *node) []string {
 				if place.kind == listNode {
-					return listOf(r, place, id)
+					return readList(r, place, readOption)
 				}
-				return []string{id(r, place)}
+				return []string{readOption(r, place)}
 			}))
 
-			*at(into) = &order
+			*locate(into) = &order
 		},
 		write: func(from *Elector) *node {
-			order := *at(from)
+			order := *locate(from)
 			if order == nil {
 				return nil
 			}
 
 			text := func(id *string) *node { return &node{kind: textNode, value: *id} }
-			return listNodeOf(*order, true, func(place *[]string) *node {
+			return newListNode(*order, true, func(place *[]string) *node {
 				if len(*place) == 1 {
 					return text(&(*place)[0])
 				}
-				return listNodeOf(*place, true, text)
+				return newListNode(*place, true, text)
 			})
 		},
 	}
@@ -190,87 +192,97 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 		rule = d.Charter.Rule
 	}
 
-	method := n.get("charter").get("rule").get("method")
-	if len(d.Options) == 0 {
-		c.checkLot(d, rule, n)
-		if d.Lot != nil {
-			for _, id := range d.Lot.Drawn {
-				if id != string(ChoiceFor) && id != string(ChoiceAgainst) {
-					c.refuse(n.get("lot").get("drawn"), "minutes/lot-yes-or-no", "id", shorten(id))
-				}
-			}
-		}
-
-		if rule != nil && rule.Method.AmongOptions() {
-			c.refuse(method, "minutes/options-missing", "method", string(rule.Method))
-			return
-		}
-
-		for i := range d.Electorate {
-			for _, key := range []string{"choices", "ranking"} {
-				if at := n.get("electorate").at(i).get(key); at != nil {
-					c.refuse(at, "minutes/choices-without-options", "key", key)
-				}
-			}
-		}
-
-		return
-	}
-
-	at := n.get("options")
 	c.checkLot(d, rule, n)
-	seen, before := idSet{}, len(c.problems)
-	for i, o := range d.Options {
-		id := at.at(i).get("id")
-		if o.ID == NoneOfThese {
-			c.refuse(id, "minutes/option-none")
-		}
-		seen.check(c, o.ID, id, "minutes/duplicate-option")
-	}
-
-	if rule != nil && !rule.Method.AmongOptions() {
-		c.refuse(method, "minutes/options-method", "method", string(rule.Method))
+	if len(d.Options) == 0 {
+		c.checkYesOrNo(d, rule, n)
 		return
 	}
 
-	for _, key := range []string{"tally", "tally_by_constituency", "claimed_consensus", "present_count"} {
-		if x := n.get(key); x != nil {
-			c.refuse(x, "minutes/options-need-ballots", "key", key)
-		}
+	problemsBefore := len(c.problems)
+	optionIDs := c.checkOptionIDs(d.Options, n.get("options"))
+	if rule != nil && !rule.Method.AmongOptions() {
+		c.refuse(n.get("charter").get("rule").get("method"), "minutes/options-method", "method", string(rule.Method))
+		return
 	}
 
-	secret, won := d.Charter != nil && d.Charter.Secret, 0
-	for i, o := range d.Options {
-		for _, key := range []string{"votes", "place"} {
-			if x := at.at(i).get(key); x != nil && !secret {
-				c.refuse(x, "minutes/options-need-ballots", "key", key)
-			}
-		}
-		if o.Place > 0 {
-			won++
-		}
+	c.checkOptionResults(d, n)
+	if len(d.Options) < minOptions || len(d.Options) > maxOptions {
+		c.refuse(n.get("options"), "minutes/options-count", "found", strconv.Itoa(len(d.Options)))
 	}
-
-	if secret && (d.StatedOutcome == "" || (d.StatedOutcome == OutcomeAdopted) != (won > 0)) {
-		c.refuse(n.get("charter").get("secret"), "minutes/options-in-secret")
-	}
-	if len(d.Options) < 2 || len(d.Options) > 20 {
-		c.refuse(at, "minutes/options-count", "found", strconv.Itoa(len(d.Options)))
-	}
-	if len(c.problems) > before {
+	if len(c.problems) > problemsBefore {
 		return // further checks need valid options
 	}
 
 	if d.Lot != nil {
 		for _, id := range d.Lot.Drawn {
-			if seen[id] == nil {
+			if optionIDs[id] == nil {
 				c.refuse(n.get("lot").get("drawn"), "minutes/unknown-option", "id", shorten(id))
 			}
 		}
 	}
 
 	for i := range d.Electorate {
-		c.checkChoices(d, rule, &d.Electorate[i], n.get("electorate").at(i), seen)
+		c.checkChoices(d, rule, &d.Electorate[i], n.get("electorate").entry(i), optionIDs)
+	}
+}
+
+// checkYesOrNo refuses the keys and the methods for options in a decision that has none.
+func (c *checker) checkYesOrNo(d *Decision, rule *Rule, n *node) {
+	if d.Lot != nil {
+		for _, id := range d.Lot.Drawn {
+			if id != string(ChoiceFor) && id != string(ChoiceAgainst) {
+				c.refuse(n.get("lot").get("drawn"), "minutes/lot-yes-or-no", "id", shorten(id))
+			}
+		}
+	}
+
+	if rule != nil && rule.Method.AmongOptions() {
+		c.refuse(n.get("charter").get("rule").get("method"), "minutes/options-missing", "method", string(rule.Method))
+		return
+	}
+
+	for i := range d.Electorate {
+		c.refuseKeys(n.get("electorate").entry(i), "minutes/choices-without-options", "choices", "ranking")
+	}
+}
+
+// refuseKeys refuses each of the keys that an object has.
+func (c *checker) refuseKeys(n *node, code string, keys ...string) {
+	for _, key := range keys {
+		if child := n.get(key); child != nil {
+			c.refuse(child, code, "key", key)
+		}
+	}
+}
+
+func (c *checker) checkOptionIDs(options []Option, n *node) idSet {
+	ids := idSet{}
+	for i, option := range options {
+		idNode := n.entry(i).get("id")
+		if option.ID == NoneOfThese {
+			c.refuse(idNode, "minutes/option-none")
+		}
+		ids.check(c, option.ID, idNode, "minutes/duplicate-option")
+	}
+
+	return ids
+}
+
+// checkOptionResults refuses totals. Only a secret vote states a result, whose winners must agree with its outcome.
+func (c *checker) checkOptionResults(d *Decision, n *node) {
+	const needBallots = "minutes/options-need-ballots"
+	c.refuseKeys(n, needBallots, "tally", "tally_by_constituency", "claimed_consensus", "present_count")
+
+	if d.Charter == nil || !d.Charter.Secret {
+		for i := range d.Options {
+			c.refuseKeys(n.get("options").entry(i), needBallots, "votes", "place")
+		}
+		return
+	}
+
+	hasWinner := slices.ContainsFunc(d.Options, func(o Option) bool { return o.Place > 0 })
+	if d.StatedOutcome == "" || (d.StatedOutcome == OutcomeAdopted) != hasWinner {
+		c.refuse(n.get("charter").get("secret"), "minutes/options-in-secret")
 	}
 }
 
@@ -282,48 +294,45 @@ func (c *checker) checkLot(d *Decision, rule *Rule, n *node) {
 }
 
 // checkChoices checks one person's choice.
-func (c *checker) checkChoices(d *Decision, rule *Rule, e *Elector, n *node, known idSet) {
-	for _, key := range []string{"ballot", "advice"} {
-		if at := n.get(key); at != nil {
-			c.refuse(at, "minutes/ballot-among-options", "key", key)
-		}
-	}
-
-	if !e.hasChoice() {
+func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *node, optionIDs idSet) {
+	c.refuseKeys(n, "minutes/ballot-among-options", "ballot", "advice")
+	if !elector.hasChoice() {
 		return
 	}
 
-	if d.Charter != nil && d.Charter.Secret && e.Standing != StandingConsulted {
-		c.refuse(cmp.Or(n.get("choices"), n.get("ranking")), "minutes/ballot-secret", "id", shorten(e.Participant))
+	if d.Charter != nil && d.Charter.Secret && elector.Standing != StandingConsulted {
+		c.refuse(cmp.Or(n.get("choices"), n.get("ranking")), "minutes/ballot-secret", "id", shorten(elector.Participant))
 		return
 	}
 
-	at, key := n.get("choices"), "choices"
-	if e.Ranking != nil {
-		at, key = n.get("ranking"), "ranking"
+	choiceNode, key := n.get("choices"), "choices"
+	if elector.Ranking != nil {
+		choiceNode, key = n.get("ranking"), "ranking"
 	}
-	if e.Standing != StandingConsulted {
-		c.checkVote(e, at)
+	if elector.Standing != StandingConsulted {
+		c.checkVote(elector, choiceNode)
 	}
 
-	marks, sum, most := e.marks(), int64(0), int64(0)
+	marks, sum, largest := elector.marks(), int64(0), int64(0)
 	for _, id := range slices.Sorted(maps.Keys(marks)) {
-		sum, most = sum+marks[id], max(most, marks[id])
-		if known[id] == nil && id != NoneOfThese {
-			c.refuse(at, "minutes/unknown-option", "id", shorten(id))
+		sum, largest = sum+marks[id], max(largest, marks[id])
+		if optionIDs[id] == nil && id != NoneOfThese {
+			c.refuse(choiceNode, "minutes/unknown-option", "id", shorten(id))
 			return
 		}
 	}
 
-	none := marks[NoneOfThese] > 0
+	choseNone := marks[NoneOfThese] > 0
 	ranked := rule != nil && rule.Method == MethodRanked
 	switch {
-	case (e.Ranking != nil) != ranked || e.Ranking != nil && e.Choices != nil:
-		c.refuse(at, "minutes/choices-or-ranking", "key", key)
-	case len(marks) == 0, !ranked && none && len(marks) > 1:
-		c.refuse(at, "minutes/choices-none", "key", key)
+	case (elector.Ranking != nil) != ranked || elector.Ranking != nil && elector.Choices != nil:
+		c.refuse(choiceNode, "minutes/choices-or-ranking", "key", key)
+	case len(marks) == 0, !ranked && choseNone && len(marks) > 1:
+		c.refuse(choiceNode, "minutes/choices-none", "key", key)
 	case ranked || rule == nil || rule.Method == MethodDots && rule.Dots == 0:
-	case rule.Method == MethodOne && sum > 1, rule.Method == MethodApproval && sum > int64(len(marks)), rule.Method == MethodDots && (sum > rule.Dots || most > rule.Most):
-		c.refuse(at, "minutes/choices-too-many", "method", string(rule.Method))
+	case rule.Method == MethodOne && sum > 1,
+		rule.Method == MethodApproval && sum > int64(len(marks)),
+		rule.Method == MethodDots && (sum > rule.Dots || largest > rule.Most):
+		c.refuse(choiceNode, "minutes/choices-too-many", "method", string(rule.Method))
 	}
 }

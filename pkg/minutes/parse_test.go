@@ -20,7 +20,7 @@ var sameFile = cmp.Options{
 	cmp.Comparer(func(a, b time.Time) bool { return a.Format(time.RFC3339Nano) == b.Format(time.RFC3339Nano) }),
 }
 
-func read(t testing.TB, name string) []byte {
+func readTestdata(t testing.TB, name string) []byte {
 	t.Helper()
 	data, err := os.ReadFile("testdata/" + name)
 	if err != nil {
@@ -33,7 +33,7 @@ func parse(t testing.TB, name string, data []byte) *minutes.File {
 	t.Helper()
 	f, err := minutes.Parse(name, data)
 	if err != nil {
-		t.Fatalf("%s is refused:\n%v", name, err)
+		t.Fatalf("Parse(%s):\n%v", name, err)
 	}
 	return f
 }
@@ -43,20 +43,20 @@ func publicFiles(t testing.TB) map[string][]byte {
 	t.Helper()
 
 	files := map[string][]byte{
-		"every-key.yaml":             read(t, "every-key.yaml"),
-		"conference-2021-09-27.json": read(t, "conference-2021-09-27.json"),
-		"conference-2021-11-10.json": read(t, "conference-2021-11-10.json"),
+		"every-key.yaml":             readTestdata(t, "every-key.yaml"),
+		"conference-2021-09-27.json": readTestdata(t, "conference-2021-09-27.json"),
+		"conference-2021-11-10.json": readTestdata(t, "conference-2021-11-10.json"),
 	}
 
 	var cases []struct {
 		ID      string          `json:"id"`
 		Minutes json.RawMessage `json:"minutes"`
 	}
-	if err := json.Unmarshal(read(t, "role-cases.json"), &cases); err != nil {
+	if err := json.Unmarshal(readTestdata(t, "role-cases.json"), &cases); err != nil {
 		t.Fatal(err)
 	}
 	if len(cases) == 0 {
-		t.Fatal("there are no role cases")
+		t.Fatal("role-cases.json has no cases")
 	}
 
 	for _, c := range cases {
@@ -66,7 +66,7 @@ func publicFiles(t testing.TB) map[string][]byte {
 	return files
 }
 
-func written(t testing.TB, f *minutes.File, format string) []byte {
+func encode(t testing.TB, f *minutes.File, format string) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := minutes.Write(&b, f, format); err != nil {
@@ -81,13 +81,13 @@ func TestParse_PublicFilesRoundTrip(t *testing.T) {
 	for name, data := range publicFiles(t) {
 		f := parse(t, name, data)
 		for _, format := range []string{"yaml", "json"} {
-			text := written(t, f, format)
+			text := encode(t, f, format)
 			again := parse(t, name+" as "+format, text)
 			if diff := cmp.Diff(f, again, sameFile); diff != "" {
-				t.Errorf("%s as %s is another file:\n%s", name, format, diff)
+				t.Errorf("%s after a round trip as %s (-want +got):\n%s", name, format, diff)
 			}
-			if !bytes.Equal(text, written(t, again, format)) {
-				t.Errorf("%s as %s is written differently the second time", name, format)
+			if !bytes.Equal(text, encode(t, again, format)) {
+				t.Errorf("second Write of %s as %s differs from the first", name, format)
 			}
 		}
 	}
@@ -95,7 +95,7 @@ func TestParse_PublicFilesRoundTrip(t *testing.T) {
 
 func TestParse_YAMLAndJSONAreEquivalent(t *testing.T) {
 	t.Parallel()
-	yaml := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
+	yaml := parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml"))
 	asJSON, err := json.Marshal(yaml)
 	if err != nil {
 		t.Fatal(err)
@@ -103,10 +103,10 @@ func TestParse_YAMLAndJSONAreEquivalent(t *testing.T) {
 
 	fromJSON := parse(t, "every-key.json", asJSON)
 	if diff := cmp.Diff(yaml, fromJSON, sameFile); diff != "" {
-		t.Errorf("the JSON of encoding/json is another file:\n%s", diff)
+		t.Errorf("file after json.Marshal and Parse (-want +got):\n%s", diff)
 	}
-	if !bytes.Equal(written(t, yaml, "yaml"), written(t, fromJSON, "yaml")) {
-		t.Error("the same minutes are written differently")
+	if !bytes.Equal(encode(t, yaml, "yaml"), encode(t, fromJSON, "yaml")) {
+		t.Error("Write differs between the file read from YAML and the one read from JSON")
 	}
 }
 
@@ -136,35 +136,35 @@ items:
 
 	f := parse(t, "short", []byte(short))
 	if diff := cmp.Diff(f, parse(t, "long", []byte(long)), sameFile); diff != "" {
-		t.Fatalf("stating the defaults makes another file:\n%s", diff)
+		t.Fatalf("file with explicit defaults (-want +got):\n%s", diff)
 	}
 
 	d := f.Items[0].Decisions[0]
 	want := minutes.Elector{Participant: "u1", Standing: minutes.StandingBindingVote, Weight: 1, Present: true}
 	if diff := cmp.Diff(want, d.Electorate[0]); diff != "" {
-		t.Errorf("elector: %s", diff)
+		t.Errorf("elector (-want +got):\n%s", diff)
 	}
 
 	wantRule := minutes.Rule{Method: minutes.MethodMajority, Threshold: minutes.Majority, Base: minutes.BaseCast, Tie: minutes.TieStatusQuo}
 	if diff := cmp.Diff(&minutes.Charter{Rule: &wantRule, Ratification: minutes.RatificationNone}, d.Charter); diff != "" {
-		t.Errorf("charter: %s", diff)
+		t.Errorf("charter (-want +got):\n%s", diff)
 	}
 	if f.Participants[0].Constituency != "" {
-		t.Errorf("a capacity that is not declared reads as %q", f.Participants[0].Constituency)
+		t.Errorf("undeclared constituency = %q, want none", f.Participants[0].Constituency)
 	}
 
-	for _, left := range []string{"weight", "present", "secret", "ratification", "base", "tie", "threshold"} {
-		if strings.Contains(string(written(t, f, "yaml")), left+":") {
-			t.Errorf("the default of %s is written", left)
+	for _, key := range []string{"weight", "present", "secret", "ratification", "base", "tie", "threshold"} {
+		if strings.Contains(string(encode(t, f, "yaml")), key+":") {
+			t.Errorf("Write has the key %s, want its default omitted", key)
 		}
 	}
 }
 
 func TestConstituencyRuleHasNoDefaultOverallQuota(t *testing.T) {
 	t.Parallel()
-	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
+	f := parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml"))
 	if rule := f.Items[1].Decisions[0].Charter.Rule; rule.Threshold.Kind != minutes.ThresholdUnstated || rule.Base != "" {
-		t.Errorf("an overall quota came from nowhere: %v of %q", rule.Threshold, rule.Base)
+		t.Errorf("unstated overall quota = %v of %q, want none", rule.Threshold, rule.Base)
 	}
 
 	stated := mutate(t, "            method: constituencies\n", "            method: constituencies\n            threshold: 3/4\n")
@@ -172,7 +172,7 @@ func TestConstituencyRuleHasNoDefaultOverallQuota(t *testing.T) {
 
 	want := minutes.Threshold{Kind: minutes.ThresholdFraction, Fraction: minutes.Fraction{Num: 3, Den: 4}}
 	if rule := f.Items[1].Decisions[0].Charter.Rule; rule.Threshold != want || rule.Base != minutes.BaseCast {
-		t.Errorf("the overall quota reads as %v of %q", rule.Threshold, rule.Base)
+		t.Errorf("stated overall quota = %v of %q, want 3/4 of cast", rule.Threshold, rule.Base)
 	}
 }
 
@@ -181,11 +181,11 @@ func TestWordsOfYAML11StayText(t *testing.T) {
 	for _, plain := range []string{"no", "off", "yes", "on", "y", "3-4", "1:30", "2026-03-05", "12", "0x1f", "1_000", "=", "1e3", "sì"} {
 		f := parse(t, plain, []byte(mutate(t, "Apertura del sabato", plain)))
 		if got := f.Items[0].Title; got != plain {
-			t.Errorf("title: %s reads as %q", plain, got)
+			t.Errorf("title = %q, want %q", got, plain)
 		}
-		again := parse(t, plain, written(t, f, "yaml"))
+		again := parse(t, plain, encode(t, f, "yaml"))
 		if again.Items[0].Title != plain {
-			t.Errorf("title %q is written so that it reads as %q", plain, again.Items[0].Title)
+			t.Errorf("title after a round trip = %q, want %q", again.Items[0].Title, plain)
 		}
 	}
 }
@@ -193,37 +193,37 @@ func TestWordsOfYAML11StayText(t *testing.T) {
 func TestParse_IDsAreAlwaysText(t *testing.T) {
 	t.Parallel()
 
-	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
+	f := parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml"))
 	if got := f.Participants[3].ID; got != "12" {
-		t.Errorf("id: 12 reads as %q", got)
+		t.Errorf("participant id = %q, want 12", got)
 	}
 	if got := f.Session.ID; got != "2026-03-05" {
-		t.Errorf("id: 2026-03-05 reads as %q", got)
+		t.Errorf("session id = %q, want 2026-03-05", got)
 	}
 
 	for _, id := range []string{"007", "1e3", "true-1", "A_b-9", "no", strings.Repeat("x", 64)} {
 		f := parse(t, id, []byte(mutate(t, "id: csm-orari", "id: "+id)))
 		if f.Initiative.ID != id {
-			t.Errorf("id: %s reads as %q", id, f.Initiative.ID)
+			t.Errorf("initiative id = %q, want %q", f.Initiative.ID, id)
 		}
 	}
 
-	if f := parse(t, "number in JSON", bytes.Replace(written(t, f, "json"), []byte(`"id": "csm-orari"`), []byte(`"id": 7`), 1)); f.Initiative.ID != "7" {
-		t.Errorf("id: 7 in JSON reads as %q", f.Initiative.ID)
+	if f := parse(t, "number in JSON", bytes.Replace(encode(t, f, "json"), []byte(`"id": "csm-orari"`), []byte(`"id": 7`), 1)); f.Initiative.ID != "7" {
+		t.Errorf("id from a JSON number = %q, want 7", f.Initiative.ID)
 	}
 }
 
 func TestParse_TimesKeepTheirOffset(t *testing.T) {
 	t.Parallel()
 
-	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
+	f := parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml"))
 	if got := f.Session.OpenedAt.Format(time.RFC3339); got != "2026-03-05T16:00:00+01:00" {
-		t.Errorf("opened at %s", got)
+		t.Errorf("OpenedAt = %s, want 2026-03-05T16:00:00+01:00", got)
 	}
 
 	due := f.Items[0].Decisions[0].Acts[1].Due
 	if due.String() != "2026-04-01" || !due.WholeDay {
-		t.Errorf("due reads as %v", due)
+		t.Errorf("Due = %v, want the whole day 2026-04-01", due)
 	}
 
 	rome := time.FixedZone("", 2*3600)
@@ -242,7 +242,7 @@ func TestADepartmentCanHaveItsOwnConstituencies(t *testing.T) {
 	for _, code := range []string{"caregiver", "policymaker", "volunteer", "ward-3", "users_ex"} {
 		f := parse(t, code, []byte(mutate(t, "{id: guest}", "{id: guest, constituency: "+code+"}")))
 		if got := f.Participants[8].Constituency; string(got) != code {
-			t.Errorf("%s reads as %q", code, got)
+			t.Errorf("constituency = %q, want %q", got, code)
 		}
 	}
 }
@@ -250,9 +250,9 @@ func TestADepartmentCanHaveItsOwnConstituencies(t *testing.T) {
 func TestPlace_FindsPaths(t *testing.T) {
 	t.Parallel()
 
-	data := string(read(t, "every-key.yaml"))
+	data := string(readTestdata(t, "every-key.yaml"))
 	f := parse(t, "every-key.yaml", []byte(data))
-	for path, at := range map[string]string{
+	for path, marker := range map[string]string{
 		"":                           "",
 		"session.closed_at":          "closed_at",
 		"participants[3]":            "{id: 12,",
@@ -272,7 +272,7 @@ func TestPlace_FindsPaths(t *testing.T) {
 		"items[1].decisions[0].tally_by_constituency.professional.against":          "against: 1}}",
 		"items[1].decisions[0].charter.rule.constituencies[0].of[1].more[x].nested": "family], thr",
 	} {
-		wantLine, wantColumn := placeOf(t, data, at)
+		wantLine, wantColumn := findPosition(t, data, marker)
 		line, column := f.Place(path)
 		if line != wantLine || column != wantColumn {
 			t.Errorf("%s is at %d:%d, want %d:%d", path, line, column, wantLine, wantColumn)
@@ -280,17 +280,17 @@ func TestPlace_FindsPaths(t *testing.T) {
 	}
 
 	if line, column := (&minutes.File{}).Place("items[0]"); line != 0 || column != 0 {
-		t.Errorf("a file that was never read has a place: %d:%d", line, column)
+		t.Errorf("Place in an unparsed file = %d:%d, want 0:0", line, column)
 	}
 }
 
 func TestPlacesInJSONCountCharacters(t *testing.T) {
 	t.Parallel()
 
-	text := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
+	text := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	text = strings.Replace(text, "Terzo incontro", "Però 😀 è", 1)
 	f := parse(t, "every-key.json", []byte(text))
-	for path, at := range map[string]string{
+	for path, marker := range map[string]string{
 		"session.closed_at":                      `"closed_at"`,
 		"items[1].decisions[2].electorate[0]":    `{"participant": "dir", "standing": "binding_vote"`,
 		"items[0].decision.acts[1].due":          `"due"`,
@@ -298,7 +298,7 @@ func TestPlacesInJSONCountCharacters(t *testing.T) {
 		"participants[5].appointed[1]":           `"secretary"`,
 		"items[0].decision.electorate[1].weight": `"weight": 2, "b`,
 	} {
-		wantLine, wantColumn := placeOf(t, text, at)
+		wantLine, wantColumn := findPosition(t, text, marker)
 		if line, column := f.Place(path); line != wantLine || column != wantColumn {
 			t.Errorf("%s is at %d:%d, want %d:%d", path, line, column, wantLine, wantColumn)
 		}
@@ -308,7 +308,7 @@ func TestPlacesInJSONCountCharacters(t *testing.T) {
 func TestDecisionPath_MatchesTheFile(t *testing.T) {
 	t.Parallel()
 
-	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
+	f := parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml"))
 	for want, got := range map[string]string{
 		"items[0].decision":     f.DecisionPath(0, 0),
 		"items[1].decisions[2]": f.DecisionPath(1, 2),
@@ -318,30 +318,30 @@ func TestDecisionPath_MatchesTheFile(t *testing.T) {
 		}
 	}
 
-	made := &minutes.File{Items: []minutes.Item{{Decisions: make([]minutes.Decision, 1)}, {Decisions: make([]minutes.Decision, 2)}}}
-	if made.DecisionPath(0, 0) != "items[0].decision" || made.DecisionPath(1, 1) != "items[1].decisions[1]" {
-		t.Errorf("in a made file: %s, %s", made.DecisionPath(0, 0), made.DecisionPath(1, 1))
+	unparsed := &minutes.File{Items: []minutes.Item{{Decisions: make([]minutes.Decision, 1)}, {Decisions: make([]minutes.Decision, 2)}}}
+	if unparsed.DecisionPath(0, 0) != "items[0].decision" || unparsed.DecisionPath(1, 1) != "items[1].decisions[1]" {
+		t.Errorf("DecisionPath in an unparsed file = %s and %s, want decision and decisions[1]", unparsed.DecisionPath(0, 0), unparsed.DecisionPath(1, 1))
 	}
 }
 
 func TestParse_AcceptsByteOrderMarkAndLineEndings(t *testing.T) {
 	t.Parallel()
-	plain := parse(t, "plain", read(t, "every-key.yaml"))
+	plain := parse(t, "plain", readTestdata(t, "every-key.yaml"))
 	for name, data := range map[string][]byte{
-		"mark":     append([]byte("\xef\xbb\xbf"), read(t, "every-key.yaml")...),
-		"crlf":     bytes.ReplaceAll(read(t, "every-key.yaml"), []byte("\n"), []byte("\r\n")),
-		"marks":    append([]byte("---\n"), append(read(t, "every-key.yaml"), []byte("...\n")...)...),
-		"one line": bytes.ReplaceAll(written(t, plain, "json"), []byte("\n"), nil),
+		"mark":     append([]byte("\xef\xbb\xbf"), readTestdata(t, "every-key.yaml")...),
+		"crlf":     bytes.ReplaceAll(readTestdata(t, "every-key.yaml"), []byte("\n"), []byte("\r\n")),
+		"marks":    append([]byte("---\n"), append(readTestdata(t, "every-key.yaml"), []byte("...\n")...)...),
+		"one line": bytes.ReplaceAll(encode(t, plain, "json"), []byte("\n"), nil),
 	} {
 		if diff := cmp.Diff(plain, parse(t, name, data), sameFile); diff != "" {
-			t.Errorf("%s: %s", name, diff)
+			t.Errorf("file with %s (-want +got):\n%s", name, diff)
 		}
 	}
 }
 
 func TestEscapesOfJSONAreRead(t *testing.T) {
 	t.Parallel()
-	good := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
+	good := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	text := strings.Replace(good, `"Scelta del logo"`, `"a\n\t\r \"b\" \\ \/ \u00e8 \ud83d\ude00 \u2028"`, 1)
 	if got, want := parse(t, "escapes", []byte(text)).Items[1].Title, "a\n\t\r \"b\" \\ / è 😀 \u2028"; got != want {
 		t.Errorf("the title reads as %q, want %q", got, want)
@@ -356,15 +356,15 @@ func TestParse_DetectsDistantDuplicateKeys(t *testing.T) {
 		many.WriteString("ward-" + string(c) + ": 1, ")
 	}
 
-	found := problems(t, "f.yaml", []byte(mutate(t, "{user: 2}", "{"+many.String()+"ward-y: 1, ward-a: 2}")))
-	twice := 0
+	found := parseProblems(t, "f.yaml", []byte(mutate(t, "{user: 2}", "{"+many.String()+"ward-y: 1, ward-a: 2}")))
+	duplicates := 0
 	for _, p := range found {
 		if p.Code == "minutes/duplicate-key" {
-			twice++
+			duplicates++
 		}
 	}
 
-	if twice != 2 {
-		t.Errorf("%d keys are noticed twice, want 2:\n%v", twice, found)
+	if duplicates != 2 {
+		t.Errorf("%d duplicate keys reported, want 2:\n%v", duplicates, found)
 	}
 }

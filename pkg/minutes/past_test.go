@@ -14,8 +14,8 @@ import (
 
 // Old minutes have less information than current ones, and different information.
 
-// old is an old meeting: a day without a time, totals, unnamed people, a body, a late arrival and an excused person.
-const old = `format: tavolo-minutes/1
+// oldMinutes is an old meeting: a day without a time, totals, unnamed people, a body, a late arrival and an excused person.
+const oldMinutes = `format: tavolo-minutes/1
 department: {id: dsm}
 initiative: {id: csm, title: Comitato}
 session: {id: s1, opened_at: 2016-03-03, place: Sala B, present_count: {family: 20, undeclared: 7}}
@@ -38,9 +38,9 @@ items:
 func TestOldMeetingRoundTripsThroughTheRecord(t *testing.T) {
 	t.Parallel()
 
-	f := parse(t, "old.yaml", []byte(old))
-	h := imported(t, f)
-	back, raw := rewritten(t, h.record().File(opened))
+	f := parse(t, "old.yaml", []byte(oldMinutes))
+	record := importFile(t, f)
+	exported, raw := writeAndParse(t, record.snapshot().File(decrypt))
 	for _, words := range []string{`"opened_at": "2016-03-03"`, `"place": "Sala B"`, `"present_count": {"undeclared": 7, "family": 20}`, `"excused": true`, `"present": false`,
 		`"from": "2016-03-03T17:30:00Z"`, `"until": "2016-03-03T18:15:00Z"`, `"speaks_for": ["family", "user"]`, `"body": "association"`, `"stated_outcome": "adopted"`, `"at": "2016-04-02"`} {
 		if !strings.Contains(raw, words) {
@@ -52,12 +52,8 @@ func TestOldMeetingRoundTripsThroughTheRecord(t *testing.T) {
 		t.Log(raw)
 	}
 
-	pseudonyms := map[string]string{"u1": "u1", "dir": "dir", "sec": "sec", "faro": "faro"}
-	for name, file := range map[string]*minutes.File{"the same": f, "the exported": back} {
-		if steps := minutes.Steps(file, h.record().Recorded(opened), pseudonyms); len(steps) != 0 {
-			t.Errorf("%s file asks for %v", name, steps)
-		}
-	}
+	checkNoSteps(t, "the same file", f, record.snapshot().Recorded(decrypt))
+	checkNoSteps(t, "the export", exported, record.snapshot().Recorded(decrypt))
 }
 
 func TestWithoutRuleTheStatedOutcomeApplies(t *testing.T) {
@@ -73,12 +69,12 @@ func TestWithoutRuleTheStatedOutcomeApplies(t *testing.T) {
 		"      claimed_consensus: true\n      claimed_outcome: adopted\n":              "adopted",
 		"      electorate: [{participant: u1, standing: binding_vote, ballot: for}]\n": "adopted",
 	} {
-		h := imported(t, parse(t, "old.yaml", []byte(strings.Replace(old, charter, votes, 1))))
-		if got := minutes.Word(h.record().Decisions[0].Outcome); got != want {
-			t.Errorf("%s gives %s, want %s", votes, got, want)
+		record := importFile(t, parse(t, "old.yaml", []byte(strings.Replace(oldMinutes, charter, votes, 1))))
+		if got := minutes.Word(record.snapshot().Decisions[0].Outcome); got != want {
+			t.Errorf("outcome of %s = %s, want %s", votes, got, want)
 		}
-		if back, _ := rewritten(t, h.record().File(opened)); votes != charter && !strings.Contains(votes, "stated") && back.Items[0].Decisions[0].StatedOutcome != "" {
-			t.Errorf("%s comes back with an outcome that it does not state", votes)
+		if exported, _ := writeAndParse(t, record.snapshot().File(decrypt)); votes != charter && !strings.Contains(votes, "stated") && exported.Items[0].Decisions[0].StatedOutcome != "" {
+			t.Errorf("export of %s has a stated outcome, want none", votes)
 		}
 	}
 }
@@ -99,22 +95,22 @@ func TestTranscribedMinutesGiveExpectedRoles(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		h := imported(t, parse(t, name, data))
+		record := importFile(t, parse(t, name, data))
 		var got []string
-		for key, a := range h.all {
+		for key, a := range record.aggregates {
 			if key.Kind != aggregate.Decision {
 				continue
 			}
-			_, in, own := decision.Split(key.ID)
-			s, _ := h.load(aggregate.Key{Kind: aggregate.Session, ID: in})
-			i, _ := h.load(aggregate.Key{Kind: aggregate.Item, ID: a.Decision.Item})
+			_, sessionID, decisionID := decision.Split(key.ID)
+			s, _ := record.load(aggregate.Key{Kind: aggregate.Session, ID: sessionID})
+			i, _ := record.load(aggregate.Key{Kind: aggregate.Item, ID: a.Decision.Item})
 			j, _ := role.JudgeOf(role.NewCase(a.Decision, i.Item, s.Session, a.Decision.ClosedAt), "users:strict")
-			got = append(got, strings.Join([]string{own, minutes.Word(a.Decision.Outcome), string(j.Role), string(j.Reason)}, " "))
+			got = append(got, strings.Join([]string{decisionID, minutes.Word(a.Decision.Outcome), string(j.Role), string(j.Reason)}, " "))
 		}
 
 		slices.Sort(got)
-		if all := strings.Join(got, ", "); all != want {
-			t.Errorf("%s: %s, want %s", name, all, want)
+		if joined := strings.Join(got, ", "); joined != want {
+			t.Errorf("roles in %s = %s, want %s", name, joined, want)
 		}
 	}
 }
@@ -130,11 +126,11 @@ participants: []
 items: [{id: i1, decision: {id: d1, charter: {rule: {method: majority}}, tally: {for: 15, against: 6}}}]
 `
 
-	h := imported(t, parse(t, "f.yaml", []byte(file)))
+	record := importFile(t, parse(t, "f.yaml", []byte(file)))
 	corrected := parse(t, "f.yaml", []byte(strings.Replace(file, "for: 15, against: 6", "for: 6, against: 15", 1)))
-	if n, err := h.reimport(corrected); n != 1 || err != nil || !strings.HasPrefix(h.roles()["users:strict"], "decisive") {
-		t.Fatalf("%d commands, %v; roles %v", n, err, h.roles())
+	if n, err := record.reimport(corrected); n != 1 || err != nil || !strings.HasPrefix(record.roles()["users:strict"], "decisive") {
+		t.Fatalf("correction = %d commands, %v, roles %v; want 1 command and decisive users", n, err, record.roles())
 	}
 
-	h.mustBeUnchangedBy(corrected)
+	record.mustBeUnchangedBy(corrected)
 }

@@ -44,11 +44,11 @@ func (p Problem) Error() string { return p.Text("en") }
 
 // Text returns position, path and sentence on one line in "it" or "en".
 func (p Problem) Text(lang string) string {
-	place := fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column)
+	position := fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column)
 	if p.Path != "" {
-		place += " " + p.Path
+		position += " " + p.Path
 	}
-	return place + ": " + p.Sentence(lang)
+	return position + ": " + p.Sentence(lang)
 }
 
 // variantMark separates a code from the name of an argument, in the key of a sentence for problems with that argument.
@@ -113,20 +113,20 @@ const maxEcho = 40
 func shorten(s string) string { return shortenTo(s, maxEcho) }
 
 func shortenTo(s string, limit int) string {
-	var b strings.Builder
+	var shortened strings.Builder
 	count := 0
 	for _, c := range s {
 		if count++; count > limit {
-			b.WriteRune('…')
+			shortened.WriteRune('…')
 			break
 		}
 		if !unicode.IsPrint(c) || c == '"' {
 			c = '?'
 		}
-		b.WriteRune(c)
+		shortened.WriteRune(c)
 	}
 
-	return b.String()
+	return shortened.String()
 }
 
 // maxCollected limits the stored problems of a file that is wrong everywhere.
@@ -172,8 +172,8 @@ func (r *reader) problem(line, column int, path, code string, args ...string) Pr
 	return p
 }
 
-// found returns the problems sorted by position, or nil.
-func (r *reader) found() error {
+// err returns the problems sorted by position, or nil.
+func (r *reader) err() error {
 	if len(r.problems) == 0 {
 		return nil
 	}

@@ -20,8 +20,9 @@ type QuestionKind string
 
 // Questions.
 const (
-	OtherPerson  QuestionKind = "other-person"  // a known short id has another name: is it the same person?
-	OtherMeeting QuestionKind = "other-meeting" // a known session id has another day and another title: does the file replace that meeting?
+	OtherPerson QuestionKind = "other-person" // a known short id has another name: is it the same person?
+	// A known session id has another day and another title: does the file replace that meeting?
+	OtherMeeting QuestionKind = "other-meeting"
 )
 
 // Question is a question that only the author of a file can answer. Was and Is contain names or titles, so they must
@@ -41,34 +42,35 @@ type Answers struct {
 
 // Questions compares a file with the record and returns the questions that the author must answer first.
 func Questions(f *File, recorded *Recorded, answers Answers) []Question {
-	var all []Question
-	for n, x := range f.Participants {
-		was, known := recorded.Members[x.ID]
-		if known && !sameName(was.Name, x.Name) && !slices.Contains(answers.SamePerson, x.ID) {
-			all = append(all, Question{OtherPerson, "participants[" + strconv.Itoa(n) + "]", x.ID, was.Name, x.Name})
+	var questions []Question
+	for i, participant := range f.Participants {
+		member, known := recorded.Members[participant.ID]
+		if known && !sameName(member.Name, participant.Name) && !slices.Contains(answers.SamePerson, participant.ID) {
+			path := "participants[" + strconv.Itoa(i) + "]"
+			questions = append(questions, Question{OtherPerson, path, participant.ID, member.Name, participant.Name})
 		}
 	}
 
-	if before := recorded.Session; before != nil && !answers.Replace && !sameMeeting(f, before) {
-		all = append(all, Question{OtherMeeting, "session", f.Session.ID, dayAndTitle(before), dayAndTitle(f)})
+	if session := recorded.Session; session != nil && !answers.Replace && !sameMeeting(f, session) {
+		questions = append(questions, Question{OtherMeeting, "session", f.Session.ID, dayAndTitle(session), dayAndTitle(f)})
 	}
 
-	return all
+	return questions
 }
 
-func day(t time.Time) string { return t.In(italianTime()).Format(time.DateOnly) }
+func formatDay(t time.Time) string { return t.In(italianTime()).Format(time.DateOnly) }
 
 func dayAndTitle(f *File) string {
 	if f.Session.Title == "" {
-		return day(f.Session.OpenedAt)
+		return formatDay(f.Session.OpenedAt)
 	}
-	return day(f.Session.OpenedAt) + " «" + f.Session.Title + "»"
+	return formatDay(f.Session.OpenedAt) + " «" + f.Session.Title + "»"
 }
 
 // sameMeeting reports whether two files are about the same meeting. A correction changes the day or the title, but
 // not both. Without titles, the meetings must share an item.
 func sameMeeting(a, b *File) bool {
-	if day(a.Session.OpenedAt) == day(b.Session.OpenedAt) {
+	if formatDay(a.Session.OpenedAt) == formatDay(b.Session.OpenedAt) {
 		return true
 	}
 	if a.Session.Title != "" && b.Session.Title != "" {
@@ -101,11 +103,14 @@ func sameName(a, b string) bool {
 
 // plainName removes accents, case and punctuation.
 func plainName(s string) string {
-	plain, _, err := transform.String(transform.Chain(norm.NFD, runes.Remove(runes.In(unicode.Mn)), norm.NFC), strings.ToLower(s))
+	removeAccents := transform.Chain(norm.NFD, runes.Remove(runes.In(unicode.Mn)), norm.NFC)
+	plain, _, err := transform.String(removeAccents, strings.ToLower(s))
 	if err != nil {
 		return s
 	}
-	return strings.Join(strings.FieldsFunc(plain, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }), " ")
+
+	isSeparator := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }
+	return strings.Join(strings.FieldsFunc(plain, isSeparator), " ")
 }
 
 // Text returns the question in "it" or "en".

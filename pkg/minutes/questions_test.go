@@ -12,22 +12,22 @@ import (
 func TestQuestions_OtherNameForKnownPerson(t *testing.T) {
 	t.Parallel()
 
-	f := parse(t, "f", []byte(strings.Replace(small("Aprile", "2026-04-09T16:00:00+02:00"), "participants: []", "participants: [{id: u1, name: Ada Rossi}]", 1)))
-	for was, asks := range map[string]bool{
+	f := parse(t, "f", []byte(strings.Replace(fileWithSession("Aprile", "2026-04-09T16:00:00+02:00"), "participants: []", "participants: [{id: u1, name: Ada Rossi}]", 1)))
+	for recordedName, wantQuestion := range map[string]bool{
 		// An addition, a typing error, or an unknown name.
 		"Ada Rossi": false, "Ada": false, "ada rossi": false, "Àda Rosi": false, "Rossi, Ada": false, "": false,
 		"Zeno": true, "Ada Bianchi": true, "Eva Rossi": true,
 	} {
-		recorded := &minutes.Recorded{Members: map[string]minutes.Member{"u1": {Participant: "p", Name: was}}}
-		asked := minutes.Questions(f, recorded, minutes.Answers{})
-		if (len(asked) > 0) != asks {
-			t.Errorf("%q, now Ada Rossi: asked %v, want %v", was, asked, asks)
+		recorded := &minutes.Recorded{Members: map[string]minutes.Member{"u1": {Participant: "p", Name: recordedName}}}
+		questions := minutes.Questions(f, recorded, minutes.Answers{})
+		if (len(questions) > 0) != wantQuestion {
+			t.Errorf("Questions for %q renamed to Ada Rossi = %v, want a question: %v", recordedName, questions, wantQuestion)
 		}
-		if asks && (!strings.Contains(asked[0].Text("it"), was) || !strings.Contains(asked[0].Text("en"), "--same-person u1")) {
-			t.Errorf("%s", asked[0].Text("it"))
+		if wantQuestion && (!strings.Contains(questions[0].Text("it"), recordedName) || !strings.Contains(questions[0].Text("en"), "--same-person u1")) {
+			t.Errorf("question = %q, want it to have the recorded name and --same-person", questions[0].Text("it"))
 		}
-		if left := minutes.Questions(f, recorded, minutes.Answers{SamePerson: []string{"u1"}}); len(left) > 0 {
-			t.Errorf("%q: asked again after the answer: %v", was, left)
+		if remaining := minutes.Questions(f, recorded, minutes.Answers{SamePerson: []string{"u1"}}); len(remaining) > 0 {
+			t.Errorf("Questions for %q after the answer = %v, want none", recordedName, remaining)
 		}
 	}
 }
@@ -35,24 +35,24 @@ func TestQuestions_OtherNameForKnownPerson(t *testing.T) {
 func TestQuestions_OtherDayAndTitleForKnownSession(t *testing.T) {
 	t.Parallel()
 
-	march := parse(t, "f", []byte(small("Primo incontro", "2026-03-05T16:00:00+01:00")))
-	for text, asks := range map[string]bool{
-		small("Primo incontro", "2026-03-05T17:00:00+01:00"):   false,
-		small("Primo incontro", "2026-03-06T16:00:00+01:00"):   false, // the day was wrong
-		small("Orari", "2026-03-05T16:00:00+01:00"):            false, // the title was wrong
-		small("Secondo incontro", "2026-04-09T16:00:00+02:00"): true,
+	march := parse(t, "f", []byte(fileWithSession("Primo incontro", "2026-03-05T16:00:00+01:00")))
+	for text, wantQuestion := range map[string]bool{
+		fileWithSession("Primo incontro", "2026-03-05T17:00:00+01:00"):   false,
+		fileWithSession("Primo incontro", "2026-03-06T16:00:00+01:00"):   false, // the day was wrong
+		fileWithSession("Orari", "2026-03-05T16:00:00+01:00"):            false, // the title was wrong
+		fileWithSession("Secondo incontro", "2026-04-09T16:00:00+02:00"): true,
 	} {
 		f := parse(t, "f", []byte(text))
 		recorded := &minutes.Recorded{Session: march}
-		asked := minutes.Questions(f, recorded, minutes.Answers{})
-		if (len(asked) > 0) != asks {
-			t.Errorf("%s\nasked %v, want %v", text, asked, asks)
+		questions := minutes.Questions(f, recorded, minutes.Answers{})
+		if (len(questions) > 0) != wantQuestion {
+			t.Errorf("Questions for\n%s= %v, want a question: %v", text, questions, wantQuestion)
 		}
-		if asks && !strings.Contains(asked[0].Text("it"), "2026-03-05 «Primo incontro»") {
-			t.Errorf("%s", asked[0].Text("it"))
+		if wantQuestion && !strings.Contains(questions[0].Text("it"), "2026-03-05 «Primo incontro»") {
+			t.Errorf("question = %q, want it to have the recorded day and title", questions[0].Text("it"))
 		}
-		if left := minutes.Questions(f, recorded, minutes.Answers{Replace: true}); len(left) > 0 {
-			t.Errorf("asked again after the answer: %v", left)
+		if remaining := minutes.Questions(f, recorded, minutes.Answers{Replace: true}); len(remaining) > 0 {
+			t.Errorf("Questions after the answer = %v, want none", remaining)
 		}
 	}
 }

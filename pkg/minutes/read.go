@@ -22,23 +22,23 @@ func Parse(name string, data []byte) (*File, error) {
 	r := &reader{file: shortenTo(name, 200)}
 	if len(data) > MaxBytes {
 		r.refuseAt(1, 1, "", "minutes/too-large", "limit", mebibytes(MaxBytes), "size", mebibytes(len(data)))
-		return nil, r.found()
+		return nil, r.err()
 	}
 
 	data = r.decodeText(data)
 	f, isMinutes := r.parse(data)
 	if f != nil || bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) {
-		return f, r.found()
+		return f, r.err()
 	}
 
-	if straight := straighten(data); !bytes.Equal(straight, data) {
-		again := &reader{file: r.file, remarks: r.remarks}
-		if f, isReadable := again.parse(straight); isReadable || isMinutes {
-			return f, again.found()
+	if straightened := straighten(data); !bytes.Equal(straightened, data) {
+		retry := &reader{file: r.file, remarks: r.remarks}
+		if f, isReadable := retry.parse(straightened); isReadable || isMinutes {
+			return f, retry.err()
 		}
 	}
 
-	return nil, r.found()
+	return nil, r.err()
 }
 
 // parse reads a text. It returns nil if there are problems; isMinutes then reports whether they concern the content.
@@ -48,16 +48,16 @@ func (r *reader) parse(text []byte) (f *File, isMinutes bool) {
 		return nil, false
 	}
 
-	read := fileObject.read(r, root)
-	read.root = root
-	check(r, &read)
+	file := fileObject.read(r, root)
+	file.root = root
+	check(r, &file)
 
 	if len(r.problems) > 0 {
 		return nil, true
 	}
 
-	read.remarks = r.remarks
-	return &read, true
+	file.remarks = r.remarks
+	return &file, true
 }
 
 // tree reads a text into a tree. It returns nil if the text is not readable.
@@ -86,7 +86,7 @@ func (r *reader) tree(data []byte) *node {
 
 // officeFiles are the documents that people most often select by mistake: their first bytes, other content, and
 // program.
-var officeFiles = []struct{ beginning, inside, program string }{
+var officeFiles = []struct{ prefix, content, program string }{
 	{"PK\x03\x04", "word/", "Word (.docx)"},
 	{"PK\x03\x04", "xl/", "Excel (.xlsx)"},
 	{"PK\x03\x04", "opendocument.text", "LibreOffice (.odt)"},
@@ -100,12 +100,12 @@ var officeFiles = []struct{ beginning, inside, program string }{
 // isText refuses data that is not UTF-8 or contains a NUL, at the first such character. It accepts other control
 // characters, which are removed as in all input (package typed), because authors cannot see them.
 func (r *reader) isText(data []byte) bool {
-	for _, f := range officeFiles {
-		if bytes.HasPrefix(data, []byte(f.beginning)) && bytes.Contains(data, []byte(f.inside)) {
-			if f.program == "" {
+	for _, office := range officeFiles {
+		if bytes.HasPrefix(data, []byte(office.prefix)) && bytes.Contains(data, []byte(office.content)) {
+			if office.program == "" {
 				r.refuseAt(1, 1, "", "minutes/not-text")
 			} else {
-				r.refuseAt(1, 1, "", "minutes/not-text", "program", f.program)
+				r.refuseAt(1, 1, "", "minutes/not-text", "program", office.program)
 			}
 			return false
 		}

@@ -16,19 +16,19 @@ import (
 type jsonWalk struct {
 	r      *reader
 	text   string
-	at     int // offset of the next byte
+	offset int // offset of the next byte
 	pos    position
 	failed bool
 }
 
 func (r *reader) readJSON(data []byte) *node {
-	var whole json.RawMessage
+	var document json.RawMessage
 	var syntax *json.SyntaxError
-	if err := json.Unmarshal(data, &whole); errors.As(err, &syntax) {
+	if err := json.Unmarshal(data, &document); errors.As(err, &syntax) {
 		// Encoding/json has its own limit.
-		if at := deeperThan(MaxDepth, data[:min(len(data), int(syntax.Offset))]); at >= 0 {
+		if offset := findTooDeepBracket(MaxDepth, data[:min(len(data), int(syntax.Offset))]); offset >= 0 {
 			_, levels := jsonExtent(data)
-			r.refuseBytes(data[:at], "minutes/too-deep", "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
+			r.refuseBytes(data[:offset], "minutes/too-deep", "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
 			return nil
 		}
 		// Offset includes the invalid byte.
@@ -50,18 +50,18 @@ func (r *reader) readJSON(data []byte) *node {
 
 // take moves past the next n bytes and updates the position.
 func (w *jsonWalk) take(n int) string {
-	token := w.text[w.at : w.at+n]
+	token := w.text[w.offset : w.offset+n]
 	w.pos.advance(token)
-	w.at += n
+	w.offset += n
 	return token
 }
 
 func (w *jsonWalk) skip(characters string) {
-	end := w.at
+	end := w.offset
 	for end < len(w.text) && strings.IndexByte(characters, w.text[end]) >= 0 {
 		end++
 	}
-	w.take(end - w.at)
+	w.take(end - w.offset)
 }
 
 // jsonSeparators has the characters between two values of valid JSON.
@@ -77,7 +77,7 @@ func (w *jsonWalk) value(n *node, depth int) {
 		return
 	}
 
-	switch c := w.text[w.at]; c {
+	switch c := w.text[w.offset]; c {
 	case '{':
 		n.kind = objectNode
 		w.members(n, depth)
@@ -85,14 +85,14 @@ func (w *jsonWalk) value(n *node, depth int) {
 		n.kind = listNode
 		w.entries(n, depth)
 	case '"':
-		n.kind, n.value = textNode, w.unquoted(n)
+		n.kind, n.value = textNode, w.readString(n)
 	case 't', 'f', 'n':
 		n.kind = flagNode
-		if n.value = w.take(wordLength(w.text[w.at:])); n.value == "null" {
+		if n.value = w.take(wordLength(w.text[w.offset:])); n.value == "null" {
 			n.kind = nullNode
 		}
 	default:
-		n.kind, n.value = numberNode, w.take(wordLength(w.text[w.at:]))
+		n.kind, n.value = numberNode, w.take(wordLength(w.text[w.offset:]))
 	}
 }
 
@@ -108,9 +108,9 @@ func (w *jsonWalk) refuseExtent(depth int) {
 func (w *jsonWalk) members(n *node, depth int) {
 	w.take(1)
 	keys := keySet{}
-	for w.skip(jsonSeparators); w.text[w.at] != '}' && !w.failed; w.skip(jsonSeparators) {
+	for w.skip(jsonSeparators); w.text[w.offset] != '}' && !w.failed; w.skip(jsonSeparators) {
 		child := &node{parent: n, line: w.pos.line + 1, column: w.pos.column + 1}
-		child.key = w.unquoted(child)
+		child.key = w.readString(child)
 		w.skip(jsonSeparators)
 		w.value(child, depth+1)
 		if keys.add(w.r, child) {
@@ -123,7 +123,7 @@ func (w *jsonWalk) members(n *node, depth int) {
 
 func (w *jsonWalk) entries(n *node, depth int) {
 	w.take(1)
-	for w.skip(jsonSeparators); w.text[w.at] != ']' && !w.failed; w.skip(jsonSeparators) {
+	for w.skip(jsonSeparators); w.text[w.offset] != ']' && !w.failed; w.skip(jsonSeparators) {
 		child := &node{parent: n, index: len(n.children), line: w.pos.line + 1, column: w.pos.column + 1}
 		w.value(child, depth+1)
 		n.children = append(n.children, child)
@@ -139,9 +139,9 @@ func wordLength(text string) int {
 	return end
 }
 
-// unquoted reads a string. It refuses half a surrogate pair at n, and removes control characters.
-func (w *jsonWalk) unquoted(n *node) string {
-	end := w.at + 1
+// readString reads a string. It refuses half a surrogate pair at n, and removes control characters.
+func (w *jsonWalk) readString(n *node) string {
+	end := w.offset + 1
 	escaped := false
 	for ; w.text[end] != '"'; end++ {
 		if w.text[end] == '\\' {
@@ -150,14 +150,14 @@ func (w *jsonWalk) unquoted(n *node) string {
 		}
 	}
 
-	inner := w.take(end + 1 - w.at)
+	inner := w.take(end + 1 - w.offset)
 	inner = inner[1 : len(inner)-1]
 	if !escaped {
 		return inner
 	}
 
-	text, whole := unescape(inner)
-	if !whole {
+	text, isValid := unescape(inner)
+	if !isValid {
 		w.r.refuseAt(n.line, n.column, n.path(), "minutes/control-character")
 		n.taint()
 		return strings.ToValidUTF8(text, "?")
@@ -166,68 +166,70 @@ func (w *jsonWalk) unquoted(n *node) string {
 	return typed.WithoutControls(text)
 }
 
-// unescape resolves the escapes of a valid JSON string. whole is false if the string contains half a surrogate pair,
+// unescape resolves the escapes of a valid JSON string. isValid is false if the string contains half a surrogate pair,
 // which is not a character.
-func unescape(s string) (text string, whole bool) {
-	whole = true
-	var b strings.Builder
+func unescape(s string) (text string, isValid bool) {
+	isValid = true
+	var builder strings.Builder
 	for i := 0; i < len(s); i++ {
 		if s[i] != '\\' {
-			b.WriteByte(s[i])
+			builder.WriteByte(s[i])
 			continue
 		}
 
 		i++
 		switch s[i] {
 		case 'b':
-			b.WriteByte('\b')
+			builder.WriteByte('\b')
 		case 'f':
-			b.WriteByte('\f')
+			builder.WriteByte('\f')
 		case 'n':
-			b.WriteByte('\n')
+			builder.WriteByte('\n')
 		case 'r':
-			b.WriteByte('\r')
+			builder.WriteByte('\r')
 		case 't':
-			b.WriteByte('\t')
+			builder.WriteByte('\t')
 		case 'u':
-			c := hexadecimal(s[i+1:])
+			c := parseHex4(s[i+1:])
 			i += 4
 			if utf16.IsSurrogate(c) {
 				second := rune(0)
 				if strings.HasPrefix(s[i+1:], `\u`) {
-					second = hexadecimal(s[i+3:])
+					second = parseHex4(s[i+3:])
 				}
 				if c = utf16.DecodeRune(c, second); c == utf8.RuneError {
-					whole = false
+					isValid = false
 				} else {
 					i += 6
 				}
 			}
 
-			b.WriteRune(c)
+			builder.WriteRune(c)
 		default: // quotation mark, backslash, slash
-			b.WriteByte(s[i])
+			builder.WriteByte(s[i])
 		}
 	}
 
-	return b.String(), whole
+	return builder.String(), isValid
 }
 
-func hexadecimal(s string) rune {
+func parseHex4(s string) rune {
 	v, _ := strconv.ParseUint(s[:4], 16, 32)
 	return rune(v)
 }
 
+const maxListedKeys = 16
+
 // keySet detects duplicate keys in an object. Small objects, which are most common, need no map.
 type keySet struct {
-	few  []*node
-	many map[string]*node
+	list  []*node
+	byKey map[string]*node
 }
 
 // add reports whether the key of n is new. It refuses a duplicate.
 func (k *keySet) add(r *reader, n *node) bool {
-	first := k.many[n.key]
-	for _, earlier := range k.few {
+	first := k.byKey[n.key]
+	for _, earlier := range k.list {
 		if earlier.key == n.key {
 			first = earlier
 		}
@@ -239,15 +241,15 @@ func (k *keySet) add(r *reader, n *node) bool {
 		return false
 	}
 
-	if len(k.few) < 16 {
-		k.few = append(k.few, n)
+	if len(k.list) < maxListedKeys {
+		k.list = append(k.list, n)
 		return true
 	}
 
-	if k.many == nil {
-		k.many = map[string]*node{}
+	if k.byKey == nil {
+		k.byKey = map[string]*node{}
 	}
 
-	k.many[n.key] = n
+	k.byKey[n.key] = n
 	return true
 }

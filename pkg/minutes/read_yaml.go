@@ -27,7 +27,7 @@ func (r *reader) readYAML(data []byte) *node {
 	documents, err := readDocuments(lines)
 	switch {
 	case err != nil:
-		r.refuseYAML(data, err, lines.given)
+		r.refuseYAML(data, err, lines.linesRead)
 		return nil
 	case len(documents) > 1:
 		r.refuseAt(documents[1].Line, documents[1].Column, "", "minutes/several-documents")
@@ -52,8 +52,8 @@ func (r *reader) readYAML(data []byte) *node {
 
 // lineReader returns a text line by line and counts the lines, which shows how far the YAML reader got.
 type lineReader struct {
-	rest  []byte
-	given int // lines
+	rest      []byte
+	linesRead int
 }
 
 func (l *lineReader) Read(p []byte) (int, error) {
@@ -64,25 +64,25 @@ func (l *lineReader) Read(p []byte) (int, error) {
 	part := l.rest[:min(len(p), len(l.rest))]
 	if end := bytes.IndexByte(part, '\n'); end >= 0 {
 		part = part[:end+1]
-		l.given++
+		l.linesRead++
 	}
 
 	l.rest = l.rest[len(part):]
 	return copy(p, part), nil
 }
 
-var errYAMLReader = errors.New("the YAML reader gave up")
+var errYAMLReader = errors.New("the YAML decoder panicked")
 
 // readDocuments reads the first two documents of a YAML text. The YAML reader panics on some malformed texts;
 // readDocuments returns an error then.
-func readDocuments(from io.Reader) (documents []*yaml.Node, err error) {
+func readDocuments(source io.Reader) (documents []*yaml.Node, err error) {
 	defer func() {
 		if recover() != nil {
 			documents, err = nil, errYAMLReader
 		}
 	}()
 
-	decoder := yaml.NewDecoder(from)
+	decoder := yaml.NewDecoder(source)
 	for len(documents) < 2 {
 		document := &yaml.Node{}
 		if err := decoder.Decode(document); errors.Is(err, io.EOF) {
@@ -115,33 +115,35 @@ func maxYAMLValues(data []byte) int {
 }
 
 // convert copies a YAML node into n, which already has its position. It returns false if the file exceeds a limit.
-func (r *reader) convert(y *yaml.Node, n *node, depth int) bool {
+func (r *reader) convert(source *yaml.Node, n *node, depth int) bool {
 	if r.values++; r.values > MaxValues {
 		values, _ := yamlExtent(r.yaml)
-		r.refuseAt(y.Line, y.Column, "", "minutes/too-many-values", "limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(values))
+		r.refuseAt(source.Line, source.Column, "", "minutes/too-many-values",
+			"limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(values))
 		return false
 	}
 
 	if depth > MaxDepth {
 		_, levels := yamlExtent(r.yaml)
-		r.refuseAt(y.Line, y.Column, "", "minutes/too-deep", "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
+		r.refuseAt(source.Line, source.Column, "", "minutes/too-deep",
+			"limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
 		return false
 	}
 
-	if r.refuseReference(y, n) {
+	if r.refuseReference(source, n) {
 		n.kind = unreadableNode
 		n.taint()
 		return true
 	}
 
-	switch y.Kind {
+	switch source.Kind {
 	case yaml.MappingNode:
 		n.kind = objectNode
-		return r.convertMembers(y, n, depth)
+		return r.convertMembers(source, n, depth)
 	case yaml.SequenceNode:
 		n.kind = listNode
-		n.children = make([]*node, 0, len(y.Content))
-		for i, entry := range y.Content {
+		n.children = make([]*node, 0, len(source.Content))
+		for i, entry := range source.Content {
 			child := &node{parent: n, index: i, line: entry.Line, column: entry.Column}
 			n.children = append(n.children, child)
 			if !r.convert(entry, child, depth+1) {
@@ -149,8 +151,8 @@ func (r *reader) convert(y *yaml.Node, n *node, depth int) bool {
 			}
 		}
 	default:
-		n.kind, n.value = scalarKind(y), typed.WithoutControls(y.Value)
-		n.cut = y.Style&quoted == 0 && r.mayBeCut(y)
+		n.kind, n.value = scalarKind(source), typed.WithoutControls(source.Value)
+		n.cutAtComment = source.Style&quotedStyles == 0 && r.mayBeCut(source)
 	}
 
 	return true
@@ -158,26 +160,26 @@ func (r *reader) convert(y *yaml.Node, n *node, depth int) bool {
 
 // mayBeCut reports whether a "#" follows an unquoted value after a single space. Authors mostly leave more space before
 // a comment; if not, they may not know that the text ends there.
-func (r *reader) mayBeCut(y *yaml.Node) bool {
-	if y.Line < 1 || y.Line > len(r.lines) {
+func (r *reader) mayBeCut(source *yaml.Node) bool {
+	if source.Line < 1 || source.Line > len(r.lines) {
 		return false
 	}
 
-	line := r.lines[y.Line-1]
-	if y.Value == "" { // the position of an empty value is that of its key, or after the colon
+	line := r.lines[source.Line-1]
+	if source.Value == "" { // the position of an empty value is that of its key, or after the colon
 		_, rest, _ := bytes.Cut(line, []byte(": "))
 		return bytes.HasPrefix(bytes.TrimLeft(rest, " "), []byte("#"))
 	}
 
-	_, rest, found := bytes.Cut(line, []byte(y.Value))
+	_, rest, found := bytes.Cut(line, []byte(source.Value))
 	return found && len(rest) > 1 && rest[0] == ' ' && rest[1] == '#'
 }
 
-func (r *reader) convertMembers(y *yaml.Node, n *node, depth int) bool {
+func (r *reader) convertMembers(source *yaml.Node, n *node, depth int) bool {
 	keys := keySet{}
-	n.children = make([]*node, 0, len(y.Content)/2)
-	for i := 0; i+1 < len(y.Content); i += 2 {
-		key, value := y.Content[i], y.Content[i+1]
+	n.children = make([]*node, 0, len(source.Content)/2)
+	for i := 0; i+1 < len(source.Content); i += 2 {
+		key, value := source.Content[i], source.Content[i+1]
 		child := &node{parent: n, key: key.Value, line: key.Line, column: key.Column}
 		if key.Kind == yaml.ScalarNode && key.Tag == "!!merge" {
 			r.refuse(child, "minutes/yaml-merge")
@@ -208,11 +210,11 @@ func (r *reader) convertMembers(y *yaml.Node, n *node, depth int) bool {
 }
 
 // refuseReference refuses anchors, aliases and tags, and reports whether it did.
-func (r *reader) refuseReference(y *yaml.Node, n *node) bool {
+func (r *reader) refuseReference(source *yaml.Node, n *node) bool {
 	switch {
-	case y.Kind == yaml.AliasNode || y.Anchor != "":
+	case source.Kind == yaml.AliasNode || source.Anchor != "":
 		r.refuse(n, "minutes/yaml-reference")
-	case y.Style&yaml.TaggedStyle != 0:
+	case source.Style&yaml.TaggedStyle != 0:
 		r.refuse(n, "minutes/yaml-tag")
 	default:
 		return false
@@ -222,16 +224,17 @@ func (r *reader) refuseReference(y *yaml.Node, n *node) bool {
 }
 
 var (
-	coreNumber = regexp.MustCompile(`^([-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+|[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$`)
-	quoted     = yaml.SingleQuotedStyle | yaml.DoubleQuotedStyle | yaml.LiteralStyle | yaml.FoldedStyle
+	coreNumber = regexp.MustCompile(`^([-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+|` +
+		`[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$`)
+	quotedStyles = yaml.SingleQuotedStyle | yaml.DoubleQuotedStyle | yaml.LiteralStyle | yaml.FoldedStyle
 )
 
 // scalarKind resolves a scalar according to the core schema (YAML 1.2.2, 10.3.2).
-func scalarKind(y *yaml.Node) nodeKind {
-	if y.Style&quoted != 0 {
+func scalarKind(source *yaml.Node) nodeKind {
+	if source.Style&quotedStyles != 0 {
 		return textNode
 	}
-	return plainKind(y.Value)
+	return plainKind(source.Value)
 }
 
 func plainKind(value string) nodeKind {
@@ -256,7 +259,7 @@ var (
 )
 
 // yamlHints recognizes the most common mistakes by the messages of the YAML reader.
-var yamlHints = []struct{ words, code string }{
+var yamlHints = []struct{ message, code string }{
 	{"exceeded max depth", "minutes/too-deep"},
 	{"mapping values are not allowed", "minutes/yaml-colon"},
 	{"tab character", "minutes/yaml-tab"},
@@ -267,32 +270,32 @@ var yamlHints = []struct{ words, code string }{
 //
 // The line in scanner errors is correct. Parser errors ("did not find expected ...") count lines from 0, and
 // sometimes give the first line of a list or object; refuseYAML then uses the last line read.
-func (r *reader) refuseYAML(data []byte, err error, given int) {
-	if m := unknownAnchor.FindStringSubmatch(err.Error()); m != nil {
-		before, _, _ := bytes.Cut(data, []byte("*"+m[1]))
+func (r *reader) refuseYAML(data []byte, err error, linesRead int) {
+	if match := unknownAnchor.FindStringSubmatch(err.Error()); match != nil {
+		before, _, _ := bytes.Cut(data, []byte("*"+match[1]))
 		r.refuseBytes(before, "minutes/yaml-reference")
 		return
 	}
 
 	line := 1
-	if m := yamlLine.FindStringSubmatch(err.Error()); m != nil {
-		line, _ = strconv.Atoi(m[1])
+	if match := yamlLine.FindStringSubmatch(err.Error()); match != nil {
+		line, _ = strconv.Atoi(match[1])
 		if strings.Contains(err.Error(), "did not find expected") {
 			line++
-			if line < given-1 || strings.Contains(err.Error(), "'-' indicator") {
-				line = given
+			if line < linesRead-1 || strings.Contains(err.Error(), "'-' indicator") {
+				line = linesRead
 			}
 		}
 	}
 
-	if at, code := yamlCause(data, max(line, given)); at > 0 {
-		r.refuseAt(at, 1, "", code)
+	if causeLine, code := yamlCause(data, max(line, linesRead)); causeLine > 0 {
+		r.refuseAt(causeLine, 1, "", code)
 		return
 	}
 
 	code := "minutes/yaml-syntax"
 	for _, hint := range yamlHints {
-		if strings.Contains(err.Error(), hint.words) {
+		if strings.Contains(err.Error(), hint.message) {
 			code = hint.code
 			break
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -57,97 +58,116 @@ type Open func(decider.Words) string
 
 // Recorded returns the recorded content in the form that Steps needs.
 func (r *Record) Recorded(open Open) *Recorded {
-	out := &Recorded{Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{}}
+	recorded := &Recorded{Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{}}
 	if r.Workspace != nil && r.Workspace.Founded {
-		out.Department = &Department{ID: r.WorkspaceID, Name: open(r.Workspace.Name), Region: r.Workspace.Region}
-		out.regionAt = func(at time.Time) string { return r.Workspace.At(at).Region }
+		recorded.Department = &Department{ID: r.WorkspaceID, Name: open(r.Workspace.Name), Region: r.Workspace.Region}
+		recorded.regionAt = func(at time.Time) string { return r.Workspace.At(at).Region }
 	}
 
 	if r.Initiative == nil || !r.Initiative.Opened {
-		return out
+		return recorded
 	}
 
-	i := r.initiative(open)
-	out.Initiative, out.StandingRules, out.Decided = &i, r.standingRules(open), r.Decided
-	refs := r.refs(open)
-	for _, m := range r.Initiative.Members {
-		out.Members[refs[m.Participant]] = Member{
-			m.Participant, open(m.Name), Constituency(m.Constituency), m.EmployedByDepartment, Body(m.Body),
-			constituencyList(m.SpeaksFor),
-		}
-	}
+	initiative := r.initiative(open)
+	recorded.Initiative = &initiative
+	recorded.StandingRules = r.standingRules(open)
+	recorded.Decided = r.Decided
 
-	for _, x := range r.Items {
-		out.Items[ownID(x.ID)] = Item{
-			ID: ownID(x.ID), Title: open(x.Title), ProposedBy: refs[x.ProposedBy], Documents: documentsOf(x.State, refs, open),
+	shortIDs := r.shortIDs(open)
+	for _, member := range r.Initiative.Members {
+		recorded.Members[shortIDs[member.Participant]] = Member{
+			member.Participant, open(member.Name), Constituency(member.Constituency), member.EmployedByDepartment,
+			Body(member.Body), constituencyList(member.SpeaksFor),
 		}
 	}
 
 	if r.Session != nil && r.Session.Phase != session.Unknown {
 		// A comparison needs all names and words.
-		out.Session = r.file(open, true, func(string, string) bool { return false })
+		recorded.Session = r.file(open, true, func(string, string) bool { return false })
 	}
 
-	for _, x := range r.Items {
-		if ids := r.fixedSources(x, out.Session); len(ids) > 0 {
-			if out.FixedSources == nil {
-				out.FixedSources = map[string][]string{}
-			}
-			out.FixedSources[ownID(x.ID)] = ids
+	for _, item := range r.Items {
+		recorded.Items[ownID(item.ID)] = Item{
+			ID: ownID(item.ID), Title: open(item.Title), ProposedBy: shortIDs[item.ProposedBy],
+			Documents: exportDocuments(item.State, shortIDs, open),
 		}
-
-		for i, c := range x.In(r.InitiativeID + ":" + r.SessionID) {
-			if c.Withdrawn || c.Hidden || r.Initiative.Refuses(c.By, initiative.WordsInMinutes) {
-				if out.Unsaid == nil {
-					out.Unsaid = map[string][]int{}
-				}
-				out.Unsaid[ownID(x.ID)] = append(out.Unsaid[ownID(x.ID)], i)
-			} else if c.Corrections > 0 {
-				if out.Mended == nil {
-					out.Mended = map[string][]int{}
-				}
-				out.Mended[ownID(x.ID)] = append(out.Mended[ownID(x.ID)], i)
-			}
-		}
+		r.addFixedParts(recorded, item)
 	}
 
 	for _, d := range r.Decisions {
-		frozen := map[string]Member{}
-		for _, e := range d.Electors {
-			frozen[refs[e.Participant]] = Member{Participant: e.Participant, Constituency: Constituency(e.Constituency), EmployedByDepartment: e.EmployedByDepartment, SpeaksFor: constituenciesOf(e.SpeaksFor)}
-		}
+		recorded.addDecision(d, shortIDs)
+	}
 
-		out.Frozen[ownID(d.ID)] = frozen
-		if d.HeldHere() {
-			out.HeldHere = append(out.HeldHere, ownID(d.ID))
+	return recorded
+}
+
+// addFixedParts lists the sources and the words of an item that an import must not change.
+func (r *Record) addFixedParts(recorded *Recorded, item ItemRecord) {
+	id := ownID(item.ID)
+	for _, source := range r.fixedSources(item, recorded.Session) {
+		appendToMap(&recorded.FixedSources, id, source)
+	}
+
+	for i, c := range item.In(r.fullSessionID()) {
+		if c.Withdrawn || c.Hidden || r.Initiative.Refuses(c.By, initiative.WordsInMinutes) {
+			appendToMap(&recorded.Unsaid, id, i)
+		} else if c.Corrections > 0 {
+			appendToMap(&recorded.Mended, id, i)
 		}
-		if d.Phase == decision.Posed || d.Phase == decision.Open || d.Phase == decision.Cancelled {
-			out.Unfinished = append(out.Unfinished, ownID(d.ID))
+	}
+}
+
+// appendToMap appends a value to the list of a key, and creates the map if it is nil.
+func appendToMap[V any](lists *map[string][]V, key string, value V) {
+	if *lists == nil {
+		*lists = map[string][]V{}
+	}
+	(*lists)[key] = append((*lists)[key], value)
+}
+
+// addDecision notes the capacities of a decision's electors, where it was held, and whether it is finished.
+func (r *Recorded) addDecision(d DecisionRecord, shortIDs map[string]string) {
+	id := ownID(d.ID)
+	r.Frozen[id] = map[string]Member{}
+	for _, elector := range d.Electors {
+		r.Frozen[id][shortIDs[elector.Participant]] = Member{
+			Participant: elector.Participant, Constituency: Constituency(elector.Constituency),
+			EmployedByDepartment: elector.EmployedByDepartment, SpeaksFor: toConstituencies(elector.SpeaksFor),
 		}
 	}
 
-	return out
+	if d.HeldHere() {
+		r.HeldHere = append(r.HeldHere, id)
+	}
+	if d.Phase == decision.Posed || d.Phase == decision.Open || d.Phase == decision.Cancelled {
+		r.Unfinished = append(r.Unfinished, id)
+	}
 }
+
+func (r *Record) fullSessionID() string { return r.InitiativeID + ":" + r.SessionID }
 
 func ownID(id string) string { return id[strings.LastIndexByte(id, ':')+1:] }
 
 func (r *Record) initiative(open Open) Initiative {
-	return Initiative{ID: r.InitiativeID, Title: open(r.Initiative.Title), Scope: Scope(Word(r.Initiative.Scope)), Area: Area(Word(r.Initiative.Area)), Stage: Stage(Word(r.Initiative.Stage))}
+	return Initiative{
+		ID: r.InitiativeID, Title: open(r.Initiative.Title), Scope: Scope(Word(r.Initiative.Scope)),
+		Area: Area(Word(r.Initiative.Area)), Stage: Stage(Word(r.Initiative.Stage)),
+	}
 }
 
-// refs maps every pseudonym to its short id. It uses the pseudonym if the short id was erased.
-func (r *Record) refs(open Open) map[string]string {
-	said := make([]string, len(r.Initiative.Members))
+// shortIDs maps every pseudonym to its short id. It uses the pseudonym if the short id was erased.
+func (r *Record) shortIDs(open Open) map[string]string {
+	texts := make([]string, len(r.Initiative.Members))
 	for i, m := range r.Initiative.Members {
-		said[i] = firstNonEmpty(firstNonEmpty(open(m.Ref), r.KnownAs[m.Participant]), m.Participant)
+		texts[i] = cmp.Or(open(m.Ref), r.KnownAs[m.Participant], m.Participant)
 	}
 
-	refs, ids := map[string]string{"": ""}, toIDs(said)
+	shortIDs, ids := map[string]string{"": ""}, toIDs(texts)
 	for i, m := range r.Initiative.Members {
-		refs[m.Participant] = ids[said[i]]
+		shortIDs[m.Participant] = ids[texts[i]]
 	}
 
-	return refs
+	return shortIDs
 }
 
 // File returns the session as a minutes file. Times are in UTC. It omits struck decisions, and the names and words
@@ -161,55 +181,57 @@ func (r *Record) File(open Open) *File {
 	})
 }
 
-// isIncluded reports whether a file includes a decision. whole is true for comparisons, which also include decisions
+// isIncluded reports whether a file includes a decision. A comparison also includes the decisions
 // that are not closed.
-func (d DecisionRecord) isIncluded(whole bool) bool {
-	return d.Phase == decision.Closed || whole && d.Phase != decision.Struck
+func (d DecisionRecord) isIncluded(forComparison bool) bool {
+	return d.Phase == decision.Closed || forComparison && d.Phase != decision.Struck
 }
 
 // absentSeats returns seats for members who did not take part in the session but appear in the file: absent voters and
 // people who gave a proxy, who reversed or implement a decision, who proposed an item, or who contributed from
 // outside the room.
-func (r *Record) absentSeats(whole bool) []session.Seat {
-	named, contests := map[string]bool{}, map[string]bool{}
-	for _, x := range r.Items {
-		if !slices.Contains(r.Session.Items, x.ID) {
+func (r *Record) absentSeats(forComparison bool) []session.Seat {
+	mentioned, disputants := map[string]bool{}, map[string]bool{}
+	for _, item := range r.Items {
+		if !slices.Contains(r.Session.Items, item.ID) {
 			continue
 		}
-		named[x.ProposedBy] = true
-		for _, c := range x.In(r.InitiativeID + ":" + r.SessionID) {
-			named[c.By] = true
+		mentioned[item.ProposedBy] = true
+		for _, c := range item.In(r.fullSessionID()) {
+			mentioned[c.By] = true
 		}
 	}
 
 	for _, d := range r.Decisions {
-		if !d.isIncluded(whole) {
+		if !d.isIncluded(forComparison) {
 			continue
 		}
 
-		named[d.Charter.GetPrecommittedBy()], named[d.Charter.GetImplementer()] = true, true
+		mentioned[d.Charter.GetPrecommittedBy()], mentioned[d.Charter.GetImplementer()] = true, true
 		for _, e := range append(slices.Clone(d.Electors), d.Planned...) {
-			named[e.Participant], named[e.Proxy.GetTo()] = true, true
+			mentioned[e.Participant], mentioned[e.Proxy.GetTo()] = true, true
 		}
 
 		for _, a := range d.Acts {
-			named[a.By], named[a.Owner], named[a.Objector] = true, true, true
+			mentioned[a.By], mentioned[a.Owner], mentioned[a.Objector] = true, true, true
 		}
 
-		for _, q := range slices.Concat(d.Settled, d.Disputes) {
-			contests[q.By] = true
+		for _, dispute := range slices.Concat(d.Settled, d.Disputes) {
+			disputants[dispute.By] = true
 		}
 	}
 
 	for _, s := range r.peopleWithSeat() {
-		delete(named, s.Participant)
-		delete(contests, s.Participant)
+		delete(mentioned, s.Participant)
+		delete(disputants, s.Participant)
 	}
 
 	var seats []session.Seat
 	for _, m := range r.Initiative.Members {
-		if named[m.Participant] || contests[m.Participant] { // people who only contest the minutes count as absent
-			seats = append(seats, session.Seat{Participant: m.Participant, Capacity: m.Capacity(), Absent: !named[m.Participant]})
+		if mentioned[m.Participant] || disputants[m.Participant] { // people who only contest the minutes count as absent
+			seats = append(seats, session.Seat{
+				Participant: m.Participant, Capacity: m.Capacity(), Absent: !mentioned[m.Participant],
+			})
 		}
 	}
 
@@ -221,128 +243,156 @@ func (r *Record) peopleWithSeat() []session.Seat {
 	return slices.DeleteFunc(slices.Clone(r.Session.Seats), func(s session.Seat) bool { return s.MergedInto != "" })
 }
 
-// file returns the complete session without what people refused. Unless whole is true, it also omits decisions that
+// consentRefused reports whether a participant refused a consent.
+type consentRefused func(participant, consent string) bool
+
+// file returns the complete session without what people refused. Except for a comparison, it also omits decisions that
 // are not closed.
-func (r *Record) file(open Open, whole bool, refused func(participant, consent string) bool) *File {
-	refs := r.refs(open)
+func (r *Record) file(open Open, forComparison bool, refused consentRefused) *File {
+	shortIDs := r.shortIDs(open)
 	f := &File{
 		Format:     Format,
 		Department: Department{ID: r.WorkspaceID, Name: open(r.Workspace.Name), Region: r.Workspace.Region},
 		Initiative: r.initiative(open),
-		Session: Session{ID: r.SessionID, Title: open(r.Session.Title), Kind: SessionKind(Word(r.Session.Kind)), OpenedAt: r.Session.OpenedAt, ClosedAt: r.Session.ClosedAt,
-			Place: open(r.Session.Place), PresentCount: countOf(r.Session.Unnamed), WholeDay: r.Session.WholeDay},
+		Session: Session{
+			ID: r.SessionID, Title: open(r.Session.Title), Kind: SessionKind(Word(r.Session.Kind)),
+			OpenedAt: r.Session.OpenedAt, ClosedAt: r.Session.ClosedAt, WholeDay: r.Session.WholeDay,
+			Place: open(r.Session.Place), PresentCount: exportHeadCount(r.Session.Unnamed),
+		},
+		Participants: r.participants(append(r.peopleWithSeat(), r.absentSeats(forComparison)...), shortIDs, open, refused),
 	}
-
-	resting := r.commonStandingRule(whole)
-	if resting != nil && !whole {
-		s := standingRuleOf(resting, open)
-		f.Initiative.StandingRule = &s
-	}
-
 	if f.Session.OpenedAt.IsZero() {
 		f.Session.OpenedAt = r.Session.StartsAt
 	}
 
-	names, bodies := map[string]decider.Words{}, map[string]Body{}
-	for _, m := range r.Initiative.Members {
-		names[m.Participant], bodies[m.Participant] = m.Name, Body(m.Body)
+	standingRule := r.commonStandingRule(forComparison)
+	if standingRule != nil && !forComparison {
+		f.Initiative.StandingRule = new(exportStandingRule(standingRule, open))
 	}
 
-	for _, s := range append(r.peopleWithSeat(), r.absentSeats(whole)...) {
-		x := Participant{ID: refs[s.Participant], Constituency: Constituency(s.Constituency), EmployedByDepartment: s.EmployedByDepartment,
-			Body: bodies[s.Participant], SpeaksFor: constituencyList(s.SpeaksFor), Absent: s.Absent, Excused: s.Excused,
-			From: s.CameAt, Until: s.LeftAt}
-		if !refused(s.Participant, initiative.NameInMinutes) {
-			x.Name = open(names[s.Participant])
-		}
-		for _, o := range s.Offices {
-			x.Appointed = append(x.Appointed, Office(Word(o)))
-		}
-		f.Participants = append(f.Participants, x)
-	}
-
-	bySession := map[string][]DecisionRecord{}
-	for _, d := range r.Decisions {
-		if d.isIncluded(whole) {
-			bySession[d.Item] = append(bySession[d.Item], d)
-		}
-	}
-
-	full := r.InitiativeID + ":" + r.SessionID
 	for _, id := range r.Session.Items {
-		at := slices.IndexFunc(r.Items, func(x ItemRecord) bool { return x.ID == id })
-		if at < 0 {
+		index := slices.IndexFunc(r.Items, func(item ItemRecord) bool { return item.ID == id })
+		if index < 0 {
 			continue
 		}
 
-		x := itemOf(r.Items[at], refs, open)
-		said := r.Items[at].In(full)
-		for i, c := range said {
-			line := Contribution{By: refs[c.By], Kind: ContributionKind(Word(c.Kind)), Seconds: int64(c.Seconds), Answers: answers(said[:i], c), Reply: Reply(Word(c.Reply))}
-			if !refused(c.By, initiative.WordsInMinutes) {
-				line.Text = open(c.Words)
-			}
-			x.Contributions = append(x.Contributions, line)
-		}
+		item := exportItem(r.Items[index], shortIDs, open)
+		item.Contributions = exportContributions(r.Items[index].In(r.fullSessionID()), shortIDs, open, refused)
 
-		decisions := bySession[id]
-		slices.SortFunc(decisions, func(a, b DecisionRecord) int {
-			return cmp.Or(cmp.Compare(a.FirstSeq, b.FirstSeq), cmp.Compare(a.ID, b.ID))
-		})
-
+		decisions := r.decisionsOnItem(id, forComparison)
 		for _, d := range decisions {
-			line := decisionOf(d, refs, open, f.end())
-			if whole || resting != nil {
-				line.Charter = charterOf(d.Stated, refs)
+			exported := exportDecision(d, shortIDs, open, f.end())
+			if forComparison || standingRule != nil {
+				exported.Charter = exportCharter(d.Stated, shortIDs)
 			}
-			if line.Charter != nil && line.Charter.Ratification != RatificationNone {
-				line.Charter.Ratifier = open(d.Ratifier)
+			if exported.Charter != nil && exported.Charter.Ratification != RatificationNone {
+				exported.Charter.Ratifier = open(d.Ratifier)
 			}
-			x.Decisions = append(x.Decisions, line)
+			item.Decisions = append(item.Decisions, exported)
 		}
 
-		f.Items = append(f.Items, x)
-		r.addSources(f, r.Items[at], decisions, refs, open)
+		f.Items = append(f.Items, item)
+		r.addSources(f, r.Items[index], decisions, shortIDs, open)
 	}
 
-	for _, x := range r.refusedItems() {
-		f.Refused = append(f.Refused, itemOf(x, refs, open))
+	for _, item := range r.refusedItems() {
+		f.Refused = append(f.Refused, exportItem(item, shortIDs, open))
 	}
 
 	f.markVotersPresent()
 	f.removeOutsiders()
+
 	return f
+}
+
+// participants converts seats to the participants of a file.
+func (r *Record) participants(
+	seats []session.Seat, shortIDs map[string]string, open Open, refused consentRefused,
+) (participants []Participant) {
+	names, bodies := map[string]decider.Words{}, map[string]Body{}
+	for _, member := range r.Initiative.Members {
+		names[member.Participant] = member.Name
+		bodies[member.Participant] = Body(member.Body)
+	}
+
+	for _, seat := range seats {
+		participant := Participant{
+			ID: shortIDs[seat.Participant], Constituency: Constituency(seat.Constituency),
+			EmployedByDepartment: seat.EmployedByDepartment, Body: bodies[seat.Participant],
+			SpeaksFor: constituencyList(seat.SpeaksFor),
+			Absent:    seat.Absent, Excused: seat.Excused, From: seat.CameAt, Until: seat.LeftAt,
+		}
+		if !refused(seat.Participant, initiative.NameInMinutes) {
+			participant.Name = open(names[seat.Participant])
+		}
+		for _, office := range seat.Offices {
+			participant.Appointed = append(participant.Appointed, Office(Word(office)))
+		}
+
+		participants = append(participants, participant)
+	}
+
+	return participants
+}
+
+// decisionsOnItem returns the decisions on an item that a file includes, in the order in which they were posed.
+func (r *Record) decisionsOnItem(itemID string, forComparison bool) []DecisionRecord {
+	decisions := slices.DeleteFunc(slices.Clone(r.Decisions), func(d DecisionRecord) bool {
+		return !d.isIncluded(forComparison) || d.Item != itemID
+	})
+	slices.SortFunc(decisions, func(a, b DecisionRecord) int {
+		return cmp.Or(cmp.Compare(a.FirstSeq, b.FirstSeq), cmp.Compare(a.ID, b.ID))
+	})
+
+	return decisions
+}
+
+func exportContributions(
+	recorded []item.Contribution, shortIDs map[string]string, open Open, refused consentRefused,
+) (contributions []Contribution) {
+	for i, c := range recorded {
+		contribution := Contribution{
+			By: shortIDs[c.By], Kind: ContributionKind(Word(c.Kind)), Seconds: int64(c.Seconds),
+			Answers: answeredNumber(recorded[:i], c), Reply: Reply(Word(c.Reply)),
+		}
+		if !refused(c.By, initiative.WordsInMinutes) {
+			contribution.Text = open(c.Words)
+		}
+		contributions = append(contributions, contribution)
+	}
+
+	return contributions
 }
 
 // markVotersPresent marks participants as present if they were present for a vote, because in a file a person is either
 // present or absent.
 func (f *File) markVotersPresent() {
-	there := map[string]bool{}
-	for _, x := range f.Items {
-		for _, d := range x.Decisions {
+	present := map[string]bool{}
+	for _, item := range f.Items {
+		for _, d := range item.Decisions {
 			for _, e := range d.Electorate {
-				there[e.Participant] = there[e.Participant] || e.Present
+				present[e.Participant] = present[e.Participant] || e.Present
 			}
 		}
 	}
 
 	for i := range f.Participants {
-		if there[f.Participants[i].ID] {
+		if present[f.Participants[i].ID] {
 			f.Participants[i].Absent, f.Participants[i].Excused = false, false
 		}
 	}
 }
 
-// answers returns the number of the contribution that c answers, takes up or amends; the format has one key for all
-// three. It returns 0 if an earlier contribution has already replied to that one, because a later answer without a
-// reply would count as the final one.
-func answers(before []item.Contribution, c item.Contribution) int64 {
+// answeredNumber returns the number of the contribution that c answers, takes up or amends; the format has one key
+// for all three. It returns 0 if an earlier contribution has already replied to that one, because a later answer
+// without a reply would count as the final one.
+func answeredNumber(earlier []item.Contribution, c item.Contribution) int64 {
 	if c.Answers != 0 {
 		return int64(c.Answers)
 	}
 
 	number := cmp.Or(c.TakesUp, c.Amends)
-	if slices.ContainsFunc(before, func(b item.Contribution) bool {
+	if slices.ContainsFunc(earlier, func(b item.Contribution) bool {
 		return b.Answers == number && b.Reply != eventv1.Reply_REPLY_UNSPECIFIED
 	}) {
 		return 0
@@ -351,114 +401,120 @@ func answers(before []item.Contribution, c item.Contribution) int64 {
 	return int64(number)
 }
 
-// decisionOf converts a decision to the format, in which ballots have no time, all voters were present, and every
+// exportDecision converts a decision to the format, in which ballots have no time, all voters were present, and every
 // vote closes at the end of the session (see actDate for the effect on acts). It omits acts that later ballots of the
 // same person superseded.
-func decisionOf(d DecisionRecord, refs map[string]string, open Open, end time.Time) Decision {
-	x := Decision{
-		ID: ownID(d.ID), Question: open(d.Question), Options: optionsOf(d.State, open), Charter: charterOf(d.Charter, refs),
-	}
-	var bound []string
-
-	for _, e := range d.Electors {
-		bound = append(bound, e.Mandate)
+func exportDecision(d DecisionRecord, shortIDs map[string]string, open Open, end time.Time) Decision {
+	exported := Decision{
+		ID: ownID(d.ID), Question: open(d.Question), Options: exportOptions(d.State, open),
+		Charter: exportCharter(d.Charter, shortIDs), Electorate: exportElectorate(d, shortIDs),
+		PresentCount: exportHeadCount(d.Unnamed()), StatedOutcome: Outcome(Word(d.StatedOutcome)),
+		Lot: exportLot(d.State), Disputes: exportDisputes(d, shortIDs, open),
 	}
 
-	mandates := toIDs(bound)
-	for _, e := range d.Electors {
-		line := Elector{Participant: refs[e.Participant], Standing: Standing(Word(e.Standing)), Weight: int64(e.Weight), Mandate: mandates[e.Mandate], Present: e.Present, Recused: e.Recused,
-			Cast: slices.Contains(d.Secret.GetTookPart(), e.Participant), Ballot: Choice(Word(d.Ballots[e.Participant].Choice)), Advice: Choice(Word(d.Advice[e.Participant].Choice))}
-		line.setChoice(d.Ballots[e.Participant].Selection, d.Charter.GetRule().GetMethod())
-		voted := line.Ballot != "" || line.hasChoice()
-		line.setChoice(d.Advice[e.Participant].Selection, d.Charter.GetRule().GetMethod())
-
-		_, holderLeft := d.Moved(e.Proxy.GetTo())
-		if e.Proxy != nil && (voted || d.HolderThere(e) || holderLeft) {
-			line.Proxy = &Proxy{To: refs[e.Proxy.To], Instructed: e.Proxy.Instructed}
-		} else if voted || line.Cast {
-			line.Present = true
-		}
-
-		if d.votedFor(e.Participant) {
-			line.Present = true // people who vote by proxy for others are present
-		}
-		if voted {
-			line.BallotBy = BallotBy(Word(d.Ballots[e.Participant].Origin))
-		}
-		if line.Late, line.Left = d.Moved(e.Participant); line.Late || line.Left {
-			line.Present = true
-		}
-
-		x.Electorate = append(x.Electorate, line)
+	if total := d.Secret.GetTotal(); total != nil && len(d.Options) == 0 {
+		exported.Tally = new(exportTally(total))
 	}
-
-	if t := d.Secret.GetTotal(); t != nil && len(d.Options) == 0 {
-		total := tallyOf(t)
-		x.Tally = &total
-	}
-
 	for code, part := range d.Secret.GetByConstituency() {
-		if x.TallyByConstituency == nil {
-			x.TallyByConstituency = map[Constituency]Tally{}
+		if exported.TallyByConstituency == nil {
+			exported.TallyByConstituency = map[Constituency]Tally{}
 		}
-		x.TallyByConstituency[Constituency(code)] = tallyOf(part)
+		exported.TallyByConstituency[Constituency(code)] = exportTally(part)
 	}
 
-	for _, a := range d.Amendments {
-		if text := open(a.Text); text != "" {
-			x.Amendments = append(x.Amendments, Amendment{Text: text, TakesUp: int64(a.TakesUp), Objector: refs[a.Objector]})
+	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		exported.ClaimedConsensus, exported.ClaimedOutcome = true, Outcome(Word(d.Claimed))
+	}
+	if d.Opened != nil && (len(d.Options) > 0 || !d.Told()) { // the count cannot be repeated from the file
+		exported.StatedOutcome = Outcome(Word(d.Outcome))
+	}
+
+	for _, amendment := range d.Amendments {
+		if text := open(amendment.Text); text != "" {
+			exported.Amendments = append(exported.Amendments, Amendment{
+				Text: text, TakesUp: int64(amendment.TakesUp), Objector: shortIDs[amendment.Objector],
+			})
 		}
 	}
 
-	x.Disputes = disputesOf(d, refs, open)
 	for _, reason := range d.CorrectedBecause {
 		if text := open(reason); text != "" {
-			x.CorrectedBecause = append(x.CorrectedBecause, text)
+			exported.CorrectedBecause = append(exported.CorrectedBecause, text)
 		}
 	}
 
-	x.PresentCount = countOf(d.Unnamed())
-	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		x.ClaimedConsensus, x.ClaimedOutcome = true, Outcome(Word(d.Claimed))
+	for _, act := range d.Acts {
+		if !d.Superseded(act) {
+			exported.Acts = append(exported.Acts, exportAct(act, shortIDs, open, end))
+		}
 	}
 
-	x.StatedOutcome = Outcome(Word(d.StatedOutcome))
-	x.Lot = lotOf(d.State)
-	if d.Opened != nil && (len(d.Options) > 0 || !d.Told()) { // the count cannot be repeated from the file
-		x.StatedOutcome = Outcome(Word(d.Outcome))
-	}
-
-	for _, a := range d.Acts {
-		if d.Superseded(a) {
-			continue
-		}
-
-		act := Act{
-			Kind: ActKind(Word(a.Kind)), By: refs[a.By], Objector: refs[a.Objector], AllowedByRule: a.AllowedByRule,
-			Owner: refs[a.Owner], At: actDate(a, end), WholeDay: a.WholeDay, Reason: open(a.Words),
-		}
-
-		if a.ByElectorate {
-			act.By = Electorate
-		}
-
-		if a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
-			same := a.SameAsOutcome
-			act.SameAsOutcome = &same
-		}
-
-		if a.Due != "" {
-			act.Due, _ = parseDeadline(a.Due) // it was validated before it was recorded
-		}
-
-		x.Acts = append(x.Acts, act)
-	}
-
-	return x
+	return exported
 }
 
-// votedFor reports whether the person cast a ballot as the proxy of another one.
-func (d DecisionRecord) votedFor(holder string) bool {
+func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate []Elector) {
+	var mandates []string
+	for _, elector := range d.Electors {
+		mandates = append(mandates, elector.Mandate)
+	}
+	mandateIDs := toIDs(mandates)
+
+	for _, recorded := range d.Electors {
+		ballot, advice := d.Ballots[recorded.Participant], d.Advice[recorded.Participant]
+		elector := Elector{
+			Participant: shortIDs[recorded.Participant], Standing: Standing(Word(recorded.Standing)),
+			Weight: int64(recorded.Weight), Mandate: mandateIDs[recorded.Mandate],
+			Present: recorded.Present, Recused: recorded.Recused,
+			Cast:   slices.Contains(d.Secret.GetTookPart(), recorded.Participant),
+			Ballot: Choice(Word(ballot.Choice)), Advice: Choice(Word(advice.Choice)),
+		}
+		elector.Late, elector.Left = d.Moved(recorded.Participant)
+
+		elector.setChoice(ballot.Selection, d.Charter.GetRule().GetMethod())
+		voted := elector.Ballot != "" || elector.hasChoice()
+		if voted {
+			elector.BallotBy = BallotBy(Word(ballot.Origin))
+		}
+		elector.setChoice(advice.Selection, d.Charter.GetRule().GetMethod())
+
+		_, holderLeft := d.Moved(recorded.Proxy.GetTo())
+		if recorded.Proxy != nil && (voted || d.HolderThere(recorded) || holderLeft) {
+			elector.Proxy = &Proxy{To: shortIDs[recorded.Proxy.To], Instructed: recorded.Proxy.Instructed}
+		}
+
+		votedInPerson := elector.Proxy == nil && (voted || elector.Cast)
+		if votedInPerson || d.votedAsProxy(recorded.Participant) || elector.Late || elector.Left {
+			elector.Present = true
+		}
+
+		electorate = append(electorate, elector)
+	}
+
+	return electorate
+}
+
+func exportAct(recorded decision.Act, shortIDs map[string]string, open Open, end time.Time) Act {
+	act := Act{
+		Kind: ActKind(Word(recorded.Kind)), By: shortIDs[recorded.By], Objector: shortIDs[recorded.Objector],
+		AllowedByRule: recorded.AllowedByRule, Owner: shortIDs[recorded.Owner], At: actDate(recorded, end),
+		WholeDay: recorded.WholeDay, Reason: open(recorded.Words),
+	}
+
+	if recorded.ByElectorate {
+		act.By = Electorate
+	}
+	if recorded.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
+		act.SameAsOutcome = new(recorded.SameAsOutcome)
+	}
+	if recorded.Due != "" {
+		act.Due, _ = parseDeadline(recorded.Due) // it was validated before it was recorded
+	}
+
+	return act
+}
+
+// votedAsProxy reports whether the person cast a ballot as the proxy of another one.
+func (d DecisionRecord) votedAsProxy(holder string) bool {
 	return slices.ContainsFunc(d.Electors, func(e *eventv1.Elector) bool {
 		_, cast := d.Ballots[e.Participant]
 		return cast && e.Proxy.GetTo() == holder
@@ -468,25 +524,26 @@ func (d DecisionRecord) votedFor(holder string) bool {
 // actDate returns the date of an act for the file. In a file, an objection settled by the end of the session is
 // settled before the vote closes. So an objection settled after the close but before the end gets the second after
 // the session, and one settled before the close but after the end gets the end. All other acts keep their time.
-func actDate(a decision.Act, end time.Time) time.Time {
-	switch a.Kind {
-	case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN, eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		switch after := a.At.After(end); {
-		case a.Late && !after:
+func actDate(act decision.Act, end time.Time) time.Time {
+	switch act.Kind {
+	case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN,
+		eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
+		switch after := act.At.After(end); {
+		case act.Late && !after:
 			return end.Add(time.Second)
-		case !a.Late && after:
+		case !act.Late && after:
 			return end
 		}
 	}
 
-	return a.At
+	return act.At
 }
 
-func tallyOf(t *eventv1.Tally) Tally {
+func exportTally(t *eventv1.Tally) Tally {
 	return Tally{For: int64(t.For), Against: int64(t.Against), Abstain: int64(t.Abstain)}
 }
 
-func countOf(heads map[string]uint32) *HeadCount {
+func exportHeadCount(heads map[string]uint32) *HeadCount {
 	if len(heads) == 0 {
 		return nil
 	}
@@ -499,93 +556,97 @@ func countOf(heads map[string]uint32) *HeadCount {
 	return &count
 }
 
-func constituencyList(codes string) []Constituency { return constituenciesOf(strings.Fields(codes)) }
+func constituencyList(codes string) []Constituency { return toConstituencies(strings.Fields(codes)) }
 
-func constituenciesOf(codes []string) (all []Constituency) {
+func toConstituencies(codes []string) (converted []Constituency) {
 	for _, code := range codes {
-		all = append(all, Constituency(code))
+		converted = append(converted, Constituency(code))
 	}
-	return all
+	return converted
 }
 
-func charterOf(c *eventv1.Charter, refs map[string]string) *Charter {
+func exportCharter(c *eventv1.Charter, shortIDs map[string]string) *Charter {
 	if c == nil {
 		return nil
 	}
-	x := &Charter{Ratification: Ratification(Word(c.Ratification)), Secret: c.Secret, PrecommittedBy: refs[c.PrecommittedBy], Electorate: ElectorateRule(Word(c.GetElectorate().GetRule()))}
-	x.Rule = ruleOf(c.Rule, refs)
-	return x
+
+	return &Charter{
+		Rule: exportRule(c.Rule, shortIDs), Ratification: Ratification(Word(c.Ratification)), Secret: c.Secret,
+		PrecommittedBy: shortIDs[c.PrecommittedBy], Electorate: ElectorateRule(Word(c.GetElectorate().GetRule())),
+	}
 }
 
-func ruleOf(r *eventv1.Rule, refs map[string]string) *Rule {
+func exportRule(r *eventv1.Rule, shortIDs map[string]string) *Rule {
 	if r == nil {
 		return nil
 	}
 
-	x := &Rule{Method: Method(Word(r.Method)), Threshold: thresholdOf(r.Threshold), Base: Base(Word(r.Base)), Tie: Tie(Word(r.Tie)), Chair: refs[r.Chair], Holder: refs[r.Holder], MinMembersFor: int64(r.MinMembersFor)}
-	x.MinSupport, x.Dots, x.Most, x.Count, x.Places = fractionOf(r.MinSupport), int64(r.Dots), int64(r.Most), Counting(Word(r.Counting)), int64(r.Places)
-	if x.Method.AmongOptions() && x.Tie == "" {
-		x.Tie = TieDefer
+	rule := &Rule{
+		Method: Method(Word(r.Method)), Threshold: exportThreshold(r.Threshold), Base: Base(Word(r.Base)),
+		Tie: Tie(Word(r.Tie)), Chair: shortIDs[r.Chair], Holder: shortIDs[r.Holder], MinMembersFor: int64(r.MinMembersFor),
+		Requires: toConstituencies(r.Requires), MinSupport: exportFraction(r.MinSupport),
+		Dots: int64(r.Dots), Most: int64(r.Most), Count: Counting(Word(r.Counting)), Places: int64(r.Places),
+	}
+	if rule.Method.AmongOptions() && rule.Tie == "" {
+		rule.Tie = TieDefer
 	}
 
-	x.Requires = constituenciesOf(r.Requires)
 	for _, id := range r.Veto {
-		x.Veto = append(x.Veto, refs[id])
+		rule.Veto = append(rule.Veto, shortIDs[id])
 	}
 
 	for _, id := range r.RequiresFor {
-		x.RequiresFor = append(x.RequiresFor, refs[id])
+		rule.RequiresFor = append(rule.RequiresFor, shortIDs[id])
 	}
 
-	for _, k := range r.Constituencies {
-		part := ConstituencyRule{Threshold: thresholdOf(k.Threshold), Base: Base(Word(k.Base)), MinPresent: int64(k.MinPresent)}
-		for _, code := range k.Of {
-			part.Of = append(part.Of, Constituency(code))
-		}
-		x.Constituencies = append(x.Constituencies, part)
+	for _, part := range r.Constituencies {
+		rule.Constituencies = append(rule.Constituencies, ConstituencyRule{
+			Of: toConstituencies(part.Of), Threshold: exportThreshold(part.Threshold), Base: Base(Word(part.Base)),
+			MinPresent: int64(part.MinPresent),
+		})
 	}
 
-	x.Quorum = quorumOf(r.Quorum)
+	rule.Quorum = exportQuorum(r.Quorum)
 	if second := r.SecondCall; second != nil {
-		x.SecondCall = &SecondCall{Quorum: quorumOf(second.Quorum), AfterMinutes: int64(second.AfterMinutes)}
+		rule.SecondCall = &SecondCall{Quorum: exportQuorum(second.Quorum), AfterMinutes: int64(second.AfterMinutes)}
 	}
 	if r.Call == decision.SecondCall {
-		x.Call = CallSecond
+		rule.Call = CallSecond
 	}
 
-	return x
+	return rule
 }
 
-func quorumOf(q *eventv1.Quorum) *Quorum {
+func exportQuorum(q *eventv1.Quorum) *Quorum {
 	if q == nil {
 		return nil
 	}
 
-	x := &Quorum{Count: int64(q.Count), Fraction: fractionOf(q.Fraction), ByWeight: q.ByWeight}
+	quorum := &Quorum{Count: int64(q.Count), Fraction: exportFraction(q.Fraction), ByWeight: q.ByWeight}
 	for code, n := range q.Constituencies {
-		if x.Constituencies == nil {
-			x.Constituencies = map[Constituency]int64{}
+		if quorum.Constituencies == nil {
+			quorum.Constituencies = map[Constituency]int64{}
 		}
-		x.Constituencies[Constituency(code)] = int64(n)
+		quorum.Constituencies[Constituency(code)] = int64(n)
 	}
 
-	return x
+	return quorum
 }
 
-func thresholdOf(t *eventv1.Threshold) Threshold {
-	switch x := t.GetOf().(type) {
+func exportThreshold(t *eventv1.Threshold) Threshold {
+	switch form := t.GetOf().(type) {
 	case *eventv1.Threshold_Majority:
 		return Majority
 	case *eventv1.Threshold_Votes:
-		return Threshold{Kind: ThresholdVotes, Votes: int64(x.Votes)}
+		return Threshold{Kind: ThresholdVotes, Votes: int64(form.Votes)}
 	case *eventv1.Threshold_Fraction:
-		return Threshold{Kind: ThresholdFraction, Fraction: fractionOf(x.Fraction)}
+		return Threshold{Kind: ThresholdFraction, Fraction: exportFraction(form.Fraction)}
 	}
 
 	return Threshold{}
 }
 
-func fractionOf(f *eventv1.Fraction) Fraction {
+func exportFraction(f *eventv1.Fraction) Fraction {
 	if f == nil {
 		return Fraction{}
 	}
@@ -613,40 +674,47 @@ type recordedWire struct {
 
 // MarshalJSON encodes the content that an import compares a file with.
 func (r *Recorded) MarshalJSON() ([]byte, error) {
-	w := recordedWire{Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen, Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided}
-	w.FixedSources, w.HeldHere = r.FixedSources, r.HeldHere
+	wire := recordedWire{
+		Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen,
+		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
+		FixedSources: r.FixedSources, HeldHere: r.HeldHere,
+	}
+
 	if r.Session != nil {
 		var b bytes.Buffer
 		if err := Write(&b, r.Session, "json"); err != nil {
 			return nil, err
 		}
-		w.Session = b.Bytes()
+		wire.Session = b.Bytes()
 	}
 
-	return json.Marshal(w)
+	return json.Marshal(wire)
 }
 
 // UnmarshalJSON decodes it. It does not validate the session, which is already recorded.
 func (r *Recorded) UnmarshalJSON(data []byte) error {
-	var w recordedWire
-	if err := json.Unmarshal(data, &w); err != nil {
-		return err
+	var wire recordedWire
+	if err := json.Unmarshal(data, &wire); err != nil {
+		return fmt.Errorf("decode recorded session: %w", err)
 	}
 
-	*r = Recorded{Department: w.Department, Initiative: w.Initiative, Members: w.Members, Items: w.Items, Frozen: w.Frozen, Unfinished: w.Unfinished, Unsaid: w.Unsaid, Mended: w.Mended, StandingRules: w.StandingRules, Decided: w.Decided}
-	r.FixedSources, r.HeldHere = w.FixedSources, w.HeldHere
+	*r = Recorded{
+		Department: wire.Department, Initiative: wire.Initiative, Members: wire.Members, Items: wire.Items,
+		Frozen: wire.Frozen, Unfinished: wire.Unfinished, Unsaid: wire.Unsaid, Mended: wire.Mended,
+		StandingRules: wire.StandingRules, Decided: wire.Decided, FixedSources: wire.FixedSources, HeldHere: wire.HeldHere,
+	}
 
-	if len(w.Session) == 0 {
+	if len(wire.Session) == 0 {
 		return nil
 	}
 
-	read := &reader{file: "recorded"}
-	root := read.tree(w.Session)
+	parser := &reader{file: "recorded"}
+	root := parser.tree(wire.Session)
 	if root == nil {
-		return read.found()
+		return parser.err()
 	}
 
-	f := fileObject.read(read, root)
+	f := fileObject.read(parser, root)
 	r.Session = &f
-	return read.found()
+	return parser.err()
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/initiative"
@@ -71,15 +72,16 @@ type Member struct {
 }
 
 // matches reports whether the roll and the file agree about whom a person represents.
-func (m *Member) matches(x Participant) bool {
-	return x.sameCapacity(Participant{
+func (m *Member) matches(participant Participant) bool {
+	return participant.sameCapacity(Participant{
 		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, Body: m.Body, SpeaksFor: m.SpeaksFor,
 	})
 }
 
 // sameCapacity reports whether two participants represent the same constituencies in the same capacity.
-func (x Participant) sameCapacity(y Participant) bool {
-	return x.Constituency == y.Constituency && x.EmployedByDepartment == y.EmployedByDepartment && x.Body == y.Body && slices.Equal(x.SpeaksFor, y.SpeaksFor)
+func (p Participant) sameCapacity(other Participant) bool {
+	return p.Constituency == other.Constituency && p.EmployedByDepartment == other.EmployedByDepartment &&
+		p.Body == other.Body && slices.Equal(p.SpeaksFor, other.SpeaksFor)
 }
 
 // stepPlan collects the steps for one file.
@@ -96,22 +98,21 @@ type stepPlan struct {
 // the participants' ids in the file to their pseudonyms. Texts in the commands are not encrypted; the caller must
 // seal them before sending.
 func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
-	f = normalized(f)
+	f = normalize(f)
 	p := &stepPlan{
 		file: f, recorded: recorded, pseudonym: pseudonyms, opened: timestamppb.New(f.Session.OpenedAt),
 		closed: timestamppb.New(f.end()),
 	}
-	p.workspace()
-	p.initiative()
-	p.members()
-	p.standingRule()
 
-	before := recorded.Session
-	if before == nil {
-		p.newSession()
+	p.recordDepartment()
+	p.recordInitiative()
+	p.recordMembers()
+	p.recordStandingRule()
+
+	if recorded.Session == nil {
+		p.recordNewSession()
 	} else {
-		before = normalized(before)
-		p.corrections(before)
+		p.correctSession(normalize(recorded.Session))
 	}
 
 	return p.steps
@@ -125,59 +126,58 @@ func (f *File) end() time.Time {
 	return f.Session.ClosedAt
 }
 
-// normalized returns the file with all times in UTC, and with undated acts at the end of the session, so that equal
+// normalize returns the file with all times in UTC, and with undated acts at the end of the session, so that equal
 // content compares as equal.
-func normalized(f *File) *File {
-	n := *f
-	n.root = nil
-	n.Session.OpenedAt = f.Session.OpenedAt.UTC()
+func normalize(f *File) *File {
+	clone := *f
+	clone.root = nil
+	clone.Session.OpenedAt = f.Session.OpenedAt.UTC()
 	if !f.Session.ClosedAt.IsZero() {
-		n.Session.ClosedAt = f.Session.ClosedAt.UTC()
+		clone.Session.ClosedAt = f.Session.ClosedAt.UTC()
 	}
 
-	n.Participants = slices.Clone(f.Participants)
-	for i := range n.Participants {
-		n.Participants[i].From, n.Participants[i].Until = utc(n.Participants[i].From), utc(n.Participants[i].Until)
+	clone.Participants = slices.Clone(f.Participants)
+	for i := range clone.Participants {
+		participant := &clone.Participants[i]
+		participant.From, participant.Until = utc(participant.From), utc(participant.Until)
 	}
 
-	n.Items = slices.Clone(f.Items)
-	for i := range n.Items {
-		n.Items[i].Decisions = slices.Clone(n.Items[i].Decisions)
-		for d := range n.Items[i].Decisions {
-			acts := slices.Clone(n.Items[i].Decisions[d].Acts)
-			for a := range acts {
-				if acts[a].At.IsZero() || acts[a].WholeDay && day(acts[a].At) == day(f.end()) {
-					acts[a].At = f.end()
-				}
-				acts[a].At = acts[a].At.UTC()
-				if !acts[a].Due.WholeDay && !acts[a].Due.At.IsZero() {
-					acts[a].Due.At = acts[a].Due.At.UTC()
-				}
-			}
-
-			n.Items[i].Decisions[d].Acts = inOrder(acts, f.end())
+	clone.Items = slices.Clone(f.Items)
+	for i := range clone.Items {
+		decisions := slices.Clone(clone.Items[i].Decisions)
+		for j := range decisions {
+			decisions[j].Acts = normalizeActs(decisions[j].Acts, f.end())
 		}
+		clone.Items[i].Decisions = decisions
 	}
 
-	return &n
+	return &clone
 }
 
-// inOrder returns the acts in the order in which they must be recorded: first those up to the close of the vote,
-// then the others, each in the order of the file.
-func inOrder(acts []Act, end time.Time) []Act {
+// normalizeActs returns dated acts in the order in which they must be recorded: first those up to the close of the
+// vote, then the others, each in the order of the file.
+func normalizeActs(acts []Act, end time.Time) []Act {
 	var before, after []Act
-	for _, a := range acts {
-		if beforeClose(a, end) {
-			before = append(before, a)
+	for _, act := range acts {
+		if act.At.IsZero() || act.WholeDay && formatDay(act.At) == formatDay(end) {
+			act.At = end
+		}
+		act.At = act.At.UTC()
+		if !act.Due.WholeDay {
+			act.Due.At = utc(act.Due.At)
+		}
+
+		if precedesClose(act, end) {
+			before = append(before, act)
 		} else {
-			after = append(after, a)
+			after = append(after, act)
 		}
 	}
 
 	return append(before, after...)
 }
 
-func beforeClose(a Act, end time.Time) bool {
+func precedesClose(a Act, end time.Time) bool {
 	switch a.Kind {
 	case ActDeferred, ActObjectionRaised, ActObjectionIntegrated, ActObjectionWithdrawn, ActObjectionDismissed:
 		return !a.At.After(end)
@@ -185,282 +185,306 @@ func beforeClose(a Act, end time.Time) bool {
 	return false
 }
 
-func (p *stepPlan) add(path string, at *timestamppb.Timestamp, c *commandv1.Command) {
-	c.OccurredAt = at
-	p.steps = append(p.steps, Step{path, c})
+// newStep returns the step with a command of the given body.
+func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message) Step {
+	command := commandv1.NewCommand(body)
+	command.OccurredAt = occurredAt
+	return Step{path, command}
 }
 
-func (p *stepPlan) ws() string      { return p.file.Department.ID }
-func (p *stepPlan) session() string { return p.file.Initiative.ID + ":" + p.file.Session.ID }
-func (p *stepPlan) item(id string) string {
-	return p.file.Initiative.ID + ":" + id
+func (p *stepPlan) add(path string, occurredAt *timestamppb.Timestamp, body proto.Message) {
+	p.steps = append(p.steps, newStep(path, occurredAt, body))
 }
 
-func (p *stepPlan) workspace() {
-	d := p.file.Department
-	was, region := p.recorded.Department, ""
-	if was != nil {
-		region = was.Region
+func (p *stepPlan) workspaceID() string      { return p.file.Department.ID }
+func (p *stepPlan) sessionID() string        { return p.file.Initiative.ID + ":" + p.file.Session.ID }
+func (p *stepPlan) itemID(own string) string { return p.file.Initiative.ID + ":" + own }
+
+func (p *stepPlan) recordDepartment() {
+	stated, recorded := p.file.Department, p.recorded.Department
+	if recorded == nil {
+		p.add("department", p.opened, &commandv1.FoundWorkspace{
+			Workspace: stated.ID, Name: clearText(stated.Name), Region: stated.Region,
+		})
+		return
 	}
+
+	region := recorded.Region
 	if p.recorded.regionAt != nil { // the minutes say where the department belonged on their day
 		region = p.recorded.regionAt(p.opened.AsTime())
 	}
 
-	switch {
-	case was == nil:
-		p.add("department", p.opened, &commandv1.Command{Of: &commandv1.Command_FoundWorkspace{
-			FoundWorkspace: &commandv1.FoundWorkspace{Workspace: d.ID, Name: clearText(d.Name), Region: d.Region},
-		}})
-	case d.Name != "" && d.Name != was.Name, d.Region != "" && d.Region != region:
-		p.add("department", p.opened, &commandv1.Command{Of: &commandv1.Command_DescribeWorkspace{
-			DescribeWorkspace: &commandv1.DescribeWorkspace{
-				Workspace: d.ID, Name: clearText(firstNonEmpty(d.Name, was.Name)), Region: firstNonEmpty(d.Region, region),
-			},
-		}})
+	if stated.Name != "" && stated.Name != recorded.Name || stated.Region != "" && stated.Region != region {
+		p.add("department", p.opened, &commandv1.DescribeWorkspace{
+			Workspace: stated.ID, Name: clearText(cmp.Or(stated.Name, recorded.Name)), Region: cmp.Or(stated.Region, region),
+		})
 	}
 }
 
-func firstNonEmpty(a, b string) string {
-	if a != "" {
-		return a
-	}
-	return b
-}
+func (p *stepPlan) recordInitiative() {
+	stated := p.file.Initiative
+	stated.StandingRule = nil // it has its own command
+	scope := enumValue[eventv1.Scope](stated.Scope)
+	area := enumValue[eventv1.Area](stated.Area)
+	stage := enumValue[eventv1.Stage](stated.Stage)
 
-func (p *stepPlan) initiative() {
-	i := p.file.Initiative
-	i.StandingRule = nil // it has its own command
-	scope, area, stage := value[eventv1.Scope](i.Scope), value[eventv1.Area](i.Area), value[eventv1.Stage](i.Stage)
-	switch was := p.recorded.Initiative; {
-	case was == nil:
-		p.add("initiative", p.opened, &commandv1.Command{Of: &commandv1.Command_OpenInitiative{
-			OpenInitiative: &commandv1.OpenInitiative{
-				Workspace: p.ws(), Initiative: i.ID, Title: clearText(i.Title), Scope: scope, Area: area, Stage: stage,
-			},
-		}})
-	case *was != i:
-		p.add("initiative", p.opened, &commandv1.Command{Of: &commandv1.Command_DescribeInitiative{
-			DescribeInitiative: &commandv1.DescribeInitiative{
-				Workspace: p.ws(), Initiative: i.ID, Title: clearText(i.Title), Scope: scope, Area: area, Stage: stage,
-			},
-		}})
+	switch recorded := p.recorded.Initiative; {
+	case recorded == nil:
+		p.add("initiative", p.opened, &commandv1.OpenInitiative{
+			Workspace: p.workspaceID(), Initiative: stated.ID, Title: clearText(stated.Title),
+			Scope: scope, Area: area, Stage: stage,
+		})
+	case *recorded != stated:
+		p.add("initiative", p.opened, &commandv1.DescribeInitiative{
+			Workspace: p.workspaceID(), Initiative: stated.ID, Title: clearText(stated.Title),
+			Scope: scope, Area: area, Stage: stage,
+		})
 	}
 }
 
-// members enrols new people and declares changed constituencies. It ignores a constituency that this session had
+// recordMembers enrols new people and declares changed constituencies. It ignores a constituency that this session had
 // already recorded, so that importing an old file after a newer one changes nothing.
-func (p *stepPlan) members() {
-	then := map[string]Participant{}
-	if s := p.recorded.Session; s != nil {
-		for _, x := range s.Participants {
-			then[x.ID] = x
-		}
+func (p *stepPlan) recordMembers() {
+	seats := map[string]Participant{}
+	if p.recorded.Session != nil {
+		seats = p.recorded.Session.participantsByID()
 	}
 
-	enrol := &commandv1.EnrolParticipants{Workspace: p.ws(), Initiative: p.file.Initiative.ID}
-	var later []Step
-	for n, x := range p.file.Participants {
-		path := "participants[" + strconv.Itoa(n) + "]"
-		was, known := p.recorded.Members[x.ID]
-		if !known {
-			enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: p.pseudonym[x.ID],
-				Ref: clearText(x.ID), Name: clearText(x.Name), Constituency: string(x.Constituency),
-				EmployedByDepartment: x.EmployedByDepartment,
-				Body:                 string(x.Body), SpeaksFor: plainWords(x.SpeaksFor)})
+	enrol := &commandv1.EnrolParticipants{Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID}
+	var changes []Step
+	for i, stated := range p.file.Participants {
+		member, enrolled := p.recorded.Members[stated.ID]
+		if !enrolled {
+			enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{
+				Participant: p.pseudonym[stated.ID], Ref: clearText(stated.ID), Name: clearText(stated.Name),
+				Constituency: string(stated.Constituency), EmployedByDepartment: stated.EmployedByDepartment,
+				Body: string(stated.Body), SpeaksFor: toStrings(stated.SpeaksFor),
+			})
 			continue
 		}
 
-		old, had := then[x.ID]
-		same := was.matches(x) || had && old.sameCapacity(x)
-		if !same {
-			later = append(later, Step{path, &commandv1.Command{OccurredAt: p.opened, Of: &commandv1.Command_DeclareCapacity{DeclareCapacity: &commandv1.DeclareCapacity{Workspace: p.ws(), Initiative: p.file.Initiative.ID, Participant: was.Participant, Constituency: string(x.Constituency), EmployedByDepartment: x.EmployedByDepartment,
-				Body: cmp.Or(string(x.Body), initiative.Person), SpeaksFor: plainWords(x.SpeaksFor)}}}})
+		path := "participants[" + strconv.Itoa(i) + "]"
+		seat, seated := seats[stated.ID]
+		if unchanged := member.matches(stated) || seated && seat.sameCapacity(stated); !unchanged {
+			changes = append(changes, newStep(path, p.opened, &commandv1.DeclareCapacity{
+				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
+				Constituency: string(stated.Constituency), EmployedByDepartment: stated.EmployedByDepartment,
+				Body: cmp.Or(string(stated.Body), initiative.Person), SpeaksFor: toStrings(stated.SpeaksFor),
+			}))
 		}
 
-		if x.Name != "" && x.Name != was.Name {
-			later = append(later, Step{path, &commandv1.Command{
-				OccurredAt: p.opened,
-				Of: &commandv1.Command_NameParticipant{NameParticipant: &commandv1.NameParticipant{
-					Workspace: p.ws(), Initiative: p.file.Initiative.ID, Participant: was.Participant, Name: clearText(x.Name),
-				}},
-			}})
+		if stated.Name != "" && stated.Name != member.Name {
+			changes = append(changes, newStep(path, p.opened, &commandv1.NameParticipant{
+				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
+				Name: clearText(stated.Name),
+			}))
 		}
 	}
 
 	if len(enrol.Enrolments) > 0 {
-		p.add("participants", p.opened, &commandv1.Command{Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: enrol}})
+		p.add("participants", p.opened, enrol)
 	}
-
-	p.steps = append(p.steps, later...)
+	p.steps = append(p.steps, changes...)
 }
 
-func (p *stepPlan) newSession() {
-	f, ws, id := p.file, p.ws(), p.session()
-	p.add("session", p.opened, &commandv1.Command{Of: &commandv1.Command_PrepareSession{
-		PrepareSession: &commandv1.PrepareSession{
-			Workspace: ws, Session: id, Title: clearText(f.Session.Title), Kind: value[eventv1.SessionKind](f.Session.Kind),
-			StartsAt: p.opened, Place: clearText(f.Session.Place),
-		},
-	}})
-
-	p.add("session", p.opened, &commandv1.Command{Of: &commandv1.Command_OpenSession{OpenSession: &commandv1.OpenSession{Workspace: ws, Session: id, WholeDay: f.Session.WholeDay, Unnamed: heads(f.Session.PresentCount)}}})
-	if len(f.Participants) > 0 {
-		p.add("participants", p.opened, &commandv1.Command{Of: &commandv1.Command_SeatParticipants{SeatParticipants: &commandv1.SeatParticipants{Workspace: ws, Session: id, Seats: p.seats()}}})
+func (f *File) participantsByID() map[string]Participant {
+	byID := map[string]Participant{}
+	for _, participant := range f.Participants {
+		byID[participant.ID] = participant
 	}
-	if len(f.Items) > 0 {
-		p.add("items", p.opened, &commandv1.Command{Of: &commandv1.Command_SetAgenda{SetAgenda: &commandv1.SetAgenda{Workspace: ws, Session: id, Items: p.agenda()}}})
+	return byID
+}
+
+func (p *stepPlan) recordNewSession() {
+	session, workspaceID, sessionID := p.file.Session, p.workspaceID(), p.sessionID()
+	p.add("session", p.opened, &commandv1.PrepareSession{
+		Workspace: workspaceID, Session: sessionID, Title: clearText(session.Title),
+		Kind: enumValue[eventv1.SessionKind](session.Kind), StartsAt: p.opened, Place: clearText(session.Place),
+	})
+	p.add("session", p.opened, &commandv1.OpenSession{
+		Workspace: workspaceID, Session: sessionID, WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount),
+	})
+
+	if len(p.file.Participants) > 0 {
+		p.add("participants", p.opened, &commandv1.SeatParticipants{
+			Workspace: workspaceID, Session: sessionID, Seats: p.seats(),
+		})
+	}
+	if len(p.file.Items) > 0 {
+		p.add("items", p.opened, &commandv1.SetAgenda{Workspace: workspaceID, Session: sessionID, Items: p.agenda()})
 	}
 
 	p.recordRefusedItems()
-	for n := range f.Items {
-		p.recordItem(n)
-		p.stateSources(f.Items[n], Item{}, sourcesPath(n))
-		if said := p.contributions(&f.Items[n]); len(said) > 0 {
-			p.add("items["+strconv.Itoa(n)+"].contributions", p.opened, &commandv1.Command{Of: &commandv1.Command_RecordContributions{RecordContributions: &commandv1.RecordContributions{Workspace: ws, Item: p.item(f.Items[n].ID), Session: id, Contributions: said}}})
+	for i, item := range p.file.Items {
+		p.recordItem(item, itemPath(i))
+		p.stateSources(item, Item{}, itemPath(i)+".sources")
+		if len(item.Contributions) > 0 {
+			p.add(itemPath(i)+".contributions", p.opened, &commandv1.RecordContributions{
+				Workspace: workspaceID, Item: p.itemID(item.ID), Session: sessionID,
+				Contributions: p.contributions(item.Contributions),
+			})
 		}
-		for d := range f.Items[n].Decisions {
-			p.newDecision(n, d)
+
+		for j := range item.Decisions {
+			p.recordNewDecision(i, j)
 		}
-		p.refuseNewItem(f.Items[n], "items["+strconv.Itoa(n)+"]")
+		p.refuseNewItem(item, itemPath(i))
 	}
 
-	if !f.Session.ClosedAt.IsZero() {
-		p.add("session.closed_at", p.closed, &commandv1.Command{Of: &commandv1.Command_CloseSession{CloseSession: &commandv1.CloseSession{Workspace: ws, Session: id}}})
+	if !session.ClosedAt.IsZero() {
+		p.add("session.closed_at", p.closed, &commandv1.CloseSession{Workspace: workspaceID, Session: sessionID})
 	}
 }
 
-// wording proposes an item with its first title, or corrects its recorded title and proposer. For a known item it
+// recordTitle proposes an item with its first title, or corrects its recorded title and proposer. For a known item it
 // does not change earlier titles or the reason for its admission.
-func (p *stepPlan) wording(x Item, path string) {
-	was, known := p.recorded.Items[x.ID]
-
+func (p *stepPlan) recordTitle(item Item, path string) {
+	workspaceID, itemID, proposer := p.workspaceID(), p.itemID(item.ID), p.pseudonym[item.ProposedBy]
 	describe := func(title string) {
-		p.add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_DescribeItem{
-			DescribeItem: &commandv1.DescribeItem{
-				Workspace: p.ws(), Item: p.item(x.ID), Title: clearText(title), ProposedBy: p.pseudonym[x.ProposedBy],
-			},
-		}})
+		p.add(path, p.opened, &commandv1.DescribeItem{
+			Workspace: workspaceID, Item: itemID, Title: clearText(title), ProposedBy: proposer,
+		})
 	}
 
-	if known {
-		if x.Title != was.Title || x.ProposedBy != was.ProposedBy {
-			describe(x.Title)
+	if recorded, exists := p.recorded.Items[item.ID]; exists {
+		if item.Title != recorded.Title || item.ProposedBy != recorded.ProposedBy {
+			describe(item.Title)
 		}
 		return
 	}
 
-	titles := append(slices.Clone(x.EarlierTitles), x.Title)
-	p.add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_ProposeItem{
-		ProposeItem: &commandv1.ProposeItem{
-			Workspace: p.ws(), Item: p.item(x.ID), Title: clearText(titles[0]), ProposedBy: p.pseudonym[x.ProposedBy],
-		},
-	}})
-
+	titles := append(slices.Clone(item.EarlierTitles), item.Title)
+	p.add(path, p.opened, &commandv1.ProposeItem{
+		Workspace: workspaceID, Item: itemID, Title: clearText(titles[0]), ProposedBy: proposer,
+	})
 	for _, title := range titles[1:] {
 		describe(title)
 	}
 
-	if x.AdmittedBecause != "" {
-		p.refuse(x, path)
-		p.add(path+".admitted_because", p.opened, &commandv1.Command{Of: &commandv1.Command_AdmitItem{
-			AdmitItem: &commandv1.AdmitItem{Workspace: p.ws(), Item: p.item(x.ID), Reason: clearText(x.AdmittedBecause)},
-		}})
+	if item.AdmittedBecause != "" {
+		p.refuse(item, path)
+		p.add(path+".admitted_because", p.opened, &commandv1.AdmitItem{
+			Workspace: workspaceID, Item: itemID, Reason: clearText(item.AdmittedBecause),
+		})
 	}
 }
 
-// corrections compares session, items and decisions with the record and adds the steps for the differences.
-func (p *stepPlan) corrections(before *File) {
-	f, ws, id := p.file, p.ws(), p.session()
-	if !equalJSON(f.Session, before.Session) ||
-		!equalJSON(participantsWithoutNames(f), participantsWithoutNames(before)) || !slices.EqualFunc(f.Items, before.Items,
-		func(a, b Item) bool {
-			return a.ID == b.ID
-		}) {
-		c := &commandv1.CorrectSession{Workspace: ws, Session: id, Title: clearText(f.Session.Title),
-			Kind: value[eventv1.SessionKind](f.Session.Kind), OpenedAt: p.opened, Seats: p.seats(), Items: p.agenda(),
-			WholeDay: f.Session.WholeDay, Unnamed: heads(f.Session.PresentCount), Place: clearText(f.Session.Place)}
-		if !f.Session.ClosedAt.IsZero() {
-			c.ClosedAt = p.closed
-		}
-		p.add("session", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectSession{CorrectSession: c}})
-	}
+// recordedDecision is a decision of the recorded session, with the sources that count for it.
+type recordedDecision struct {
+	Decision
+	consulted *eventv1.SourcesConsulted
+}
 
-	old, struck := map[string]Item{}, map[string]bool{}
-	oldDecision, oldSources := map[string]Decision{}, map[string]*eventv1.SourcesConsulted{}
-	for _, x := range before.Items {
-		old[x.ID] = x
-		for _, d := range x.Decisions {
-			oldDecision[d.ID], struck[d.ID] = d, !slices.Contains(p.recorded.Unfinished, d.ID)
-			oldSources[d.ID] = p.consulted(&x, &d)
+// correctSession compares session, items and decisions with the record and adds the steps for the differences.
+func (p *stepPlan) correctSession(recorded *File) {
+	p.correctSeatsAndAgenda(recorded)
+
+	// The items and decisions that the file has too are deleted from these maps.
+	items, decisions := map[string]Item{}, map[string]recordedDecision{}
+	for _, item := range recorded.Items {
+		items[item.ID] = item
+		for _, d := range item.Decisions {
+			decisions[d.ID] = recordedDecision{d, p.consulted(&item, &d)}
 		}
 	}
 
 	p.recordRefusedItems()
-	for n, x := range f.Items {
-		p.recordItem(n)
-		p.stateSources(x, old[x.ID], sourcesPath(n))
-		x.Contributions, _ = p.recorded.withRecordedWords(x, old[x.ID].Contributions)
+	for i, item := range p.file.Items {
+		p.recordItem(item, itemPath(i))
+		p.stateSources(item, items[item.ID], itemPath(i)+".sources")
+		p.correctContributions(item, items[item.ID], itemPath(i)+".contributions")
+		delete(items, item.ID)
 
-		f.Items[n].Contributions = x.Contributions
-		if !equalJSON(x.Contributions, old[x.ID].Contributions) {
-			p.add("items["+strconv.Itoa(n)+"].contributions", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectContributions{CorrectContributions: &commandv1.CorrectContributions{Workspace: ws, Item: p.item(x.ID), Session: id, Contributions: p.contributions(&f.Items[n])}}})
-		}
-
-		delete(old, x.ID)
-		for d, decision := range x.Decisions {
-			was, known := oldDecision[decision.ID]
-			sources := p.correctedSources(&x, &decision, oldSources[decision.ID])
-			decision = withRecordedOrigins(decision, was)
-			decision.Sources = was.Sources   // compared above
-			decision.Disputes = was.Disputes // importing a file never changes recorded disputes
-			because := decision.CorrectedBecause
-			because, decision.CorrectedBecause = because[min(len(was.CorrectedBecause), len(because)):], was.CorrectedBecause
-			delete(struck, decision.ID)
-
-			switch {
-			case !known:
-				p.newDecision(n, d)
-			case !equalJSON(was, decision) || !p.sameCapacities(decision) || sources != nil:
-				if len(because) == 0 {
-					because = []string{""}
-				}
-				p.correct(n, d, withSources(p.decision(n, d), sources), because)
+		for j, d := range item.Decisions {
+			if recordedDecision, exists := decisions[d.ID]; exists {
+				p.correctDecision(i, j, recordedDecision)
+				delete(decisions, d.ID)
+			} else {
+				p.recordNewDecision(i, j)
 			}
 		}
 
-		p.refuseNewItem(x, "items["+strconv.Itoa(n)+"]")
+		p.refuseNewItem(item, itemPath(i))
 	}
 
-	for _, x := range before.Items { // in the order of the record
-		_, gone := old[x.ID]
-		if gone {
-			p.stateSources(Item{ID: x.ID}, x, "items")
-		}
-		if gone && len(x.Contributions) > 0 {
-			p.add("items", p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectContributions{CorrectContributions: &commandv1.CorrectContributions{Workspace: ws, Item: p.item(x.ID), Session: id}}})
+	for _, item := range recorded.Items { // in the order of the record
+		if _, removed := items[item.ID]; removed {
+			p.stateSources(Item{ID: item.ID}, item, "items")
+			p.correctContributions(Item{ID: item.ID}, item, "items")
 		}
 
-		for _, d := range x.Decisions {
-			if struck[d.ID] {
-				p.add("items", p.opened, &commandv1.Command{Of: &commandv1.Command_StrikeDecision{
-					StrikeDecision: &commandv1.StrikeDecision{
-						Workspace: ws, Decision: p.decisionID(d.ID), Reason: clearText("not in the corrected minutes"),
-					},
-				}})
+		for _, d := range item.Decisions {
+			if _, removed := decisions[d.ID]; removed && !slices.Contains(p.recorded.Unfinished, d.ID) {
+				p.add("items", p.opened, &commandv1.StrikeDecision{
+					Workspace: p.workspaceID(), Decision: p.decisionID(d.ID), Reason: clearText("not in the corrected minutes"),
+				})
 			}
 		}
 	}
 }
 
+// correctSeatsAndAgenda corrects the session itself if its description, its participants or its agenda differ.
+func (p *stepPlan) correctSeatsAndAgenda(recorded *File) {
+	session := p.file.Session
+	sameSeats := equalJSON(participantsWithoutNames(p.file), participantsWithoutNames(recorded))
+	sameAgenda := slices.EqualFunc(p.file.Items, recorded.Items, func(a, b Item) bool { return a.ID == b.ID })
+	if sameSeats && sameAgenda && equalJSON(session, recorded.Session) {
+		return
+	}
+
+	command := &commandv1.CorrectSession{
+		Workspace: p.workspaceID(), Session: p.sessionID(), Title: clearText(session.Title),
+		Kind: enumValue[eventv1.SessionKind](session.Kind), OpenedAt: p.opened, Seats: p.seats(), Items: p.agenda(),
+		WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount), Place: clearText(session.Place),
+	}
+	if !session.ClosedAt.IsZero() {
+		command.ClosedAt = p.closed
+	}
+
+	p.add("session", p.opened, command)
+}
+
+func (p *stepPlan) correctContributions(item, recorded Item, path string) {
+	contributions, _ := p.recorded.withRecordedWords(item, recorded.Contributions)
+	if !equalJSON(contributions, recorded.Contributions) {
+		p.add(path, p.opened, &commandv1.CorrectContributions{
+			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID(),
+			Contributions: p.contributions(contributions),
+		})
+	}
+}
+
+// correctDecision replaces a recorded decision if the file states it differently.
+func (p *stepPlan) correctDecision(itemIndex, decisionIndex int, recorded recordedDecision) {
+	item := &p.file.Items[itemIndex]
+	stated := item.Decisions[decisionIndex]
+	sources := p.correctedSources(item, &stated, recorded.consulted)
+	newReasons := stated.CorrectedBecause[min(len(recorded.CorrectedBecause), len(stated.CorrectedBecause)):]
+
+	stated = withRecordedOrigins(stated, recorded.Decision)
+	stated.Sources = recorded.Sources   // compared above
+	stated.Disputes = recorded.Disputes // importing a file never changes recorded disputes
+	stated.CorrectedBecause = recorded.CorrectedBecause
+	if sources == nil && equalJSON(recorded.Decision, stated) && p.sameCapacities(stated) {
+		return
+	}
+
+	if len(newReasons) == 0 {
+		newReasons = []string{""}
+	}
+	steps := withSources(p.decisionSteps(itemIndex, decisionIndex), sources)
+	p.replaceDecision(itemIndex, decisionIndex, steps, newReasons)
+}
+
 // withRecordedOrigins copies the recorded origin of each unchanged ballot, because a file cannot correct origins.
-func withRecordedOrigins(d, was Decision) Decision {
+func withRecordedOrigins(d, recorded Decision) Decision {
 	d.Electorate = slices.Clone(d.Electorate)
 	for i, e := range d.Electorate {
-		if at := slices.IndexFunc(was.Electorate, func(o Elector) bool {
+		if index := slices.IndexFunc(recorded.Electorate, func(o Elector) bool {
 			return o.Participant == e.Participant && o.Ballot == e.Ballot && equalJSON(o.Choices, e.Choices) &&
 				equalJSON(o.Ranking, e.Ranking)
-		}); at >= 0 {
-			d.Electorate[i].BallotBy = was.Electorate[at].BallotBy
+		}); index >= 0 {
+			d.Electorate[i].BallotBy = recorded.Electorate[index].BallotBy
 		}
 	}
 
@@ -468,20 +492,20 @@ func withRecordedOrigins(d, was Decision) Decision {
 }
 
 // withRecordedWords returns the contributions of a file, with the recorded words where these were corrected later or
-// are not shown. kept is the number of contributions for which the file has other words.
-func (r *Recorded) withRecordedWords(x Item, recorded []Contribution) (said []Contribution, kept int) {
-	said = slices.Clone(x.Contributions)
-	for _, at := range append(slices.Clone(r.Unsaid[x.ID]), r.Mended[x.ID]...) {
-		if at >= len(said) || at >= len(recorded) || said[at].By != recorded[at].By {
+// are not shown. differing is the number of contributions for which the file has other words.
+func (r *Recorded) withRecordedWords(item Item, recorded []Contribution) (contributions []Contribution, differing int) {
+	contributions = slices.Clone(item.Contributions)
+	for _, i := range append(slices.Clone(r.Unsaid[item.ID]), r.Mended[item.ID]...) {
+		if i >= len(contributions) || i >= len(recorded) || contributions[i].By != recorded[i].By {
 			continue
 		}
-		if said[at].Text != "" && said[at].Text != recorded[at].Text {
-			kept++
+		if contributions[i].Text != "" && contributions[i].Text != recorded[i].Text {
+			differing++
 		}
-		said[at].Text = recorded[at].Text
+		contributions[i].Text = recorded[i].Text
 	}
 
-	return said, kept
+	return contributions, differing
 }
 
 // Kept returns the number of contributions whose recorded words stay although the file has others, because they were
@@ -491,10 +515,10 @@ func Kept(f *File, recorded *Recorded) (kept int) {
 		return 0
 	}
 
-	for _, x := range f.Items {
-		for _, was := range recorded.Session.Items {
-			if was.ID == x.ID {
-				_, n := recorded.withRecordedWords(x, was.Contributions)
+	for _, item := range f.Items {
+		for _, recordedItem := range recorded.Session.Items {
+			if recordedItem.ID == item.ID {
+				_, n := recorded.withRecordedWords(item, recordedItem.Contributions)
 				kept += n
 			}
 		}
@@ -514,20 +538,18 @@ func participantsWithoutNames(f *File) []Participant {
 }
 
 func equalJSON(a, b any) bool {
-	x, errX := json.Marshal(a)
-	y, errY := json.Marshal(b)
-	return errX == nil && errY == nil && string(x) == string(y)
+	jsonA, errX := json.Marshal(a)
+	jsonB, errY := json.Marshal(b)
+	return errX == nil && errY == nil && string(jsonA) == string(jsonB)
 }
 
 // sameCapacities reports whether the file states the constituency that each elector had when voting opened.
 func (p *stepPlan) sameCapacities(d Decision) bool {
-	stated := map[string]Participant{}
-	for _, x := range p.file.Participants {
-		stated[x.ID] = x
-	}
-
-	for id, was := range p.recorded.Frozen[d.ID] {
-		if x := stated[id]; x.Constituency != was.Constituency || x.EmployedByDepartment != was.EmployedByDepartment || !slices.Equal(x.SpeaksFor, was.SpeaksFor) {
+	participants := p.file.participantsByID()
+	for id, frozen := range p.recorded.Frozen[d.ID] {
+		stated := participants[id]
+		if stated.Constituency != frozen.Constituency || stated.EmployedByDepartment != frozen.EmployedByDepartment ||
+			!slices.Equal(stated.SpeaksFor, frozen.SpeaksFor) {
 			return false
 		}
 	}
@@ -537,10 +559,13 @@ func (p *stepPlan) sameCapacities(d Decision) bool {
 
 func (p *stepPlan) seats() []*eventv1.ParticipantSeated {
 	var seats []*eventv1.ParticipantSeated
-	for _, x := range p.file.Participants {
-		seat := &eventv1.ParticipantSeated{Participant: p.pseudonym[x.ID], Absent: x.Absent, Excused: x.Excused, CameAt: stamp(x.From), LeftAt: stamp(x.Until)}
-		for _, o := range x.Appointed {
-			seat.Offices = append(seat.Offices, value[eventv1.Office](o))
+	for _, participant := range p.file.Participants {
+		seat := &eventv1.ParticipantSeated{
+			Participant: p.pseudonym[participant.ID], Absent: participant.Absent, Excused: participant.Excused,
+			CameAt: optionalTimestamp(participant.From), LeftAt: optionalTimestamp(participant.Until),
+		}
+		for _, o := range participant.Appointed {
+			seat.Offices = append(seat.Offices, enumValue[eventv1.Office](o))
 		}
 		seats = append(seats, seat)
 	}
@@ -550,25 +575,24 @@ func (p *stepPlan) seats() []*eventv1.ParticipantSeated {
 
 func (p *stepPlan) agenda() []string {
 	var items []string
-	for _, x := range p.file.Items {
-		items = append(items, p.item(x.ID))
+	for _, item := range p.file.Items {
+		items = append(items, p.itemID(item.ID))
 	}
 	return items
 }
 
-func (p *stepPlan) contributions(x *Item) []*commandv1.Contribution {
-	var said []*commandv1.Contribution
-	for _, c := range x.Contributions {
-		said = append(said, &commandv1.Contribution{
-			By: p.pseudonym[c.By], Kind: value[eventv1.ContributionKind](c.Kind), Seconds: uint32(c.Seconds),
-			Text: clearText(c.Text), Answers: uint32(c.Answers), Reply: value[eventv1.Reply](c.Reply),
+func (p *stepPlan) contributions(stated []Contribution) (messages []*commandv1.Contribution) {
+	for _, c := range stated {
+		messages = append(messages, &commandv1.Contribution{
+			By: p.pseudonym[c.By], Kind: enumValue[eventv1.ContributionKind](c.Kind), Seconds: uint32(c.Seconds),
+			Text: clearText(c.Text), Answers: uint32(c.Answers), Reply: enumValue[eventv1.Reply](c.Reply),
 		})
 	}
 
-	return said
+	return messages
 }
 
-func heads(h *HeadCount) map[string]uint32 {
+func headCountMap(h *HeadCount) map[string]uint32 {
 	if h == nil {
 		return nil
 	}
@@ -581,14 +605,14 @@ func heads(h *HeadCount) map[string]uint32 {
 	return count
 }
 
-func stamp(t time.Time) *timestamppb.Timestamp {
+func optionalTimestamp(t time.Time) *timestamppb.Timestamp {
 	if t.IsZero() {
 		return nil
 	}
 	return timestamppb.New(t)
 }
 
-func (d Deadline) words() string {
+func (d Deadline) stringOrEmpty() string {
 	if d.At.IsZero() {
 		return ""
 	}

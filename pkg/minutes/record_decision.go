@@ -1,9 +1,11 @@
 package minutes
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/options"
@@ -13,152 +15,226 @@ import (
 
 // Conversion of one decision of a file to commands.
 
-func (p *stepPlan) decisionID(own string) string { return p.session() + ":" + own }
+func (p *stepPlan) decisionID(own string) string { return p.sessionID() + ":" + own }
 
-// decision returns the commands of one decision, from the question to the acts that followed.
-func (p *stepPlan) decision(n, d int) []Step {
-	x, path := p.file.Items[n].Decisions[d], p.file.DecisionPath(n, d)
-	ws, id := p.ws(), p.decisionID(x.ID)
-	var steps []Step
-
-	add := func(place string, at *timestamppb.Timestamp, c *commandv1.Command) {
-		c.OccurredAt = at
-		steps = append(steps, Step{place, c})
-	}
-
-	add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_PoseDecision{
-		PoseDecision: &commandv1.PoseDecision{
-			Workspace: ws, Decision: id, Item: p.item(p.file.Items[n].ID), Question: clearText(x.Question),
-		},
-	}})
-	var charter *commandv1.WriteCharter
-
-	if x.Charter != nil || len(x.Options) > 0 {
-		charter = &commandv1.WriteCharter{Workspace: ws, Decision: id, Options: optionCommands(x.Options)}
-		if x.Charter != nil {
-			charter.Charter, charter.Ratifier = p.charter(x.Charter), clearText(x.Charter.Ratifier)
-			if x.Lot != nil && x.Lot.Seed != "" {
-				charter.LotHash = options.SeedHash(x.Lot.Seed)
-			}
-		}
-		add(path+".charter", p.opened, &commandv1.Command{Of: &commandv1.Command_WriteCharter{WriteCharter: charter}})
-	}
-
-	for i, a := range x.Amendments {
-		add(path+".amendments["+strconv.Itoa(i)+"]", p.opened, &commandv1.Command{Of: &commandv1.Command_AmendProposal{AmendProposal: &commandv1.AmendProposal{Workspace: ws, Decision: id,
-			Text: clearText(a.Text), TakesUp: uint32(a.TakesUp), Objector: p.pseudonym[a.Objector]}}})
-	}
-
-	var came, went []string
-	open, cast, advice, took := &commandv1.OpenVoting{Workspace: ws, Decision: id, Unnamed: heads(x.PresentCount)}, &commandv1.CastBallots{Workspace: ws, Decision: id}, &commandv1.GiveAdvice{Workspace: ws, Decision: id}, []string(nil)
-	for _, e := range x.Electorate {
-		who := p.pseudonym[e.Participant]
-		elector := &eventv1.Elector{Participant: who, Standing: value[eventv1.Standing](e.Standing), Weight: uint64(e.Weight), Present: e.Present, Recused: e.Recused, Mandate: e.Mandate}
-		if e.Proxy != nil {
-			elector.Proxy = &eventv1.Proxy{To: p.pseudonym[e.Proxy.To], Instructed: e.Proxy.Instructed}
-		}
-
-		switch {
-		// Without a vote at the opening, but planned by the charter.
-		case e.Late && x.Charter != nil && x.Charter.Electorate == ElectorateHere:
-			came, charter.Electors = append(came, who), append(charter.Electors, elector)
-		case e.Late:
-			came, elector.Present = append(came, who), false
-			fallthrough
-		default:
-			open.Electors = append(open.Electors, elector)
-		}
-
-		if e.Left {
-			went = append(went, who)
-		}
-		if e.Ballot != "" {
-			cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: who, Choice: value[eventv1.Choice](e.Ballot), Origin: value[eventv1.BallotOrigin](e.BallotBy)})
-		}
-		if e.Advice != "" {
-			advice.Advice = append(advice.Advice, &eventv1.AdviceGiven{Participant: who, Advice: value[eventv1.Choice](e.Advice)})
-		}
-
-		if chosen := e.selection(); chosen != nil && e.Standing == StandingConsulted {
-			advice.Advice = append(advice.Advice, &eventv1.AdviceGiven{Participant: who, Selection: chosen})
-		} else if chosen != nil {
-			cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: who, Selection: chosen, Origin: value[eventv1.BallotOrigin](e.BallotBy)})
-		}
-
-		if e.Cast {
-			took = append(took, who)
-		}
-	}
-
-	add(path+".electorate", p.opened, &commandv1.Command{Of: &commandv1.Command_OpenVoting{OpenVoting: open}})
-
-	note := func(at *timestamppb.Timestamp, who []string, present bool) {
-		for _, w := range who {
-			add(path+".electorate", at, &commandv1.Command{Of: &commandv1.Command_NotePresence{NotePresence: &commandv1.NotePresence{Workspace: ws, Decision: id, Participant: w, Present: present}}})
-		}
-	}
-
-	note(p.opened, came, true)
-	if len(advice.Advice) > 0 {
-		add(path+".electorate", p.opened, &commandv1.Command{Of: &commandv1.Command_GiveAdvice{GiveAdvice: advice}})
-	}
-	if len(cast.Ballots) > 0 {
-		add(path+".electorate", p.closed, &commandv1.Command{Of: &commandv1.Command_CastBallots{CastBallots: cast}})
-	}
-
-	got, winners := figures(x.Options)
-	if x.Tally != nil || len(took) > 0 {
-		report := &eventv1.TallyReported{Total: tally(x.Tally), TookPart: took, Options: got}
-		for code, part := range x.TallyByConstituency {
-			if report.ByConstituency == nil {
-				report.ByConstituency = map[string]*eventv1.Tally{}
-			}
-			report.ByConstituency[string(code)] = tally(&part)
-		}
-		add(path+".tally", p.closed, &commandv1.Command{Of: &commandv1.Command_ReportTally{ReportTally: &commandv1.ReportTally{Workspace: ws, Decision: id, Tally: report}}})
-	}
-
-	if x.ClaimedConsensus {
-		add(path+".claimed_outcome", p.closed, &commandv1.Command{Of: &commandv1.Command_ClaimConsensus{ClaimConsensus: &commandv1.ClaimConsensus{Workspace: ws, Decision: id, Outcome: value[eventv1.Outcome](x.ClaimedOutcome)}}})
-	}
-
-	note(p.closed, went, false)
-
-	closing := func() {
-		add(path, p.closed, &commandv1.Command{Of: &commandv1.Command_CloseVoting{CloseVoting: &commandv1.CloseVoting{Workspace: ws, Decision: id, Stated: value[eventv1.Outcome](x.StatedOutcome), Winners: winners}}})
-		if x.Lot != nil {
-			add(path+".lot", p.closed, &commandv1.Command{Of: &commandv1.Command_DrawLot{DrawLot: &commandv1.DrawLot{Workspace: ws, Decision: id, Seed: x.Lot.Seed, Drawn: x.Lot.Drawn}}})
-		}
-	}
-
-	closedYet := false
-	for a, act := range x.Acts {
-		if !closedYet && !beforeClose(act, p.file.end()) {
-			closing()
-			closedYet = true
-		}
-		add(path+".acts["+strconv.Itoa(a)+"]", timestamppb.New(act.At), &commandv1.Command{
-			Of: &commandv1.Command_RecordAct{RecordAct: &commandv1.RecordAct{
-				Workspace: ws, Decision: id, Act: p.act(act), Reason: clearText(act.Reason),
-			}},
-		})
-	}
-
-	if !closedYet {
-		closing()
-	}
-
-	return steps
+// decisionPlan collects the commands of one decision.
+type decisionPlan struct {
+	*stepPlan
+	decision Decision
+	id, path string
+	steps    []Step
 }
 
-func (p *stepPlan) act(a Act) *eventv1.ActRecorded {
-	r := &eventv1.ActRecorded{Kind: value[eventv1.ActKind](a.Kind), Owner: p.pseudonym[a.Owner], Due: a.Due.words(), Objector: p.pseudonym[a.Objector], AllowedByRule: a.AllowedByRule, SameAsOutcome: a.SameAsOutcome != nil && *a.SameAsOutcome, WholeDay: a.WholeDay}
-	if a.By == Electorate {
-		r.ByElectorate = true
-	} else {
-		r.By = p.pseudonym[a.By]
+func (p *decisionPlan) add(subpath string, occurredAt *timestamppb.Timestamp, body proto.Message) {
+	p.steps = append(p.steps, newStep(p.path+subpath, occurredAt, body))
+}
+
+// decisionSteps returns the commands of one decision, from the question to the acts that followed.
+func (p *stepPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
+	item := p.file.Items[itemIndex]
+	d := item.Decisions[decisionIndex]
+	plan := decisionPlan{
+		stepPlan: p, decision: d, id: p.decisionID(d.ID), path: p.file.DecisionPath(itemIndex, decisionIndex),
 	}
-	return r
+
+	plan.pose(item.ID)
+	plan.openVoting()
+	plan.notePresence(p.opened, true, func(e Elector) bool { return e.Late })
+	plan.castBallots()
+	plan.reportResult()
+	plan.notePresence(p.closed, false, func(e Elector) bool { return e.Left })
+
+	closeIndex := slices.IndexFunc(d.Acts, func(act Act) bool { return !precedesClose(act, p.file.end()) })
+	if closeIndex < 0 {
+		closeIndex = len(d.Acts)
+	}
+	plan.recordActs(0, closeIndex)
+	plan.closeVoting()
+	plan.recordActs(closeIndex, len(d.Acts))
+
+	return plan.steps
+}
+
+// pose adds the question, the charter and the amendments.
+func (p *decisionPlan) pose(item string) {
+	d := p.decision
+	p.add("", p.opened, &commandv1.PoseDecision{
+		Workspace: p.workspaceID(), Decision: p.id, Item: p.itemID(item), Question: clearText(d.Question),
+	})
+
+	if d.Charter != nil || len(d.Options) > 0 {
+		p.add(".charter", p.opened, p.charterCommand())
+	}
+
+	for i, amendment := range d.Amendments {
+		p.add(".amendments["+strconv.Itoa(i)+"]", p.opened, &commandv1.AmendProposal{
+			Workspace: p.workspaceID(), Decision: p.id, Text: clearText(amendment.Text),
+			TakesUp: uint32(amendment.TakesUp), Objector: p.pseudonym[amendment.Objector],
+		})
+	}
+}
+
+func (p *decisionPlan) charterCommand() *commandv1.WriteCharter {
+	d := p.decision
+	command := &commandv1.WriteCharter{Workspace: p.workspaceID(), Decision: p.id, Options: optionCommands(d.Options)}
+	if d.Charter == nil {
+		return command
+	}
+
+	command.Charter = p.charter(d.Charter)
+	command.Ratifier = clearText(d.Charter.Ratifier)
+	if d.Lot != nil && d.Lot.Seed != "" {
+		command.LotHash = options.SeedHash(d.Lot.Seed)
+	}
+
+	for _, elector := range d.Electorate {
+		if d.joinsLater(elector) {
+			command.Electors = append(command.Electors, p.elector(elector))
+		}
+	}
+
+	return command
+}
+
+// joinsLater reports whether an elector has no vote at the opening, but is planned by the charter.
+func (d *Decision) joinsLater(e Elector) bool {
+	return e.Late && d.Charter != nil && d.Charter.Electorate == ElectorateHere
+}
+
+func (p *stepPlan) elector(e Elector) *eventv1.Elector {
+	message := &eventv1.Elector{
+		Participant: p.pseudonym[e.Participant], Standing: enumValue[eventv1.Standing](e.Standing),
+		Weight: uint64(e.Weight), Present: e.Present, Recused: e.Recused, Mandate: e.Mandate,
+	}
+	if e.Proxy != nil {
+		message.Proxy = &eventv1.Proxy{To: p.pseudonym[e.Proxy.To], Instructed: e.Proxy.Instructed}
+	}
+
+	return message
+}
+
+func (p *decisionPlan) openVoting() {
+	command := &commandv1.OpenVoting{
+		Workspace: p.workspaceID(), Decision: p.id, Unnamed: headCountMap(p.decision.PresentCount),
+	}
+	for _, elector := range p.decision.Electorate {
+		if !p.decision.joinsLater(elector) {
+			elector.Present = elector.Present && !elector.Late
+			command.Electors = append(command.Electors, p.elector(elector))
+		}
+	}
+
+	p.add(".electorate", p.opened, command)
+}
+
+// notePresence notes the arrival or the departure of the electors for whom moved is true.
+func (p *decisionPlan) notePresence(occurredAt *timestamppb.Timestamp, present bool, moved func(Elector) bool) {
+	for _, elector := range p.decision.Electorate {
+		if moved(elector) {
+			p.add(".electorate", occurredAt, &commandv1.NotePresence{
+				Workspace: p.workspaceID(), Decision: p.id, Participant: p.pseudonym[elector.Participant], Present: present,
+			})
+		}
+	}
+}
+
+// castBallots adds the advice of the consulted people, and the ballots of the voters.
+func (p *decisionPlan) castBallots() {
+	var advice []*eventv1.AdviceGiven
+	var ballots []*eventv1.BallotCast
+	for _, elector := range p.decision.Electorate {
+		pseudonym := p.pseudonym[elector.Participant]
+		origin := enumValue[eventv1.BallotOrigin](elector.BallotBy)
+
+		if elector.Ballot != "" {
+			choice := enumValue[eventv1.Choice](elector.Ballot)
+			ballots = append(ballots, &eventv1.BallotCast{Participant: pseudonym, Choice: choice, Origin: origin})
+		}
+		if elector.Advice != "" {
+			choice := enumValue[eventv1.Choice](elector.Advice)
+			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Advice: choice})
+		}
+
+		if selection := elector.selection(); selection != nil && elector.Standing == StandingConsulted {
+			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Selection: selection})
+		} else if selection != nil {
+			ballots = append(ballots, &eventv1.BallotCast{Participant: pseudonym, Selection: selection, Origin: origin})
+		}
+	}
+
+	if len(advice) > 0 {
+		p.add(".electorate", p.opened, &commandv1.GiveAdvice{Workspace: p.workspaceID(), Decision: p.id, Advice: advice})
+	}
+	if len(ballots) > 0 {
+		p.add(".electorate", p.closed, &commandv1.CastBallots{Workspace: p.workspaceID(), Decision: p.id, Ballots: ballots})
+	}
+}
+
+// reportResult adds the totals of a vote without known ballots, and a claimed consensus.
+func (p *decisionPlan) reportResult() {
+	d := p.decision
+	report := &eventv1.TallyReported{Total: tallyMessage(d.Tally)}
+	report.Options, _ = secretResult(d.Options)
+	for _, elector := range d.Electorate {
+		if elector.Cast {
+			report.TookPart = append(report.TookPart, p.pseudonym[elector.Participant])
+		}
+	}
+	for code, part := range d.TallyByConstituency {
+		if report.ByConstituency == nil {
+			report.ByConstituency = map[string]*eventv1.Tally{}
+		}
+		report.ByConstituency[string(code)] = tallyMessage(&part)
+	}
+
+	if d.Tally != nil || len(report.TookPart) > 0 {
+		p.add(".tally", p.closed, &commandv1.ReportTally{Workspace: p.workspaceID(), Decision: p.id, Tally: report})
+	}
+	if d.ClaimedConsensus {
+		p.add(".claimed_outcome", p.closed, &commandv1.ClaimConsensus{
+			Workspace: p.workspaceID(), Decision: p.id, Outcome: enumValue[eventv1.Outcome](d.ClaimedOutcome),
+		})
+	}
+}
+
+func (p *decisionPlan) closeVoting() {
+	d := p.decision
+	_, winners := secretResult(d.Options)
+	p.add("", p.closed, &commandv1.CloseVoting{
+		Workspace: p.workspaceID(), Decision: p.id, Stated: enumValue[eventv1.Outcome](d.StatedOutcome), Winners: winners,
+	})
+
+	if d.Lot != nil {
+		p.add(".lot", p.closed, &commandv1.DrawLot{
+			Workspace: p.workspaceID(), Decision: p.id, Seed: d.Lot.Seed, Drawn: d.Lot.Drawn,
+		})
+	}
+}
+
+// recordActs adds the acts with the indexes from start to end-1.
+func (p *decisionPlan) recordActs(start, end int) {
+	for i := start; i < end; i++ {
+		act := p.decision.Acts[i]
+		p.add(".acts["+strconv.Itoa(i)+"]", timestamppb.New(act.At), &commandv1.RecordAct{
+			Workspace: p.workspaceID(), Decision: p.id, Act: p.act(act), Reason: clearText(act.Reason),
+		})
+	}
+}
+
+func (p *stepPlan) act(act Act) *eventv1.ActRecorded {
+	event := &eventv1.ActRecorded{
+		Kind: enumValue[eventv1.ActKind](act.Kind), Owner: p.pseudonym[act.Owner], Due: act.Due.stringOrEmpty(),
+		Objector: p.pseudonym[act.Objector], AllowedByRule: act.AllowedByRule, WholeDay: act.WholeDay,
+		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome,
+	}
+
+	if act.By == Electorate {
+		event.ByElectorate = true
+	} else {
+		event.By = p.pseudonym[act.By]
+	}
+
+	return event
 }
 
 func utc(t time.Time) time.Time {
@@ -180,37 +256,33 @@ type CharterOf struct {
 // Charters returns the rule and the electorate of every decision in the file, including the constituencies.
 func Charters(f *File) []CharterOf {
 	p := &stepPlan{file: f, recorded: &Recorded{}, pseudonym: map[string]string{}}
-	capacity := map[string]Participant{}
-	for _, x := range f.Participants {
-		p.pseudonym[x.ID], capacity[x.ID] = x.ID, x
+	participants := f.participantsByID()
+	for id := range participants {
+		p.pseudonym[id] = id
 	}
 
-	var all []CharterOf
-	for n := range f.Items {
-		for d := range f.Items[n].Decisions {
-			c := CharterOf{Decision: p.decisionID(f.Items[n].Decisions[d].ID), Path: f.DecisionPath(n, d)}
-			for _, s := range p.decision(n, d) {
-				if w := s.Command.GetWriteCharter(); w != nil {
-					if c.Rule = w.Charter.GetRule(); c.Rule != nil {
-						c.Rule.Options = uint32(len(w.Options))
-					}
+	var charters []CharterOf
+	for i, item := range f.Items {
+		for j, d := range item.Decisions {
+			charter := CharterOf{Decision: p.decisionID(d.ID), Path: f.DecisionPath(i, j), Rule: p.defaultRule()}
+			for _, step := range p.decisionSteps(i, j) {
+				if written := step.Command.GetWriteCharter(); written.GetCharter().GetRule() != nil {
+					charter.Rule = written.Charter.Rule
+					charter.Rule.Options = uint32(len(written.Options))
 				}
-
-				if c.Rule == nil {
-					c.Rule = p.defaultRule()
-				}
-				if o := s.Command.GetOpenVoting(); o != nil {
-					c.Electors = o.Electors
+				if opening := step.Command.GetOpenVoting(); opening != nil {
+					charter.Electors = opening.Electors
 				}
 			}
 
-			for _, e := range c.Electors {
-				e.Constituency, e.EmployedByDepartment = string(capacity[e.Participant].Constituency), capacity[e.Participant].EmployedByDepartment
+			for _, elector := range charter.Electors {
+				elector.Constituency = string(participants[elector.Participant].Constituency)
+				elector.EmployedByDepartment = participants[elector.Participant].EmployedByDepartment
 			}
 
-			all = append(all, c)
+			charters = append(charters, charter)
 		}
 	}
 
-	return all
+	return charters
 }

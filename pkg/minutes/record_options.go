@@ -18,23 +18,23 @@ func (e *Elector) selection() *eventv1.Selection {
 		return nil
 	}
 
-	x, marks := &eventv1.Selection{}, e.marks()
+	selection, marks := &eventv1.Selection{}, e.marks()
 	for _, id := range slices.Sorted(maps.Keys(marks)) {
-		x.Marks = append(x.Marks, &eventv1.Mark{Option: id, Number: uint32(marks[id])})
+		selection.Marks = append(selection.Marks, &eventv1.Mark{Option: id, Number: uint32(marks[id])})
 	}
 
-	return x
+	return selection
 }
 
 // setChoice sets an elector's choices from a recorded selection.
-func (e *Elector) setChoice(x *eventv1.Selection, method eventv1.Method) {
+func (e *Elector) setChoice(selection *eventv1.Selection, method eventv1.Method) {
 	switch {
-	case x == nil:
+	case selection == nil:
 	case method == eventv1.Method_METHOD_RANKED:
 		order := Ranking{}
 		for place := uint32(1); ; place++ {
 			var ids []string
-			for _, m := range x.Marks {
+			for _, m := range selection.Marks {
 				if m.Number == place {
 					ids = append(ids, m.Option)
 				}
@@ -48,15 +48,15 @@ func (e *Elector) setChoice(x *eventv1.Selection, method eventv1.Method) {
 		e.Ranking = &order
 	default:
 		choices := Choices{}
-		for _, m := range x.Marks {
+		for _, m := range selection.Marks {
 			choices[m.Option] = int64(m.Number)
 		}
 		e.Choices = &choices
 	}
 }
 
-// lotOf converts a drawn lot to the format. It returns nil if none was drawn.
-func lotOf(d *decision.State) *Lot {
+// exportLot converts a drawn lot to the format. It returns nil if none was drawn.
+func exportLot(d *decision.State) *Lot {
 	switch {
 	case d.Lot.Seq == 0:
 		return nil
@@ -71,60 +71,56 @@ func lotOf(d *decision.State) *Lot {
 		return &Lot{Drawn: []string{"against"}}
 	}
 
-	drawn := &Lot{}
+	lot := &Lot{}
 	for _, id := range d.Winners {
 		if slices.Contains(d.Lot.Among, id) {
-			drawn.Drawn = append(drawn.Drawn, id)
+			lot.Drawn = append(lot.Drawn, id)
 		}
 	}
 
-	return drawn
+	return lot
 }
 
-func optionsOf(d *decision.State, open Open) (list []Option) {
+func exportOptions(d *decision.State, open Open) (converted []Option) {
 	secret := d.Charter.GetSecret() && d.Phase == decision.Closed
 	for i, o := range d.Options {
-		x := Option{ID: o.ID, Title: open(o.Title)}
+		option := Option{ID: o.ID, Title: open(o.Title)}
 		if secret {
-			x.Votes = int64(d.Chosen().Figure(i))
+			option.Votes = int64(d.Chosen().Figure(i))
 			if d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED { // otherwise no option has won yet
-				x.Place = int64(slices.Index(d.Winners, o.ID) + 1)
+				option.Place = int64(slices.Index(d.Winners, o.ID) + 1)
 			}
 		}
-		list = append(list, x)
+		converted = append(converted, option)
 	}
 
-	return list
+	return converted
 }
 
-// figures returns the votes for each option of a secret vote as stated in the file, and the winners in the order of
-// their places.
-func figures(all []Option) (got []*eventv1.OptionFigure, winners []string) {
-	for _, o := range all {
+// secretResult returns the votes for each option of a secret vote as stated in the file, and the winners in the
+// order of their places.
+func secretResult(options []Option) (votes []*eventv1.OptionFigure, winners []string) {
+	for _, o := range options {
 		if o.Votes > 0 {
-			got = append(got, &eventv1.OptionFigure{Option: o.ID, Votes: uint64(o.Votes)})
+			votes = append(votes, &eventv1.OptionFigure{Option: o.ID, Votes: uint64(o.Votes)})
 		}
 	}
 
-	won := slices.DeleteFunc(slices.Clone(all), func(o Option) bool { return o.Place == 0 })
-	slices.SortStableFunc(won, func(a, b Option) int { return cmp.Compare(a.Place, b.Place) })
+	winning := slices.DeleteFunc(slices.Clone(options), func(o Option) bool { return o.Place == 0 })
+	slices.SortStableFunc(winning, func(a, b Option) int { return cmp.Compare(a.Place, b.Place) })
 
-	for _, o := range won {
+	for _, o := range winning {
 		winners = append(winners, o.ID)
 	}
 
-	return got, winners
+	return votes, winners
 }
 
 // optionCommands returns the options for a charter command. An option without a title gets its id as title.
-func optionCommands(all []Option) (list []*commandv1.Option) {
-	for _, o := range all {
-		title := o.Title
-		if title == "" {
-			title = o.ID
-		}
-		list = append(list, &commandv1.Option{Id: o.ID, Title: clearText(title)})
+func optionCommands(options []Option) (converted []*commandv1.Option) {
+	for _, o := range options {
+		converted = append(converted, &commandv1.Option{Id: o.ID, Title: clearText(cmp.Or(o.Title, o.ID))})
 	}
 
-	return list
+	return converted
 }

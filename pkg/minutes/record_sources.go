@@ -23,48 +23,50 @@ var answerReplies = map[Reply]eventv1.AnswerReply{
 	ReplyRefused:  eventv1.AnswerReply_ANSWER_REPLY_NO,
 }
 
-// stateSources records the sources of an item if they differ from those of was, the recorded item. It leaves out
-// those that the record has from elsewhere.
-func (p *stepPlan) stateSources(x, was Item, path string) {
+// stateSources records the sources of an item if they differ from those of the recorded item. It leaves out those
+// that the record has from elsewhere.
+func (p *stepPlan) stateSources(item, recorded Item, path string) {
 	command := func(sources []Source) *commandv1.StateSources {
-		c := &commandv1.StateSources{Workspace: p.ws(), Item: p.item(x.ID), Session: p.session()}
+		c := &commandv1.StateSources{Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID()}
 		for _, s := range sources {
-			if !slices.Contains(p.recorded.FixedSources[x.ID], s.ID) {
+			if !slices.Contains(p.recorded.FixedSources[item.ID], s.ID) {
 				c.Sources = append(c.Sources, p.source(&s))
 			}
 		}
 		return c
 	}
 
-	if c := command(x.Sources); !proto.Equal(c, command(was.Sources)) {
-		p.add(path, p.opened, &commandv1.Command{Of: &commandv1.Command_StateSources{StateSources: c}})
+	if c := command(item.Sources); !proto.Equal(c, command(recorded.Sources)) {
+		p.add(path, p.opened, c)
 	}
 }
 
 // consulted returns the sources that count for a decision, or nil if there are none.
-func (p *stepPlan) consulted(x *Item, d *Decision) *eventv1.SourcesConsulted {
-	sources := x.countedSources(d)
+func (p *stepPlan) consulted(item *Item, d *Decision) *eventv1.SourcesConsulted {
+	sources := item.countedSources(d)
 	if len(sources) == 0 {
 		return nil
 	}
 
 	slices.SortFunc(sources, func(a, b Source) int { return strings.Compare(a.ID, b.ID) })
-	all := &eventv1.SourcesConsulted{}
+	consulted := &eventv1.SourcesConsulted{}
 	for _, s := range sources {
-		all.Sources = append(all.Sources, p.people(&s))
+		consulted.Sources = append(consulted.Sources, p.consultedSource(&s))
 	}
 
-	return all
+	return consulted
 }
 
 // correctedSources returns the sources that count for a recorded decision if the file changes them, and otherwise nil.
 // Of a vote that was held in Tavolo, it reports only added sources, which the ledger then refuses: files from before
 // the format had sources must not remove any.
-func (p *stepPlan) correctedSources(x *Item, d *Decision, recorded *eventv1.SourcesConsulted) *eventv1.SourcesConsulted {
-	stated := p.consulted(x, d)
+func (p *stepPlan) correctedSources(
+	item *Item, d *Decision, recorded *eventv1.SourcesConsulted,
+) *eventv1.SourcesConsulted {
+	stated := p.consulted(item, d)
 	added := slices.ContainsFunc(stated.GetSources(), func(s *eventv1.ConsultedSource) bool {
-		return !slices.ContainsFunc(recorded.GetSources(), func(was *eventv1.ConsultedSource) bool {
-			return was.Questionnaire == s.Questionnaire && was.Session == s.Session
+		return !slices.ContainsFunc(recorded.GetSources(), func(old *eventv1.ConsultedSource) bool {
+			return sameSource(old, s)
 		})
 	})
 
@@ -89,73 +91,79 @@ func withSources(steps []Step, sources *eventv1.SourcesConsulted) []Step {
 }
 
 // source returns a source with the totals that the ledger will record, so that a second import finds no difference.
-func (p *stepPlan) source(s *Source) *commandv1.NewSource {
-	c := &commandv1.NewSource{People: p.people(s), Title: clearText(s.Title), ClosedAt: s.ClosedOn.noon()}
-	for i, q := range s.Questions {
-		question := &commandv1.NewQuestion{Kind: q.kind(), Text: clearText(q.Text)}
-		for _, o := range q.Options {
+func (p *stepPlan) source(source *Source) *commandv1.NewSource {
+	command := &commandv1.NewSource{
+		People: p.consultedSource(source), Title: clearText(source.Title), ClosedAt: source.ClosedOn.noon(),
+	}
+	for i, stated := range source.Questions {
+		question := &commandv1.NewQuestion{Kind: stated.kind(), Text: clearText(stated.Text)}
+		for _, o := range stated.Options {
 			question.Options = append(question.Options, &commandv1.NewOption{Title: clearText(o.Title)})
 		}
 
-		total := q.total(i, q.base(s))
+		total := stated.total(i, stated.base(source))
 		if total != nil {
-			c.Results = append(c.Results, total)
+			command.Results = append(command.Results, total)
 		} else if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE { // as an export has it
 			question.Kind = eventv1.QuestionKind_QUESTION_KIND_TEXT
 		}
 
-		c.Questions = append(c.Questions, question)
+		command.Questions = append(command.Questions, question)
 	}
 
-	if r := s.Reply; r != nil {
-		c.Reply = &commandv1.NewReply{
+	if r := source.Reply; r != nil {
+		command.Reply = &commandv1.NewReply{
 			Reply: answerReplies[r.Outcome], Text: clearText(r.Text), Due: string(r.Due), At: r.GivenOn.noon(),
 		}
 	}
 
-	return c
+	return command
 }
 
-// people returns who was asked and who answered.
-func (p *stepPlan) people(s *Source) *eventv1.ConsultedSource {
-	people := &eventv1.ConsultedSource{FromMinutes: true, Answered: uint32(s.Answered.Total), Complete: s.isComplete()}
-	if id := p.file.Initiative.ID + ":" + s.ID; s.Kind == SourceFocusGroup {
+// consultedSource returns who was asked and who answered.
+func (p *stepPlan) consultedSource(source *Source) *eventv1.ConsultedSource {
+	people := &eventv1.ConsultedSource{
+		FromMinutes: true, Answered: uint32(source.Answered.Total), Complete: source.isComplete(),
+	}
+	if id := p.file.Initiative.ID + ":" + source.ID; source.Kind == SourceFocusGroup {
 		people.Session = id
 	} else {
 		people.Questionnaire = id
 	}
 
-	var asked, answered int64
-	if e := s.EmployedUsers; e != nil {
-		if asked = e.Asked; e.Answered != nil && people.Complete {
-			answered = *e.Answered
+	var employedAsked, employedAnswered int64
+	if e := source.EmployedUsers; e != nil {
+		employedAsked = e.Asked
+		if e.Answered != nil && people.Complete {
+			employedAnswered = *e.Answered
 		}
 	}
 
-	known := s.AnsweredAtLeast
-	if s.Answered.By != nil {
-		known = &s.Answered.By
+	respondents := source.AnsweredAtLeast
+	if source.Answered.By != nil {
+		respondents = &source.Answered.By
 	}
 
-	people.Asked, people.AnsweredBy = constituencyCounts(s.Asked, asked), constituencyCounts(known, answered)
-	for _, id := range s.Respondents {
+	people.Asked = constituencyCounts(source.Asked, employedAsked)
+	people.AnsweredBy = constituencyCounts(respondents, employedAnswered)
+	for _, id := range source.Respondents {
 		people.Respondents = append(people.Respondents, p.pseudonym[id])
 	}
 
 	return people
 }
 
-func constituencyCounts(count *HeadCount, employedUsers int64) (all []*eventv1.ConstituencyCount) {
-	people := heads(count)
+func constituencyCounts(count *HeadCount, employedUsers int64) (counts []*eventv1.ConstituencyCount) {
+	people := headCountMap(count)
 	for _, code := range slices.Sorted(maps.Keys(people)) {
 		c := &eventv1.ConstituencyCount{Constituency: code, People: people[code]}
 		if Constituency(code) == ConstituencyUser {
 			c.Employed = uint32(employedUsers)
 		}
-		all = append(all, c)
+		counts = append(counts, c)
 	}
 
-	return all
+	return counts
 }
 
 func (q *SourceQuestion) kind() eventv1.QuestionKind {
@@ -173,7 +181,8 @@ func (q *SourceQuestion) kind() eventv1.QuestionKind {
 
 // total returns what readers may see of the counts of a question, or nil. index is its position in the source.
 func (q *SourceQuestion) total(index int, base int64) *eventv1.QuestionResult {
-	outline, total := questionnaire.Outline(index, q.kind(), len(q.Options)), &eventv1.QuestionResult{Answered: uint32(base)}
+	outline := questionnaire.Outline(index, q.kind(), len(q.Options))
+	total := &eventv1.QuestionResult{Answered: uint32(base)}
 	for i, count := range q.counts() {
 		c := &eventv1.OptionCount{Option: outline.Options[i].Code, People: uint32(max(count, 0))}
 		if count == AlmostAll {
@@ -187,11 +196,11 @@ func (q *SourceQuestion) total(index int, base int64) *eventv1.QuestionResult {
 
 // noon returns the time that the record uses for the day, or nil for an empty Day.
 func (d Day) noon() *timestamppb.Timestamp {
-	at, err := time.Parse(time.DateOnly, string(d))
+	day, err := time.Parse(time.DateOnly, string(d))
 	if err != nil {
 		return nil
 	}
-	return timestamppb.New(noon(at))
+	return timestamppb.New(noon(day))
 }
 
-func sourcesPath(item int) string { return "items[" + strconv.Itoa(item) + "].sources" }
+func itemPath(index int) string { return "items[" + strconv.Itoa(index) + "]" }

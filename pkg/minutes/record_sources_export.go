@@ -29,52 +29,58 @@ type SourceRecord struct {
 //
 // A source has the people that it had when voting opened, because they prove the roles. If they differ between two
 // votes, for example after a respondent withdrew, the source appears twice.
-func (r *Record) addSources(f *File, of ItemRecord, decisions []DecisionRecord, refs map[string]string, open Open) {
-	x, in := &f.Items[len(f.Items)-1], r.InitiativeID+":"+r.SessionID
-	var people []*eventv1.ConsultedSource // of each of x.Sources
+func (r *Record) addSources(
+	f *File, record ItemRecord, decisions []DecisionRecord, shortIDs map[string]string, open Open,
+) {
+	item := &f.Items[len(f.Items)-1]
+	sessionID := r.fullSessionID()
+	var people []*eventv1.ConsultedSource // of each of item.Sources
 
 	add := func(s SourceRecord) {
-		source := f.sourceOf(s, refs, open)
+		source := f.exportSource(s, shortIDs, open)
 		stem := source.ID[:min(len(source.ID), MaxIDLength-len("-1000"))]
-		for n := 2; slices.ContainsFunc(x.Sources, func(s Source) bool { return s.ID == source.ID }); n++ {
+		for n := 2; slices.ContainsFunc(item.Sources, func(s Source) bool { return s.ID == source.ID }); n++ {
 			source.ID = stem + "-" + strconv.Itoa(n)
 		}
-		x.Sources, people = append(x.Sources, source), append(people, s.People)
+		item.Sources = append(item.Sources, source)
+		people = append(people, s.People)
 	}
 
-	known := slices.Clone(r.Sources[of.ID])
-	for _, s := range of.StatedSources(in) {
-		known = append(known, SourceRecord{s.People, s.Result.Title, s.Result.ClosesAt, s.Result})
-		if s.In == in {
-			add(known[len(known)-1])
+	available := slices.Clone(r.Sources[record.ID])
+	for _, s := range record.StatedSources(sessionID) {
+		available = append(available, SourceRecord{s.People, s.Result.Title, s.Result.ClosesAt, s.Result})
+		if s.In == sessionID {
+			add(available[len(available)-1])
 		}
 	}
 
 	for i, d := range decisions {
 		counted := []string{}
-		for _, then := range d.Sources {
-			at := slices.IndexFunc(people, func(p *eventv1.ConsultedSource) bool { return proto.Equal(p, then) })
-			if at < 0 {
-				source := findSource(known, then)
-				source.People, at = then, len(people)
+		for _, atOpening := range d.Sources {
+			index := slices.IndexFunc(people, func(p *eventv1.ConsultedSource) bool { return proto.Equal(p, atOpening) })
+			if index < 0 {
+				source := findSource(available, atOpening)
+				source.People = atOpening
+				index = len(people)
 				add(source)
 			}
-			counted = append(counted, x.Sources[at].ID)
+			counted = append(counted, item.Sources[index].ID)
 		}
 
-		x.Decisions[i].Sources = &counted
+		item.Decisions[i].Sources = &counted
 	}
 
-	for _, s := range r.Sources[of.ID] {
+	for _, s := range r.Sources[record.ID] {
 		listed := slices.ContainsFunc(people, func(p *eventv1.ConsultedSource) bool { return sameSource(p, s.People) })
-		if !listed && (!s.ClosedAt.After(f.end()) || f.Session.ClosedAt.IsZero() && day(s.ClosedAt) == day(f.end())) {
+		onDayOfOpenSession := f.Session.ClosedAt.IsZero() && formatDay(s.ClosedAt) == formatDay(f.end())
+		if !listed && (!s.ClosedAt.After(f.end()) || onDayOfOpenSession) {
 			add(s)
 		}
 	}
 
-	for i, d := range x.Decisions {
-		if len(*d.Sources) == len(x.Sources) && !slices.ContainsFunc(x.Sources, f.closedWithin) {
-			x.Decisions[i].Sources = nil
+	for i, d := range item.Decisions {
+		if len(*d.Sources) == len(item.Sources) && !slices.ContainsFunc(item.Sources, f.closedWithin) {
+			item.Decisions[i].Sources = nil
 		}
 	}
 }
@@ -84,9 +90,9 @@ func sameSource(a, b *eventv1.ConsultedSource) bool {
 }
 
 // findSource returns the source with the same id, or the zero value.
-func findSource(all []SourceRecord, like *eventv1.ConsultedSource) SourceRecord {
-	for _, s := range all {
-		if sameSource(s.People, like) {
+func findSource(sources []SourceRecord, wanted *eventv1.ConsultedSource) SourceRecord {
+	for _, s := range sources {
+		if sameSource(s.People, wanted) {
 			return s
 		}
 	}
@@ -95,15 +101,15 @@ func findSource(all []SourceRecord, like *eventv1.ConsultedSource) SourceRecord 
 
 // fixedSources returns the ids of an item's sources that the minutes of this session did not state, and so cannot
 // change. session is the recorded session as a file, or nil.
-func (r *Record) fixedSources(of ItemRecord, session *File) (ids []string) {
-	for _, link := range of.Sources {
+func (r *Record) fixedSources(record ItemRecord, session *File) (ids []string) {
+	for _, link := range record.Sources {
 		ids = append(ids, ownID(link.Questionnaire+link.Session))
 	}
 
 	if session != nil {
-		for _, x := range session.Items {
-			for _, s := range x.Sources {
-				if x.ID == ownID(of.ID) {
+		for _, item := range session.Items {
+			for _, s := range item.Sources {
+				if item.ID == ownID(record.ID) {
 					ids = append(ids, s.ID)
 				}
 			}
@@ -111,71 +117,71 @@ func (r *Record) fixedSources(of ItemRecord, session *File) (ids []string) {
 	}
 
 	return slices.DeleteFunc(ids, func(id string) bool {
-		return slices.ContainsFunc(of.Stated, func(s questionnaire.Stated) bool {
-			return s.In == r.InitiativeID+":"+r.SessionID && ownID(decision.SourceID(s.People)) == id
+		return slices.ContainsFunc(record.Stated, func(s questionnaire.Stated) bool {
+			return s.In == r.fullSessionID() && ownID(decision.SourceID(s.People)) == id
 		})
 	})
 }
 
-// sourceOf converts a source. It omits questions whose wording was erased.
-func (f *File) sourceOf(s SourceRecord, refs map[string]string, open Open) Source {
-	x := Source{ID: ownID(decision.SourceID(s.People)), Kind: SourceQuestionnaire, Title: open(s.Title)}
-	if s.People.Session != "" {
-		x.Kind = SourceFocusGroup
+// exportSource converts a source. It omits questions whose wording was erased.
+func (f *File) exportSource(record SourceRecord, shortIDs map[string]string, open Open) Source {
+	source := Source{ID: ownID(decision.SourceID(record.People)), Kind: SourceQuestionnaire, Title: open(record.Title)}
+	if record.People.Session != "" {
+		source.Kind = SourceFocusGroup
 	}
-	if closed := dayOf(s.ClosedAt); closed <= dayOf(f.end()) { // a session that is still open has no end yet
-		x.ClosedOn = closed
+	if closed := toDay(record.ClosedAt); closed <= toDay(f.end()) { // a session that is still open has no end yet
+		source.ClosedOn = closed
 	}
 
-	x.setPeople(s.People)
-	for _, pseudonym := range s.People.Respondents { // others would get a role if the file listed them
-		if slices.ContainsFunc(f.Participants, func(p Participant) bool { return p.ID == refs[pseudonym] }) {
-			x.Respondents = append(x.Respondents, refs[pseudonym])
+	source.setPeople(record.People)
+	for _, pseudonym := range record.People.Respondents { // others would get a role if the file listed them
+		if slices.ContainsFunc(f.Participants, func(p Participant) bool { return p.ID == shortIDs[pseudonym] }) {
+			source.Respondents = append(source.Respondents, shortIDs[pseudonym])
 		}
 	}
 
-	if s.Result == nil {
-		return x
+	if record.Result == nil {
+		return source
 	}
 
-	for _, q := range s.Result.Questions {
+	for _, q := range record.Result.Questions {
 		question := SourceQuestion{Text: open(q.Text), Several: q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL}
-		worded := question.Text != "" && q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE
+		isReadable := question.Text != "" && q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE
 		for _, o := range q.Options {
 			if o.Title.Sealed != nil {
 				question.Options = append(question.Options, SourceOption{Title: open(o.Title)})
-				worded = worded && open(o.Title) != ""
+				isReadable = isReadable && open(o.Title) != ""
 			}
 		}
 
 		// People may have withdrawn or added answers with names since the vote.
-		if total := s.Result.Total(&q); int64(total.GetAnswered()) <= x.Answered.Total {
+		if total := record.Result.Total(&q); int64(total.GetAnswered()) <= source.Answered.Total {
 			question.setTotal(&q, total)
 		}
-		if worded {
-			x.Questions = append(x.Questions, question)
+		if isReadable {
+			source.Questions = append(source.Questions, question)
 		}
 	}
 
 	for outcome, reply := range answerReplies {
-		if r := s.Result.Reply; r.GetReply() == reply {
-			x.Reply = &SourceReply{outcome, open(s.Result.ReplyText), Day(r.Due), dayOf(s.Result.RepliedAt)}
+		if r := record.Result.Reply; r.GetReply() == reply {
+			source.Reply = &SourceReply{outcome, open(record.Result.ReplyText), Day(r.Due), toDay(record.Result.RepliedAt)}
 		}
 	}
 
-	return x
+	return source
 }
 
 // setPeople sets who was asked and who answered. In Tavolo, people can join or leave a group while a questionnaire is
 // open, so the number of those asked is raised to include all respondents.
 func (s *Source) setPeople(people *eventv1.ConsultedSource) {
-	all := people.Asked
-	if !people.FromMinutes && len(all) > 0 {
-		all = decision.AskedIn(people)
+	askedCounts := people.Asked
+	if !people.FromMinutes && len(askedCounts) > 0 {
+		askedCounts = decision.AskedIn(people)
 	}
 
-	asked, employedAsked := headCountOf(all)
-	known, employedAnswered := headCountOf(people.AnsweredBy)
+	asked, employedAsked := exportConstituencyCounts(askedCounts)
+	respondents, employedAnswered := exportConstituencyCounts(people.AnsweredBy)
 	s.Answered.Total = int64(people.Answered)
 	if employedAsked > 0 {
 		s.EmployedUsers = &EmployedUsers{Asked: employedAsked}
@@ -183,30 +189,33 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 
 	switch {
 	case decision.IsComplete(people):
-		if rest := s.Answered.Total - known.sum(); rest > 0 { // organisations have no constituency
-			known[""] += rest
+		if rest := s.Answered.Total - respondents.sum(); rest > 0 { // organisations have no constituency
+			respondents[""] += rest
 		}
-		if len(asked) > 0 && known[""] > asked[""] {
-			asked[""] = known[""]
+		if len(asked) > 0 && respondents[""] > asked[""] {
+			asked[""] = respondents[""]
 		}
-		if s.Answered.By = known; employedAsked+employedAnswered > 0 {
+		s.Answered.By = respondents
+		if employedAsked+employedAnswered > 0 {
 			s.EmployedUsers = &EmployedUsers{employedAsked, &employedAnswered}
 		}
-	case len(known) > 0:
-		s.AnsweredAtLeast = &known
+	case len(respondents) > 0:
+		s.AnsweredAtLeast = &respondents
 	}
 
 	if len(asked) > 0 {
-		if s.Asked = &asked; s.Answered.Total > asked.sum() {
+		s.Asked = &asked
+		if s.Answered.Total > asked.sum() {
 			asked[""] += s.Answered.Total - asked.sum()
 		}
 	}
 }
 
-func headCountOf(all []*eventv1.ConstituencyCount) (count HeadCount, employedUsers int64) {
+func exportConstituencyCounts(counts []*eventv1.ConstituencyCount) (count HeadCount, employedUsers int64) {
 	count = HeadCount{}
-	for _, c := range all {
-		if count[Constituency(c.Constituency)] = int64(c.People); Constituency(c.Constituency) == ConstituencyUser {
+	for _, c := range counts {
+		count[Constituency(c.Constituency)] = int64(c.People)
+		if Constituency(c.Constituency) == ConstituencyUser {
 			employedUsers = int64(c.Employed)
 		}
 	}

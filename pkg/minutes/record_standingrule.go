@@ -14,26 +14,25 @@ import (
 
 // Conversion of standing rules between files and the record.
 
-// standingRule sets the group's rule if the file states one that is not recorded. A file without one changes
+// recordStandingRule sets the group's rule if the file states one that is not recorded. A file without one changes
 // nothing.
-func (p *stepPlan) standingRule() {
-	s := p.file.Initiative.StandingRule
-	if s == nil || s.Rule == nil || slices.ContainsFunc(p.recorded.StandingRules, func(was json.RawMessage) bool {
-		return equalJSON(was, *s)
-	}) {
+func (p *stepPlan) recordStandingRule() {
+	stated := p.file.Initiative.StandingRule
+	isStated := func(recorded json.RawMessage) bool { return equalJSON(recorded, *stated) }
+	if stated == nil || stated.Rule == nil || slices.ContainsFunc(p.recorded.StandingRules, isStated) {
 		return
 	}
 
-	c := &commandv1.SetStandingRule{
-		Workspace: p.ws(), Initiative: p.file.Initiative.ID, Rule: p.rule(s.Rule), Source: clearText(s.Source),
-		Decisions: p.recorded.Decided,
+	command := &commandv1.SetStandingRule{
+		Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Rule: p.rule(stated.Rule),
+		Source: clearText(stated.Source), Decisions: p.recorded.Decided,
 	}
 
-	if s.Since != "" {
-		c.Since = timestamppb.New(s.Since.Begins())
+	if stated.Since != "" {
+		command.Since = timestamppb.New(stated.Since.Begins())
 	}
 
-	p.add("initiative.standing_rule", p.opened, &commandv1.Command{Of: &commandv1.Command_SetStandingRule{SetStandingRule: c}})
+	p.add("initiative.standing_rule", p.opened, command)
 }
 
 // defaultRule returns the standing rule that applies to decisions without their own rule, or nil if there is none.
@@ -46,35 +45,35 @@ func (p *stepPlan) defaultRule() *eventv1.Rule {
 }
 
 // standingRules returns the recorded standing rules in the form of a file.
-func (r *Record) standingRules(open Open) (all []json.RawMessage) {
+func (r *Record) standingRules(open Open) (rules []json.RawMessage) {
 	for _, s := range r.Initiative.StandingRules {
 		if s.Rule == nil {
 			continue
 		}
 		// An equal rule in another file needs no command.
-		if text, err := json.Marshal(standingRuleOf(&s, open)); err == nil {
-			all = append(all, text)
+		if text, err := json.Marshal(exportStandingRule(&s, open)); err == nil {
+			rules = append(rules, text)
 		}
 	}
 
-	return all
+	return rules
 }
 
-func standingRuleOf(s *initiative.StandingRule, open Open) StandingRule {
-	x := StandingRule{Source: open(s.Source), Since: dayOf(s.Since), Rule: ruleOf(s.Rule, map[string]string{})}
-	if x.Source == "" {
-		x.Source = "?" // the text was erased, but the key is required
+func exportStandingRule(s *initiative.StandingRule, open Open) StandingRule {
+	rule := StandingRule{Source: open(s.Source), Since: toDay(s.Since), Rule: exportRule(s.Rule, map[string]string{})}
+	if rule.Source == "" {
+		rule.Source = "?" // the text was erased, but the key is required
 	}
-	return x
+	return rule
 }
 
 // commonStandingRule returns the standing rule that applies to all of the session's decisions without their own rule.
 // It returns nil if there is none, or if some decisions have no rule at all, which a file with a standing rule cannot
 // express. Each decision then states the rule itself.
-func (r *Record) commonStandingRule(whole bool) *initiative.StandingRule {
-	var found *initiative.StandingRule
+func (r *Record) commonStandingRule(forComparison bool) *initiative.StandingRule {
+	var common *initiative.StandingRule
 	for _, d := range r.Decisions {
-		if !d.isIncluded(whole) || d.Stated.GetRule() != nil {
+		if !d.isIncluded(forComparison) || d.Stated.GetRule() != nil {
 			continue
 		}
 		if !d.Charter.GetStandingRule() {
@@ -86,11 +85,11 @@ func (r *Record) commonStandingRule(whole bool) *initiative.StandingRule {
 			since = d.StandingSince.AsTime()
 		}
 
-		found = r.Initiative.StandingRuleSince(since)
-		if found == nil || found.Rule == nil {
+		common = r.Initiative.StandingRuleSince(since)
+		if common == nil || common.Rule == nil {
 			return nil
 		}
 	}
 
-	return found
+	return common
 }

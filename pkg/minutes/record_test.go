@@ -3,6 +3,7 @@ package minutes_test
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -29,56 +30,58 @@ type reporter interface {
 	Fatalf(format string, args ...any)
 }
 
-// held is a record in memory.
-type held struct {
-	t   reporter
-	all map[aggregate.Key]*aggregate.Aggregate
-	seq uint64
+// testRecord is a record in memory.
+type testRecord struct {
+	t          reporter
+	aggregates map[aggregate.Key]*aggregate.Aggregate
+	seq        uint64
 }
 
-func newHeld(t reporter) *held { return &held{t: t, all: map[aggregate.Key]*aggregate.Aggregate{}} }
+func newTestRecord(t reporter) *testRecord {
+	return &testRecord{t: t, aggregates: map[aggregate.Key]*aggregate.Aggregate{}}
+}
 
-func (h *held) load(k aggregate.Key) (*aggregate.Aggregate, error) {
-	if h.all[k] == nil {
-		h.all[k] = aggregate.New(k)
+func (record *testRecord) load(k aggregate.Key) (*aggregate.Aggregate, error) {
+	if record.aggregates[k] == nil {
+		record.aggregates[k] = aggregate.New(k)
 	}
-	return h.all[k], nil
+	return record.aggregates[k], nil
 }
 
-// do decides commands and folds their events, one minute apart.
-func (h *held) do(commands ...*commandv1.Command) {
-	h.t.Helper()
+// execute decides commands and folds their events, one minute apart.
+func (record *testRecord) execute(commands ...*commandv1.Command) {
+	record.t.Helper()
 
 	for _, c := range commands {
 		_, key, err := aggregate.Of(c)
 		if err != nil {
-			h.t.Fatal(err)
+			record.t.Fatal(err)
 		}
 
-		a, _ := h.load(key)
-		h.seq++
+		a, _ := record.load(key)
+		record.seq++
 
-		events, err := aggregate.Decide(a, c, h.load, opening.Add(time.Duration(h.seq)*time.Minute))
+		events, err := aggregate.Decide(a, c, record.load, opening.Add(time.Duration(record.seq)*time.Minute))
 		if err != nil || len(events) == 0 {
-			h.t.Fatalf("%v gives %v, %v", c, events, err)
+			record.t.Fatalf("Decide(%v) = %v, %v; want events", c, events, err)
 		}
 
-		if err := a.Apply(h.seq, &eventv1.Commit{Id: fmt.Sprint("c", h.seq), Version: a.Version + 1, Actor: c.Actor, Events: events}); err != nil {
-			h.t.Fatal(err)
+		if err := a.Apply(record.seq, &eventv1.Commit{Id: fmt.Sprint("c", record.seq), Version: a.Version + 1, Actor: c.Actor, Events: events}); err != nil {
+			record.t.Fatal(err)
 		}
 	}
 }
 
-func (h *held) asked(bodies ...proto.Message) {
-	h.t.Helper()
+func (record *testRecord) run(bodies ...proto.Message) {
+	record.t.Helper()
 	for _, b := range bodies {
-		h.do(decidertest.Command(b))
+		record.execute(decidertest.Command(b))
 	}
 }
 
-func (h *held) record() *minutes.Record {
+func (record *testRecord) snapshot() *minutes.Record {
 	get := func(kind aggregate.Kind, id string) *aggregate.Aggregate {
-		a, _ := h.load(aggregate.Key{Kind: kind, ID: id})
+		a, _ := record.load(aggregate.Key{Kind: kind, ID: id})
 		return a
 	}
 
@@ -91,7 +94,7 @@ func (h *held) record() *minutes.Record {
 	}
 
 	if len(r.Items) > 0 {
-		closed, _ := aggregate.ClosedSources(r.Items[0].State, r.Initiative, h.load, opening)
+		closed, _ := aggregate.ClosedSources(r.Items[0].State, r.Initiative, record.load, opening)
 		r.Sources = map[string][]minutes.SourceRecord{}
 		for _, s := range closed {
 			r.Sources["csm:i1"] = append(r.Sources["csm:i1"], minutes.SourceRecord{
@@ -105,27 +108,27 @@ func (h *held) record() *minutes.Record {
 }
 
 // roles returns everyone's role, rule and reason.
-func (h *held) roles() map[string]string {
-	r := h.record()
-	by := map[string]string{}
+func (record *testRecord) roles() map[string]string {
+	r := record.snapshot()
+	roles := map[string]string{}
 	for _, j := range role.Judge(role.NewCase(r.Decisions[0].State, r.Items[0].State, r.Session, r.Decisions[0].ClosedAt)) {
-		by[j.Who] = fmt.Sprint(j.Role, " R", j.Rule, " ", j.Reason)
+		roles[j.Who] = fmt.Sprint(j.Role, " R", j.Rule, " ", j.Reason)
 	}
-	return by
+	return roles
 }
 
-// opened returns the clear text of a text that seal has processed.
-func opened(w decider.Words) string { return string(w.Sealed.GetCiphertext()) }
+// decrypt returns the clear text of a text that seal has processed.
+func decrypt(w decider.Words) string { return string(w.Sealed.GetCiphertext()) }
 
-func text(s string) *commandv1.Text {
+func sealedText(s string) *commandv1.Text {
 	return &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{Ciphertext: []byte(s)}}}
 }
 
 // seal replaces every clear text of a command by a sealed one, as the gateway does. It does not encrypt.
 func seal(m protoreflect.Message) {
-	if t, is := m.Interface().(*commandv1.Text); is {
-		if clear, typed := t.Form.(*commandv1.Text_Clear); typed {
-			t.Form = text(clear.Clear).Form
+	if t, isText := m.Interface().(*commandv1.Text); isText {
+		if clearForm, isClear := t.Form.(*commandv1.Text_Clear); isClear {
+			t.Form = sealedText(clearForm.Clear).Form
 		}
 		return
 	}
@@ -144,14 +147,14 @@ func seal(m protoreflect.Message) {
 	})
 }
 
-// live is a typical session: contributions with and without words, advice that is accepted and then taken up, an
+// typicalSession is a typical session: contributions with and without words, advice that is accepted and then taken up, an
 // amendment and a vote.
-func live(t *testing.T) *held {
-	h := newHeld(t)
-	h.asked(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"})
+func typicalSession(t *testing.T) *testRecord {
+	record := newTestRecord(t)
+	record.run(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"})
 	enrol, seat := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}, &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
 	for id, code := range map[string]string{"u1": "user", "u2": "user", "p1": "professional"} {
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: id, Ref: text(id), Name: text("Name of " + id), Constituency: code})
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: id, Ref: sealedText(id), Name: sealedText("Name of " + id), Constituency: code})
 		seat.Seats = append(seat.Seats, &eventv1.ParticipantSeated{Participant: id})
 	}
 
@@ -159,28 +162,28 @@ func live(t *testing.T) *held {
 		return &commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: who}
 	}
 
-	record := func(c *commandv1.Contribution) *commandv1.RecordContributions {
+	contribute := func(c *commandv1.Contribution) *commandv1.RecordContributions {
 		return &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{c}}
 	}
 
 	const advice, proposal, statement = eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT
-	h.asked(enrol, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1", StartsAt: timestamppb.New(opening)}, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, seat,
-		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", Title: text("bus")}, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
+	record.run(enrol, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1", StartsAt: timestamppb.New(opening)}, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, seat,
+		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", Title: sealedText("bus")}, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
 		// Contribution 1, later classified as advice.
 		give("u1"),
 		&commandv1.ReturnFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u1", Seconds: 40},
 		// Contribution 2, which never gets words.
 		give("u2"),
 		&commandv1.ReturnFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u2", Seconds: 20},
-		&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Kind: advice, Text: text("a bus at night")},
+		&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Kind: advice, Text: sealedText("a bus at night")},
 		// Contribution 3.
-		record(&commandv1.Contribution{
-			By: "p1", Kind: statement, Text: text("agreed"), Answers: 1, Reply: eventv1.Reply_REPLY_ACCEPTED,
+		contribute(&commandv1.Contribution{
+			By: "p1", Kind: statement, Text: sealedText("agreed"), Answers: 1, Reply: eventv1.Reply_REPLY_ACCEPTED,
 		}),
 		// Contribution 4.
-		record(&commandv1.Contribution{By: "p1", Kind: proposal, Text: text("a bus until two"), TakesUp: 1}),
+		contribute(&commandv1.Contribution{By: "p1", Kind: proposal, Text: sealedText("a bus until two"), TakesUp: 1}),
 		// Contribution 5.
-		record(&commandv1.Contribution{By: "u2", Kind: proposal, Text: text("until three"), Amends: 4}),
+		contribute(&commandv1.Contribution{By: "u2", Kind: proposal, Text: sealedText("until three"), Amends: 4}),
 		&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"},
 		&commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{Ratification: eventv1.Ratification_RATIFICATION_NONE, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_DEFER,
 			Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}}}},
@@ -190,27 +193,27 @@ func live(t *testing.T) *held {
 		&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"},
 		&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"})
 
-	return h
+	return record
 }
 
-// rewritten returns the file after writing and reading it.
-func rewritten(t reporter, f *minutes.File) (*minutes.File, string) {
+// writeAndParse returns the file after writing and reading it.
+func writeAndParse(t reporter, f *minutes.File) (*minutes.File, string) {
 	t.Helper()
-	var b bytes.Buffer
-	if err := minutes.Write(&b, f, "json"); err != nil {
+	var encoded bytes.Buffer
+	if err := minutes.Write(&encoded, f, "json"); err != nil {
 		t.Fatal(err)
 	}
 
-	back, err := minutes.Parse("export.json", b.Bytes())
+	reread, err := minutes.Parse("export.json", encoded.Bytes())
 	if err != nil {
-		t.Fatalf("%s\n%v", b.String(), err)
+		t.Fatalf("Parse of the export: %v\n%s", err, encoded.String())
 	}
 
-	return back, b.String()
+	return reread, encoded.String()
 }
 
-// pseudonymsOf uses the ids of a file as pseudonyms.
-func pseudonymsOf(f *minutes.File) map[string]string {
+// idsAsPseudonyms uses the ids of a file as pseudonyms.
+func idsAsPseudonyms(f *minutes.File) map[string]string {
 	pseudonyms := map[string]string{}
 	for _, p := range f.Participants {
 		pseudonyms[p.ID] = p.ID
@@ -218,30 +221,30 @@ func pseudonymsOf(f *minutes.File) map[string]string {
 	return pseudonyms
 }
 
-// audited returns the roles after importing the file into an empty record.
-func audited(t reporter, f *minutes.File) map[string]string {
+// rolesAfterImport returns the roles after importing the file into an empty record.
+func rolesAfterImport(t reporter, f *minutes.File) map[string]string {
 	t.Helper()
-	return imported(t, f).roles()
+	return importFile(t, f).roles()
 }
 
-// imported imports the file into an empty record.
-func imported(t reporter, f *minutes.File) *held {
+// importFile imports the file into an empty record.
+func importFile(t reporter, f *minutes.File) *testRecord {
 	t.Helper()
-	h := newHeld(t)
-	for _, s := range minutes.Steps(f, &minutes.Recorded{}, pseudonymsOf(f)) {
+	record := newTestRecord(t)
+	for _, s := range minutes.Steps(f, &minutes.Recorded{}, idsAsPseudonyms(f)) {
 		s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 		seal(s.Command.ProtoReflect())
-		h.do(s.Command)
+		record.execute(s.Command)
 	}
 
-	return h
+	return record
 }
 
 func TestExportKeepsContributionsWithoutWords(t *testing.T) {
 	t.Parallel()
 
-	h := live(t)
-	f, _ := rewritten(t, h.record().File(opened))
+	record := typicalSession(t)
+	f, _ := writeAndParse(t, record.snapshot().File(decrypt))
 
 	want := []minutes.Contribution{
 		{By: "u1", Kind: "advice", Seconds: 40, Text: "a bus at night"},
@@ -251,89 +254,104 @@ func TestExportKeepsContributionsWithoutWords(t *testing.T) {
 		{By: "u2", Kind: "proposal", Text: "until three", Answers: 4},
 	}
 	if diff := decidertest.Differ(want, f.Items[0].Contributions); diff != "" {
-		t.Errorf("wanted (-) and got (+):\n%s", diff)
+		t.Errorf("exported contributions (-want +got):\n%s", diff)
 	}
-	if got, want := audited(t, f), h.roles(); decidertest.Differ(want, got) != "" || !strings.Contains(want["u1"], string(role.AdviceAdopted)) {
-		t.Errorf("audited %v, recorded %v", got, want)
+	if got, want := rolesAfterImport(t, f), record.roles(); decidertest.Differ(want, got) != "" || !strings.Contains(want["u1"], string(role.AdviceAdopted)) {
+		t.Errorf("roles after import = %v, want the recorded %v, with u1's advice adopted", got, want)
 	}
 }
 
 func TestExportOmitsRefusedNamesAndWords(t *testing.T) {
 	t.Parallel()
 
-	h := live(t)
-	before := h.roles()
+	record := typicalSession(t)
+	before := record.roles()
 
 	state := func(who, consent string, given bool) *commandv1.StateConsents {
 		return &commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: who, Consents: []*eventv1.ConsentStated{{Consent: consent, Given: given}}}
 	}
 
-	h.asked(state("u1", "words_in_minutes", true), state("u1", "words_in_minutes", false), state("u1", "name_in_minutes", false),
+	record.run(state("u1", "words_in_minutes", true), state("u1", "words_in_minutes", false), state("u1", "name_in_minutes", false),
 		state("u2", "name_in_minutes", false), state("u2", "name_in_minutes", true), state("p1", "research", false))
-	f, raw := rewritten(t, h.record().File(opened))
-	for words, there := range map[string]bool{"Name of u1": false, "a bus at night": false, "Name of u2": true, "until three": true, "Name of p1": true, "a bus until two": true} {
-		if strings.Contains(raw, words) != there {
-			t.Errorf("%q stands in the minutes: %v\n%s", words, !there, raw)
+	f, raw := writeAndParse(t, record.snapshot().File(decrypt))
+	for words, wantPresent := range map[string]bool{"Name of u1": false, "a bus at night": false, "Name of u2": true, "until three": true, "Name of p1": true, "a bus until two": true} {
+		if strings.Contains(raw, words) != wantPresent {
+			t.Errorf("export contains %q = %v, want %v\n%s", words, !wantPresent, wantPresent, raw)
 		}
 	}
 
 	if c := f.Items[0].Contributions[0]; c.By != "u1" || c.Seconds != 40 || c.Kind != "advice" {
-		t.Errorf("the contribution itself is %+v", c)
+		t.Errorf("first contribution = %+v, want u1's advice of 40 seconds", c)
 	}
 
-	got := audited(t, f)
+	got := rolesAfterImport(t, f)
 	if diff := decidertest.Differ(before, got); diff != "" || len(got) == 0 {
-		t.Errorf("roles recorded (-) and audited (+):\n%s", diff)
+		t.Errorf("roles after import (-want +got):\n%s", diff)
 	}
-	if whole := h.record().Recorded(opened).Session; whole.Items[0].Contributions[0].Text != "a bus at night" {
-		t.Error("whoever compares a file with the record does not see everything")
+	if forComparison := record.snapshot().Recorded(decrypt).Session; forComparison.Items[0].Contributions[0].Text != "a bus at night" {
+		t.Errorf("Recorded has the contribution %+v, want its refused words too", forComparison.Items[0].Contributions[0])
 	}
 }
 
 // Importing an exported file again changes nothing.
 func TestImportOfAnExportChangesNothing(t *testing.T) {
 	t.Parallel()
-	h := live(t)
-	f, _ := rewritten(t, h.record().File(opened))
-	pseudonyms := map[string]string{"u1": "u1", "u2": "u2", "p1": "p1"}
-	if steps := minutes.Steps(f, h.record().Recorded(opened), pseudonyms); len(steps) != 0 {
-		t.Errorf("it asks for %v", steps)
+	record := typicalSession(t)
+	f, _ := writeAndParse(t, record.snapshot().File(decrypt))
+	checkNoSteps(t, "the export", f, record.snapshot().Recorded(decrypt))
+}
+
+// checkNoSteps checks that importing a file changes nothing.
+func checkNoSteps(t *testing.T, name string, f *minutes.File, recorded *minutes.Recorded) {
+	t.Helper()
+	if steps := minutes.Steps(f, recorded, idsAsPseudonyms(f)); len(steps) != 0 {
+		t.Errorf("Steps for %s = %v, want none", name, steps)
 	}
+}
+
+// recorded returns the record as an import receives it from the views.
+func (record *testRecord) recorded() *minutes.Recorded {
+	record.t.Helper()
+
+	wire, err := json.Marshal(record.snapshot().Recorded(decrypt))
+	recorded := &minutes.Recorded{}
+	if err = errors.Join(err, json.Unmarshal(wire, recorded)); err != nil {
+		record.t.Fatalf("encode and decode Recorded: %v\n%s", err, wire)
+	}
+
+	return recorded
 }
 
 // An older or newer file does not restore words that were withdrawn, hidden or refused.
 func TestWordsTakenBackStayAwayWhateverAFileSays(t *testing.T) {
 	t.Parallel()
 
-	h := live(t)
-	pseudonyms := map[string]string{"u1": "u1", "u2": "u2", "p1": "p1"}
-	earlier, _ := rewritten(t, h.record().File(opened))
-	h.asked(&commandv1.WithdrawContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1"},
-		&commandv1.HideContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 5, Reason: text("why")},
+	record := typicalSession(t)
+	earlier, _ := writeAndParse(t, record.snapshot().File(decrypt))
+	record.run(&commandv1.WithdrawContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1"},
+		&commandv1.HideContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 5, Reason: sealedText("why")},
 		&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "p1", Consents: []*eventv1.ConsentStated{{Consent: "words_in_minutes"}}})
 
 	if len(earlier.Items[0].Contributions) < 3 || earlier.Items[0].Contributions[0].Text == "" {
-		t.Fatalf("the file to try is %+v", earlier.Items[0].Contributions)
+		t.Fatalf("contributions of the earlier file = %+v, want three or more, with words", earlier.Items[0].Contributions)
 	}
 
-	shown := func(w decider.Words) string { // as the views show words
+	decryptVisible := func(w decider.Words) string { // as the views show words
 		if w.Hidden || w.Of == "p1" {
 			return ""
 		}
-		return opened(w)
+		return decrypt(w)
 	}
 
-	later, raw := rewritten(t, h.record().File(shown))
+	later, raw := writeAndParse(t, record.snapshot().File(decryptVisible))
 	for _, words := range []string{"a bus at night", "until three", "agreed"} {
 		if strings.Contains(raw, words) {
-			t.Errorf("%q stands in the minutes", words)
+			t.Errorf("the export contains %q, want it omitted", words)
 		}
 	}
 
 	for name, f := range map[string]*minutes.File{"earlier": earlier, "later": later} {
-		if steps := minutes.Steps(f, h.record().Recorded(opened), pseudonyms); len(steps) != 0 {
-			t.Errorf("the %s file asks for %v", name, steps)
-		}
+		checkNoSteps(t, "the "+name+" file", f, record.snapshot().Recorded(decrypt))
 	}
 }
 
@@ -342,25 +360,16 @@ func TestWordsTakenBackStayAwayWhateverAFileSays(t *testing.T) {
 func TestCorrectedWordsOutliveAnOlderFile(t *testing.T) {
 	t.Parallel()
 
-	h := live(t)
-	pseudonyms := map[string]string{"u1": "u1", "u2": "u2", "p1": "p1"}
+	record := typicalSession(t)
 
-	earlier, _ := rewritten(t, h.record().File(opened))
-	if n := minutes.Kept(earlier, h.record().Recorded(opened)); n != 0 {
-		t.Errorf("%d are kept before anybody corrected anything", n)
+	earlier, _ := writeAndParse(t, record.snapshot().File(decrypt))
+	if n := minutes.Kept(earlier, record.snapshot().Recorded(decrypt)); n != 0 {
+		t.Errorf("Kept before a correction = %d, want 0", n)
 	}
 
-	h.asked(&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Text: text("a bus on Sunday")})
-	data, err := json.Marshal(h.record().Recorded(opened)) // as the views send it
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	recorded := &minutes.Recorded{}
-	if err := json.Unmarshal(data, recorded); err != nil {
-		t.Fatal(err)
-	}
-	if steps := minutes.Steps(earlier, recorded, pseudonyms); len(steps) != 0 || minutes.Kept(earlier, recorded) != 1 {
-		t.Errorf("it asks for %v, and %d are kept", steps, minutes.Kept(earlier, recorded))
+	record.run(&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Text: sealedText("a bus on Sunday")})
+	checkNoSteps(t, "the earlier file", earlier, record.recorded())
+	if got := minutes.Kept(earlier, record.recorded()); got != 1 {
+		t.Errorf("Kept after a correction = %d, want 1", got)
 	}
 }

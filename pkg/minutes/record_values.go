@@ -12,12 +12,15 @@ import (
 
 // Conversion of charters, rules and words of the format to API messages.
 
-func (p *stepPlan) charter(c *Charter) *eventv1.Charter {
-	charter := &eventv1.Charter{Rule: p.rule(c.Rule), Ratification: value[eventv1.Ratification](c.Ratification), Secret: c.Secret, PrecommittedBy: p.pseudonym[c.PrecommittedBy]}
-	if c.Electorate != "" {
-		charter.Electorate = &eventv1.Electorate{Rule: value[eventv1.ElectorateRule](c.Electorate)}
+func (p *stepPlan) charter(charter *Charter) *eventv1.Charter {
+	message := &eventv1.Charter{
+		Rule: p.rule(charter.Rule), Ratification: enumValue[eventv1.Ratification](charter.Ratification),
+		Secret: charter.Secret, PrecommittedBy: p.pseudonym[charter.PrecommittedBy],
 	}
-	return charter
+	if charter.Electorate != "" {
+		message.Electorate = &eventv1.Electorate{Rule: enumValue[eventv1.ElectorateRule](charter.Electorate)}
+	}
+	return message
 }
 
 func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
@@ -25,85 +28,88 @@ func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
 		return nil
 	}
 
-	m := &eventv1.Rule{
-		Method: value[eventv1.Method](r.Method), Threshold: threshold(r.Threshold), Base: value[eventv1.Base](r.Base), Tie: value[eventv1.Tie](r.Tie),
+	message := &eventv1.Rule{
+		Method: enumValue[eventv1.Method](r.Method), Threshold: thresholdMessage(r.Threshold),
+		Base: enumValue[eventv1.Base](r.Base), Tie: enumValue[eventv1.Tie](r.Tie),
 		MinMembersFor: uint32(r.MinMembersFor), Chair: p.pseudonym[r.Chair], Holder: p.pseudonym[r.Holder],
+		MinSupport: fractionMessage(r.MinSupport), Dots: uint32(r.Dots), Most: uint32(r.Most),
+		Counting: enumValue[eventv1.Counting](r.Count), Places: uint32(r.Places),
 	}
-	m.MinSupport, m.Dots, m.Most, m.Counting, m.Places = fraction(r.MinSupport), uint32(r.Dots), uint32(r.Most), value[eventv1.Counting](r.Count), uint32(r.Places)
 
 	for _, code := range r.Requires {
-		m.Requires = append(m.Requires, string(code))
+		message.Requires = append(message.Requires, string(code))
 	}
 
 	for _, id := range r.Veto {
-		m.Veto = append(m.Veto, p.pseudonym[id])
+		message.Veto = append(message.Veto, p.pseudonym[id])
 	}
 
 	for _, id := range r.RequiresFor {
-		m.RequiresFor = append(m.RequiresFor, p.pseudonym[id])
+		message.RequiresFor = append(message.RequiresFor, p.pseudonym[id])
 	}
 
-	for _, c := range r.Constituencies {
-		x := &eventv1.ConstituencyRule{Threshold: threshold(c.Threshold), Base: value[eventv1.Base](c.Base), MinPresent: uint32(c.MinPresent)}
-		for _, code := range c.Of {
-			x.Of = append(x.Of, string(code))
-		}
-		m.Constituencies = append(m.Constituencies, x)
+	for _, part := range r.Constituencies {
+		message.Constituencies = append(message.Constituencies, &eventv1.ConstituencyRule{
+			Of: toStrings(part.Of), Threshold: thresholdMessage(part.Threshold),
+			Base: enumValue[eventv1.Base](part.Base), MinPresent: uint32(part.MinPresent),
+		})
 	}
 
-	m.Quorum = quorum(r.Quorum)
+	message.Quorum = quorumMessage(r.Quorum)
 	if second := r.SecondCall; second != nil {
-		m.SecondCall = &eventv1.SecondCall{Quorum: quorum(second.Quorum), AfterMinutes: uint32(second.AfterMinutes)}
+		message.SecondCall = &eventv1.SecondCall{
+			Quorum: quorumMessage(second.Quorum), AfterMinutes: uint32(second.AfterMinutes),
+		}
 	}
 	if r.Call == CallSecond {
-		m.Call = decision.SecondCall
+		message.Call = decision.SecondCall
 	}
 
-	return m
+	return message
 }
 
-func quorum(q *Quorum) *eventv1.Quorum {
+func quorumMessage(q *Quorum) *eventv1.Quorum {
 	if q == nil {
 		return nil
 	}
 
-	m := &eventv1.Quorum{Count: uint32(q.Count), Fraction: fraction(q.Fraction), ByWeight: q.ByWeight}
+	message := &eventv1.Quorum{Count: uint32(q.Count), Fraction: fractionMessage(q.Fraction), ByWeight: q.ByWeight}
 	for code, n := range q.Constituencies {
-		if m.Constituencies == nil {
-			m.Constituencies = map[string]uint32{}
+		if message.Constituencies == nil {
+			message.Constituencies = map[string]uint32{}
 		}
-		m.Constituencies[string(code)] = uint32(n)
+		message.Constituencies[string(code)] = uint32(n)
 	}
 
-	return m
+	return message
 }
 
 // lowerQuorum applies the record's rule for a second call.
 func lowerQuorum(second, first *Quorum) bool {
-	return decision.LowerQuorum(quorum(second), quorum(first))
+	return decision.LowerQuorum(quorumMessage(second), quorumMessage(first))
 }
 
-func threshold(t Threshold) *eventv1.Threshold {
+func thresholdMessage(t Threshold) *eventv1.Threshold {
 	switch t.Kind {
 	case ThresholdMajority:
 		return &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
 	case ThresholdVotes:
 		return &eventv1.Threshold{Of: &eventv1.Threshold_Votes{Votes: uint64(t.Votes)}}
 	case ThresholdFraction:
-		return &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: fraction(t.Fraction)}}
+		return &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: fractionMessage(t.Fraction)}}
 	}
 
 	return nil
 }
 
-func fraction(f Fraction) *eventv1.Fraction {
+func fractionMessage(f Fraction) *eventv1.Fraction {
 	if f == (Fraction{}) {
 		return nil
 	}
 	return &eventv1.Fraction{Numerator: uint32(f.Num), Denominator: uint32(f.Den)}
 }
 
-func tally(t *Tally) *eventv1.Tally {
+func tallyMessage(t *Tally) *eventv1.Tally {
 	if t == nil {
 		return nil
 	}
@@ -122,9 +128,9 @@ type enum interface {
 	protoreflect.Enum
 }
 
-// value returns the enum value for a word of the format: binding_vote becomes STANDING_BINDING_VOTE. The empty word
+// enumValue returns the enum value for a word of the format: binding_vote becomes STANDING_BINDING_VOTE. The empty word
 // is the unspecified value. Parse refuses unknown words.
-func value[E enum, W ~string](word W) E {
+func enumValue[E enum, W ~string](word W) E {
 	var e E
 	if word == "" {
 		return e
@@ -139,7 +145,7 @@ func value[E enum, W ~string](word W) E {
 	return e
 }
 
-// Word returns the word of the format for an enum value, or "" for the unspecified one. It is the reverse of value.
+// Word returns the word of the format for an enum value, or "" for the unspecified one. It is the reverse of enumValue.
 func Word(e protoreflect.Enum) string {
 	values := e.Descriptor().Values()
 	v := values.ByNumber(e.Number())

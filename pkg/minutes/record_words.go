@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decision"
@@ -15,108 +16,111 @@ import (
 
 // Conversion of the texts around a decision between files and the record.
 
-// documents links new documents to an item. It removes none, because an older file does not list later ones.
-func (p *stepPlan) documents(x Item, path string) {
-	for i, d := range x.Documents {
-		if slices.ContainsFunc(p.recorded.Items[x.ID].Documents, func(was Document) bool { return was.URL == d.URL && was.Title == d.Title }) {
-			continue
-		}
-		p.add(path+".documents["+strconv.Itoa(i)+"]", p.opened, &commandv1.Command{Of: &commandv1.Command_LinkAttachment{LinkAttachment: &commandv1.LinkAttachment{
-			Workspace: p.ws(), Item: p.item(x.ID), Title: clearText(d.Title), Url: clearText(d.URL), By: p.pseudonym[d.By]}}})
-	}
-}
+// recordItem records the title of an item, and links its new documents. It removes none, because an older file does
+// not list later ones.
+func (p *stepPlan) recordItem(item Item, path string) {
+	p.recordTitle(item, path)
 
-// recordItem records the texts and documents of an agenda item.
-func (p *stepPlan) recordItem(n int) {
-	path := "items[" + strconv.Itoa(n) + "]"
-	p.wording(p.file.Items[n], path)
-	p.documents(p.file.Items[n], path)
+	for i, document := range item.Documents {
+		isLinked := slices.ContainsFunc(p.recorded.Items[item.ID].Documents, func(linked Document) bool {
+			return linked.URL == document.URL && linked.Title == document.Title
+		})
+		if !isLinked {
+			p.add(path+".documents["+strconv.Itoa(i)+"]", p.opened, &commandv1.LinkAttachment{
+				Workspace: p.workspaceID(), Item: p.itemID(item.ID), Title: clearText(document.Title),
+				Url: clearText(document.URL), By: p.pseudonym[document.By],
+			})
+		}
+	}
 }
 
 // recordRefusedItems records the refused items. It does not change known ones, because a later meeting may have
 // admitted them.
 func (p *stepPlan) recordRefusedItems() {
-	for n, x := range p.file.Refused {
-		if _, known := p.recorded.Items[x.ID]; !known {
-			path := "refused_items[" + strconv.Itoa(n) + "]"
-			p.wording(x, path)
-			p.documents(x, path)
-			p.refuseNewItem(x, path)
+	for i, item := range p.file.Refused {
+		if _, exists := p.recorded.Items[item.ID]; !exists {
+			path := "refused_items[" + strconv.Itoa(i) + "]"
+			p.recordItem(item, path)
+			p.refuseNewItem(item, path)
 		}
 	}
 }
 
-func (p *stepPlan) refuse(x Item, path string) {
-	if x.RefusedBecause != "" {
-		p.add(path+".refused_because", p.opened, &commandv1.Command{Of: &commandv1.Command_RefuseItem{
-			RefuseItem: &commandv1.RefuseItem{Workspace: p.ws(), Item: p.item(x.ID), Reason: clearText(x.RefusedBecause)},
-		}})
+func (p *stepPlan) refuse(item Item, path string) {
+	if item.RefusedBecause != "" {
+		p.add(path+".refused_because", p.opened, &commandv1.RefuseItem{
+			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Reason: clearText(item.RefusedBecause),
+		})
 	}
 }
 
 // refuseNewItem refuses a new item that was not admitted later. It must run after the item's contributions and
 // decisions, because a refused item accepts no more.
-func (p *stepPlan) refuseNewItem(x Item, path string) {
-	if _, known := p.recorded.Items[x.ID]; !known && x.AdmittedBecause == "" {
-		p.refuse(x, path)
+func (p *stepPlan) refuseNewItem(item Item, path string) {
+	if _, known := p.recorded.Items[item.ID]; !known && item.AdmittedBecause == "" {
+		p.refuse(item, path)
 	}
 }
 
-// newDecision records a new decision with the reasons of its corrections and its disputes. The file does not have
-// the versions before the corrections, so for these only the question is recorded.
-func (p *stepPlan) newDecision(n, d int) {
-	x := &p.file.Items[n]
-	steps := withSources(p.decision(n, d), p.consulted(x, &x.Decisions[d]))
-	if because := x.Decisions[d].CorrectedBecause; len(because) > 0 {
+// recordNewDecision records a new decision with the reasons of its corrections and its disputes. The file does not
+// have the versions before the corrections, so for these only the question is recorded.
+func (p *stepPlan) recordNewDecision(itemIndex, decisionIndex int) {
+	item := &p.file.Items[itemIndex]
+	d := &item.Decisions[decisionIndex]
+
+	steps := withSources(p.decisionSteps(itemIndex, decisionIndex), p.consulted(item, d))
+	if len(d.CorrectedBecause) > 0 {
 		p.steps = append(p.steps, steps[0])
-		p.correct(n, d, steps, because)
+		p.replaceDecision(itemIndex, decisionIndex, steps, d.CorrectedBecause)
 	} else {
 		p.steps = append(p.steps, steps...)
 	}
 
-	p.steps = append(p.steps, p.disputes(n, d)...)
-}
-
-// correct replaces the recorded decision by steps, once for each reason.
-func (p *stepPlan) correct(n, d int, steps []Step, because []string) {
-	for _, reason := range because {
-		c := &commandv1.CorrectDecision{
-			Workspace: p.ws(), Decision: p.decisionID(p.file.Items[n].Decisions[d].ID), Reason: clearText(reason),
-		}
-		for _, s := range steps {
-			c.Steps = append(c.Steps, s.Command)
-		}
-		p.add(p.file.DecisionPath(n, d), p.opened, &commandv1.Command{Of: &commandv1.Command_CorrectDecision{CorrectDecision: c}})
+	for i, dispute := range d.Disputes {
+		path := p.file.DecisionPath(itemIndex, decisionIndex) + ".disputes[" + strconv.Itoa(i) + "]"
+		p.recordDispute(dispute, p.decisionID(d.ID), path)
 	}
 }
 
-// itemOf returns an item with its texts, earlier titles, and the reasons for its refusal or admission.
-func itemOf(i ItemRecord, refs map[string]string, open Open) Item {
-	x := Item{
-		ID: ownID(i.ID), Title: open(i.Title), ProposedBy: refs[i.ProposedBy], Documents: documentsOf(i.State, refs, open),
-		RefusedBecause: open(i.RefusedBecause),
+// replaceDecision replaces the recorded decision by steps, once for each reason.
+func (p *stepPlan) replaceDecision(itemIndex, decisionIndex int, steps []Step, reasons []string) {
+	id := p.decisionID(p.file.Items[itemIndex].Decisions[decisionIndex].ID)
+	for _, reason := range reasons {
+		command := &commandv1.CorrectDecision{Workspace: p.workspaceID(), Decision: id, Reason: clearText(reason)}
+		for _, step := range steps {
+			command.Steps = append(command.Steps, step.Command)
+		}
+		p.add(p.file.DecisionPath(itemIndex, decisionIndex), p.opened, command)
+	}
+}
+
+// exportItem returns an item with its texts, earlier titles, and the reasons for its refusal or admission.
+func exportItem(record ItemRecord, shortIDs map[string]string, open Open) Item {
+	exported := Item{
+		ID: ownID(record.ID), Title: open(record.Title), ProposedBy: shortIDs[record.ProposedBy],
+		Documents: exportDocuments(record.State, shortIDs, open), RefusedBecause: open(record.RefusedBecause),
 	}
 
-	for _, w := range i.Wordings {
-		if was := open(w.Title); was != "" {
-			x.EarlierTitles = append(x.EarlierTitles, was)
+	for _, w := range record.Wordings {
+		if title := open(w.Title); title != "" {
+			exported.EarlierTitles = append(exported.EarlierTitles, title)
 		}
 	}
 
-	if i.Phase == item.Admitted {
-		x.AdmittedBecause = open(i.Reason)
+	if record.Phase == item.Admitted {
+		exported.AdmittedBecause = open(record.Reason)
 	}
 
-	return x
+	return exported
 }
 
 // refusedItems returns the items that were refused during the session or its preparation. The record does not link
 // refusals to a session. So an item refused while two sessions were being prepared belongs to both, and one refused
 // outside any preparation belongs to none.
 func (r *Record) refusedItems() (items []ItemRecord) {
-	for _, x := range r.Items {
-		if !x.RefusedAt.IsZero() && !slices.Contains(r.Session.Items, x.ID) && r.isDuringSession(x.RefusedAt) {
-			items = append(items, x)
+	for _, item := range r.Items {
+		if !item.RefusedAt.IsZero() && !slices.Contains(r.Session.Items, item.ID) && r.isDuringSession(item.RefusedAt) {
+			items = append(items, item)
 		}
 	}
 	return items
@@ -124,108 +128,101 @@ func (r *Record) refusedItems() (items []ItemRecord) {
 
 // isDuringSession reports whether a time lies between the announcement of the session and its end. Without a recorded
 // end, the session lasts until the end of its day.
-func (r *Record) isDuringSession(at time.Time) bool {
+func (r *Record) isDuringSession(t time.Time) bool {
 	s := r.Session
-	if at.Before(s.PreparedAt) {
+	if t.Before(s.PreparedAt) {
 		return false
 	}
-	return !at.After(latest(s.OpenedAt, s.ClosedAt)) || s.ClosedAt.IsZero() && day(at) == day(s.OpenedAt)
+	return !t.After(latest(s.OpenedAt, s.ClosedAt)) || s.ClosedAt.IsZero() && formatDay(t) == formatDay(s.OpenedAt)
 }
 
 // removeOutsiders removes references to people who are not participants of the session, as authors of documents,
 // settlements and refused items. Listing them as participants would give them a role in the decisions.
 func (f *File) removeOutsiders() {
-	inside := map[string]bool{}
+	isParticipant := map[string]bool{}
 	for _, p := range f.Participants {
-		inside[p.ID] = true
+		isParticipant[p.ID] = true
 	}
 
-	keep := func(id *string) {
-		if !inside[*id] {
+	clearOutsider := func(id *string) {
+		if !isParticipant[*id] {
 			*id = ""
 		}
 	}
 
 	for i := range f.Refused {
-		keep(&f.Refused[i].ProposedBy)
+		clearOutsider(&f.Refused[i].ProposedBy)
 	}
 
-	for _, x := range slices.Concat(f.Items, f.Refused) {
-		for i := range x.Documents {
-			keep(&x.Documents[i].By)
+	for _, item := range slices.Concat(f.Items, f.Refused) {
+		for i := range item.Documents {
+			clearOutsider(&item.Documents[i].By)
 		}
 
-		for _, d := range x.Decisions {
+		for _, d := range item.Decisions {
 			for i := range d.Disputes {
-				keep(&d.Disputes[i].ProposedBy)
+				clearOutsider(&d.Disputes[i].ProposedBy)
 				for j := range d.Disputes[i].EarlierProposals {
-					keep(&d.Disputes[i].EarlierProposals[j].By)
+					clearOutsider(&d.Disputes[i].EarlierProposals[j].By)
 				}
 			}
 		}
 	}
 }
 
-func documentsOf(i *item.State, refs map[string]string, open Open) (all []Document) {
-	for _, a := range i.Attachments {
-		if d := (Document{Title: open(a.Title), URL: open(a.URL), By: refs[a.By]}); d.Title != "" && d.URL != "" {
-			all = append(all, d)
+func exportDocuments(state *item.State, shortIDs map[string]string, open Open) (documents []Document) {
+	for _, a := range state.Attachments {
+		if d := (Document{Title: open(a.Title), URL: open(a.URL), By: shortIDs[a.By]}); d.Title != "" && d.URL != "" {
+			documents = append(documents, d)
 		}
 	}
-	return all
+	return documents
 }
 
-// disputes records the disputes of a new decision.
-func (p *stepPlan) disputes(n, d int) (steps []Step) {
-	x, path := p.file.Items[n].Decisions[d], p.file.DecisionPath(n, d)
-	ws, id := p.ws(), p.decisionID(x.ID)
-	for i, q := range x.Disputes {
-		raised := latest(q.At, p.file.end())
-		proposed := latest(q.ProposedAt, raised)
-		ended, who := timestamppb.New(latest(q.EndedAt, proposed)), p.pseudonym[q.By]
+// recordDispute records a dispute about a new decision. No step is dated before the one that it follows.
+func (p *stepPlan) recordDispute(dispute Dispute, decisionID, path string) {
+	workspaceID, disputant := p.workspaceID(), p.pseudonym[dispute.By]
+	raisedAt := latest(dispute.At, p.file.end())
+	proposedAt := latest(dispute.ProposedAt, raisedAt)
+	endedAt := latest(dispute.EndedAt, proposedAt)
 
-		add := func(at *timestamppb.Timestamp, c *commandv1.Command) {
-			c.OccurredAt = at
-			steps = append(steps, Step{path + ".disputes[" + strconv.Itoa(i) + "]", c})
-		}
-
-		add(timestamppb.New(raised), &commandv1.Command{Of: &commandv1.Command_ContestMinutes{
-			ContestMinutes: &commandv1.ContestMinutes{Workspace: ws, Decision: id, By: who, Text: clearText(q.Text)},
-		}})
-
-		propose := func(at time.Time, by, text string) {
-			add(timestamppb.New(at), &commandv1.Command{Of: &commandv1.Command_SettleDispute{SettleDispute: &commandv1.SettleDispute{Workspace: ws, Decision: id,
-				By: p.pseudonym[by], Text: clearText(text), ContestedBy: who}}})
-		}
-
-		for _, e := range q.EarlierProposals {
-			at := latest(e.At, raised)
-			propose(at, e.By, e.Text)
-			if e.Declined {
-				add(timestamppb.New(at), &commandv1.Command{Of: &commandv1.Command_AnswerSettlement{
-					AnswerSettlement: &commandv1.AnswerSettlement{Workspace: ws, Decision: id, By: who, Text: clearText(e.Answer)},
-				}})
-			}
-		}
-
-		if q.Proposal != "" || q.ProposedBy != "" {
-			propose(proposed, q.ProposedBy, q.Proposal)
-		}
-
-		switch q.Ended {
-		case DisputeAgreed, DisputeDeclined:
-			add(ended, &commandv1.Command{Of: &commandv1.Command_AnswerSettlement{AnswerSettlement: &commandv1.AnswerSettlement{Workspace: ws, Decision: id, By: who,
-				Agreed: q.Ended == DisputeAgreed, Text: clearText(q.Answer)}}})
-		case DisputeTakenBack:
-			add(ended, &commandv1.Command{Of: &commandv1.Command_WithdrawDispute{
-				WithdrawDispute: &commandv1.WithdrawDispute{Workspace: ws, Decision: id, By: who, Text: clearText(q.Answer)},
-			}})
-		case DisputeLapsed:
-			add(ended, &commandv1.Command{Of: &commandv1.Command_LapseDispute{LapseDispute: &commandv1.LapseDispute{Workspace: ws, Decision: id, ContestedBy: who}}})
-		}
+	add := func(t time.Time, body proto.Message) { p.add(path, timestamppb.New(t), body) }
+	propose := func(t time.Time, proposer, text string) {
+		add(t, &commandv1.SettleDispute{
+			Workspace: workspaceID, Decision: decisionID, By: p.pseudonym[proposer], Text: clearText(text),
+			ContestedBy: disputant,
+		})
+	}
+	reply := func(t time.Time, agreed bool, text string) {
+		add(t, &commandv1.AnswerSettlement{
+			Workspace: workspaceID, Decision: decisionID, By: disputant, Agreed: agreed, Text: clearText(text),
+		})
 	}
 
-	return steps
+	add(raisedAt, &commandv1.ContestMinutes{
+		Workspace: workspaceID, Decision: decisionID, By: disputant, Text: clearText(dispute.Text),
+	})
+
+	for _, earlier := range dispute.EarlierProposals {
+		propose(latest(earlier.At, raisedAt), earlier.By, earlier.Text)
+		if earlier.Declined {
+			reply(latest(earlier.At, raisedAt), false, earlier.Answer)
+		}
+	}
+	if dispute.Proposal != "" || dispute.ProposedBy != "" {
+		propose(proposedAt, dispute.ProposedBy, dispute.Proposal)
+	}
+
+	switch dispute.Ended {
+	case DisputeAgreed, DisputeDeclined:
+		reply(endedAt, dispute.Ended == DisputeAgreed, dispute.Answer)
+	case DisputeTakenBack:
+		add(endedAt, &commandv1.WithdrawDispute{
+			Workspace: workspaceID, Decision: decisionID, By: disputant, Text: clearText(dispute.Answer),
+		})
+	case DisputeLapsed:
+		add(endedAt, &commandv1.LapseDispute{Workspace: workspaceID, Decision: decisionID, ContestedBy: disputant})
+	}
 }
 
 func latest(a, b time.Time) time.Time {
@@ -235,36 +232,44 @@ func latest(a, b time.Time) time.Time {
 	return b
 }
 
-// disputesOf returns the disputes about a decision in the order in which they were raised.
-func disputesOf(d DecisionRecord, refs map[string]string, open Open) (all []Dispute) {
-	for _, q := range slices.Concat(d.Settled, d.Disputes) {
-		x := Dispute{By: refs[q.By], Text: open(q.Text), At: q.Since, ProposedBy: refs[q.ProposedBy], Proposal: open(q.Proposal), ProposedAt: q.ProposedAt, Answer: open(q.Answer), EndedAt: q.At}
-		for _, e := range q.Earlier {
-			x.EarlierProposals = append(x.EarlierProposals, Settlement{By: refs[e.By], Text: open(e.Text), At: e.At, Declined: e.Declined, Answer: open(e.Answer)})
+// exportDisputes returns the disputes about a decision in the order in which they were raised.
+func exportDisputes(d DecisionRecord, shortIDs map[string]string, open Open) (disputes []Dispute) {
+	for _, recorded := range slices.Concat(d.Settled, d.Disputes) {
+		dispute := Dispute{
+			By: shortIDs[recorded.By], Text: open(recorded.Text), At: recorded.Since,
+			ProposedBy: shortIDs[recorded.ProposedBy], Proposal: open(recorded.Proposal), ProposedAt: recorded.ProposedAt,
+			Answer: open(recorded.Answer), EndedAt: recorded.At,
+		}
+		for _, earlier := range recorded.Earlier {
+			dispute.EarlierProposals = append(dispute.EarlierProposals, Settlement{
+				By: shortIDs[earlier.By], Text: open(earlier.Text), At: earlier.At,
+				Declined: earlier.Declined, Answer: open(earlier.Answer),
+			})
 		}
 
 		switch {
-		case !q.At.IsZero():
-			if x.Ended = disputeEnd(q); x.Ended == DisputeTakenBack {
-				x.Answer = open(q.How)
+		case !recorded.At.IsZero():
+			dispute.Ended = disputeEnd(recorded)
+			if dispute.Ended == DisputeTakenBack {
+				dispute.Answer = open(recorded.How)
 			}
-		case q.Declined:
-			x.Ended = DisputeDeclined
+		case recorded.Declined:
+			dispute.Ended = DisputeDeclined
 		}
 
-		all = append(all, x)
+		disputes = append(disputes, dispute)
 	}
 
-	slices.SortStableFunc(all, func(a, b Dispute) int { return a.At.Compare(b.At) })
-	return all
+	slices.SortStableFunc(disputes, func(a, b Dispute) int { return a.At.Compare(b.At) })
+	return disputes
 }
 
 // disputeEnd returns how a dispute ended. Older records lack the reason; it then counts as taken back.
-func disputeEnd(q decision.Dispute) DisputeEnd {
-	return cmp.Or(DisputeEnd(Word(q.End)), DisputeTakenBack)
+func disputeEnd(recorded decision.Dispute) DisputeEnd {
+	return cmp.Or(DisputeEnd(Word(recorded.End)), DisputeTakenBack)
 }
 
-// Explain gives the corrections of decisions that state no reason this one.
+// Explain sets the reason of every correction of a decision that states none.
 func Explain(steps []Step, reason string) {
 	for _, s := range steps {
 		if c := s.Command.GetCorrectDecision(); c != nil && c.Reason == nil {

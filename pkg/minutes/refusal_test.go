@@ -9,6 +9,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/google/go-cmp/cmp"
+
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/minutes"
 )
@@ -16,37 +18,37 @@ import (
 // mutate changes one place of the file that has every key.
 func mutate(t testing.TB, old, new string) string {
 	t.Helper()
-	good := string(read(t, "every-key.yaml"))
+	good := string(readTestdata(t, "every-key.yaml"))
 	if old != "" && strings.Count(good, old) == 0 {
 		t.Fatalf("the good file does not contain %q", old)
 	}
 	return strings.Replace(good, old, new, 1)
 }
 
-// placeOf returns the line and column, from 1, of the first occurrence of a text.
-func placeOf(t testing.TB, text, at string) (line, column int) {
+// findPosition returns the line and column, from 1, of the first occurrence of a text.
+func findPosition(t testing.TB, text, marker string) (line, column int) {
 	t.Helper()
-	before, _, found := strings.Cut(text, at)
+	before, _, found := strings.Cut(text, marker)
 	if !found {
-		t.Fatalf("the file does not contain %q", at)
+		t.Fatalf("the file does not contain %q", marker)
 	}
 	line = strings.Count(before, "\n") + 1
 	return line, utf8.RuneCountInString(before[strings.LastIndex(before, "\n")+1:]) + 1
 }
 
-func problems(t testing.TB, name string, data []byte) minutes.Problems {
+func parseProblems(t testing.TB, name string, data []byte) minutes.Problems {
 	t.Helper()
 	f, err := minutes.Parse(name, data)
 	var found minutes.Problems
 
 	if err == nil {
-		t.Fatalf("%s: it is accepted", name)
+		t.Fatalf("Parse(%s) succeeded, want problems", name)
 	}
 	if !errors.As(err, &found) || len(found) == 0 {
-		t.Fatalf("%s: the error is no problem: %v", name, err)
+		t.Fatalf("Parse(%s) = %v, want an error of type Problems", name, err)
 	}
 	if f != nil {
-		t.Fatalf("%s: something of a refused file is kept", name)
+		t.Fatalf("Parse(%s) returned a file with its error, want nil", name)
 	}
 
 	return found
@@ -65,39 +67,39 @@ func TestParse_ReportsProblemsWithTheirPosition(t *testing.T) {
 				text = strings.Replace(text, "{id: guest}", "{id: guest}\n  - {id: p9x}", 1)
 			}
 
-			found := problems(t, "f.yaml", []byte(text))
+			found := parseProblems(t, "f.yaml", []byte(text))
 			p := found[0]
 
-			line, column := placeOf(t, text, c.at)
+			line, column := findPosition(t, text, c.marker)
 			if len(found) != 1 || p.Code != "minutes/"+c.code || p.Path != c.path || p.Line != line || p.Column != column {
 				t.Errorf("want one problem %s at %d:%d %s; got\n%v (%s)", c.code, line, column, c.path, found, p.Code)
 			}
 
-			wellSaid(t, p)
+			checkProblemForm(t, p)
 		})
 	}
 }
 
-// wellSaid checks the properties of every problem.
-func wellSaid(t *testing.T, p minutes.Problem) {
+// checkProblemForm checks the properties of every problem.
+func checkProblemForm(t *testing.T, p minutes.Problem) {
 	t.Helper()
 	for _, lang := range []string{"it", "en"} {
 		s := p.Sentence(lang)
 		if s == p.Code || strings.Contains(s, "$") || !strings.HasSuffix(s, ".") && !strings.HasSuffix(s, "?") || strings.ContainsAny(s, "\n\r\x00\x07") {
-			t.Errorf("%s in %s: %q", p.Code, lang, s)
+			t.Errorf("sentence of %s in %s = %q, want one complete line", p.Code, lang, s)
 		}
 	}
 
 	if p.Sentence("it") == p.Sentence("en") {
-		t.Errorf("%s says the same in both languages", p.Code)
+		t.Errorf("%s has the same sentence in Italian and English", p.Code)
 	}
 	if p.File == "" || p.Line < 1 || p.Column < 1 {
-		t.Errorf("%s has no place: %+v", p.Code, p)
+		t.Errorf("%s = %+v, want a file, a line and a column", p.Code, p)
 	}
 }
 
-// whole has inputs that are refused as a whole.
-var whole = map[string]struct {
+// unreadableFiles has inputs that are refused as a whole.
+var unreadableFiles = map[string]struct {
 	text, code   string
 	line, column int
 }{
@@ -141,12 +143,12 @@ var whole = map[string]struct {
 
 func TestParse_RefusesOtherFiles(t *testing.T) {
 	t.Parallel()
-	for name, c := range whole {
-		p := problems(t, name, []byte(c.text))[0]
+	for name, c := range unreadableFiles {
+		p := parseProblems(t, name, []byte(c.text))[0]
 		if p.Code != "minutes/"+c.code || p.Line != c.line || p.Column != c.column {
 			t.Errorf("%s: want %s at %d:%d, got %s at %d:%d", name, c.code, c.line, c.column, p.Code, p.Line, p.Column)
 		}
-		wellSaid(t, p)
+		checkProblemForm(t, p)
 	}
 }
 
@@ -159,21 +161,21 @@ func TestParse_RemovesControlCharacters(t *testing.T) {
 	} {
 		f, err := minutes.Parse(name, []byte(mutate(t, "title: Scelta del logo", changed)))
 		if err != nil || f.Items[1].Title != "Scelta del logo" {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("Parse with control characters %s: error %v, want the title without them", name, err)
 		}
 	}
 
-	json := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
+	json := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	f, err := minutes.Parse(
 		"JSON", []byte(strings.Replace(json, `"Scelta del logo"`, `"Scelta\u0000 del\u001b\u0086 logo"`, 1)),
 	)
 	if err != nil || f.Items[1].Title != "Scelta del logo" {
-		t.Errorf("JSON: %v", err)
+		t.Errorf("Parse of JSON with control characters: error %v, want the title without them", err)
 	}
 }
 
-// asJSON has problems that only occur in JSON, as changes of the valid file in JSON.
-var asJSON = []refusal{
+// jsonRefusals has problems that only occur in JSON, as changes of the valid file in JSON.
+var jsonRefusals = []refusal{
 	{"duplicate key", `"region": "Emilia-Romagna"`, `"region": "x", "region": "y"`, "duplicate-key", "department.region", `"region": "y"`},
 	{"half a surrogate pair", `"Scelta del logo"`, `"Scelta \ud83d"`, "control-character", "items[1].title", `"title": "Scelta \ud83d"`},
 	{"null", `"Scelta del logo"`, `null`, "nothing-written", "items[1].title", `"title": null`},
@@ -185,14 +187,14 @@ var asJSON = []refusal{
 
 func TestParse_ReportsJSONProblemsWithTheirPosition(t *testing.T) {
 	t.Parallel()
-	good := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
-	for _, c := range asJSON {
+	good := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
+	for _, c := range jsonRefusals {
 		if !strings.Contains(good, c.old) {
 			t.Fatalf("%s: the good file does not contain %s", c.name, c.old)
 		}
 		text := strings.Replace(good, c.old, c.new, 1)
-		found := problems(t, c.name, []byte(text))
-		line, column := placeOf(t, text, c.at)
+		found := parseProblems(t, c.name, []byte(text))
+		line, column := findPosition(t, text, c.marker)
 		if p := found[0]; len(found) != 1 || p.Code != "minutes/"+c.code || p.Path != c.path || p.Line != line || p.Column != column {
 			t.Errorf("%s: want %s at %d:%d %s, got\n%v", c.name, c.code, line, column, c.path, found)
 		}
@@ -202,27 +204,21 @@ func TestParse_ReportsJSONProblemsWithTheirPosition(t *testing.T) {
 func TestEveryProblemCodeHasAnExample(t *testing.T) {
 	t.Parallel()
 
-	shown := map[string]bool{}
+	hasExample := map[string]bool{}
 	for _, c := range refusals {
-		shown["minutes/"+c.code] = true
+		hasExample["minutes/"+c.code] = true
 	}
 
-	for _, c := range whole {
-		shown["minutes/"+c.code] = true
+	for _, c := range unreadableFiles {
+		hasExample["minutes/"+c.code] = true
 	}
 
-	for _, c := range remarks {
-		shown["minutes/"+c.code] = true
+	for _, c := range remarkCases {
+		hasExample["minutes/"+c.code] = true
 	}
 
-	for _, code := range minutes.Codes() {
-		if !shown[code] {
-			t.Errorf("no test refuses anything with %s", code)
-		}
-	}
-
-	if known := slices.Sorted(maps.Keys(shown)); !slices.Equal(known, minutes.Codes()) {
-		t.Errorf("codes %v, examples %v", minutes.Codes(), known)
+	if diff := cmp.Diff(minutes.Codes(), slices.Sorted(maps.Keys(hasExample))); diff != "" {
+		t.Errorf("codes with an example (-want +got):\n%s", diff)
 	}
 }
 
@@ -231,8 +227,8 @@ func TestSeveralProblemsAreReportedAtOnceByPlace(t *testing.T) {
 
 	text := strings.NewReplacer("closed_at:", "closed:", "constituency: family", "constituency: families",
 		"ballot: abstain", "ballot: perhaps", "seconds: 90", "seconds: -1", "to: u1, instructed: false", "to: u2").
-		Replace(string(read(t, "every-key.yaml")))
-	found := problems(t, "f.yaml", []byte(text))
+		Replace(string(readTestdata(t, "every-key.yaml")))
+	found := parseProblems(t, "f.yaml", []byte(text))
 	var got []string
 
 	for _, p := range found {
@@ -243,15 +239,15 @@ func TestSeveralProblemsAreReportedAtOnceByPlace(t *testing.T) {
 		"5 minutes/unknown-key", "10 minutes/constituency", "23 minutes/number-too-small", "50 minutes/unknown-word",
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("problems = %q, want %q", got, want)
 	}
 }
 
 func TestParse_ReportsProblemsOfSeveralDecisions(t *testing.T) {
 	t.Parallel()
 	text := strings.NewReplacer("holder: dir", "holder: u2", "ballot: abstain", "ballot: perhaps", "tally: {for: 3, against: 2, abstain: 0}", "tally: {for: 9, against: 2}").
-		Replace(string(read(t, "every-key.yaml")))
-	found := problems(t, "f.yaml", []byte(text))
+		Replace(string(readTestdata(t, "every-key.yaml")))
+	found := parseProblems(t, "f.yaml", []byte(text))
 	var got []string
 
 	for _, p := range found {
@@ -260,54 +256,54 @@ func TestParse_ReportsProblemsOfSeveralDecisions(t *testing.T) {
 
 	want := []string{"minutes/unknown-word", "minutes/tally-too-large", "minutes/rule-names-non-voter"}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("problems = %q, want %q", got, want)
 	}
 }
 
 func TestAtMostTwentyProblemsAreReported(t *testing.T) {
 	t.Parallel()
-	text := strings.ReplaceAll(string(read(t, "every-key.yaml")), "participant:", "partecipante:")
+	text := strings.ReplaceAll(string(readTestdata(t, "every-key.yaml")), "participant:", "partecipante:")
 	text = strings.ReplaceAll(text, "constituency:", "componente:")
 
-	found := problems(t, "f.yaml", []byte(text))
+	found := parseProblems(t, "f.yaml", []byte(text))
 	if len(found) != minutes.MaxProblems {
 		t.Errorf("%d problems are reported, want %d", len(found), minutes.MaxProblems)
 	}
 
 	sorted := slices.IsSortedFunc(found, func(a, b minutes.Problem) int { return a.Line - b.Line })
 	if !sorted || found[0].Line != 7 {
-		t.Errorf("the problems are not the first ones in order:\n%v", found)
+		t.Errorf("want the first problems in order from line 7, got\n%v", found)
 	}
 }
 
 func TestAnErrorIsOneLineWithItsPlace(t *testing.T) {
 	t.Parallel()
-	found := problems(t, "verbali/marzo.yaml", []byte(mutate(t, "ballot: abstain", "ballot: astenuto")))
+	found := parseProblems(t, "verbali/marzo.yaml", []byte(mutate(t, "ballot: abstain", "ballot: astenuto")))
 
 	want := `verbali/marzo.yaml:50:104 items[0].decision.electorate[5].ballot: This word is not one of those known here: did you mean "abstain"? The words are for, against, abstain.`
 	if found.Error() != want {
-		t.Errorf("got  %s\nwant %s", found.Error(), want)
+		t.Errorf("Error() = %s\nwant %s", found.Error(), want)
 	}
 	if got := found[0].Text("it"); !strings.Contains(got, "forse si voleva scrivere") {
-		t.Errorf("in Italian: %s", got)
+		t.Errorf("Italian text = %q, want a suggestion", got)
 	}
 }
 
 func TestParse_SuggestsCodesForItalianWords(t *testing.T) {
 	t.Parallel()
 
-	for italian, meant := range map[string]string{"utente": "user", "Utenti": "user", "familiare": "family", "operatore": "professional",
+	for italian, want := range map[string]string{"utente": "user", "Utenti": "user", "familiare": "family", "operatore": "professional",
 		"esp": "psw", "direttore": "director", "ricercatrice": "researcher", "cittadino": "citizen", "associazione": "association", "ente": "institution"} {
-		p := problems(t, italian, []byte(mutate(t, "{id: guest}", "{id: guest, constituency: "+italian+"}")))[0]
-		if p.Code != "minutes/constituency" || p.Args["near"] != meant {
-			t.Errorf("%s: got %s %v, want %s", italian, p.Code, p.Args, meant)
+		p := parseProblems(t, italian, []byte(mutate(t, "{id: guest}", "{id: guest, constituency: "+italian+"}")))[0]
+		if p.Code != "minutes/constituency" || p.Args["near"] != want {
+			t.Errorf("%s: got %s %v, want %s", italian, p.Code, p.Args, want)
 		}
 	}
 
-	for italian, meant := range map[string]string{"favorevole": "for", "contrario": "against", "Astenuto": "abstain", "FOR": "for"} {
-		p := problems(t, italian, []byte(mutate(t, "ballot: abstain", "ballot: "+italian)))[0]
-		if p.Code != "minutes/unknown-word" || p.Args["near"] != meant {
-			t.Errorf("%s: got %s %v, want %s", italian, p.Code, p.Args, meant)
+	for italian, want := range map[string]string{"favorevole": "for", "contrario": "against", "Astenuto": "abstain", "FOR": "for"} {
+		p := parseProblems(t, italian, []byte(mutate(t, "ballot: abstain", "ballot: "+italian)))[0]
+		if p.Code != "minutes/unknown-word" || p.Args["near"] != want {
+			t.Errorf("%s: got %s %v, want %s", italian, p.Code, p.Args, want)
 		}
 	}
 }
@@ -334,10 +330,10 @@ func TestProblemsNeverContainNamesOrTexts(t *testing.T) {
 		{"secret: false", "secret: " + secret},
 		{"constituencies: {user: 2}", "constituencies: {" + secret + " x: 2}"},
 	} {
-		found := problems(t, "f.yaml", []byte(mutate(t, change[0], change[1])))
+		found := parseProblems(t, "f.yaml", []byte(mutate(t, change[0], change[1])))
 		for _, p := range found {
 			if strings.Contains(p.Sentence("it")+p.Sentence("en"), secret) || strings.Contains(fmt.Sprint(p.Args), secret) {
-				t.Errorf("%s repeats the text: %s", change[1], p.Error())
+				t.Errorf("the problem for %s contains the private text: %s", change[1], p.Error())
 			}
 		}
 	}
@@ -346,14 +342,14 @@ func TestProblemsNeverContainNamesOrTexts(t *testing.T) {
 func TestProblemsShortenLongKeys(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("k", 60)
-	p := problems(t, "f.yaml", []byte(mutate(t, "{id: guest}", `{id: guest, "`+long+`\n\"": x}`)))[0]
+	p := parseProblems(t, "f.yaml", []byte(mutate(t, "{id: guest}", `{id: guest, "`+long+`\n\"": x}`)))[0]
 	if p.Args["key"] != long[:40]+"…" {
-		t.Errorf("the key is repeated as %q", p.Args["key"])
+		t.Errorf("argument key = %q, want 40 characters and an ellipsis", p.Args["key"])
 	}
 
-	p = problems(t, "f\n.yaml", []byte(mutate(t, "{id: guest}", `{id: guest, "a\nb\"c": x}`)))[0]
+	p = parseProblems(t, "f\n.yaml", []byte(mutate(t, "{id: guest}", `{id: guest, "a\nb\"c": x}`)))[0]
 	if strings.Contains(p.Error(), "\n") || p.Args["key"] != "a?b?c" {
-		t.Errorf("a line end gets into the error: %q", p.Error())
+		t.Errorf("Error() = %q, want one line with the key a?b?c", p.Error())
 	}
 }
 
@@ -381,7 +377,7 @@ func TestEveryActKindHasKeys(t *testing.T) {
 	slices.Sort(rows)
 	kinds = slices.Sorted(slices.Values(kinds))
 	if !slices.Equal(kinds, rows) {
-		t.Errorf("kinds %v, rows %v", kinds, rows)
+		t.Errorf("actKeys has the kinds %v, want %v", rows, kinds)
 	}
 }
 
@@ -399,7 +395,7 @@ func TestLimitProblemsStateTheActualSize(t *testing.T) {
 		"too many values":       {"a: [" + strings.Repeat("1,", minutes.MaxValues) + "1]", "500003", "500000"},
 		"too large":             {strings.Repeat("#", minutes.MaxBytes+1), "17 MiB", "16 MiB"},
 	} {
-		if p := problems(t, name, []byte(c.text))[0]; p.Args["size"] != c.size || p.Args["limit"] != c.limit {
+		if p := parseProblems(t, name, []byte(c.text))[0]; p.Args["size"] != c.size || p.Args["limit"] != c.limit {
 			t.Errorf("%s: %s says %v, want %s of %s", name, p.Code, p.Args, c.size, c.limit)
 		}
 	}

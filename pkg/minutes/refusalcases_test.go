@@ -9,8 +9,8 @@ import (
 // refusal is one change that makes the valid file invalid: the replaced text, and the code, path and position (a
 // text at that position in the changed file) of the only problem that must be reported.
 type refusal struct {
-	name, old, new string
-	code, path, at string
+	name, old, new     string
+	code, path, marker string
 }
 
 var refusals = []refusal{

@@ -23,7 +23,7 @@ type schema struct {
 	root map[string]any
 }
 
-func schemaOf(t testing.TB, text []byte) schema {
+func parseSchema(t testing.TB, text []byte) schema {
 	t.Helper()
 	var root map[string]any
 	if err := json.Unmarshal(text, &root); err != nil {
@@ -41,10 +41,12 @@ func (s schema) resolve(ref string) map[string]any {
 	return def
 }
 
-// faults lists where a value violates a schema.
-func (s schema) faults(rule map[string]any, v any, path string) (faults []string) {
-	wrong := func(format string, args ...any) { faults = append(faults, path+": "+fmt.Sprintf(format, args...)) }
-	holds := func(sub any) bool { return len(s.faults(sub.(map[string]any), v, path)) == 0 }
+// violations lists where a value violates a schema.
+func (s schema) violations(rule map[string]any, v any, path string) (violations []string) {
+	violate := func(format string, args ...any) {
+		violations = append(violations, path+": "+fmt.Sprintf(format, args...))
+	}
+	satisfies := func(sub any) bool { return len(s.violations(sub.(map[string]any), v, path)) == 0 }
 	object, isObject := v.(map[string]any)
 	list, isList := v.([]any)
 	text, isText := v.(string)
@@ -54,49 +56,49 @@ func (s schema) faults(rule map[string]any, v any, path string) (faults []string
 		switch keyword {
 		case "$schema", "$id", "$defs", "title", "description", "default", "examples", "format", "then":
 		case "$ref":
-			faults = append(faults, s.faults(s.resolve(arg.(string)), v, path)...)
+			violations = append(violations, s.violations(s.resolve(arg.(string)), v, path)...)
 		case "type":
 			types, several := arg.([]any)
 			if !several {
 				types = []any{arg}
 			}
 			if !slices.ContainsFunc(types, func(t any) bool { return hasType(v, t.(string)) }) {
-				wrong("is no %v", arg)
+				violate("is no %v", arg)
 			}
 		case "const":
 			if !reflect.DeepEqual(v, arg) {
-				wrong("is not %v", arg)
+				violate("is not %v", arg)
 			}
 		case "enum":
 			if !slices.ContainsFunc(arg.([]any), func(e any) bool { return reflect.DeepEqual(v, e) }) {
-				wrong("is none of %v", arg)
+				violate("is none of %v", arg)
 			}
 		case "pattern":
 			if isText && !regexp.MustCompile(arg.(string)).MatchString(text) {
-				wrong("does not match %v", arg)
+				violate("does not match %v", arg)
 			}
 		case "minLength":
 			if isText && utf8.RuneCountInString(text) < int(arg.(float64)) {
-				wrong("is too short")
+				violate("is too short")
 			}
 		case "minimum":
 			if isNumber && number < arg.(float64) {
-				wrong("is below %v", arg)
+				violate("is below %v", arg)
 			}
 		case "maximum":
 			if isNumber && number > arg.(float64) {
-				wrong("is above %v", arg)
+				violate("is above %v", arg)
 			}
 		case "properties":
 			for key, sub := range arg.(map[string]any) {
-				if child, there := object[key]; there {
-					faults = append(faults, s.faults(sub.(map[string]any), child, path+"."+key)...)
+				if child, present := object[key]; present {
+					violations = append(violations, s.violations(sub.(map[string]any), child, path+"."+key)...)
 				}
 			}
 		case "required":
 			for _, key := range arg.([]any) {
-				if _, there := object[key.(string)]; isObject && !there {
-					wrong("lacks %v", key)
+				if _, present := object[key.(string)]; isObject && !present {
+					violate("lacks %v", key)
 				}
 			}
 		case "additionalProperties":
@@ -106,75 +108,75 @@ func (s schema) faults(rule map[string]any, v any, path string) (faults []string
 					continue
 				}
 				if sub, isSchema := arg.(map[string]any); isSchema {
-					faults = append(faults, s.faults(sub, child, path+"."+key)...)
+					violations = append(violations, s.violations(sub, child, path+"."+key)...)
 				} else if arg == false {
-					wrong("has the unknown key %s", key)
+					violate("has the unknown key %s", key)
 				}
 			}
 		case "propertyNames":
 			for key := range object {
-				faults = append(faults, s.faults(arg.(map[string]any), key, path+"."+key)...)
+				violations = append(violations, s.violations(arg.(map[string]any), key, path+"."+key)...)
 			}
 		case "minProperties":
 			if isObject && len(object) < int(arg.(float64)) {
-				wrong("has too few keys")
+				violate("has too few keys")
 			}
 		case "dependentRequired":
 			for key, needs := range arg.(map[string]any) {
 				for _, need := range needs.([]any) {
 					if object[key] != nil && object[need.(string)] == nil {
-						wrong("has %s without %v", key, need)
+						violate("has %s without %v", key, need)
 					}
 				}
 			}
 		case "dependentSchemas":
 			for key, sub := range arg.(map[string]any) {
-				if object[key] != nil && !holds(sub) {
-					wrong("has a %s that does not fit the rest", key)
+				if object[key] != nil && !satisfies(sub) {
+					violate("has a %s that does not fit the rest", key)
 				}
 			}
 		case "items":
 			for i, entry := range list {
-				faults = append(faults, s.faults(arg.(map[string]any), entry, fmt.Sprintf("%s[%d]", path, i))...)
+				violations = append(violations, s.violations(arg.(map[string]any), entry, fmt.Sprintf("%s[%d]", path, i))...)
 			}
 		case "minItems":
 			if isList && len(list) < int(arg.(float64)) {
-				wrong("has too few entries")
+				violate("has too few entries")
 			}
 		case "maxItems":
 			if isList && len(list) > int(arg.(float64)) {
-				wrong("has too many entries")
+				violate("has too many entries")
 			}
 		case "uniqueItems":
 			for i := range list {
 				if slices.ContainsFunc(list[:i], func(e any) bool { return reflect.DeepEqual(e, list[i]) }) {
-					wrong("has entry %d twice", i)
+					violate("has entry %d twice", i)
 				}
 			}
 		case "anyOf", "oneOf", "allOf":
 			count := 0
 			for _, sub := range arg.([]any) {
-				if holds(sub) {
+				if satisfies(sub) {
 					count++
 				}
 			}
 			if count == 0 || keyword == "oneOf" && count > 1 || keyword == "allOf" && count < len(arg.([]any)) {
-				wrong("fits %d of %s", count, keyword)
+				violate("fits %d of %s", count, keyword)
 			}
 		case "not":
-			if holds(arg) {
-				wrong("is what must not be")
+			if satisfies(arg) {
+				violate("is what must not be")
 			}
 		case "if":
-			if holds(arg) && !holds(rule["then"]) {
-				wrong("lacks what its kind needs")
+			if satisfies(arg) && !satisfies(rule["then"]) {
+				violate("lacks what its kind needs")
 			}
 		default:
 			s.t.Fatalf("%s: the test does not know the keyword %s", path, keyword)
 		}
 	}
 
-	return faults
+	return violations
 }
 
 func hasType(v any, name string) bool {
@@ -199,16 +201,16 @@ func (s schema) check(text []byte) []string {
 	if err := json.Unmarshal(text, &v); err != nil {
 		s.t.Fatal(err)
 	}
-	return s.faults(s.root, v, "")
+	return s.violations(s.root, v, "")
 }
 
 func TestPublicFilesSatisfyTheSchema(t *testing.T) {
 	t.Parallel()
 
-	s := schemaOf(t, minutes.Schema)
+	s := parseSchema(t, minutes.Schema)
 	for name, data := range publicFiles(t) {
 		f := parse(t, name, data)
-		texts := [][]byte{written(t, f, "json")}
+		texts := [][]byte{encode(t, f, "json")}
 
 		marshalled, err := json.Marshal(f)
 		if err != nil {
@@ -221,8 +223,8 @@ func TestPublicFilesSatisfyTheSchema(t *testing.T) {
 		}
 
 		for i, text := range texts {
-			for _, fault := range s.check(text) {
-				t.Errorf("%s, form %d: %s", name, i, fault)
+			for _, violation := range s.check(text) {
+				t.Errorf("%s in form %d violates the schema: %s", name, i, violation)
 			}
 		}
 	}
@@ -231,8 +233,8 @@ func TestPublicFilesSatisfyTheSchema(t *testing.T) {
 func TestSchema_RefusesInvalidFiles(t *testing.T) {
 	t.Parallel()
 
-	s := schemaOf(t, minutes.Schema)
-	good := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "json"))
+	s := parseSchema(t, minutes.Schema)
+	good := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "json"))
 	for _, change := range [][2]string{
 		{`"closed_at"`, `"closedAt"`},
 		{`"tavolo-minutes/1"`, `"tavolo-minutes/2"`},
@@ -276,15 +278,15 @@ func TestSchema_RefusesInvalidFiles(t *testing.T) {
 // or in the values of a map.
 func (s schema) target(property map[string]any) (name string) {
 	for {
-		if ref, is := property["$ref"].(string); is {
+		if ref, ok := property["$ref"].(string); ok {
 			return strings.TrimPrefix(ref, "#/$defs/")
 		}
 
-		next, is := property["items"].(map[string]any)
-		if !is {
-			next, is = property["additionalProperties"].(map[string]any)
+		next, ok := property["items"].(map[string]any)
+		if !ok {
+			next, ok = property["additionalProperties"].(map[string]any)
 		}
-		if !is {
+		if !ok {
 			return ""
 		}
 
@@ -292,9 +294,9 @@ func (s schema) target(property map[string]any) (name string) {
 	}
 }
 
-// clearText returns the values of an enumeration, of the property itself or of the entries of its list.
-func clearText(property map[string]any) []string {
-	if items, is := property["items"].(map[string]any); is {
+// enumWords returns the values of an enumeration, of the property itself or of the entries of its list.
+func enumWords(property map[string]any) []string {
+	if items, ok := property["items"].(map[string]any); ok {
 		property = items
 	}
 
@@ -310,7 +312,7 @@ func clearText(property map[string]any) []string {
 func TestSchema_MatchesKeyTables(t *testing.T) {
 	t.Parallel()
 
-	s := schemaOf(t, minutes.Schema)
+	s := parseSchema(t, minutes.Schema)
 	parser := map[string][]string{}
 	for _, k := range minutes.Keys() {
 		parser[k.Object] = append(parser[k.Object], k.Key)
@@ -325,7 +327,7 @@ func TestSchema_MatchesKeyTables(t *testing.T) {
 			continue
 		}
 
-		if got := clearText(property); !slices.Equal(got, k.Words) {
+		if got := enumWords(property); !slices.Equal(got, k.Words) {
 			t.Errorf("%s.%s: the schema has the words %v, the parser %v", k.Object, k.Key, got, k.Words)
 		}
 		if k.Child != "" && s.target(property) != k.Child {
@@ -337,7 +339,7 @@ func TestSchema_MatchesKeyTables(t *testing.T) {
 
 		required, _ := object["required"].([]any)
 		if slices.Contains(required, any(k.Key)) != k.Required {
-			t.Errorf("%s.%s: parser and schema differ on whether it may be left out", k.Object, k.Key)
+			t.Errorf("%s.%s: parser and schema disagree on whether it is required", k.Object, k.Key)
 		}
 	}
 
@@ -350,7 +352,7 @@ func TestSchema_MatchesKeyTables(t *testing.T) {
 			continue
 		}
 		if def.(map[string]any)["additionalProperties"] != false {
-			t.Errorf("%s lets any key pass", name)
+			t.Errorf("%s allows additional properties, want false", name)
 		}
 
 		for key := range properties {
@@ -361,16 +363,16 @@ func TestSchema_MatchesKeyTables(t *testing.T) {
 	}
 
 	if len(parser) < 15 {
-		t.Errorf("only %d objects were compared", len(parser))
+		t.Errorf("compared %d objects, want at least 15", len(parser))
 	}
 }
 
 func TestExampleFileHasEveryKey(t *testing.T) {
 	t.Parallel()
-	text := read(t, "every-key.yaml")
+	text := readTestdata(t, "every-key.yaml")
 	for _, k := range minutes.Keys() {
 		if !bytes.Contains(text, []byte(k.Key+":")) {
-			t.Errorf("every-key.yaml does not try %s.%s", k.Object, k.Key)
+			t.Errorf("every-key.yaml lacks the key %s.%s", k.Object, k.Key)
 		}
 	}
 }
@@ -378,15 +380,15 @@ func TestExampleFileHasEveryKey(t *testing.T) {
 func TestAnswerSchema_AcceptsAnswers(t *testing.T) {
 	t.Parallel()
 
-	s := schemaOf(t, minutes.AnswerSchema)
+	s := parseSchema(t, minutes.AnswerSchema)
 	const answer = `{"rules": "roles/1", "as_of": "2026-11-22T00:00:00Z",
 	 "decisions": [{"session": "2026-03-05", "id": "d1", "outcome": "adopted",
 	   "roles": [{"who": "u1", "role": "decisive", "rule": 13, "reason": "binding_vote", "role_at_decision": "decisive", "power": "5/16",
 	              "shapley": "1/6", "pivotal": true, "flags": ["abstained"], "evidence": [12, 17, 31]},
 	             {"who": "users:strict", "role": "other", "rule": 2, "reason": "no_rule", "role_at_decision": "other", "pivotal": "suppressed", "flags": [], "evidence": []}]}]}`
 
-	for _, fault := range s.check([]byte(answer)) {
-		t.Error(fault)
+	for _, violation := range s.check([]byte(answer)) {
+		t.Errorf("a valid answer violates the schema: %s", violation)
 	}
 
 	for _, change := range [][2]string{

@@ -46,7 +46,7 @@ func (a Answered) MarshalJSON() ([]byte, error) {
 	if a.By == nil {
 		return json.Marshal(a.Total)
 	}
-	return json.Marshal(a.By.named())
+	return json.Marshal(a.By.withFileKeys())
 }
 
 // EmployedUsers counts the users of a source whom the department employs. They are not users in the strict sense.
@@ -126,13 +126,13 @@ func (q *SourceQuestion) sum() (people int64, exact bool) {
 
 // base returns the number of people who answered a question of a source, or 0 if the file has no totals of it. Unless
 // stated, it is the sum of the counts, or with several options all respondents of the source.
-func (q *SourceQuestion) base(of *Source) int64 {
+func (q *SourceQuestion) base(source *Source) int64 {
 	people, exact := q.sum()
 	switch {
 	case q.Answered > 0:
 		return q.Answered
 	case !exact || q.Several && people > 0:
-		return of.Answered.Total
+		return source.Answered.Total
 	}
 
 	return people
@@ -141,18 +141,18 @@ func (q *SourceQuestion) base(of *Source) int64 {
 // isComplete reports whether the constituency of every respondent is known. It is not if more of them left it open
 // than were asked without one, because the others may belong to any constituency.
 func (s *Source) isComplete() bool {
-	return s.Answered.By != nil && (s.Asked == nil || s.Answered.By[""] <= s.Asked.of(""))
+	return s.Answered.By != nil && (s.Asked == nil || s.Answered.By[""] <= s.Asked.count(""))
 }
 
 // countedSources returns the sources of an item that were closed before the voting on a decision opened.
-func (x *Item) countedSources(d *Decision) []Source {
-	return slices.DeleteFunc(slices.Clone(x.Sources), func(s Source) bool {
+func (item *Item) countedSources(d *Decision) []Source {
+	return slices.DeleteFunc(slices.Clone(item.Sources), func(s Source) bool {
 		return d.Sources != nil && !slices.Contains(*d.Sources, s.ID)
 	})
 }
 
 // closedWithin reports whether a source closed on a day of the session, so that the order of the two is unknown.
-func (f *File) closedWithin(s Source) bool { return s.ClosedOn >= dayOf(f.Session.OpenedAt) }
+func (f *File) closedWithin(s Source) bool { return s.ClosedOn >= toDay(f.Session.OpenedAt) }
 
 // RemoveCapacities removes for which constituency each participant sits, and what would reveal it: the constituencies
 // of those who answered with their name.
@@ -161,9 +161,9 @@ func (f *File) RemoveCapacities() {
 		f.Participants[i].Constituency, f.Participants[i].EmployedByDepartment = "", false
 	}
 
-	for _, x := range f.Items {
-		for i := range x.Sources {
-			s := &x.Sources[i]
+	for _, item := range f.Items {
+		for i := range item.Sources {
+			s := &item.Sources[i]
 			s.Answered.By, s.EmployedUsers, s.Respondents = nil, nil, nil
 		}
 	}

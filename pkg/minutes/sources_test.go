@@ -40,48 +40,42 @@ items:
 }
 
 // reimport imports a file into a record that has its session, and returns the number of commands.
-func (h *held) reimport(f *minutes.File) (int, error) {
-	h.t.Helper()
+func (record *testRecord) reimport(f *minutes.File) (int, error) {
+	record.t.Helper()
 
-	wire, err := json.Marshal(h.record().Recorded(opened)) // as the views send it
-	recorded := &minutes.Recorded{}
-	if err != nil || json.Unmarshal(wire, recorded) != nil {
-		h.t.Fatalf("the recorded session is unreadable: %v\n%s", err, wire)
-	}
-
-	steps := minutes.Steps(f, recorded, pseudonymsOf(f))
+	steps := minutes.Steps(f, record.recorded(), idsAsPseudonyms(f))
 	for _, s := range steps {
 		s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
 		seal(s.Command.ProtoReflect())
 		_, key, _ := aggregate.Of(s.Command)
-		if _, err := aggregate.Decide(h.all[key], s.Command, h.load, opening); err != nil {
+		if _, err := aggregate.Decide(record.aggregates[key], s.Command, record.load, opening); err != nil {
 			return 0, err
 		}
-		h.do(s.Command)
+		record.execute(s.Command)
 	}
 
 	return len(steps), nil
 }
 
-func (h *held) mustBeUnchangedBy(f *minutes.File) {
-	h.t.Helper()
-	if n, err := h.reimport(f); n != 0 || err != nil {
-		h.t.Fatalf("the same minutes give %d commands, %v", n, err)
+func (record *testRecord) mustBeUnchangedBy(f *minutes.File) {
+	record.t.Helper()
+	if n, err := record.reimport(f); n != 0 || err != nil {
+		record.t.Fatalf("second import = %d commands, %v; want none", n, err)
 	}
 }
 
 // mustSurviveExport checks that the export changes nothing here, and gives the same roles and the same file elsewhere.
-func (h *held) mustSurviveExport() {
-	h.t.Helper()
-	f, raw := rewritten(h.t, h.record().File(opened))
-	h.mustBeUnchangedBy(f)
+func (record *testRecord) mustSurviveExport() {
+	record.t.Helper()
+	f, raw := writeAndParse(record.t, record.snapshot().File(decrypt))
+	record.mustBeUnchangedBy(f)
 
-	elsewhere := imported(h.t, f)
-	if diff := decidertest.Differ(h.roles(), elsewhere.roles()); diff != "" {
-		h.t.Fatalf("roles here (-) and there (+):\n%s\n%s", diff, raw)
+	elsewhere := importFile(record.t, f)
+	if diff := decidertest.Differ(record.roles(), elsewhere.roles()); diff != "" {
+		record.t.Fatalf("roles after an import elsewhere (-want +got):\n%s\n%s", diff, raw)
 	}
-	if _, again := rewritten(h.t, elsewhere.record().File(opened)); again != raw {
-		h.t.Fatalf("the file here (-) and there (+):\n%s", decidertest.Differ(strings.Split(raw, "\n"), strings.Split(again, "\n")))
+	if _, again := writeAndParse(record.t, elsewhere.snapshot().File(decrypt)); again != raw {
+		record.t.Fatalf("export after an import elsewhere (-want +got):\n%s", decidertest.Differ(strings.Split(raw, "\n"), strings.Split(again, "\n")))
 	}
 }
 
@@ -111,12 +105,12 @@ func TestSourcesInFilesProveAdvice(t *testing.T) {
 	} {
 		t.Run(c.keys, func(t *testing.T) {
 			f := parse(t, "f.yaml", []byte(withSource(c.keys)))
-			h := imported(t, f)
-			if got := h.roles()[c.who]; got != c.want {
-				t.Errorf("%s is %s, want %s", c.who, got, c.want)
+			record := importFile(t, f)
+			if got := record.roles()[c.who]; got != c.want {
+				t.Errorf("role of %s = %s, want %s", c.who, got, c.want)
 			}
-			h.mustBeUnchangedBy(f)
-			h.mustSurviveExport()
+			record.mustBeUnchangedBy(f)
+			record.mustSurviveExport()
 		})
 	}
 }
@@ -127,7 +121,7 @@ func TestCorrectedFileCorrectsSourcesAndRoles(t *testing.T) {
 	nine := withSource("title: Orari, asked: {user: 3, professional: 9}, answered: 9")
 	ten := strings.Replace(nine, "answered: 9", "answered: 10", 1)
 	without := nine[:strings.Index(nine, "    sources:")] + nine[strings.Index(nine, "    decision:"):]
-	h := imported(t, parse(t, "f.yaml", []byte(without)))
+	record := importFile(t, parse(t, "f.yaml", []byte(without)))
 
 	for _, c := range []struct {
 		name, text, role string
@@ -141,13 +135,14 @@ func TestCorrectedFileCorrectsSourcesAndRoles(t *testing.T) {
 		{"removed", without, "none", 2, 0},
 	} {
 		f := parse(t, c.name, []byte(c.text))
-		n, err := h.reimport(f)
-		role, stated := h.roles()["users:strict"], h.record().Items[0].Stated
+		n, err := record.reimport(f)
+		role, stated := record.roles()["users:strict"], record.snapshot().Items[0].Stated
 		if n != c.commands || err != nil || !strings.HasPrefix(role, c.role) || len(stated) != c.stated {
-			t.Errorf("%s: %d commands, %v; role %s; %d sources", c.name, n, err, role, len(stated))
+			t.Errorf("source %s: %d commands, error %v, role %s, %d sources; want %d commands, role %s, %d sources",
+				c.name, n, err, role, len(stated), c.commands, c.role, c.stated)
 		}
-		h.mustBeUnchangedBy(f)
-		h.mustSurviveExport()
+		record.mustBeUnchangedBy(f)
+		record.mustSurviveExport()
 	}
 }
 
@@ -168,13 +163,13 @@ func TestCountsOnPaperAreReleasedLikeOthers(t *testing.T) {
 		"answered: 7": `"answered":7`,
 	} {
 		f := parse(t, "f.yaml", []byte(withSource("answered: {user: 12}, questions: [{text: x, "+question+"}]")))
-		h := imported(t, f)
-		got, _ := json.Marshal(h.record().File(opened).Items[0].Sources[0].Questions[0])
+		record := importFile(t, f)
+		got, _ := json.Marshal(record.snapshot().File(decrypt).Items[0].Sources[0].Questions[0])
 		if want = strings.TrimSuffix(`{"text":"x",`+want, ",") + "}"; string(got) != want {
 			t.Errorf("%s\nis recorded as %s\n          want %s", question, got, want)
 		}
-		h.mustBeUnchangedBy(f)
-		h.mustSurviveExport()
+		record.mustBeUnchangedBy(f)
+		record.mustSurviveExport()
 	}
 }
 
@@ -188,7 +183,7 @@ func TestSourcesAtTheLimitsAreRecorded(t *testing.T) {
 		keys += fmt.Sprintf("}, {id: f%d, kind: focus_group, answered: {user: 1}", i)
 	}
 
-	imported(t, parse(t, "f.yaml", []byte(withSource(keys)))).mustSurviveExport()
+	importFile(t, parse(t, "f.yaml", []byte(withSource(keys)))).mustSurviveExport()
 }
 
 func TestExampleWithSourcesSurvivesExport(t *testing.T) {
@@ -201,65 +196,65 @@ func TestExampleWithSourcesSurvivesExport(t *testing.T) {
 
 	ids := strings.NewReplacer("dsm-esempio", "dsm", "id: mensa", "id: csm", "id: 2026-04-09", "id: s1")
 	f := parse(t, "questionario.yaml", []byte(ids.Replace(string(text))))
-	h := imported(t, f)
-	h.mustSurviveExport()
+	record := importFile(t, f)
+	record.mustSurviveExport()
 	want := slices.Clone(f.Items[0].Sources)
 
 	for i, answered := range []int64{17, 17, 16} { // an export states what a file may omit
 		want[0].Questions[i].Answered = answered
 	}
 
-	if diff := decidertest.Differ(want, h.record().File(opened).Items[0].Sources); diff != "" || len(f.Remarks()) > 0 {
-		t.Errorf("written (-) and exported (+):\n%s\n%v", diff, f.Remarks())
+	if diff := decidertest.Differ(want, record.snapshot().File(decrypt).Items[0].Sources); diff != "" || len(f.Remarks()) > 0 {
+		t.Errorf("exported sources (-want +got):\n%s\nremarks = %v, want none", diff, f.Remarks())
 	}
 }
 
-// askedMeeting holds a meeting in Tavolo in which p1 decides. Before the vote and after it, its group may ask questions.
-type askedMeeting struct {
-	*held
+// surveyMeeting holds a meeting in Tavolo in which p1 decides. Before the vote and after it, its group may ask questions.
+type surveyMeeting struct {
+	*testRecord
 	t       *rapid.T
 	members []string
 	count   int // of questionnaires
 }
 
-func (m *askedMeeting) enrol(prefix string, n int) {
+func (m *surveyMeeting) enrol(prefix string, n int) {
 	enrol := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}
 	for i := range n {
 		id := prefix + strconv.Itoa(i)
 		m.members = append(m.members, id)
 		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{
-			Participant: id, Ref: text(id), EmployedByDepartment: rapid.IntRange(0, 3).Draw(m.t, "employed") == 0,
+			Participant: id, Ref: sealedText(id), EmployedByDepartment: rapid.IntRange(0, 3).Draw(m.t, "employed") == 0,
 			Constituency: rapid.SampledFrom([]string{"user", "user", "professional", "family", ""}).Draw(m.t, "constituency"),
 		})
 	}
 
-	m.asked(enrol)
+	m.run(enrol)
 }
 
-// ask opens a questionnaire, has some members answer, closes it and links it to the item.
-func (m *askedMeeting) ask() {
+// holdSurvey opens a questionnaire, has some members answer, closes it and links it to the item.
+func (m *surveyMeeting) holdSurvey() {
 	m.count++
 	id := fmt.Sprint("csm:q", m.count)
-	options := []*commandv1.NewOption{{Title: text("bus")}, {Title: text("taxi")}}
+	options := []*commandv1.NewOption{{Title: sealedText("bus")}, {Title: sealedText("taxi")}}
 	open := decidertest.Command(&commandv1.OpenQuestionnaire{
-		Workspace: "dsm", Questionnaire: id, Title: text("Transport"), ClosesAt: timestamppb.New(opening.Add(48 * time.Hour)),
+		Workspace: "dsm", Questionnaire: id, Title: sealedText("Transport"), ClosesAt: timestamppb.New(opening.Add(48 * time.Hour)),
 		Respondents: eventv1.Respondents_RESPONDENTS_GROUP, Anonymity: eventv1.Anonymity(rapid.IntRange(1, 2).Draw(m.t, "anonymity")),
 		Breakdown: eventv1.Breakdown(rapid.IntRange(0, 2).Draw(m.t, "breakdown")),
 		Questions: []*commandv1.NewQuestion{
-			{Kind: eventv1.QuestionKind(rapid.IntRange(1, 2).Draw(m.t, "kind")), Text: text("How?"), Options: options},
-			{Kind: eventv1.QuestionKind_QUESTION_KIND_NOTE, Text: text("Almost done.")},
-			{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: text("It is far.")},
+			{Kind: eventv1.QuestionKind(rapid.IntRange(1, 2).Draw(m.t, "kind")), Text: sealedText("How?"), Options: options},
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_NOTE, Text: sealedText("Almost done.")},
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: sealedText("It is far.")},
 		},
 	})
 
 	open.Box = &commandv1.BoxWork{Box: &eventv1.Box{Id: "b1"}}
-	m.do(open)
+	m.execute(open)
 
 	if rapid.Bool().Draw(m.t, "a member joins") {
 		m.enrol(fmt.Sprint("late", m.count, "-"), 1)
 	}
 
-	q, home := m.all[aggregate.Key{Kind: aggregate.Questionnaire, ID: id}].Questionnaire, m.record().Initiative
+	survey, initiative := m.aggregates[aggregate.Key{Kind: aggregate.Questionnaire, ID: id}].Questionnaire, m.snapshot().Initiative
 	var sealed []questionnaire.SealedAnswers
 	share := rapid.IntRange(0, 4).Draw(m.t, "quarters that answer")
 	for _, who := range m.members {
@@ -268,84 +263,84 @@ func (m *askedMeeting) ask() {
 		}
 
 		option := []string{strconv.Itoa(rapid.IntRange(1, 2).Draw(m.t, "option"))}
-		capacity, _ := home.Roll(who)
+		capacity, _ := initiative.Roll(who)
 		sealed = append(sealed, questionnaire.SealedAnswers{Respondent: who, Constituency: capacity.Constituency,
 			Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: option}, {Question: "q3", Options: option}}})
 
-		if q.Named() {
-			m.asked(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: id, Respondent: who,
+		if survey.Named() {
+			m.run(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: id, Respondent: who,
 				Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: option, By: who}, {Question: "q3", Options: option, By: who}}})
 		}
 	}
 
 	closing := decidertest.Command(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: id})
-	closing.Box = &commandv1.BoxWork{Answers: q.Draw(sealed, func(string) bool { return true })}
-	m.do(closing)
-	m.asked(&commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Questionnaire: id})
+	closing.Box = &commandv1.BoxWork{Answers: survey.Draw(sealed, func(string) bool { return true })}
+	m.execute(closing)
+	m.run(&commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Questionnaire: id})
 
 	if rapid.Bool().Draw(m.t, "replied") {
-		m.asked(&commandv1.PublishReply{
-			Workspace: "dsm", Questionnaire: id, Reply: eventv1.AnswerReply_ANSWER_REPLY_NO, Text: text("Too dear."),
+		m.run(&commandv1.PublishReply{
+			Workspace: "dsm", Questionnaire: id, Reply: eventv1.AnswerReply_ANSWER_REPLY_NO, Text: sealedText("Too dear."),
 		})
 	}
 }
 
 // withdraw has one respondent of each questionnaire with names withdraw their answers.
-func (m *askedMeeting) withdraw() {
+func (m *surveyMeeting) withdraw() {
 	for i := range m.count {
 		id := fmt.Sprint("csm:q", i+1)
-		if q := m.all[aggregate.Key{Kind: aggregate.Questionnaire, ID: id}].Questionnaire; len(q.Respondents) > 0 {
-			m.asked(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: id, Respondent: q.Respondents[0]})
+		if q := m.aggregates[aggregate.Key{Kind: aggregate.Questionnaire, ID: id}].Questionnaire; len(q.Respondents) > 0 {
+			m.run(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: id, Respondent: q.Respondents[0]})
 		}
 	}
 }
 
-func anyAskedMeeting(t *rapid.T) *held {
-	const ws, in, it, d = "dsm", "csm:s1", "csm:i1", "csm:s1:d1"
-	m := &askedMeeting{held: newHeld(t), t: t}
-	m.asked(&commandv1.FoundWorkspace{Workspace: ws}, &commandv1.OpenInitiative{Workspace: ws, Initiative: "csm"},
-		&commandv1.EnrolParticipants{Workspace: ws, Initiative: "csm", Enrolments: []*commandv1.Enrolment{
-			{Participant: "p1", Ref: text("p1"), Constituency: "director"},
+func anySurveyMeeting(t *rapid.T) *testRecord {
+	const workspaceID, sessionID, itemID, decisionID = "dsm", "csm:s1", "csm:i1", "csm:s1:d1"
+	m := &surveyMeeting{testRecord: newTestRecord(t), t: t}
+	m.run(&commandv1.FoundWorkspace{Workspace: workspaceID}, &commandv1.OpenInitiative{Workspace: workspaceID, Initiative: "csm"},
+		&commandv1.EnrolParticipants{Workspace: workspaceID, Initiative: "csm", Enrolments: []*commandv1.Enrolment{
+			{Participant: "p1", Ref: sealedText("p1"), Constituency: "director"},
 		}})
 	m.enrol("m", rapid.IntRange(5, 24).Draw(t, "members"))
-	m.asked(&commandv1.PrepareSession{Workspace: ws, Session: in, StartsAt: timestamppb.New(opening)},
-		&commandv1.OpenSession{Workspace: ws, Session: in},
-		&commandv1.SeatParticipants{Workspace: ws, Session: in, Seats: []*eventv1.ParticipantSeated{{Participant: "p1"}, {Participant: "m0"}}},
-		&commandv1.ProposeItem{Workspace: ws, Item: it}, &commandv1.SetAgenda{Workspace: ws, Session: in, Items: []string{it}})
+	m.run(&commandv1.PrepareSession{Workspace: workspaceID, Session: sessionID, StartsAt: timestamppb.New(opening)},
+		&commandv1.OpenSession{Workspace: workspaceID, Session: sessionID},
+		&commandv1.SeatParticipants{Workspace: workspaceID, Session: sessionID, Seats: []*eventv1.ParticipantSeated{{Participant: "p1"}, {Participant: "m0"}}},
+		&commandv1.ProposeItem{Workspace: workspaceID, Item: itemID}, &commandv1.SetAgenda{Workspace: workspaceID, Session: sessionID, Items: []string{itemID}})
 
 	for range rapid.IntRange(0, 2).Draw(t, "questionnaires before the vote") {
-		m.ask()
+		m.holdSurvey()
 	}
 
-	m.asked(&commandv1.PoseDecision{Workspace: ws, Decision: d, Item: it},
-		&commandv1.WriteCharter{Workspace: ws, Decision: d, Charter: &eventv1.Charter{
+	m.run(&commandv1.PoseDecision{Workspace: workspaceID, Decision: decisionID, Item: itemID},
+		&commandv1.WriteCharter{Workspace: workspaceID, Decision: decisionID, Charter: &eventv1.Charter{
 			Ratification: eventv1.Ratification_RATIFICATION_NONE, Rule: &eventv1.Rule{
 				Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_DEFER,
 				Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}},
 			}}})
 
-	m.do(decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.OpenVoting{
-		Workspace: ws, Decision: d,
+	m.execute(decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, &commandv1.OpenVoting{
+		Workspace: workspaceID, Decision: decisionID,
 		Electors: []*eventv1.Elector{{Participant: "p1", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1}},
 	}))
-	m.asked(
-		&commandv1.CastBallots{Workspace: ws, Decision: d, Ballots: []*eventv1.BallotCast{{Participant: "p1", Choice: eventv1.Choice_CHOICE_FOR}}},
-		&commandv1.CloseVoting{Workspace: ws, Decision: d})
+	m.run(
+		&commandv1.CastBallots{Workspace: workspaceID, Decision: decisionID, Ballots: []*eventv1.BallotCast{{Participant: "p1", Choice: eventv1.Choice_CHOICE_FOR}}},
+		&commandv1.CloseVoting{Workspace: workspaceID, Decision: decisionID})
 
 	if rapid.Bool().Draw(t, "withdrawn") {
 		m.withdraw()
 	}
 	if rapid.Bool().Draw(t, "a questionnaire after the vote") {
-		m.ask()
+		m.holdSurvey()
 	}
 
-	m.asked(&commandv1.CloseSession{Workspace: ws, Session: in})
-	return m.held
+	m.run(&commandv1.CloseSession{Workspace: workspaceID, Session: sessionID})
+	return m.testRecord
 }
 
 func TestExportOfAskedMeetingGivesTheSameRoles(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) { anyAskedMeeting(t).mustSurviveExport() })
+	rapid.Check(t, func(t *rapid.T) { anySurveyMeeting(t).mustSurviveExport() })
 }
 
 // A file can neither remove the sources of a vote that was held in Tavolo, nor add one afterwards.
@@ -353,32 +348,32 @@ func TestFilesCannotChangeSourcesOfLiveVotes(t *testing.T) {
 	t.Parallel()
 
 	rapid.Check(t, func(t *rapid.T) {
-		h := anyAskedMeeting(t)
-		roles := h.roles()
-		f, _ := rewritten(t, h.record().File(opened))
-		x, d := &f.Items[0], &f.Items[0].Decisions[0]
-		x.Sources, d.Sources = nil, nil // as in an export of an earlier version
-		h.mustBeUnchangedBy(f)
+		record := anySurveyMeeting(t)
+		roles := record.roles()
+		f, _ := writeAndParse(t, record.snapshot().File(decrypt))
+		item, d := &f.Items[0], &f.Items[0].Decisions[0]
+		item.Sources, d.Sources = nil, nil // as in an export of an earlier version
+		record.mustBeUnchangedBy(f)
 		d.Question = "A bus?"
 
-		if n, err := h.reimport(f); n != 1 || err != nil {
-			t.Fatalf("a corrected question gives %d commands, %v", n, err)
+		if n, err := record.reimport(f); n != 1 || err != nil {
+			t.Fatalf("import of a corrected question = %d commands, %v; want 1", n, err)
 		}
 
-		x.Sources = []minutes.Source{{
+		item.Sources = []minutes.Source{{
 			ID: "paper", Kind: minutes.SourceQuestionnaire, Answered: minutes.Answered{Total: 6, By: minutes.HeadCount{"user": 6}},
 		}}
 
-		if _, err := h.reimport(f); decider.CodeOf(err) != "decision/sources-fixed" {
-			t.Fatalf("a source that is added later gives %v", err)
+		if _, err := record.reimport(f); decider.CodeOf(err) != "decision/sources-fixed" {
+			t.Fatalf("import of an added source = %v, want decision/sources-fixed", err)
 		}
 
 		d.Sources = &[]string{}
-		if _, err := h.reimport(f); err != nil || len(h.record().Items[0].Stated) != 1 {
-			t.Fatalf("a source that does not count for the vote gives %v", err)
+		if _, err := record.reimport(f); err != nil || len(record.snapshot().Items[0].Stated) != 1 {
+			t.Fatalf("import of a source that does not count = %v, want it recorded", err)
 		}
-		if diff := decidertest.Differ(roles, h.roles()); diff != "" {
-			t.Fatalf("roles before (-) and after (+):\n%s", diff)
+		if diff := decidertest.Differ(roles, record.roles()); diff != "" {
+			t.Fatalf("roles after the imports (-want +got):\n%s", diff)
 		}
 	})
 }
@@ -388,9 +383,9 @@ func TestRemoveCapacities_HidesConstituenciesOfRespondents(t *testing.T) {
 	f := parse(t, "f.yaml", []byte(withSource("asked: {family: 2, user: 4}, answered: {family: 1}, respondents: [f1]")))
 	f.RemoveCapacities()
 
-	again, raw := rewritten(t, f)
+	again, raw := writeAndParse(t, f)
 	if s := again.Items[0].Sources[0]; s.Answered.By != nil || s.Respondents != nil || s.Answered.Total != 1 ||
 		strings.Contains(raw, "constituency") {
-		t.Error(raw)
+		t.Errorf("want a total of 1 without constituencies and respondents, got\n%s", raw)
 	}
 }

@@ -16,19 +16,19 @@ type Day string
 
 // Begins returns the beginning of the day, or the zero time for an empty Day.
 func (d Day) Begins() time.Time {
-	at, err := time.ParseInLocation(time.DateOnly, string(d), italianTime())
+	midnight, err := time.ParseInLocation(time.DateOnly, string(d), italianTime())
 	if err != nil {
 		return time.Time{}
 	}
-	return at.UTC()
+	return midnight.UTC()
 }
 
-// dayOf returns the day of a time, or "" for the zero time.
-func dayOf(t time.Time) Day {
+// toDay returns the day of a time, or "" for the zero time.
+func toDay(t time.Time) Day {
 	if t.IsZero() {
 		return ""
 	}
-	return Day(day(t))
+	return Day(formatDay(t))
 }
 
 var standingRuleObject = object[StandingRule]{
@@ -41,7 +41,7 @@ var standingRuleObject = object[StandingRule]{
 }
 
 // dayField is a date.
-func dayField[T any](key string, at func(*T) *Day) field[T] {
+func dayField[T any](key string, locate func(*T) *Day) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
@@ -49,13 +49,13 @@ func dayField[T any](key string, at func(*T) *Day) field[T] {
 				r.refuseType(n, "minutes/day")
 				return
 			}
-			*at(into) = Day(n.value)
+			*locate(into) = Day(n.value)
 		},
 		write: func(from *T) *node {
-			if *at(from) == "" {
+			if *locate(from) == "" {
 				return nil
 			}
-			return &node{kind: textNode, value: string(*at(from)), bare: true}
+			return &node{kind: textNode, value: string(*locate(from)), bare: true}
 		},
 	}
 }

@@ -1,8 +1,6 @@
 package minutes_test
 
 import (
-	"encoding/json"
-	"errors"
 	"strings"
 	"testing"
 
@@ -11,7 +9,7 @@ import (
 )
 
 // Typical old minutes: votes by name, without a voting rule.
-const unruled = `format: tavolo-minutes/1
+const minutesWithoutRule = `format: tavolo-minutes/1
 department: {id: dsm}
 initiative: {id: csm, standing_rule: {source: "Statuto, art. 7", since: 2020-01-01, rule: {method: majority, tie: chair}}}
 session: {id: s1, opened_at: 2021-03-04T10:00:00+01:00}
@@ -32,52 +30,41 @@ items:
 func TestStandingRuleAppliesToOldMinutesWithoutRule(t *testing.T) {
 	t.Parallel()
 
-	for minute, want := range map[string]string{
-		unruled: "decisive R13 binding_vote",
-		strings.Replace(unruled, "since: 2020", "since: 2022", 1):                              "other R2 no_rule",
-		strings.Replace(unruled, "      electorate", "      charter: {}\n      electorate", 1): "decisive R13 binding_vote",
+	for text, want := range map[string]string{
+		minutesWithoutRule: "decisive R13 binding_vote",
+		strings.Replace(minutesWithoutRule, "since: 2020", "since: 2022", 1):                              "other R2 no_rule",
+		strings.Replace(minutesWithoutRule, "      electorate", "      charter: {}\n      electorate", 1): "decisive R13 binding_vote",
 		// The quorum could never have been reached.
-		strings.Replace(unruled, "method: majority", "method: majority, quorum: {count: 40}", 1): "other R2 no_rule",
+		strings.Replace(minutesWithoutRule, "method: majority", "method: majority, quorum: {count: 40}", 1): "other R2 no_rule",
 	} {
-		f, err := minutes.Parse("m.yaml", []byte(minute))
+		f, err := minutes.Parse("m.yaml", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		h := imported(t, f)
-		if got := h.roles()["users:strict"]; got != want {
-			t.Errorf("%s\nusers are %s, not %s", minute, got, want)
+		record := importFile(t, f)
+		if got := record.roles()["users:strict"]; got != want {
+			t.Errorf("%s\nrole of the users = %s, want %s", text, got, want)
 		}
 
-		back, raw := rewritten(t, h.record().File(opened))
-		if diff := decidertest.Differ(h.roles(), audited(t, back)); diff != "" {
-			t.Errorf("%s\nroles recorded (-) and audited (+):\n%s", raw, diff)
+		exported, raw := writeAndParse(t, record.snapshot().File(decrypt))
+		if diff := decidertest.Differ(record.roles(), rolesAfterImport(t, exported)); diff != "" {
+			t.Errorf("%s\nroles after import (-want +got):\n%s", raw, diff)
 		}
 
-		pseudonyms := map[string]string{"u1": "u1", "u2": "u2", "p1": "p1"}
-		wire, err := json.Marshal(h.record().Recorded(opened)) // as the views send it
-
-		recorded := &minutes.Recorded{}
-		if err = errors.Join(err, json.Unmarshal(wire, recorded)); err != nil {
-			t.Fatal(err)
-		}
-
-		for _, again := range []*minutes.File{f, back} {
-			if steps := minutes.Steps(again, recorded, pseudonyms); len(steps) != 0 {
-				t.Errorf("the same file again asks for %v", steps)
-			}
-		}
+		checkNoSteps(t, "the same file", f, record.recorded())
+		checkNoSteps(t, "the export", exported, record.recorded())
 	}
 }
 
 func TestStandingRuleLeavesTiesToAnyChair(t *testing.T) {
 	t.Parallel()
-	f, err := minutes.Parse("m.yaml", []byte(strings.Replace(unruled, "{participant: u2, standing: binding_vote, ballot: for}", "{participant: u2, standing: binding_vote, ballot: abstain}", 1)))
+	f, err := minutes.Parse("m.yaml", []byte(strings.Replace(minutesWithoutRule, "{participant: u2, standing: binding_vote, ballot: for}", "{participant: u2, standing: binding_vote, ballot: abstain}", 1)))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if d := imported(t, f).record().Decisions[0]; d.Charter.Rule.Chair != "p1" || d.OutcomeReason.String() != "OUTCOME_REASON_TIE_CHAIR" {
-		t.Errorf("%v, %v under %v", d.Outcome, d.OutcomeReason, d.Charter)
+	if d := importFile(t, f).snapshot().Decisions[0]; d.Charter.Rule.Chair != "p1" || d.OutcomeReason.String() != "OUTCOME_REASON_TIE_CHAIR" {
+		t.Errorf("decision = %v, %v under %v; want a tie decided by the chair p1", d.Outcome, d.OutcomeReason, d.Charter)
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 // decodeText returns the bytes as UTF-8 without a Markdown fence. It does not change data with an unknown encoding,
 // which is refused later.
-func (r *reader) decodeText(data []byte) []byte { return withoutFence(r.decoded(data)) }
+func (r *reader) decodeText(data []byte) []byte { return withoutFence(r.toUTF8(data)) }
 
 // markdownFence matches the first or last line of a Markdown code block, which remains when people copy text from a
 // page or a chat.
@@ -35,7 +35,7 @@ func withoutFence(data []byte) []byte {
 	}
 
 	data = bytes.Clone(data)
-	blank := func(at []int) { copy(data[at[0]:at[1]], bytes.Repeat([]byte(" "), at[1]-at[0])) }
+	blank := func(span []int) { copy(data[span[0]:span[1]], bytes.Repeat([]byte(" "), span[1]-span[0])) }
 	blank(lines[0])
 
 	if last := lines[len(lines)-1]; len(bytes.TrimSpace(data[last[1]:])) == 0 {
@@ -45,7 +45,7 @@ func withoutFence(data []byte) []byte {
 	return data
 }
 
-func (r *reader) decoded(data []byte) []byte {
+func (r *reader) toUTF8(data []byte) []byte {
 	switch {
 	case bytes.HasPrefix(data, byteOrderMark):
 		return data[len(byteOrderMark):]
@@ -72,7 +72,9 @@ func isUTF16(data []byte) bool {
 	if len(data) < 2 || len(data)%2 != 0 {
 		return false
 	}
-	return bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) || (data[0] == 0) != (data[1] == 0)
+
+	hasMark := bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff"))
+	return hasMark || (data[0] == 0) != (data[1] == 0)
 }
 
 // isWindowsText reports whether data that is not UTF-8 is Windows-1252, as Notepad and Excel save "ANSI". It
@@ -80,23 +82,23 @@ func isUTF16(data []byte) bool {
 // where Windows has characters that Italian minutes do not use. A valid UTF-8 character, or Â or Ã, with which most
 // of these start, indicates damaged UTF-8.
 func isWindowsText(data []byte) bool {
-	told := false
+	hasEvidence := false
 	for i, c := range data {
 		switch {
 		case c == 0x92, c == 0xab, c == 0xbb:
-			told = true
+			hasEvidence = true
 		case c < 0x80, c == 0x80, c == 0x85, c >= 0x91 && c <= 0x97, c == 0x99, c >= 0xa0 && c < 0xc0: // € … ‘ “ ” • – — ™ °
 		case c >= 0xc0 && c != 0xc2 && c != 0xc3:
 			if char, _ := utf8.DecodeRune(data[i:]); char != utf8.RuneError {
 				return false
 			}
-			told = true
+			hasEvidence = true
 		default:
 			return false
 		}
 	}
 
-	return told
+	return hasEvidence
 }
 
 // Characters that word processors insert automatically, and that YAML treats as text.
@@ -110,7 +112,9 @@ var (
 	hardSpace = strings.NewReplacer("\u00a0", " ", "\u2007", " ", "\u202f", " ", "\u2009", " ")
 	// A value in curly quotation marks: after a colon, a dash, a comma or a bracket, up to the end of the value.
 	curlyQuoted = regexp.MustCompile(
-		`((?:^|[\[{:,-])[ ` + hardSpaces + `]*)(?:[` + openingQuotes + `]([^` + closingQuotes + `\n]*)[` + closingQuotes + `]|‘(.*?)’)([ ` + hardSpaces + `]*(?:[,}\]:\r\n]|$| #))`,
+		`((?:^|[\[{:,-])[ ` + hardSpaces + `]*)` +
+			`(?:[` + openingQuotes + `]([^` + closingQuotes + `\n]*)[` + closingQuotes + `]|‘(.*?)’)` +
+			`([ ` + hardSpaces + `]*(?:[,}\]:\r\n]|$| #))`,
 	)
 )
 
@@ -120,9 +124,9 @@ func straighten(text []byte) []byte {
 	lines := strings.SplitAfter(string(text), "\n")
 	for i, line := range lines {
 		for range 8 { // the end of one value can be the start of the next match
-			next := curlyQuoted.ReplaceAllStringFunc(line, func(all string) string {
-				m := curlyQuoted.FindStringSubmatch(all)
-				return m[1] + `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(m[2]+m[3]) + `"` + m[4]
+			next := curlyQuoted.ReplaceAllStringFunc(line, func(quotedValue string) string {
+				match := curlyQuoted.FindStringSubmatch(quotedValue)
+				return match[1] + `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(match[2]+match[3]) + `"` + match[4]
 			})
 			if next == line {
 				break
@@ -144,32 +148,32 @@ var (
 
 // yamlCause searches the lines up to the given one for the actual cause of a YAML error, which the YAML reader often
 // reports further down. It returns line 0 if it finds none.
-func yamlCause(text []byte, upTo int) (line int, code string) {
+func yamlCause(text []byte, lastLine int) (line int, code string) {
 	lines := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
-	lines = lines[:min(upTo, len(lines))]
-	for i, l := range lines {
-		if apostrophe.MatchString(l) {
+	lines = lines[:min(lastLine, len(lines))]
+	for i, lineText := range lines {
+		if apostrophe.MatchString(lineText) {
 			return i + 1, "minutes/yaml-apostrophe"
 		}
 	}
 
-	before := -1 // column of the keys in the previous line if its value is complete, otherwise -1
-	for i, l := range lines {
-		m := keyLine.FindStringSubmatch(strings.TrimRight(l, " "))
-		if m == nil {
-			if strings.TrimSpace(l) != "" && !strings.HasPrefix(strings.TrimSpace(l), "#") {
-				before = -1
+	previousIndent := -1 // column of the keys in the previous line if its value is complete, otherwise -1
+	for i, lineText := range lines {
+		match := keyLine.FindStringSubmatch(strings.TrimRight(lineText, " "))
+		if match == nil {
+			if strings.TrimSpace(lineText) != "" && !strings.HasPrefix(strings.TrimSpace(lineText), "#") {
+				previousIndent = -1
 			}
 			continue
 		}
 
-		if indent := len(m[1]); before >= 0 && indent > before && !strings.Contains(m[1], "-") {
+		if indent := len(match[1]); previousIndent >= 0 && indent > previousIndent && !strings.Contains(match[1], "-") {
 			return i + 1, "minutes/yaml-indent"
 		}
 
-		before = len(m[1])
-		if m[3] == "" || strings.ContainsAny(m[3][:1], `|>#&[{"'`) {
-			before = -1 // the value may continue or start on the next line
+		previousIndent = len(match[1])
+		if match[3] == "" || strings.ContainsAny(match[3][:1], `|>#&[{"'`) {
+			previousIndent = -1 // the value may continue or start on the next line
 		}
 	}
 

@@ -20,7 +20,7 @@ import (
 func TestParse_AcceptsDifferentEncodings(t *testing.T) {
 	t.Parallel()
 
-	good := read(t, "every-key.yaml")
+	good := readTestdata(t, "every-key.yaml")
 	want := parse(t, "every-key.yaml", good)
 
 	encoded := func(e encoding.Encoding) []byte {
@@ -58,20 +58,20 @@ func TestParse_AcceptsDifferentEncodings(t *testing.T) {
 		"single ones":                        replaced("title: Scelta del logo", "title: ‘Scelta del logo’", "{id: u2,", "{id: ‘u2’,"),
 	} {
 		if diff := cmp.Diff(want, parse(t, name, text), sameFile); diff != "" {
-			t.Errorf("%s: (-good +this)\n%s", name, diff)
+			t.Errorf("file with %s (-want +got):\n%s", name, diff)
 		}
 	}
 }
 
-// small is a file whose title can be written in different ways.
-func small(title, opened string) string {
+// fileWithSession is a file whose title can be written in different ways.
+func fileWithSession(title, opened string) string {
 	return "format: tavolo-minutes/1\ndepartment: {id: d}\ninitiative: {id: i}\nsession:\n  id: s\n  title: " + title + "\n  opened_at: " + opened + "\nparticipants: []\nitems: []\n"
 }
 
 func TestParse_SoftLineBreaksSeparateWords(t *testing.T) {
 	t.Parallel()
-	good := read(t, "every-key.yaml")
-	asJSON := written(t, parse(t, "every-key.yaml", good), "json")
+	good := readTestdata(t, "every-key.yaml")
+	asJSON := encode(t, parse(t, "every-key.yaml", good), "json")
 	for _, soft := range []string{"\v", "\f", "\u0085", "\u2028", "\u2029"} {
 		for want, file := range map[string][]byte{"Scelta del logo": good, "Scelta\ndel logo": asJSON} {
 			text := bytes.Replace(file, []byte("Scelta del logo"), []byte("Scelta"+soft+"del logo"), 1)
@@ -86,23 +86,23 @@ func TestParse_AcceptsWindowsCharacters(t *testing.T) {
 	t.Parallel()
 	const title = "“Perché no?”: è l’idea di Niccolò… 5 €"
 	for name, encode := range map[string]encoding.Encoding{"windows-1252": charmap.Windows1252, "utf-16": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)} {
-		text, err := encode.NewEncoder().String(small(`"`+title+`"`, "2026-07-09 16:00"))
+		text, err := encode.NewEncoder().String(fileWithSession(`"`+title+`"`, "2026-07-09 16:00"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		f := parse(t, name, []byte(text))
 		if f.Session.Title != title || f.Session.OpenedAt.Format("15:04-07:00") != "16:00+02:00" {
-			t.Errorf("%s: %q at %s", name, f.Session.Title, f.Session.OpenedAt)
+			t.Errorf("%s: session = %q at %s, want %q at 16:00+02:00", name, f.Session.Title, f.Session.OpenedAt, title)
 		}
 	}
 }
 
-// remarks are accepted files with one remark each.
-var remarks = []struct{ text, code, path, says string }{
-	{small("Vengo anch'io # domani", "2026-03-05T16:00:00+01:00"), "comment-in-text", "session.title", "virgolette"},
-	{small("Estate", "2026-07-09T16:00:00+01:00"), "other-offset", "session.opened_at", "+02:00"},
-	{strings.Replace(small("Città", "2026-03-05T16:00:00+01:00"), "à", "\xe0", 1), "read-as-windows", "", "accentate"},
-	{strings.Replace(small("L’idea", "2026-03-05T16:00:00+01:00"), "’", "\x92", 1), "read-as-windows", "", "accentate"},
+// remarkCases are accepted files with one remark each.
+var remarkCases = []struct{ text, code, path, phrase string }{
+	{fileWithSession("Vengo anch'io # domani", "2026-03-05T16:00:00+01:00"), "comment-in-text", "session.title", "virgolette"},
+	{fileWithSession("Estate", "2026-07-09T16:00:00+01:00"), "other-offset", "session.opened_at", "+02:00"},
+	{strings.Replace(fileWithSession("Città", "2026-03-05T16:00:00+01:00"), "à", "\xe0", 1), "read-as-windows", "", "accentate"},
+	{strings.Replace(fileWithSession("L’idea", "2026-03-05T16:00:00+01:00"), "’", "\x92", 1), "read-as-windows", "", "accentate"},
 	{withSource("asked: 12, answered: 10"), "source-without-constituencies", "items[0].sources[0]", "nessun ruolo"},
 	{
 		withSource("answered: {user: 3}, questions: [{text: x, ratings: [0, 0, 0, 1, 2]}]"),
@@ -113,21 +113,21 @@ var remarks = []struct{ text, code, path, says string }{
 func TestRemarks_PointOutProbableMistakes(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range remarks {
+	for _, c := range remarkCases {
 		found := parse(t, c.code, []byte(c.text)).Remarks()
-		if len(found) != 1 || found[0].Code != "minutes/"+c.code || found[0].Path != c.path || !strings.Contains(found[0].Text("it"), c.says) {
+		if len(found) != 1 || found[0].Code != "minutes/"+c.code || found[0].Path != c.path || !strings.Contains(found[0].Text("it"), c.phrase) {
 			t.Errorf("want one remark %s at %s, got %v", c.code, c.path, found)
 			continue
 		}
-		wellSaid(t, found[0])
+		checkProblemForm(t, found[0])
 	}
 
 	for _, text := range []string{
-		small("Estate", "2026-07-09T16:00:00+02:00"), small("London", "2026-07-09T16:00:00Z"),
-		small("Inverno   # una nota", "2026-03-05T16:00:00+01:00 # una nota"), small(`"Aula #3"`, "2026-03-05T16:00:00+01:00"),
+		fileWithSession("Estate", "2026-07-09T16:00:00+02:00"), fileWithSession("London", "2026-07-09T16:00:00Z"),
+		fileWithSession("Inverno   # una nota", "2026-03-05T16:00:00+01:00 # una nota"), fileWithSession(`"Aula #3"`, "2026-03-05T16:00:00+01:00"),
 	} {
 		if found := parse(t, "f", []byte(text)).Remarks(); len(found) > 0 {
-			t.Errorf("%s\n%v", text, found)
+			t.Errorf("remarks for\n%s= %v, want none", text, found)
 		}
 	}
 }
@@ -143,20 +143,20 @@ func TestParse_NamesTheProgramOfOtherDocuments(t *testing.T) {
 		"%PDF-1.7":      "PDF",
 		"{\\rtf1\\ansi": "Word (.rtf)",
 	} {
-		p := problems(t, "f", []byte(text))[0]
+		p := parseProblems(t, "f", []byte(text))[0]
 		for _, lang := range []string{"it", "en"} {
 			if !strings.Contains(p.Sentence(lang), program) {
-				t.Errorf("%q: %s", text, p.Sentence(lang))
+				t.Errorf("sentence for %q = %q, want it to name %s", text, p.Sentence(lang), program)
 			}
 		}
 	}
 }
 
-// The files in inputs/ are small minutes as people typed them.
+// The files in testdata/typed/ are small minutes as people typed them.
 func TestParse_TypicalHandwrittenFiles(t *testing.T) {
 	t.Parallel()
 
-	read := map[string]minutes.File{}
+	parsed := map[string]minutes.File{}
 	for name, code := range map[string]string{
 		"typed/space-for-t.yaml": "", "typed/utf16.yaml": "", "typed/word-quotes.yaml": "", "typed/winter-time-in-july.yaml": "other-offset",
 		"typed/apostrophe.yaml": "yaml-apostrophe",
@@ -168,20 +168,20 @@ func TestParse_TypicalHandwrittenFiles(t *testing.T) {
 
 		f, err := minutes.Parse(name, data)
 		if err != nil {
-			if p := problems(t, name, data)[0]; p.Code != "minutes/"+code {
-				t.Errorf("%s: %v", name, p)
+			if p := parseProblems(t, name, data)[0]; p.Code != "minutes/"+code {
+				t.Errorf("Parse(%s) = %v, want the code %q", name, p, code)
 			}
 			continue
 		}
 
-		read[name] = *f
+		parsed[name] = *f
 		if found := f.Remarks(); code != "" && (len(found) == 0 || found[0].Code != "minutes/"+code) || code == "" && len(found) > 0 {
 			t.Errorf("%s: remarks %v, want %q", name, found, code)
 		}
 	}
 
-	if got := read["typed/word-quotes.yaml"].Items[0].Title; got != "Apertura del sabato: prova" {
-		t.Errorf("the title between the quotation marks of Word: %q", got)
+	if got := parsed["typed/word-quotes.yaml"].Items[0].Title; got != "Apertura del sabato: prova" {
+		t.Errorf("title in Word's quotation marks = %q, want it without them", got)
 	}
 }
 
@@ -191,7 +191,7 @@ func TestText_DecodesWindowsFiles(t *testing.T) {
 	for name, data := range map[string]string{"UTF-8": want, "with a mark": "\ufeff" + want, "Windows": "{\"it\": \"Citt\xe0\"}",
 		"UTF-16": "\xff\xfe{\x00\"\x00i\x00t\x00\"\x00:\x00 \x00\"\x00C\x00i\x00t\x00t\x00\xe0\x00\"\x00}\x00"} {
 		if got := string(minutes.Text([]byte(data))); got != want {
-			t.Errorf("%s is read as %q", name, got)
+			t.Errorf("Text(%s) = %q, want %q", name, got, want)
 		}
 	}
 }

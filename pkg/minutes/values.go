@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -21,7 +20,7 @@ type Fraction struct{ Num, Den int64 }
 
 // String writes a fraction as in the file: "2/3".
 func (f Fraction) String() string {
-	return strconv.FormatInt(f.Num, 10) + "/" + strconv.FormatInt(f.Den, 10)
+	return formatInt(f.Num) + "/" + formatInt(f.Den)
 }
 
 // MarshalText writes a fraction as in the file.
@@ -31,13 +30,13 @@ var fractionForm = regexp.MustCompile(`^([0-9]{1,9})/([0-9]{1,9})$`)
 
 // parseFraction reads "2/3". ok is false for any other form, and for 0/3, 1/0 and 3/2.
 func parseFraction(s string) (f Fraction, ok bool) {
-	m := fractionForm.FindStringSubmatch(s)
-	if m == nil {
+	match := fractionForm.FindStringSubmatch(s)
+	if match == nil {
 		return Fraction{}, false
 	}
 
-	f.Num, _ = strconv.ParseInt(m[1], 10, 64)
-	f.Den, _ = strconv.ParseInt(m[2], 10, 64)
+	f.Num, _ = strconv.ParseInt(match[1], 10, 64)
+	f.Den, _ = strconv.ParseInt(match[2], 10, 64)
 	if f.Num < 1 || f.Num > f.Den {
 		return Fraction{}, false
 	}
@@ -74,7 +73,7 @@ func (t Threshold) String() string {
 	case ThresholdMajority:
 		return majorityWord
 	case ThresholdVotes:
-		return strconv.FormatInt(t.Votes, 10)
+		return formatInt(t.Votes)
 	case ThresholdFraction:
 		return t.Fraction.String()
 	case ThresholdUnstated:
@@ -99,12 +98,12 @@ type Deadline struct {
 
 // End returns the time after which the deadline is missed. For a whole day it is the following midnight in the given
 // time zone.
-func (d Deadline) End(place *time.Location) time.Time {
+func (d Deadline) End(zone *time.Location) time.Time {
 	if !d.WholeDay {
 		return d.At
 	}
 	year, month, day := d.At.Date()
-	return time.Date(year, month, day+1, 0, 0, 0, 0, place)
+	return time.Date(year, month, day+1, 0, 0, 0, 0, zone)
 }
 
 // String writes a deadline as in the file.
@@ -120,7 +119,8 @@ func (d Deadline) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 
 var (
 	dayForm    = regexp.MustCompile(`^[0-9]{4}-[0-9]{2}-[0-9]{2}$`)
-	momentForm = regexp.MustCompile(`^([0-9]{4}-[0-9]{2}-[0-9]{2})[Tt ] *([0-9]{2}[:.][0-9]{2})(:[0-9]{2}(?:\.[0-9]{1,9})?)? *([Zz]|[+-][0-9]{2}:?[0-9]{2})?$`)
+	momentForm = regexp.MustCompile(`^([0-9]{4}-[0-9]{2}-[0-9]{2})[Tt ] *` +
+		`([0-9]{2}[:.][0-9]{2})(:[0-9]{2}(?:\.[0-9]{1,9})?)? *([Zz]|[+-][0-9]{2}:?[0-9]{2})?$`)
 )
 
 // firstYear is the earliest accepted year; an earlier one is a typing error.
@@ -133,22 +133,26 @@ var errNotAMoment = errors.New("not an RFC 3339 date-time")
 
 // italianTime returns the time zone of the meetings.
 var italianTime = sync.OnceValue(func() *time.Location {
-	at, err := time.LoadLocation("Europe/Rome")
+	zone, err := time.LoadLocation("Europe/Rome")
 	if err != nil {
 		panic(err) // the program embeds time/tzdata
 	}
-	return at
+	return zone
 })
 
 // parseMoment reads an RFC 3339 date-time and keeps its offset, independently of the local time zone. It also
 // accepts a space instead of the T, and no seconds. Without an offset, the time is Italian.
 func parseMoment(s string) (time.Time, error) {
-	m := momentForm.FindStringSubmatch(s)
-	if m == nil {
+	match := momentForm.FindStringSubmatch(s)
+	if match == nil {
 		return time.Time{}, errNotAMoment
 	}
 
-	day, clock, seconds, offsetText := m[1], strings.Replace(m[2], ".", ":", 1), cmp.Or(m[3], ":00"), strings.ToUpper(m[4])
+	day := match[1]
+	clock := strings.Replace(match[2], ".", ":", 1)
+	seconds := cmp.Or(match[3], ":00")
+	offsetText := strings.ToUpper(match[4])
+
 	if offsetText == "" {
 		t, err := time.ParseInLocation("2006-01-02T15:04:05.999999999", day+"T"+clock+seconds, italianTime())
 		if err != nil || t.Year() < firstYear {
@@ -178,13 +182,13 @@ func parseMoment(s string) (time.Time, error) {
 	return t.In(time.FixedZone("", offset)), nil
 }
 
-// otherOffset reports whether a time has the Italian offset of the other half of the year, and returns the correct
-// one. This happens when people copy a winter file in summer. Offsets of other countries are accepted.
-func otherOffset(t time.Time) (italian string, other bool) {
+// hasOtherSeasonsOffset reports whether a time has the Italian offset of the other half of the year, and returns
+// the correct one. This happens when people copy a winter file in summer. Offsets of other countries are accepted.
+func hasOtherSeasonsOffset(t time.Time) (italian string, isMistaken bool) {
 	const hour = 60 * 60
 	_, written := t.Zone()
-	_, had := t.In(italianTime()).Zone()
-	return t.In(italianTime()).Format("-07:00"), written != had && (written == hour || written == 2*hour)
+	_, actual := t.In(italianTime()).Zone()
+	return t.In(italianTime()).Format("-07:00"), written != actual && (written == hour || written == 2*hour)
 }
 
 func formatMoment(t time.Time) string { return t.Format(time.RFC3339Nano) }
@@ -194,7 +198,7 @@ func parseDeadline(s string) (Deadline, error) {
 	if dayForm.MatchString(s) {
 		t, err := time.Parse(time.DateOnly, s)
 		if err != nil || t.Year() < firstYear {
-			return Deadline{}, fmt.Errorf("no such day")
+			return Deadline{}, errors.New("parse deadline: invalid date")
 		}
 		return Deadline{At: t, WholeDay: true}, nil
 	}

@@ -109,7 +109,8 @@ const (
 	OfficeSecretary   Office = "secretary"
 )
 
-var offices = []Office{OfficeFacilitator, OfficeChair, OfficeSpeaker, OfficeObserver, OfficeCoordinator, OfficeSecretary}
+var offices = []Office{OfficeFacilitator, OfficeChair, OfficeSpeaker, OfficeObserver,
+	OfficeCoordinator, OfficeSecretary}
 
 // ContributionKind is the kind of a contribution.
 type ContributionKind string
@@ -158,9 +159,10 @@ const (
 )
 
 var (
-	proposalMethods = []Method{MethodMajority, MethodUnanimity, MethodConsent, MethodConsensus, MethodConstituencies, MethodSole}
-	optionMethods   = []Method{MethodOne, MethodApproval, MethodDots, MethodRanked}
-	methods         = slices.Concat(proposalMethods, optionMethods)
+	proposalMethods = []Method{MethodMajority, MethodUnanimity, MethodConsent, MethodConsensus,
+		MethodConstituencies, MethodSole}
+	optionMethods = []Method{MethodOne, MethodApproval, MethodDots, MethodRanked}
+	methods       = slices.Concat(proposalMethods, optionMethods)
 )
 
 // AmongOptions reports whether a method decides among several options.
@@ -212,8 +214,8 @@ const (
 
 var ties = []Tie{TieStatusQuo, TieChair, TieDefer, TieRunoff, TieLot}
 
-// tiesOf returns the valid tie rules for a method.
-func tiesOf(m Method) []Tie {
+// allowedTies returns the valid tie rules for a method.
+func allowedTies(m Method) []Tie {
 	if m.AmongOptions() {
 		return []Tie{TieDefer, TieRunoff, TieLot}
 	}
@@ -330,4 +332,5 @@ const (
 )
 
 var actKinds = []ActKind{ActFinalAct, ActDeferred, ActObjectionRaised, ActObjectionIntegrated, ActObjectionWithdrawn,
-	ActObjectionDismissed, ActReversed, ActImplementationDue, ActImplemented, ActImplementationRefused, ActImplementationExplained}
+	ActObjectionDismissed, ActReversed, ActImplementationDue, ActImplemented,
+	ActImplementationRefused, ActImplementationExplained}

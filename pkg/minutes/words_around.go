@@ -67,13 +67,15 @@ var documentObject = object[Document]{
 		{
 			key: "url", required: true,
 			read: func(r *reader, n *node, into *Document) {
-				if at, err := url.Parse(n.value); n.kind != textNode || err != nil || at.Host == "" || at.Scheme != "http" && at.Scheme != "https" {
+				address, err := url.Parse(n.value)
+				isWebAddress := err == nil && address.Host != "" && (address.Scheme == "http" || address.Scheme == "https")
+				if n.kind != textNode || !isWebAddress {
 					r.refuseType(n, "minutes/url")
 					return
 				}
 				into.URL = n.value
 			},
-			write: func(from *Document) *node { return textOf(from.URL) },
+			write: func(from *Document) *node { return newTextNode(from.URL) },
 		},
 		idField("by", func(d *Document) *string { return &d.By }),
 	},
@@ -113,36 +115,36 @@ var settlementObject = object[Settlement]{
 		flagField("declined", false, func(s *Settlement) *bool { return &s.Declined }),
 		textField("answer", func(s *Settlement) *string { return &s.Answer }),
 	},
-	after: func(_ *reader, _ *node, s *Settlement) {
+	afterRead: func(_ *reader, _ *node, s *Settlement) {
 		// Agreement would have ended the dispute, so a reply to an earlier proposal means that it was declined.
 		s.Declined = s.Declined || s.Answer != ""
 	},
 }
 
-func (c *checker) checkWordsAround(d *Decision, n *node) {
+func (c *checker) checkRatifierAndDisputes(d *Decision, n *node) {
 	if d.Charter != nil && d.Charter.Ratifier != "" && d.Charter.Ratification == RatificationNone {
 		c.refuse(n.get("charter").get("ratifier"), "minutes/ratifier-without-ratification")
 	}
 
 	for i, a := range d.Amendments {
-		c.checkParticipant(a.Objector, n.get("amendments").at(i).get("objector"))
+		c.checkParticipant(a.Objector, n.get("amendments").entry(i).get("objector"))
 	}
 
-	raised := idSet{}
-	for i, x := range d.Disputes {
-		at := n.get("disputes").at(i)
-		c.checkParticipant(x.By, at.get("by"))
-		c.checkParticipant(x.ProposedBy, at.get("proposed_by"))
+	openDisputes := idSet{}
+	for i, dispute := range d.Disputes {
+		disputeNode := n.get("disputes").entry(i)
+		c.checkParticipant(dispute.By, disputeNode.get("by"))
+		c.checkParticipant(dispute.ProposedBy, disputeNode.get("proposed_by"))
 
-		for j, p := range x.EarlierProposals {
-			c.checkParticipant(p.By, at.get("earlier_proposals").at(j).get("by"))
+		for j, proposal := range dispute.EarlierProposals {
+			c.checkParticipant(proposal.By, disputeNode.get("earlier_proposals").entry(j).get("by"))
 		}
 
-		if x.Ended == "" || x.Ended == DisputeDeclined { // a participant can have only one open dispute
-			raised.check(c, x.By, at.get("by"), "minutes/duplicate-dispute")
+		if dispute.Ended == "" || dispute.Ended == DisputeDeclined { // a participant can have only one open dispute
+			openDisputes.check(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
 		}
-		if x.Proposal == "" && x.ProposedBy == "" && x.Ended != "" && x.Ended != DisputeTakenBack {
-			c.refuse(at.get("ended"), "minutes/nothing-proposed", "ended", string(x.Ended))
+		if dispute.Proposal == "" && dispute.ProposedBy == "" && dispute.Ended != "" && dispute.Ended != DisputeTakenBack {
+			c.refuse(disputeNode.get("ended"), "minutes/nothing-proposed", "ended", string(dispute.Ended))
 		}
 	}
 }

@@ -44,11 +44,11 @@ func newLine(w *bytes.Buffer, depth int) {
 
 // writeJSON writes a value. Inline objects are written on one line.
 func writeJSON(w *bytes.Buffer, n *node, depth int) {
-	open, end := "{", "}"
+	opening, closing := "{", "}"
 	switch n.kind {
 	case objectNode:
 	case listNode:
-		open, end = "[", "]"
+		opening, closing = "[", "]"
 	case textNode:
 		w.WriteString(quote(n.value))
 		return
@@ -57,7 +57,7 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 		return
 	}
 
-	w.WriteString(open)
+	w.WriteString(opening)
 	for i, child := range n.children {
 		if i > 0 {
 			w.WriteByte(',')
@@ -82,7 +82,7 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 		newLine(w, depth)
 	}
 
-	w.WriteString(end)
+	w.WriteString(closing)
 }
 
 // writeYAML writes the members of an object or the entries of a list, each on a new line.
@@ -121,22 +121,22 @@ func isFlat(n *node) bool {
 	return n.inline || len(n.children) == 0
 }
 
-// writeFlow writes a value on one line of YAML. inside is true for values within a list or an object on that line.
-func writeFlow(w *bytes.Buffer, n *node, inside bool) {
-	open, end := "{", "}"
+// writeFlow writes a value on one line of YAML. inFlow is true for values within a list or an object on that line.
+func writeFlow(w *bytes.Buffer, n *node, inFlow bool) {
+	opening, closing := "{", "}"
 	switch n.kind {
 	case objectNode:
 	case listNode:
-		open, end = "[", "]"
+		opening, closing = "[", "]"
 	case textNode:
-		w.WriteString(yamlText(n, inside))
+		w.WriteString(yamlText(n, inFlow))
 		return
 	default:
 		w.WriteString(n.value)
 		return
 	}
 
-	w.WriteString(open)
+	w.WriteString(opening)
 	for i, child := range n.children {
 		if i > 0 {
 			w.WriteString(", ")
@@ -147,21 +147,22 @@ func writeFlow(w *bytes.Buffer, n *node, inside bool) {
 		writeFlow(w, child, true)
 	}
 
-	w.WriteString(end)
+	w.WriteString(closing)
 }
 
 var (
 	// plainText matches text that YAML reads without quotes: words that start with a letter or a digit, without
 	// special characters of YAML. Within a flow value, a question mark is special, too.
 	plainText = regexp.MustCompile(`^[\pL\p{Nd}](?:[\pL\p{Nd} _./'’;!?()-]*[\pL\p{Nd}_./'’;!?()-])?$`)
-	// otherReaders matches words and numbers that other YAML readers do not read as text.
-	otherReaders = regexp.MustCompile(`^(?i:y|yes|n|no|on|off|true|false|null|[0-9][0-9_.,:xob+-]*(e[0-9+-]*)?|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}.*|0x[0-9a-f_]*)$`)
+	// nonTextInOtherReaders matches words and numbers that other YAML readers do not read as text.
+	nonTextInOtherReaders = regexp.MustCompile(`^(?i:y|yes|n|no|on|off|true|false|null|[0-9][0-9_.,:xob+-]*(e[0-9+-]*)?|` +
+		`[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}.*|0x[0-9a-f_]*)$`)
 )
 
 // yamlText writes text without quotes if every YAML reader reads it as text.
-func yamlText(n *node, inside bool) string {
-	asSign := inside && strings.Contains(n.value, "?")
-	if n.bare || plainText.MatchString(n.value) && !otherReaders.MatchString(n.value) && !asSign {
+func yamlText(n *node, inFlow bool) string {
+	hasIndicator := inFlow && strings.Contains(n.value, "?")
+	if n.bare || plainText.MatchString(n.value) && !nonTextInOtherReaders.MatchString(n.value) && !hasIndicator {
 		return n.value
 	}
 	return quote(n.value)
@@ -174,7 +175,7 @@ func quote(s string) string {
 	encoder.SetEscapeHTML(false)
 
 	if err := encoder.Encode(s); err != nil {
-		panic("minutes: text always encodes: " + err.Error())
+		panic("minutes: encode text: " + err.Error())
 	}
 
 	text := strings.TrimSuffix(b.String(), "\n")

@@ -27,13 +27,13 @@ var (
 		rapid.StringMatching(`[\n\t àèé€😀"'\\#:,\[\]{}&*!|>%@-]{0,6}`),
 		rapid.SampledFrom([]string{"", "no", "true", "null", "~", "12", "-", "- a", "a: b", "a #b", " a", "a ", "2026-03-05", "\u2028x",
 			"\ufeff", "\ufffe", "\r\n", "'", "\"", "{}", "[a", "?", "? a", "<<", "=", "1e3", "0x1f", ".5", "1:30", "👩\u200d⚕️", "%", "---", "..."}),
-		rapid.Custom(func(t *rapid.T) string { return legible(rapid.String().Draw(t, "any")) }),
+		rapid.Custom(func(t *rapid.T) string { return removeControls(rapid.String().Draw(t, "any")) }),
 	)
 	anyID = rapid.OneOf(rapid.StringMatching(`[A-Za-z0-9][A-Za-z0-9_-]{0,20}`), rapid.SampledFrom([]string{"12", "no", "true", "1e3", "2026-03-05", "007", "null"}))
 )
 
-// legible removes the characters that minutes cannot contain.
-func legible(s string) string {
+// removeControls removes the characters that minutes cannot contain.
+func removeControls(s string) string {
 	return strings.Map(func(c rune) rune {
 		if c < ' ' && c != '\n' && c != '\t' && c != '\r' || c >= 0x7f && c <= 0x9f {
 			return -1
@@ -88,12 +88,12 @@ var anyFile = rapid.Custom(func(t *rapid.T) *minutes.File {
 	for i := range rapid.IntRange(0, 3).Draw(t, "items") {
 		item := minutes.Item{ID: fmt.Sprintf("i%d", i), Title: anyText.Draw(t, "title"), ProposedBy: pick(t, "proposer", "", "u1")}
 		for j := range rapid.IntRange(0, 3).Draw(t, "contributions") {
-			said := minutes.Contribution{By: "u1", Kind: pick(t, "kind", minutes.ContributionAdvice, minutes.ContributionReport),
+			contribution := minutes.Contribution{By: "u1", Kind: pick(t, "kind", minutes.ContributionAdvice, minutes.ContributionReport),
 				Seconds: rapid.Int64Range(0, minutes.MaxNumber).Draw(t, "seconds"), Text: anyText.Draw(t, "text")}
-			if said.Answers = rapid.Int64Range(0, int64(j)).Draw(t, "answers"); said.Answers > 0 {
-				said.Reply = pick(t, "reply", "", minutes.ReplyPartly)
+			if contribution.Answers = rapid.Int64Range(0, int64(j)).Draw(t, "answers"); contribution.Answers > 0 {
+				contribution.Reply = pick(t, "reply", "", minutes.ReplyPartly)
 			}
-			item.Contributions = append(item.Contributions, said)
+			item.Contributions = append(item.Contributions, contribution)
 		}
 
 		for j := range rapid.IntRange(0, 2).Draw(t, "decisions") {
@@ -110,29 +110,29 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 	d := minutes.Decision{ID: id, Question: anyText.Draw(t, "question")}
 	secret := rapid.Bool().Draw(t, "secret")
 	for i := range people {
-		e := minutes.Elector{Participant: fmt.Sprintf("u%d", i), Standing: minutes.StandingBindingVote, Weight: 1, Present: true}
+		elector := minutes.Elector{Participant: fmt.Sprintf("u%d", i), Standing: minutes.StandingBindingVote, Weight: 1, Present: true}
 		if i > 2 {
-			e.Standing = pick(t, "standing", minutes.StandingNone, minutes.StandingInformed, minutes.StandingConsulted, minutes.StandingVeto)
-			e.Weight = rapid.Int64Range(1, 9).Draw(t, "weight")
+			elector.Standing = pick(t, "standing", minutes.StandingNone, minutes.StandingInformed, minutes.StandingConsulted, minutes.StandingVeto)
+			elector.Weight = rapid.Int64Range(1, 9).Draw(t, "weight")
 		}
 
 		switch {
-		case e.Standing == minutes.StandingConsulted:
-			e.Advice = pick(t, "advice", "", minutes.ChoiceAgainst)
-		case e.Standing.HasVote() && i > 0 && rapid.Bool().Draw(t, "away"):
-			e.Present, e.Mandate = rapid.Bool().Draw(t, "present"), pick(t, "mandate", "", "m1")
-			e.Proxy = &minutes.Proxy{To: "u0", Instructed: rapid.Bool().Draw(t, "instructed")}
-		case i > 2 && e.Standing.HasVote() && rapid.Bool().Draw(t, "recused"):
-			e.Recused = true
+		case elector.Standing == minutes.StandingConsulted:
+			elector.Advice = pick(t, "advice", "", minutes.ChoiceAgainst)
+		case elector.Standing.HasVote() && i > 0 && rapid.Bool().Draw(t, "away"):
+			elector.Present, elector.Mandate = rapid.Bool().Draw(t, "present"), pick(t, "mandate", "", "m1")
+			elector.Proxy = &minutes.Proxy{To: "u0", Instructed: rapid.Bool().Draw(t, "instructed")}
+		case i > 2 && elector.Standing.HasVote() && rapid.Bool().Draw(t, "recused"):
+			elector.Recused = true
 		}
 
-		if e.Standing.HasVote() && !e.Recused && secret {
-			e.Cast = rapid.Bool().Draw(t, "cast")
-		} else if e.Standing.HasVote() && !e.Recused {
-			e.Ballot = pick(t, "ballot", "", minutes.ChoiceFor, minutes.ChoiceAbstain)
+		if elector.Standing.HasVote() && !elector.Recused && secret {
+			elector.Cast = rapid.Bool().Draw(t, "cast")
+		} else if elector.Standing.HasVote() && !elector.Recused {
+			elector.Ballot = pick(t, "ballot", "", minutes.ChoiceFor, minutes.ChoiceAbstain)
 		}
 
-		d.Electorate = append(d.Electorate, e)
+		d.Electorate = append(d.Electorate, elector)
 	}
 
 	if secret || rapid.Bool().Draw(t, "charter") {
@@ -164,10 +164,10 @@ func anyDecision(t *rapid.T, id string, people []minutes.Participant, opened tim
 		d.ClaimedConsensus, d.ClaimedOutcome = true, pick(t, "claimed", minutes.OutcomeAdopted, minutes.OutcomeRejected)
 	}
 
-	yes := rapid.Bool().Draw(t, "same")
+	flag := rapid.Bool().Draw(t, "same")
 	for _, act := range []minutes.Act{
-		{Kind: minutes.ActFinalAct, By: "u0", SameAsOutcome: &yes, At: anyMoment(t, opened)},
-		{Kind: minutes.ActObjectionDismissed, By: minutes.Electorate, Objector: "u1", AllowedByRule: yes},
+		{Kind: minutes.ActFinalAct, By: "u0", SameAsOutcome: &flag, At: anyMoment(t, opened)},
+		{Kind: minutes.ActObjectionDismissed, By: minutes.Electorate, Objector: "u1", AllowedByRule: flag},
 		{Kind: minutes.ActImplementationDue, Owner: "u1", Due: minutes.Deadline{At: opened.UTC().AddDate(0, 0, 3).Truncate(24 * time.Hour), WholeDay: true}},
 		{Kind: minutes.ActImplementationDue, Due: minutes.Deadline{At: anyMoment(t, opened.Add(1))}},
 		{Kind: minutes.ActDeferred},
@@ -186,60 +186,60 @@ func anyRule(t *rapid.T, secret bool) *minutes.Rule {
 	threshold := rapid.SampledFrom([]minutes.Threshold{minutes.Majority, {Kind: minutes.ThresholdVotes, Votes: 1},
 		{Kind: minutes.ThresholdFraction, Fraction: minutes.Fraction{Num: 4, Den: 6}}})
 
-	r := &minutes.Rule{Method: pick(t, "method", minutes.MethodMajority, minutes.MethodUnanimity, minutes.MethodConsent, minutes.MethodConstituencies, minutes.MethodSole)}
-	if secret && r.Method == minutes.MethodSole {
-		r.Method = minutes.MethodConsensus
+	rule := &minutes.Rule{Method: pick(t, "method", minutes.MethodMajority, minutes.MethodUnanimity, minutes.MethodConsent, minutes.MethodConstituencies, minutes.MethodSole)}
+	if secret && rule.Method == minutes.MethodSole {
+		rule.Method = minutes.MethodConsensus
 	}
 
-	switch r.Method {
+	switch rule.Method {
 	case minutes.MethodMajority:
-		r.Threshold, r.Base = threshold.Draw(t, "threshold"), pick(t, "base", minutes.BaseCast, minutes.BaseMembers)
-		if r.Tie = pick(t, "tie", minutes.TieStatusQuo, minutes.TieChair, minutes.TieDefer); r.Tie == minutes.TieChair {
-			r.Chair = "u1"
+		rule.Threshold, rule.Base = threshold.Draw(t, "threshold"), pick(t, "base", minutes.BaseCast, minutes.BaseMembers)
+		if rule.Tie = pick(t, "tie", minutes.TieStatusQuo, minutes.TieChair, minutes.TieDefer); rule.Tie == minutes.TieChair {
+			rule.Chair = "u1"
 		}
 	case minutes.MethodUnanimity:
-		r.Base = pick(t, "base", minutes.BaseCast, minutes.BasePresent)
+		rule.Base = pick(t, "base", minutes.BaseCast, minutes.BasePresent)
 	case minutes.MethodConsent, minutes.MethodConsensus:
-		r.Base = pick(t, "base", "", minutes.BaseMembers)
+		rule.Base = pick(t, "base", "", minutes.BaseMembers)
 	case minutes.MethodConstituencies:
-		r.Tie = pick(t, "tie", minutes.TieStatusQuo, minutes.TieDefer)
+		rule.Tie = pick(t, "tie", minutes.TieStatusQuo, minutes.TieDefer)
 		if rapid.Bool().Draw(t, "overall") {
-			r.Threshold, r.Base = threshold.Draw(t, "threshold"), pick(t, "base", minutes.BaseCast, minutes.BasePresent)
+			rule.Threshold, rule.Base = threshold.Draw(t, "threshold"), pick(t, "base", minutes.BaseCast, minutes.BasePresent)
 		}
-		r.Constituencies = []minutes.ConstituencyRule{{Of: []minutes.Constituency{"user", "family"}, Threshold: threshold.Draw(t, "threshold"),
+		rule.Constituencies = []minutes.ConstituencyRule{{Of: []minutes.Constituency{"user", "family"}, Threshold: threshold.Draw(t, "threshold"),
 			Base: pick(t, "base", minutes.BaseCast, minutes.BasePresent), MinPresent: rapid.Int64Range(0, 1).Draw(t, "min_present")}}
 	case minutes.MethodSole:
-		r.Holder = "u0"
+		rule.Holder = "u0"
 	}
 
 	switch rapid.IntRange(0, 3).Draw(t, "quorum") {
 	case 1:
-		r.Quorum = &minutes.Quorum{Fraction: minutes.Fraction{Num: 1, Den: 2}, Constituencies: map[minutes.Constituency]int64{"user": 1}}
+		rule.Quorum = &minutes.Quorum{Fraction: minutes.Fraction{Num: 1, Den: 2}, Constituencies: map[minutes.Constituency]int64{"user": 1}}
 	case 2:
-		r.Quorum = &minutes.Quorum{Count: 3}
-		r.SecondCall = &minutes.SecondCall{AfterMinutes: rapid.Int64Range(0, 90).Draw(t, "after_minutes")}
+		rule.Quorum = &minutes.Quorum{Count: 3}
+		rule.SecondCall = &minutes.SecondCall{AfterMinutes: rapid.Int64Range(0, 90).Draw(t, "after_minutes")}
 	case 3:
-		r.Quorum, r.Call = &minutes.Quorum{Count: 2}, minutes.CallSecond
+		rule.Quorum, rule.Call = &minutes.Quorum{Count: 2}, minutes.CallSecond
 	}
 
 	if secret {
-		return r
+		return rule
 	}
 	if rapid.Bool().Draw(t, "veto") {
-		r.Veto, r.RequiresFor = []string{"u0", "u1"}, []string{"u2"}
+		rule.Veto, rule.RequiresFor = []string{"u0", "u1"}, []string{"u2"}
 	}
-	if r.Method != minutes.MethodSole {
-		r.MinMembersFor = rapid.Int64Range(0, 3).Draw(t, "min_members_for")
+	if rule.Method != minutes.MethodSole {
+		rule.MinMembersFor = rapid.Int64Range(0, 3).Draw(t, "min_members_for")
 	}
 
-	return r
+	return rule
 }
 
 // Parse(Write(f)) equals f, in both formats and through encoding/json, and the output is deterministic.
 func TestWrite_RoundTrips(t *testing.T) {
 	t.Parallel()
 
-	s := schemaOf(t, minutes.Schema)
+	s := parseSchema(t, minutes.Schema)
 	rapid.Check(t, func(t *rapid.T) {
 		f := anyFile.Draw(t, "file")
 		asJSON, err := json.Marshal(f)
@@ -249,24 +249,24 @@ func TestWrite_RoundTrips(t *testing.T) {
 
 		texts := map[string][]byte{"encoding/json": asJSON}
 		for _, format := range []string{"yaml", "json"} {
-			var one, two bytes.Buffer
-			if err := errors.Join(minutes.Write(&one, f, format), minutes.Write(&two, f, format)); err != nil {
+			var first, second bytes.Buffer
+			if err := errors.Join(minutes.Write(&first, f, format), minutes.Write(&second, f, format)); err != nil {
 				t.Fatal(err)
 			}
-			if !bytes.Equal(one.Bytes(), two.Bytes()) {
-				t.Fatalf("%s is written in two ways", format)
+			if !bytes.Equal(first.Bytes(), second.Bytes()) {
+				t.Fatalf("second Write as %s differs from the first", format)
 			}
-			texts[format] = one.Bytes()
+			texts[format] = first.Bytes()
 		}
 
 		for format, text := range texts {
 			again, err := minutes.Parse(format, text)
 			if err != nil {
-				t.Fatalf("%s is refused: %v\n%s", format, err, text)
+				t.Fatalf("Parse after Write as %s: %v\n%s", format, err, text)
 			}
 
 			if diff := cmp.Diff(f, again, sameFile); diff != "" {
-				t.Fatalf("%s reads back as another file: %s\n%s", format, diff, text)
+				t.Fatalf("file after a round trip as %s (-want +got):\n%s\n%s", format, diff, text)
 			}
 
 			if format != "yaml" {
@@ -281,7 +281,7 @@ func TestWrite_RoundTrips(t *testing.T) {
 func TestWrite_YAMLMatchesTheExample(t *testing.T) {
 	t.Parallel()
 
-	text := string(written(t, parse(t, "every-key.yaml", read(t, "every-key.yaml")), "yaml"))
+	text := string(encode(t, parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml")), "yaml"))
 	for _, line := range []string{
 		"  - {id: u1, constituency: user, name: Prova Uno}\n",
 		"  - {id: \"12\", constituency: family}\n",
@@ -294,7 +294,7 @@ func TestWrite_YAMLMatchesTheExample(t *testing.T) {
 		"        tally_by_constituency: {professional: {for: 1, against: 1}, user: {for: 2, against: 1}}\n",
 	} {
 		if !strings.Contains(text, line) {
-			t.Errorf("the text lacks %s", line)
+			t.Errorf("the written YAML lacks %s", line)
 		}
 	}
 
@@ -306,7 +306,7 @@ func TestWrite_YAMLMatchesTheExample(t *testing.T) {
 func TestWrite_RefusesUnknownFormats(t *testing.T) {
 	t.Parallel()
 	if err := minutes.Write(io.Discard, &minutes.File{}, "xml"); err == nil || !strings.Contains(err.Error(), "yaml or json") {
-		t.Errorf("writing XML says %v", err)
+		t.Errorf("Write as XML = %v, want an error that names the formats", err)
 	}
 }
 
@@ -314,11 +314,8 @@ func TestWrite_RefusesUnknownFormats(t *testing.T) {
 func TestRulesRoundTripThroughTheRecord(t *testing.T) {
 	t.Parallel()
 
-	f := parse(t, "every-key.yaml", read(t, "every-key.yaml"))
-	ids := map[string]string{}
-	for _, p := range f.Participants {
-		ids[p.ID] = p.ID
-	}
+	f := parse(t, "every-key.yaml", readTestdata(t, "every-key.yaml"))
+	ids := idsAsPseudonyms(f)
 
 	recorded := map[string]*eventv1.Rule{}
 	for _, c := range minutes.Charters(f) {
@@ -331,8 +328,8 @@ func TestRulesRoundTripThroughTheRecord(t *testing.T) {
 			if charter == nil {
 				continue
 			}
-			if diff := cmp.Diff(charter.Rule, minutes.RuleOf(recorded[path], ids)); diff != "" {
-				t.Errorf("%s: the file says (-), the record (+)\n%s", path, diff)
+			if diff := cmp.Diff(charter.Rule, minutes.ExportRule(recorded[path], ids)); diff != "" {
+				t.Errorf("rule of %s after recording (-want +got):\n%s", path, diff)
 			}
 		}
 	}

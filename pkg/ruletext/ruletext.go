@@ -13,11 +13,11 @@ import (
 // Threshold says how many votes are needed, and of what.
 func Threshold(lang string, t *eventv1.Threshold, base eventv1.Base) string {
 	needed := catalogue.Rules.Say(lang, "rule/majority")
-	switch of := t.GetOf().(type) {
+	switch form := t.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
-		return catalogue.Rules.Say(lang, "rule/at-least-votes", "n", number(of.Votes))
+		return catalogue.Rules.Say(lang, "rule/at-least-votes", "n", formatUint(form.Votes))
 	case *eventv1.Threshold_Fraction:
-		needed = catalogue.Rules.Say(lang, "rule/at-least-share", "share", share(of.Fraction))
+		needed = catalogue.Rules.Say(lang, "rule/at-least-share", "share", formatFraction(form.Fraction))
 	}
 
 	if base == eventv1.Base_BASE_UNSPECIFIED {
@@ -39,7 +39,7 @@ func Conditions(lang, veto, requires string, membersFor uint32) (sentences []str
 		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/requires", "who", requires))
 	}
 	if membersFor > 0 {
-		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/members-for", "n", number(membersFor)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, "rule/members-for", "n", formatUint(membersFor)))
 	}
 
 	return sentences
@@ -52,10 +52,10 @@ func Quorum(lang string, q *eventv1.Quorum, constituency func(code string) strin
 		byCount, byShare = "rule/quorum-weight", "rule/quorum-weight-share"
 	}
 	if q.GetCount() > 0 {
-		sentences = append(sentences, catalogue.Rules.Say(lang, byCount, "n", number(q.Count)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, byCount, "n", formatUint(q.Count)))
 	}
 	if f := q.GetFraction(); f != nil {
-		sentences = append(sentences, catalogue.Rules.Say(lang, byShare, "share", share(f)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, byShare, "share", formatFraction(f)))
 	}
 
 	for _, code := range slices.Sorted(maps.Keys(q.GetConstituencies())) {
@@ -67,9 +67,11 @@ func Quorum(lang string, q *eventv1.Quorum, constituency func(code string) strin
 
 // Present says how many people of a constituency must be present.
 func Present(lang, who string, n uint32) string {
-	return catalogue.Rules.Say(lang, "rule/quorum-of", "who", who, "n", number(n))
+	return catalogue.Rules.Say(lang, "rule/quorum-of", "who", who, "n", formatUint(n))
 }
 
-func share(f *eventv1.Fraction) string { return number(f.Numerator) + "/" + number(f.Denominator) }
+func formatFraction(f *eventv1.Fraction) string {
+	return formatUint(f.Numerator) + "/" + formatUint(f.Denominator)
+}
 
-func number[N uint32 | uint64](n N) string { return strconv.FormatUint(uint64(n), 10) }
+func formatUint[N uint32 | uint64](n N) string { return strconv.FormatUint(uint64(n), 10) }
