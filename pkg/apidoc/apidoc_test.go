@@ -333,7 +333,7 @@ func validateType(doc, schema map[string]any, v any) error {
 		return validateObject(doc, schema, v)
 	case []any:
 		if schema["type"] != "array" {
-			return fmt.Errorf("a list where %v is wanted", schema["type"])
+			return fmt.Errorf("type is list, want %v", schema["type"])
 		}
 		for _, e := range v {
 			if err := validate(doc, schema["items"].(map[string]any), e); err != nil {
@@ -342,18 +342,18 @@ func validateType(doc, schema map[string]any, v any) error {
 		}
 	case string:
 		if schema["type"] != nil && schema["type"] != "string" {
-			return fmt.Errorf("a string where %v is wanted", schema["type"])
+			return fmt.Errorf("type is string, want %v", schema["type"])
 		}
 		if p, ok := schema["pattern"].(string); ok && !regexp.MustCompile(p).MatchString(v) {
 			return fmt.Errorf("%q does not match %s", v, p)
 		}
 	case float64:
 		if schema["type"] != "integer" && schema["type"] != "number" {
-			return fmt.Errorf("a number where %v is wanted", schema["type"])
+			return fmt.Errorf("type is number, want %v", schema["type"])
 		}
 	case bool:
 		if schema["type"] != "boolean" {
-			return fmt.Errorf("a boolean where %v is wanted", schema["type"])
+			return fmt.Errorf("type is boolean, want %v", schema["type"])
 		}
 	}
 
@@ -362,7 +362,7 @@ func validateType(doc, schema map[string]any, v any) error {
 
 func validateObject(doc, schema map[string]any, v map[string]any) error {
 	if schema["type"] != nil && schema["type"] != "object" {
-		return fmt.Errorf("an object where %v is wanted", schema["type"])
+		return fmt.Errorf("type is object, want %v", schema["type"])
 	}
 
 	required, _ := schema["required"].([]any)

@@ -155,3 +155,19 @@ func readTranslations(t *testing.T, book string) map[string]translations {
 
 	return byKey
 }
+
+func TestRequestedExportLabelsExist(t *testing.T) {
+	t.Parallel()
+
+	sources := readSources(t, "pkg/export") + readSources(t, "services")
+	matches := regexp.MustCompile(`LabelsFor\("([^"]*[^"/])"[,)]`).FindAllStringSubmatch(sources, -1)
+	if len(matches) == 0 {
+		t.Fatal("found no call of export.LabelsFor with a literal in the source, want some")
+	}
+
+	for _, match := range matches {
+		if !catalogue.Exports.Has(match[1]) {
+			t.Errorf("the source requests the label %s, which does not exist", match[1])
+		}
+	}
+}

@@ -180,7 +180,7 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 		askedCounts = decision.AskedIn(people)
 	}
 
-	asked, employedAsked := exportConstituencyCounts(askedCounts)
+	invited, employedAsked := exportConstituencyCounts(askedCounts)
 	respondents, employedAnswered := exportConstituencyCounts(people.AnsweredBy)
 	s.Answered.Total = int64(people.Answered)
 	if employedAsked > 0 {
@@ -192,8 +192,8 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 		if rest := s.Answered.Total - respondents.sum(); rest > 0 { // organisations have no constituency
 			respondents[""] += rest
 		}
-		if len(asked) > 0 && respondents[""] > asked[""] {
-			asked[""] = respondents[""]
+		if len(invited) > 0 && respondents[""] > invited[""] {
+			invited[""] = respondents[""]
 		}
 		s.Answered.By = respondents
 		if employedAsked+employedAnswered > 0 {
@@ -203,10 +203,10 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 		s.AnsweredAtLeast = &respondents
 	}
 
-	if len(asked) > 0 {
-		s.Asked = &asked
-		if s.Answered.Total > asked.sum() {
-			asked[""] += s.Answered.Total - asked.sum()
+	if len(invited) > 0 {
+		s.Asked = &invited
+		if s.Answered.Total > invited.sum() {
+			invited[""] += s.Answered.Total - invited.sum()
 		}
 	}
 }

@@ -1,0 +1,262 @@
+package minutes
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"tavolo/pkg/domain/decision"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// exportDecision converts a decision to the format, in which ballots have no time, all voters were present, and every
+// vote closes at the end of the session (see actDate for the effect on acts). It omits acts that later ballots of the
+// same person superseded.
+func exportDecision(d DecisionRecord, shortIDs map[string]string, open Open, end time.Time) Decision {
+	exported := Decision{
+		ID: ownID(d.ID), Question: open(d.Question), Options: exportOptions(d.State, open),
+		Charter: exportCharter(d.Charter, shortIDs), Electorate: exportElectorate(d, shortIDs),
+		PresentCount: exportHeadCount(d.Unnamed()), StatedOutcome: Outcome(Word(d.StatedOutcome)),
+		Lot: exportLot(d.State), Disputes: exportDisputes(d, shortIDs, open),
+	}
+
+	if total := d.Secret.GetTotal(); total != nil && len(d.Options) == 0 {
+		exported.Tally = new(exportTally(total))
+	}
+	for code, part := range d.Secret.GetByConstituency() {
+		if exported.TallyByConstituency == nil {
+			exported.TallyByConstituency = map[Constituency]Tally{}
+		}
+		exported.TallyByConstituency[Constituency(code)] = exportTally(part)
+	}
+
+	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		exported.ClaimedConsensus, exported.ClaimedOutcome = true, Outcome(Word(d.Claimed))
+	}
+	if d.Opened != nil && (len(d.Options) > 0 || !d.Told()) { // the count cannot be repeated from the file
+		exported.StatedOutcome = Outcome(Word(d.Outcome))
+	}
+
+	for _, amendment := range d.Amendments {
+		if text := open(amendment.Text); text != "" {
+			exported.Amendments = append(exported.Amendments, Amendment{
+				Text: text, TakesUp: int64(amendment.TakesUp), Objector: shortIDs[amendment.Objector],
+			})
+		}
+	}
+
+	for _, reason := range d.CorrectedBecause {
+		if text := open(reason); text != "" {
+			exported.CorrectedBecause = append(exported.CorrectedBecause, text)
+		}
+	}
+
+	for _, act := range d.Acts {
+		if !d.Superseded(act) {
+			exported.Acts = append(exported.Acts, exportAct(act, shortIDs, open, end))
+		}
+	}
+
+	return exported
+}
+
+func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate []Elector) {
+	var mandates []string
+	for _, elector := range d.Electors {
+		mandates = append(mandates, elector.Mandate)
+	}
+	mandateIDs := toIDs(mandates)
+
+	for _, recorded := range d.Electors {
+		ballot, advice := d.Ballots[recorded.Participant], d.Advice[recorded.Participant]
+		elector := Elector{
+			Participant: shortIDs[recorded.Participant], Standing: Standing(Word(recorded.Standing)),
+			Weight: int64(recorded.Weight), Mandate: mandateIDs[recorded.Mandate],
+			Present: recorded.Present, Recused: recorded.Recused,
+			Cast:   slices.Contains(d.Secret.GetTookPart(), recorded.Participant),
+			Ballot: Choice(Word(ballot.Choice)), Advice: Choice(Word(advice.Choice)),
+		}
+		elector.Late, elector.Left = d.Moved(recorded.Participant)
+
+		elector.setChoice(ballot.Selection, d.Charter.GetRule().GetMethod())
+		voted := elector.Ballot != "" || elector.hasChoice()
+		if voted {
+			elector.BallotBy = BallotBy(Word(ballot.Origin))
+		}
+		elector.setChoice(advice.Selection, d.Charter.GetRule().GetMethod())
+
+		_, holderLeft := d.Moved(recorded.Proxy.GetTo())
+		if recorded.Proxy != nil && (voted || d.HolderThere(recorded) || holderLeft) {
+			elector.Proxy = &Proxy{To: shortIDs[recorded.Proxy.To], Instructed: recorded.Proxy.Instructed}
+		}
+
+		votedInPerson := elector.Proxy == nil && (voted || elector.Cast)
+		if votedInPerson || d.votedAsProxy(recorded.Participant) || elector.Late || elector.Left {
+			elector.Present = true
+		}
+
+		electorate = append(electorate, elector)
+	}
+
+	return electorate
+}
+
+func exportAct(recorded decision.Act, shortIDs map[string]string, open Open, end time.Time) Act {
+	act := Act{
+		Kind: ActKind(Word(recorded.Kind)), By: shortIDs[recorded.By], Objector: shortIDs[recorded.Objector],
+		AllowedByRule: recorded.AllowedByRule, Owner: shortIDs[recorded.Owner], At: actDate(recorded, end),
+		WholeDay: recorded.WholeDay, Reason: open(recorded.Words),
+	}
+
+	if recorded.ByElectorate {
+		act.By = Electorate
+	}
+	if recorded.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
+		act.SameAsOutcome = new(recorded.SameAsOutcome)
+	}
+	if recorded.Due != "" {
+		act.Due, _ = parseDeadline(recorded.Due) // it was validated before it was recorded
+	}
+
+	return act
+}
+
+// votedAsProxy reports whether the person cast a ballot as the proxy of another one.
+func (d DecisionRecord) votedAsProxy(holder string) bool {
+	return slices.ContainsFunc(d.Electors, func(e *eventv1.Elector) bool {
+		_, cast := d.Ballots[e.Participant]
+		return cast && e.Proxy.GetTo() == holder
+	})
+}
+
+// actDate returns the date of an act for the file. In a file, an objection settled by the end of the session is
+// settled before the vote closes. So an objection settled after the close but before the end gets the second after
+// the session, and one settled before the close but after the end gets the end. All other acts keep their time.
+func actDate(act decision.Act, end time.Time) time.Time {
+	switch act.Kind {
+	case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN,
+		eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
+		switch after := act.At.After(end); {
+		case act.Late && !after:
+			return end.Add(time.Second)
+		case !act.Late && after:
+			return end
+		}
+	}
+
+	return act.At
+}
+
+func exportTally(t *eventv1.Tally) Tally {
+	return Tally{For: int64(t.For), Against: int64(t.Against), Abstain: int64(t.Abstain)}
+}
+
+func exportHeadCount(heads map[string]uint32) *HeadCount {
+	if len(heads) == 0 {
+		return nil
+	}
+
+	count := HeadCount{}
+	for code, n := range heads {
+		count[Constituency(code)] = int64(n)
+	}
+
+	return &count
+}
+
+func constituencyList(codes string) []Constituency { return toConstituencies(strings.Fields(codes)) }
+
+func toConstituencies(codes []string) (converted []Constituency) {
+	for _, code := range codes {
+		converted = append(converted, Constituency(code))
+	}
+	return converted
+}
+
+func exportCharter(c *eventv1.Charter, shortIDs map[string]string) *Charter {
+	if c == nil {
+		return nil
+	}
+
+	return &Charter{
+		Rule: exportRule(c.Rule, shortIDs), Ratification: Ratification(Word(c.Ratification)), Secret: c.Secret,
+		PrecommittedBy: shortIDs[c.PrecommittedBy], Electorate: ElectorateRule(Word(c.GetElectorate().GetRule())),
+	}
+}
+
+func exportRule(r *eventv1.Rule, shortIDs map[string]string) *Rule {
+	if r == nil {
+		return nil
+	}
+
+	rule := &Rule{
+		Method: Method(Word(r.Method)), Threshold: exportThreshold(r.Threshold), Base: Base(Word(r.Base)),
+		Tie: Tie(Word(r.Tie)), Chair: shortIDs[r.Chair], Holder: shortIDs[r.Holder], MinMembersFor: int64(r.MinMembersFor),
+		Requires: toConstituencies(r.Requires), MinSupport: exportFraction(r.MinSupport),
+		Dots: int64(r.Dots), Most: int64(r.Most), Count: Counting(Word(r.Counting)), Places: int64(r.Places),
+	}
+	if rule.Method.AmongOptions() && rule.Tie == "" {
+		rule.Tie = TieDefer
+	}
+
+	for _, id := range r.Veto {
+		rule.Veto = append(rule.Veto, shortIDs[id])
+	}
+
+	for _, id := range r.RequiresFor {
+		rule.RequiresFor = append(rule.RequiresFor, shortIDs[id])
+	}
+
+	for _, part := range r.Constituencies {
+		rule.Constituencies = append(rule.Constituencies, ConstituencyRule{
+			Of: toConstituencies(part.Of), Threshold: exportThreshold(part.Threshold), Base: Base(Word(part.Base)),
+			MinPresent: int64(part.MinPresent),
+		})
+	}
+
+	rule.Quorum = exportQuorum(r.Quorum)
+	if second := r.SecondCall; second != nil {
+		rule.SecondCall = &SecondCall{Quorum: exportQuorum(second.Quorum), AfterMinutes: int64(second.AfterMinutes)}
+	}
+	if r.Call == decision.SecondCall {
+		rule.Call = CallSecond
+	}
+
+	return rule
+}
+
+func exportQuorum(q *eventv1.Quorum) *Quorum {
+	if q == nil {
+		return nil
+	}
+
+	quorum := &Quorum{Count: int64(q.Count), Fraction: exportFraction(q.Fraction), ByWeight: q.ByWeight}
+	for code, n := range q.Constituencies {
+		if quorum.Constituencies == nil {
+			quorum.Constituencies = map[Constituency]int64{}
+		}
+		quorum.Constituencies[Constituency(code)] = int64(n)
+	}
+
+	return quorum
+}
+
+func exportThreshold(t *eventv1.Threshold) Threshold {
+	switch form := t.GetOf().(type) {
+	case *eventv1.Threshold_Majority:
+		return Majority
+	case *eventv1.Threshold_Votes:
+		return Threshold{Kind: ThresholdVotes, Votes: int64(form.Votes)}
+	case *eventv1.Threshold_Fraction:
+		return Threshold{Kind: ThresholdFraction, Fraction: exportFraction(form.Fraction)}
+	}
+
+	return Threshold{}
+}
+
+func exportFraction(f *eventv1.Fraction) Fraction {
+	if f == nil {
+		return Fraction{}
+	}
+	return Fraction{Num: int64(f.Numerator), Den: int64(f.Denominator)}
+}

@@ -1,0 +1,73 @@
+package minutes
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+)
+
+// recordedWire is the encoding of Recorded from the views to an import. The session is encoded as a minutes file.
+type recordedWire struct {
+	Department *Department
+	Initiative *Initiative
+	Members    map[string]Member
+	Items      map[string]Item
+	Session    json.RawMessage `json:",omitempty"`
+	Frozen     map[string]map[string]Member
+	Unfinished []string         `json:",omitempty"`
+	Unsaid     map[string][]int `json:",omitempty"`
+	Mended     map[string][]int `json:",omitempty"`
+
+	StandingRules []json.RawMessage `json:",omitempty"`
+	Decided       []string          `json:",omitempty"`
+
+	FixedSources map[string][]string `json:",omitempty"`
+	HeldHere     []string            `json:",omitempty"`
+}
+
+// MarshalJSON encodes the content that an import compares a file with.
+func (r *Recorded) MarshalJSON() ([]byte, error) {
+	wire := recordedWire{
+		Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen,
+		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
+		FixedSources: r.FixedSources, HeldHere: r.HeldHere,
+	}
+
+	if r.Session != nil {
+		var b bytes.Buffer
+		if err := Write(&b, r.Session, "json"); err != nil {
+			return nil, err
+		}
+		wire.Session = b.Bytes()
+	}
+
+	return json.Marshal(wire)
+}
+
+// UnmarshalJSON decodes it. It does not validate the session, which is already recorded.
+func (r *Recorded) UnmarshalJSON(data []byte) error {
+	var wire recordedWire
+	if err := json.Unmarshal(data, &wire); err != nil {
+		return fmt.Errorf("decode recorded session: %w", err)
+	}
+
+	*r = Recorded{
+		Department: wire.Department, Initiative: wire.Initiative, Members: wire.Members, Items: wire.Items,
+		Frozen: wire.Frozen, Unfinished: wire.Unfinished, Unsaid: wire.Unsaid, Mended: wire.Mended,
+		StandingRules: wire.StandingRules, Decided: wire.Decided, FixedSources: wire.FixedSources, HeldHere: wire.HeldHere,
+	}
+
+	if len(wire.Session) == 0 {
+		return nil
+	}
+
+	parser := &reader{file: "recorded"}
+	root := parser.tree(wire.Session)
+	if root == nil {
+		return parser.err()
+	}
+
+	f := fileObject.read(parser, root)
+	r.Session = &f
+	return parser.err()
+}
