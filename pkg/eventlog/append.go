@@ -36,50 +36,49 @@ const (
 	errStorageFull        = 10047 // the storage limit does not allow a new stream
 )
 
-// pending is a commit that is being appended.
-type pending struct {
+// encodedCommit is a commit that is ready to be appended.
+type encodedCommit struct {
 	workspace, subject string
 	id, types          string
 	data               []byte
 	after              uint64
 }
 
-func (l *Log) prepare(workspace string, c *eventv1.Commit, after uint64) (*pending, error) {
-	if !isName(workspace, maxWorkspace, "") {
-		return nil, malformed("workspace")
+func (l *Log) prepare(workspace string, commit *eventv1.Commit, after uint64) (*encodedCommit, error) {
+	if !isName(workspace, maxWorkspaceLength, "") {
+		return nil, malformedError("workspace")
 	}
 
-	data, err := encode(c)
+	data, err := encode(commit)
 	if err != nil {
 		return nil, err
 	}
 
-	return &pending{
-		workspace: workspace, subject: subjectOf(workspace, c.GetAggregate(), c.GetAggregateId()),
-		id: c.GetId(), types: eventTypes(c), data: data, after: after,
+	return &encodedCommit{
+		workspace: workspace, subject: aggregateSubject(workspace, commit.GetAggregate(), commit.GetAggregateId()),
+		id: commit.GetId(), types: eventTypes(commit), data: data, after: after,
 	}, nil
 }
 
 // checkFirstVersion checks that a commit has version 1 exactly if its caller has seen no commit of the aggregate.
-func checkFirstVersion(c *eventv1.Commit, after uint64) error {
-	if (after == 0) != (c.GetVersion() == 1) {
-		return fmt.Errorf("%w: version 1 comes after nothing, and only version 1 does", malformed("version"))
+func checkFirstVersion(commit *eventv1.Commit, after uint64) error {
+	if (after == 0) != (commit.GetVersion() == 1) {
+		return fmt.Errorf("%w: the version must be 1 exactly when after is 0", malformedError("version"))
 	}
 	return nil
 }
 
 // message builds the message to send. Within a batch, only an aggregate's first commit is guarded.
-func (p *pending) message(guarded bool) *nats.Msg {
-	m := nats.NewMsg(p.subject)
-	m.Data = p.data
-	m.Header.Set(jetstream.MsgIDHeader, p.id)
-	m.Header.Set(headerEvents, p.types)
-
+func (c *encodedCommit) message(guarded bool) *nats.Msg {
+	msg := nats.NewMsg(c.subject)
+	msg.Data = c.data
+	msg.Header.Set(jetstream.MsgIDHeader, c.id)
+	msg.Header.Set(headerEvents, c.types)
 	if guarded {
-		m.Header.Set(jetstream.ExpectedLastSubjSeqHeader, strconv.FormatUint(p.after, 10))
+		msg.Header.Set(jetstream.ExpectedLastSubjSeqHeader, strconv.FormatUint(c.after, 10))
 	}
 
-	return m
+	return msg
 }
 
 // headerEvents lists a commit's event types, for people who inspect the stream with NATS tools and for filters.
@@ -87,7 +86,7 @@ func (p *pending) message(guarded bool) *nats.Msg {
 const headerEvents = "Tavolo-Events"
 
 // Types returns the event types of a stored commit, each once, separated by commas. It reads the header only.
-func Types(h nats.Header) string { return h.Get(headerEvents) }
+func Types(header nats.Header) string { return header.Get(headerEvents) }
 
 // Append adds a commit to the log of a workspace and returns its sequence once the commit is on the disk.
 //
@@ -99,181 +98,184 @@ func Types(h nats.Header) string { return h.Get(headerEvents) }
 // Further refusals: CodeMalformed, CodeTooLarge, CodeNoWorkspace, CodeUnavailable, CodeStorage,
 // CodeUnknownOutcome. If ctx ends after the commit was sent, the commit may be stored (CodeUnknownOutcome); if it
 // ends before, Append returns only ctx's error.
-func (l *Log) Append(ctx context.Context, workspace string, c *eventv1.Commit, after uint64) (seq uint64, err error) {
-	p, err := l.prepare(workspace, c, after)
+func (l *Log) Append(ctx context.Context, workspace string, commit *eventv1.Commit, after uint64) (seq uint64, err error) {
+	encoded, err := l.prepare(workspace, commit, after)
 	if err != nil {
 		return 0, err
 	}
-
-	if err := checkFirstVersion(c, after); err != nil {
+	if err := checkFirstVersion(commit, after); err != nil {
 		return 0, err
 	}
 
-	return l.retryUntilSettled(ctx, p, func(ctx context.Context) (uint64, error) {
-		return l.writer(workspace).append(ctx, p)
+	return l.retryUntilSettled(ctx, encoded, func(ctx context.Context) (uint64, error) {
+		return l.writer(workspace).append(ctx, encoded)
 	})
 }
 
 // retryUntilSettled retries send until the outcome is certain or the time is over.
 func (l *Log) retryUntilSettled(
-	ctx context.Context, p *pending, send func(context.Context) (uint64, error),
-) (seq uint64, err error) {
-	t := &appendAttempt{log: l, commit: p, until: time.Now().Add(retryTimeout), pause: firstPause}
+	ctx context.Context, commit *encodedCommit, send func(context.Context) (uint64, error),
+) (uint64, error) {
+	retry := &appendRetry{log: l, commit: commit, deadline: time.Now().Add(retryTimeout), pause: firstPause}
 	for {
 		seq, err := send(ctx)
-		seq, err, settled := t.interpret(ctx, seq, err)
+		seq, err, settled := retry.interpret(ctx, seq, err)
 		if settled {
 			return seq, err
 		}
-		if !t.wait(ctx) {
-			return 0, t.giveUp(ctx, err)
+		if !retry.wait(ctx) {
+			return 0, retry.giveUp(ctx, err)
 		}
 	}
 }
 
-// appendAttempt is the state of one append across its retries.
-type appendAttempt struct {
-	log         *Log
-	commit      *pending
-	until       time.Time
-	pause       time.Duration
-	mayBeStored bool // a message was sent and not acknowledged
-	serverReads bool // the server answered the last read of the log
+// appendRetry is the state of one append across its retries.
+type appendRetry struct {
+	log            *Log
+	commit         *encodedCommit
+	deadline       time.Time
+	pause          time.Duration
+	mayBeStored    bool // a message was sent and not acknowledged
+	serverResponds bool // the server answered the last read of the log
 }
 
 // errDuplicate is returned with the sequence of a stored commit that has the same id. The server compares only
 // ids.
-var errDuplicate = errors.New("eventlog: the server remembers this id")
+var errDuplicate = errors.New("eventlog: duplicate commit id")
 
 // errNotSent means that nothing left this process.
 var errNotSent = errors.New("eventlog: not sent")
 
 // interpret interprets the result of one attempt. If settled is false, err is the reason to retry.
-func (t *appendAttempt) interpret(ctx context.Context, seq uint64, err error) (_ uint64, _ error, settled bool) {
+func (r *appendRetry) interpret(ctx context.Context, seq uint64, err error) (_ uint64, _ error, settled bool) {
 	if err == nil {
 		return seq, nil, true
 	}
 
-	var api *jetstream.APIError
+	var apiErr *jetstream.APIError
 	switch {
 	case errors.Is(err, errDuplicate):
-		return t.resolveDuplicate(ctx, seq)
-	case errors.As(err, &api):
-		switch int(api.ErrorCode) {
+		return r.resolveDuplicate(ctx, seq)
+	case errors.As(err, &apiErr):
+		switch int(apiErr.ErrorCode) {
 		case errWrongLast, errBatchDuplicate:
-			return t.resolveAfterGuard(ctx, err, true)
+			return r.resolveAfterGuard(ctx, err, true)
 		case errWrongLastInProcess, errDuplicateInProcess:
-			return t.resolveAfterGuard(ctx, err, false)
+			return r.resolveAfterGuard(ctx, err, false)
 		case errTooManyRequests, errTooManyBatches, errBatchIncomplete, errNotLeader, errNotAvailable:
 			return 0, err, false
 		case errNoResources, errAccountFull, errStorageFull:
-			return 0, noRoom(err), true
+			return 0, noRoomError(err), true
 		}
 
-		return 0, storage(err, "nats-"+strconv.Itoa(int(api.ErrorCode))), true
+		return 0, storageError(err, "nats-"+strconv.Itoa(int(apiErr.ErrorCode))), true
 	case errors.Is(err, jetstream.ErrNoStreamResponse), errors.Is(err, nats.ErrNoResponders):
-		return t.noStream(ctx, err)
+		return r.resolveNoStream(ctx, err)
 	case errors.Is(err, errNotSent):
 		return 0, err, false
 	default: // no acknowledgement: the commit may be stored
-		t.mayBeStored = true
-		return t.resolveAfterGuard(ctx, err, false)
+		r.mayBeStored = true
+		return r.resolveAfterGuard(ctx, err, false)
 	}
 }
 
-// resolveAfterGuard reads the commit that follows `after` in the aggregate: the guard allows this append nowhere else. If
-// nothing follows, final means that the append has failed for good.
-func (t *appendAttempt) resolveAfterGuard(ctx context.Context, cause error, final bool) (uint64, error, bool) {
+// resolveAfterGuard reads the commit that follows `after` in the aggregate: the guard allows this append nowhere
+// else. If nothing follows, final means that the append has failed for good.
+func (r *appendRetry) resolveAfterGuard(ctx context.Context, cause error, final bool) (uint64, error, bool) {
 	if ctx.Err() != nil {
 		return 0, cause, false
 	}
 
-	found, err := t.log.following(ctx, t.commit)
-	t.serverReads = err == nil
+	found, err := r.log.messageAfterGuard(ctx, r.commit)
+	r.serverResponds = err == nil
 	switch {
 	case err != nil:
 		return 0, cause, false
 	case found == nil && final:
-		return 0, t.commit.conflict(), true
+		return 0, r.commit.conflictError(), true
 	case found == nil:
 		return 0, cause, false
-	case found.id() != t.commit.id:
-		return 0, t.commit.conflict(), true
+	case found.id() != r.commit.id:
+		return 0, r.commit.conflictError(), true
 	}
 
-	return t.acceptIfEqual(found)
+	return r.acceptIfEqual(found)
 }
 
 // resolveDuplicate reads the commit that the server considers a duplicate of this one.
-func (t *appendAttempt) resolveDuplicate(ctx context.Context, seq uint64) (uint64, error, bool) {
-	found, err := t.log.at(ctx, t.commit.workspace, seq)
-	t.serverReads = err == nil
+func (r *appendRetry) resolveDuplicate(ctx context.Context, seq uint64) (uint64, error, bool) {
+	found, err := r.log.messageAt(ctx, r.commit.workspace, seq)
+	r.serverResponds = err == nil
 	if err != nil || found == nil {
 		return 0, errDuplicate, false
 	}
-	return t.acceptIfEqual(found)
+	return r.acceptIfEqual(found)
 }
 
 // acceptIfEqual accepts a stored commit as this one only if subject and bytes are equal.
-func (t *appendAttempt) acceptIfEqual(found *stored) (uint64, error, bool) {
-	if found.equals(t.commit) {
+func (r *appendRetry) acceptIfEqual(found *storedMessage) (uint64, error, bool) {
+	if found.equals(r.commit) {
 		return found.Seq, nil, true
 	}
-	return 0, idReused(found.Seq), true
+	return 0, idReusedError(found.Seq), true
 }
 
-func idReused(seq uint64) error {
-	return fmt.Errorf("%w: a commit's id is its command's; load again and look at what is there",
+func idReusedError(seq uint64) error {
+	return fmt.Errorf("%w: another commit has this command's id; load the aggregate again",
 		decider.Refuse(CodeIDReused, "sequence", strconv.FormatUint(seq, 10)))
 }
 
-func (t *appendAttempt) noStream(ctx context.Context, cause error) (uint64, error, bool) {
-	if _, err := t.log.Last(ctx, t.commit.workspace); decider.CodeOf(err) == CodeNoWorkspace {
+func (r *appendRetry) resolveNoStream(ctx context.Context, cause error) (uint64, error, bool) {
+	if _, err := r.log.Last(ctx, r.commit.workspace); decider.CodeOf(err) == CodeNoWorkspace {
 		return 0, err, true
 	}
 	return 0, cause, false
 }
 
 // wait pauses before the next attempt. It returns false when no time is left.
-func (t *appendAttempt) wait(ctx context.Context) bool {
-	if time.Now().Add(t.pause).After(t.until) || t.log.nc.IsClosed() {
+func (r *appendRetry) wait(ctx context.Context) bool {
+	if time.Now().Add(r.pause).After(r.deadline) || r.log.nc.IsClosed() {
 		return false
 	}
 
 	select {
 	case <-ctx.Done():
 		return false
-	case <-time.After(t.pause):
+	case <-time.After(r.pause):
 	}
 
-	if t.pause = min(2*t.pause, longestPause); bus.InCluster(t.log.nc) {
-		t.pause = min(t.pause, longestClusterPause)
+	r.pause = min(2*r.pause, longestPause)
+	if bus.InCluster(r.log.nc) {
+		r.pause = min(r.pause, longestClusterPause)
 	}
 
 	return true
 }
 
 // giveUp returns the final error when no time is left; err is the last failure.
-func (t *appendAttempt) giveUp(ctx context.Context, err error) error {
-	var api *jetstream.APIError
-	_ = errors.As(err, &api)
+func (r *appendRetry) giveUp(ctx context.Context, err error) error {
+	var apiErr *jetstream.APIError
+	_ = errors.As(err, &apiErr)
 
 	switch {
-	case t.mayBeStored && t.serverReads:
-		return storage(err, "no-acknowledgement")
-	case t.mayBeStored:
-		return fmt.Errorf("%w: append the same commit again to find out: %w", decider.Refuse(CodeUnknownOutcome, "workspace", t.commit.workspace), err)
+	case r.mayBeStored && r.serverResponds:
+		return storageError(err, "no-acknowledgement")
+	case r.mayBeStored:
+		return fmt.Errorf("%w: append the same commit again to find out: %w",
+			decider.Refuse(CodeUnknownOutcome, "workspace", r.commit.workspace), err)
 	case ctx.Err() != nil:
 		return ctx.Err() // nothing was sent, or the server rejected every attempt
-	case api != nil && api.ErrorCode == errWrongLastInProcess:
-		return t.commit.conflict()
-	case api != nil && api.ErrorCode == errBatchIncomplete:
-		return storage(err, "batch-not-staged")
+	case apiErr != nil && apiErr.ErrorCode == errWrongLastInProcess:
+		return r.commit.conflictError()
+	case apiErr != nil && apiErr.ErrorCode == errBatchIncomplete:
+		return storageError(err, "batch-not-staged")
 	default:
-		return fmt.Errorf("%w: nothing was stored; try again later: %w", decider.Refuse(CodeUnavailable, "workspace", t.commit.workspace), err)
+		return fmt.Errorf("%w: nothing was stored; try again later: %w",
+			decider.Refuse(CodeUnavailable, "workspace", r.commit.workspace), err)
 	}
 }
 
-func (p *pending) conflict() error {
-	return decider.Refuse(CodeConflict, "workspace", p.workspace, "aggregate", strings.TrimPrefix(p.subject, "log."+p.workspace+"."))
+func (c *encodedCommit) conflictError() error {
+	aggregate := strings.TrimPrefix(c.subject, "log."+c.workspace+".")
+	return decider.Refuse(CodeConflict, "workspace", c.workspace, "aggregate", aggregate)
 }

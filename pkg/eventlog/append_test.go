@@ -23,20 +23,20 @@ import (
 func TestAppend_RefusesOutdatedWriter(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	first := mustAppend(t, w.log, "w", commit("a", 1), 0)
-	second := mustAppend(t, w.log, "w", commit("a", 2), first)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	first := mustAppend(t, env.log, "w", newCommit("a", 1), 0)
+	second := mustAppend(t, env.log, "w", newCommit("a", 2), first)
 
-	for name, c := range map[string]struct{ version, after uint64 }{"nothing seen": {1, 0}, "the first seen only": {2, first}, "more seen than there is": {3, second + 5}} {
-		_, err := w.log.Append(t.Context(), "w", commit("a", c.version), c.after)
-		var r *decider.Refusal
-		if !errors.As(err, &r) || r.Code != eventlog.CodeConflict || r.Args["aggregate"] != "decision.a" || r.Args["workspace"] != "w" {
-			t.Errorf("%s: got %v", name, err)
+	for name, tc := range map[string]struct{ version, after uint64 }{"nothing seen": {1, 0}, "the first seen only": {2, first}, "more seen than there is": {3, second + 5}} {
+		_, err := env.log.Append(t.Context(), "w", newCommit("a", tc.version), tc.after)
+		var refusal *decider.Refusal
+		if !errors.As(err, &refusal) || refusal.Code != eventlog.CodeConflict || refusal.Args["aggregate"] != "decision.a" || refusal.Args["workspace"] != "w" {
+			t.Errorf("%s: Append = %v, want a conflict of decision.a in w", name, err)
 		}
 	}
 
-	if got := all(t, w.reader, "w"); len(got) != 2 {
+	if got := readAll(t, env.reader, "w"); len(got) != 2 {
 		t.Errorf("%d commits, want 2", len(got))
 	}
 }
@@ -44,22 +44,22 @@ func TestAppend_RefusesOutdatedWriter(t *testing.T) {
 func TestAppend_RepeatedReturnsOriginalSequence(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	c := commit("a", 1)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	commit := newCommit("a", 1)
 
-	first := mustAppend(t, w.log, "w", c, 0)
-	if again := mustAppend(t, w.log, "w", c, 0); again != first {
-		t.Errorf("at once: %d, want %d", again, first)
+	first := mustAppend(t, env.log, "w", commit, 0)
+	if again := mustAppend(t, env.log, "w", commit, 0); again != first {
+		t.Errorf("repeated Append = %d, want %d", again, first)
 	}
 
-	second := mustAppend(t, w.log, "w", commit("a", 2), first)
-	mustAppend(t, w.log, "w", commit("a", 3), second)
+	second := mustAppend(t, env.log, "w", newCommit("a", 2), first)
+	mustAppend(t, env.log, "w", newCommit("a", 3), second)
 
-	if again := mustAppend(t, w.log, "w", c, 0); again != first {
-		t.Errorf("after others followed it: %d, want %d", again, first)
+	if again := mustAppend(t, env.log, "w", commit, 0); again != first {
+		t.Errorf("repeated Append after later commits = %d, want %d", again, first)
 	}
-	if got := all(t, w.reader, "w"); len(got) != 3 {
+	if got := readAll(t, env.reader, "w"); len(got) != 3 {
 		t.Errorf("%d commits, want 3", len(got))
 	}
 }
@@ -67,27 +67,27 @@ func TestAppend_RepeatedReturnsOriginalSequence(t *testing.T) {
 func TestAppend_RefusesReusedID(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	c := commit("a", 1)
-	mustAppend(t, w.log, "w", commit("z", 1), 0)
-	seq := mustAppend(t, w.log, "w", c, 0)
-	other := proto.Clone(c).(*eventv1.Commit)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	commit := newCommit("a", 1)
+	mustAppend(t, env.log, "w", newCommit("z", 1), 0)
+	seq := mustAppend(t, env.log, "w", commit, 0)
+	other := proto.Clone(commit).(*eventv1.Commit)
 	other.Events = append(other.Events, ballot("u9"))
-	elsewhere := proto.Clone(c).(*eventv1.Commit)
+	elsewhere := proto.Clone(commit).(*eventv1.Commit)
 	elsewhere.AggregateId = "b"
 
 	// The guard catches the first case. The second reaches only the server's deduplication, which compares nothing
 	// but ids.
-	for name, c := range map[string]*eventv1.Commit{"other events": other, "another aggregate": elsewhere} {
-		_, err := w.log.Append(t.Context(), "w", c, 0)
-		var r *decider.Refusal
-		if !errors.As(err, &r) || r.Code != eventlog.CodeIDReused || r.Args["sequence"] != fmt.Sprint(seq) {
-			t.Errorf("%s: got %v", name, err)
+	for name, commit := range map[string]*eventv1.Commit{"other events": other, "another aggregate": elsewhere} {
+		_, err := env.log.Append(t.Context(), "w", commit, 0)
+		var refusal *decider.Refusal
+		if !errors.As(err, &refusal) || refusal.Code != eventlog.CodeIDReused || refusal.Args["sequence"] != fmt.Sprint(seq) {
+			t.Errorf("%s: Append = %v, want eventlog/id-reused at sequence %d", name, err, seq)
 		}
 	}
 
-	if got := all(t, w.reader, "w"); len(got) != 2 {
+	if got := readAll(t, env.reader, "w"); len(got) != 2 {
 		t.Errorf("%d commits, want 2", len(got))
 	}
 }
@@ -95,56 +95,56 @@ func TestAppend_RefusesReusedID(t *testing.T) {
 func TestAppend_OneWriterWinsEachVersion(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	_, otherLog := connect(t, w.server, bus.Ledger) // a second ledger
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	_, otherLog := connect(t, env.server, bus.Ledger) // a second ledger
 	const writers, versions = 8, 12
 	after := uint64(0)
 
-	for v := uint64(1); v <= versions; v++ {
+	for version := uint64(1); version <= versions; version++ {
 		var wg sync.WaitGroup
 		var won, lost atomic.Int64
 		var seq atomic.Uint64
 		for i := range writers {
-			l := w.log
+			log := env.log
 			if i%2 == 1 {
-				l = otherLog
+				log = otherLog
 			}
 
 			wg.Go(func() {
-				s, err := l.Append(t.Context(), "w", commit("a", v), after)
+				storedSeq, err := log.Append(t.Context(), "w", newCommit("a", version), after)
 				switch {
 				case err == nil:
 					won.Add(1)
-					seq.Store(s)
+					seq.Store(storedSeq)
 				case decider.CodeOf(err) == eventlog.CodeConflict:
 					lost.Add(1)
 				default:
-					t.Error(err)
+					t.Errorf("Append = %v, want success or a conflict", err)
 				}
 			})
 		}
 
 		wg.Wait()
 		if won.Load() != 1 || lost.Load() != writers-1 {
-			t.Fatalf("version %d: %d won and %d lost of %d", v, won.Load(), lost.Load(), writers)
+			t.Fatalf("version %d: %d won and %d lost of %d, want one winner", version, won.Load(), lost.Load(), writers)
 		}
 
 		after = seq.Load()
 	}
 
-	got, err := w.reader.Load(t.Context(), "w", "decision", "a", 0)
+	got, err := env.reader.Load(t.Context(), "w", "decision", "a", 0)
 	if len(got) != versions || err != nil {
-		t.Errorf("%d versions, %v", len(got), err)
+		t.Errorf("Load = %d versions, %v; want %d", len(got), err, versions)
 	}
 }
 
 func TestAppend_ConcurrentCommitsAreStoredOnce(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	const writers, each = 16, 50
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	const writers, commitsPerWriter = 16, 50
 	var mu sync.Mutex
 	acked := map[string]uint64{}
 	var wg sync.WaitGroup
@@ -152,15 +152,15 @@ func TestAppend_ConcurrentCommitsAreStoredOnce(t *testing.T) {
 	for i := range writers {
 		wg.Go(func() {
 			after := uint64(0)
-			for v := range uint64(each) {
-				c := commit(fmt.Sprint("d", i), v+1)
-				seq, err := w.log.Append(t.Context(), "w", c, after)
+			for version := range uint64(commitsPerWriter) {
+				commit := newCommit(fmt.Sprint("d", i), version+1)
+				seq, err := env.log.Append(t.Context(), "w", commit, after)
 				if err != nil {
 					t.Error(err)
 					return
 				}
 				mu.Lock()
-				acked[c.Id] = seq
+				acked[commit.Id] = seq
 				mu.Unlock()
 				after = seq
 			}
@@ -168,14 +168,14 @@ func TestAppend_ConcurrentCommitsAreStoredOnce(t *testing.T) {
 	}
 
 	wg.Wait()
-	got := all(t, w.reader, "w")
-	if len(got) != writers*each || len(acked) != writers*each {
-		t.Fatalf("%d commits and %d acknowledged, want %d", len(got), len(acked), writers*each)
+	got := readAll(t, env.reader, "w")
+	if len(got) != writers*commitsPerWriter || len(acked) != writers*commitsPerWriter {
+		t.Fatalf("%d commits and %d acknowledged, want %d", len(got), len(acked), writers*commitsPerWriter)
 	}
 
-	for _, r := range got {
-		if acked[r.Commit.Id] != r.Seq {
-			t.Errorf("%s is at %d and was acknowledged at %d", r.Commit.Id, r.Seq, acked[r.Commit.Id])
+	for _, recorded := range got {
+		if acked[recorded.Commit.Id] != recorded.Seq {
+			t.Errorf("%s is at %d, want the acknowledged sequence %d", recorded.Commit.Id, recorded.Seq, acked[recorded.Commit.Id])
 		}
 	}
 }
@@ -184,15 +184,15 @@ func TestAppend_ConcurrentCommitsAreStoredOnce(t *testing.T) {
 func TestAppend_GroupsConcurrentCommitsIntoBatch(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	const writers, each = 4 * eventlog.BatchFrom, 5
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	const writers, commitsPerWriter = 4 * eventlog.DefaultBatchThreshold, 5
 	var wg sync.WaitGroup
 
 	for i := range writers {
 		wg.Go(func() {
-			for v := range each {
-				if _, err := w.log.Append(t.Context(), "w", commit(fmt.Sprintf("d%d-%d", i, v), 1), 0); err != nil {
+			for version := range commitsPerWriter {
+				if _, err := env.log.Append(t.Context(), "w", newCommit(fmt.Sprintf("d%d-%d", i, version), 1), 0); err != nil {
 					t.Error(err)
 				}
 			}
@@ -200,28 +200,28 @@ func TestAppend_GroupsConcurrentCommitsIntoBatch(t *testing.T) {
 	}
 
 	wg.Wait()
-	if got := all(t, w.reader, "w"); len(got) != writers*each {
-		t.Errorf("%d commits, want %d", len(got), writers*each)
+	if got := readAll(t, env.reader, "w"); len(got) != writers*commitsPerWriter {
+		t.Errorf("%d commits, want %d", len(got), writers*commitsPerWriter)
 	}
 
-	found := batches(t, w, "w")
+	found := countBatches(t, env, "w")
 	if len(found) == 0 {
-		t.Error("nothing went as a batch")
+		t.Error("no commit was sent in a batch, want some")
 	}
 
 	for id, n := range found {
-		if n < eventlog.BatchLeast {
-			t.Errorf("batch %s has %d commits only", id, n)
+		if n < eventlog.MinBatchThreshold {
+			t.Errorf("batch %s has %d commits, want at least %d", id, n, eventlog.MinBatchThreshold)
 		}
 	}
 }
 
-func TestBatchPaysFrom_IsLowerOnSlowDisks(t *testing.T) {
+func TestBatchThreshold_IsLowerOnSlowDisks(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range []struct {
+	for _, tc := range []struct {
 		batch, single time.Duration
-		from          int
+		want          int
 	}{
 		{0, 0, 15}, {time.Millisecond, 0, 15}, {0, time.Millisecond, 15}, // unknown
 		// a fast disk: creating the batch's files costs more than syncing
@@ -229,8 +229,8 @@ func TestBatchPaysFrom_IsLowerOnSlowDisks(t *testing.T) {
 		{35 * time.Millisecond, 10 * time.Millisecond, 4}, // a slow disk: the cost is mostly the batch's three syncs
 		{time.Millisecond, time.Second, 4}, {time.Second, time.Microsecond, 32},
 	} {
-		if got := eventlog.BatchPaysFrom(c.batch, c.single); got != c.from {
-			t.Errorf("a batch of %v against %v each pays from %d, want %d", c.batch, c.single, got, c.from)
+		if got := eventlog.BatchThreshold(tc.batch, tc.single); got != tc.want {
+			t.Errorf("BatchThreshold(%v, %v) = %d, want %d", tc.batch, tc.single, got, tc.want)
 		}
 	}
 }
@@ -240,53 +240,53 @@ func TestBatchPaysFrom_IsLowerOnSlowDisks(t *testing.T) {
 func TestAppend_ConflictAffectsOnlyItsCaller(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	const writers = 4 * eventlog.BatchFrom
-	same := commit("same", 1)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	const writers = 4 * eventlog.DefaultBatchThreshold
+	same := newCommit("same", 1)
 	var wg sync.WaitGroup
-	var conflicts, twins, bare atomic.Int64
+	var conflicts, repeated, independent atomic.Int64
 
 	for i := range writers {
 		wg.Go(func() {
-			if _, err := w.log.Append(t.Context(), "w", commit(fmt.Sprint("d", i), 1), 0); err != nil {
+			if _, err := env.log.Append(t.Context(), "w", newCommit(fmt.Sprint("d", i), 1), 0); err != nil {
 				t.Error(err)
 			}
-			bare.Add(1)
+			independent.Add(1)
 		})
 
 		wg.Go(func() {
-			_, err := w.log.Append(t.Context(), "w", commit("contested", 1), 0)
+			_, err := env.log.Append(t.Context(), "w", newCommit("contested", 1), 0)
 			if decider.CodeOf(err) == eventlog.CodeConflict {
 				conflicts.Add(1)
 			} else if err != nil {
-				t.Error(err)
+				t.Errorf("Append = %v, want success or a conflict", err)
 			}
 		})
 
 		wg.Go(func() {
-			if seq, err := w.log.Append(t.Context(), "w", same, 0); err != nil || seq == 0 {
-				t.Error(seq, err)
+			if seq, err := env.log.Append(t.Context(), "w", same, 0); err != nil || seq == 0 {
+				t.Errorf("repeated Append = %d, %v; want a sequence", seq, err)
 			} else {
-				twins.Add(1)
+				repeated.Add(1)
 			}
 		})
 	}
 
 	wg.Wait()
-	if conflicts.Load() != writers-1 || twins.Load() != writers || bare.Load() != writers {
-		t.Errorf("%d conflicts, %d answers to the same commit, %d others; want %d, %d, %d", conflicts.Load(), twins.Load(), bare.Load(), writers-1, writers, writers)
+	if conflicts.Load() != writers-1 || repeated.Load() != writers || independent.Load() != writers {
+		t.Errorf("%d conflicts, %d answers to the same commit, %d others; want %d, %d, %d", conflicts.Load(), repeated.Load(), independent.Load(), writers-1, writers, writers)
 	}
-	if got := all(t, w.reader, "w"); len(got) != writers+2 {
+	if got := readAll(t, env.reader, "w"); len(got) != writers+2 {
 		t.Errorf("%d commits, want %d", len(got), writers+2)
 	}
 }
 
-// batches counts the messages of each atomic batch in a log.
-func batches(t *testing.T, w *world, workspace string) map[string]int {
+// countBatches counts the messages of each atomic batch in a log.
+func countBatches(t *testing.T, env *testEnv, workspace string) map[string]int {
 	t.Helper()
 
-	js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
+	js, err := jetstream.NewWithAPIPrefix(env.ledger, bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -312,30 +312,30 @@ func batches(t *testing.T, w *world, workspace string) map[string]int {
 
 func TestAppend_CancelledContextStoresNothing(t *testing.T) {
 	t.Parallel()
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 
-	if _, err := w.log.Append(ctx, "w", commit("a", 1), 0); !errors.Is(err, context.Canceled) || decider.CodeOf(err) != "" {
+	if _, err := env.log.Append(ctx, "w", newCommit("a", 1), 0); !errors.Is(err, context.Canceled) || decider.CodeOf(err) != "" {
 		t.Errorf("got %v, want the context's error alone: nothing was sent", err)
 	}
-	if last, err := w.log.Last(t.Context(), "w"); last != 0 || err != nil {
-		t.Errorf("the last is %d, %v", last, err)
+	if last, err := env.log.Last(t.Context(), "w"); last != 0 || err != nil {
+		t.Errorf("Last = %d, %v; want 0", last, err)
 	}
 }
 
 func TestLog_ClosedConnectionIsUnavailable(t *testing.T) {
 	t.Parallel()
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	w.ledger.Close()
-	_, err := w.log.Append(t.Context(), "w", commit("a", 1), 0)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	env.ledger.Close()
+	_, err := env.log.Append(t.Context(), "w", newCommit("a", 1), 0)
 	wantCode(t, err, eventlog.CodeUnavailable)
-	_, err = w.log.AppendAll(t.Context(), "w", []eventlog.Pending{{Commit: commit("a", 1)}, {Commit: commit("b", 1)}})
+	_, err = env.log.AppendAll(t.Context(), "w", []eventlog.Pending{{Commit: newCommit("a", 1)}, {Commit: newCommit("b", 1)}})
 	wantCode(t, err, eventlog.CodeUnavailable)
-	_, err = w.log.Load(t.Context(), "w", "decision", "a", 0)
+	_, err = env.log.Load(t.Context(), "w", "decision", "a", 0)
 	wantCode(t, err, eventlog.CodeUnavailable)
-	_, err = w.log.Last(t.Context(), "w")
+	_, err = env.log.Last(t.Context(), "w")
 	wantCode(t, err, eventlog.CodeUnavailable)
 }

@@ -22,7 +22,8 @@ import (
 
 const (
 	// largeBatch is the number of commits from which the server gets more time to store a batch.
-	largeBatch        = 128
+	largeBatch = 128
+
 	headerBatchID     = "Nats-Batch-Id"
 	headerBatchSeq    = "Nats-Batch-Sequence"
 	headerBatchCommit = "Nats-Batch-Commit"
@@ -41,7 +42,7 @@ type Pending struct {
 // batchItem is a commit in a batch. Only an aggregate's first message may carry the guard: the server rejects a
 // batch in which a later message of the same subject has one.
 type batchItem struct {
-	*pending
+	*encodedCommit
 	guarded bool
 }
 
@@ -57,18 +58,20 @@ func (l *Log) AppendAll(ctx context.Context, workspace string, batch []Pending) 
 		return 0, err
 	}
 
-	lastOf := map[string]uint64{} // by subject, from the batches already stored
+	lastSeqBySubject := map[string]uint64{} // by subject, from the batches already stored
 	for len(items) > 0 {
-		n := min(len(items), batchMost)
-		seq, err := l.appendBatch(ctx, items[:n], lastOf)
+		size := min(len(items), maxBatchCommits)
+		seq, err := l.appendBatch(ctx, items[:size], lastSeqBySubject)
 		if err != nil {
 			return last, err
 		}
+
 		last = seq
-		for i, it := range items[:n] {
-			lastOf[it.subject] = last - uint64(n-1-i)
+		for i, item := range items[:size] {
+			lastSeqBySubject[item.subject] = last - uint64(size-1-i)
 		}
-		items = items[n:]
+
+		items = items[size:]
 	}
 
 	return last, nil
@@ -84,25 +87,25 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 		return nil, nil
 	}
 
-	w := l.writer(workspace)
-	if n := len(commits); n > 1 && n >= w.costs.batchPaysFrom() && n <= batchMost {
+	writer := l.writer(workspace)
+	if count := len(commits); count > 1 && count >= writer.costs.batchThreshold() && count <= maxBatchCommits {
 		last, err := l.AppendAll(ctx, workspace, commits)
 		if err != nil {
 			return nil, err
 		}
 		for i := range commits {
-			stored = append(stored, last-uint64(n-1-i))
+			stored = append(stored, last-uint64(count-1-i))
 		}
 		return stored, nil
 	}
 
 	after := commits[0].After
-	for _, c := range commits {
-		began := time.Now()
-		if after, err = l.Append(ctx, workspace, c.Commit, after); err != nil {
+	for _, commit := range commits {
+		start := time.Now()
+		if after, err = l.Append(ctx, workspace, commit.Commit, after); err != nil {
 			return stored, err
 		}
-		w.costs.addSingle(time.Since(began))
+		writer.costs.addSingle(time.Since(start))
 		stored = append(stored, after)
 	}
 
@@ -111,59 +114,62 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 
 func (l *Log) prepareAll(workspace string, batch []Pending) ([]batchItem, error) {
 	items := make([]batchItem, len(batch))
-	versions, ids := map[string]uint64{}, map[string]bool{}
-	for i, b := range batch {
-		p, err := l.prepare(workspace, b.Commit, b.After)
+	versions := map[string]uint64{} // by subject
+	ids := map[string]bool{}
+	for i, entry := range batch {
+		encoded, err := l.prepare(workspace, entry.Commit, entry.After)
 		if err != nil {
 			return nil, batchError(i, batch, err)
 		}
 
-		before, again := versions[p.subject]
+		previousVersion, seen := versions[encoded.subject]
 		switch {
-		case again && b.Commit.GetVersion() != before+1:
-			return nil, batchError(i, batch, versionGap(b.Commit, before+1))
-		case ids[p.id]:
-			return nil, batchError(i, batch, fmt.Errorf("%w: the id is that of another", malformed("id")))
-		case !again:
-			if err := checkFirstVersion(b.Commit, b.After); err != nil {
+		case seen && entry.Commit.GetVersion() != previousVersion+1:
+			return nil, batchError(i, batch, versionGapError(entry.Commit, previousVersion+1))
+		case ids[encoded.id]:
+			return nil, batchError(i, batch, fmt.Errorf("%w: duplicate id in the batch", malformedError("id")))
+		case !seen:
+			if err := checkFirstVersion(entry.Commit, entry.After); err != nil {
 				return nil, batchError(i, batch, err)
 			}
 		}
 
-		versions[p.subject], ids[p.id] = b.Commit.GetVersion(), true
-		items[i] = batchItem{p, !again}
+		versions[encoded.subject] = entry.Commit.GetVersion()
+		ids[encoded.id] = true
+		items[i] = batchItem{encodedCommit: encoded, guarded: !seen}
 	}
 
 	return items, nil
 }
 
-var errPartialBatch = errors.New("eventlog: a batch is in the log in part")
+var errPartialBatch = errors.New("eventlog: the batch is only partly stored")
 
 func batchError(i int, batch []Pending, err error) error {
 	return fmt.Errorf("commit %d of %d: %w", i+1, len(batch), err)
 }
 
-// appendBatch stores up to batchMost commits, all or none.
-func (l *Log) appendBatch(ctx context.Context, items []batchItem, lastOf map[string]uint64) (last uint64, err error) {
-	inside := map[string]bool{}
+// appendBatch stores up to maxBatchCommits commits, all or none.
+func (l *Log) appendBatch(
+	ctx context.Context, items []batchItem, lastSeqBySubject map[string]uint64,
+) (last uint64, err error) {
+	seen := map[string]bool{}
 	for i := range items {
-		it := &items[i]
-		it.guarded = !inside[it.subject]
-		if seq, ok := lastOf[it.subject]; ok && it.guarded {
-			it.after = seq
+		item := &items[i]
+		item.guarded = !seen[item.subject]
+		if seq, ok := lastSeqBySubject[item.subject]; ok && item.guarded {
+			item.after = seq
 		}
-		inside[it.subject] = true
+		seen[item.subject] = true
 	}
 
-	first := items[0].pending
-	direct := false // the server has acknowledged the whole batch
-
+	first := items[0].encodedCommit
+	acknowledged := false // the server has acknowledged the whole batch
 	send := func(ctx context.Context) (uint64, error) {
 		if len(items) == 1 {
 			return l.writer(first.workspace).append(ctx, first) // a batch of one takes ten times as long as a message
 		}
 
-		wait := ackWait
+		wait := ackTimeout
 		if len(items) > largeBatch {
 			wait = wait * 5 / 2
 		}
@@ -171,10 +177,11 @@ func (l *Log) appendBatch(ctx context.Context, items []batchItem, lastOf map[str
 		ctx, cancel := context.WithTimeout(ctx, wait)
 		defer cancel()
 
-		began := time.Now()
+		start := time.Now()
 		seq, err := l.publishBatch(ctx, items)
-		if direct = err == nil; direct {
-			l.writer(first.workspace).costs.addBatch(time.Since(began))
+		acknowledged = err == nil
+		if acknowledged {
+			l.writer(first.workspace).costs.addBatch(time.Since(start))
 		}
 
 		return seq - uint64(len(items)-1), err
@@ -187,24 +194,22 @@ func (l *Log) appendBatch(ctx context.Context, items []batchItem, lastOf map[str
 	}
 
 	last = seq + uint64(len(items)-1)
-	if direct {
+	if acknowledged {
 		return last, nil
 	}
 
 	// If an earlier call stored the first commit, that call may have had other commits after it.
-	end, err := l.at(ctx, first.workspace, last)
+	lastStored, err := l.messageAt(ctx, first.workspace, last)
 	if err != nil {
 		return 0, err
 	}
-
-	if end == nil {
+	if lastStored == nil {
 		// The disk failed in the middle of the batch. The server completes it from the staged copy at its next
 		// start, and stores nothing before that.
-		return 0, storage(errPartialBatch, "batch-in-part")
+		return 0, storageError(errPartialBatch, "batch-in-part")
 	}
-
-	if !end.equals(items[len(items)-1].pending) {
-		return 0, idReused(seq)
+	if !lastStored.equals(items[len(items)-1].encodedCommit) {
+		return 0, idReusedError(seq)
 	}
 
 	return last, nil
@@ -216,12 +221,12 @@ func (l *Log) findConflict(ctx context.Context, items []batchItem, err error) er
 		return err
 	}
 
-	for _, it := range items {
-		if !it.guarded {
+	for _, item := range items {
+		if !item.guarded {
 			continue
 		}
-		if found, readErr := l.following(ctx, it.pending); readErr == nil && found != nil {
-			return it.conflict()
+		if found, readErr := l.messageAfterGuard(ctx, item.encodedCommit); readErr == nil && found != nil {
+			return item.conflictError()
 		}
 	}
 
@@ -240,23 +245,23 @@ type batchAck struct {
 func (l *Log) publishBatch(ctx context.Context, items []batchItem) (last uint64, err error) {
 	id := nuid.Next()
 	unstaged := 0
-	for i, it := range items {
-		m := it.message(it.guarded)
-		m.Header.Set(headerBatchID, id)
-		m.Header.Set(headerBatchSeq, strconv.Itoa(i+1))
+	for i, item := range items {
+		msg := item.message(item.guarded)
+		msg.Header.Set(headerBatchID, id)
+		msg.Header.Set(headerBatchSeq, strconv.Itoa(i+1))
 
 		if i == len(items)-1 {
-			m.Header.Set(headerBatchCommit, "1")
-			return l.commitBatch(ctx, m, len(items))
+			msg.Header.Set(headerBatchCommit, "1")
+			return l.commitBatch(ctx, msg, len(items))
 		}
 
-		if unstaged += len(m.Data); unstaged < stageBytes {
-			err = l.nc.PublishMsg(m)
+		unstaged += len(msg.Data)
+		if unstaged < stageBytes {
+			err = l.nc.PublishMsg(msg)
 		} else {
 			unstaged = 0
-			err = l.stage(ctx, m)
+			err = l.stage(ctx, msg)
 		}
-
 		if err != nil {
 			// The server never stores a batch without its last message.
 			return 0, fmt.Errorf("%w: %w", errNotSent, err)
@@ -267,29 +272,18 @@ func (l *Log) publishBatch(ctx context.Context, items []batchItem) (last uint64,
 }
 
 // stage sends a message of a batch and waits until the server has written it and all before it to the disk.
-func (l *Log) stage(ctx context.Context, m *nats.Msg) error {
-	r, err := l.nc.RequestMsgWithContext(ctx, m)
-	if err != nil {
+func (l *Log) stage(ctx context.Context, msg *nats.Msg) error {
+	response, err := l.nc.RequestMsgWithContext(ctx, msg)
+	if err != nil || len(response.Data) == 0 { // an empty response confirms the staging
 		return err
 	}
 
-	if len(r.Data) == 0 { // staged
-		return nil
-	}
-
-	var ack batchAck
-	if err := json.Unmarshal(r.Data, &ack); err != nil {
-		return fmt.Errorf("eventlog: answer to a batch: %w", err)
-	}
-	if ack.Error != nil {
-		return ack.Error
-	}
-
-	return nil
+	_, err = decodeBatchAck(response.Data)
+	return err
 }
 
-func (l *Log) commitBatch(ctx context.Context, m *nats.Msg, size int) (last uint64, err error) {
-	r, err := l.nc.RequestMsgWithContext(ctx, m)
+func (l *Log) commitBatch(ctx context.Context, msg *nats.Msg, size int) (last uint64, err error) {
+	response, err := l.nc.RequestMsgWithContext(ctx, msg)
 	if err != nil {
 		if errors.Is(err, nats.ErrConnectionClosed) || errors.Is(err, nats.ErrReconnectBufExceeded) {
 			err = fmt.Errorf("%w: %w", errNotSent, err)
@@ -297,20 +291,30 @@ func (l *Log) commitBatch(ctx context.Context, m *nats.Msg, size int) (last uint
 		return 0, err
 	}
 
-	var ack batchAck
-	switch err := json.Unmarshal(r.Data, &ack); {
-	case err != nil:
-		return 0, fmt.Errorf("eventlog: answer to a batch: %w", err)
-	case ack.Error != nil:
-		return 0, ack.Error
-	case ack.Count != size || ack.Seq < uint64(size):
+	ack, err := decodeBatchAck(response.Data)
+	if err != nil {
+		return 0, err
+	}
+	if ack.Count != size || ack.Seq < uint64(size) {
 		return 0, fmt.Errorf("eventlog: a batch of %d was acknowledged as %d", size, ack.Count)
 	}
 
 	return ack.Seq, nil
 }
 
-func versionGap(c *eventv1.Commit, expected uint64) error {
-	return fmt.Errorf("%w: the aggregate's history is damaged or was written past its guard; nothing may be decided on it", decider.Refuse(CodeVersionGap,
-		"aggregate", c.GetAggregate(), "id", c.GetAggregateId(), "expected", strconv.FormatUint(expected, 10), "found", strconv.FormatUint(c.GetVersion(), 10)))
+// decodeBatchAck decodes the server's response, and returns the error that it reports.
+func decodeBatchAck(data []byte) (ack batchAck, err error) {
+	if err := json.Unmarshal(data, &ack); err != nil {
+		return ack, fmt.Errorf("eventlog: decode acknowledgement of batch: %w", err)
+	}
+	if ack.Error != nil {
+		return ack, ack.Error
+	}
+	return ack, nil
+}
+
+func versionGapError(commit *eventv1.Commit, expected uint64) error {
+	return fmt.Errorf("%w: the aggregate's history is damaged or was written without its guard",
+		decider.Refuse(CodeVersionGap, "aggregate", commit.GetAggregate(), "id", commit.GetAggregateId(),
+			"expected", strconv.FormatUint(expected, 10), "found", strconv.FormatUint(commit.GetVersion(), 10)))
 }

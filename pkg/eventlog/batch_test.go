@@ -18,168 +18,168 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func pendings(commits ...*eventv1.Commit) []eventlog.Pending {
-	var p []eventlog.Pending
+func newBatch(commits ...*eventv1.Commit) []eventlog.Pending {
+	var batch []eventlog.Pending
 	for _, c := range commits {
-		p = append(p, eventlog.Pending{Commit: c})
+		batch = append(batch, eventlog.Pending{Commit: c})
 	}
-	return p
+	return batch
 }
 
 func TestAppendAll_StoresCommitsInOrder(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	first := commit("a", 1)
-	seq := mustAppend(t, w.log, "w", first, 0)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	first := newCommit("a", 1)
+	seq := mustAppend(t, env.log, "w", first, 0)
 	batch := []eventlog.Pending{
-		{Commit: commit("b", 1)}, {Commit: commit("a", 2), After: seq}, {Commit: commit("b", 2)}, {Commit: commit("a", 3)}, {Commit: commit("c", 1)},
+		{Commit: newCommit("b", 1)}, {Commit: newCommit("a", 2), After: seq}, {Commit: newCommit("b", 2)}, {Commit: newCommit("a", 3)}, {Commit: newCommit("c", 1)},
 	}
 
-	last, err := w.log.AppendAll(t.Context(), "w", batch)
+	last, err := env.log.AppendAll(t.Context(), "w", batch)
 	if last != 6 || err != nil {
-		t.Fatal(last, err)
+		t.Fatalf("AppendAll = %d, %v; want 6", last, err)
 	}
 
-	wantCommits(t, all(t, w.reader, "w"), first, batch[0].Commit, batch[1].Commit, batch[2].Commit, batch[3].Commit, batch[4].Commit)
-	if last, err := w.log.AppendAll(t.Context(), "w", nil); last != 0 || err != nil {
-		t.Errorf("an empty batch: %d, %v", last, err)
+	wantCommits(t, readAll(t, env.reader, "w"), first, batch[0].Commit, batch[1].Commit, batch[2].Commit, batch[3].Commit, batch[4].Commit)
+	if last, err := env.log.AppendAll(t.Context(), "w", nil); last != 0 || err != nil {
+		t.Errorf("AppendAll of no commit = %d, %v; want 0", last, err)
 	}
-	if last, err := w.log.AppendAll(t.Context(), "w", pendings(commit("d", 1))); last != 7 || err != nil {
-		t.Errorf("a batch of one: %d, %v", last, err)
+	if last, err := env.log.AppendAll(t.Context(), "w", newBatch(newCommit("d", 1))); last != 7 || err != nil {
+		t.Errorf("AppendAll of one commit = %d, %v; want 7", last, err)
 	}
 }
 
 func TestAppendAll_RefusedBatchStoresNothing(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	a := mustAppend(t, w.log, "w", commit("a", 1), 0)
-	mustAppend(t, w.log, "w", commit("a", 2), a)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	a := mustAppend(t, env.log, "w", newCommit("a", 1), 0)
+	mustAppend(t, env.log, "w", newCommit("a", 2), a)
 
-	for name, c := range map[string]struct {
+	for name, tc := range map[string]struct {
 		batch    []eventlog.Pending
 		code     string
 		conflict string
 	}{
-		"conflict in the first":       {[]eventlog.Pending{{Commit: commit("a", 2), After: a}, {Commit: commit("b", 1)}}, eventlog.CodeConflict, "decision.a"},
-		"conflict in the last":        {[]eventlog.Pending{{Commit: commit("b", 1)}, {Commit: commit("c", 1)}, {Commit: commit("a", 2), After: a}}, eventlog.CodeConflict, "decision.a"},
-		"conflict after nothing":      {[]eventlog.Pending{{Commit: commit("b", 1)}, {Commit: commit("a", 1)}}, eventlog.CodeConflict, "decision.a"},
-		"version left out":            {pendings(commit("b", 1), commit("b", 3)), eventlog.CodeVersionGap, ""},
-		"version twice":               {pendings(commit("b", 1), commit("b", 1)), eventlog.CodeVersionGap, ""},
-		"no sequence to come after":   {pendings(commit("b", 2)), eventlog.CodeMalformed, ""},
-		"one too large":               {pendings(commit("b", 1), sized("c", 1, eventlog.MaxCommit+1000)), eventlog.CodeTooLarge, ""},
-		"one without a commit":        {pendings(commit("b", 1), nil), eventlog.CodeMalformed, ""},
-		"the same id for two commits": {twice(), eventlog.CodeMalformed, ""},
+		"conflict in the first":       {[]eventlog.Pending{{Commit: newCommit("a", 2), After: a}, {Commit: newCommit("b", 1)}}, eventlog.CodeConflict, "decision.a"},
+		"conflict in the last":        {[]eventlog.Pending{{Commit: newCommit("b", 1)}, {Commit: newCommit("c", 1)}, {Commit: newCommit("a", 2), After: a}}, eventlog.CodeConflict, "decision.a"},
+		"conflict after nothing":      {[]eventlog.Pending{{Commit: newCommit("b", 1)}, {Commit: newCommit("a", 1)}}, eventlog.CodeConflict, "decision.a"},
+		"version left out":            {newBatch(newCommit("b", 1), newCommit("b", 3)), eventlog.CodeVersionGap, ""},
+		"version twice":               {newBatch(newCommit("b", 1), newCommit("b", 1)), eventlog.CodeVersionGap, ""},
+		"no sequence to come after":   {newBatch(newCommit("b", 2)), eventlog.CodeMalformed, ""},
+		"one too large":               {newBatch(newCommit("b", 1), sizedCommit("c", 1, eventlog.MaxCommit+1000)), eventlog.CodeTooLarge, ""},
+		"one without a commit":        {newBatch(newCommit("b", 1), nil), eventlog.CodeMalformed, ""},
+		"the same id for two commits": {batchWithDuplicateID(), eventlog.CodeMalformed, ""},
 	} {
-		last, err := w.log.AppendAll(t.Context(), "w", c.batch)
-		var r *decider.Refusal
-		if !errors.As(err, &r) || r.Code != c.code || r.Args["aggregate"] != c.conflict && c.conflict != "" || last != 0 {
-			t.Errorf("%s: %d, %v", name, last, err)
+		last, err := env.log.AppendAll(t.Context(), "w", tc.batch)
+		var refusal *decider.Refusal
+		if !errors.As(err, &refusal) || refusal.Code != tc.code || refusal.Args["aggregate"] != tc.conflict && tc.conflict != "" || last != 0 {
+			t.Errorf("%s: AppendAll = %d, %v; want 0, %s %s", name, last, err, tc.code, tc.conflict)
 		}
 	}
 
-	if got := all(t, w.reader, "w"); len(got) != 2 {
+	if got := readAll(t, env.reader, "w"); len(got) != 2 {
 		t.Errorf("%d commits, want 2", len(got))
 	}
 }
 
-func twice() []eventlog.Pending {
-	p := pendings(commit("b", 1), commit("c", 1))
-	p[1].Commit.Id = p[0].Commit.Id
-	return p
+func batchWithDuplicateID() []eventlog.Pending {
+	batch := newBatch(newCommit("b", 1), newCommit("c", 1))
+	batch[1].Commit.Id = batch[0].Commit.Id
+	return batch
 }
 
 func TestAppendAll_SplitsLongImports(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	const n = 2*eventlog.BatchMost + 50
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	const n = 2*eventlog.MaxBatchCommits + 50
 	var batch []eventlog.Pending
 
 	for i := range uint64(n) { // one aggregate spans all batches, the others have one commit each
-		c := commit("through", i/2+1)
+		c := newCommit("through", i/2+1)
 		if i%2 == 1 {
-			c = commit(fmt.Sprint("d", i), 1)
+			c = newCommit(fmt.Sprint("d", i), 1)
 		}
 		batch = append(batch, eventlog.Pending{Commit: c})
 	}
 
-	last, err := w.log.AppendAll(t.Context(), "w", batch)
+	last, err := env.log.AppendAll(t.Context(), "w", batch)
 	if last != n || err != nil {
-		t.Fatal(last, err)
+		t.Fatalf("AppendAll = %d, %v; want %d", last, err, n)
 	}
 
-	if got := batches(t, w, "w"); len(got) != 3 {
-		t.Errorf("it went as %d batches, want 3", len(got))
+	if got := countBatches(t, env, "w"); len(got) != 3 {
+		t.Errorf("the import was sent in %d batches, want 3", len(got))
 	}
 
-	again, err := w.log.AppendAll(t.Context(), "w", batch)
+	again, err := env.log.AppendAll(t.Context(), "w", batch)
 	if again != n || err != nil {
-		t.Errorf("repeated: %d, %v", again, err)
+		t.Errorf("repeated AppendAll = %d, %v; want %d", again, err, n)
 	}
 
-	if got := all(t, w.reader, "w"); len(got) != n {
+	if got := readAll(t, env.reader, "w"); len(got) != n {
 		t.Errorf("%d commits, want %d", len(got), n)
 	}
-	if got, err := w.reader.Load(t.Context(), "w", "decision", "through", 0); len(got) != n/2 || err != nil {
-		t.Errorf("%d versions, %v", len(got), err)
+	if got, err := env.reader.Load(t.Context(), "w", "decision", "through", 0); len(got) != n/2 || err != nil {
+		t.Errorf("Load = %d versions, %v; want %d", len(got), err, n/2)
 	}
 }
 
 func TestAppendAll_KeepsBatchesBeforeRefusedOne(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	mustAppend(t, w.log, "w", commit("taken", 1), 0)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	mustAppend(t, env.log, "w", newCommit("taken", 1), 0)
 	var batch []eventlog.Pending
 
-	for i := range eventlog.BatchMost + 10 {
-		batch = append(batch, eventlog.Pending{Commit: commit(fmt.Sprint("d", i), 1)})
+	for i := range eventlog.MaxBatchCommits + 10 {
+		batch = append(batch, eventlog.Pending{Commit: newCommit(fmt.Sprint("d", i), 1)})
 	}
 
-	batch[eventlog.BatchMost+5].Commit = commit("taken", 1)
-	last, err := w.log.AppendAll(t.Context(), "w", batch)
+	batch[eventlog.MaxBatchCommits+5].Commit = newCommit("taken", 1)
+	last, err := env.log.AppendAll(t.Context(), "w", batch)
 	wantCode(t, err, eventlog.CodeConflict)
 
-	if want := uint64(1 + eventlog.BatchMost); last != want {
+	if want := uint64(1 + eventlog.MaxBatchCommits); last != want {
 		t.Errorf("the last stored is %d, want %d", last, want)
 	}
-	if got := all(t, w.reader, "w"); len(got) != 1+eventlog.BatchMost {
-		t.Errorf("%d commits", len(got))
+	if got := readAll(t, env.reader, "w"); len(got) != 1+eventlog.MaxBatchCommits {
+		t.Errorf("%d commits, want %d", len(got), 1+eventlog.MaxBatchCommits)
 	}
 }
 
 func TestAppendAll_RepeatedReturnsOriginalSequence(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	batch := pendings(commit("a", 1), commit("a", 2), commit("b", 1))
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	batch := newBatch(newCommit("a", 1), newCommit("a", 2), newCommit("b", 1))
 	for range 3 {
-		if last, err := w.log.AppendAll(t.Context(), "w", batch); last != 3 || err != nil {
-			t.Fatal(last, err)
+		if last, err := env.log.AppendAll(t.Context(), "w", batch); last != 3 || err != nil {
+			t.Fatalf("AppendAll = %d, %v; want 3", last, err)
 		}
 	}
 
-	mustAppend(t, w.log, "w", commit("a", 3), 2)
-	if last, err := w.log.AppendAll(t.Context(), "w", batch); last != 3 || err != nil {
-		t.Errorf("after others: %d, %v", last, err)
+	mustAppend(t, env.log, "w", newCommit("a", 3), 2)
+	if last, err := env.log.AppendAll(t.Context(), "w", batch); last != 3 || err != nil {
+		t.Errorf("repeated AppendAll after a later commit = %d, %v; want 3", last, err)
 	}
 
 	// Only the first two of these commits are stored, so this is not the stored batch.
-	_, err := w.log.AppendAll(t.Context(), "w", append(batch[:2:2], pendings(commit("c", 1))...))
+	_, err := env.log.AppendAll(t.Context(), "w", append(batch[:2:2], newBatch(newCommit("c", 1))...))
 	wantCode(t, err, eventlog.CodeIDReused)
 	other := proto.Clone(batch[0].Commit).(*eventv1.Commit)
 	other.Correlation = "other"
-	_, err = w.log.AppendAll(t.Context(), "w", append(pendings(other), batch[1:]...))
+	_, err = env.log.AppendAll(t.Context(), "w", append(newBatch(other), batch[1:]...))
 	wantCode(t, err, eventlog.CodeIDReused)
 
-	if got := all(t, w.reader, "w"); len(got) != 4 {
+	if got := readAll(t, env.reader, "w"); len(got) != 4 {
 		t.Errorf("%d commits, want 4", len(got))
 	}
 }
@@ -187,19 +187,19 @@ func TestAppendAll_RepeatedReturnsOriginalSequence(t *testing.T) {
 func TestAppendAll_StagesLargeBatch(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
 	var batch []eventlog.Pending
-	for v := range uint64(5*eventlog.StageBytes/eventlog.MaxCommit + 1) {
-		batch = append(batch, eventlog.Pending{Commit: sized("a", v+1, eventlog.MaxCommit-100)})
+	for version := range uint64(5*eventlog.StageBytes/eventlog.MaxCommit + 1) {
+		batch = append(batch, eventlog.Pending{Commit: sizedCommit("a", version+1, eventlog.MaxCommit-100)})
 	}
 
-	last, err := w.log.AppendAll(t.Context(), "w", batch)
+	last, err := env.log.AppendAll(t.Context(), "w", batch)
 	if last != uint64(len(batch)) || err != nil {
-		t.Fatal(last, err)
+		t.Fatalf("AppendAll = %d, %v; want %d", last, err, len(batch))
 	}
 
-	if got := all(t, w.reader, "w"); len(got) != len(batch) {
+	if got := readAll(t, env.reader, "w"); len(got) != len(batch) {
 		t.Errorf("%d commits, want %d", len(got), len(batch))
 	}
 }
@@ -208,10 +208,10 @@ func TestAppendAll_StagesLargeBatch(t *testing.T) {
 func TestServerAcceptsGuardOnFirstMessageOnly(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
 	const none = -1
-	for name, c := range map[string]struct {
+	for name, tc := range map[string]struct {
 		guards   [2]int
 		accepted bool
 	}{
@@ -224,43 +224,43 @@ func TestServerAcceptsGuardOnFirstMessageOnly(t *testing.T) {
 	} {
 		subject := "log.w.decision." + strconv.Itoa(int(serial.Add(1)))
 		id := strconv.Itoa(int(serial.Add(1)))
-		var answer struct {
+		var response struct {
 			Error *struct {
 				Code int `json:"err_code"`
 			} `json:"error"`
 		}
 
-		for i, guard := range c.guards {
-			m := nats.NewMsg(subject)
-			m.Header.Set("Nats-Batch-Id", id)
-			m.Header.Set("Nats-Batch-Sequence", strconv.Itoa(i+1))
+		for i, guard := range tc.guards {
+			msg := nats.NewMsg(subject)
+			msg.Header.Set("Nats-Batch-Id", id)
+			msg.Header.Set("Nats-Batch-Sequence", strconv.Itoa(i+1))
 
 			if guard != none {
-				m.Header.Set("Nats-Expected-Last-Subject-Sequence", strconv.Itoa(guard))
+				msg.Header.Set("Nats-Expected-Last-Subject-Sequence", strconv.Itoa(guard))
 			}
 
 			if i == 0 {
-				if err := w.ledger.PublishMsg(m); err != nil {
+				if err := env.ledger.PublishMsg(msg); err != nil {
 					t.Fatal(err)
 				}
 				continue
 			}
 
-			m.Header.Set("Nats-Batch-Commit", "1")
-			r, err := w.ledger.RequestMsg(m, 5*time.Second)
+			msg.Header.Set("Nats-Batch-Commit", "1")
+			reply, err := env.ledger.RequestMsg(msg, 5*time.Second)
 			if err != nil {
 				t.Fatal(err)
 			}
 
-			if err := json.Unmarshal(r.Data, &answer); err != nil {
+			if err := json.Unmarshal(reply.Data, &response); err != nil {
 				t.Fatal(err)
 			}
 		}
 
-		if accepted := answer.Error == nil; accepted != c.accepted {
-			t.Errorf("%s: accepted %v (%v)", name, accepted, answer.Error)
-		} else if !accepted && answer.Error.Code != 10071 && answer.Error.Code != 10164 {
-			t.Errorf("%s: refused with %d", name, answer.Error.Code)
+		if accepted := response.Error == nil; accepted != tc.accepted {
+			t.Errorf("%s: accepted = %v (%v), want %v", name, accepted, response.Error, tc.accepted)
+		} else if !accepted && response.Error.Code != 10071 && response.Error.Code != 10164 {
+			t.Errorf("%s: refused with %d, want 10071 or 10164", name, response.Error.Code)
 		}
 	}
 }
@@ -270,108 +270,108 @@ func TestServerAcceptsGuardOnFirstMessageOnly(t *testing.T) {
 func TestLog_MatchesListModel(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
+	env := openTestEnv(t, t.TempDir())
 	run := 0
 
 	rapid.Check(t, func(rt *rapid.T) {
 		run++
 		ws := fmt.Sprint("w", run)
-		create(t, w.log, ws)
-		m := &plainList{last: map[string]uint64{}, version: map[string]uint64{}, at: map[string]uint64{}}
-		var before [][]eventlog.Pending
+		mustCreate(t, env.log, ws)
+		model := &listModel{last: map[string]uint64{}, version: map[string]uint64{}, seqByID: map[string]uint64{}}
+		var earlierBatches [][]eventlog.Pending
 
 		for range rapid.IntRange(1, 12).Draw(rt, "steps") {
 			var batch []eventlog.Pending
-			if len(before) > 0 && rapid.IntRange(0, 3).Draw(rt, "again") == 0 {
-				batch = rapid.SampledFrom(before).Draw(rt, "which")
+			if len(earlierBatches) > 0 && rapid.IntRange(0, 3).Draw(rt, "again") == 0 {
+				batch = rapid.SampledFrom(earlierBatches).Draw(rt, "which")
 			} else {
-				batch = m.draw(rt)
+				batch = model.draw(rt)
 			}
 
-			want, wantErr := m.append(batch)
+			want, wantErr := model.append(batch)
 			var got uint64
 			var err error
 			if len(batch) == 1 {
-				got, err = w.log.Append(context.Background(), ws, batch[0].Commit, batch[0].After)
+				got, err = env.log.Append(context.Background(), ws, batch[0].Commit, batch[0].After)
 			} else {
-				got, err = w.log.AppendAll(context.Background(), ws, batch)
+				got, err = env.log.AppendAll(context.Background(), ws, batch)
 			}
 
 			if got != want || decider.CodeOf(err) != wantErr {
-				rt.Fatalf("batch of %d: got %d, %v; the list says %d, %q", len(batch), got, err, want, wantErr)
+				rt.Fatalf("batch of %d: got %d, %v; want %d, %q", len(batch), got, err, want, wantErr)
 			}
 
-			before = append(before, batch)
+			earlierBatches = append(earlierBatches, batch)
 		}
 
 		i := 0
-		for r, err := range w.reader.Read(context.Background(), ws, 0, 0) {
+		for recorded, err := range env.reader.Read(context.Background(), ws, 0, 0) {
 			if err != nil {
 				rt.Fatal(err)
 			}
-			if i >= len(m.commits) || !proto.Equal(r.Commit, m.commits[i]) {
-				rt.Fatalf("sequence %d is %v", r.Seq, r.Commit)
+			if i >= len(model.commits) || !proto.Equal(recorded.Commit, model.commits[i]) {
+				rt.Fatalf("commit %d = %v, want that of the model", recorded.Seq, recorded.Commit)
 			}
 			i++
 		}
 
-		if i != len(m.commits) {
-			rt.Fatalf("%d commits, the list has %d", i, len(m.commits))
+		if i != len(model.commits) {
+			rt.Fatalf("%d commits, want %d", i, len(model.commits))
 		}
 	})
 }
 
-type plainList struct {
+type listModel struct {
 	commits       []*eventv1.Commit
 	last, version map[string]uint64 // by aggregate
-	at            map[string]uint64 // sequence by commit id
+	seqByID       map[string]uint64 // sequence by commit id
 }
 
 // draw generates a batch, in which the first commit of an aggregate may expect the wrong sequence.
-func (m *plainList) draw(t *rapid.T) []eventlog.Pending {
+func (m *listModel) draw(t *rapid.T) []eventlog.Pending {
 	var batch []eventlog.Pending
-	inside := map[string]uint64{}
+	inBatch := map[string]uint64{}
 	for range rapid.IntRange(1, 5).Draw(t, "size") {
 		id := rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "aggregate")
-		if v, ok := inside[id]; ok {
-			inside[id] = v + 1
-			batch = append(batch, eventlog.Pending{Commit: commit(id, v+1)})
+		if version, ok := inBatch[id]; ok {
+			inBatch[id] = version + 1
+			batch = append(batch, eventlog.Pending{Commit: newCommit(id, version+1)})
 			continue
 		}
 
-		v, after := m.version[id]+1, m.last[id]
+		version, after := m.version[id]+1, m.last[id]
 		switch rapid.IntRange(0, 6).Draw(t, "guard") {
 		case 0:
-			v, after = 1, 0 // the writer has seen no commit
+			version, after = 1, 0 // the writer has seen no commit
 		case 1:
-			v, after = v+1, after+1 // the writer expects a commit that does not exist
+			version, after = version+1, after+1 // the writer expects a commit that does not exist
 		}
 
-		inside[id] = v
-		batch = append(batch, eventlog.Pending{Commit: commit(id, v), After: after})
+		inBatch[id] = version
+		batch = append(batch, eventlog.Pending{Commit: newCommit(id, version), After: after})
 	}
 
 	return batch
 }
 
-func (m *plainList) append(batch []eventlog.Pending) (last uint64, code string) {
-	if seq, ok := m.at[batch[0].Commit.Id]; ok {
+func (m *listModel) append(batch []eventlog.Pending) (last uint64, code string) {
+	if seq, ok := m.seqByID[batch[0].Commit.Id]; ok {
 		return seq + uint64(len(batch)-1), "" // a repeated batch
 	}
 
-	inside := map[string]bool{}
-	for _, p := range batch {
-		id := p.Commit.AggregateId
-		if !inside[id] && p.After != m.last[id] {
+	inBatch := map[string]bool{}
+	for _, pending := range batch {
+		id := pending.Commit.AggregateId
+		if !inBatch[id] && pending.After != m.last[id] {
 			return 0, eventlog.CodeConflict
 		}
-		inside[id] = true
+		inBatch[id] = true
 	}
 
-	for _, p := range batch {
-		m.commits = append(m.commits, p.Commit)
-		seq, id := uint64(len(m.commits)), p.Commit.AggregateId
-		m.last[id], m.version[id], m.at[p.Commit.Id] = seq, p.Commit.Version, seq
+	for _, pending := range batch {
+		m.commits = append(m.commits, pending.Commit)
+		seq, id := uint64(len(m.commits)), pending.Commit.AggregateId
+		m.last[id], m.version[id], m.seqByID[pending.Commit.Id] = seq, pending.Commit.Version, seq
 	}
 
 	return uint64(len(m.commits)), ""

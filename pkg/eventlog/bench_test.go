@@ -30,31 +30,31 @@ import (
 func BenchmarkAppend(b *testing.B) {
 	for _, appenders := range []int{1, 2, 4, 8, 14, 16, 32, 64, 128} {
 		b.Run(fmt.Sprint(appenders), func(b *testing.B) {
-			w := open(b, b.TempDir())
-			create(b, w.log, "w")
-			create(b, w.log, "bare")
+			env := openTestEnv(b, b.TempDir())
+			mustCreate(b, env.log, "w")
+			mustCreate(b, env.log, "bare")
 
-			js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
+			js, err := jetstream.NewWithAPIPrefix(env.ledger, bus.LogAPI)
 			if err != nil {
 				b.Fatal(err)
 			}
 
-			f, err := os.Create(filepath.Join(b.TempDir(), "floor"))
+			file, err := os.Create(filepath.Join(b.TempDir(), "floor"))
 			if err != nil {
 				b.Fatal(err)
 			}
-			defer f.Close()
+			defer file.Close()
 
-			floor := func() error {
-				data, err := proto.Marshal(commit("a", 1))
+			appendToFile := func() error {
+				data, err := proto.Marshal(newCommit("a", 1))
 				if err == nil {
-					_, err = f.Write(data)
+					_, err = file.Write(data)
 				}
-				return errors.Join(err, f.Sync())
+				return errors.Join(err, file.Sync())
 			}
 
 			publish := func() error {
-				c := commit(fmt.Sprint("d", serial.Load()), 1)
+				c := newCommit(fmt.Sprint("d", serial.Load()), 1)
 				data, err := proto.Marshal(c)
 				if err == nil {
 					_, err = js.Publish(b.Context(), "log.bare.decision."+c.AggregateId+c.Id, data, jetstream.WithMsgID(c.Id), jetstream.WithExpectLastSequencePerSubject(0))
@@ -62,25 +62,25 @@ func BenchmarkAppend(b *testing.B) {
 				return err
 			}
 
-			appended := func() error {
+			appendToLog := func() error {
 				n := serial.Load()
-				c := commit(fmt.Sprint("d", n), 1)
+				c := newCommit(fmt.Sprint("d", n), 1)
 				c.AggregateId += c.Id
-				_, err := w.log.Append(b.Context(), "w", c, 0)
+				_, err := env.log.Append(b.Context(), "w", c, 0)
 				return err
 			}
 
-			each := 20 * appenders
+			calls := 20 * appenders
 			var toFile, toPublish, toPublishAll, grouped []float64
 			for b.Loop() {
-				one := measure(b, 1, 100, floor)
-				bare := measure(b, 1, 100, publish)
-				together := measure(b, appenders, each, publish)
-				mine := measure(b, appenders, each, appended)
-				grouped = append(grouped, mine)
-				toFile = append(toFile, one/mine)
-				toPublish = append(toPublish, bare/mine)
-				toPublishAll = append(toPublishAll, together/mine)
+				fileCost := measure(b, 1, 100, appendToFile)
+				publishCost := measure(b, 1, 100, publish)
+				concurrentCost := measure(b, appenders, calls, publish)
+				logCost := measure(b, appenders, calls, appendToLog)
+				grouped = append(grouped, logCost)
+				toFile = append(toFile, fileCost/logCost)
+				toPublish = append(toPublish, publishCost/logCost)
+				toPublishAll = append(toPublishAll, concurrentCost/logCost)
 			}
 
 			b.ReportMetric(median(grouped)/1000, "µs/commit")
@@ -93,15 +93,15 @@ func BenchmarkAppend(b *testing.B) {
 }
 
 // measure calls do n times in total from the given number of goroutines and returns the nanoseconds per call.
-func measure(b *testing.B, goroutines, n int, do func() error) float64 {
+func measure(b *testing.B, goroutines, n int, call func() error) float64 {
 	var done atomic.Int64
 	var wg sync.WaitGroup
-	began := time.Now()
+	start := time.Now()
 
 	for range goroutines {
 		wg.Go(func() {
 			for done.Add(1) <= int64(n) {
-				if err := do(); err != nil {
+				if err := call(); err != nil {
 					b.Error(err)
 				}
 			}
@@ -109,27 +109,27 @@ func measure(b *testing.B, goroutines, n int, do func() error) float64 {
 	}
 
 	wg.Wait()
-	return float64(time.Since(began).Nanoseconds()) / float64(n)
+	return float64(time.Since(start).Nanoseconds()) / float64(n)
 }
 
-func median(f []float64) float64 {
-	slices.Sort(f)
-	return f[len(f)/2]
+func median(values []float64) float64 {
+	slices.Sort(values)
+	return values[len(values)/2]
 }
 
 func BenchmarkAppendAll(b *testing.B) {
 	for _, size := range []int{2, 15, 100, 1000} {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {
-			w := open(b, b.TempDir())
-			create(b, w.log, "w")
+			env := openTestEnv(b, b.TempDir())
+			mustCreate(b, env.log, "w")
 			n := 0
 			for b.Loop() {
 				batch := make([]eventlog.Pending, size)
 				for i := range batch {
 					n++
-					batch[i].Commit = commit(fmt.Sprint("d", n), 1)
+					batch[i].Commit = newCommit(fmt.Sprint("d", n), 1)
 				}
-				if _, err := w.log.AppendAll(b.Context(), "w", batch); err != nil {
+				if _, err := env.log.AppendAll(b.Context(), "w", batch); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -139,45 +139,45 @@ func BenchmarkAppendAll(b *testing.B) {
 	}
 }
 
-// filled returns a log of 20,000 commits, of which a hundred, evenly spread, belong to the aggregate "mine".
-func filled(b *testing.B) *world {
+// filledLog returns a log of 20,000 commits, of which a hundred, evenly spread, belong to the aggregate "mine".
+func filledLog(b *testing.B) *testEnv {
 	b.Helper()
 
-	w := open(b, b.TempDir())
-	create(b, w.log, "w")
+	env := openTestEnv(b, b.TempDir())
+	mustCreate(b, env.log, "w")
 	var batch []eventlog.Pending
-	mine := uint64(0)
+	version := uint64(0)
 
 	for i := range 20_000 {
-		c := commit(fmt.Sprint("d", i), 1)
+		c := newCommit(fmt.Sprint("d", i), 1)
 		if i%200 == 0 {
-			mine++
-			c = commit("mine", mine)
+			version++
+			c = newCommit("mine", version)
 		}
 		batch = append(batch, eventlog.Pending{Commit: c})
 	}
 
-	if _, err := w.log.AppendAll(b.Context(), "w", batch); err != nil {
+	if _, err := env.log.AppendAll(b.Context(), "w", batch); err != nil {
 		b.Fatal(err)
 	}
 
-	return w
+	return env
 }
 
 func BenchmarkLoad100(b *testing.B) {
-	w := filled(b)
-	for name, log := range map[string]*eventlog.Log{"ledger": w.log, "views": w.reader} {
+	env := filledLog(b)
+	for name, log := range map[string]*eventlog.Log{"ledger": env.log, "views": env.reader} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				if got, err := log.Load(b.Context(), "w", "decision", "mine", 0); len(got) != 100 || err != nil {
-					b.Fatal(len(got), err)
+					b.Fatalf("Load = %d commits, %v; want 100", len(got), err)
 				}
 			}
 		})
 	}
 
 	b.Run("ordered-consumer", func(b *testing.B) { // the alternative to Load
-		nc, err := w.server.Connect(bus.Views)
+		nc, err := env.server.Connect(bus.Views)
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -188,12 +188,12 @@ func BenchmarkLoad100(b *testing.B) {
 		}
 
 		for b.Loop() {
-			c, err := js.OrderedConsumer(b.Context(), "LOG_w", jetstream.OrderedConsumerConfig{FilterSubjects: []string{"log.w.decision.mine"}})
+			consumer, err := js.OrderedConsumer(b.Context(), "LOG_w", jetstream.OrderedConsumerConfig{FilterSubjects: []string{"log.w.decision.mine"}})
 			if err != nil {
 				b.Fatal(err)
 			}
 
-			messages, err := c.Fetch(100, jetstream.FetchMaxWait(time.Second))
+			messages, err := consumer.Fetch(100, jetstream.FetchMaxWait(time.Second))
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -207,17 +207,17 @@ func BenchmarkLoad100(b *testing.B) {
 			}
 
 			if n != 100 {
-				b.Fatal(n)
+				b.Fatalf("fetched %d commits, want 100", n)
 			}
 		}
 	})
 }
 
 func BenchmarkRead(b *testing.B) {
-	w := filled(b)
+	env := filledLog(b)
 	n := 0
 	for b.Loop() {
-		for _, err := range w.reader.Read(b.Context(), "w", 0, 0) {
+		for _, err := range env.reader.Read(b.Context(), "w", 0, 0) {
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -229,7 +229,7 @@ func BenchmarkRead(b *testing.B) {
 }
 
 func BenchmarkDecode(b *testing.B) {
-	data, err := proto.Marshal(commit("a", 1))
+	data, err := proto.Marshal(newCommit("a", 1))
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -40,26 +40,26 @@ func startCluster(t *testing.T) *cluster {
 	}
 
 	var addresses, routes []string
-	var free []net.Listener
+	var listeners []net.Listener
 	for range 3 {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
-		free = append(free, l) // stays open until all three ports are chosen
+		listeners = append(listeners, l) // stays open until all three ports are chosen
 		addresses = append(addresses, l.Addr().String())
 		routes = append(routes, "nats://"+l.Addr().String())
 	}
 
-	for _, l := range free {
+	for _, l := range listeners {
 		l.Close()
 	}
 
 	for i, address := range addresses {
 		opts := &server.Options{}
-		own := fmt.Sprintf("\nserver_name: n%d\nlisten: \"127.0.0.1:-1\"\nstore_dir: %q\ncluster { name: test, listen: %q, routes: [%s] }\n",
+		serverConfig := fmt.Sprintf("\nserver_name: n%d\nlisten: \"127.0.0.1:-1\"\nstore_dir: %q\ncluster { name: test, listen: %q, routes: [%s] }\n",
 			i, t.TempDir(), address, strings.Join(routes, ", "))
-		if err := opts.ProcessConfigString(text.String() + own); err != nil {
+		if err := opts.ProcessConfigString(text.String() + serverConfig); err != nil {
 			t.Fatal(err)
 		}
 
@@ -105,15 +105,15 @@ func eventually(t *testing.T, what string, try func() error) {
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
 
-	for late := time.After(30 * time.Second); ; {
+	for timeout := time.After(30 * time.Second); ; {
 		err := try()
 		if err == nil {
 			return
 		}
 		select {
 		case <-tick.C:
-		case <-late:
-			t.Fatalf("%s: %v", what, err)
+		case <-timeout:
+			t.Fatalf("timed out waiting for %s: %v", what, err)
 		}
 	}
 }
@@ -123,17 +123,17 @@ func eventually(t *testing.T, what string, try func() error) {
 func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 	t.Parallel()
 
-	c := startCluster(t)
-	log := logOver(t, c.dial(t, bus.Ledger))
-	operator := logOver(t, c.dial(t, bus.Operator))
+	cluster := startCluster(t)
+	log := newLog(t, cluster.dial(t, bus.Ledger))
+	operator := newLog(t, cluster.dial(t, bus.Operator))
 	eventually(t, "a log on one server", func() error { return log.Create(t.Context(), "w") })
-	mustAppend(t, log, "w", commit("a", 1), 0)
+	mustAppend(t, log, "w", newCommit("a", 1), 0)
 
 	if single, err := operator.SingleCopy(t.Context()); err != nil || !single {
-		t.Errorf("one copy is reported as %v, %v", single, err)
+		t.Errorf("SingleCopy = %v, %v; want true", single, err)
 	}
 
-	box, err := jetstream.New(c.dial(t, bus.Box))
+	box, err := jetstream.New(cluster.dial(t, bus.Box))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,9 +143,9 @@ func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	keeper := func(name string) (*nats.Conn, error) { return c.dial(t, name), nil }
+	dial := func(name string) (*nats.Conn, error) { return cluster.dial(t, name), nil }
 	eventually(t, "three copies", func() error {
-		if logs, err := bus.RaiseReplicas(t.Context(), keeper, 3); err != nil || logs != 1 {
+		if logs, err := bus.RaiseReplicas(t.Context(), dial, 3); err != nil || logs != 1 {
 			return fmt.Errorf("%d logs, %w", logs, err)
 		}
 		if single, err := operator.SingleCopy(t.Context()); err != nil || single {
@@ -157,17 +157,17 @@ func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 	sealed.Replicas = 3
 	// the server refuses other settings than the existing ones
 	if _, err := box.CreateStream(t.Context(), sealed); err != nil {
-		t.Errorf("the ballots are not on three servers: %v", err)
+		t.Errorf("CreateStream of the ballots with three replicas = %v, want success", err)
 	}
 
 	for _, replicas := range []int{1, 3} {
-		if err := logOver(t, c.dial(t, bus.Ledger), eventlog.Replicated(replicas)).Create(t.Context(), "w"); err != nil {
-			t.Errorf("a ledger set to %d replicas: %v", replicas, err)
+		if err := newLog(t, cluster.dial(t, bus.Ledger), eventlog.Replicated(replicas)).Create(t.Context(), "w"); err != nil {
+			t.Errorf("Create with %d replicas = %v, want success", replicas, err)
 		}
 	}
 
 	if last, err := log.Last(t.Context(), "w"); err != nil || last != 1 {
-		t.Errorf("the log ends at %d, %v", last, err)
+		t.Errorf("Last = %d, %v; want 1", last, err)
 	}
 }
 
@@ -175,70 +175,71 @@ func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	t.Parallel()
 
-	c := startCluster(t)
-	ledger := c.dial(t, bus.Ledger)
-	log := logOver(t, ledger, eventlog.Replicated(3))
-	reader := logOver(t, c.dial(t, bus.Views))
+	cluster := startCluster(t)
+	ledger := cluster.dial(t, bus.Ledger)
+	log := newLog(t, ledger, eventlog.Replicated(3))
+	reader := newLog(t, cluster.dial(t, bus.Views))
 	eventually(t, "a log on three servers", func() error { return log.Create(t.Context(), "w") })
 	eventually(t, "a second log", func() error { return log.Create(t.Context(), "latest") })
-	eventually(t, "all three say that they sync", func() error { return bus.CheckServer(ledger) })
+	eventually(t, "the check of all three servers", func() error { return bus.CheckServer(ledger) })
 
-	a1 := commit("a", 1)
+	a1 := newCommit("a", 1)
 	first := mustAppend(t, log, "w", a1, 0)
 	if again := mustAppend(t, log, "w", a1, 0); again != first {
-		t.Errorf("the same commit again is answered with %d", again)
+		t.Errorf("repeated Append = %d, want %d", again, first)
 	}
 
-	_, err := log.Append(t.Context(), "w", commit("a", 1), 0)
+	_, err := log.Append(t.Context(), "w", newCommit("a", 1), 0)
 	wantCode(t, err, eventlog.CodeConflict)
-	reused := commit("b", 1)
+
+	reused := newCommit("b", 1)
 	reused.Id = a1.Id
 	_, err = log.Append(t.Context(), "w", reused, 0)
 	wantCode(t, err, eventlog.CodeIDReused)
 
-	for v, after := uint64(1), uint64(0); v <= 20; v++ {
-		next := mustAppend(t, log, "latest", commit("a", v), after)
+	for version, after := uint64(1), uint64(0); version <= 20; version++ {
+		next := mustAppend(t, log, "latest", newCommit("a", version), after)
 		if got, err := log.LoadLatest(t.Context(), "latest", "decision", "a", after); len(got) != 1 || err != nil {
-			t.Fatalf("directly after version %d: %d commits, %v", v, len(got), err)
+			t.Fatalf("LoadLatest after version %d = %d commits, %v; want 1", version, len(got), err)
 		}
 		after = next
 	}
 
-	batch := pendings(commit("m", 1), commit("m", 2), commit("n", 1))
+	batch := newBatch(newCommit("m", 1), newCommit("m", 2), newCommit("n", 1))
 	for range 2 {
 		if last, err := log.AppendAll(t.Context(), "w", batch); last != 4 || err != nil {
-			t.Errorf("batch: %d, %v", last, err)
+			t.Errorf("AppendAll = %d, %v; want 4", last, err)
 		}
 	}
 
 	// Two ledgers compete for one aggregate while other goroutines write their own, and one server fails in
 	// between.
-	other := logOver(t, c.dial(t, bus.Ledger), eventlog.Replicated(3))
-	const versions, writers, each = 15, 20, 15
+	other := newLog(t, cluster.dial(t, bus.Ledger), eventlog.Replicated(3))
+	const versions, writers, commitsPerWriter = 15, 20, 15
 	var wg sync.WaitGroup
 	var stored atomic.Int64
 
 	wg.Go(func() {
 		after := uint64(0)
-		for v := uint64(1); v <= versions; v++ {
+		for version := uint64(1); version <= versions; version++ {
 			var won atomic.Int64
 			var seq atomic.Uint64
-			var both sync.WaitGroup
+			var ledgers sync.WaitGroup
 			for _, l := range []*eventlog.Log{log, other} {
-				both.Go(func() {
-					switch s, err := l.Append(t.Context(), "w", commit("contested", v), after); {
+				ledgers.Go(func() {
+					switch storedSeq, err := l.Append(t.Context(), "w", newCommit("contested", version), after); {
 					case err == nil:
 						won.Add(1)
-						seq.Store(s)
+						seq.Store(storedSeq)
 					case decider.CodeOf(err) != eventlog.CodeConflict:
-						t.Errorf("version %d: %v", v, err)
+						t.Errorf("Append of version %d = %v, want success or a conflict", version, err)
 					}
 				})
 			}
 
-			both.Wait()
+			ledgers.Wait()
 			if won.Load() != 1 {
-				t.Errorf("version %d was won %d times", v, won.Load())
+				t.Errorf("version %d was won %d times, want once", version, won.Load())
 				return
 			}
 
@@ -249,10 +250,10 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	for i := range writers {
 		wg.Go(func() {
 			after := uint64(0)
-			for v := range uint64(each) {
-				seq, err := log.Append(t.Context(), "w", commit(fmt.Sprint("d", i), v+1), after)
+			for version := range uint64(commitsPerWriter) {
+				seq, err := log.Append(t.Context(), "w", newCommit(fmt.Sprint("d", i), version+1), after)
 				if err != nil {
-					t.Errorf("writer %d, version %d: %v", i, v+1, err)
+					t.Errorf("writer %d: Append of version %d = %v, want success", i, version+1, err)
 					return
 				}
 				after = seq
@@ -262,16 +263,16 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 	}
 
 	eventually(t, "half of the commits", func() error {
-		if n := stored.Load(); n < writers*each/2 {
+		if n := stored.Load(); n < writers*commitsPerWriter/2 {
 			return fmt.Errorf("%d are stored", n)
 		}
 		return nil
 	})
 
-	c.servers[0].Shutdown()
+	cluster.servers[0].Shutdown()
 	wg.Wait()
 
-	want := 4 + versions + writers*each
+	want := 4 + versions + writers*commitsPerWriter
 	eventually(t, "all commits at the reader", func() error {
 		last, err := reader.Last(t.Context(), "w")
 		if err == nil && last < uint64(want) {
@@ -280,13 +281,13 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 		return err
 	})
 
-	if got := all(t, reader, "w"); len(got) != want {
+	if got := readAll(t, reader, "w"); len(got) != want {
 		t.Errorf("%d commits, want %d", len(got), want)
 	}
 
 	for i := range writers {
-		if got, err := reader.Load(t.Context(), "w", "decision", fmt.Sprint("d", i), 0); len(got) != each || err != nil {
-			t.Errorf("writer %d has %d versions, %v", i, len(got), err)
+		if got, err := reader.Load(t.Context(), "w", "decision", fmt.Sprint("d", i), 0); len(got) != commitsPerWriter || err != nil {
+			t.Errorf("writer %d has %d versions, %v; want %d", i, len(got), err, commitsPerWriter)
 		}
 	}
 }

@@ -31,18 +31,18 @@ func TestDecode_RefusesUnknownParts(t *testing.T) {
 		"a field of a fact":         func(c *eventv1.Commit) { withUnknown(c.Events[0].GetBallotCast()) },
 		"a value in an enumeration": func(c *eventv1.Commit) { c.Events[0].GetBallotCast().Choice = 77 },
 	} {
-		c := commit("d0", 1)
+		c := newCommit("d0", 1)
 		change(c)
 		data, err := proto.Marshal(c)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got, err := eventlog.Decode("log.w.decision.d0", data); decider.CodeOf(err) != eventlog.CodeUnknownEvent {
-			t.Errorf("unknown %s: %v, %v", name, got, err)
+			t.Errorf("%s: Decode = %v, %v; want eventlog/unknown-event", name, got, err)
 		}
 	}
 
-	c := commit("d0", 1)
+	c := newCommit("d0", 1)
 	data, err := proto.Marshal(c)
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +50,7 @@ func TestDecode_RefusesUnknownParts(t *testing.T) {
 
 	got, err := eventlog.Decode("log.w.decision.d0", data)
 	if err != nil || !proto.Equal(got, c) {
-		t.Errorf("got %v, %v", got, err)
+		t.Errorf("Decode = %v, %v; want %v", got, err, c)
 	}
 }
 
@@ -60,11 +60,11 @@ func TestDecode_AcceptsEveryEventType(t *testing.T) {
 
 	facts := (&eventv1.Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields()
 	if facts.Len() < 30 {
-		t.Fatalf("only %d facts", facts.Len())
+		t.Fatalf("the schema has %d facts, want at least 30", facts.Len())
 	}
 
 	for i := range facts.Len() {
-		c := commit("d0", 1)
+		c := newCommit("d0", 1)
 		e := c.Events[0].ProtoReflect()
 		e.Set(facts.Get(i), e.NewField(facts.Get(i)))
 		data, err := proto.Marshal(c)
@@ -72,22 +72,22 @@ func TestDecode_AcceptsEveryEventType(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := eventlog.Decode("log.w.decision.d0", data); err != nil {
-			t.Errorf("%s: %v", facts.Get(i).Name(), err)
+			t.Errorf("Decode of %s = %v, want success", facts.Get(i).Name(), err)
 		}
 	}
 }
 
-// strange finds unknown parts independently of Decode, by reflection on each message.
-func strange(m protoreflect.Message) (where string) {
+// findUnknownByReflection finds unknown parts independently of Decode, by reflection on each message.
+func findUnknownByReflection(m protoreflect.Message) (where string) {
 	if len(m.GetUnknown()) > 0 {
 		return string(m.Descriptor().FullName())
 	}
 
-	one := func(f protoreflect.FieldDescriptor, v protoreflect.Value) {
+	checkValue := func(f protoreflect.FieldDescriptor, v protoreflect.Value) {
 		switch {
 		case where != "":
 		case f.Message() != nil:
-			where = strange(v.Message())
+			where = findUnknownByReflection(v.Message())
 		case f.Enum() != nil && f.Enum().Values().ByNumber(v.Enum()) == nil:
 			where = string(f.FullName())
 		}
@@ -96,13 +96,16 @@ func strange(m protoreflect.Message) (where string) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
-			v.Map().Range(func(_ protoreflect.MapKey, v protoreflect.Value) bool { one(f.MapValue(), v); return where == "" })
+			v.Map().Range(func(_ protoreflect.MapKey, v protoreflect.Value) bool {
+				checkValue(f.MapValue(), v)
+				return where == ""
+			})
 		case f.IsList():
 			for i := range v.List().Len() {
-				one(f, v.List().Get(i))
+				checkValue(f, v.List().Get(i))
 			}
 		default:
-			one(f, v)
+			checkValue(f, v)
 		}
 
 		return where == ""
@@ -112,8 +115,8 @@ func strange(m protoreflect.Message) (where string) {
 }
 
 func FuzzCommit(f *testing.F) {
-	good := commit("d0", 1)
-	for _, c := range []*eventv1.Commit{good, {}, {Events: []*eventv1.Event{{}}}, withUnknown(commit("d0", 2)), sized("d0", 3, 500)} {
+	good := newCommit("d0", 1)
+	for _, c := range []*eventv1.Commit{good, {}, {Events: []*eventv1.Event{{}}}, withUnknown(newCommit("d0", 2)), sizedCommit("d0", 3, 500)} {
 		data, err := proto.Marshal(c)
 		if err != nil {
 			f.Fatal(err)
@@ -128,33 +131,33 @@ func FuzzCommit(f *testing.F) {
 		c, err := eventlog.Decode(subject, data)
 		if err != nil {
 			if decider.CodeOf(err) != eventlog.CodeUnknownEvent || c != nil {
-				t.Fatalf("refused as %v with %v", err, c)
+				t.Fatalf("Decode = %v, %v; want nil, eventlog/unknown-event", c, err)
 			}
 			return
 		}
 
 		if len(c.Events) == 0 {
-			t.Fatal("a commit without events passed")
+			t.Fatal("Decode accepted a commit without events, want a refusal")
 		}
 
 		for _, e := range c.Events {
 			if e.Fact == nil {
-				t.Fatal("an event passed that is not known")
+				t.Fatal("Decode accepted an unknown event, want a refusal")
 			}
 		}
 
-		if where := strange(c.ProtoReflect()); where != "" {
-			t.Fatalf("something passed that is not known: %s", where)
+		if where := findUnknownByReflection(c.ProtoReflect()); where != "" {
+			t.Fatalf("Decode accepted an unknown part in %s, want a refusal", where)
 		}
 
 		// An accepted commit must survive another round of encoding and decoding.
-		again, err := proto.Marshal(c)
+		encoded, err := proto.Marshal(c)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if back, err := eventlog.Decode(subject, again); err != nil || !proto.Equal(c, back) {
-			t.Fatalf("written again it is %v, %v", back, err)
+		if decoded, err := eventlog.Decode(subject, encoded); err != nil || !proto.Equal(c, decoded) {
+			t.Fatalf("Decode after encoding again = %v, %v; want %v", decoded, err, c)
 		}
 	})
 }

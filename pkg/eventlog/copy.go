@@ -29,18 +29,19 @@ var responseHeaders = []string{
 func (l *Log) Copy(
 	ctx context.Context, put func(path string, content []byte) error,
 ) (lasts map[string]uint64, err error) {
-	all, err := l.Lasts(ctx)
+	currentLasts, err := l.Lasts(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	lasts = map[string]uint64{}
-	for _, workspace := range slices.Sorted(maps.Keys(all)) {
+	for _, workspace := range slices.Sorted(maps.Keys(currentLasts)) {
 		description, err := l.description(ctx, workspace)
 		if err != nil {
 			return nil, err
 		}
-		messages := l.messages(ctx, workspace, all[workspace])
+
+		messages := l.messages(ctx, workspace, currentLasts[workspace])
 		if lasts[workspace], err = natsfiles.EncodeLog(Stream(workspace), description, messages, put); err != nil {
 			return nil, fmt.Errorf("eventlog: copy of %s: %w", workspace, err)
 		}
@@ -53,7 +54,7 @@ func (l *Log) Copy(
 func (l *Log) description(ctx context.Context, workspace string) ([]byte, error) {
 	stream, err := l.js.Stream(ctx, Stream(workspace))
 	if err != nil {
-		return nil, l.refusalOf(workspace, err)
+		return nil, l.translateError(workspace, err)
 	}
 
 	info := stream.CachedInfo()
@@ -68,13 +69,16 @@ func (l *Log) description(ctx context.Context, workspace string) ([]byte, error)
 
 func (l *Log) messages(ctx context.Context, workspace string, last uint64) iter.Seq2[natsfiles.Message, error] {
 	return func(yield func(natsfiles.Message, error) bool) {
-		err := l.readMessages(ctx, workspace, 1, last, func(seq uint64, m *nats.Msg) error {
-			at, err := time.Parse(time.RFC3339Nano, lastValue(m.Header, jetstream.TimeStampHeaer))
+		err := l.readMessages(ctx, workspace, 1, last, func(seq uint64, msg *nats.Msg) error {
+			storedAt, err := time.Parse(time.RFC3339Nano, lastValue(msg.Header, jetstream.TimeStampHeaer))
 			if err != nil {
-				return unknownEvent("a message without its time")
+				return unknownEventError("a message without its time")
 			}
-			stored := natsfiles.Message{Seq: seq, Time: at, Subject: lastValue(m.Header, jetstream.SubjectHeader), Data: m.Data}
-			stored.Header = storedHeader(m.Header)
+
+			stored := natsfiles.Message{
+				Seq: seq, Time: storedAt, Subject: lastValue(msg.Header, jetstream.SubjectHeader),
+				Header: storedHeader(msg.Header), Data: msg.Data,
+			}
 			if !yield(stored, nil) {
 				return errStop
 			}
@@ -88,13 +92,13 @@ func (l *Log) messages(ctx context.Context, workspace string, last uint64) iter.
 
 // storedHeader encodes the headers that were stored with a message, in a fixed order, so that each copy has the same
 // bytes.
-func storedHeader(h nats.Header) []byte {
+func storedHeader(header nats.Header) []byte {
 	var text bytes.Buffer
-	for _, name := range slices.Sorted(maps.Keys(h)) {
+	for _, name := range slices.Sorted(maps.Keys(header)) {
 		if slices.Contains(responseHeaders, name) {
 			continue
 		}
-		for _, value := range h[name] {
+		for _, value := range header[name] {
 			fmt.Fprintf(&text, "%s: %s\r\n", name, value)
 		}
 	}

@@ -14,16 +14,16 @@ func TestCopyLogs_NeverSplitsBatch(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	w := open(t, dir)
-	create(t, w.log, "w")
-	mustAppend(t, w.log, "w", commit("a", 1), 0)
+	env := openTestEnv(t, dir)
+	mustCreate(t, env.log, "w")
+	mustAppend(t, env.log, "w", newCommit("a", 1), 0)
 
-	if _, err := w.log.AppendAll(t.Context(), "w", pendings(commit("b", 1), commit("c", 1), commit("d", 1))); err != nil {
+	if _, err := env.log.AppendAll(t.Context(), "w", newBatch(newCommit("b", 1), newCommit("c", 1), newCommit("d", 1))); err != nil {
 		t.Fatal(err)
 	}
 
-	mustAppend(t, w.log, "w", commit("e", 1), 0)
-	w.server.Shutdown()
+	mustAppend(t, env.log, "w", newCommit("e", 1), 0)
+	env.server.Shutdown()
 
 	block := filepath.Join(dir, "jetstream", "LOG", "streams", "LOG_w", "msgs", "1.blk")
 	data, err := os.ReadFile(block)
@@ -45,19 +45,19 @@ func TestCopyLogs_NeverSplitsBatch(t *testing.T) {
 			return nil
 		})
 		if err != nil {
-			t.Fatalf("%d of %d bytes: %v", size, len(data), err)
+			t.Fatalf("CopyLogs of %d of %d bytes = %v, want success", size, len(data), err)
 		}
 
 		if copied > size {
-			t.Fatalf("%d bytes were copied of %d", copied, size)
+			t.Fatalf("copied %d bytes, want at most %d", copied, size)
 		}
 
 		ends[lasts["w"]] = true
 	}
 
-	for seq, ok := range map[uint64]bool{0: true, 1: true, 2: false, 3: false, 4: true, 5: true} {
-		if ends[seq] != ok {
-			t.Errorf("a copy ends after commit %d: %v", seq, ends[seq])
+	for seq, want := range map[uint64]bool{0: true, 1: true, 2: false, 3: false, 4: true, 5: true} {
+		if ends[seq] != want {
+			t.Errorf("a copy ends after commit %d: %v, want %v", seq, ends[seq], want)
 		}
 	}
 }

@@ -76,20 +76,20 @@ const (
 	// MaxCommit is the largest commit in bytes. A commit records one command of one person; an import consists of
 	// many commits.
 	MaxCommit = 1 << 20
-	// maxWorkspace and maxID limit the names in a subject, in bytes. An aggregate's id consists of up to three ids
+	// maxWorkspaceLength and maxIDLength limit the names in a subject, in bytes. An aggregate's id consists of up to three ids
 	// of a minutes file (64 bytes each), joined by colons.
-	maxWorkspace = 64
-	maxID        = 256
+	maxWorkspaceLength = 64
+	maxIDLength        = 256
 	// dedupWindow is how long the server remembers commit ids. It only speeds up retries; correctness does not
 	// depend on it. The server reloads the ids at each restart.
 	dedupWindow = 2 * time.Minute
 )
 
 var (
-	// ackWait limits how long one attempt waits for the server's acknowledgement, many times the sync of a slow
+	// ackTimeout limits how long one attempt waits for the server's acknowledgement, many times the sync of a slow
 	// disk. While a cluster elects a leader, each attempt is lost, so a longer wait would delay what follows. Tests
 	// shorten it.
-	ackWait = 2 * time.Second
+	ackTimeout = 2 * time.Second
 	// retryTimeout limits how long an append is retried: long enough for a cluster to elect a new leader. Tests
 	// shorten it.
 	retryTimeout = 12 * time.Second
@@ -104,8 +104,8 @@ const (
 	// firstReadWait is how long a reader waits for the first message before it asks again in a cluster, because the
 	// request may have gone to a server that has failed. It doubles each time.
 	firstReadWait = 250 * time.Millisecond
-	// readWait limits how long a reader waits for the server's next message.
-	readWait = 10 * time.Second
+	// readTimeout limits how long a reader waits for the server's next message.
+	readTimeout = 10 * time.Second
 )
 
 // Log gives one service access to the logs of all workspaces. It is safe for concurrent use.
@@ -135,14 +135,15 @@ func Replicated(n int) Option { return func(l *Log) { l.replicas = n } }
 
 // New returns a Log that uses a connection of the bus. Only the ledger's connection may Create and Append.
 func New(nc *nats.Conn, options ...Option) (*Log, error) {
-	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI, jetstream.WithPublishAsyncTimeout(ackWait), jetstream.WithPublishAsyncMaxPending(maxPending))
+	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI,
+		jetstream.WithPublishAsyncTimeout(ackTimeout), jetstream.WithPublishAsyncMaxPending(maxPending))
 	if err != nil {
-		return nil, fmt.Errorf("eventlog: %w", err)
+		return nil, fmt.Errorf("eventlog: open JetStream: %w", err)
 	}
 
 	l := &Log{nc: nc, js: js, replicas: 1, writers: map[string]*writer{}}
-	for _, o := range options {
-		o(l)
+	for _, option := range options {
+		option(l)
 	}
 
 	return l, nil
@@ -184,8 +185,8 @@ func (l *Log) config(workspace string) jetstream.StreamConfig {
 // refuses others (CodeDrift) without changing them, because only the operator may change a log's stream. The
 // ledger calls it for every workspace at startup to check the settings.
 func (l *Log) Create(ctx context.Context, workspace string) error {
-	if !isName(workspace, maxWorkspace, "") {
-		return malformed("workspace")
+	if !isName(workspace, maxWorkspaceLength, "") {
+		return malformedError("workspace")
 	}
 
 	want := l.config(workspace)
@@ -193,12 +194,12 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 		stream, err = l.js.Stream(ctx, want.Name)
 	}
-
 	if err != nil {
-		return l.refusalOf(workspace, err)
+		return l.translateError(workspace, err)
 	}
+
 	if different := differences(want, stream.CachedInfo().Config); len(different) > 0 {
-		return fmt.Errorf("%w: the stream %s was not made by this program or was changed; put the settings back, or restore it under its own name",
+		return fmt.Errorf("%w: the stream %s has other settings; put them back, or restore it under its own name",
 			decider.Refuse(CodeDrift, "workspace", workspace, "settings", strings.Join(different, ",")), want.Name)
 	}
 
@@ -209,16 +210,17 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 // ignores the server's own metadata and the number of replicas, which the operator may change.
 func differences(want, got jetstream.StreamConfig) []string {
 	got.Metadata, got.Replicas = map[string]string{}, want.Replicas
-	w, g := settings(want), settings(got)
+	wantSettings, gotSettings := settings(want), settings(got)
+
 	var names []string
-	for name := range w {
-		if string(w[name]) != string(g[name]) {
+	for name := range wantSettings {
+		if string(wantSettings[name]) != string(gotSettings[name]) {
 			names = append(names, name)
 		}
 	}
 
-	for name := range g {
-		if _, ok := w[name]; !ok {
+	for name := range gotSettings {
+		if _, ok := wantSettings[name]; !ok {
 			names = append(names, name)
 		}
 	}
@@ -227,30 +229,31 @@ func differences(want, got jetstream.StreamConfig) []string {
 	return names
 }
 
-func settings(c jetstream.StreamConfig) (s map[string]json.RawMessage) {
-	c.Metadata = nil
-	b, err := json.Marshal(c)
+func settings(config jetstream.StreamConfig) (values map[string]json.RawMessage) {
+	config.Metadata = nil
+	encoded, err := json.Marshal(config)
 	if err == nil {
-		err = json.Unmarshal(b, &s)
+		err = json.Unmarshal(encoded, &values)
 	}
-
 	if err != nil {
 		// cannot happen: the configuration is a literal or came from JSON
-		panic("eventlog: a stream configuration that is not JSON: " + err.Error())
+		panic("eventlog: convert stream configuration: " + err.Error())
 	}
 
-	return s
+	return values
 }
 
 // SingleCopy reports whether a cluster stores a log on only one of its servers.
 func (l *Log) SingleCopy(ctx context.Context) (bool, error) {
-	lister, single := l.js.ListStreams(ctx, jetstream.WithStreamListSubject("log.>")), false
+	single := false
+	lister := l.js.ListStreams(ctx, jetstream.WithStreamListSubject("log.>"))
 	for info := range lister.Info() {
-		single = single || info.Cluster != nil && info.Cluster.Name != "" && info.Config.Replicas < 2
+		inCluster := info.Cluster != nil && info.Cluster.Name != ""
+		single = single || inCluster && info.Config.Replicas < 2
 	}
 
 	if err := lister.Err(); err != nil {
-		return false, l.refusalOf("", err)
+		return false, l.translateError("", err)
 	}
 
 	return single, nil
@@ -268,7 +271,7 @@ func (l *Log) Workspaces(ctx context.Context) ([]string, error) {
 		return names, lister.Err()
 	})
 	if err != nil {
-		return nil, l.refusalOf("", err)
+		return nil, l.translateError("", err)
 	}
 
 	slices.Sort(names)
@@ -286,7 +289,7 @@ func (l *Log) Lasts(ctx context.Context) (map[string]uint64, error) {
 	}
 
 	if err := lister.Err(); err != nil {
-		return nil, l.refusalOf("", err)
+		return nil, l.translateError("", err)
 	}
 
 	return lasts, nil
@@ -304,7 +307,7 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 	for _, workspace := range workspaces {
 		stream, err := l.stream(ctx, workspace)
 		if err != nil {
-			return nil, l.refusalOf(workspace, err)
+			return nil, l.translateError(workspace, err)
 		}
 		lasts[workspace] = stream.CachedInfo().State.LastSeq
 	}
@@ -313,44 +316,43 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 }
 
 // Recorded returns the time of the last commit of a workspace, the zero time for none.
-func (l *Log) Recorded(ctx context.Context, workspace string) (at time.Time, err error) {
+func (l *Log) Recorded(ctx context.Context, workspace string) (recordedAt time.Time, err error) {
 	seq, err := l.Last(ctx, workspace)
 	if decider.CodeOf(err) == CodeNoWorkspace || err == nil && seq == 0 {
 		return time.Time{}, nil
 	}
-
 	if err != nil {
 		return time.Time{}, err
 	}
 
-	for r, err := range l.Read(ctx, workspace, seq, seq) {
+	for recorded, err := range l.Read(ctx, workspace, seq, seq) {
 		if err != nil {
 			return time.Time{}, err
 		}
-		at = r.Commit.GetRecordedAt().AsTime()
+		recordedAt = recorded.Commit.GetRecordedAt().AsTime()
 	}
 
-	return at, nil
+	return recordedAt, nil
 }
 
 // Last returns the sequence of the last commit of a workspace, 0 for none. It refuses a log in which the server
 // itself counts a gap (CodeHole); only Read finds all gaps.
 func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
-	if !isName(workspace, maxWorkspace, "") {
-		return 0, malformed("workspace")
+	if !isName(workspace, maxWorkspaceLength, "") {
+		return 0, malformedError("workspace")
 	}
 
 	stream, err := l.stream(ctx, workspace)
 	if err != nil {
-		return 0, l.refusalOf(workspace, err)
+		return 0, l.translateError(workspace, err)
 	}
 
 	state := stream.CachedInfo().State
 	if state.FirstSeq > 1 {
-		return 0, hole(workspace, 1, state.FirstSeq)
+		return 0, holeError(workspace, 1, state.FirstSeq)
 	}
 	if state.Msgs != state.LastSeq {
-		return 0, hole(workspace, state.Msgs, state.LastSeq)
+		return 0, holeError(workspace, state.Msgs, state.LastSeq)
 	}
 
 	return state.LastSeq, nil
@@ -371,33 +373,38 @@ func (l *Log) stream(ctx context.Context, workspace string) (jetstream.Stream, e
 	})
 }
 
-// refusalOf converts an API error into a refusal.
-func (l *Log) refusalOf(workspace string, err error) error {
-	var api *jetstream.APIError
+// translateError converts an API error into a refusal.
+func (l *Log) translateError(workspace string, err error) error {
+	var apiErr *jetstream.APIError
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
 		return decider.Refuse(CodeNoWorkspace, "workspace", workspace)
-	case errors.As(err, &api) && slices.Contains([]jetstream.ErrorCode{errNoResources, errAccountFull, errStorageFull}, api.ErrorCode):
-		return noRoom(err)
-	case errors.As(err, &api):
-		return storage(err, "nats-"+strconv.Itoa(int(api.ErrorCode)))
-	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, nats.ErrConnectionClosed),
-		errors.Is(err, nats.ErrReconnectBufExceeded):
+	case errors.As(err, &apiErr) && slices.Contains(noRoomCodes, apiErr.ErrorCode):
+		return noRoomError(err)
+	case errors.As(err, &apiErr):
+		return storageError(err, "nats-"+strconv.Itoa(int(apiErr.ErrorCode)))
+	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, jetstream.ErrJetStreamNotEnabled),
+		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrReconnectBufExceeded):
 		return fmt.Errorf("%w: %w", decider.Refuse(CodeUnavailable, "workspace", workspace), err)
 	default:
-		return fmt.Errorf("eventlog: %s: %w", workspace, err)
+		return fmt.Errorf("eventlog: request about log %q: %w", workspace, err)
 	}
 }
 
-func noRoom(err error) error {
-	return fmt.Errorf("%w: the server of the log has reached its limit: make room, or raise max_file_store: %w", decider.Refuse(CodeNoRoom), err)
+var noRoomCodes = []jetstream.ErrorCode{errNoResources, errAccountFull, errStorageFull}
+
+func noRoomError(err error) error {
+	return fmt.Errorf("%w: the server of the log has reached its limit: make room, or raise max_file_store: %w",
+		decider.Refuse(CodeNoRoom), err)
 }
 
-func storage(err error, reason string) error {
-	return fmt.Errorf("%w: the server does not store: look at its log and at the disk, then restart it: %w", decider.Refuse(CodeStorage, "reason", reason), err)
+func storageError(err error, reason string) error {
+	return fmt.Errorf("%w: the server does not store: look at its log and at the disk, then restart it: %w",
+		decider.Refuse(CodeStorage, "reason", reason), err)
 }
 
-func hole(workspace string, expected, found uint64) error {
-	return fmt.Errorf("%w: the log is damaged; stop writing to this workspace and restore it from its archive", decider.Refuse(CodeHole,
-		"workspace", workspace, "expected", strconv.FormatUint(expected, 10), "found", strconv.FormatUint(found, 10)))
+func holeError(workspace string, expected, found uint64) error {
+	return fmt.Errorf("%w: the log is damaged; stop writing to this workspace and restore it from its archive",
+		decider.Refuse(CodeHole, "workspace", workspace,
+			"expected", strconv.FormatUint(expected, 10), "found", strconv.FormatUint(found, 10)))
 }

@@ -23,34 +23,34 @@ import (
 
 func TestMain(m *testing.M) {
 	if os.Getenv(childEnv) != "" {
-		child()
+		runChild()
 		return
 	}
 	slog.SetDefault(slog.New(slog.DiscardHandler)) // the tests provoke warnings on purpose
 	os.Exit(m.Run())
 }
 
-// world is a running server with the log as the ledger and as a reader see it.
-type world struct {
+// testEnv is a running server with the log as the ledger and as a reader see it.
+type testEnv struct {
 	server *bus.Server
 	ledger *nats.Conn
 	log    *eventlog.Log // the ledger's
 	reader *eventlog.Log // the views'
 }
 
-func open(t testing.TB, dir string) *world {
+func openTestEnv(t testing.TB, dir string) *testEnv {
 	t.Helper()
-	s, err := bus.Start(bus.Options{StoreDir: dir})
+	server, err := bus.Start(bus.Options{StoreDir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(s.Shutdown)
+	t.Cleanup(server.Shutdown)
 
-	w := &world{server: s}
-	w.ledger, w.log = connect(t, s, bus.Ledger)
-	_, w.reader = connect(t, s, bus.Views)
+	env := &testEnv{server: server}
+	env.ledger, env.log = connect(t, server, bus.Ledger)
+	_, env.reader = connect(t, server, bus.Views)
 
-	return w
+	return env
 }
 
 func connect(t testing.TB, s *bus.Server, service string) (*nats.Conn, *eventlog.Log) {
@@ -59,10 +59,10 @@ func connect(t testing.TB, s *bus.Server, service string) (*nats.Conn, *eventlog
 	if err != nil {
 		t.Fatal(err)
 	}
-	return nc, logOver(t, nc)
+	return nc, newLog(t, nc)
 }
 
-func logOver(t testing.TB, nc *nats.Conn, options ...eventlog.Option) *eventlog.Log {
+func newLog(t testing.TB, nc *nats.Conn, options ...eventlog.Option) *eventlog.Log {
 	t.Helper()
 	l, err := eventlog.New(nc, options...)
 	if err != nil {
@@ -71,7 +71,7 @@ func logOver(t testing.TB, nc *nats.Conn, options ...eventlog.Option) *eventlog.
 	return l
 }
 
-func create(t testing.TB, l *eventlog.Log, workspace string) {
+func mustCreate(t testing.TB, l *eventlog.Log, workspace string) {
 	t.Helper()
 	if err := l.Create(t.Context(), workspace); err != nil {
 		t.Fatal(err)
@@ -80,8 +80,8 @@ func create(t testing.TB, l *eventlog.Log, workspace string) {
 
 var serial atomic.Uint64
 
-// commit returns a new, unique commit of a decision.
-func commit(id string, version uint64) *eventv1.Commit {
+// newCommit returns a new, unique commit of a decision.
+func newCommit(id string, version uint64) *eventv1.Commit {
 	n := serial.Add(1)
 	return &eventv1.Commit{
 		Id: fmt.Sprintf("c%d", n), Aggregate: "decision", AggregateId: id, Version: version, Schema: 1,
@@ -95,9 +95,9 @@ func ballot(participant string) *eventv1.Event {
 	return &eventv1.Event{Fact: &eventv1.Event_BallotCast{BallotCast: &eventv1.BallotCast{Participant: participant, Choice: eventv1.Choice_CHOICE_FOR}}}
 }
 
-// sized returns a commit of about the given number of bytes.
-func sized(id string, version uint64, bytes int) *eventv1.Commit {
-	c := commit(id, version)
+// sizedCommit returns a commit of about the given number of bytes.
+func sizedCommit(id string, version uint64, bytes int) *eventv1.Commit {
+	c := newCommit(id, version)
 	c.Events = append(c.Events, &eventv1.Event{Fact: &eventv1.Event_WorkspaceFounded{
 		WorkspaceFounded: &eventv1.WorkspaceFounded{Name: &eventv1.Sealed{Ciphertext: make([]byte, bytes-proto.Size(c))}},
 	}})
@@ -107,7 +107,7 @@ func sized(id string, version uint64, bytes int) *eventv1.Commit {
 func wantCode(t testing.TB, err error, code string) {
 	t.Helper()
 	if decider.CodeOf(err) != code {
-		t.Fatalf("got %v, want the refusal %s", err, code)
+		t.Fatalf("error = %v, want the refusal %s", err, code)
 	}
 }
 
@@ -120,18 +120,18 @@ func mustAppend(t testing.TB, l *eventlog.Log, workspace string, c *eventv1.Comm
 	return seq
 }
 
-// all reads a workspace from the beginning and checks that the sequences are 1..n.
-func all(t testing.TB, l *eventlog.Log, workspace string) []eventlog.Recorded {
+// readAll reads a workspace from the beginning and checks that the sequences are 1..n.
+func readAll(t testing.TB, l *eventlog.Log, workspace string) []eventlog.Recorded {
 	t.Helper()
 	var got []eventlog.Recorded
-	for r, err := range l.Read(t.Context(), workspace, 0, 0) {
+	for recorded, err := range l.Read(t.Context(), workspace, 0, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.Seq != uint64(len(got)+1) {
-			t.Fatalf("sequence %d in place %d", r.Seq, len(got)+1)
+		if recorded.Seq != uint64(len(got)+1) {
+			t.Fatalf("sequence = %d, want %d", recorded.Seq, len(got)+1)
 		}
-		got = append(got, r)
+		got = append(got, recorded)
 	}
 
 	return got
@@ -153,42 +153,34 @@ func wantCommits(t testing.TB, got []eventlog.Recorded, want ...*eventv1.Commit)
 func TestLog_ReadsAppendedCommits(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	a1, b1, a2 := commit("a", 1), commit("i:s:b", 1), commit("a", 2)
-	s1 := mustAppend(t, w.log, "w", a1, 0)
-	s2 := mustAppend(t, w.log, "w", b1, 0)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	a1, b1, a2 := newCommit("a", 1), newCommit("i:s:b", 1), newCommit("a", 2)
+	s1 := mustAppend(t, env.log, "w", a1, 0)
+	s2 := mustAppend(t, env.log, "w", b1, 0)
+	s3 := mustAppend(t, env.log, "w", a2, s1)
 
-	s3 := mustAppend(t, w.log, "w", a2, s1)
 	if s1 != 1 || s2 != 2 || s3 != 3 {
 		t.Errorf("sequences %d %d %d, want 1 2 3", s1, s2, s3)
 	}
 
-	for _, l := range []*eventlog.Log{w.log, w.reader} {
-		wantCommits(t, all(t, l, "w"), a1, b1, a2)
-		got, err := l.Load(t.Context(), "w", "decision", "a", 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, l := range []*eventlog.Log{env.log, env.reader} {
+		wantCommits(t, readAll(t, l, "w"), a1, b1, a2)
 
-		wantCommits(t, got, a1, a2)
-		if got, err = l.Load(t.Context(), "w", "decision", "a", s1); err != nil {
-			t.Fatal(err)
+		load := func(id string, after uint64) []eventlog.Recorded {
+			loaded, err := l.Load(t.Context(), "w", "decision", id, after)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return loaded
 		}
+		wantCommits(t, load("a", 0), a1, a2)
+		wantCommits(t, load("a", s1), a2)
+		wantCommits(t, load("a", s3))
+		wantCommits(t, load("missing", 0))
 
-		wantCommits(t, got, a2)
-		if got, err = l.Load(t.Context(), "w", "decision", "a", s3); err != nil {
-			t.Fatal(err)
-		}
-
-		wantCommits(t, got)
-		if got, err = l.Load(t.Context(), "w", "decision", "unheard-of", 0); err != nil {
-			t.Fatal(err)
-		}
-
-		wantCommits(t, got)
 		if last, err := l.Last(t.Context(), "w"); last != 3 || err != nil {
-			t.Errorf("the last is %d, %v", last, err)
+			t.Errorf("Last = %d, %v; want 3", last, err)
 		}
 	}
 }
@@ -196,40 +188,40 @@ func TestLog_ReadsAppendedCommits(t *testing.T) {
 func TestRead_RespectsBounds(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
 
 	for i := range uint64(10) {
-		mustAppend(t, w.log, "w", commit(fmt.Sprint("d", i), 1), 0)
+		mustAppend(t, env.log, "w", newCommit(fmt.Sprint("d", i), 1), 0)
 	}
 
-	for _, c := range []struct{ from, upTo, first, n uint64 }{{0, 0, 1, 10}, {1, 0, 1, 10}, {4, 0, 4, 7}, {4, 6, 4, 3}, {10, 10, 10, 1}, {11, 0, 0, 0}, {6, 5, 0, 0}} {
+	for _, tc := range []struct{ from, upTo, first, n uint64 }{{0, 0, 1, 10}, {1, 0, 1, 10}, {4, 0, 4, 7}, {4, 6, 4, 3}, {10, 10, 10, 1}, {11, 0, 0, 0}, {6, 5, 0, 0}} {
 		var first, n uint64
-		for r, err := range w.reader.Read(t.Context(), "w", c.from, c.upTo) {
+		for recorded, err := range env.reader.Read(t.Context(), "w", tc.from, tc.upTo) {
 			if err != nil {
 				t.Fatal(err)
 			}
 			if n++; n == 1 {
-				first = r.Seq
+				first = recorded.Seq
 			}
 		}
 
-		if first != c.first || n != c.n {
-			t.Errorf("from %d up to %d: %d commits from %d on, want %d from %d on", c.from, c.upTo, n, first, c.n, c.first)
+		if first != tc.first || n != tc.n {
+			t.Errorf("from %d up to %d: %d commits from %d on, want %d from %d on", tc.from, tc.upTo, n, first, tc.n, tc.first)
 		}
 	}
 
-	for _, c := range []struct{ from, upTo uint64 }{{12, 0}, {1, 11}, {12, 20}} {
-		for _, err := range w.reader.Read(t.Context(), "w", c.from, c.upTo) {
+	for _, tc := range []struct{ from, upTo uint64 }{{12, 0}, {1, 11}, {12, 20}} {
+		for _, err := range env.reader.Read(t.Context(), "w", tc.from, tc.upTo) {
 			wantCode(t, err, eventlog.CodeHole) // the caller has seen more commits than exist
 		}
 	}
 
-	for r, err := range w.reader.Read(t.Context(), "w", 0, 0) {
-		if err != nil || r.Seq > 3 {
-			t.Fatalf("reading went on to %d, %v", r.Seq, err)
+	for recorded, err := range env.reader.Read(t.Context(), "w", 0, 0) {
+		if err != nil || recorded.Seq > 3 {
+			t.Fatalf("Read yielded %d, %v; want nothing after the break at 3", recorded.Seq, err)
 		}
-		if r.Seq == 3 {
+		if recorded.Seq == 3 {
 			break
 		}
 	}
@@ -238,89 +230,93 @@ func TestRead_RespectsBounds(t *testing.T) {
 func TestRead_IgnoresCommitsAppendedMeanwhile(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	mustAppend(t, w.log, "w", commit("a", 1), 0)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	mustAppend(t, env.log, "w", newCommit("a", 1), 0)
 	n := uint64(0)
 
-	for _, err := range w.log.Read(t.Context(), "w", 0, 0) {
+	for _, err := range env.log.Read(t.Context(), "w", 0, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}
 		n++
-		mustAppend(t, w.log, "w", commit("a", n+1), n)
+		mustAppend(t, env.log, "w", newCommit("a", n+1), n)
 	}
 
 	if n != 1 {
-		t.Errorf("it read %d commits, want the 1 there was", n)
+		t.Errorf("read %d commits, want the 1 that existed at the start", n)
 	}
 }
 
 func TestLog_SeparatesWorkspaces(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	if names, err := w.reader.Workspaces(t.Context()); len(names) != 0 || err != nil {
-		t.Errorf("an empty server has %v, %v", names, err)
+	env := openTestEnv(t, t.TempDir())
+	if names, err := env.reader.Workspaces(t.Context()); len(names) != 0 || err != nil {
+		t.Errorf("Workspaces of an empty server = %v, %v; want none", names, err)
 	}
 
 	for _, name := range []string{"dsm-bologna", "ASL_1", "w"} {
-		create(t, w.log, name)
+		mustCreate(t, env.log, name)
 	}
 
-	names, err := w.reader.Workspaces(t.Context())
+	names, err := env.reader.Workspaces(t.Context())
 	if fmt.Sprint(names) != "[ASL_1 dsm-bologna w]" || err != nil {
-		t.Errorf("workspaces %v, %v", names, err)
+		t.Errorf("Workspaces = %v, %v; want the three names, sorted", names, err)
 	}
 
-	mustAppend(t, w.log, "w", commit("a", 1), 0)
-	if got := all(t, w.reader, "dsm-bologna"); len(got) != 0 {
-		t.Errorf("a commit of one workspace is in another: %v", got)
+	mustAppend(t, env.log, "w", newCommit("a", 1), 0)
+	if got := readAll(t, env.reader, "dsm-bologna"); len(got) != 0 {
+		t.Errorf("commits of another workspace = %v, want none", got)
 	}
-	if seq := mustAppend(t, w.log, "ASL_1", commit("a", 1), 0); seq != 1 {
-		t.Errorf("the first commit of a workspace has sequence %d", seq)
+	if seq := mustAppend(t, env.log, "ASL_1", newCommit("a", 1), 0); seq != 1 {
+		t.Errorf("the first commit of a workspace has sequence %d, want 1", seq)
 	}
 }
 
 func TestLog_RefusesUnknownWorkspace(t *testing.T) {
 	t.Parallel()
-	w := open(t, t.TempDir())
-	_, err := w.log.Append(t.Context(), "none", commit("a", 1), 0)
-	wantCode(t, err, eventlog.CodeNoWorkspace)
-	_, err = w.log.AppendAll(t.Context(), "none", []eventlog.Pending{{Commit: commit("a", 1)}, {Commit: commit("b", 1)}})
-	wantCode(t, err, eventlog.CodeNoWorkspace)
-	_, err = w.reader.Load(t.Context(), "none", "decision", "a", 0)
-	wantCode(t, err, eventlog.CodeNoWorkspace)
-	_, err = w.reader.Last(t.Context(), "none")
+	env := openTestEnv(t, t.TempDir())
+
+	_, err := env.log.Append(t.Context(), "none", newCommit("a", 1), 0)
 	wantCode(t, err, eventlog.CodeNoWorkspace)
 
-	for _, err := range w.reader.Read(t.Context(), "none", 0, 0) {
+	_, err = env.log.AppendAll(t.Context(), "none", []eventlog.Pending{{Commit: newCommit("a", 1)}, {Commit: newCommit("b", 1)}})
+	wantCode(t, err, eventlog.CodeNoWorkspace)
+
+	_, err = env.reader.Load(t.Context(), "none", "decision", "a", 0)
+	wantCode(t, err, eventlog.CodeNoWorkspace)
+
+	_, err = env.reader.Last(t.Context(), "none")
+	wantCode(t, err, eventlog.CodeNoWorkspace)
+
+	for _, err := range env.reader.Read(t.Context(), "none", 0, 0) {
 		wantCode(t, err, eventlog.CodeNoWorkspace)
 	}
 }
 
 func TestCreate_IsIdempotent(t *testing.T) {
 	t.Parallel()
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	mustAppend(t, w.log, "w", commit("a", 1), 0)
-	create(t, w.log, "w")
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+	mustAppend(t, env.log, "w", newCommit("a", 1), 0)
+	mustCreate(t, env.log, "w")
 
-	if got := all(t, w.reader, "w"); len(got) != 1 {
-		t.Errorf("after the second create there are %d commits", len(got))
+	if got := readAll(t, env.reader, "w"); len(got) != 1 {
+		t.Errorf("%d commits after the second Create, want 1", len(got))
 	}
 }
 
 func TestCreate_RefusesStreamWithOtherSettings(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	js, err := jetstream.NewWithAPIPrefix(w.ledger, bus.LogAPI)
+	env := openTestEnv(t, t.TempDir())
+	js, err := jetstream.NewWithAPIPrefix(env.ledger, bus.LogAPI)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	create(t, w.log, "good")
+	mustCreate(t, env.log, "good")
 	good, err := js.Stream(t.Context(), "LOG_good")
 	if err != nil {
 		t.Fatal(err)
@@ -338,29 +334,29 @@ func TestCreate_RefusesStreamWithOtherSettings(t *testing.T) {
 		"allow_atomic": func(c *jetstream.StreamConfig) { c.AllowAtomicPublish = false },
 		"no_ack":       func(c *jetstream.StreamConfig) { c.NoAck = true },
 	} {
-		c := good.CachedInfo().Config
-		c.Metadata = nil
-		c.Name, c.Subjects = "LOG_drift-"+setting, []string{"log.drift-" + setting + ".>"}
-		change(&c)
+		config := good.CachedInfo().Config
+		config.Metadata = nil
+		config.Name, config.Subjects = "LOG_drift-"+setting, []string{"log.drift-" + setting + ".>"}
+		change(&config)
 
-		made, err := js.CreateStream(t.Context(), c)
+		stream, err := js.CreateStream(t.Context(), config)
 		if err != nil {
-			t.Fatalf("%s: %v", setting, err)
+			t.Fatalf("create stream with other %s: %v", setting, err)
 		}
 
-		err = w.log.Create(t.Context(), "drift-"+setting)
-		var r *decider.Refusal
-		if !errors.As(err, &r) || r.Code != eventlog.CodeDrift || r.Args["settings"] != setting {
-			t.Errorf("%s: got %v", setting, err)
+		err = env.log.Create(t.Context(), "drift-"+setting)
+		var refusal *decider.Refusal
+		if !errors.As(err, &refusal) || refusal.Code != eventlog.CodeDrift || refusal.Args["settings"] != setting {
+			t.Errorf("Create = %v, want %s for %s", err, eventlog.CodeDrift, setting)
 		}
 
-		now, err := made.Info(t.Context())
+		info, err := stream.Info(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if fmt.Sprint(now.Config) != fmt.Sprint(made.CachedInfo().Config) {
-			t.Errorf("%s: the stream was changed", setting)
+		if fmt.Sprint(info.Config) != fmt.Sprint(stream.CachedInfo().Config) {
+			t.Errorf("%s: settings = %v, want them unchanged", setting, info.Config)
 		}
 	}
 }
@@ -368,8 +364,8 @@ func TestCreate_RefusesStreamWithOtherSettings(t *testing.T) {
 func TestAppend_RefusesMalformedCommits(t *testing.T) {
 	t.Parallel()
 
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
 
 	unknownFact := func(c *eventv1.Commit) {
 		e := &eventv1.Event{}
@@ -377,7 +373,7 @@ func TestAppend_RefusesMalformedCommits(t *testing.T) {
 		c.Events = append(c.Events, e)
 	}
 
-	for name, spoil := range map[string]func(*eventv1.Commit){
+	for name, damage := range map[string]func(*eventv1.Commit){
 		"no id":               func(c *eventv1.Commit) { c.Id = "" },
 		"id with newline":     func(c *eventv1.Commit) { c.Id = "a\r\nNats-Rollup: all" },
 		"no aggregate":        func(c *eventv1.Commit) { c.Aggregate = "" },
@@ -397,58 +393,60 @@ func TestAppend_RefusesMalformedCommits(t *testing.T) {
 		"unknown enumeration": func(c *eventv1.Commit) { c.Actor.Capacity = 99 },
 		"not UTF-8":           func(c *eventv1.Commit) { c.Correlation = "\xff" },
 	} {
-		c := commit("a", 1)
-		spoil(c)
-		_, err := w.log.Append(t.Context(), "w", c, 0)
+		c := newCommit("a", 1)
+		damage(c)
+		_, err := env.log.Append(t.Context(), "w", c, 0)
 		if decider.CodeOf(err) != eventlog.CodeMalformed {
-			t.Errorf("%s: got %v", name, err)
+			t.Errorf("%s: Append = %v, want eventlog/malformed", name, err)
 		}
-		_, err = w.log.AppendAll(t.Context(), "w", []eventlog.Pending{{Commit: commit("b", 1)}, {Commit: c}})
+		_, err = env.log.AppendAll(t.Context(), "w", []eventlog.Pending{{Commit: newCommit("b", 1)}, {Commit: c}})
 		if decider.CodeOf(err) != eventlog.CodeMalformed {
-			t.Errorf("%s in a batch: got %v", name, err)
+			t.Errorf("%s: AppendAll = %v, want eventlog/malformed", name, err)
 		}
 	}
 
-	_, err := w.log.Append(t.Context(), "w", nil, 0)
+	_, err := env.log.Append(t.Context(), "w", nil, 0)
 	wantCode(t, err, eventlog.CodeMalformed)
-	_, err = w.log.Append(t.Context(), "w", commit("a", 1), 7)
+	_, err = env.log.Append(t.Context(), "w", newCommit("a", 1), 7)
 	wantCode(t, err, eventlog.CodeMalformed)
 
 	for _, workspace := range []string{"", "a.b", "*", ">", "a b", "../x", string(make([]byte, 65))} {
-		_, err := w.log.Append(t.Context(), workspace, commit("a", 1), 0)
+		_, err := env.log.Append(t.Context(), workspace, newCommit("a", 1), 0)
 		wantCode(t, err, eventlog.CodeMalformed)
-		wantCode(t, w.log.Create(t.Context(), workspace), eventlog.CodeMalformed)
-		_, err = w.reader.Load(t.Context(), workspace, "decision", "a", 0)
+		wantCode(t, env.log.Create(t.Context(), workspace), eventlog.CodeMalformed)
+		_, err = env.reader.Load(t.Context(), workspace, "decision", "a", 0)
 		wantCode(t, err, eventlog.CodeMalformed)
-		_, err = w.reader.Last(t.Context(), workspace)
+		_, err = env.reader.Last(t.Context(), workspace)
 		wantCode(t, err, eventlog.CodeMalformed)
 	}
 
-	if got := all(t, w.reader, "w"); len(got) != 0 {
-		t.Errorf("%d refused commits are in the log", len(got))
+	if got := readAll(t, env.reader, "w"); len(got) != 0 {
+		t.Errorf("%d commits in the log, want none of the refused ones", len(got))
 	}
 }
 
 func TestAppend_RefusesTooLargeCommit(t *testing.T) {
 	t.Parallel()
-	w := open(t, t.TempDir())
-	create(t, w.log, "w")
-	c := sized("a", 1, eventlog.MaxCommit+100)
-	_, err := w.log.Append(t.Context(), "w", c, 0)
+	env := openTestEnv(t, t.TempDir())
+	mustCreate(t, env.log, "w")
+
+	c := sizedCommit("a", 1, eventlog.MaxCommit+100)
+	_, err := env.log.Append(t.Context(), "w", c, 0)
 	wantCode(t, err, eventlog.CodeTooLarge)
+
 	sealed := c.Events[1].GetWorkspaceFounded().Name
 	sealed.Ciphertext = sealed.Ciphertext[:len(sealed.Ciphertext)-(proto.Size(c)-eventlog.MaxCommit)]
 
 	if n := proto.Size(c); n != eventlog.MaxCommit {
-		t.Fatalf("the test's commit has %d bytes", n)
+		t.Fatalf("the test's commit has %d bytes, want %d", n, eventlog.MaxCommit)
 	}
 
-	seq := mustAppend(t, w.log, "w", c, 0)
-	wantCommits(t, all(t, w.reader, "w")[seq-1:], c)
+	seq := mustAppend(t, env.log, "w", c, 0)
+	wantCommits(t, readAll(t, env.reader, "w")[seq-1:], c)
 }
 
-// unguarded starts a server without users, to create streams that the real configuration prevents.
-func unguarded(t *testing.T) (*nats.Conn, jetstream.JetStream, *eventlog.Log) {
+// startPermissiveServer starts a server without users, to create streams that the real configuration prevents.
+func startPermissiveServer(t *testing.T) (*nats.Conn, jetstream.JetStream, *eventlog.Log) {
 	t.Helper()
 
 	opts := &server.Options{}
@@ -477,5 +475,5 @@ func unguarded(t *testing.T) (*nats.Conn, jetstream.JetStream, *eventlog.Log) {
 		t.Fatal(err)
 	}
 
-	return nc, js, logOver(t, nc)
+	return nc, js, newLog(t, nc)
 }

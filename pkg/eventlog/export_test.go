@@ -8,21 +8,21 @@ import (
 // Exports of unexported names for the external tests.
 
 const (
-	BatchFrom  = batchFrom
-	BatchLeast = batchFromLeast
-	BatchMost  = batchMost
-	StageBytes = stageBytes
-	ReadBytes  = readBytes
+	DefaultBatchThreshold = defaultBatchThreshold
+	MinBatchThreshold     = minBatchThreshold
+	MaxBatchCommits       = maxBatchCommits
+	StageBytes            = stageBytes
+	MaxReadBytes          = maxReadBytes
 )
 
-var BatchPaysFrom = batchPaysFrom
+var BatchThreshold = batchThreshold
 
-// Hurry shortens the waits for acknowledgements and retries until the test ends.
-func Hurry(t testing.TB, ack, settle time.Duration) {
-	a, s := ackWait, retryTimeout
-	HurryAll(ack, settle)
-	t.Cleanup(func() { HurryAll(a, s) })
+// ShortenTimeouts shortens the waits for acknowledgements and retries until the test ends.
+func ShortenTimeouts(t testing.TB, ack, retry time.Duration) {
+	previousAck, previousRetry := ackTimeout, retryTimeout
+	SetTimeouts(ack, retry)
+	t.Cleanup(func() { SetTimeouts(previousAck, previousRetry) })
 }
 
-// HurryAll shortens the same waits for the rest of the process.
-func HurryAll(ack, settle time.Duration) { ackWait, retryTimeout = ack, settle }
+// SetTimeouts sets the same waits for the rest of the process.
+func SetTimeouts(ack, retry time.Duration) { ackTimeout, retryTimeout = ack, retry }

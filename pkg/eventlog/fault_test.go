@@ -40,15 +40,15 @@ const (
 
 const batchSize = 20 // commits in each batch of the child
 
-func child() {
+func runChild() {
 	signal.Ignore(syscall.SIGXFSZ) // a refused write then returns an error instead of killing the process
-	s, err := bus.Start(bus.Options{StoreDir: os.Getenv(dirEnv)})
+	server, err := bus.Start(bus.Options{StoreDir: os.Getenv(dirEnv)})
 	must(err)
-	nc, err := s.Connect(bus.Ledger)
+	nc, err := server.Connect(bus.Ledger)
 	must(err)
 
 	if os.Getenv(childEnv) != "kill" {
-		eventlog.HurryAll(300*time.Millisecond, time.Second)
+		eventlog.SetTimeouts(300*time.Millisecond, time.Second)
 	}
 
 	log, err := eventlog.New(nc)
@@ -57,14 +57,14 @@ func child() {
 
 	switch os.Getenv(childEnv) {
 	case "full":
-		fill(s, log)
+		fillDisk(server, log)
 		return
 	case "half":
-		halve(log)
+		failInsideBatch(log)
 		return
 	}
 
-	appendForEver(log, os.Getenv(roundEnv))
+	appendForever(log, os.Getenv(roundEnv))
 }
 
 func must(err error) {
@@ -75,10 +75,10 @@ func must(err error) {
 }
 
 // startChild runs the test binary as a child process.
-func startChild(t *testing.T, what, dir, round string) (*exec.Cmd, *bufio.Scanner) {
+func startChild(t *testing.T, mode, dir, round string) (*exec.Cmd, *bufio.Scanner) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
-	cmd.Env = append(os.Environ(), childEnv+"="+what, dirEnv+"="+dir, roundEnv+"="+round)
+	cmd.Env = append(os.Environ(), childEnv+"="+mode, dirEnv+"="+dir, roundEnv+"="+round)
 	cmd.Stderr = io.Discard
 
 	out, err := cmd.StdoutPipe()
@@ -94,20 +94,20 @@ func startChild(t *testing.T, what, dir, round string) (*exec.Cmd, *bufio.Scanne
 	return cmd, bufio.NewScanner(out)
 }
 
-// appendForEver appends single commits and batches from many goroutines and prints each acknowledged commit as a
+// appendForever appends single commits and batches from many goroutines and prints each acknowledged commit as a
 // line: A sequence id.
-func appendForEver(log *eventlog.Log, round string) {
-	say := func(seq uint64, id string) { fmt.Fprintf(os.Stdout, "A %d %s\n", seq, id) }
-	for i := range 2 * eventlog.BatchFrom {
+func appendForever(log *eventlog.Log, round string) {
+	printAck := func(seq uint64, id string) { fmt.Fprintf(os.Stdout, "A %d %s\n", seq, id) }
+	for i := range 2 * eventlog.DefaultBatchThreshold {
 		go func() {
 			after, id := uint64(0), fmt.Sprintf("r%s-w%d", round, i)
 			for v := uint64(1); ; v++ {
-				c := commit(id, v)
+				c := newCommit(id, v)
 				c.Id = fmt.Sprintf("%s-%d", id, v)
 				seq, err := log.Append(context.Background(), "w", c, after)
 				must(err)
 				after = seq
-				say(seq, c.Id)
+				printAck(seq, c.Id)
 			}
 		}()
 	}
@@ -116,7 +116,7 @@ func appendForEver(log *eventlog.Log, round string) {
 		id := fmt.Sprintf("batch-r%s-%d", round, n)
 		var batch []eventlog.Pending
 		for v := range uint64(batchSize) {
-			c := commit(id, v+1)
+			c := newCommit(id, v+1)
 			c.Id = fmt.Sprintf("%s-%d", id, v+1)
 			batch = append(batch, eventlog.Pending{Commit: c})
 		}
@@ -125,7 +125,7 @@ func appendForEver(log *eventlog.Log, round string) {
 		must(err)
 
 		for i, p := range batch {
-			say(last-uint64(len(batch)-1-i), p.Commit.Id)
+			printAck(last-uint64(len(batch)-1-i), p.Commit.Id)
 		}
 	}
 }
@@ -144,14 +144,14 @@ func TestLog_KilledProcessLosesNothingAcknowledged(t *testing.T) {
 	dir := t.TempDir()
 	acked := map[string]uint64{}
 	for round := range rounds {
-		cmd, said := startChild(t, "kill", dir, strconv.Itoa(round))
+		cmd, output := startChild(t, "kill", dir, strconv.Itoa(round))
 		wait := time.Duration(rand.IntN(150)) * time.Millisecond
 		first := true
-		for said.Scan() {
+		for output.Scan() {
 			var seq uint64
 			var id string
-			if _, err := fmt.Sscanf(said.Text(), "A %d %s", &seq, &id); err != nil {
-				t.Fatalf("round %d: the child says %q", round, said.Text())
+			if _, err := fmt.Sscanf(output.Text(), "A %d %s", &seq, &id); err != nil {
+				t.Fatalf("round %d: the child printed %q, want an acknowledgement", round, output.Text())
 			}
 			if first {
 				first = false
@@ -162,54 +162,54 @@ func TestLog_KilledProcessLosesNothingAcknowledged(t *testing.T) {
 
 		_ = cmd.Wait()
 
-		s, err := bus.Start(bus.Options{StoreDir: dir})
+		server, err := bus.Start(bus.Options{StoreDir: dir})
 		if err != nil {
-			t.Fatalf("round %d: %v", round, err)
+			t.Fatalf("round %d: restart the server: %v", round, err)
 		}
 
-		_, reader := connect(t, s, bus.Views)
-		at, batched := map[string]uint64{}, map[string]int{}
-		for _, r := range all(t, reader, "w") {
-			if before, twice := at[r.Commit.Id]; twice {
-				t.Fatalf("round %d: %s is at %d and at %d", round, r.Commit.Id, before, r.Seq)
+		_, reader := connect(t, server, bus.Views)
+		seqByID, batched := map[string]uint64{}, map[string]int{}
+		for _, recorded := range readAll(t, reader, "w") {
+			if previous, twice := seqByID[recorded.Commit.Id]; twice {
+				t.Fatalf("round %d: %s is at %d and at %d, want it once", round, recorded.Commit.Id, previous, recorded.Seq)
 			}
-			at[r.Commit.Id] = r.Seq
-			if strings.HasPrefix(r.Commit.AggregateId, "batch-") {
-				batched[r.Commit.AggregateId]++
+			seqByID[recorded.Commit.Id] = recorded.Seq
+			if strings.HasPrefix(recorded.Commit.AggregateId, "batch-") {
+				batched[recorded.Commit.AggregateId]++
 			}
 		}
 
 		for id, seq := range acked {
-			if at[id] != seq {
-				t.Fatalf("round %d: %s was acknowledged at %d and is at %d", round, id, seq, at[id])
+			if seqByID[id] != seq {
+				t.Fatalf("round %d: %s is at %d, want the acknowledged sequence %d", round, id, seqByID[id], seq)
 			}
 		}
 
 		for id, n := range batched {
 			if n != batchSize {
-				t.Fatalf("round %d: %s has %d commits of %d", round, id, n, batchSize)
+				t.Fatalf("round %d: %s has %d commits, want %d", round, id, n, batchSize)
 			}
 		}
 
-		s.Shutdown()
+		server.Shutdown()
 	}
 
 	t.Logf("%d kills, %d acknowledged commits", rounds, len(acked))
 	if len(acked) < rounds {
-		t.Errorf("only %d commits were acknowledged in %d rounds: nothing was tested", len(acked), rounds)
+		t.Errorf("only %d commits were acknowledged in %d rounds, want at least one per round", len(acked), rounds)
 	}
 }
 
-// fill appends until the disk refuses, in a process that may not create files over 3 MiB.
-func fill(s *bus.Server, log *eventlog.Log) {
-	const most = 3 << 20
-	must(syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: most, Max: most}))
+// fillDisk appends until the disk refuses, in a process that may not create files over 3 MiB.
+func fillDisk(server *bus.Server, log *eventlog.Log) {
+	const maxFileSize = 3 << 20
+	must(syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize}))
 	ctx := context.Background()
 	var err error
 	n := uint64(0)
 
 	for ; err == nil && n < 100; n++ {
-		_, err = log.Append(ctx, "w", sizedForFill(n), n)
+		_, err = log.Append(ctx, "w", largeCommit(n), n)
 		if err == nil {
 			fmt.Println("A", n+1)
 		}
@@ -220,36 +220,36 @@ func fill(s *bus.Server, log *eventlog.Log) {
 	fmt.Println("read", len(commits), decider.CodeOf(err))
 
 	select {
-	case <-s.Broken():
+	case <-server.Broken():
 		fmt.Println("broken")
 	case <-time.After(5 * time.Second):
-		fmt.Println("not said to be broken")
+		fmt.Println("not broken")
 	}
 
-	_, err = log.AppendAll(ctx, "w", pendings(commit("b", 1), commit("b", 2)))
+	_, err = log.AppendAll(ctx, "w", newBatch(newCommit("b", 1), newCommit("b", 2)))
 	fmt.Println("batch", decider.CodeOf(err))
 }
 
-// halve makes the disk fail in the middle of a batch: the staged copy fits into a file, but the existing commits
+// failInsideBatch makes the disk fail in the middle of a batch: the staged copy fits into a file, but the existing commits
 // and the batch together do not.
-func halve(log *eventlog.Log) {
-	const most = 3 << 20
-	must(syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: most, Max: most}))
+func failInsideBatch(log *eventlog.Log) {
+	const maxFileSize = 3 << 20
+	must(syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize}))
 	ctx := context.Background()
 	for n := range uint64(8) {
-		_, err := log.Append(ctx, "w", sizedForFill(n), n)
+		_, err := log.Append(ctx, "w", largeCommit(n), n)
 		must(err)
 	}
 
-	_, err := log.AppendAll(ctx, "w", halved())
+	_, err := log.AppendAll(ctx, "w", interruptedBatch())
 	last, _ := log.Last(ctx, "w")
 	fmt.Println("batch", decider.CodeOf(err), last)
 }
 
-func halved() []eventlog.Pending {
+func interruptedBatch() []eventlog.Pending {
 	var batch []eventlog.Pending
 	for n := range uint64(4) {
-		c := commit("b", n+1)
+		c := newCommit("b", n+1)
 		// the same bytes in both processes
 		c.Id, c.RecordedAt = fmt.Sprint("half-", n), &timestamppb.Timestamp{Seconds: int64(n)}
 		c.Events = []*eventv1.Event{{Fact: &eventv1.Event_WorkspaceFounded{
@@ -267,30 +267,30 @@ func TestAppendAll_RecoversPartlyStoredBatch(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	_, said := startChild(t, "half", dir, "")
-	var all []string
-	for said.Scan() {
-		all = append(all, said.Text())
+	_, output := startChild(t, "half", dir, "")
+	var lines []string
+	for output.Scan() {
+		lines = append(lines, output.Text())
 	}
 
-	if len(all) != 1 || !strings.HasPrefix(all[0], "batch "+eventlog.CodeStorage+" ") {
-		t.Fatalf("the child says %q", all)
+	if len(lines) != 1 || !strings.HasPrefix(lines[0], "batch "+eventlog.CodeStorage+" ") {
+		t.Fatalf("the child printed %q, want the batch refused with eventlog/storage", lines)
 	}
 
-	t.Log(all)
-	w := open(t, dir)
-	last, err := w.log.AppendAll(t.Context(), "w", halved())
+	t.Log(lines)
+	env := openTestEnv(t, dir)
+	last, err := env.log.AppendAll(t.Context(), "w", interruptedBatch())
 	if err != nil || last != 12 {
-		t.Fatalf("asked again: %d, %v", last, err)
+		t.Fatalf("repeated AppendAll = %d, %v; want 12", last, err)
 	}
 
-	if there, err := w.log.Last(t.Context(), "w"); err != nil || there != 12 {
-		t.Errorf("%d commits, %v: a batch is there once", there, err)
+	if stored, err := env.log.Last(t.Context(), "w"); err != nil || stored != 12 {
+		t.Errorf("Last = %d, %v; want 12, with the batch once", stored, err)
 	}
 }
 
-func sizedForFill(n uint64) *eventv1.Commit {
-	c := sized("a", n+1, 300_000)
+func largeCommit(n uint64) *eventv1.Commit {
+	c := sizedCommit("a", n+1, 300_000)
 	c.Id = fmt.Sprint("fill-", n)
 	return c
 }
@@ -299,39 +299,39 @@ func TestAppend_FullDiskLeavesLogReadable(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	_, said := startChild(t, "full", dir, "")
+	_, output := startChild(t, "full", dir, "")
 	acked := 0
 	var rest []string
 
-	for said.Scan() {
-		if strings.HasPrefix(said.Text(), "A ") {
+	for output.Scan() {
+		if strings.HasPrefix(output.Text(), "A ") {
 			acked++
 		} else {
-			rest = append(rest, said.Text())
+			rest = append(rest, output.Text())
 		}
 	}
 
 	want := []string{"refused " + eventlog.CodeStorage, fmt.Sprintf("read %d ", acked), "broken", "batch " + eventlog.CodeStorage}
 	if fmt.Sprint(rest) != fmt.Sprint(want) || acked < 5 {
-		t.Fatalf("after %d commits the child says %q, want %q", acked, rest, want)
+		t.Fatalf("after %d commits the child printed %q, want %q", acked, rest, want)
 	}
 
 	// With space again, the log contains every acknowledged commit and at most once the unacknowledged one, and
 	// accepts new ones.
-	w := open(t, dir)
-	got := all(t, w.reader, "w")
+	env := openTestEnv(t, dir)
+	got := readAll(t, env.reader, "w")
 	if len(got) != acked && len(got) != acked+1 {
-		t.Fatalf("%d commits, %d were acknowledged", len(got), acked)
+		t.Fatalf("%d commits, want the %d acknowledged ones and at most one more", len(got), acked)
 	}
 
-	for i, r := range got {
-		if r.Commit.Version != uint64(i+1) {
-			t.Errorf("version %d at %d", r.Commit.Version, r.Seq)
+	for i, recorded := range got {
+		if recorded.Commit.Version != uint64(i+1) {
+			t.Errorf("version %d at sequence %d, want them equal", recorded.Commit.Version, recorded.Seq)
 		}
 	}
 
 	n := uint64(len(got))
-	if seq := mustAppend(t, w.log, "w", sizedForFill(n), n); seq != n+1 {
+	if seq := mustAppend(t, env.log, "w", largeCommit(n), n); seq != n+1 {
 		t.Errorf("the next commit is at %d, want %d", seq, n+1)
 	}
 }
@@ -340,29 +340,29 @@ func TestLog_SurvivesRestart(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	w := open(t, dir)
-	create(t, w.log, "w")
-	a1 := commit("a", 1)
-	mustAppend(t, w.log, "w", a1, 0)
+	env := openTestEnv(t, dir)
+	mustCreate(t, env.log, "w")
+	a1 := newCommit("a", 1)
+	mustAppend(t, env.log, "w", a1, 0)
 
-	batch := pendings(commit("b", 1), commit("b", 2), commit("c", 1))
-	if _, err := w.log.AppendAll(t.Context(), "w", batch); err != nil {
+	batch := newBatch(newCommit("b", 1), newCommit("b", 2), newCommit("c", 1))
+	if _, err := env.log.AppendAll(t.Context(), "w", batch); err != nil {
 		t.Fatal(err)
 	}
 
-	w.server.Shutdown()
-	w = open(t, dir)
-	create(t, w.log, "w")
-	wantCommits(t, all(t, w.reader, "w"), a1, batch[0].Commit, batch[1].Commit, batch[2].Commit)
+	env.server.Shutdown()
+	env = openTestEnv(t, dir)
+	mustCreate(t, env.log, "w")
+	wantCommits(t, readAll(t, env.reader, "w"), a1, batch[0].Commit, batch[1].Commit, batch[2].Commit)
 
-	if seq := mustAppend(t, w.log, "w", a1, 0); seq != 1 {
-		t.Errorf("the same commit after a restart is answered with %d", seq)
+	if seq := mustAppend(t, env.log, "w", a1, 0); seq != 1 {
+		t.Errorf("repeated Append after a restart = %d, want 1", seq)
 	}
-	if last, err := w.log.AppendAll(t.Context(), "w", batch); last != 4 || err != nil {
-		t.Errorf("the same batch after a restart is answered with %d, %v", last, err)
+	if last, err := env.log.AppendAll(t.Context(), "w", batch); last != 4 || err != nil {
+		t.Errorf("repeated AppendAll after a restart = %d, %v; want 4", last, err)
 	}
-	if seq := mustAppend(t, w.log, "w", commit("a", 2), 1); seq != 5 {
-		t.Errorf("the next commit is at %d", seq)
+	if seq := mustAppend(t, env.log, "w", newCommit("a", 2), 1); seq != 5 {
+		t.Errorf("the next commit is at %d, want 5", seq)
 	}
 }
 
@@ -404,30 +404,30 @@ func newRelay(t *testing.T, to string) *relay {
 			r.mu.Unlock()
 
 			go func() { _, _ = io.Copy(server, client); server.Close() }()
-			go func() { _, _ = io.Copy(gate{r, client}, server); client.Close() }()
+			go func() { _, _ = io.Copy(relayWriter{r, client}, server); client.Close() }()
 		}
 	}()
 
 	return r
 }
 
-// gate drops what the server sends while the relay is silent.
-type gate struct {
-	r  *relay
-	to net.Conn
+// relayWriter drops what the server sends while the relay is silent.
+type relayWriter struct {
+	relay *relay
+	to    net.Conn
 }
 
-func (g gate) Write(b []byte) (int, error) {
-	g.r.mu.Lock()
-	silent := g.r.silent
-	g.r.mu.Unlock()
+func (g relayWriter) Write(b []byte) (int, error) {
+	g.relay.mu.Lock()
+	silent := g.relay.silent
+	g.relay.mu.Unlock()
 	if silent {
 		return len(b), nil
 	}
 	return g.to.Write(b)
 }
 
-func (r *relay) keepSilent() {
+func (r *relay) dropResponses() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.silent = true
@@ -447,22 +447,22 @@ func (r *relay) hangUp() {
 func behindRelay(t *testing.T) (*relay, *eventlog.Log, *eventlog.Log) {
 	t.Helper()
 
-	s, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0"})
+	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(s.Shutdown)
+	t.Cleanup(server.Shutdown)
 
-	r := newRelay(t, strings.TrimPrefix(s.URL(), "nats://"))
-	nc, err := bus.Dial("nats://"+r.address, bus.Ledger, s.Password(bus.Ledger))
+	r := newRelay(t, strings.TrimPrefix(server.URL(), "nats://"))
+	nc, err := bus.Dial("nats://"+r.address, bus.Ledger, server.Password(bus.Ledger))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(nc.Close)
 
-	log := logOver(t, nc)
-	create(t, log, "w")
-	_, reader := connect(t, s, bus.Views)
+	log := newLog(t, nc)
+	mustCreate(t, log, "w")
+	_, reader := connect(t, server, bus.Views)
 
 	return r, log, reader
 }
@@ -472,28 +472,28 @@ func waitForCommits(t *testing.T, reader *eventlog.Log, n uint64) {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 
-	for late := time.After(10 * time.Second); ; {
+	for timeout := time.After(10 * time.Second); ; {
 		if last, err := reader.Last(t.Context(), "w"); err == nil && last >= n {
 			return
 		}
 		select {
 		case <-tick.C:
-		case <-late:
-			t.Fatalf("the server never stored %d commits", n)
+		case <-timeout:
+			t.Fatalf("timed out waiting for %d stored commits", n)
 		}
 	}
 }
 
 func TestAppend_ResolvesLostAcknowledgement(t *testing.T) {
-	for _, how := range []string{"connection lost", "answers lost"} {
-		eventlog.Hurry(t, 500*time.Millisecond, 10*time.Second)
-		r, log, reader := behindRelay(t)
-		const together = 2 * eventlog.BatchFrom
-		alone := commit("alone", 1)
-		batch := pendings(commit("batch", 1), commit("batch", 2), commit("other", 1))
-		mustAppend(t, log, "w", commit("before", 1), 0)
+	for _, fault := range []string{"connection lost", "answers lost"} {
+		eventlog.ShortenTimeouts(t, 500*time.Millisecond, 10*time.Second)
+		relay, log, reader := behindRelay(t)
+		const concurrent = 2 * eventlog.DefaultBatchThreshold
+		alone := newCommit("alone", 1)
+		batch := newBatch(newCommit("batch", 1), newCommit("batch", 2), newCommit("other", 1))
+		mustAppend(t, log, "w", newCommit("before", 1), 0)
 
-		r.keepSilent()
+		relay.dropResponses()
 		type result struct {
 			seq uint64
 			err error
@@ -509,66 +509,69 @@ func TestAppend_ResolvesLostAcknowledgement(t *testing.T) {
 		send(1, func() (uint64, error) { return log.Append(t.Context(), "w", alone, 0) })
 		send(1, func() (uint64, error) { return log.AppendAll(t.Context(), "w", batch) })
 
-		send(together, func() (uint64, error) {
-			return log.Append(t.Context(), "w", commit(fmt.Sprint("d", serial.Add(1)), 1), 0)
+		send(concurrent, func() (uint64, error) {
+			return log.Append(t.Context(), "w", newCommit(fmt.Sprint("d", serial.Add(1)), 1), 0)
 		})
 
 		waitForCommits(t, reader, 5) // at least the first two were stored, but their acknowledgements are lost
-		if how == "connection lost" {
-			r.hangUp()
+		if fault == "connection lost" {
+			relay.hangUp()
 		} else {
-			r.mu.Lock()
-			r.silent = false // the client may have lost part of a message; it then reconnects
-			r.mu.Unlock()
+			relay.mu.Lock()
+			relay.silent = false // the client may have lost part of a message; it then reconnects
+			relay.mu.Unlock()
 		}
 
-		for range together + 2 {
+		for range concurrent + 2 {
 			if got := <-results; got.err != nil || got.seq < 2 {
-				t.Errorf("%s: answered %d, %v", how, got.seq, got.err)
+				t.Errorf("%s: append = %d, %v; want a sequence from 2 on", fault, got.seq, got.err)
 			}
 		}
 
-		if got := all(t, reader, "w"); len(got) != 1+1+3+together {
-			t.Errorf("%s: %d commits, want %d", how, len(got), 1+1+3+together)
+		if got := readAll(t, reader, "w"); len(got) != 1+1+3+concurrent {
+			t.Errorf("%s: %d commits, want %d", fault, len(got), 1+1+3+concurrent)
 		}
 	}
 }
 
 func TestAppend_SilentServerReturnsUnknownOutcome(t *testing.T) {
-	eventlog.Hurry(t, 100*time.Millisecond, 300*time.Millisecond)
-	r, log, reader := behindRelay(t)
-	r.keepSilent()
-	a := commit("a", 1)
+	eventlog.ShortenTimeouts(t, 100*time.Millisecond, 300*time.Millisecond)
+	relay, log, reader := behindRelay(t)
+	relay.dropResponses()
+
+	a := newCommit("a", 1)
 	_, err := log.Append(t.Context(), "w", a, 0)
 	wantCode(t, err, eventlog.CodeUnknownOutcome)
-	batch := pendings(commit("b", 1), commit("b", 2))
+
+	batch := newBatch(newCommit("b", 1), newCommit("b", 2))
 	_, err = log.AppendAll(t.Context(), "w", batch)
 	wantCode(t, err, eventlog.CodeUnknownOutcome)
+
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
 
-	c := commit("c", 1)
+	c := newCommit("c", 1)
 	_, err = log.Append(ctx, "w", c, 0)
 	wantCode(t, err, eventlog.CodeUnknownOutcome)
 
 	if !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("%v does not say that the caller's time was over", err)
+		t.Errorf("Append = %v, want it to wrap DeadlineExceeded", err)
 	}
 
 	waitForCommits(t, reader, 4) // the server stored all of them
-	r.hangUp()
-	eventlog.HurryAll(5*time.Second, 12*time.Second)
+	relay.hangUp()
+	eventlog.SetTimeouts(5*time.Second, 12*time.Second)
 
 	if seq := mustAppend(t, log, "w", a, 0); seq != 1 {
-		t.Errorf("appending again says %d", seq)
+		t.Errorf("repeated Append = %d, want 1", seq)
 	}
 	if last, err := log.AppendAll(t.Context(), "w", batch); last != 3 || err != nil {
-		t.Errorf("appending the batch again says %d, %v", last, err)
+		t.Errorf("repeated AppendAll = %d, %v; want 3", last, err)
 	}
 	if seq := mustAppend(t, log, "w", c, 0); seq != 4 {
-		t.Errorf("appending the last again says %d", seq)
+		t.Errorf("repeated Append of the last commit = %d, want 4", seq)
 	}
-	if got := all(t, reader, "w"); len(got) != 4 {
+	if got := readAll(t, reader, "w"); len(got) != 4 {
 		t.Errorf("%d commits, want 4", len(got))
 	}
 }

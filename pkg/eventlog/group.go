@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -18,25 +19,24 @@ import (
 // are sent one by one, so that each caller gets its own result.
 
 const (
-	// batchFrom is the size from which a group is sent as a batch while the costs are unknown: 2.4 ms for a batch
+	// defaultBatchThreshold is the size from which a group is sent as a batch while the costs are unknown: 2.4 ms for a batch
 	// against 0.17 ms per message (DESIGN.md).
-	batchFrom = 15
-	// batchFromLeast and batchFromMost bound the measured threshold. Below the minimum a batch's three syncs
+	defaultBatchThreshold = 15
+	// minBatchThreshold and maxBatchThreshold bound the measured threshold. Below the minimum a batch's three syncs
 	// cannot pay off. From the maximum on a batch is always used, so that one slow batch does not end batching for
 	// good.
-	batchFromLeast, batchFromMost = 4, 32
+	minBatchThreshold, maxBatchThreshold = 4, 32
 	// meanWindow sets the weight of a new measurement in the running mean of a cost: 1/meanWindow.
 	meanWindow = 8
 	// gatherFraction limits how long the next group waits for the callers of the last batch, as a fraction of a
 	// batch's cost: 1/gatherFraction. They usually append again at once and would otherwise miss the group by
 	// microseconds.
 	gatherFraction = 8
-	// batchMost is the server's limit of messages in a batch.
-	batchMost = 1000
-	// batchBytes limits a group's memory, and its duration on a slow disk.
-	batchBytes = 8 << 20
-	// maxPending limits the unacknowledged single messages of one connection: batchFrom-1 for each of hundreds of
-	// workspaces.
+	// maxBatchCommits is the server's limit of messages in a batch.
+	maxBatchCommits = 1000
+	// maxBatchBytes limits a group's memory, and its duration on a slow disk.
+	maxBatchBytes = 8 << 20
+	// maxPending limits the unacknowledged single messages of one connection: a small group for each of hundreds of workspaces.
 	maxPending = 4096
 )
 
@@ -44,8 +44,8 @@ const (
 type writer struct {
 	log *Log
 
-	mu      sync.Mutex // guards queue and flying
-	queue   []*entry
+	mu      sync.Mutex // guards queue and sending
+	queue   []*queuedAppend
 	sending bool
 
 	costs costs
@@ -57,16 +57,16 @@ type costs struct {
 	batch, single time.Duration
 }
 
-func (c *costs) addBatch(took time.Duration) {
+func (c *costs) addBatch(duration time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.batch = updateMean(c.batch, took)
+	c.batch = updateMean(c.batch, duration)
 }
 
-func (c *costs) addSingle(each time.Duration) {
+func (c *costs) addSingle(duration time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.single = updateMean(c.single, each)
+	c.single = updateMean(c.single, duration)
 }
 
 func (c *costs) batchCost() time.Duration {
@@ -75,16 +75,16 @@ func (c *costs) batchCost() time.Duration {
 	return c.batch
 }
 
-// batchPaysFrom returns the size from which a batch is faster than single messages.
-func (c *costs) batchPaysFrom() int {
+// batchThreshold returns the size from which a batch is faster than single messages.
+func (c *costs) batchThreshold() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return batchPaysFrom(c.batch, c.single)
+	return batchThreshold(c.batch, c.single)
 }
 
-// entry is a queued append. Its group sends exactly one outcome to done.
-type entry struct {
-	*pending
+// queuedAppend is a queued append. Its group sends exactly one outcome to done.
+type queuedAppend struct {
+	*encodedCommit
 	done chan outcome
 }
 
@@ -108,7 +108,7 @@ func (l *Log) writer(workspace string) *writer {
 
 // append sends a commit immediately if the workspace is idle, otherwise with the next group, and waits for the
 // outcome.
-func (w *writer) append(ctx context.Context, p *pending) (uint64, error) {
+func (w *writer) append(ctx context.Context, commit *encodedCommit) (uint64, error) {
 	if err := ctx.Err(); err != nil {
 		return 0, fmt.Errorf("%w: %w", errNotSent, err)
 	}
@@ -118,24 +118,25 @@ func (w *writer) append(ctx context.Context, p *pending) (uint64, error) {
 		w.sending = true
 		w.mu.Unlock()
 		defer w.finishSingle()
-		f, err := w.publish(p)
+
+		future, err := w.publish(commit)
 		if err != nil {
 			return 0, err
 		}
-		return acknowledged(ctx, f)
+		return awaitAck(ctx, future)
 	}
 
-	e := &entry{p, make(chan outcome, 1)}
-	w.queue = append(w.queue, e)
+	queued := &queuedAppend{commit, make(chan outcome, 1)}
+	w.queue = append(w.queue, queued)
 	w.mu.Unlock()
 
 	select {
-	case o := <-e.done:
-		return o.seq, o.err
+	case result := <-queued.done:
+		return result.seq, result.err
 	case <-ctx.Done():
 	}
 
-	if w.dequeue(e) {
+	if w.dequeue(queued) {
 		return 0, fmt.Errorf("%w: %w", errNotSent, ctx.Err())
 	}
 
@@ -147,53 +148,52 @@ func (w *writer) append(ctx context.Context, p *pending) (uint64, error) {
 func (w *writer) finishSingle() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.sending = len(w.queue) > 0; w.sending {
+	w.sending = len(w.queue) > 0
+	if w.sending {
 		go w.sendGroups()
 	}
 }
 
-// dequeue removes an entry from the queue. It returns false if the entry is already being sent.
-func (w *writer) dequeue(e *entry) bool {
+// dequeue removes an append from the queue. It returns false if the append is already being sent.
+func (w *writer) dequeue(queued *queuedAppend) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	for i := range w.queue {
-		if w.queue[i] == e {
-			w.queue = append(w.queue[:i], w.queue[i+1:]...)
-			return true
-		}
+	i := slices.Index(w.queue, queued)
+	if i >= 0 {
+		w.queue = slices.Delete(w.queue, i, i+1)
 	}
 
-	return false
+	return i >= 0
 }
 
-// sendGroups sends groups until the queue is empty. At most one fly runs per workspace.
+// sendGroups sends groups until the queue is empty. It runs at most once at a time per workspace.
 func (w *writer) sendGroups() {
-	for before := 0; ; {
-		from := w.costs.batchPaysFrom()
-		if before >= from {
-			w.waitForCallers(before)
+	for lastGroupSize := 0; ; {
+		threshold := w.costs.batchThreshold()
+		if lastGroupSize >= threshold {
+			w.waitForCallers(lastGroupSize)
 		}
 
-		group := w.nextGroup(from)
+		group := w.nextGroup(threshold)
 		if len(group) == 0 {
 			return
 		}
-		if len(group) < from || !w.sendBatch(group) {
+		if len(group) < threshold || !w.sendBatch(group) {
 			w.sendSingly(group)
 		}
 
-		before = len(group)
+		lastGroupSize = len(group)
 	}
 }
 
-// batchPaysFrom returns the size from which a batch is faster than single messages, given both costs; 0 is
+// batchThreshold returns the size from which a batch is faster than single messages, given both costs; 0 is
 // unknown.
-func batchPaysFrom(batch, single time.Duration) int {
+func batchThreshold(batch, single time.Duration) int {
 	if batch == 0 || single == 0 {
-		return batchFrom
+		return defaultBatchThreshold
 	}
-	return min(max(int(batch/single), batchFromLeast), batchFromMost)
+	return min(max(int(batch/single), minBatchThreshold), maxBatchThreshold)
 }
 
 func updateMean(mean, newest time.Duration) time.Duration {
@@ -205,12 +205,13 @@ func updateMean(mean, newest time.Duration) time.Duration {
 
 // waitForCallers yields to other goroutines until as many appends wait as the last batch had, or a small fraction of a
 // batch's cost has passed.
-func (w *writer) waitForCallers(before int) {
-	for until := time.Now().Add(w.costs.batchCost() / gatherFraction); time.Now().Before(until); runtime.Gosched() {
+func (w *writer) waitForCallers(lastGroupSize int) {
+	deadline := time.Now().Add(w.costs.batchCost() / gatherFraction)
+	for ; time.Now().Before(deadline); runtime.Gosched() {
 		w.mu.Lock()
 		waiting := len(w.queue)
 		w.mu.Unlock()
-		if waiting >= before {
+		if waiting >= lastGroupSize {
 			return
 		}
 	}
@@ -218,26 +219,28 @@ func (w *writer) waitForCallers(before int) {
 
 // nextGroup removes the next group from the queue: everything, or for a batch as much as fits, with each aggregate and
 // id at most once. The rest keeps its order. If the queue is empty, the writer becomes idle.
-func (w *writer) nextGroup(from int) (group []*entry) {
+func (w *writer) nextGroup(threshold int) (group []*queuedAppend) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if len(w.queue) < from {
+	if len(w.queue) < threshold {
 		group, w.queue = w.queue, nil
 		w.sending = len(group) > 0
 		return group
 	}
 
-	var rest []*entry
-	bytes, taken := 0, map[string]bool{}
-	for _, e := range w.queue {
-		if len(group) == batchMost || bytes+len(e.data) > batchBytes || taken[e.subject] || taken[e.id] {
-			rest = append(rest, e)
+	var rest []*queuedAppend
+	var bytes int
+	taken := map[string]bool{} // subjects and ids
+	for _, queued := range w.queue {
+		full := len(group) == maxBatchCommits || bytes+len(queued.data) > maxBatchBytes
+		if full || taken[queued.subject] || taken[queued.id] {
+			rest = append(rest, queued)
 			continue
 		}
-		taken[e.subject], taken[e.id] = true, true
-		bytes += len(e.data)
-		group = append(group, e)
+		taken[queued.subject], taken[queued.id] = true, true
+		bytes += len(queued.data)
+		group = append(group, queued)
 	}
 
 	w.queue = rest
@@ -246,54 +249,52 @@ func (w *writer) nextGroup(from int) (group []*entry) {
 
 // sendBatch sends a group as one atomic batch. It returns false if the server rejected the batch and stored
 // nothing.
-func (w *writer) sendBatch(group []*entry) bool {
-	b := make([]batchItem, len(group))
-	for i, e := range group {
-		b[i] = batchItem{e.pending, true}
+func (w *writer) sendBatch(group []*queuedAppend) bool {
+	items := make([]batchItem, len(group))
+	for i, queued := range group {
+		items[i] = batchItem{queued.encodedCommit, true}
 	}
 
-	ctx, cancel := context.WithTimeout(context.Background(), ackWait)
+	ctx, cancel := context.WithTimeout(context.Background(), ackTimeout)
 	defer cancel()
 
-	began := time.Now()
-	last, err := w.log.publishBatch(ctx, b)
+	start := time.Now()
+	last, err := w.log.publishBatch(ctx, items)
 
-	var api *jetstream.APIError
-	if errors.As(err, &api) {
+	var apiErr *jetstream.APIError
+	if errors.As(err, &apiErr) {
 		return false
 	}
-
 	if err == nil {
-		w.costs.addBatch(time.Since(began))
+		w.costs.addBatch(time.Since(start))
 	}
 
-	for i, e := range group {
-		e.done <- outcome{last - uint64(len(group)-1-i), err}
+	for i, queued := range group {
+		queued.done <- outcome{last - uint64(len(group)-1-i), err}
 	}
 
 	return true
 }
 
 // sendSingly sends a group message by message and passes on each result as it arrives.
-func (w *writer) sendSingly(group []*entry) {
+func (w *writer) sendSingly(group []*queuedAppend) {
 	futures := make([]jetstream.PubAckFuture, len(group))
-	began := time.Now()
-
-	for i, e := range group {
-		f, err := w.publish(e.pending)
+	start := time.Now()
+	for i, queued := range group {
+		future, err := w.publish(queued.encodedCommit)
 		if err != nil {
-			e.done <- outcome{err: err}
+			queued.done <- outcome{err: err}
 			continue
 		}
-		futures[i] = f
+		futures[i] = future
 	}
 
 	stored := 0
-	for i, f := range futures {
-		if f == nil {
+	for i, future := range futures {
+		if future == nil {
 			continue
 		}
-		seq, err := acknowledged(context.Background(), f)
+		seq, err := awaitAck(context.Background(), future)
 		group[i].done <- outcome{seq, err}
 		if err == nil {
 			stored++
@@ -301,29 +302,29 @@ func (w *writer) sendSingly(group []*entry) {
 	}
 
 	if stored == len(group) { // a rejected message costs no sync and would distort the mean
-		w.costs.addSingle(time.Since(began) / time.Duration(stored))
+		w.costs.addSingle(time.Since(start) / time.Duration(stored))
 	}
 }
 
-func (w *writer) publish(p *pending) (jetstream.PubAckFuture, error) {
-	// settle does the retries, so the library must not retry.
-	f, err := w.log.js.PublishMsgAsync(p.message(true), jetstream.WithRetryAttempts(0))
+func (w *writer) publish(commit *encodedCommit) (jetstream.PubAckFuture, error) {
+	// retryUntilSettled does the retries, so the library must not retry.
+	future, err := w.log.js.PublishMsgAsync(commit.message(true), jetstream.WithRetryAttempts(0))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errNotSent, err)
 	}
-	return f, nil
+	return future, nil
 }
 
-// acknowledged waits for the server's acknowledgement of a message. Unless ctx ends first, the wait lasts at most
-// ackWait.
-func acknowledged(ctx context.Context, f jetstream.PubAckFuture) (uint64, error) {
+// awaitAck waits for the server's acknowledgement of a message. Unless ctx ends first, the wait lasts at most
+// ackTimeout.
+func awaitAck(ctx context.Context, future jetstream.PubAckFuture) (uint64, error) {
 	select {
-	case ack := <-f.Ok():
+	case ack := <-future.Ok():
 		if ack.Duplicate {
 			return ack.Sequence, errDuplicate
 		}
 		return ack.Sequence, nil
-	case err := <-f.Err():
+	case err := <-future.Err():
 		return 0, err
 	case <-ctx.Done():
 		return 0, ctx.Err()

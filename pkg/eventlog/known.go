@@ -18,58 +18,59 @@ type shape struct {
 
 // fieldShape describes a field.
 type fieldShape struct {
-	wire   protowire.Type
-	packed bool           // a repeated field that may be encoded in packed form
-	of     *shape         // for a message field, else nil
-	values map[int32]bool // for an enumeration, else nil
-	enum   string
+	wire     protowire.Type
+	packed   bool           // a repeated field that may be encoded in packed form
+	message  *shape         // for a message field, else nil
+	values   map[int32]bool // for an enumeration, else nil
+	enumName string
 }
 
 // maxFieldNumber bounds the field numbers, and so the size of the table. Those of events are in the hundreds.
 const maxFieldNumber = 1 << 12
 
-var commitShape = shapeOf((&eventv1.Commit{}).ProtoReflect().Descriptor(), map[protoreflect.FullName]*shape{})
+var commitShape = buildShape((&eventv1.Commit{}).ProtoReflect().Descriptor(), map[protoreflect.FullName]*shape{})
 
-func shapeOf(d protoreflect.MessageDescriptor, made map[protoreflect.FullName]*shape) *shape {
-	if s := made[d.FullName()]; s != nil {
-		return s
+func buildShape(descriptor protoreflect.MessageDescriptor, built map[protoreflect.FullName]*shape) *shape {
+	if existing := built[descriptor.FullName()]; existing != nil {
+		return existing
 	}
 
-	s := &shape{name: string(d.Name())}
-	made[d.FullName()] = s
-	for i := range d.Fields().Len() {
-		f := d.Fields().Get(i)
-		if f.Number() >= maxFieldNumber {
-			panic("eventlog: the number of " + string(f.FullName()) + " is too large")
+	result := &shape{name: string(descriptor.Name())}
+	built[descriptor.FullName()] = result
+
+	for i := range descriptor.Fields().Len() {
+		field := descriptor.Fields().Get(i)
+		if field.Number() >= maxFieldNumber {
+			panic("eventlog: the number of " + string(field.FullName()) + " is too large")
 		}
-		for len(s.fields) <= int(f.Number()) {
-			s.fields = append(s.fields, nil)
+		for len(result.fields) <= int(field.Number()) {
+			result.fields = append(result.fields, nil)
 		}
-		s.fields[f.Number()] = partOf(f, made)
+		result.fields[field.Number()] = buildFieldShape(field, built)
 	}
 
-	return s
+	return result
 }
 
-func partOf(f protoreflect.FieldDescriptor, made map[protoreflect.FullName]*shape) *fieldShape {
-	p := &fieldShape{wire: wireOf(f.Kind())}
-	p.packed = f.IsList() && p.wire != protowire.BytesType
-	if f.Message() != nil {
-		p.of = shapeOf(f.Message(), made)
+func buildFieldShape(field protoreflect.FieldDescriptor, built map[protoreflect.FullName]*shape) *fieldShape {
+	result := &fieldShape{wire: wireType(field.Kind())}
+	result.packed = field.IsList() && result.wire != protowire.BytesType
+	if field.Message() != nil {
+		result.message = buildShape(field.Message(), built)
 	}
 
-	if f.Enum() != nil {
-		p.values, p.enum = map[int32]bool{}, string(f.Enum().Name())
-		for i := range f.Enum().Values().Len() {
-			p.values[int32(f.Enum().Values().Get(i).Number())] = true
+	if field.Enum() != nil {
+		result.values, result.enumName = map[int32]bool{}, string(field.Enum().Name())
+		for i := range field.Enum().Values().Len() {
+			result.values[int32(field.Enum().Values().Get(i).Number())] = true
 		}
 	}
 
-	return p
+	return result
 }
 
-func wireOf(k protoreflect.Kind) protowire.Type {
-	switch k {
+func wireType(kind protoreflect.Kind) protowire.Type {
+	switch kind {
 	case protoreflect.StringKind, protoreflect.BytesKind, protoreflect.MessageKind:
 		return protowire.BytesType
 	case protoreflect.Fixed32Kind, protoreflect.Sfixed32Kind, protoreflect.FloatKind:
@@ -92,19 +93,19 @@ func (s *shape) findUnknown(data []byte) string {
 		}
 
 		data = data[n:]
-		var p *fieldShape
+		var field *fieldShape
 		if int(number) < len(s.fields) {
-			p = s.fields[number]
+			field = s.fields[number]
 		}
-		if p == nil || wire != p.wire && (!p.packed || wire != protowire.BytesType) {
+		if field == nil || !field.acceptsWireType(wire) {
 			return "an unknown field in " + s.name
 		}
 		if n = protowire.ConsumeFieldValue(number, wire, data); n < 0 {
 			return "not a message"
 		}
 
-		if p.of != nil || p.values != nil {
-			if why := p.findUnknown(wire, data[:n]); why != "" {
+		if field.message != nil || field.values != nil {
+			if why := field.findUnknown(wire, data[:n]); why != "" {
 				return why
 			}
 		}
@@ -115,18 +116,22 @@ func (s *shape) findUnknown(data []byte) string {
 	return ""
 }
 
-func (p *fieldShape) findUnknown(wire protowire.Type, value []byte) string {
+func (f *fieldShape) acceptsWireType(wire protowire.Type) bool {
+	return wire == f.wire || f.packed && wire == protowire.BytesType
+}
+
+func (f *fieldShape) findUnknown(wire protowire.Type, value []byte) string {
 	if wire == protowire.BytesType {
 		value, _ = protowire.ConsumeBytes(value)
 	}
-	if p.of != nil {
-		return p.of.findUnknown(value)
+	if f.message != nil {
+		return f.message.findUnknown(value)
 	}
 
 	for len(value) > 0 {
-		v, n := protowire.ConsumeVarint(value)
-		if n < 0 || !p.values[int32(v)] {
-			return "an unknown value of " + p.enum
+		number, n := protowire.ConsumeVarint(value)
+		if n < 0 || !f.values[int32(number)] {
+			return "an unknown value of " + f.enumName
 		}
 		value = value[n:]
 	}

@@ -21,10 +21,10 @@ import (
 // consumer.
 
 const (
-	// readMost and readBytes limit one response. It is large enough that decoding takes much longer than the round
+	// maxReadCommits and maxReadBytes limit one response. It is large enough that decoding takes much longer than the round
 	// trip.
-	readMost  = 1000
-	readBytes = 4 << 20
+	maxReadCommits = 1000
+	maxReadBytes   = 4 << 20
 	// maxLaggingReads is how often a reader retries when the server returns nothing although a commit must follow. In a
 	// cluster, another replica may respond that is still behind.
 	maxLaggingReads = 5
@@ -45,19 +45,20 @@ const (
 // based on that gets CodeConflict from Append.
 func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, after uint64) ([]Recorded, error) {
 	switch {
-	case !isName(workspace, maxWorkspace, ""):
-		return nil, malformed("workspace")
-	case !isName(aggregate, maxID, ""):
-		return nil, malformed("aggregate")
-	case !isName(id, maxID, ":"):
-		return nil, malformed("aggregate_id")
+	case !isName(workspace, maxWorkspaceLength, ""):
+		return nil, malformedError("workspace")
+	case !isName(aggregate, maxIDLength, ""):
+		return nil, malformedError("aggregate")
+	case !isName(id, maxIDLength, ":"):
+		return nil, malformedError("aggregate_id")
 	}
 
-	return l.load(ctx, workspace, aggregate, id, after, 0)
+	return l.load(ctx, workspace, aggregateSubject(workspace, aggregate, id), after, 0)
 }
 
-// LoadLatest is Load for a writer, which must not decide on an old state. In a cluster it asks the leader for the last commits,
-// because the other servers learn only with its next message that a commit is stored. The caller checks the versions.
+// LoadLatest is Load for a writer, which must not decide on an old state. In a cluster it asks the leader for the
+// last commits, because the other servers learn only with its next message that a commit is stored. The caller checks
+// the versions.
 func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, after uint64) ([]Recorded, error) {
 	loaded, err := l.Load(ctx, workspace, aggregate, id, after)
 	if err != nil || !bus.InCluster(l.nc) {
@@ -69,46 +70,48 @@ func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, a
 			after = loaded[len(loaded)-1].Seq
 		}
 
-		m, err := l.following(ctx, &pending{workspace: workspace, subject: subjectOf(workspace, aggregate, id), after: after})
-		if err != nil || m == nil {
+		guard := &encodedCommit{workspace: workspace, subject: aggregateSubject(workspace, aggregate, id), after: after}
+		msg, err := l.messageAfterGuard(ctx, guard)
+		if err != nil || msg == nil {
 			return loaded, err
 		}
 
-		c, err := Decode(m.Subject, m.Data)
+		commit, err := Decode(msg.Subject, msg.Data)
 		if err != nil {
-			return nil, withSequence(m.Seq, err)
+			return nil, withSequence(msg.Seq, err)
 		}
 
-		loaded = append(loaded, Recorded{m.Seq, c, m.Data})
+		loaded = append(loaded, Recorded{msg.Seq, commit, msg.Data})
 	}
 
 	return loaded, nil
 }
 
 // load tries again if the commit at `after` is missing on a server of a cluster that may lag behind.
-func (l *Log) load(ctx context.Context, workspace, aggregate, id string, after uint64, try int) ([]Recorded, error) {
+func (l *Log) load(ctx context.Context, workspace, subject string, after uint64, attempts int) ([]Recorded, error) {
 	var loaded []Recorded
 	version := uint64(0) // of the last commit read
-	q := directGet{Seq: max(1, after), Subject: subjectOf(workspace, aggregate, id), Batch: readMost, MaxBytes: readBytes}
+	request := directGetRequest{Seq: max(1, after), Subject: subject, Batch: maxReadCommits, MaxBytes: maxReadBytes}
 	for more := true; more; {
 		var err error
-		more, err = l.directGet(ctx, workspace, q, func(seq uint64, subject string, data []byte) error {
-			c, err := Decode(subject, data)
+		more, err = l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
+			recorded, err := decodeRecorded(seq, msg)
 			if err != nil {
-				return withSequence(seq, err)
+				return err
 			}
 
-			switch {
-			case q.Seq == after && seq != after:
-				return hole(workspace, after, seq) // the commit at `after` is missing
-			case q.Seq == after:
-			case c.GetVersion() != version+1:
-				return versionGap(c, version+1)
+			switch isCursor := request.Seq == after; {
+			case isCursor && seq != after:
+				return holeError(workspace, after, seq)
+			case isCursor: // the caller has it already
+			case recorded.Commit.GetVersion() != version+1:
+				return versionGapError(recorded.Commit, version+1)
 			default:
-				loaded = append(loaded, Recorded{seq, c, data})
+				loaded = append(loaded, recorded)
 			}
 
-			version, q.Seq = c.GetVersion(), seq+1
+			version = recorded.Commit.GetVersion()
+			request.Seq = seq + 1
 			return nil
 		})
 		if err != nil {
@@ -116,20 +119,19 @@ func (l *Log) load(ctx context.Context, workspace, aggregate, id string, after u
 		}
 	}
 
-	if after > 0 && version == 0 && l.nc.ConnectedClusterName() != "" && try < maxClusterReads {
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-time.After(firstPause << try):
-		}
-		return l.load(ctx, workspace, aggregate, id, after, try+1)
+	if cursorFound := after == 0 || version > 0; cursorFound {
+		return loaded, nil
+	}
+	if l.nc.ConnectedClusterName() == "" || attempts >= maxClusterReads {
+		return nil, holeError(workspace, after, 0)
 	}
 
-	if after > 0 && version == 0 {
-		return nil, hole(workspace, after, 0)
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-time.After(firstPause << attempts):
+		return l.load(ctx, workspace, subject, after, attempts+1)
 	}
-
-	return loaded, nil
 }
 
 // Read iterates over the commits of a workspace from the sequence `from` (0 counts as 1) up to and including upTo.
@@ -148,36 +150,40 @@ func (l *Log) Read(ctx context.Context, workspace string, from, upTo uint64) ite
 		if upTo == 0 {
 			upTo = last
 		}
-
 		if next-1 > last || upTo > last {
-			yield(Recorded{}, hole(workspace, max(next-1, upTo), 0))
+			yield(Recorded{}, holeError(workspace, max(next-1, upTo), 0))
 			return
 		}
 
-		if err := l.read(ctx, workspace, next, upTo, yield); err != nil && !errors.Is(err, errStop) {
+		err = l.readMessages(ctx, workspace, next, upTo, func(seq uint64, msg *nats.Msg) error {
+			recorded, err := decodeRecorded(seq, msg)
+			if err == nil && !yield(recorded, nil) {
+				return errStop
+			}
+			return err
+		})
+		if err != nil && !errors.Is(err, errStop) {
 			yield(Recorded{}, err)
 		}
 	}
 }
 
-// After returns up to most commits that directly follow a sequence, with one request that needs no leader in a cluster. A
-// lagging server may omit the latest ones. It refuses a gap (CodeHole) and an unknown record (CodeUnknownEvent).
+// After returns up to most commits that directly follow a sequence, with one request that needs no leader in a
+// cluster. A lagging server may omit the latest ones. It refuses a gap (CodeHole) and an unknown record
+// (CodeUnknownEvent).
 func (l *Log) After(ctx context.Context, workspace string, after uint64, most int) (found []Recorded, err error) {
-	if !isName(workspace, maxWorkspace, "") {
-		return nil, malformed("workspace")
+	if !isName(workspace, maxWorkspaceLength, "") {
+		return nil, malformedError("workspace")
 	}
 
-	q := directGet{Seq: after + 1, Batch: most, MaxBytes: readBytes}
-	_, err = l.directGet(ctx, workspace, q, func(seq uint64, subject string, data []byte) error {
-		if next := q.Seq + uint64(len(found)); seq != next {
-			return hole(workspace, next, seq)
+	request := directGetRequest{Seq: after + 1, Batch: most, MaxBytes: maxReadBytes}
+	_, err = l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
+		if next := request.Seq + uint64(len(found)); seq != next {
+			return holeError(workspace, next, seq)
 		}
-		c, err := Decode(subject, data)
-		if err != nil {
-			return withSequence(seq, err)
-		}
-		found = append(found, Recorded{seq, c, data})
-		return nil
+		recorded, err := decodeRecorded(seq, msg)
+		found = append(found, recorded)
+		return err
 	})
 	if err != nil {
 		return nil, err
@@ -189,48 +195,46 @@ func (l *Log) After(ctx context.Context, workspace string, after uint64, most in
 // errStop means that the caller ended the iteration.
 var errStop = errors.New("eventlog: stop")
 
-func (l *Log) read(ctx context.Context, workspace string, next, upTo uint64, yield func(Recorded, error) bool) error {
-	return l.readMessages(ctx, workspace, next, upTo, func(seq uint64, m *nats.Msg) error {
-		c, err := Decode(lastValue(m.Header, jetstream.SubjectHeader), m.Data)
-		if err != nil {
-			return withSequence(seq, err)
-		}
-		if !yield(Recorded{seq, c, m.Data}, nil) {
-			return errStop
-		}
-		return nil
-	})
+// decodeRecorded decodes a message of a direct get.
+func decodeRecorded(seq uint64, msg *nats.Msg) (Recorded, error) {
+	commit, err := Decode(lastValue(msg.Header, jetstream.SubjectHeader), msg.Data)
+	if err != nil {
+		return Recorded{}, withSequence(seq, err)
+	}
+	return Recorded{seq, commit, msg.Data}, nil
 }
 
 // readMessages passes on the messages from next to upTo, and stops at the first gap (CodeHole).
 func (l *Log) readMessages(
-	ctx context.Context, workspace string, next, upTo uint64, take func(seq uint64, m *nats.Msg) error,
+	ctx context.Context, workspace string, next, upTo uint64, handle func(seq uint64, msg *nats.Msg) error,
 ) error {
-	pause, most := firstPause, maxLaggingReads
+	pause := firstPause
+	maxEmptyReads := maxLaggingReads
 	if l.nc.ConnectedClusterName() != "" {
-		most = maxClusterReads
+		maxEmptyReads = maxClusterReads
 	}
 
-	for silent := 0; next <= upTo; {
-		q := directGet{Seq: next, Batch: int(min(readMost, upTo-next+1)), MaxBytes: readBytes}
-		_, err := l.directGetMessages(ctx, workspace, q, func(seq uint64, m *nats.Msg) error {
+	for emptyReads := 0; next <= upTo; {
+		request := directGetRequest{Seq: next, Batch: int(min(maxReadCommits, upTo-next+1)), MaxBytes: maxReadBytes}
+		_, err := l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
 			if seq != next {
-				return hole(workspace, next, seq)
+				return holeError(workspace, next, seq)
 			}
 			next++
-			return take(seq, m)
+			return handle(seq, msg)
 		})
 		if err != nil {
 			return err
 		}
 
-		if next > q.Seq {
-			silent = 0
+		if next > request.Seq {
+			emptyReads = 0
 			continue
 		}
 
-		if silent++; silent == most {
-			return hole(workspace, next, 0)
+		emptyReads++
+		if emptyReads == maxEmptyReads {
+			return holeError(workspace, next, 0)
 		}
 
 		select {
@@ -244,8 +248,8 @@ func (l *Log) readMessages(
 	return nil
 }
 
-// directGet is a request for the messages from a sequence on, of one subject or of all if Subject is empty.
-type directGet struct {
+// directGetRequest is a request for the messages from a sequence on, of one subject or of all if Subject is empty.
+type directGetRequest struct {
 	Seq      uint64 `json:"seq"`
 	Subject  string `json:"next_by_subj,omitempty"`
 	Batch    int    `json:"batch"`
@@ -254,102 +258,95 @@ type directGet struct {
 
 // directGet sends one request and passes on the messages as they arrive. more reports that further messages
 // follow.
-func (l *Log) directGet(ctx context.Context, workspace string, q directGet, take func(seq uint64, subject string, data []byte) error) (more bool, err error) {
-	return l.directGetMessages(ctx, workspace, q, func(seq uint64, m *nats.Msg) error {
-		return take(seq, lastValue(m.Header, jetstream.SubjectHeader), m.Data)
-	})
-}
-
-// directGetMessages is directGet with the whole messages.
-func (l *Log) directGetMessages(
-	ctx context.Context, workspace string, q directGet, take func(seq uint64, m *nats.Msg) error,
+func (l *Log) directGet(
+	ctx context.Context, workspace string, request directGetRequest, handle func(seq uint64, msg *nats.Msg) error,
 ) (more bool, err error) {
-	question, err := json.Marshal(q)
+	payload, err := json.Marshal(request)
 	if err != nil {
-		return false, fmt.Errorf("eventlog: %w", err)
+		return false, fmt.Errorf("eventlog: encode read request: %w", err)
 	}
 
-	ctx, cancel := context.WithTimeoutCause(ctx, readWait, errReadWait)
+	ctx, cancel := context.WithTimeoutCause(ctx, readTimeout, errReadTimeout)
 	defer cancel()
 
-	answers, m, err := l.beginRead(ctx, workspace, question)
+	responses, msg, err := l.beginRead(ctx, workspace, payload)
 	if err != nil {
 		return false, err
 	}
-	defer func() { _ = answers.Unsubscribe() }() // discards messages that are still on their way
+	defer func() { _ = responses.Unsubscribe() }() // discards messages that are still on their way
 
-	for ; ; m, err = answers.NextMsgWithContext(ctx) {
+	for ; ; msg, err = responses.NextMsgWithContext(ctx) {
 		if err != nil {
 			return false, l.readError(ctx, workspace, err)
 		}
 
-		switch status := m.Header.Get("Status"); status {
+		switch status := msg.Header.Get("Status"); status {
 		case "":
-			seq, err := strconv.ParseUint(lastValue(m.Header, jetstream.SequenceHeader), 10, 64)
+			seq, err := strconv.ParseUint(lastValue(msg.Header, jetstream.SequenceHeader), 10, 64)
 			if err != nil {
-				return false, unknownEvent("a message without its sequence")
+				return false, unknownEventError("a message without its sequence")
 			}
-			if err := take(seq, m); err != nil {
+			if err := handle(seq, msg); err != nil {
 				return false, err
 			}
 		case "204": // end of this response
-			return m.Header.Get("Nats-Num-Pending") != "0", nil
+			return msg.Header.Get("Nats-Num-Pending") != "0", nil
 		case "404": // no matching message
 			return false, nil
 		default:
-			return false, fmt.Errorf("eventlog: the server answered %s %s to a read", status, m.Header.Get("Description"))
+			return false, fmt.Errorf("eventlog: read log: status %s %s", status, msg.Header.Get("Description"))
 		}
 	}
 }
 
 // beginRead sends a direct get and returns its first response, with the subscription for the others. The caller
 // unsubscribes.
-func (l *Log) beginRead(ctx context.Context, workspace string, question []byte) (*nats.Subscription, *nats.Msg, error) {
+func (l *Log) beginRead(ctx context.Context, workspace string, payload []byte) (*nats.Subscription, *nats.Msg, error) {
+	subject := bus.LogAPI + ".DIRECT.GET." + Stream(workspace)
 	for wait := firstReadWait; ; wait *= 2 {
-		answers, err := l.nc.SubscribeSync(l.nc.NewRespInbox())
+		responses, err := l.nc.SubscribeSync(l.nc.NewRespInbox())
 		if err != nil {
-			return nil, nil, l.refusalOf(workspace, err)
+			return nil, nil, l.translateError(workspace, err)
 		}
 
-		if err := l.nc.PublishRequest(bus.LogAPI+".DIRECT.GET."+Stream(workspace), answers.Subject, question); err != nil {
-			_ = answers.Unsubscribe()
-			return nil, nil, l.refusalOf(workspace, err)
+		if err := l.nc.PublishRequest(subject, responses.Subject, payload); err != nil {
+			_ = responses.Unsubscribe()
+			return nil, nil, l.translateError(workspace, err)
 		}
 
-		attempt, cancel := ctx, func() {}
+		attemptCtx, cancel := ctx, func() {}
 		if bus.InCluster(l.nc) {
-			attempt, cancel = context.WithTimeout(ctx, wait)
+			attemptCtx, cancel = context.WithTimeout(ctx, wait)
 		}
 
-		first, err := answers.NextMsgWithContext(attempt)
+		first, err := responses.NextMsgWithContext(attemptCtx)
 		cancel()
-
 		if err == nil {
-			return answers, first, nil
+			return responses, first, nil
 		}
 
-		_ = answers.Unsubscribe()
+		_ = responses.Unsubscribe()
 		if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 			return nil, nil, l.readError(ctx, workspace, err)
 		}
 	}
 }
 
-var errReadWait = errors.New("the server fell silent")
+var errReadTimeout = errors.New("timed out waiting for the server's next message")
 
 // readError returns the reason why a read ended early. "No responders" means that the stream does not exist or the
 // server is not ready.
 func (l *Log) readError(ctx context.Context, workspace string, err error) error {
 	if errors.Is(err, nats.ErrNoResponders) {
-		if _, e := l.stream(ctx, workspace); errors.Is(e, jetstream.ErrStreamNotFound) {
+		if _, streamErr := l.stream(ctx, workspace); errors.Is(streamErr, jetstream.ErrStreamNotFound) {
 			return decider.Refuse(CodeNoWorkspace, "workspace", workspace)
 		}
 	}
 
-	if errors.Is(context.Cause(ctx), errReadWait) {
-		err = errReadWait
+	if errors.Is(context.Cause(ctx), errReadTimeout) {
+		err = errReadTimeout
 	}
-	if ctx.Err() != nil && err != errReadWait {
+	if ctx.Err() != nil && err != errReadTimeout {
 		return err // the caller's context ended
 	}
 
@@ -358,8 +355,8 @@ func (l *Log) readError(ctx context.Context, workspace string, err error) error 
 
 // lastValue returns the last value of a header. The server appends its own after any header of the same name that
 // was stored with the message.
-func lastValue(h nats.Header, name string) string {
-	values := h.Values(name)
+func lastValue(header nats.Header, name string) string {
+	values := header.Values(name)
 	if len(values) == 0 {
 		return ""
 	}
@@ -368,8 +365,8 @@ func lastValue(h nats.Header, name string) string {
 
 func withSequence(seq uint64, err error) error { return fmt.Errorf("sequence %d: %w", seq, err) }
 
-// stored is a message as the log's leader returns it.
-type stored struct {
+// storedMessage is a message as the log's leader returns it.
+type storedMessage struct {
 	Subject string `json:"subject"`
 	Seq     uint64 `json:"seq"`
 	Data    []byte `json:"data"`
@@ -377,60 +374,60 @@ type stored struct {
 }
 
 // id returns the commit id under which a message was stored.
-func (s *stored) id() string {
-	h, err := nats.DecodeHeadersMsg(s.Header)
+func (s *storedMessage) id() string {
+	header, err := nats.DecodeHeadersMsg(s.Header)
 	if err != nil {
 		return ""
 	}
-	return h.Get(jetstream.MsgIDHeader)
+	return header.Get(jetstream.MsgIDHeader)
 }
 
 // equals reports whether the message is exactly this commit.
-func (s *stored) equals(p *pending) bool {
-	return s.Subject == p.subject && bytes.Equal(s.Data, p.data)
+func (s *storedMessage) equals(commit *encodedCommit) bool {
+	return s.Subject == commit.subject && bytes.Equal(s.Data, commit.data)
 }
 
-// following returns the first message of a commit's aggregate after its guard, nil for none. It asks the leader,
+// messageAfterGuard returns the first message of a commit's aggregate after its guard, nil for none. It asks the leader,
 // which has every acknowledged commit.
-func (l *Log) following(ctx context.Context, p *pending) (*stored, error) {
-	return l.getMessage(ctx, p.workspace, map[string]any{"seq": p.after + 1, "next_by_subj": p.subject})
+func (l *Log) messageAfterGuard(ctx context.Context, commit *encodedCommit) (*storedMessage, error) {
+	return l.getMessage(ctx, commit.workspace, map[string]any{"seq": commit.after + 1, "next_by_subj": commit.subject})
 }
 
-// at returns the message at a sequence, nil for none. It asks the leader.
-func (l *Log) at(ctx context.Context, workspace string, seq uint64) (*stored, error) {
+// messageAt returns the message at a sequence, nil for none. It asks the leader.
+func (l *Log) messageAt(ctx context.Context, workspace string, seq uint64) (*storedMessage, error) {
 	return l.getMessage(ctx, workspace, map[string]any{"seq": seq})
 }
 
-func (l *Log) getMessage(ctx context.Context, workspace string, question any) (*stored, error) {
-	q, err := json.Marshal(question)
+func (l *Log) getMessage(ctx context.Context, workspace string, request any) (*storedMessage, error) {
+	payload, err := json.Marshal(request)
 	if err != nil {
-		return nil, fmt.Errorf("eventlog: %w", err)
+		return nil, fmt.Errorf("eventlog: encode read request: %w", err)
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, ackWait)
+	ctx, cancel := context.WithTimeout(ctx, ackTimeout)
 	defer cancel()
 
-	message, err := bus.AwaitLeader(ctx, l.nc, func(ctx context.Context) (*stored, error) {
-		r, err := l.nc.RequestWithContext(ctx, bus.LogAPI+".STREAM.MSG.GET."+Stream(workspace), q)
+	message, err := bus.AwaitLeader(ctx, l.nc, func(ctx context.Context) (*storedMessage, error) {
+		reply, err := l.nc.RequestWithContext(ctx, bus.LogAPI+".STREAM.MSG.GET."+Stream(workspace), payload)
 		if err != nil {
 			return nil, err
 		}
 
-		var answer struct {
+		var response struct {
 			Error   *jetstream.APIError `json:"error"`
-			Message *stored             `json:"message"`
+			Message *storedMessage      `json:"message"`
 		}
-		if err := json.Unmarshal(r.Data, &answer); err != nil {
+		if err := json.Unmarshal(reply.Data, &response); err != nil {
 			return nil, err
 		}
-		if answer.Error != nil && answer.Error.ErrorCode != errNoMessage {
-			return nil, answer.Error
+		if response.Error != nil && response.Error.ErrorCode != errNoMessage {
+			return nil, response.Error
 		}
 
-		return answer.Message, nil
+		return response.Message, nil
 	})
 	if err != nil {
-		return nil, l.refusalOf(workspace, err)
+		return nil, l.translateError(workspace, err)
 	}
 
 	return message, nil

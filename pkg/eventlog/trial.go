@@ -29,11 +29,11 @@ func (l *Log) Try(ctx context.Context) error {
 	}
 
 	err := send()
-	// the first call creates the stream
-	if errors.Is(err, jetstream.ErrNoStreamResponse) || errors.Is(err, nats.ErrNoResponders) {
-		_, err = l.js.CreateStream(ctx, jetstream.StreamConfig{Name: probeStream, Subjects: []string{probeSubject},
-			Storage: jetstream.FileStorage,
-			MaxMsgs: 1, Discard: jetstream.DiscardOld, Replicas: l.replicas})
+	if errors.Is(err, jetstream.ErrNoStreamResponse) || errors.Is(err, nats.ErrNoResponders) { // the first call
+		_, err = l.js.CreateStream(ctx, jetstream.StreamConfig{
+			Name: probeStream, Subjects: []string{probeSubject}, Storage: jetstream.FileStorage, Replicas: l.replicas,
+			MaxMsgs: 1, Discard: jetstream.DiscardOld,
+		})
 		if err == nil {
 			err = send()
 		}
@@ -43,11 +43,11 @@ func (l *Log) Try(ctx context.Context) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, nats.ErrTimeout):
-		return storage(err, "no-acknowledgement")
+		return storageError(err, "no-acknowledgement")
 	default:
-		err = l.refusalOf("", err)
+		err = l.translateError("", err)
 		if decider.CodeOf(err) == "" {
-			return storage(err, "not-tried")
+			return storageError(err, "not-tried")
 		}
 		return err
 	}
