@@ -32,16 +32,16 @@ import (
 const Format = "tavolo-backup/1"
 
 const (
-	partsFolder = "parts"
-	lockFile    = "lock"
-	listEnding  = ".json"
-	unfinished  = ".new-" // prefix of temporary files, which a killed process leaves behind
+	partsFolder     = "parts"
+	lockFile        = "lock"
+	listSuffix      = ".json"
+	temporaryPrefix = ".new-" // prefix of temporary files, which a killed process leaves behind
 	// nameLayout turns the time of a backup, in seconds, into its name. Names thus sort chronologically.
 	nameLayout = "20060102T150405Z"
 )
 
 // Name returns the name of a backup that began at the given time.
-func Name(at time.Time) string { return at.UTC().Format(nameLayout) }
+func Name(start time.Time) string { return start.UTC().Format(nameLayout) }
 
 type File struct {
 	// Path is relative to the data folder, with slashes.
@@ -61,9 +61,9 @@ type List struct {
 }
 
 // Size returns the total size of the files in bytes.
-func (l List) Size() (bytes int64) {
-	for _, f := range l.Files {
-		bytes += f.Size
+func (list List) Size() (bytes int64) {
+	for _, file := range list.Files {
+		bytes += file.Size
 	}
 	return bytes
 }
@@ -87,36 +87,35 @@ func (s *Store) remove(path string) error {
 	return os.Remove(path)
 }
 
-func (s *Store) reportAdded(f File) (File, error) {
+func (s *Store) reportAdded(file File) (File, error) {
 	if s.Added != nil {
-		s.Added(f)
+		s.Added(file)
 	}
-	return f, nil
+	return file, nil
 }
 
 // Make opens a folder to add a backup and creates it if necessary. It refuses while another process has the folder
 // open this way (backup/in-use).
 func Make(dir string) (*Store, error) {
 	if err := os.MkdirAll(filepath.Join(dir, partsFolder), 0o700); err != nil {
-		return nil, fmt.Errorf("backup: %w", err)
+		return nil, fmt.Errorf("backup: create folder: %w", err)
 	}
 
 	lock, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
-		return nil, fmt.Errorf("backup: %w", err)
+		return nil, fmt.Errorf("backup: open lock: %w", err)
 	}
 
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		return nil, errors.Join(decider.Refuse("backup/in-use", "folder", dir), lock.Close())
 	}
 
-	left, err := filepath.Glob(filepath.Join(dir, partsFolder, unfinished+"*"))
-	for _, path := range left {
+	leftovers, err := filepath.Glob(filepath.Join(dir, partsFolder, temporaryPrefix+"*"))
+	for _, path := range leftovers {
 		err = errors.Join(err, erase.RemoveAll(path)) // they may contain keys
 	}
-
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("backup: %w", err), lock.Close())
+		return nil, errors.Join(fmt.Errorf("backup: remove temporary files: %w", err), lock.Close())
 	}
 
 	return &Store{dir: dir, lock: lock}, nil
@@ -133,96 +132,95 @@ func (s *Store) Close() error {
 	return s.lock.Close()
 }
 
-func (s *Store) part(sum string) string { return filepath.Join(s.dir, partsFolder, sum[:2], sum) }
+func (s *Store) partPath(sum string) string { return filepath.Join(s.dir, partsFolder, sum[:2], sum) }
 
 // Add stores a file. write must create it at the path that it receives, which is on the disk of the store.
 func (s *Store) Add(path string, write func(to string) error) (File, error) {
-	f := File{Path: filepath.ToSlash(path)}
-	folder, err := os.MkdirTemp(filepath.Join(s.dir, partsFolder), unfinished)
+	file := File{Path: filepath.ToSlash(path)}
+	folder, err := os.MkdirTemp(filepath.Join(s.dir, partsFolder), temporaryPrefix)
 	if err != nil {
-		return File{}, fmt.Errorf("backup: %w", err)
+		return File{}, fmt.Errorf("backup: create temporary folder: %w", err)
 	}
 	defer os.RemoveAll(folder)
 
 	temporary := filepath.Join(folder, "new")
-	defer s.remove(temporary) // fails if keep has moved the file
+	defer s.remove(temporary) // fails if movePart has moved the file
 
 	err = write(temporary)
 	if err == nil {
-		f.SHA256, f.Size, err = sumOf(temporary)
+		file.SHA256, file.Size, err = hashAndSync(temporary)
 	}
-
-	if err == nil && !s.has(f) {
-		err = s.keep(f, temporary)
+	if err == nil && !s.isStored(file) {
+		err = s.movePart(file, temporary)
 	}
 	if err != nil {
-		return File{}, fmt.Errorf("backup: %s: %w", f.Path, err)
+		return File{}, fmt.Errorf("backup: add %s: %w", file.Path, err)
 	}
 
-	return s.reportAdded(f)
+	return s.reportAdded(file)
 }
 
-// sumOf returns the checksum and size of a file, and syncs the file to the disk.
-func sumOf(path string) (sum string, size int64, err error) {
-	content, err := os.OpenFile(path, os.O_RDWR, 0)
+// hashAndSync returns the checksum and size of a file, and syncs the file to the disk.
+func hashAndSync(path string) (sum string, size int64, err error) {
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return "", 0, err
 	}
 
 	hash := sha256.New()
-	size, err = io.Copy(hash, content)
+	size, err = io.Copy(hash, file)
 	if err == nil {
-		err = content.Sync()
+		err = file.Sync()
 	}
 
-	return hex.EncodeToString(hash.Sum(nil)), size, errors.Join(err, content.Close())
+	return hex.EncodeToString(hash.Sum(nil)), size, errors.Join(err, file.Close())
 }
 
 // AddBytes stores content from memory. It does not write content that is already stored.
 func (s *Store) AddBytes(path string, content []byte) (File, error) {
 	sum := sha256.Sum256(content)
-	f := File{Path: filepath.ToSlash(path), Size: int64(len(content)), SHA256: hex.EncodeToString(sum[:])}
-	if s.has(f) {
-		return s.reportAdded(f)
+	file := File{Path: filepath.ToSlash(path), Size: int64(len(content)), SHA256: hex.EncodeToString(sum[:])}
+	if s.isStored(file) {
+		return s.reportAdded(file)
 	}
 	return s.Add(path, func(to string) error { return os.WriteFile(to, content, 0o600) })
 }
 
-// has reports whether content of this checksum and length is stored. It does not verify the bytes; Restore does.
-func (s *Store) has(f File) bool {
-	info, err := os.Stat(s.part(f.SHA256))
-	return err == nil && info.Size() == f.Size
+// isStored reports whether content of this checksum and length is stored. It does not verify the bytes; Restore does.
+func (s *Store) isStored(file File) bool {
+	info, err := os.Stat(s.partPath(file.SHA256))
+	return err == nil && info.Size() == file.Size
 }
 
-func (s *Store) keep(f File, temporary string) error {
-	folder := filepath.Dir(s.part(f.SHA256))
+func (s *Store) movePart(file File, temporary string) error {
+	folder := filepath.Dir(s.partPath(file.SHA256))
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
-	if err := os.Rename(temporary, s.part(f.SHA256)); err != nil {
+	if err := os.Rename(temporary, s.partPath(file.SHA256)); err != nil {
 		return err
 	}
 
-	s.Written += f.Size
+	s.Written += file.Size
 	return atomicfile.SyncDir(folder, filepath.Dir(folder))
 }
 
 // Finish writes the list of a backup, which completes it. It refuses a second backup within the same second
 // (backup/in-use).
-func (s *Store) Finish(l List) error {
-	l.Format = Format
-	data, err := json.MarshalIndent(l, "", " ")
+func (s *Store) Finish(list List) error {
+	list.Format = Format
+	data, err := json.MarshalIndent(list, "", " ")
 	if err != nil {
-		return fmt.Errorf("backup: %w", err)
+		return fmt.Errorf("backup: encode list: %w", err)
 	}
 
-	path := filepath.Join(s.dir, l.Name+listEnding)
+	path := filepath.Join(s.dir, list.Name+listSuffix)
 	if _, err := os.Stat(path); err == nil {
 		return decider.Refuse("backup/in-use", "folder", s.dir)
 	}
 
 	if err := atomicfile.Write(path, data); err != nil {
-		return fmt.Errorf("backup: %w", err)
+		return fmt.Errorf("backup: write list: %w", err)
 	}
 
 	return nil
@@ -233,46 +231,45 @@ func (s *Store) Finish(l List) error {
 func (s *Store) Lists() ([]List, error) {
 	entries, err := os.ReadDir(s.dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("backup: %w", err)
+		return nil, fmt.Errorf("backup: read folder: %w", err)
 	}
 
-	var all []List
-	for _, e := range entries {
-		name, isList := strings.CutSuffix(e.Name(), listEnding)
+	var lists []List
+	for _, entry := range entries {
+		name, isList := strings.CutSuffix(entry.Name(), listSuffix)
 		if _, err := time.Parse(nameLayout, name); !isList || err != nil {
 			continue
 		}
 
-		path := filepath.Join(s.dir, e.Name())
+		path := filepath.Join(s.dir, entry.Name())
 		data, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrPermission) {
-			return nil, fmt.Errorf("backup: %w", err)
+			return nil, fmt.Errorf("backup: read list: %w", err)
 		}
 
-		var l List
-		if err != nil || json.Unmarshal(data, &l) != nil || l.Name != name {
+		var list List
+		if err != nil || json.Unmarshal(data, &list) != nil || list.Name != name {
 			return nil, decider.Refuse("backup/damaged", "file", path)
 		}
-
-		if l.Format != Format {
-			return nil, decider.Refuse("backup/newer", "file", path, "format", l.Format)
+		if list.Format != Format {
+			return nil, decider.Refuse("backup/newer", "file", path, "format", list.Format)
 		}
 
-		all = append(all, l)
+		lists = append(lists, list)
 	}
 
-	slices.SortFunc(all, func(a, b List) int { return cmp.Compare(b.Name, a.Name) })
-	return all, nil
+	slices.SortFunc(lists, func(a, b List) int { return cmp.Compare(b.Name, a.Name) })
+	return lists, nil
 }
 
 // Restore writes the files of a backup below a folder and verifies their checksums. It stops at the first missing
 // or damaged file (backup/damaged).
-func (s *Store) Restore(l List, to string) error {
-	for _, f := range l.Files {
-		if !filepath.IsLocal(filepath.FromSlash(f.Path)) || len(f.SHA256) != 2*sha256.Size {
-			return decider.Refuse("backup/damaged", "file", filepath.Join(s.dir, l.Name+listEnding))
+func (s *Store) Restore(list List, dir string) error {
+	for _, file := range list.Files {
+		if !filepath.IsLocal(filepath.FromSlash(file.Path)) || len(file.SHA256) != 2*sha256.Size {
+			return decider.Refuse("backup/damaged", "file", filepath.Join(s.dir, list.Name+listSuffix))
 		}
-		if err := s.restore(f, filepath.Join(to, filepath.FromSlash(f.Path))); err != nil {
+		if err := s.restoreFile(file, filepath.Join(dir, filepath.FromSlash(file.Path))); err != nil {
 			return err
 		}
 	}
@@ -280,37 +277,35 @@ func (s *Store) Restore(l List, to string) error {
 	return nil
 }
 
-func (s *Store) restore(f File, path string) error {
-	from, err := os.Open(s.part(f.SHA256))
+func (s *Store) restoreFile(file File, path string) error {
+	source, err := os.Open(s.partPath(file.SHA256))
 	if errors.Is(err, fs.ErrNotExist) {
-		return decider.Refuse("backup/damaged", "file", s.part(f.SHA256))
+		return decider.Refuse("backup/damaged", "file", s.partPath(file.SHA256))
 	}
-
 	if err != nil {
-		return fmt.Errorf("backup: %w", err)
+		return fmt.Errorf("backup: open stored file: %w", err)
 	}
-	defer from.Close() // an error is irrelevant after reading
+	defer source.Close() // an error is irrelevant after reading
 
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("backup: %w", err)
+		return fmt.Errorf("backup: create folder: %w", err)
 	}
 
-	out, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	target, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
-		return fmt.Errorf("backup: %w", err)
+		return fmt.Errorf("backup: create restored file: %w", err)
 	}
 
 	hash := sha256.New()
-	_, err = io.Copy(io.MultiWriter(out, hash), from)
+	_, err = io.Copy(io.MultiWriter(target, hash), source)
 	if err == nil {
-		err = out.Sync()
+		err = target.Sync()
 	}
-
-	if err = errors.Join(err, out.Close()); err != nil {
-		return fmt.Errorf("backup: %w", err)
+	if err = errors.Join(err, target.Close()); err != nil {
+		return fmt.Errorf("backup: write restored file: %w", err)
 	}
-	if hex.EncodeToString(hash.Sum(nil)) != f.SHA256 {
-		return decider.Refuse("backup/damaged", "file", s.part(f.SHA256))
+	if hex.EncodeToString(hash.Sum(nil)) != file.SHA256 {
+		return decider.Refuse("backup/damaged", "file", s.partPath(file.SHA256))
 	}
 
 	return nil
@@ -319,28 +314,28 @@ func (s *Store) restore(f File, path string) error {
 // Prune keeps the given number of newest backups and removes the others, with all content that no remaining backup
 // needs.
 func (s *Store) Prune(keep int) (removed int, err error) {
-	all, err := s.Lists()
-	if err != nil || len(all) <= keep {
+	lists, err := s.Lists()
+	if err != nil || len(lists) <= keep {
 		return 0, err
 	}
 
 	needed := map[string]bool{}
-	for _, l := range all[:keep] {
-		for _, f := range l.Files {
-			needed[f.SHA256] = true
+	for _, list := range lists[:keep] {
+		for _, file := range list.Files {
+			needed[file.SHA256] = true
 		}
 	}
 
-	for _, l := range all[keep:] { // lists first, so that no list refers to removed files
-		if err := os.Remove(filepath.Join(s.dir, l.Name+listEnding)); err != nil {
-			return removed, fmt.Errorf("backup: %w", err)
+	for _, list := range lists[keep:] { // lists first, so that no list refers to removed files
+		if err := os.Remove(filepath.Join(s.dir, list.Name+listSuffix)); err != nil {
+			return removed, fmt.Errorf("backup: remove list: %w", err)
 		}
 		removed++
 	}
 
 	parts := filepath.Join(s.dir, partsFolder)
-	return removed, filepath.WalkDir(parts, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() && !needed[d.Name()] {
+	return removed, filepath.WalkDir(parts, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && !needed[entry.Name()] {
 			err = s.remove(path)
 		}
 		return err

@@ -16,8 +16,8 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// CheckPermissions refuses a folder in which this process cannot read or write a file. It also refuses root in a folder of
-// another user: that user could not open the files that root creates (folder/other-owner).
+// CheckPermissions refuses a folder in which this process cannot read or write a file. It also refuses root in a
+// folder of another user: that user could not open the files that root creates (folder/other-owner).
 func CheckPermissions(dir string, accept AcceptedLosses) error {
 	if uid := Owner(filepath.Join(dir, "log")); os.Geteuid() == 0 && uid > 0 && !accept.OtherOwner {
 		return decider.Refuse(
@@ -26,42 +26,7 @@ func CheckPermissions(dir string, accept AcceptedLosses) error {
 	}
 
 	for _, name := range Entries {
-		root, err := filepath.EvalSymlinks(filepath.Join(dir, name)) // the entry may be a link to another disk
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-
-		if err == nil {
-			err = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-				if errors.Is(err, fs.ErrNotExist) { // another tavolo is running: the lock reports that
-					return nil
-				}
-				if err != nil {
-					return permissionRefusal(dir, path)
-				}
-
-				rights := uint32(unix.R_OK | unix.W_OK)
-				if below, _ := filepath.Rel(root, path); slices.Contains(
-					readOnlyFiles, filepath.ToSlash(filepath.Join(name, below)),
-				) {
-					rights = unix.R_OK
-				}
-
-				if d.IsDir() {
-					rights |= unix.X_OK
-				}
-				if err := unix.Faccessat(unix.AT_FDCWD, path, rights, unix.AT_EACCESS); err != nil &&
-					!errors.Is(err, fs.ErrNotExist) {
-					return permissionRefusal(dir, path)
-				}
-
-				return nil
-			})
-		} else {
-			err = permissionRefusal(dir, filepath.Join(dir, name))
-		}
-
-		if err != nil {
+		if err := checkEntryPermissions(dir, name); err != nil {
 			return err
 		}
 	}
@@ -69,14 +34,49 @@ func CheckPermissions(dir string, accept AcceptedLosses) error {
 	return nil
 }
 
-// permissionRefusal names the file and the command that repairs it: chown if another user owns the file, chmod otherwise.
+// checkEntryPermissions checks an entry of the data folder and everything below it.
+func checkEntryPermissions(dir, name string) error {
+	root, err := filepath.EvalSymlinks(filepath.Join(dir, name)) // the entry may be a link to another disk
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return permissionRefusal(dir, filepath.Join(dir, name))
+	}
+
+	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil {
+			relative, _ := filepath.Rel(root, path)
+			rights := requiredRights(filepath.ToSlash(filepath.Join(name, relative)), entry.IsDir())
+			err = unix.Faccessat(unix.AT_FDCWD, path, rights, unix.AT_EACCESS)
+		}
+		// A file vanishes only if another tavolo is running, which the lock reports.
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return permissionRefusal(dir, path)
+		}
+		return nil
+	})
+}
+
+func requiredRights(name string, isDir bool) uint32 {
+	rights := uint32(unix.R_OK)
+	if !slices.Contains(readOnlyFiles, name) {
+		rights |= unix.W_OK
+	}
+	if isDir {
+		rights |= unix.X_OK
+	}
+	return rights
+}
+
+// permissionRefusal names the file and the command that repairs it: chown if another user owns it, else chmod.
 func permissionRefusal(dir, path string) error {
-	me := UserName(os.Geteuid())
+	currentUser := UserName(os.Geteuid())
 	command := "chmod -R u+rwX " + ShellQuote(dir)
 	if uid := Owner(path); uid != os.Geteuid() {
-		command = "sudo chown -R " + me + " " + ShellQuote(dir)
+		command = "sudo chown -R " + currentUser + " " + ShellQuote(dir)
 	}
-	return decider.Refuse("folder/not-permitted", "file", path, "user", me, "command", command)
+	return decider.Refuse("folder/not-permitted", "file", path, "user", currentUser, "command", command)
 }
 
 // ShellQuote quotes a path for a shell if needed.

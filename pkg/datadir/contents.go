@@ -28,12 +28,12 @@ type Contents struct {
 	streams []natsfiles.Stored
 	// logs has the sequence of the last whole commit, by workspace.
 	logs map[string]uint64
-	// parts are the parts named above that exist.
+	// parts is the result of ExistingParts.
 	parts []string
-	// sealed: the keys have sealed a text, so a record was begun.
-	sealed bool
-	// logFolder: the NATS server has created its folder.
-	logFolder bool
+	// hasSealed: the keys have sealed a text, so a record was begun.
+	hasSealed bool
+	// hasLogFolder: the NATS server has created its folder.
+	hasLogFolder bool
 	// Checkpoints is what history.ReadLast found in the folder of checkpoints; nil if there was nothing.
 	Checkpoints *history.Last
 	// Trees has the hash tree of each log, by workspace.
@@ -57,32 +57,33 @@ func Survey(dir string, hasSealed func(keys string) (bool, error)) (c Contents, 
 
 	c.streams, err = natsfiles.SurveyStreams(filepath.Join(dir, "log"), func(stream string) natsfiles.Each {
 		workspace := strings.TrimPrefix(stream, "LOG_")
-		l := &surveyedLog{signed: c.lastCheckpoint(workspace)}
-		logs[workspace] = l
-		return func(_ string, seq uint64, commit []byte) { l.addCommit(seq, commit) }
+		surveyed := &surveyedLog{signed: c.lastCheckpoint(workspace)}
+		logs[workspace] = surveyed
+		return func(_ string, seq uint64, commit []byte) { surveyed.addCommit(seq, commit) }
 	})
 	if err != nil {
 		return c, err
 	}
 
-	for workspace, l := range logs {
-		if l.tree != nil {
-			c.Trees[workspace], c.changed[workspace], c.Tails[workspace] = l.tree, l.changed, l.newestFirst()
+	for workspace, surveyed := range logs {
+		if surveyed.tree != nil {
+			c.Trees[workspace], c.changed[workspace] = surveyed.tree, surveyed.changed
+			c.Tails[workspace] = surveyed.newestFirst()
 		}
 	}
 
 	c.logs = map[string]uint64{}
-	for _, s := range c.streams {
-		if workspace, ok := strings.CutPrefix(s.Name, "LOG_"); ok && s.Log && s.Last > 0 {
-			c.logs[workspace] = s.Last
+	for _, stream := range c.streams {
+		if workspace, ok := strings.CutPrefix(stream.Name, "LOG_"); ok && stream.Log && stream.Last > 0 {
+			c.logs[workspace] = stream.Last
 		}
 	}
 
 	c.parts = ExistingParts(dir)
 	_, err = os.Stat(filepath.Join(dir, "log", "jetstream"))
-	c.logFolder = err == nil
-	if !c.logFolder && slices.Contains(c.parts, KeysPart) {
-		c.sealed, err = hasSealed(filepath.Join(dir, "keys"))
+	c.hasLogFolder = err == nil
+	if !c.hasLogFolder && slices.Contains(c.parts, KeysPart) {
+		c.hasSealed, err = hasSealed(filepath.Join(dir, "keys"))
 		return c, err
 	}
 
@@ -101,11 +102,11 @@ type surveyedLog struct {
 // tailCommits is how many commits of each log a survey keeps, so that a start needs not read them again.
 const tailCommits = 50
 
-func (l *surveyedLog) newestFirst() (all [][]byte) {
+func (l *surveyedLog) newestFirst() (commits [][]byte) {
 	for seq := l.last; seq > 0 && l.last-seq < tailCommits && l.tail[seq%tailCommits] != nil; seq-- {
-		all = append(all, l.tail[seq%tailCommits])
+		commits = append(commits, l.tail[seq%tailCommits])
 	}
-	return all
+	return commits
 }
 
 // addCommit adds a commit to the tree, and compares the root with the last checkpoint when it reaches the size of that
@@ -116,7 +117,8 @@ func (l *surveyedLog) addCommit(seq uint64, commit []byte) {
 	}
 
 	l.tree.Add(commit)
-	if l.last = seq; seq+tailCommits > l.signed.Size { // earlier ones are not among the last
+	l.last = seq
+	if seq+tailCommits > l.signed.Size { // earlier ones are not among the last
 		l.tail[seq%tailCommits] = append(l.tail[seq%tailCommits][:0], commit...)
 	}
 
@@ -134,28 +136,28 @@ func (c *Contents) lastCheckpoint(workspace string) history.Signed {
 	return c.Checkpoints.Of[workspace]
 }
 
-// requiredCommits returns how many commits each workspace must have: the size of its last checkpoint. Without a checkpoint, after
-// an upgrade or a restore, it is the number in the manifest.
-func (c *Contents) requiredCommits(was *Manifest) map[string]uint64 {
-	had := map[string]uint64{}
-	if was.reliable() {
-		maps.Copy(had, was.Logs)
+// requiredCommits returns how many commits each workspace must have: the size of its last checkpoint. Without a
+// checkpoint, after an upgrade or a restore, it is the number in the manifest.
+func (c *Contents) requiredCommits(manifest *Manifest) map[string]uint64 {
+	required := map[string]uint64{}
+	if manifest.reliable() {
+		maps.Copy(required, manifest.Logs)
 	}
 
 	if c.Checkpoints != nil {
 		for workspace, signed := range c.Checkpoints.Of {
-			had[workspace] = signed.Size
+			required[workspace] = signed.Size
 		}
 	}
 
-	return had
+	return required
 }
 
 // ExistingParts returns the parts of a data folder that exist.
 func ExistingParts(dir string) (parts []string) {
-	for _, p := range []string{KeysPart, AccountsPart, FeedsPart, ReleasesPart, FilesFolder} {
-		if _, err := os.Stat(filepath.Join(dir, p)); err == nil {
-			parts = append(parts, p)
+	for _, part := range []string{KeysPart, AccountsPart, FeedsPart, ReleasesPart, FilesFolder} {
+		if _, err := os.Stat(filepath.Join(dir, part)); err == nil {
+			parts = append(parts, part)
 		}
 	}
 	return parts
@@ -164,77 +166,91 @@ func ExistingParts(dir string) (parts []string) {
 // Verify compares the contents with the manifest and the checkpoints, and the parts with each other. A folder that was
 // copied while Tavolo ran, or in parts, may have a manifest newer than the rest. So a part that a copy lacks is not
 // refused but returned in missing, if the start can create it anew.
-func (c Contents) Verify(dir string, was *Manifest, accept AcceptedLosses) (missing []string, err error) {
-	log := filepath.Join(dir, "log")
-	for _, s := range c.streams {
-		if s.Fault != "" && !accept.LostLog {
-			return nil, decider.Refuse("folder/log-damaged", "file", s.Fault)
-		}
-	}
-
+func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) (missing []string, err error) {
 	if !accept.LostLog {
-		if !c.logFolder && c.sealed {
-			return nil, decider.Refuse("folder/log-missing", "folder", log)
-		}
-
-		all := c.requiredCommits(was)
-		for _, workspace := range slices.Sorted(maps.Keys(all)) {
-			folder := filepath.Join(log, "jetstream", "LOG", "streams", "LOG_"+workspace)
-			if last, had := c.logs[workspace], all[workspace]; last < had {
-				return nil, decider.Refuse(
-					"folder/log-shorter", "folder", folder, "found", strconv.FormatUint(last, 10), "had", strconv.FormatUint(had, 10),
-				)
-			}
-
-			if c.changed[workspace] {
-				return nil, decider.Refuse(
-					"folder/log-changed", "folder", folder, "day", c.lastCheckpoint(workspace).At.Local().Format(time.DateOnly),
-				)
-			}
+		if err := c.verifyLogs(filepath.Join(dir, LogFolder), manifest); err != nil {
+			return nil, err
 		}
 	}
-
-	if len(c.logs) > 0 {
-		if !accept.LostKeys && !slices.Contains(c.parts, KeysPart) {
-			// With kek alone, people reports what is missing.
-			if _, err := os.Stat(filepath.Join(dir, "keys", "kek")); err != nil {
-				return nil, decider.Refuse("folder/keys-missing", "folder", filepath.Join(dir, "keys"))
-			}
-		}
-		if !accept.LostAccounts && !accept.LostKeys && !slices.Contains(c.parts, AccountsPart) {
-			return nil, decider.Refuse("folder/accounts-missing", "file", filepath.Join(dir, AccountsPart))
-		}
+	if err := c.verifyKeys(dir, accept); err != nil {
+		return nil, err
 	}
 
-	for part, ok := range map[string]bool{
-		FeedsPart: accept.LostFeeds, ReleasesPart: accept.LostReleases, FilesFolder: accept.LostFiles,
+	for _, part := range []struct {
+		name, code   string
+		lossAccepted bool
+	}{
+		{FeedsPart, "folder/feeds-missing", accept.LostFeeds},
+		{FilesFolder, "folder/files-missing", accept.LostFiles},
+		{ReleasesPart, "folder/releases-missing", accept.LostReleases},
 	} {
-		if ok || !slices.Contains(was.parts(), part) || slices.Contains(c.parts, part) {
+		if part.lossAccepted || !slices.Contains(manifest.parts(), part.name) || slices.Contains(c.parts, part.name) {
 			continue
 		}
-
-		if !was.original {
-			missing = append(missing, part)
-			continue
+		if manifest.original {
+			return nil, decider.Refuse(part.code, "file", filepath.Join(dir, part.name))
 		}
-
-		code := "folder/feeds-missing"
-		switch part {
-		case ReleasesPart:
-			code = "folder/releases-missing"
-		case FilesFolder:
-			code = "folder/files-missing"
-		}
-
-		return nil, decider.Refuse(code, "file", filepath.Join(dir, part))
+		missing = append(missing, part.name)
 	}
 
-	slices.Sort(missing)
 	return missing, nil
 }
 
-// SurveyServer reads the whole log through an outside NATS server, whose files are not accessible. It refuses one in which the record of a department does not begin with what was
-// signed (folder/outside-log-changed).
+// verifyLogs refuses logs that are damaged, missing, too short or changed.
+func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
+	for _, stream := range c.streams {
+		if stream.Fault != "" {
+			return decider.Refuse("folder/log-damaged", "file", stream.Fault)
+		}
+	}
+	if !c.hasLogFolder && c.hasSealed {
+		return decider.Refuse("folder/log-missing", "folder", logDir)
+	}
+
+	required := c.requiredCommits(manifest)
+	for _, ws := range slices.Sorted(maps.Keys(required)) {
+		folder := streamFolder(logDir, ws)
+		if c.logs[ws] < required[ws] {
+			return decider.Refuse("folder/log-shorter", "folder", folder,
+				"found", strconv.FormatUint(c.logs[ws], 10), "had", strconv.FormatUint(required[ws], 10))
+		}
+		if c.changed[ws] {
+			return decider.Refuse("folder/log-changed", "folder", folder, "day", c.checkpointDay(ws))
+		}
+	}
+
+	return nil
+}
+
+// verifyKeys refuses a record without its keys or accounts.
+func (c Contents) verifyKeys(dir string, accept AcceptedLosses) error {
+	if len(c.logs) == 0 || accept.LostKeys {
+		return nil
+	}
+
+	if !slices.Contains(c.parts, KeysPart) {
+		// If only the KEK is left, the people service reports what is missing.
+		if _, err := os.Stat(filepath.Join(dir, KEKFile)); err != nil {
+			return decider.Refuse("folder/keys-missing", "folder", filepath.Join(dir, KeysFolder))
+		}
+	}
+	if !accept.LostAccounts && !slices.Contains(c.parts, AccountsPart) {
+		return decider.Refuse("folder/accounts-missing", "file", filepath.Join(dir, AccountsPart))
+	}
+
+	return nil
+}
+
+func streamFolder(logDir, ws string) string {
+	return filepath.Join(logDir, "jetstream", natsfiles.LogAccount, "streams", eventlog.Stream(ws))
+}
+
+func (c *Contents) checkpointDay(ws string) string {
+	return c.lastCheckpoint(ws).At.Local().Format(time.DateOnly)
+}
+
+// SurveyServer reads the whole log through an outside NATS server, whose files are not accessible. It refuses one in
+// which the record of a department does not begin with what was signed (folder/outside-log-changed).
 func SurveyServer(ctx context.Context, log *eventlog.Log, checkpoints string, acceptLost bool) (c Contents, err error) {
 	c.Trees, c.changed = map[string]*history.RecordTree{}, map[string]bool{}
 	if c.Checkpoints, err = history.ReadLast(checkpoints); err != nil {
@@ -251,15 +267,15 @@ func SurveyServer(ctx context.Context, log *eventlog.Log, checkpoints string, ac
 			continue
 		}
 
-		l := &surveyedLog{signed: c.lastCheckpoint(ws)}
-		for r, err := range log.Read(ctx, ws, 1, last) {
+		surveyed := &surveyedLog{signed: c.lastCheckpoint(ws)}
+		for recorded, err := range log.Read(ctx, ws, 1, last) {
 			if err != nil {
 				return c, err
 			}
-			l.addCommit(r.Seq, r.Data)
+			surveyed.addCommit(recorded.Seq, recorded.Data)
 		}
 
-		c.Trees[ws], c.changed[ws] = l.tree, l.changed
+		c.Trees[ws], c.changed[ws] = surveyed.tree, surveyed.changed
 	}
 
 	if c.Checkpoints == nil {
@@ -267,19 +283,15 @@ func SurveyServer(ctx context.Context, log *eventlog.Log, checkpoints string, ac
 	}
 
 	for _, ws := range slices.Sorted(maps.Keys(c.Checkpoints.Of)) {
-		a := c.Trees[ws]
-		if a != nil && a.Size() >= c.lastCheckpoint(ws).Size && !c.changed[ws] {
+		tree := c.Trees[ws]
+		if tree != nil && tree.Size() >= c.lastCheckpoint(ws).Size && !c.changed[ws] {
 			continue
 		}
-
 		if !acceptLost {
-			return c, decider.Refuse(
-				"folder/outside-log-changed", "workspace", ws, "day", c.lastCheckpoint(ws).At.Local().Format(time.DateOnly),
-			)
+			return c, decider.Refuse("folder/outside-log-changed", "workspace", ws, "day", c.checkpointDay(ws))
 		}
-
-		if a != nil {
-			a.Incomplete = true
+		if tree != nil {
+			tree.Incomplete = true
 		}
 	}
 

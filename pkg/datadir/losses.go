@@ -2,6 +2,7 @@ package datadir
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -24,70 +25,57 @@ type AcceptedLosses struct {
 // lostFolder keeps what an accepted loss removed from the log, because an expert may still recover it.
 const lostFolder = "lost"
 
-// ResetBaseline makes the current contents the new baseline after an accepted loss. It deletes the index of the NATS
-// server and the tables of the views, which may include lost commits; both are rebuilt. It returns the manifest that holds from now on. With the old index the server
-// would keep a gap in the sequences, and old tables would take the log for a different one.
-func (c Contents) ResetBaseline(dir string, was *Manifest, logger *slog.Logger) (*Manifest, error) {
+// ResetBaseline makes the current contents the new baseline after an accepted loss, and returns the manifest that
+// holds from now on. It deletes the NATS server's index and the views' tables, which may include lost commits; both are
+// rebuilt. With the old index the server would keep a gap in the sequences, and old tables would take the log for a
+// different one.
+func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Logger) (*Manifest, error) {
 	var stale []string
-	if !c.logFolder {
+	if !c.hasLogFolder {
 		stale, _ = filepath.Glob(filepath.Join(dir, "views", "*.db*"))
 	}
+	markIncomplete := func(ws string) {
+		if tree := c.Trees[ws]; tree != nil {
+			tree.Incomplete = true
+		}
+		index := filepath.Join(streamFolder(filepath.Join(dir, LogFolder), ws), "msgs", "index.db")
+		tables := filepath.Join(dir, "views", ws+".db")
+		stale = append(stale, index, tables, tables+"-wal", tables+"-shm")
+	}
 
-	shorter := map[string]bool{}
-	for ws, had := range c.requiredCommits(was) {
-		if shorter[ws] = c.logs[ws] < had || c.changed[ws]; !shorter[ws] {
+	for ws, required := range c.requiredCommits(manifest) {
+		if c.logs[ws] >= required && !c.changed[ws] {
 			continue
 		}
-
-		if a := c.Trees[ws]; a != nil {
-			a.Incomplete = true
-		} else if c.Checkpoints != nil {
-			logger.Warn(
-				"serve: the record of a department is lost. This was the last checkpoint of it", "workspace", ws,
-				"checkpoint", c.lastCheckpoint(ws).Text,
-			)
+		markIncomplete(ws)
+		if c.Trees[ws] == nil && c.Checkpoints != nil {
+			logger.Warn("serve: the record of a department is lost. This was the last checkpoint of it",
+				"workspace", ws, "checkpoint", c.lastCheckpoint(ws).Text)
 		}
 	}
 
-	aside := filepath.Join(dir, lostFolder, time.Now().UTC().Format("20060102T150405"))
-	for _, s := range c.streams {
-		ws, _ := strings.CutPrefix(s.Name, "LOG_")
-		moved, err := s.CutOff(aside)
+	lostDir := filepath.Join(dir, lostFolder, time.Now().UTC().Format("20060102T150405"))
+	for _, stream := range c.streams {
+		moved, err := stream.CutOff(lostDir)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("cut off damaged stream %s: %w", stream.Name, err)
 		}
-
 		if moved {
-			shorter[ws] = true
-			if a := c.Trees[ws]; a != nil {
-				a.Incomplete = true
-			}
-			logger.Warn(
-				"serve: what is damaged was taken out of the log and put aside", "workspace", ws, "goes on after", c.logs[ws],
-				"folder", aside,
-			)
-		}
-	}
-
-	for ws, is := range shorter {
-		if is {
-			tables := filepath.Join(dir, "views", ws+".db")
-			stale = append(
-				stale, filepath.Join(dir, "log", "jetstream", "LOG", "streams", "LOG_"+ws, "msgs", "index.db"), tables,
-				tables+"-wal", tables+"-shm",
-			)
+			ws := strings.TrimPrefix(stream.Name, "LOG_")
+			markIncomplete(ws)
+			logger.Warn("serve: moved the damaged part out of the log",
+				"workspace", ws, "last", c.logs[ws], "folder", lostDir)
 		}
 	}
 
 	for _, path := range stale {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
+			return nil, fmt.Errorf("remove outdated file: %w", err)
 		}
 	}
 
-	if was != nil {
-		was = &Manifest{Unreadable: was.Unreadable}
+	if manifest == nil {
+		return nil, nil
 	}
-
-	return was, nil
+	return &Manifest{Unreadable: manifest.Unreadable}, nil
 }

@@ -22,7 +22,7 @@ const (
 	ManifestFile = "manifest.json"
 	// OutsideFile is the manifest when the log lies on an outside server.
 	OutsideFile = "outside-log.json"
-	// CheckpointInterval is how often the manifest is updated while Tavolo runs. After a kill the manifest may be that old.
+	// CheckpointInterval is how often a running Tavolo updates the manifest. After a kill it may be that old.
 	CheckpointInterval = 10 * time.Second
 	// ManifestTimeout is the timeout of one query to the log.
 	ManifestTimeout = 5 * time.Second
@@ -69,12 +69,13 @@ func (m *Manifest) parts() []string {
 // ReadManifest reads a manifest. It returns nil if there is none or if it is unreadable.
 func ReadManifest(path string) *Manifest {
 	data, err := os.ReadFile(path)
-	m := &Manifest{}
-	if err != nil || json.Unmarshal(data, m) != nil {
+	manifest := &Manifest{}
+	if err != nil || json.Unmarshal(data, manifest) != nil {
 		return nil
 	}
-	m.original = m.FileIdentity != "" && m.FileIdentity == identity(path)
-	return m
+
+	manifest.original = manifest.FileIdentity != "" && manifest.FileIdentity == identity(path)
+	return manifest
 }
 
 // Write replaces the file atomically.
@@ -105,31 +106,31 @@ type ManifestWriter struct {
 // Update writes the manifest if it has changed. An error, usually a full disk, is only logged: people can continue to
 // work.
 func (w *ManifestWriter) Update(stopped bool) {
-	ctx, cancel := context.WithTimeout(context.Background(), ManifestTimeout)
-	defer cancel()
-
-	var lasts map[string]uint64
-	var err error
-	if w.Lasts != nil {
-		lasts, err = w.Lasts(ctx)
-	}
-
-	if err == nil {
-		maps.DeleteFunc(lasts, func(_ string, last uint64) bool { return last == 0 })
-		now := Manifest{Stopped: stopped, Logs: lasts, Parts: ExistingParts(w.Dir), Unreadable: w.Unreadable}
-		if reflect.DeepEqual(now, w.written) {
-			return
-		}
-		if err = now.Write(w.Path); err == nil {
-			w.written, w.warned = now, false
-			return
-		}
-	}
-
-	if !w.warned {
+	err := w.writeIfChanged(stopped)
+	if err != nil && !w.warned {
 		w.warned = true
-		w.Logger.Warn(
-			"serve: what the data folder holds could not be noted; a loss before the next note may go unnoticed", "error", err,
-		)
+		w.Logger.Warn("serve: failed to update the manifest; a loss before the next update may go unnoticed", "error", err)
 	}
+}
+
+func (w *ManifestWriter) writeIfChanged(stopped bool) (err error) {
+	current := Manifest{Stopped: stopped, Parts: ExistingParts(w.Dir), Unreadable: w.Unreadable}
+	if w.Lasts != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), ManifestTimeout)
+		defer cancel()
+		if current.Logs, err = w.Lasts(ctx); err != nil {
+			return err
+		}
+		maps.DeleteFunc(current.Logs, func(_ string, last uint64) bool { return last == 0 })
+	}
+
+	if reflect.DeepEqual(current, w.written) {
+		return nil
+	}
+	if err := current.Write(w.Path); err != nil {
+		return err
+	}
+	w.written, w.warned = current, false
+
+	return nil
 }

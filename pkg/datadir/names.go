@@ -35,10 +35,11 @@ const (
 
 // Entries are the entries of a data folder that Tavolo creates. The checks ignore all others, such as lost+found.
 var Entries = []string{
-	"log", "keys", "feeds", "files", WitnessFolder, FiguresFolder, BallotsFolder, AnswersFolder, "views", CheckpointsFolder,
+	LogFolder, KeysFolder, "feeds", FilesFolder, WitnessFolder, FiguresFolder, BallotsFolder, AnswersFolder, "views",
+	CheckpointsFolder,
 	"releases.db", "releases.db-wal", "releases.db-shm", OperatorTokenFile, MetricsTokenFile, LockFile, ReserveFile,
 }
 
-// readOnlyFiles are files that are replaced or never written again. A careful operator may have removed the permission to
-// write them.
+// readOnlyFiles are files that are replaced or never written again. A careful operator may have removed the permission
+// to write them.
 var readOnlyFiles = []string{KEKFile, "keys/" + SigningKeyFile, "feeds/key", OperatorTokenFile, MetricsTokenFile}

@@ -29,14 +29,13 @@ const (
 	// ReserveBytes is the size of the reserve. As much must be free besides it before anything new is recorded: more
 	// than the tables of the longest batch take.
 	ReserveBytes = 16 << 20
-	// leastReserve is the smallest useful reserve. spared is what a reserve leaves free on a disk that has no more
-	// space.
-	leastReserve  = 4 << 20
+	// minReserve is the smallest useful reserve. reserveMargin is what a reserve leaves free on a full disk.
+	minReserve    = 4 << 20
 	reserveMargin = 1 << 20
-	// watchEvery is how often the reserve is checked.
-	watchEvery = time.Second
-	// spaceCheckValidity is how long a successful check stays valid. A disk that writes 300 MB a second cannot fill the free
-	// space in that time.
+	// watchInterval is how often the reserve is checked.
+	watchInterval = time.Second
+	// spaceCheckValidity is how long a successful check stays valid. A disk that writes 300 MB a second cannot fill
+	// the free space in that time.
 	spaceCheckValidity = 20 * time.Millisecond
 )
 
@@ -52,87 +51,85 @@ type DiskSpace struct {
 
 // NewDiskSpace deletes the reserve if the disk is full.
 func NewDiskSpace(dir string, logger *slog.Logger) *DiskSpace {
-	r := &DiskSpace{dir: dir, logger: logger}
+	d := &DiskSpace{dir: dir, logger: logger}
 	if free, err := FreeBytes(dir); err == nil && free < ReserveBytes {
-		logger.Error(
-			"serve: the disk is full. What is recorded can be read; make room, for nothing new is recorded until then",
-			"free", free,
-		)
-		_ = os.Remove(r.reserve()) // the file may not exist
+		logger.Error("serve: the disk is full; records can be read, but nothing new is recorded until there is room",
+			"free", free)
+		_ = os.Remove(d.reservePath()) // the file may not exist
 	}
 
-	return r
+	return d
 }
 
-func (r *DiskSpace) reserve() string { return filepath.Join(r.dir, ReserveFile) }
+func (d *DiskSpace) reservePath() string { return filepath.Join(d.dir, ReserveFile) }
 
-// maintainReserve creates the reserve if there is none, or enlarges it if there is space. On a full disk it takes what the start
-// has left over.
-func (r *DiskSpace) maintainReserve() {
-	free, err := FreeBytes(r.dir)
+// maintainReserve creates the reserve if there is none, or enlarges it if there is space. On a full disk it takes what
+// the start has left over.
+func (d *DiskSpace) maintainReserve() {
+	free, err := FreeBytes(d.dir)
 	if err != nil {
 		return
 	}
 
-	has := uint64(0)
-	if info, err := os.Stat(r.reserve()); err == nil {
-		has = uint64(info.Size())
+	currentSize := uint64(0)
+	if info, err := os.Stat(d.reservePath()); err == nil {
+		currentSize = uint64(info.Size())
 	}
 
 	size := uint64(ReserveBytes)
 	if free < size+reserveMargin {
-		if has > 0 || free < leastReserve+reserveMargin {
+		if currentSize > 0 || free < minReserve+reserveMargin {
 			return
 		}
 		size = free - reserveMargin
 	}
 
-	if has >= size {
+	if currentSize >= size {
 		return
 	}
-	if err := writeReserve(r.reserve(), size); err != nil {
-		r.logger.Warn("serve: no reserve could be laid by for a full disk", "error", err)
+	if err := writeReserve(d.reservePath(), size); err != nil {
+		d.logger.Warn("serve: failed to write the reserve file for a full disk", "error", err)
 	}
 }
 
 // Check refuses new records if the disk has no space for them (eventlog/no-room).
-func (r *DiskSpace) Check() error {
-	r.mu.Lock()
-	fresh := !r.scarce && time.Since(r.lastSufficient) < spaceCheckValidity
-	r.mu.Unlock()
+func (d *DiskSpace) Check() error {
+	d.mu.Lock()
+	recentlySufficient := !d.scarce && time.Since(d.lastSufficient) < spaceCheckValidity
+	d.mu.Unlock()
 
-	if fresh {
+	if recentlySufficient {
 		return nil
 	}
 
-	free, err := FreeBytes(r.dir)
+	free, err := FreeBytes(d.dir)
 	if err != nil {
 		return nil // the free space is unknown; the log itself reports a full disk
 	}
 
 	needed := uint64(2 * ReserveBytes) // what the reserve lacks must be free too: the next start may need it
-	if info, err := os.Stat(r.reserve()); err == nil {
+	if info, err := os.Stat(d.reservePath()); err == nil {
 		needed -= min(uint64(info.Size()), ReserveBytes)
 	}
 
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	d.mu.Lock()
+	defer d.mu.Unlock()
 
 	if free >= needed {
-		if r.scarce {
-			r.logger.Info("serve: there is room on the disk again; what people do is recorded")
+		if d.scarce {
+			d.logger.Info("serve: there is room on the disk again; recording resumes")
 		}
-		r.scarce, r.lastSufficient = false, time.Now()
+		d.scarce, d.lastSufficient = false, time.Now()
 		return nil
 	}
 
-	if !r.scarce {
-		r.logger.Error(
+	if !d.scarce {
+		d.logger.Error(
 			"serve: the disk is nearly full; nothing new is recorded until there is room", "free", free, "needed", needed,
 		)
 	}
 
-	r.scarce = true
+	d.scarce = true
 	return decider.Refuse("eventlog/no-room")
 }
 
@@ -144,24 +141,24 @@ const (
 )
 
 // CheckLow returns a warning if the disk is filling up.
-func (r *DiskSpace) CheckLow() error {
-	free, whole, err := DiskUsage(r.dir)
+func (d *DiskSpace) CheckLow() error {
+	free, total, err := DiskUsage(d.dir)
 	if err != nil {
 		return nil // the free space is unknown
 	}
-	return lowSpaceRefusal(free, whole)
+	return lowSpaceRefusal(free, total)
 }
 
-func lowSpaceRefusal(free, whole uint64) error {
-	if free >= min(lowBytes, whole/lowFraction) {
+func lowSpaceRefusal(free, total uint64) error {
+	if free >= min(lowBytes, total/lowFraction) {
 		return nil
 	}
 	return decider.Refuse("folder/disk-low", "megabytes", strconv.FormatUint(free>>20, 10))
 }
 
 // Watch maintains the reserve until ctx ends.
-func (r *DiskSpace) Watch(ctx context.Context) {
-	tick := time.NewTicker(watchEvery)
+func (d *DiskSpace) Watch(ctx context.Context) {
+	tick := time.NewTicker(watchInterval)
 	defer tick.Stop()
 
 	for {
@@ -169,7 +166,7 @@ func (r *DiskSpace) Watch(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			r.maintainReserve()
+			d.maintainReserve()
 		}
 	}
 }
@@ -181,23 +178,23 @@ func FreeBytes(dir string) (uint64, error) {
 }
 
 // DiskUsage returns how many bytes the disk of a folder has free for Tavolo, and how many in all.
-func DiskUsage(dir string) (free, whole uint64, err error) {
-	var s unix.Statfs_t
-	if err := unix.Statfs(dir, &s); err != nil {
+func DiskUsage(dir string) (free, total uint64, err error) {
+	var stat unix.Statfs_t
+	if err := unix.Statfs(dir, &stat); err != nil {
 		return 0, 0, err
 	}
-	return uint64(s.Bavail) * uint64(s.Bsize), uint64(s.Blocks) * uint64(s.Bsize), nil
+	return uint64(stat.Bavail) * uint64(stat.Bsize), uint64(stat.Blocks) * uint64(stat.Bsize), nil
 }
 
 // writeReserve creates a file that really occupies its size: the file system cannot compress random bytes.
 func writeReserve(path string, size uint64) error {
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	file, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 
-	_, err = io.CopyN(f, rand.Reader, int64(size))
-	if err = errors.Join(err, f.Close()); err == nil {
+	_, err = io.CopyN(file, rand.Reader, int64(size))
+	if err = errors.Join(err, file.Close()); err == nil {
 		err = os.Rename(path+".new", path)
 	}
 	if err != nil {

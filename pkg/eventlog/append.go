@@ -98,7 +98,7 @@ func Types(header nats.Header) string { return header.Get(headerEvents) }
 // Further refusals: CodeMalformed, CodeTooLarge, CodeNoWorkspace, CodeUnavailable, CodeStorage,
 // CodeUnknownOutcome. If ctx ends after the commit was sent, the commit may be stored (CodeUnknownOutcome); if it
 // ends before, Append returns only ctx's error.
-func (l *Log) Append(ctx context.Context, workspace string, commit *eventv1.Commit, after uint64) (seq uint64, err error) {
+func (l *Log) Append(ctx context.Context, workspace string, commit *eventv1.Commit, after uint64) (uint64, error) {
 	encoded, err := l.prepare(workspace, commit, after)
 	if err != nil {
 		return 0, err

@@ -76,8 +76,8 @@ const (
 	// MaxCommit is the largest commit in bytes. A commit records one command of one person; an import consists of
 	// many commits.
 	MaxCommit = 1 << 20
-	// maxWorkspaceLength and maxIDLength limit the names in a subject, in bytes. An aggregate's id consists of up to three ids
-	// of a minutes file (64 bytes each), joined by colons.
+	// maxWorkspaceLength and maxIDLength limit the names in a subject, in bytes. An aggregate's id consists of up to
+	// three ids of a minutes file (64 bytes each), joined by colons.
 	maxWorkspaceLength = 64
 	maxIDLength        = 256
 	// dedupWindow is how long the server remembers commit ids. It only speeds up retries; correctness does not

@@ -230,8 +230,8 @@ func fillDisk(server *bus.Server, log *eventlog.Log) {
 	fmt.Println("batch", decider.CodeOf(err))
 }
 
-// failInsideBatch makes the disk fail in the middle of a batch: the staged copy fits into a file, but the existing commits
-// and the batch together do not.
+// failInsideBatch makes the disk fail in the middle of a batch: the staged copy fits into a file, but the existing
+// commits and the batch together do not.
 func failInsideBatch(log *eventlog.Log) {
 	const maxFileSize = 3 << 20
 	must(syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize}))

@@ -19,8 +19,8 @@ import (
 // are sent one by one, so that each caller gets its own result.
 
 const (
-	// defaultBatchThreshold is the size from which a group is sent as a batch while the costs are unknown: 2.4 ms for a batch
-	// against 0.17 ms per message (DESIGN.md).
+	// defaultBatchThreshold is the size from which a group is sent as a batch while the costs are unknown: 2.4 ms for a
+	// batch against 0.17 ms per message (DESIGN.md).
 	defaultBatchThreshold = 15
 	// minBatchThreshold and maxBatchThreshold bound the measured threshold. Below the minimum a batch's three syncs
 	// cannot pay off. From the maximum on a batch is always used, so that one slow batch does not end batching for
@@ -36,7 +36,8 @@ const (
 	maxBatchCommits = 1000
 	// maxBatchBytes limits a group's memory, and its duration on a slow disk.
 	maxBatchBytes = 8 << 20
-	// maxPending limits the unacknowledged single messages of one connection: a small group for each of hundreds of workspaces.
+	// maxPending limits the unacknowledged single messages of one connection: a small group for each of hundreds of
+	// workspaces.
 	maxPending = 4096
 )
 

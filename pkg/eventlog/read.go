@@ -21,8 +21,8 @@ import (
 // consumer.
 
 const (
-	// maxReadCommits and maxReadBytes limit one response. It is large enough that decoding takes much longer than the round
-	// trip.
+	// maxReadCommits and maxReadBytes limit one response. It is large enough that decoding takes much longer than the
+	// round trip.
 	maxReadCommits = 1000
 	maxReadBytes   = 4 << 20
 	// maxLaggingReads is how often a reader retries when the server returns nothing although a commit must follow. In a
@@ -387,8 +387,8 @@ func (s *storedMessage) equals(commit *encodedCommit) bool {
 	return s.Subject == commit.subject && bytes.Equal(s.Data, commit.data)
 }
 
-// messageAfterGuard returns the first message of a commit's aggregate after its guard, nil for none. It asks the leader,
-// which has every acknowledged commit.
+// messageAfterGuard returns the first message of a commit's aggregate after its guard, nil for none. It asks the
+// leader, which has every acknowledged commit.
 func (l *Log) messageAfterGuard(ctx context.Context, commit *encodedCommit) (*storedMessage, error) {
 	return l.getMessage(ctx, commit.workspace, map[string]any{"seq": commit.after + 1, "next_by_subj": commit.subject})
 }

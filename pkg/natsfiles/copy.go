@@ -3,7 +3,6 @@ package natsfiles
 import (
 	"bytes"
 	"encoding/binary"
-	"encoding/hex"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -31,7 +30,7 @@ const (
 // directory. lasts holds the sequence of the last commit copied, by workspace. A damaged log is refused
 // (folder/log-damaged), because its copy would replace a good one.
 func CopyLogs(dir string, put func(path string, content []byte) error) (lasts map[string]uint64, err error) {
-	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", LogAccount, "streams", logStream+"*"))
+	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", LogAccount, "streams", logStreamPrefix+"*"))
 	if err != nil {
 		return nil, err
 	}
@@ -39,14 +38,13 @@ func CopyLogs(dir string, put func(path string, content []byte) error) (lasts ma
 	lasts = map[string]uint64{}
 	for _, folder := range folders {
 		name := filepath.Base(folder)
-		below, err := filepath.Rel(dir, folder)
+		relative, err := filepath.Rel(dir, folder)
 		if err == nil {
-			lasts[strings.TrimPrefix(name, logStream)], err = copyLog(name, folder, func(path string, content []byte) error {
-				return put(filepath.Join(below, path), content)
-			})
+			putRelative := func(path string, content []byte) error { return put(filepath.Join(relative, path), content) }
+			lasts[strings.TrimPrefix(name, logStreamPrefix)], err = copyLog(name, folder, putRelative)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("bus: copy of %s: %w", name, err)
+			return nil, fmt.Errorf("natsfiles: copy %s: %w", name, err)
 		}
 	}
 
@@ -54,7 +52,7 @@ func CopyLogs(dir string, put func(path string, content []byte) error) (lasts ma
 }
 
 func copyLog(name, folder string, put func(path string, content []byte) error) (last uint64, err error) {
-	blocks, err := blocksOf(folder)
+	blocks, err := listBlocks(folder)
 	if err != nil || len(blocks) == 0 { // just created: still empty
 		return 0, err
 	}
@@ -63,48 +61,48 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		return 0, err
 	}
 
-	var held [][]byte // files whose last commits may belong to a batch that is not complete yet
-	var first, end int
+	var heldBack [][]byte // files whose last commits may belong to a batch that is not complete yet
+	var firstHeld, completeBytes int
 
 	flush := func() error {
-		for i, content := range held {
-			if err := put(blockFile(blocks[first+i]), content); err != nil {
+		for i, content := range heldBack {
+			if err := put(blockFile(blocks[firstHeld+i]), content); err != nil {
 				return err
 			}
 		}
-		held = nil
+		heldBack = nil
 		return nil
 	}
 
-	read := uint64(0)
-	for i, n := range blocks {
-		path := filepath.Join(folder, blockFile(n))
+	lastRead := uint64(0)
+	for i, number := range blocks {
+		path := filepath.Join(folder, blockFile(number))
 		data, err := os.ReadFile(path)
 		if err != nil {
 			return 0, err
 		}
 
-		var upTo, how int
-		read, upTo, how = records(fmt.Sprintf("%s-%d", name, n), data, read, func(uint64, []byte) {})
-		if how == gap || how == torn && i < len(blocks)-1 {
+		var intactBytes, readEnd int
+		lastRead, intactBytes, readEnd = readRecords(blockKey(name, number), data, lastRead, func(uint64, []byte) {})
+		if readEnd == endGap || readEnd == endTorn && i < len(blocks)-1 {
 			return 0, decider.Refuse("folder/log-damaged", "file", path)
 		}
 
-		if at, settledEnd := lastCompleteCommit(data[:upTo]); at > 0 {
+		if seq, offset := lastCompleteCommit(data[:intactBytes]); seq > 0 {
 			if err := flush(); err != nil {
 				return 0, err
 			}
-			last, first, end = at, i, settledEnd
+			last, firstHeld, completeBytes = seq, i, offset
 		}
 
-		held = append(held, data[:upTo])
+		heldBack = append(heldBack, data[:intactBytes])
 	}
 
 	if last == 0 {
 		return 0, nil
 	}
 
-	return last, put(blockFile(blocks[first]), held[0][:end])
+	return last, put(blockFile(blocks[firstHeld]), heldBack[0][:completeBytes])
 }
 
 func blockFile(n int) string { return filepath.Join("msgs", strconv.Itoa(n)+".blk") }
@@ -121,7 +119,7 @@ func copyDescription(folder string, put func(path string, content []byte) error)
 			return err
 		}
 
-		if string(sum) == hex.EncodeToString(hashOf(filepath.Base(folder), description)) {
+		if string(sum) == descriptionSum(filepath.Base(folder), description) {
 			if err := put("meta.inf", description); err != nil {
 				return err
 			}
@@ -136,19 +134,19 @@ func copyDescription(folder string, put func(path string, content []byte) error)
 	}
 }
 
-// lastCompleteCommit returns the sequence of the last commit after which no batch is open and the offset at which it ends, or
-// 0 when data has none. data must consist of whole records.
+// lastCompleteCommit returns the sequence of the last commit after which no batch is open and the offset at which it
+// ends, or 0 when data has none. data must consist of whole records.
 func lastCompleteCommit(data []byte) (last uint64, end int) {
 	le := binary.LittleEndian
-	for at := 0; at < len(data); {
-		record := data[at:]
-		length := int(le.Uint32(record) &^ recordHeaders)
-		at += length
+	for offset := 0; offset < len(data); {
+		record := data[offset:]
+		length := int(le.Uint32(record) &^ hasHeadersFlag)
+		offset += length
 		if inOpenBatch(record[:length]) {
 			continue
 		}
-		if seq := le.Uint64(record[4:]); seq&(recordTombstone|recordErased) == 0 {
-			last, end = seq, at
+		if seq := le.Uint64(record[4:]); seq&(tombstoneFlag|erasedFlag) == 0 {
+			last, end = seq, offset
 		}
 	}
 
@@ -158,10 +156,11 @@ func lastCompleteCommit(data []byte) (last uint64, end int) {
 // inOpenBatch reports whether a whole record belongs to a batch without being its last.
 func inOpenBatch(record []byte) bool {
 	le := binary.LittleEndian
-	if le.Uint32(record)&recordHeaders == 0 {
+	if le.Uint32(record)&hasHeadersFlag == 0 {
 		return false
 	}
-	at := recordHead + int(le.Uint16(record[20:]))
-	headers := record[at+4 : at+4+int(le.Uint32(record[at:]))]
+
+	offset := recordHeadSize + int(le.Uint16(record[20:]))
+	headers := record[offset+4 : offset+4+int(le.Uint32(record[offset:]))]
 	return bytes.Contains(headers, []byte(headerBatch)) && !bytes.Contains(headers, []byte(headerBatchCommit))
 }

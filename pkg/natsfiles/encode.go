@@ -2,7 +2,6 @@ package natsfiles
 
 import (
 	"encoding/binary"
-	"encoding/hex"
 	"fmt"
 	"iter"
 	"math"
@@ -33,13 +32,13 @@ func EncodeLog(
 	folder := filepath.Join("jetstream", LogAccount, "streams", stream)
 	var data []byte
 	number := 1
-	for m, err := range messages {
+	for msg, err := range messages {
 		if err != nil {
 			return 0, err
 		}
 
 		start := len(data)
-		if data, err = appendRecord(data, fmt.Sprintf("%s-%d", stream, number), m); err != nil {
+		if data, err = appendRecord(data, blockKey(stream, number), msg); err != nil {
 			return 0, err
 		}
 
@@ -47,15 +46,17 @@ func EncodeLog(
 			if err := put(filepath.Join(folder, blockFile(number)), data); err != nil {
 				return 0, err
 			}
-			last, data, number = m.Seq, nil, number+1
+			last = msg.Seq
+			data = nil
+			number++
 		}
 	}
 
-	if at, end := lastCompleteCommit(data); at > 0 {
+	if seq, end := lastCompleteCommit(data); seq > 0 {
 		if err := put(filepath.Join(folder, blockFile(number)), data[:end]); err != nil {
 			return 0, err
 		}
-		last = at
+		last = seq
 	}
 
 	if last == 0 {
@@ -65,35 +66,35 @@ func EncodeLog(
 		return 0, err
 	}
 
-	return last, put(filepath.Join(folder, "meta.sum"), []byte(hex.EncodeToString(hashOf(stream, description))))
+	return last, put(filepath.Join(folder, "meta.sum"), []byte(descriptionSum(stream, description)))
 }
 
-// appendRecord appends a message in the format that records reads. key is the one of the file's checksums.
-func appendRecord(data []byte, key string, m Message) ([]byte, error) {
-	if len(m.Subject) > math.MaxUint16 {
-		return nil, fmt.Errorf("natsfiles: subject of message %d is too long", m.Seq)
+// appendRecord appends a message in the format of readRecords. key is the one of the file's checksums.
+func appendRecord(data []byte, key string, msg Message) ([]byte, error) {
+	if len(msg.Subject) > math.MaxUint16 {
+		return nil, fmt.Errorf("natsfiles: subject of message %d is too long", msg.Seq)
 	}
 
-	length := recordHead + len(m.Subject) + len(m.Data) + recordSum
+	length := recordHeadSize + len(msg.Subject) + len(msg.Data) + checksumSize
 	flag := uint32(0)
-	if len(m.Header) > 0 {
-		length += 4 + len(m.Header)
-		flag = recordHeaders
+	if len(msg.Header) > 0 {
+		length += 4 + len(msg.Header)
+		flag = hasHeadersFlag
 	}
 
 	le := binary.LittleEndian
 	start := len(data)
 	data = le.AppendUint32(data, uint32(length)|flag)
-	data = le.AppendUint64(data, m.Seq)
-	data = le.AppendUint64(data, uint64(m.Time.UnixNano()))
-	data = le.AppendUint16(data, uint16(len(m.Subject)))
-	data = append(data, m.Subject...)
+	data = le.AppendUint64(data, msg.Seq)
+	data = le.AppendUint64(data, uint64(msg.Time.UnixNano()))
+	data = le.AppendUint16(data, uint16(len(msg.Subject)))
+	data = append(data, msg.Subject...)
 
-	if len(m.Header) > 0 {
-		data = le.AppendUint32(data, uint32(len(m.Header)))
-		data = append(data, m.Header...)
+	if len(msg.Header) > 0 {
+		data = le.AppendUint32(data, uint32(len(msg.Header)))
+		data = append(data, msg.Header...)
 	}
 
-	data = append(data, m.Data...)
-	return append(data, hashOf(key, data[start+4:start+20], []byte(m.Subject), m.Header, m.Data)...), nil
+	data = append(data, msg.Data...)
+	return append(data, checksum(key, data[start+4:start+20], []byte(msg.Subject), msg.Header, msg.Data)...), nil
 }

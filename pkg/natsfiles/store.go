@@ -27,29 +27,29 @@ const (
 // lock, as does the end of the process.
 func Lock(dir string, temporary bool) (*os.File, error) {
 	if err := os.MkdirAll(dir, storeMode); err != nil {
-		return nil, fmt.Errorf("bus: store: %w", err)
+		return nil, fmt.Errorf("bus: create store: %w", err)
 	}
 
 	info, err := os.Stat(dir)
 	if err != nil {
-		return nil, fmt.Errorf("bus: store: %w", err)
+		return nil, fmt.Errorf("bus: read permissions of store: %w", err)
 	}
 
 	if mode := info.Mode().Perm(); mode&0o002 != 0 {
-		return nil, fmt.Errorf("%w: everybody on this machine may write %s; run chmod o-w on it or choose another directory",
+		return nil, fmt.Errorf("%w: all users may write %s; run chmod o-w on it or choose another directory",
 			decider.Refuse("bus/store-writable", "mode", fmt.Sprintf("%04o", mode)), dir)
 	}
 
 	if volatile, err := inMemory(dir); err != nil {
-		return nil, fmt.Errorf("bus: store: %w", err)
+		return nil, fmt.Errorf("bus: read file system of store: %w", err)
 	} else if volatile && !temporary && os.Getenv(memoryVariable) == "" {
-		return nil, fmt.Errorf("%w: %s lies in memory (tmpfs) and would be gone with the power; choose a directory on a disk",
+		return nil, fmt.Errorf("%w: %s is in memory (tmpfs) and would not survive a power cut; choose one on a disk",
 			decider.Refuse("bus/store-volatile"), dir)
 	}
 
 	lock, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
-		return nil, fmt.Errorf("bus: store: %w", err)
+		return nil, fmt.Errorf("bus: open lock of store: %w", err)
 	}
 
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
@@ -58,7 +58,7 @@ func Lock(dir string, temporary bool) (*os.File, error) {
 			return nil, fmt.Errorf("%w: another program has %s open; stop it first, or talk to it with --server",
 				decider.Refuse("bus/store-in-use"), dir)
 		}
-		return nil, fmt.Errorf("bus: store: %w", err)
+		return nil, fmt.Errorf("bus: lock store: %w", err)
 	}
 
 	return lock, nil

@@ -37,20 +37,20 @@ type Stored struct {
 	// interrupted is not a fault: it was never acknowledged.
 	Fault string
 
-	folder string
-	blocks []int // numbers of the message files, in order
-	damage int   // index in blocks of the first damaged file, or len(blocks); upTo is where its whole messages end
-	upTo   int64
+	folder       string
+	blocks       []int // numbers of the message files, in order
+	firstDamaged int   // index in blocks of the first damaged file, or len(blocks)
+	intactBytes  int64 // where the whole messages of that file end
 }
 
 // Format of the server's message files (nats-server 2.15): length with the highest bit for "has headers",
 // sequence, time, length of the subject, subject, length of the headers and headers if any, body, checksum.
 const (
-	recordHead      = 22
-	recordSum       = 8
-	recordHeaders   = 1 << 31
-	recordTombstone = 1 << 62 // in the sequence: reserves a number, contains no message
-	recordErased    = 1 << 63
+	recordHeadSize = 22
+	checksumSize   = 8
+	hasHeadersFlag = 1 << 31
+	tombstoneFlag  = 1 << 62 // in the sequence: reserves a number, contains no message
+	erasedFlag     = 1 << 63
 )
 
 // Accounts of the server. Each has a folder of streams.
@@ -59,8 +59,8 @@ const (
 	ServicesAccount = "SERVICES"
 )
 
-// logStream is the name prefix of log streams. Other streams of the account may delete messages and so have gaps.
-const logStream = "LOG_"
+// logStreamPrefix is the name prefix of log streams. Other streams of the account may delete messages and so have gaps.
+const logStreamPrefix = "LOG_"
 
 // Each receives a whole message of a log: the stream, the message's sequence and its body, which is valid only
 // until Each returns.
@@ -73,89 +73,87 @@ func Survey(dir string, each Each) ([]Stored, error) {
 	return survey(dir, 1, func(string) Each { return each })
 }
 
-// SurveyStreams is Survey for several streams at a time, one on each processor. eachOf returns the function that gets the
-// messages of a stream, in order; the functions of different streams run concurrently.
-func SurveyStreams(dir string, eachOf func(stream string) Each) ([]Stored, error) {
-	return survey(dir, runtime.GOMAXPROCS(0), eachOf)
+// SurveyStreams is Survey for several streams at a time, one on each processor. newEach returns the function that gets
+// the messages of a stream, in order; the functions of different streams run concurrently.
+func SurveyStreams(dir string, newEach func(stream string) Each) ([]Stored, error) {
+	return survey(dir, runtime.GOMAXPROCS(0), newEach)
 }
 
-func survey(dir string, atOnce int, eachOf func(stream string) Each) ([]Stored, error) {
+func survey(dir string, concurrency int, newEach func(stream string) Each) ([]Stored, error) {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
 		return nil, err
 	}
 
-	found, failed := make([]*Stored, len(folders)), make([]error, len(folders))
+	found, errs := make([]*Stored, len(folders)), make([]error, len(folders))
 	var reading sync.WaitGroup
-	buffers := make(chan []byte, atOnce) // one for each stream that is read at a time
-	for range atOnce {
+	buffers := make(chan []byte, concurrency) // one for each stream that is read at a time
+	for range concurrency {
 		buffers <- nil
 	}
 
 	for i, folder := range folders {
 		name := filepath.Base(folder)
-		// a stream that is being deleted
 		if info, err := os.Stat(folder); err != nil || !info.IsDir() || strings.HasPrefix(name, ".") {
-			continue
+			continue // the stream is being deleted
 		}
 
-		each := eachOf(name)
+		each := newEach(name)
 		buffer := <-buffers
-
 		reading.Go(func() {
 			defer func() { buffers <- buffer }()
-			found[i], failed[i] = surveyStream(folder, each, &buffer)
+			found[i], errs[i] = surveyStream(folder, each, &buffer)
 		})
 	}
 
 	reading.Wait()
-	if err := errors.Join(failed...); err != nil {
+	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
 
-	var all []Stored
-	for _, s := range found {
-		if s != nil {
-			all = append(all, *s)
+	var streams []Stored
+	for _, stream := range found {
+		if stream != nil {
+			streams = append(streams, *stream)
 		}
 	}
 
-	return all, nil
+	return streams, nil
 }
 
 // surveyStream reads each file of the stream into buffer, which it enlarges as needed.
-func surveyStream(folder string, each Each, buffer *[]byte) (s *Stored, err error) {
+func surveyStream(folder string, each Each, buffer *[]byte) (stream *Stored, err error) {
 	name, account := filepath.Base(folder), filepath.Base(filepath.Dir(filepath.Dir(folder)))
-	s = &Stored{Name: name, Log: strings.HasPrefix(name, logStream) && account == LogAccount, folder: folder}
-	if s.blocks, err = blocksOf(folder); err != nil {
+	stream = &Stored{Name: name, Log: strings.HasPrefix(name, logStreamPrefix) && account == LogAccount, folder: folder}
+	if stream.blocks, err = listBlocks(folder); err != nil {
 		return nil, err
 	}
 
-	s.damage = len(s.blocks)
-	if account == ServicesAccount { // dropDamaged removes damaged streams of services at startup
-		return s, nil
+	stream.firstDamaged = len(stream.blocks)
+	if account == ServicesAccount { // DropDamaged removes damaged streams of services at startup
+		return stream, nil
 	}
-	if s.Fault, err = checkDescription(folder, len(s.blocks) > 0); err != nil {
+	if stream.Fault, err = checkDescription(folder, len(stream.blocks) > 0); err != nil {
 		return nil, err
 	}
-	if s.Log && s.Fault == "" {
-		err = s.read(each, buffer)
+	if stream.Log && stream.Fault == "" {
+		err = stream.read(each, buffer)
 	}
 
-	return s, err
+	return stream, err
 }
 
-// blocksOf returns the numbers of the non-empty message files, in order.
-func blocksOf(folder string) (numbers []int, err error) {
+// listBlocks returns the numbers of the non-empty message files, in order.
+func listBlocks(folder string) (numbers []int, err error) {
 	entries, err := os.ReadDir(filepath.Join(folder, "msgs"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 
-	for _, e := range entries {
-		number, isBlock := strings.CutSuffix(e.Name(), ".blk")
-		info, gone := e.Info()
-		if n, unreadable := strconv.Atoi(number); isBlock && unreadable == nil && gone == nil && info.Size() > 0 {
+	for _, entry := range entries {
+		number, isBlock := strings.CutSuffix(entry.Name(), ".blk")
+		info, infoErr := entry.Info()
+		if n, parseErr := strconv.Atoi(number); isBlock && parseErr == nil && infoErr == nil && info.Size() > 0 {
 			numbers = append(numbers, n)
 		}
 	}
@@ -164,27 +162,26 @@ func blocksOf(folder string) (numbers []int, err error) {
 	return numbers, err
 }
 
-// checkDescription checks a stream's description against its checksum. Both may be missing in a stream without messages,
-// after a crash during its creation.
-func checkDescription(folder string, messages bool) (fault string, err error) {
+// checkDescription checks a stream's description against its checksum. Both may be missing in a stream without
+// messages, after a crash during its creation.
+func checkDescription(folder string, hasMessages bool) (fault string, err error) {
 	description, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
 	if errors.Is(err, fs.ErrNotExist) || err == nil && len(description) == 0 {
-		if messages {
+		if hasMessages {
 			return filepath.Join(folder, "meta.inf"), nil
 		}
 		return "", nil
 	}
-
 	if err != nil {
 		return "", err
 	}
 
 	sum, err := os.ReadFile(filepath.Join(folder, "meta.sum"))
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil // writeMissingChecksums writes it
+		return "", nil // WriteMissingChecksums writes it
 	}
 
-	if err == nil && messages && string(sum) != hex.EncodeToString(hashOf(filepath.Base(folder), description)) {
+	if err == nil && hasMessages && string(sum) != descriptionSum(filepath.Base(folder), description) {
 		return filepath.Join(folder, "meta.inf"), nil
 	}
 
@@ -193,25 +190,25 @@ func checkDescription(folder string, messages bool) (fault string, err error) {
 
 // read checks all messages. Their sequences must have no gap, because a log never deletes messages.
 func (s *Stored) read(each Each, buffer *[]byte) error {
-	take := func(seq uint64, body []byte) {
+	handle := func(seq uint64, body []byte) {
 		if each != nil {
 			each(s.Name, seq, body)
 		}
 	}
 
-	for i, n := range s.blocks {
-		data, err := readInto(buffer, s.block(i))
+	for i, number := range s.blocks {
+		data, err := readInto(buffer, s.blockPath(i))
 		if err != nil {
 			return err
 		}
 
-		key := fmt.Sprintf("%s-%d", s.Name, n)
-		last, upTo, end := records(key, data, s.Last, take)
+		key := blockKey(s.Name, number)
+		last, intactBytes, end := readRecords(key, data, s.Last, handle)
 		s.Last = last
-		if end != whole {
-			s.damage, s.upTo = i, int64(upTo)
-			if end == gap || i < len(s.blocks)-1 || damageWasAcknowledged(key, data[upTo:], last) {
-				s.Fault = s.block(i)
+		if end != endIntact {
+			s.firstDamaged, s.intactBytes = i, int64(intactBytes)
+			if end == endGap || i < len(s.blocks)-1 || damageWasAcknowledged(key, data[intactBytes:], last) {
+				s.Fault = s.blockPath(i)
 			}
 			return nil
 		}
@@ -220,15 +217,15 @@ func (s *Stored) read(each Each, buffer *[]byte) error {
 	return nil
 }
 
-// readInto is os.ReadFile into a buffer that the caller uses again. New memory for each file costs as much as reading it.
+// readInto is os.ReadFile into a reusable buffer. New memory for each file costs as much as reading it.
 func readInto(buffer *[]byte, path string) ([]byte, error) {
-	f, err := os.Open(path)
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }()
+	defer func() { _ = file.Close() }()
 
-	info, err := f.Stat()
+	info, err := file.Stat()
 	if err != nil {
 		return nil, err
 	}
@@ -238,37 +235,35 @@ func readInto(buffer *[]byte, path string) ([]byte, error) {
 	}
 
 	data := (*buffer)[:info.Size()]
-	_, err = io.ReadFull(f, data)
+	_, err = io.ReadFull(file, data)
 	return data, err
 }
 
-func (s *Stored) block(i int) string {
-	return filepath.Join(s.folder, "msgs", strconv.Itoa(s.blocks[i])+".blk")
-}
+func (s *Stored) blockPath(i int) string { return filepath.Join(s.folder, blockFile(s.blocks[i])) }
 
 // CutOff truncates a log after its last whole message, for an operator who accepts the loss: with a gap in the
 // log, the server would lose more than the damaged part. It first moves the affected files into a folder below
-// aside; moved is false when nothing was damaged. A log with a damaged description is moved as a whole.
-func (s *Stored) CutOff(aside string) (moved bool, err error) {
-	aside = filepath.Join(aside, s.Name)
-	if s.Fault != "" && s.damage == len(s.blocks) {
-		if err := os.MkdirAll(filepath.Dir(aside), 0o700); err != nil {
+// lostDir; moved is false when nothing was damaged. A log with a damaged description is moved as a whole.
+func (s *Stored) CutOff(lostDir string) (moved bool, err error) {
+	lostDir = filepath.Join(lostDir, s.Name)
+	if s.Fault != "" && s.firstDamaged == len(s.blocks) {
+		if err := os.MkdirAll(filepath.Dir(lostDir), 0o700); err != nil {
 			return false, err
 		}
-		return true, os.Rename(s.folder, aside)
+		return true, os.Rename(s.folder, lostDir)
 	}
 
-	if s.damage == len(s.blocks) {
+	if s.firstDamaged == len(s.blocks) {
 		return false, nil
 	}
-	if err := os.MkdirAll(aside, 0o700); err != nil {
+	if err := os.MkdirAll(lostDir, 0o700); err != nil {
 		return false, err
 	}
 
-	for i := len(s.blocks) - 1; i >= s.damage; i-- { // backwards, so that an interruption creates no new gap
-		path := s.block(i)
-		if i > s.damage || s.upTo == 0 {
-			if err := os.Rename(path, filepath.Join(aside, filepath.Base(path))); err != nil {
+	for i := len(s.blocks) - 1; i >= s.firstDamaged; i-- { // backwards, so that an interruption creates no new gap
+		path := s.blockPath(i)
+		if i > s.firstDamaged || s.intactBytes == 0 {
+			if err := os.Rename(path, filepath.Join(lostDir, filepath.Base(path))); err != nil {
 				return true, err
 			}
 			continue
@@ -276,11 +271,10 @@ func (s *Stored) CutOff(aside string) (moved bool, err error) {
 
 		data, err := os.ReadFile(path)
 		if err == nil {
-			err = os.WriteFile(filepath.Join(aside, filepath.Base(path)), data, 0o600)
+			err = os.WriteFile(filepath.Join(lostDir, filepath.Base(path)), data, 0o600)
 		}
-
 		if err == nil {
-			err = os.Truncate(path, s.upTo)
+			err = os.Truncate(path, s.intactBytes)
 		}
 		if err != nil {
 			return true, err
@@ -297,67 +291,79 @@ func (s *Stored) CutOff(aside string) (moved bool, err error) {
 
 // Results of reading a message file.
 const (
-	whole = iota
-	torn  // stopped at a damaged or incomplete message
-	gap   // stopped at a whole message whose predecessor is missing
+	endIntact = iota
+	endTorn   // stopped at a damaged or incomplete message
+	endGap    // stopped at a whole message whose predecessor is missing
 )
 
-// records reads the messages of a file and passes each to take. last is the sequence before the first one. It
+// readRecords reads the messages of a file and passes each to handle. last is the sequence before the first one. It
 // returns the sequence of the last message, the offset up to which the file is whole, and how the reading ended.
-func records(key string, data []byte, last uint64, take func(seq uint64, body []byte)) (_ uint64, upTo, end int) {
+func readRecords(
+	key string, data []byte, last uint64, handle func(seq uint64, body []byte),
+) (_ uint64, intactBytes, end int) {
 	le := binary.LittleEndian
-	hash, found := newHash(key), [recordSum]byte{}
+	hash := newHash(key)
+	var sum [checksumSize]byte
 	for len(data) > 0 {
-		if len(data) < recordHead+recordSum {
-			return last, upTo, torn
+		if len(data) < recordHeadSize+checksumSize {
+			return last, intactBytes, endTorn
 		}
 
 		length := uint64(le.Uint32(data))
-		headers := length&recordHeaders != 0
-		length &^= recordHeaders
-		subject := uint64(le.Uint16(data[20:]))
-		body := recordHead + subject
-
-		if headers {
-			body += 4
+		hasHeaders := length&hasHeadersFlag != 0
+		length &^= hasHeadersFlag
+		subjectSize := uint64(le.Uint16(data[20:]))
+		bodyStart := recordHeadSize + subjectSize
+		if hasHeaders {
+			bodyStart += 4
 		}
-		if length > uint64(len(data)) || body+recordSum > length {
-			return last, upTo, torn
+		if length > uint64(len(data)) || bodyStart+checksumSize > length {
+			return last, intactBytes, endTorn
 		}
 
 		hash.Reset()
-		for _, part := range [...][]byte{data[4:20], data[recordHead : recordHead+subject], data[body : length-recordSum]} {
+		for _, part := range [...][]byte{
+			data[4:20], data[recordHeadSize : recordHeadSize+subjectSize], data[bodyStart : length-checksumSize],
+		} {
 			_, _ = hash.Write(part) // a hash accepts every write
 		}
 
-		if !bytes.Equal(hash.Sum(found[:0]), data[length-recordSum:length]) {
-			return last, upTo, torn
+		if !bytes.Equal(hash.Sum(sum[:0]), data[length-checksumSize:length]) {
+			return last, intactBytes, endTorn
 		}
 
 		switch seq := le.Uint64(data[4:]); {
-		case seq&(recordTombstone|recordErased) != 0:
+		case seq&(tombstoneFlag|erasedFlag) != 0:
 		case seq != last+1:
-			return last, upTo, gap
+			return last, intactBytes, endGap
 		default:
 			last = seq
-			message := data[body : length-recordSum]
-			if headers {
-				message = message[min(int(le.Uint32(data[body-4:])), len(message)):]
+			message := data[bodyStart : length-checksumSize]
+			if hasHeaders {
+				message = message[min(int(le.Uint32(data[bodyStart-4:])), len(message)):]
 			}
-			take(seq, message)
+			handle(seq, message)
 		}
 
-		data, upTo = data[length:], upTo+int(length)
+		data, intactBytes = data[length:], intactBytes+int(length)
 	}
 
-	return last, upTo, whole
+	return last, intactBytes, endIntact
 }
 
-// hashOf computes the server's checksum, which is keyed with a name.
-func hashOf(name string, parts ...[]byte) []byte {
+// blockKey returns the key of the checksums in a message file.
+func blockKey(stream string, number int) string { return fmt.Sprintf("%s-%d", stream, number) }
+
+// descriptionSum returns the content of meta.sum for that of meta.inf.
+func descriptionSum(name string, description []byte) string {
+	return hex.EncodeToString(checksum(name, description))
+}
+
+// checksum computes the server's checksum, which is keyed with a name.
+func checksum(name string, parts ...[]byte) []byte {
 	hash := newHash(name)
-	for _, p := range parts {
-		_, _ = hash.Write(p) // a hash accepts every write
+	for _, part := range parts {
+		_, _ = hash.Write(part) // a hash accepts every write
 	}
 	return hash.Sum(nil)
 }
@@ -367,7 +373,7 @@ func newHash(name string) *highwayhash.Digest64 {
 	key := sha256.Sum256([]byte(name))
 	hash, err := highwayhash.NewDigest64(key[:])
 	if err != nil {
-		panic("bus: " + err.Error()) // only for a key of the wrong length
+		panic("natsfiles: " + err.Error()) // only for a key of the wrong length
 	}
 	return hash
 }

@@ -18,12 +18,12 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	s, err := bus.Start(bus.Options{StoreDir: dir})
+	server, err := bus.Start(bus.Options{StoreDir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	nc, err := s.Connect(bus.Ledger)
+	nc, err := server.Connect(bus.Ledger)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,8 +39,8 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	const many = 40
-	for i := range many { // spans several files, since the server begins a new one after 8 MB
+	const messages = 40
+	for i := range messages { // spans several files, since the server begins a new one after 8 MB
 		if _, err := js.Publish(
 			t.Context(), fmt.Sprintf("log.w.a.%d", i), make([]byte, 500_000), jetstream.WithMsgID(fmt.Sprint(i)),
 		); err != nil {
@@ -54,47 +54,47 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for range many { // with MaxMsgs 1, the server deletes the first files
+	for range messages { // with MaxMsgs 1, the server deletes the first files
 		if _, err := js.Publish(t.Context(), "log.trial", make([]byte, 500_000)); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	s.Shutdown()
+	server.Shutdown()
 
-	look := func() natsfiles.Stored {
+	survey := func() natsfiles.Stored {
 		t.Helper()
 		seen := uint64(0)
 
-		all, err := natsfiles.Survey(dir, func(stream string, seq uint64, body []byte) {
+		streams, err := natsfiles.Survey(dir, func(stream string, seq uint64, body []byte) {
 			if seen++; stream != "LOG_w" || seq != seen || len(body) != 500_000 || body[0] != 0 {
-				t.Fatalf("message %d of %s, the %d. that was given, has %d bytes", seq, stream, seen, len(body))
+				t.Fatalf("got message %d of %s with %d bytes, want message %d of LOG_w with 500000", seq, stream, len(body), seen)
 			}
 		})
-		if err != nil || len(all) != 2 || all[0].Last != seen || all[0].Name != "LOG_w" || !all[0].Log || all[1].Log ||
-			all[1].Fault != "" {
-			t.Fatalf("%+v, %v", all, err)
+		if err != nil || len(streams) != 2 || streams[0].Last != seen || streams[0].Name != "LOG_w" || !streams[0].Log || streams[1].Log ||
+			streams[1].Fault != "" {
+			t.Fatalf("Survey = %+v, %v; want the log and an intact TRIAL", streams, err)
 		}
 
-		return all[0]
+		return streams[0]
 	}
 
-	if got := look(); got.Last != many || got.Fault != "" {
-		t.Fatalf("untouched: %+v", got)
+	if got := survey(); got.Last != messages || got.Fault != "" {
+		t.Fatalf("undamaged log = %+v, want all messages and no fault", got)
 	}
 
 	files, err := filepath.Glob(filepath.Join(dir, "jetstream/LOG/streams/LOG_w/msgs/*.blk"))
 	if err != nil || len(files) < 3 {
-		t.Fatalf("%v %v", files, err)
+		t.Fatalf("message files = %v, %v; want at least 3", files, err)
 	}
 
-	flip := func(path string, at int64) {
+	flip := func(path string, offset int64) {
 		t.Helper()
 		data, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		data[at] ^= 1
+		data[offset] ^= 1
 		if err := os.WriteFile(path, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -107,77 +107,78 @@ func TestSurvey_FindsMessagesAndDamage(t *testing.T) {
 	}
 
 	flip(last, info.Size()-100)
-	if got := look(); got.Fault != "" || got.Last != many-1 {
-		t.Errorf("a damaged end is what a crash may leave; it ends before: %+v", got)
+	if got := survey(); got.Fault != "" || got.Last != messages-1 {
+		t.Errorf("log with a damaged end = %+v, want one message less and no fault, as after a crash", got)
 	}
 
 	flip(last, info.Size()-100)
-	for _, at := range []int64{0, 4, 100} { // the length, the sequence, the message
-		flip(last, at)
-		if got := look(); got.Fault != last || got.Last >= many {
-			t.Errorf("whole messages follow byte %d, which was stored before them: %+v", at, got)
+	for _, offset := range []int64{0, 4, 100} { // the length, the sequence, the message
+		flip(last, offset)
+		if got := survey(); got.Fault != last || got.Last >= messages {
+			t.Errorf("log damaged at byte %d of its last file = %+v, want a fault there", offset, got)
 		}
-		flip(last, at)
+		flip(last, offset)
 	}
 
 	flip(files[0], 100)
-	if got := look(); got.Fault != files[0] {
-		t.Errorf("one bit of the first file: %+v", got)
+	if got := survey(); got.Fault != files[0] {
+		t.Errorf("log damaged in its first file = %+v, want a fault there", got)
 	}
 
 	flip(files[0], 100)
 	flip(files[1], 600_000)
 
-	cut := look()
-	if cut.Fault != files[1] || cut.Last == 0 {
-		t.Fatalf("one bit of the middle: %+v", cut)
+	damaged := survey()
+	if damaged.Fault != files[1] || damaged.Last == 0 {
+		t.Fatalf("log damaged in its second file = %+v, want a fault there", damaged)
 	}
 
 	aside := t.TempDir()
-	if moved, err := cut.CutOff(aside); err != nil || !moved {
-		t.Fatal(moved, err)
+	if moved, err := damaged.CutOff(aside); err != nil || !moved {
+		t.Fatalf("CutOff = %v, %v; want true", moved, err)
 	}
-	if got := look(); got.Fault != "" || got.Last != cut.Last {
-		t.Errorf("cut off: %+v, want everything before the damage, up to %d", got, cut.Last)
+	if got := survey(); got.Fault != "" || got.Last != damaged.Last {
+		t.Errorf("log after CutOff = %+v, want everything before the damage, up to %d", got, damaged.Last)
 	}
-	if kept, _ := filepath.Glob(filepath.Join(aside, "LOG_w", "*.blk")); len(kept) != len(files)-1 {
-		t.Errorf("put aside: %v", kept)
-	}
-	if s, err = bus.Start(bus.Options{StoreDir: dir}); err != nil {
-		t.Fatal(err)
+	if moved, _ := filepath.Glob(filepath.Join(aside, "LOG_w", "*.blk")); len(moved) != len(files)-1 {
+		t.Errorf("moved files = %v, want all but the first", moved)
 	}
 
-	if nc, err = s.Connect(bus.Ledger); err != nil {
+	if server, err = bus.Start(bus.Options{StoreDir: dir}); err != nil {
+		t.Fatal(err)
+	}
+	if nc, err = server.Connect(bus.Ledger); err != nil {
 		t.Fatal(err)
 	}
 	if js, err = jetstream.NewWithAPIPrefix(nc, bus.LogAPI); err != nil {
 		t.Fatal(err)
 	}
-	if ack, err := js.Publish(t.Context(), "log.w.a.new", []byte("goes on")); err != nil || ack.Sequence != cut.Last+1 {
-		t.Errorf("the server goes on with %+v, %v; want %d", ack, err, cut.Last+1)
+	if ack, err := js.Publish(t.Context(), "log.w.a.new", []byte("goes on")); err != nil || ack.Sequence != damaged.Last+1 {
+		t.Errorf("the next Publish = %+v, %v; want %d", ack, err, damaged.Last+1)
 	}
 
-	s.Shutdown()
+	server.Shutdown()
 	if err := os.Remove(files[0]); err != nil {
 		t.Fatal(err)
 	}
-	if got := look(); got.Fault == "" {
-		t.Errorf("a file is missing: %+v", got)
+
+	if got := survey(); got.Fault == "" {
+		t.Errorf("log without its first file = %+v, want a fault", got)
 	}
-	if none, err := natsfiles.Survey(filepath.Join(dir, "nowhere"), nil); err != nil || len(none) > 0 {
-		t.Errorf("%v %v", none, err)
+	if streams, err := natsfiles.Survey(filepath.Join(dir, "nowhere"), nil); err != nil || len(streams) > 0 {
+		t.Errorf("Survey of a missing folder = %v, %v; want nothing", streams, err)
 	}
 }
 
 // Every start reads the whole log. The lower bound ("floor") is reading the same files without checking them.
 func BenchmarkSurvey(b *testing.B) {
 	dir := b.TempDir()
-	s, err := bus.Start(bus.Options{StoreDir: dir, Temporary: true})
+	server, err := bus.Start(bus.Options{StoreDir: dir, Temporary: true})
 	if err != nil {
 		b.Fatal(err)
 	}
 
-	nc, err := s.Connect(bus.Ledger)
+	nc, err := server.Connect(bus.Ledger)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -203,7 +204,7 @@ func BenchmarkSurvey(b *testing.B) {
 	}
 
 	<-js.PublishAsyncComplete()
-	s.Shutdown()
+	server.Shutdown()
 
 	files, err := filepath.Glob(filepath.Join(dir, "jetstream/LOG/streams/LOG_w/msgs/*.blk"))
 	if err != nil {
@@ -212,8 +213,8 @@ func BenchmarkSurvey(b *testing.B) {
 
 	b.Run("survey", func(b *testing.B) {
 		for b.Loop() {
-			if all, err := natsfiles.Survey(dir, nil); err != nil || len(all) != 1 || all[0].Last != commits {
-				b.Fatal(all, err)
+			if streams, err := natsfiles.Survey(dir, nil); err != nil || len(streams) != 1 || streams[0].Last != commits {
+				b.Fatalf("Survey = %v, %v; want one log with %d commits", streams, err, commits)
 			}
 		}
 		b.ReportMetric(float64(b.Elapsed().Milliseconds())/float64(b.N)*1e6/commits, "ms/million")
@@ -221,8 +222,8 @@ func BenchmarkSurvey(b *testing.B) {
 
 	b.Run("floor", func(b *testing.B) {
 		for b.Loop() {
-			for _, f := range files {
-				if _, err := os.ReadFile(f); err != nil {
+			for _, file := range files {
+				if _, err := os.ReadFile(file); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -10,14 +10,14 @@ import (
 
 // The cost of one small change with and without a standby, and the speed of a new copy, on loopback.
 func BenchmarkWrite(b *testing.B) {
-	for _, with := range []bool{false, true} {
-		b.Run(fmt.Sprint("standby=", with), func(b *testing.B) {
-			p := newPair(b)
-			first, second := p.machine(), p.machine()
-			p.lead(first, second)
+	for _, withStandby := range []bool{false, true} {
+		b.Run(fmt.Sprint("standby=", withStandby), func(b *testing.B) {
+			pair := newPair(b)
+			first, second := pair.machine(), pair.machine()
+			pair.lead(first, second)
 
-			if with {
-				follow(b, p, second, first)
+			if withStandby {
+				follow(b, pair, second, first)
 			}
 
 			n := 0
@@ -32,9 +32,9 @@ func BenchmarkWrite(b *testing.B) {
 }
 
 func BenchmarkCopy(b *testing.B) {
-	p := newPair(b)
-	first, second := p.machine(), p.machine()
-	p.lead(first, second)
+	pair := newPair(b)
+	first, second := pair.machine(), pair.machine()
+	pair.lead(first, second)
 	const size = 64 << 20
 
 	err := first.db.Write(b.Context(), func(tx *sql.Tx) error {
@@ -47,15 +47,15 @@ func BenchmarkCopy(b *testing.B) {
 
 	b.SetBytes(size)
 	b.ResetTimer()
-	follow(b, p, second, first) // measured once: -benchtime 1x
+	follow(b, pair, second, first) // measured once: -benchtime 1x
 }
 
 // follow lets a machine store copies until the benchmark ends.
-func follow(b *testing.B, p *pair, m, leader *machine) {
+func follow(b *testing.B, pair *pair, follower, leader *machine) {
 	ctx, cancel := context.WithCancel(context.Background())
-	candidate := p.candidate(m)
+	candidate := pair.candidate(follower)
 	ended := make(chan struct{})
 	go func() { defer close(ended); _, _ = candidate.Acquire(ctx) }()
-	b.Cleanup(func() { cancel(); <-ended; m.follower.Stop() })
+	b.Cleanup(func() { cancel(); <-ended; follower.follower.Stop() })
 	eventually(b, "the copy is complete", leader.leader.Complete)
 }

@@ -22,15 +22,15 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-// folders are the folders that a leader may write.
-var folders = []string{"keys", "ballots", "feeds", answersFolder}
+// mirroredFolders are the folders that a leader may write.
+var mirroredFolders = []string{"keys", "ballots", "feeds", answersFolder}
 
-// answersFolder has small files that come and go.
+// answersFolder has small files that are added and removed.
 const answersFolder = "answers"
 
 const (
-	idFile = "standby-id"
-	newEnd = ".new"
+	idFile    = "standby-id"
+	newSuffix = ".new"
 	// quietTimeout is after how long without a message the standby ends a connection. The leader sends one each second.
 	quietTimeout = 10 * time.Second
 	// silentAfter is how long after the last message the leader counts as silent.
@@ -44,9 +44,8 @@ func ID(root string) (id string, created bool, err error) {
 	if err == nil && len(data) > 0 {
 		return strings.TrimSpace(string(data)), false, nil
 	}
-
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return "", false, fmt.Errorf("standby: %w", err)
+		return "", false, fmt.Errorf("standby: read id: %w", err)
 	}
 
 	return rand.Text(), true, nil
@@ -63,13 +62,13 @@ type Follower struct {
 	config            *tls.Config
 	logger            *slog.Logger
 
-	mu      sync.Mutex // guards the fields below
-	listen  net.Listener
-	current net.Conn
+	mu       sync.Mutex // guards the fields below
+	listener net.Listener
+	current  net.Conn
 	// storing is held while a message is stored, so that an old connection never writes beside a new one.
-	storing sync.Mutex
-	running sync.WaitGroup
-	heard   atomic.Int64 // uptime at the last message
+	storing       sync.Mutex
+	running       sync.WaitGroup
+	lastMessageAt atomic.Int64 // uptime at the last message
 }
 
 // NewFollower returns a follower for the data folder root that listens at address after Start.
@@ -78,26 +77,26 @@ func NewFollower(root, id, address string, config *tls.Config, logger *slog.Logg
 }
 
 // Silent reports that the leader has sent nothing for some seconds. It sends a message each second.
-func (f *Follower) Silent() bool { return uptime()-time.Duration(f.heard.Load()) > silentAfter }
+func (f *Follower) Silent() bool { return uptime()-time.Duration(f.lastMessageAt.Load()) > silentAfter }
 
 // Start accepts connections of the leader.
 func (f *Follower) Start() error {
-	listen, err := tls.Listen("tcp", f.address, f.config)
+	listener, err := tls.Listen("tcp", f.address, f.config)
 	if err != nil {
-		return fmt.Errorf("standby: %w", err)
+		return fmt.Errorf("standby: listen: %w", err)
 	}
 
 	f.mu.Lock()
-	f.listen = listen
+	f.listener = listener
 	f.mu.Unlock()
 
 	f.running.Go(func() {
 		for {
-			conn, err := listen.Accept()
+			conn, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			f.running.Go(func() { f.serve(listen, conn) })
+			f.running.Go(func() { f.serve(listener, conn) })
 		}
 	})
 
@@ -107,22 +106,20 @@ func (f *Follower) Start() error {
 // Stop ends all connections. When it returns, this machine confirms nothing more.
 func (f *Follower) Stop() {
 	f.mu.Lock()
-	if f.listen != nil {
-		_ = f.listen.Close()
-		f.listen = nil
+	if f.listener != nil {
+		_ = f.listener.Close()
+		f.listener = nil
 	}
-
 	if f.current != nil {
 		_ = f.current.Close()
 	}
-
 	f.mu.Unlock()
 
 	f.running.Wait()
 }
 
-// serve handles one connection. A new one ends the one before, which a leader has given up.
-func (f *Follower) serve(listen net.Listener, conn net.Conn) {
+// serve handles one connection. It replaces the previous one, which the leader has abandoned.
+func (f *Follower) serve(listener net.Listener, conn net.Conn) {
 	defer conn.Close()
 
 	_ = conn.SetDeadline(time.Now().Add(quietTimeout))
@@ -131,173 +128,176 @@ func (f *Follower) serve(listen net.Listener, conn net.Conn) {
 		return
 	}
 
-	f.mu.Lock()
-	if f.listen != listen {
-		f.mu.Unlock()
+	if !f.replaceConnection(listener, conn) {
 		return
 	}
 
-	if f.current != nil {
-		_ = f.current.Close()
-	}
+	receiver := &receiver{root: f.root, logs: map[string]*os.File{}}
+	defer receiver.close()
 
-	f.current = conn
-	f.mu.Unlock()
-
-	r := &receiver{root: f.root}
-	defer r.close()
-
-	in, out := gob.NewDecoder(conn), gob.NewEncoder(conn)
+	decoder, encoder := gob.NewDecoder(conn), gob.NewEncoder(conn)
 	for {
-		var m message
+		var msg message
 		_ = conn.SetDeadline(time.Now().Add(quietTimeout))
-
-		if err := in.Decode(&m); err != nil {
+		if err := decoder.Decode(&msg); err != nil {
 			return
 		}
+		f.lastMessageAt.Store(int64(uptime()))
 
-		f.heard.Store(int64(uptime()))
-		answer := response{}
-		if m.Kind == hello {
-			answer.ID = f.id
+		var reply response
+		if msg.Kind == kindHello {
+			reply.ID = f.id
 		}
-
-		err := f.store(conn, r, m)
-		if errors.Is(err, net.ErrClosed) {
+		if err := f.store(conn, receiver, msg); errors.Is(err, net.ErrClosed) {
 			return
-		}
-
-		if err != nil {
-			f.logger.Error("standby: the copy could not be stored", "file", m.File, "error", err)
-			answer.Error = err.Error()
+		} else if err != nil {
+			f.logger.Error("standby: failed to store the copy", "file", msg.File, "error", err)
+			reply.Error = err.Error()
 		}
 
 		_ = conn.SetDeadline(time.Now().Add(quietTimeout)) // storing may have taken longer
-		if err := out.Encode(answer); err != nil {
+		if err := encoder.Encode(reply); err != nil {
 			return
 		}
 	}
 }
 
+// replaceConnection makes conn the current connection. It reports false if its listener has been stopped.
+func (f *Follower) replaceConnection(listener net.Listener, conn net.Conn) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	if f.listener != listener {
+		return false
+	}
+	if f.current != nil {
+		_ = f.current.Close()
+	}
+	f.current = conn
+
+	return true
+}
+
 // store stores a message unless a newer connection has begun.
-func (f *Follower) store(conn net.Conn, r *receiver, m message) error {
+func (f *Follower) store(conn net.Conn, r *receiver, msg message) error {
 	f.storing.Lock()
 	defer f.storing.Unlock()
 
 	f.mu.Lock()
-	replaced := f.current != conn || f.listen == nil
+	replaced := f.current != conn || f.listener == nil
 	f.mu.Unlock()
 
 	if replaced {
 		return net.ErrClosed
 	}
 
-	return r.store(m)
+	return r.store(msg)
 }
 
 // receiver stores the messages of one connection.
 type receiver struct {
-	root    string
-	writing *os.File
-	copies  []string
-	logs    map[string]*os.File // open write-ahead logs
+	root        string
+	currentCopy *os.File
+	copyPaths   []string
+	logs        map[string]*os.File // open write-ahead logs
 }
 
 func (r *receiver) close() {
-	if r.writing != nil {
-		_ = r.writing.Close()
+	if r.currentCopy != nil {
+		_ = r.currentCopy.Close()
 	}
-	for _, f := range r.logs {
-		_ = f.Close()
+	for _, file := range r.logs {
+		_ = file.Close()
 	}
 }
 
-// path returns the path of a file, which must be in one of the folders.
+// path returns the path of a file, which must be in one of mirroredFolders.
 func (r *receiver) path(name string) (string, error) {
 	folder, _, _ := strings.Cut(name, "/")
-	if !filepath.IsLocal(name) || !slices.Contains(folders, folder) {
-		return "", fmt.Errorf("standby: %q is no file of a standby", name)
+	if !filepath.IsLocal(name) || !slices.Contains(mirroredFolders, folder) {
+		return "", fmt.Errorf("standby: %q is outside the mirrored folders", name)
 	}
 	return filepath.Join(r.root, filepath.FromSlash(name)), nil
 }
 
-func (r *receiver) store(m message) error {
-	if m.Kind == hello || m.Kind == ping {
+func (r *receiver) store(msg message) error {
+	if msg.Kind == kindHello || msg.Kind == kindPing {
 		return nil
 	}
-	if m.Kind == swap {
+	if msg.Kind == kindSwap {
 		return r.swap()
 	}
 
-	path, err := r.path(m.File)
+	path, err := r.path(msg.File)
 	if err != nil {
 		return err
 	}
 
-	switch m.Kind {
-	case begin:
-		return r.begin(path)
-	case content:
-		if r.writing == nil {
+	switch msg.Kind {
+	case kindBegin:
+		return r.beginCopy(path)
+	case kindContent:
+		if r.currentCopy == nil {
 			return errors.New("standby: content without a file")
 		}
-		_, err := r.writing.Write(m.Data)
+		_, err := r.currentCopy.Write(msg.Data)
 		return err
-	case logPart:
-		return r.appendLog(path, m.At, m.Data)
-	case empty:
+	case kindLogPart:
+		return r.appendLog(path, msg.At, msg.Data)
+	case kindEmptyLog:
 		return r.settle(path)
-	case whole:
-		return writeFile(path, m.Data, m.At)
-	case gone:
+	case kindFile:
+		return writeFile(path, msg.Data, msg.At)
+	case kindRemove:
 		return remove(path)
 	}
 
-	return fmt.Errorf("standby: message %d of a newer version", m.Kind)
+	return fmt.Errorf("standby: unknown message kind %d, from a newer version", msg.Kind)
 }
 
-func (r *receiver) begin(path string) error {
-	if err := r.finish(); err != nil {
+func (r *receiver) beginCopy(path string) error {
+	if err := r.finishCopy(); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := remove(path + newEnd); err != nil { // left by an interrupted copy
+	if err := remove(path + newSuffix); err != nil { // left by an interrupted copy
 		return err
 	}
 
 	var err error
-	r.writing, err = os.OpenFile(path+newEnd, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
-	r.copies = append(r.copies, path)
+	r.currentCopy, err = os.OpenFile(path+newSuffix, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	r.copyPaths = append(r.copyPaths, path)
 
 	return err
 }
 
-// finish syncs the file that begin created.
-func (r *receiver) finish() error {
-	if r.writing == nil {
+// finishCopy syncs the file that beginCopy created.
+func (r *receiver) finishCopy() error {
+	if r.currentCopy == nil {
 		return nil
 	}
-	err := errors.Join(r.writing.Sync(), r.writing.Close())
-	r.writing = nil
+
+	err := errors.Join(r.currentCopy.Sync(), r.currentCopy.Close())
+	r.currentCopy = nil
 	return err
 }
 
 // swap replaces the old copies and overwrites them, because they may contain keys that were destroyed since.
 func (r *receiver) swap() error {
-	if err := r.finish(); err != nil {
+	if err := r.finishCopy(); err != nil {
 		return err
 	}
 
-	for _, path := range r.copies {
-		for _, end := range []string{"-wal", "-shm", ""} {
-			if err := remove(path + end); err != nil {
+	for _, path := range r.copyPaths {
+		for _, suffix := range []string{"-wal", "-shm", ""} {
+			if err := remove(path + suffix); err != nil {
 				return err
 			}
 		}
 
-		if err := os.Rename(path+newEnd, path); err != nil {
+		if err := os.Rename(path+newSuffix, path); err != nil {
 			return err
 		}
 		if err := atomicfile.SyncDir(filepath.Dir(path)); err != nil {
@@ -305,12 +305,11 @@ func (r *receiver) swap() error {
 		}
 	}
 
-	r.copies = nil
+	r.copyPaths = nil
 	retired, err := filepath.Glob(filepath.Join(r.root, retiredKEKs)) // the leader sends those that it still has
 	for _, path := range retired {
 		err = errors.Join(err, remove(path))
 	}
-
 	if err != nil {
 		return err
 	}
@@ -319,44 +318,40 @@ func (r *receiver) swap() error {
 }
 
 // appendLog stores a part of a write-ahead log.
-func (r *receiver) appendLog(path string, at int64, part []byte) error {
-	if at == 0 {
+func (r *receiver) appendLog(path string, offset int64, part []byte) error {
+	if offset == 0 {
 		if err := r.settle(path); err != nil {
 			return err
 		}
 	}
 
-	f := r.logs[path]
-	if f == nil {
+	file := r.logs[path]
+	if file == nil {
 		var err error
-		if f, err = os.OpenFile(path+"-wal", os.O_CREATE|os.O_WRONLY, 0o600); err != nil {
+		if file, err = os.OpenFile(path+"-wal", os.O_CREATE|os.O_WRONLY, 0o600); err != nil {
 			return err
 		}
-		if r.logs == nil {
-			r.logs = map[string]*os.File{}
-		}
-
-		r.logs[path] = f
+		r.logs[path] = file
 		if err := atomicfile.SyncDir(filepath.Dir(path)); err != nil {
 			return err
 		}
 	}
 
-	if info, err := f.Stat(); err != nil || info.Size() != at {
-		return errors.Join(err, fmt.Errorf("standby: the log of %s does not continue at %d", filepath.Base(path), at))
+	if info, err := file.Stat(); err != nil || info.Size() != offset {
+		return errors.Join(err, fmt.Errorf("standby: the log of %s does not continue at %d", filepath.Base(path), offset))
 	}
-	if _, err := f.WriteAt(part, at); err != nil {
+	if _, err := file.WriteAt(part, offset); err != nil {
 		return err
 	}
 
-	return f.Sync()
+	return file.Sync()
 }
 
 // settle moves a complete log into its database.
 func (r *receiver) settle(path string) error {
-	if f := r.logs[path]; f != nil {
+	if file := r.logs[path]; file != nil {
 		delete(r.logs, path)
-		if err := f.Close(); err != nil {
+		if err := file.Close(); err != nil {
 			return err
 		}
 	}
@@ -376,18 +371,18 @@ func writeFile(path string, data []byte, modified int64) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := remove(path + newEnd); err != nil {
+	if err := remove(path + newSuffix); err != nil {
 		return err
 	}
 
-	f, err := os.OpenFile(path+newEnd, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	file, err := os.OpenFile(path+newSuffix, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 
-	_, err = f.Write(data)
-	err = errors.Join(err, os.Chtimes(f.Name(), time.Unix(0, 0), time.Unix(modified, 0)))
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	_, err = file.Write(data)
+	err = errors.Join(err, os.Chtimes(file.Name(), time.Unix(0, 0), time.Unix(modified, 0)))
+	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
 		return err
 	}
 
@@ -395,7 +390,7 @@ func writeFile(path string, data []byte, modified int64) error {
 	if strings.HasSuffix(filepath.ToSlash(path), "/"+kekFile) {
 		rename = erase.Replace
 	}
-	if err := rename(path+newEnd, path); err != nil {
+	if err := rename(path+newSuffix, path); err != nil {
 		return err
 	}
 

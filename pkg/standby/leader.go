@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -20,8 +19,8 @@ import (
 )
 
 const (
-	// chunk is how much of a database one message has, in bytes.
-	chunk = 1 << 20
+	// chunkBytes is how much of a database one message has, in bytes.
+	chunkBytes = 1 << 20
 	// reconnectInterval is how often the leader tries to reach the standby, and checks that it is there.
 	reconnectInterval = time.Second
 	// aloneTimeout limits how long a confirmed change may wait for the lease to say that no complete copy exists.
@@ -32,12 +31,12 @@ const (
 	aloneDelay = time.Second
 )
 
-// files are the small files that the services need besides their databases.
-var files = []string{kekFile, "keys/forgotten", "feeds/key"}
+// smallFiles are the small files that the services need besides their databases.
+var smallFiles = []string{kekFile, "keys/forgotten", "feeds/key"}
 
 const (
 	kekFile = "keys/kek"
-	// retiredKEKs matches earlier KEKs, which come and go.
+	// retiredKEKs matches earlier KEKs, which are added and removed.
 	retiredKEKs = "keys/kek-*"
 )
 
@@ -52,11 +51,11 @@ type Leader struct {
 	databases atomic.Pointer[[]*sqlite.DB]
 
 	mu   sync.Mutex // guards the fields below; held while a message is sent
-	link *link      // nil: the standby is away
-	// declared: the lease may say that the standby has a complete copy.
-	declared bool
-	dropped  time.Time
-	reported string
+	link *link      // nil while the standby is unreachable
+	// copyDeclared: the lease may say that the standby has a complete copy.
+	copyDeclared bool
+	droppedAt    time.Time
+	lastWarning  string
 }
 
 // NewLeader returns the Mirror for the data folder root. address is that of the standby.
@@ -70,50 +69,49 @@ func NewLeader(lease *Lease, root, address string, config *tls.Config, logger *s
 func (l *Leader) Add(db *sqlite.DB) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	all := append(slices.Clone(*l.databases.Load()), db)
-	l.databases.Store(&all)
-	l.drop(nil) // the next copy includes it
+	databases := append(slices.Clone(*l.databases.Load()), db)
+	l.databases.Store(&databases)
+	l.dropLink(nil) // the next copy includes it
 }
 
 // Remove is part of sqlite.Mirror.
 func (l *Leader) Remove(db *sqlite.DB) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	all := slices.DeleteFunc(slices.Clone(*l.databases.Load()), func(d *sqlite.DB) bool { return d == db })
-	l.databases.Store(&all)
+	databases := slices.DeleteFunc(slices.Clone(*l.databases.Load()), func(d *sqlite.DB) bool { return d == db })
+	l.databases.Store(&databases)
 }
 
 // Append is part of sqlite.Mirror.
-func (l *Leader) Append(path string, at int64, part []byte) error {
-	return l.confirm(message{Kind: logPart, File: l.relative(path), At: at, Data: part})
+func (l *Leader) Append(path string, offset int64, data []byte) error {
+	return l.confirm(message{Kind: kindLogPart, File: l.relative(path), At: offset, Data: data})
 }
 
 // Empty is part of sqlite.Mirror.
 func (l *Leader) Empty(path string) error {
-	return l.confirm(message{Kind: empty, File: l.relative(path)})
+	return l.confirm(message{Kind: kindEmptyLog, File: l.relative(path)})
 }
 
 // File is part of sqlite.Mirror.
 func (l *Leader) File(path string) error {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return l.confirm(message{Kind: gone, File: l.relative(path)})
+		return l.confirm(message{Kind: kindRemove, File: l.relative(path)})
 	}
-
 	if err != nil {
-		return fmt.Errorf("standby: %w", err)
+		return fmt.Errorf("standby: read file to copy: %w", err)
 	}
 
-	m := message{Kind: whole, File: l.relative(path), Data: data}
-	if m.File == kekFile { // its time says when it must be replaced; that of other files could reveal who answered
+	msg := message{Kind: kindFile, File: l.relative(path), Data: data}
+	if msg.File == kekFile { // its time says when it must be replaced; that of other files could reveal who answered
 		info, err := os.Stat(path)
 		if err != nil {
-			return fmt.Errorf("standby: %w", err)
+			return fmt.Errorf("standby: read time of the KEK: %w", err)
 		}
-		m.At = info.ModTime().Unix()
+		msg.At = info.ModTime().Unix()
 	}
 
-	return l.confirm(m)
+	return l.confirm(msg)
 }
 
 func (l *Leader) relative(path string) string {
@@ -124,8 +122,8 @@ func (l *Leader) relative(path string) string {
 	return filepath.ToSlash(name)
 }
 
-// Check returns an error if an answer must not leave: because another machine may have taken over, or because it may
-// depend on something that the standby lacks. It waits for commits that are on their way.
+// Check returns an error if a response must not be sent: because another machine may have taken over, or because it may
+// depend on something that the standby lacks. It waits for commits that are being sent.
 func (l *Leader) Check() error {
 	for _, db := range *l.databases.Load() {
 		db.Settled()
@@ -134,32 +132,32 @@ func (l *Leader) Check() error {
 }
 
 // confirm returns when the standby has stored a message, or when the lease says that no complete copy exists.
-func (l *Leader) confirm(m message) error {
+func (l *Leader) confirm(msg message) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	if l.link != nil {
-		_, err := l.link.send(m)
+		_, err := l.link.send(msg)
 		if err == nil {
 			return nil
 		}
-		l.drop(err)
+		l.dropLink(err)
 	}
 
 	ctx, cancel := context.WithTimeout(context.Background(), aloneTimeout)
 	defer cancel()
 
-	if l.declared {
-		sleep(ctx, time.Until(l.dropped.Add(aloneDelay)))
+	if l.copyDeclared {
+		sleep(ctx, time.Until(l.droppedAt.Add(aloneDelay)))
 	}
 
 	for {
-		err := l.undeclare(ctx)
+		err := l.retractCopy(ctx)
 		if err == nil {
 			return nil
 		}
 		if errors.Is(err, ErrLost) || ctx.Err() != nil {
-			// This machine has a commit that the next leader may lack. No answer may depend on it.
+			// This machine has a commit that the next leader may lack. No response may depend on it.
 			l.lease.lose()
 			return fmt.Errorf("%w: %w", decider.Refuse("bus/timeout", "service", "people"), err)
 		}
@@ -167,41 +165,42 @@ func (l *Leader) confirm(m message) error {
 	}
 }
 
-// undeclare makes the lease say that no complete copy exists.
-func (l *Leader) undeclare(ctx context.Context) error {
-	if !l.declared {
+// retractCopy makes the lease say that no complete copy exists.
+func (l *Leader) retractCopy(ctx context.Context) error {
+	if !l.copyDeclared {
 		return nil
 	}
 	if err := l.lease.setCopy(ctx, ""); err != nil {
 		return err
 	}
 
-	l.declared = false
-	l.logger.Warn("standby: the other machine is away; until it returns, everything is stored on this one only")
+	l.copyDeclared = false
+	l.logger.Warn("standby: the other machine is unreachable; storing on this one only until it returns")
 	return nil
 }
 
-func (l *Leader) drop(because error) {
+func (l *Leader) dropLink(cause error) {
 	if l.link == nil {
 		return
 	}
+
 	_ = l.link.conn.Close()
-	l.link, l.dropped = nil, time.Now()
-	l.logger.Warn("standby: the connection to the other machine ended", "error", because)
+	l.link, l.droppedAt = nil, time.Now()
+	l.logger.Warn("standby: the connection to the other machine ended", "error", cause)
 }
 
 // Run keeps the standby's copy complete until ctx ends. All databases must be open.
 func (l *Leader) Run(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep(ctx, reconnectInterval) {
-		if l.linked() {
+		if l.pingStandby() {
 			continue
 		}
 
 		if err := l.copyAll(ctx); err != nil && ctx.Err() == nil {
 			l.mu.Lock()
-			l.drop(err)
-			if text := err.Error(); text != l.reported {
-				l.reported = text
+			l.dropLink(err)
+			if text := err.Error(); text != l.lastWarning {
+				l.lastWarning = text
 				l.logger.Warn("standby: the other machine has no complete copy", "error", err)
 			}
 			l.mu.Unlock()
@@ -216,16 +215,16 @@ func (l *Leader) Run(ctx context.Context) {
 	}
 }
 
-// linked checks that the standby is there.
-func (l *Leader) linked() bool {
+// pingStandby reports whether the standby is connected and responds.
+func (l *Leader) pingStandby() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	if l.link == nil {
 		return false
 	}
-	if _, err := l.link.send(message{Kind: ping}); err != nil {
-		l.drop(err)
+	if _, err := l.link.send(message{Kind: kindPing}); err != nil {
+		l.dropLink(err)
 	}
 
 	return l.link != nil
@@ -233,75 +232,30 @@ func (l *Leader) linked() bool {
 
 // copyAll gives the standby a copy of everything, and then lets each commit wait for it.
 func (l *Leader) copyAll(ctx context.Context) error {
-	next, err := dial(l.address, l.config)
+	newLink, err := dial(l.address, l.config)
 	if err != nil {
 		return err
 	}
 
-	met, err := next.send(message{Kind: hello})
+	hello, err := newLink.send(message{Kind: kindHello})
+	if err == nil {
+		l.mu.Lock()
+		err = l.retractCopy(ctx) // the old copy is about to be replaced
+		l.mu.Unlock()
+	}
 	if err != nil {
-		return errors.Join(err, next.conn.Close())
+		return errors.Join(err, newLink.conn.Close())
 	}
 
-	l.mu.Lock()
-	err = l.undeclare(ctx) // the old copy is about to be replaced
-	l.mu.Unlock()
-
-	if err != nil {
-		return errors.Join(err, next.conn.Close())
-	}
-
-	begun := time.Now()
-	var snapshots []*sqlite.Snapshot
-	defer func() {
-		for _, s := range snapshots {
-			_ = s.Close() // the transaction only reads
-		}
-	}()
-
-	var size int64
-	for _, db := range *l.databases.Load() {
-		s, err := db.Snapshot(ctx)
-		if err != nil {
-			return errors.Join(err, next.conn.Close())
-		}
-		snapshots = append(snapshots, s)
-		n, err := next.copyFile(l.relative(db.Path()), s.Read())
-		if size += n; err != nil {
-			return errors.Join(err, next.conn.Close())
-		}
-	}
-
-	if _, err := next.send(message{Kind: swap}); err != nil {
-		return errors.Join(err, next.conn.Close())
-	}
-
-	l.mu.Lock()
-	l.link = next
-	l.mu.Unlock()
-
-	for _, s := range snapshots {
-		if err := errors.Join(s.Follow(), s.Close()); err != nil {
-			return err
-		}
-	}
-
-	// After the link is set, because a change from now on is sent too.
-	small, err := filepath.Glob(filepath.Join(l.root, retiredKEKs))
+	start := time.Now()
+	size, err := l.copyDatabases(ctx, newLink)
 	if err != nil {
 		return err
 	}
-
-	for _, name := range files {
-		small = append(small, filepath.Join(l.root, name))
+	// The link is set by now, so later changes to these files are sent too.
+	if err := l.copySmallFiles(); err != nil {
+		return err
 	}
-
-	for _, path := range small {
-		if err := l.File(path); err != nil {
-			return err
-		}
-	}
-
 	if err := l.copyAnswers(); err != nil {
 		return err
 	}
@@ -309,30 +263,89 @@ func (l *Leader) copyAll(ctx context.Context) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if l.link != next {
+	if l.link != newLink {
 		return errors.New("standby: the connection ended during the copy")
 	}
-
-	l.declared = true // even if the response to the next request is lost
-	if err := l.lease.setCopy(ctx, met.ID); err != nil {
+	l.copyDeclared = true // even if the response to the next request is lost
+	if err := l.lease.setCopy(ctx, hello.ID); err != nil {
 		return err
 	}
 
-	l.reported = ""
-	l.logger.Info("standby: the other machine has a complete copy", "bytes", size, "took", time.Since(begun).Round(time.Millisecond))
+	l.lastWarning = ""
+	l.logger.Info("standby: the other machine has a complete copy",
+		"bytes", size, "took", time.Since(start).Round(time.Millisecond))
+	return nil
+}
+
+// copyDatabases sends a snapshot of each database, and then makes newLink the link for all later commits. It closes
+// newLink if it fails before that.
+func (l *Leader) copyDatabases(ctx context.Context, newLink *link) (size int64, err error) {
+	var snapshots []*sqlite.Snapshot
+	defer func() {
+		for _, snapshot := range snapshots {
+			_ = snapshot.Close() // the transaction only reads
+		}
+	}()
+
+	for _, db := range *l.databases.Load() {
+		snapshot, err := db.Snapshot(ctx)
+		if err != nil {
+			return 0, errors.Join(err, newLink.conn.Close())
+		}
+		snapshots = append(snapshots, snapshot)
+
+		copied, err := newLink.copyFile(l.relative(db.Path()), snapshot.Read())
+		if err != nil {
+			return 0, errors.Join(err, newLink.conn.Close())
+		}
+		size += copied
+	}
+	if _, err := newLink.send(message{Kind: kindSwap}); err != nil {
+		return 0, errors.Join(err, newLink.conn.Close())
+	}
+
+	l.mu.Lock()
+	l.link = newLink
+	l.mu.Unlock()
+
+	for _, snapshot := range snapshots {
+		if err := errors.Join(snapshot.Follow(), snapshot.Close()); err != nil {
+			return 0, err
+		}
+	}
+
+	return size, nil
+}
+
+func (l *Leader) copySmallFiles() error {
+	paths, err := filepath.Glob(filepath.Join(l.root, retiredKEKs))
+	if err != nil {
+		return err
+	}
+	for _, name := range smallFiles {
+		paths = append(paths, filepath.Join(l.root, name))
+	}
+
+	for _, path := range paths {
+		if err := l.File(path); err != nil {
+			return err
+		}
+	}
+
 	return nil
 }
 
 // copyAnswers sends the answers without names, of which each is a file.
 func (l *Leader) copyAnswers() error {
-	err := filepath.WalkDir(filepath.Join(l.root, answersFolder), func(path string, d fs.DirEntry, err error) error {
-		if err != nil || !d.Type().IsRegular() {
+	err := filepath.WalkDir(filepath.Join(l.root, answersFolder), func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}
 		return l.File(path)
 	})
-	if errors.Is(err, fs.ErrNotExist) { // none were given, or a questionnaire closed meanwhile: the next copy has the rest
-		if _, missing := os.Stat(filepath.Join(l.root, answersFolder)); missing != nil {
+	// There are no answers, or a questionnaire closed meanwhile. In that case the next copy has the rest.
+	if errors.Is(err, fs.ErrNotExist) {
+		if _, statErr := os.Stat(filepath.Join(l.root, answersFolder)); statErr != nil {
 			return nil
 		}
 	}
@@ -340,33 +353,9 @@ func (l *Leader) copyAnswers() error {
 	return err
 }
 
-func (l *link) copyFile(name string, from io.Reader) (size int64, err error) {
-	if _, err := l.send(message{Kind: begin, File: name}); err != nil {
-		return 0, err
-	}
-
-	part := make([]byte, chunk)
-	for {
-		n, err := io.ReadFull(from, part)
-		if n > 0 {
-			if _, err := l.send(message{Kind: content, File: name, Data: part[:n]}); err != nil {
-				return size, err
-			}
-			size += int64(n)
-		}
-
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return size, nil
-		}
-		if err != nil {
-			return size, err
-		}
-	}
-}
-
-// Complete reports whether the standby is there and has everything.
+// Complete reports whether the standby is connected and has everything.
 func (l *Leader) Complete() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.link != nil && l.declared
+	return l.link != nil && l.copyDeclared
 }

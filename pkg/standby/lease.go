@@ -1,11 +1,11 @@
 // Package standby lets a second machine take over the services that run once.
 //
-//	leader  ──each SQLite commit──► standby           (TLS, link.go and copy.go)
+//	leader  ──each SQLite commit──► standby           (TLS, leader.go and follower.go)
 //	   └─────renews─────► LEASE ◄─────reads─────┘     (JetStream, lease.go)
 //
-// Guarantees: at most one of the two machines answers; while the standby has a complete copy, an answer leaves only
-// after everything it depends on is on both machines; only a machine with a complete copy takes over. DESIGN.md gives
-// the reasons.
+// Guarantees: at most one of the two machines responds to requests; while the standby has a complete copy, a response
+// is sent only after everything it depends on is on both machines; only a machine with a complete copy takes over.
+// DESIGN.md gives the reasons.
 package standby
 
 import (
@@ -26,11 +26,11 @@ import (
 )
 
 const (
-	stream  = "LEASE"
-	subject = "lease"
+	leaseStream  = "LEASE"
+	leaseSubject = "lease"
 	// renewInterval is how often the leader renews the lease.
 	renewInterval = time.Second
-	// leaseTTL is how long after the begin of a renewal the leader may answer. The standby waits longer.
+	// leaseTTL is how long after the start of a renewal the leader may respond. The standby waits longer.
 	leaseTTL = 4 * time.Second
 	// takeoverAfter is how long the standby must have seen the same lease before it takes over.
 	takeoverAfter = leaseTTL + 200*time.Millisecond
@@ -64,22 +64,22 @@ type state struct {
 // sighting is a lease that the standby has read.
 type sighting struct {
 	state
-	seq uint64
-	at  time.Time // of the first read; the write had begun by then
+	seq    uint64
+	readAt time.Time // of the first read; the write had begun by then
 }
 
 // begunBy returns the latest time at which the write of s can have begun, given the sighting before it.
 //
 // A renewal just before the leader's machine failed often becomes readable only after an election. The leader's own
 // interval between the two writes shows that it is older, so that the election and the expiry of the lease overlap.
-func (s sighting) begunBy(before sighting) time.Time {
-	if s.Term != before.Term || s.seq != before.seq+1 || before.Begun == 0 {
-		return s.at
+func (s sighting) begunBy(previous sighting) time.Time {
+	if s.Term != previous.Term || s.seq != previous.seq+1 || previous.Begun == 0 {
+		return s.readAt
 	}
-	if earlier := before.at.Add(s.Begun - before.Begun); earlier.Before(s.at) {
+	if earlier := previous.readAt.Add(s.Begun - previous.Begun); earlier.Before(s.readAt) {
 		return earlier
 	}
-	return s.at
+	return s.readAt
 }
 
 // Lease is held by the machine that leads.
@@ -94,38 +94,37 @@ type Lease struct {
 
 	inherited bool
 
-	until atomic.Int64 // how long the lease is valid, as uptime
-	lost  chan struct{}
-	once  sync.Once
-	stop  context.CancelFunc
+	validUntil   atomic.Int64 // how long the lease is valid, as uptime
+	lost         chan struct{}
+	loseOnce     sync.Once
+	stopRenewing context.CancelFunc
 }
 
-// started is the origin of the monotonic clock.
-var started = time.Now()
+// processStart is the origin of the monotonic clock.
+var processStart = time.Now()
 
-func uptime() time.Duration { return time.Since(started) }
+func uptime() time.Duration { return time.Since(processStart) }
 
 func openStream(ctx context.Context, nc *nats.Conn, replicas int) (jetstream.JetStream, jetstream.Stream, error) {
 	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(requestTimeout))
 	if err != nil {
-		return nil, nil, fmt.Errorf("standby: %w", err)
+		return nil, nil, fmt.Errorf("standby: open JetStream: %w", err)
 	}
 
 	config := jetstream.StreamConfig{
-		Name: stream, Subjects: []string{subject}, Storage: jetstream.FileStorage, Replicas: max(1, replicas),
+		Name: leaseStream, Subjects: []string{leaseSubject}, Storage: jetstream.FileStorage, Replicas: max(1, replicas),
 		MaxMsgsPerSubject: 1, Discard: jetstream.DiscardOld, DenyDelete: true,
 	}
 
-	s, err := js.CreateStream(ctx, config)
+	stream, err := js.CreateStream(ctx, config)
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) { // stored on another number of servers
-		s, err = js.Stream(ctx, stream)
+		stream, err = js.Stream(ctx, leaseStream)
 	}
-
 	if err != nil {
-		return nil, nil, fmt.Errorf("standby: %w", err)
+		return nil, nil, fmt.Errorf("standby: open stream of the lease: %w", err)
 	}
 
-	return js, s, nil
+	return js, stream, nil
 }
 
 // Candidate is what a machine needs to acquire the lease.
@@ -147,91 +146,109 @@ type Candidate struct {
 	Logger *slog.Logger
 }
 
+// leaseWatch tracks for how long a candidate has seen the same lease.
+type leaseWatch struct {
+	sighting
+	writtenBy   time.Time // the write of the lease had begun by then
+	interrupted bool      // the previous read failed
+}
+
+// observe records a read that began at readStart, and reports whether the lease has expired.
+func (w *leaseWatch) observe(lease state, seq uint64, readStart time.Time, leaderSilent func() bool) (expired bool) {
+	if w.readAt.IsZero() || seq != w.seq {
+		previous := w.sighting
+		w.sighting = sighting{lease, seq, time.Now()}
+		w.writtenBy = w.readAt
+		if w.interrupted && leaderSilent() {
+			w.writtenBy = w.begunBy(previous)
+		}
+	}
+
+	// A leader that still sends messages gets renewalGrace after an outage of JetStream.
+	earliest := readStart.Add(renewalGrace - takeoverAfter)
+	if w.interrupted && w.writtenBy.Before(earliest) && !leaderSilent() {
+		w.writtenBy = earliest
+	}
+	w.interrupted = false
+
+	return readStart.Sub(w.writtenBy) >= takeoverAfter
+}
+
 // Acquire waits until this machine may lead.
 func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
-	l := &Lease{logger: c.Logger, lost: make(chan struct{})}
-	var seen sighting
-	var since time.Time // the write of the lease had begun by then
-	begun, reported, interrupted := false, false, false
+	lease := &Lease{logger: c.Logger, lost: make(chan struct{})}
+	var watch leaseWatch
+	var begun, warned bool
 
-	for ; ; sleep(ctx, pollInterval) {
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-
-		var err error
-		if l.stream == nil {
-			if l.js, l.stream, err = openStream(ctx, c.Conn, c.Replicas); err != nil {
-				c.Logger.Debug("standby: no lease yet", "error", err)
-				l.stream = nil
+	for ; ctx.Err() == nil; sleep(ctx, pollInterval) {
+		if lease.stream == nil {
+			var err error
+			if lease.js, lease.stream, err = openStream(ctx, c.Conn, c.Replicas); err != nil {
+				c.Logger.Debug("standby: failed to open the lease", "error", err)
 				continue
 			}
 		}
 
-		now := time.Now() // the lease may be renewed after the response
-		last, seq, err := l.read(ctx)
+		readStart := time.Now() // the lease may be renewed after the response
+		current, seq, err := lease.read(ctx)
 		if err != nil {
-			c.Logger.Debug("standby: the lease cannot be read", "error", err)
-			interrupted = true
+			c.Logger.Debug("standby: failed to read the lease", "error", err)
+			watch.interrupted = true
 			continue
 		}
 
 		if !begun {
-			if err := c.Begin(seq > 0 && last.Leader != c.ID); err != nil {
+			if err := c.Begin(seq > 0 && current.Leader != c.ID); err != nil {
 				return nil, err
 			}
 			begun = true
 		}
 
-		if seen.at.IsZero() || seq != seen.seq {
-			before := seen
-			seen = sighting{last, seq, time.Now()}
-			if since = seen.at; interrupted && c.Silent() {
-				since = seen.begunBy(before)
-			}
-		}
-
-		if earliest := now.Add(renewalGrace - takeoverAfter); interrupted && since.Before(earliest) && !c.Silent() {
-			since = earliest
-		}
-
-		interrupted = false
-		old := now.Sub(since) >= takeoverAfter
-		inherited := false
-		switch {
-		case seq == 0, seen.Leader == c.ID: // the lock of the folder keeps a second process of this machine out
-		case c.TakeOver:
-		case seen.Copy == c.ID && (seen.Released || old):
-			inherited = true
-		default:
-			if old && !reported {
-				reported = true
-				c.Logger.Warn("standby: the other machine does not lead any more, and this one has no complete copy; start the other one again")
+		expired := watch.observe(current, seq, readStart, c.Silent)
+		// This machine's own lease is free, because the folder's lock keeps a second process out.
+		free := seq == 0 || watch.Leader == c.ID || c.TakeOver
+		inherited := !free && watch.Copy == c.ID && (watch.Released || expired)
+		if !free && !inherited {
+			if expired && !warned {
+				warned = true
+				c.Logger.Warn("standby: the leader has stopped, and this machine has no complete copy; start the leader again")
 			}
 			continue
 		}
 
 		c.Prepare()
-		next := state{Leader: c.ID, Term: rand.Text(), Begun: uptime()}
-		if l.seq, err = l.publish(ctx, next, seq); err == nil {
-			l.state, l.inherited = next, inherited
-			l.until.Store(int64(next.Begun + leaseTTL))
-			running, stop := context.WithCancel(context.Background())
-			l.stop = stop
-			go l.renew(running)
-			c.Logger.Info("standby: this machine leads", "lease", l.seq)
-			return l, nil
+		if err = lease.claim(ctx, c.ID, seq, inherited); err == nil {
+			return lease, nil
 		}
-
-		c.Logger.Debug("standby: the lease was not acquired", "error", err)
+		c.Logger.Debug("standby: failed to acquire the lease", "error", err)
 		c.Resume()
 	}
+
+	return nil, ctx.Err()
 }
 
-func sleep(ctx context.Context, d time.Duration) {
+// claim replaces the lease with the sequence seq by one of the machine id, and starts renewing it.
+func (l *Lease) claim(ctx context.Context, id string, seq uint64, inherited bool) (err error) {
+	next := state{Leader: id, Term: rand.Text(), Begun: uptime()}
+	if l.seq, err = l.publish(ctx, next, seq); err != nil {
+		return err
+	}
+
+	l.state, l.inherited = next, inherited
+	l.validUntil.Store(int64(next.Begun + leaseTTL))
+	l.logger.Info("standby: this machine leads", "lease", l.seq)
+
+	renewCtx, cancel := context.WithCancel(context.Background())
+	l.stopRenewing = cancel
+	go l.renew(renewCtx)
+
+	return nil
+}
+
+func sleep(ctx context.Context, duration time.Duration) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(d):
+	case <-time.After(duration):
 	}
 }
 
@@ -240,18 +257,17 @@ func (l *Lease) read(ctx context.Context) (last state, seq uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
-	m, err := bus.AwaitLeader(ctx, l.js.Conn(), func(ctx context.Context) (*jetstream.RawStreamMsg, error) {
-		return l.stream.GetLastMsgForSubject(ctx, subject)
+	msg, err := bus.AwaitLeader(ctx, l.js.Conn(), func(ctx context.Context) (*jetstream.RawStreamMsg, error) {
+		return l.stream.GetLastMsgForSubject(ctx, leaseSubject)
 	})
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return last, 0, nil
 	}
-
 	if err != nil {
-		return last, 0, err
+		return last, 0, fmt.Errorf("read lease: %w", err)
 	}
 
-	return last, m.Sequence, json.Unmarshal(m.Data, &last)
+	return last, msg.Sequence, json.Unmarshal(msg.Data, &last)
 }
 
 // publish replaces the lease if seq is still its sequence.
@@ -264,15 +280,16 @@ func (l *Lease) publish(ctx context.Context, next state, seq uint64) (uint64, er
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
-	ack, err := l.js.Publish(ctx, subject, data, jetstream.WithExpectLastSequencePerSubject(seq), jetstream.WithRetryAttempts(0))
+	ack, err := l.js.Publish(ctx, leaseSubject, data,
+		jetstream.WithExpectLastSequencePerSubject(seq), jetstream.WithRetryAttempts(0))
 	if err != nil {
-		return 0, err
+		return 0, fmt.Errorf("write lease: %w", err)
 	}
 
 	return ack.Sequence, nil
 }
 
-// write replaces the lease by what change makes of it. After an error it is unknown whether that happened; the next
+// write applies change to the lease and stores it. After an error it is unknown whether that happened; the next
 // write finds out.
 func (l *Lease) write(ctx context.Context, change func(*state)) error {
 	l.mu.Lock()
@@ -283,9 +300,9 @@ func (l *Lease) write(ctx context.Context, change func(*state)) error {
 	change(&next)
 	seq, err := l.publish(ctx, next, l.seq)
 
-	var refused *jetstream.APIError
-	if errors.As(err, &refused) && refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence {
-		last, at, readErr := l.read(ctx)
+	var apiErr *jetstream.APIError
+	if errors.As(err, &apiErr) && apiErr.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence {
+		last, storedSeq, readErr := l.read(ctx)
 		if readErr != nil {
 			return readErr
 		}
@@ -295,19 +312,18 @@ func (l *Lease) write(ctx context.Context, change func(*state)) error {
 			return ErrLost
 		}
 
-		l.state, l.seq = last, at // an earlier write succeeded without a response
+		l.state, l.seq = last, storedSeq // an earlier write succeeded without a response
 		next = last
 		change(&next)
 		next.Begun = uptime()
 		seq, err = l.publish(ctx, next, l.seq)
 	}
-
 	if err != nil {
 		return err
 	}
 
 	l.state, l.seq = next, seq
-	l.until.Store(int64(next.Begun + leaseTTL))
+	l.validUntil.Store(int64(next.Begun + leaseTTL))
 	return nil
 }
 
@@ -317,8 +333,9 @@ func (l *Lease) renew(ctx context.Context) {
 		pause = renewInterval
 		if err := l.write(ctx, func(*state) {}); err != nil && ctx.Err() == nil {
 			pause = renewalRetry
-			l.logger.Debug("standby: the lease was not renewed", "error", err)
+			l.logger.Debug("standby: failed to renew the lease", "error", err)
 		}
+
 		select {
 		case <-l.lost:
 			return
@@ -335,7 +352,7 @@ func (l *Lease) Valid() error {
 	default:
 	}
 
-	if int64(uptime()) >= l.until.Load() {
+	if int64(uptime()) >= l.validUntil.Load() {
 		return ErrLost
 	}
 
@@ -350,14 +367,14 @@ func (l *Lease) setCopy(ctx context.Context, id string) error {
 	return l.write(ctx, func(s *state) { s.Copy = id })
 }
 
-func (l *Lease) lose() { l.once.Do(func() { close(l.lost) }) }
+func (l *Lease) lose() { l.loseOnce.Do(func() { close(l.lost) }) }
 
 // Lost is closed when this machine no longer leads.
 func (l *Lease) Lost() <-chan struct{} { return l.lost }
 
 // Release lets the standby take over at once. The services must have stopped.
 func (l *Lease) Release(ctx context.Context) error {
-	l.stop()
+	l.stopRenewing()
 	err := l.write(ctx, func(s *state) { s.Released = true })
 	l.lose()
 	return err

@@ -11,7 +11,7 @@ func TestSighting_DatesRenewalBeforeElection(t *testing.T) {
 
 	start := time.Now()
 	before := sighting{state{Term: "a", Begun: time.Minute}, 7, start}
-	for name, c := range map[string]struct {
+	for name, tc := range map[string]struct {
 		before sighting
 		term   string
 		seq    uint64
@@ -24,9 +24,9 @@ func TestSighting_DatesRenewalBeforeElection(t *testing.T) {
 		"after one that was not read": {before, "a", 9, time.Second, 8 * time.Second},
 		"by an earlier version":       {sighting{state{Term: "a"}, 7, start}, "a", 8, 0, 8 * time.Second},
 	} {
-		s := sighting{state{Term: c.term, Begun: c.before.Begun + c.later}, c.seq, start.Add(8 * time.Second)}
-		if got := s.begunBy(c.before).Sub(start); got != c.want {
-			t.Errorf("%s: begun by %v, want %v", name, got, c.want)
+		s := sighting{state{Term: tc.term, Begun: tc.before.Begun + tc.later}, tc.seq, start.Add(8 * time.Second)}
+		if got := s.begunBy(tc.before).Sub(start); got != tc.want {
+			t.Errorf("%s: begunBy = %v, want %v", name, got, tc.want)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io"
 	"math/big"
 	"net"
 	"os"
@@ -23,15 +24,15 @@ import (
 type kind int
 
 const (
-	hello   kind = 1 // asks for the id of the copy
-	begin   kind = 2 // begins a new copy of a file
-	content kind = 3 // continues it
-	swap    kind = 4 // replaces the old copies by the new ones
-	logPart kind = 5 // stores a part of a write-ahead log
-	empty   kind = 6 // moves the log into the database
-	whole   kind = 7 // stores a small file
-	ping    kind = 8
-	gone    kind = 9 // destroys a small file
+	kindHello    kind = 1 // asks for the id of the copy
+	kindBegin    kind = 2 // begins a new copy of a file
+	kindContent  kind = 3 // continues it
+	kindSwap     kind = 4 // replaces the old copies by the new ones
+	kindLogPart  kind = 5 // stores a part of a write-ahead log
+	kindEmptyLog kind = 6 // moves the log into the database
+	kindFile     kind = 7 // stores a small file
+	kindPing     kind = 8
+	kindRemove   kind = 9 // destroys a small file
 )
 
 // message is one step of the copy. The standby confirms each when it is on disk.
@@ -39,13 +40,13 @@ type message struct {
 	Kind kind
 	// File is relative to the data folder.
 	File string
-	// At is the offset of a logPart, and the time of a whole file in seconds since 1970.
+	// At is the offset of a kindLogPart, and the time of a kindFile in seconds since 1970.
 	At   int64
 	Data []byte
 }
 
 type response struct {
-	ID    string // in response to hello
+	ID    string // in response to kindHello
 	Error string
 }
 
@@ -62,44 +63,44 @@ const (
 
 // link is a connection to the standby.
 type link struct {
-	conn net.Conn
-	out  *gob.Encoder
-	in   *gob.Decoder
+	conn    net.Conn
+	encoder *gob.Encoder
+	decoder *gob.Decoder
 }
 
 func dial(address string, config *tls.Config) (*link, error) {
-	d := &tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: config}
-	conn, err := d.Dial("tcp", address)
+	dialer := &tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: config}
+	conn, err := dialer.Dial("tcp", address)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("connect to the standby: %w", err)
 	}
 	return &link{conn, gob.NewEncoder(conn), gob.NewDecoder(conn)}, nil
 }
 
 // send returns when the standby has confirmed the message.
-func (l *link) send(m message) (r response, err error) {
-	wait := confirmTimeout
+func (l *link) send(msg message) (reply response, err error) {
+	timeout := confirmTimeout
 	switch {
-	case m.Kind == begin || m.Kind == content || m.Kind == swap:
-		wait = copyTimeout
-	case m.Kind == empty || m.Kind == logPart && m.At == 0:
-		wait = settleTimeout
+	case msg.Kind == kindBegin || msg.Kind == kindContent || msg.Kind == kindSwap:
+		timeout = copyTimeout
+	case msg.Kind == kindEmptyLog || msg.Kind == kindLogPart && msg.At == 0:
+		timeout = settleTimeout
 	}
 
-	if err := l.conn.SetDeadline(time.Now().Add(wait)); err != nil {
-		return r, err
+	if err := l.conn.SetDeadline(time.Now().Add(timeout)); err != nil {
+		return reply, err
 	}
-	if err := l.out.Encode(m); err != nil {
-		return r, err
+	if err := l.encoder.Encode(msg); err != nil {
+		return reply, fmt.Errorf("send to the standby: %w", err)
 	}
-	if err := l.in.Decode(&r); err != nil {
-		return r, err
+	if err := l.decoder.Decode(&reply); err != nil {
+		return reply, fmt.Errorf("receive confirmation of the standby: %w", err)
 	}
-	if r.Error != "" {
-		return r, errors.New("the standby could not store it: " + r.Error)
+	if reply.Error != "" {
+		return reply, errors.New("the standby failed to store a message: " + reply.Error)
 	}
 
-	return r, nil
+	return reply, nil
 }
 
 // WriteKey creates the file that both machines need. Each accepts only a connection from the holder of the same file.
@@ -138,28 +139,51 @@ func WriteKey(path string) error {
 func ReadKey(path string) (*tls.Config, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return nil, fmt.Errorf("standby: %w", err)
+		return nil, fmt.Errorf("standby: read key: %w", err)
 	}
-
 	if info.Mode().Perm()&0o077 != 0 {
 		return nil, decider.Refuse("standby/key-open", "file", path)
 	}
 
-	own, err := tls.LoadX509KeyPair(path, path)
+	certificate, err := tls.LoadX509KeyPair(path, path)
 	if err != nil {
 		return nil, decider.Refuse("standby/key-damaged", "file", path)
 	}
 
 	return &tls.Config{
-		Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
+		Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
 		ClientAuth: tls.RequireAnyClientCert,
 		// The other machine has no name to verify: it must have this very certificate, and TLS proves that it has the key.
 		InsecureSkipVerify: true,
-		VerifyConnection: func(s tls.ConnectionState) error {
-			if len(s.PeerCertificates) != 1 || !bytes.Equal(s.PeerCertificates[0].Raw, own.Certificate[0]) {
+		VerifyConnection: func(state tls.ConnectionState) error {
+			if len(state.PeerCertificates) != 1 || !bytes.Equal(state.PeerCertificates[0].Raw, certificate.Certificate[0]) {
 				return errors.New("standby: the other machine has another standby.pem")
 			}
 			return nil
 		},
 	}, nil
+}
+
+func (l *link) copyFile(name string, source io.Reader) (size int64, err error) {
+	if _, err := l.send(message{Kind: kindBegin, File: name}); err != nil {
+		return 0, err
+	}
+
+	data := make([]byte, chunkBytes)
+	for {
+		n, err := io.ReadFull(source, data)
+		if n > 0 {
+			if _, err := l.send(message{Kind: kindContent, File: name, Data: data[:n]}); err != nil {
+				return size, err
+			}
+			size += int64(n)
+		}
+
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+			return size, nil
+		}
+		if err != nil {
+			return size, err
+		}
+	}
 }

@@ -20,7 +20,7 @@ import (
 	"tavolo/pkg/standby"
 )
 
-const patience = 20 * time.Second
+const waitTimeout = 20 * time.Second
 
 // machine is one of two machines with a data folder.
 type machine struct {
@@ -31,7 +31,7 @@ type machine struct {
 	lease    *standby.Lease
 	leader   *standby.Leader
 	db       *sqlite.DB
-	end      context.CancelFunc
+	stop     context.CancelFunc
 	log      logBuffer
 }
 
@@ -41,16 +41,16 @@ type logBuffer struct {
 	text strings.Builder
 }
 
-func (b *logBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.Write(p)
+func (second *logBuffer) Write(p []byte) (int, error) {
+	second.mu.Lock()
+	defer second.mu.Unlock()
+	return second.text.Write(p)
 }
 
-func (b *logBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.String()
+func (second *logBuffer) String() string {
+	second.mu.Lock()
+	defer second.mu.Unlock()
+	return second.text.String()
 }
 
 type pair struct {
@@ -118,7 +118,7 @@ func (p *pair) candidate(m *machine) standby.Candidate {
 // lead waits until m leads, and opens its database.
 func (p *pair) lead(m, other *machine) {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(p.t.Context(), waitTimeout)
 	defer cancel()
 
 	lease, err := p.candidate(m).Acquire(ctx)
@@ -146,11 +146,11 @@ func (p *pair) open(m, other *machine, lease *standby.Lease) {
 		p.t.Fatal(err)
 	}
 
-	ctx, end := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { m.leader.Run(ctx) })
-	m.end = func() { end(); running.Wait() }
-	p.t.Cleanup(func() { m.end(); _ = m.db.Close() })
+	m.stop = func() { cancel(); running.Wait() }
+	p.t.Cleanup(func() { m.stop(); _ = m.db.Close() })
 }
 
 func (m *machine) add(id string) error {
@@ -168,11 +168,11 @@ func (m *machine) rows() (n int) {
 	return n
 }
 
-func eventually(t testing.TB, what string, holds func() bool) {
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !holds(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not within %v", what, patience)
+	for deadline := time.Now().Add(waitTimeout); !condition(); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out after %v waiting until %s", waitTimeout, what)
 		}
 	}
 }
@@ -182,61 +182,61 @@ func eventually(t testing.TB, what string, holds func() bool) {
 func TestStandby_HasEverythingConfirmed(t *testing.T) {
 	t.Parallel()
 
-	p := newPair(t)
-	a, b := p.machine(), p.machine()
-	p.lead(a, b)
+	pair := newPair(t)
+	first, second := pair.machine(), pair.machine()
+	pair.lead(first, second)
 
-	if err := a.add("before"); err != nil {
+	if err := first.add("before"); err != nil {
 		t.Fatal(err)
 	}
 
-	candidate := p.candidate(b)
-	took := make(chan *standby.Lease, 1)
+	candidate := pair.candidate(second)
+	acquired := make(chan *standby.Lease, 1)
 
 	go func() {
 		lease, err := candidate.Acquire(context.WithoutCancel(t.Context()))
 		if err != nil {
 			t.Error(err)
 		}
-		took <- lease
+		acquired <- lease
 	}()
 
 	confirmed := 1
 	write := func(n int) {
 		t.Helper()
 		for range n {
-			if err := a.add(fmt.Sprint("row-", confirmed)); err != nil {
+			if err := first.add(fmt.Sprint("row-", confirmed)); err != nil {
 				t.Fatal(err)
 			}
 			confirmed++
 		}
 	}
 
-	eventually(t, "the copy is complete", func() bool { write(1); return a.leader.Complete() })
+	eventually(t, "the copy is complete", func() bool { write(1); return first.leader.Complete() })
 	write(50)
 
-	if err := a.db.Rewrite(t.Context()); err != nil {
+	if err := first.db.Rewrite(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 
 	write(50)
-	if err := a.leader.Check(); err != nil {
-		t.Errorf("the leader may not answer: %v", err)
+	if err := first.leader.Check(); err != nil {
+		t.Errorf("Check of the leader = %v, want nil", err)
 	}
 
-	a.lease.Pause() // as if the machine had stopped
-	lease := <-took
+	first.lease.Pause() // as if the machine had stopped
+	lease := <-acquired
 
-	if err := a.leader.Check(); !errors.Is(err, standby.ErrLost) {
-		t.Errorf("the former leader may answer: %v", err)
+	if err := first.leader.Check(); !errors.Is(err, standby.ErrLost) {
+		t.Errorf("Check of the former leader = %v, want ErrLost", err)
 	}
-	if err := a.add("late"); err == nil {
-		t.Error("the former leader confirms a write")
+	if err := first.add("late"); err == nil {
+		t.Error("the former leader confirmed a write, want an error")
 	}
 
-	p.open(b, a, lease)
-	if got := b.rows(); got != confirmed {
-		t.Errorf("the standby has %d rows, %d were confirmed", got, confirmed)
+	pair.open(second, first, lease)
+	if got := second.rows(); got != confirmed {
+		t.Errorf("the standby has %d rows, want the %d confirmed ones", got, confirmed)
 	}
 }
 
@@ -244,67 +244,68 @@ func TestStandby_HasEverythingConfirmed(t *testing.T) {
 func TestStandby_DestroysDeletedKeys(t *testing.T) {
 	t.Parallel()
 
-	p := newPair(t)
-	a, b := p.machine(), p.machine()
-	kek, retired := filepath.Join(a.root, "keys", "kek"), filepath.Join(a.root, "keys", "kek-2026-04-01")
-	write(t, kek, "secret-of-april")
-	write(t, retired, "secret-of-march")
-	write(t, filepath.Join(b.root, "keys", "kek-2026-02-01"), "secret-of-january") // from before it was away
-	p.lead(a, b)
+	pair := newPair(t)
+	first, second := pair.machine(), pair.machine()
+	kek, retired := filepath.Join(first.root, "keys", "kek"), filepath.Join(first.root, "keys", "kek-2026-04-01")
+	writeFile(t, kek, "secret-of-april")
+	writeFile(t, retired, "secret-of-march")
+	writeFile(t, filepath.Join(second.root, "keys", "kek-2026-02-01"), "secret-of-january") // from before it was away
+	pair.lead(first, second)
+
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 
-	candidate := p.candidate(b)
+	candidate := pair.candidate(second)
 	go candidate.Acquire(ctx)
-	eventually(t, "the copy is complete", a.leader.Complete)
+	eventually(t, "the copy is complete", first.leader.Complete)
 
-	if !contains(t, b.root, "secret-of-march") || contains(t, b.root, "secret-of-january") {
-		t.Error("the standby does not have the same KEKs")
+	if !folderContains(t, second.root, "secret-of-march") || folderContains(t, second.root, "secret-of-january") {
+		t.Error("the standby's retired KEKs differ, want that of March and not that of January")
 	}
 
 	// With an older time the standby would replace the KEK at each takeover.
-	if info, err := os.Stat(filepath.Join(b.root, "keys", "kek")); err != nil || time.Since(info.ModTime()) > time.Hour {
-		t.Errorf("the copy of the KEK has lost its time: %v", err)
+	if info, err := os.Stat(filepath.Join(second.root, "keys", "kek")); err != nil || time.Since(info.ModTime()) > time.Hour {
+		t.Errorf("the copy of the KEK is missing or old (%v), want the original's time", err)
 	}
 
-	write(t, kek, "the next one")
-	if err := errors.Join(os.Remove(retired), a.leader.File(kek), a.leader.File(retired)); err != nil {
+	writeFile(t, kek, "the next one")
+	if err := errors.Join(os.Remove(retired), first.leader.File(kek), first.leader.File(retired)); err != nil {
 		t.Fatal(err)
 	}
 
 	for i := range 30 {
-		if err := a.add(fmt.Sprint("row-", i)); err != nil {
+		if err := first.add(fmt.Sprint("row-", i)); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	if !contains(t, b.root, "secret-of-row-7") {
-		t.Fatal("the standby has no copy")
+	if !folderContains(t, second.root, "secret-of-row-7") {
+		t.Fatal("the standby lacks row 7, want a copy")
 	}
 
-	err := a.db.Write(ctx, func(tx *sql.Tx) error {
+	err := first.db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.Exec(`DELETE FROM item`)
 		return err
 	})
-	if err = errors.Join(err, a.db.EmptyLog(ctx)); err != nil {
+	if err = errors.Join(err, first.db.EmptyLog(ctx)); err != nil {
 		t.Fatal(err)
 	}
 
-	for _, m := range []*machine{a, b} {
-		if contains(t, m.root, "secret-of") {
-			t.Error("a deleted key is still on a disk")
+	for _, m := range []*machine{first, second} {
+		if folderContains(t, m.root, "secret-of") {
+			t.Errorf("%s still contains a deleted key, want none", m.root)
 		}
 	}
 }
 
-func write(t *testing.T, path, content string) {
+func writeFile(t *testing.T, path, content string) {
 	t.Helper()
 	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func contains(t *testing.T, root, text string) (found bool) {
+func folderContains(t *testing.T, root, text string) (found bool) {
 	t.Helper()
 	err := filepath.WalkDir(root, func(path string, d os.DirEntry, err error) error {
 		if err != nil || d.IsDir() || strings.HasSuffix(path, "-shm") {
@@ -326,56 +327,58 @@ func contains(t *testing.T, root, text string) (found bool) {
 func TestStandby_IncompleteCopyNeverTakesOver(t *testing.T) {
 	t.Parallel()
 
-	p := newPair(t)
-	a, b := p.machine(), p.machine()
-	p.lead(a, b)
+	pair := newPair(t)
+	first, second := pair.machine(), pair.machine()
+	pair.lead(first, second)
+
 	ctx, cancel := context.WithCancel(t.Context())
-	candidate := p.candidate(b)
+	candidate := pair.candidate(second)
 	ended := make(chan struct{})
 	go func() { defer close(ended); _, _ = candidate.Acquire(ctx) }()
-	eventually(t, "the copy is complete", a.leader.Complete)
+	eventually(t, "the copy is complete", first.leader.Complete)
+
 	cancel()
 	<-ended
-	b.follower.Stop()
+	second.follower.Stop()
 
-	if err := a.add("alone"); err != nil {
+	if err := first.add("alone"); err != nil {
 		t.Fatal(err)
 	}
-	if a.leader.Complete() {
-		t.Error("the copy counts as complete")
+	if first.leader.Complete() {
+		t.Error("Complete = true without a standby, want false")
 	}
 
-	a.lease.Pause()
-	a.end()
-	late, cancel := context.WithTimeout(t.Context(), 7*time.Second)
+	first.lease.Pause()
+	first.stop()
+	timeoutCtx, cancel := context.WithTimeout(t.Context(), 7*time.Second)
 	defer cancel()
 
-	if _, err := p.candidate(b).Acquire(late); err == nil {
-		t.Error("a machine took over that lacks a confirmed row")
+	if _, err := pair.candidate(second).Acquire(timeoutCtx); err == nil {
+		t.Error("Acquire succeeded on a machine that lacks a confirmed row, want it to wait")
 	}
 
-	b.follower.Stop()
+	second.follower.Stop()
 }
 
 // Another certificate is refused, so a machine on the network can neither read copies nor write them.
 func TestFollower_RefusesOtherKey(t *testing.T) {
 	t.Parallel()
 
-	p, stranger := newPair(t), newPair(t)
-	a, b := p.machine(), p.machine()
-	candidate := p.candidate(b)
+	pair, stranger := newPair(t), newPair(t)
+	first, second := pair.machine(), pair.machine()
+	candidate := pair.candidate(second)
 	if err := candidate.Begin(true); err != nil {
 		t.Fatal(err)
 	}
-	defer b.follower.Stop()
+	defer second.follower.Stop()
 
-	stranger.lead(a, b)
-	if err := a.add("x"); err != nil {
+	stranger.lead(first, second)
+	if err := first.add("x"); err != nil {
 		t.Fatal(err)
 	}
 
-	eventually(t, "a connection is refused", func() bool { return strings.Contains(b.log.String(), "was refused") })
-	if entries, err := os.ReadDir(b.root); err != nil || len(entries) > 0 || a.leader.Complete() {
-		t.Errorf("a stranger wrote %v, %v", entries, err)
+	eventually(t, "a connection is refused", func() bool { return strings.Contains(second.log.String(), "was refused") })
+	if entries, err := os.ReadDir(second.root); err != nil || len(entries) > 0 || first.leader.Complete() {
+		t.Errorf("the standby has the files %v (%v), want none and no complete copy", entries, err)
 	}
 }

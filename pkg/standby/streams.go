@@ -21,7 +21,7 @@ const (
 )
 
 // AwaitStreams waits until the streams that the services need respond. If the failed machine led some of them, the
-// cluster elects other leaders. A service that starts meanwhile waits five seconds for each request that gets no response.
+// cluster elects other leaders. A service that starts meanwhile waits five seconds for each unanswered request.
 //
 // reader reads the log; streams has a connection for each further stream. A nil connection is left out.
 func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*nats.Conn) {
@@ -30,8 +30,8 @@ func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*na
 
 	await := func(request func(context.Context) error) {
 		for ctx.Err() == nil {
-			within, cancel := context.WithTimeout(ctx, streamTimeout)
-			err := request(within)
+			requestCtx, cancel := context.WithTimeout(ctx, streamTimeout)
+			err := request(requestCtx)
 			cancel()
 			// A stream that does not exist is created later. A damaged log is reported by the service that reads it.
 			if err == nil || errors.Is(err, jetstream.ErrStreamNotFound) || decider.CodeOf(err) == eventlog.CodeHole {
@@ -42,6 +42,8 @@ func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*na
 	}
 
 	var waiting sync.WaitGroup
+	defer waiting.Wait()
+
 	for stream, nc := range streams {
 		if nc == nil {
 			continue
@@ -54,10 +56,8 @@ func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*na
 	}
 
 	if reader == nil {
-		waiting.Wait()
 		return
 	}
-
 	if log, err := eventlog.New(reader); err == nil {
 		waiting.Go(func() {
 			var workspaces []string
@@ -67,6 +67,4 @@ func AwaitStreams(ctx context.Context, reader *nats.Conn, streams map[string]*na
 			}
 		})
 	}
-
-	waiting.Wait()
 }

@@ -53,7 +53,9 @@ func (c *Clerk) deadlinesHandler() messaging.Handler {
 		MaxRetries: 2, InitialInterval: 200 * time.Millisecond, Multiplier: 2, MaxInterval: longestPause,
 		// A request and a read take at most bus.RequestTimeout each, so a delivery ends before ackWait.
 		MaxElapsedTime: 20 * time.Second,
-		ShouldRetry:    func(attempt middleware.RetryParams) bool { return !errors.Is(attempt.Err, messaging.ErrPostponed) },
+		ShouldRetry: func(attempt middleware.RetryParams) bool {
+			return !errors.Is(attempt.Err, messaging.ErrPostponed)
+		},
 	}
 
 	return messaging.Handler{

@@ -93,7 +93,9 @@ var notRecordedCodes = map[string]bool{
 // eraseSeat erases a participant's texts in one group. It repeats until none is left, because others may enter
 // more texts for the participant meanwhile.
 func (c *Clerk) eraseSeat(ctx context.Context, person *peoplev1.Leaving, seat *peoplev1.Seat) error {
-	request := &apiv1.WordsOfRequest{Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: seat.Participant}
+	request := &apiv1.WordsOfRequest{
+		Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: seat.Participant,
+	}
 
 	if person.Again { // a repeated erasure has nothing to do if the log still has the first one
 		request.OnlyKnown = true

@@ -37,7 +37,9 @@ func (c *Clerk) openingsHandler(log messaging.Logger) messaging.Handler {
 		MaxRetries: unlimited, InitialInterval: firstPause, Multiplier: 2, MaxInterval: longestPause, Logger: log,
 	}
 
-	return messaging.Handler{Name: "openings", Subscriber: c.commits, Handle: c.handleCommit, Middleware: retry.Middleware}
+	return messaging.Handler{
+		Name: "openings", Subscriber: c.commits, Handle: c.handleCommit, Middleware: retry.Middleware,
+	}
 }
 
 // followLog delivers the commits of a workspace to the handler until ctx ends. After an error it pauses and continues

@@ -223,7 +223,8 @@ func (s *Service) loadTarget(ctx context.Context, id string) (target, error) {
 	var nextAttempt int64
 	err := s.store.db.Read().QueryRowContext(ctx,
 		`SELECT subscription, url, secret, enabled, cursor, failures, next_try FROM webhook WHERE id = ?`, id).Scan(
-		&webhook.subscription, &sealedURL, &sealedSecret, &webhook.enabled, &webhook.cursor, &webhook.failures, &nextAttempt)
+		&webhook.subscription, &sealedURL, &sealedSecret, &webhook.enabled,
+		&webhook.cursor, &webhook.failures, &nextAttempt)
 	if errors.Is(err, sql.ErrNoRows) {
 		return webhook, decider.Refuse("feeds/unknown")
 	}

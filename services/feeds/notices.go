@@ -233,7 +233,7 @@ func (n *notices) list(ctx context.Context, subscription string) ([]*feedv1.Noti
 		return notice, err
 	}
 
-	list, err := queryRows(ctx, n.db.Read(), scan,
-		`SELECT kind, at, times FROM notice WHERE subscription = ? ORDER BY day DESC, kind LIMIT ?`, subscription, maxNotices)
+	list, err := queryRows(ctx, n.db.Read(), scan, `SELECT kind, at, times FROM notice
+		WHERE subscription = ? ORDER BY day DESC, kind LIMIT ?`, subscription, maxNotices)
 	return list, wrap("list notices", err)
 }

@@ -262,8 +262,8 @@ func (o *order) pageBefore(ctx context.Context, scope *feedv1.FeedScope, before 
 	}
 }
 
-// addStruckQuestions adds the question to entries about struck decisions, which no longer have one. It is that of the first
-// entry about the decision.
+// addStruckQuestions adds the question to entries about struck decisions, which no longer have one. It is that of the
+// first entry about the decision.
 func (o *order) addStruckQuestions(ctx context.Context, entries []*feedv1.NumberedEntry) error {
 	for _, numbered := range entries {
 		entry := numbered.Entry

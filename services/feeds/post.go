@@ -56,7 +56,8 @@ var errRejected = errors.New("feeds: the receiver rejected the entry")
 
 func (s *Service) webhookHandler() messaging.Handler {
 	isRejected := func(err error) bool { return errors.Is(err, errRejected) }
-	poisonQueue, _ := middleware.PoisonQueueWithFilter(deadLetterQueue{s}, "dead_letter", isRejected) // the topic is valid
+	// Only an empty topic is an error.
+	poisonQueue, _ := middleware.PoisonQueueWithFilter(deadLetterQueue{s}, "dead_letter", isRejected)
 
 	return messaging.Handler{
 		Name: "webhooks", Subscriber: s.attempts, Middleware: poisonQueue,

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -50,11 +49,11 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 	case len(request.Token) != hashBytes:
 		return nil, decider.Refuse("query/unreadable")
 	case excess > 0:
-		return nil, decider.Refuse("feeds/label-too-long", "over", strconv.Itoa(excess), "most", strconv.Itoa(maxLabelLength))
+		return nil, decider.Refuse("feeds/label-too-long", "over", fmt.Sprint(excess), "most", fmt.Sprint(maxLabelLength))
 	case days > maxDays:
-		return nil, decider.Refuse("feeds/days-out-of-range", "found", fmt.Sprint(days), "most", strconv.Itoa(maxDays))
+		return nil, decider.Refuse("feeds/days-out-of-range", "found", fmt.Sprint(days), "most", fmt.Sprint(maxDays))
 	case places > maxPlaces:
-		return nil, decider.Refuse("feeds/scope-too-large", "found", strconv.Itoa(places), "most", strconv.Itoa(maxPlaces))
+		return nil, decider.Refuse("feeds/scope-too-large", "found", fmt.Sprint(places), "most", fmt.Sprint(maxPlaces))
 	}
 
 	if err := checkScope(request.Scope); err != nil {
@@ -105,7 +104,8 @@ func (s *Service) authority(ctx context.Context) (string, error) {
 		return cmp.Or(string(value), localAuthority), err
 	}
 
-	value, err := s.store.getOrCreate(ctx, "authority", func() ([]byte, error) { return []byte(publicURL.Hostname()), nil })
+	hostname := func() ([]byte, error) { return []byte(publicURL.Hostname()), nil }
+	value, err := s.store.getOrCreate(ctx, "authority", hostname)
 	return string(value), err
 }
 
@@ -228,8 +228,8 @@ func (s *Service) readerByToken(ctx context.Context, tokenHash []byte) (reader, 
 func (s *Service) findReader(ctx context.Context, where string, arg any) (found reader, err error) {
 	var encodedScope []byte
 	var expires, revoked int64
-	err = s.store.db.Read().QueryRowContext(ctx, `SELECT id, scope, expires, revoked FROM subscription WHERE `+where, arg).
-		Scan(&found.id, &encodedScope, &expires, &revoked)
+	query := `SELECT id, scope, expires, revoked FROM subscription WHERE ` + where
+	err = s.store.db.Read().QueryRowContext(ctx, query, arg).Scan(&found.id, &encodedScope, &expires, &revoked)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return found, decider.Refuse("feeds/token-unknown")
@@ -338,7 +338,8 @@ func (s *Service) flushUses(ctx context.Context) error {
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
 		const update = `UPDATE subscription SET uses = uses + ?, used = max(used, ?) WHERE id = ?`
 		for id, uses := range pending {
-			if _, err := tx.ExecContext(ctx, update, int64(uses.times), uses.last.Truncate(time.Minute).Unix(), id); err != nil {
+			lastMinute := uses.last.Truncate(time.Minute).Unix()
+			if _, err := tx.ExecContext(ctx, update, int64(uses.times), lastMinute, id); err != nil {
 				return err
 			}
 		}

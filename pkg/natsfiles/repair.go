@@ -1,9 +1,9 @@
 package natsfiles
 
 import (
-	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -16,8 +16,8 @@ import (
 // the two, it skips the stream at the next start. A new stream of the same name then reuses the folder, again
 // without a checksum, and the start after that would lose its acknowledged messages.
 
-// WriteMissingChecksums writes the missing checksum of every stream whose description is readable. It runs before the server
-// starts.
+// WriteMissingChecksums writes the missing checksum of every stream whose description is readable. It runs before the
+// server starts.
 func WriteMissingChecksums(dir string) error {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
@@ -25,8 +25,8 @@ func WriteMissingChecksums(dir string) error {
 	}
 
 	for _, folder := range folders {
-		sum := filepath.Join(folder, "meta.sum")
-		if _, err := os.Stat(sum); !os.IsNotExist(err) {
+		sumPath := filepath.Join(folder, "meta.sum")
+		if _, err := os.Stat(sumPath); !os.IsNotExist(err) {
 			continue
 		}
 
@@ -38,8 +38,8 @@ func WriteMissingChecksums(dir string) error {
 			continue // the description is unusable: the server reports it
 		}
 
-		if err := os.WriteFile(sum, []byte(hex.EncodeToString(hashOf(stream.Name, description))), 0o600); err != nil {
-			return err
+		if err := os.WriteFile(sumPath, []byte(descriptionSum(stream.Name, description)), 0o600); err != nil {
+			return fmt.Errorf("natsfiles: write missing checksum: %w", err)
 		}
 	}
 
@@ -56,23 +56,23 @@ func DropDamaged(dir string) error {
 
 	for _, folder := range folders {
 		stream := filepath.Base(folder)
-		whole, err := checksumMatches(folder, stream)
-		readers, _ := filepath.Glob(filepath.Join(folder, "obs", "*")) // the pattern is valid
-		for _, reader := range readers {
-			described, failed := checksumMatches(reader, stream+"/"+filepath.Base(reader))
-			whole, err = whole && described, errors.Join(err, failed, removeCursor(reader))
+		intact, err := checksumMatches(folder, stream)
+		consumers, _ := filepath.Glob(filepath.Join(folder, "obs", "*")) // the pattern is valid
+		for _, consumer := range consumers {
+			matches, readErr := checksumMatches(consumer, stream+"/"+filepath.Base(consumer))
+			intact = intact && matches
+			err = errors.Join(err, readErr, removeCursor(consumer))
 		}
-
 		if err != nil {
-			return err
+			return fmt.Errorf("natsfiles: check stream %s: %w", stream, err)
 		}
-		if whole {
+		if intact {
 			continue
 		}
 
-		slog.Warn("bus: what services noted for themselves is damaged and is made anew from the logs", "stream", stream)
+		slog.Warn("bus: removing a damaged stream of the services, which rebuild it from the logs", "stream", stream)
 		if err := os.RemoveAll(folder); err != nil {
-			return err
+			return fmt.Errorf("natsfiles: remove damaged stream: %w", err)
 		}
 	}
 
@@ -82,17 +82,17 @@ func DropDamaged(dir string) error {
 // checksumMatches reports whether a description matches its checksum, or one of the two is missing.
 func checksumMatches(folder, name string) (bool, error) {
 	description, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
-	sum, missing := os.ReadFile(filepath.Join(folder, "meta.sum"))
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(missing, fs.ErrNotExist) {
+	sum, sumErr := os.ReadFile(filepath.Join(folder, "meta.sum"))
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(sumErr, fs.ErrNotExist) {
 		return true, nil // creation was interrupted: the server completes it
 	}
-	return string(sum) == hex.EncodeToString(hashOf(name, description)), errors.Join(err, missing)
+	return string(sum) == descriptionSum(name, description), errors.Join(err, sumErr)
 }
 
 // removeCursor removes a consumer's cursor, which has no checksum. The server then delivers all pending messages
 // again; that is harmless, because a reminder only makes the clerk check.
-func removeCursor(reader string) error {
-	if err := os.Remove(filepath.Join(reader, "o.dat")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+func removeCursor(consumer string) error {
+	if err := os.Remove(filepath.Join(consumer, "o.dat")); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
