@@ -224,7 +224,8 @@ func (s *source) scanComposite(dir string, file *ast.File, declaration ast.Decl,
 
 		switch key := types.ExprString(kv.Key); {
 		case key == "Code" && c.Type != nil && types.ExprString(c.Type) == "decider.Refusal",
-			key == "Unreadable" && c.Type != nil && types.ExprString(c.Type) == "call.Service":
+			key == "Unreadable" && c.Type != nil && types.ExprString(c.Type) == "call.Service",
+			key == "Refusal" && strings.HasPrefix(dir, "services/gateway"):
 			for _, code := range s.codes(dir, file, declaration, kv.Value) {
 				s.sites = append(s.sites, refusalSite{s.set.Position(c.Pos()).String(), code, nil})
 			}
@@ -252,7 +253,7 @@ func argumentNames(c *ast.CallExpr, code string) []string {
 }
 
 // codes returns the possible values of an expression: a literal, a constant, a variable that is set to one of
-// these, or the kind of an aggregate followed by a literal.
+// these, the default in cmp.Or, or the kind of an aggregate followed by a literal.
 func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.Expr) []string {
 	if text, ok := literal(e); ok {
 		return []string{text}
@@ -274,6 +275,10 @@ func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.E
 			if text, ok := s.folders[relative].consts[e.Sel.Name]; ok {
 				return []string{text}
 			}
+		}
+	case *ast.CallExpr:
+		if types.ExprString(e.Fun) == "cmp.Or" { // the others are fields named Refusal, which scanComposite finds
+			return s.codes(dir, file, declaration, e.Args[len(e.Args)-1])
 		}
 	case *ast.BinaryExpr:
 		if suffix, ok := literal(e.Y); ok && e.Op == token.ADD && strings.HasPrefix(suffix, "/") {

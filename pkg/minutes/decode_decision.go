@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -99,17 +100,10 @@ var ruleObject = object[Rule]{
 		wordField("method", methods, "", func(r *Rule) *Method { return &r.Method }).asRequired(),
 		thresholdField("threshold", func(r *Rule) *Threshold { return &r.Threshold },
 			func(r *Rule) Threshold { return ruleDefaults(*r).Threshold }),
-		baseField("base", func(r *Rule) *Base { return &r.Base }, func(r *Rule) Base { return ruleDefaults(*r).Base }),
-		{
-			key: "tie", words: toStrings(ties),
-			read: wordField("tie", ties, "", func(r *Rule) *Tie { return &r.Tie }).read,
-			write: func(from *Rule) *node {
-				if from.Tie == ruleDefaults(*from).Tie {
-					return nil
-				}
-				return newTextNode(string(from.Tie))
-			},
-		},
+		ruleWordField("base", bases,
+			func(r *Rule) *Base { return &r.Base }, func(r *Rule) Base { return ruleDefaults(*r).Base }),
+		ruleWordField("tie", ties,
+			func(r *Rule) *Tie { return &r.Tie }, func(r *Rule) Tie { return ruleDefaults(*r).Tie }),
 		idField("chair", func(r *Rule) *string { return &r.Chair }),
 		idField("holder", func(r *Rule) *string { return &r.Holder }),
 		listField("constituencies", &constituencyRuleObject, func(r *Rule) *[]ConstituencyRule { return &r.Constituencies }),
@@ -131,12 +125,8 @@ var ruleObject = object[Rule]{
 		if r.Threshold.Kind == ThresholdUnstated {
 			r.Threshold = defaults.Threshold
 		}
-		if r.Base == "" {
-			r.Base = defaults.Base
-		}
-		if r.Tie == "" {
-			r.Tie = defaults.Tie
-		}
+		r.Base = cmp.Or(r.Base, defaults.Base)
+		r.Tie = cmp.Or(r.Tie, defaults.Tie)
 		if r.Method == MethodDots && r.Most == 0 {
 			r.Most = r.Dots
 		}
@@ -220,17 +210,11 @@ func (r *reader) threshold(n *node) Threshold {
 	return Threshold{}
 }
 
-func baseField[T any](key string, locate func(*T) *Base, defaultValue func(*T) Base) field[T] {
-	return field[T]{
-		key: key, words: toStrings(bases),
-		read: wordField(key, bases, "", locate).read,
-		write: func(from *T) *node {
-			if *locate(from) == defaultValue(from) {
-				return nil
-			}
-			return newTextNode(string(*locate(from)))
-		},
-	}
+// ruleWordField is a wordField whose default depends on the rule.
+func ruleWordField[W ~string](key string, words []W, locate func(*Rule) *W, defaultValue func(*Rule) W) field[Rule] {
+	f := wordField(key, words, "", locate)
+	f.write = func(from *Rule) *node { return wordField(key, words, defaultValue(from), locate).write(from) }
+	return f
 }
 
 var constituencyRuleObject = object[ConstituencyRule]{
@@ -242,8 +226,7 @@ var constituencyRuleObject = object[ConstituencyRule]{
 		}).asRequired().writeEmpty(),
 		thresholdField("threshold", func(c *ConstituencyRule) *Threshold { return &c.Threshold },
 			func(*ConstituencyRule) Threshold { return Majority }),
-		baseField("base", func(c *ConstituencyRule) *Base { return &c.Base },
-			func(*ConstituencyRule) Base { return DefaultBase }),
+		wordField("base", bases, DefaultBase, func(c *ConstituencyRule) *Base { return &c.Base }),
 		numberField("min_present", 1, 0, func(c *ConstituencyRule) *int64 { return &c.MinPresent }),
 	},
 }

@@ -339,10 +339,8 @@ func requiredObjectField[T, E any](key string, o *object[E], locate func(*T) *E)
 func listField[T, E any](key string, o *object[E], locate func(*T) *[]E) field[T] {
 	return field[T]{
 		key: key, child: o,
-		read: func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, o.read) },
-		write: func(from *T) *node {
-			return newListNode(*locate(from), false, func(e *E) *node { return o.write(e) })
-		},
+		read:  func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, o.read) },
+		write: func(from *T) *node { return newListNode(*locate(from), false, o.write) },
 	}
 }
 

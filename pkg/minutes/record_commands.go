@@ -132,14 +132,12 @@ func normalize(f *File) *File {
 	clone := *f
 	clone.root = nil
 	clone.Session.OpenedAt = f.Session.OpenedAt.UTC()
-	if !f.Session.ClosedAt.IsZero() {
-		clone.Session.ClosedAt = f.Session.ClosedAt.UTC()
-	}
+	clone.Session.ClosedAt = f.Session.ClosedAt.UTC()
 
 	clone.Participants = slices.Clone(f.Participants)
 	for i := range clone.Participants {
 		participant := &clone.Participants[i]
-		participant.From, participant.Until = utc(participant.From), utc(participant.Until)
+		participant.From, participant.Until = participant.From.UTC(), participant.Until.UTC()
 	}
 
 	clone.Items = slices.Clone(f.Items)
@@ -164,7 +162,7 @@ func normalizeActs(acts []Act, end time.Time) []Act {
 		}
 		act.At = act.At.UTC()
 		if !act.Due.WholeDay {
-			act.Due.At = utc(act.Due.At)
+			act.Due.At = act.Due.At.UTC()
 		}
 
 		if precedesClose(act, end) {

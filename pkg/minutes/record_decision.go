@@ -3,7 +3,6 @@ package minutes
 import (
 	"slices"
 	"strconv"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -235,13 +234,6 @@ func (p *stepPlan) act(act Act) *eventv1.ActRecorded {
 	}
 
 	return event
-}
-
-func utc(t time.Time) time.Time {
-	if t.IsZero() {
-		return t
-	}
-	return t.UTC()
 }
 
 // CharterOf has the rule and the electorate of one decision in a file.

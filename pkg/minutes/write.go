@@ -35,6 +35,9 @@ func Write(w io.Writer, f *File, format string) error {
 
 const indent = "  "
 
+// brackets has the opening and the closing bracket of objects and lists.
+var brackets = [...]string{objectNode: "{}", listNode: "[]"}
+
 func newLine(w *bytes.Buffer, depth int) {
 	w.WriteByte('\n')
 	for range depth {
@@ -44,11 +47,8 @@ func newLine(w *bytes.Buffer, depth int) {
 
 // writeJSON writes a value. Inline objects are written on one line.
 func writeJSON(w *bytes.Buffer, n *node, depth int) {
-	opening, closing := "{", "}"
 	switch n.kind {
-	case objectNode:
-	case listNode:
-		opening, closing = "[", "]"
+	case objectNode, listNode:
 	case textNode:
 		w.WriteString(quote(n.value))
 		return
@@ -57,7 +57,7 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 		return
 	}
 
-	w.WriteString(opening)
+	w.WriteByte(brackets[n.kind][0])
 	for i, child := range n.children {
 		if i > 0 {
 			w.WriteByte(',')
@@ -82,7 +82,7 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 		newLine(w, depth)
 	}
 
-	w.WriteString(closing)
+	w.WriteByte(brackets[n.kind][1])
 }
 
 // writeYAML writes the members of an object or the entries of a list, each on a new line.
@@ -123,11 +123,8 @@ func isFlat(n *node) bool {
 
 // writeFlow writes a value on one line of YAML. inFlow is true for values within a list or an object on that line.
 func writeFlow(w *bytes.Buffer, n *node, inFlow bool) {
-	opening, closing := "{", "}"
 	switch n.kind {
-	case objectNode:
-	case listNode:
-		opening, closing = "[", "]"
+	case objectNode, listNode:
 	case textNode:
 		w.WriteString(yamlText(n, inFlow))
 		return
@@ -136,7 +133,7 @@ func writeFlow(w *bytes.Buffer, n *node, inFlow bool) {
 		return
 	}
 
-	w.WriteString(opening)
+	w.WriteByte(brackets[n.kind][0])
 	for i, child := range n.children {
 		if i > 0 {
 			w.WriteString(", ")
@@ -147,7 +144,7 @@ func writeFlow(w *bytes.Buffer, n *node, inFlow bool) {
 		writeFlow(w, child, true)
 	}
 
-	w.WriteString(closing)
+	w.WriteByte(brackets[n.kind][1])
 }
 
 var (
