@@ -190,7 +190,7 @@ func (s *source) scanCall(dir string, file *ast.File, declaration ast.Decl, c *a
 	called := types.ExprString(c.Fun)
 	name := called[strings.LastIndex(called, ".")+1:]
 	switch {
-	case called == "decider.Refuse" && len(c.Args) > 0:
+	case (called == "decider.Refuse" || called == "refusedAs") && len(c.Args) > 0:
 		if strings.HasSuffix(types.ExprString(c.Args[0]), ".Unreadable") {
 			return // the code is in the declaration of a call.Service
 		}
@@ -224,8 +224,7 @@ func (s *source) scanComposite(dir string, file *ast.File, declaration ast.Decl,
 
 		switch key := types.ExprString(kv.Key); {
 		case key == "Code" && c.Type != nil && types.ExprString(c.Type) == "decider.Refusal",
-			key == "Unreadable" && c.Type != nil && types.ExprString(c.Type) == "call.Service",
-			key == "Refusal" && strings.HasPrefix(dir, "services/gateway"):
+			key == "Unreadable" && c.Type != nil && types.ExprString(c.Type) == "call.Service":
 			for _, code := range s.codes(dir, file, declaration, kv.Value) {
 				s.sites = append(s.sites, refusalSite{s.set.Position(c.Pos()).String(), code, nil})
 			}
@@ -253,7 +252,7 @@ func argumentNames(c *ast.CallExpr, code string) []string {
 }
 
 // codes returns the possible values of an expression: a literal, a constant, a variable that is set to one of
-// these, the default in cmp.Or, or the kind of an aggregate followed by a literal.
+// these, the field code of a table, the default in cmp.Or, or the kind of an aggregate followed by a literal.
 func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.Expr) []string {
 	if text, ok := literal(e); ok {
 		return []string{text}
@@ -266,6 +265,10 @@ func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.E
 		}
 		return s.assignedCodes(dir, file, declaration, e.Name)
 	case *ast.SelectorExpr:
+		if e.Sel.Name == "code" {
+			return tableCodes(declaration)
+		}
+
 		for _, i := range file.Imports {
 			path, _ := literal(i.Path)
 			relative, inModule := strings.CutPrefix(path, module)
@@ -277,7 +280,7 @@ func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.E
 			}
 		}
 	case *ast.CallExpr:
-		if types.ExprString(e.Fun) == "cmp.Or" { // the others are fields named Refusal, which scanComposite finds
+		if types.ExprString(e.Fun) == "cmp.Or" { // the others come from the gateway's refusedAs
 			return s.codes(dir, file, declaration, e.Args[len(e.Args)-1])
 		}
 	case *ast.BinaryExpr:
@@ -291,6 +294,21 @@ func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.E
 	}
 
 	return nil
+}
+
+// tableCodes returns the codes in the composite literals of a function.
+func tableCodes(declaration ast.Decl) (codes []string) {
+	for n := range ast.Preorder(declaration) {
+		if row, ok := n.(*ast.CompositeLit); ok {
+			for _, cell := range row.Elts {
+				if text, ok := literal(cell); ok && codeForm.MatchString(text) {
+					codes = append(codes, text)
+				}
+			}
+		}
+	}
+
+	return codes
 }
 
 // assignedCodes returns the codes that a function assigns to a variable.
