@@ -148,7 +148,10 @@ var libraryUsers = []struct {
 	},
 	{
 		"github.com/gorilla/websocket",
-		[]string{"tavolo/services/gateway/live", "tavolo/services/gateway/files", "tavolo/services/tavolo/bench"},
+		[]string{
+			"tavolo/services/gateway/live", "tavolo/services/gateway/files",
+			"tavolo/services/gateway/internal/gatewaytest", "tavolo/services/tavolo/bench",
+		},
 		"only the gateway speaks with browsers; the bench is a crowd of them",
 	},
 	{"github.com/minio/highwayhash", []string{"tavolo/pkg/natsfiles"}, "the checksum that the server keeps of a stream"},

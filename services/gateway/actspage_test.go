@@ -13,9 +13,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
 var slip = regexp.MustCompile(`(?s)name="command" value="([^"]*)".*?name="do" value="([^"]*)".*?name="who" value="([^"]*)".*?<button[^>]*>([^<]*)<`)
@@ -24,32 +27,32 @@ var slip = regexp.MustCompile(`(?s)name="command" value="([^"]*)".*?name="do" va
 func TestLeadFormsWithoutJavaScript(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
+	h := Start(t)
 	view := &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Lunedì", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN},
 		Seats: []*apiv1.ParticipantView{{Participant: "giulia", Name: "Giulia", Present: true}, {Participant: "me", Name: "Anna", Namesake: 2, Present: true}, {Participant: "gone", Name: "Elio"}}}
-	h.respond("get_session", func(proto.Message) (proto.Message, error) { return view, nil })
-	h.respond("grants", func(proto.Message) (proto.Message, error) { return &apiv1.ListGrantsResponse{}, nil })
-	anna, giulia := h.signIn("anna", in(takePart, "me")), h.signIn("giulia", in(facilitate, "giulia"))
+	Respond(h, query.GetSession, func(*apiv1.GetSessionRequest) (*apiv1.SessionView, error) { return view, nil })
+	Return(h, peoplecall.ListGrants, &apiv1.ListGrantsResponse{})
+	anna, giulia := h.SignIn("anna", Member(TakePart, "me")), h.SignIn("giulia", Member(Facilitate, "giulia"))
 	const page = "/w/dsm/s/orari:s/lead"
 
 	// send presses a button on the page and returns the resulting command.
 	send := func(button string, who []string) *commandv1.Command {
 		t.Helper()
 
-		shown := h.do(http.MethodGet, page+"?lang=it", "", who...)
-		for _, f := range slip.FindAllStringSubmatch(shown.body, -1) {
+		shown := h.Get(page+"?lang=it", who...)
+		for _, f := range slip.FindAllStringSubmatch(shown.Body, -1) {
 			if f[4] != button {
 				continue
 			}
-			before := len(h.commands)
-			r := h.do(http.MethodPost, page, url.Values{"command": {f[1]}, "do": {f[2]}, "who": {f[3]}}.Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded"}, who...)...)
-			if r.status != http.StatusOK || len(h.commands) != before+1 { // the client followed the redirect
-				t.Fatalf("%s: %d %s, %d commands", button, r.status, r.body, len(h.commands)-before)
+			before := len(h.Commands)
+			r := h.Do(http.MethodPost, page, url.Values{"command": {f[1]}, "do": {f[2]}, "who": {f[3]}}.Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded"}, who...)...)
+			if r.Status != http.StatusOK || len(h.Commands) != before+1 { // the client followed the redirect
+				t.Fatalf("%s: %d %s, %d commands", button, r.Status, r.Body, len(h.Commands)-before)
 			}
-			return h.commands[before].Commands[0]
+			return h.Commands[before].Commands[0]
 		}
 
-		t.Fatalf("there is no button %q in %s", button, shown.body)
+		t.Fatalf("there is no button %q in %s", button, shown.Body)
 		return nil
 	}
 
@@ -67,24 +70,24 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 	if c := send("Sono qui: guido io", giulia).GetHandOverLead(); c == nil || c.Participant != "" {
 		t.Errorf("%v", c)
 	}
-	if strings.Contains(h.logged.String(), "request failed") {
-		t.Errorf("what was done is logged as a failure: %s", h.logged)
+	if strings.Contains(h.Log.String(), "request failed") {
+		t.Errorf("what was done is logged as a failure: %s", h.Log)
 	}
 
 	// A refusal appears on the page, and an invalid form sends no command.
-	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	h.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("session/closed")
 	}
 
 	for body, want := range map[string]int{"command=019aa000-0000-7000-8000-000000000001&do=agree&who=gone": http.StatusConflict, "command=x&do=agree&who=gone": http.StatusUnprocessableEntity, "do=everything": http.StatusUnprocessableEntity} {
-		r := h.do(http.MethodPost, page, body, append([]string{"Content-Type", "application/x-www-form-urlencoded"}, anna...)...)
-		if r.status != want || !strings.Contains(r.body, `role="alert"`) {
-			t.Errorf("%s: %d %s", body, r.status, r.body)
+		r := h.Do(http.MethodPost, page, body, append([]string{"Content-Type", "application/x-www-form-urlencoded"}, anna...)...)
+		if r.Status != want || !strings.Contains(r.Body, `role="alert"`) {
+			t.Errorf("%s: %d %s", body, r.Status, r.Body)
 		}
 	}
 
-	if r := h.do(http.MethodGet, page, "", anonymous...); r.status != http.StatusUnauthorized {
-		t.Errorf("nobody reads it: %d", r.status)
+	if r := h.Get(page, Anonymous...); r.Status != http.StatusUnauthorized {
+		t.Errorf("nobody reads it: %d", r.Status)
 	}
 }
 
@@ -103,8 +106,8 @@ func acts(page string) (all []string, ids map[string]string) {
 }
 
 // sendAct submits a form like a browser.
-func (h *testServer) sendAct(page string, form url.Values, who ...string) reply {
-	return h.do(http.MethodPost, page, form.Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded", "Origin", "http://" + h.gateway.Addr()}, who...)...)
+func sendAct(h *Server, page string, form url.Values, who ...string) Response {
+	return h.Do(http.MethodPost, page, form.Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded", "Origin", h.URL("")}, who...)...)
 }
 
 // Each form is offered only to people who may use it, and becomes one command.
@@ -160,9 +163,9 @@ func TestActsWithoutJavaScript(t *testing.T) {
 			as: "anna", send: "withdraw orari:i 1", want: `withdraw_contribution:{workspace:"dsm" item:"orari:i" session:"orari:s" number:1 by:"me"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := openPages(t)
-			h.respond("leads", func(q proto.Message) (proto.Message, error) {
-				if q.(*apiv1.LeadsRequest).Participant == "elio" {
+			h := StartVoting(t)
+			Respond(h, query.LedSessions, func(q *apiv1.LeadsRequest) (*apiv1.LeadsResponse, error) {
+				if q.Participant == "elio" {
 					return &apiv1.LeadsResponse{Sessions: []string{"orari:s"}}, nil
 				}
 				return &apiv1.LeadsResponse{}, nil
@@ -170,18 +173,18 @@ func TestActsWithoutJavaScript(t *testing.T) {
 
 			if c.decision != nil {
 				c.decision.Id = "orari:s:d"
-				h.respond("get_decision", func(proto.Message) (proto.Message, error) { return c.decision, nil })
+				Respond(h, query.GetDecision, func(*apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) { return c.decision, nil })
 			} else {
-				h.respond("get_session", func(proto.Message) (proto.Message, error) { return c.session, nil })
+				Respond(h, query.GetSession, func(*apiv1.GetSessionRequest) (*apiv1.SessionView, error) { return c.session, nil })
 			}
 
-			people := map[string][]string{"anna": h.signIn("anna", in(takePart, "me")), "elio": h.signIn("elio", in(takePart, "elio")), "giulia": h.signIn("giulia", in(facilitate, "giulia"))}
+			people := map[string][]string{"anna": h.SignIn("anna", Member(TakePart, "me")), "elio": h.SignIn("elio", Member(TakePart, "elio")), "giulia": h.SignIn("giulia", Member(Facilitate, "giulia"))}
 			id := ""
 			for who, want := range map[string][]string{"anna": c.anna, "elio": c.elio, "giulia": c.giulia} {
-				r := h.do(http.MethodGet, c.page, "", people[who]...)
-				got, ids := acts(r.body)
-				if r.status != http.StatusOK || !slices.Equal(got, want) {
-					t.Errorf("%s is offered %q, want %q: %d %s", who, got, want, r.status, r.body)
+				r := h.Get(c.page, people[who]...)
+				got, ids := acts(r.Body)
+				if r.Status != http.StatusOK || !slices.Equal(got, want) {
+					t.Errorf("%s is offered %q, want %q: %d %s", who, got, want, r.Status, r.Body)
 				}
 				if who == c.as {
 					id = ids[c.send]
@@ -193,12 +196,12 @@ func TestActsWithoutJavaScript(t *testing.T) {
 			if do == "move" {
 				form.Set("when", "2026-03-05T18:00") // in Italian time
 			}
-			if r := h.sendAct(c.page, form, people[c.as]...); r.status != http.StatusOK { // the client followed the redirect
-				t.Fatalf("%d %s", r.status, r.body)
+			if r := sendAct(h, c.page, form, people[c.as]...); r.Status != http.StatusOK { // the client followed the redirect
+				t.Fatalf("%d %s", r.Status, r.Body)
 			}
 
-			h.sendAct(c.page, form, people[c.as]...)
-			all := h.recorded()
+			sendAct(h, c.page, form, people[c.as]...)
+			all := h.Recorded()
 			if len(all) != 2 || all[0].Id != all[1].Id {
 				t.Fatalf("a form that is sent twice is not one command: %v", all)
 			}
@@ -222,15 +225,13 @@ func formatCommand(c *commandv1.Command) string {
 func TestRefusedFormKeepsItsInput(t *testing.T) {
 	t.Parallel()
 
-	h := openPages(t)
-	h.respond("leads", func(proto.Message) (proto.Message, error) { return &apiv1.LeadsResponse{}, nil })
+	h := StartVoting(t)
+	Return(h, query.LedSessions, &apiv1.LeadsResponse{})
 
-	h.respond("get_decision", func(proto.Message) (proto.Message, error) {
-		return &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED}, nil
-	})
+	Return(h, query.GetDecision, &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED})
 
 	const page = "/w/dsm/d/orari:s:d/change"
-	_, ids := acts(h.do(http.MethodGet, page, "", ada...).body)
+	_, ids := acts(h.Get(page, Ada...).Body)
 	typed := "Ero <b>assente</b>\r\ne non ho votato"
 	form := url.Values{"command": {ids["contest"]}, "do": {"contest"}, "text": {typed}}
 	kept := html.EscapeString("Ero <b>assente</b>\ne non ho votato")
@@ -242,27 +243,27 @@ func TestRefusedFormKeepsItsInput(t *testing.T) {
 		"decision/already-contested": {http.StatusConflict, "decision/already-contested"},
 		"bus/unavailable":            {http.StatusServiceUnavailable, "Invia di nuovo"},
 	} {
-		h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) { return nil, decider.Refuse(code) }
-		r := h.sendAct(page, form, ada...)
-		if r.status != want.status || !strings.Contains(r.body, want.says) || !strings.Contains(r.body, kept) || !strings.Contains(r.body, ids["contest"]) || !strings.Contains(r.body, `role="alert"`) {
-			t.Errorf("%s: %d %s", code, r.status, r.body)
+		h.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) { return nil, decider.Refuse(code) }
+		r := sendAct(h, page, form, Ada...)
+		if r.Status != want.status || !strings.Contains(r.Body, want.says) || !strings.Contains(r.Body, kept) || !strings.Contains(r.Body, ids["contest"]) || !strings.Contains(r.Body, `role="alert"`) {
+			t.Errorf("%s: %d %s", code, r.Status, r.Body)
 		}
 	}
 
-	h.ledger = nil
-	before := len(h.recorded())
+	h.Ledger = nil
+	before := len(h.Recorded())
 
 	for name, form := range map[string]url.Values{
 		"without a text":        {"command": {ids["contest"]}, "do": {"contest"}, "text": {" \n"}},
 		"with an id of its own": {"command": {"1"}, "do": {"contest"}, "text": {"x"}},
 		"of another page":       {"command": {ids["contest"]}, "do": {"withdraw"}, "who": {"orari:i 1"}},
 	} {
-		if r := h.sendAct(page, form, ada...); r.status != http.StatusUnprocessableEntity || !strings.Contains(r.body, `role="alert"`) {
-			t.Errorf("a form %s: %d %s", name, r.status, r.body)
+		if r := sendAct(h, page, form, Ada...); r.Status != http.StatusUnprocessableEntity || !strings.Contains(r.Body, `role="alert"`) {
+			t.Errorf("a form %s: %d %s", name, r.Status, r.Body)
 		}
 	}
 
-	if n := len(h.recorded()); n != before {
+	if n := len(h.Recorded()); n != before {
 		t.Errorf("%d commands came of it", n-before)
 	}
 }

@@ -8,17 +8,19 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
 // datesRecord simulates the record of a session without a date.
 type datesRecord struct {
-	*testServer
+	*Server
 	view *apiv1.DatesResponse
 	days []string
 }
@@ -26,7 +28,7 @@ type datesRecord struct {
 const datesLink = "/when/dsm/orari:s/0123456789abcdefghijkl"
 
 func openPoll(t *testing.T) *datesRecord {
-	p := &datesRecord{testServer: open(t), view: &apiv1.DatesResponse{
+	p := &datesRecord{Server: Start(t), view: &apiv1.DatesResponse{
 		Session: &apiv1.SessionSummary{Title: "Gruppo", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED},
 		Dates:   &apiv1.DatesView{Open: true, Link: "0123456789abcdefghijkl"},
 	}}
@@ -37,18 +39,16 @@ func openPoll(t *testing.T) *datesRecord {
 		p.days = append(p.days, at.AsTime().Format(time.RFC3339))
 	}
 
-	p.respond("dates", func(q proto.Message) (proto.Message, error) {
-		if q.(*apiv1.DatesRequest).Session != "orari:s" {
+	Respond(p.Server, query.Dates, func(q *apiv1.DatesRequest) (*apiv1.DatesResponse, error) {
+		if q.Session != "orari:s" {
 			return nil, decider.Refuse("session/unknown")
 		}
 		return p.view, nil
 	})
 
-	p.respond("get_initiative", func(proto.Message) (proto.Message, error) {
-		return &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada-p", Name: "Ada"}}}, nil
-	})
+	Return(p.Server, query.GetInitiative, &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada-p", Name: "Ada"}}})
 
-	p.ledger = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	p.Ledger = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		d := p.view.Dates
 		if a := b.Commands[0].GetAnswerDates(); a != nil {
 			for _, was := range d.Answers {
@@ -57,7 +57,7 @@ func openPoll(t *testing.T) *datesRecord {
 					return &commandv1.Receipt{Sequence: 1}, nil
 				}
 			}
-			words := p.sealed[len(p.sealed)-1].Words
+			words := LastRequest(p.Server, peoplecall.Seal).Words
 			d.Answers = append(d.Answers, &apiv1.DatesAnswerView{Answer: a.Answer, Name: words[0].Text, Can: a.Can})
 		}
 
@@ -75,20 +75,20 @@ type device struct {
 	cookie []string
 }
 
-func (d *device) answers(form url.Values) reply {
-	d.t.Helper()
+func (d *device) answers(form url.Values) Response {
+	d.T.Helper()
 
-	page := d.do(http.MethodGet, datesLink, "", d.cookie...)
-	for _, c := range page.header.Values("Set-Cookie") {
+	page := d.Get(datesLink, d.cookie...)
+	for _, c := range page.Header.Values("Set-Cookie") {
 		d.keep(c)
 	}
 
-	form.Set("command", formID.FindStringSubmatch(page.body)[1])
+	form.Set("command", formID.FindStringSubmatch(page.Body)[1])
 	if form.Get("do") == "" {
 		form.Set("do", "answer")
 	}
 
-	r := d.sendAct(datesLink, form, d.cookie...)
+	r := sendAct(d.Server, datesLink, form, d.cookie...)
 	if form.Get("do") == "next" { // the response sets the cookie and redirects
 		d.cookie[1] += ".shared"
 	}
@@ -109,15 +109,15 @@ func TestDates_InvalidLinksAreNotFound(t *testing.T) {
 	t.Parallel()
 	p := openPoll(t)
 	for _, address := range []string{datesLink[:len(datesLink)-1], datesLink + "x", "/when/dsm/orari:other/0123456789abcdefghijkl", "/when/dsm/orari:s/%20"} {
-		if r := p.do(http.MethodGet, address, "", anonymous...); r.status != http.StatusNotFound ||
-			r.header.Get("Tavolo-Code") != "gateway/dates-link" || strings.Contains(r.body, "Gruppo") {
-			t.Errorf("%s: %d %v", address, r.status, r.header)
+		if r := p.Get(address, Anonymous...); r.Status != http.StatusNotFound ||
+			r.Code() != "gateway/dates-link" || strings.Contains(r.Body, "Gruppo") {
+			t.Errorf("%s: %d %v", address, r.Status, r.Header)
 		}
 	}
 
 	p.view.Dates.Link = "" // no question was asked
-	if r := p.do(http.MethodGet, "/when/dsm/orari:s/", "", anonymous...); r.status != http.StatusNotFound {
-		t.Errorf("an empty link: %d", r.status)
+	if r := p.Get("/when/dsm/orari:s/", Anonymous...); r.Status != http.StatusNotFound {
+		t.Errorf("an empty link: %d", r.Status)
 	}
 }
 
@@ -125,14 +125,14 @@ func TestDates_OpeningTheLinkChangesNothing(t *testing.T) {
 	t.Parallel()
 	p := openPoll(t)
 	for range 2 {
-		if r := p.do(http.MethodGet, datesLink, "", anonymous...); r.status != http.StatusOK ||
-			!strings.Contains(r.body, "Gruppo") {
-			t.Fatalf("%d %s", r.status, r.body)
+		if r := p.Get(datesLink, Anonymous...); r.Status != http.StatusOK ||
+			!strings.Contains(r.Body, "Gruppo") {
+			t.Fatalf("%d %s", r.Status, r.Body)
 		}
 	}
 
-	if len(p.commands) > 0 {
-		t.Errorf("it sends %v", p.commands)
+	if len(p.Commands) > 0 {
+		t.Errorf("it sends %v", p.Commands)
 	}
 }
 
@@ -141,8 +141,8 @@ func TestDates_RepeatedAnswerReplacesTheFirst(t *testing.T) {
 
 	p := openPoll(t)
 	phone, other := &device{datesRecord: p}, &device{datesRecord: p}
-	if r := phone.answers(url.Values{"name": {"Bruno"}, "can": p.days}); r.status != http.StatusOK || !strings.Contains(r.body, "Bruno") {
-		t.Fatalf("%d %s", r.status, r.body)
+	if r := phone.answers(url.Values{"name": {"Bruno"}, "can": p.days}); r.Status != http.StatusOK || !strings.Contains(r.Body, "Bruno") {
+		t.Fatalf("%d %s", r.Status, r.Body)
 	}
 
 	phone.answers(url.Values{"none": {"yes"}}) // the form shows this device's answer and needs no name
@@ -164,13 +164,13 @@ func TestDates_SharedDeviceProtectsOtherAnswers(t *testing.T) {
 	tablet.answers(url.Values{"name": {"Bruno"}, "can": p.days})
 	tablet.answers(url.Values{"do": {"next"}})
 
-	if r := p.do(http.MethodGet, datesLink, "", tablet.cookie...); strings.Contains(r.body, "Bruno") || !strings.Contains(r.body, `name="name"`) {
-		t.Errorf("who comes next reads %s", r.body)
+	if r := p.Get(datesLink, tablet.cookie...); strings.Contains(r.Body, "Bruno") || !strings.Contains(r.Body, `name="name"`) {
+		t.Errorf("who comes next reads %s", r.Body)
 	}
 
 	tablet.answers(url.Values{"name": {"Carla"}, "can": p.days[1:]})
-	if r := tablet.answers(url.Values{"name": {"bruno"}, "can": p.days[:1]}); r.status != http.StatusConflict || !strings.Contains(r.body, `value="same"`) {
-		t.Errorf("another Bruno is not asked whether it is him: %d", r.status)
+	if r := tablet.answers(url.Values{"name": {"bruno"}, "can": p.days[:1]}); r.Status != http.StatusConflict || !strings.Contains(r.Body, `value="same"`) {
+		t.Errorf("another Bruno is not asked whether it is him: %d", r.Status)
 	}
 	if a := p.view.Dates.Answers; len(a) != 2 || len(a[0].Can) != 2 {
 		t.Fatalf("the answers are %v", a)
@@ -187,8 +187,8 @@ func TestDates_ParticipantHasOneAnswerOnAllDevices(t *testing.T) {
 	p := openPoll(t)
 	seat := &apiv1.Membership{Workspace: "dsm", Initiative: "orari", Grant: apiv1.Grant_GRANT_TAKE_PART, Participant: "ada-p"}
 
-	phone, laptop := &device{p, p.signIn("phone", seat)}, &device{p, p.signIn("laptop", seat)}
-	if r := p.do(http.MethodGet, datesLink, "", phone.cookie...); !strings.Contains(r.body, `value="Ada"`) {
+	phone, laptop := &device{p, p.SignIn("phone", seat)}, &device{p, p.SignIn("laptop", seat)}
+	if r := p.Get(datesLink, phone.cookie...); !strings.Contains(r.Body, `value="Ada"`) {
 		t.Error("her name is not there")
 	}
 
@@ -213,17 +213,17 @@ func TestDates_InvalidAnswerReturnsWithItsInput(t *testing.T) {
 		"no day":         {"name": {"Bruno"}, "can": {"tomorrow"}},
 		"nothing there":  {"do": {"take-back"}},
 	} {
-		if r := phone.answers(form); r.status != http.StatusUnprocessableEntity || !strings.Contains(r.body, `role="alert"`) || form.Has("name") && !strings.Contains(r.body, form.Get("name")) {
-			t.Errorf("%s: %d", name, r.status)
+		if r := phone.answers(form); r.Status != http.StatusUnprocessableEntity || !strings.Contains(r.Body, `role="alert"`) || form.Has("name") && !strings.Contains(r.Body, form.Get("name")) {
+			t.Errorf("%s: %d", name, r.Status)
 		}
 	}
 
-	p.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	p.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("session/dates-over")
 	}
 
-	if r := phone.answers(url.Values{"name": {"Bruno"}, "can": p.days}); r.header.Get("Tavolo-Code") != "session/dates-over" {
-		t.Errorf("too late: %d %v", r.status, r.header)
+	if r := phone.answers(url.Values{"name": {"Bruno"}, "can": p.days}); r.Code() != "session/dates-over" {
+		t.Errorf("too late: %d %v", r.Status, r.Header)
 	}
 }
 
@@ -234,11 +234,11 @@ func TestDates_UseItalianTimeAcrossClockChanges(t *testing.T) {
 	sunday := time.Date(year, 3, 31, 8, 0, 0, 0, time.UTC)
 	sunday = sunday.AddDate(0, 0, -int(sunday.Weekday())) // the last Sunday in March, when summer time begins
 	p.view.Dates.Dates = []*apiv1.DateView{{StartsAt: timestamppb.New(sunday.AddDate(0, 0, -1))}, {StartsAt: timestamppb.New(sunday)}}
-	r := p.do(http.MethodGet, datesLink, "", append([]string{"Accept-Language", "it"}, anonymous...)...)
+	r := p.Get(datesLink, append([]string{"Accept-Language", "it"}, Anonymous...)...)
 
 	for _, hour := range []string{"alle 09:00", "alle 10:00"} {
-		if !strings.Contains(r.body, hour) {
-			t.Errorf("%s is not in %s", hour, r.body)
+		if !strings.Contains(r.Body, hour) {
+			t.Errorf("%s is not in %s", hour, r.Body)
 		}
 	}
 }

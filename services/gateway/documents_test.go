@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -54,6 +55,8 @@ func form(t *testing.T, command, title, name, content string) (body, contentType
 
 	return b.String(), w.FormDataContentType()
 }
+
+var formFields = regexp.MustCompile(`(?s)name="command" value="([^"]*)".*?name="do" value="([^"]*)".*?name="who" value="([^"]*)"`)
 
 const aCommand = "01980000-0000-7000-8000-00000000000a"
 
@@ -266,7 +269,7 @@ func TestAPhotoWithoutJavaScript(t *testing.T) {
 		}
 	}
 
-	command := slip.FindStringSubmatch(shown.body)[1]
+	command := formFields.FindStringSubmatch(shown.body)[1]
 	body, kind := form(t, command, "Il cartellone", "a.html", "<p>")
 	if r := a.do(http.MethodPost, page+"/add", body, append([]string{"Content-Type", kind}, anna...)...); r.status != http.StatusUnsupportedMediaType || !strings.Contains(r.body, "Il cartellone") || !strings.Contains(r.body, "session/document-kind") {
 		t.Errorf("%d %s", r.status, r.body)
@@ -277,7 +280,7 @@ func TestAPhotoWithoutJavaScript(t *testing.T) {
 		t.Errorf("%d, recorded are %v", r.status, a.all)
 	}
 
-	for _, f := range slip.FindAllStringSubmatch(shown.body, -1) {
+	for _, f := range formFields.FindAllStringSubmatch(shown.body, -1) {
 		if f[2] == "document-withdraw" {
 			r := a.do(http.MethodPost, page, "command="+f[1]+"&do="+f[2]+"&who="+f[3], append([]string{"Content-Type", "application/x-www-form-urlencoded"}, anna...)...)
 			if r.status != http.StatusOK || !a.off[1] || a.files() != 0 {

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"encoding/json"
-	"net/http"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -15,60 +14,58 @@ import (
 // Access to internals for tests: lower limits and single functions.
 
 // Limit changes a limit.
-type Limit func(*allLimits)
+type Limit func(*Limits)
 
 // InFlight and the functions below set limits low enough for tests to reach.
-func InFlight(n int) Limit { return func(l *allLimits) { l.InFlight = n } }
+func InFlight(n int) Limit { return func(l *Limits) { l.Edge.InFlight = n } }
 func PerAddress(perSecond float64, burst int) Limit {
-	return func(l *allLimits) { l.PerSecond, l.Burst = perSecond, burst }
+	return func(l *Limits) { l.Edge.PerSecond, l.Edge.Burst = perSecond, burst }
 }
 
 // PerDevice limits the requests of a device.
 func PerDevice(perSecond float64, burst, atOnce int, within time.Duration) Limit {
-	return func(l *allLimits) {
-		l.DevicePerSecond, l.DeviceBurst, l.DeviceConcurrency, l.DeviceWaitTimeout = perSecond, burst, atOnce, within
+	return func(l *Limits) {
+		l.Edge.DevicePerSecond, l.Edge.DeviceBurst, l.Edge.DeviceConcurrency, l.Edge.DeviceWaitTimeout = perSecond, burst, atOnce, within
 	}
 }
 
 // PerDeviceQueries limits the requests of a device that are not for files.
-func PerDeviceQueries(burst int) Limit { return func(l *allLimits) { l.DeviceQueryBurst = burst } }
+func PerDeviceQueries(burst int) Limit { return func(l *Limits) { l.Edge.DeviceQueryBurst = burst } }
 
 // Queue limits the number of waiting requests and their waiting time.
 func Queue(n int, within time.Duration) Limit {
-	return func(l *allLimits) { l.Waiting, l.WaitTimeout = n, within }
+	return func(l *Limits) { l.Edge.Waiting, l.Edge.WaitTimeout = n, within }
 }
 
 func HeadersWithin(d time.Duration) Limit {
-	return func(l *allLimits) { l.HeaderTimeout = d }
+	return func(l *Limits) { l.Edge.HeaderTimeout = d }
 }
-func BodyWithin(d time.Duration) Limit { return func(l *allLimits) { l.BodyTimeout = d } }
-func Sockets(n int) Limit              { return func(l *allLimits) { l.topics.Sockets = n } }
-func SocketsAt(n int) Limit            { return func(l *allLimits) { l.topics.PerDevice = n } }
+func BodyWithin(d time.Duration) Limit { return func(l *Limits) { l.Edge.BodyTimeout = d } }
+func Sockets(n int) Limit              { return func(l *Limits) { l.Live.Sockets = n } }
+func SocketsAt(n int) Limit            { return func(l *Limits) { l.Live.PerDevice = n } }
 func PingPong(ping, pong time.Duration) Limit {
-	return func(l *allLimits) { l.topics.Ping, l.topics.Silence = ping, pong }
+	return func(l *Limits) { l.Live.Ping, l.Live.Silence = ping, pong }
 }
 func Frames(perSecond float64, burst int) Limit {
-	return func(l *allLimits) { l.topics.PerSecond, l.topics.Burst = perSecond, burst }
+	return func(l *Limits) { l.Live.PerSecond, l.Live.Burst = perSecond, burst }
 }
 func Goodbye(d time.Duration) Limit {
-	return func(l *allLimits) { l.topics.CloseTimeout = d }
+	return func(l *Limits) { l.Live.CloseTimeout = d }
 }
-func RereadInterval(d time.Duration) Limit { return func(l *allLimits) { l.topics.RereadInterval = d } }
-func RetryDelay(d time.Duration) Limit     { return func(l *allLimits) { l.topics.RetryDelay = d } }
-func Pause(d time.Duration) Limit          { return func(l *allLimits) { l.topics.Pause = d } }
-func Linger(d time.Duration) Limit         { return func(l *allLimits) { l.topics.IdleLifetime = d } }
+func RereadInterval(d time.Duration) Limit { return func(l *Limits) { l.Live.RereadInterval = d } }
+func RetryDelay(d time.Duration) Limit     { return func(l *Limits) { l.Live.RetryDelay = d } }
+func Pause(d time.Duration) Limit          { return func(l *Limits) { l.Live.Pause = d } }
+func Linger(d time.Duration) Limit         { return func(l *Limits) { l.Live.IdleLifetime = d } }
 
 // StartWith starts the gateway with other limits.
 func StartWith(o Options, changes ...Limit) (*Gateway, error) {
-	l := defaults
+	l := DefaultLimits
 	for _, change := range changes {
 		change(&l)
 	}
-	return start(o, l)
+	o.Limits = &l
+	return Start(o)
 }
-
-// Handler returns the server's handler, for a test's own server.
-func (g *Gateway) Handler() http.Handler { return g.server.Handler }
 
 // Reconnect interrupts the gateway's NATS connection, which then reconnects.
 func (g *Gateway) Reconnect() error { return g.options.Conn.ForceReconnect() }
@@ -112,7 +109,7 @@ type Message map[string]struct {
 }
 
 // Calm sets the shortest time between two calm pushes.
-func Calm(d time.Duration) Limit { return func(l *allLimits) { l.topics.CalmPause = d } }
+func Calm(d time.Duration) Limit { return func(l *Limits) { l.Live.CalmPause = d } }
 
 // Topics returns the number of live documents.
 func (g *Gateway) Topics() int { return g.hub.Counts().Topics }

@@ -660,3 +660,9 @@ func TestExportsAndReport_ApplyTheFilter(t *testing.T) {
 		}
 	}
 }
+
+var ada = []string{"Cookie", "tavolo-device=of-ada"}
+
+func (h *testServer) showInitiative(public bool) {
+	h.respond("get_initiative", func(proto.Message) (proto.Message, error) { return &apiv1.InitiativeView{Public: public}, nil })
+}

@@ -25,6 +25,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -102,6 +103,8 @@ type Options struct {
 	BlindVotes bool
 	// MaxPages limits the pages that are open at once, each with a WebSocket. 0 means DefaultMaxPages.
 	MaxPages int
+	// Limits replaces DefaultLimits, so that tests can reach them.
+	Limits *Limits
 	// Documents stores the pictures and PDFs of sessions. If nil, none can be added.
 	Documents *documents.Store
 	// Web serves / and every path outside the API. If nil, these are not found.
@@ -120,13 +123,14 @@ type Options struct {
 // DefaultMaxPages is the default of Options.MaxPages.
 const DefaultMaxPages = live.DefaultMaxPages
 
-// allLimits holds the limits of the edge and of live documents. Only tests change the defaults.
-type allLimits struct {
-	edge.Limits
-	topics live.Limits
+// Limits are the limits of requests and of live documents.
+type Limits struct {
+	Edge edge.Limits
+	Live live.Limits
 }
 
-var defaults = allLimits{Limits: edge.DefaultLimits, topics: live.DefaultLimits}
+// DefaultLimits apply unless Options.Limits is set.
+var DefaultLimits = Limits{Edge: edge.DefaultLimits, Live: live.DefaultLimits}
 
 // ImportPermit checks that the sender of a minutes file may record in an initiative, and may send each of the
 // commands that the file results in.
@@ -134,10 +138,10 @@ type ImportPermit = rpc.ImportPermit
 
 // Gateway is the running service.
 type Gateway struct {
-	ctx      context.Context // canceled by Stop
-	cancel   context.CancelFunc
-	options  Options
-	limits   allLimits
+	ctx     context.Context // canceled by Stop
+	cancel  context.CancelFunc
+	options Options
+
 	hub      *live.Hub
 	edge     *edge.Edge
 	guard    *access.Guard
@@ -159,20 +163,19 @@ const readyTimeout = 4 * time.Second
 //
 // Refusals: gateway/loopback-only (Listen is reachable by others, but PublicURL is empty), gateway/public-url,
 // gateway/listen (invalid or in use), gateway/certificate, gateway/trusted-proxy.
-func Start(o Options) (*Gateway, error) { return start(o, defaults) }
-
-func start(o Options, l allLimits) (*Gateway, error) {
+func Start(o Options) (*Gateway, error) {
 	if o.Conn == nil || o.Sentence == nil {
 		return nil, errors.New("gateway: Conn and Sentence are needed")
 	}
 	if o.Logger == nil {
 		o.Logger = slog.Default()
 	}
+	l := *cmp.Or(o.Limits, &DefaultLimits)
 	if o.MaxPages > 0 {
-		l.topics.Sockets = o.MaxPages
+		l.Live.Sockets = o.MaxPages
 	}
 
-	g := &Gateway{options: o, limits: l}
+	g := &Gateway{options: o}
 	g.replies = &reply.Replies{Sentence: o.Sentence, Logger: o.Logger, Refused: func(r *http.Request, err error) {
 		g.edge.LogProxyFault(r, err)
 	}}
@@ -215,15 +218,15 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	}
 
 	g.edge = edge.New(edge.Config{
-		Limits: l.Limits, Replies: g.replies, Guard: g.guard, Logger: o.Logger, Public: g.public, Client: o.Client,
+		Limits: l.Edge, Replies: g.replies, Guard: g.guard, Logger: o.Logger, Public: g.public, Client: o.Client,
 	})
 	g.guard.Identified = g.edge.NoteDevice
 
-	g.api = rpc.New(rpc.Config{Conn: o.Conn, Logger: o.Logger, Limits: l.Limits, Replies: g.replies, Guard: g.guard,
+	g.api = rpc.New(rpc.Config{Conn: o.Conn, Logger: o.Logger, Limits: l.Edge, Replies: g.replies, Guard: g.guard,
 		Edge: g.edge, Methods: methods,
 		Version: o.Version, Import: o.Import, Read: o.Read, BlindVotes: o.BlindVotes})
 	if g.hub, err = live.New(live.Config{
-		Conn: o.Conn, Logger: o.Logger, Limits: l.topics, Replies: g.replies, Guard: g.guard,
+		Conn: o.Conn, Logger: o.Logger, Limits: l.Live, Replies: g.replies, Guard: g.guard,
 		Public: g.public, API: g.api,
 	}); err != nil {
 		return nil, errors.Join(err, g.listener.Close())
@@ -233,14 +236,14 @@ func start(o Options, l allLimits) (*Gateway, error) {
 	if g.files, err = files.New(files.Config{Ctx: g.ctx, Conn: o.Conn, Logger: o.Logger, Replies: g.replies,
 		Guard: g.guard, Edge: g.edge, API: g.api,
 		Documents: o.Documents, Releases: o.Releases, Checkpoint: o.Checkpoint,
-		History: o.History}, l.Addresses); err != nil {
+		History: o.History}, l.Edge.Addresses); err != nil {
 		g.hub.Close(context.Background())
 		return nil, errors.Join(err, g.listener.Close())
 	}
 
 	g.api.RemoveWithdrawnFiles = g.files.RemoveWithdrawnDocuments
 
-	g.site = site.New(site.Config{Conn: o.Conn, Limits: l.Limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
+	g.site = site.New(site.Config{Conn: o.Conn, Limits: l.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge,
 		API: g.api, Files: g.files,
 		Style: o.Style, ReadersURL: o.ReadersURL, Web: g.web})
 
@@ -302,6 +305,12 @@ func readCertificate(o Options) (*tls.Config, error) {
 
 // Addr returns the listening address, host:port.
 func (g *Gateway) Addr() string { return g.listener.Addr().String() }
+
+// Handler returns the handler of all requests.
+func (g *Gateway) Handler() http.Handler { return g.server.Handler }
+
+// LiveCounts returns the numbers of live documents and sockets.
+func (g *Gateway) LiveCounts() live.Counts { return g.hub.Counts() }
 
 // Stop accepts no new requests, closes every socket with code 1001 and waits for running requests until ctx ends;
 // then it closes their connections. It may be called more than once.

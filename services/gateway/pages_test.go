@@ -8,54 +8,16 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	peoplev1 "tavolo/proto/tavolo/people/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
 )
-
-// ada is the browser of Ada, who has a seat in the initiative orari of dsm.
-var ada = []string{"Cookie", "tavolo-device=of-ada"}
-
-// openPages starts a test server where Ada takes part and may vote for herself and for Bruno.
-func openPages(t *testing.T) *testServer {
-	t.Helper()
-
-	h := open(t)
-	h.devices["of-ada"] = &peoplev1.IdentifyResponse{Device: "d1", Account: "a1", Memberships: []*apiv1.Membership{
-		{Workspace: "dsm", Initiative: "orari", Participant: "p-ada", Grant: apiv1.Grant_GRANT_TAKE_PART},
-	}}
-	h.showInitiative(false)
-
-	h.respond("get_decision", func(proto.Message) (proto.Message, error) {
-		return &apiv1.DecisionView{Id: "orari:s:d", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN,
-			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Implementer: "p-bruno"},
-			Electors: []*eventv1.Elector{
-				{Participant: "p-ada", Constituency: "user", Standing: eventv1.Standing_STANDING_BINDING_VOTE},
-				{Participant: "p-bruno", Constituency: "user", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Proxy: &eventv1.Proxy{To: "p-ada"}},
-			}}, nil
-	})
-
-	h.respond("get_own_ballots", func(proto.Message) (proto.Message, error) {
-		return &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{{Decision: "orari:s:d", Participant: "p-ada", Open: true}, {Decision: "orari:s:d", Participant: "p-bruno", Open: true}}}, nil
-	})
-
-	return h
-}
-
-// showInitiative sets whether the initiative is public.
-func (h *testServer) showInitiative(public bool) {
-	h.respond("get_initiative", func(proto.Message) (proto.Message, error) {
-		return &apiv1.InitiativeView{Public: public, Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Orari"}, Participants: []*apiv1.ParticipantView{
-			{Participant: "p-ada", Ref: "u1", Name: "Ada"},
-			{Participant: "p-bruno", Ref: "u2", Name: "Bruno", Consents: []*eventv1.ConsentStated{{Participant: "p-bruno", Consent: "name_in_minutes"}, {Participant: "p-bruno", Consent: "words_in_minutes"}}},
-		}}, nil
-	})
-}
 
 const (
 	decisionPage = "/w/dsm/d/orari:s:d/page"
@@ -67,22 +29,20 @@ var commandField = regexp.MustCompile(`name="command" value="([^"]+)"`)
 // Objections appear at once and other choices after the close. The slip says so
 // before the person votes, if the rule allows objections.
 func TestSlipWarnsThatObjectionsAppearAtOnce(t *testing.T) {
-	h := openPages(t)
+	h := StartVoting(t)
 	for method, want := range map[eventv1.Method]bool{
 		eventv1.Method_METHOD_CONSENT: true, eventv1.Method_METHOD_CONSENSUS: true, eventv1.Method_METHOD_MAJORITY: false,
 	} {
-		h.respond("get_decision", func(proto.Message) (proto.Message, error) {
-			return &apiv1.DecisionView{Id: "orari:s:d", Question: "Aprire il sabato?",
-				Phase:   apiv1.DecisionPhase_DECISION_PHASE_OPEN,
-				Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}}}, nil
-		})
+		Return(h, query.GetDecision, &apiv1.DecisionView{Id: "orari:s:d", Question: "Aprire il sabato?",
+			Phase:   apiv1.DecisionPhase_DECISION_PHASE_OPEN,
+			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: method}}})
 
 		for lang, note := range map[string]string{
 			"it":          "Un&#39;obiezione la leggono subito tutti, con nome e motivo.",
 			"it-x-facile": "tutti leggono subito il tuo nome e il motivo",
 			"en":          "Everyone reads an objection at once, with the name and the reason.",
 		} {
-			body := h.do(http.MethodGet, ballotPage+"?lang="+lang, "", ada...).body
+			body := h.Get(ballotPage+"?lang="+lang, Ada...).Body
 			note, confirm := strings.Index(body, note), strings.Index(body, `type="submit"`)
 			if (note >= 0) != want || confirm < 0 || want && note > confirm {
 				t.Errorf("%s in %s: the note stands at %d, the button at %d", method, lang, note, confirm)
@@ -92,60 +52,50 @@ func TestSlipWarnsThatObjectionsAppearAtOnce(t *testing.T) {
 }
 
 // cast submits a ballot form like a browser.
-func (h *testServer) cast(form url.Values, headers ...string) reply {
-	h.t.Helper()
+func cast(h *Server, form url.Values, headers ...string) Response {
+	h.T.Helper()
 	stay := http.DefaultClient.CheckRedirect
 	http.DefaultClient.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	defer func() { http.DefaultClient.CheckRedirect = stay }()
-	all := append([]string{"Content-Type", "application/x-www-form-urlencoded", "Origin", "http://" + h.gateway.Addr(), "Sec-Fetch-Site", "same-origin"}, ada...)
-	return h.do(http.MethodPost, ballotPage, form.Encode(), append(all, headers...)...)
-}
-
-func (h *testServer) recorded() []*commandv1.Command {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	var all []*commandv1.Command
-	for _, b := range h.commands {
-		all = append(all, b.Commands...)
-	}
-	return all
+	all := append([]string{"Content-Type", "application/x-www-form-urlencoded", "Origin", h.URL(""), "Sec-Fetch-Site", "same-origin"}, Ada...)
+	return h.Do(http.MethodPost, ballotPage, form.Encode(), append(all, headers...)...)
 }
 
 // Bruno refused to be named, so others see his short id.
 func TestAMemberReadsADecisionWithNames(t *testing.T) {
 	t.Parallel()
-	h := openPages(t)
-	r := h.do(http.MethodGet, decisionPage, "", ada...)
-	if r.status != http.StatusOK || r.header.Get("Content-Type") != "text/html; charset=utf-8" || !strings.Contains(r.body, "Ada") || strings.Contains(r.body, "Bruno") || !strings.Contains(r.body, ballotPage) {
-		t.Errorf("%d %s", r.status, r.body)
+	h := StartVoting(t)
+	r := h.Get(decisionPage, Ada...)
+	if r.Status != http.StatusOK || r.Header.Get("Content-Type") != "text/html; charset=utf-8" || !strings.Contains(r.Body, "Ada") || strings.Contains(r.Body, "Bruno") || !strings.Contains(r.Body, ballotPage) {
+		t.Errorf("%d %s", r.Status, r.Body)
 	}
 }
 
 func TestAnonymousReadersSeePublicDecisionsWithoutPersons(t *testing.T) {
 	t.Parallel()
 
-	h := openPages(t)
-	r := h.do(http.MethodGet, decisionPage, "", anonymous...)
-	if r.status != http.StatusUnauthorized || r.header.Get("Tavolo-Code") != "account/signed-out" ||
-		strings.Contains(r.body, "Aprire il sabato") || h.queryCount("get_decision") != 0 {
-		t.Errorf("not public: %d %s %s", r.status, r.header.Get("Tavolo-Code"), r.body)
+	h := StartVoting(t)
+	r := h.Get(decisionPage, Anonymous...)
+	if r.Status != http.StatusUnauthorized || r.Code() != "account/signed-out" ||
+		strings.Contains(r.Body, "Aprire il sabato") || len(Requests(h, query.GetDecision)) != 0 {
+		t.Errorf("not public: %d %s %s", r.Status, r.Code(), r.Body)
 	}
 
-	h.showInitiative(true)
-	r = h.do(http.MethodGet, decisionPage, "", anonymous...)
-	if r.status != http.StatusOK || !strings.Contains(r.body, "Aprire il sabato") {
-		t.Fatalf("public: %d %s", r.status, r.body)
+	h.SetInitiative(true)
+	r = h.Get(decisionPage, Anonymous...)
+	if r.Status != http.StatusOK || !strings.Contains(r.Body, "Aprire il sabato") {
+		t.Fatalf("public: %d %s", r.Status, r.Body)
 	}
 
 	for _, person := range []string{"Ada", "Bruno", "p-ada", "p-bruno", "u1", ballotPage} {
-		if strings.Contains(r.body, person) {
+		if strings.Contains(r.Body, person) {
 			t.Errorf("%s is on a public page", person)
 		}
 	}
 
 	for _, path := range []string{ballotPage, "/w/dsm/s/orari:s/minutes", "/v1/workspaces/dsm/sessions/orari:s/minutes.md", "/v1/workspaces/dsm/sessions/orari:s/minutes.json", "/v1/workspaces/dsm/sessions/orari:s.ics", "/pages"} {
-		if r := h.do(http.MethodGet, path, "", anonymous...); r.status != http.StatusUnauthorized {
-			t.Errorf("%s of a public initiative: %d", path, r.status)
+		if r := h.Get(path, Anonymous...); r.Status != http.StatusUnauthorized {
+			t.Errorf("%s of a public initiative: %d", path, r.Status)
 		}
 	}
 }
@@ -153,31 +103,31 @@ func TestAnonymousReadersSeePublicDecisionsWithoutPersons(t *testing.T) {
 // A member of another group has only public access.
 func TestMembersOfOtherGroupsReadOnlyPublicData(t *testing.T) {
 	t.Parallel()
-	h := openPages(t)
-	if r := h.do(http.MethodGet, "/w/dsm/d/altro:s:d/page", "", ada...); r.status != http.StatusForbidden || strings.Contains(r.body, "Aprire") {
-		t.Errorf("%d %s", r.status, r.body)
+	h := StartVoting(t)
+	if r := h.Get("/w/dsm/d/altro:s:d/page", Ada...); r.Status != http.StatusForbidden || strings.Contains(r.Body, "Aprire") {
+		t.Errorf("%d %s", r.Status, r.Body)
 	}
-	if r := h.do(http.MethodGet, "/w/dsm/s/altro:s/minutes", "", ada...); r.status != http.StatusForbidden {
-		t.Errorf("%d", r.status)
+	if r := h.Get("/w/dsm/s/altro:s/minutes", Ada...); r.Status != http.StatusForbidden {
+		t.Errorf("%d", r.Status)
 	}
 }
 
 func TestBallotFormCountsOnce(t *testing.T) {
-	h := openPages(t)
-	page := h.do(http.MethodGet, ballotPage, "", ada...)
-	ids := commandField.FindAllStringSubmatch(page.body, -1)
-	if page.status != http.StatusOK || len(ids) != 2 || ids[0][1] == ids[1][1] {
-		t.Fatalf("%d, %d forms: %s", page.status, len(ids), page.body)
+	h := StartVoting(t)
+	page := h.Get(ballotPage, Ada...)
+	ids := commandField.FindAllStringSubmatch(page.Body, -1)
+	if page.Status != http.StatusOK || len(ids) != 2 || ids[0][1] == ids[1][1] {
+		t.Fatalf("%d, %d forms: %s", page.Status, len(ids), page.Body)
 	}
 
 	form := url.Values{"command": {ids[0][1]}, "participant": {"p-ada"}, "choice": {"for"}}
 	for range 2 {
-		if r := h.cast(form); r.status != http.StatusSeeOther || !strings.HasPrefix(r.header.Get("Location"), ballotPage+"/recorded?at=") {
-			t.Fatalf("%d %s %s", r.status, r.header.Get("Location"), r.body)
+		if r := cast(h, form); r.Status != http.StatusSeeOther || !strings.HasPrefix(r.Header.Get("Location"), ballotPage+"/recorded?at=") {
+			t.Fatalf("%d %s %s", r.Status, r.Header.Get("Location"), r.Body)
 		}
 	}
 
-	all := h.recorded()
+	all := h.Recorded()
 	if len(all) != 2 || all[0].Id != all[1].Id {
 		t.Fatalf("two of one form are not one command: %v", all)
 	}
@@ -188,50 +138,48 @@ func TestBallotFormCountsOnce(t *testing.T) {
 	}
 
 	form.Set("choice", "against")
-	h.cast(form)
+	cast(h, form)
 
-	if all = h.recorded(); all[2].Id == all[0].Id {
+	if all = h.Recorded(); all[2].Id == all[0].Id {
 		t.Error("another choice on the same form is taken for the first one sent twice")
 	}
 
-	h.cast(url.Values{"command": {ids[1][1]}, "participant": {"p-bruno"}, "choice": {"abstain"}})
-	if all = h.recorded(); len(all) != 4 || all[3].GetCastBallots().GetBallots()[0].GetParticipant() != "p-bruno" {
+	cast(h, url.Values{"command": {ids[1][1]}, "participant": {"p-bruno"}, "choice": {"abstain"}})
+	if all = h.Recorded(); len(all) != 4 || all[3].GetCastBallots().GetBallots()[0].GetParticipant() != "p-bruno" {
 		t.Error("the holder of a proxy cannot vote with it")
 	}
 }
 
 func TestConfirmationShowsTheRecordedBallot(t *testing.T) {
 	t.Parallel()
-	h := openPages(t)
+	h := StartVoting(t)
 
-	h.respond("get_own_ballots", func(proto.Message) (proto.Message, error) {
-		return &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{{Decision: "orari:s:d", Participant: "p-ada", Choice: eventv1.Choice_CHOICE_AGAINST, Open: true}}}, nil
-	})
+	Return(h, query.GetOwnBallots, &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{{Decision: "orari:s:d", Participant: "p-ada", Choice: eventv1.Choice_CHOICE_AGAINST, Open: true}}})
 
-	r := h.do(http.MethodGet, ballotPage+"/recorded?at=7&lang=en", "", ada...)
-	if r.status != http.StatusOK || !strings.Contains(r.body, "Recorded: Against.") ||
-		h.lastMinimumSequence("get_own_ballots") != 7 {
-		t.Errorf("%d %s", r.status, r.body)
+	r := h.Get(ballotPage+"/recorded?at=7&lang=en", Ada...)
+	if r.Status != http.StatusOK || !strings.Contains(r.Body, "Recorded: Against.") ||
+		LastRequest(h, query.GetOwnBallots).GetAtLeastSequence() != 7 {
+		t.Errorf("%d %s", r.Status, r.Body)
 	}
 }
 
 func TestLateBallotExplainsThatVotingClosed(t *testing.T) {
-	h := openPages(t)
-	id := commandField.FindStringSubmatch(h.do(http.MethodGet, ballotPage, "", ada...).body)[1]
+	h := StartVoting(t)
+	id := commandField.FindStringSubmatch(h.Get(ballotPage, Ada...).Body)[1]
 
-	h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	h.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		return nil, decider.Refuse("decision/not-open")
 	}
 
-	r := h.cast(url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"for"}}, "Accept-Language", "en")
-	if r.status != http.StatusConflict || !strings.Contains(r.body, "Voting has closed already. This choice was not counted.") {
-		t.Errorf("%d %s", r.status, r.body)
+	r := cast(h, url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"for"}}, "Accept-Language", "en")
+	if r.Status != http.StatusConflict || !strings.Contains(r.Body, "Voting has closed already. This choice was not counted.") {
+		t.Errorf("%d %s", r.Status, r.Body)
 	}
 }
 
 func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
-	h := openPages(t)
-	id := commandField.FindStringSubmatch(h.do(http.MethodGet, ballotPage, "", ada...).body)[1]
+	h := StartVoting(t)
+	id := commandField.FindStringSubmatch(h.Get(ballotPage, Ada...).Body)[1]
 
 	good := func(changes ...string) url.Values {
 		v := url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"for"}}
@@ -242,44 +190,44 @@ func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 	}
 
 	for name, c := range map[string]struct {
-		got    reply
+		got    Response
 		status int
 	}{
-		"from another site":     {h.do(http.MethodPost, ballotPage, good().Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded", "Origin", "https://evil.example", "Sec-Fetch-Site", "cross-site"}, ada...)...), http.StatusForbidden},
-		"that says no origin":   {h.do(http.MethodPost, ballotPage, good().Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded"}, ada...)...), http.StatusForbidden},
-		"as JSON":               {h.do(http.MethodPost, ballotPage, `{}`, append([]string{"Content-Type", "application/json", "Origin", "http://" + h.gateway.Addr()}, ada...)...), http.StatusUnsupportedMediaType},
-		"too large":             {h.cast(good("more", strings.Repeat("x", 5000))), http.StatusRequestEntityTooLarge},
-		"without a choice":      {h.cast(good("choice", "")), http.StatusUnprocessableEntity},
-		"with another choice":   {h.cast(good("choice", "perhaps")), http.StatusUnprocessableEntity},
-		"with an id of its own": {h.cast(good("command", "1")), http.StatusUnprocessableEntity},
-		"for somebody else":     {h.cast(good("participant", "p-carla")), http.StatusUnprocessableEntity},
+		"from another site":     {h.Do(http.MethodPost, ballotPage, good().Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded", "Origin", "https://evil.example", "Sec-Fetch-Site", "cross-site"}, Ada...)...), http.StatusForbidden},
+		"that says no origin":   {h.Do(http.MethodPost, ballotPage, good().Encode(), append([]string{"Content-Type", "application/x-www-form-urlencoded"}, Ada...)...), http.StatusForbidden},
+		"as JSON":               {h.Do(http.MethodPost, ballotPage, `{}`, append([]string{"Content-Type", "application/json", "Origin", h.URL("")}, Ada...)...), http.StatusUnsupportedMediaType},
+		"too large":             {cast(h, good("more", strings.Repeat("x", 5000))), http.StatusRequestEntityTooLarge},
+		"without a choice":      {cast(h, good("choice", "")), http.StatusUnprocessableEntity},
+		"with another choice":   {cast(h, good("choice", "perhaps")), http.StatusUnprocessableEntity},
+		"with an id of its own": {cast(h, good("command", "1")), http.StatusUnprocessableEntity},
+		"for somebody else":     {cast(h, good("participant", "p-carla")), http.StatusUnprocessableEntity},
 		"of nobody": {
-			h.do(http.MethodPost, ballotPage, good().Encode(), append([]string{
+			h.Do(http.MethodPost, ballotPage, good().Encode(), append([]string{
 				"Content-Type", "application/x-www-form-urlencoded",
-			}, anonymous...)...),
+			}, Anonymous...)...),
 			http.StatusUnauthorized,
 		},
 	} {
-		if c.got.status != c.status {
-			t.Errorf("a form %s: %d, want %d: %s", name, c.got.status, c.status, c.got.body)
+		if c.got.Status != c.status {
+			t.Errorf("a form %s: %d, want %d: %s", name, c.got.Status, c.status, c.got.Body)
 		}
 	}
 
-	if n := len(h.recorded()); n != 0 {
+	if n := len(h.Recorded()); n != 0 {
 		t.Errorf("%d commands", n)
 	}
-	if r := h.do(http.MethodPost, "/tavolo.api.v1.DecisionService/CastBallots", good().Encode(), "Content-Type", "application/x-www-form-urlencoded"); r.status != http.StatusUnsupportedMediaType {
-		t.Errorf("a form to an RPC: %d", r.status)
+	if r := h.Do(http.MethodPost, api.DecisionServiceCastBallotsProcedure, good().Encode(), "Content-Type", "application/x-www-form-urlencoded"); r.Status != http.StatusUnsupportedMediaType {
+		t.Errorf("a form to an RPC: %d", r.Status)
 	}
 }
 
 func TestPageLanguage_PrefersQueryThenCookieThenBrowser(t *testing.T) {
 	t.Parallel()
 
-	h := openPages(t)
-	read := func(path string, headers ...string) (string, reply) {
-		r := h.do(http.MethodGet, path, "", append(headers, "Authorization", "Bearer "+operator)...)
-		return r.header.Get("Content-Language"), r
+	h := StartVoting(t)
+	read := func(path string, headers ...string) (string, Response) {
+		r := h.Get(path, append(headers, "Authorization", "Bearer "+OperatorToken)...)
+		return r.Header.Get("Content-Language"), r
 	}
 
 	if lang, _ := read(decisionPage); lang != "it" {
@@ -293,63 +241,63 @@ func TestPageLanguage_PrefersQueryThenCookieThenBrowser(t *testing.T) {
 	}
 
 	lang, r := read(decisionPage+"?lang=en", "Cookie", "tavolo-language=it")
-	if lang != "en" || !strings.HasPrefix(r.header.Get("Set-Cookie"), "tavolo-language=en; Path=/; Max-Age=") || !strings.Contains(r.body, `<html lang="en">`) {
-		t.Errorf("chosen: %s, %s", lang, r.header.Get("Set-Cookie"))
+	if lang != "en" || !strings.HasPrefix(r.Header.Get("Set-Cookie"), "tavolo-language=en; Path=/; Max-Age=") || !strings.Contains(r.Body, `<html lang="en">`) {
+		t.Errorf("chosen: %s, %s", lang, r.Header.Get("Set-Cookie"))
 	}
-	if lang, r := read(decisionPage + "?lang=xx"); lang != "it" || r.header.Get("Set-Cookie") != "" {
+	if lang, r := read(decisionPage + "?lang=xx"); lang != "it" || r.Header.Get("Set-Cookie") != "" {
 		t.Errorf("one that we do not speak: %s", lang)
 	}
 }
 
 func TestPagesLoadOnlyLocalStylesAndNoScript(t *testing.T) {
 	t.Parallel()
-	h := openPages(t)
-	r := h.do(http.MethodGet, decisionPage, "", ada...)
+	h := StartVoting(t)
+	r := h.Get(decisionPage, Ada...)
 	for _, sign := range []string{"<script", "style=", "onclick", "http://", "https://"} {
-		if strings.Contains(r.body, sign) {
+		if strings.Contains(r.Body, sign) {
 			t.Errorf("%s is on the page", sign)
 		}
 	}
 
-	if css := h.do(http.MethodGet, "/pages.css", "", anonymous...); css.status != http.StatusOK ||
-		!strings.Contains(css.body, "@page") || css.header.Get("Content-Type") != "text/css; charset=utf-8" {
-		t.Errorf("%d %s", css.status, css.header.Get("Content-Type"))
+	if css := h.Get("/pages.css", Anonymous...); css.Status != http.StatusOK ||
+		!strings.Contains(css.Body, "@page") || css.Header.Get("Content-Type") != "text/css; charset=utf-8" {
+		t.Errorf("%d %s", css.Status, css.Header.Get("Content-Type"))
 	}
 }
 
 func TestSessionCalendarFile(t *testing.T) {
 	t.Parallel()
 
-	h := openPages(t)
+	h := StartVoting(t)
 	starts := timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
 	phase := apiv1.SessionPhase_SESSION_PHASE_PREPARED
 
-	h.respond("get_session", func(q proto.Message) (proto.Message, error) {
-		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: q.(*apiv1.GetSessionRequest).Session, Title: "Terzo",
+	Respond(h, query.GetSession, func(q *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
+		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: q.Session, Title: "Terzo",
 			StartsAt: starts,
 			Minutes:  90, Phase: phase}, Sequence: 3}, nil
 	})
 
-	r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s.ics", "", ada...)
-	if r.status != http.StatusOK || r.header.Get("Content-Type") != "text/calendar; charset=utf-8" || !strings.Contains(r.body, "UID:orari:s@dsm.tavolo\r\n") || !strings.Contains(r.body, "DTEND:20260305T163000Z\r\n") || !strings.Contains(r.body, h.gateway.Addr()) {
-		t.Errorf("%d %s", r.status, r.body)
+	r := h.Get("/v1/workspaces/dsm/sessions/orari:s.ics", Ada...)
+	if r.Status != http.StatusOK || r.Header.Get("Content-Type") != "text/calendar; charset=utf-8" || !strings.Contains(r.Body, "UID:orari:s@dsm.tavolo\r\n") || !strings.Contains(r.Body, "DTEND:20260305T163000Z\r\n") || !strings.Contains(r.Body, h.Gateway.Addr()) {
+		t.Errorf("%d %s", r.Status, r.Body)
 	}
-	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s", "", ada...); r.header.Get("Content-Type") != "application/json" {
+	if r := h.Get("/v1/workspaces/dsm/sessions/orari:s", Ada...); r.Header.Get("Content-Type") != "application/json" {
 		t.Error("the session itself is no longer there")
 	}
 
 	phase = apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
 	// Outlook ignores the status.
 	for lang, title := range map[string]string{"it": "Annullato: Terzo", "en": "Cancelled: Terzo"} {
-		r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s.ics?lang="+lang, "", ada...)
-		if !strings.Contains(r.body, "SUMMARY:"+title+"\r\n") {
-			t.Errorf("%s: %s", lang, r.body)
+		r := h.Get("/v1/workspaces/dsm/sessions/orari:s.ics?lang="+lang, Ada...)
+		if !strings.Contains(r.Body, "SUMMARY:"+title+"\r\n") {
+			t.Errorf("%s: %s", lang, r.Body)
 		}
 	}
 
 	starts = nil
-	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s.ics", "", ada...); r.status != http.StatusNotFound || code(t, r) != "gateway/no-day" {
-		t.Errorf("without a day: %d", r.status)
+	if r := h.Get("/v1/workspaces/dsm/sessions/orari:s.ics", Ada...); r.Status != http.StatusNotFound || r.Code() != "gateway/no-day" {
+		t.Errorf("without a day: %d", r.Status)
 	}
 }
 
@@ -357,36 +305,32 @@ func TestSessionCalendarFile(t *testing.T) {
 func TestMinutesRespectConsentsHiddenFromTheReader(t *testing.T) {
 	t.Parallel()
 
-	h := openPages(t)
-	h.respond("get_session", func(proto.Message) (proto.Message, error) {
-		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Terzo", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN}, Items: []*apiv1.ItemView{
-			{Id: "orari:i", Title: "Sabato", Contributions: []*apiv1.ContributionView{{Number: 1, By: "p-bruno", Text: "Parole di troppo"}}},
-		}}, nil
-	})
+	h := StartVoting(t)
+	Return(h, query.GetSession, &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Terzo", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN}, Items: []*apiv1.ItemView{
+		{Id: "orari:i", Title: "Sabato", Contributions: []*apiv1.ContributionView{{Number: 1, By: "p-bruno", Text: "Parole di troppo"}}},
+	}})
 
 	for _, path := range []string{"/w/dsm/s/orari:s/minutes", "/v1/workspaces/dsm/sessions/orari:s/minutes.md"} {
-		r := h.do(http.MethodGet, path, "", ada...)
-		if r.status != http.StatusOK || strings.Contains(r.body, "Bruno") || strings.Contains(r.body, "Parole di troppo") || !strings.Contains(r.body, "Parole non riportate.") {
-			t.Errorf("%s: %d %s", path, r.status, r.body)
+		r := h.Get(path, Ada...)
+		if r.Status != http.StatusOK || strings.Contains(r.Body, "Bruno") || strings.Contains(r.Body, "Parole di troppo") || !strings.Contains(r.Body, "Parole non riportate.") {
+			t.Errorf("%s: %d %s", path, r.Status, r.Body)
 		}
 	}
 
-	if r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s/minutes.md", "", ada...); r.header.Get("Content-Type") != "text/markdown; charset=utf-8" || r.header.Get("Content-Disposition") != `attachment; filename="orari-s.md"` {
-		t.Errorf("%v", r.header)
+	if r := h.Get("/v1/workspaces/dsm/sessions/orari:s/minutes.md", Ada...); r.Header.Get("Content-Type") != "text/markdown; charset=utf-8" || r.Header.Get("Content-Disposition") != `attachment; filename="orari-s.md"` {
+		t.Errorf("%v", r.Header)
 	}
 }
 
 func TestTheMinutesFileIsAnAttachment(t *testing.T) {
 	t.Parallel()
-	h := openPages(t)
+	h := StartVoting(t)
 
-	h.respond("export_minutes", func(proto.Message) (proto.Message, error) {
-		return &apiv1.ExportMinutesResponse{File: []byte(`{"format":"tavolo-minutes/1"}`), Sequence: 9}, nil
-	})
+	Return(h, query.ExportMinutes, &apiv1.ExportMinutesResponse{File: []byte(`{"format":"tavolo-minutes/1"}`), Sequence: 9})
 
-	r := h.do(http.MethodGet, "/v1/workspaces/dsm/sessions/orari:s/minutes.json", "", ada...)
-	if r.status != http.StatusOK || r.header.Get("Content-Type") != "application/json" || r.header.Get("Content-Disposition") != `attachment; filename="orari-s.json"` || r.header.Get("Tavolo-Sequence") != "9" || r.body != `{"format":"tavolo-minutes/1"}` {
-		t.Errorf("%d %v %s", r.status, r.header, r.body)
+	r := h.Get("/v1/workspaces/dsm/sessions/orari:s/minutes.json", Ada...)
+	if r.Status != http.StatusOK || r.Header.Get("Content-Type") != "application/json" || r.Header.Get("Content-Disposition") != `attachment; filename="orari-s.json"` || r.Header.Get("Tavolo-Sequence") != "9" || r.Body != `{"format":"tavolo-minutes/1"}` {
+		t.Errorf("%d %v %s", r.Status, r.Header, r.Body)
 	}
 }
 
@@ -395,56 +339,54 @@ var choiceField = regexp.MustCompile(`value="([a-z]+)" required checked`)
 // If the ledger or another service is unavailable, the page returns the voter's choice with the same command id.
 func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 	for name, trouble := range map[string]struct {
-		begin, end func(*testServer)
+		begin, end func(*Server)
 		status     int
 	}{
-		"the ledger fails": {func(h *testServer) {
-			h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
+		"the ledger fails": {func(h *Server) {
+			h.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 				return nil, decider.Refuse("eventlog/unknown-outcome")
 			}
-		}, func(h *testServer) { h.ledger = nil }, http.StatusInternalServerError},
-		"the disk is full": {func(h *testServer) {
-			h.ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
+		}, func(h *Server) { h.Ledger = nil }, http.StatusInternalServerError},
+		"the disk is full": {func(h *Server) {
+			h.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 				return nil, decider.Refuse("eventlog/storage", "reason", "full")
 			}
-		}, func(h *testServer) { h.ledger = nil }, http.StatusServiceUnavailable},
-		"the views are away": {func(h *testServer) {
-			h.refuse("get_decision", "bus/unavailable", "service", "views")
-		}, func(h *testServer) {
-			h.respond("get_decision", func(proto.Message) (proto.Message, error) {
-				return &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}, nil
-			})
+		}, func(h *Server) { h.Ledger = nil }, http.StatusServiceUnavailable},
+		"the views are away": {func(h *Server) {
+			Refuse(h, query.GetDecision, "bus/unavailable", "service", "views")
+		}, func(h *Server) {
+			Return(h, query.GetDecision, &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN})
 		}, http.StatusServiceUnavailable},
 	} {
-		h := openPages(t)
-		id := commandField.FindStringSubmatch(h.do(http.MethodGet, ballotPage, "", ada...).body)[1]
+		h := StartVoting(t)
+		id := commandField.FindStringSubmatch(h.Get(ballotPage, Ada...).Body)[1]
 		form := url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"against"}}
-		h.cast(form) // the sender does not know the result of the first attempt
+		cast(h, form) // the sender does not know the result of the first attempt
 
-		h.mu.Lock()
-		first := h.commands[0].Commands[0].Id
-		h.mu.Unlock()
+		h.Mu.Lock()
+		first := h.Commands[0].Commands[0].Id
+		h.Mu.Unlock()
 
 		trouble.begin(h)
-		r := h.cast(form, "Accept-Language", "en")
-		kept := choiceField.FindStringSubmatch(r.body)
-		if r.status != trouble.status || !strings.Contains(r.body, "Your vote has not been sent yet") || !strings.Contains(r.body, `value="`+id+`"`) || kept == nil || kept[1] != "against" {
-			t.Errorf("%s: %d %s", name, r.status, r.body)
+		r := cast(h, form, "Accept-Language", "en")
+		kept := choiceField.FindStringSubmatch(r.Body)
+		if r.Status != trouble.status || !strings.Contains(r.Body, "Your vote has not been sent yet") || !strings.Contains(r.Body, `value="`+id+`"`) || kept == nil || kept[1] != "against" {
+			t.Errorf("%s: %d %s", name, r.Status, r.Body)
 		}
 
 		trouble.end(h)
-		if r := h.cast(form); r.status != http.StatusSeeOther {
-			t.Errorf("%s: sent again: %d %s", name, r.status, r.body)
+		if r := cast(h, form); r.Status != http.StatusSeeOther {
+			t.Errorf("%s: sent again: %d %s", name, r.Status, r.Body)
 		}
-		if all := h.recorded(); all[len(all)-1].Id != first {
+		if all := h.Recorded(); all[len(all)-1].Id != first {
 			t.Errorf("%s: sent again it is another command", name)
 		}
 
 		form.Set("command", "<script>")
 		trouble.begin(h)
 
-		if r := h.cast(form); strings.Contains(r.body, "script&gt;") || strings.Contains(r.body, "<script>") {
-			t.Errorf("%s: a form that is none of ours comes back: %s", name, r.body)
+		if r := cast(h, form); strings.Contains(r.Body, "script&gt;") || strings.Contains(r.Body, "<script>") {
+			t.Errorf("%s: a form that is none of ours comes back: %s", name, r.Body)
 		}
 	}
 }
@@ -460,23 +402,19 @@ func TestBlindVoteShowsAFormOnlyWithoutAPaper(t *testing.T) {
 		{true, true, "Vote on the device that took it"},
 		{true, false, "whoever controls the server could look"},
 	} {
-		h := openPages(t)
-		h.respond("get_decision", func(proto.Message) (proto.Message, error) {
-			return &apiv1.DecisionView{
-				Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true},
-				Box: &apiv1.BoxView{Blind: &apiv1.BlindView{Unlocked: c.unlocked}},
-			}, nil
+		h := StartVoting(t)
+		Return(h, query.GetDecision, &apiv1.DecisionView{
+			Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true},
+			Box: &apiv1.BoxView{Blind: &apiv1.BlindView{Unlocked: c.unlocked}},
 		})
 
-		h.respond("get_own_ballots", func(proto.Message) (proto.Message, error) {
-			return &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{
-				{Decision: "orari:s:d", Participant: "p-ada", Open: true, PaperTaken: c.paper},
-			}}, nil
-		})
+		Return(h, query.GetOwnBallots, &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{
+			{Decision: "orari:s:d", Participant: "p-ada", Open: true, PaperTaken: c.paper},
+		}})
 
-		r := h.do(http.MethodGet, ballotPage+"?lang=en", "", ada...)
-		if !strings.Contains(r.body, c.says) || commandField.MatchString(r.body) != (c.unlocked && !c.paper) {
-			t.Errorf("%+v: %s", c, r.body)
+		r := h.Get(ballotPage+"?lang=en", Ada...)
+		if !strings.Contains(r.Body, c.says) || commandField.MatchString(r.Body) != (c.unlocked && !c.paper) {
+			t.Errorf("%+v: %s", c, r.Body)
 		}
 	}
 }

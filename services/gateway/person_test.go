@@ -7,30 +7,32 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	api "tavolo/proto/tavolo/api/v1/apiv1connect"
+	. "tavolo/services/gateway/internal/gatewaytest"
 	"testing"
 )
 
 // Bruno's page is still open on a shared tablet when Ada, who holds his proxy, takes over the tablet.
 func TestPageOfAnotherPerson_IsRefused(t *testing.T) {
-	h := openPages(t)
-	for _, method := range []string{"AccountService/AskToBeForgotten", "AccountService/Rename",
-		"AccountService/MakeWayBack", "AccountService/Stay", "AccountService/SignOut",
-		"AccountService/AskForNews", "AccountService/ListDevices", "DecisionService/CastBallots", "ItemService/RaiseHand",
-		"SessionService/PauseSession", "DecisionService/GetOwnBallots"} {
-		r := h.post(method, `{}`, slices.Concat(ada, []string{
-			"Origin", "http://" + h.gateway.Addr(), "Tavolo-Person", "a2",
+	h := StartVoting(t)
+	for _, method := range []string{api.AccountServiceAskToBeForgottenProcedure, api.AccountServiceRenameProcedure,
+		api.AccountServiceMakeWayBackProcedure, api.AccountServiceStayProcedure, api.AccountServiceSignOutProcedure,
+		api.AccountServiceAskForNewsProcedure, api.AccountServiceListDevicesProcedure, api.DecisionServiceCastBallotsProcedure, api.ItemServiceRaiseHandProcedure,
+		api.SessionServicePauseSessionProcedure, api.DecisionServiceGetOwnBallotsProcedure} {
+		r := h.Post(method, `{}`, slices.Concat(Ada, []string{
+			"Origin", h.URL(""), "Tavolo-Person", "a2",
 		})...)
-		if r.status != http.StatusUnauthorized || code(t, r) != "account/other-person" {
-			t.Errorf("%s: %d %s", method, r.status, r.body)
+		if r.Status != http.StatusUnauthorized || r.Code() != "account/other-person" {
+			t.Errorf("%s: %d %s", method, r.Status, r.Body)
 		}
 	}
 
 	for _, path := range []string{"/me/data.html", "/me/data.json", "/me/words"} {
-		if r := h.do(http.MethodGet, path+"?person=a2", "", ada...); r.status != http.StatusUnauthorized ||
-			r.header.Get("Tavolo-Code") != "account/other-person" {
-			t.Errorf("%s: %d %s", path, r.status, r.header.Get("Tavolo-Code"))
+		if r := h.Get(path+"?person=a2", Ada...); r.Status != http.StatusUnauthorized ||
+			r.Code() != "account/other-person" {
+			t.Errorf("%s: %d %s", path, r.Status, r.Code())
 		}
-		if r := h.do(http.MethodGet, path+"?person=a1", "", ada...); r.header.Get("Tavolo-Code") == "account/other-person" {
+		if r := h.Get(path+"?person=a1", Ada...); r.Code() == "account/other-person" {
 			t.Errorf("%s refuses its own person", path)
 		}
 	}
@@ -38,37 +40,37 @@ func TestPageOfAnotherPerson_IsRefused(t *testing.T) {
 	const ballot = `{"workspace":"dsm","decision":"orari:s:d","ballots":[{"participant":"p-ada","choice":"CHOICE_FOR"}]}`
 	// Older clients without the header, and the page of the signed-in person.
 	for _, own := range [][]string{nil, {"Tavolo-Person", "a1"}} {
-		if r := h.post("DecisionService/CastBallots", ballot, slices.Concat(
-			ada, []string{"Origin", "http://" + h.gateway.Addr()}, own,
-		)...); r.status != http.StatusOK {
-			t.Errorf("%v: %d %s", own, r.status, r.body)
+		if r := h.Post(api.DecisionServiceCastBallotsProcedure, ballot, slices.Concat(
+			Ada, []string{"Origin", h.URL("")}, own,
+		)...); r.Status != http.StatusOK {
+			t.Errorf("%v: %d %s", own, r.Status, r.Body)
 		}
 	}
 
-	if got := len(h.recorded()); got != 2 {
+	if got := len(h.Recorded()); got != 2 {
 		t.Errorf("%d commands", got)
 	}
 }
 
 func TestFormOfAnotherPerson_IsRefused(t *testing.T) {
-	h := openPages(t)
-	page := h.do(http.MethodGet, ballotPage, "", ada...)
-	if !strings.Contains(page.body, `name="person" value="a1"`) {
-		t.Fatalf("the form does not name its person: %s", page.body)
+	h := StartVoting(t)
+	page := h.Get(ballotPage, Ada...)
+	if !strings.Contains(page.Body, `name="person" value="a1"`) {
+		t.Fatalf("the form does not name its person: %s", page.Body)
 	}
 
 	form := map[string][]string{
-		"command": {commandField.FindStringSubmatch(page.body)[1]}, "participant": {"p-bruno"}, "choice": {"for"},
+		"command": {commandField.FindStringSubmatch(page.Body)[1]}, "participant": {"p-bruno"}, "choice": {"for"},
 		"person": {"a2"},
 	}
-	if r := h.cast(form); r.status != http.StatusUnauthorized || r.header.Get("Tavolo-Code") != "account/other-person" ||
-		len(h.recorded()) != 0 {
-		t.Errorf("Bruno's ballot, cast by Ada as his proxy: %d %s %v", r.status, r.header.Get("Tavolo-Code"), h.recorded())
+	if r := cast(h, form); r.Status != http.StatusUnauthorized || r.Code() != "account/other-person" ||
+		len(h.Recorded()) != 0 {
+		t.Errorf("Bruno's ballot, cast by Ada as his proxy: %d %s %v", r.Status, r.Code(), h.Recorded())
 	}
 
 	form["person"] = []string{"a1"}
-	if r := h.cast(form); r.status != http.StatusSeeOther {
-		t.Errorf("Ada's own form: %d %s", r.status, r.body)
+	if r := cast(h, form); r.Status != http.StatusSeeOther {
+		t.Errorf("Ada's own form: %d %s", r.Status, r.Body)
 	}
 }
 

@@ -11,7 +11,9 @@ import (
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
 // asText formats a query on one line.
@@ -34,55 +36,53 @@ func TestHTTPScripts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			h := open(t)
-			h.echo()
-			h.run(string(script))
+			h := Start(t)
+			echo(h)
+			run(h, string(script))
 		})
 	}
 }
 
-func (h *testServer) echo() {
-	h.respond("list_workspaces", func(proto.Message) (proto.Message, error) {
-		return &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: "dsm", Name: "DSM-DP Bologna", Sequence: 7}}}, nil
-	})
+func echo(h *Server) {
+	Return(h, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: "dsm", Name: "DSM-DP Bologna", Sequence: 7}}})
 
-	h.respond("get_initiative", func(q proto.Message) (proto.Message, error) {
+	Respond(h, query.GetInitiative, func(q *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
 		return &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Title: "asked: " + asText(q)}}, nil
 	})
 
-	h.respond("get_session", func(q proto.Message) (proto.Message, error) {
+	Respond(h, query.GetSession, func(q *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
 		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: asText(q)}}, nil
 	})
 
-	h.respond("get_decision", func(q proto.Message) (proto.Message, error) {
+	Respond(h, query.GetDecision, func(q *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
 		return &apiv1.DecisionView{Id: asText(q)}, nil
 	})
 
-	h.respond("list_roles", func(q proto.Message) (proto.Message, error) {
+	Respond(h, query.ListRoles, func(q *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
 		return &apiv1.ListRolesResponse{Rules: asText(q)}, nil
 	})
 
-	h.respond("why", func(q proto.Message) (proto.Message, error) { return &apiv1.WhyResponse{RuleSays: asText(q)}, nil })
-
-	h.respond("export_minutes", func(proto.Message) (proto.Message, error) {
-		return &apiv1.ExportMinutesResponse{File: []byte(`{"format":"tavolo-minutes/1"}`), Sequence: 9}, nil
+	Respond(h, query.Why, func(q *apiv1.WhyRequest) (*apiv1.WhyResponse, error) {
+		return &apiv1.WhyResponse{RuleSays: asText(q)}, nil
 	})
+
+	Return(h, query.ExportMinutes, &apiv1.ExportMinutesResponse{File: []byte(`{"format":"tavolo-minutes/1"}`), Sequence: 9})
 }
 
 // run executes a script; testdata/addresses.http describes the format.
-func (h *testServer) run(script string) {
+func run(h *Server, script string) {
 	var (
 		step             string // the request of the step
 		method, path     string
 		body             string
 		headers          []string
-		answer           *reply
+		answer           *Response
 		steps, assertion int
 	)
 
-	ask := func() reply {
+	ask := func() Response {
 		if answer == nil {
-			r := h.do(method, path, body, headers...)
+			r := h.Do(method, path, body, headers...)
 			answer = &r
 		}
 		return *answer
@@ -104,35 +104,35 @@ func (h *testServer) run(script string) {
 		default:
 			assertion++
 			if problem := holds(ask(), word, rest); problem != "" {
-				h.t.Errorf("line %d, after %s:\n%s: %s", i+1, step, line, problem)
+				h.T.Errorf("line %d, after %s:\n%s: %s", i+1, step, line, problem)
 			}
 		}
 	}
 
 	if steps < 10 || assertion < 2*steps {
-		h.t.Errorf("%d steps with %d assertions: the script is not read as it is meant", steps, assertion)
+		h.T.Errorf("%d steps with %d assertions: the script is not read as it is meant", steps, assertion)
 	}
 }
 
 // holds returns why an assertion fails, or "".
-func holds(r reply, word, rest string) string {
+func holds(r Response, word, rest string) string {
 	switch word {
 	case "status":
-		if fmt.Sprint(r.status) != rest {
-			return fmt.Sprintf("it is %d: %s", r.status, r.body)
+		if fmt.Sprint(r.Status) != rest {
+			return fmt.Sprintf("it is %d: %s", r.Status, r.Body)
 		}
 	case "header":
 		name, rest, _ := strings.Cut(rest, " ")
 		op, want, _ := strings.Cut(rest, " ")
-		got := strings.Join(r.header.Values(name), ", ")
+		got := strings.Join(r.Header.Values(name), ", ")
 		if op == "==" && got != want || op == "~" && !strings.Contains(got, want) || op != "==" && op != "~" {
 			return "it is " + got
 		}
 	case "body":
 		op, want, _ := strings.Cut(rest, " ")
-		has := strings.Contains(r.body, want)
-		if op == "==" && r.body != want || op == "contains" && !has || op == "lacks" && has || op != "==" && op != "contains" && op != "lacks" {
-			return fmt.Sprintf("it is %.2000s", r.body)
+		has := strings.Contains(r.Body, want)
+		if op == "==" && r.Body != want || op == "contains" && !has || op == "lacks" && has || op != "==" && op != "contains" && op != "lacks" {
+			return fmt.Sprintf("it is %.2000s", r.Body)
 		}
 	default:
 		return "there is no such assertion"

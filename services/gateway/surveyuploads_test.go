@@ -14,21 +14,22 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/xuri/excelize/v2"
-	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/domain/survey2025"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
 // upload sends a form with a file as the facilitator of the group orari.
-func (h *testServer) upload(path, name, content string, fields ...string) reply {
-	h.t.Helper()
+func upload(h *Server, path, name, content string, fields ...string) Response {
+	h.T.Helper()
 
 	var body bytes.Buffer
 	w := multipart.NewWriter(&body)
 	for pair := range slices.Chunk(fields, 2) {
 		if err := w.WriteField(pair[0], pair[1]); err != nil {
-			h.t.Fatal(err)
+			h.T.Fatal(err)
 		}
 	}
 
@@ -38,11 +39,11 @@ func (h *testServer) upload(path, name, content string, fields ...string) reply 
 	}
 
 	if err != nil || w.Close() != nil {
-		h.t.Fatal(err)
+		h.T.Fatal(err)
 	}
 
-	facilitator := h.signIn("of-gino", in(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
-	return h.do(http.MethodPost, "/w/dsm/i/orari/questions/"+path, body.String(),
+	facilitator := h.SignIn("of-gino", Member(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
+	return h.Do(http.MethodPost, "/w/dsm/i/orari/questions/"+path, body.String(),
 		append(facilitator, "Content-Type", w.FormDataContentType())...)
 }
 
@@ -51,10 +52,8 @@ func (h *testServer) upload(path, name, content string, fields ...string) reply 
 func TestListOfOrganisations_FromExcel(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	h.responses["list_questionnaires"] = func(proto.Message) (proto.Message, error) {
-		return &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{}}}, nil
-	}
+	h := Start(t)
+	Return(h, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{}}})
 
 	book := excelize.NewFile()
 	thousands, err := book.NewStyle(&excelize.Style{NumFmt: 3}) // #,##0
@@ -85,12 +84,12 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	r := h.upload("new", "lista.xlsx", file.String(), "do", "read")
+	r := upload(h, "new", "lista.xlsx", file.String(), "do", "read")
 	for _, line := range []string{
 		"DSM Bari\tbari@example.it\tPuglia\t1,200,000\tsì", "Ospedale, sede 2\tbari@example.it\tLazio\t\tno",
 	} {
-		if r.status != http.StatusOK || !strings.Contains(r.body, line) {
-			t.Errorf("%d: the form lacks %q:\n%s", r.status, line, r.body)
+		if r.Status != http.StatusOK || !strings.Contains(r.Body, line) {
+			t.Errorf("%d: the form lacks %q:\n%s", r.Status, line, r.Body)
 		}
 	}
 
@@ -99,23 +98,23 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 		"do", "open", "command", command, "days", "45", "names", "yes", "text", "Che ruolo hanno gli utenti?", "kind", "3",
 		"options", "",
 	}
-	if r := h.upload("new", "lista.xlsx", file.String(), fields...); !strings.Contains(r.body, "DSM Bari, Ospedale, sede 2") {
-		t.Errorf("%d: no warning about two organisations with one address:\n%s", r.status, r.body)
+	if r := upload(h, "new", "lista.xlsx", file.String(), fields...); !strings.Contains(r.Body, "DSM Bari, Ospedale, sede 2") {
+		t.Errorf("%d: no warning about two organisations with one address:\n%s", r.Status, r.Body)
 	}
-	if r := h.upload("new", "lista.xlsx", file.String(), append(fields, "warned", "yes")...); r.status != http.StatusOK {
-		t.Fatalf("%d %s", r.status, r.body)
+	if r := upload(h, "new", "lista.xlsx", file.String(), append(fields, "warned", "yes")...); r.Status != http.StatusOK {
+		t.Fatalf("%d %s", r.Status, r.Body)
 	}
 
 	var listed []string
-	for _, o := range h.commands[len(h.commands)-1].Commands[0].GetOpenQuestionnaire().GetRecipients().GetOrganisations() {
+	for _, o := range h.Commands[len(h.Commands)-1].Commands[0].GetOpenQuestionnaire().GetRecipients().GetOrganisations() {
 		listed = append(listed, fmt.Sprint(o.Region, " ", o.Residents, " ", o.WithoutTerritory))
 	}
 
 	if !slices.Equal(listed, []string{"Puglia 1200000 false", "Lazio 0 true"}) {
 		t.Errorf("the survey asks %q", listed)
 	}
-	if r := h.upload("new", "lista.xlsx", file.String()[:2000], "do", "read"); r.status != http.StatusUnprocessableEntity {
-		t.Errorf("a damaged workbook: %d", r.status)
+	if r := upload(h, "new", "lista.xlsx", file.String()[:2000], "do", "read"); r.Status != http.StatusUnprocessableEntity {
+		t.Errorf("a damaged workbook: %d", r.Status)
 	}
 }
 
@@ -224,13 +223,13 @@ func limeSurvey2025(t *testing.T) string {
 func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 	t.Parallel()
 
-	h := open(t)
-	r := h.upload("import", "survey.lsa", limeSurvey2025(t), "do", "files")
-	if r.status != http.StatusOK || r.header.Get("Content-Type") != "application/zip" {
-		t.Fatalf("%d %s", r.status, r.body)
+	h := Start(t)
+	r := upload(h, "import", "survey.lsa", limeSurvey2025(t), "do", "files")
+	if r.Status != http.StatusOK || r.Header.Get("Content-Type") != "application/zip" {
+		t.Fatalf("%d %s", r.Status, r.Body)
 	}
 
-	files := unzip(t, r.body)
+	files := Unzip(t, r.Body)
 	if len(files) != 13 || !strings.Contains(files["missing-questions.txt"]+files["domande-mancanti.txt"], "allegato") {
 		t.Errorf("%d files, missing questions %q", len(files), files["missing-questions.txt"])
 	}
@@ -277,7 +276,7 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 	}
 
 	without := "<document><questions><rows><row><qid>1</qid><type>N</type><title>a</title></row></rows></questions></document>"
-	if r := h.upload("import", "survey.lss", without, "do", "files"); r.status != http.StatusUnprocessableEntity {
-		t.Errorf("a file without answers: %d", r.status)
+	if r := upload(h, "import", "survey.lss", without, "do", "files"); r.Status != http.StatusUnprocessableEntity {
+		t.Errorf("a file without answers: %d", r.Status)
 	}
 }

@@ -1,0 +1,188 @@
+package gatewaytest
+
+import (
+	"archive/zip"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// OperatorToken is the token of requests that set no credentials.
+const OperatorToken = "operator-of-the-tests-0123456789"
+
+// Anonymous are the headers of a request with neither token nor cookie.
+var Anonymous = []string{"Authorization", ""}
+
+// Header returns the header for pairs of names and values. Without Authorization or Cookie, it is the operator's.
+func Header(pairs ...string) http.Header {
+	header := http.Header{}
+	for pair := range slices.Chunk(pairs, 2) {
+		header.Add(pair[0], pair[1])
+	}
+
+	_, hasAuthorization := header["Authorization"]
+	switch {
+	case hasAuthorization && header.Get("Authorization") == "":
+		header.Del("Authorization")
+	case !hasAuthorization && header.Get("Cookie") == "":
+		header.Set("Authorization", "Bearer "+OperatorToken)
+	}
+
+	return header
+}
+
+// URL returns the address of a path.
+func (s *Server) URL(path string) string { return "http://" + s.Gateway.Addr() + path }
+
+// Do sends a request with the Header of the pairs. Host sets the host.
+func (s *Server) Do(method, path, body string, headers ...string) Response {
+	s.T.Helper()
+
+	req, err := http.NewRequestWithContext(s.T.Context(), method, s.URL(path), strings.NewReader(body))
+	s.must(err)
+	req.Header = Header(headers...)
+	req.Host = cmp.Or(req.Header.Get("Host"), req.Host)
+
+	response, err := http.DefaultClient.Do(req)
+	s.must(err)
+	defer func() { _ = response.Body.Close() }()
+
+	var content []byte
+	if response.StatusCode != http.StatusSwitchingProtocols { // the body is then the connection
+		content, err = io.ReadAll(response.Body)
+		s.must(err)
+	}
+
+	return Response{
+		Status: response.StatusCode, Header: response.Header, Body: string(content),
+		t: s.T, request: fmt.Sprintf("%s %.200s %.200s %.100q", method, path, body, headers),
+	}
+}
+
+// Get sends a GET request.
+func (s *Server) Get(path string, headers ...string) Response {
+	s.T.Helper()
+	return s.Do(http.MethodGet, path, "", headers...)
+}
+
+// Post sends JSON to a procedure.
+func (s *Server) Post(procedure, body string, headers ...string) Response {
+	s.T.Helper()
+	return s.Do(http.MethodPost, procedure, body, append([]string{"Content-Type", "application/json"}, headers...)...)
+}
+
+// Response is a complete response. Its checks name the request when they fail, and return the response.
+type Response struct {
+	Status int
+	Header http.Header
+	Body   string
+
+	t       testing.TB
+	request string
+}
+
+func (r Response) String() string { return fmt.Sprintf("%d %q %.2000s", r.Status, r.Code(), r.Body) }
+
+// Code returns the code of a refusal, or "".
+func (r Response) Code() string { return r.Header.Get("Tavolo-Code") }
+
+// JSON returns the decoded body.
+func (r Response) JSON() (object map[string]any) {
+	r.t.Helper()
+	if err := json.Unmarshal([]byte(r.Body), &object); err != nil {
+		r.t.Fatalf("%s: got %v, want JSON: %v", r.request, r, err)
+	}
+	return object
+}
+
+// For names the case of a test in the messages of the checks.
+func (r Response) For(name string) Response {
+	r.request = name + ": " + r.request
+	return r
+}
+
+func (r Response) check(ok bool, want string, args ...any) Response {
+	r.t.Helper()
+	if !ok {
+		r.t.Errorf("%s: got %v, want %s", r.request, r, fmt.Sprintf(want, args...))
+	}
+	return r
+}
+
+// WantOK checks for the status 200.
+func (r Response) WantOK() Response {
+	r.t.Helper()
+	return r.WantStatus(http.StatusOK)
+}
+
+// WantStatus checks the status.
+func (r Response) WantStatus(status int) Response {
+	r.t.Helper()
+	return r.check(r.Status == status, "status %d", status)
+}
+
+// WantCode checks the code of a refusal; "" means none. A refusal in JSON must repeat the code in its details.
+func (r Response) WantCode(code string) Response {
+	r.t.Helper()
+	if r.Code() != "" && r.Header.Get("Content-Type") == "application/json" {
+		r.check(strings.Contains(fmt.Sprint(r.JSON()["details"]), r.Code()), "the code also in the details")
+	}
+	return r.check(r.Code() == code, "code %q", code)
+}
+
+// WantRefusal checks the status and the code.
+func (r Response) WantRefusal(status int, code string) Response {
+	r.t.Helper()
+	return r.WantStatus(status).WantCode(code)
+}
+
+// WantHeader checks the value of a header; "" means that it is missing.
+func (r Response) WantHeader(name, value string) Response {
+	r.t.Helper()
+	return r.check(r.Header.Get(name) == value, "the header %s to be %q, not %q", name, value, r.Header.Get(name))
+}
+
+// WantBody checks that the body contains each text.
+func (r Response) WantBody(texts ...string) Response {
+	r.t.Helper()
+	for _, text := range texts {
+		r.check(strings.Contains(r.Body, text), "a body with %q", text)
+	}
+	return r
+}
+
+// WantBodyWithout checks that the body contains none of the texts.
+func (r Response) WantBodyWithout(texts ...string) Response {
+	r.t.Helper()
+	for _, text := range texts {
+		r.check(!strings.Contains(r.Body, text), "a body without %q", text)
+	}
+	return r
+}
+
+// Unzip returns the files of a ZIP archive by name.
+func Unzip(t testing.TB, data string) map[string]string {
+	t.Helper()
+
+	archive, err := zip.NewReader(strings.NewReader(data), int64(len(data)))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	contents := map[string]string{}
+	for _, file := range archive.File {
+		content, err := fs.ReadFile(archive, file.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		contents[file.Name] = string(content)
+	}
+
+	return contents
+}

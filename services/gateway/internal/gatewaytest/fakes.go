@@ -1,0 +1,279 @@
+package gatewaytest
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"strconv"
+	"sync"
+
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call"
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/feedcall"
+	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+)
+
+func (s *Server) startFakes() {
+	s.serve(bus.Ledger, map[string]bus.Handler{
+		ledgercall.Service.Wildcard(): bus.Handle(ledgercall.Trial, s.record).Handler,
+	})
+
+	ballots := s.handlers(ballotcall.Service)
+	ballots[ballotcall.Execute.Subject] = bus.Handle(ballotcall.Execute,
+		func(ctx context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+			return s.record(ctx, &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
+		}).Handler
+	s.serve(bus.Ballots, ballots)
+
+	_, s.StopFeeds = s.serve(bus.Feeds, s.handlers(feedcall.Service))
+	s.Views, _ = s.serve(bus.Views, s.handlers(query.Service))
+	s.People, s.StopPeople = s.serve(bus.People, s.handlers(peoplecall.Service))
+
+	Respond(s, peoplecall.Seal, seal)
+	Respond(s, peoplecall.Enrol, enrol)
+	Respond(s, peoplecall.Identify, s.identify)
+	Respond(s, peoplecall.Me, s.me)
+	Return(s, peoplecall.MakeIcon, &peoplev1.MakeIconResponse{Made: true})
+}
+
+func (s *Server) serve(service string, handlers map[string]bus.Handler) (conn *nats.Conn, stop func()) {
+	conn = s.Connect(service)
+	stop, err := bus.Serve(conn, service, "0.0.0", handlers)
+	s.must(err)
+	s.T.Cleanup(stop)
+
+	return conn, stop
+}
+
+// handlers returns a handler for each method of a service, which remembers the request and responds as the test set.
+func (s *Server) handlers(service *call.Service) map[string]bus.Handler {
+	handlers := map[string]bus.Handler{}
+	for _, method := range service.Methods() {
+		handlers[method.Subject] = func(ctx context.Context, data []byte) ([]byte, error) {
+			req := method.Request.New().Interface()
+			if err := proto.Unmarshal(data, req); err != nil {
+				return nil, err
+			}
+
+			s.Mu.Lock()
+			defer s.Mu.Unlock()
+
+			s.requestsMu.Lock()
+			s.requests[method.Subject] = append(s.requests[method.Subject], req)
+			s.requestsMu.Unlock()
+
+			s.KnownSequence = bus.KnownSequence(ctx)
+			respond := s.responses[method.Subject]
+			if respond == nil {
+				return nil, nil
+			}
+
+			response, err := respond(req)
+			if err != nil {
+				return nil, err
+			}
+
+			return proto.Marshal(response)
+		}
+	}
+
+	return handlers
+}
+
+// Respond sets the function that answers a method of a fake.
+func Respond[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], respond func(Req) (Resp, error)) {
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+	s.responses[method.Subject] = func(req proto.Message) (proto.Message, error) { return respond(req.(Req)) }
+}
+
+// Return sets the response to a method.
+func Return[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], response Resp) {
+	Respond(s, method, func(Req) (Resp, error) { return response, nil })
+}
+
+// Refuse makes a method fail with a code and pairs of arguments.
+func Refuse[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], code string, args ...string) {
+	Respond(s, method, func(Req) (none Resp, err error) { return none, decider.Refuse(code, args...) })
+}
+
+// Hold makes the requests of a method wait until release is called. Each one is first announced on waiting.
+func Hold[Req, Resp proto.Message](
+	s *Server, method call.Method[Req, Resp], response Resp,
+) (waiting <-chan struct{}, release func()) {
+	arrivals, released := make(chan struct{}, 1000), make(chan struct{})
+	release = sync.OnceFunc(func() { close(released) })
+	s.T.Cleanup(release)
+
+	Respond(s, method, func(Req) (Resp, error) {
+		s.Mu.Unlock() // allows concurrent requests
+		defer s.Mu.Lock()
+		arrivals <- struct{}{}
+		<-released
+		return response, nil
+	})
+
+	return arrivals, release
+}
+
+// Requests returns the requests that a method has received, in order.
+func Requests[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp]) (requests []Req) {
+	s.requestsMu.Lock()
+	defer s.requestsMu.Unlock()
+	for _, req := range s.requests[method.Subject] {
+		requests = append(requests, req.(Req))
+	}
+	return requests
+}
+
+// LastRequest returns the last request that a method has received, or nil.
+func LastRequest[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp]) (last Req) {
+	if requests := Requests(s, method); len(requests) > 0 {
+		last = requests[len(requests)-1]
+	}
+	return last
+}
+
+// QueryCount returns the number of queries that the views have received, without the polling of their progress.
+func (s *Server) QueryCount() (count int) {
+	s.requestsMu.Lock()
+	defer s.requestsMu.Unlock()
+	for subject, requests := range s.requests {
+		if query.Service.Owns(subject) && subject != query.Progress.Subject {
+			count += len(requests)
+		}
+	}
+	return count
+}
+
+// Recorded returns the commands of all batches.
+func (s *Server) Recorded() (commands []*commandv1.Command) {
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+	for _, batch := range s.Commands {
+		commands = append(commands, batch.Commands...)
+	}
+	return commands
+}
+
+// WantCommands checks the number of commands so far, and ends the test if it differs.
+func (s *Server) WantCommands(want int) []*commandv1.Command {
+	s.T.Helper()
+	commands := s.Recorded()
+	if len(commands) != want {
+		s.T.Fatalf("the ledger received %d commands, want %d: %v", len(commands), want, commands)
+	}
+	return commands
+}
+
+// RefuseCommands makes the ledger refuse every batch with a code and pairs of arguments.
+func (s *Server) RefuseCommands(code string, args ...string) {
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+	s.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) { return nil, decider.Refuse(code, args...) }
+}
+
+func (s *Server) record(_ context.Context, batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	if len(batch.Ballots) > 0 { // the gateway then sends them one by one
+		return nil, decider.Refuse("command/empty")
+	}
+
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+
+	if !batch.Trial {
+		s.Commands = append(s.Commands, batch)
+	}
+
+	switch {
+	case s.Ledger != nil:
+		return s.Ledger(batch)
+	case batch.Trial:
+		return &commandv1.Receipt{}, nil
+	}
+
+	s.Sequence++
+
+	return &commandv1.Receipt{Sequence: s.Sequence, Commits: 1}, nil
+}
+
+func seal(req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
+	response := &peoplev1.SealResponse{}
+	for _, words := range req.Words {
+		response.Sealed = append(response.Sealed, &eventv1.Sealed{Version: 1, Ciphertext: []byte("sealed:" + words.Text)})
+	}
+	return response, nil
+}
+
+func enrol(req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
+	response := &peoplev1.EnrolResponse{}
+	for _, ref := range req.Refs {
+		response.Participants = append(response.Participants, "p-of-"+ref)
+	}
+	return response, nil
+}
+
+func (s *Server) identify(req *peoplev1.IdentifyRequest) (*peoplev1.IdentifyResponse, error) {
+	for token, device := range s.Devices {
+		if hash := sha256.Sum256([]byte(token)); bytes.Equal(hash[:], req.Token) {
+			return device, nil
+		}
+	}
+	return &peoplev1.IdentifyResponse{}, nil
+}
+
+func (s *Server) me(req *peoplev1.MeRequest) (*peoplev1.MeResponse, error) {
+	for _, device := range s.Devices {
+		if device.Device == req.Device {
+			return &peoplev1.MeResponse{Me: &apiv1.MeView{Account: device.Account, Memberships: device.Memberships}}, nil
+		}
+	}
+	return &peoplev1.MeResponse{Me: &apiv1.MeView{}}, nil
+}
+
+// SignIn signs an account in on a device whose token is its name, and returns the headers of its browser.
+func (s *Server) SignIn(name string, memberships ...*apiv1.Membership) (browser []string) {
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+	s.Devices[name] = &peoplev1.IdentifyResponse{
+		Device: "device-" + name, Account: "account-" + name, Memberships: memberships,
+	}
+	return []string{"Cookie", "tavolo-device=" + name, "Origin", s.URL("")}
+}
+
+// ChangeDevice changes a signed-in device, without an announcement.
+func (s *Server) ChangeDevice(name string, change func(*peoplev1.IdentifyResponse)) {
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+	change(s.Devices[name])
+}
+
+// RemoveDevice signs a device out, without an announcement.
+func (s *Server) RemoveDevice(name string) {
+	s.Mu.Lock()
+	defer s.Mu.Unlock()
+	delete(s.Devices, name)
+}
+
+// SignOut signs a device out and announces that, as the people service does.
+func (s *Server) SignOut(name string) {
+	s.RemoveDevice(name)
+	s.must(s.People.Publish(announce.AccessChanged("device-"+name), nil))
+}
+
+// Announce announces a commit, as the views do.
+func (s *Server) Announce(workspace, initiative string, sequence uint64) {
+	s.must(s.Views.Publish(announce.Changed(workspace, initiative), strconv.AppendUint(nil, sequence, 10)))
+}

@@ -1,0 +1,199 @@
+package gatewaytest
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/releases"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway"
+)
+
+// The grants, for short.
+const (
+	Read       = apiv1.Grant_GRANT_READ
+	TakePart   = apiv1.Grant_GRANT_TAKE_PART
+	Facilitate = apiv1.Grant_GRANT_FACILITATE
+	Administer = apiv1.Grant_GRANT_ADMINISTER
+)
+
+// Member returns a membership in the workspace dsm: in its initiative orari, or in another one.
+func Member(grant apiv1.Grant, participant string, initiative ...string) *apiv1.Membership {
+	return &apiv1.Membership{
+		Workspace: "dsm", Initiative: append(initiative, "orari")[0], Participant: participant, Grant: grant,
+	}
+}
+
+// The browsers of the fixtures.
+var (
+	// Ada has a seat in the initiative orari of dsm.
+	Ada = []string{"Cookie", "tavolo-device=of-ada"}
+	// Evaluator reads the workspace dsm, and OtherEvaluator another one (StartEvidence).
+	Evaluator, OtherEvaluator = []string{"Cookie", "tavolo-device=of-rita"}, []string{"Cookie", "tavolo-device=of-otto"}
+)
+
+// SessionTopic is the topic of the session of SetSession.
+const SessionTopic = "session:orari:s"
+
+// SetSession sets the title and the sequence of the session that the views return.
+func (s *Server) SetSession(title string, sequence uint64) {
+	Return(s, query.GetSession, &apiv1.SessionView{
+		Session: &apiv1.SessionSummary{Id: "orari:s", Title: title}, Sequence: sequence,
+		Seats: make([]*apiv1.ParticipantView, s.EmptySeats),
+	})
+}
+
+// SessionJSON returns the session of SetSession as the gateway writes it.
+func SessionJSON(title string, sequence int) string {
+	return fmt.Sprintf(`{"session":{"id":"orari:s","title":%q,"kind":"SESSION_KIND_UNSPECIFIED",`+
+		`"phase":"SESSION_PHASE_UNSPECIFIED","minutes":0,"place":"","movedFrom":[],"calledOffBecause":"",`+
+		`"forgotten":false,"wholeDay":false,"dateFound":false,"datesOpen":false},"seats":[],"items":[],"sequence":"%d",`+
+		`"currentItem":"","paused":false,"approvedBy":[],"talk":[],"minutesSequence":"0","sides":[],"waiting":[],`+
+		`"unnamed":{},"tasks":[],"unclear":0,"calls":0,"forms":[],"documents":[],"questionnaires":[],"smallCells":0}`,
+		title, sequence)
+}
+
+// SessionPatch returns the merge patch that leads to that session.
+func SessionPatch(title string, sequence int) string {
+	return fmt.Sprintf(`{"session":{"title":%q},"sequence":"%d"}`, title, sequence)
+}
+
+// SetInitiative sets the initiative orari, public or not. Its participants are Ada, and Bruno, who refuses to have his
+// name and his words shown.
+func (s *Server) SetInitiative(public bool) {
+	refusals := []*eventv1.ConsentStated{
+		{Participant: "p-bruno", Consent: "name_in_minutes"}, {Participant: "p-bruno", Consent: "words_in_minutes"},
+	}
+	Return(s, query.GetInitiative, &apiv1.InitiativeView{
+		Public: public, Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Orari"},
+		Participants: []*apiv1.ParticipantView{
+			{Participant: "p-ada", Ref: "u1", Name: "Ada"},
+			{Participant: "p-bruno", Ref: "u2", Name: "Bruno", Consents: refusals},
+		},
+	})
+}
+
+// StartVoting starts a server with an open decision, in which Ada may vote for herself and for Bruno.
+func StartVoting(t testing.TB) *Server {
+	t.Helper()
+
+	s := Start(t)
+	s.Devices["of-ada"] = &peoplev1.IdentifyResponse{
+		Device: "d1", Account: "a1", Memberships: []*apiv1.Membership{Member(TakePart, "p-ada")},
+	}
+	s.SetInitiative(false)
+
+	const votes = eventv1.Standing_STANDING_BINDING_VOTE
+	Return(s, query.GetDecision, &apiv1.DecisionView{
+		Id: "orari:s:d", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN,
+		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Implementer: "p-bruno"},
+		Electors: []*eventv1.Elector{
+			{Participant: "p-ada", Constituency: "user", Standing: votes},
+			{Participant: "p-bruno", Constituency: "user", Standing: votes, Proxy: &eventv1.Proxy{To: "p-ada"}},
+		},
+	})
+	Return(s, query.GetOwnBallots, &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{
+		{Decision: "orari:s:d", Participant: "p-ada", Open: true},
+		{Decision: "orari:s:d", Participant: "p-bruno", Open: true},
+	}})
+
+	return s
+}
+
+// Canary is in every field of the evidence with a person's name or words, and must not appear in any file.
+const Canary = "CANARIO"
+
+// EvidenceTime is the time of the evidence.
+var EvidenceTime = timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
+
+// StartEvidence starts a server with the evidence of one closed decision, and with a store for releases.
+func StartEvidence(t testing.TB) *Server {
+	t.Helper()
+
+	store, err := releases.Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = store.Close() })
+
+	s := StartWith(t, gateway.Options{Releases: store})
+	s.SetEvidence()
+
+	return s
+}
+
+// SetEvidence signs in Ada and the evaluators, and sets the responses of the views for one closed decision.
+func (s *Server) SetEvidence() {
+	s.SignIn("of-rita", &apiv1.Membership{Workspace: "dsm", Grant: Read})
+	s.SignIn("of-otto", &apiv1.Membership{Workspace: "elsewhere", Grant: Read})
+	s.SignIn("of-ada", Member(TakePart, "p-ada"))
+
+	centre := &apiv1.MacroAreaView{Code: "centre", It: "Centro", En: "Centre", Regions: []string{"10"}}
+	Return(s, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{
+		Partitions: []*apiv1.PartitionView{{List: "macro5", Version: 1, Areas: []*apiv1.MacroAreaView{centre}}},
+		Workspaces: []*apiv1.WorkspaceView{
+			{
+				Id: "dsm", Name: "DSM di prova", Region: "Umbria", RegionCode: "10",
+				Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING}},
+			},
+			{Id: "elsewhere", Name: "Altro"},
+		},
+	})
+	Return(s, query.ListRoleLedger, &apiv1.ListRoleLedgerResponse{
+		Rules: "roles/1", AsOf: EvidenceTime,
+		Rows: []*apiv1.LedgerRow{{Key: "dsm", Role: "decisive", Included: 1, Distribution: map[string]uint32{"decisive": 1}}},
+	})
+	Return(s, query.GetTable3, &apiv1.GetTable3Response{AsOf: EvidenceTime, Rows: []*apiv1.Table3Row{
+		{Item: "role", Option: "none", Evidenced: &apiv1.TableShare{N: 1, Of: 3, Percent: "33.3"}},
+	}})
+	Return(s, query.ListFindings, &apiv1.ListFindingsResponse{AsOf: EvidenceTime, Findings: []*apiv1.FindingView{
+		{Workspace: "dsm", Code: "entitled_absent", Decisions: []string{"orari:s:d"}, People: 2, At: EvidenceTime},
+	}})
+	Return(s, query.ListRoles, &apiv1.ListRolesResponse{
+		Rules: "roles/1", AsOf: EvidenceTime,
+		Decisions: []*apiv1.DecisionRoles{{
+			Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Question: Canary + " question?",
+			Outcome: eventv1.Outcome_OUTCOME_ADOPTED, ClosedAt: EvidenceTime,
+			Roles: []*apiv1.Judgement{
+				{
+					Who: "users:strict", Role: "decisive", RoleAtDecision: "decisive", Rule: 13, Reason: "binding_vote",
+					Power: "5/8", Flags: []string{"outvoted"},
+				},
+				{Who: Canary, Participant: Canary, Role: "none", RoleAtDecision: "none", Reason: "absent"},
+			},
+		}},
+	})
+	Return(s, query.GetDecision, dividedDecision())
+}
+
+// dividedDecision returns a decision in which 7 users and 6 professionals voted, two of each against.
+func dividedDecision() *apiv1.DecisionView {
+	decision := &apiv1.DecisionView{
+		Id: "orari:s:d", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED,
+		OpenedAt: EvidenceTime, ClosedAt: EvidenceTime, Tally: &eventv1.Tally{For: 9, Against: 4},
+		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
+	}
+
+	for i := range 13 {
+		voter, side, choice := Canary+string(rune('a'+i)), "user", eventv1.Choice_CHOICE_FOR
+		if i >= 7 {
+			side = "professional"
+		}
+		if i%7 < 2 {
+			choice = eventv1.Choice_CHOICE_AGAINST
+		}
+
+		decision.Electors = append(decision.Electors, &eventv1.Elector{
+			Participant: voter, Constituency: side, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
+		})
+		decision.Ballots = append(decision.Ballots, &eventv1.BallotCast{Participant: voter, Choice: choice})
+	}
+
+	return decision
+}

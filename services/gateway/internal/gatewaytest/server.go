@@ -1,0 +1,175 @@
+// Package gatewaytest starts a gateway on a real bus with fakes of the other services, for the tests of the gateway's
+// packages. The fake ledger counts commands, the fake people service marks texts as encrypted, and all other requests
+// get the response that the test sets, or an empty one.
+package gatewaytest
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/bus"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway"
+)
+
+// Server is a running gateway with its fakes. It stops when the test ends.
+type Server struct {
+	T       testing.TB
+	Gateway *gateway.Gateway
+	// Conn is the gateway's connection to the bus; Views and People are those of the fakes.
+	Conn, Views, People *nats.Conn
+	// StopPeople and StopFeeds make these services unavailable.
+	StopPeople, StopFeeds func()
+	Log                   *Log
+
+	// Mu guards the fields below. The fakes hold it while they call a function of the test.
+	Mu sync.Mutex
+	// Commands are the batches that the ledger or the ballots service received.
+	Commands []*commandv1.CommandBatch
+	// Ledger, unless it is nil, decides the batches. Otherwise each gets the next Sequence.
+	Ledger   func(*commandv1.CommandBatch) (*commandv1.Receipt, error)
+	Sequence uint64
+	// Devices are the signed-in devices, by token.
+	Devices map[string]*peoplev1.IdentifyResponse
+	// KnownSequence is bus.KnownSequence of the request that is being answered.
+	KnownSequence uint64
+	// EmptySeats is the number of seats in the session of SetSession.
+	EmptySeats int
+
+	responses map[string]func(proto.Message) (proto.Message, error) // by subject
+
+	requestsMu sync.Mutex // separate, so that the functions of a test can read the requests
+	requests   map[string][]proto.Message
+
+	bus *bus.Server
+}
+
+// Log collects what the gateway logs.
+type Log struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *Log) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(p)
+}
+
+func (l *Log) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
+// Start starts a server. Each function changes the default limits.
+func Start(t testing.TB, changes ...func(*gateway.Limits)) *Server {
+	t.Helper()
+	return StartWith(t, gateway.Options{}, changes...)
+}
+
+// StartWith is like Start, with options for the gateway.
+func StartWith(t testing.TB, options gateway.Options, changes ...func(*gateway.Limits)) *Server {
+	t.Helper()
+
+	s := &Server{
+		T: t, Log: &Log{}, Devices: map[string]*peoplev1.IdentifyResponse{},
+		requests: map[string][]proto.Message{}, responses: map[string]func(proto.Message) (proto.Message, error){},
+	}
+
+	var err error
+	s.bus, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"})
+	s.must(err)
+	t.Cleanup(s.bus.Shutdown)
+	s.startFakes()
+
+	// Over the network, so that a test can interrupt the connection.
+	s.Conn, err = bus.Dial(s.bus.URL(), bus.Gateway, s.bus.Password(bus.Gateway))
+	s.must(err)
+	t.Cleanup(s.Conn.Close)
+
+	limits := gateway.DefaultLimits
+	for _, change := range changes {
+		change(&limits)
+	}
+
+	options.Conn, options.Listen, options.Limits = s.Conn, "127.0.0.1:0", &limits
+	s.Gateway, err = s.StartGateway(options)
+	s.must(err)
+
+	return s
+}
+
+// StartGateway starts a further gateway on the same bus. It fills in the options that every test needs, except Listen.
+func (s *Server) StartGateway(options gateway.Options) (*gateway.Gateway, error) {
+	if options.Conn == nil {
+		options.Conn = s.Connect(bus.Gateway)
+	}
+	options.Sentence, options.Version, options.OperatorToken = Sentence, "1.2.3", OperatorToken
+	options.Logger = slog.New(slog.NewTextHandler(s.Log, nil))
+
+	started, err := gateway.Start(options)
+	if err != nil {
+		return nil, err
+	}
+
+	s.T.Cleanup(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+		defer cancel()
+		if err := started.Stop(ctx); err != nil {
+			s.T.Errorf("stop gateway: %v", err)
+		}
+		http.DefaultClient.CloseIdleConnections()
+	})
+
+	return started, nil
+}
+
+// Connect returns a connection to the bus with the rights of a service.
+func (s *Server) Connect(service string) *nats.Conn {
+	conn, err := s.bus.Connect(service)
+	s.must(err)
+	return conn
+}
+
+func (s *Server) must(err error) {
+	s.T.Helper()
+	if err != nil {
+		s.T.Fatal(err)
+	}
+}
+
+// Sentence is the catalogue of the tests: it lists its arguments. It panics for the code panic/please.
+func Sentence(code, lang string, args map[string]string) string {
+	if code == "panic/please" {
+		panic("secret words of Ada")
+	}
+
+	sentence := lang + ": " + code
+	for _, name := range slices.Sorted(maps.Keys(args)) {
+		sentence += " " + name + "=" + args[name]
+	}
+
+	return sentence
+}
+
+// Eventually waits up to a minute until a condition holds.
+func Eventually(t testing.TB, condition string, holds func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); !holds(); time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting until %s", condition)
+		}
+	}
+}
