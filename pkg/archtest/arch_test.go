@@ -161,7 +161,7 @@ var libraryUsers = []struct {
 	{
 		"connectrpc.com/connect",
 		[]string{
-			"tavolo/services/gateway/reply", "tavolo/services/gateway/rpc", "tavolo/services/tavolo",
+			"tavolo/services/gateway/reply", "tavolo/services/gateway/rpc", "tavolo/services/tavolo/internal/terminal",
 			"tavolo/proto/tavolo/api/v1/apiv1connect", "tavolo/services/tavolo/bench",
 		},
 		"the gateway serves the API, the command line calls it, and the bench measures Connect alone",
@@ -180,7 +180,7 @@ var libraryUsers = []struct {
 	{"github.com/prometheus/client_golang", []string{"tavolo/pkg/upkeep"}, "what may be read as a figure is decided in one place"},
 	{"github.com/alecthomas/kong", []string{"tavolo/services/tavolo"}, "only the program has a command line"},
 	{"github.com/xuri/excelize", []string{"tavolo/pkg/draft", "tavolo/pkg/export"}, "workbooks are written in one place, and read in one"},
-	{"go.yaml.in/yaml", []string{"tavolo/pkg/minutes", "tavolo/services/tavolo"}, "minutes files, and the passwords of an outside server"},
+	{"go.yaml.in/yaml", []string{"tavolo/pkg/minutes", "tavolo/services/tavolo/internal/natsconfig"}, "minutes files, and the passwords of an outside server"},
 }
 
 // impure lists packages that the domain rules must not reach, even indirectly. math/rand is allowed, because

@@ -4,7 +4,7 @@
 //	<folder>/20261220T081200Z.json   the files of one backup: path, size, checksum
 //	<folder>/parts/3f/3f9a…          the content with that SHA-256, stored once for all backups
 //
-// services/tavolo/backup.go defines what belongs to a backup, and in which order it is read.
+// services/tavolo/internal/backups defines what belongs to a backup, and in which order it is read.
 package backup
 
 import (

@@ -13,13 +13,13 @@ import (
 
 // AcceptedLosses lists the losses that the operator accepts, one flag each.
 type AcceptedLosses struct {
-	LostLog      bool `help:"Go on although departments, or the end of their record, are missing. What is missing is lost."`
-	LostKeys     bool `help:"Go on without the keys of names and texts, or with older ones. What they sealed stays unreadable."`
-	LostAccounts bool `help:"Go on without the accounts. Everybody has to be invited again."`
-	LostFeeds    bool `help:"Go on without the subscriptions of associations. They need new ones, and entries get other numbers."`
-	LostReleases bool `help:"Go on without the memory of published figures. Numbers may then be told that tell too much beside earlier ones."`
-	LostFiles    bool `help:"Go on although the photos and documents of meetings are missing. They stay missing."`
-	OtherOwner   bool `help:"Go on as another user than the one who owns the data."`
+	LostLog      bool // departments, or the end of their record
+	LostKeys     bool // the keys of names and texts; older keys are accepted too
+	LostAccounts bool // the accounts
+	LostFeeds    bool // the subscriptions of associations
+	LostReleases bool // which figures were published
+	LostFiles    bool // the photos and documents of meetings
+	OtherOwner   bool // no loss: another user owns the data
 }
 
 // lostFolder keeps what an accepted loss removed from the log, because an expert may still recover it.

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // The operator can run the commands of the API, under the same rules, but cannot speak, vote or agree for a
@@ -25,10 +27,10 @@ func TestAct_RunsAPICommandsAsOperator(t *testing.T) {
 		{"CallOffSession|session=" + session + "|reason=The room is closed", "Done: number ", 0},
 		{"CallOffSession|session=" + session, "It was so already.", 0},
 		{"ReopenSession|session=" + session, "Done: number ", 0},
-		{"CancelVoting|decision=" + decision + "|reason=x", "There is no such decision", exitRefused},
-		{"AnswerSettlement|decision=" + decision + "|by=p|agreed=true", "only whoever raised it can end it", exitRefused},
-		{"CancelVoting|why=x", "CancelVoting takes these, each as name=value: workspace, decision, reason.", exitRefused},
-		{"HandOver", "there is no act called \"HandOver\"", exitRefused},
+		{"CancelVoting|decision=" + decision + "|reason=x", "There is no such decision", terminal.ExitRefused},
+		{"AnswerSettlement|decision=" + decision + "|by=p|agreed=true", "only whoever raised it can end it", terminal.ExitRefused},
+		{"CancelVoting|why=x", "CancelVoting takes these, each as name=value: workspace, decision, reason.", terminal.ExitRefused},
+		{"HandOver", "there is no act called \"HandOver\"", terminal.ExitRefused},
 	} {
 		args := strings.Split(c.typed, "|")
 		args = append(append([]string{"act", args[0], "workspace=dsm-esempio"}, args[1:]...), "--server", r.url, "--data", r.data)

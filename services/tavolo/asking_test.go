@@ -24,6 +24,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // Twelve people answer without names, one of them on the pages. After the close, nothing on the disks, in the backups
@@ -33,8 +34,8 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 
 	said := &testServer{t: t, log: &bytes.Buffer{}}
 	logger := slog.New(slog.NewJSONHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	f := &feedTestServer{t: t, plan: nodeOptions{
-		Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0", Logger: logger,
+	f := &feedTestServer{t: t, plan: node.Options{
+		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", Logger: logger,
 	}}
 	f.open()
 	t.Cleanup(func() { f.stop() })
@@ -52,12 +53,12 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	p.record(leads, &commandv1.Command{Of: &commandv1.Command_OpenQuestionnaire{
 		OpenQuestionnaire: &commandv1.OpenQuestionnaire{
-			Workspace: room.Workspace, Questionnaire: id, Title: clear("Il sabato"),
+			Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
 			Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 			ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
 			Questions: []*commandv1.NewQuestion{
-				{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clear("Apriamo il sabato?")},
-				{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clear("Che cosa manca?")},
+				{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Apriamo il sabato?")},
+				{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")},
 			},
 		},
 	}})
@@ -224,8 +225,8 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 	t.Parallel()
 
 	said := &testServer{t: t, log: &bytes.Buffer{}}
-	f := &feedTestServer{t: t, plan: nodeOptions{
-		Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.NewJSONHandler(said, nil)),
+	f := &feedTestServer{t: t, plan: node.Options{
+		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.NewJSONHandler(said, nil)),
 	}}
 	f.open()
 	t.Cleanup(func() { f.stop() })
@@ -241,10 +242,10 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	p.record(leads, &commandv1.Command{Of: &commandv1.Command_OpenQuestionnaire{
 		OpenQuestionnaire: &commandv1.OpenQuestionnaire{
-			Workspace: room.Workspace, Questionnaire: id, Title: clear("Il sabato"),
+			Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
 			Anonymity: eventv1.Anonymity_ANONYMITY_ANONYMOUS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 			ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
-			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clear("Va bene?")}},
+			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Va bene?")}},
 		},
 	}})
 

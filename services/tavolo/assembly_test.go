@@ -19,22 +19,22 @@ import (
 func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 	// Not parallel: each large request must end within bus.RequestTimeout, also on a busy machine.
 	const people = 2000
-	h, err := startBenchNode(t.Context(), t.TempDir(), t.Output(), allServices...)
+	h, err := benchProgram{}.Start(t.Context(), t.TempDir(), t.Output())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := h.close(); err != nil {
+		if err := h.Close(); err != nil {
 			t.Error(err)
 		}
 	}()
 
-	r, err := bench.OpenMeeting(t.Context(), benchNode{h}, 0, bench.MeetingSize{People: people, Items: 1})
+	r, err := bench.OpenMeeting(t.Context(), h, 0, bench.MeetingSize{People: people, Items: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	token, err := operatorToken(h.dir)
+	token, err := h.Token()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if err := d.Connect(t.Context(), h.gateway.Addr()); err != nil {
+		if err := d.Connect(t.Context(), h.Address()); err != nil {
 			t.Fatal(err)
 		}
 
@@ -75,7 +75,7 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 		body   proto.Message
 	}{
 		{"DecisionService/PoseDecision", &commandv1.PoseDecision{
-			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clear("Tenere aperta la porta sul retro?"),
+			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clearText("Tenere aperta la porta sul retro?"),
 		}},
 		{"RoleService/Power", &apiv1.PowerRequest{Rule: bench.SimpleMajority().Rule, Electors: electors}},
 		{"DecisionService/WriteCharter", &commandv1.WriteCharter{

@@ -19,6 +19,9 @@ import (
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/monitor"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // runCommand runs a command in this process, and returns its exit status and its output.
@@ -36,13 +39,13 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	dir := t.TempDir()
 	data, record, keys, restored := filepath.Join(dir, "data"), filepath.Join(dir, "record"), filepath.Join(dir, "keys"), filepath.Join(dir, "restored")
 	cmd, base := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
-	operator := &http.Client{Transport: bearer{mustReadToken(t, data)}, Timeout: time.Minute}
+	operator := &http.Client{Transport: apiclient.Bearer(mustReadToken(t, data)), Timeout: time.Minute}
 	title := func(n int64) string { return fmt.Sprint("Proposta numero ", n) }
 	var proposed atomic.Int64
 
 	propose := func() bool {
 		n := proposed.Load() + 1
-		refusal, ok := call(operator, base, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: fmt.Sprint(orari, ":p", n), Title: clear(title(n))}, &commandv1.Receipt{})
+		refusal, ok := call(operator, base, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: fmt.Sprint(orari, ":p", n), Title: clearText(title(n))}, &commandv1.Receipt{})
 		if ok {
 			proposed.Store(n)
 		} else {
@@ -81,7 +84,7 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 
 	if status, said := runCommand(
 		"restore", "--from", record, "--keys-from", keys, "--data", data,
-	); status != exitRefused || !strings.Contains(said, "backup/folder-not-empty") {
+	); status != terminal.ExitRefused || !strings.Contains(said, "backup/folder-not-empty") {
 		t.Errorf("a restore over data that are in use: %d %s", status, said)
 	}
 
@@ -112,7 +115,7 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	}
 
 	_, base = serve(t, "--data", restored, "--listen", "127.0.0.1:0", "--accept-lost-log")
-	operator = &http.Client{Transport: bearer{mustReadToken(t, restored)}, Timeout: time.Minute}
+	operator = &http.Client{Transport: apiclient.Bearer(mustReadToken(t, restored)), Timeout: time.Minute}
 
 	view := &apiv1.InitiativeView{}
 	if refusal, ok := call(operator, base, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view); !ok {
@@ -139,7 +142,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 
 	refuses := func(code string, args ...string) {
 		t.Helper()
-		if status, said := runCommand(args...); status != exitRefused || !strings.Contains(said, code) {
+		if status, said := runCommand(args...); status != terminal.ExitRefused || !strings.Contains(said, code) {
 			t.Errorf("%v: %d %s", args, status, said)
 		}
 	}
@@ -209,5 +212,24 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	refuses("backup/damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 	if left, err := os.ReadDir(restored); err != nil || len(left) > 0 {
 		t.Errorf("a refused restore left %v, %v", left, err)
+	}
+}
+
+// A nightly backup fails because its disk is full of other files. The status page and the e-mail say so the same night.
+func TestBackup_NotesFailure(t *testing.T) {
+	t.Parallel()
+
+	dir := t.TempDir()
+	data := filepath.Join(dir, "data")
+	if err := os.MkdirAll(filepath.Join(data, datadir.FilesFolder), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	// /dev/null is no folder, so nothing can be written below it.
+	status, said := runCommand(
+		"backup", "--data", data, "--to", "/dev/null/record", "--keys-to", filepath.Join(dir, "keys"),
+	)
+	if status == 0 || monitor.LastFailedBackup.ReadTime(data).IsZero() || !strings.Contains(said, "/dev/null") {
+		t.Errorf("%d %s, noted %v", status, said, monitor.LastFailedBackup.ReadTime(data))
 	}
 }

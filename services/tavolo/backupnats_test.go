@@ -13,11 +13,15 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/internal/backups"
+	"tavolo/services/tavolo/internal/monitor"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // startWithOutsideServer starts all services in this process, with the log on a NATS server of its own and the example
 // minutes in it. passwords is the secrets file. The server stores its files in log/ of the folder store.
-func startWithOutsideServer(t *testing.T) (server *bus.Server, plan nodeOptions, passwords, store string) {
+func startWithOutsideServer(t *testing.T) (server *bus.Server, plan node.Options, passwords, store string) {
 	t.Helper()
 
 	dir := t.TempDir()
@@ -45,18 +49,18 @@ func startWithOutsideServer(t *testing.T) (server *bus.Server, plan nodeOptions,
 		t.Fatal(err)
 	}
 
-	plan = nodeOptions{
-		Dir: filepath.Join(dir, "data"), Services: allServices, NATS: server.URL(), Secrets: secrets, Listen: "127.0.0.1:0",
-		Logger: errorLogger(t.Output()),
+	plan = node.Options{
+		Dir: filepath.Join(dir, "data"), Services: node.AllServices, NATS: server.URL(), Secrets: secrets, Listen: "127.0.0.1:0",
+		Logger: terminal.ErrorLogger(t.Output()),
 	}
 
 	h, err := startNode(t.Context(), plan)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = h.close() })
+	t.Cleanup(func() { _ = h.Close() })
 
-	if err := demo(t.Context(), h); err != nil {
+	if err := recordExamples(t.Context(), h); err != nil {
 		t.Fatal(err)
 	}
 
@@ -77,22 +81,22 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	}
 
 	status, said := runCommand(to("without", "--data", data)...)
-	if status != 0 || !strings.Contains(said, "without the record") || !readTimeNote(data, backupNote).IsZero() {
-		t.Errorf("a backup without the log: %d %s, noted %v", status, said, readTimeNote(data, backupNote))
+	if status != 0 || !strings.Contains(said, "without the record") || !monitor.LastBackup.ReadTime(data).IsZero() {
+		t.Errorf("a backup without the log: %d %s, noted %v", status, said, monitor.LastBackup.ReadTime(data))
 	}
 
 	outside := []string{"--nats", server.URL(), "--nats-secrets", passwords}
 	status, said = runCommand(to("whole", append(outside, "--data", data)...)...)
-	if status != 0 || !strings.Contains(said, "1 workspace") || readTimeNote(data, backupNote).IsZero() {
+	if status != 0 || !strings.Contains(said, "1 workspace") || monitor.LastBackup.ReadTime(data).IsZero() {
 		t.Fatalf("a backup with the log: %d %s", status, said)
 	}
 
 	// The next night's backup stores unchanged files only once, so a copy must always have the same bytes.
-	c := backupCmd{NATS: server.URL(), NATSSecrets: passwords}
+	c := backups.Backup{NATS: server.URL(), NATSSecrets: passwords}
 	var copies [2]map[string][]byte
 	for i := range copies {
 		copies[i] = map[string][]byte{}
-		if _, err := c.copyLogs(t.Context(), func(path string, content []byte) error {
+		if _, err := c.CopyLogs(t.Context(), func(path string, content []byte) error {
 			copies[i][path] = slices.Clone(content)
 			return nil
 		}); err != nil {
@@ -123,7 +127,7 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	// A gateway on a machine of its own has no keys of names. Its backup can still be tried.
 	gateway := filepath.Join(dir, "gateway")
 	if err := os.CopyFS(
-		filepath.Join(gateway, datadir.FilesFolder), os.DirFS(filepath.Join(data, upkeepFolder)),
+		filepath.Join(gateway, datadir.FilesFolder), os.DirFS(filepath.Join(data, monitor.NotesFolder)),
 	); err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"tavolo/services/tavolo/internal/backups"
 )
 
 // On a packaged installation, the service's user can write to the data folder and to the folder of the backups, not
@@ -52,7 +54,7 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 	if said, err := asUser(drill...); err != nil {
 		t.Errorf("the user's drill: %v %s", err, said)
 	}
-	if left, _ := filepath.Glob(filepath.Join(data, drillPrefix+"*")); len(left) > 0 {
+	if left, _ := filepath.Glob(filepath.Join(data, backups.DrillPrefix+"*")); len(left) > 0 {
 		t.Errorf("the drill left %v", left)
 	}
 

@@ -11,6 +11,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/apiclient"
 )
 
 // Programs may send corrections without a reason. Every reader then learns that there is none.
@@ -18,7 +19,7 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 	t.Parallel()
 
 	h, giulia := withExample(t)
-	operator := &browser{h: h, client: &http.Client{Transport: bearer{mustReadToken(t, h.dir)}}}
+	operator := &browser{h: h, client: &http.Client{Transport: apiclient.Bearer(mustReadToken(t, h.dir))}}
 	session, decision := orari+":2026-03-05", orari+":2026-03-05:apertura"
 
 	correct := func(from, to, because string) uint64 {

@@ -20,7 +20,7 @@ import (
 func (b *browser) page(address string, form url.Values) (body, at string, status int) {
 	b.h.t.Helper()
 
-	base := "http://" + b.h.node.gateway.Addr()
+	base := "http://" + b.h.node.Gateway.Addr()
 	method, sent := http.MethodGet, io.Reader(nil)
 	if form != nil {
 		method, sent = http.MethodPost, strings.NewReader(form.Encode())

@@ -84,7 +84,7 @@ func (l *laboratory) refusing(seed uint64) trial {
 // recovers waits until the server records something again, or the program has ended. It returns false on a timeout.
 func (s *started) recovers(life *life) bool {
 	for end := time.Now().Add(recoveryTimeout); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		propose := &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":" + newID(), Title: clear("Di nuovo")}
+		propose := &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":" + newID(), Title: clearText("Di nuovo")}
 		if _, ok := call(life.operator, life.base, "ItemService/ProposeItem", propose, &commandv1.Receipt{}); ok {
 			made := &apiv1.InvitationMade{}
 			if _, ok := call(life.operator, life.base, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made); ok {

@@ -21,6 +21,8 @@ import (
 	"tavolo/pkg/faults"
 	"tavolo/pkg/history"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // The fault laboratory runs the whole program, unchanged, on a disk that forgets, refuses and lies (package faults).
@@ -188,7 +190,7 @@ func (r *reopened) history() (history.Found, error) {
 
 func tokenIn(data string) string {
 	// on an error the token is empty, and the comparison fails
-	token, _ := readToken(filepath.Join(data, datadir.OperatorTokenFile))
+	token, _ := node.ReadToken(filepath.Join(data, datadir.OperatorTokenFile))
 	return token
 }
 
@@ -220,7 +222,7 @@ func (l *laboratory) after(life *life, c faults.Cut) (wrong []string) {
 
 func (l *laboratory) wrongWith(life *life, c faults.Cut, s *started, data string) (wrong []string) {
 	facts, told, sequence := life.at(c.At)
-	r := &reopened{dir: data, base: s.base, operator: &http.Client{Transport: bearer{life.token}, Timeout: time.Minute}, sequence: sequence}
+	r := &reopened{dir: data, base: s.base, operator: &http.Client{Transport: apiclient.Bearer(life.token), Timeout: time.Minute}, sequence: sequence}
 	r.room() // the checks read this state of the record
 
 	for _, f := range facts {

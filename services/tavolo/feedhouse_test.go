@@ -16,6 +16,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // A server with feeds, and functions to follow them, for the tests of all delivery channels.
@@ -30,16 +31,16 @@ const (
 // feedTestServer is a server with the example minutes and an open session, and its operator.
 type feedTestServer struct {
 	t    *testing.T
-	plan nodeOptions
-	h    *node
+	plan node.Options
+	h    *node.Node
 	room *bench.Room
 	url  string
 }
 
 func startFeedTestServer(t *testing.T) *feedTestServer {
 	t.Helper()
-	f := &feedTestServer{t: t, plan: nodeOptions{
-		Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0", FeedsNATS: "127.0.0.1:0", Loopback: true,
+	f := &feedTestServer{t: t, plan: node.Options{
+		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", FeedsNATS: "127.0.0.1:0", Loopback: true,
 		Logger: slog.New(slog.DiscardHandler),
 	}}
 	f.open()
@@ -62,9 +63,9 @@ func (f *feedTestServer) open() {
 		f.t.Fatal(err)
 	}
 
-	f.h, f.url = h, "http://"+h.gateway.Addr()
+	f.h, f.url = h, "http://"+h.Gateway.Addr()
 	if f.room != nil {
-		if f.room.Ledger, err = h.dial("operator"); err != nil {
+		if f.room.Ledger, err = h.Dial("operator"); err != nil {
 			f.t.Fatal(err)
 		}
 	}
@@ -74,7 +75,7 @@ func (f *feedTestServer) stop() {
 	if f.h == nil {
 		return
 	}
-	if err := f.h.close(); err != nil {
+	if err := f.h.Close(); err != nil {
 		f.t.Errorf("the house did not close: %v", err)
 	}
 	f.h = nil
@@ -84,7 +85,7 @@ func (f *feedTestServer) stop() {
 func (f *feedTestServer) call(method, body string, into any) {
 	f.t.Helper()
 
-	token, err := operatorToken(f.plan.Dir)
+	token, err := node.OperatorToken(f.plan.Dir)
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -154,7 +155,7 @@ func (f *feedTestServer) decide() {
 	}
 
 	f.do(&commandv1.Command{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{
-		Workspace: r.Workspace, Decision: id, Item: r.Item, Question: clear("Tenere aperta la porta?"),
+		Workspace: r.Workspace, Decision: id, Item: r.Item, Question: clearText("Tenere aperta la porta?"),
 	}}},
 		&commandv1.Command{Of: &commandv1.Command_OpenVoting{OpenVoting: &commandv1.OpenVoting{
 			Workspace: r.Workspace, Decision: id, Electors: electors,

@@ -285,7 +285,7 @@ func followNATS(ctx context.Context, url string, s subscribed, m *readerStore, t
 func (f *feedTestServer) onNATS(s subscribed, many int) (all string) {
 	f.t.Helper()
 
-	nc, err := nats.Connect(f.h.server.URL(), nats.UserInfo("association", s.Token), nats.Timeout(testTimeout))
+	nc, err := nats.Connect(f.h.Server.URL(), nats.UserInfo("association", s.Token), nats.Timeout(testTimeout))
 	if err != nil {
 		f.t.Fatal(err)
 	}

@@ -25,6 +25,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/importer"
 )
 
 // Tests that follow the feeds of a whole server as associations do: over every channel, with readers that die, and
@@ -185,7 +186,7 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		})
 
 		begin("live", func(m *readerStore) error { return followSocket(ctx, f.url, s.Token, m, total) })
-		begin("nats", func(m *readerStore) error { return followNATS(ctx, f.h.server.URL(), s, m, total) })
+		begin("nats", func(m *readerStore) error { return followNATS(ctx, f.h.Server.URL(), s, m, total) })
 
 		poll := func(path string, read func(m *readerStore, data []byte) error) func(m *readerStore) error {
 			return func(m *readerStore) error {
@@ -486,14 +487,14 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}
 
 	f := startFeedTestServer(t)
-	if _, err := (importer{nc: f.room.Ledger}).record(
-		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(marked)}, permitAll,
+	if _, err := (importer.Importer{Conn: f.room.Ledger}).ImportUpload(
+		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(marked)}, importer.PermitAll,
 	); err != nil {
 		t.Fatal(err)
 	}
 
 	f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true}}},
-		&commandv1.Command{Of: &commandv1.Command_RecordAct{RecordAct: &commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura", Reason: clear("zzreason"),
+		&commandv1.Command{Of: &commandv1.Command_RecordAct{RecordAct: &commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura", Reason: clearText("zzreason"),
 			Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}}}})
 	s := f.subscribe(`{}`)
 	f.await(s.Token, 3)

@@ -2,85 +2,82 @@ package main
 
 import (
 	"context"
+	"strconv"
 	"time"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // forgetCmd erases a person's name and words as the operator: for people who asked on paper, who have no device, or
 // who administer everything.
 type forgetCmd struct {
-	Workspace  string `arg:"" help:"The department's id."`
-	Initiative string `arg:"" help:"An initiative's id in which they have a seat."`
-	Person     string `arg:"" help:"Their short id there, such as u4, or their pseudonym."`
-	Reason     string `help:"Why, without names: it stands on record." required:""`
-	AtOnce     bool   `name:"at-once" help:"Without the week in which they can stop it on their own devices. Be sure who asked."`
-	operatorClient
+	Workspace  string `arg:"" help:"help/shared/workspace"`
+	Initiative string `arg:""`
+	Person     string `arg:""`
+	Reason     string `required:""`
+	AtOnce     bool   `name:"at-once"`
+	operatorFlags
 }
 
-// forgetTimeout is how long the command waits for the erasure to finish.
-const forgetTimeout = 2 * time.Minute
+// erasureTimeout is how long the command waits for the erasure to finish.
+const erasureTimeout = 2 * time.Minute
 
-func (c *forgetCmd) Run(ctx context.Context, t *terminal) error {
-	who, _, err := c.find(ctx)
+func (c *forgetCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	pseudonym, _, err := c.findParticipant(ctx, c.Person)
 	if err != nil {
 		return err
 	}
 
-	asked := &apiv1.ForgetPersonResponse{}
-	if err := c.callMessage(
-		ctx, "AccountService/ForgetPerson",
-		&apiv1.ForgetPersonRequest{
-			Workspace: c.Workspace, Initiative: c.Initiative, Participant: who, Reason: c.Reason, AtOnce: c.AtOnce,
-		},
-		asked,
-	); err != nil {
+	erasure := &apiv1.ForgetPersonResponse{}
+	err = c.server().Call(ctx, apiv1connect.AccountServiceForgetPersonProcedure, &apiv1.ForgetPersonRequest{
+		Workspace: c.Workspace, Initiative: c.Initiative, Participant: pseudonym, Reason: c.Reason, AtOnce: c.AtOnce,
+	}, erasure)
+	if err != nil {
 		return err
 	}
 
 	if !c.AtOnce {
-		_, err = say(
-			t.out, "They will be forgotten on %s. Until then they can stop it on their own devices.\n",
-			formatMinute(asked.DueAt.AsTime()),
-		)
+		return t.Say("cli/forget-scheduled", "time", terminal.Minute(erasure.DueAt.AsTime()))
+	}
+	if err := c.awaitErasure(ctx, pseudonym); err != nil {
 		return err
 	}
 
-	c.Person = who
-	ctx, cancel := context.WithTimeout(ctx, forgetTimeout)
+	return t.Say("cli/forget-done")
+}
+
+func (c *forgetCmd) awaitErasure(ctx context.Context, pseudonym string) error {
+	ctx, cancel := context.WithTimeout(ctx, erasureTimeout)
 	defer cancel()
 
 	for {
-		if _, forgotten, err := c.find(ctx); err != nil || forgotten {
-			if err == nil {
-				_, err = say(t.out, "They are forgotten. Backups of the keys made before today still open what they said: remove those that you need no more.\n")
-			}
+		if _, forgotten, err := c.findParticipant(ctx, pseudonym); err != nil || forgotten {
 			return err
 		}
 
 		select {
 		case <-ctx.Done():
-			return failure("it was asked for and is not done yet. The log of the server says why")
+			return terminal.Fail("cli/forget-unfinished")
 		case <-time.After(time.Second):
 		}
 	}
 }
 
-// find returns the pseudonym of the person, and whether they are already forgotten.
-func (c *forgetCmd) find(ctx context.Context) (participant string, forgotten bool, err error) {
-	view := &apiv1.InitiativeView{}
-	if err := c.callMessage(
-		ctx, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: c.Workspace, Initiative: c.Initiative},
-		view,
-	); err != nil {
+// findParticipant finds a participant by short id or pseudonym.
+func (c *forgetCmd) findParticipant(ctx context.Context, id string) (pseudonym string, forgotten bool, err error) {
+	request := &apiv1.GetInitiativeRequest{Workspace: c.Workspace, Initiative: c.Initiative}
+	initiative := &apiv1.InitiativeView{}
+	if err := c.server().Call(ctx, apiv1connect.InitiativeServiceGetInitiativeProcedure, request, initiative); err != nil {
 		return "", false, err
 	}
 
-	for _, p := range view.Participants {
-		if p.Participant == c.Person || p.Ref != "" && p.Ref == c.Person {
-			return p.Participant, p.Forgotten, nil
+	for _, member := range initiative.Participants {
+		if member.Participant == id || member.Ref != "" && member.Ref == id {
+			return member.Participant, member.Forgotten, nil
 		}
 	}
 
-	return "", false, refuse("tavolo: nobody has the short id %q in %s. `tavolo roles` shows the short ids.", c.Person, c.Initiative)
+	return "", false, terminal.Refuse("cli/forget-person-unknown", "id", strconv.Quote(id), "initiative", c.Initiative)
 }

@@ -34,6 +34,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // canary is a group in which one person writes a unique word into every field that a person can fill.
@@ -111,34 +113,34 @@ func (c *canary) fillEveryField() {
 	_, bobID := c.enter("Bob Terzo")
 	run := func(method string, req proto.Message) { t.Helper(); c.tell(c.operator, method, req) }
 	mine := func(method string, req proto.Message) { t.Helper(); c.tell(c.client, method, req) }
-	run("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: birdSession, Title: clear("Canto")})
-	run("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: birdItem, Title: clear("Ramo")})
-	run("ItemService/AdmitItem", &commandv1.AdmitItem{Workspace: dsm, Item: birdItem, Reason: clear("Serve")})
+	run("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: birdSession, Title: clearText("Canto")})
+	run("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: birdItem, Title: clearText("Ramo")})
+	run("ItemService/AdmitItem", &commandv1.AdmitItem{Workspace: dsm, Item: birdItem, Reason: clearText("Serve")})
 	run("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: birdSession, Items: []string{birdItem}})
 	run("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: birdSession})
 	run("SessionService/SeatParticipants", &commandv1.SeatParticipants{Workspace: dsm, Session: birdSession, Seats: []*eventv1.ParticipantSeated{{Participant: c.me}, {Participant: adaID}, {Participant: bobID}}})
-	mine("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":uovo", Title: clear(c.word("proposta")), ProposedBy: c.me})
+	mine("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":uovo", Title: clearText(c.word("proposta")), ProposedBy: c.me})
 
 	said := func(kind eventv1.ContributionKind, text string) *commandv1.Contribution {
-		return &commandv1.Contribution{By: c.me, Kind: kind, Seconds: 40, Text: clear(text)}
+		return &commandv1.Contribution{By: c.me, Kind: kind, Seconds: 40, Text: clearText(text)}
 	}
 
 	mine("ItemService/RecordContributions", &commandv1.RecordContributions{Workspace: dsm, Item: birdItem, Session: birdSession, Contributions: []*commandv1.Contribution{
 		said(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, c.word("parole")), said(eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, c.word("consiglio")), said(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, "prima")}})
-	mine("ItemService/WordContribution", &commandv1.WordContribution{Workspace: dsm, Item: birdItem, Session: birdSession, Number: 3, By: c.me, Text: clear(c.word("correzione"))})
-	mine("ItemService/LinkAttachment", &commandv1.LinkAttachment{Workspace: dsm, Item: birdItem, By: c.me, Title: clear(c.word("collegamento")), Url: clear("https://example.org/zzcanarino-indirizzo")})
+	mine("ItemService/WordContribution", &commandv1.WordContribution{Workspace: dsm, Item: birdItem, Session: birdSession, Number: 3, By: c.me, Text: clearText(c.word("correzione"))})
+	mine("ItemService/LinkAttachment", &commandv1.LinkAttachment{Workspace: dsm, Item: birdItem, By: c.me, Title: clearText(c.word("collegamento")), Url: clearText("https://example.org/zzcanarino-indirizzo")})
 	c.planted = append(c.planted, "zzcanarino-indirizzo")
-	mine("InitiativeService/ReportUnloggedDecision", &commandv1.ReportUnloggedDecision{Workspace: dsm, Initiative: orari, By: c.me, Text: clear(c.word("altrove"))})
-	mine("InitiativeService/TakeTask", &commandv1.TakeTask{Workspace: dsm, Initiative: orari, Participant: c.me, Text: clear(c.word("compito"))})
+	mine("InitiativeService/ReportUnloggedDecision", &commandv1.ReportUnloggedDecision{Workspace: dsm, Initiative: orari, By: c.me, Text: clearText(c.word("altrove"))})
+	mine("InitiativeService/TakeTask", &commandv1.TakeTask{Workspace: dsm, Initiative: orari, Participant: c.me, Text: clearText(c.word("compito"))})
 	c.photo(c.word("foto"))
-	run("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: birdDecision, Item: birdItem, Question: clear("Si canta?")})
+	run("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: birdDecision, Item: birdItem, Question: clearText("Si canta?")})
 	run("DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: birdDecision, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
 		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 	run("DecisionService/OpenVoting", &commandv1.OpenVoting{Workspace: dsm, Decision: birdDecision})
 	mine("DecisionService/CastBallots", &commandv1.CastBallots{Workspace: dsm, Decision: birdDecision, Ballots: []*eventv1.BallotCast{{Participant: c.me, Choice: eventv1.Choice_CHOICE_FOR}}})
 	c.tell(ada, "DecisionService/CastBallots", &commandv1.CastBallots{Workspace: dsm, Decision: birdDecision, Ballots: []*eventv1.BallotCast{{Participant: adaID, Choice: eventv1.Choice_CHOICE_AGAINST}}})
 	run("DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: birdDecision})
-	mine("DecisionService/ContestMinutes", &commandv1.ContestMinutes{Workspace: dsm, Decision: birdDecision, By: c.me, Text: clear(c.word("contestazione"))})
+	mine("DecisionService/ContestMinutes", &commandv1.ContestMinutes{Workspace: dsm, Decision: birdDecision, By: c.me, Text: clearText(c.word("contestazione"))})
 	run("SessionService/CloseSession", &commandv1.CloseSession{Workspace: dsm, Session: birdSession})
 }
 
@@ -317,7 +319,7 @@ func (c *canary) keysLeft(data string) (n int) {
 func (c *canary) redactOneText() {
 	c.t.Helper()
 
-	forget := &commandv1.ForgetContribution{Workspace: dsm, Item: birdItem, Session: birdSession, Number: 2, Reason: clear("Nomina una persona")}
+	forget := &commandv1.ForgetContribution{Workspace: dsm, Item: birdItem, Session: birdSession, Number: 2, Reason: clearText("Nomina una persona")}
 	if code, ok := call(c.client, c.base, "ItemService/ForgetContribution", forget, &commandv1.Receipt{}); ok ||
 		code != "gateway/not-permitted" {
 		c.t.Errorf("somebody who takes part forgets words of others: %q", code)
@@ -338,7 +340,7 @@ func (c *canary) redactOneText() {
 		c.t.Fatalf("%d documents lie sealed, not the one", n)
 	}
 
-	c.tell(c.operator, "SessionService/ForgetDocument", &commandv1.ForgetDocument{Workspace: dsm, Session: birdSession, Number: 1, Reason: clear("Si vede una persona")})
+	c.tell(c.operator, "SessionService/ForgetDocument", &commandv1.ForgetDocument{Workspace: dsm, Session: birdSession, Number: 1, Reason: clearText("Si vede una persona")})
 	if n := c.sealedFiles(); n != 0 {
 		c.t.Errorf("%d files of the document are left", n)
 	}
@@ -398,7 +400,7 @@ func (c *canary) importOldMinutes(file []byte) {
 		return runCommand("import", name, "--server", c.base, "--data", c.data)
 	}
 
-	if status, said := record(); status != exitRefused || !strings.Contains(said, "take out their name") {
+	if status, said := record(); status != terminal.ExitRefused || !strings.Contains(said, "take out their name") {
 		c.t.Errorf("minutes that name them: %d %s", status, said)
 	}
 
@@ -468,7 +470,7 @@ func startCanary(t *testing.T, args ...string) *canary {
 	c := &canary{t: t, data: filepath.Join(t.TempDir(), "data")}
 	c.args = append([]string{"--data", c.data, "--listen", "127.0.0.1:0", "--demo", "--log-format", "json"}, args...)
 	c.cmd, c.base = serve(t, c.args...)
-	c.operator = &http.Client{Transport: bearer{mustReadToken(t, c.data)}, Timeout: time.Minute}
+	c.operator = &http.Client{Transport: apiclient.Bearer(mustReadToken(t, c.data)), Timeout: time.Minute}
 	return c
 }
 
@@ -514,7 +516,7 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 	}
 
 	_, later.base = serve(t, "--data", later.data, "--listen", "127.0.0.1:0")
-	later.operator = &http.Client{Transport: bearer{mustReadToken(t, later.data)}, Timeout: time.Minute}
+	later.operator = &http.Client{Transport: apiclient.Bearer(mustReadToken(t, later.data)), Timeout: time.Minute}
 	later.checkRedacted("in a later backup")
 	at := time.Now().UTC().Truncate(time.Second)
 	figures := c.figures(at)
@@ -583,7 +585,7 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 		}
 
 		_, again.base = serve(t, args...)
-		again.operator = &http.Client{Transport: bearer{mustReadToken(t, again.data)}, Timeout: time.Minute}
+		again.operator = &http.Client{Transport: apiclient.Bearer(mustReadToken(t, again.data)), Timeout: time.Minute}
 		again.waitUntilForgotten()
 		gone(again, name)
 

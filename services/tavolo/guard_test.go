@@ -66,7 +66,7 @@ func TestFacilitatorCannotSetGrantsInOtherInitiatives(t *testing.T) {
 	t.Parallel()
 
 	h, giulia := withExample(t)
-	do[commandv1.Receipt](giulia, "InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: dsm, Initiative: "altro", Title: clear("Altro")})
+	do[commandv1.Receipt](giulia, "InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: dsm, Initiative: "altro", Title: clearText("Altro")})
 	whole := do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Grant: apiv1.Grant_GRANT_FACILITATE})
 	carla, bruno := h.browser(), h.browser()
 	me := do[apiv1.MeView](carla, "AccountService/Enter", &apiv1.EnterRequest{Secret: whole.Secret, Name: "Carla", Id: newID()})
@@ -97,14 +97,14 @@ func TestPersonWithoutSeatCannotWriteForOthers(t *testing.T) {
 	session := orari + ":oggi"
 
 	for method, req := range map[string]proto.Message{
-		"SessionService/PrepareSession": &commandv1.PrepareSession{Workspace: dsm, Session: session, Title: clear("Oggi")},
-		"ItemService/ProposeItem":       &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":nuovo", Title: clear("Nuovo")},
+		"SessionService/PrepareSession": &commandv1.PrepareSession{Workspace: dsm, Session: session, Title: clearText("Oggi")},
+		"ItemService/ProposeItem":       &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":nuovo", Title: clearText("Nuovo")},
 	} {
 		do[commandv1.Receipt](giulia, method, req)
 	}
 
 	said := &commandv1.RecordContributions{Workspace: dsm, Item: orari + ":nuovo", Session: session,
-		Contributions: []*commandv1.Contribution{{By: p, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: clear("Mai detto")}}}
+		Contributions: []*commandv1.Contribution{{By: p, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: clearText("Mai detto")}}}
 	if code := giulia.ask("ItemService/RecordContributions", said, &commandv1.Receipt{}); code != "gateway/without-seat" {
 		t.Errorf("words of Anna by somebody without a seat: %q", code)
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"log/slog"
 	"net/http"
@@ -18,12 +19,14 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // testServer is a running server and its log output.
 type testServer struct {
 	t    *testing.T
-	node *node
+	node *node.Node
 	dir  string
 	log  *bytes.Buffer
 	mu   sync.Mutex
@@ -48,8 +51,8 @@ func startTestServer(t *testing.T, dir string) *testServer {
 	h := &testServer{t: t, dir: dir, log: &bytes.Buffer{}}
 
 	var err error
-	if h.node, err = startNode(t.Context(), nodeOptions{
-		Dir: dir, Services: allServices, Listen: "127.0.0.1:0", Temporary: true,
+	if h.node, err = startNode(t.Context(), node.Options{
+		Dir: dir, Services: node.AllServices, Listen: "127.0.0.1:0", Temporary: true,
 		Logger: slog.New(slog.NewJSONHandler(h, nil)),
 	}); err != nil {
 		t.Fatal(err)
@@ -61,7 +64,7 @@ func startTestServer(t *testing.T, dir string) *testServer {
 }
 
 func (h *testServer) close() {
-	if err := h.node.close(); err != nil {
+	if err := h.node.Close(); err != nil {
 		h.t.Error(err)
 	}
 }
@@ -89,7 +92,7 @@ func (b *browser) ask(method string, req, answer proto.Message) (code string) {
 		b.h.t.Fatal(err)
 	}
 
-	base := "http://" + b.h.node.gateway.Addr()
+	base := "http://" + b.h.node.Gateway.Addr()
 	r, err := http.NewRequestWithContext(b.h.t.Context(), http.MethodPost, base+"/tavolo.api.v1."+method, bytes.NewReader(data))
 	if err != nil {
 		b.h.t.Fatal(err)
@@ -146,7 +149,7 @@ func newID() string { return uuid.Must(uuid.NewV7()).String() }
 // inviteFirst creates the invitation of the first facilitator, as serve does.
 func (h *testServer) inviteFirst() (secret string) {
 	h.t.Helper()
-	nc, err := h.node.dial(bus.Operator)
+	nc, err := h.node.Dial(bus.Operator)
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -164,7 +167,7 @@ func (h *testServer) inviteFirst() (secret string) {
 func withExample(t *testing.T) (*testServer, *browser) {
 	t.Helper()
 	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
-	if err := demo(t.Context(), h.node); err != nil {
+	if err := recordExamples(t.Context(), h.node); err != nil {
 		t.Fatal(err)
 	}
 
@@ -214,3 +217,11 @@ func seen(t *testing.T, b *browser, what string, holds func(*apiv1.InitiativeVie
 
 	t.Fatalf("never seen: %s", what)
 }
+
+// startNode starts a node with the version of the program.
+func startNode(ctx context.Context, options node.Options) (*node.Node, error) {
+	options.Version = version
+	return node.Start(ctx, options)
+}
+
+var clearText = importer.ClearText

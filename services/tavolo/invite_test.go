@@ -10,6 +10,7 @@ import (
 	"time"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // Marta lost her phone, and no facilitator is available.
@@ -43,8 +44,8 @@ func TestReset_ReturnsSeatAfterLostPhone(t *testing.T) {
 	}
 
 	says(0, "Marta", "user", dsm, "--initiative", orari)
-	says(exitRefused, "nobody waits", "reset", dsm, orari, "Marta")
-	says(exitRefused, "has a seat there", "reset", dsm, orari, "Nessuna")
+	says(terminal.ExitRefused, "nobody waits", "reset", dsm, orari, "Marta")
+	says(terminal.ExitRefused, "has a seat there", "reset", dsm, orari, "Nessuna")
 
 	if refusal, ok := call(found, base, "AccountService/AskBack", &apiv1.AskBackRequest{Secret: link[1], Name: "marta"}, &apiv1.MeView{}); !ok {
 		t.Fatal(refusal)
@@ -61,7 +62,7 @@ func TestReset_ReturnsSeatAfterLostPhone(t *testing.T) {
 		t.Fatal(devices)
 	}
 
-	says(exitRefused, "no device", "user", dsm, "Marta", "--initiative", orari, "--sign-out", "nowhere")
+	says(terminal.ExitRefused, "no device", "user", dsm, "Marta", "--initiative", orari, "--sign-out", "nowhere")
 	says(0, "Marta is signed out of 1 device", "user", dsm, "Marta", "--initiative", orari, "--sign-out", devices[0][1])
 	says(0, "Marta is signed out of 1 device", "user", dsm, "marta", "--initiative", orari, "--sign-out", "all")
 	says(0, "signed in nowhere", "user", dsm, "Marta", "--initiative", orari)
@@ -77,7 +78,7 @@ func TestInvite_LinkAdmitsOnePerson(t *testing.T) {
 
 	data := filepath.Join(t.TempDir(), "data")
 	_, base := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
-	if status, said := runCommand("invite", "nowhere", "--server", base, "--data", data); status != exitRefused ||
+	if status, said := runCommand("invite", "nowhere", "--server", base, "--data", data); status != terminal.ExitRefused ||
 		!strings.Contains(said, "nowhere") {
 		t.Errorf("a department that there is not: %d %s", status, said)
 	}

@@ -79,7 +79,7 @@ func (p *exchangedVotes) take(decision string) *stolenVote {
 		p.t.Fatal(err)
 	}
 
-	nc, err := p.h.dial(bus.Box)
+	nc, err := p.h.Dial(bus.Box)
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"tavolo/pkg/faults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/internal/apiclient"
 )
 
 // A life is a recorded series of meetings for the fault laboratory (faults_test.go): people enter, speak, vote and
@@ -96,7 +97,7 @@ func (c cookie) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // begin prepares a group for its first meeting.
 func begin(disk *faults.Disk, base, token string, seed uint64) *life {
-	l := &life{disk: disk, base: base, token: token, operator: &http.Client{Transport: bearer{token}, Timeout: time.Minute}, draw: rand.New(rand.NewPCG(seed, 0)), session: lifeSession}
+	l := &life{disk: disk, base: base, token: token, operator: &http.Client{Transport: apiclient.Bearer(token), Timeout: time.Minute}, draw: rand.New(rand.NewPCG(seed, 0)), session: lifeSession}
 	l.fact("the operator's token", func(r *reopened) string { return differ("token", tokenIn(r.dir), token) })
 
 	l.fact("the imported minutes", func(r *reopened) string {
@@ -108,10 +109,10 @@ func begin(disk *faults.Disk, base, token string, seed uint64) *life {
 		return ""
 	})
 
-	l.do(l.operator, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clear("Laboratorio")})
+	l.do(l.operator, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clearText("Laboratorio")})
 	for i := range 2 {
 		l.items = append(l.items, fmt.Sprint(orari, ":punto-", i))
-		l.do(l.operator, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clear(fmt.Sprint("Punto ", i))})
+		l.do(l.operator, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clearText(fmt.Sprint("Punto ", i))})
 	}
 
 	l.do(l.operator, "SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: l.session, Items: l.items})
@@ -285,7 +286,7 @@ func (l *life) sendUnchecked() {
 			break
 		}
 	}
-	call(l.operator, l.base, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":ultimo", Title: clear("Ultimo")}, &commandv1.Receipt{})
+	call(l.operator, l.base, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":ultimo", Title: clearText("Ultimo")}, &commandv1.Receipt{})
 }
 
 // after returns the position right after the first acknowledgement of a kind.

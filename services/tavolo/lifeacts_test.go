@@ -171,7 +171,7 @@ func (l *life) speaks(p *person, item string, back bool) {
 	l.mu.Unlock()
 
 	said := &commandv1.RecordContributions{Workspace: dsm, Session: l.session, Item: item, Contributions: []*commandv1.Contribution{
-		{By: p.me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clear(text)}}}
+		{By: p.me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text)}}}
 	receipt, ok := l.do(p.client, "ItemService/RecordContributions", said)
 	if !ok {
 		return
@@ -196,7 +196,7 @@ func (l *life) speaks(p *person, item string, back bool) {
 
 	for _, c := range contributionsWithText(room, text) {
 		l.endFact(there)
-		if _, ok := l.do(l.operator, "ItemService/ForgetContribution", &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clear("Nomina qualcuno")}); ok {
+		if _, ok := l.do(l.operator, "ItemService/ForgetContribution", &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clearText("Nomina qualcuno")}); ok {
 			l.fact("forgotten: "+text, func(r *reopened) string {
 				if len(r.said(text)) > 0 {
 					return "can be read again"
@@ -270,7 +270,7 @@ func (l *life) votes(nth int, secret bool) {
 	}
 
 	decision, rule := fmt.Sprint(l.session, ":voto-", nth), &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-	l.do(l.operator, "DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clear("Si fa?")})
+	l.do(l.operator, "DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clearText("Si fa?")})
 	l.do(l.operator, "DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret}})
 	open := &commandv1.OpenVoting{Workspace: dsm, Decision: decision}
 

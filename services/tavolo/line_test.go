@@ -12,18 +12,18 @@ import (
 func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 	t.Parallel()
 
-	h, err := startBenchNode(t.Context(), t.TempDir(), io.Discard, allServices...)
+	h, err := benchProgram{}.Start(t.Context(), t.TempDir(), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := h.close(); err != nil {
+		if err := h.Close(); err != nil {
 			t.Error(err)
 		}
 	})
 
 	for i, g := range bench.MeetingSizes {
-		costs, err := bench.MeasureGestures(t.Context(), benchNode{h}, i, g)
+		costs, err := bench.MeasureGestures(t.Context(), h, i, g)
 		if err != nil {
 			t.Fatal(g.Name, ": ", err)
 		}

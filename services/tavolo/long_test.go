@@ -48,9 +48,9 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		return do[commandv1.Receipt](giulia, method, command).Sequence
 	}
 
-	tell("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: longItem, Title: clear("Lungo"), ProposedBy: who})
-	tell("ItemService/AdmitItem", &commandv1.AdmitItem{Workspace: dsm, Item: longItem, Reason: clear("Sì")})
-	tell("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: longSession, Title: clear("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
+	tell("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: longItem, Title: clearText("Lungo"), ProposedBy: who})
+	tell("ItemService/AdmitItem", &commandv1.AdmitItem{Workspace: dsm, Item: longItem, Reason: clearText("Sì")})
+	tell("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: longSession, Title: clearText("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
 	tell("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: longSession, Items: []string{longItem}})
 	tell("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: longSession})
 	seated := tell("SessionService/SeatParticipants", &commandv1.SeatParticipants{
@@ -67,7 +67,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		record := &commandv1.RecordContributions{Workspace: dsm, Item: longItem, Session: longSession}
 		for _, text := range texts {
 			record.Contributions = append(record.Contributions, &commandv1.Contribution{
-				By: who, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clear(text),
+				By: who, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text),
 			})
 		}
 		return tell("ItemService/RecordContributions", record)
@@ -110,7 +110,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	}
 
 	for _, path := range []string{"/w/" + dsm + "/s/" + longSession + "/minutes", "/v1/workspaces/" + dsm + "/sessions/" + longSession + "/minutes.md"} {
-		answer, err := giulia.client.Get("http://" + h.node.gateway.Addr() + path)
+		answer, err := giulia.client.Get("http://" + h.node.Gateway.Addr() + path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -136,7 +136,7 @@ func watchTopic(t *testing.T, b *browser, topic string) *liveConnection {
 func watchTopicIn(t *testing.T, b *browser, workspace, topic string) *liveConnection {
 	t.Helper()
 
-	base := "http://" + b.h.node.gateway.Addr()
+	base := "http://" + b.h.node.Gateway.Addr()
 	header := http.Header{"Origin": {base}}
 	for _, c := range b.client.Jar.Cookies(mustURL(t, b.h)) {
 		header.Add("Cookie", c.String())

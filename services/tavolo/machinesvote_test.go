@@ -127,9 +127,9 @@ func (s *site) openVote(phones int) *vote {
 		request proto.Message
 	}{
 		{"SessionService/PrepareSession", &commandv1.PrepareSession{
-			Workspace: dsm, Session: lifeSession, Title: clear("Laboratorio"),
+			Workspace: dsm, Session: lifeSession, Title: clearText("Laboratorio"),
 		}},
-		{"ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: item, Title: clear("Punto")}},
+		{"ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: item, Title: clearText("Punto")}},
 		{"SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: lifeSession, Items: []string{item}}},
 		{"SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: lifeSession}},
 	} {
@@ -153,7 +153,7 @@ func (s *site) openVote(phones int) *vote {
 
 	for _, decision := range []string{v.openID, v.secret} {
 		s.must(operator, "DecisionService/PoseDecision", &commandv1.PoseDecision{
-			Workspace: dsm, Decision: decision, Item: item, Question: clear("Si fa?"),
+			Workspace: dsm, Decision: decision, Item: item, Question: clearText("Si fa?"),
 		}, receipt)
 		s.must(operator, "DecisionService/WriteCharter", &commandv1.WriteCharter{
 			Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{
@@ -322,7 +322,7 @@ func (s *site) foundDepartments(n int) {
 	s.t.Helper()
 	for i := range n {
 		s.must(s.operator(s.machines[0]), "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{
-			Workspace: fmt.Sprint("dsm-", i), Name: clear(fmt.Sprint("Dipartimento ", i)),
+			Workspace: fmt.Sprint("dsm-", i), Name: clearText(fmt.Sprint("Dipartimento ", i)),
 		}, &commandv1.Receipt{})
 	}
 }

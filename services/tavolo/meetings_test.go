@@ -19,6 +19,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/apiclient"
 )
 
 // Random meetings through every service: `tavolo audit` must find the same roles in the exported minutes as the
@@ -51,12 +52,12 @@ var pasted = []string{
 }
 
 // clear returns a text as a participant typed it. It stores the cleaned form, which the exported file must have.
-func (m *meeting) clear(text string) *commandv1.Text {
+func (m *meeting) clearText(text string) *commandv1.Text {
 	if m.paste.IntN(2) == 0 {
 		text += pasted[m.paste.IntN(len(pasted))] + pasted[m.paste.IntN(len(pasted))]
 	}
 	m.typed[typed.Text(text)] = true
-	return clear(text)
+	return clearText(text)
 }
 
 func (m *meeting) any(of ...string) string { return of[m.r.IntN(len(of))] }
@@ -83,11 +84,11 @@ func (m *meeting) must(method string, req proto.Message) *commandv1.Receipt {
 // begin enrols three to seven people, some of whom refuse consents, and puts one or two items on the agenda.
 func (m *meeting) begin() (items []string) {
 	ws := dsm
-	m.must("InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: ws, Initiative: m.initiative, Title: m.clear("Prova")})
+	m.must("InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: ws, Initiative: m.initiative, Title: m.clearText("Prova")})
 	enrol := &commandv1.EnrolParticipants{Workspace: ws, Initiative: m.initiative}
 	for i := range 3 + m.r.IntN(5) {
 		side := m.any("user", "user", "professional", "professional", "family", "psw", "")
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clear(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: side, EmployedByDepartment: m.r.IntN(5) == 0})
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clearText(fmt.Sprint("r", i)), Name: m.clearText(fmt.Sprint("Nome ", i)), Constituency: side, EmployedByDepartment: m.r.IntN(5) == 0})
 	}
 
 	sequence := m.must("InitiativeService/EnrolParticipants", enrol).Sequence
@@ -103,14 +104,14 @@ func (m *meeting) begin() (items []string) {
 		}
 	}
 
-	m.must("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: m.session, Title: m.clear("Incontro")})
+	m.must("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: m.session, Title: m.clearText("Incontro")})
 	for i := range 1 + m.r.IntN(2) {
 		items = append(items, fmt.Sprint(m.initiative, ":i", i))
 		by := ""
 		if m.often(2) {
 			by = m.one()
 		}
-		m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: ws, Item: items[i], Title: m.clear("Punto"), ProposedBy: by})
+		m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: ws, Item: items[i], Title: m.clearText("Punto"), ProposedBy: by})
 	}
 
 	m.must("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: ws, Session: m.session, Items: items})
@@ -132,11 +133,11 @@ func (m *meeting) talk(item string) {
 	if m.often(2) {
 		m.try("ItemService/RaiseHand", &commandv1.RaiseHand{Workspace: dsm, Item: item, Session: m.session, Participant: who})
 		m.try("ItemService/GiveFloor", &commandv1.GiveFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who})
-		m.try("ItemService/ReturnFloor", &commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.r.IntN(60)), Kind: kind, Text: m.clear("Detto a voce")})
+		m.try("ItemService/ReturnFloor", &commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.r.IntN(60)), Kind: kind, Text: m.clearText("Detto a voce")})
 		return
 	}
 
-	c := &commandv1.Contribution{By: who, Kind: kind, Text: m.clear("Scritto"), Seconds: uint32(m.r.IntN(60))}
+	c := &commandv1.Contribution{By: who, Kind: kind, Text: m.clearText("Scritto"), Seconds: uint32(m.r.IntN(60))}
 	switch m.r.IntN(4) {
 	case 0:
 		c.Answers, c.Reply = uint32(m.r.IntN(3)), eventv1.Reply(m.r.IntN(4))
@@ -181,7 +182,7 @@ func (m *meeting) rule() *eventv1.Rule {
 func (m *meeting) decide(item string) {
 	m.decisions++
 	id := fmt.Sprint(m.session, ":d", m.decisions)
-	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: item, Question: m.clear("Si fa?")})
+	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: item, Question: m.clearText("Si fa?")})
 
 	if !m.often(8) {
 		m.met["only posed"]++
@@ -264,9 +265,9 @@ func (m *meeting) vote(id string) {
 		m.try("DecisionService/GiveAdvice", &commandv1.GiveAdvice{Workspace: dsm, Decision: id, Advice: []*eventv1.AdviceGiven{{Participant: who, Advice: choice}}})
 	case 2:
 		kind := eventv1.ActKind_ACT_KIND_OBJECTION_RAISED + eventv1.ActKind(m.r.IntN(4))
-		m.try("DecisionService/RecordAct", &commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.one()}, Reason: m.clear("Perché sì")})
+		m.try("DecisionService/RecordAct", &commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.one()}, Reason: m.clearText("Perché sì")})
 	case 3:
-		m.try("DecisionService/AmendProposal", &commandv1.AmendProposal{Workspace: dsm, Decision: id, Text: m.clear("Altrimenti")})
+		m.try("DecisionService/AmendProposal", &commandv1.AmendProposal{Workspace: dsm, Decision: id, Text: m.clearText("Altrimenti")})
 		m.try("DecisionService/BeginRound", &commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
 	case 4:
 		m.try("DecisionService/ClaimConsensus", &commandv1.ClaimConsensus{Workspace: dsm, Decision: id, Outcome: eventv1.Outcome_OUTCOME_ADOPTED})
@@ -279,18 +280,18 @@ func (m *meeting) vote(id string) {
 func (m *meeting) after(id string) {
 	switch m.r.IntN(6) {
 	case 0:
-		m.try("DecisionService/ContestMinutes", &commandv1.ContestMinutes{Workspace: dsm, Decision: id, By: m.one(), Text: m.clear("Non è così")})
+		m.try("DecisionService/ContestMinutes", &commandv1.ContestMinutes{Workspace: dsm, Decision: id, By: m.one(), Text: m.clearText("Non è così")})
 		m.met["contested"]++
 		// Only a proposal, because another participant contests.
 		m.try("DecisionService/SettleDispute", &commandv1.SettleDispute{
-			Workspace: dsm, Decision: id, By: m.one(), Text: m.clear("Va bene"),
+			Workspace: dsm, Decision: id, By: m.one(), Text: m.clearText("Va bene"),
 		})
 		m.contested[id] = true
 	case 1:
 		m.try("DecisionService/RecordAct", &commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{By: m.one(),
 			Kind: []eventv1.ActKind{eventv1.ActKind_ACT_KIND_REVERSED, eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT}[m.r.IntN(5)]}})
 	case 2:
-		if m.try("DecisionService/StrikeDecision", &commandv1.StrikeDecision{Workspace: dsm, Decision: id, Reason: m.clear("Per errore")}) {
+		if m.try("DecisionService/StrikeDecision", &commandv1.StrikeDecision{Workspace: dsm, Decision: id, Reason: m.clearText("Per errore")}) {
 			m.met["struck"]++
 		}
 	}
@@ -314,9 +315,9 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	var files []string
 
 	// The operator may enter things for others.
-	operator := &browser{h: h, client: &http.Client{Transport: bearer{mustReadToken(t, h.dir)}}}
-	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clear("DSM Esempio")})
-	base := "http://" + h.node.gateway.Addr()
+	operator := &browser{h: h, client: &http.Client{Transport: apiclient.Bearer(mustReadToken(t, h.dir))}}
+	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM Esempio")})
+	base := "http://" + h.node.Gateway.Addr()
 	for n := range meetings {
 		m := &meeting{
 			r: rand.New(rand.NewPCG(seed, uint64(n))), chair: operator, met: met, initiative: fmt.Sprint("prova-", n),
@@ -469,15 +470,15 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	t.Parallel()
 
 	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
-	operator := &browser{h: h, client: &http.Client{Transport: bearer{mustReadToken(t, h.dir)}}}
-	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clear("DSM")})
+	operator := &browser{h: h, client: &http.Client{Transport: apiclient.Bearer(mustReadToken(t, h.dir))}}
+	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM")})
 	m := &meeting{chair: operator, met: map[string]int{}, initiative: "orari", session: "orari:s"}
-	m.must("InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: dsm, Initiative: m.initiative, Title: clear("Orari")})
+	m.must("InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: dsm, Initiative: m.initiative, Title: clearText("Orari")})
 	m.must("InitiativeService/EnrolParticipants", &commandv1.EnrolParticipants{Workspace: dsm, Initiative: m.initiative, Enrolments: []*commandv1.Enrolment{
-		{Ref: clear("Ada Néri"), Name: clear("Ada"), Constituency: "user"}, {Ref: clear("Ada-Neri"), Name: clear("L'altra Ada"), Constituency: "user"}, {Ref: clear("سارة"), Name: clear("سارة"), Constituency: "family"},
+		{Ref: clearText("Ada Néri"), Name: clearText("Ada"), Constituency: "user"}, {Ref: clearText("Ada-Neri"), Name: clearText("L'altra Ada"), Constituency: "user"}, {Ref: clearText("سارة"), Name: clearText("سارة"), Constituency: "family"},
 	}})
-	m.must("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: m.session, Title: clear("Primo")})
-	m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clear("Punto")})
+	m.must("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: m.session, Title: clearText("Primo")})
+	m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clearText("Punto")})
 	m.must("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: m.session, Items: []string{"orari:i"}})
 	m.must("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: m.session})
 
@@ -492,7 +493,7 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	}
 
 	id := m.session + ":d"
-	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: "orari:i", Question: clear("Si fa?")})
+	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: "orari:i", Question: clearText("Si fa?")})
 	m.must("DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: id, Electors: electors, Charter: &eventv1.Charter{Rule: &eventv1.Rule{
 		Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}}, Ratification: eventv1.Ratification_RATIFICATION_NONE}})
 	m.must("DecisionService/OpenVoting", &commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors})

@@ -32,14 +32,14 @@ func openEvening(t *testing.T) *evening {
 	h, giulia := withExample(t)
 	e := &evening{t, h, giulia, orari + ":sera", orari + ":sera:d1", 0}
 	do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{
-		Workspace: dsm, Session: e.session, Title: clear("Sera"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
+		Workspace: dsm, Session: e.session, Title: clearText("Sera"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 	})
 	do[commandv1.Receipt](giulia, "ItemService/ProposeItem", &commandv1.ProposeItem{
-		Workspace: dsm, Item: orari + ":cucina", Title: clear("La cucina"),
+		Workspace: dsm, Item: orari + ":cucina", Title: clearText("La cucina"),
 	})
 	do[commandv1.Receipt](giulia, "SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: e.session})
 	do[commandv1.Receipt](giulia, "DecisionService/PoseDecision", &commandv1.PoseDecision{
-		Workspace: dsm, Decision: e.decision, Item: orari + ":cucina", Question: clear("Si fa la cucina?"),
+		Workspace: dsm, Decision: e.decision, Item: orari + ":cucina", Question: clearText("Si fa la cucina?"),
 	})
 	do[commandv1.Receipt](giulia, "DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: e.decision, Charter: &eventv1.Charter{
 		Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
@@ -243,7 +243,7 @@ func TestTwoAnswersOfOnePersonAboutADayCountOnce(t *testing.T) {
 		time.Now().Add(48*time.Hour).Truncate(time.Hour),
 	), timestamppb.New(time.Now().Add(72*time.Hour).Truncate(time.Hour))
 	do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{
-		Workspace: dsm, Session: session, Title: clear("Autunno"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
+		Workspace: dsm, Session: session, Title: clearText("Autunno"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 	})
 	asked := do[commandv1.Receipt](giulia, "SessionService/AskDates", &commandv1.AskDates{
 		Workspace: dsm, Session: session, StartsAt: []*timestamppb.Timestamp{day, other},

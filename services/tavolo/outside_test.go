@@ -19,6 +19,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/internal/natsconfig"
 )
 
 // Tests with a NATS server that another party operates. It is a process of its own, started from what `tavolo
@@ -75,7 +76,7 @@ func startOutsideTestServer(t *testing.T, apart bool) *outsideTestServer {
 		t.Errorf("nats-config says %q", said)
 	}
 
-	all, err := readSecrets(filepath.Join(h.dir, "secrets.yaml"))
+	all, err := natsconfig.ReadSecrets(filepath.Join(h.dir, "secrets.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

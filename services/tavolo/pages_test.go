@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // A developer builds the program with `go install`, which leaves out the web pages.
@@ -11,7 +13,7 @@ func TestServe_SaysHowToBuildMissingPages(t *testing.T) {
 	t.Parallel()
 	for script, missing := range map[string]bool{"": true, "/assets/main.js": false} {
 		var out, errs bytes.Buffer
-		reportMissingPages(&terminal{&out, &errs}, script)
+		reportMissingPages(&terminal.Terminal{Out: &out, Err: &errs}, script)
 		if got := strings.Contains(errs.String(), "task build"); got != missing || out.Len() > 0 {
 			t.Errorf("with the script %q: %s%s", script, &out, &errs)
 		}

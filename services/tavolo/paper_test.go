@@ -15,6 +15,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // hidden returns the hidden fields of the form on a page.
@@ -30,8 +31,8 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 	t.Parallel()
 
 	said := &testServer{t: t, log: &bytes.Buffer{}}
-	f := &feedTestServer{t: t, plan: nodeOptions{
-		Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0",
+	f := &feedTestServer{t: t, plan: node.Options{
+		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0",
 		Logger: slog.New(slog.NewJSONHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}}
 	f.open()
@@ -51,7 +52,7 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 	const vote = "voto-0"
 	d := room.Session + ":" + vote
 	f.do(&commandv1.Command{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{
-		Workspace: room.Workspace, Decision: d, Item: "casa:punto-0", Question: clear("Tenere aperta la porta?"),
+		Workspace: room.Workspace, Decision: d, Item: "casa:punto-0", Question: clearText("Tenere aperta la porta?"),
 	}}},
 		&commandv1.Command{Of: &commandv1.Command_WriteCharter{WriteCharter: &commandv1.WriteCharter{Workspace: room.Workspace, Decision: d,
 			Charter: &eventv1.Charter{Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}}}})

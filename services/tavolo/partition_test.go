@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // A list of areas is accepted as Notepad saves it. A faulty one stops the start, with the name of the file and the
@@ -49,7 +51,7 @@ func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
 	write(strings.Replace(list, `"version": 1,`, `"version": 1`, 1))
 
 	var said bytes.Buffer
-	if status := run([]string{"serve", "--data", t.TempDir(), "--partition", name}, &said, &said); status != exitRefused || !strings.Contains(said.String(), "bacini.json: L'elenco delle aree non è un JSON: si interrompe alla riga 4") {
+	if status := run([]string{"serve", "--data", t.TempDir(), "--partition", name}, &said, &said); status != terminal.ExitRefused || !strings.Contains(said.String(), "bacini.json: L'elenco delle aree non è un JSON: si interrompe alla riga 4") {
 		t.Errorf("%d, %s", status, said.String())
 	}
 }

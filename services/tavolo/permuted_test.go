@@ -30,6 +30,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // Twelve people vote in secret twice, with the same result but with their choices exchanged. All that is recorded and
@@ -47,7 +48,7 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	noon := time.Now().UTC().Truncate(time.Second)
 	said := &testServer{t: t, log: &bytes.Buffer{}}
 
-	f := &feedTestServer{t: t, plan: nodeOptions{Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0",
+	f := &feedTestServer{t: t, plan: node.Options{Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0",
 		Clock: func() time.Time {
 			return noon
 		}, Logger: slog.New(slog.NewTextHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug}))}}
@@ -155,7 +156,7 @@ func (p *exchangedVotes) enter(grant, name string) *browser {
 // record records a command for another person, without the authorization of the gateway.
 func (p *exchangedVotes) record(actor *eventv1.Actor, c *commandv1.Command) {
 	p.t.Helper()
-	nc, err := p.h.dial(bus.Gateway)
+	nc, err := p.h.Dial(bus.Gateway)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -212,12 +213,12 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 
 	for _, o := range options {
 		charter.Charter.Rule.Method = eventv1.Method_METHOD_ONE
-		charter.Options = append(charter.Options, &commandv1.Option{Id: o, Title: clear("Il giorno " + o)})
+		charter.Options = append(charter.Options, &commandv1.Option{Id: o, Title: clearText("Il giorno " + o)})
 	}
 
 	record(leads, &commandv1.Command{Of: &commandv1.Command_PoseDecision{
 		PoseDecision: &commandv1.PoseDecision{
-			Workspace: p.room.Workspace, Decision: v.decision, Item: v.item, Question: clear("Tenere aperta la porta?"),
+			Workspace: p.room.Workspace, Decision: v.decision, Item: v.item, Question: clearText("Tenere aperta la porta?"),
 		},
 	}})
 	record(leads, &commandv1.Command{Of: &commandv1.Command_WriteCharter{WriteCharter: charter}})
@@ -333,7 +334,7 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 		}
 	}
 
-	token, err := operatorToken(p.plan.Dir)
+	token, err := node.OperatorToken(p.plan.Dir)
 	if err != nil {
 		p.t.Fatal(err)
 	}

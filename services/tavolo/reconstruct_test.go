@@ -20,6 +20,8 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // Three departments hold the same meeting, except that the choices are exchanged among the nine voters. Everything
@@ -29,7 +31,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	t.Parallel()
 
 	now := time.Now().UTC().Truncate(time.Second)
-	f := &feedTestServer{t: t, plan: nodeOptions{Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0",
+	f := &feedTestServer{t: t, plan: node.Options{Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0",
 		Clock: func() time.Time {
 			return now
 		}, Logger: slog.New(slog.DiscardHandler)}}
@@ -129,13 +131,13 @@ func (e *reconstruction) record(department string, votes []string) {
 		})+
 			"        - {participant: p6, standing: binding_vote, ballot: for}\n")
 
-	nc, err := e.h.dial("operator")
+	nc, err := e.h.Dial("operator")
 	if err != nil {
 		e.t.Fatal(err)
 	}
 
-	if _, err := (importer{nc: nc}).record(
-		e.t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(file)}, permitAll,
+	if _, err := (importer.Importer{Conn: nc}).ImportUpload(
+		e.t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(file)}, importer.PermitAll,
 	); err != nil {
 		e.t.Fatalf("%v in\n%s", err, file)
 	}

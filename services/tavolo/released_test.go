@@ -16,6 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"tavolo/services/tavolo/internal/apiclient"
 )
 
 // releasedFolders has data folders that a released version wrote, with its responses. Every later version must open
@@ -43,7 +45,7 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			unpack(t, filepath.Join(releasedFolders, folder.Name(), "data.tar.gz"), dir)
 			data := filepath.Join(dir, "data")
 			_, base := serve(t, "--data", data, "--listen", "127.0.0.1:0")
-			operator := &http.Client{Transport: bearer{mustReadToken(t, data)}, Timeout: time.Minute}
+			operator := &http.Client{Transport: apiclient.Bearer(mustReadToken(t, data)), Timeout: time.Minute}
 
 			var released map[string]any
 			if err := json.Unmarshal(packed(t, filepath.Join(releasedFolders, folder.Name(), "answers.json.gz")), &released); err != nil {

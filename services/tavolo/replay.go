@@ -2,55 +2,45 @@ package main
 
 import (
 	"context"
-	"errors"
-	"os"
 	"path/filepath"
 
-	"tavolo/pkg/bus"
-	apiv1 "tavolo/proto/tavolo/api/v1"
+	"github.com/nats-io/nats.go"
+
+	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/localfile"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
 	"tavolo/services/views"
 )
 
 // replayCmd replays the whole log and compares the result with the views in use.
 type replayCmd struct {
-	Data string `help:"Data folder of a stopped Tavolo." default:"./tavolo-data" type:"path"`
+	Data string `help:"help/shared/stopped-data" default:"./tavolo-data" type:"path"`
 }
 
-func (c *replayCmd) Run(ctx context.Context, t *terminal) error {
-	if _, err := os.Stat(c.Data); err != nil {
-		return refuse("tavolo: there is nothing in %s. Name the data folder with --data DIR.", c.Data)
+func (c *replayCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	if err := localfile.RequireDataFolder(c.Data); err != nil {
+		return err
 	}
 
-	h, err := startNode(ctx, nodeOptions{Dir: c.Data, Services: queryServices, Logger: errorLogger(t.err)})
+	var report views.ReplayReport
+	err := node.With(ctx, localOptions(c.Data, t.Err, node.QueryServices...), func(nc *nats.Conn) (err error) {
+		if err := apiclient.AwaitViews(ctx, nc); err != nil {
+			return err
+		}
+		report, err = views.Replay(ctx, nc, filepath.Join(c.Data, "views"))
+		return err
+	})
 	if err != nil {
 		return err
 	}
 
-	nc, err := h.dial(bus.Operator)
-	var report views.ReplayReport
-
-	// The query makes the views read everything first, and its response is small however long the record is.
-	if err == nil {
-		_, err = natsQueries{nc}.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
-			Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: &apiv1.EvidencePeriod{CaughtUp: true},
-		})
+	for _, replayed := range report.Workspaces {
+		_ = t.Say("cli/replay-workspace", "workspace", replayed.Workspace, "commits", replayed.Commits)
 	}
-
-	if err == nil {
-		report, err = views.Replay(ctx, nc, filepath.Join(c.Data, "views"))
-	}
-	if err = errors.Join(err, h.close()); err != nil {
-		return err
-	}
-
-	for _, w := range report.Workspaces {
-		_, _ = say(t.out, "%s: %d commits, no hole\n", w.Workspace, w.Commits)
-	}
-
 	if !report.Equal {
-		return failure("the views differ from a fresh replay of the log, first at: %s. Delete the folder views and start again: they are rebuilt", report.Difference)
+		return terminal.Fail("cli/replay-differs", "difference", report.Difference)
 	}
 
-	_, err = say(t.out, "Replayed %d commits: the views equal a fresh replay, byte for byte.\n", report.Commits)
-	return err
+	return t.Say("cli/replay-done", "commits", report.Commits)
 }

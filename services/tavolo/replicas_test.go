@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/bus"
+	"tavolo/services/tavolo/internal/natsconfig"
 )
 
 // The operator's command reaches the logs, the timers and the ballots of a running server with the secrets file, and
@@ -17,7 +18,7 @@ func TestNATSConfig_ReachesAllStreamsWithKeepers(t *testing.T) {
 	if status != 0 || !strings.Contains(said, "1 workspace") {
 		t.Fatalf("%d %s", status, said)
 	}
-	if secrets, err := readSecrets(passwords); err != nil || secrets[bus.Replicas] != "1" || secrets[bus.Operator] == "" {
+	if secrets, err := natsconfig.ReadSecrets(passwords); err != nil || secrets[bus.Replicas] != "1" || secrets[bus.Operator] == "" {
 		t.Errorf("the secrets file has %q replicas, %v", secrets[bus.Replicas], err)
 	}
 }

@@ -19,18 +19,18 @@ func TestRoles_ReadDaysInItalianTime(t *testing.T) {
 		}
 	}
 
-	q := (&rolesCmd{From: &from, To: &to}).question(italy)
+	q := (&rolesCmd{From: &from, To: &to}).request()
 	if got := q.From.AsTime().Format(
 		time.RFC3339,
 	) + " " + q.To.AsTime().Format(time.RFC3339); got != "2026-03-04T23:00:00Z 2026-07-05T22:00:00Z" {
 		t.Error(got)
 	}
 
-	if q = (&rolesCmd{From: &at}).question(italy); !q.From.AsTime().Equal(at.Time) {
+	if q = (&rolesCmd{From: &at}).request(); !q.From.AsTime().Equal(at.Time) {
 		t.Errorf("a moment is moved to %v", q.From.AsTime())
 	}
 
-	scope := evaluationScope{From: &from, To: &to}
+	scope := scopeFlags{From: &from, To: &to}
 	if p := scope.period(); p.From.AsTime().Hour() != 0 || p.To.AsTime().Format(time.RFC3339) != "2026-07-06T00:00:00Z" {
 		t.Errorf("files and reports count days in UTC, not %v", p)
 	}

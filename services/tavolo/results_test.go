@@ -15,6 +15,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // Twelve people have answered without names. The facilitator deletes a text that names a person and proposes an item,
@@ -22,8 +23,8 @@ import (
 func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	t.Parallel()
 
-	f := &feedTestServer{t: t, plan: nodeOptions{
-		Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+	f := &feedTestServer{t: t, plan: node.Options{
+		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
 	}}
 	f.open()
 	t.Cleanup(func() { f.stop() })
@@ -37,13 +38,13 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	const id = "casa:domande"
 	p, leads := &exchangedVotes{feedTestServer: f}, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	p.record(leads, commandv1.NewCommand(&commandv1.OpenQuestionnaire{
-		Workspace: room.Workspace, Questionnaire: id, Title: clear("Il sabato"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{
-			{Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: clear("Quando?"), Options: []*commandv1.NewOption{
-				{Title: clear("Mattina")}, {Title: clear("Sera")}, {Title: clear("Mai")},
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: clearText("Quando?"), Options: []*commandv1.NewOption{
+				{Title: clearText("Mattina")}, {Title: clearText("Sera")}, {Title: clearText("Mai")},
 			}},
-			{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clear("Che cosa manca?")},
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")},
 		},
 	}))
 

@@ -6,65 +6,62 @@ import (
 
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // retentionCmd shows how long a department keeps personal data, and what another period would delete. It sets a
 // period only together with its legal basis.
 type retentionCmd struct {
-	Workspace string `arg:"" help:"The department's id."`
-	What      string `arg:"" optional:"" help:"Try or decide a period for words, documents or people." enum:",words,documents,people" default:""`
-	Months    uint32 `help:"For how many months, 6 to 600. 0: it is kept."`
-	Basis     string `help:"Decide it: the legal basis, and where the department wrote it down. Without it nothing changes."`
-	operatorClient
+	Workspace string `arg:"" help:"help/shared/workspace"`
+	What      string `arg:"" optional:"" enum:",words,documents,people" default:""`
+	Months    uint32
+	Basis     string
+	operatorFlags
 }
 
-func (c *retentionCmd) Run(ctx context.Context, t *terminal) error {
-	ask, view := &apiv1.GetRetentionRequest{Workspace: c.Workspace, Data: eventv1.PersonalData(eventv1.PersonalData_value["PERSONAL_DATA_"+strings.ToUpper(c.What)]), Months: c.Months}, &apiv1.RetentionView{}
+func (c *retentionCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	kind := eventv1.PersonalData(eventv1.PersonalData_value["PERSONAL_DATA_"+strings.ToUpper(c.What)])
+	request := &apiv1.GetRetentionRequest{Workspace: c.Workspace, Data: kind, Months: c.Months}
+
 	if c.What != "" && c.Basis != "" {
 		receipt := &commandv1.Receipt{}
-		if err := c.callMessage(
-			ctx, "WorkspaceService/StateRetention",
-			&commandv1.StateRetention{Workspace: c.Workspace, Data: ask.Data, Months: c.Months, Basis: clear(c.Basis)}, receipt,
-		); err != nil {
+		err := c.server().Call(ctx, apiv1connect.WorkspaceServiceStateRetentionProcedure, &commandv1.StateRetention{
+			Workspace: c.Workspace, Data: kind, Months: c.Months, Basis: importer.ClearText(c.Basis),
+		}, receipt)
+		if err != nil {
 			return err
 		}
-		ask.Data, ask.AtLeastSequence = eventv1.PersonalData_PERSONAL_DATA_UNSPECIFIED, receipt.Sequence
+
+		request.Data = eventv1.PersonalData_PERSONAL_DATA_UNSPECIFIED // list the rules instead of trying a period
+		request.AtLeastSequence = receipt.Sequence
 	}
 
-	if err := c.callMessage(ctx, "WorkspaceService/GetRetention", ask, view); err != nil {
+	retention := &apiv1.RetentionView{}
+	err := c.server().Call(ctx, apiv1connect.WorkspaceServiceGetRetentionProcedure, request, retention)
+	if err != nil {
 		return err
 	}
 
-	if r := view.Tried; r != nil {
-		_, err := say(
-			t.out, "Decided today, at most %d would be deleted on %s. Nothing was changed: add --basis to decide it.\n", r.Due,
-			formatMinute(r.BeginsAt.AsTime()),
-		)
-		return err
+	if preview := retention.Tried; preview != nil {
+		return t.Say("cli/retention-preview", "due", preview.Due, "time", terminal.Minute(preview.BeginsAt.AsTime()))
 	}
 
-	for _, r := range view.Rules {
-		_, name := catalogue.Coded(r.Data)
-		var err error
-		if r.Months == 0 {
-			_, err = say(t.out, "%s: kept, nobody decided an end. Deleted so far: %d.\n", name, r.Gone)
+	for _, rule := range retention.Rules {
+		_, name := catalogue.Coded(rule.Data)
+		if rule.Months == 0 {
+			err = t.Say("cli/retention-unlimited", "kind", name, "deleted", rule.Gone)
 		} else {
-			_, err = say(
-				t.out, "%s: kept for %d months (%s). On %s at most %d are deleted; so far it was %d.\n", name, r.Months, r.Basis,
-				formatMinute(r.BeginsAt.AsTime()), r.Due, r.Gone,
-			)
+			err = t.Say("cli/retention-limited", "kind", name, "months", rule.Months, "basis", rule.Basis,
+				"time", terminal.Minute(rule.BeginsAt.AsTime()), "due", rule.Due, "deleted", rule.Gone)
 		}
-
 		if err != nil {
 			return err
 		}
 	}
 
 	return nil
-}
-
-func clear(text string) *commandv1.Text {
-	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
 }

@@ -19,6 +19,8 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // retained is the part of a GetRetention response that the test reads.
@@ -39,8 +41,8 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	begin := time.Now()
 	clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	said := &watched{more: make(chan struct{}, 1)}
-	f := &feedTestServer{t: t, plan: nodeOptions{
-		Dir: t.TempDir(), Services: allServices, Listen: "127.0.0.1:0", Clock: clock,
+	f := &feedTestServer{t: t, plan: node.Options{
+		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", Clock: clock,
 		Logger: slog.New(slog.NewTextHandler(said, nil)),
 	}}
 	f.open()
@@ -55,12 +57,12 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 
 	ws, author := f.room.Workspace, f.room.People[0]
 	f.do(commandv1.NewCommand(&commandv1.OpenQuestionnaire{
-		Workspace: ws, Questionnaire: "casa:q1", Title: clear("Il sabato"), ClosesAt: timestamppb.New(begin.Add(time.Hour)),
+		Workspace: ws, Questionnaire: "casa:q1", Title: clearText("Il sabato"), ClosesAt: timestamppb.New(begin.Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clear("Che cosa manca?")}},
+		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")}},
 	}), commandv1.NewCommand(&commandv1.SubmitAnswers{
 		Workspace: ws, Questionnaire: "casa:q1", Respondent: author,
-		Answers: []*commandv1.GivenAnswer{{Question: "q1", Text: clear("Un pulmino"), By: author}},
+		Answers: []*commandv1.GivenAnswer{{Question: "q1", Text: clearText("Un pulmino"), By: author}},
 	}))
 
 	see := func() (kept retained, words, people int) {
@@ -121,7 +123,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 
 	if status, said := runCommand(
 		"retention", ws, "words", "--months", "3", "--server", f.url, "--data", f.plan.Dir,
-	); status != exitRefused || !strings.Contains(said, "6") {
+	); status != terminal.ExitRefused || !strings.Contains(said, "6") {
 		t.Errorf("a period that nobody can decide is tried: %d %s", status, said)
 	}
 
@@ -239,7 +241,7 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	}
 
 	receipt := do[commandv1.Receipt](ada, "ItemService/RecordContributions", &commandv1.RecordContributions{Workspace: dsm, Item: item, Session: session, Contributions: []*commandv1.Contribution{
-		{By: me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clear("Of Ivo nobody speaks")}}})
+		{By: me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText("Of Ivo nobody speaks")}}})
 	said := do[apiv1.ListContributionsResponse](ada, "ItemService/ListContributions", &apiv1.ListContributionsRequest{Workspace: dsm, Item: item, Session: session, AtLeastSequence: receipt.Sequence}).Contributions
 	last := said[len(said)-1]
 	words := "/w/" + dsm + "/s/" + session + "/words"
@@ -267,7 +269,7 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	}
 
 	if status, said := runCommand(
-		"forget", dsm, orari, me, "--reason", "Asked on paper", "--at-once", "--server", "http://"+h.node.gateway.Addr(),
+		"forget", dsm, orari, me, "--reason", "Asked on paper", "--at-once", "--server", "http://"+h.node.Gateway.Addr(),
 		"--data", h.dir,
 	); status != 0 {
 		t.Fatal(said)

@@ -36,7 +36,7 @@ func TestStart_SecondGatewayReportsNoLoss(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := h.close(); err != nil {
+		if err := h.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}

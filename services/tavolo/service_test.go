@@ -10,6 +10,7 @@ import (
 
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // systemd must not repeat a refused start every two seconds, but restart the service after a crash and while the NATS
@@ -42,7 +43,7 @@ func TestService_StaysOffAfterRefusedStart(t *testing.T) {
 	if fmt.Sprint(status) != string(off[1]) {
 		t.Errorf("a refused start ends with %d: %s", status, said)
 	}
-	if status := report(t.Output(), decider.Refuse("bus/sync-unknown")); fmt.Sprint(status) == string(off[1]) {
+	if _, status := terminal.DescribeError(decider.Refuse("bus/sync-unknown")); fmt.Sprint(status) == string(off[1]) {
 		t.Error("the service stays off when the NATS server starts later")
 	}
 }

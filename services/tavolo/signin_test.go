@@ -20,11 +20,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // Tests of entering and signing in, with all services: real NATS, real SQLite, real HTTP.
@@ -39,7 +39,7 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 	}
 
 	made := giulia.invite(0)
-	if made.Link != "http://"+h.node.gateway.Addr()+"/enter#"+made.Secret || !strings.HasPrefix(made.QrSvg, "<svg ") {
+	if made.Link != "http://"+h.node.Gateway.Addr()+"/enter#"+made.Secret || !strings.HasPrefix(made.QrSvg, "<svg ") {
 		t.Errorf("link %s", made.Link)
 	}
 
@@ -109,11 +109,11 @@ func TestFounderCanInviteImmediately(t *testing.T) {
 
 	for i := range 20 { // more requests would exceed the limit for one device
 		ws, initiative := fmt.Sprintf("dsm-%d", i), "orari"
-		do[commandv1.Receipt](giulia, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: ws, Name: clear("Dipartimento"), Region: "emilia-romagna"})
+		do[commandv1.Receipt](giulia, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: ws, Name: clearText("Dipartimento"), Region: "emilia-romagna"})
 		do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: ws, Grant: apiv1.Grant_GRANT_FACILITATE})
-		do[commandv1.Receipt](giulia, "InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: ws, Initiative: initiative, Title: clear("Orari")})
+		do[commandv1.Receipt](giulia, "InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: ws, Initiative: initiative, Title: clearText("Orari")})
 		do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Grant: apiv1.Grant_GRANT_TAKE_PART})
-		do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: initiative + ":s", Title: clear("Incontro"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
+		do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: initiative + ":s", Title: clearText("Incontro"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
 		do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Session: initiative + ":s", Grant: apiv1.Grant_GRANT_TAKE_PART})
 	}
 
@@ -203,7 +203,7 @@ func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 
 func mustURL(t *testing.T, h *testServer) *url.URL {
 	t.Helper()
-	u, err := url.Parse("http://" + h.node.gateway.Addr())
+	u, err := url.Parse("http://" + h.node.Gateway.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +218,7 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 	h, giulia := withExample(t)
 	made := giulia.invite(0)
 
-	nc, err := h.node.dial(bus.Gateway)
+	nc, err := h.node.Dial(bus.Gateway)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -273,7 +273,7 @@ func TestSharedDeviceActsForActivePersonOnly(t *testing.T) {
 	}
 
 	propose := func(item, by string) string {
-		r, err := http.NewRequest(http.MethodPost, "http://"+h.node.gateway.Addr()+"/tavolo.api.v1.ItemService/ProposeItem",
+		r, err := http.NewRequest(http.MethodPost, "http://"+h.node.Gateway.Addr()+"/tavolo.api.v1.ItemService/ProposeItem",
 			strings.NewReader(fmt.Sprintf(`{"workspace":%q,"item":%q,"title":{"clear":"T"},"proposedBy":%q}`, dsm, orari+":"+item, by)))
 		if err != nil {
 			t.Fatal(err)
@@ -449,7 +449,7 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 		out, ended := &watched{more: make(chan struct{}, 1)}, make(chan error, 1)
 
 		go func() {
-			ended <- (&serveCmd{Data: data, Listen: "127.0.0.1:0", LogFormat: "text"}).Run(ctx, &terminal{out, io.Discard})
+			ended <- (&serveCmd{Data: data, Listen: "127.0.0.1:0", LogFormat: "text"}).Run(ctx, &terminal.Terminal{Out: out, Err: io.Discard})
 		}()
 
 		out.until(t, "Stop with Ctrl-C")
@@ -532,50 +532,5 @@ func (w *watched) until(t *testing.T, what string) {
 		case <-t.Context().Done():
 			t.Fatalf("never printed %q", what)
 		}
-	}
-}
-
-func TestOperatorToken_GoesToLocalServersOnly(t *testing.T) {
-	t.Parallel()
-
-	dir := t.TempDir()
-	one, err := operatorToken(dir)
-	if err != nil || len(one) < 43 {
-		t.Fatalf("%q %v", one, err)
-	}
-
-	if again, err := operatorToken(dir); err != nil || again != one {
-		t.Errorf("%q then %q, %v", one, again, err)
-	}
-
-	for server, want := range map[string]string{"http://127.0.0.1:8420": one, "http://localhost:8420": one, "http://[::1]:8420": one, "https://tavolo.example.it": "", "http://127.0.0.1.example.it": "", "127.0.0.1:8420": ""} {
-		if got, err := (source{Data: dir, Server: server}).token(); err != nil || got != want {
-			t.Errorf("%s is shown %q, want %q (%v)", server, got, want, err)
-		}
-	}
-
-	if got, err := (source{Data: dir, Server: "https://tavolo.example.it", Token: "given"}).token(); err != nil || got != "given" {
-		t.Errorf("%q %v", got, err)
-	}
-	if got, err := (source{Data: t.TempDir(), Server: "http://127.0.0.1:1"}).token(); err != nil || got != "" {
-		t.Errorf("%q %v", got, err)
-	}
-
-	path := filepath.Join(dir, datadir.OperatorTokenFile)
-	if err := os.Chmod(path, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := operatorToken(dir); err == nil || !strings.Contains(err.Error(), "chmod 600") {
-		t.Errorf("a token that others can read: %v", err)
-	}
-	if err := os.WriteFile(path, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Chmod(path, 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	if _, err := operatorToken(dir); err == nil {
-		t.Error("an empty token was taken: everybody would be the operator")
 	}
 }

@@ -15,6 +15,9 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // These tests read one vote in every public source, and combine what the sources reveal.
@@ -184,8 +187,8 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 	t.Parallel()
 
 	f := startFeedTestServer(t)
-	if _, err := (importer{nc: f.room.Ledger}).record(
-		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: groupMinutes()}, permitAll,
+	if _, err := (importer.Importer{Conn: f.room.Ledger}).ImportUpload(
+		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: groupMinutes()}, importer.PermitAll,
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -197,7 +200,7 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 		fed[decision] = all
 	}
 
-	operator, err := operatorToken(f.plan.Dir)
+	operator, err := node.OperatorToken(f.plan.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -296,7 +299,7 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 	f := startFeedTestServer(t)
 	feed := f.subscribe(`{}`).Token
 
-	operator, err := operatorToken(f.plan.Dir)
+	operator, err := node.OperatorToken(f.plan.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -314,8 +317,8 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 
 	record := func(initiative, day string) {
 		t.Helper()
-		if _, err := (importer{nc: f.room.Ledger}).record(
-			t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: groupMinutesOf(initiative, day)}, permitAll,
+		if _, err := (importer.Importer{Conn: f.room.Ledger}).ImportUpload(
+			t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: groupMinutesOf(initiative, day)}, importer.PermitAll,
 		); err != nil {
 			t.Fatal(err)
 		}
@@ -380,7 +383,7 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 
 	if status, said := runCommand(
 		"act", "SetSmallCells", "workspace=dsm-esempio", "threshold=2", "--server", f.url, "--data", f.plan.Dir,
-	); status != exitRefused || !strings.Contains(said, "from 3 to 10") {
+	); status != terminal.ExitRefused || !strings.Contains(said, "from 3 to 10") {
 		t.Errorf("a threshold of 2: %d %s", status, said)
 	}
 }

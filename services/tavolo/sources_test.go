@@ -16,6 +16,7 @@ import (
 	"tavolo/pkg/minutes"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/node"
 )
 
 const exampleWithSources = "../../examples/sources/questionario.yaml"
@@ -28,7 +29,7 @@ type sourcesServer struct {
 
 func startSourcesServer(t *testing.T) sourcesServer {
 	f := startFeedTestServer(t)
-	token, err := operatorToken(f.plan.Dir)
+	token, err := node.OperatorToken(f.plan.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -151,9 +152,9 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	r, id := s.room, "csm-orari:q1"
 	who := r.People[0]
 	s.do(&commandv1.Command{Of: &commandv1.Command_OpenQuestionnaire{OpenQuestionnaire: &commandv1.OpenQuestionnaire{
-		Workspace: r.Workspace, Questionnaire: id, Title: clear("La porta"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		Workspace: r.Workspace, Questionnaire: id, Title: clearText("La porta"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clear("Fa freddo.")}},
+		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Fa freddo.")}},
 	}}}, &commandv1.Command{Of: &commandv1.Command_SubmitAnswers{SubmitAnswers: &commandv1.SubmitAnswers{
 		Workspace: r.Workspace, Questionnaire: id, Respondent: who,
 		Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"4"}, By: who}},

@@ -14,6 +14,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/node"
 )
 
 const (
@@ -46,8 +47,8 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	files := "../../pkg/minutes/testdata/conference-2021-"
 	output(t, "import", "--data", data, files+"09-27.json", files+"11-10.json")
-	f := &feedTestServer{t: t, plan: nodeOptions{
-		Dir: data, Services: allServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+	f := &feedTestServer{t: t, plan: node.Options{
+		Dir: data, Services: node.AllServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
 	}}
 	f.open()
 	t.Cleanup(f.stop)
@@ -81,8 +82,8 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	}
 
 	ask("JointDocumentService/CreateJointDocument", &commandv1.CreateJointDocument{
-		Workspace: conference, Jointdocument: consensusText, Title: clear("Documento di consenso"),
-		Source: clear("Prima conferenza nazionale, 2021"),
+		Workspace: conference, Jointdocument: consensusText, Title: clearText("Documento di consenso"),
+		Source: clearText("Prima conferenza nazionale, 2021"),
 	}, receipt)
 
 	version := func(version uint32) *apiv1.JointDocumentView {
@@ -98,7 +99,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	byHand := 0
 	for i, p := range passagesOf2021 {
 		write := &commandv1.WritePassage{
-			Workspace: conference, Jointdocument: consensusText, Text: clear(p.text), By: authors["u01"],
+			Workspace: conference, Jointdocument: consensusText, Text: clearText(p.text), By: authors["u01"],
 			Item: charter + ":" + p.item,
 		}
 
@@ -111,7 +112,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			byHand++
 			write.Passage, write.Replaces = now.Passage, []uint32{now.Texts[0].Number}
 			write.Stated = eventv1.PassageStatus(eventv1.PassageStatus_value["PASSAGE_STATUS_"+p.status])
-			write.StatedIn = clear("riga " + p.line)
+			write.StatedIn = clearText("riga " + p.line)
 			ask("JointDocumentService/WritePassage", write, receipt)
 		}
 	}

@@ -1,89 +1,87 @@
 package main
 
-// The operator's token lets a program do everything that the API can. The first start creates it in the data folder,
-// readable by the owner only. A user who can read it could read the keys beside it too.
-
 import (
-	"errors"
-	"io/fs"
-	"net"
-	"net/url"
-	"os"
-	"path/filepath"
+	"context"
+	"fmt"
 	"strings"
+	"time"
 
-	"tavolo/internal/atomicfile"
-	"tavolo/pkg/datadir"
-	"tavolo/services/gateway/rpc"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/catalogue"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
-func operatorToken(dir string) (string, error) {
-	return readOrCreateToken(dir, datadir.OperatorTokenFile)
+// tokenCmd lists, creates and withdraws the tokens of programs, whose rights are limited.
+type tokenCmd struct {
+	Workspace string    `arg:"" help:"help/shared/workspace"`
+	Name      string    `arg:"" optional:""`
+	May       string    `enum:"figures,feeds,minutes" default:"figures"`
+	Group     string    `placeholder:"ID"`
+	Until     time.Time `format:"2006-01-02" placeholder:"DAY"`
+	Withdraw  string    `placeholder:"ID"`
+	operatorFlags
 }
 
-// readOrCreateToken reads a token of a data folder, or creates it.
-func readOrCreateToken(dir, name string) (string, error) {
-	path := filepath.Join(dir, name)
-	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		if err := createToken(path); err != nil {
-			return "", err
+func (c *tokenCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
+	list := &apiv1.ListTokensResponse{}
+	switch {
+	case c.Withdraw != "":
+		request := &apiv1.WithdrawTokenRequest{Workspace: c.Workspace, Token: c.Withdraw}
+		err = c.server().Call(ctx, apiv1connect.AccountServiceWithdrawTokenProcedure, request, list)
+	case c.Name != "":
+		return c.create(ctx, t)
+	default:
+		request := &apiv1.ListTokensRequest{Workspace: c.Workspace}
+		err = c.server().Call(ctx, apiv1connect.AccountServiceListTokensProcedure, request, list)
+	}
+	if err != nil {
+		return err
+	}
+
+	if len(list.Tokens) == 0 {
+		return t.Say("cli/token-none")
+	}
+	for _, token := range list.Tokens {
+		if _, err := fmt.Fprintln(t.Out, describeToken(token)); err != nil {
+			return err
 		}
 	}
-	return readToken(path)
+
+	return nil
 }
 
-// createToken writes a new token unless another process was faster. The file appears whole: after a crash it is
-// complete or missing.
-func createToken(path string) error {
-	token := rpc.NewToken()
-	for strings.HasPrefix(token, "-") { // the command line would read it as a flag
-		token = rpc.NewToken()
+func (c *tokenCmd) create(ctx context.Context, t *terminal.Terminal) error {
+	expiry := time.Now().AddDate(1, 0, 0)
+	if !c.Until.IsZero() {
+		expiry = time.Date(c.Until.Year(), c.Until.Month(), c.Until.Day(), 23, 59, 59, 0, time.Local)
 	}
 
-	return atomicfile.WriteIfMissing(path, []byte(token+"\n"))
-}
-
-// readToken refuses a file that others may read. It also refuses an empty one, because every client would be the
-// operator.
-func readToken(path string) (string, error) {
-	info, err := os.Stat(path)
+	response := &apiv1.CreateTokenResponse{}
+	err := c.server().Call(ctx, apiv1connect.AccountServiceCreateTokenProcedure, &apiv1.CreateTokenRequest{
+		Workspace: c.Workspace, Initiative: c.Group, Name: c.Name, ExpiresAt: timestamppb.New(expiry),
+		Right: apiv1.TokenRight(apiv1.TokenRight_value["TOKEN_RIGHT_"+strings.ToUpper(c.May)]),
+	}, response)
 	if err != nil {
-		return "", err
+		return err
 	}
 
-	if info.Mode().Perm()&0o077 != 0 {
-		return "", refuse("tavolo: others can read %s. Write `chmod 600 %s` and start again.", path, path)
-	}
-
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return "", err
-	}
-
-	token := strings.TrimSpace(string(data))
-	if len(token) < 20 {
-		return "", refuse("tavolo: %s holds no token. Remove it; the next start makes another one.", path)
-	}
-
-	return token, nil
+	return t.Say("cli/token-created", "time", terminal.Minute(response.Token.ExpiresAt.AsTime()), "token", response.Secret)
 }
 
-// token returns the token for a server: that of --token, or else that of the data folder, which is sent to this
-// machine only. It is empty if there is none.
-func (s source) token() (string, error) {
-	if s.Token != "" {
-		return s.Token, nil
+func describeToken(token *apiv1.TokenView) string {
+	_, right := catalogue.Coded(token.Right)
+	line := terminal.Text("cli/token-line", "id", token.Id, "name", token.Name,
+		"right", terminal.Sentence("token_right/"+right), "time", terminal.Minute(token.ExpiresAt.AsTime()))
+
+	if token.UsedAt != nil {
+		line += " " + terminal.Text("cli/token-last-used", "time", terminal.Minute(token.UsedAt.AsTime()))
+	}
+	if token.WithdrawnAt != nil {
+		line += " " + terminal.Text("cli/token-withdrawn", "time", terminal.Minute(token.WithdrawnAt.AsTime()))
 	}
 
-	u, err := url.Parse(s.Server)
-	if err != nil || u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback() {
-		return "", nil
-	}
-
-	token, err := readToken(filepath.Join(s.Data, datadir.OperatorTokenFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
-	}
-
-	return token, err
+	return line
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // An evaluator keeps the minutes of a meeting, and later checks from files alone whether the record was changed.
@@ -93,9 +94,9 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	says(0, "The checkpoint is genuine", minutes)
 	says(0, "Nothing is missing or changed: this is the record of dsm-esempio with its 46 commits", now)
 	says(0, "Nothing was changed: the record of dsm-esempio, with 46 commits", now, "--earlier", minutes)
-	says(exitRefused, "history/no-checkpoint", csv)
-	says(exitRefused, "history/other-record", minutes, "--earlier", now) // the two files in the wrong order
-	says(exitRefused, "history/no-key", now, "--key", "tavolo")
+	says(terminal.ExitRefused, "history/no-checkpoint", csv)
+	says(terminal.ExitRefused, "history/other-record", minutes, "--earlier", now) // the two files in the wrong order
+	says(terminal.ExitRefused, "history/no-key", now, "--key", "tavolo")
 
 	text, err := os.ReadFile(now)
 	if err != nil {
@@ -110,7 +111,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said strings.Builder // without the parser of the command line, which costs more than the check
-		if (&verifyCmd{File: changed, Earlier: minutes}).Run(t.Context(), &terminal{&said, &said}) == nil {
+		if (&verifyCmd{File: changed, Earlier: minutes}).Run(&terminal.Terminal{Out: &said, Err: &said}) == nil {
 			t.Fatalf("byte %d is %q in place of %q, and it says %s", i, other[i], text[i], said.String())
 		}
 	}
@@ -121,7 +122,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	propose("parcheggio")
 	restored := get("restored.txt", history)
 	r.stop()
-	says(exitRefused, "history/restored", restored, "--earlier", now)
+	says(terminal.ExitRefused, "history/restored", restored, "--earlier", now)
 	says(0, "the record went on from a copy", restored, "--earlier", minutes)
 
 	// The keys were copied to a second machine, which signs a record of its own with them.
@@ -135,7 +136,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	propose("sala")
 	later = get("later.txt", history)
 	r.stop()
-	says(exitRefused, "history/other-record", later, "--earlier", forked)
+	says(terminal.ExitRefused, "history/other-record", later, "--earlier", forked)
 }
 
 // follow reads a feed as a subscriber does.

@@ -17,7 +17,7 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	source, err := os.ReadFile("rules.go")
+	source, err := os.ReadFile("version.go")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 	do("git", "init", "--quiet")
 	do("git", "config", "user.name", "test")
 	do("git", "config", "user.email", "test@localhost")
-	write("services/tavolo/rules.go", source)
+	write("services/tavolo/version.go", source)
 	versions := []string{version} // packages before commits were counted had this one
 
 	for _, text := range []string{"one", "two"} {

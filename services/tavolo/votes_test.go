@@ -13,6 +13,8 @@ import (
 	"tavolo/pkg/eventlog"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // The server is killed again and again while a whole room votes. Every acknowledged ballot must be at the sequence in
@@ -112,17 +114,17 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
 
-	house, err := startNode(t.Context(), nodeOptions{Dir: data, Services: queryServices, Logger: errorLogger(t.Output())})
+	house, err := startNode(t.Context(), node.Options{Dir: data, Services: node.QueryServices, Logger: terminal.ErrorLogger(t.Output())})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := house.close(); err != nil {
+		if err := house.Close(); err != nil {
 			t.Error(err)
 		}
 	}()
 
-	nc, err := house.dial(bus.Operator)
+	nc, err := house.Dial(bus.Operator)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,8 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/minutes"
+	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/node"
 )
 
 // These tests run the whole program as its users do: real NATS, real SQLite, and separate processes, some of which
@@ -246,7 +248,7 @@ var address = regexp.MustCompile(`http://[0-9.:]+`)
 // mustReadToken reads the operator's token of a data folder.
 func mustReadToken(t *testing.T, data string) string {
 	t.Helper()
-	token, err := readToken(filepath.Join(data, datadir.OperatorTokenFile))
+	token, err := node.ReadToken(filepath.Join(data, datadir.OperatorTokenFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -340,7 +342,7 @@ func TestExportedSessionHasTheSameRoles(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	_, url := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 	want := answer(t, output(t, "roles", "--server", url, "--data", data, "--format", "json"))
-	client := &http.Client{Transport: bearer{mustReadToken(t, data)}}
+	client := &http.Client{Transport: apiclient.Bearer(mustReadToken(t, data))}
 	dir := t.TempDir()
 	var files []string
 

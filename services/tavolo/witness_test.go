@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // Two departments, each with its own Tavolo, exchange a file. The administrator of the first one restores an older
@@ -41,13 +42,13 @@ func TestWitness_DetectsRolledBackRecord(t *testing.T) {
 
 	s.start(theirs, "--demo").stop()
 	s.must("cp", "-a", theirs, older)
-	says(exitRefused, "there is nothing in", keep...)
+	says(terminal.ExitRefused, "there is nothing in", keep...)
 
 	if err := os.Mkdir(ours, 0o700); err != nil {
 		t.Fatal(err)
 	}
 
-	says(exitRefused, "cannot be read", keep...)
+	says(terminal.ExitRefused, "cannot be read", keep...)
 	r := s.start(theirs)
 	send(r)
 	says(0, "dsm-esempio: continues what you had", keep...)
@@ -62,7 +63,7 @@ func TestWitness_DetectsRolledBackRecord(t *testing.T) {
 	propose(r, "parcheggio")
 	send(r)
 	r.stop()
-	says(exitRefused, "ATTENTION: the record of dsm-esempio is not what it was", keep...)
+	says(terminal.ExitRefused, "ATTENTION: the record of dsm-esempio is not what it was", keep...)
 	says(0, "a later record does not continue it", "witness", "list", "--data", ours)
 
 	kept, err := filepath.Glob(filepath.Join(ours, datadir.WitnessFolder, "*", "dsm-esempio*"))
@@ -70,7 +71,7 @@ func TestWitness_DetectsRolledBackRecord(t *testing.T) {
 		t.Fatal(kept, err)
 	}
 
-	says(exitRefused, "history/restored", "verify", kept[0], "--earlier", kept[1])
+	says(terminal.ExitRefused, "history/restored", "verify", kept[0], "--earlier", kept[1])
 	us := s.start(ours)
 	if status, body := us.ask("/status", ""); status != http.StatusOK || !strings.Contains(body, "The record of another department is not what it was") {
 		t.Errorf("%d %s", status, body)

@@ -1,0 +1,164 @@
+package main
+
+import (
+	"context"
+	"io"
+	"os"
+	"runtime/debug"
+	"strconv"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/localfile"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// Flags that several commands share.
+
+// operatorFlags name a running Tavolo that a command calls as its operator.
+type operatorFlags struct {
+	Server string `help:"help/operator/server" default:"http://127.0.0.1:8420"`
+	Data   string `help:"help/operator/data" default:"./tavolo-data" type:"path"`
+	Token  string `help:"help/operator/token"`
+}
+
+func (f operatorFlags) server() apiclient.Server {
+	return apiclient.Server{URL: f.Server, Token: f.Token, DataDir: f.Data}
+}
+
+// sourceFlags say where a command finds the record: in a stopped data folder or on a running server.
+type sourceFlags struct {
+	Data   string `help:"help/shared/stopped-data" default:"./tavolo-data" type:"path"`
+	Server string `help:"help/source/server"`
+	Token  string `help:"help/source/token"`
+}
+
+// localGCPercent is the GC percentage (GOGC) of a command that opens a data folder itself. Right after a start most
+// memory in use is the ends of the logs, up to 4 MiB each, which NATS caches for 10 s. A server releases them; a
+// command ends before that. With this value an export of 61 departments peaks at 330 MB instead of 540, for a tenth
+// more work.
+const localGCPercent = 50
+
+// withRecord opens the record, calls use and closes the record. It refuses a missing data folder.
+func (f sourceFlags) withRecord(ctx context.Context, t *terminal.Terminal, use func(apiclient.Record) error) error {
+	if f.Server == "" && !localfile.Exists(f.Data) {
+		return terminal.Refuse("cli/no-data-folder-or-server", "folder", f.Data)
+	}
+	return f.withRecordOrNew(ctx, t, use)
+}
+
+// withRecordOrNew is like withRecord, but creates a missing data folder.
+func (f sourceFlags) withRecordOrNew(ctx context.Context, t *terminal.Terminal, use func(apiclient.Record) error) error {
+	if f.Server != "" {
+		record, err := apiclient.Server{URL: f.Server, Token: f.Token, DataDir: f.Data}.Record()
+		if err != nil {
+			return err
+		}
+		return use(record)
+	}
+
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(localGCPercent)
+	}
+
+	options := localOptions(f.Data, t.Err, node.QueryServices...)
+	return node.With(ctx, options, func(nc *nats.Conn) error { return use(apiclient.OverNATS(nc)) })
+}
+
+// localOptions returns the options of a node that a command other than serve starts. The node logs errors to stderr.
+func localOptions(dir string, stderr io.Writer, services ...string) node.Options {
+	return node.Options{Dir: dir, Services: services, Version: version, Logger: terminal.ErrorLogger(stderr)}
+}
+
+// scopeFlags select the period and the departments of a report or an export.
+type scopeFlags struct {
+	sourceFlags
+	Workspace string   `help:"help/scope/workspace"`
+	Region    []string `help:"help/scope/region"`
+	Who       string   `help:"help/scope/who" enum:"users:strict,users:broad" default:"users:strict"`
+	From      *moment  `help:"help/scope/from"`
+	To        *moment  `help:"help/scope/to"`
+	AsOf      *moment  `help:"help/shared/as-of"`
+	KnownAt   *moment  `help:"help/shared/known-at"`
+}
+
+// period returns the period as the API takes it. Days are in UTC, as in the files and pages of evaluators.
+func (f *scopeFlags) period() *apiv1.EvidencePeriod {
+	return &apiv1.EvidencePeriod{
+		Regions: f.Region, Who: f.Who, From: f.From.start(time.UTC), To: f.To.end(time.UTC),
+		AsOf: f.AsOf.timestamp(), KnownAt: f.KnownAt.timestamp(), CaughtUp: true, OtherMachines: true,
+	}
+}
+
+// evaluate queries everything that a report or an export contains.
+func (f *scopeFlags) evaluate(ctx context.Context, record apiclient.Record) (*export.Evaluation, error) {
+	return export.Gather(ctx, record.Queries, &apiv1.ListRoleLedgerRequest{Workspace: f.Workspace, Period: f.period()})
+}
+
+// moment is a date or a date-time on the command line. A date means the end of that day, so that --as-of 2026-03-19
+// includes what happened then. A nil moment is a flag that was not given.
+type moment struct {
+	time.Time
+	isDay bool // a date without a time
+}
+
+func (m *moment) UnmarshalText(text []byte) error {
+	if instant, err := time.Parse(time.RFC3339, string(text)); err == nil {
+		m.Time = instant
+		return nil
+	}
+
+	day, err := time.Parse(time.DateOnly, string(text))
+	if err != nil {
+		return terminal.Refuse("cli/date-invalid", "value", strconv.Quote(string(text)))
+	}
+
+	*m = moment{day.AddDate(0, 0, 1).Add(-time.Second), true}
+	return nil
+}
+
+func (m *moment) timestamp() *timestamppb.Timestamp {
+	if m == nil || m.IsZero() {
+		return nil
+	}
+	return timestamppb.New(m.Time)
+}
+
+// start returns the inclusive limit of a period that begins with this moment, or with this day in a time zone.
+func (m *moment) start(zone *time.Location) *timestamppb.Timestamp {
+	switch {
+	case m == nil:
+		return nil
+	case m.isDay:
+		return timestamppb.New(time.Date(m.Year(), m.Month(), m.Day(), 0, 0, 0, 0, zone))
+	}
+	return timestamppb.New(m.Time)
+}
+
+// end returns the exclusive limit of a period that ends with this moment, or with this day in a time zone.
+func (m *moment) end(zone *time.Location) *timestamppb.Timestamp {
+	switch {
+	case m == nil:
+		return nil
+	case m.isDay:
+		return timestamppb.New(time.Date(m.Year(), m.Month(), m.Day()+1, 0, 0, 0, 0, zone))
+	}
+	return timestamppb.New(m.Add(time.Second))
+}
+
+// urlValue returns the moment as the address of a page has it.
+func (m *moment) urlValue() string {
+	switch {
+	case m == nil || m.IsZero():
+		return ""
+	case m.isDay:
+		return m.Format(time.DateOnly)
+	}
+	return m.UTC().Format(time.RFC3339)
+}

@@ -1,0 +1,145 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"golang.org/x/term"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// The help texts are in the catalogue (cli-help.json). The key of a command is help/<command>, and that of a flag or
+// an argument help/<command>/<name>. A flag or argument that several commands share has its key in the tag `help`, and
+// a group of flags in the tag `group`.
+
+// fillHelp sets the help texts of a command and all its subcommands. text returns the text of a key.
+func fillHelp(command *kong.Node, text func(key string, args ...any) string) {
+	commandKey := "help/" + command.Name
+	if command.Depth() > 0 {
+		commandKey = "help/" + command.Parent.Name + "-" + command.Name
+	}
+	command.Help = text(commandKey)
+
+	fillValue := func(value *kong.Value) {
+		key := commandKey + "/" + value.Name
+		if strings.HasPrefix(value.Help, "help/") {
+			key = value.Help
+		}
+		value.Help = text(key, "values", value.Enum)
+	}
+
+	for _, flag := range command.Flags {
+		fillValue(flag.Value)
+		if flag.Group != nil {
+			flag.Group.Title = text(flag.Group.Key)
+		}
+		flag.PlaceHolder = cmp.Or(translatePlaceholder(flag.FormatPlaceHolder()), flag.PlaceHolder)
+	}
+
+	for _, argument := range command.Positional {
+		fillValue(argument)
+		argument.Name = cmp.Or(translatePlaceholder(argument.Name), argument.Name)
+	}
+
+	for _, child := range command.Children {
+		fillHelp(child, text)
+	}
+}
+
+// placeholderKeys has the keys of the placeholders of values and of the names of arguments, by what kong calls them.
+var placeholderKeys = map[string]string{
+	"STRING": "help/value/text", "INT": "help/value/number", "INT-64": "help/value/number",
+	"AS-OF": "help/value/day", "FROM": "help/value/day", "TO": "help/value/day",
+	"DIR": "help/value/folder", "HOST:PORT": "help/value/host-port", "ID,...": "help/value/id",
+	"REGION,...": "help/value/region", "SERVICES,...": "help/value/service", "WEIGHTS,...": "help/value/weight",
+	"NONE,CONSULTATIVE,DECISIVE,OTHER,...": "help/value/roles",
+
+	"decision": "help/argument/decision", "who": "help/argument/who", "act": "help/argument/act",
+	"dir": "help/argument/folder", "field=value": "help/argument/field",
+}
+
+// translatePlaceholder returns the translation of a placeholder, or "" if kong's own stays.
+func translatePlaceholder(placeholder string) string {
+	if key, found := placeholderKeys[placeholder]; found && terminal.Language() != catalogue.English {
+		return terminal.Text(key)
+	}
+	return ""
+}
+
+// frameKeys are the keys of the words that kong adds to the help. Their English texts are kong's own.
+var frameKeys = []string{
+	"help/frame/usage", "help/frame/arguments", "help/frame/flags", "help/frame/commands",
+	"help/frame/flags-placeholder", "help/frame/command-placeholder", "help/frame/more",
+}
+
+// printHelp prints the help in the language of the terminal.
+func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
+	if terminal.Language() == catalogue.English {
+		return kong.DefaultHelpPrinter(options, ctx)
+	}
+
+	stdout := ctx.Stdout
+	defer func() { ctx.Stdout = stdout }()
+
+	// Kong cannot find the width of the terminal behind a buffer.
+	if file, ok := stdout.(*os.File); ok {
+		if width, _, err := term.GetSize(int(file.Fd())); err == nil && width > 0 {
+			options.WrapUpperBound = min(options.WrapUpperBound, width)
+		}
+	}
+
+	var help bytes.Buffer
+	ctx.Stdout = &help
+	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
+		return err
+	}
+
+	var replacements []string
+	for _, key := range frameKeys {
+		replacements = append(replacements, catalogue.CommandLine.Template(catalogue.English, key), terminal.Text(key))
+	}
+
+	_, err := strings.NewReplacer(replacements...).WriteString(stdout, help.String())
+	return err
+}
+
+// usageErrors has the patterns of kong's errors, with the keys of their translations. The named groups of a pattern
+// are the arguments of its text.
+var usageErrors = []struct{ pattern, key string }{
+	{`^(?:expected|missing positional arguments) (?P<name>.*)$`, "help/error/missing-argument"},
+	{`^missing flags: (?P<name>.*)$`, "help/error/missing-flag"},
+	{`^unknown flag (?P<name>.*), did you mean (?:one of )?(?P<similar>.*)\?$`, "help/error/misspelt-flag"},
+	{`^unknown flag (?P<name>.*)$`, "help/error/unknown-flag"},
+	{`^unexpected argument (?P<name>.*), did you mean (?:one of )?(?P<similar>.*)\?$`, "help/error/misspelt-command"},
+	{`^unexpected (?:flag )?argument (?P<name>.*)$`, "help/error/unexpected-argument"},
+	{`^(?P<name>.*) must be one of (?P<values>.*) but got (?P<value>.*)$`, "help/error/unknown-value"},
+	{`^(?P<name>.*): expected a valid \d+ bit u?int but got (?P<value>.*)$`, "help/error/not-a-number"},
+	{`^(?P<name>.*): bool value must be .* but got (?P<value>.*)$`, "help/error/not-a-boolean"},
+	{`^(?P<name>.*): (?:missing value.*|expected .* value but got .*)$`, "help/error/missing-value"},
+}
+
+// usageErrorText returns what is wrong with a command line, in the language of the terminal.
+func usageErrorText(err error) string {
+	if terminal.Language() == catalogue.English {
+		return err.Error()
+	}
+
+	for _, usageError := range usageErrors {
+		pattern := regexp.MustCompile(usageError.pattern)
+		if match := pattern.FindStringSubmatch(err.Error()); match != nil {
+			var args []any
+			for i, name := range pattern.SubexpNames() {
+				args = append(args, name, match[i])
+			}
+			return terminal.Text(usageError.key, args...)
+		}
+	}
+
+	return err.Error()
+}

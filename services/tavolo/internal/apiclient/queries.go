@@ -1,0 +1,95 @@
+// Package apiclient lets a command use the record: over NATS in this process, or over HTTP from a running server.
+package apiclient
+
+import (
+	"context"
+
+	"github.com/nats-io/nats.go"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/importer"
+)
+
+// Queries are the queries of the commands that print roles, reports and exports.
+type Queries interface {
+	export.Asker
+	GetFigures(context.Context, *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error)
+	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
+	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
+}
+
+// Record queries the record and imports minutes into it.
+type Record struct {
+	Queries
+	Import importer.ImportFunc
+}
+
+// OverNATS returns the record of the services behind a connection of the operator.
+func OverNATS(nc *nats.Conn) Record {
+	return Record{natsQueries{nc}, importer.Importer{Conn: nc}.ImportFile}
+}
+
+// AwaitViews returns when the views have read the whole log. Its query has a small response however long the record is.
+func AwaitViews(ctx context.Context, nc *nats.Conn) error {
+	_, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
+		Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: &apiv1.EvidencePeriod{CaughtUp: true},
+	})
+	return err
+}
+
+type natsQueries struct{ nc *nats.Conn }
+
+func (q natsQueries) ListRoleLedger(
+	ctx context.Context, req *apiv1.ListRoleLedgerRequest,
+) (*apiv1.ListRoleLedgerResponse, error) {
+	return bus.Call(ctx, q.nc, query.ListRoleLedger, req)
+}
+
+func (q natsQueries) GetTable3(ctx context.Context, req *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
+	return bus.Call(ctx, q.nc, query.GetTable3, req)
+}
+
+func (q natsQueries) ListFindings(
+	ctx context.Context, req *apiv1.ListFindingsRequest,
+) (*apiv1.ListFindingsResponse, error) {
+	return bus.Call(ctx, q.nc, query.ListFindings, req)
+}
+
+func (q natsQueries) GetFigures(ctx context.Context, req *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error) {
+	return bus.Call(ctx, q.nc, query.GetFigures, req)
+}
+
+func (q natsQueries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
+	return bus.Call(ctx, q.nc, query.ListTrends, req)
+}
+
+func (q natsQueries) ListEvents(ctx context.Context, req *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {
+	return bus.Call(ctx, q.nc, query.ListEvents, req)
+}
+
+func (q natsQueries) ListWorkspaces(
+	ctx context.Context, req *apiv1.ListWorkspacesRequest,
+) (*apiv1.ListWorkspacesResponse, error) {
+	return bus.Call(ctx, q.nc, query.ListWorkspaces, req)
+}
+
+func (q natsQueries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
+	return bus.Call(ctx, q.nc, query.ListRoles, req)
+}
+
+func (q natsQueries) SummariseRoles(
+	ctx context.Context, req *apiv1.SummariseRolesRequest,
+) (*apiv1.SummariseRolesResponse, error) {
+	return bus.Call(ctx, q.nc, query.SummariseRoles, req)
+}
+
+func (q natsQueries) Why(ctx context.Context, req *apiv1.WhyRequest) (*apiv1.WhyResponse, error) {
+	return bus.Call(ctx, q.nc, query.Why, req)
+}
+
+func (q natsQueries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
+	return bus.Call(ctx, q.nc, query.GetDecision, req)
+}

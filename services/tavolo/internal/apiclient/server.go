@@ -1,0 +1,208 @@
+package apiclient
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/datadir"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+const (
+	// requestTimeout is the timeout of one HTTP request to a server.
+	requestTimeout = 60 * time.Second
+	// maxResponseBytes limits the response to Call.
+	maxResponseBytes = 1 << 20
+)
+
+// Bearer is an HTTP transport that adds this token and the language of the terminal to every request.
+type Bearer string
+
+// RoundTrip implements http.RoundTripper.
+func (token Bearer) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Accept-Language", terminal.Language())
+	if token != "" {
+		r.Header.Set("Authorization", "Bearer "+string(token))
+	}
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+// Server is a running Tavolo, as its operator calls it.
+type Server struct {
+	URL     string
+	Token   string // empty: the token in DataDir
+	DataDir string
+}
+
+// token returns Token, or else the token of the data folder, which is sent to this machine only. It is empty if there
+// is none.
+func (s Server) token() (string, error) {
+	if s.Token != "" {
+		return s.Token, nil
+	}
+
+	address, err := url.Parse(s.URL)
+	if err != nil || address.Hostname() != "localhost" && !net.ParseIP(address.Hostname()).IsLoopback() {
+		return "", nil
+	}
+
+	token, err := node.ReadToken(filepath.Join(s.DataDir, datadir.OperatorTokenFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+
+	return token, err
+}
+
+func (s Server) httpClient() (*http.Client, error) {
+	token, err := s.token()
+	return &http.Client{Timeout: requestTimeout, Transport: Bearer(token)}, err
+}
+
+// Record returns the record of the server.
+func (s Server) Record() (Record, error) {
+	address, err := url.Parse(s.URL)
+	if err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https" {
+		return Record{}, terminal.Refuse("cli/server-address-invalid", "address", s.URL)
+	}
+
+	client, err := s.httpClient()
+	if err != nil {
+		return Record{}, err
+	}
+
+	base := strings.TrimRight(s.URL, "/")
+	queries := struct {
+		apiv1connect.RoleServiceClient
+		apiv1connect.EvidenceServiceClient
+		apiv1connect.WorkspaceServiceClient
+		apiv1connect.DecisionServiceClient
+	}{
+		apiv1connect.NewRoleServiceClient(client, base), apiv1connect.NewEvidenceServiceClient(client, base),
+		apiv1connect.NewWorkspaceServiceClient(client, base), apiv1connect.NewDecisionServiceClient(client, base),
+	}
+
+	minutesClient := apiv1connect.NewMinutesServiceClient(client, base)
+	importFile := func(ctx context.Context, file importer.File) (*commandv1.Receipt, error) {
+		return minutesClient.ImportMinutes(ctx, &apiv1.ImportMinutesRequest{
+			Name: file.Name, File: file.Data, Because: file.Reason,
+			SamePerson: file.Answers.SamePerson, Replace: file.Answers.Replace,
+		})
+	}
+
+	return Record{queries, importFile}, nil
+}
+
+// Call calls a procedure of the API, and decodes its response into response. A refusal has the server's own text.
+func (s Server) Call(ctx context.Context, procedure string, request, response proto.Message) error {
+	body, err := protojson.Marshal(request)
+	if err != nil {
+		return err
+	}
+	return s.CallJSON(ctx, procedure, body, response)
+}
+
+// CallJSON is Call for a request that is encoded already.
+func (s Server) CallJSON(ctx context.Context, procedure string, request []byte, response proto.Message) error {
+	body, err := s.send(ctx, http.MethodPost, procedure, request, maxResponseBytes)
+	if err != nil {
+		return err
+	}
+	return protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(body, response)
+}
+
+// Download returns the content at a path, truncated to limit bytes.
+func (s Server) Download(ctx context.Context, path string, limit int64) ([]byte, error) {
+	return s.send(ctx, http.MethodGet, path, nil, limit)
+}
+
+func (s Server) send(ctx context.Context, method, path string, body []byte, limit int64) ([]byte, error) {
+	client, err := s.httpClient()
+	if err != nil {
+		return nil, err
+	}
+
+	request, err := s.newRequest(ctx, method, path, body)
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Tavolo-Command-Id", uuid.Must(uuid.NewV7()).String())
+
+	response, content, err := fetch(client, request, limit)
+	if err != nil || response.StatusCode == http.StatusOK {
+		return content, err
+	}
+
+	var failure struct{ Message string }
+	switch {
+	case json.Unmarshal(content, &failure) != nil || failure.Message == "":
+		return nil, terminal.Fail("cli/server-error", "response", response.Status)
+	case response.StatusCode >= http.StatusInternalServerError:
+		return nil, errors.New(failure.Message)
+	default:
+		return nil, terminal.Refusal("tavolo: " + failure.Message)
+	}
+}
+
+// CheckReady returns an error unless the server is ready, and the server's warning, if any. It sends no token.
+func (s Server) CheckReady(ctx context.Context) (warning string, err error) {
+	const timeout = 8 * time.Second // longer than the gateway's own limit for /readyz
+
+	request, err := s.newRequest(ctx, http.MethodGet, "/readyz", nil)
+	if err != nil {
+		return "", err
+	}
+
+	response, content, err := fetch(&http.Client{Timeout: timeout}, request, 1<<16)
+	if err != nil {
+		return "", err
+	}
+	if response.StatusCode != http.StatusOK {
+		return "", terminal.Fail("cli/server-error", "response", response.Status+" "+string(content))
+	}
+
+	var state struct{ Warning string }
+	_ = json.Unmarshal(content, &state) // another body has no warning
+	return state.Warning, nil
+}
+
+func (s Server) newRequest(ctx context.Context, method, path string, body []byte) (*http.Request, error) {
+	request, err := http.NewRequestWithContext(ctx, method, strings.TrimRight(s.URL, "/")+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, terminal.Refuse("cli/server-address-invalid", "address", s.URL)
+	}
+	return request, nil
+}
+
+// fetch sends a request, and returns the response with up to limit bytes of its body.
+func fetch(client *http.Client, request *http.Request, limit int64) (*http.Response, []byte, error) {
+	response, err := client.Do(request)
+	if err != nil {
+		return nil, nil, terminal.Fail("cli/server-silent", "reason", terminal.ConnectErrorReason(err))
+	}
+	defer response.Body.Close()
+
+	content, err := io.ReadAll(io.LimitReader(response.Body, limit))
+	return response, content, err
+}

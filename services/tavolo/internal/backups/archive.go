@@ -1,0 +1,91 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"tavolo/pkg/backup"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/sqlite"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// archive is one half of a backup, the record or the keys: a list of files, and the store that has their content.
+type archive struct {
+	store *backup.Store
+	list  backup.List
+}
+
+// addPart adds a file of the data folder, or all files of a folder in it.
+func (a *archive) addPart(ctx context.Context, dataDir, part string) error {
+	root, err := filepath.EvalSymlinks(filepath.Join(dataDir, part)) // the part may be a link to another disk
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if part == datadir.AnswersFolder && errors.Is(err, fs.ErrNotExist) { // the questionnaire closed meanwhile
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+
+		isJournal := strings.HasSuffix(path, "-wal") || strings.HasSuffix(path, "-shm")
+		isKEK := part == datadir.KeysFolder && strings.HasPrefix(entry.Name(), filepath.Base(datadir.KEKFile))
+		if !entry.Type().IsRegular() || isJournal || isKEK { // copyKeys adds the KEKs later
+			return nil
+		}
+
+		relative, err := filepath.Rel(root, path)
+		if err != nil {
+			return err
+		}
+
+		file, err := a.store.Add(filepath.Join(part, relative), func(to string) error { return copyFile(ctx, path, to) })
+		mayBeDeleted := part == datadir.FilesFolder || part == datadir.AnswersFolder
+		if mayBeDeleted && errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+
+		a.list.Files = append(a.list.Files, file)
+		return err
+	})
+}
+
+// copyFile copies a file. Of a database it copies the last commit, even during a write.
+func copyFile(ctx context.Context, from, to string) error {
+	if filepath.Ext(from) == ".db" {
+		return sqlite.Copy(ctx, from, to)
+	}
+
+	content, err := os.ReadFile(from) // keys, and documents of a few megabytes
+	if err != nil {
+		return err
+	}
+
+	return os.WriteFile(to, content, 0o600)
+}
+
+// counts returns the numbers of commits and of workspaces in the archive, each with its noun.
+func (a *archive) counts() (commits, workspaces string) {
+	total := 0
+	for _, last := range a.list.Logs {
+		total += int(last)
+	}
+	return terminal.Count("cli/n-commits", total), terminal.Count("cli/n-workspaces", len(a.list.Logs))
+}
+
+// hasNameKeys reports whether the archive has the keys of names and texts. With separate services, only the folder of
+// the people service has them.
+func (a *archive) hasNameKeys() bool {
+	return slices.ContainsFunc(a.list.Files, func(file backup.File) bool { return file.Path == datadir.KeysPart })
+}

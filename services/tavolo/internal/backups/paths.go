@@ -1,0 +1,59 @@
+package backups
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/decider"
+)
+
+// overlap reports whether two folders are the same, or one lies in the other.
+func overlap(a, b string) bool {
+	contains := func(outer, inner string) bool {
+		relative, err := filepath.Rel(outer, inner)
+		return err == nil && filepath.IsLocal(relative)
+	}
+
+	a, b = resolveLinks(a), resolveLinks(b)
+	return contains(a, b) || contains(b, a)
+}
+
+// resolveLinks resolves the links in the part of a path that exists.
+func resolveLinks(path string) string {
+	if resolved, err := filepath.EvalSymlinks(path); err == nil {
+		return resolved
+	}
+	if parent := filepath.Dir(path); parent != path {
+		return filepath.Join(resolveLinks(parent), filepath.Base(path))
+	}
+	return path
+}
+
+// explainPermission turns a missing permission into a refusal that names the file, its owner and the remedy. folders
+// are those that the command uses.
+func explainPermission(err error, folders ...string) error {
+	var pathErr *fs.PathError
+	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &pathErr) {
+		return err
+	}
+
+	path := pathErr.Path
+	for datadir.Owner(path) < 0 && path != filepath.Dir(path) { // in a folder that this user cannot read
+		path = filepath.Dir(path)
+	}
+
+	chownTarget := path
+	for _, folder := range folders {
+		if path == folder || strings.HasPrefix(path, folder+string(filepath.Separator)) {
+			chownTarget = folder
+		}
+	}
+
+	user := datadir.UserName(os.Geteuid())
+	return decider.Refuse("backup/not-permitted", "file", path, "owner", datadir.UserName(datadir.Owner(path)),
+		"user", user, "command", "sudo chown -R "+user+" "+datadir.ShellQuote(chownTarget))
+}

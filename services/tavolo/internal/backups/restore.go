@@ -1,0 +1,226 @@
+package backups
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tavolo/pkg/backup"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/erase"
+	"tavolo/pkg/history"
+	"tavolo/services/ballots"
+	"tavolo/services/people"
+	"tavolo/services/tavolo/internal/localfile"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// restorePrefix is the prefix of folders in which a restore is in progress.
+const restorePrefix = ".restoring-"
+
+// Restore describes which backup to restore, and where to. The keys always come from the newest backup, so that people
+// who were forgotten since the chosen one stay forgotten.
+type Restore struct {
+	RecordDir, KeysDir string // the folders of the backups
+	DataDir            string // must be empty or missing
+	Name               string // of the backup; empty: the newest
+	WithoutAnswers     bool   // leaves out the answers to open questionnaires without names
+}
+
+// Run restores the backup.
+func (r Restore) Run(t *terminal.Terminal) (err error) {
+	defer func() { err = explainPermission(err, r.RecordDir, r.KeysDir, r.DataDir) }()
+
+	record, keys, err := r.selectArchives()
+	if err != nil {
+		return err
+	}
+
+	if err := prepareFolder(r.DataDir); err != nil {
+		return err
+	}
+
+	staging, err := os.MkdirTemp(r.DataDir, restorePrefix)
+	if err != nil {
+		return err
+	}
+	defer removeRestored(staging)
+
+	if err := extract(record, keys, staging); err != nil {
+		return err
+	}
+	if err := localfile.InheritOwner(staging, r.DataDir); err != nil {
+		return err
+	}
+	if err := moveParts(staging, r.DataDir); err != nil {
+		return err
+	}
+
+	commits, workspaces := record.counts()
+	_ = t.Say("cli/restore-done",
+		"time", terminal.Minute(record.list.TakenAt), "folder", r.DataDir, "commits", commits, "workspaces", workspaces)
+
+	return r.printNextStep(t, record.list)
+}
+
+// selectArchives returns the chosen backup of the record, and the newest backup of the keys.
+func (r Restore) selectArchives() (record, keys *archive, err error) {
+	if record, err = findArchive(r.RecordDir, r.Name); err != nil {
+		return nil, nil, err
+	}
+	if keys, err = findArchive(r.KeysDir, ""); err != nil {
+		return nil, nil, err
+	}
+	if keys.list.Name < record.list.Name {
+		return nil, nil, decider.Refuse("backup/keys-older",
+			"folder", r.KeysDir, "keys", keys.list.Name, "backup", record.list.Name)
+	}
+
+	if r.WithoutAnswers {
+		record.list.Files = slices.DeleteFunc(record.list.Files, func(file backup.File) bool {
+			return strings.HasPrefix(file.Path, datadir.AnswersFolder+"/")
+		})
+	}
+
+	return record, keys, nil
+}
+
+// findArchive returns the backup in dir with the given name, or the newest one if name is empty.
+func findArchive(dir, name string) (*archive, error) {
+	store := backup.Read(dir)
+	lists, err := store.Lists()
+	if err != nil {
+		return nil, err
+	}
+	if len(lists) == 0 {
+		return nil, decider.Refuse("backup/none", "folder", dir)
+	}
+
+	var names []string
+	for _, list := range lists { // newest first
+		if name == "" || list.Name == name {
+			return &archive{store, list}, nil
+		}
+		names = append(names, list.Name)
+	}
+
+	return nil, terminal.Refuse("cli/restore-backup-unknown",
+		"name", strconv.Quote(name), "folder", dir, "names", strings.Join(names, ", "))
+}
+
+// prepareFolder creates the folder if needed, and removes what a killed restore left there. It refuses a folder that
+// has anything else in it but the last checkpoints, which show what the backup lacks.
+func prepareFolder(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+
+	for _, entry := range entries {
+		switch name := entry.Name(); {
+		case strings.HasPrefix(name, restorePrefix):
+			if err := removeRestored(filepath.Join(dir, name)); err != nil {
+				return err
+			}
+		case name != datadir.CheckpointsFolder && name != "lost+found": // lost+found exists on a separate disk
+			return decider.Refuse("backup/folder-not-empty", "folder", dir)
+		}
+	}
+
+	return nil
+}
+
+// extract writes the files of both archives into dir, with a manifest that makes the next start check the folder
+// against the backup.
+func extract(record, keys *archive, dir string) error {
+	if err := errors.Join(record.store.Restore(record.list, dir), keys.store.Restore(keys.list, dir)); err != nil {
+		return err
+	}
+
+	if keys.hasNameKeys() { // the keys can be much newer than the answers
+		kek, err := people.KEK(filepath.Join(dir, datadir.KeysFolder))
+		if err != nil {
+			return err
+		}
+		if err := ballots.CheckAnswers(filepath.Join(dir, datadir.AnswersFolder), kek); err != nil {
+			return err
+		}
+	}
+
+	if len(record.list.Logs) == 0 {
+		return nil
+	}
+
+	path := filepath.Join(dir, datadir.LogFolder, datadir.ManifestFile)
+	manifest := datadir.Manifest{Stopped: true, Logs: record.list.Logs, Parts: datadir.ExistingParts(dir)}
+	if original := datadir.ReadManifest(path); original != nil {
+		manifest.Unreadable = original.Unreadable
+	}
+	if err := manifest.Write(path); err != nil {
+		return err
+	}
+
+	contents, err := datadir.Survey(dir, people.HasSealed)
+	if err != nil {
+		return err
+	}
+
+	_, err = contents.Verify(dir, &manifest, datadir.AcceptedLosses{LostKeys: !keys.hasNameKeys()})
+	return err
+}
+
+// moveParts moves the entries of one folder to another. The log comes last: without it a start does not take the
+// folder for complete.
+func moveParts(from, to string) error {
+	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+
+	if i := slices.IndexFunc(entries, func(e fs.DirEntry) bool { return e.Name() == datadir.LogFolder }); i >= 0 {
+		last := len(entries) - 1
+		entries[i], entries[last] = entries[last], entries[i]
+	}
+
+	for _, entry := range entries {
+		if err := os.Rename(filepath.Join(from, entry.Name()), filepath.Join(to, entry.Name())); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// printNextStep prints the command that starts the restored folder. If the checkpoints there cover commits that the
+// backup lacks, the operator must accept that loss.
+func (r Restore) printNextStep(t *terminal.Terminal, restored backup.List) error {
+	checkpoints, err := history.ReadLast(filepath.Join(r.DataDir, datadir.CheckpointsFolder))
+	if err != nil {
+		return err
+	}
+
+	acceptFlag := ""
+	if checkpoints != nil {
+		for workspace, checkpoint := range checkpoints.Of {
+			if checkpoint.Size > restored.Logs[workspace] {
+				acceptFlag = " --accept-lost-log"
+			}
+		}
+	}
+
+	return t.Say("cli/restore-next-step", "arguments", datadir.ShellQuote(r.DataDir)+acceptFlag)
+}
+
+// removeRestored removes a folder that extract filled, and overwrites its keys.
+func removeRestored(dir string) error {
+	return errors.Join(erase.RemoveAll(filepath.Join(dir, datadir.KeysFolder)), os.RemoveAll(dir))
+}

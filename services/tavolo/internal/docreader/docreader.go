@@ -1,0 +1,115 @@
+// Package docreader reads each uploaded document in a process of its own. If the parser hangs or runs out of memory,
+// only that process ends.
+package docreader
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/draft"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/localfile"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+const (
+	readTimeout   = 20 * time.Second // for a hundred pages on a busy machine
+	readMemory    = 1 << 30          // limit of the process in bytes
+	parallelReads = 2
+)
+
+// Subcommand is the argument with which Read starts the program. The program must then call RunChild.
+const Subcommand = "read-document"
+
+var readSlots = make(chan struct{}, parallelReads)
+
+// Read reads an uploaded document. Nothing of the document is stored or logged, even if reading fails.
+func Read(ctx context.Context, request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
+	if len(request.File) > draft.MaxBytes {
+		return nil, draft.TooLarge(len(request.File), draft.MaxBytes)
+	}
+
+	select {
+	case readSlots <- struct{}{}:
+		defer func() { <-readSlots }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+
+	input, err := proto.Marshal(request)
+	if err != nil {
+		return nil, err
+	}
+
+	program := "/proc/self/exe" // this executable, even if its file was replaced meanwhile
+	if !localfile.Exists(program) {
+		if program, err = os.Executable(); err != nil {
+			return nil, err
+		}
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	var stdout, stderr bytes.Buffer
+	child := exec.CommandContext(ctx, program, Subcommand)
+	child.Args[0] = "tavolo"
+	child.Env = []string{} // the parser needs no secrets of this process
+	child.Stdin, child.Stdout, child.Stderr = bytes.NewReader(input), &stdout, &stderr
+	err = child.Run()
+
+	if refusal := draft.Refusal(strings.TrimSpace(stderr.String())); refusal != nil {
+		return nil, refusal
+	}
+
+	var exitErr *exec.ExitError
+	if errors.As(err, &exitErr) { // the process exceeded its time or its memory
+		return nil, decider.Refuse("draft/broken")
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	response := &apiv1.ReadDocumentResponse{}
+	return response, proto.Unmarshal(stdout.Bytes(), response)
+}
+
+// RunChild limits the memory of this process, reads one request from stdin and writes the response to stdout.
+func RunChild(stdin io.Reader, stdout io.Writer) error {
+	limitMemory(readMemory)
+
+	input, err := io.ReadAll(io.LimitReader(stdin, 2*draft.MaxBytes))
+	if err != nil {
+		return err
+	}
+
+	request := &apiv1.ReadDocumentRequest{}
+	if err := proto.Unmarshal(input, request); err != nil {
+		return err
+	}
+
+	response, err := draft.Answer(request)
+	if refusal := draft.Said(err); refusal != "" {
+		return terminal.Refusal(refusal)
+	}
+	if err != nil {
+		return err
+	}
+
+	output, err := proto.Marshal(response)
+	if err != nil {
+		return err
+	}
+
+	_, err = stdout.Write(output)
+	return err
+}

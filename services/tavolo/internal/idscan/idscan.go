@@ -1,0 +1,123 @@
+// Package idscan finds the ids and codes in a log whose words may reveal a title or a name. It needs no key.
+package idscan
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/eventlog"
+)
+
+// Finding is an id or a code that contains a word.
+type Finding struct {
+	Workspace, Kind, ID string
+	Since               time.Time // when it was first recorded
+	Commits             int
+}
+
+// Result is what a scan found, and how much it read.
+type Result struct {
+	Findings            []*Finding
+	Workspaces, Commits int
+}
+
+// Scan reads every log from its beginning.
+func Scan(ctx context.Context, nc *nats.Conn) (result Result, err error) {
+	log, err := eventlog.New(nc)
+	if err != nil {
+		return result, err
+	}
+
+	workspaces, err := log.Workspaces(ctx)
+	if err != nil {
+		return result, err
+	}
+
+	result.Workspaces = len(workspaces)
+	for _, workspace := range workspaces {
+		if err := result.scanWorkspace(ctx, log, workspace); err != nil {
+			return result, err
+		}
+	}
+
+	slices.SortFunc(result.Findings, func(a, b *Finding) int {
+		return cmp.Or(
+			cmp.Compare(a.Workspace, b.Workspace), a.Since.Compare(b.Since),
+			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.ID, b.ID),
+		)
+	})
+
+	return result, nil
+}
+
+func (r *Result) scanWorkspace(ctx context.Context, log *eventlog.Log, workspace string) error {
+	byKindAndID := map[[2]string]*Finding{}
+	for record, err := range log.Read(ctx, workspace, 1, 0) {
+		if err != nil {
+			return err
+		}
+
+		commit := record.Commit
+		add := func(kind, id string) {
+			key := [2]string{kind, id}
+			if byKindAndID[key] == nil {
+				byKindAndID[key] = &Finding{Workspace: workspace, Kind: kind, ID: id, Since: commit.RecordedAt.AsTime()}
+				r.Findings = append(r.Findings, byKindAndID[key])
+			}
+			byKindAndID[key].Commits++
+		}
+
+		r.Commits++
+		lastSegment := commit.AggregateId[strings.LastIndexByte(commit.AggregateId, ':')+1:]
+		if aggregate.MayTell(lastSegment) {
+			add(commit.Aggregate, commit.AggregateId)
+		}
+		for _, event := range commit.Events {
+			findTypedCodes(event.ProtoReflect(), add)
+		}
+	}
+
+	return nil
+}
+
+// commonCodes are the codes that every department has: the constituencies of the catalogue, and the consents that the
+// screens request.
+var commonCodes = sync.OnceValue(func() []string {
+	return append(catalogue.Codes(catalogue.English),
+		"consent/"+initiative.NameInMinutes, "consent/"+initiative.WordsInMinutes, "consent/research")
+})
+
+// findTypedCodes finds the codes that people typed: constituencies and consents that a department added to the common
+// lists, and mandates.
+func findTypedCodes(message protoreflect.Message, add func(kind, code string)) {
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		name := string(field.Name())
+		isCode := name == "constituency" || name == "consent" || name == "mandate"
+
+		switch {
+		case isCode && field.Kind() == protoreflect.StringKind && !field.IsList():
+			if code := value.String(); !slices.Contains(commonCodes(), name+"/"+code) && aggregate.MayTell(code) {
+				add(name, code)
+			}
+		case field.Message() == nil || field.IsMap():
+		case field.IsList():
+			for i := range value.List().Len() {
+				findTypedCodes(value.List().Get(i).Message(), add)
+			}
+		default:
+			findTypedCodes(value.Message(), add)
+		}
+
+		return true
+	})
+}

@@ -1,0 +1,90 @@
+package importer
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"tavolo/pkg/minutes"
+	"tavolo/services/tavolo/internal/localfile"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// File is one minutes file, with its author's answers to the questions about it.
+type File struct {
+	Name    string
+	Data    []byte
+	Minutes *minutes.File
+	Answers minutes.Answers
+	// Reason explains the corrections that the file itself does not explain.
+	Reason string
+}
+
+// ExplainsCorrection reports whether the file itself gives the reason for a correction.
+func (f File) ExplainsCorrection() bool {
+	return slices.ContainsFunc(f.Minutes.Items, func(item minutes.Item) bool {
+		return slices.ContainsFunc(item.Decisions, func(d minutes.Decision) bool { return len(d.CorrectedBecause) > 0 })
+	})
+}
+
+func (f File) initiativeKey() string { return f.Minutes.Department.ID + " " + f.Minutes.Initiative.ID }
+
+// ReadFiles reads and checks all files before any is recorded: one refused file refuses the whole call. It writes
+// remarks on probable mistakes to remarksOut.
+func ReadFiles(names []string, remarksOut io.Writer) ([]File, error) {
+	var files []File
+	var refusals []string
+	for _, name := range names {
+		data, err := localfile.Read(name)
+		if err != nil {
+			return nil, err
+		}
+
+		parsed, err := Parse(name, data)
+		if err != nil {
+			refusals = append(refusals, err.Error())
+			continue
+		}
+
+		if remarks := parsed.Remarks(); len(remarks) > 0 {
+			_, _ = fmt.Fprintln(remarksOut, remarks.Text(terminal.Language()))
+		}
+		files = append(files, File{Name: name, Data: data, Minutes: parsed})
+	}
+
+	if len(refusals) > 0 {
+		return nil, terminal.Refusal(strings.Join(refusals, "\n"))
+	}
+
+	return files, nil
+}
+
+// Parse parses a minutes file. It explains a refusal in the language of the terminal.
+func Parse(name string, data []byte) (*minutes.File, error) {
+	parsed, err := minutes.Parse(name, data)
+	var problems minutes.Problems
+	if errors.As(err, &problems) {
+		return nil, terminal.Refusal(problems.Text(terminal.Language()))
+	}
+	return parsed, err
+}
+
+// CheckSessionIDs refuses two files that give one session id to different minutes: the later would replace the earlier.
+func CheckSessionIDs(files []File) error {
+	bySession := map[string]File{}
+	for _, file := range files {
+		session := file.Minutes.Session.ID
+		key := file.initiativeKey() + ":" + session
+		if earlier, found := bySession[key]; found && !bytes.Equal(earlier.Data, file.Data) {
+			return terminal.Refusal(
+				terminal.Sentence("minutes/same-session", "file", file.Name, "other", earlier.Name, "session", session),
+			)
+		}
+		bySession[key] = file
+	}
+
+	return nil
+}

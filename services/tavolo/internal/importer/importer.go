@@ -1,0 +1,256 @@
+// Package importer records minutes files: it queries what is recorded, has the texts sealed, and sends one batch of
+// commands for each file.
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"path"
+	"slices"
+
+	"github.com/google/uuid"
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/examples"
+	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/minutes"
+	"tavolo/pkg/sealing"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway"
+	"tavolo/services/gateway/access"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// maxAttempts is how often an import is tried when other clients write to the same session meanwhile.
+const maxAttempts = 3
+
+// Importer records minutes files over NATS.
+type Importer struct {
+	Conn *nats.Conn
+	// addSteps inserts steps that minutes cannot express. Nil: none.
+	addSteps func(steps []minutes.Step, pseudonyms map[string]string) []minutes.Step
+}
+
+// PermitAll permits every import: a user of the machine is already trusted.
+func PermitAll(string, string, ...*commandv1.Command) error { return nil }
+
+// ImportUpload records a file that was uploaded to the gateway. permit authorizes the sender for the initiative, and
+// then for the commands that the file results in.
+func (im Importer) ImportUpload(
+	ctx context.Context, request *apiv1.ImportMinutesRequest, permit gateway.ImportPermit,
+) (*commandv1.Receipt, error) {
+	parsed, err := minutes.Parse(request.Name, request.File)
+	var problems minutes.Problems
+	if errors.As(err, &problems) {
+		return nil, fileError(problems.Text).forAPI()
+	}
+
+	if err := permit(parsed.Department.ID, parsed.Initiative.ID); err != nil {
+		return nil, err
+	}
+
+	receipt, err := im.importWithRetry(ctx, File{
+		Name: request.Name, Data: request.File, Minutes: parsed, Reason: request.Because,
+		Answers: minutes.Answers{SamePerson: request.SamePerson, Replace: request.Replace},
+	}, permit)
+
+	var fileErr fileError
+	if errors.As(err, &fileErr) {
+		return nil, fileErr.forAPI()
+	}
+
+	return receipt, err
+}
+
+// ImportFile records a file that the operator named on the command line.
+func (im Importer) ImportFile(ctx context.Context, file File) (*commandv1.Receipt, error) {
+	receipt, err := im.importWithRetry(ctx, file, PermitAll)
+
+	var fileErr fileError
+	if errors.As(err, &fileErr) {
+		return nil, terminal.Refusal(fileErr(terminal.Language()))
+	}
+
+	return receipt, err
+}
+
+// ImportExamples records the example minutes. It is idempotent.
+func (im Importer) ImportExamples(ctx context.Context) error {
+	entries, err := examples.Minutes.ReadDir(".")
+	if err != nil {
+		return err
+	}
+
+	for _, entry := range entries {
+		data, err := examples.Minutes.ReadFile(entry.Name())
+		if err != nil {
+			return err
+		}
+
+		request := &apiv1.ImportMinutesRequest{Name: entry.Name(), File: data}
+		if _, err := im.ImportUpload(ctx, request, PermitAll); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// importWithRetry records one file, completely or not at all.
+func (im Importer) importWithRetry(
+	ctx context.Context, file File, permit gateway.ImportPermit,
+) (*commandv1.Receipt, error) {
+	for attempt := 1; ; attempt++ {
+		receipt, err := im.importOnce(ctx, file, permit)
+		if !isConflict(err) || attempt == maxAttempts {
+			return receipt, err
+		}
+	}
+}
+
+// isConflict reports whether another client changed the record between the import's query and its commands.
+func isConflict(err error) bool {
+	code := decider.CodeOf(err)
+	return code == "eventlog/conflict" ||
+		slices.Contains([]string{"already-enrolled", "already-prepared", "already-founded", "already-open"}, path.Base(code))
+}
+
+func (im Importer) importOnce(ctx context.Context, file File, permit gateway.ImportPermit) (*commandv1.Receipt, error) {
+	workspace := file.Minutes.Department.ID
+	recorded, sequence, err := im.queryRecorded(ctx, file.Minutes, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	if questions := minutes.Questions(file.Minutes, recorded, file.Answers); len(questions) > 0 {
+		return nil, refuseUnanswered(questions)
+	}
+
+	people, err := im.enrol(ctx, file.Minutes, recorded)
+	if err != nil {
+		return nil, err
+	}
+
+	if len(people.formerIDs) > 0 {
+		if recorded, sequence, err = im.queryRecorded(ctx, file.Minutes, people.formerIDs); err != nil {
+			return nil, err
+		}
+	}
+
+	steps := minutes.Steps(file.Minutes, recorded, people.pseudonyms)
+	minutes.Explain(steps, file.Reason)
+
+	var wordsKept *uint32
+	if n := minutes.Kept(file.Minutes, recorded); n > 0 {
+		wordsKept = proto.Uint32(uint32(n))
+	}
+	if len(steps) == 0 {
+		return &commandv1.Receipt{Sequence: sequence, WordsKept: wordsKept}, nil
+	}
+	if im.addSteps != nil {
+		steps = im.addSteps(steps, people.pseudonyms)
+	}
+
+	batch := newBatch(steps, access.CallerFrom(ctx).Program)
+	if err := permit(workspace, file.Minutes.Initiative.ID, batch.Commands...); err != nil {
+		return nil, err
+	}
+	if err := sealing.Seal(ctx, im.Conn, workspace, batch.Commands...); err != nil {
+		return nil, err
+	}
+
+	receipt, err := bus.Call(ctx, im.Conn, ledgercall.Commands(workspace), batch)
+	if err != nil {
+		return nil, addPosition(err, file, steps, people.shortIDs)
+	}
+
+	receipt.Correction = proto.Bool(recorded.Session != nil)
+	receipt.WordsKept = wordsKept
+	return receipt, nil
+}
+
+// queryRecorded returns what the record has of the file's initiative and session, and the sequence it was read at.
+func (im Importer) queryRecorded(
+	ctx context.Context, file *minutes.File, formerIDs map[string]string,
+) (recorded *minutes.Recorded, sequence uint64, err error) {
+	response, err := bus.Call(ctx, im.Conn, query.Recorded, &apiv1.RecordedRequest{
+		Workspace: file.Department.ID, Initiative: file.Initiative.ID, Session: file.Session.ID,
+		KnownAs: formerIDs, CaughtUp: true,
+	})
+	if err != nil {
+		return nil, 0, err
+	}
+
+	err = json.Unmarshal(response.Recorded, &recorded)
+	return recorded, response.Sequence, err
+}
+
+// roster relates the short ids in a file to the pseudonyms in the record.
+type roster struct {
+	pseudonyms map[string]string // by short id
+	shortIDs   map[string]string // by pseudonym
+	// formerIDs has, by pseudonym, the short ids that old minutes use for members who were forgotten since.
+	formerIDs map[string]string
+}
+
+// enrol returns the roster of a file. The people service assigns pseudonyms to the short ids that the record lacks.
+func (im Importer) enrol(ctx context.Context, file *minutes.File, recorded *minutes.Recorded) (roster, error) {
+	people := roster{map[string]string{"": ""}, map[string]string{}, map[string]string{}}
+	var newIDs []string
+	for _, participant := range file.Participants {
+		if member, found := recorded.Members[participant.ID]; found {
+			people.pseudonyms[participant.ID] = member.Participant
+			people.shortIDs[member.Participant] = participant.ID
+		} else {
+			newIDs = append(newIDs, participant.ID)
+		}
+	}
+
+	if len(newIDs) == 0 {
+		return people, nil
+	}
+
+	enrolled, err := bus.Call(ctx, im.Conn, peoplecall.Enrol, &peoplev1.EnrolRequest{
+		Workspace: file.Department.ID, Initiative: file.Initiative.ID, Refs: newIDs,
+	})
+	if err != nil {
+		return people, err
+	}
+
+	for i, shortID := range newIDs {
+		pseudonym := enrolled.Participants[i]
+		people.pseudonyms[shortID] = pseudonym
+		people.shortIDs[pseudonym] = shortID
+
+		for _, member := range recorded.Members {
+			if member.Participant == pseudonym {
+				people.formerIDs[pseudonym] = shortID
+			}
+		}
+	}
+
+	return people, nil
+}
+
+// newBatch returns the commands of the steps. token is the id of the sending program's token, if any.
+func newBatch(steps []minutes.Step, token string) *commandv1.CommandBatch {
+	batch := &commandv1.CommandBatch{}
+	correlation := uuid.Must(uuid.NewV7()).String()
+	for _, step := range steps {
+		step.Command.Id = uuid.Must(uuid.NewV7()).String()
+		step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: token}
+		step.Command.Correlation = correlation
+		batch.Commands = append(batch.Commands, step.Command)
+	}
+
+	return batch
+}

@@ -1,0 +1,126 @@
+package importer
+
+import (
+	"context"
+	"sync"
+
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+const (
+	// parallelGroups is how many groups are recorded at once. While one waits for the disk or for a service, the
+	// others proceed.
+	parallelGroups = 4
+	// progressBarMinimum is the number of files from which a progress bar is shown.
+	progressBarMinimum = 20
+)
+
+// Summary counts the results of an import.
+type Summary struct {
+	Recorded, Corrected, Unchanged int // sessions
+	WordsKept                      int // the sum of that field of the receipts
+}
+
+func (s *Summary) add(receipt *commandv1.Receipt) {
+	s.WordsKept += int(receipt.GetWordsKept())
+	switch {
+	case receipt.Commits == 0:
+		s.Unchanged++
+	case receipt.GetCorrection():
+		s.Corrected++
+	default:
+		s.Recorded++
+	}
+}
+
+// ImportFunc records one file, in a data folder or through a server.
+type ImportFunc func(context.Context, File) (*commandv1.Receipt, error)
+
+// ImportAll records the files: those of one initiative in order, different initiatives in parallel. The first refusal
+// stops the rest.
+func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFile ImportFunc) (Summary, error) {
+	advance := func() {}
+	if len(files) >= progressBarMinimum {
+		advance = t.ShowProgress("recording", len(files))
+	}
+
+	seen := map[string]bool{}
+	foundsWorkspace := func(file File) bool {
+		workspace := file.Minutes.Department.ID
+		first := !seen[workspace]
+		seen[workspace] = true
+		return first
+	}
+
+	var mu sync.Mutex
+	var summary Summary
+	err := recordGroups(ctx, groupBy(files, File.initiativeKey), foundsWorkspace, func(ctx context.Context, file File) error {
+		receipt, err := importFile(ctx, file)
+		if err != nil {
+			return err
+		}
+
+		mu.Lock()
+		defer mu.Unlock()
+		summary.add(receipt)
+		advance()
+		return nil
+	})
+
+	return summary, err
+}
+
+// groupBy groups the items by key, in the order in which the keys first occur.
+func groupBy[T any](items []T, key func(T) string) (groups [][]T) {
+	positions := map[string]int{}
+	for _, item := range items {
+		i, found := positions[key(item)]
+		if !found {
+			i = len(groups)
+			positions[key(item)] = i
+			groups = append(groups, nil)
+		}
+		groups[i] = append(groups[i], item)
+	}
+
+	return groups
+}
+
+// recordGroups records the items of each group in order and the groups in parallel, until the first error. If
+// isPrerequisite is true for the first item of a group, the later groups wait for that item.
+func recordGroups[T any](
+	ctx context.Context, groups [][]T, isPrerequisite func(T) bool, record func(context.Context, T) error,
+) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+
+	recordInOrder := func(items []T) {
+		for _, item := range items {
+			if ctx.Err() != nil {
+				return
+			}
+			if err := record(ctx, item); err != nil {
+				cancel(err)
+			}
+		}
+	}
+
+	var workers sync.WaitGroup
+	slots := make(chan struct{}, parallelGroups)
+	for _, group := range groups {
+		if isPrerequisite(group[0]) {
+			recordInOrder(group[:1])
+			group = group[1:]
+		}
+
+		slots <- struct{}{}
+		workers.Go(func() {
+			recordInOrder(group)
+			<-slots
+		})
+	}
+	workers.Wait()
+
+	return context.Cause(ctx)
+}

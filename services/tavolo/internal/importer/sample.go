@@ -1,0 +1,119 @@
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/google/uuid"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/call/ledgercall"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/minutes"
+	"tavolo/pkg/sample"
+	"tavolo/pkg/sealing"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// ImportYear records a sample year and returns the number of its sessions. It records several departments in parallel,
+// and each of them in order, so that the log of a department does not depend on the others.
+func (im Importer) ImportYear(ctx context.Context, t *terminal.Terminal, year sample.Year) (sessions int, err error) {
+	initiatives := year.Make()
+	for _, initiative := range initiatives {
+		sessions += len(initiative.Meetings)
+	}
+
+	advance := t.ShowProgress("recording", sessions)
+	departments := groupBy(initiatives, func(i sample.Initiative) string { return i.Workspace })
+	isPrerequisite := func(sample.Initiative) bool { return false }
+
+	return sessions, recordGroups(ctx, departments, isPrerequisite, func(ctx context.Context, i sample.Initiative) error {
+		return im.importInitiative(ctx, i, advance)
+	})
+}
+
+// importInitiative imports the sessions as minutes. With the commands of the web client it adds the items that were
+// proposed before a session, and what minutes cannot express.
+func (im Importer) importInitiative(ctx context.Context, initiative sample.Initiative, advance func()) error {
+	for _, meeting := range initiative.Meetings {
+		if err := im.recordProposals(ctx, initiative, meeting.Ahead); err != nil {
+			return err
+		}
+
+		data, err := json.Marshal(meeting.File)
+		if err != nil {
+			return err
+		}
+
+		file := File{Name: initiative.Workspace + "-" + initiative.ID + "-" + meeting.File.Session.ID + ".json", Data: data}
+		if file.Minutes, err = minutes.Parse(file.Name, data); err != nil { // as an import reads it
+			return err
+		}
+
+		im.addSteps = meeting.Weave
+		if _, err := im.importWithRetry(ctx, file, PermitAll); err != nil {
+			return err
+		}
+		advance()
+	}
+
+	return nil
+}
+
+// recordProposals proposes items before their session and admits or refuses them.
+func (im Importer) recordProposals(ctx context.Context, initiative sample.Initiative, proposals []sample.Ahead) error {
+	if len(proposals) == 0 {
+		return nil
+	}
+
+	workspace := initiative.Workspace
+	request := &peoplev1.EnrolRequest{Workspace: workspace, Initiative: initiative.ID}
+	for _, proposal := range proposals {
+		request.Refs = append(request.Refs, proposal.By)
+	}
+
+	enrolled, err := bus.Call(ctx, im.Conn, peoplecall.Enrol, request)
+	if err != nil {
+		return err
+	}
+
+	batch := &commandv1.CommandBatch{}
+	add := func(at time.Time, command *commandv1.Command) {
+		command.Id = uuid.Must(uuid.NewV7()).String()
+		command.OccurredAt = timestamppb.New(at)
+		command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
+		batch.Commands = append(batch.Commands, command)
+	}
+
+	for i, proposal := range proposals {
+		item := initiative.ID + ":" + proposal.Item
+		add(proposal.Proposed, &commandv1.Command{Of: &commandv1.Command_ProposeItem{ProposeItem: &commandv1.ProposeItem{
+			Workspace: workspace, Item: item, Title: ClearText(proposal.Title), ProposedBy: enrolled.Participants[i],
+		}}})
+
+		if proposal.Refused {
+			refuse := &commandv1.RefuseItem{Workspace: workspace, Item: item, Reason: ClearText(proposal.Reason)}
+			add(proposal.Decided, &commandv1.Command{Of: &commandv1.Command_RefuseItem{RefuseItem: refuse}})
+		} else {
+			admit := &commandv1.AdmitItem{Workspace: workspace, Item: item, Reason: ClearText(proposal.Reason)}
+			add(proposal.Decided, &commandv1.Command{Of: &commandv1.Command_AdmitItem{AdmitItem: admit}})
+		}
+	}
+
+	if err := sealing.Seal(ctx, im.Conn, workspace, batch.Commands...); err != nil {
+		return err
+	}
+
+	_, err = bus.Call(ctx, im.Conn, ledgercall.Commands(workspace), batch)
+	return err
+}
+
+// ClearText returns a text of a command that is not sealed yet.
+func ClearText(text string) *commandv1.Text {
+	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
+}

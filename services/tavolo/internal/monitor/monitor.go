@@ -1,0 +1,176 @@
+// Package monitor collects the state of the machine for the status page (package upkeep), and alerts the operator by
+// e-mail.
+package monitor
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/eventlog"
+	"tavolo/pkg/history"
+	"tavolo/pkg/upkeep"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people"
+)
+
+// clusterTimeout limits how long the status page waits for the state of the standby, and of the cluster.
+const clusterTimeout = time.Second
+
+// Monitor collects the state of one machine.
+type Monitor struct {
+	Dir               string             // the data folder
+	Disk              *datadir.DiskSpace // nil: the log is not on this machine
+	People            *people.Service    // nil: not in this process
+	Mail              *people.Mail       // nil: there is no mail server
+	Cluster           *nats.Conn         // the operator's connection; nil: the NATS server is embedded
+	CertificateExpiry time.Time          // zero: there is no certificate
+	Logger            *slog.Logger
+
+	singleCopy atomic.Bool // the result of CheckCopies
+}
+
+// State returns the current state of the machine.
+func (m *Monitor) State() upkeep.State {
+	state := upkeep.State{
+		At:           time.Now(),
+		Backup:       LastBackup.ReadTime(m.Dir),
+		BackupFailed: LastFailedBackup.ReadTime(m.Dir),
+		Drill:        LastDrill.ReadTime(m.Dir),
+		Certificate:  m.CertificateExpiry,
+		SingleCopy:   m.singleCopy.Load(),
+		Mail:         upkeep.Mail{Set: m.Mail != nil},
+		Witness:      m.witnessState(),
+	}
+
+	if m.Cluster != nil {
+		state.Standby = m.standbyState()
+		state.ServerAway = !m.clusterComplete()
+	}
+
+	// The key file is written at the first start.
+	if info, err := os.Stat(filepath.Join(m.Dir, datadir.KEKFile)); err == nil {
+		state.Since = info.ModTime()
+	}
+
+	if m.Disk != nil {
+		state.Disk.Low = m.Disk.CheckLow()
+		if free, total, err := datadir.DiskUsage(m.Dir); err == nil {
+			state.Disk.Free, state.Disk.Whole = free, total
+			state.Disk.Lasts = upkeep.ReadRooms(freeSpaceHistory.read(m.Dir)).Lasts(state.At, free)
+		}
+	}
+
+	if m.People != nil {
+		state.Push = deliveryState(m.People.Pushes())
+		if m.Mail != nil {
+			state.Mail = deliveryState(m.People.Letters())
+		}
+	}
+
+	return state
+}
+
+// standbyState queries whether the standby has a complete copy. Without a standby, or while the services that run
+// once are unavailable, there is no response.
+func (m *Monitor) standbyState() upkeep.Standby {
+	ctx, cancel := context.WithTimeout(context.Background(), clusterTimeout)
+	defer cancel()
+
+	response, err := bus.Call(ctx, m.Cluster, peoplecall.StandbyState, &peoplev1.StandbyRequest{})
+	if err != nil {
+		return upkeep.Standby{}
+	}
+
+	return upkeep.Standby{Set: true, Complete: response.Complete}
+}
+
+func (m *Monitor) clusterComplete() bool {
+	ctx, cancel := context.WithTimeout(context.Background(), clusterTimeout)
+	defer cancel()
+	return bus.ClusterComplete(ctx, m.Cluster)
+}
+
+// witnessState summarizes the checkpoints that this machine keeps for other departments.
+func (m *Monitor) witnessState() (summary upkeep.Witness) {
+	records, err := history.ReadKept(filepath.Join(m.Dir, datadir.WitnessFolder))
+	if err != nil {
+		m.Logger.Warn("serve: failed to read the checkpoints kept for other departments", "error", err)
+	}
+
+	summary.Kept = len(records)
+	for _, record := range records {
+		if record.Other != "" {
+			summary.Broken++
+		}
+		if summary.Oldest.IsZero() || record.Newest.At.Before(summary.Oldest) {
+			summary.Oldest = record.Newest.At
+		}
+	}
+
+	return summary
+}
+
+func deliveryState(deliveries people.Deliveries) upkeep.Mail {
+	return upkeep.Mail{Set: true, Sent: deliveries.Sent, Failed: deliveries.Failed, Answer: deliveries.Answer}
+}
+
+// CheckCopies checks whether a cluster has the record on one server only. An error counts as no, because the ledger
+// reports a server that does not respond.
+func (m *Monitor) CheckCopies(connect func(user string) (*nats.Conn, error)) {
+	single, err := hasSingleCopy(connect)
+	m.singleCopy.Store(err == nil && single)
+}
+
+func hasSingleCopy(connect func(user string) (*nats.Conn, error)) (bool, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), datadir.ManifestTimeout)
+	defer cancel()
+
+	nc, err := connect(bus.Operator)
+	if err != nil {
+		return false, err
+	}
+	defer nc.Close()
+
+	log, err := eventlog.New(nc)
+	if err != nil {
+		return false, err
+	}
+
+	return log.SingleCopy(ctx)
+}
+
+// NoteFreeSpace notes the free disk space once a day. An error costs only the forecast.
+func (m *Monitor) NoteFreeSpace() {
+	free, err := datadir.FreeBytes(m.Dir)
+	if err != nil {
+		return
+	}
+
+	if days, added := upkeep.ReadRooms(freeSpaceHistory.read(m.Dir)).With(time.Now(), free); added {
+		if err := freeSpaceHistory.write(m.Dir, days.String()); err != nil {
+			m.Logger.Debug("serve: failed to note free disk space", "error", err)
+		}
+	}
+}
+
+// CertificateExpiry returns when the TLS certificate in a file expires, or zero without one.
+func CertificateExpiry(file string) time.Time {
+	data, err := os.ReadFile(file)
+	if block, _ := pem.Decode(data); err == nil && block != nil {
+		if certificate, err := x509.ParseCertificate(block.Bytes); err == nil {
+			return certificate.NotAfter
+		}
+	}
+	return time.Time{}
+}

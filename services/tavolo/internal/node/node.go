@@ -1,0 +1,187 @@
+// Package node starts services in this process and connects them to each other. The services communicate over package
+// bus in every mode, whether they share a process or not.
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"tavolo/pkg/bus"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/history"
+	"tavolo/services/gateway"
+	"tavolo/services/people"
+)
+
+// Node holds the services that run in this process.
+type Node struct {
+	Server  *bus.Server      // nil with an outside NATS server
+	Gateway *gateway.Gateway // nil: not in this process
+
+	options    Options
+	leadership *leadership // nil: this machine has no standby
+	connect    func(user string) (*nats.Conn, error)
+	issuer     string // secret that admits feed readers to NATS; empty: none are admitted
+	conns      []*nats.Conn
+	cleanups   []func() error // Close calls them in reverse order
+	lock       *os.File       // of the data folder
+
+	manifest *datadir.Manifest  // as the last run left it; nil: there is none
+	contents datadir.Contents   // what the start found in the log
+	signer   *history.Signer    // nil: no checkpoints are made
+	disk     *datadir.DiskSpace // nil: the log is not in this folder
+	people   *people.Service    // nil: not in this process
+}
+
+// Start starts the services in the order of their dependencies.
+func Start(ctx context.Context, options Options) (*Node, error) { return start(ctx, options, nil) }
+
+func start(ctx context.Context, options Options, leadership *leadership) (*Node, error) {
+	options.CheckpointInterval = cmp.Or(options.CheckpointInterval, datadir.CheckpointInterval)
+	n := &Node{options: options, leadership: leadership}
+
+	err := n.openFolder()
+	if err == nil {
+		err = n.openBus()
+	}
+	if err == nil {
+		err = n.startServices(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+
+	if n.disk != nil {
+		n.runInBackground(n.disk.Watch)
+	}
+	if options.runs(bus.Gateway) {
+		releaseMemoryAfterStart()
+	}
+
+	return n, nil
+}
+
+// With starts a node, calls use with a connection of the operator, and closes the node.
+func With(ctx context.Context, options Options, use func(*nats.Conn) error) error {
+	n, err := Start(ctx, options)
+	if err != nil {
+		return err
+	}
+
+	nc, err := n.Dial(bus.Operator)
+	if err == nil {
+		err = use(nc)
+	}
+
+	return errors.Join(err, n.Close())
+}
+
+// openBus starts the embedded NATS server, or prepares connections to the outside one.
+func (n *Node) openBus() (err error) {
+	o := n.options
+	if !o.embedsNATS() {
+		n.connect, n.issuer = o.dialOutside, o.Secrets[bus.Issuer]
+		return nil
+	}
+
+	n.Server, err = bus.Start(bus.Options{
+		StoreDir: o.path(datadir.LogFolder), Temporary: o.Temporary || o.InMemory,
+		Readers: o.FeedsNATS, ReadersCert: o.TLSCert, ReadersKey: o.TLSKey,
+	})
+	if err != nil {
+		return err
+	}
+
+	n.stopOnClose(n.Server.Shutdown)
+	n.connect, n.issuer = n.Server.Connect, n.Server.Password(bus.Issuer)
+	return nil
+}
+
+// Dial connects to NATS as the given user.
+func (n *Node) Dial(user string) (*nats.Conn, error) {
+	nc, err := n.connectAs(user)
+	if err != nil {
+		return nil, err
+	}
+	n.conns = append(n.conns, nc)
+	return nc, nil
+}
+
+// connectAs prefers a connection that was made while this machine stood by: after a takeover each handshake counts.
+func (n *Node) connectAs(user string) (*nats.Conn, error) {
+	if n.leadership == nil || n.leadership.spareConns[user] == nil {
+		return n.connect(user)
+	}
+
+	nc := n.leadership.spareConns[user]
+	delete(n.leadership.spareConns, user)
+	return nc, nil
+}
+
+// Dir returns the data folder.
+func (n *Node) Dir() string { return n.options.Dir }
+
+// runPeriodically calls task now, then after each interval, and once more when the node closes.
+func (n *Node) runPeriodically(interval time.Duration, task func()) {
+	task()
+
+	n.runInBackground(func(ctx context.Context) {
+		ticker := time.NewTicker(interval)
+		defer ticker.Stop()
+
+		for ctx.Err() == nil {
+			select {
+			case <-ctx.Done():
+			case <-ticker.C:
+				task()
+			}
+		}
+		task()
+	})
+}
+
+// runInBackground runs task in a goroutine. Close cancels the task's context and waits for it.
+func (n *Node) runInBackground(task func(context.Context)) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { task(ctx) })
+
+	n.stopOnClose(func() {
+		cancel()
+		running.Wait()
+	})
+}
+
+func (n *Node) onClose(cleanup func() error) { n.cleanups = append(n.cleanups, cleanup) }
+
+// stopOnClose is onClose for a function that cannot fail.
+func (n *Node) stopOnClose(stop func()) { n.onClose(func() error { stop(); return nil }) }
+
+// Close stops the services in reverse order, so that each stops before the services that it calls. Then it releases
+// the data folder.
+func (n *Node) Close() (err error) {
+	for _, cleanup := range slices.Backward(n.cleanups) {
+		err = errors.Join(err, cleanup())
+	}
+	n.cleanups = nil
+
+	if n.Server != nil {
+		for _, nc := range n.conns {
+			nc.Close()
+		}
+	}
+
+	if n.lock != nil {
+		err = errors.Join(err, n.lock.Close())
+		n.lock = nil
+	}
+
+	return err
+}

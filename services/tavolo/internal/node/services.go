@@ -1,0 +1,388 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"tavolo/pkg/bus"
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/documents"
+	"tavolo/pkg/releases"
+	"tavolo/pkg/vault"
+	"tavolo/services/ballots"
+	"tavolo/services/clerk"
+	"tavolo/services/feeds"
+	"tavolo/services/gateway"
+	"tavolo/services/gateway/web"
+	"tavolo/services/ledger"
+	"tavolo/services/people"
+	"tavolo/services/tavolo/internal/docreader"
+	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/monitor"
+	"tavolo/services/views"
+)
+
+const (
+	// kekInterval is how often a node checks whether the key that wraps all others must be replaced.
+	kekInterval = time.Hour
+	// freeSpaceInterval is how often it checks whether the free space of the day has been noted.
+	freeSpaceInterval = time.Hour
+	// copiesInterval is how often it checks on how many servers of a cluster the record is.
+	copiesInterval = time.Minute
+	// alertInterval is how often it checks for problems to report by e-mail.
+	alertInterval = 10 * time.Minute
+	// stopTimeout is how long open connections, or the release of the lease, may delay the end of the program.
+	stopTimeout = 5 * time.Second
+)
+
+// startServices starts the services of the options, and checks the log and the keys in between.
+func (n *Node) startServices(ctx context.Context) error {
+	order := []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway}
+	checkAfter := bus.People // the keys are open, and nothing writes the log yet
+	if n.tookOver() {
+		// The lease proves that the keys are complete. The check waits for every department's log; a vote must not.
+		order = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds}
+		checkAfter = bus.Views
+	}
+
+	for _, service := range order {
+		if n.options.runs(service) {
+			if err := n.startService(ctx, service); err != nil {
+				return fmt.Errorf("%s: %w", service, err)
+			}
+		}
+
+		if service == checkAfter && !n.options.Temporary {
+			if err := n.checkRecord(ctx); err != nil {
+				return err
+			}
+		}
+
+		if service == bus.Ledger && n.signer != nil {
+			if err := n.signCheckpoints(ctx); err != nil {
+				return err
+			}
+		}
+	}
+
+	return nil
+}
+
+func (n *Node) startService(ctx context.Context, service string) error {
+	o := n.options
+	if service == bus.Ballots && !o.embedsNATS() && o.Secrets[bus.Box] == "" {
+		o.Logger.Info("serve: secret votes are off: the outside server has no user for them; run tavolo nats-config")
+		return nil
+	}
+
+	nc, err := n.Dial(service)
+	if err != nil {
+		return err
+	}
+
+	if n.leadership != nil {
+		bus.Guard(nc, n.leadership.leader.Check)
+	}
+
+	switch service {
+	case bus.People:
+		return n.startPeople(nc)
+	case bus.Ledger:
+		return n.startLedger(nc)
+	case bus.Views:
+		return n.startViews(ctx, nc)
+	case bus.Ballots:
+		return n.startBallots(ctx, nc)
+	case bus.Clerk:
+		return n.startClerk(ctx, nc)
+	case bus.Feeds:
+		return n.startFeeds(ctx, nc)
+	default:
+		return n.startGateway(nc)
+	}
+}
+
+func (n *Node) startPeople(nc *nats.Conn) (err error) {
+	o := n.options
+	n.people, err = people.Start(people.Options{
+		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: o.Clock, Mirror: n.mirror(),
+		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
+		Loopback: o.Loopback, NewsInterval: o.NewsInterval, ErasureListCopy: o.ErasureListCopy,
+	})
+	if err != nil {
+		return err
+	}
+	n.onClose(n.people.Stop)
+
+	if n.leadership != nil {
+		return n.serveStandbyState(nc)
+	}
+
+	return nil
+}
+
+func (n *Node) startLedger(nc *nats.Conn) error {
+	o := n.options
+	if !o.embedsNATS() {
+		if err := bus.CheckServer(nc); err != nil {
+			return err
+		}
+	}
+
+	service, err := ledger.Start(ledger.Options{
+		Conn: nc, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Replicas: o.replicas(),
+		CheckDiskSpace: n.diskCheck(),
+	})
+	if err != nil {
+		return err
+	}
+
+	n.stopOnClose(service.Stop)
+	return nil
+}
+
+func (n *Node) startViews(ctx context.Context, nc *nats.Conn) error {
+	if l := n.leadership; l != nil { // the views have followed the log while this machine stood by
+		n.onClose(l.views.Stop)
+		bus.Guard(l.viewsConn, l.lease.Valid)
+		return l.views.Serve(ctx)
+	}
+
+	reader, err := n.Dial(bus.Reader)
+	if err != nil {
+		return err
+	}
+
+	service, err := views.Start(ctx, n.options.viewsOptions(nc, reader))
+	if err != nil {
+		return err
+	}
+
+	n.onClose(service.Stop)
+	return nil
+}
+
+func (o Options) viewsOptions(conn, reader *nats.Conn) views.Options {
+	return views.Options{
+		Conn: conn, Reader: reader, Dir: o.path("views"), Clock: o.Clock, Version: o.Version, Logger: o.Logger,
+		Partitions: o.Partitions, Figures: o.path(datadir.FiguresFolder),
+	}
+}
+
+func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
+	o := n.options
+	box, err := n.Dial(bus.Box)
+	if err != nil {
+		return err
+	}
+
+	var kek *vault.KEK
+	if n.people != nil {
+		kek = n.people.KEK()
+	} else if kek, err = people.KEK(o.path(datadir.KeysFolder)); err != nil {
+		return err
+	}
+
+	service, err := ballots.Start(ctx, ballots.Options{
+		Conn: nc, Box: box, Dir: o.path(datadir.BallotsFolder), AnswersDir: o.path(datadir.AnswersFolder),
+		KEK: kek, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Blind: o.BlindVotes,
+		Replicas: o.replicas(), Mirror: n.mirror(), TakenOver: n.tookOver(),
+	})
+	if err != nil {
+		return err
+	}
+	n.onClose(service.Stop)
+
+	if n.people != nil && !o.Temporary {
+		n.runPeriodically(kekInterval, func() {
+			if err := n.people.ChangeKEK(context.WithoutCancel(ctx), service.Rewrap); err != nil {
+				o.Logger.Warn("serve: failed to rotate the key-encryption key; retrying in an hour", "error", err)
+			}
+		})
+	}
+
+	return nil
+}
+
+func (n *Node) startClerk(ctx context.Context, nc *nats.Conn) error {
+	o := n.options
+	service, err := clerk.Start(ctx, clerk.Options{Conn: nc, Clock: o.Clock, Logger: o.Logger, Replicas: o.replicas()})
+	if err != nil {
+		return err
+	}
+
+	n.stopOnClose(service.Stop)
+	return nil
+}
+
+func (n *Node) startFeeds(ctx context.Context, nc *nats.Conn) (err error) {
+	o := n.options
+	feedOptions := feeds.Options{
+		Conn: nc, Issuer: n.issuer, Dir: o.path("feeds"), PublicURL: o.PublicURL, Version: o.Version,
+		Loopback: o.Loopback, Receivers: o.Receivers, Logger: o.Logger, Mirror: n.mirror(),
+	}
+	if o.RetryImmediately {
+		feedOptions.Retry = func(int) time.Duration { return time.Millisecond }
+	}
+
+	if n.issuer != "" {
+		if feedOptions.Herald, err = n.dialHerald(); err != nil {
+			return err
+		}
+	}
+
+	service, err := feeds.Start(ctx, feedOptions)
+	if err != nil {
+		return err
+	}
+
+	n.onClose(service.Stop)
+	return nil
+}
+
+// dialHerald connects the user that publishes the feeds to the NATS server for feed readers.
+func (n *Node) dialHerald() (*nats.Conn, error) {
+	o := n.options
+	if o.NATSReaders == "" {
+		return n.Dial(bus.Herald)
+	}
+
+	nc, err := bus.DialCluster(o.NATSReaders, bus.Herald, o.Secrets[bus.Herald], o.Secrets[bus.CA])
+	if err == nil {
+		n.conns = append(n.conns, nc)
+	}
+
+	return nc, err
+}
+
+func (n *Node) startGateway(nc *nats.Conn) (err error) {
+	o := n.options
+	gatewayOptions := gateway.Options{
+		Conn: nc, Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes,
+		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
+		Web: web.Handler(), Style: web.Style(), Client: web.Script(), Sentence: catalogue.Sentence,
+		Import: importer.Importer{Conn: nc}.ImportUpload, Read: docreader.Read,
+	}
+
+	if gatewayOptions.OperatorToken, err = OperatorToken(o.Dir); err != nil {
+		return err
+	}
+	if gatewayOptions.MetricsToken, err = readOrCreateToken(o.path(datadir.MetricsTokenFile)); err != nil {
+		return err
+	}
+	if gatewayOptions.ReadersURL, err = readersURL(o, n.Server); err != nil {
+		return err
+	}
+	if gatewayOptions.Releases, err = n.openReleases(); err != nil {
+		return err
+	}
+
+	gatewayOptions.Documents = documents.Open(o.path(datadir.FilesFolder), n.diskCheck())
+	gatewayOptions.Upkeep = n.startMonitor().State
+	if n.disk != nil {
+		gatewayOptions.Warn = n.disk.CheckLow
+	}
+	if n.signer != nil {
+		gatewayOptions.Checkpoint, gatewayOptions.History = n.signer.ProveCurrent, n.signer.WriteHistory
+	}
+
+	if n.Gateway, err = gateway.Start(gatewayOptions); err != nil {
+		return err
+	}
+
+	n.onClose(n.stopGateway)
+	return nil
+}
+
+func (n *Node) stopGateway() error {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+
+	err := n.Gateway.Stop(ctx)
+	if errors.Is(err, context.DeadlineExceeded) { // a client kept a connection open, perhaps without any request
+		n.options.Logger.Warn("gateway: open connections were cut off")
+		return nil
+	}
+
+	return err
+}
+
+// diskCheck returns the function that refuses a write when the disk is nearly full, or nil if no disk is watched.
+func (n *Node) diskCheck() func() error {
+	if n.disk == nil {
+		return nil
+	}
+	return n.disk.Check
+}
+
+// openReleases opens the store of published counts in the data folder. Services on separate machines have no common
+// folder: then it returns nil, and no file counts people.
+func (n *Node) openReleases() (*releases.Store, error) {
+	if !n.options.embedsNATS() {
+		n.options.Logger.Info("gateway: exports omit numbers of people: no common data folder records earlier exports")
+		return nil, nil
+	}
+
+	store, err := releases.Open(n.options.Dir)
+	if err != nil {
+		return nil, err
+	}
+
+	n.onClose(store.Close)
+	return store, nil
+}
+
+// startMonitor starts the regular checks behind the status page and the alerts.
+func (n *Node) startMonitor() *monitor.Monitor {
+	o := n.options
+	machine := &monitor.Monitor{
+		Dir: o.Dir, Disk: n.disk, People: n.people, Mail: o.Mail, Logger: o.Logger,
+		CertificateExpiry: monitor.CertificateExpiry(o.TLSCert),
+	}
+
+	if n.disk != nil && !o.Temporary {
+		n.runPeriodically(freeSpaceInterval, machine.NoteFreeSpace)
+	}
+	if !o.embedsNATS() {
+		machine.Cluster, _ = n.Dial(bus.Operator) // without it, the page says nothing about other machines
+		n.runPeriodically(copiesInterval, func() { machine.CheckCopies(n.connect) })
+	}
+	if o.AlertTo != "" {
+		n.runPeriodically(alertInterval, func() { machine.SendAlerts(o.AlertTo, o.PublicURL) })
+	}
+
+	return machine
+}
+
+// readersURL returns the address at which feed readers find NATS, for the page /feeds: FeedsNATSURL, or else where the
+// embedded server listens. The host is empty if the server listens on every address; the gateway then inserts its own.
+// The result is empty if the server is not open to readers, or its address is unknown.
+func readersURL(o Options, server *bus.Server) (string, error) {
+	if o.FeedsNATSURL != "" || o.FeedsNATS == "" || server == nil {
+		return o.FeedsNATSURL, nil
+	}
+
+	address, err := url.Parse(server.URL()) // has the actual port, even if port 0 was configured
+	if err != nil {
+		return "", err
+	}
+
+	host, _, err := net.SplitHostPort(o.FeedsNATS)
+	if err != nil {
+		return "", err
+	}
+	if net.ParseIP(host).IsUnspecified() {
+		host = ""
+	}
+
+	address.Host = net.JoinHostPort(host, address.Port())
+	return address.String(), nil
+}

@@ -1,0 +1,185 @@
+package printer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/pages"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// FirstPage selects the first page of the report that a server shows.
+type FirstPage struct {
+	Queries   export.Asker
+	Server    string // address of the server, for the link to the whole report
+	Workspace string // empty: all that may be read
+	Period    *apiv1.EvidencePeriod
+	// From, To, AsOf and KnownAt are the limits of Period as the page's address has them, or empty.
+	From, To, AsOf, KnownAt string
+}
+
+// Print prints the page, and the address of the whole report.
+func (p FirstPage) Print(ctx context.Context, w io.Writer) error {
+	ledger, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{Workspace: p.Workspace, Period: p.Period})
+	if err != nil {
+		return err
+	}
+
+	p.Period.AsOf, p.Period.CaughtUp = ledger.AsOf, false // all queries read the record at the same instant
+	input := pages.ReportInput{
+		From: p.From, To: p.To, Who: ledger.Who, Rules: ledger.Rules, AsOf: ledger.AsOf, KnownAt: ledger.KnownAt,
+	}
+
+	var page pages.Doc
+	path := "/report"
+	hasOneDepartment := len(ledger.Rows) == 1 && len(ledger.Received) == 0 && len(p.Period.Regions) == 0
+	if p.Workspace != "" || hasOneDepartment {
+		if len(ledger.Rows) > 0 {
+			input.Department = ledger.Rows[0]
+		}
+		workspace := cmp.Or(p.Workspace, input.Department.GetKey())
+		path = "/w/" + url.PathEscape(workspace) + path
+		page, err = p.departmentPage(ctx, workspace, input)
+	} else {
+		page, err = p.territoryPage(ctx, input)
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := pages.Text(w, page); err != nil {
+		return err
+	}
+
+	address := strings.TrimRight(p.Server, "/") + path + p.queryString()
+	_, err = fmt.Fprintf(w, "\n%s\n", terminal.Sentence("report/full", "address", address))
+	return err
+}
+
+func (p FirstPage) departmentPage(
+	ctx context.Context, workspace string, input pages.ReportInput,
+) (page pages.Doc, err error) {
+	period := p.Period
+	findings, err := p.Queries.ListFindings(ctx, &apiv1.ListFindingsRequest{Workspace: workspace, Period: period})
+	if err != nil {
+		return page, err
+	}
+
+	roles, err := p.Queries.ListRoles(ctx, &apiv1.ListRolesRequest{
+		Workspace: workspace, Who: period.Who, From: period.From, To: period.To, AsOf: period.AsOf, KnownAt: period.KnownAt,
+	})
+	if err != nil {
+		return page, err
+	}
+
+	table3, err := p.Queries.GetTable3(ctx, &apiv1.GetTable3Request{Workspace: workspace, Period: period, Regional: true})
+	if err != nil {
+		return page, err
+	}
+
+	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+		AsOf: export.PlacedAt(period, period.AsOf.AsTime()), KnownAt: period.KnownAt,
+	})
+	if err != nil {
+		return page, err
+	}
+
+	input.Findings, input.Decisions = findings.Findings, roles.Decisions
+	input.Workspace = &apiv1.WorkspaceView{Id: workspace, Name: workspace}
+	for _, view := range list.Workspaces {
+		if view.Id == workspace {
+			input.Workspace = view
+		}
+	}
+
+	return pages.FirstPage(terminal.Language(), input, table3), nil
+}
+
+func (p FirstPage) territoryPage(ctx context.Context, input pages.ReportInput) (page pages.Doc, err error) {
+	period := p.Period
+	totals, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
+		Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: period,
+	})
+	if err != nil {
+		return page, err
+	}
+	if len(totals.Rows) > 0 {
+		input.Department = totals.Rows[0]
+	}
+
+	period.OtherMachines = totals.ReceivedLeftOut == 0 // Table 3 has the same departments
+	table3, err := p.Queries.GetTable3(ctx, &apiv1.GetTable3Request{Period: period, Regional: len(period.Regions) > 0})
+	if err != nil {
+		return page, err
+	}
+
+	findings, err := p.Queries.ListFindings(ctx, &apiv1.ListFindingsRequest{Period: period, Counted: true})
+	if err != nil {
+		return page, err
+	}
+
+	return pages.TerritoryFirstPage(terminal.Language(), pages.TerritoryInput{
+		ReportInput: input, Name: territoryName(period.Regions), Table3: table3, Counts: findings.Counts,
+		Received: totals.Received, ReceivedLeftOut: totals.ReceivedLeftOut,
+	}), nil
+}
+
+// territoryName returns the names of the regions, or that of the country if there are none.
+func territoryName(regions []string) string {
+	placeName := func(code, fallback string) string {
+		place, found := files.NamedPlace(code)
+		switch {
+		case !found:
+			return fallback
+		case terminal.Language() == catalogue.English:
+			return place.En
+		}
+		return place.It
+	}
+
+	if len(regions) == 0 {
+		return placeName("", "")
+	}
+
+	var names []string
+	for _, name := range regions {
+		region, _ := territory.Find(name)
+		names = append(names, placeName("region/"+region.Code, name))
+	}
+
+	return strings.Join(names, ", ")
+}
+
+// queryString returns the options of the report as the address of its page has them.
+func (p FirstPage) queryString() string {
+	values := url.Values{}
+	for name, value := range map[string]string{"from": p.From, "to": p.To, "asOf": p.AsOf, "knownAt": p.KnownAt} {
+		if value != "" {
+			values.Set(name, value)
+		}
+	}
+
+	if regions := p.Period.Regions; len(regions) == 1 && p.Workspace == "" {
+		if region, found := territory.Find(regions[0]); found {
+			values.Set("place", "region/"+region.Code)
+		}
+	}
+	if p.Period.Who == evidence.Broad {
+		values.Set("who", evidence.Broad)
+	}
+
+	if len(values) == 0 {
+		return ""
+	}
+	return "?" + values.Encode()
+}

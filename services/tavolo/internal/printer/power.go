@@ -1,0 +1,190 @@
+package printer
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/big"
+	"slices"
+	"text/tabwriter"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/power"
+	"tavolo/pkg/domain/role"
+	"tavolo/pkg/minutes"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/terminal"
+	"tavolo/services/views"
+)
+
+// WeightedPower writes the power of each vote under a threshold. A threshold of 0 means more than half.
+func WeightedPower(w io.Writer, weights []int64, threshold int64, asJSON bool) error {
+	var game power.Game
+	var total int64
+	for _, weight := range weights {
+		game.Players = append(game.Players, power.Player{Weights: []int64{weight}})
+		total += weight
+	}
+	threshold = cmp.Or(threshold, total/2+1)
+	game.Quotas = []int64{threshold}
+
+	indices, err := power.All(game)
+	var invalid *power.Error
+	if errors.As(err, &invalid) {
+		return terminal.Refusal("tavolo: " + invalid.Text + ".")
+	}
+	if err != nil {
+		return err
+	}
+	normalised := power.Normalised(indices)
+
+	if asJSON {
+		document := weightedPowerJSON{Threshold: threshold}
+		for i, index := range indices {
+			document.Seats = append(document.Seats, seatJSON{
+				weights[i], index.Banzhaf.RatString(), normalised[i].RatString(),
+				index.Shapley.RatString(), index.Prevent().RatString(), index.Initiate().RatString(),
+			})
+		}
+		return terminal.WriteJSON(w, document)
+	}
+
+	printSentence(w, "power/explained", "threshold", threshold, "total", total)
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
+	printRow(table, terminal.Text("cli/power-columns"))
+	for i, index := range indices {
+		printRow(table, fmt.Sprint(weights[i]), index.Banzhaf.RatString(), percent(index.Banzhaf), percent(normalised[i]),
+			percent(index.Shapley), percent(index.Prevent()), percent(index.Initiate()), "")
+	}
+
+	return table.Flush()
+}
+
+type weightedPowerJSON struct {
+	Threshold int64      `json:"threshold"`
+	Seats     []seatJSON `json:"seats"`
+}
+
+type seatJSON struct {
+	Weight     int64  `json:"weight"`
+	Power      string `json:"power"`
+	Normalised string `json:"normalised"`
+	Shapley    string `json:"shapley"`
+	Prevent    string `json:"prevent"`
+	Initiate   string `json:"initiate"`
+}
+
+// CharterPower writes the power under the charter of each decision in a minutes file.
+func CharterPower(w io.Writer, fileName string, file *minutes.File, asJSON bool) error {
+	type decisionJSON struct {
+		Decision string          `json:"decision"`
+		Power    json.RawMessage `json:"power"`
+	}
+	var decisions []decisionJSON
+	found := false
+
+	for _, charter := range minutes.Charters(file) {
+		if charter.Rule == nil {
+			continue
+		}
+		found = true
+
+		forecast, err := role.LookAhead(charter.Rule, charter.Electors)
+		var refusal *decider.Refusal
+		if errors.As(err, &refusal) {
+			line, column := file.Place(charter.Path)
+			return terminal.Refusal(
+				fmt.Sprintf("%s:%d:%d %s: %s", fileName, line, column, charter.Path, terminal.Explain(refusal)),
+			)
+		}
+		if err != nil {
+			return err
+		}
+
+		if asJSON {
+			var data []byte
+			data, err = protojson.MarshalOptions{UseProtoNames: true}.Marshal(views.PowerMessage(forecast))
+			decisions = append(decisions, decisionJSON{charter.Decision, data})
+		} else {
+			err = printPower(w, charter.Decision, views.PowerMessage(forecast))
+		}
+		if err != nil {
+			return err
+		}
+	}
+
+	if asJSON {
+		return terminal.WriteJSON(w, decisions)
+	}
+	if !found {
+		printSentence(w, "power/no-charter")
+	}
+
+	return nil
+}
+
+func printPower(w io.Writer, decisionID string, response *apiv1.PowerResponse) error {
+	_, _ = fmt.Fprintln(w, decisionID)
+
+	table := terminal.NewTable(w)
+	estimated := false
+	for _, seat := range slices.Concat(response.Seats, response.Groups) {
+		share := fractionInPercent(seat.Power)
+		if seat.Estimated {
+			estimated = true
+			share = "~ " + share
+		}
+
+		amongBlocs := ""
+		if seat.PowerAmongBlocs != "" {
+			amongBlocs = terminal.Sentence("power/among-blocs", "power", fractionInPercent(seat.PowerAmongBlocs))
+		}
+		printRow(table, "  "+seat.Who, seat.Power, share, amongBlocs)
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	if estimated {
+		printSentence(w, "power/estimated")
+	}
+
+	for _, group := range response.Groups {
+		if role.Headline(group.Who) {
+			printSentence(w, "power/users", "voters", group.Voters,
+				"hundred", outOfHundred(group.Power), "hundred_blocs", outOfHundred(group.PowerAmongBlocs))
+		}
+	}
+
+	if len(response.Proposals) > 0 {
+		printSentence(w, "power/proposals")
+	}
+	for _, proposal := range response.Proposals {
+		_, _ = fmt.Fprintf(w, "  %s: %s\n", proposal.Kind, terminal.Sentence("power/proposal-"+proposal.Kind,
+			"hundred", outOfHundred(proposal.Power), "hundred_blocs", outOfHundred(proposal.PowerAmongBlocs)))
+	}
+
+	_, err := fmt.Fprintln(w)
+	return err
+}
+
+func fractionInPercent(fraction string) string {
+	share, ok := new(big.Rat).SetString(fraction)
+	if !ok {
+		return ""
+	}
+	return percent(share)
+}
+
+// outOfHundred converts a probability to a number of votes out of 100, rounded half up.
+func outOfHundred(fraction string) int {
+	share, ok := new(big.Rat).SetString(fraction)
+	if !ok {
+		return 0
+	}
+	probability, _ := share.Float64()
+	return int(probability*100 + 0.5)
+}

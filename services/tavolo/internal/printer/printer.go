@@ -1,0 +1,62 @@
+// Package printer writes roles, explanations, voting power and reports for the terminal, and as JSON for programs.
+package printer
+
+import (
+	"fmt"
+	"io"
+	"math/big"
+	"strings"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// WriteMessage writes a message as indented JSON with all its fields.
+func WriteMessage(w io.Writer, message proto.Message) error {
+	options := protojson.MarshalOptions{UseProtoNames: true, Multiline: true, Indent: " ", EmitDefaultValues: true}
+	data, err := options.Marshal(message)
+	if err != nil {
+		return err
+	}
+
+	_, err = fmt.Fprintln(w, string(data))
+	return err
+}
+
+// printSentence prints a text of the catalogue as a line.
+func printSentence(w io.Writer, key string, args ...any) {
+	_, _ = fmt.Fprintln(w, terminal.Sentence(key, args...))
+}
+
+// printRow prints a line of cells that are separated by tabs.
+func printRow(table io.Writer, cells ...string) {
+	_, _ = fmt.Fprintln(table, strings.Join(cells, "\t"))
+}
+
+func roleLabel(code string) string { return terminal.Sentence("role/" + code) }
+
+// distribution returns how often each of the roles occurs.
+func distribution(counts map[string]uint32, roles ...string) string {
+	var parts []string
+	for _, code := range roles {
+		parts = append(parts, fmt.Sprintf("%s %d", roleLabel(code), counts[code]))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func sum(counts map[string]uint32) (total uint32) {
+	for _, n := range counts {
+		total += n
+	}
+	return total
+}
+
+// percent formats a share in percent, rounded half up to one decimal as the survey's tables are.
+func percent(share *big.Rat) string {
+	scaled := new(big.Rat).Mul(share, big.NewRat(1000, 1))
+	scaled.Add(scaled, big.NewRat(1, 2))
+	tenths := new(big.Int).Quo(scaled.Num(), scaled.Denom()).Int64()
+	return fmt.Sprintf("%d.%d %%", tenths/10, tenths%10)
+}

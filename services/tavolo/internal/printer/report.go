@@ -1,0 +1,222 @@
+package printer
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// examplesShown is the number of findings of each kind in a summary.
+const examplesShown = 3
+
+// Report is the whole report for evaluators.
+type Report struct {
+	*export.Evaluation
+	Figures *apiv1.GetFiguresResponse // nil unless the report is about one department
+}
+
+// WriteDocument writes the responses as one JSON object.
+func (r Report) WriteDocument(w io.Writer) error {
+	messages := map[string]proto.Message{"departments": r.Departments, "table3": r.Table3, "findings": r.Findings}
+	if r.Figures != nil {
+		messages["figures"] = r.Figures
+	}
+
+	document := map[string]json.RawMessage{}
+	for name, message := range messages {
+		var encoded bytes.Buffer
+		if err := WriteMessage(&encoded, message); err != nil {
+			return err
+		}
+		document[name] = encoded.Bytes()
+	}
+
+	return terminal.WriteJSON(w, document)
+}
+
+// WriteMessages writes the responses as JSON objects, one after the other.
+func (r Report) WriteMessages(w io.Writer) error {
+	err := errors.Join(WriteMessage(w, r.Departments), WriteMessage(w, r.Table3), WriteMessage(w, r.Findings))
+	if r.Figures != nil {
+		err = errors.Join(err, WriteMessage(w, r.Figures))
+	}
+	return err
+}
+
+// Print prints the tables of the report, with every finding or with examples of each kind.
+func (r Report) Print(w io.Writer, allFindings bool) error {
+	ledger := r.Departments
+	_, _ = fmt.Fprintf(w, "%s, %s, %s, %s\n", ledger.Who, ledger.Rules, ledger.AsOf.AsTime().Format(time.RFC3339),
+		terminal.Sentence("cli/known-at", "when", ledger.KnownAt.AsTime().Format(time.RFC3339)))
+
+	if err := printDepartments(w, ledger.Rows); err != nil {
+		return err
+	}
+	if err := printTable3(w, r.Table3); err != nil {
+		return err
+	}
+
+	printFindings(w, r.Findings.Findings, allFindings)
+	if r.Figures == nil {
+		return nil
+	}
+
+	return printFigures(w, r.Figures)
+}
+
+func printDepartments(w io.Writer, rows []*apiv1.LedgerRow) error {
+	printHeading(w, "report/departments")
+
+	table := terminal.NewTable(w)
+	for _, row := range rows {
+		printRow(table, "  "+row.Key, roleLabel(row.Role), fmt.Sprint("n=", row.Included),
+			distribution(row.Distribution, "decisive", "consultative", "none", "other"),
+			terminal.Text("cli/roles-excluded", "n", sum(row.Excluded)), describeDepartment(row))
+	}
+
+	return table.Flush()
+}
+
+// describeDepartment returns the meaning of a department's median role, its most frequent roles, and how much the
+// record does not say.
+func describeDepartment(row *apiv1.LedgerRow) string {
+	if row.Included == 0 && len(row.Excluded) == 0 {
+		return terminal.Sentence("report/nothing-recorded")
+	}
+
+	description := terminal.Sentence("report/too-few")
+	if !row.TooFew {
+		var roles []string
+		for _, code := range row.Frequent {
+			roles = append(roles, roleLabel(code))
+		}
+		description = terminal.Sentence("report/median-"+row.Role) + "; " +
+			terminal.Sentence("report/frequent", "roles", strings.Join(roles, ", "))
+	}
+
+	if row.Missing > 0 {
+		description += "; " + terminal.Sentence("report/missing", "n", row.Missing)
+	}
+
+	return description
+}
+
+func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
+	printHeading(w, "report/table3")
+
+	table := terminal.NewTable(w)
+	lastQuestion := ""
+	for _, row := range table3.Rows {
+		if row.Evidenced == nil {
+			continue
+		}
+
+		question, answer := export.Table3Words(row.Item, row.Option, terminal.Language())
+		if question != lastQuestion {
+			lastQuestion = question
+			printRow(table, "  "+question)
+		}
+
+		finiteInterval := "-"
+		if row.Finite != nil {
+			finiteInterval = row.Finite.Low + "–" + row.Finite.High
+		}
+		printRow(table, "    "+answer, shareCounts(row.Evidenced), sharePercent(row.Evidenced),
+			row.Sampled.Low+"–"+row.Sampled.High, finiteInterval, sharePercent(row.Published), "")
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+
+	if table3.Silent > 0 {
+		printSentence(w, "report/silent", "n", table3.Silent)
+	}
+	for _, department := range table3.Received {
+		day := department.AsOf.AsTime().Format(time.DateOnly)
+		printRow(w, "  "+terminal.Text("cli/report-received", "name", department.Name, "day", day))
+	}
+	printSentence(w, "report/columns")
+
+	return nil
+}
+
+func shareCounts(share *apiv1.TableShare) string { return fmt.Sprint(share.GetN(), "/", share.GetOf()) }
+
+func sharePercent(share *apiv1.TableShare) string { return cmp.Or(share.GetPercent(), "-") + "%" }
+
+// printFindings lists the findings by kind, the most frequent kind first.
+func printFindings(w io.Writer, findings []*apiv1.FindingView, showAll bool) {
+	printHeading(w, "report/findings")
+	if len(findings) == 0 {
+		printRow(w, "  "+terminal.Sentence("report/no-findings"))
+		return
+	}
+
+	byCode := map[string][]*apiv1.FindingView{}
+	for _, finding := range findings {
+		byCode[finding.Code] = append(byCode[finding.Code], finding)
+	}
+	codes := slices.SortedFunc(maps.Keys(byCode), func(a, b string) int {
+		return cmp.Or(len(byCode[b])-len(byCode[a]), strings.Compare(a, b))
+	})
+
+	shortened := false
+	for _, code := range codes {
+		examples := byCode[code]
+		_, _ = fmt.Fprintf(w, "  %d × %s\n", len(examples), terminal.Sentence("finding/"+code))
+		if !showAll && len(examples) > examplesShown {
+			examples = examples[:examplesShown]
+			shortened = true
+		}
+
+		for _, finding := range examples {
+			day := finding.At.AsTime().Format(time.DateOnly)
+			_, _ = fmt.Fprintf(w, "    %s  %s %s\n", day, finding.Workspace, strings.Join(finding.Decisions, " "))
+		}
+	}
+
+	if shortened {
+		printSentence(w, "report/summary")
+	}
+}
+
+func printFigures(w io.Writer, figures *apiv1.GetFiguresResponse) error {
+	printHeading(w, "report/figures")
+
+	table := terminal.NewTable(w)
+	label := func(code string) string { return "  " + terminal.Sentence("figure/"+code) }
+	printShare := func(code string, share *apiv1.TableShare) {
+		printRow(table, label(code), shareCounts(share), sharePercent(share))
+	}
+
+	if figures.Enough {
+		printShare("conditional-success", figures.ConditionalSuccess)
+	} else {
+		cases := fmt.Sprint(figures.ConditionalSuccess.GetOf())
+		printRow(table, label("conditional-success"), cases, terminal.Sentence("figure/not-enough"))
+	}
+	printShare("agenda", figures.Agenda)
+	printShare("refused", figures.Refused)
+	printShare("turns", figures.Turns)
+	if figures.Voice != nil {
+		printRow(table, label("voice"), fmt.Sprintf("%.2f", *figures.Voice), "")
+	}
+	printShare("answered", figures.Answered)
+	printShare("changed", figures.Changed)
+	printShare("implemented", figures.Implemented)
+
+	return table.Flush()
+}

@@ -1,0 +1,132 @@
+package printer
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/role"
+	"tavolo/pkg/minutes"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// whyJSON is the public JSON form of a WhyResponse.
+type whyJSON struct {
+	minutes.AnswerRole
+	RuleSays        string          `json:"rule_says"`
+	Proof           []proofJSON     `json:"proof"`
+	Obstacles       []obstacleJSON  `json:"obstacles"`
+	DecisiveWithout bool            `json:"decisive_without"`
+	Strength        *apiv1.Strength `json:"strength,omitempty"`
+}
+
+type proofJSON struct {
+	Sequence   uint64    `json:"sequence"`
+	Events     []string  `json:"events"`
+	OccurredAt time.Time `json:"occurred_at"`
+	RecordedAt time.Time `json:"recorded_at"`
+}
+
+type obstacleJSON struct {
+	Rule   uint32 `json:"rule"`
+	Reason string `json:"reason"`
+	Remedy string `json:"remedy"`
+}
+
+// WhyJSON writes the explanation of a role as JSON.
+func WhyJSON(w io.Writer, why *apiv1.WhyResponse) error {
+	document := whyJSON{
+		AnswerRole: minutes.RoleOf(why.Judgement), RuleSays: why.RuleSays, DecisiveWithout: why.DecisiveWithout,
+		Strength: why.Strength, Proof: []proofJSON{}, Obstacles: []obstacleJSON{},
+	}
+	for _, commit := range why.Proof {
+		document.Proof = append(document.Proof,
+			proofJSON{commit.Sequence, commit.Events, commit.OccurredAt.AsTime(), commit.RecordedAt.AsTime()})
+	}
+	for _, obstacle := range why.Obstacles {
+		document.Obstacles = append(document.Obstacles, obstacleJSON{obstacle.Rule, obstacle.Reason, obstacle.Remedy})
+	}
+
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", " ")
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(document)
+}
+
+// Why prints the explanation of a role in sentences.
+func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
+	judgement := why.Judgement
+	_, _ = fmt.Fprintf(w, "%s  %s: %s\n", decisionID, judgement.Who, roleLabel(judgement.Role))
+	_, _ = fmt.Fprintf(w, "R%d %s: %s\n", judgement.Rule, judgement.Reason, terminal.Sentence("reason/"+judgement.Reason))
+
+	if why.Call == decision.SecondCall {
+		_, _ = fmt.Fprintln(w, terminal.Sentence("outcome_reason/second_call")+".")
+	}
+	if why.Undecided != "" {
+		_, _ = fmt.Fprintln(w, terminal.Sentence("outcome_reason/"+why.Undecided)+".")
+	}
+	if judgement.RoleAtDecision != judgement.Role {
+		printSentence(w, "why/at-decision", "role", roleLabel(judgement.RoleAtDecision))
+	}
+	if judgement.Power != "" {
+		printSentence(w, "why/power", "power", judgement.Power)
+	}
+	for _, flag := range role.Observations(judgement.Flags, judgement.CanStop) {
+		_, _ = fmt.Fprintf(w, "%s: %s\n", flag, terminal.Sentence("flag/"+flag))
+	}
+
+	printCalculations(w, why)
+	printObstacles(w, why)
+
+	printHeading(w, "why/proof")
+	table := terminal.NewTable(w)
+	for _, commit := range why.Proof {
+		occurredAt := commit.OccurredAt.AsTime().Format(time.RFC3339)
+		printRow(table, fmt.Sprint("  ", commit.Sequence), occurredAt, strings.Join(commit.Events, ", "))
+	}
+
+	return table.Flush()
+}
+
+// printCalculations prints the votes of a group beside those that the rule needed.
+func printCalculations(w io.Writer, why *apiv1.WhyResponse) {
+	constituencyLabel := func(code string) string { return terminal.Sentence("constituency/" + cmp.Or(code, "undeclared")) }
+
+	for _, calculation := range why.Calculations {
+		total := fmt.Sprint(calculation.All)
+		if len(calculation.Of) > 0 {
+			var labels []string
+			for _, code := range calculation.Of {
+				labels = append(labels, constituencyLabel(code))
+			}
+			total += " (" + strings.Join(labels, ", ") + ")"
+		}
+
+		printSentence(w, "why/votes", "votes", calculation.Votes, "all", total, "needed", calculation.Needed)
+		if calculation.People > 0 {
+			printSentence(w, "why/votes-others",
+				"n", calculation.People, "side", constituencyLabel(calculation.Constituency), "have", calculation.Have)
+		}
+	}
+}
+
+func printObstacles(w io.Writer, why *apiv1.WhyResponse) {
+	if len(why.Obstacles) == 0 {
+		return
+	}
+
+	printHeading(w, "why/in-the-way")
+	for _, obstacle := range why.Obstacles {
+		_, _ = fmt.Fprintf(w, "  R%d %s: %s\n", obstacle.Rule, obstacle.Reason, terminal.Sentence("remedy/"+obstacle.Remedy))
+	}
+	if why.DecisiveWithout {
+		printSentence(w, "why/otherwise-decisive")
+	}
+}
+
+func printHeading(w io.Writer, key string) { _, _ = fmt.Fprintf(w, "\n%s\n", terminal.Sentence(key)) }

@@ -1,0 +1,107 @@
+package terminal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"slices"
+	"syscall"
+
+	"connectrpc.com/connect"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/decider"
+)
+
+// Refusal is an error that rejects the operator's input. Its text is a complete sentence, which is printed unchanged.
+type Refusal string
+
+func (r Refusal) Error() string { return string(r) }
+
+// Refuse returns a Refusal with a sentence of the command line.
+func Refuse(key string, args ...any) error { return Refusal(Text(key, args...)) }
+
+// Fail returns an error that is not a refusal, with a sentence of the command line.
+func Fail(key string, args ...any) error { return errors.New(Text(key, args...)) }
+
+// FileErrorReason returns why a file cannot be read or written, without its name.
+func FileErrorReason(err error) string {
+	switch {
+	case Language() == catalogue.English: // the system's own words
+	case errors.Is(err, fs.ErrNotExist):
+		return Text("cli/reason-file-missing")
+	case errors.Is(err, fs.ErrPermission):
+		return Text("cli/reason-no-permission")
+	case errors.Is(err, syscall.EISDIR):
+		return Text("cli/reason-is-folder")
+	}
+	return fmt.Sprint(errors.Unwrap(err))
+}
+
+// ConnectErrorReason returns why a server does not respond.
+func ConnectErrorReason(err error) string {
+	var dnsErr *net.DNSError
+	var netErr net.Error
+	var connectErr *connect.Error
+
+	switch translated := Language() != catalogue.English; {
+	case translated && errors.Is(err, syscall.ECONNREFUSED):
+		return Text("cli/reason-not-listening")
+	case translated && errors.As(err, &dnsErr):
+		return Text("cli/reason-unknown-host")
+	case translated && errors.As(err, &netErr) && netErr.Timeout():
+		return Text("cli/reason-timeout")
+	case errors.As(err, &connectErr):
+		return connectErr.Message()
+	}
+
+	return err.Error()
+}
+
+// Exit statuses of the program.
+const (
+	ExitFailed  = 1 // something went wrong that may pass
+	ExitRefused = 2 // the input was refused; nothing was done
+)
+
+// transientCodes are the Connect codes of server failures after which the same request may succeed.
+var transientCodes = []connect.Code{connect.CodeUnavailable, connect.CodeDeadlineExceeded, connect.CodeUnknown}
+
+// transientRefusals can end without the operator, such as a NATS server or a network address that is not there yet
+// after a boot. They exit with ExitFailed, so that the service manager starts the program again.
+var transientRefusals = []string{
+	"bus/sync-unknown", "bus/store-in-use", "clerk/timers-unavailable", "eventlog/unavailable", "gateway/listen",
+}
+
+// DescribeError returns the message and the exit status for the error that ended a command.
+func DescribeError(err error) (message string, status int) {
+	var inputRefusal Refusal
+	var serviceRefusal *decider.Refusal
+	var connectErr *connect.Error
+
+	switch {
+	case errors.As(err, &inputRefusal):
+		return string(inputRefusal), ExitRefused
+	case errors.As(err, &serviceRefusal):
+		message = fmt.Sprintf("tavolo: %s (%s)", Explain(serviceRefusal), serviceRefusal.Code)
+		if slices.Contains(transientRefusals, serviceRefusal.Code) {
+			return message, ExitFailed
+		}
+		return message, ExitRefused
+	case errors.As(err, &connectErr):
+		fromTavolo := connectErr.Meta().Get("Tavolo-Code") != ""
+		if fromTavolo && slices.Contains(transientCodes, connectErr.Code()) {
+			return "tavolo: " + connectErr.Message(), ExitFailed
+		}
+		if connectErr.Code() == connect.CodeUnavailable {
+			return "tavolo: " + Text("cli/server-silent", "reason", ConnectErrorReason(err)) + ".", ExitFailed
+		}
+		return "tavolo: " + connectErr.Message(), ExitRefused
+	case errors.Is(err, context.Canceled):
+		return Text("cli/interrupted"), ExitFailed
+	default:
+		return "tavolo: " + err.Error(), ExitFailed
+	}
+}

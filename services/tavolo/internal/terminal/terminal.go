@@ -1,0 +1,87 @@
+// Package terminal writes the sentences of the command line in the operator's language.
+//
+// The sentences are in the catalogue (cli.json). A function that takes a key also takes the sentence's arguments, as
+// pairs of a name and a value.
+package terminal
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/decider"
+)
+
+// Terminal is where a command writes.
+type Terminal struct{ Out, Err io.Writer }
+
+// Language returns Italian if the terminal is set to it, and English otherwise.
+func Language() string {
+	setting := cmp.Or(os.Getenv("TAVOLO_LANG"), os.Getenv("LC_ALL"), os.Getenv("LC_MESSAGES"), os.Getenv("LANG"))
+	if strings.HasPrefix(strings.ToLower(setting), catalogue.Italian) {
+		return catalogue.Italian
+	}
+	return catalogue.English
+}
+
+// Text returns a sentence of the command line. Unlike Sentence, it inserts the arguments unchanged, even empty ones,
+// so that the operator can copy paths and commands.
+func Text(key string, args ...any) string {
+	var replacements []string
+	for pair := range slices.Chunk(args, 2) {
+		replacements = append(replacements, fmt.Sprintf("{{.%s}}", pair[0]), fmt.Sprint(pair[1]))
+	}
+	return strings.NewReplacer(replacements...).Replace(catalogue.CommandLine.Template(Language(), key))
+}
+
+// Say prints a sentence to standard output.
+func (t *Terminal) Say(key string, args ...any) error {
+	_, err := fmt.Fprintln(t.Out, Text(key, args...))
+	return err
+}
+
+// Warn prints a sentence to standard error.
+func (t *Terminal) Warn(key string, args ...any) { _, _ = fmt.Fprintln(t.Err, Text(key, args...)) }
+
+// Count returns a number with its noun, such as "1 session" or "2 sessions".
+func Count(key string, n int) string { return Sentence(key, "n", n) }
+
+// Sentence returns a text of the catalogue as the screens show it.
+func Sentence(key string, args ...any) string {
+	var pairs []string
+	for _, arg := range args {
+		pairs = append(pairs, fmt.Sprint(arg))
+	}
+	return catalogue.CommandLine.Say(Language(), key, pairs...)
+}
+
+// Explain returns the sentence of a service's refusal.
+func Explain(refusal *decider.Refusal) string {
+	return catalogue.Sentence(refusal.Code, Language(), refusal.ArgsIn(Language()))
+}
+
+// Minute formats a time to the minute, in the machine's time zone.
+func Minute(at time.Time) string { return at.Local().Format("2006-01-02 15:04") }
+
+// NewTable returns a writer that aligns columns which are separated by tabs.
+func NewTable(w io.Writer) *tabwriter.Writer { return tabwriter.NewWriter(w, 0, 0, 2, ' ', 0) }
+
+// WriteJSON writes a value as indented JSON.
+func WriteJSON(w io.Writer, value any) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", " ")
+	return encoder.Encode(value)
+}
+
+// ErrorLogger returns a logger that logs errors only, because the output of a command is for people and pipes.
+func ErrorLogger(w io.Writer) *slog.Logger {
+	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelError}))
+}

@@ -1,0 +1,211 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"log/slog"
+	"net/netip"
+	"net/url"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/minutes"
+	"tavolo/pkg/outside"
+	"tavolo/services/people"
+	"tavolo/services/tavolo/internal/localfile"
+	"tavolo/services/tavolo/internal/natsconfig"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// nodeOptions checks the flags of serve, reads the files that they name, and returns the options of the node.
+func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err error) {
+	if err := c.checkFlags(); err != nil {
+		return options, err
+	}
+
+	options = node.Options{
+		Dir: c.Data, Services: c.Services, Version: version, Accept: c.Accept,
+		Logger: slog.New(slog.NewTextHandler(stderr, nil)),
+		NATS:   c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
+		Listen: c.Listen, PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey,
+		MaxPages: c.MaxPages, BlindVotes: c.BlindVotes, AlertTo: c.AlertTo, ErasureListCopy: c.ErasureListCopy,
+		InMemory: c.InMemory, Loopback: c.Loopback, RetryImmediately: c.RetryImmediately,
+		NewsInterval: c.NewsInterval, CheckpointInterval: c.CheckpointInterval,
+	}
+	if len(c.Services) == 0 {
+		options.Services = node.AllServices
+	}
+	if c.LogFormat == "json" {
+		options.Logger = slog.New(slog.NewJSONHandler(stderr, nil))
+	}
+	if c.ClockBehind > 0 {
+		options.Clock = func() time.Time { return time.Now().Add(-c.ClockBehind) }
+	}
+
+	for _, receiver := range c.Receivers {
+		address, err := netip.ParseAddrPort(receiver)
+		if err != nil || address.Port() == 0 {
+			return options, terminal.Refuse("cli/serve-receiver-invalid", "value", strconv.Quote(receiver))
+		}
+		options.Receivers = append(options.Receivers, address)
+	}
+
+	if options.Mail, err = c.mailServer(); err != nil {
+		return options, err
+	}
+	if options.Login, err = c.Login.provider(c.PublicURL, c.Loopback); err != nil {
+		return options, err
+	}
+	if options.Partitions, err = readPartitions(c.Partitions); err != nil {
+		return options, err
+	}
+	if c.NATS != "" {
+		options.Secrets, err = natsconfig.ReadSecrets(c.NATSSecrets)
+	}
+
+	return options, err
+}
+
+// checkFlags refuses invalid values, and flags that lack or exclude another one.
+func (c *serveCmd) checkFlags() error {
+	for _, service := range c.Services {
+		if !slices.Contains(node.AllServices, service) {
+			return terminal.Refuse("cli/serve-service-unknown",
+				"name", strconv.Quote(service), "names", strings.Join(node.AllServices, ", "))
+		}
+	}
+
+	switch {
+	case c.AlertTo != "" && c.SMTP == "":
+		return terminal.Refuse("cli/serve-alerts-need-smtp")
+	case c.MaxPages < 0:
+		return terminal.Refuse("cli/serve-max-pages-invalid", "value", c.MaxPages)
+	case len(c.Services) > 0 && c.NATS == "":
+		return terminal.Refuse("cli/serve-services-need-nats")
+	case c.FeedsNATS != "" && c.NATS != "":
+		return terminal.Refuse("cli/serve-feeds-nats-outside")
+	case c.NATSReaders != "" && c.NATS == "":
+		return terminal.Refuse("cli/serve-readers-need-nats")
+	case c.FeedsNATSURL != "" && !isNATSAddress(c.FeedsNATSURL):
+		return terminal.Refuse("cli/serve-feeds-url-invalid")
+	case c.FeedsNATSURL != "" && c.NATS == "" && c.FeedsNATS == "":
+		return terminal.Refuse("cli/serve-feeds-url-unused")
+	}
+
+	return nil
+}
+
+// isNATSAddress reports whether the NATS command line can connect to an address, and it has no password in it.
+func isNATSAddress(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && (u.Scheme == "tls" || u.Scheme == "nats") && u.Hostname() != "" &&
+		u.User == nil && u.Path == "" && u.RawQuery == "" && u.Fragment == ""
+}
+
+// mailServer returns the configured mail server, or nil without one. The password is not a flag, because all users of
+// the machine can see a command line.
+func (c *serveCmd) mailServer() (*people.Mail, error) {
+	if c.SMTP == "" {
+		return nil, nil
+	}
+
+	mail := &people.Mail{
+		Server: c.SMTP, From: c.SMTPFrom, User: os.Getenv("TAVOLO_SMTP_USER"), Password: os.Getenv("TAVOLO_SMTP_PASSWORD"),
+	}
+	if c.SMTPLogin != "" {
+		lines, err := localfile.ReadPrivate(c.SMTPLogin)
+		if err != nil {
+			return nil, err
+		}
+		lines = strings.TrimRight(strings.ReplaceAll(lines, "\r\n", "\n"), "\n")
+		mail.User, mail.Password, _ = strings.Cut(lines, "\n")
+	}
+
+	if !mail.Check() {
+		return nil, terminal.Refuse("cli/serve-smtp-invalid")
+	}
+
+	return mail, nil
+}
+
+// readPartitions reads partitions of the regions into macro areas, and adds them to the built-in ones.
+func readPartitions(files []string) (territory.Partitions, error) {
+	var partitions []*territory.Partition
+	for _, name := range files {
+		data, err := localfile.Read(name)
+		if err != nil {
+			return nil, err
+		}
+
+		partition, err := territory.Parse(minutes.Text(data))
+		var refusal *decider.Refusal
+		if errors.As(err, &refusal) {
+			return nil, terminal.Refusal(name + ": " + terminal.Explain(refusal))
+		}
+		partitions = append(partitions, partition)
+	}
+
+	return territory.With(partitions...)
+}
+
+// standbyFlags are the fields of node.Standby as flags.
+type standbyFlags struct {
+	Peer     string `name:"standby" placeholder:"HOST:PORT"`
+	Listen   string `name:"standby-listen" default:"0.0.0.0:8430" placeholder:"HOST:PORT"`
+	Key      string `name:"standby-key" type:"path"`
+	TakeOver bool   `name:"standby-take-over"`
+}
+
+func (f standbyFlags) check(options node.Options) error {
+	runsEverywhere := slices.Contains(options.Services, bus.Gateway) || slices.Contains(options.Services, bus.Ledger)
+	switch {
+	case options.NATS == "" || runsEverywhere:
+		return terminal.Refuse("cli/standby-wrong-services")
+	case options.Secrets[bus.Standby] == "":
+		return terminal.Refuse("cli/standby-needs-secret")
+	case f.Key == "":
+		return terminal.Refuse("cli/standby-needs-key")
+	}
+	return nil
+}
+
+// loginFlags describe the department's own login.
+type loginFlags struct {
+	Issuer     string   `name:"login-issuer" placeholder:"URL"`
+	Client     string   `name:"login-client" placeholder:"ID"`
+	SecretFile string   `name:"login-secret" placeholder:"FILE" type:"path"`
+	Label      string   `name:"login-label" placeholder:"TEXT"`
+	Addresses  []string `name:"login-address" placeholder:"ADDRESS:PORT"`
+}
+
+// provider returns the configured login provider, or nil without one. loopback allows one on this machine: for tests.
+func (f loginFlags) provider(publicURL string, loopback bool) (*people.Login, error) {
+	if f.Issuer == "" && f.Client == "" && f.SecretFile == "" && f.Label == "" {
+		return nil, nil
+	}
+
+	login := &people.Login{Issuer: f.Issuer, Client: f.Client, Label: strings.TrimSpace(f.Label)}
+	for _, text := range f.Addresses {
+		address, err := netip.ParseAddrPort(text)
+		if err != nil || address.Port() == 0 {
+			return nil, terminal.Refuse("cli/login-address-invalid", "value", strconv.Quote(text))
+		}
+		login.Internal = append(login.Internal, address)
+	}
+
+	malformed, _ := outside.Check(f.Issuer, loopback, login.Internal...)
+	if malformed || login.Client == "" || f.SecretFile == "" || login.Label == "" || publicURL == "" && !loopback {
+		return nil, terminal.Refuse("cli/login-incomplete")
+	}
+
+	secret, err := localfile.ReadPrivate(f.SecretFile)
+	login.Secret = strings.TrimSpace(secret)
+	return login, err
+}

@@ -1,0 +1,16 @@
+package main
+
+import (
+	"tavolo/pkg/domain/role"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+// version of the program. A release sets it.
+var version = "0.1.0-dev"
+
+// versionCmd prints the version.
+type versionCmd struct{}
+
+func (versionCmd) Run(t *terminal.Terminal) error {
+	return t.Say("cli/version", "version", version, "rules", role.Version)
+}
