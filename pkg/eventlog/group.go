@@ -83,7 +83,7 @@ func (c *costs) batchThreshold() int {
 	return batchThreshold(c.batch, c.single)
 }
 
-// queuedAppend is a queued append. Its group sends exactly one outcome to done.
+// queuedAppend waits for its group, which sends exactly one outcome to done.
 type queuedAppend struct {
 	*encodedCommit
 	done chan outcome

@@ -145,7 +145,7 @@ func lastCompleteCommit(data []byte) (last uint64, end int) {
 		if inOpenBatch(record[:length]) {
 			continue
 		}
-		if seq := le.Uint64(record[4:]); seq&(tombstoneFlag|erasedFlag) == 0 {
+		if seq := le.Uint64(record[sequenceOffset:]); seq&(tombstoneFlag|erasedFlag) == 0 {
 			last, end = seq, offset
 		}
 	}
@@ -160,7 +160,7 @@ func inOpenBatch(record []byte) bool {
 		return false
 	}
 
-	offset := recordHeadSize + int(le.Uint16(record[20:]))
+	offset := recordHeadSize + int(le.Uint16(record[subjectSizeOffset:]))
 	headers := record[offset+4 : offset+4+int(le.Uint32(record[offset:]))]
 	return bytes.Contains(headers, []byte(headerBatch)) && !bytes.Contains(headers, []byte(headerBatchCommit))
 }

@@ -18,7 +18,7 @@ var batchSequenceHeader = []byte("\r\nNats-Batch-Sequence: ")
 func damageWasAcknowledged(key string, data []byte, last uint64) bool {
 	le := binary.LittleEndian
 	for offset := 1; offset+recordHeadSize+checksumSize <= len(data); offset++ {
-		seq := le.Uint64(data[offset+4:])
+		seq := le.Uint64(data[offset+sequenceOffset:])
 		if seq <= last+1 || seq > last+uint64(len(data)) { // most offsets are not the start of a message
 			continue
 		}

@@ -96,5 +96,7 @@ func appendRecord(data []byte, key string, msg Message) ([]byte, error) {
 	}
 
 	data = append(data, msg.Data...)
-	return append(data, checksum(key, data[start+4:start+20], []byte(msg.Subject), msg.Header, msg.Data)...), nil
+	sequenceAndTime := data[start+sequenceOffset : start+subjectSizeOffset]
+
+	return append(data, checksum(key, sequenceAndTime, []byte(msg.Subject), msg.Header, msg.Data)...), nil
 }

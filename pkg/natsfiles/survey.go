@@ -46,11 +46,13 @@ type Stored struct {
 // Format of the server's message files (nats-server 2.15): length with the highest bit for "has headers",
 // sequence, time, length of the subject, subject, length of the headers and headers if any, body, checksum.
 const (
-	recordHeadSize = 22
-	checksumSize   = 8
-	hasHeadersFlag = 1 << 31
-	tombstoneFlag  = 1 << 62 // in the sequence: reserves a number, contains no message
-	erasedFlag     = 1 << 63
+	sequenceOffset    = 4
+	subjectSizeOffset = 20
+	recordHeadSize    = 22
+	checksumSize      = 8
+	hasHeadersFlag    = 1 << 31
+	tombstoneFlag     = 1 << 62 // in the sequence: reserves a number, contains no message
+	erasedFlag        = 1 << 63
 )
 
 // Accounts of the server. Each has a folder of streams.
@@ -108,7 +110,7 @@ func survey(dir string, concurrency int, newEach func(stream string) Each) ([]St
 
 	reading.Wait()
 	if err := errors.Join(errs...); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("natsfiles: survey streams: %w", err)
 	}
 
 	var streams []Stored
@@ -312,27 +314,27 @@ func readRecords(
 		length := uint64(le.Uint32(data))
 		hasHeaders := length&hasHeadersFlag != 0
 		length &^= hasHeadersFlag
-		subjectSize := uint64(le.Uint16(data[20:]))
+		subjectSize := uint64(le.Uint16(data[subjectSizeOffset:]))
 		bodyStart := recordHeadSize + subjectSize
 		if hasHeaders {
-			bodyStart += 4
+			bodyStart += 4 // the length of the headers
 		}
 		if length > uint64(len(data)) || bodyStart+checksumSize > length {
 			return last, intactBytes, endTorn
 		}
 
 		hash.Reset()
+		subject := data[recordHeadSize : recordHeadSize+subjectSize]
 		for _, part := range [...][]byte{
-			data[4:20], data[recordHeadSize : recordHeadSize+subjectSize], data[bodyStart : length-checksumSize],
+			data[sequenceOffset:subjectSizeOffset], subject, data[bodyStart : length-checksumSize],
 		} {
 			_, _ = hash.Write(part) // a hash accepts every write
 		}
-
 		if !bytes.Equal(hash.Sum(sum[:0]), data[length-checksumSize:length]) {
 			return last, intactBytes, endTorn
 		}
 
-		switch seq := le.Uint64(data[4:]); {
+		switch seq := le.Uint64(data[sequenceOffset:]); {
 		case seq&(tombstoneFlag|erasedFlag) != 0:
 		case seq != last+1:
 			return last, intactBytes, endGap

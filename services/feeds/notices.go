@@ -47,7 +47,7 @@ CREATE TABLE notice (
 `
 
 const (
-	// A day has many uses from manyUsesFactor times those of the busiest earlier day on, and from manyUsesMinimum.
+	// A day has many uses if it has at least manyUsesMinimum, and manyUsesFactor times as many as any earlier day.
 	manyUsesFactor, manyUsesMinimum = 10, 1000
 	// maxNotices is how many notices of a subscription are listed.
 	// noticeRetentionDays is how many days notices and daily counts are kept.
@@ -109,7 +109,6 @@ func (n *notices) recordNetwork(subscription, network string) {
 	if n.networks[subscription] == nil {
 		n.networks[subscription] = map[string]bool{}
 	}
-
 	n.networks[subscription][hash] = true
 }
 

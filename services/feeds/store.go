@@ -135,14 +135,14 @@ func openKey(path string, databaseExists bool) (key vault.Key, err error) {
 		key = vault.NewKey()
 		return key, atomicfile.Write(path, []byte(hex.EncodeToString(key[:])+"\n"))
 	case err != nil:
-		return key, err
+		return key, wrap("read key", err)
 	case info.Mode().Perm()&0o077 != 0:
 		return key, decider.Refuse("feeds/key-file-open", "file", keyFile)
 	}
 
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return key, err
+		return key, wrap("read key", err)
 	}
 
 	raw, err := hex.DecodeString(strings.TrimSpace(string(text)))
@@ -257,8 +257,8 @@ func (s *store) getOrCreate(ctx context.Context, name string, create func() ([]b
 	return value, nil
 }
 
-// permanent returns a permanent value, or nil if there is none yet.
-func (s *store) permanent(ctx context.Context, name string) (value []byte, err error) {
+// lookup returns a permanent value, or nil if there is none yet.
+func (s *store) lookup(ctx context.Context, name string) (value []byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

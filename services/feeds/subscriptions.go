@@ -100,7 +100,7 @@ const localAuthority = "localhost"
 func (s *Service) authority(ctx context.Context) (string, error) {
 	publicURL, err := url.Parse(s.options.PublicURL)
 	if err != nil || publicURL.Hostname() == "" {
-		value, err := s.store.permanent(ctx, "authority")
+		value, err := s.store.lookup(ctx, "authority")
 		return cmp.Or(string(value), localAuthority), err
 	}
 
