@@ -46,7 +46,10 @@ func benchAppend(ctx context.Context, p Program, dir string, rounds int, progres
 		return nil, errors.Join(err, node.Close())
 	}
 
-	send := func(cmd *commandv1.Command) (uint64, error) { return record(ctx, nc, benchWorkspace, cmd) }
+	send := func(cmd *commandv1.Command) (uint64, error) {
+		cmd.Id = NewCommandID()
+		return record(ctx, nc, benchWorkspace, cmd)
+	}
 
 	figures, err := measureAppends(ctx, dir, rounds, nc, send)
 	return figures, errors.Join(err, node.Close())

@@ -212,9 +212,8 @@ func clearText(text string) *commandv1.Text {
 	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
 }
 
-// record gives a command an id, sends it to the ledger and returns the sequence in its receipt.
+// record sends a command to the ledger and returns the sequence in its receipt.
 func record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (uint64, error) {
-	cmd.Id = NewCommandID()
 	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}
 	receipt, err := bus.Call(ctx, nc, ledgercall.Commands(workspace), batch)
 
@@ -223,6 +222,7 @@ func record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1
 
 // Send seals and records a command as the operator, and returns the sequence in its receipt.
 func (r *Room) Send(ctx context.Context, cmd *commandv1.Command) (uint64, error) {
+	cmd.Id = NewCommandID()
 	if err := sealing.Seal(ctx, r.Ledger, r.Workspace, cmd); err != nil {
 		return 0, err
 	}
