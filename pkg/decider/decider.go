@@ -7,7 +7,7 @@
 // A Refusal rejects a command: it has a stable code for programs and arguments for the sentence that people read
 // (package catalogue has the sentences, in Italian and English). A refused command has no effect.
 //
-// Package eventlog stores events; package policy decides who may send a command.
+// Package eventlog stores events; the gateway's package access decides who may send a command.
 package decider
 
 import (
@@ -16,6 +16,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -47,7 +50,7 @@ func (r *Refusal) ArgsIn(lang string) map[string]string {
 
 	main, _, _ := strings.Cut(lang, "-")
 	for name, value := range r.Told {
-		if name, in, _ := strings.Cut(name, "@"); in == "" || in == main {
+		if name, language, _ := strings.Cut(name, "@"); language == "" || language == main {
 			args[name] = value
 		}
 	}
@@ -57,37 +60,26 @@ func (r *Refusal) ArgsIn(lang string) map[string]string {
 
 // Refuse returns a Refusal. Arguments are pairs: name, value, name, value.
 func Refuse(code string, pairs ...string) *Refusal {
-	r := &Refusal{Code: code}
-	for p := range slices.Chunk(pairs, 2) {
-		if r.Args == nil {
-			r.Args = map[string]string{}
+	refusal := &Refusal{Code: code}
+	for pair := range slices.Chunk(pairs, 2) {
+		if refusal.Args == nil {
+			refusal.Args = map[string]string{}
 		}
-		r.Args[p[0]] = p[1]
+		refusal.Args[pair[0]] = pair[1]
 	}
 
-	return r
+	return refusal
 }
 
 // Error returns the code and its arguments, for logs. People read the catalogue's sentence instead.
 func (r *Refusal) Error() string {
-	if len(r.Args) == 0 {
-		return r.Code
+	var text strings.Builder
+	text.WriteString(r.Code)
+	for _, name := range slices.Sorted(maps.Keys(r.Args)) {
+		text.WriteString(" " + name + "=" + r.Args[name])
 	}
 
-	var names []string
-	for n := range r.Args {
-		names = append(names, n)
-	}
-
-	slices.Sort(names)
-	var b strings.Builder
-	b.WriteString(r.Code)
-
-	for _, n := range names {
-		b.WriteString(" " + n + "=" + r.Args[n])
-	}
-
-	return b.String()
+	return text.String()
 }
 
 // Is makes errors.Is compare refusals by code.
@@ -103,6 +95,26 @@ func CodeOf(err error) string {
 		return r.Code
 	}
 	return ""
+}
+
+// Events returns an event for each fact, all at the same time.
+func Events(at *timestamppb.Timestamp, facts ...proto.Message) []*eventv1.Event {
+	events := make([]*eventv1.Event, len(facts))
+	for i, fact := range facts {
+		events[i] = eventv1.NewEvent(at, fact)
+	}
+	return events
+}
+
+// Emitter returns a function that turns the result of a rule with at most one fact into the result of Decide. A nil
+// fact means that the command is accepted and changes nothing.
+func Emitter(at *timestamppb.Timestamp) func(fact proto.Message, err error) ([]*eventv1.Event, error) {
+	return func(fact proto.Message, err error) ([]*eventv1.Event, error) {
+		if err != nil || fact == nil {
+			return nil, err
+		}
+		return Events(at, fact), nil
+	}
 }
 
 // Fact is an event with its position in the log and its actor. Seq and Commit are empty while the command is still
@@ -121,13 +133,14 @@ type Fact struct {
 
 // FactsOf returns the events of a commit, each with the commit's metadata.
 func FactsOf(seq uint64, c *eventv1.Commit) []Fact {
-	facts, at := make([]Fact, len(c.Events)), time.Time{}
+	var recordedAt time.Time
 	if c.RecordedAt != nil {
-		at = c.RecordedAt.AsTime()
+		recordedAt = c.RecordedAt.AsTime()
 	}
 
+	facts := make([]Fact, len(c.Events))
 	for i, e := range c.Events {
-		facts[i] = Fact{Seq: seq, Commit: c.Id, Actor: c.Actor, Event: e, RecordedAt: at}
+		facts[i] = Fact{Seq: seq, Commit: c.Id, Actor: c.Actor, Event: e, RecordedAt: recordedAt}
 	}
 
 	return facts
@@ -153,8 +166,8 @@ func (w Words) By(participant string) Words {
 }
 
 // Keys returns the ids of the keys that must be destroyed to make the texts unreadable.
-func Keys(all ...*eventv1.Sealed) (keys [][]byte) {
-	for _, s := range all {
+func Keys(texts ...*eventv1.Sealed) (keys [][]byte) {
+	for _, s := range texts {
 		if len(s.GetKeyId()) > 0 {
 			keys = append(keys, s.KeyId)
 		}

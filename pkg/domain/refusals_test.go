@@ -13,16 +13,16 @@ import (
 	"testing"
 )
 
-// Every refusal of a decider needs a scenario in the same package that provokes it: a call of Refused (or refused)
-// with its code.
-
-// codes returns the string literals passed as argument number place to the named functions, by folder.
-func codes(t *testing.T, ofTests bool, place int, functions ...string) (literal map[string]map[string]bool, computed []string) {
+// findCodes returns the string literals that are passed as an argument to the named functions, by folder, and the
+// positions of the calls that pass no literal.
+func findCodes(
+	t *testing.T, inTests bool, argument int, functions ...string,
+) (byFolder map[string]map[string]bool, computed []string) {
 	t.Helper()
 
-	literal = map[string]map[string]bool{}
+	byFolder = map[string]map[string]bool{}
 	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") != ofTests {
+		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") != inTests {
 			return err
 		}
 
@@ -39,11 +39,11 @@ func codes(t *testing.T, ofTests bool, place int, functions ...string) (literal 
 
 		ast.Inspect(file, func(n ast.Node) bool {
 			call, ok := n.(*ast.CallExpr)
-			if !ok || len(call.Args) <= place || !slices.Contains(functions, called(call)) {
+			if !ok || len(call.Args) <= argument || !slices.Contains(functions, calleeName(call)) {
 				return true
 			}
 
-			lit, ok := call.Args[place].(*ast.BasicLit)
+			lit, ok := call.Args[argument].(*ast.BasicLit)
 			if !ok || lit.Kind != token.STRING {
 				computed = append(computed, files.Position(call.Pos()).String())
 				return true
@@ -51,11 +51,11 @@ func codes(t *testing.T, ofTests bool, place int, functions ...string) (literal 
 
 			code, _ := strconv.Unquote(lit.Value)
 			folder := filepath.Dir(path)
-			if literal[folder] == nil {
-				literal[folder] = map[string]bool{}
+			if byFolder[folder] == nil {
+				byFolder[folder] = map[string]bool{}
 			}
 
-			literal[folder][code] = true
+			byFolder[folder][code] = true
 			return true
 		})
 
@@ -65,11 +65,11 @@ func codes(t *testing.T, ofTests bool, place int, functions ...string) (literal 
 		t.Fatal(err)
 	}
 
-	return literal, computed
+	return byFolder, computed
 }
 
-// called names the function of a call: decider.Refuse, Refused, refused.
-func called(call *ast.CallExpr) string {
+// calleeName names the function of a call: decider.Refuse, Refused, refused.
+func calleeName(call *ast.CallExpr) string {
 	switch f := call.Fun.(type) {
 	case *ast.Ident:
 		return f.Name
@@ -83,34 +83,35 @@ func called(call *ast.CallExpr) string {
 	return ""
 }
 
+// Every refusal of a decider needs a scenario in the same package that provokes it: a call of Refused with its code.
 func TestEveryRefusalIsProvokedByAScenario(t *testing.T) {
 	t.Parallel()
 
-	given, computed := codes(t, false, 0, "decider.Refuse")
+	raised, computed := findCodes(t, false, 0, "decider.Refuse")
 	if len(computed) > 0 {
-		t.Errorf("codes are written out, so that they can be searched for; computed at %v", computed)
+		t.Errorf("refusal codes are computed at %v, want string literals that a search finds", computed)
 	}
 
-	provoked, _ := codes(t, true, 0, "Refused")
-	known := map[string]bool{}
-	for folder, all := range given {
-		for code := range all {
-			known[code] = true
+	provoked, _ := findCodes(t, true, 0, "Refused")
+	raisedCodes := map[string]bool{}
+	for folder, folderCodes := range raised {
+		for code := range folderCodes {
+			raisedCodes[code] = true
 			if !provoked[folder][code] && !provoked["aggregate"][code] { // its scenarios run the other packages' rules
 				t.Errorf("%s: no scenario provokes %s", folder, code)
 			}
 		}
 	}
 
-	for folder, all := range provoked {
-		for code := range all {
-			if !known[code] {
+	for folder, folderCodes := range provoked {
+		for code := range folderCodes {
+			if !raisedCodes[code] {
 				t.Errorf("%s: a scenario provokes %s, which no decider gives", folder, code)
 			}
 		}
 	}
 
-	if len(known) < 80 {
-		t.Errorf("only %d refusals were found: the scan does not see the source any more", len(known))
+	if len(raisedCodes) < 80 {
+		t.Errorf("the scan found %d refusal codes, want at least 80", len(raisedCodes))
 	}
 }

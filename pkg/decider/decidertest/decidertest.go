@@ -57,7 +57,7 @@ func At(when time.Time, fact proto.Message) *eventv1.Event {
 func By(actor *eventv1.Actor, facts ...proto.Message) *eventv1.Commit {
 	c := &eventv1.Commit{Actor: actor}
 	for _, f := range facts {
-		c.Events = append(c.Events, event(f))
+		c.Events = append(c.Events, toEvent(f))
 	}
 	return c
 }
@@ -67,8 +67,8 @@ func By(actor *eventv1.Actor, facts ...proto.Message) *eventv1.Commit {
 func (s Scenario[S]) Given(facts ...proto.Message) Scenario[S] {
 	s.history = append([]*eventv1.Commit{}, s.history...)
 	for _, f := range facts {
-		c, whole := f.(*eventv1.Commit)
-		if !whole {
+		c, ok := f.(*eventv1.Commit)
+		if !ok {
 			c = By(nil, f)
 		}
 		s.history = append(s.history, c)
@@ -77,7 +77,7 @@ func (s Scenario[S]) Given(facts ...proto.Message) Scenario[S] {
 	return s
 }
 
-func event(fact proto.Message) *eventv1.Event {
+func toEvent(fact proto.Message) *eventv1.Event {
 	if e, ok := fact.(*eventv1.Event); ok {
 		return e
 	}
@@ -97,7 +97,7 @@ func (s Scenario[S]) State() *S {
 	s.t.Helper()
 	state := new(S)
 	for i, c := range s.history {
-		c = wire(s.t, c)
+		c = roundTrip(s.t, c)
 		c.Id = fmt.Sprint("c", i+1)
 		for _, f := range decider.FactsOf(uint64(i+1), c) {
 			s.rules.Evolve(state, f)
@@ -108,66 +108,66 @@ func (s Scenario[S]) State() *S {
 }
 
 // When sends a command: its body, or a whole *commandv1.Command.
-func (s Scenario[S]) When(asked proto.Message) Outcome {
+func (s Scenario[S]) When(command proto.Message) Outcome {
 	s.t.Helper()
 
-	cmd, ok := asked.(*commandv1.Command)
+	cmd, ok := command.(*commandv1.Command)
 	if !ok {
-		cmd = Command(asked)
+		cmd = Command(command)
 	}
 
-	cmd = wire(s.t, cmd)
-	kept, state := proto.CloneOf(cmd), s.State()
-	o := Outcome{t: s.t, scenario: s.describe(cmd)}
-	o.events, o.err = s.rules.Decide(state, cmd)
+	cmd = roundTrip(s.t, cmd)
+	original, state := proto.CloneOf(cmd), s.State()
+	outcome := Outcome{t: s.t, scenario: s.describe(cmd)}
+	outcome.events, outcome.err = s.rules.Decide(state, cmd)
 
 	if diff := Differ(s.State(), state); diff != "" {
-		s.t.Fatalf("%sDecide changed the state:\n%s", o.scenario, diff)
+		s.t.Fatalf("%sDecide changed the state (-before +after):\n%s", outcome.scenario, diff)
 	}
-	if diff := Differ(kept, cmd); diff != "" {
-		s.t.Fatalf("%sDecide changed the command:\n%s", o.scenario, diff)
-	}
-
-	for i, e := range o.events {
-		o.events[i] = wire(s.t, e)
+	if diff := Differ(original, cmd); diff != "" {
+		s.t.Fatalf("%sDecide changed the command (-before +after):\n%s", outcome.scenario, diff)
 	}
 
-	return o
+	for i, e := range outcome.events {
+		outcome.events[i] = roundTrip(s.t, e)
+	}
+
+	return outcome
 }
 
 // Then expects exactly these facts, or none. It compares the time only of facts that state one.
-func (o Outcome) Then(facts ...proto.Message) {
-	o.t.Helper()
+func (outcome Outcome) Then(facts ...proto.Message) {
+	outcome.t.Helper()
 
-	if o.err != nil {
-		o.t.Fatalf("%srefused: %v", o.scenario, o.err)
+	if outcome.err != nil {
+		outcome.t.Fatalf("%srefused: %v", outcome.scenario, outcome.err)
 	}
 
 	var want []*eventv1.Event
 	for i, f := range facts {
-		e := event(f)
-		if _, dated := f.(*eventv1.Event); !dated && i < len(o.events) {
-			e.OccurredAt = o.events[i].OccurredAt
+		e := toEvent(f)
+		if _, hasTime := f.(*eventv1.Event); !hasTime && i < len(outcome.events) {
+			e.OccurredAt = outcome.events[i].OccurredAt
 		}
-		want = append(want, wire(o.t, e))
+		want = append(want, roundTrip(outcome.t, e))
 	}
 
-	if diff := Differ(want, o.events); diff != "" {
-		o.t.Fatalf("%swant (-) and got (+) differ:\n%s", o.scenario, diff)
+	if diff := Differ(want, outcome.events); diff != "" {
+		outcome.t.Fatalf("%sthe events differ (-want +got):\n%s", outcome.scenario, diff)
 	}
 }
 
 // Refused expects a refusal with this code and no event.
-func (o Outcome) Refused(code string) {
-	o.t.Helper()
+func (outcome Outcome) Refused(code string) {
+	outcome.t.Helper()
 	var r *decider.Refusal
 	switch {
-	case o.err == nil:
-		o.t.Fatalf("%swant refused %s, got %s", o.scenario, code, names(o.events))
-	case !errors.As(o.err, &r) || r.Code != code:
-		o.t.Fatalf("%swant refused %s, got %v", o.scenario, code, o.err)
-	case len(o.events) > 0:
-		o.t.Fatalf("%srefused %s, and yet it gives %s", o.scenario, code, names(o.events))
+	case outcome.err == nil:
+		outcome.t.Fatalf("%swant refused %s, got %s", outcome.scenario, code, eventNames(outcome.events))
+	case !errors.As(outcome.err, &r) || r.Code != code:
+		outcome.t.Fatalf("%swant refused %s, got %v", outcome.scenario, code, outcome.err)
+	case len(outcome.events) > 0:
+		outcome.t.Fatalf("%srefused %s, but got the events %s, want none", outcome.scenario, code, eventNames(outcome.events))
 	}
 }
 
@@ -195,36 +195,40 @@ func Asked(actor *eventv1.Actor, body proto.Message) *commandv1.Command {
 
 // Command wraps the body of a command. It returns a whole command unchanged.
 func Command(body proto.Message) *commandv1.Command {
-	if cmd, whole := body.(*commandv1.Command); whole {
+	if cmd, ok := body.(*commandv1.Command); ok {
 		return cmd
 	}
 	return commandv1.NewCommand(body)
 }
 
 // Differ compares two values deeply, including private fields, with messages compared as messages. It returns ""
-// if they are equal. It ignores the fields named in but, such as indexes that only speed up lookups.
-func Differ(want, got any, but ...string) string {
+// if they are equal. It ignores the fields in ignoredFields, such as indexes that only speed up lookups.
+func Differ(want, got any, ignoredFields ...string) string {
 	if identical(reflect.ValueOf(want), reflect.ValueOf(got), 0) {
 		return ""
 	}
-	passed := func(p cmp.Path) bool { return slices.Contains(but, strings.TrimPrefix(p.Last().String(), ".")) }
-	return cmp.Diff(want, got, protocmp.Transform(), cmp.Exporter(func(reflect.Type) bool { return true }), cmp.FilterPath(passed, cmp.Ignore()))
+
+	isIgnored := func(p cmp.Path) bool {
+		return slices.Contains(ignoredFields, strings.TrimPrefix(p.Last().String(), "."))
+	}
+	everyField := cmp.Exporter(func(reflect.Type) bool { return true })
+	return cmp.Diff(want, got, protocmp.Transform(), everyField, cmp.FilterPath(isIgnored, cmp.Ignore()))
 }
 
-// wire encodes and decodes a message.
-func wire[M proto.Message](t testing.TB, m M) M {
+// roundTrip encodes and decodes a message.
+func roundTrip[M proto.Message](t testing.TB, m M) M {
 	t.Helper()
 	raw, err := proto.Marshal(m)
 	if err != nil {
-		t.Fatalf("%v: %v", m, err)
+		t.Fatalf("encode %v: %v", m, err)
 	}
 
-	back := m.ProtoReflect().New().Interface()
-	if err := proto.Unmarshal(raw, back); err != nil {
-		t.Fatalf("%v: %v", m, err)
+	decoded := m.ProtoReflect().New().Interface()
+	if err := proto.Unmarshal(raw, decoded); err != nil {
+		t.Fatalf("decode %v: %v", m, err)
 	}
 
-	return back.(M)
+	return decoded.(M)
 }
 
 // describe describes the scenario for failure messages.
@@ -232,25 +236,25 @@ func (s Scenario[S]) describe(cmd *commandv1.Command) string {
 	var b strings.Builder
 	b.WriteString("\n")
 
-	for i, c := range s.history {
+	for _, c := range s.history {
 		for _, e := range c.Events {
-			fmt.Fprintf(&b, "%-6s%v %v\n", map[bool]string{true: "given"}[i == 0], e, c.Actor)
+			fmt.Fprintf(&b, "given %v %v\n", e, c.Actor)
 		}
 	}
 
-	fmt.Fprintf(&b, "%-6s%v\n", "when", cmd)
+	fmt.Fprintf(&b, "when  %v\n", cmd)
 	return b.String()
 }
 
-func names(events []*eventv1.Event) string {
+func eventNames(events []*eventv1.Event) string {
 	if len(events) == 0 {
 		return "nothing"
 	}
 
-	var all []string
+	var list []string
 	for _, e := range events {
-		all = append(all, e.Name())
+		list = append(list, e.Name())
 	}
 
-	return strings.Join(all, ", ")
+	return strings.Join(list, ", ")
 }

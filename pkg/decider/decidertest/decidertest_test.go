@@ -44,24 +44,24 @@ func rules(flaw string) decidertest.Rules[door] {
 // probe is a testing.TB that records a failure instead of failing.
 type probe struct {
 	testing.TB
-	said string
+	failure string
 }
 
 func (p *probe) Helper() {}
 
 func (p *probe) Fatalf(format string, args ...any) {
-	p.said = fmt.Sprintf(format, args...)
+	p.failure = fmt.Sprintf(format, args...)
 	panic(p)
 }
 
 // run returns the failure message of a scenario, or "".
-func run(flaw string, scenario func(decidertest.Scenario[door])) (said string) {
+func run(flaw string, scenario func(decidertest.Scenario[door])) (failure string) {
 	p := &probe{}
 	defer func() {
 		if r := recover(); r != nil && r != any(p) {
 			panic(r)
 		}
-		said = p.said
+		failure = p.failure
 	}()
 
 	scenario(decidertest.For(p, rules(flaw)))
@@ -77,32 +77,32 @@ func TestScenario_DetectsBrokenDeciders(t *testing.T) {
 		scenario   func(s decidertest.Scenario[door])
 		want       string
 	}{
-		{"what holds", "", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, ""},
-		{"what is refused as told", "", func(s decidertest.Scenario[door]) { s.Given(opened).When(open).Refused("door/open") }, ""},
-		{"a time as told", "", func(s decidertest.Scenario[door]) {
+		{"the expected event", "", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, ""},
+		{"the expected refusal", "", func(s decidertest.Scenario[door]) { s.Given(opened).When(open).Refused("door/open") }, ""},
+		{"the expected time", "", func(s decidertest.Scenario[door]) {
 			s.When(open).Then(decidertest.At(decidertest.Now.Add(time.Hour), opened))
 		}, ""},
 		{"another time", "", func(s decidertest.Scenario[door]) { s.When(open).Then(decidertest.At(decidertest.Now, opened)) }, "differ"},
 		{"another fact", "", func(s decidertest.Scenario[door]) { s.When(open).Then(&eventv1.SessionClosed{}) }, "differ"},
 		{"one fact too few", "", func(s decidertest.Scenario[door]) { s.When(open).Then() }, "differ"},
 		{"one fact too many", "", func(s decidertest.Scenario[door]) { s.When(open).Then(opened, opened) }, "differ"},
-		{"refused and not told so", "", func(s decidertest.Scenario[door]) { s.Given(opened).When(open).Then(opened) }, "refused: door/open"},
+		{"an unexpected refusal", "", func(s decidertest.Scenario[door]) { s.Given(opened).When(open).Then(opened) }, "refused: door/open"},
 		{"another code", "", func(s decidertest.Scenario[door]) { s.Given(opened).When(open).Refused("door/shut") }, "got door/open"},
-		{"accepted and not told so", "", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "got session_opened"},
+		{"an unexpected event", "", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "got session_opened"},
 		{"no refusal but an error", "fails otherwise", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "got no door"},
-		{"an event beside a refusal", "refuses and acts", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "and yet"},
+		{"an event beside a refusal", "refuses and acts", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "want none"},
 		{"a changed state", "changes the state", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, "changed the state"},
 		{"a changed command", "changes the command", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, "changed the command"},
 	}
 
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			said := run(c.flaw, c.scenario)
-			if (said == "") != (c.want == "") || !strings.Contains(said, c.want) {
-				t.Errorf("it says %q, want %q", said, c.want)
+			failure := run(c.flaw, c.scenario)
+			if (failure == "") != (c.want == "") || !strings.Contains(failure, c.want) {
+				t.Errorf("failure message = %q, want it to contain %q", failure, c.want)
 			}
-			if said != "" && !strings.Contains(said, "when  open_session") {
-				t.Errorf("the scenario is not told: %q", said)
+			if failure != "" && !strings.Contains(failure, "when  open_session") {
+				t.Errorf("failure message = %q, want it to contain the scenario", failure)
 			}
 		})
 	}

@@ -15,20 +15,20 @@ func identical(a, b reflect.Value, depth int) bool {
 	if !a.IsValid() || !b.IsValid() {
 		return a.IsValid() == b.IsValid()
 	}
-	if depth++; depth > maxDepth || a.Type() != b.Type() {
+	if depth >= maxDepth || a.Type() != b.Type() {
 		return false
 	}
 
 	switch a.Kind() {
 	case reflect.Pointer:
-		return a.Pointer() == b.Pointer() || identical(a.Elem(), b.Elem(), depth)
+		return a.Pointer() == b.Pointer() || identical(a.Elem(), b.Elem(), depth+1)
 	case reflect.Interface:
-		return identical(a.Elem(), b.Elem(), depth)
+		return identical(a.Elem(), b.Elem(), depth+1)
 	case reflect.Struct:
-		message := a.NumField() > 0 && a.Field(0).Type() == reflect.TypeFor[protoimpl.MessageState]()
+		isMessage := a.NumField() > 0 && a.Field(0).Type() == reflect.TypeFor[protoimpl.MessageState]()
 		for i := range a.NumField() {
-			cache := message && (i == 0 || a.Field(i).Kind() == reflect.Int32 && a.Type().Field(i).Name == "sizeCache")
-			if !cache && !identical(a.Field(i), b.Field(i), depth) {
+			isCache := isMessage && (i == 0 || a.Field(i).Kind() == reflect.Int32 && a.Type().Field(i).Name == "sizeCache")
+			if !isCache && !identical(a.Field(i), b.Field(i), depth+1) {
 				return false
 			}
 		}
@@ -38,7 +38,7 @@ func identical(a, b reflect.Value, depth int) bool {
 			return false
 		}
 		for i := range a.Len() {
-			if !identical(a.Index(i), b.Index(i), depth) {
+			if !identical(a.Index(i), b.Index(i), depth+1) {
 				return false
 			}
 		}
@@ -48,7 +48,7 @@ func identical(a, b reflect.Value, depth int) bool {
 			return false
 		}
 		for key, value := range a.Seq2() {
-			if !identical(value, b.MapIndex(key), depth) {
+			if !identical(value, b.MapIndex(key), depth+1) {
 				return false
 			}
 		}

@@ -25,7 +25,7 @@ func TestIdentical_IgnoresOnlyCachesOfMessages(t *testing.T) {
 	same := func(s *state) bool { return identical(reflect.ValueOf(fresh()), reflect.ValueOf(s), 0) }
 	encoded := fresh()
 	if _, err := proto.Marshal(encoded.voters["u1"]); err != nil || !same(encoded) {
-		t.Errorf("a message differs after it was encoded: %v", err)
+		t.Errorf("identical = false after encoding a message (error %v), want true", err)
 	}
 
 	for name, change := range map[string]func(*state){
@@ -38,8 +38,9 @@ func TestIdentical_IgnoresOnlyCachesOfMessages(t *testing.T) {
 		"a type of value": func(s *state) { s.extra = int64(1) },
 	} {
 		s := fresh()
-		if change(s); same(s) || Differ(fresh(), s) == "" {
-			t.Errorf("%s: no difference", name)
+		change(s)
+		if same(s) || Differ(fresh(), s) == "" {
+			t.Errorf("changing %s: found no difference, want one", name)
 		}
 	}
 }

@@ -15,6 +15,7 @@
 package aggregate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -26,7 +27,6 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/jointdocument"
@@ -60,21 +60,19 @@ type Key struct {
 type Aggregate struct {
 	Key
 	// Version is the number of commits. Seq is the log sequence of the last one, or 0 if there is none.
-	Version, Seq uint64
-	Workspace    *workspace.State
-	Initiative   *initiative.State
-	Session      *session.State
-	Item         *item.State
-	Decision     *decision.State
-	// Questionnaire is the state of a questionnaire.
+	Version, Seq  uint64
+	Workspace     *workspace.State
+	Initiative    *initiative.State
+	Session       *session.State
+	Item          *item.State
+	Decision      *decision.State
 	Questionnaire *questionnaire.State
-	// JointDocument is the state of a joint document.
 	JointDocument *jointdocument.State
 	// commits maps the ids of all commits to their sequences, so that the ledger recognizes repeated commands. It
 	// is nil in aggregates from ToRead.
 	commits map[string]uint64
-	// told caches the facts that decisions of a session need; see RoomOf.
-	told *sessionFacts
+	// facts caches the facts that decisions of a session need; see RoomOf.
+	facts *sessionFacts
 }
 
 // sessionFacts is computed on first use and reset after each event. Every ballot needs it.
@@ -88,7 +86,7 @@ type sessionFacts struct {
 
 // New returns an aggregate without commits.
 func New(key Key) *Aggregate {
-	a := &Aggregate{Key: key, commits: map[string]uint64{}, told: &sessionFacts{}}
+	a := &Aggregate{Key: key, commits: map[string]uint64{}, facts: &sessionFacts{}}
 	switch key.Kind {
 	case Workspace:
 		a.Workspace = &workspace.State{}
@@ -119,7 +117,7 @@ func ToRead(key Key) *Aggregate {
 // Clone returns a copy, so that a trial fold does not modify the original.
 func (a *Aggregate) Clone() *Aggregate {
 	c := *a
-	c.commits, c.told = maps.Clone(a.commits), &sessionFacts{}
+	c.commits, c.facts = maps.Clone(a.commits), &sessionFacts{}
 	switch a.Kind {
 	case Workspace:
 		c.Workspace = a.Workspace.Clone()
@@ -179,10 +177,10 @@ func (a *Aggregate) Evolve(f decider.Fact) {
 		workspace.Evolve(a.Workspace, f)
 	case Initiative:
 		initiative.Evolve(a.Initiative, f)
-		a.told = &sessionFacts{}
+		a.facts = &sessionFacts{}
 	case Session:
 		session.Evolve(a.Session, f)
-		a.told = &sessionFacts{}
+		a.facts = &sessionFacts{}
 	case Item:
 		item.Evolve(a.Item, f)
 	case Decision:
@@ -196,12 +194,12 @@ func (a *Aggregate) Evolve(f decider.Fact) {
 
 // In returns a decision with the current state of its session; see decision.State.In.
 func (a *Aggregate) In(room decision.Room) *Aggregate {
-	now := a.Decision.In(room)
-	if now == a.Decision {
+	current := a.Decision.In(room)
+	if current == a.Decision {
 		return a
 	}
 	c := *a
-	c.Decision = now
+	c.Decision = current
 	return &c
 }
 
@@ -229,16 +227,37 @@ var partCount = map[Kind]int{
 }
 
 func (k Key) check() error {
-	n, ok := 0, true
-	for id := range strings.SplitSeq(k.ID, ":") {
-		n, ok = n+1, ok && isPart(id)
+	parts, valid := 0, true
+	for part := range strings.SplitSeq(k.ID, ":") {
+		parts++
+		valid = valid && isPart(part)
 	}
 
-	if !ok || n != partCount[k.Kind] {
+	if !valid || parts != partCount[k.Kind] {
 		return decider.Refuse("id/malformed", "kind", string(k.Kind))
 	}
 
 	return nil
+}
+
+// checkWithin refuses a key that is malformed or belongs to another initiative than the other key.
+func (k Key) checkWithin(other Key) error {
+	if err := k.check(); err != nil {
+		return err
+	}
+
+	got, _ := k.InitiativeKey()
+	if want, _ := other.InitiativeKey(); got != want {
+		return decider.Refuse("id/of-another-initiative", "kind", string(k.Kind))
+	}
+
+	return nil
+}
+
+// sessionKey returns the key of a decision's session.
+func (k Key) sessionKey() Key {
+	_, id, _ := decision.Split(k.ID)
+	return Key{Session, id}
 }
 
 // InitiativeKey returns the key of the initiative to which an aggregate belongs. ok is false for a workspace.
@@ -251,54 +270,29 @@ func (k Key) InitiativeKey() (key Key, ok bool) {
 }
 
 // Of returns the workspace and the aggregate that a command addresses. It refuses malformed ids.
-func Of(cmd *commandv1.Command) (ws string, key Key, err error) {
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_FoundWorkspace:
-		ws, key = c.FoundWorkspace.Workspace, Key{Workspace, c.FoundWorkspace.Workspace}
-	case *commandv1.Command_DescribeWorkspace:
-		ws, key = c.DescribeWorkspace.Workspace, Key{Workspace, c.DescribeWorkspace.Workspace}
-	case *commandv1.Command_ReportRestore:
-		ws, key = c.ReportRestore.Workspace, Key{Workspace, c.ReportRestore.Workspace}
-	case *commandv1.Command_ExplainRestore:
-		ws, key = c.ExplainRestore.Workspace, Key{Workspace, c.ExplainRestore.Workspace}
-	case *commandv1.Command_StateRetention:
-		ws, key = c.StateRetention.Workspace, Key{Workspace, c.StateRetention.Workspace}
-	case *commandv1.Command_ReportRetention:
-		ws, key = c.ReportRetention.Workspace, Key{Workspace, c.ReportRetention.Workspace}
-	case *commandv1.Command_OpenInfluencePeriod:
-		ws, key = c.OpenInfluencePeriod.Workspace, Key{Workspace, c.OpenInfluencePeriod.Workspace}
-	case *commandv1.Command_CloseInfluencePeriod:
-		ws, key = c.CloseInfluencePeriod.Workspace, Key{Workspace, c.CloseInfluencePeriod.Workspace}
-	case *commandv1.Command_SetSmallCells:
-		ws, key = c.SetSmallCells.Workspace, Key{Workspace, c.SetSmallCells.Workspace}
-	default:
-		ws, key = target(cmd)
-	}
-
-	if key.Kind == "" {
+//
+// The contract says which they are: field 1 of a command is the workspace, and field 2 the id of the aggregate, named
+// after its kind. A command without such a field addresses the workspace itself.
+func Of(cmd *commandv1.Command) (workspaceID string, key Key, err error) {
+	envelope := cmd.ProtoReflect()
+	bodyField := envelope.WhichOneof(envelope.Descriptor().Oneofs().ByName("of"))
+	if bodyField == nil {
 		return "", Key{}, decider.Refuse("command/empty")
 	}
-	if !isPart(ws) {
+
+	body := envelope.Get(bodyField).Message()
+	fields := body.Descriptor().Fields()
+	workspaceID = body.Get(fields.ByNumber(1)).String()
+	if !isPart(workspaceID) {
 		return "", Key{}, decider.Refuse("id/malformed", "kind", string(Workspace))
 	}
 
-	return ws, key, key.check()
-}
-
-// target reads the aggregate's id from the command's second field, which is named after the kind: initiative,
-// session, item, decision, questionnaire or jointdocument.
-func target(cmd *commandv1.Command) (string, Key) {
-	m := cmd.ProtoReflect()
-	f := m.WhichOneof(m.Descriptor().Oneofs().ByName("of"))
-	if f == nil {
-		return "", Key{}
+	key = Key{Workspace, workspaceID}
+	if id := fields.ByNumber(2); id != nil && partCount[Kind(id.Name())] > 0 {
+		key = Key{Kind(id.Name()), body.Get(id).String()}
 	}
 
-	body := m.Get(f).Message()
-	fields := body.Descriptor().Fields()
-	id := fields.ByNumber(2) // by convention, field 1 is the workspace, and field 2 the aggregate, named after its kind
-
-	return body.Get(fields.ByNumber(1)).String(), Key{Kind(id.Name()), body.Get(id).String()}
+	return workspaceID, key, key.check()
 }
 
 // Load returns the current fold of an aggregate in the same workspace. If there are no commits, the fold is empty.
@@ -313,129 +307,148 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 	if a.Kind == Workspace {
 		return workspace.Decide(a.Workspace, cmd, now)
 	}
-	if err := checkFounded(cmd, load); err != nil {
+
+	department, err := loadWorkspace(cmd, load)
+	if err != nil {
 		return nil, err
 	}
 	if a.Kind == Initiative {
 		return initiative.Decide(a.Initiative, cmd, now)
 	}
 
-	key, _ := a.InitiativeKey()
-	home, err := load(key)
+	initiativeKey, _ := a.InitiativeKey()
+	group, err := load(initiativeKey)
 	if err != nil {
 		return nil, err
 	}
-
-	if !home.Initiative.Opened {
-		return nil, decider.Refuse("initiative/unknown", "initiative", key.ID)
-	}
-	if err := checkReferences(a, cmd, load); err != nil {
+	if err := checkInInitiative(a, cmd, group, load); err != nil {
 		return nil, err
-	}
-	if err := checkStatedSources(home, cmd); err != nil {
-		return nil, err
-	}
-	if home.Initiative.AnyForgotten() && hasTextsOf(cmd.ProtoReflect(), home.Initiative.Forgot) {
-		return nil, decider.Refuse("initiative/forgotten")
 	}
 
 	switch a.Kind {
 	case Session:
 		if c := cmd.GetSubmitInfluence(); c != nil {
-			return nil, checkInfluence(a, c, load, now)
+			return nil, checkInfluence(a, c, department, load, now)
 		}
-		return session.Decide(a.Session, inDealingOrder(a.Session, cmd, home.Initiative), home.Initiative.Roll, now)
+		return session.Decide(a.Session, inDealingOrder(a.Session, cmd, group.Initiative), group.Initiative.Roll, now)
 	case Questionnaire:
-		group, err := questionnaireFor(a, cmd, home.Initiative, load, now)
+		respondents, err := questionnaireGroup(a, cmd, group.Initiative, load, now)
 		if err != nil {
 			return nil, err
 		}
-		return questionnaire.Decide(a.Questionnaire, cmd, group, now)
+		return questionnaire.Decide(a.Questionnaire, cmd, respondents, now)
 	case JointDocument:
-		group, err := writingGroup(a, cmd, home.Initiative, load)
+		writers, err := writingGroup(a, cmd, group.Initiative, load)
 		if err != nil {
 			return nil, err
 		}
-		return jointdocument.Decide(a.JointDocument, cmd, group, now)
+		return jointdocument.Decide(a.JointDocument, cmd, writers, now)
 	case Item:
-		return item.Decide(a.Item, asRecorded(a.Item, cmd, home.Initiative), home.Initiative.Roll, now)
+		return item.Decide(a.Item, withRecordedParticipant(a.Item, cmd, group.Initiative), group.Initiative.Roll, now)
 	default:
-		_, in, _ := decision.Split(a.ID)
-		s, err := load(Key{Session, in})
-		if err != nil {
-			return nil, err
-		}
-
-		if err := decision.During(a.Decision, s.Session.Meeting(), cmd); err != nil {
-			return nil, err
-		}
-		if cmd, err = onSecondCall(a, cmd, load, now); err != nil {
-			return nil, err
-		}
-
-		room := RoomOf(home, s)
-		if room.SmallCells, err = thresholdsOf(cmd, home, load); err != nil {
-			return nil, err
-		}
-
-		events, err := decision.DecideIn(a.Decision, cmd, room, now)
-		imported := cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
-		if err != nil || len(events) == 0 || cmd.GetOpenVoting() == nil || a.Decision.Item == "" || imported {
-			return events, err
-		}
-
-		x, err := load(Key{Item, a.Decision.Item})
-		if err != nil {
-			return nil, err
-		}
-
-		consulted, err := consultedSources(x.Item, home.Initiative, load, now)
-		if consulted != nil {
-			events = append(events, eventv1.NewEvent(timestamppb.New(now), consulted))
-		}
-
-		return events, err
+		return decideDecision(a, cmd, department, group, load, now)
 	}
 }
 
-// thresholdsOf returns the thresholds for small counts that apply to an initiative.
-func thresholdsOf(cmd *commandv1.Command, home *Aggregate, load Load) (disclosure.Thresholds, error) {
-	ws, _, err := Of(cmd)
+// loadWorkspace returns the workspace of a command. It refuses one that was not founded.
+func loadWorkspace(cmd *commandv1.Command, load Load) (*workspace.State, error) {
+	id, _, err := Of(cmd)
 	if err != nil {
 		return nil, err
 	}
 
-	w, err := load(Key{Workspace, ws})
+	department, err := load(Key{Workspace, id})
+	if err != nil {
+		return nil, err
+	}
+	if !department.Workspace.Founded {
+		return nil, decider.Refuse("workspace/unknown", "workspace", id)
+	}
+
+	return department.Workspace, nil
+}
+
+// checkInInitiative makes the checks that all commands for the parts of an initiative share.
+func checkInInitiative(a *Aggregate, cmd *commandv1.Command, group *Aggregate, load Load) error {
+	if !group.Initiative.Opened {
+		return decider.Refuse("initiative/unknown", "initiative", group.ID)
+	}
+	if err := (references{a, group.Initiative, load}).check(cmd); err != nil {
+		return err
+	}
+	if err := checkStatedSources(group, cmd); err != nil {
+		return err
+	}
+	if group.Initiative.AnyForgotten() && hasTextBy(cmd.ProtoReflect(), group.Initiative.Forgot) {
+		return decider.Refuse("initiative/forgotten")
+	}
+
+	return nil
+}
+
+// decideDecision decides a command for a decision with the current state of its session. When a vote opens, it also
+// records what the sources of its item show.
+func decideDecision(
+	a *Aggregate, cmd *commandv1.Command, department *workspace.State, group *Aggregate, load Load, now time.Time,
+) ([]*eventv1.Event, error) {
+	meeting, err := load(a.sessionKey())
+	if err != nil {
+		return nil, err
+	}
+	if err := decision.During(a.Decision, meeting.Session.Meeting(), cmd); err != nil {
+		return nil, err
+	}
+	if cmd, err = applySecondCall(a, cmd, load, now); err != nil {
+		return nil, err
+	}
+
+	room := RoomOf(group, meeting)
+	room.SmallCells = department.ThresholdsSince(group.Initiative.BegunSeq)
+	events, err := decision.DecideIn(a.Decision, cmd, room, now)
+	if err != nil || len(events) == 0 || cmd.GetOpenVoting() == nil || a.Decision.Item == "" || isImport(cmd) {
+		return events, err
+	}
+
+	agendaItem, err := load(Key{Item, a.Decision.Item})
 	if err != nil {
 		return nil, err
 	}
 
-	return w.Workspace.ThresholdsSince(home.Initiative.BegunSeq), nil
+	consulted, err := consultedSources(agendaItem.Item, group.Initiative, load, now)
+	if consulted != nil {
+		events = append(events, eventv1.NewEvent(timestamppb.New(now), consulted))
+	}
+
+	return events, err
+}
+
+func isImport(cmd *commandv1.Command) bool {
+	return cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
 }
 
 // RoomOf returns the facts about a session and its initiative that the session's decisions need.
-func RoomOf(home, in *Aggregate) decision.Room {
-	home.told.once.Do(func() {
-		home.told.members = home.Initiative.Present()
-	})
+func RoomOf(group, meeting *Aggregate) decision.Room {
+	group.facts.once.Do(func() { group.facts.members = group.Initiative.Present() })
 
-	in.told.once.Do(func() {
-		in.told.seats, in.told.places = in.Session.Attendance(), decision.Places{}
-		for i, a := range in.told.seats {
-			in.told.places[a.Participant] = i
+	facts := meeting.facts
+	facts.once.Do(func() {
+		facts.seats, facts.places = meeting.Session.Attendance(), decision.Places{}
+		for i, seat := range facts.seats {
+			facts.places[seat.Participant] = i
 		}
-		for _, s := range in.Session.Seats {
-			if in.told.chair == "" && !s.Absent && s.MergedInto == "" &&
-				slices.Contains(s.Offices, eventv1.Office_OFFICE_CHAIR) {
-				in.told.chair = s.Participant
+
+		for _, seat := range meeting.Session.Seats {
+			if !seat.Absent && seat.MergedInto == "" && slices.Contains(seat.Offices, eventv1.Office_OFFICE_CHAIR) {
+				facts.chair = cmp.Or(facts.chair, seat.Participant)
 			}
 		}
 	})
 
 	return decision.Room{
-		Roll: home.Initiative.Roll, Members: home.told.members, StandingRule: home.Initiative.StandingRuleAt,
-		Merged: home.Initiative.Merged(), Split: home.Initiative.Split(),
-		Seats: in.told.seats, Places: in.told.places, Chair: in.told.chair, AsOf: in.Seq, Over: in.Session.Phase == session.Closed,
+		Roll: group.Initiative.Roll, Members: group.facts.members, StandingRule: group.Initiative.StandingRuleAt,
+		Merged: group.Initiative.Merged(), Split: group.Initiative.Split(),
+		Seats: facts.seats, Places: facts.places, Chair: facts.chair,
+		AsOf: meeting.Seq, Over: meeting.Session.Phase == session.Closed,
 	}
 }
 

@@ -361,7 +361,7 @@ func TestApplyRefusesGapsAndUnknownEvents(t *testing.T) {
 	}
 
 	outcome{t, a.Apply(8, &eventv1.Commit{Id: "c2", Version: 2, Events: append(opened, newer)})}.Refused("eventlog/unknown-event")
-	if diff := decidertest.Differ(before, a, "told"); diff != "" {
+	if diff := decidertest.Differ(before, a, "facts"); diff != "" {
 		t.Errorf("a refused commit left a trace:\n%s", diff)
 	}
 }

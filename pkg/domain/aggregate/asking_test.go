@@ -129,12 +129,12 @@ func TestPeopleWhoLeftBeforeTheQuestionsAreNotAsked(t *testing.T) {
 		{Participant: "p2", Absent: true},
 	}}
 
-	home := &initiative.State{}
+	group := &initiative.State{}
 	for _, who := range []string{"u1", "u2", "p1", "p2"} {
-		initiative.Evolve(home, decider.Fact{Event: decidertest.At(opened, &eventv1.ParticipantEnrolled{Participant: who})})
+		initiative.Evolve(group, decider.Fact{Event: decidertest.At(opened, &eventv1.ParticipantEnrolled{Participant: who})})
 	}
 
-	if got := aggregate.GroupOf(home, in, opened).Present; !slices.Equal(got, []string{"u2", "p1"}) {
+	if got := aggregate.GroupOf(group, in, opened).Present; !slices.Equal(got, []string{"u2", "p1"}) {
 		t.Errorf("%v are asked", got)
 	}
 }

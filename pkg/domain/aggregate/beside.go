@@ -1,7 +1,7 @@
 package aggregate
 
 import (
-	"strings"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -35,116 +35,112 @@ type Beside struct {
 // Besides returns the changes to other aggregates that follow from a command's events. It modifies nothing. load
 // must return the folds from before the command. Imported commands cause no such changes, because a minutes file
 // states each part itself.
-func Besides(a *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load, now time.Time) ([]Beside, error) {
+func Besides(
+	a *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load, now time.Time,
+) ([]Beside, error) {
 	if !Spreads(cmd) || len(events) == 0 {
 		return nil, nil
 	}
-	if c := cmd.GetSetStandingRule(); c != nil {
-		return applyStandingRule(a, c, events, load)
-	}
 
 	at := timestamppb.New(now)
-	if cmd.GetMergeSeats() != nil || cmd.GetSplitSeats() != nil {
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_SetStandingRule:
+		return applyStandingRule(a, c.SetStandingRule, events, load)
+	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
 		return mergeInSessions(a, cmd, events, load, at)
-	}
-
-	var all []Beside
-	add := func(k Key, fact proto.Message) {
-		all = append(all, Beside{k, []*eventv1.Event{eventv1.NewEvent(at, fact)}})
-	}
-
-	switch cmd.Of.(type) {
 	case *commandv1.Command_DeclareCapacity:
-		d := cmd.GetDeclareCapacity()
-		capacity := decision.Capacity{Constituency: d.Constituency, EmployedByDepartment: d.EmployedByDepartment}
-
-		in, err := loadSession(a, d.Session, load)
-		if err != nil {
-			return nil, err
-		}
-
-		if fact := in.Session.Note(d.Participant, capacity); fact != nil {
-			add(in.Key, fact)
-		}
-
-		for _, id := range in.Session.Votes {
-			vote, err := load(Key{Decision, id})
-			if err != nil {
-				return nil, err
-			}
-			if fact := vote.Decision.Note(d.Participant, capacity); fact != nil {
-				add(vote.Key, fact)
-			}
-		}
+		return noteCapacity(a.Key, c.DeclareCapacity, load, at)
 	case *commandv1.Command_OpenQuestionnaire:
-		k := Key{Item, cmd.GetOpenQuestionnaire().Item}
-		x, err := load(k)
+		return linkSource(Key{Item, c.OpenQuestionnaire.Item}, a.ID, load, at)
+	case *commandv1.Command_OpenVoting:
+		return []Beside{{a.sessionKey(), decider.Events(at, &eventv1.VoteBegun{Decision: a.ID})}}, nil
+	case *commandv1.Command_CloseSession, *commandv1.Command_CallOffSession:
+		return changeVotes(a, (*decision.State).Stop, load, at)
+	case *commandv1.Command_ReopenSession:
+		return changeVotes(a, (*decision.State).Resume, load, at)
+	}
+
+	return nil, nil
+}
+
+// changeVotes returns a change for each vote of a meeting for which change returns a fact.
+func changeVotes(
+	meeting *Aggregate, change func(*decision.State) proto.Message, load Load, at *timestamppb.Timestamp,
+) (changes []Beside, err error) {
+	for _, key := range voteKeys(meeting) {
+		vote, err := load(key)
 		if err != nil {
 			return nil, err
 		}
-		if fact := linkSource(x.Item, a.ID); fact != nil {
-			add(k, fact)
-		}
-	case *commandv1.Command_OpenVoting:
-		add(sessionKey(a), &eventv1.VoteBegun{Decision: a.ID})
-	case *commandv1.Command_CloseSession, *commandv1.Command_ReopenSession, *commandv1.Command_CallOffSession:
-		for _, id := range a.Session.Votes {
-			vote, err := load(Key{Decision, id})
-			if err != nil {
-				return nil, err
-			}
-
-			fact := vote.Decision.Stop()
-			if cmd.GetReopenSession() != nil {
-				fact = vote.Decision.Resume()
-			}
-			if fact != nil {
-				add(vote.Key, fact)
-			}
+		if fact := change(vote.Decision); fact != nil {
+			changes = append(changes, Beside{key, decider.Events(at, fact)})
 		}
 	}
 
-	return all, nil
+	return changes, nil
+}
+
+func voteKeys(meeting *Aggregate) (keys []Key) {
+	for _, id := range meeting.Session.Votes {
+		keys = append(keys, Key{Decision, id})
+	}
+	return keys
+}
+
+// noteCapacity records a capacity that a participant declares during a meeting, in the session and in its votes.
+func noteCapacity(group Key, c *commandv1.DeclareCapacity, load Load, at *timestamppb.Timestamp) ([]Beside, error) {
+	meeting, err := loadWithin(group, Key{Session, c.Session}, load)
+	if err != nil {
+		return nil, err
+	}
+
+	capacity := decision.Capacity{Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment}
+	changes, err := changeVotes(meeting, func(vote *decision.State) proto.Message {
+		if fact := vote.Note(c.Participant, capacity); fact != nil {
+			return fact
+		}
+		return nil // not a nil pointer in the interface
+	}, load, at)
+	if err != nil {
+		return nil, err
+	}
+
+	if fact := meeting.Session.Note(c.Participant, capacity); fact != nil {
+		changes = slices.Insert(changes, 0, Beside{meeting.Key, decider.Events(at, fact)})
+	}
+
+	return changes, nil
 }
 
 // applyStandingRule applies a group's standing rule to decisions from old minutes. The events have the date of the
 // decisions, when the rule was already in use; the commit has today's date.
 func applyStandingRule(
 	a *Aggregate, c *commandv1.SetStandingRule, events []*eventv1.Event, load Load,
-) (all []Beside, err error) {
-	home := a.Clone()
+) (changes []Beside, err error) {
+	group := a.Clone()
 	for _, e := range events {
-		home.Evolve(decider.Fact{Event: e})
+		group.Evolve(decider.Fact{Event: e})
 	}
 
-	seen := map[string]bool{}
-	for _, id := range c.Decisions {
-		k := Key{Decision, id}
-		if of, _ := k.InitiativeKey(); k.check() != nil || of != a.Key || seen[id] {
-			continue
-		}
-
-		seen[id] = true
-		d, err := load(k)
+	for _, key := range keysWithin(a.Key, Decision, c.Decisions) {
+		vote, err := load(key)
 		if err != nil {
 			return nil, err
 		}
-
-		if d.Decision.Phase != decision.Closed {
+		if vote.Decision.Phase != decision.Closed {
 			continue
 		}
 
-		in, err := load(sessionKey(d))
+		meeting, err := load(key.sessionKey())
 		if err != nil {
 			return nil, err
 		}
-
-		if rests := d.Decision.Rest(RoomOf(home, in)); rests != nil {
-			all = append(all, Beside{k, []*eventv1.Event{eventv1.NewEvent(timestamppb.New(d.Decision.OpenedAt), rests)}})
+		if fact := vote.Decision.Rest(RoomOf(group, meeting)); fact != nil {
+			changes = append(changes, Beside{key, decider.Events(timestamppb.New(vote.Decision.OpenedAt), fact)})
 		}
 	}
 
-	return all, nil
+	return changes, nil
 }
 
 // Spreads reports whether a command can change other aggregates, or depends on them staying unchanged. Most
@@ -157,8 +153,9 @@ func Spreads(cmd *commandv1.Command) bool {
 		return cmd.GetDeclareCapacity().Session != ""
 	case *commandv1.Command_OpenQuestionnaire:
 		return cmd.GetOpenQuestionnaire().Item != ""
-	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting, *commandv1.Command_CloseSession, *commandv1.Command_ReopenSession, *commandv1.Command_CallOffSession:
-		return cmd.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT
+	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting,
+		*commandv1.Command_CloseSession, *commandv1.Command_ReopenSession, *commandv1.Command_CallOffSession:
+		return !isImport(cmd)
 	}
 
 	return false
@@ -166,104 +163,40 @@ func Spreads(cmd *commandv1.Command) bool {
 
 // Together returns the other aggregates that a command changes or depends on. The ledger locks them to avoid
 // conflicts. The folds may be outdated, so only the append checks guarantee consistency.
-func Together(k Key, cmd *commandv1.Command, load Load) ([]Key, error) {
+func Together(key Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 	if !Spreads(cmd) {
 		return nil, nil
 	}
 
-	switch cmd.Of.(type) {
+	switch c := cmd.Of.(type) {
 	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
-		sessions := sessionsOfMerge(&Aggregate{Key: k}, cmd)
-		all := sessions
-		for _, id := range sessions {
-			in, err := load(id)
-			if err != nil {
-				return nil, err
-			}
-			if x := (Key{Item, in.Session.CurrentItem}); x.check() == nil {
-				all = append(all, x)
-			}
-		}
-
-		return all, nil
+		return keysOfMerge(key, cmd, load)
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting:
-		return []Key{sessionKey(&Aggregate{Key: k})}, nil
+		return []Key{key.sessionKey()}, nil
 	case *commandv1.Command_OpenQuestionnaire:
-		x := Key{Item, cmd.GetOpenQuestionnaire().Item}
-		return []Key{x}, x.check()
+		itemKey := Key{Item, c.OpenQuestionnaire.Item}
+		return []Key{itemKey}, itemKey.check()
 	case *commandv1.Command_DeclareCapacity:
-		in, err := loadSession(&Aggregate{Key: k}, cmd.GetDeclareCapacity().Session, load)
+		meeting, err := loadWithin(key, Key{Session, c.DeclareCapacity.Session}, load)
 		if err != nil {
 			return nil, err
 		}
-		all := []Key{in.Key}
-		for _, id := range in.Session.Votes {
-			all = append(all, Key{Decision, id})
-		}
-		return all, nil
+		return append([]Key{meeting.Key}, voteKeys(meeting)...), nil
 	case *commandv1.Command_SetStandingRule:
-		var all []Key
-		for _, id := range cmd.GetSetStandingRule().Decisions {
-			if d := (Key{Decision, id}); d.check() == nil {
-				all = append(all, d)
+		var keys []Key
+		for _, id := range c.SetStandingRule.Decisions {
+			if vote := (Key{Decision, id}); vote.check() == nil {
+				keys = append(keys, vote)
 			}
 		}
-		return all, nil
+		return keys, nil
 	case *commandv1.Command_CloseSession, *commandv1.Command_ReopenSession, *commandv1.Command_CallOffSession:
-		s, err := load(k)
+		meeting, err := load(key)
 		if err != nil {
 			return nil, err
 		}
-		var votes []Key
-		for _, id := range s.Session.Votes {
-			votes = append(votes, Key{Decision, id})
-		}
-		return votes, nil
+		return voteKeys(meeting), nil
 	}
 
 	return nil, nil
-}
-
-// loadSession returns a session of an initiative. It refuses one of another initiative.
-func loadSession(home *Aggregate, id string, load Load) (*Aggregate, error) {
-	k := Key{Session, id}
-	if err := k.check(); err != nil {
-		return nil, err
-	}
-	if of, _ := k.InitiativeKey(); of != home.Key {
-		return nil, decider.Refuse("id/of-another-initiative", "kind", string(Session))
-	}
-
-	return load(k)
-}
-
-func sessionKey(a *Aggregate) Key {
-	_, in, _ := decision.Split(a.ID)
-	return Key{Session, in}
-}
-
-// checkRepeated checks the decision that a new one repeats: it must be over and belong to the same item.
-func checkRepeated(c *commandv1.PoseDecision, load Load) error {
-	if c.Repeats == "" {
-		return nil
-	}
-
-	k := Key{Decision, c.Repeats}
-	refused := decider.Refuse("decision/repeats-nothing")
-
-	home, _, _ := strings.Cut(c.Decision, ":")
-	if of, _ := k.InitiativeKey(); k.check() != nil || of.ID != home {
-		return refused
-	}
-
-	was, err := load(k)
-	if err != nil {
-		return err
-	}
-
-	if over := was.Decision.Phase == decision.Cancelled || was.Decision.Phase == decision.Closed; !over || was.Decision.Item != c.Item {
-		return refused
-	}
-
-	return nil
 }

@@ -17,97 +17,76 @@ import (
 type owner string
 
 const (
-	// ofGroup: questions, titles and rules belong to the group and are never erased with a person.
-	ofGroup owner = "group"
-	// ofActor: a reason belongs to the person who gave it.
-	ofActor owner = "actor"
-	// ofSpeaker: the event lacks the speaker; the contribution has it.
-	ofSpeaker owner = "speaker"
-	// ofProposer: a title belongs to the proposer until the group admits the item.
-	ofProposer owner = "proposer"
-	// ofObjector: an objection belongs to the person who raised it, even if another person recorded it.
-	ofObjector owner = "objector"
+	// byGroup: questions, titles and rules belong to the group and are never erased with a person.
+	byGroup owner = "group"
+	// byActor: a reason belongs to the person who gave it.
+	byActor owner = "actor"
+	// bySpeaker: the event lacks the speaker; the contribution has it.
+	bySpeaker owner = "speaker"
+	// byProposer: a title belongs to the proposer until the group admits the item.
+	byProposer owner = "proposer"
+	// byObjector: an objection belongs to the person who raised it, even if another person recorded it.
+	byObjector owner = "objector"
 	// The other values are the names of the field that contains the person.
-	ofBy, ofParticipant owner = "by", "participant"
+	fieldBy, fieldParticipant owner = "by", "participant"
 )
 
 // owners has every sealed field of the protocol. A test finds missing ones.
 var owners = map[protoreflect.FullName]owner{
-	"WorkspaceFounded.name": ofGroup, "WorkspaceDescribed.name": ofGroup, "RetentionStated.basis": ofGroup,
-	"InitiativeOpened.title": ofGroup, "InitiativeDescribed.title": ofGroup, "StandingRuleSet.source": ofGroup,
-	"ParticipantEnrolled.ref": ofParticipant, "ParticipantEnrolled.name": ofParticipant, "ParticipantNamed.name": ofParticipant,
-	"ParticipantForgotten.reason":   ofGroup,
-	"UnloggedDecisionReported.text": ofBy, "TaskTaken.text": ofParticipant,
-	"SessionPrepared.title": ofGroup, "SessionPrepared.place": ofGroup, "SessionDescribed.title": ofGroup, "SessionDescribed.place": ofGroup,
-	"SessionCorrected.title": ofGroup, "SessionCorrected.place": ofGroup, "SessionCalledOff.reason": ofActor,
-	"DatesAsked.link": ofGroup, "DatesAnswered.name": ofActor,
-	"DocumentAdded.title": ofBy, "DocumentAdded.key": ofBy, "DocumentHidden.reason": ofActor, "DocumentForgotten.reason": ofActor,
-	"ItemProposed.title": ofProposer, "ItemDescribed.title": ofProposer, "ItemAdmitted.reason": ofActor, "ItemRefused.reason": ofActor,
-	"ContributionRecorded.text": ofBy, "ContributionWorded.text": ofSpeaker, "ContributionHidden.reason": ofActor, "ContributionForgotten.reason": ofActor,
-	"AttachmentLinked.title": ofBy, "AttachmentLinked.url": ofBy,
-	"DecisionPosed.question": ofGroup, "CharterWritten.ratifier": ofGroup, "CharterWritten.lot": ofGroup, "Option.title": ofGroup, "ProposalAmended.text": ofGroup,
-	"ActRecorded.reason": ofObjector, "DecisionCorrected.reason": ofActor, "DecisionStruck.reason": ofActor, "VotingCancelled.reason": ofActor,
-	"QuestionnaireCreated.title": ofGroup, "Question.text": ofGroup, "AnswerOption.title": ofGroup,
-	"QuestionnaireOpened.link": ofGroup,
-	"NamedAnswer.text":         ofBy, "ReleasedText.text": ofGroup, "QuestionnaireCancelled.reason": ofActor,
-	"ReplyPublished.text": ofGroup, "Theme.text": ofGroup, "StatedSource.title": ofGroup,
-	"JointDocumentCreated.title": ofGroup, "JointDocumentCreated.source": ofGroup, "PassageWritten.text": ofBy,
-	"PassageWritten.stated_in": ofGroup, "PassageTabled.objection": ofBy,
-	"Organisation.name": ofGroup, "QuestionnaireClosed.rows": ofGroup,
-	"InquiryMade.text": ofActor, "InquiryAnswered.text": ofActor,
-	"MinutesContested.text": ofBy, "DisputeSettled.text": ofBy, "SettlementProposed.text": ofBy, "SettlementDeclined.text": ofBy,
+	"WorkspaceFounded.name": byGroup, "WorkspaceDescribed.name": byGroup, "RetentionStated.basis": byGroup,
+	"InitiativeOpened.title": byGroup, "InitiativeDescribed.title": byGroup, "StandingRuleSet.source": byGroup,
+	"ParticipantEnrolled.ref": fieldParticipant, "ParticipantEnrolled.name": fieldParticipant,
+	"ParticipantNamed.name": fieldParticipant, "ParticipantForgotten.reason": byGroup,
+	"UnloggedDecisionReported.text": fieldBy, "TaskTaken.text": fieldParticipant,
+	"SessionPrepared.title": byGroup, "SessionPrepared.place": byGroup, "SessionDescribed.title": byGroup,
+	"SessionDescribed.place": byGroup, "SessionCorrected.title": byGroup, "SessionCorrected.place": byGroup,
+	"SessionCalledOff.reason": byActor, "DatesAsked.link": byGroup, "DatesAnswered.name": byActor,
+	"DocumentAdded.title": fieldBy, "DocumentAdded.key": fieldBy, "DocumentHidden.reason": byActor,
+	"DocumentForgotten.reason": byActor, "ItemProposed.title": byProposer, "ItemDescribed.title": byProposer,
+	"ItemAdmitted.reason": byActor, "ItemRefused.reason": byActor, "ContributionRecorded.text": fieldBy,
+	"ContributionWorded.text": bySpeaker, "ContributionHidden.reason": byActor, "ContributionForgotten.reason": byActor,
+	"AttachmentLinked.title": fieldBy, "AttachmentLinked.url": fieldBy,
+	"DecisionPosed.question": byGroup, "CharterWritten.ratifier": byGroup, "CharterWritten.lot": byGroup,
+	"Option.title": byGroup, "ProposalAmended.text": byGroup, "ActRecorded.reason": byObjector,
+	"DecisionCorrected.reason": byActor, "DecisionStruck.reason": byActor, "VotingCancelled.reason": byActor,
+	"QuestionnaireCreated.title": byGroup, "Question.text": byGroup, "AnswerOption.title": byGroup,
+	"QuestionnaireOpened.link": byGroup, "NamedAnswer.text": fieldBy, "ReleasedText.text": byGroup,
+	"QuestionnaireCancelled.reason": byActor, "Organisation.name": byGroup, "QuestionnaireClosed.rows": byGroup,
+	"ReplyPublished.text": byGroup, "Theme.text": byGroup, "StatedSource.title": byGroup,
+	"JointDocumentCreated.title": byGroup, "JointDocumentCreated.source": byGroup, "PassageWritten.text": fieldBy,
+	"PassageWritten.stated_in": byGroup, "PassageTabled.objection": fieldBy,
+	"InquiryMade.text": byActor, "InquiryAnswered.text": byActor, "MinutesContested.text": fieldBy,
+	"DisputeSettled.text": fieldBy, "SettlementProposed.text": fieldBy, "SettlementDeclined.text": fieldBy,
 }
 
 // WordsOf returns the keys of all texts in an aggregate that belong to a participant. commits must be all commits
 // of the aggregate, in order.
 func WordsOf(participant string, commits []*eventv1.Commit) (keys [][]byte) {
-	type place struct {
-		session string
-		number  uint32
-	}
-	speakers, proposed, admitted := map[place]string{}, "", false
-	var titles [][]byte
+	speakers := map[contributionRef]string{}
+	proposer, admitted := "", false
+	var titleKeys [][]byte
 
-	for _, c := range commits {
-		for _, e := range c.Events {
-			switch f := e.Fact.(type) {
+	for _, commit := range commits {
+		for _, event := range commit.Events {
+			switch f := event.Fact.(type) {
 			case *eventv1.Event_ContributionRecorded:
-				speakers[place{f.ContributionRecorded.Session, f.ContributionRecorded.Number}] = f.ContributionRecorded.By
+				recorded := f.ContributionRecorded
+				speakers[contributionRef{recorded.Session, recorded.Number}] = recorded.By
 			case *eventv1.Event_ContributionsCorrected:
-				for _, x := range f.ContributionsCorrected.Contributions {
-					speakers[place{f.ContributionsCorrected.Session, x.Number}] = x.By
+				for _, recorded := range f.ContributionsCorrected.Contributions {
+					speakers[contributionRef{f.ContributionsCorrected.Session, recorded.Number}] = recorded.By
 				}
 			case *eventv1.Event_ItemProposed:
-				proposed = f.ItemProposed.ProposedBy
+				proposer = f.ItemProposed.ProposedBy
 			case *eventv1.Event_ItemAdmitted:
 				admitted = true
 			}
 
-			eachSealedText(e.ProtoReflect(), func(of owner, m protoreflect.Message, key []byte) {
-				who := ""
-				switch of {
-				case ofGroup:
-				case ofActor:
-					who = c.Actor.GetParticipant()
-				case ofSpeaker:
-					w := e.GetContributionWorded()
-					who = speakers[place{w.GetSession(), w.GetNumber()}]
-				case ofProposer:
-					if proposed == participant {
-						titles = append(titles, key)
-					}
-				case ofObjector:
-					a := e.GetActRecorded()
-					if who = cmp.Or(a.GetBy(), c.Actor.GetParticipant()); a.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
-						who = cmp.Or(a.GetObjector(), who)
-					}
-				default:
-					if who = m.Get(m.Descriptor().Fields().ByName(protoreflect.Name(of))).String(); who == "" {
-						who = c.Actor.GetParticipant()
-					}
+			eachSealedText(event.ProtoReflect(), func(textOwner owner, holder protoreflect.Message, key []byte) {
+				if textOwner == byProposer && proposer == participant {
+					titleKeys = append(titleKeys, key)
 				}
-
-				if who == participant && who != "" {
+				if participant != "" && textOwner.author(event, holder, commit.Actor, speakers) == participant {
 					keys = append(keys, key)
 				}
 			})
@@ -115,54 +94,87 @@ func WordsOf(participant string, commits []*eventv1.Commit) (keys [][]byte) {
 	}
 
 	if !admitted {
-		keys = append(keys, titles...)
+		keys = append(keys, titleKeys...)
 	}
 
 	return keys
 }
 
-// eachSealedText calls found for every sealed text of a message, with its owner and the message that contains it.
-func eachSealedText(m protoreflect.Message, found func(of owner, m protoreflect.Message, key []byte)) {
+type contributionRef struct {
+	session string
+	number  uint32
+}
+
+// author returns the participant who owns a text in holder, a message within the event. It returns "" for the texts
+// of the group and for titles of items.
+func (o owner) author(
+	event *eventv1.Event, holder protoreflect.Message, actor *eventv1.Actor, speakers map[contributionRef]string,
+) string {
+	switch o {
+	case byGroup, byProposer:
+		return ""
+	case byActor:
+		return actor.GetParticipant()
+	case bySpeaker:
+		worded := event.GetContributionWorded()
+		return speakers[contributionRef{worded.GetSession(), worded.GetNumber()}]
+	case byObjector:
+		act := event.GetActRecorded()
+		if act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
+			return cmp.Or(act.GetObjector(), act.GetBy(), actor.GetParticipant())
+		}
+		return cmp.Or(act.GetBy(), actor.GetParticipant())
+	}
+
+	return cmp.Or(stringField(holder, string(o)), actor.GetParticipant())
+}
+
+func stringField(m protoreflect.Message, name string) string {
+	return m.Get(m.Descriptor().Fields().ByName(protoreflect.Name(name))).String()
+}
+
+// eachSealedText calls visit for every sealed text of a message, with its owner and the message that contains it.
+func eachSealedText(m protoreflect.Message, visit func(textOwner owner, m protoreflect.Message, key []byte)) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.Message() == nil || f.IsMap():
 		case f.IsList():
 			for i := range v.List().Len() {
-				eachSealedText(v.List().Get(i).Message(), found)
+				eachSealedText(v.List().Get(i).Message(), visit)
 			}
 		default:
 			if sealed, ok := v.Message().Interface().(*eventv1.Sealed); ok {
 				for _, key := range decider.Keys(sealed) {
-					found(owners[protoreflect.FullName(m.Descriptor().Name()+"."+f.Name())], m, key)
+					visit(owners[protoreflect.FullName(m.Descriptor().Name()+"."+f.Name())], m, key)
 				}
 				return true
 			}
-			eachSealedText(v.Message(), found)
+			eachSealedText(v.Message(), visit)
 		}
 
 		return true
 	})
 }
 
-// hasTextsOf reports whether a command contains a text of a participant for whom is returns true.
-func hasTextsOf(m protoreflect.Message, is func(participant string) bool) (any bool) {
+// hasTextBy reports whether a command contains a text of a participant for whom matches returns true.
+func hasTextBy(m protoreflect.Message, matches func(participant string) bool) (found bool) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.Message() == nil || f.IsMap():
 		case f.IsList():
 			for i := range v.List().Len() {
-				any = any || hasTextsOf(v.List().Get(i).Message(), is)
+				found = found || hasTextBy(v.List().Get(i).Message(), matches)
 			}
 		default:
-			if _, text := v.Message().Interface().(*commandv1.Text); !text {
-				any = any || hasTextsOf(v.Message(), is)
-			} else if of, _ := proto.GetExtension(f.Options(), commandv1.E_WordsOf).(string); of != "" {
-				any = any || is(m.Get(m.Descriptor().Fields().ByName(protoreflect.Name(of))).String())
+			if _, isText := v.Message().Interface().(*commandv1.Text); !isText {
+				found = found || hasTextBy(v.Message(), matches)
+			} else if authorField, _ := proto.GetExtension(f.Options(), commandv1.E_WordsOf).(string); authorField != "" {
+				found = found || matches(stringField(m, authorField))
 			}
 		}
 
-		return !any
+		return !found
 	})
 
-	return any
+	return found
 }

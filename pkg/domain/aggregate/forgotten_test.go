@@ -36,7 +36,7 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 				if found[name] = true; !said {
 					t.Errorf("nobody says whose %s is", name)
 				}
-				if (of == ofBy || of == ofParticipant) && d.Fields().ByName(protoreflect.Name(of)) == nil {
+				if (of == fieldBy || of == fieldParticipant) && d.Fields().ByName(protoreflect.Name(of)) == nil {
 					t.Errorf("%s has no field %s", d.Name(), of)
 				}
 			}

@@ -13,16 +13,16 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// inDealingOrder adds the people in the room to a command that deals them out to working groups: sorted by constituency,
-// then by organisation, so that each group gets some of each.
-func inDealingOrder(s *session.State, cmd *commandv1.Command, home *initiative.State) *commandv1.Command {
+// inDealingOrder adds the people in the room to a command that deals them out to working groups: sorted by
+// constituency, then by organisation, so that each group gets some of each.
+func inDealingOrder(s *session.State, cmd *commandv1.Command, group *initiative.State) *commandv1.Command {
 	if cmd.GetAssignWorkingGroups() == nil {
 		return cmd
 	}
 
 	type person struct{ constituency, organisation, who string }
 	sentBy := map[string]string{}
-	for organisation, delegation := range home.Delegations {
+	for organisation, delegation := range group.Delegations {
 		for _, who := range delegation.Delegates {
 			sentBy[who] = organisation
 		}
@@ -48,36 +48,43 @@ func inDealingOrder(s *session.State, cmd *commandv1.Command, home *initiative.S
 	return cmd
 }
 
-// checkGroup refuses a session that is not a working group of a plenary.
-func checkGroup(plenary *Aggregate, id string, ours func(Key) error, load Load) error {
-	if err := ours(Key{Session, id}); err != nil {
+// requireWorkingGroup loads a session, and refuses it unless it is a working group of the plenary.
+func (r references) requireWorkingGroup(plenary, id string) (*session.State, error) {
+	group, err := loadWithin(r.target.Key, Key{Session, id}, r.load)
+	if err != nil {
+		return nil, err
+	}
+	if group.Session.PartOf != plenary {
+		return nil, decider.Refuse("session/not-working-group")
+	}
+	return group.Session, nil
+}
+
+func (r references) checkWorkingGroups(ids ...string) error {
+	for _, id := range ids {
+		if _, err := r.requireWorkingGroup(r.target.ID, id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkContributions refuses an unknown session, and a report on a working group that is not by its speaker.
+func (r references) checkContributions(c *commandv1.RecordContributions) error {
+	if err := r.requireExists(Session, c.Session); err != nil {
 		return err
 	}
 
-	group, err := load(Key{Session, id})
-	if err == nil && group.Session.PartOf != plenary.ID {
-		err = decider.Refuse("session/not-working-group")
-	}
-
-	return err
-}
-
-// checkReports refuses a report on a working group that is not by its speaker.
-func checkReports(c *commandv1.RecordContributions, ours func(Key) error, load Load) error {
-	for _, x := range c.Contributions {
-		if x.ReportsOn == "" {
+	for _, report := range c.Contributions {
+		if report.ReportsOn == "" {
 			continue
 		}
-		if err := checkGroup(&Aggregate{Key: Key{Session, c.Session}}, x.ReportsOn, ours, load); err != nil {
-			return err
-		}
 
-		group, err := load(Key{Session, x.ReportsOn})
+		group, err := r.requireWorkingGroup(c.Session, report.ReportsOn)
 		if err != nil {
 			return err
 		}
-
-		if x.Kind != eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT || x.By != group.Session.Speaker() {
+		if report.Kind != eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT || report.By != group.Speaker() {
 			return decider.Refuse("session/not-speaker")
 		}
 	}

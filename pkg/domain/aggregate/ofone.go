@@ -1,6 +1,7 @@
 package aggregate
 
 import (
+	"bytes"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -33,44 +34,40 @@ func (a *Aggregate) Title() decider.Words {
 // OfOne returns the part of an event that concerns one person. involved is false if the person neither caused the
 // event nor appears in it. The returned fact lacks sealed texts and everything about the people in others. texts
 // are those that the person may read: texts of the group, and the person's own, whose keys are in own.
-func OfOne(participant string, c *eventv1.Commit, e *eventv1.Event, own [][]byte, others map[string]bool) (fact proto.Message, texts []decider.Words, involved bool) {
-	e = proto.CloneOf(e)
-	whole := e.ProtoReflect()
-	field := whole.WhichOneof(whole.Descriptor().Oneofs().ByName("fact"))
-	if field == nil {
+func OfOne(
+	participant string, c *eventv1.Commit, e *eventv1.Event, own [][]byte, others map[string]bool,
+) (fact proto.Message, texts []decider.Words, involved bool) {
+	event := proto.Clone(e).ProtoReflect()
+	factField := event.WhichOneof(event.Descriptor().Oneofs().ByName("fact"))
+	if factField == nil || c.Actor.GetParticipant() != participant && !mentions(event, participant) {
 		return nil, nil, false
 	}
 
-	involved = c.Actor.GetParticipant() == participant || containsValue(whole, func(value string) bool {
-		return value == participant
-	})
+	body := event.Mutable(factField).Message()
+	prune(body, participant, others)
 
-	if !involved {
-		return nil, nil, false
-	}
-
-	m := whole.Mutable(field).Message()
-	prune(m, participant, others)
-
-	eachSealedText(m, func(of owner, holder protoreflect.Message, key []byte) {
-		if !slices.ContainsFunc(own, func(k []byte) bool { return string(k) == string(key) }) && of != ofGroup {
+	eachSealedText(body, func(textOwner owner, holder protoreflect.Message, key []byte) {
+		if textOwner != byGroup && !slices.ContainsFunc(own, func(k []byte) bool { return bytes.Equal(k, key) }) {
 			return
 		}
 
 		holder.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-			if f.Message() == nil || f.IsList() || f.IsMap() {
+			if f.Message() == nil || f.IsList() || f.IsMap() || neverReadable[f.Name()] != "" {
 				return true
 			}
-			if sealed, ok := v.Message().Interface().(*eventv1.Sealed); ok && string(sealed.KeyId) == string(key) &&
-				neverReadable[f.Name()] == "" {
+			if sealed, ok := v.Message().Interface().(*eventv1.Sealed); ok && bytes.Equal(sealed.KeyId, key) {
 				texts = append(texts, decider.Words{Commit: c.Id, Field: string(f.Name()), Sealed: sealed})
 			}
 			return true
 		})
 	})
 
-	removeSealed(m)
-	return m.Interface(), texts, true
+	removeSealed(body)
+	return body.Interface(), texts, true
+}
+
+func mentions(m protoreflect.Message, participant string) bool {
+	return containsValue(m, func(value string) bool { return value == participant })
 }
 
 // neverReadable lists the sealed fields that no person may read, with the reason.
@@ -79,58 +76,56 @@ var neverReadable = map[protoreflect.Name]string{
 	"rows": "only for evaluators",
 }
 
-// containsValue reports whether is returns true for any string in a message.
-func containsValue(m protoreflect.Message, is func(string) bool) (any bool) {
+// containsValue reports whether matches returns true for any string in a message.
+func containsValue(m protoreflect.Message, matches func(string) bool) (found bool) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
 		case f.IsList():
 			for i := range v.List().Len() {
 				if f.Message() != nil {
-					any = any || containsValue(v.List().Get(i).Message(), is)
+					found = found || containsValue(v.List().Get(i).Message(), matches)
 				} else if f.Kind() == protoreflect.StringKind {
-					any = any || is(v.List().Get(i).String())
+					found = found || matches(v.List().Get(i).String())
 				}
 			}
 		case f.Message() != nil:
-			any = containsValue(v.Message(), is)
+			found = containsValue(v.Message(), matches)
 		case f.Kind() == protoreflect.StringKind:
-			any = is(v.String())
+			found = matches(v.String())
 		}
 
-		return !any
+		return !found
 	})
 
-	return any
+	return found
 }
 
 // prune removes list entries about other people, and their pseudonyms elsewhere.
 func prune(m protoreflect.Message, participant string, others map[string]bool) {
-	is := func(value string) bool { return others[value] }
+	isOther := func(value string) bool { return others[value] }
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
 		case f.IsList():
-			list, kept := m.Mutable(f).List(), 0
+			list, length := m.Mutable(f).List(), 0
 			for i := range list.Len() {
-				x := list.Get(i)
+				element := list.Get(i)
 				switch {
 				case f.Message() != nil:
-					if containsValue(x.Message(), is) && !containsValue(x.Message(), func(value string) bool {
-						return value == participant
-					}) {
+					if containsValue(element.Message(), isOther) && !mentions(element.Message(), participant) {
 						continue
 					}
-					prune(x.Message(), participant, others)
-				case f.Kind() == protoreflect.StringKind && others[x.String()]:
+					prune(element.Message(), participant, others)
+				case f.Kind() == protoreflect.StringKind && others[element.String()]:
 					continue
 				}
 
-				list.Set(kept, x)
-				kept++
+				list.Set(length, element)
+				length++
 			}
 
-			list.Truncate(kept)
+			list.Truncate(length)
 		case f.Message() != nil:
 			prune(m.Mutable(f).Message(), participant, others)
 		case f.Kind() == protoreflect.StringKind && others[v.String()]:

@@ -6,186 +6,103 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/item"
-	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func checkFounded(cmd *commandv1.Command, load Load) error {
-	ws, _, err := Of(cmd)
-	if err != nil {
-		return err
+// loadWithin loads an aggregate. It refuses a key that is malformed or of another initiative than the key other.
+func loadWithin(other, key Key, load Load) (*Aggregate, error) {
+	if err := key.checkWithin(other); err != nil {
+		return nil, err
 	}
-
-	w, err := load(Key{Workspace, ws})
-	if err != nil {
-		return err
-	}
-
-	if !w.Workspace.Founded {
-		return decider.Refuse("workspace/unknown", "workspace", ws)
-	}
-
-	return nil
+	return load(key)
 }
 
-// checkReferences refuses a command that refers to a session or item that does not exist or belongs to another
-// initiative.
-func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
-	home, _ := a.InitiativeKey()
-	ours := func(key Key) error {
-		if err := key.check(); err != nil {
-			return err
+// keysWithin returns the keys for ids, each once. It skips those that are malformed or of another initiative.
+func keysWithin(group Key, kind Kind, ids []string) (keys []Key) {
+	seen := map[string]bool{}
+	for _, id := range ids {
+		if key := (Key{kind, id}); !seen[id] && key.checkWithin(group) == nil {
+			keys = append(keys, key)
 		}
-		if of, _ := key.InitiativeKey(); of != home {
-			return decider.Refuse("id/of-another-initiative", "kind", string(key.Kind))
-		}
-		return nil
+		seen[id] = true
 	}
+	return keys
+}
 
-	has := func(key Key) error {
-		if err := ours(key); err != nil {
-			return err
-		}
+// references checks what a command for the target aggregate says about other aggregates.
+type references struct {
+	target  *Aggregate
+	members *initiative.State
+	load    Load
+}
 
-		x, err := load(key)
-		switch {
-		case err != nil:
-			return err
-		case x.Version > 0:
-			return nil
-		case key.Kind == Session:
-			return decider.Refuse("session/unknown", "session", key.ID)
-		case key.Kind == Questionnaire:
-			return decider.Refuse("questionnaire/unknown")
-		default:
-			return decider.Refuse("item/unknown", "item", key.ID)
-		}
-	}
-
-	going := func(id string) error { // checks that the session is open
-		if err := has(Key{Session, id}); err != nil {
-			return err
-		}
-
-		in, err := load(Key{Session, id})
-		switch {
-		case err != nil:
-			return err
-		case in.Session.Phase == session.Prepared:
-			return decider.Refuse("session/not-open")
-		case in.Session.Phase == session.Closed:
-			return decider.Refuse("session/closed")
-		case in.Session.Phase == session.CalledOff:
-			return decider.Refuse("session/called-off")
-		}
-
-		return nil
-	}
-
+// check refuses a command that refers to an aggregate which does not exist or belongs to another initiative.
+func (r references) check(cmd *commandv1.Command) error {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PrepareSession:
-		if c.PrepareSession.PartOf != "" {
-			return has(Key{Session, c.PrepareSession.PartOf})
-		}
+		return r.requireExistsIfNamed(Session, c.PrepareSession.PartOf)
 	case *commandv1.Command_AssignWorkingGroups:
-		return each(c.AssignWorkingGroups.Groups, func(id string) error { return checkGroup(a, id, ours, load) })
+		return r.checkWorkingGroups(c.AssignWorkingGroups.Groups...)
 	case *commandv1.Command_ChooseWorkingGroup:
-		return checkGroup(a, c.ChooseWorkingGroup.Group, ours, load)
+		return r.checkWorkingGroups(c.ChooseWorkingGroup.Group)
+	case *commandv1.Command_SetAgenda:
+		return r.checkAgenda(c.SetAgenda.Items...)
+	case *commandv1.Command_CorrectSession:
+		return r.checkAgenda(c.CorrectSession.Items...)
 	case *commandv1.Command_SetCurrentItem:
 		if c.SetCurrentItem.Item != "" {
-			return ours(Key{Item, c.SetCurrentItem.Item})
+			return r.checkAgenda(c.SetCurrentItem.Item)
 		}
+	case *commandv1.Command_CallTutor:
+		if r.members.Tutor(c.CallTutor.Participant) == "" {
+			return decider.Refuse("initiative/nobody-beside")
+		}
+
 	case *commandv1.Command_OpenQuestionnaire:
-		q := c.OpenQuestionnaire
-		if err := checkDepartments(q.Recipients); err != nil {
-			return err
-		}
-
-		if q.Respondents == eventv1.Respondents_RESPONDENTS_PRESENT {
-			if err := going(q.Session); err != nil {
-				return err
-			}
-		}
-
-		if q.Repeats != "" {
-			if err := has(Key{Questionnaire, q.Repeats}); err != nil {
-				return err
-			}
-		}
-
-		if q.Item != "" {
-			return has(Key{Item, q.Item})
-		}
+		return r.checkQuestionnaire(c.OpenQuestionnaire)
 	case *commandv1.Command_AddRecipients:
 		return checkDepartments(c.AddRecipients.Recipients)
-	case *commandv1.Command_LinkSource:
-		return checkSource(c.LinkSource, has, load)
-	case *commandv1.Command_StateSources:
-		return has(Key{Session, c.StateSources.Session})
 	case *commandv1.Command_WritePassage:
-		if c.WritePassage.Item != "" {
-			return has(Key{Item, c.WritePassage.Item})
-		}
+		return r.requireExistsIfNamed(Item, c.WritePassage.Item)
 	case *commandv1.Command_TablePassage:
-		return has(Key{Item, c.TablePassage.Item})
-	case *commandv1.Command_CallTutor:
-		in, err := load(home)
-		if err == nil && in.Initiative.Tutor(c.CallTutor.Participant) == "" {
-			err = decider.Refuse("initiative/nobody-beside")
-		}
-		return err
+		return r.requireExists(Item, c.TablePassage.Item)
+
+	case *commandv1.Command_LinkSource:
+		return r.checkSource(c.LinkSource)
 	case *commandv1.Command_RaiseHand:
-		return going(c.RaiseHand.Session)
+		return r.requireOpenSession(c.RaiseHand.Session)
 	case *commandv1.Command_GiveFloor:
-		return going(c.GiveFloor.Session)
-	case *commandv1.Command_LowerHand:
-		return has(Key{Session, c.LowerHand.Session})
-	case *commandv1.Command_ReturnFloor:
-		return has(Key{Session, c.ReturnFloor.Session})
+		return r.requireOpenSession(c.GiveFloor.Session)
 	case *commandv1.Command_WordContribution:
-		if err := has(Key{Session, c.WordContribution.Session}); err != nil {
-			return err
-		}
-		return checkTypist(a, c.WordContribution, load)
-	case *commandv1.Command_WithdrawContribution:
-		return has(Key{Session, c.WithdrawContribution.Session})
-	case *commandv1.Command_HideContribution:
-		return has(Key{Session, c.HideContribution.Session})
-	case *commandv1.Command_ForgetContribution:
-		return has(Key{Session, c.ForgetContribution.Session})
-	case *commandv1.Command_SetAgenda: // items may be on an agenda before they are proposed
-		return each(c.SetAgenda.Items, func(id string) error { return ours(Key{Item, id}) })
-	case *commandv1.Command_CorrectSession:
-		return each(c.CorrectSession.Items, func(id string) error { return ours(Key{Item, id}) })
+		return r.checkTypist(c.WordContribution)
 	case *commandv1.Command_RecordContributions:
-		if err := has(Key{Session, c.RecordContributions.Session}); err != nil {
-			return err
-		}
-		return checkReports(c.RecordContributions, ours, load)
+		return r.checkContributions(c.RecordContributions)
+	case *commandv1.Command_StateSources:
+		return r.requireExists(Session, c.StateSources.Session)
+	case *commandv1.Command_LowerHand:
+		return r.requireExists(Session, c.LowerHand.Session)
+	case *commandv1.Command_ReturnFloor:
+		return r.requireExists(Session, c.ReturnFloor.Session)
+	case *commandv1.Command_WithdrawContribution:
+		return r.requireExists(Session, c.WithdrawContribution.Session)
+	case *commandv1.Command_HideContribution:
+		return r.requireExists(Session, c.HideContribution.Session)
+	case *commandv1.Command_ForgetContribution:
+		return r.requireExists(Session, c.ForgetContribution.Session)
 	case *commandv1.Command_CorrectContributions:
-		return has(Key{Session, c.CorrectContributions.Session})
+		return r.requireExists(Session, c.CorrectContributions.Session)
+
 	case *commandv1.Command_PoseDecision:
-		if c.PoseDecision.Reword {
-			return nil // the decision exists, with its item
-		}
-
-		_, in, _ := decision.Split(c.PoseDecision.Decision)
-		if err := has(Key{Session, in}); err != nil {
-			return err
-		}
-		if err := has(Key{Item, c.PoseDecision.Item}); err != nil {
-			return err
-		}
-
-		return checkRepeated(c.PoseDecision, load)
+		return r.checkPosed(c.PoseDecision)
 	case *commandv1.Command_AmendProposal:
-		return checkTakenUp(a, c.AmendProposal.TakesUp, load)
+		return r.checkTakenUp(c.AmendProposal.TakesUp)
 	case *commandv1.Command_CorrectDecision:
 		for _, step := range c.CorrectDecision.Steps {
 			if pose := step.GetPoseDecision(); pose != nil {
-				return has(Key{Item, pose.Item})
+				return r.requireExists(Item, pose.Item)
 			}
 		}
 	}
@@ -193,50 +110,130 @@ func checkReferences(a *Aggregate, cmd *commandv1.Command, load Load) error {
 	return nil
 }
 
-// checkTypist refuses changes to a contribution's text by the person who typed it for the speaker, once the minutes are
-// approved. The speaker can still change it.
-func checkTypist(a *Aggregate, c *commandv1.WordContribution, load Load) error {
-	if c.EnteredBy == "" || c.EnteredBy == c.By || c.Text.GetSealed() == nil {
+// loadExisting loads a session, questionnaire or item of the target's initiative, and refuses one without commits.
+func (r references) loadExisting(kind Kind, id string) (*Aggregate, error) {
+	other, err := loadWithin(r.target.Key, Key{kind, id}, r.load)
+	switch {
+	case err != nil || other.Version > 0:
+		return other, err
+	case kind == Session:
+		return nil, decider.Refuse("session/unknown", "session", id)
+	case kind == Questionnaire:
+		return nil, decider.Refuse("questionnaire/unknown")
+	}
+	return nil, decider.Refuse("item/unknown", "item", id)
+}
+
+func (r references) requireExists(kind Kind, id string) error {
+	_, err := r.loadExisting(kind, id)
+	return err
+}
+
+func (r references) requireExistsIfNamed(kind Kind, id string) error {
+	if id == "" {
 		return nil
 	}
+	return r.requireExists(kind, id)
+}
 
-	in, err := load(Key{Session, c.Session})
+func (r references) requireOpenSession(id string) error {
+	meeting, err := r.loadExisting(Session, id)
 	if err != nil {
 		return err
 	}
-
-	if len(in.Session.Approvals) > 0 && slices.ContainsFunc(a.Item.In(c.Session), func(x item.Contribution) bool { return x.Number == c.Number && x.Text != nil }) {
-		return decider.Refuse("item/minutes-approved")
-	}
-
-	return nil
+	return meeting.Session.RequireOpen()
 }
 
-// checkTakenUp refuses an amendment that refers to a contribution
-// which does not exist for the decision's item in its session.
-func checkTakenUp(a *Aggregate, number uint32, load Load) error {
-	if number == 0 || a.Decision.Item == "" {
-		return nil
-	}
-
-	x, err := load(Key{Item, a.Decision.Item})
-	if err != nil {
-		return err
-	}
-
-	_, in, _ := decision.Split(a.ID)
-	if !slices.ContainsFunc(x.Item.In(in), func(c item.Contribution) bool { return c.Number == number }) {
-		return decider.Refuse("decision/takes-up-nothing", "number", strconv.FormatUint(uint64(number), 10))
-	}
-
-	return nil
-}
-
-func each(ids []string, check func(string) error) error {
-	for _, id := range ids {
-		if err := check(id); err != nil {
+// checkAgenda checks only the ids, because items may be on an agenda before they are proposed.
+func (r references) checkAgenda(items ...string) error {
+	for _, id := range items {
+		if err := (Key{Item, id}).checkWithin(r.target.Key); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+func (r references) checkQuestionnaire(c *commandv1.OpenQuestionnaire) error {
+	if err := checkDepartments(c.Recipients); err != nil {
+		return err
+	}
+	if c.Respondents == eventv1.Respondents_RESPONDENTS_PRESENT {
+		if err := r.requireOpenSession(c.Session); err != nil {
+			return err
+		}
+	}
+	if err := r.requireExistsIfNamed(Questionnaire, c.Repeats); err != nil {
+		return err
+	}
+
+	return r.requireExistsIfNamed(Item, c.Item)
+}
+
+// checkPosed requires the session and the item of a new decision. A decision that it repeats must be over and belong
+// to the same item.
+func (r references) checkPosed(c *commandv1.PoseDecision) error {
+	if c.Reword {
+		return nil // the decision exists, with its item
+	}
+	if err := r.requireExists(Session, r.target.sessionKey().ID); err != nil {
+		return err
+	}
+	if err := r.requireExists(Item, c.Item); err != nil || c.Repeats == "" {
+		return err
+	}
+
+	key := Key{Decision, c.Repeats}
+	if key.checkWithin(r.target.Key) != nil {
+		return decider.Refuse("decision/repeats-nothing")
+	}
+
+	earlier, err := r.load(key)
+	if err != nil {
+		return err
+	}
+
+	over := earlier.Decision.Phase == decision.Cancelled || earlier.Decision.Phase == decision.Closed
+	if !over || earlier.Decision.Item != c.Item {
+		return decider.Refuse("decision/repeats-nothing")
+	}
+
+	return nil
+}
+
+// checkTypist refuses an unknown session, and changes to a contribution's text by the person who typed it for the
+// speaker, once the minutes are approved. The speaker can still change it.
+func (r references) checkTypist(c *commandv1.WordContribution) error {
+	meeting, err := r.loadExisting(Session, c.Session)
+	typedForSpeaker := c.EnteredBy != "" && c.EnteredBy != c.By && c.Text.GetSealed() != nil
+	if err != nil || !typedForSpeaker || len(meeting.Session.Approvals) == 0 {
+		return err
+	}
+
+	for _, contribution := range r.target.Item.In(c.Session) {
+		if contribution.Number == c.Number && contribution.Text != nil {
+			return decider.Refuse("item/minutes-approved")
+		}
+	}
+
+	return nil
+}
+
+// checkTakenUp refuses an amendment that refers to a contribution which the decision's item lacks in its session.
+func (r references) checkTakenUp(number uint32) error {
+	if number == 0 || r.target.Decision.Item == "" {
+		return nil
+	}
+
+	agendaItem, err := r.load(Key{Item, r.target.Decision.Item})
+	if err != nil {
+		return err
+	}
+
+	contributions := agendaItem.Item.In(r.target.sessionKey().ID)
+	if !slices.ContainsFunc(contributions, func(c item.Contribution) bool { return c.Number == number }) {
+		return decider.Refuse("decision/takes-up-nothing", "number", strconv.FormatUint(uint64(number), 10))
+	}
+
 	return nil
 }

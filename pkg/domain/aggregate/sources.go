@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -25,46 +27,49 @@ type ClosedSource struct {
 }
 
 // ClosedSources returns the sources that are linked to an item and closed at a time.
-func ClosedSources(x *item.State, home *initiative.State, load Load, now time.Time) (all []ClosedSource, err error) {
-	for _, link := range x.Sources {
-		var found ClosedSource
+func ClosedSources(
+	agendaItem *item.State, group *initiative.State, load Load, now time.Time,
+) (sources []ClosedSource, err error) {
+	for _, link := range agendaItem.Sources {
+		key := Key{Session, link.Session}
 		if link.Questionnaire != "" {
-			if found.Aggregate, err = load(Key{Questionnaire, link.Questionnaire}); err != nil {
-				return nil, err
-			}
-			q := found.Questionnaire
-			if !q.Over(now) {
-				continue
-			}
-			if found.People, found.ClosedAt = q.Consulted(GroupOf(home, nil, now)), q.ClosesAt; found.People == nil {
-				found.People = &eventv1.ConsultedSource{Answered: q.Closing.GetAnswered()}
-			}
-		} else {
-			if found.Aggregate, err = load(Key{Session, link.Session}); err != nil {
-				return nil, err
-			}
-			if found.Session.Phase != session.Closed {
-				continue
-			}
-			if found.People, err = focusGroupSource(found.Aggregate, load); err != nil {
-				return nil, err
-			}
-			found.ClosedAt = found.Session.ClosedAt
+			key = Key{Questionnaire, link.Questionnaire}
 		}
 
-		found.People.Questionnaire, found.People.Session = link.Questionnaire, link.Session
-		all = append(all, found)
+		var source ClosedSource
+		if source.Aggregate, err = load(key); err != nil {
+			return nil, err
+		}
+
+		switch {
+		case key.Kind == Questionnaire && source.Questionnaire.Over(now):
+			source.ClosedAt = source.Questionnaire.ClosesAt
+			source.People = source.Questionnaire.Consulted(GroupOf(group, nil, now))
+			if source.People == nil {
+				source.People = &eventv1.ConsultedSource{Answered: source.Questionnaire.Closing.GetAnswered()}
+			}
+		case key.Kind == Session && source.Session.Phase == session.Closed:
+			source.ClosedAt = source.Session.ClosedAt
+			if source.People, err = focusGroupSource(source.Aggregate, load); err != nil {
+				return nil, err
+			}
+		default:
+			continue
+		}
+
+		source.People.Questionnaire, source.People.Session = link.Questionnaire, link.Session
+		sources = append(sources, source)
 	}
 
-	return all, nil
+	return sources, nil
 }
 
 // consultedSources returns what the sources of an item show at a time: those that were closed by then, and those that
 // minutes state. It returns nil if there are none.
 func consultedSources(
-	x *item.State, home *initiative.State, load Load, now time.Time,
+	agendaItem *item.State, group *initiative.State, load Load, now time.Time,
 ) (*eventv1.SourcesConsulted, error) {
-	closed, err := ClosedSources(x, home, load, now)
+	closed, err := ClosedSources(agendaItem, group, load, now)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +79,7 @@ func consultedSources(
 		consulted.Sources = append(consulted.Sources, source.People)
 	}
 
-	for _, source := range x.StatedSources("") {
+	for _, source := range agendaItem.StatedSources("") {
 		consulted.Sources = append(consulted.Sources, source.People)
 	}
 
@@ -85,73 +90,72 @@ func consultedSources(
 	return consulted, nil
 }
 
-// focusGroupSource returns who was at a focus group, and who of them contributed. A person who was only present gave no advice.
-func focusGroupSource(in *Aggregate, load Load) (*eventv1.ConsultedSource, error) {
+// focusGroupSource returns who was at a focus group, and who contributed. Presence alone is no advice.
+func focusGroupSource(meeting *Aggregate, load Load) (*eventv1.ConsultedSource, error) {
 	spoke := map[string]bool{}
-	for _, id := range in.Session.Items {
-		x, err := load(Key{Item, id})
+	for _, id := range meeting.Session.Items {
+		agendaItem, err := load(Key{Item, id})
 		if err != nil {
 			return nil, err
 		}
-		for _, c := range x.Item.In(in.ID) {
+		for _, c := range agendaItem.Item.In(meeting.ID) {
 			spoke[c.By] = true
 		}
 	}
 
-	heard := &eventv1.ConsultedSource{}
-	for _, seat := range in.Session.Seats {
+	source := &eventv1.ConsultedSource{}
+	for _, seat := range meeting.Session.Seats {
 		if seat.Absent || seat.MergedInto != "" {
 			continue
 		}
-		heard.Asked = questionnaire.AddPerson(heard.Asked, seat.Capacity)
+		source.Asked = questionnaire.AddPerson(source.Asked, seat.Capacity)
 		if spoke[seat.Participant] {
-			heard.Answered++
-			heard.Respondents = append(heard.Respondents, seat.Participant)
-			heard.AnsweredBy = questionnaire.AddPerson(heard.AnsweredBy, seat.Capacity)
+			source.Answered++
+			source.Respondents = append(source.Respondents, seat.Participant)
+			source.AnsweredBy = questionnaire.AddPerson(source.AnsweredBy, seat.Capacity)
 		}
 	}
 
-	return heard, nil
+	return source, nil
 }
 
 // checkSource refuses a source of another initiative, one that does not exist, and a session that is no focus group.
-func checkSource(c *commandv1.LinkSource, has func(Key) error, load Load) error {
+func (r references) checkSource(c *commandv1.LinkSource) error {
 	if (c.Questionnaire == "") == (c.Session == "") {
 		return decider.Refuse("command/malformed")
 	}
 	if c.Questionnaire != "" {
-		return has(Key{Questionnaire, c.Questionnaire})
-	}
-	if err := has(Key{Session, c.Session}); err != nil {
-		return err
+		return r.requireExists(Questionnaire, c.Questionnaire)
 	}
 
-	in, err := load(Key{Session, c.Session})
-	if err == nil && in.Session.Kind != eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
-		err = decider.Refuse("item/source-kind")
+	meeting, err := r.loadExisting(Session, c.Session)
+	if err == nil && meeting.Session.Kind != eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
+		return decider.Refuse("item/source-kind")
 	}
 
 	return err
 }
 
-// linkSource returns the event that makes a questionnaire a source of its item, or nil if it is one already.
-func linkSource(x *item.State, questionnaire string) *eventv1.SourceLinked {
-	if slices.ContainsFunc(x.Sources, func(s *eventv1.SourceLinked) bool { return s.Questionnaire == questionnaire }) {
-		return nil
+// linkSource makes a questionnaire a source of an item, unless it is one already.
+func linkSource(itemKey Key, questionnaireID string, load Load, at *timestamppb.Timestamp) ([]Beside, error) {
+	agendaItem, err := load(itemKey)
+	isLinked := func(s *eventv1.SourceLinked) bool { return s.Questionnaire == questionnaireID }
+	if err != nil || slices.ContainsFunc(agendaItem.Item.Sources, isLinked) {
+		return nil, err
 	}
-	return &eventv1.SourceLinked{Questionnaire: questionnaire}
+	return []Beside{{itemKey, decider.Events(at, &eventv1.SourceLinked{Questionnaire: questionnaireID})}}, nil
 }
 
 // checkStatedSources refuses malformed sources in a command that minutes give rise to. The log stores their ids, codes
 // and pseudonyms in clear, so these must not be any text.
-func checkStatedSources(home *Aggregate, cmd *commandv1.Command) error {
+func checkStatedSources(group *Aggregate, cmd *commandv1.Command) error {
 	sources := cmd.GetOpenVoting().GetSources().GetSources()
 	for _, source := range cmd.GetStateSources().GetSources() {
 		sources = append(sources, source.People)
 	}
 
 	for _, step := range cmd.GetCorrectDecision().GetSteps() {
-		if err := checkStatedSources(home, step); err != nil {
+		if err := checkStatedSources(group, step); err != nil {
 			return err
 		}
 	}
@@ -161,10 +165,10 @@ func checkStatedSources(home *Aggregate, cmd *commandv1.Command) error {
 	}
 
 	for i, source := range sources {
-		twice := slices.ContainsFunc(sources[:i], func(earlier *eventv1.ConsultedSource) bool {
+		duplicate := slices.ContainsFunc(sources[:i], func(earlier *eventv1.ConsultedSource) bool {
 			return decision.SourceID(earlier) == decision.SourceID(source)
 		})
-		if twice || !isStatedSource(home, source) {
+		if duplicate || !isStatedSource(group, source) {
 			return decider.Refuse("command/malformed")
 		}
 	}
@@ -172,9 +176,8 @@ func checkStatedSources(home *Aggregate, cmd *commandv1.Command) error {
 	return nil
 }
 
-func isStatedSource(home *Aggregate, source *eventv1.ConsultedSource) bool {
-	key := Key{Questionnaire, decision.SourceID(source)}
-	if of, _ := key.InitiativeKey(); key.check() != nil || of != home.Key {
+func isStatedSource(group *Aggregate, source *eventv1.ConsultedSource) bool {
+	if (Key{Questionnaire, decision.SourceID(source)}).checkWithin(group.Key) != nil {
 		return false
 	}
 
@@ -183,7 +186,7 @@ func isStatedSource(home *Aggregate, source *eventv1.ConsultedSource) bool {
 	}
 
 	unknown := func(participant string) bool {
-		_, enrolled := home.Initiative.Roll(participant)
+		_, enrolled := group.Initiative.Roll(participant)
 		return !enrolled
 	}
 

@@ -244,7 +244,7 @@ func (x *table) check(t rapid.TB, cmd *commandv1.Command) {
 	}
 
 	if before != nil {
-		if diff := decidertest.Differ(before, x.all[target], "told"); diff != "" {
+		if diff := decidertest.Differ(before, x.all[target], "facts"); diff != "" {
 			t.Fatalf("%v\nDecide changed the state:\n%s", cmd, diff)
 		}
 	}
@@ -428,7 +428,7 @@ func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 		}
 
 		for key, a := range x.all {
-			if diff := decidertest.Differ(x.replayed(t, key), a, "told"); diff != "" {
+			if diff := decidertest.Differ(x.replayed(t, key), a, "facts"); diff != "" {
 				t.Fatalf("%v: the fold of the bytes is another state:\n%s", key, diff)
 			}
 		}

@@ -11,7 +11,7 @@ import (
 
 // SameName reports whether two names have the same words, regardless of their order, capitals, accents and
 // punctuation.
-func SameName(a, b string) bool { return sameWords(wordsOf(a), wordsOf(b)) }
+func SameName(a, b string) bool { return sameWords(nameWords(a), nameWords(b)) }
 
 func sameWords(x, y []string) bool {
 	return len(x) > 0 && slices.Equal(slices.Sorted(slices.Values(x)), slices.Sorted(slices.Values(y)))
@@ -23,9 +23,9 @@ func Alike(a, b string) bool { return len(AlikeAmong([]string{a, b})[0]) > 0 }
 
 // AlikeAmong returns for each name the indexes of the others that can belong to the same person.
 func AlikeAmong(names []string) [][]int {
-	words, alike, by := make([][]string, len(names)), make([][]int, len(names)), map[string][]int{}
+	words, alike, byInitials := make([][]string, len(names)), make([][]int, len(names)), map[string][]int{}
 	for i, name := range names {
-		if words[i] = wordsOf(name); len(words[i]) == 0 {
+		if words[i] = nameWords(name); len(words[i]) == 0 {
 			continue
 		}
 
@@ -41,13 +41,13 @@ func AlikeAmong(names []string) [][]int {
 
 		slices.Sort(initials)
 		key := strings.Join(initials, "")
-		for _, j := range by[key] {
+		for _, j := range byInitials[key] {
 			if areAlike(words[i], words[j]) {
 				alike[i], alike[j] = append(alike[i], j), append(alike[j], i)
 			}
 		}
 
-		by[key] = append(by[key], i)
+		byInitials[key] = append(byInitials[key], i)
 	}
 
 	return alike
@@ -58,22 +58,26 @@ func areAlike(x, y []string) bool {
 		return false
 	}
 
-	whole := false
+	sharesWord := false
 	for i := range x {
 		switch {
 		case x[i] == y[i]:
-			whole = whole || len([]rune(x[i])) > 1
-		case len([]rune(x[i])) == 1 && strings.HasPrefix(y[i], x[i]), len([]rune(y[i])) == 1 && strings.HasPrefix(x[i], y[i]):
+			sharesWord = sharesWord || len([]rune(x[i])) > 1
+		case isInitial(x[i], y[i]), isInitial(y[i], x[i]):
 		default:
 			return sameWords(x, y)
 		}
 	}
 
-	return whole || sameWords(x, y)
+	return sharesWord || sameWords(x, y)
 }
 
-// wordsOf returns the words of a name in lower case, without accents.
-func wordsOf(name string) []string {
+func isInitial(letter, word string) bool {
+	return len([]rune(letter)) == 1 && strings.HasPrefix(word, letter)
+}
+
+// nameWords returns the words of a name in lower case, without accents.
+func nameWords(name string) []string {
 	plain := strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1

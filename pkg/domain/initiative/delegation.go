@@ -3,7 +3,7 @@ package initiative
 import (
 	"slices"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -27,12 +27,12 @@ func (s *State) Represents(participant, organisation string) bool {
 	if participant == organisation {
 		return s.Organisation(organisation)
 	}
-	sent := func(delegate string) bool { return s.Person(delegate) == s.Person(participant) }
-	return s.checkMember(participant) == nil && slices.ContainsFunc(s.Delegations[organisation].Delegates, sent)
+	isParticipant := func(delegate string) bool { return s.Person(delegate) == s.Person(participant) }
+	return s.checkMember(participant) == nil && slices.ContainsFunc(s.Delegations[organisation].Delegates, isParticipant)
 }
 
 // setDelegation refuses a delegate of another organisation, so that no person answers for two.
-func setDelegation(s *State, c *commandv1.SetDelegation, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func (s *State) setDelegation(c *commandv1.SetDelegation) (proto.Message, error) {
 	if !s.Organisation(c.Organisation) {
 		return nil, decider.Refuse("initiative/not-organisation")
 	}
@@ -52,13 +52,12 @@ func setDelegation(s *State, c *commandv1.SetDelegation, at *timestamppb.Timesta
 		}
 	}
 
-	was, set := s.Delegations[c.Organisation]
-	if set && was.Seats == c.Seats && slices.Equal(was.Delegates, c.Delegates) {
+	current, exists := s.Delegations[c.Organisation]
+	if exists && current.Seats == c.Seats && slices.Equal(current.Delegates, c.Delegates) {
 		return nil, nil
 	}
 
-	fact := &eventv1.DelegationSet{Organisation: c.Organisation, Seats: c.Seats, Delegates: c.Delegates}
-	return []*eventv1.Event{eventv1.NewEvent(at, fact)}, nil
+	return &eventv1.DelegationSet{Organisation: c.Organisation, Seats: c.Seats, Delegates: c.Delegates}, nil
 }
 
 func (s *State) evolveDelegation(e *eventv1.DelegationSet) {
@@ -68,8 +67,8 @@ func (s *State) evolveDelegation(e *eventv1.DelegationSet) {
 	s.Delegations[e.Organisation] = Delegation{e.Seats, e.Delegates}
 }
 
-// MissingExperts returns how many experts are missing for a planned number of experts for each professional, and how many
-// seats would have to change from a professional to an expert instead.
+// MissingExperts returns how many experts are missing for a planned number of experts for each professional, and how
+// many seats would have to change from a professional to an expert instead.
 func MissingExperts(experts, professionals, planned int) (missing, changes int) {
 	missing = max(0, planned*professionals-experts)
 	return missing, (missing + planned) / (planned + 1)

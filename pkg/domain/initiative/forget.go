@@ -1,9 +1,11 @@
 package initiative
 
 import (
+	"bytes"
+	"maps"
 	"slices"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -20,25 +22,28 @@ import (
 
 // forget returns the event that destroys a participant's keys. A repeated command names only new keys, so the clerk
 // can repeat it until none is left.
-func forget(s *State, c *commandv1.ForgetParticipant, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func (s *State) forget(c *commandv1.ForgetParticipant) (proto.Message, error) {
 	i, ok := s.index[c.Participant]
 	if !ok {
 		return nil, decider.Refuse("initiative/not-enrolled", "participant", c.Participant)
 	}
 
-	m := s.Members[i]
+	member := s.Members[i]
 	var keys [][]byte
-	for _, key := range slices.Concat(decider.Keys(m.Ref.Sealed, m.Name.Sealed), c.Keys) {
-		if !slices.ContainsFunc(keys, func(k []byte) bool { return string(k) == string(key) }) && !m.destroyed[string(key)] {
+	for _, key := range slices.Concat(decider.Keys(member.Ref.Sealed, member.Name.Sealed), c.Keys) {
+		listed := slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
+		if !listed && !member.destroyed[string(key)] {
 			keys = append(keys, key)
 		}
 	}
 
-	if m.Forgotten && len(keys) == 0 {
+	if member.Forgotten && len(keys) == 0 {
 		return nil, nil
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ParticipantForgotten{Participant: c.Participant, DestroyedKeys: keys, Reason: c.Reason.GetSealed()})}, nil
+	return &eventv1.ParticipantForgotten{
+		Participant: c.Participant, DestroyedKeys: keys, Reason: c.Reason.GetSealed(),
+	}, nil
 }
 
 // evolveForgotten folds the erasure. It also ends the person's tutor relations and open tasks.
@@ -48,36 +53,25 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 		return
 	}
 
-	m := &s.Members[i]
-	if !m.Forgotten {
-		m.ForgottenBecause = f.Words("reason", e.Reason)
+	member := &s.Members[i]
+	if !member.Forgotten {
+		member.ForgottenBecause = f.Words("reason", e.Reason)
 	}
 
-	was := m.destroyed
-	// copy: other goroutines may be reading the previous state
-	m.destroyed = make(map[string]bool, len(was)+len(e.DestroyedKeys))
-	for key := range was {
-		m.destroyed[key] = true
-	}
-
+	destroyed := map[string]bool{} // copy: other goroutines may be reading the previous state
+	maps.Copy(destroyed, member.destroyed)
 	for _, key := range e.DestroyedKeys {
-		m.destroyed[string(key)] = true
+		destroyed[string(key)] = true
 	}
 
-	m.Forgotten, m.Ref, m.Name = true, decider.Words{}, decider.Words{}
+	member.Forgotten, member.Ref, member.Name, member.destroyed = true, decider.Words{}, decider.Words{}, destroyed
 	s.anyForgotten = true
-	delete(s.tutors, e.Participant)
-
-	for who, tutor := range s.tutors {
-		if tutor == e.Participant {
-			delete(s.tutors, who)
-		}
-	}
+	maps.DeleteFunc(s.tutors, func(who, tutor string) bool { return who == e.Participant || tutor == e.Participant })
 
 	s.Tasks = slices.Clone(s.Tasks)
 	for n := range s.Tasks {
-		if t := &s.Tasks[n]; t.Participant == e.Participant && t.Open() {
-			t.End, t.EndedAt = eventv1.TaskEnd_TASK_END_DROPPED, f.Event.OccurredAt.AsTime()
+		if task := &s.Tasks[n]; task.Participant == e.Participant && task.Open() {
+			task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_DROPPED, f.Event.OccurredAt.AsTime()
 		}
 	}
 }
@@ -90,13 +84,14 @@ func (s *State) Forgot(participant string) bool {
 
 // Present returns the members who can still take part, in the order of enrolment.
 // A person with two participants is listed once. An organisation with a delegation is omitted: its delegates take part.
-func (s *State) Present() (all []string) {
-	for _, m := range s.Members {
-		if _, delegates := s.Delegations[m.Participant]; !delegates && !m.Forgotten && s.mergedInto[m.Participant] == "" {
-			all = append(all, m.Participant)
+func (s *State) Present() (members []string) {
+	for _, member := range s.Members {
+		_, hasDelegation := s.Delegations[member.Participant]
+		if !hasDelegation && !member.Forgotten && s.mergedInto[member.Participant] == "" {
+			members = append(members, member.Participant)
 		}
 	}
-	return all
+	return members
 }
 
 // AnyForgotten reports whether any member was erased.

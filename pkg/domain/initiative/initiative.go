@@ -24,6 +24,7 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -58,7 +59,7 @@ type State struct {
 	// from Members, so that a view of the members cannot reveal it.
 	tutors map[string]string
 	// mergedInto maps each merged participant to the one named in the merge, and merged to the first participant of
-	// that person. apart has the pairs that are two people. See merge.go.
+	// that person. differentPeople has the pairs that are two people. See merge.go.
 	mergedInto, merged map[string]string
 	differentPeople    map[pair]bool
 	splits             map[string]uint64
@@ -119,19 +120,19 @@ const (
 // have the same effect on minutes, files and other output. People without any record
 // of this consent, such as those from imported minutes, do not count as refusing.
 func (m *Member) Refuses(code string) bool {
-	i := m.consent(code)
+	i := m.consentIndex(code)
 	return m.Forgotten || i >= 0 && !m.Consents[i].Given
 }
 
 // SaysNo reports whether the member refused a consent explicitly.
 func (m *Member) SaysNo(code string) bool {
-	i := m.consent(code)
+	i := m.consentIndex(code)
 	return m.Forgotten || i >= 0 && !m.Consents[i].Given && !m.Consents[i].Unasked
 }
 
 // Gives reports whether the member gave a consent.
 func (m *Member) Gives(code string) bool {
-	i := m.consent(code)
+	i := m.consentIndex(code)
 	return !m.Forgotten && i >= 0 && m.Consents[i].Given
 }
 
@@ -148,7 +149,7 @@ func (s *State) SaysNo(participant, code string) bool {
 	return ok && s.Members[i].SaysNo(code)
 }
 
-func (m *Member) consent(code string) int {
+func (m *Member) consentIndex(code string) int {
 	return slices.IndexFunc(m.Consents, func(c Consent) bool { return c.Code == code })
 }
 
@@ -171,13 +172,13 @@ func (s *State) Clone() *State {
 func (s *State) Tutor(participant string) string { return s.tutors[participant] }
 
 // ChosenBy returns the members who chose this tutor, in the order of enrolment.
-func (s *State) ChosenBy(tutor string) (all []string) {
+func (s *State) ChosenBy(tutor string) (members []string) {
 	for _, m := range s.Members {
 		if tutor != "" && s.tutors[m.Participant] == tutor {
-			all = append(all, m.Participant)
+			members = append(members, m.Participant)
 		}
 	}
-	return all
+	return members
 }
 
 // Roll returns the capacity of a member.
@@ -191,7 +192,9 @@ func (s *State) Roll(participant string) (decision.Capacity, bool) {
 
 // Capacity returns the member's capacity.
 func (m *Member) Capacity() decision.Capacity {
-	return decision.Capacity{Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, SpeaksFor: m.SpeaksFor}
+	return decision.Capacity{
+		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, SpeaksFor: m.SpeaksFor,
+	}
 }
 
 // validCode is the form of codes that a department can add, for constituencies and consents.
@@ -209,98 +212,107 @@ func checkConstituency(code string) error {
 
 // Decide returns the events that a command causes, or refuses the command.
 func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, error) {
-	at := cmd.OccurredAt
-	if at == nil {
-		at = timestamppb.New(now)
-	}
-
-	if c, ok := cmd.Of.(*commandv1.Command_OpenInitiative); ok {
-		if s.Opened {
-			return nil, decider.Refuse("initiative/already-open", "initiative", c.OpenInitiative.Initiative)
-		}
-		o := c.OpenInitiative
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.InitiativeOpened{Title: o.Title.GetSealed(), Scope: o.Scope, Area: o.Area, Stage: o.Stage})}, nil
-	}
-
-	if !s.Opened {
+	if !s.Opened && cmd.GetOpenInitiative() == nil {
 		return nil, decider.Refuse("initiative/unknown")
 	}
 
+	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	emit := decider.Emitter(at)
+
 	switch c := cmd.Of.(type) {
+	case *commandv1.Command_OpenInitiative:
+		return emit(s.open(c.OpenInitiative))
 	case *commandv1.Command_DescribeInitiative:
-		d := c.DescribeInitiative
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.InitiativeDescribed{Title: d.Title.GetSealed(), Scope: d.Scope, Area: d.Area, Stage: d.Stage})}, nil
-	case *commandv1.Command_EnrolParticipants:
-		return enrol(s, c.EnrolParticipants, at)
-	case *commandv1.Command_DeclareCapacity:
-		d := c.DeclareCapacity
-		if err := s.checkMember(d.Participant); err != nil {
-			return nil, err
-		}
-		if err := checkConstituency(d.Constituency); err != nil {
-			return nil, err
-		}
-
-		was := s.Members[s.index[d.Participant]]
-		body, sides, err := checkBody(cmp.Or(d.Body, was.Body), d.SpeaksFor)
-		if err != nil {
-			return nil, err
-		}
-
-		// a command with only a constituency does not change the represented sides
-		if d.Body == "" && len(d.SpeaksFor) == 0 {
-			sides = strings.Fields(was.SpeaksFor)
-		}
-
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.CapacityDeclared{Participant: d.Participant, Constituency: d.Constituency, EmployedByDepartment: d.EmployedByDepartment,
-			Body: body, SpeaksFor: sides})}, nil
-	case *commandv1.Command_NameParticipant:
-		if err := s.checkMember(c.NameParticipant.Participant); err != nil {
-			return nil, err
-		}
-		was := s.Members[s.index[c.NameParticipant.Participant]].Name
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ParticipantNamed{Participant: c.NameParticipant.Participant, Name: c.NameParticipant.Name.GetSealed(), DestroyedKeys: decider.Keys(was.Sealed)})}, nil
-	case *commandv1.Command_StateConsents:
-		return stateConsents(s, c.StateConsents, cmd.Actor, at)
-	case *commandv1.Command_ReportUnloggedDecision:
-		return reportUnlogged(s, c.ReportUnloggedDecision, at)
-	case *commandv1.Command_ChooseTutor:
-		return chooseTutor(s, c.ChooseTutor, at)
-	case *commandv1.Command_SetDelegation:
-		return setDelegation(s, c.SetDelegation, at)
-	case *commandv1.Command_SetStandingRule:
-		return setStandingRule(s, c.SetStandingRule, at)
-	case *commandv1.Command_ConfirmPerson: // recorded each time, because each command is about another device
-		if err := s.checkMember(c.ConfirmPerson.Participant); err != nil {
-			return nil, err
-		}
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.PersonConfirmed{Participant: c.ConfirmPerson.Participant})}, nil
-	case *commandv1.Command_MergeSeats:
-		return mergeSeats(s, c.MergeSeats, at)
-	case *commandv1.Command_SplitSeats:
-		return splitSeats(s, c.SplitSeats, at)
-	case *commandv1.Command_TakeTask:
-		return takeTask(s, c.TakeTask, cmd.Actor, at)
-	case *commandv1.Command_EndTask:
-		return endTask(s, c.EndTask, cmd.Actor, at)
-	case *commandv1.Command_ForgetParticipant:
-		return forget(s, c.ForgetParticipant, at)
+		return emit(describe(c.DescribeInitiative), nil)
 	case *commandv1.Command_SetPublication:
-		p := c.SetPublication
-		unnamed := p.MinutesWithoutNames
-		if unnamed != nil && *unnamed == s.MinutesWithoutNames {
-			unnamed = nil
-		}
-		if p.Public == s.Public && unnamed == nil {
-			return nil, nil // no change
-		}
+		return emit(s.setPublication(c.SetPublication), nil)
+	case *commandv1.Command_SetStandingRule:
+		return emit(setStandingRule(c.SetStandingRule))
+	case *commandv1.Command_ReportUnloggedDecision:
+		return emit(s.reportUnlogged(c.ReportUnloggedDecision, at.AsTime()))
 
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.PublicationSet{
-			Public: p.Public, MinutesWithoutNames: unnamed,
-		})}, nil
+	case *commandv1.Command_EnrolParticipants:
+		return s.enrol(c.EnrolParticipants, at)
+	case *commandv1.Command_DeclareCapacity:
+		return emit(s.declareCapacity(c.DeclareCapacity))
+	case *commandv1.Command_NameParticipant:
+		return emit(s.nameParticipant(c.NameParticipant))
+	case *commandv1.Command_StateConsents:
+		return s.stateConsents(c.StateConsents, cmd.Actor, at)
+	case *commandv1.Command_ChooseTutor:
+		return emit(s.chooseTutor(c.ChooseTutor))
+	case *commandv1.Command_SetDelegation:
+		return emit(s.setDelegation(c.SetDelegation))
+	case *commandv1.Command_ConfirmPerson: // recorded each time, because each command is about another device
+		participant := c.ConfirmPerson.Participant
+		return emit(&eventv1.PersonConfirmed{Participant: participant}, s.checkMember(participant))
+	case *commandv1.Command_MergeSeats:
+		return emit(s.mergeSeats(c.MergeSeats))
+	case *commandv1.Command_SplitSeats:
+		return emit(s.splitSeats(c.SplitSeats))
+	case *commandv1.Command_ForgetParticipant:
+		return emit(s.forget(c.ForgetParticipant))
+
+	case *commandv1.Command_TakeTask:
+		return emit(s.takeTask(c.TakeTask, cmd.Actor))
+	case *commandv1.Command_EndTask:
+		return emit(s.endTask(c.EndTask, cmd.Actor))
 	}
 
 	return nil, decider.Refuse("initiative/not-its-command")
+}
+
+func (s *State) open(c *commandv1.OpenInitiative) (proto.Message, error) {
+	if s.Opened {
+		return nil, decider.Refuse("initiative/already-open", "initiative", c.Initiative)
+	}
+	return &eventv1.InitiativeOpened{Title: c.Title.GetSealed(), Scope: c.Scope, Area: c.Area, Stage: c.Stage}, nil
+}
+
+func describe(c *commandv1.DescribeInitiative) proto.Message {
+	return &eventv1.InitiativeDescribed{Title: c.Title.GetSealed(), Scope: c.Scope, Area: c.Area, Stage: c.Stage}
+}
+
+// setPublication returns nil if nothing changes.
+func (s *State) setPublication(c *commandv1.SetPublication) proto.Message {
+	if c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames {
+		return &eventv1.PublicationSet{Public: c.Public, MinutesWithoutNames: c.MinutesWithoutNames}
+	}
+	if c.Public != s.Public {
+		return &eventv1.PublicationSet{Public: c.Public}
+	}
+	return nil
+}
+
+func (s *State) declareCapacity(c *commandv1.DeclareCapacity) (proto.Message, error) {
+	if err := cmp.Or(s.checkMember(c.Participant), checkConstituency(c.Constituency)); err != nil {
+		return nil, err
+	}
+
+	member := s.Members[s.index[c.Participant]]
+	body, sides, err := checkBody(cmp.Or(c.Body, member.Body), c.SpeaksFor)
+	if err != nil {
+		return nil, err
+	}
+
+	// a command with only a constituency does not change the represented sides
+	if c.Body == "" && len(c.SpeaksFor) == 0 {
+		sides = strings.Fields(member.SpeaksFor)
+	}
+
+	return &eventv1.CapacityDeclared{
+		Participant: c.Participant, Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment,
+		Body: body, SpeaksFor: sides,
+	}, nil
+}
+
+// nameParticipant replaces a member's name, and destroys the previous one.
+func (s *State) nameParticipant(c *commandv1.NameParticipant) (proto.Message, error) {
+	if err := s.checkMember(c.Participant); err != nil {
+		return nil, err
+	}
+	keys := decider.Keys(s.Members[s.index[c.Participant]].Name.Sealed)
+	return &eventv1.ParticipantNamed{Participant: c.Participant, Name: c.Name.GetSealed(), DestroyedKeys: keys}, nil
 }
 
 func (s *State) checkMember(participant string) error {
@@ -313,37 +325,34 @@ func (s *State) checkMember(participant string) error {
 	return nil
 }
 
-func enrol(s *State, c *commandv1.EnrolParticipants, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func (s *State) enrol(c *commandv1.EnrolParticipants, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if len(c.Enrolments) == 0 {
 		return nil, decider.Refuse("initiative/nobody-named")
 	}
 
 	var events []*eventv1.Event
 	seen := map[string]bool{}
-	for _, e := range c.Enrolments {
-		if e.Participant == "" {
+	for _, enrolment := range c.Enrolments {
+		if enrolment.Participant == "" {
 			return nil, decider.Refuse("initiative/nobody-named")
 		}
-		if s.Forgot(e.Participant) {
+		if s.Forgot(enrolment.Participant) {
 			return nil, decider.Refuse("initiative/forgotten")
 		}
-		if _, already := s.index[e.Participant]; already || seen[e.Participant] {
-			return nil, decider.Refuse("initiative/already-enrolled", "participant", e.Participant)
+		if _, already := s.index[enrolment.Participant]; already || seen[enrolment.Participant] {
+			return nil, decider.Refuse("initiative/already-enrolled", "participant", enrolment.Participant)
 		}
 
-		seen[e.Participant] = true
-		if err := checkConstituency(e.Constituency); err != nil {
-			return nil, err
-		}
-
-		body, sides, err := checkBody(e.Body, e.SpeaksFor)
-		if err != nil {
+		seen[enrolment.Participant] = true
+		body, sides, err := checkBody(enrolment.Body, enrolment.SpeaksFor)
+		if err := cmp.Or(checkConstituency(enrolment.Constituency), err); err != nil {
 			return nil, err
 		}
 
 		events = append(events, eventv1.NewEvent(at, &eventv1.ParticipantEnrolled{
-			Participant: e.Participant, Ref: e.Ref.GetSealed(), Name: e.Name.GetSealed(),
-			Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, Body: body, SpeaksFor: sides,
+			Participant: enrolment.Participant, Ref: enrolment.Ref.GetSealed(), Name: enrolment.Name.GetSealed(),
+			Constituency: enrolment.Constituency, EmployedByDepartment: enrolment.EmployedByDepartment,
+			Body: body, SpeaksFor: sides,
 		}))
 	}
 
@@ -367,7 +376,7 @@ func checkBody(body string, speaksFor []string) (kind string, sides []string, er
 	}
 
 	for _, code := range speaksFor {
-		if code == "" || !validCode.MatchString(code) {
+		if !validCode.MatchString(code) {
 			return "", nil, decider.Refuse("initiative/constituency-malformed")
 		}
 	}
@@ -380,8 +389,8 @@ func checkBody(body string, speaksFor []string) (kind string, sides []string, er
 //
 // Facilitators may record the answers of people without a device. But they cannot turn a refusal into a consent,
 // nor give the consent to show the constituency beside the name: only the person can do that.
-func stateConsents(
-	s *State, c *commandv1.StateConsents, actor *eventv1.Actor, at *timestamppb.Timestamp,
+func (s *State) stateConsents(
+	c *commandv1.StateConsents, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err
@@ -390,22 +399,27 @@ func stateConsents(
 		return nil, decider.Refuse("initiative/no-consent-named")
 	}
 
-	so := Member{Consents: slices.Clone(s.Members[s.index[c.Participant]].Consents)}
+	trial := Member{Consents: slices.Clone(s.Members[s.index[c.Participant]].Consents)}
 	var events []*eventv1.Event
-	for _, x := range c.Consents {
-		if !validCode.MatchString(x.Consent) || x.Given && x.Unasked {
+	for _, answer := range c.Consents {
+		if !validCode.MatchString(answer.Consent) || answer.Given && answer.Unasked {
 			return nil, decider.Refuse("initiative/consent-malformed")
 		}
-		if x.Unasked && so.consent(x.Consent) >= 0 {
+		if answer.Unasked && trial.consentIndex(answer.Consent) >= 0 {
 			continue
 		}
 
 		byOther := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && actor.Participant != c.Participant
-		if byOther && x.Given && !so.Gives(x.Consent) && (so.SaysNo(x.Consent) || x.Consent == CapacityBesideName) {
+		onlyInPerson := trial.SaysNo(answer.Consent) || answer.Consent == CapacityBesideName
+		if byOther && answer.Given && !trial.Gives(answer.Consent) && onlyInPerson {
 			return nil, decider.Refuse("initiative/consent-of-another")
 		}
-		if so.setConsent(Consent{x.Consent, x.Version, x.Given, x.Unasked}) {
-			events = append(events, eventv1.NewEvent(at, &eventv1.ConsentStated{Participant: c.Participant, Consent: x.Consent, Version: x.Version, Given: x.Given, Unasked: x.Unasked}))
+
+		if trial.setConsent(Consent{answer.Consent, answer.Version, answer.Given, answer.Unasked}) {
+			events = append(events, eventv1.NewEvent(at, &eventv1.ConsentStated{
+				Participant: c.Participant, Consent: answer.Consent, Version: answer.Version,
+				Given: answer.Given, Unasked: answer.Unasked,
+			}))
 		}
 	}
 
@@ -414,9 +428,7 @@ func stateConsents(
 
 // reportUnlogged records that a decision was taken outside. Two reports
 // may be about the same decision, which cannot be detected.
-func reportUnlogged(
-	s *State, c *commandv1.ReportUnloggedDecision, at *timestamppb.Timestamp,
-) ([]*eventv1.Event, error) {
+func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, at time.Time) (proto.Message, error) {
 	if err := s.checkMember(c.By); err != nil {
 		return nil, err
 	}
@@ -429,12 +441,12 @@ func reportUnlogged(
 		if err != nil {
 			return nil, decider.Refuse("initiative/report-day")
 		}
-		if day.After(at.AsTime().Add(maxTimeZoneOffset)) {
+		if day.After(at.Add(maxTimeZoneOffset)) {
 			return nil, decider.Refuse("initiative/report-ahead")
 		}
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.UnloggedDecisionReported{By: c.By, Text: c.Text.GetSealed(), TakenOn: c.TakenOn})}, nil
+	return &eventv1.UnloggedDecisionReported{By: c.By, Text: c.Text.GetSealed(), TakenOn: c.TakenOn}, nil
 }
 
 // maxTimeZoneOffset is the largest difference between UTC and a local calendar.
@@ -442,7 +454,7 @@ const maxTimeZoneOffset = 14 * time.Hour
 
 // chooseTutor records a member's choice of a tutor. Repeating it causes no event. The gateway has checked that the
 // member sent the command.
-func chooseTutor(s *State, c *commandv1.ChooseTutor, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func (s *State) chooseTutor(c *commandv1.ChooseTutor) (proto.Message, error) {
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err
 	}
@@ -456,12 +468,12 @@ func chooseTutor(s *State, c *commandv1.ChooseTutor, at *timestamppb.Timestamp) 
 		return nil, decider.Refuse("initiative/tutor-unknown")
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.TutorChosen{Participant: c.Participant, Tutor: c.Tutor})}, nil
+	return &eventv1.TutorChosen{Participant: c.Participant, Tutor: c.Tutor}, nil
 }
 
 // setConsent stores an answer, and reports whether anything changed.
 func (m *Member) setConsent(c Consent) bool {
-	i := m.consent(c.Code)
+	i := m.consentIndex(c.Code)
 	if i < 0 {
 		m.Consents = append(m.Consents, c)
 		return true
@@ -476,22 +488,21 @@ func (m *Member) setConsent(c Consent) bool {
 func Evolve(s *State, f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_InitiativeOpened:
-		s.BegunSeq = f.Seq
-		s.Opened, s.Title, s.Scope, s.Area, s.Stage = true, f.Words("title", e.InitiativeOpened.Title), e.InitiativeOpened.Scope, e.InitiativeOpened.Area, e.InitiativeOpened.Stage
+		opened := e.InitiativeOpened
+		s.Opened, s.BegunSeq = true, f.Seq
+		s.Title, s.Scope, s.Area, s.Stage = f.Words("title", opened.Title), opened.Scope, opened.Area, opened.Stage
 	case *eventv1.Event_InitiativeDescribed:
-		s.Title, s.Scope, s.Area, s.Stage = f.Words("title", e.InitiativeDescribed.Title), e.InitiativeDescribed.Scope, e.InitiativeDescribed.Area, e.InitiativeDescribed.Stage
+		described := e.InitiativeDescribed
+		s.Title = f.Words("title", described.Title)
+		s.Scope, s.Area, s.Stage = described.Scope, described.Area, described.Stage
 	case *eventv1.Event_ParticipantEnrolled:
-		if s.index == nil {
-			s.index = map[string]int{}
-		}
-		p := e.ParticipantEnrolled
-		s.index[p.Participant] = len(s.Members)
-		s.Members = append(s.Members, Member{Participant: p.Participant, Ref: f.Words("ref", p.Ref), Name: f.Words("name", p.Name), Constituency: p.Constituency, EmployedByDepartment: p.EmployedByDepartment,
-			Body: p.Body, SpeaksFor: strings.Join(p.SpeaksFor, " ")})
+		s.evolveEnrolled(e.ParticipantEnrolled, f)
 	case *eventv1.Event_CapacityDeclared:
-		if i, ok := s.index[e.CapacityDeclared.Participant]; ok {
-			s.Members[i].Constituency, s.Members[i].EmployedByDepartment = e.CapacityDeclared.Constituency, e.CapacityDeclared.EmployedByDepartment
-			s.Members[i].Body, s.Members[i].SpeaksFor = e.CapacityDeclared.Body, strings.Join(e.CapacityDeclared.SpeaksFor, " ")
+		declared := e.CapacityDeclared
+		if i, ok := s.index[declared.Participant]; ok {
+			member := &s.Members[i]
+			member.Constituency, member.EmployedByDepartment = declared.Constituency, declared.EmployedByDepartment
+			member.Body, member.SpeaksFor = declared.Body, strings.Join(declared.SpeaksFor, " ")
 		}
 	case *eventv1.Event_ParticipantNamed:
 		if i, ok := s.index[e.ParticipantNamed.Participant]; ok {
@@ -503,8 +514,9 @@ func Evolve(s *State, f decider.Fact) {
 			s.Members[i].setConsent(Consent{c.Consent, c.Version, c.Given, c.Unasked})
 		}
 	case *eventv1.Event_UnloggedDecisionReported:
-		u := e.UnloggedDecisionReported
-		s.Unlogged = append(s.Unlogged, Unlogged{By: u.By, Text: f.Words("text", u.Text).By(u.By), TakenOn: u.TakenOn, At: f.Event.OccurredAt.AsTime(), Seq: f.Seq})
+		report, at := e.UnloggedDecisionReported, f.Event.OccurredAt.AsTime()
+		text := f.Words("text", report.Text).By(report.By)
+		s.Unlogged = append(s.Unlogged, Unlogged{By: report.By, Text: text, TakenOn: report.TakenOn, At: at, Seq: f.Seq})
 	case *eventv1.Event_TutorChosen:
 		if s.tutors == nil {
 			s.tutors = map[string]string{}
@@ -519,9 +531,9 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_TaskEnded:
 		s.evolveTaskEnded(e.TaskEnded, f.Event.OccurredAt.AsTime())
 	case *eventv1.Event_SeatsMerged:
-		s.foldMergeOrSplit(e.SeatsMerged.Participant, e.SeatsMerged.Into, true, f)
+		s.evolveMerged(e.SeatsMerged)
 	case *eventv1.Event_SeatsSplit:
-		s.foldMergeOrSplit(e.SeatsSplit.Participant, e.SeatsSplit.From, false, f)
+		s.evolveSplit(e.SeatsSplit, f)
 	case *eventv1.Event_ParticipantForgotten:
 		s.evolveForgotten(e.ParticipantForgotten, f)
 	case *eventv1.Event_PublicationSet:
@@ -530,4 +542,17 @@ func Evolve(s *State, f decider.Fact) {
 			s.MinutesWithoutNames = *unnamed
 		}
 	}
+}
+
+func (s *State) evolveEnrolled(e *eventv1.ParticipantEnrolled, f decider.Fact) {
+	if s.index == nil {
+		s.index = map[string]int{}
+	}
+
+	s.index[e.Participant] = len(s.Members)
+	s.Members = append(s.Members, Member{
+		Participant: e.Participant, Ref: f.Words("ref", e.Ref), Name: f.Words("name", e.Name),
+		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment,
+		Body: e.Body, SpeaksFor: strings.Join(e.SpeaksFor, " "),
+	})
 }

@@ -1,9 +1,10 @@
 package initiative
 
 import (
+	"cmp"
 	"maps"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -17,7 +18,7 @@ import (
 // pair has two participants in the order of their enrolment.
 type pair struct{ first, second string }
 
-func (s *State) pairOf(a, b string) pair {
+func (s *State) orderedPair(a, b string) pair {
 	if s.index[b] < s.index[a] {
 		a, b = b, a
 	}
@@ -42,20 +43,17 @@ func (s *State) Merged() map[string]string { return s.merged }
 func (s *State) Split() map[string]uint64 { return s.splits }
 
 // TwoPeople reports whether the group stated that two participants are two people.
-func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.pairOf(a, b)] }
+func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.orderedPair(a, b)] }
 
-func mergeSeats(s *State, c *commandv1.MergeSeats, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	for _, who := range []string{c.Participant, c.With} {
-		if err := s.checkMember(who); err != nil {
-			return nil, err
-		}
+func (s *State) mergeSeats(c *commandv1.MergeSeats) (proto.Message, error) {
+	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.With)); err != nil {
+		return nil, err
 	}
-
 	if c.Participant == c.With {
 		return nil, decider.Refuse("initiative/merge-oneself")
 	}
 
-	p := s.pairOf(s.Person(c.Participant), s.Person(c.With))
+	p := s.orderedPair(s.Person(c.Participant), s.Person(c.With))
 	switch {
 	case p.first == p.second:
 		return nil, nil // already merged
@@ -63,17 +61,15 @@ func mergeSeats(s *State, c *commandv1.MergeSeats, at *timestamppb.Timestamp) ([
 		return nil, decider.Refuse("initiative/merge-body")
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.SeatsMerged{Participant: p.second, Into: p.first})}, nil
+	return &eventv1.SeatsMerged{Participant: p.second, Into: p.first}, nil
 }
 
-func splitSeats(s *State, c *commandv1.SplitSeats, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	for _, who := range []string{c.Participant, c.From} {
-		if err := s.checkMember(who); err != nil {
-			return nil, err
-		}
+func (s *State) splitSeats(c *commandv1.SplitSeats) (proto.Message, error) {
+	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.From)); err != nil {
+		return nil, err
 	}
 
-	p := s.pairOf(c.Participant, c.From)
+	p := s.orderedPair(c.Participant, c.From)
 	switch {
 	case c.Participant == c.From:
 		return nil, decider.Refuse("initiative/merge-oneself")
@@ -81,37 +77,44 @@ func splitSeats(s *State, c *commandv1.SplitSeats, at *timestamppb.Timestamp) ([
 		return nil, nil // already recorded
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.SeatsSplit{Participant: p.second, From: p.first})}, nil
+	return &eventv1.SeatsSplit{Participant: p.second, From: p.first}, nil
 }
 
-// foldMergeOrSplit folds SeatsMerged and SeatsSplit. It replaces the maps, because other goroutines may be reading the
-// previous state.
-//
-// A split by one of the two participants only undoes the merge. It does not state that they are two people, so the
+func (s *State) evolveMerged(e *eventv1.SeatsMerged) {
+	s.editMerges(func() {
+		s.mergedInto[e.Participant] = e.Into
+		delete(s.differentPeople, s.orderedPair(e.Participant, e.Into))
+	})
+}
+
+// evolveSplit undoes a merge. A split by one of the two participants does not state that they are two people, so the
 // facilitator still sees that their names are similar.
-func (s *State) foldMergeOrSplit(participant, with string, merges bool, f decider.Fact) {
-	into, apart, splits := maps.Clone(s.mergedInto), maps.Clone(s.differentPeople), maps.Clone(s.splits)
-	if into == nil {
-		into, apart, splits = map[string]string{}, map[pair]bool{}, map[string]uint64{}
-	}
-
-	if merges {
-		into[participant] = with
-		delete(apart, s.pairOf(participant, with))
-	} else {
-		if into[participant] != "" {
-			splits[participant] = f.Seq
+func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
+	s.editMerges(func() {
+		if s.mergedInto[e.Participant] != "" {
+			s.splits[e.Participant] = f.Seq
 		}
-		delete(into, participant)
+		delete(s.mergedInto, e.Participant)
 		if f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_PARTICIPANT {
-			apart[s.pairOf(participant, with)] = true
+			s.differentPeople[s.orderedPair(e.Participant, e.From)] = true
 		}
+	})
+}
+
+// editMerges runs edit on copies of the maps, because other goroutines may be reading the previous state. Then it
+// finds the first participant of each merged one.
+func (s *State) editMerges(edit func()) {
+	s.mergedInto, s.differentPeople, s.splits = maps.Clone(s.mergedInto), maps.Clone(s.differentPeople), maps.Clone(s.splits)
+	if s.mergedInto == nil {
+		s.mergedInto, s.differentPeople, s.splits = map[string]string{}, map[pair]bool{}, map[string]uint64{}
 	}
 
-	s.mergedInto, s.differentPeople, s.splits, s.merged = into, apart, splits, make(map[string]string, len(into))
-	for second, first := range into {
-		for into[first] != "" { // merged into an earlier participant itself
-			first = into[first]
+	edit()
+
+	s.merged = make(map[string]string, len(s.mergedInto))
+	for second, first := range s.mergedInto {
+		for s.mergedInto[first] != "" { // merged into an earlier participant itself
+			first = s.mergedInto[first]
 		}
 		s.merged[second] = first
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
@@ -49,31 +48,32 @@ func (s *State) StandingRuleSince(since time.Time) *StandingRule {
 
 // setStandingRule refuses a rule that is inconsistent, has no source, or names people, because the rule also
 // applies to meetings with other participants.
-func setStandingRule(s *State, c *commandv1.SetStandingRule, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	r := c.Rule
-	if r.GetMethod() == eventv1.Method_METHOD_SOLE || r.GetHolder() != "" || r.GetChair() != "" || len(r.GetVeto()) > 0 || len(r.GetRequiresFor()) > 0 {
+func setStandingRule(c *commandv1.SetStandingRule) (proto.Message, error) {
+	rule := c.Rule
+	if rule.GetMethod() == eventv1.Method_METHOD_SOLE || rule.GetHolder() != "" || rule.GetChair() != "" ||
+		len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0 {
 		return nil, decider.Refuse("initiative/standing-rule-names-people")
 	}
-	if err := decision.CheckStandingRule(r); err != nil {
+	if err := decision.CheckStandingRule(rule); err != nil {
 		return nil, err
 	}
 	if c.Rule != nil && c.Source.GetSealed() == nil {
 		return nil, decider.Refuse("initiative/standing-rule-without-source")
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.StandingRuleSet{Rule: proto.CloneOf(c.Rule), Source: c.Source.GetSealed(), Since: c.Since})}, nil
+	return &eventv1.StandingRuleSet{Rule: proto.CloneOf(rule), Source: c.Source.GetSealed(), Since: c.Since}, nil
 }
 
 func (s *State) evolveStandingRule(e *eventv1.StandingRuleSet, f decider.Fact) {
-	r := StandingRule{Rule: e.Rule, Seq: f.Seq}
+	rule := StandingRule{Rule: e.Rule, Seq: f.Seq}
 	if e.Source != nil {
-		r.Source = f.Words("source", e.Source)
+		rule.Source = f.Words("source", e.Source)
 	}
 	if e.Since != nil {
-		r.Since = e.Since.AsTime()
+		rule.Since = e.Since.AsTime()
 	}
 
-	s.StandingRules = slices.DeleteFunc(slices.Clone(s.StandingRules), func(old StandingRule) bool { return old.Since.Equal(r.Since) })
-	s.StandingRules = append(s.StandingRules, r)
+	sameDate := func(old StandingRule) bool { return old.Since.Equal(rule.Since) }
+	s.StandingRules = append(slices.DeleteFunc(slices.Clone(s.StandingRules), sameDate), rule)
 	slices.SortFunc(s.StandingRules, func(a, b StandingRule) int { return a.Since.Compare(b.Since) })
 }

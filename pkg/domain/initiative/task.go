@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -40,107 +40,106 @@ func (t *Task) Open() bool { return t.End == eventv1.TaskEnd_TASK_END_UNSPECIFIE
 // maxOpenTasks is the maximum number of open tasks in an initiative: ten times what a group can keep track of.
 const maxOpenTasks = 200
 
-// mayTouch refuses changes by participants to tasks of other people.
-func (s *State) mayTouch(t *Task, actor *eventv1.Actor) error {
-	if actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT && t.Participant != "" &&
-		s.Person(t.Participant) != actor.Participant {
-		return decider.Refuse("initiative/task-of-another")
-	}
-	return nil
-}
-
-func (s *State) task(number uint32) (*Task, error) {
+// editableTask returns a task that the actor may change. Participants cannot change the tasks of other people.
+func (s *State) editableTask(number uint32, actor *eventv1.Actor) (*Task, error) {
 	if number == 0 || int(number) > len(s.Tasks) {
 		return nil, decider.Refuse("initiative/task-unknown")
 	}
-	return &s.Tasks[number-1], nil
-}
 
-func takeTask(s *State, c *commandv1.TakeTask, actor *eventv1.Actor, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	if c.Participant != "" {
-		if err := s.checkMember(c.Participant); err != nil {
-			return nil, err
-		}
+	task := &s.Tasks[number-1]
+	byParticipant := actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
+	if byParticipant && task.Participant != "" && s.Person(task.Participant) != actor.Participant {
+		return nil, decider.Refuse("initiative/task-of-another")
 	}
 
+	return task, nil
+}
+
+// takeTask changes the task with the command's number, or adds one if the number is 0.
+func (s *State) takeTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Message, error) {
+	if err := s.checkMember(c.Participant); c.Participant != "" && err != nil {
+		return nil, err
+	}
 	if _, err := time.Parse(time.DateOnly, c.Due); c.Due != "" && err != nil {
 		return nil, decider.Refuse("initiative/task-day")
 	}
 
-	told := &eventv1.TaskTaken{Number: c.Number, Text: c.Text.GetSealed(), Participant: c.Participant, Due: c.Due, Session: c.Session, Item: c.Item}
+	fact := &eventv1.TaskTaken{
+		Number: c.Number, Text: c.Text.GetSealed(), Participant: c.Participant, Due: c.Due, Session: c.Session, Item: c.Item,
+	}
 	if c.Number == 0 {
-		if told.Text == nil {
-			return nil, decider.Refuse("initiative/task-without-words")
-		}
-
-		open := 0
-		for i := range s.Tasks {
-			if s.Tasks[i].Open() {
-				open++
-			}
-		}
-
-		if open >= maxOpenTasks {
-			return nil, decider.Refuse("initiative/task-too-many", "most", strconv.Itoa(maxOpenTasks))
-		}
-
-		told.Number = uint32(len(s.Tasks)) + 1
-		return []*eventv1.Event{eventv1.NewEvent(at, told)}, nil
+		return s.addTask(fact)
 	}
 
-	t, err := s.task(c.Number)
-	if err == nil {
-		err = s.mayTouch(t, actor)
-	}
-
+	task, err := s.editableTask(c.Number, actor)
 	if err != nil {
 		return nil, err
 	}
-	if told.Session == "" && told.Item == "" { // keep the original meeting and item
-		told.Session, told.Item = t.Session, t.Item
+
+	if fact.Session == "" && fact.Item == "" { // keep the original meeting and item
+		fact.Session, fact.Item = task.Session, task.Item
 	}
-	if t.Open() && told.Text == nil && t.Participant == told.Participant && t.Due == told.Due && t.Session == told.Session && t.Item == told.Item {
+	if task.Open() && fact.Text == nil && task.Participant == fact.Participant && task.Due == fact.Due &&
+		task.Session == fact.Session && task.Item == fact.Item {
 		return nil, nil // no change
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, told)}, nil
+	return fact, nil
 }
 
-func endTask(s *State, c *commandv1.EndTask, actor *eventv1.Actor, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	t, err := s.task(c.Number)
-	if err == nil {
-		err = s.mayTouch(t, actor)
+// addTask gives a new task its number.
+func (s *State) addTask(fact *eventv1.TaskTaken) (proto.Message, error) {
+	if fact.Text == nil {
+		return nil, decider.Refuse("initiative/task-without-words")
 	}
 
+	open := 0
+	for i := range s.Tasks {
+		if s.Tasks[i].Open() {
+			open++
+		}
+	}
+	if open >= maxOpenTasks {
+		return nil, decider.Refuse("initiative/task-too-many", "most", strconv.Itoa(maxOpenTasks))
+	}
+
+	fact.Number = uint32(len(s.Tasks)) + 1
+	return fact, nil
+}
+
+func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Message, error) {
+	task, err := s.editableTask(c.Number, actor)
 	switch {
 	case err != nil:
 		return nil, err
 	case c.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED:
 		return nil, decider.Refuse("initiative/task-end")
-	case c.End == t.End, c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && t.Open() && t.Participant == "":
+	case c.End == task.End, c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && task.Open() && task.Participant == "":
 		return nil, nil // no change
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.TaskEnded{Number: c.Number, End: c.End})}, nil
+	return &eventv1.TaskEnded{Number: c.Number, End: c.End}, nil
 }
 
 func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
-	t := Task{Number: e.Number, TakenAt: f.Event.OccurredAt.AsTime()}
+	task := Task{Number: e.Number, TakenAt: f.Event.OccurredAt.AsTime()}
 	if int(e.Number) <= len(s.Tasks) {
-		t = s.Tasks[e.Number-1]
+		task = s.Tasks[e.Number-1]
 	}
 	if e.Text != nil {
-		t.Text = f.Words("text", e.Text)
+		task.Text = f.Words("text", e.Text)
 	}
 
-	t.Participant, t.Due, t.Session, t.Item, t.End, t.EndedAt = e.Participant, e.Due, e.Session, e.Item, eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+	task.Participant, task.Due, task.Session, task.Item = e.Participant, e.Due, e.Session, e.Item
+	task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+
 	if int(e.Number) <= len(s.Tasks) {
 		s.Tasks = slices.Clone(s.Tasks) // copy: other goroutines may be reading the previous state
-		s.Tasks[e.Number-1] = t
+		s.Tasks[e.Number-1] = task
 		return
 	}
 
-	s.Tasks = append(s.Tasks, t)
+	s.Tasks = append(s.Tasks, task)
 }
 
 func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, at time.Time) {
@@ -149,11 +148,11 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, at time.Time) {
 	}
 
 	s.Tasks = slices.Clone(s.Tasks)
-	t := &s.Tasks[e.Number-1]
+	task := &s.Tasks[e.Number-1]
 	if e.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK {
-		t.Participant, t.End, t.EndedAt = "", eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+		task.Participant, task.End, task.EndedAt = "", eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 		return
 	}
 
-	t.End, t.EndedAt = e.End, at
+	task.End, task.EndedAt = e.End, at
 }

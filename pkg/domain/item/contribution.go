@@ -1,6 +1,7 @@
 package item
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -44,16 +45,18 @@ type Contribution struct {
 
 // In returns the contributions of one session, in order.
 func (s *State) In(session string) []Contribution {
-	var in []Contribution
+	var contributions []Contribution
 	for _, c := range s.Contributions {
 		if c.Session == session {
-			in = append(in, c)
+			contributions = append(contributions, c)
 		}
 	}
-	return in
+	return contributions
 }
 
-func record(s *State, c *commandv1.RecordContributions, roll decision.Roll, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func (s *State) recordContributions(
+	c *commandv1.RecordContributions, roll decision.Roll, at *timestamppb.Timestamp,
+) ([]*eventv1.Event, error) {
 	if err := s.checkDiscussed(); err != nil {
 		return nil, err
 	}
@@ -61,39 +64,42 @@ func record(s *State, c *commandv1.RecordContributions, roll decision.Roll, at *
 		return nil, decider.Refuse("item/nothing-said")
 	}
 
-	said := s.recordedIn(c.Session)
+	recorded := s.recordedIn(c.Session)
 	var events []*eventv1.Event
-	for _, x := range c.Contributions {
-		r, err := nextContribution(x, c.Session, said, roll)
+	for _, contribution := range c.Contributions {
+		next, err := nextContribution(contribution, c.Session, recorded, roll)
 		if err != nil {
 			return nil, err
 		}
-		said = append(said, r)
-		events = append(events, eventv1.NewEvent(at, r))
+		recorded = append(recorded, next)
+		events = append(events, eventv1.NewEvent(at, next))
 	}
 
 	return events, nil
 }
 
-func correct(s *State, c *commandv1.CorrectContributions, actor *eventv1.Actor, roll decision.Roll) (*eventv1.ContributionsCorrected, error) {
+// correctContributions replaces all contributions of a session, and destroys their texts.
+func (s *State) correctContributions(
+	c *commandv1.CorrectContributions, actor *eventv1.Actor, roll decision.Roll,
+) (proto.Message, error) {
 	if err := s.checkReplaceable(c.Session, actor); err != nil {
 		return nil, err
 	}
 
 	fact := &eventv1.ContributionsCorrected{Session: c.Session}
-	for _, x := range c.Contributions {
-		r, err := nextContribution(x, c.Session, fact.Contributions, roll)
+	for _, contribution := range c.Contributions {
+		next, err := nextContribution(contribution, c.Session, fact.Contributions, roll)
 		if err != nil {
 			return nil, err
 		}
-		if was := s.existing(r); was != nil && was.Withdrawn {
-			r.Text = nil // importing a file does not restore a withdrawn text
+		if previous := s.existing(next); previous != nil && previous.Withdrawn {
+			next.Text = nil // importing a file does not restore a withdrawn text
 		}
-		fact.Contributions = append(fact.Contributions, r)
+		fact.Contributions = append(fact.Contributions, next)
 	}
 
-	for _, x := range s.In(c.Session) {
-		fact.DestroyedKeys = append(fact.DestroyedKeys, decider.Keys(x.Text)...)
+	for _, contribution := range s.In(c.Session) {
+		fact.DestroyedKeys = append(fact.DestroyedKeys, decider.Keys(contribution.Text)...)
 	}
 
 	return fact, nil
@@ -108,21 +114,19 @@ func (s *State) checkDiscussed() error {
 }
 
 func (s *State) recordedIn(session string) []*eventv1.ContributionRecorded {
-	var said []*eventv1.ContributionRecorded
+	var recorded []*eventv1.ContributionRecorded
 	for _, c := range s.In(session) {
-		said = append(said, c.ContributionRecorded)
+		recorded = append(recorded, c.ContributionRecorded)
 	}
-	return said
+	return recorded
 }
 
 // nextContribution returns the next contribution of a session, after those in before.
 func nextContribution(
 	c *commandv1.Contribution, session string, before []*eventv1.ContributionRecorded, roll decision.Roll,
 ) (*eventv1.ContributionRecorded, error) {
-	for _, id := range []string{c.By, c.EnteredBy} {
-		if err := checkEnrolled(roll, id); err != nil {
-			return nil, err
-		}
+	if err := cmp.Or(checkEnrolled(roll, c.By), checkEnrolled(roll, c.EnteredBy)); err != nil {
+		return nil, err
 	}
 
 	number := len(before) + 1
@@ -137,49 +141,53 @@ func nextContribution(
 		return nil, decider.Refuse("item/reply-without-answer")
 	case int(c.TakesUp) >= number:
 		return nil, decider.Refuse("item/takes-up-nothing", "number", strconv.Itoa(int(c.TakesUp)))
-	case c.Amends != 0 && c.Kind != proposal:
+	case c.Amends != 0 && c.Kind != kindProposal:
 		return nil, decider.Refuse("item/amends-without-proposal")
-	case c.Amends != 0 && (int(c.Amends) >= number || before[c.Amends-1].Kind != proposal):
+	case c.Amends != 0 && (int(c.Amends) >= number || before[c.Amends-1].Kind != kindProposal):
 		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(int(c.Amends)))
 	}
 
 	return &eventv1.ContributionRecorded{
 		Session: session, Number: uint32(number), By: c.By, Kind: c.Kind, Seconds: c.Seconds,
-		Text: c.Text.GetSealed(), Answers: c.Answers, Reply: c.Reply, EnteredBy: c.EnteredBy, Amends: c.Amends, TakesUp: c.TakesUp,
-		ReportsOn: c.ReportsOn,
+		Text: c.Text.GetSealed(), Answers: c.Answers, Reply: c.Reply, EnteredBy: c.EnteredBy,
+		Amends: c.Amends, TakesUp: c.TakesUp, ReportsOn: c.ReportsOn,
 	}, nil
 }
 
-const proposal = eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
+const kindProposal = eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
 
-func (s *State) contribution(session string, number uint32) int {
-	return slices.IndexFunc(s.Contributions, func(c Contribution) bool { return c.Session == session && c.Number == number })
+func (s *State) contributionIndex(session string, number uint32) int {
+	return slices.IndexFunc(s.Contributions, func(c Contribution) bool {
+		return c.Session == session && c.Number == number
+	})
 }
 
 // evolveContributions folds the events about contributions.
 func (s *State) evolveContributions(f decider.Fact) {
-	at, session := f.Event.OccurredAt.AsTime(), ""
+	var session string
+	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_ContributionRecorded:
 		session = e.ContributionRecorded.Session
 		s.Contributions = append(s.Contributions, newContribution(e.ContributionRecorded, at, f))
 	case *eventv1.Event_ContributionsCorrected:
 		session = e.ContributionsCorrected.Session
-		kept := slices.DeleteFunc(slices.Clone(s.Contributions), func(c Contribution) bool { return c.Session == session })
+		contributions := slices.Clone(s.Contributions)
+		contributions = slices.DeleteFunc(contributions, func(c Contribution) bool { return c.Session == session })
 		for _, c := range e.ContributionsCorrected.Contributions {
-			kept = append(kept, newContribution(c, at, f).withHistoryOf(s.existing(c)))
+			contributions = append(contributions, newContribution(c, at, f).withHistoryOf(s.existing(c)))
 		}
-		s.Contributions = kept
+		s.Contributions = contributions
 	case *eventv1.Event_ContributionWorded:
 		session = e.ContributionWorded.Session
-		i := s.contribution(session, e.ContributionWorded.Number)
+		i := s.contributionIndex(session, e.ContributionWorded.Number)
 		if i < 0 {
 			return
 		}
 		s.Contributions[i] = reworded(s.Contributions[i], e.ContributionWorded, at, f)
 	case *eventv1.Event_ContributionWithdrawn:
 		session = e.ContributionWithdrawn.Session
-		s.changeContribution(session, e.ContributionWithdrawn.Number, func(c *Contribution) { c.removeText() })
+		s.changeContribution(session, e.ContributionWithdrawn.Number, (*Contribution).removeText)
 	case *eventv1.Event_ContributionForgotten:
 		session = e.ContributionForgotten.Session
 		s.changeContribution(session, e.ContributionForgotten.Number, func(c *Contribution) {
@@ -189,7 +197,8 @@ func (s *State) evolveContributions(f decider.Fact) {
 	case *eventv1.Event_ContributionHidden:
 		session = e.ContributionHidden.Session
 		s.changeContribution(session, e.ContributionHidden.Number, func(c *Contribution) {
-			c.Hidden, c.Words.Hidden, c.Reason = !e.ContributionHidden.Shown, !e.ContributionHidden.Shown, f.Words("reason", e.ContributionHidden.Reason)
+			c.Hidden, c.Words.Hidden = !e.ContributionHidden.Shown, !e.ContributionHidden.Shown
+			c.Reason = f.Words("reason", e.ContributionHidden.Reason)
 		})
 	default:
 		return
@@ -198,7 +207,6 @@ func (s *State) evolveContributions(f decider.Fact) {
 	if s.SaidSeq == nil {
 		s.SaidSeq = map[string]uint64{}
 	}
-
 	s.SaidSeq[session] = f.Seq
 }
 
@@ -211,25 +219,24 @@ func newContribution(c *eventv1.ContributionRecorded, at time.Time, f decider.Fa
 
 // reworded returns the contribution with its new text or kind. It
 // clones the recorded event, which other copies of the state share.
-func reworded(c Contribution, w *eventv1.ContributionWorded, at time.Time, f decider.Fact) Contribution {
-	r := proto.CloneOf(c.ContributionRecorded)
-	if w.Kind != r.Kind {
-		r.Kind, c.SortedSeq = w.Kind, f.Seq
+func reworded(c Contribution, worded *eventv1.ContributionWorded, at time.Time, f decider.Fact) Contribution {
+	recorded := proto.CloneOf(c.ContributionRecorded)
+	if worded.Kind != recorded.Kind {
+		recorded.Kind, c.SortedSeq = worded.Kind, f.Seq
 		if at.After(c.SortedAt) {
 			c.SortedAt = at
 		}
 	}
 
-	if w.Text != nil {
-		if r.Text != nil || c.Withdrawn {
+	if worded.Text != nil {
+		if recorded.Text != nil || c.Withdrawn {
 			c.Corrections, c.CorrectedAt = c.Corrections+1, at
 		}
-		r.Text, r.EnteredBy, c.Words, c.OwnHand = w.Text, w.EnteredBy, f.Words(
-			"text", w.Text,
-		).By(r.By), recordedBySpeaker(f, r.By)
+		recorded.Text, recorded.EnteredBy = worded.Text, worded.EnteredBy
+		c.Words, c.OwnHand = f.Words("text", worded.Text).By(recorded.By), recordedBySpeaker(f, recorded.By)
 		c.Withdrawn, c.Hidden, c.Forgotten, c.Reason = false, false, false, decider.Words{}
 	}
 
-	c.ContributionRecorded = r
+	c.ContributionRecorded = recorded
 	return c
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -33,39 +34,42 @@ type Floor struct {
 
 // Floor returns the floor of one session. The caller must not modify it.
 func (s *State) Floor(session string) Floor {
-	if i := s.floor(session); i >= 0 {
+	if i := s.floorIndex(session); i >= 0 {
 		return s.floors[i]
 	}
 	return Floor{Session: session}
 }
 
-func (s *State) floor(session string) int {
+func (s *State) floorIndex(session string) int {
 	return slices.IndexFunc(s.floors, func(f Floor) bool { return f.Session == session })
 }
 
-func raise(s *State, c *commandv1.RaiseHand, roll decision.Roll, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	if err := s.checkSpeaker(c.Participant, roll); err != nil {
+// raiseHand changes nothing if the hand is already raised or the person is speaking.
+func (s *State) raiseHand(c *commandv1.RaiseHand, roll decision.Roll) (proto.Message, error) {
+	floor := s.Floor(c.Session)
+	err := s.checkSpeaker(c.Participant, roll)
+	if err != nil || floor.Speaking == c.Participant || slices.Contains(floor.Hands, c.Participant) {
 		return nil, err
 	}
-	if f := s.Floor(c.Session); f.Speaking == c.Participant || slices.Contains(f.Hands, c.Participant) {
-		return nil, nil // the hand is already raised, or the person is speaking
-	}
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.HandRaised{Session: c.Session, Participant: c.Participant})}, nil
+	return &eventv1.HandRaised{Session: c.Session, Participant: c.Participant}, nil
 }
 
-func give(s *State, c *commandv1.GiveFloor, roll decision.Roll, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	if err := s.checkSpeaker(c.Participant, roll); err != nil {
+func (s *State) lowerHand(c *commandv1.LowerHand) (proto.Message, error) {
+	if !slices.Contains(s.Floor(c.Session).Hands, c.Participant) {
+		return nil, nil
+	}
+	return &eventv1.HandLowered{Session: c.Session, Participant: c.Participant}, nil
+}
+
+func (s *State) giveFloor(c *commandv1.GiveFloor, roll decision.Roll) (proto.Message, error) {
+	speaker := s.Floor(c.Session).Speaking
+	if err := s.checkSpeaker(c.Participant, roll); err != nil || speaker == c.Participant {
 		return nil, err
 	}
-
-	switch s.Floor(c.Session).Speaking {
-	case "":
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.FloorGiven{Session: c.Session, Participant: c.Participant})}, nil
-	case c.Participant:
-		return nil, nil // the person is already speaking
+	if speaker != "" {
+		return nil, decider.Refuse("item/floor-taken")
 	}
-
-	return nil, decider.Refuse("item/floor-taken")
+	return &eventv1.FloorGiven{Session: c.Session, Participant: c.Participant}, nil
 }
 
 func (s *State) checkSpeaker(participant string, roll decision.Roll) error {
@@ -84,68 +88,56 @@ const maxTurn = 4 * time.Hour
 // returnFloor ends a turn. The same commit contains the resulting contribution, so that no turn is lost or counted
 // twice. Speaker and facilitator may both end a turn: the second command changes nothing, but a text in it becomes
 // a separate contribution.
-func returnFloor(
-	s *State, c *commandv1.ReturnFloor, roll decision.Roll, at *timestamppb.Timestamp,
+func (s *State) returnFloor(
+	c *commandv1.ReturnFloor, roll decision.Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	floor := s.Floor(c.Session)
 	if c.Participant == "" {
 		return nil, decider.Refuse("item/not-speaking", "participant", "")
 	}
 	if floor.Speaking != c.Participant {
-		return s.wordsAfterTurn(c, roll, at)
+		return decider.Emitter(at)(s.textAfterTurn(c, roll))
 	}
 
 	returned := &eventv1.FloorReturned{Session: c.Session, Participant: c.Participant}
 	if c.Mistaken {
-		return []*eventv1.Event{eventv1.NewEvent(at, returned)}, nil
+		return decider.Events(at, returned), nil
+	}
+	if c.Seconds > uint32(maxTurn/time.Second) {
+		found, most := strconv.Itoa(int((c.Seconds+59)/60)), strconv.Itoa(int(maxTurn/time.Minute))
+		return nil, decider.Refuse("item/turn-too-long", "found", found, "most", most)
 	}
 
-	kind, seconds := c.Kind, c.Seconds
-	if kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED {
-		kind = eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT
-	}
-
-	switch {
-	case seconds > uint32(maxTurn/time.Second):
-		return nil, decider.Refuse(
-			"item/turn-too-long", "found", strconv.Itoa(int((seconds+59)/60)), "most", strconv.Itoa(int(maxTurn/time.Minute)),
-		)
-	case seconds == 0:
-		seconds = turnSeconds(at.AsTime().Sub(floor.Since))
-	}
-
-	said := &commandv1.Contribution{By: c.Participant, Kind: kind, Seconds: seconds, Text: c.Text, EnteredBy: c.EnteredBy}
-	r, err := nextContribution(said, c.Session, s.recordedIn(c.Session), roll)
+	seconds := cmp.Or(c.Seconds, turnSeconds(at.AsTime().Sub(floor.Since)))
+	contribution, err := s.turnContribution(c, seconds, roll)
 	if err != nil {
 		return nil, err
 	}
 
-	returned.Contribution = r.Number
-	return []*eventv1.Event{eventv1.NewEvent(at, returned), eventv1.NewEvent(at, r)}, nil
+	returned.Contribution = contribution.Number
+	return decider.Events(at, returned, contribution), nil
 }
 
-// wordsAfterTurn records a text that a speaker sent after the end of the turn, if there is one.
-func (s *State) wordsAfterTurn(
-	c *commandv1.ReturnFloor, roll decision.Roll, at *timestamppb.Timestamp,
-) ([]*eventv1.Event, error) {
+// textAfterTurn records a text that a speaker sent after the end of the turn, if there is one.
+func (s *State) textAfterTurn(c *commandv1.ReturnFloor, roll decision.Roll) (proto.Message, error) {
 	if c.Text == nil || c.Mistaken {
 		return nil, nil
 	}
 	if err := s.checkDiscussed(); err != nil {
 		return nil, err
 	}
-
-	kind := cmp.Or(c.Kind, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT)
-	said := &commandv1.Contribution{By: c.Participant, Kind: kind, Text: c.Text, EnteredBy: c.EnteredBy}
-	r, err := nextContribution(said, c.Session, s.recordedIn(c.Session), roll)
-	if err != nil {
-		return nil, err
-	}
-
-	return []*eventv1.Event{eventv1.NewEvent(at, r)}, nil
+	return s.turnContribution(c, 0, roll)
 }
 
-// turnSeconds returns the duration of a turn in whole seconds, and at least one, because 0 means that it was not measured.
+func (s *State) turnContribution(
+	c *commandv1.ReturnFloor, seconds uint32, roll decision.Roll,
+) (*eventv1.ContributionRecorded, error) {
+	kind := cmp.Or(c.Kind, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT)
+	turn := &commandv1.Contribution{By: c.Participant, Kind: kind, Seconds: seconds, Text: c.Text, EnteredBy: c.EnteredBy}
+	return nextContribution(turn, c.Session, s.recordedIn(c.Session), roll)
+}
+
+// turnSeconds returns the duration of a turn in whole seconds. It is at least one, because 0 means not measured.
 func turnSeconds(turn time.Duration) uint32 {
 	return uint32(min(max(turn, time.Second), maxTurn).Round(time.Second) / time.Second)
 }
@@ -154,33 +146,35 @@ func turnSeconds(turn time.Duration) uint32 {
 func (s *State) evolveFloor(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_HandRaised:
-		s.changeFloor(e.HandRaised.Session, func(x *Floor) { x.Hands = append(x.Hands, e.HandRaised.Participant) })
+		s.changeFloor(e.HandRaised.Session, func(floor *Floor) {
+			floor.Hands = append(floor.Hands, e.HandRaised.Participant)
+		})
 	case *eventv1.Event_HandLowered:
-		s.changeFloor(e.HandLowered.Session, func(x *Floor) { x.lower(e.HandLowered.Participant) })
+		s.changeFloor(e.HandLowered.Session, func(floor *Floor) { floor.removeHand(e.HandLowered.Participant) })
 	case *eventv1.Event_FloorGiven:
-		s.changeFloor(e.FloorGiven.Session, func(x *Floor) {
-			x.lower(e.FloorGiven.Participant)
-			x.Speaking, x.Since = e.FloorGiven.Participant, f.Event.OccurredAt.AsTime()
+		s.changeFloor(e.FloorGiven.Session, func(floor *Floor) {
+			floor.removeHand(e.FloorGiven.Participant)
+			floor.Speaking, floor.Since = e.FloorGiven.Participant, f.Event.OccurredAt.AsTime()
 		})
 	case *eventv1.Event_FloorReturned:
-		s.changeFloor(e.FloorReturned.Session, func(x *Floor) { x.Speaking, x.Since = "", time.Time{} })
+		s.changeFloor(e.FloorReturned.Session, func(floor *Floor) { floor.Speaking, floor.Since = "", time.Time{} })
 	}
 }
 
-func (x *Floor) lower(participant string) {
-	x.Hands = slices.DeleteFunc(x.Hands, func(p string) bool { return p == participant })
+func (f *Floor) removeHand(participant string) {
+	f.Hands = slices.DeleteFunc(f.Hands, func(p string) bool { return p == participant })
 }
 
 // changeFloor changes the floor of a session, and deletes it when it is empty, because items exist for years.
-func (s *State) changeFloor(session string, by func(*Floor)) {
-	i := s.floor(session)
+func (s *State) changeFloor(session string, change func(*Floor)) {
+	i := s.floorIndex(session)
 	if i < 0 {
 		i = len(s.floors)
 		s.floors = append(s.floors, Floor{Session: session})
 	}
 
-	by(&s.floors[i])
-	if x := s.floors[i]; x.Speaking == "" && len(x.Hands) == 0 {
+	change(&s.floors[i])
+	if floor := s.floors[i]; floor.Speaking == "" && len(floor.Hands) == 0 {
 		s.floors = slices.Delete(s.floors, i, i+1)
 	}
 }

@@ -13,6 +13,7 @@
 package item
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -91,10 +92,10 @@ type Attachment struct {
 // Clone returns a copy, so that a trial fold does not modify the original.
 func (s *State) Clone() *State {
 	c := *s
-	c.Wordings, c.Attachments, c.Contributions = slices.Clone(s.Wordings), slices.Clone(s.Attachments), slices.Clone(s.Contributions)
-	c.SaidSeq, c.Sources = maps.Clone(s.SaidSeq), slices.Clone(s.Sources)
-	c.floors = slices.Clone(s.floors)
+	c.Wordings, c.Attachments = slices.Clone(s.Wordings), slices.Clone(s.Attachments)
+	c.Contributions, c.SaidSeq, c.Sources = slices.Clone(s.Contributions), maps.Clone(s.SaidSeq), slices.Clone(s.Sources)
 
+	c.floors = slices.Clone(s.floors)
 	for i := range c.floors {
 		c.floors[i].Hands = slices.Clone(c.floors[i].Hands)
 	}
@@ -104,139 +105,145 @@ func (s *State) Clone() *State {
 
 // Decide returns the events that a command causes, or refuses the command.
 func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time) ([]*eventv1.Event, error) {
-	at := cmd.OccurredAt
-	if at == nil {
-		at = timestamppb.New(now)
-	}
-
-	event := func(fact proto.Message) []*eventv1.Event { return []*eventv1.Event{eventv1.NewEvent(at, fact)} }
-	if c, ok := cmd.Of.(*commandv1.Command_ProposeItem); ok {
-		if s.Phase != Unknown {
-			return nil, decider.Refuse("item/already-proposed", "item", c.ProposeItem.Item)
-		}
-		if err := checkEnrolled(roll, c.ProposeItem.ProposedBy); err != nil {
-			return nil, err
-		}
-		if err := checkMinutes(c.ProposeItem.Minutes); err != nil {
-			return nil, err
-		}
-		return event(&eventv1.ItemProposed{Title: c.ProposeItem.Title.GetSealed(), ProposedBy: c.ProposeItem.ProposedBy, Minutes: c.ProposeItem.Minutes, Purpose: c.ProposeItem.Purpose}), nil
-	}
-
-	if s.Phase == Unknown {
+	if s.Phase == Unknown && cmd.GetProposeItem() == nil {
 		return nil, decider.Refuse("item/unknown")
 	}
 
+	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	emit := decider.Emitter(at)
+
 	switch c := cmd.Of.(type) {
+	case *commandv1.Command_ProposeItem:
+		return emit(s.propose(c.ProposeItem, roll))
 	case *commandv1.Command_AdmitItem:
-		if s.Phase != Proposed && s.Phase != Refused {
-			return nil, decider.Refuse("item/not-proposed")
-		}
-		if c.AdmitItem.Reason.GetSealed() == nil {
-			return nil, decider.Refuse("item/reason-missing")
-		}
-		return event(&eventv1.ItemAdmitted{Reason: c.AdmitItem.Reason.GetSealed()}), nil
+		return emit(s.admit(c.AdmitItem))
 	case *commandv1.Command_RefuseItem:
-		if s.Phase != Proposed {
-			return nil, decider.Refuse("item/not-proposed")
-		}
-		if c.RefuseItem.Reason.GetSealed() == nil {
-			return nil, decider.Refuse("item/reason-missing")
-		}
-		return event(&eventv1.ItemRefused{Reason: c.RefuseItem.Reason.GetSealed()}), nil
+		return emit(s.refuse(c.RefuseItem))
 	case *commandv1.Command_WithdrawItem:
-		if s.Phase != Proposed && s.Phase != Admitted {
-			return nil, decider.Refuse("item/not-proposed")
-		}
-		return event(&eventv1.ItemWithdrawn{}), nil
+		return emit(s.withdraw())
 	case *commandv1.Command_DescribeItem:
-		if err := checkEnrolled(roll, c.DescribeItem.ProposedBy); err != nil {
-			return nil, err
-		}
-		if err := checkMinutes(c.DescribeItem.Minutes); err != nil {
-			return nil, err
-		}
-		return event(&eventv1.ItemDescribed{Title: c.DescribeItem.Title.GetSealed(), ProposedBy: c.DescribeItem.ProposedBy, Minutes: c.DescribeItem.Minutes, Purpose: c.DescribeItem.Purpose}), nil
+		return emit(describe(c.DescribeItem, roll))
+
 	case *commandv1.Command_LinkAttachment:
-		l := c.LinkAttachment
-		if err := checkEnrolled(roll, l.By); err != nil {
-			return nil, err
-		}
-		if l.Title.GetSealed() == nil || l.Url.GetSealed() == nil { // the gateway checks the address before it seals it
-			return nil, decider.Refuse("item/attachment-incomplete")
-		}
-		return event(&eventv1.AttachmentLinked{
-			Number: s.lastAttachment + 1, Title: l.Title.GetSealed(), Url: l.Url.GetSealed(), By: l.By,
-		}), nil
-	case *commandv1.Command_LinkSource:
-		link := &eventv1.SourceLinked{Questionnaire: c.LinkSource.Questionnaire, Session: c.LinkSource.Session}
-		if slices.ContainsFunc(s.Sources, func(x *eventv1.SourceLinked) bool { return proto.Equal(x, link) }) {
-			return nil, nil
-		}
-		return event(link), nil
-	case *commandv1.Command_StateSources:
-		fact, err := stateSources(c.StateSources)
-		if err != nil {
-			return nil, err
-		}
-		return event(fact), nil
+		return emit(s.linkAttachment(c.LinkAttachment, roll))
 	case *commandv1.Command_RemoveAttachment:
-		number := c.RemoveAttachment.Number
-		if s.attachment(number) < 0 {
-			return nil, decider.Refuse("item/no-such-attachment", "number", strconv.Itoa(int(number)))
-		}
-		return event(&eventv1.AttachmentRemoved{Number: number}), nil
+		return emit(s.removeAttachment(c.RemoveAttachment.Number))
+	case *commandv1.Command_LinkSource:
+		return emit(s.linkSource(c.LinkSource))
+	case *commandv1.Command_StateSources:
+		return emit(stateSources(c.StateSources))
+
 	case *commandv1.Command_RecordContributions:
-		return record(s, c.RecordContributions, roll, at)
+		return s.recordContributions(c.RecordContributions, roll, at)
 	case *commandv1.Command_CorrectContributions:
-		fact, err := correct(s, c.CorrectContributions, cmd.Actor, roll)
-		if err != nil {
-			return nil, err
-		}
-		return event(fact), nil
+		return emit(s.correctContributions(c.CorrectContributions, cmd.Actor, roll))
 	case *commandv1.Command_WordContribution:
-		return word(s, c.WordContribution, roll, at)
+		return emit(s.wordContribution(c.WordContribution, roll))
 	case *commandv1.Command_WithdrawContribution:
-		return withdraw(s, c.WithdrawContribution, at)
+		return emit(s.withdrawContribution(c.WithdrawContribution))
 	case *commandv1.Command_HideContribution:
-		return hide(s, c.HideContribution, at)
+		return emit(s.hideContribution(c.HideContribution))
 	case *commandv1.Command_ForgetContribution:
-		return forget(s, c.ForgetContribution, at)
+		return emit(s.forgetContribution(c.ForgetContribution))
+
 	case *commandv1.Command_RaiseHand:
-		return raise(s, c.RaiseHand, roll, at)
+		return emit(s.raiseHand(c.RaiseHand, roll))
 	case *commandv1.Command_LowerHand:
-		if !slices.Contains(s.Floor(c.LowerHand.Session).Hands, c.LowerHand.Participant) {
-			return nil, nil // the hand is not raised
-		}
-		return event(&eventv1.HandLowered{Session: c.LowerHand.Session, Participant: c.LowerHand.Participant}), nil
+		return emit(s.lowerHand(c.LowerHand))
 	case *commandv1.Command_GiveFloor:
-		return give(s, c.GiveFloor, roll, at)
+		return emit(s.giveFloor(c.GiveFloor, roll))
 	case *commandv1.Command_ReturnFloor:
-		return returnFloor(s, c.ReturnFloor, roll, at)
+		return s.returnFloor(c.ReturnFloor, roll, at)
 	}
 
 	return nil, decider.Refuse("item/not-its-command")
 }
 
-// minutesMax is the maximum estimated duration: a day.
-const minutesMax = 24 * 60
+func (s *State) propose(c *commandv1.ProposeItem, roll decision.Roll) (proto.Message, error) {
+	if s.Phase != Unknown {
+		return nil, decider.Refuse("item/already-proposed", "item", c.Item)
+	}
+	if err := cmp.Or(checkEnrolled(roll, c.ProposedBy), checkMinutes(c.Minutes)); err != nil {
+		return nil, err
+	}
+
+	return &eventv1.ItemProposed{
+		Title: c.Title.GetSealed(), ProposedBy: c.ProposedBy, Minutes: c.Minutes, Purpose: c.Purpose,
+	}, nil
+}
+
+func describe(c *commandv1.DescribeItem, roll decision.Roll) (proto.Message, error) {
+	if err := cmp.Or(checkEnrolled(roll, c.ProposedBy), checkMinutes(c.Minutes)); err != nil {
+		return nil, err
+	}
+	return &eventv1.ItemDescribed{
+		Title: c.Title.GetSealed(), ProposedBy: c.ProposedBy, Minutes: c.Minutes, Purpose: c.Purpose,
+	}, nil
+}
+
+func (s *State) admit(c *commandv1.AdmitItem) (proto.Message, error) {
+	switch {
+	case s.Phase != Proposed && s.Phase != Refused:
+		return nil, decider.Refuse("item/not-proposed")
+	case c.Reason.GetSealed() == nil:
+		return nil, decider.Refuse("item/reason-missing")
+	}
+	return &eventv1.ItemAdmitted{Reason: c.Reason.GetSealed()}, nil
+}
+
+func (s *State) refuse(c *commandv1.RefuseItem) (proto.Message, error) {
+	switch {
+	case s.Phase != Proposed:
+		return nil, decider.Refuse("item/not-proposed")
+	case c.Reason.GetSealed() == nil:
+		return nil, decider.Refuse("item/reason-missing")
+	}
+	return &eventv1.ItemRefused{Reason: c.Reason.GetSealed()}, nil
+}
+
+func (s *State) withdraw() (proto.Message, error) {
+	if s.Phase != Proposed && s.Phase != Admitted {
+		return nil, decider.Refuse("item/not-proposed")
+	}
+	return &eventv1.ItemWithdrawn{}, nil
+}
+
+func (s *State) linkAttachment(c *commandv1.LinkAttachment, roll decision.Roll) (proto.Message, error) {
+	if err := checkEnrolled(roll, c.By); err != nil {
+		return nil, err
+	}
+
+	title, url := c.Title.GetSealed(), c.Url.GetSealed()
+	if title == nil || url == nil { // the gateway checks the address before it seals it
+		return nil, decider.Refuse("item/attachment-incomplete")
+	}
+
+	return &eventv1.AttachmentLinked{Number: s.lastAttachment + 1, Title: title, Url: url, By: c.By}, nil
+}
+
+func (s *State) removeAttachment(number uint32) (proto.Message, error) {
+	if s.attachmentIndex(number) < 0 {
+		return nil, decider.Refuse("item/no-such-attachment", "number", strconv.Itoa(int(number)))
+	}
+	return &eventv1.AttachmentRemoved{Number: number}, nil
+}
+
+// maxMinutes is the maximum estimated duration: a day.
+const maxMinutes = 24 * 60
 
 func checkMinutes(minutes uint32) error {
-	if minutes > minutesMax {
-		return decider.Refuse("item/too-long", "found", strconv.Itoa(int(minutes)), "most", strconv.Itoa(minutesMax))
+	if minutes > maxMinutes {
+		return decider.Refuse("item/too-long", "found", strconv.Itoa(int(minutes)), "most", strconv.Itoa(maxMinutes))
 	}
 	return nil
 }
 
-func (s *State) attachment(number uint32) int {
+func (s *State) attachmentIndex(number uint32) int {
 	return slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.Number == number })
 }
 
 func checkEnrolled(roll decision.Roll, participant string) error {
-	if participant == "" {
-		return nil
-	}
-	if _, known := roll(participant); !known {
+	if _, enrolled := roll(participant); participant != "" && !enrolled {
 		return decider.Refuse("item/not-enrolled", "participant", participant)
 	}
 	return nil
@@ -247,8 +254,9 @@ func Evolve(s *State, f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_ItemProposed:
-		p := e.ItemProposed
-		s.Phase, s.Title, s.ProposedBy, s.ProposedAt, s.ProposedSeq, s.Minutes, s.Purpose = Proposed, f.Words("title", p.Title), p.ProposedBy, at, f.Seq, p.Minutes, p.Purpose
+		proposed := e.ItemProposed
+		s.Phase, s.ProposedAt, s.ProposedSeq, s.ProposedBy = Proposed, at, f.Seq, proposed.ProposedBy
+		s.Title, s.Minutes, s.Purpose = f.Words("title", proposed.Title), proposed.Minutes, proposed.Purpose
 	case *eventv1.Event_ItemAdmitted:
 		s.Phase, s.Reason = Admitted, f.Words("reason", e.ItemAdmitted.Reason)
 		if s.AdmittedAt.IsZero() {
@@ -262,19 +270,21 @@ func Evolve(s *State, f decider.Fact) {
 		s.Phase = Withdrawn
 		s.floors = nil
 	case *eventv1.Event_ItemDescribed:
-		d := e.ItemDescribed
+		described := e.ItemDescribed
 		s.Wordings = append(s.Wordings, Wording{s.Title, at})
-		s.Title, s.ProposedBy, s.ProposedSeq, s.Minutes, s.Purpose = f.Words("title", d.Title), d.ProposedBy, f.Seq, d.Minutes, d.Purpose
+		s.ProposedSeq, s.ProposedBy = f.Seq, described.ProposedBy
+		s.Title, s.Minutes, s.Purpose = f.Words("title", described.Title), described.Minutes, described.Purpose
 	case *eventv1.Event_AttachmentLinked:
-		l := e.AttachmentLinked
-		s.lastAttachment = l.Number
-		s.Attachments = append(s.Attachments, Attachment{l.Number, f.Words("title", l.Title), f.Words("url", l.Url), l.By})
+		link := e.AttachmentLinked
+		s.lastAttachment = link.Number
+		title, url := f.Words("title", link.Title), f.Words("url", link.Url)
+		s.Attachments = append(s.Attachments, Attachment{link.Number, title, url, link.By})
 	case *eventv1.Event_SourceLinked:
 		s.Sources = append(s.Sources, e.SourceLinked)
 	case *eventv1.Event_SourcesStated:
-		s.foldStated(f)
+		s.evolveStated(f)
 	case *eventv1.Event_AttachmentRemoved:
-		if i := s.attachment(e.AttachmentRemoved.Number); i >= 0 {
+		if i := s.attachmentIndex(e.AttachmentRemoved.Number); i >= 0 {
 			s.Attachments = slices.Delete(s.Attachments, i, i+1)
 		}
 	default:

@@ -3,6 +3,8 @@ package item
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/questionnaire"
@@ -10,7 +12,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Sources of an item that minutes state.
+// linkSource changes nothing if the item has the source already.
+func (s *State) linkSource(c *commandv1.LinkSource) (proto.Message, error) {
+	link := &eventv1.SourceLinked{Questionnaire: c.Questionnaire, Session: c.Session}
+	if slices.ContainsFunc(s.Sources, func(other *eventv1.SourceLinked) bool { return proto.Equal(other, link) }) {
+		return nil, nil
+	}
+	return link, nil
+}
 
 // stateSources checks the sources that the minutes of a session state.
 func stateSources(c *commandv1.StateSources) (*eventv1.SourcesStated, error) {
@@ -26,26 +35,26 @@ func stateSources(c *commandv1.StateSources) (*eventv1.SourcesStated, error) {
 	return fact, nil
 }
 
-func (s *State) foldStated(f decider.Fact) {
-	in := f.Event.GetSourcesStated().Session
-	others := slices.DeleteFunc(slices.Clone(s.Stated), func(x questionnaire.Stated) bool { return x.In == in })
+func (s *State) evolveStated(f decider.Fact) {
+	session := f.Event.GetSourcesStated().Session
+	others := slices.DeleteFunc(slices.Clone(s.Stated), func(old questionnaire.Stated) bool { return old.In == session })
 	s.Stated = append(others, questionnaire.FoldStated(f)...)
 }
 
-// StatedSources returns each source that minutes state once. If several sessions state it, the version of the session
-// with the id in is returned, or else that of the latest one.
-func (s *State) StatedSources(in string) (all []questionnaire.Stated) {
-	for _, x := range s.Stated {
-		at := slices.IndexFunc(all, func(y questionnaire.Stated) bool {
-			return decision.SourceID(y.People) == decision.SourceID(x.People)
+// StatedSources returns each source that minutes state once. If several sessions state it, it returns the version of
+// the given session, or else that of the latest one.
+func (s *State) StatedSources(session string) (sources []questionnaire.Stated) {
+	for _, stated := range s.Stated {
+		i := slices.IndexFunc(sources, func(other questionnaire.Stated) bool {
+			return decision.SourceID(other.People) == decision.SourceID(stated.People)
 		})
 		switch {
-		case at < 0:
-			all = append(all, x)
-		case x.In == in || all[at].In != in && !x.At.Before(all[at].At):
-			all[at] = x
+		case i < 0:
+			sources = append(sources, stated)
+		case stated.In == session || sources[i].In != session && !stated.At.Before(sources[i].At):
+			sources[i] = stated
 		}
 	}
 
-	return all
+	return sources
 }

@@ -46,15 +46,15 @@ func Suggest(hands []string, spoken Spoken) (participant string, because Because
 		return hands[0], OnlyHand
 	}
 
-	of := func(p string) Heard { return spoken.Heard[spoken.Perspective[p]] }
-	left := least(hands, func(a, b string) bool { return of(a).less(of(b)) })
+	perspectiveTime := func(p string) Heard { return spoken.Heard[spoken.Perspective[p]] }
+	candidates := least(hands, func(a, b string) bool { return perspectiveTime(a).less(perspectiveTime(b)) })
 	because = FirstToAsk
-	if len(left) < len(hands) {
+	if len(candidates) < len(hands) {
 		because = PerspectiveHeardLess
 	}
 
-	quietest := least(left, func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] })
-	if because == FirstToAsk && len(quietest) < len(left) {
+	quietest := least(candidates, func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] })
+	if because == FirstToAsk && len(quietest) < len(candidates) {
 		because = PersonHeardLess
 	}
 
@@ -62,17 +62,17 @@ func Suggest(hands []string, spoken Spoken) (participant string, because Because
 }
 
 // less compares the time per person without fractions. A perspective with no one in the room counts as one person.
-func (h Heard) less(than Heard) bool {
-	return h.Seconds*uint64(max(than.People, 1)) < than.Seconds*uint64(max(h.People, 1))
+func (h Heard) less(other Heard) bool {
+	return h.Seconds*uint64(max(other.People, 1)) < other.Seconds*uint64(max(h.People, 1))
 }
 
 // least returns the minimal elements of hands, in their order.
 func least(hands []string, less func(a, b string) bool) []string {
-	var all []string
-	for _, h := range hands {
-		if !slices.ContainsFunc(hands, func(other string) bool { return less(other, h) }) {
-			all = append(all, h)
+	var minimal []string
+	for _, hand := range hands {
+		if !slices.ContainsFunc(hands, func(other string) bool { return less(other, hand) }) {
+			minimal = append(minimal, hand)
 		}
 	}
-	return all
+	return minimal
 }

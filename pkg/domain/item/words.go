@@ -1,10 +1,11 @@
 package item
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
@@ -18,60 +19,52 @@ import (
 // Events that replace or withdraw a text name its keys, which are then destroyed: the log still shows that there
 // was an earlier text, but not its content.
 
-// word adds or corrects the text of a contribution, or changes its
-// kind. It does not change the speaker or the amended proposal.
-func word(s *State, c *commandv1.WordContribution, roll decision.Roll, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	said, err := s.contributionBy(c.Session, c.Number, c.By)
-	if err != nil {
+// wordContribution adds or corrects the text of a contribution, or changes its kind. It does not change the speaker
+// or the amended proposal.
+func (s *State) wordContribution(c *commandv1.WordContribution, roll decision.Roll) (proto.Message, error) {
+	contribution, err := s.contributionBy(c.Session, c.Number, c.By)
+	if err := cmp.Or(err, checkEnrolled(roll, c.EnteredBy)); err != nil {
 		return nil, err
 	}
 
-	if err := checkEnrolled(roll, c.EnteredBy); err != nil {
-		return nil, err
-	}
-
-	kind, text := c.Kind, c.Text.GetSealed()
-	if kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED {
-		kind = said.Kind
-	}
-
-	amended := false
-	for _, x := range s.In(c.Session) {
-		amended = amended || x.Amends == c.Number
-	}
-
-	byOther := c.EnteredBy != "" && c.EnteredBy != said.By
+	kind, text := cmp.Or(c.Kind, contribution.Kind), c.Text.GetSealed()
+	amended := slices.ContainsFunc(s.In(c.Session), func(other Contribution) bool { return other.Amends == c.Number })
+	byTypist := c.EnteredBy != "" && c.EnteredBy != contribution.By
+	typedByOther := contribution.Text != nil && contribution.EnteredBy != c.EnteredBy
 	switch {
-	case kind != proposal && (said.Amends != 0 || amended):
+	case kind != kindProposal && (contribution.Amends != 0 || amended):
 		return nil, decider.Refuse("item/amends-without-proposal")
 	case text == nil && c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED:
 		return nil, decider.Refuse("item/nothing-said")
-	case text == nil && kind == said.Kind:
+	case text == nil && kind == contribution.Kind:
 		return nil, nil // the contribution has this kind already
-	case text != nil && byOther && (said.Withdrawn || said.Text != nil && said.EnteredBy != c.EnteredBy):
+	case text != nil && byTypist && (contribution.Withdrawn || typedByOther):
 		return nil, decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(c.Number)))
 	}
 
-	fact := &eventv1.ContributionWorded{Session: c.Session, Number: c.Number, Kind: kind, Text: text, EnteredBy: c.EnteredBy}
+	fact := &eventv1.ContributionWorded{
+		Session: c.Session, Number: c.Number, Kind: kind, Text: text, EnteredBy: c.EnteredBy,
+	}
 	if text != nil {
-		fact.DestroyedKeys = decider.Keys(said.Text)
+		fact.DestroyedKeys = decider.Keys(contribution.Text)
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, fact)}, nil
+	return fact, nil
 }
 
-// withdraw destroys the text of a contribution. It does nothing if there is no text.
-func withdraw(s *State, c *commandv1.WithdrawContribution, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	said, err := s.contributionBy(c.Session, c.Number, c.By)
-	if err != nil || said.Text == nil {
+// withdrawContribution destroys the text of a contribution. It does nothing if there is no text.
+func (s *State) withdrawContribution(c *commandv1.WithdrawContribution) (proto.Message, error) {
+	contribution, err := s.contributionBy(c.Session, c.Number, c.By)
+	if err != nil || contribution.Text == nil {
 		return nil, err
 	}
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ContributionWithdrawn{Session: c.Session, Number: c.Number, DestroyedKeys: decider.Keys(said.Text)})}, nil
+	keys := decider.Keys(contribution.Text)
+	return &eventv1.ContributionWithdrawn{Session: c.Session, Number: c.Number, DestroyedKeys: keys}, nil
 }
 
-// hide hides a text, or shows it again.
-func hide(s *State, c *commandv1.HideContribution, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	i := s.contribution(c.Session, c.Number)
+// hideContribution hides a text, or shows it again.
+func (s *State) hideContribution(c *commandv1.HideContribution) (proto.Message, error) {
+	i := s.contributionIndex(c.Session, c.Number)
 	switch {
 	case i < 0:
 		return nil, decider.Refuse("item/no-such-contribution", "number", strconv.Itoa(int(c.Number)))
@@ -83,12 +76,14 @@ func hide(s *State, c *commandv1.HideContribution, at *timestamppb.Timestamp) ([
 		return nil, decider.Refuse("item/reason-missing")
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ContributionHidden{Session: c.Session, Number: c.Number, Reason: c.Reason.GetSealed(), Shown: c.Show})}, nil
+	return &eventv1.ContributionHidden{
+		Session: c.Session, Number: c.Number, Reason: c.Reason.GetSealed(), Shown: c.Show,
+	}, nil
 }
 
-// forget destroys a text at the request of another person whom it mentions. This also works for hidden texts.
-func forget(s *State, c *commandv1.ForgetContribution, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	i := s.contribution(c.Session, c.Number)
+// forgetContribution destroys a text, also a hidden one, at the request of another person whom it mentions.
+func (s *State) forgetContribution(c *commandv1.ForgetContribution) (proto.Message, error) {
+	i := s.contributionIndex(c.Session, c.Number)
 	switch {
 	case i < 0:
 		return nil, decider.Refuse("item/no-such-contribution", "number", strconv.Itoa(int(c.Number)))
@@ -98,12 +93,15 @@ func forget(s *State, c *commandv1.ForgetContribution, at *timestamppb.Timestamp
 		return nil, decider.Refuse("item/reason-missing")
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ContributionForgotten{Session: c.Session, Number: c.Number, Reason: c.Reason.GetSealed(), DestroyedKeys: decider.Keys(s.Contributions[i].Text)})}, nil
+	return &eventv1.ContributionForgotten{
+		Session: c.Session, Number: c.Number, Reason: c.Reason.GetSealed(),
+		DestroyedKeys: decider.Keys(s.Contributions[i].Text),
+	}, nil
 }
 
 // contributionBy returns a contribution and checks that it has this speaker.
 func (s *State) contributionBy(session string, number uint32, by string) (*Contribution, error) {
-	i := s.contribution(session, number)
+	i := s.contributionIndex(session, number)
 	if i < 0 {
 		return nil, decider.Refuse("item/no-such-contribution", "number", strconv.Itoa(int(number)))
 	}
@@ -118,14 +116,15 @@ func (s *State) contributionBy(session string, number uint32, by string) (*Contr
 // import cannot change what participants wrote themselves, and a facilitator only what they typed themselves.
 func (s *State) checkReplaceable(session string, actor *eventv1.Actor) error {
 	for _, c := range s.In(session) {
-		ours := !c.OwnHand
+		replaceable := !c.OwnHand
 		switch actor.GetCapacity() {
 		case eventv1.Capacity_CAPACITY_OPERATOR:
 			continue
 		case eventv1.Capacity_CAPACITY_PARTICIPANT, eventv1.Capacity_CAPACITY_FACILITATOR:
-			ours = c.Text == nil || actor.Participant != "" && (c.By == actor.Participant || c.EnteredBy == actor.Participant)
+			isOwn := actor.Participant != "" && (c.By == actor.Participant || c.EnteredBy == actor.Participant)
+			replaceable = c.Text == nil || isOwn
 		}
-		if !ours {
+		if !replaceable {
 			return decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(c.Number)))
 		}
 	}
@@ -144,20 +143,20 @@ func recordedBySpeaker(f decider.Fact, by string) bool {
 
 // existing returns the existing contribution with the same number and speaker, or nil.
 func (s *State) existing(c *eventv1.ContributionRecorded) *Contribution {
-	if i := s.contribution(c.Session, c.Number); i >= 0 && s.Contributions[i].By == c.By {
+	if i := s.contributionIndex(c.Session, c.Number); i >= 0 && s.Contributions[i].By == c.By {
 		return &s.Contributions[i]
 	}
 	return nil
 }
 
 // withHistoryOf copies the history of the contribution that a correction replaces.
-func (c Contribution) withHistoryOf(was *Contribution) Contribution {
-	if was == nil {
+func (c Contribution) withHistoryOf(previous *Contribution) Contribution {
+	if previous == nil {
 		return c
 	}
-	c.Corrections, c.CorrectedAt = was.Corrections, was.CorrectedAt
-	c.Withdrawn, c.Forgotten = was.Withdrawn && c.Text == nil, was.Forgotten && c.Text == nil
-	c.Hidden, c.Words.Hidden, c.Reason = was.Hidden && c.Text != nil, was.Hidden, was.Reason
+	c.Corrections, c.CorrectedAt = previous.Corrections, previous.CorrectedAt
+	c.Withdrawn, c.Forgotten = previous.Withdrawn && c.Text == nil, previous.Forgotten && c.Text == nil
+	c.Hidden, c.Words.Hidden, c.Reason = previous.Hidden && c.Text != nil, previous.Hidden, previous.Reason
 	return c
 }
 
@@ -165,12 +164,14 @@ func (c Contribution) withHistoryOf(was *Contribution) Contribution {
 func (c *Contribution) removeText() {
 	r := proto.CloneOf(c.ContributionRecorded)
 	r.Text, r.EnteredBy = nil, ""
-	*c = Contribution{ContributionRecorded: r, At: c.At, Seq: c.Seq, SortedAt: c.SortedAt, SortedSeq: c.SortedSeq, Corrections: c.Corrections, CorrectedAt: c.CorrectedAt, Withdrawn: true}
+	*c = Contribution{
+		ContributionRecorded: r, At: c.At, Seq: c.Seq, SortedAt: c.SortedAt, SortedSeq: c.SortedSeq,
+		Corrections: c.Corrections, CorrectedAt: c.CorrectedAt, Withdrawn: true,
+	}
 }
 
-// changeContribution applies how to one contribution.
-func (s *State) changeContribution(session string, number uint32, how func(*Contribution)) {
-	if i := s.contribution(session, number); i >= 0 {
-		how(&s.Contributions[i])
+func (s *State) changeContribution(session string, number uint32, change func(*Contribution)) {
+	if i := s.contributionIndex(session, number); i >= 0 {
+		change(&s.Contributions[i])
 	}
 }

@@ -11,40 +11,60 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file covers an open meeting, with its current item and
-// its pauses, and the approval of the minutes after the close.
+// This file covers an open meeting, with its current item and its pauses, and the approval of its minutes.
 
-// decideOpen returns the event that a command causes in an open meeting, or nil if nothing changes.
-func (s *State) decideOpen(cmd *commandv1.Command) (proto.Message, error) {
-	switch s.Phase {
-	case Prepared:
-		return nil, decider.Refuse("session/not-open")
-	case Closed, CalledOff:
-		return nil, s.refuseOver()
+func (s *State) setCurrentItem(item string) (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil {
+		return nil, err
 	}
 
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_SetCurrentItem:
-		item := c.SetCurrentItem.Item
-		if item != "" && !slices.Contains(s.Items, item) {
-			return nil, decider.Refuse("session/not-on-the-agenda", "item", item)
-		}
-		if item != s.CurrentItem {
-			return &eventv1.CurrentItemSet{Item: item}, nil
-		}
-	case *commandv1.Command_PauseSession:
-		if !s.Paused {
-			return &eventv1.SessionPaused{}, nil
-		}
-	case *commandv1.Command_ResumeSession:
-		if s.Paused {
-			return &eventv1.SessionResumed{}, nil
-		}
-	default:
-		return s.facilitate(cmd)
+	switch {
+	case item != "" && !slices.Contains(s.Items, item):
+		return nil, decider.Refuse("session/not-on-the-agenda", "item", item)
+	case item == s.CurrentItem:
+		return nil, nil
 	}
 
-	return nil, nil
+	return &eventv1.CurrentItemSet{Item: item}, nil
+}
+
+func (s *State) pause() (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || s.Paused {
+		return nil, err
+	}
+	return &eventv1.SessionPaused{}, nil
+}
+
+func (s *State) resume() (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || !s.Paused {
+		return nil, err
+	}
+	return &eventv1.SessionResumed{}, nil
+}
+
+// evolveConduct folds the events of a meeting's course that do not change its minutes.
+func (s *State) evolveConduct(f decider.Fact) {
+	at := f.Event.OccurredAt.AsTime()
+	switch e := f.Event.Fact.(type) {
+	case *eventv1.Event_CurrentItemSet:
+		s.CurrentItem, s.Unclear, s.Circle = e.CurrentItemSet.Item, 0, nil
+		if _, reached := s.ReachedAt(s.CurrentItem); s.CurrentItem != "" && !reached {
+			s.Reached = append(s.Reached, Reached{s.CurrentItem, at})
+		}
+		s.endForms(at, FormUnclear, FormWriting, FormRound, FormCheckIn, FormCheckOut)
+	case *eventv1.Event_SessionPaused:
+		s.Paused = true
+		s.beginForm(FormBreak, "", at)
+	case *eventv1.Event_SessionResumed:
+		s.Paused, s.ResumedAt = false, at
+		s.endForms(at, FormBreak)
+	case *eventv1.Event_MinutesApproved:
+		s.storeApproval(e.MinutesApproved.Participant, f.Seq)
+	case *eventv1.Event_VoteBegun:
+		s.Votes = append(s.Votes, e.VoteBegun.Decision)
+	case *eventv1.Event_SessionCalledOff:
+		s.Phase, s.CalledOffAt, s.CalledOffBecause = CalledOff, at, f.Words("reason", e.SessionCalledOff.Reason)
+	}
 }
 
 // restoreCurrent restores the current item and the pause after a change, if session and agenda still allow them.
@@ -61,13 +81,6 @@ type Reached struct {
 	At   time.Time
 }
 
-// recordReached records the time when an item first becomes the current one.
-func (s *State) recordReached(item string, at time.Time) {
-	if _, was := s.ReachedAt(item); item != "" && !was {
-		s.Reached = append(s.Reached, Reached{item, at})
-	}
-}
-
 // ReachedAt returns when an item first became the current one.
 func (s *State) ReachedAt(item string) (at time.Time, ok bool) {
 	i := slices.IndexFunc(s.Reached, func(r Reached) bool { return r.Item == item })
@@ -77,20 +90,20 @@ func (s *State) ReachedAt(item string) (at time.Time, ok bool) {
 	return s.Reached[i].At, true
 }
 
-// decideApproval decides ApproveMinutes. A repeated approval is recorded too: items and decisions can change the minutes,
-// and the session does not know whether the first approval still applies.
-func (s *State) decideApproval(c *commandv1.ApproveMinutes) (proto.Message, error) {
+// approveMinutes also records a repeated approval: items and decisions can change the minutes, and the session does
+// not know whether the first approval still applies.
+func (s *State) approveMinutes(c *commandv1.ApproveMinutes) (proto.Message, error) {
 	if s.Phase != Closed {
 		return nil, decider.Refuse("session/not-closed")
 	}
-	if i := s.seat(c.Participant); i < 0 || s.Seats[i].Absent { // an absent person only has a placeholder seat
+	if i := s.seatIndex(c.Participant); i < 0 || s.Seats[i].Absent { // an absent person only has a placeholder seat
 		return nil, decider.Refuse("session/had-no-seat", "participant", c.Participant)
 	}
 	return &eventv1.MinutesApproved{Participant: c.Participant}, nil
 }
 
-// approve stores the latest approval of each participant.
-func (s *State) approve(participant string, seq uint64) {
+// storeApproval stores the latest approval of each participant.
+func (s *State) storeApproval(participant string, seq uint64) {
 	if i := slices.IndexFunc(s.Approvals, func(a Approval) bool { return a.Participant == participant }); i >= 0 {
 		s.Approvals[i].Seq = seq
 		return

@@ -65,9 +65,9 @@ type DatesAnswer struct {
 
 // Counted returns the latest answer of each person. The function person maps merged participants to the first one.
 func (d *Dates) Counted(person func(participant string) string) []DatesAnswer {
-	whose := func(a DatesAnswer) string {
-		for seen := 0; a.MergedInto != "" && seen < len(d.Answers); seen++ {
-			i := d.answer(a.MergedInto)
+	personOf := func(a DatesAnswer) string {
+		for hops := 0; a.MergedInto != "" && hops < len(d.Answers); hops++ {
+			i := d.answerIndex(a.MergedInto)
 			if i < 0 {
 				break // the other answer was withdrawn
 			}
@@ -76,20 +76,21 @@ func (d *Dates) Counted(person func(participant string) string) []DatesAnswer {
 		return person(a.Answer)
 	}
 
-	var all []DatesAnswer
-	at := map[string]int{}
-	for _, a := range d.Answers {
-		who := whose(a)
-		i, counted := at[who]
+	var latest []DatesAnswer
+	indexByPerson := map[string]int{}
+	for _, answer := range d.Answers {
+		who := personOf(answer)
+		i, counted := indexByPerson[who]
 		switch {
 		case !counted:
-			at[who], all = len(all), append(all, a)
-		case a.Seq > all[i].Seq:
-			all[i] = a
+			indexByPerson[who] = len(latest)
+			latest = append(latest, answer)
+		case answer.Seq > latest[i].Seq:
+			latest[i] = answer
 		}
 	}
 
-	return all
+	return latest
 }
 
 // DatesOpen reports whether the poll accepts answers.
@@ -97,108 +98,112 @@ func (s *State) DatesOpen() bool {
 	return s.Phase == Prepared && s.Dates != nil && !s.Dates.Ended && s.Dates.Chosen.IsZero()
 }
 
-func (d *Dates) answer(id string) int {
-	if d == nil {
-		return -1
-	}
+func (d *Dates) answerIndex(id string) int {
 	return slices.IndexFunc(d.Answers, func(a DatesAnswer) bool { return a.Answer == id })
 }
 
-func (d *Dates) day(at time.Time) int {
+func (d *Dates) dayIndex(at time.Time) int {
 	if d == nil {
 		return -1
 	}
-	return slices.IndexFunc(d.Days, func(x Day) bool { return x.StartsAt.Equal(at) })
+	return slices.IndexFunc(d.Days, func(day Day) bool { return day.StartsAt.Equal(at) })
 }
 
-// keys returns the keys of all names.
-func (d *Dates) keys() [][]byte {
-	var names []*eventv1.Sealed
-	for _, a := range d.Answers {
-		names = append(names, a.Name.Sealed)
-	}
-	return decider.Keys(names...)
-}
-
-// decideDates decides the commands of this file. It returns nil if nothing changes.
-func (s *State) decideDates(cmd *commandv1.Command, now time.Time) (proto.Message, error) {
-	if s.Phase != Prepared {
-		return nil, decider.Refuse("session/dates-too-late")
-	}
-
-	d := s.Dates
-	if c := cmd.GetAskDates(); c != nil {
-		return s.askDates(c, now)
-	}
-	if d == nil {
-		return nil, decider.Refuse("session/no-dates")
-	}
-
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_AnswerDates:
-		return s.answerDates(c.AnswerDates)
-	case *commandv1.Command_TakeBackDatesAnswer:
-		i := d.answer(c.TakeBackDatesAnswer.Answer)
-		if i < 0 {
-			return nil, nil
-		}
-		return &eventv1.DatesAnswerTakenBack{Answer: d.Answers[i].Answer, DestroyedKeys: decider.Keys(d.Answers[i].Name.Sealed)}, nil
-	case *commandv1.Command_MergeDatesAnswers:
-		return s.mergeDates(c.MergeDatesAnswers)
-	case *commandv1.Command_ChooseDate:
-		at := toTime(c.ChooseDate.StartsAt)
-		switch {
-		case d.day(at) < 0:
-			return nil, decider.Refuse("session/dates-changed")
-		case at.Before(now):
-			return nil, decider.Refuse("session/date-past")
-		case at.Equal(d.Chosen) && at.Equal(s.StartsAt):
-			return nil, nil
-		}
-		return &eventv1.DateChosen{StartsAt: timestamppb.New(at)}, nil
-	case *commandv1.Command_EndDates:
-		if d.Ended {
-			return nil, nil
-		}
-		return &eventv1.DatesEnded{DestroyedKeys: d.keys()}, nil
-	}
-
-	return nil, decider.Refuse("session/not-its-command")
-}
-
-// mergeDates merges two answers of one person, or makes one count separately again.
-func (s *State) mergeDates(c *commandv1.MergeDatesAnswers) (proto.Message, error) {
-	i := s.Dates.answer(c.Answer)
+// requireDates refuses commands about the poll if there is none, or if the meeting has begun.
+func (s *State) requireDates() error {
 	switch {
-	case i < 0, c.Into != "" && s.Dates.answer(c.Into) < 0:
+	case s.Phase != Prepared:
+		return decider.Refuse("session/dates-too-late")
+	case s.Dates == nil:
+		return decider.Refuse("session/no-dates")
+	}
+	return nil
+}
+
+func (s *State) takeBackDatesAnswer(c *commandv1.TakeBackDatesAnswer) (proto.Message, error) {
+	if err := s.requireDates(); err != nil || s.Dates.answerIndex(c.Answer) < 0 {
+		return nil, err
+	}
+	name := s.Dates.Answers[s.Dates.answerIndex(c.Answer)].Name
+	return &eventv1.DatesAnswerTakenBack{Answer: c.Answer, DestroyedKeys: decider.Keys(name.Sealed)}, nil
+}
+
+func (s *State) chooseDate(c *commandv1.ChooseDate, now time.Time) (proto.Message, error) {
+	if err := s.requireDates(); err != nil {
+		return nil, err
+	}
+
+	start := timeOrZero(c.StartsAt)
+	switch {
+	case s.Dates.dayIndex(start) < 0:
+		return nil, decider.Refuse("session/dates-changed")
+	case start.Before(now):
+		return nil, decider.Refuse("session/date-past")
+	case start.Equal(s.Dates.Chosen) && start.Equal(s.StartsAt):
+		return nil, nil
+	}
+
+	return &eventv1.DateChosen{StartsAt: timestamppb.New(start)}, nil
+}
+
+// endDates ends the poll and destroys the names of those who answered.
+func (s *State) endDates() (proto.Message, error) {
+	if err := s.requireDates(); err != nil || s.Dates.Ended {
+		return nil, err
+	}
+
+	fact := &eventv1.DatesEnded{}
+	for _, answer := range s.Dates.Answers {
+		fact.DestroyedKeys = append(fact.DestroyedKeys, decider.Keys(answer.Name.Sealed)...)
+	}
+
+	return fact, nil
+}
+
+// mergeDatesAnswers merges two answers of one person, or makes one count separately again.
+func (s *State) mergeDatesAnswers(c *commandv1.MergeDatesAnswers) (proto.Message, error) {
+	if err := s.requireDates(); err != nil {
+		return nil, err
+	}
+
+	i := s.Dates.answerIndex(c.Answer)
+	switch {
+	case i < 0, c.Into != "" && s.Dates.answerIndex(c.Into) < 0:
 		return nil, decider.Refuse("session/dates-changed")
 	case c.Into == s.Dates.Answers[i].MergedInto:
 		return nil, nil
 	}
 
-	for other, seen := c.Into, 0; other != "" && seen <= len(s.Dates.Answers); seen++ {
+	for other, hops := c.Into, 0; other != "" && hops <= len(s.Dates.Answers); hops++ {
 		if other == c.Answer {
 			return nil, nil // already merged, in the other direction
 		}
-		if j := s.Dates.answer(other); j >= 0 {
-			other = s.Dates.Answers[j].MergedInto
-		} else {
-			other = ""
+		next := s.Dates.answerIndex(other)
+		if next < 0 {
+			break
 		}
+		other = s.Dates.Answers[next].MergedInto
 	}
 
 	return &eventv1.DatesAnswerMerged{Answer: c.Answer, Into: c.Into}, nil
 }
 
+// distinctTimes returns the times in order, each once.
+func distinctTimes(timestamps []*timestamppb.Timestamp) (times []time.Time) {
+	for _, timestamp := range timestamps {
+		times = append(times, timestamp.AsTime())
+	}
+	slices.SortFunc(times, time.Time.Compare)
+	return slices.CompactFunc(times, time.Time.Equal)
+}
+
 // askDates sorts the dates and removes duplicates. Dates from an earlier question may have passed meanwhile.
 func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, error) {
-	var days []time.Time
-	for _, at := range c.StartsAt {
-		days = append(days, at.AsTime())
+	if s.Phase != Prepared {
+		return nil, decider.Refuse("session/dates-too-late")
 	}
 
-	slices.SortFunc(days, time.Time.Compare)
-	days = slices.CompactFunc(days, time.Time.Equal)
+	days := distinctTimes(c.StartsAt)
 	if len(days) < minDates || len(days) > maxDates {
 		return nil, decider.Refuse(
 			"session/dates-how-many", "fewest", strconv.Itoa(minDates), "most", strconv.Itoa(maxDates),
@@ -206,21 +211,22 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 		)
 	}
 
-	fact, same := &eventv1.DatesAsked{}, s.DatesOpen() && len(days) == len(s.Dates.Days)
-	for _, at := range days {
-		there := s.Dates.day(at) >= 0
-		if !there && at.Before(now) {
+	fact := &eventv1.DatesAsked{}
+	unchanged := s.DatesOpen() && len(days) == len(s.Dates.Days)
+	for _, day := range days {
+		isNew := s.Dates.dayIndex(day) < 0
+		if isNew && day.Before(now) {
 			return nil, decider.Refuse("session/date-past")
 		}
-		same = same && there
-		fact.StartsAt = append(fact.StartsAt, timestamppb.New(at))
+		unchanged = unchanged && !isNew
+		fact.StartsAt = append(fact.StartsAt, timestamppb.New(day))
 	}
 
 	if s.Dates == nil || s.Dates.Ended || c.NewLink {
 		if fact.Link = c.Link.GetSealed(); fact.Link == nil {
 			return nil, decider.Refuse("command/malformed") // the gateway generates the link
 		}
-	} else if same {
+	} else if unchanged {
 		return nil, nil
 	}
 
@@ -228,96 +234,95 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 }
 
 func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
+	if err := s.requireDates(); err != nil {
+		return nil, err
+	}
 	if !s.DatesOpen() {
 		return nil, decider.Refuse("session/dates-over")
 	}
 
-	var can []time.Time
-	for _, at := range c.Can {
-		if s.Dates.day(at.AsTime()) < 0 {
+	fact := &eventv1.DatesAnswered{Answer: c.Answer}
+	for _, day := range distinctTimes(c.Can) {
+		if s.Dates.dayIndex(day) < 0 {
 			return nil, decider.Refuse("session/dates-changed")
 		}
-		can = append(can, at.AsTime())
+		fact.Can = append(fact.Can, timestamppb.New(day))
 	}
 
-	slices.SortFunc(can, time.Time.Compare)
-	can = slices.CompactFunc(can, time.Time.Equal)
-	was := s.Dates.answer(c.Answer)
 	switch {
 	case c.Answer == "" || len(c.Answer) > maxAnswerIDBytes:
 		return nil, decider.Refuse("command/malformed") // the gateway generates the id
-	case was < 0 && c.Name.GetSealed() == nil:
+	case s.Dates.answerIndex(c.Answer) >= 0:
+		return fact, nil // only the first answer contains the name
+	case c.Name.GetSealed() == nil:
 		return nil, decider.Refuse("session/dates-without-name")
-	case was < 0 && len(s.Dates.Answers) >= maxDatesAnswers:
+	case len(s.Dates.Answers) >= maxDatesAnswers:
 		return nil, decider.Refuse("session/dates-too-many", "most", strconv.Itoa(maxDatesAnswers))
 	}
 
-	fact := &eventv1.DatesAnswered{Answer: c.Answer}
-	if was < 0 {
-		fact.Name = c.Name.GetSealed() // only the first answer contains the name
-	}
-
-	for _, at := range can {
-		fact.Can = append(fact.Can, timestamppb.New(at))
-	}
-
+	fact.Name = c.Name.GetSealed()
 	return fact, nil
 }
 
-// evolveDates folds the events of this file, and reports whether the event was one of them.
-func (s *State) evolveDates(f decider.Fact) bool {
-	switch f.Event.Fact.(type) {
-	case *eventv1.Event_DatesAsked, *eventv1.Event_DatesAnswered, *eventv1.Event_DatesAnswerTakenBack, *eventv1.Event_DateChosen, *eventv1.Event_DatesEnded, *eventv1.Event_DatesAnswerMerged:
-	default:
-		return false
+// editDates replaces the poll by a copy and returns it, because other goroutines may be reading the previous state.
+func (s *State) editDates() *Dates {
+	var dates Dates
+	if s.Dates != nil {
+		dates = *s.Dates
+		dates.Answers = slices.Clone(dates.Answers)
 	}
+	s.Dates = &dates
+	return s.Dates
+}
 
-	d := Dates{}
-	if s.Dates != nil { // copy: other goroutines may be reading the previous state
-		d = *s.Dates
-		d.Answers = slices.Clone(d.Answers)
-	}
-
+func (s *State) evolveDates(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_DatesAsked:
-		was := d.Days
-		d.Days, d.Chosen, d.Ended = nil, time.Time{}, false
-		for _, at := range e.DatesAsked.StartsAt {
-			day := Day{toTime(at), f.Seq}
-			if i := slices.IndexFunc(was, func(x Day) bool { return x.StartsAt.Equal(day.StartsAt) }); i >= 0 {
-				day = was[i]
-			}
-			d.Days = append(d.Days, day)
-		}
-
-		if e.DatesAsked.Link != nil {
-			d.Link = f.Words("link", e.DatesAsked.Link)
-		}
+		s.editDates().evolveAsked(e.DatesAsked, f)
 	case *eventv1.Event_DatesAnswered:
-		a := DatesAnswer{Answer: e.DatesAnswered.Answer, Name: f.Words("name", e.DatesAnswered.Name), Seq: f.Seq}
-		for _, at := range e.DatesAnswered.Can {
-			a.Can = append(a.Can, toTime(at))
-		}
-		if i := d.answer(a.Answer); i >= 0 {
-			a.Name, a.MergedInto = d.Answers[i].Name, d.Answers[i].MergedInto
-			d.Answers[i] = a
-		} else {
-			d.Answers = append(d.Answers, a)
-		}
+		s.editDates().evolveAnswered(e.DatesAnswered, f)
 	case *eventv1.Event_DatesAnswerTakenBack:
-		d.Answers = slices.DeleteFunc(d.Answers, func(a DatesAnswer) bool { return a.Answer == e.DatesAnswerTakenBack.Answer })
+		dates, id := s.editDates(), e.DatesAnswerTakenBack.Answer
+		dates.Answers = slices.DeleteFunc(dates.Answers, func(a DatesAnswer) bool { return a.Answer == id })
 	case *eventv1.Event_DatesAnswerMerged:
-		if i := d.answer(e.DatesAnswerMerged.Answer); i >= 0 {
-			d.Answers[i].MergedInto = e.DatesAnswerMerged.Into
+		dates := s.editDates()
+		if i := dates.answerIndex(e.DatesAnswerMerged.Answer); i >= 0 {
+			dates.Answers[i].MergedInto = e.DatesAnswerMerged.Into
 		}
 	case *eventv1.Event_DateChosen:
-		at := toTime(e.DateChosen.StartsAt)
-		s.move(at)
-		s.StartsAt, d.Chosen = at, at
+		s.reschedule(timeOrZero(e.DateChosen.StartsAt))
+		s.editDates().Chosen = s.StartsAt
 	case *eventv1.Event_DatesEnded:
-		d = Dates{Link: d.Link, Ended: true}
+		s.Dates = &Dates{Link: s.editDates().Link, Ended: true}
+	}
+}
+
+func (d *Dates) evolveAsked(e *eventv1.DatesAsked, f decider.Fact) {
+	var days []Day
+	for _, start := range e.StartsAt {
+		day := Day{timeOrZero(start), f.Seq}
+		if i := d.dayIndex(day.StartsAt); i >= 0 {
+			day = d.Days[i]
+		}
+		days = append(days, day)
 	}
 
-	s.Dates = &d
-	return true
+	d.Days, d.Chosen, d.Ended = days, time.Time{}, false
+	if e.Link != nil {
+		d.Link = f.Words("link", e.Link)
+	}
+}
+
+func (d *Dates) evolveAnswered(e *eventv1.DatesAnswered, f decider.Fact) {
+	answer := DatesAnswer{Answer: e.Answer, Name: f.Words("name", e.Name), Seq: f.Seq}
+	for _, day := range e.Can {
+		answer.Can = append(answer.Can, timeOrZero(day))
+	}
+
+	if i := d.answerIndex(e.Answer); i >= 0 {
+		answer.Name, answer.MergedInto = d.Answers[i].Name, d.Answers[i].MergedInto
+		d.Answers[i] = answer
+	} else {
+		d.Answers = append(d.Answers, answer)
+	}
 }

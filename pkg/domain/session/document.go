@@ -47,72 +47,84 @@ type Document struct {
 	Forgotten bool
 }
 
-// decideDocument decides commands about documents. It returns nil if nothing changes.
-func (s *State) decideDocument(cmd *commandv1.Command, roll decision.Roll) (proto.Message, error) {
-	if add := cmd.GetAddDocument(); add != nil {
-		return s.add(add, roll)
-	}
-
-	number := max(cmd.GetWithdrawDocument().GetNumber(), cmd.GetHideDocument().GetNumber(), cmd.GetForgetDocument().GetNumber())
+func (s *State) document(number uint32) (Document, error) {
 	if number == 0 || int(number) > len(s.Documents) {
-		return nil, decider.Refuse("session/no-such-document", "number", strconv.Itoa(int(number)))
+		return Document{}, decider.Refuse("session/no-such-document", "number", strconv.Itoa(int(number)))
+	}
+	return s.Documents[number-1], nil
+}
+
+// hideDocument hides a document, or shows it again.
+func (s *State) hideDocument(c *commandv1.HideDocument) (proto.Message, error) {
+	document, err := s.document(c.Number)
+	switch {
+	case err != nil:
+		return nil, err
+	case document.Withdrawn:
+		return nil, decider.Refuse("session/document-withdrawn")
+	case document.Hidden != c.Show:
+		return nil, nil // no change
+	case !c.Show && c.Reason.GetSealed() == nil:
+		return nil, decider.Refuse("session/document-reason-missing")
 	}
 
-	d := s.Documents[number-1]
-	if hide := cmd.GetHideDocument(); hide != nil {
-		switch {
-		case d.Withdrawn:
-			return nil, decider.Refuse("session/document-withdrawn")
-		case d.Hidden != hide.Show:
-			return nil, nil
-		case !hide.Show && hide.Reason.GetSealed() == nil:
-			return nil, decider.Refuse("session/document-reason-missing")
-		}
-		return &eventv1.DocumentHidden{Number: number, Reason: hide.Reason.GetSealed(), Shown: hide.Show}, nil
+	return &eventv1.DocumentHidden{Number: c.Number, Reason: c.Reason.GetSealed(), Shown: c.Show}, nil
+}
+
+func (s *State) forgetDocument(c *commandv1.ForgetDocument) (proto.Message, error) {
+	document, err := s.document(c.Number)
+	if err != nil || document.Withdrawn {
+		return nil, err
+	}
+	if c.Reason.GetSealed() == nil {
+		return nil, decider.Refuse("session/document-reason-missing")
 	}
 
-	if forget := cmd.GetForgetDocument(); forget != nil {
-		switch {
-		case d.Withdrawn:
-			return nil, nil
-		case forget.Reason.GetSealed() == nil:
-			return nil, decider.Refuse("session/document-reason-missing")
-		}
-		return &eventv1.DocumentForgotten{Number: number, Reason: forget.Reason.GetSealed(), DestroyedKeys: decider.Keys(d.Title.Sealed, d.Key.Sealed)}, nil
-	}
+	return &eventv1.DocumentForgotten{Number: c.Number, Reason: c.Reason.GetSealed(), DestroyedKeys: document.keys()}, nil
+}
 
-	if !d.mayWithdraw(cmd.Actor) {
+func (s *State) withdrawDocument(c *commandv1.WithdrawDocument, actor *eventv1.Actor) (proto.Message, error) {
+	document, err := s.document(c.Number)
+	switch {
+	case err != nil:
+		return nil, err
+	case !document.mayWithdraw(actor):
 		return nil, decider.Refuse("session/document-of-another")
-	}
-	if d.Withdrawn {
+	case document.Withdrawn:
 		return nil, nil
 	}
 
-	return &eventv1.DocumentWithdrawn{Number: number, DestroyedKeys: decider.Keys(d.Title.Sealed, d.Key.Sealed)}, nil
+	return &eventv1.DocumentWithdrawn{Number: c.Number, DestroyedKeys: document.keys()}, nil
 }
 
-func (s *State) add(c *commandv1.AddDocument, roll decision.Roll) (proto.Message, error) {
-	if _, known := roll(c.By); c.By != "" && !known {
+func (d Document) keys() [][]byte { return decider.Keys(d.Title.Sealed, d.Key.Sealed) }
+
+func (s *State) addDocument(c *commandv1.AddDocument, roll decision.Roll) (proto.Message, error) {
+	if _, enrolled := roll(c.By); c.By != "" && !enrolled {
 		return nil, decider.Refuse("session/not-enrolled", "participant", c.By)
 	}
 
-	there := 0
+	count := 0
 	for _, d := range s.Documents {
 		if !d.Withdrawn {
-			there++
+			count++
 		}
 	}
 
 	switch {
 	case c.Title.GetSealed() == nil:
 		return nil, decider.Refuse("session/document-without-title")
-	case c.File == "" || c.Key.GetSealed() == nil || c.Kind == eventv1.DocumentKind_DOCUMENT_KIND_UNSPECIFIED || c.Bytes == 0 || c.Bytes > DocumentBytesMost:
+	case c.File == "", c.Key.GetSealed() == nil, c.Kind == eventv1.DocumentKind_DOCUMENT_KIND_UNSPECIFIED,
+		c.Bytes == 0, c.Bytes > DocumentBytesMost:
 		return nil, decider.Refuse("command/malformed") // the gateway checks the file first
-	case there >= maxDocuments:
+	case count >= maxDocuments:
 		return nil, decider.Refuse("session/documents-too-many", "most", strconv.Itoa(maxDocuments))
 	}
 
-	return &eventv1.DocumentAdded{Number: uint32(len(s.Documents)) + 1, By: c.By, Title: c.Title.GetSealed(), Kind: c.Kind, Bytes: c.Bytes, File: c.File, Key: c.Key.GetSealed()}, nil
+	return &eventv1.DocumentAdded{
+		Number: uint32(len(s.Documents)) + 1, By: c.By, Title: c.Title.GetSealed(),
+		Kind: c.Kind, Bytes: c.Bytes, File: c.File, Key: c.Key.GetSealed(),
+	}, nil
 }
 
 // mayWithdraw reports whether the actor may withdraw the document. Documents without a participant belong to the
@@ -127,27 +139,33 @@ func (d Document) mayWithdraw(actor *eventv1.Actor) bool {
 	return d.By != "" && d.By == actor.GetParticipant()
 }
 
+// erase removes the content. The number, the author and the file's name stay.
+func (d *Document) erase() {
+	*d = Document{Number: d.Number, By: d.By, Kind: d.Kind, File: d.File, At: d.At, Withdrawn: true}
+}
+
 // evolveDocuments folds the events about documents, and reports whether the event was one of them.
 func (s *State) evolveDocuments(f decider.Fact) bool {
-	change := func(number uint32, how func(*Document)) {
+	change := func(number uint32, apply func(*Document)) {
 		if number > 0 && int(number) <= len(s.Documents) {
 			s.Documents = slices.Clone(s.Documents) // copy: other goroutines may be reading the previous state
-			how(&s.Documents[number-1])
+			apply(&s.Documents[number-1])
 		}
 	}
 
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_DocumentAdded:
-		d := e.DocumentAdded
-		s.Documents = append(s.Documents, Document{Number: d.Number, By: d.By, Title: f.Words("title", d.Title), Key: f.Words("key", d.Key), Kind: d.Kind, Bytes: d.Bytes, File: d.File,
-			At: f.Event.OccurredAt.AsTime()})
-	case *eventv1.Event_DocumentWithdrawn:
-		change(e.DocumentWithdrawn.Number, func(d *Document) {
-			*d = Document{Number: d.Number, By: d.By, Kind: d.Kind, File: d.File, At: d.At, Withdrawn: true}
+		added := e.DocumentAdded
+		s.Documents = append(s.Documents, Document{
+			Number: added.Number, By: added.By, Title: f.Words("title", added.Title), Key: f.Words("key", added.Key),
+			Kind: added.Kind, Bytes: added.Bytes, File: added.File, At: f.Event.OccurredAt.AsTime(),
 		})
+	case *eventv1.Event_DocumentWithdrawn:
+		change(e.DocumentWithdrawn.Number, (*Document).erase)
 	case *eventv1.Event_DocumentForgotten:
 		change(e.DocumentForgotten.Number, func(d *Document) {
-			*d = Document{Number: d.Number, By: d.By, Kind: d.Kind, File: d.File, At: d.At, Withdrawn: true, Forgotten: true, Reason: f.Words("reason", e.DocumentForgotten.Reason)}
+			d.erase()
+			d.Forgotten, d.Reason = true, f.Words("reason", e.DocumentForgotten.Reason)
 		})
 	case *eventv1.Event_DocumentHidden:
 		change(e.DocumentHidden.Number, func(d *Document) {

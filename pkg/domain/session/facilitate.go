@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -46,76 +47,100 @@ const (
 	FormUnclear  = "unclear"
 )
 
-// thumbsMax limits the sum of a show of thumbs. No meeting has more people.
-const thumbsMax = 10_000
+// maxThumbs limits the sum of a show of thumbs. No meeting has more people.
+const maxThumbs = 10_000
 
-// facilitate decides the commands of this file, in an open meeting.
-func (s *State) facilitate(cmd *commandv1.Command) (proto.Message, error) {
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_AskClarity:
-		if int(s.Unclear) >= len(s.peopleInRoom()) { // at most one signal per person; the log does not record who sent it
-			return nil, nil
-		}
-		return &eventv1.ClarityAsked{Item: s.CurrentItem}, nil
-	case *commandv1.Command_GiveClarity:
-		if s.Unclear == 0 {
-			return nil, nil
-		}
-		return &eventv1.ClarityGiven{Item: s.CurrentItem}, nil
-	case *commandv1.Command_BeginCircle:
-		called := s.peopleInRoom()
-		if len(called) == 0 {
-			return nil, decider.Refuse("session/nobody-here")
-		}
-		// every second round starts with those who join remotely, and then reverses the order of arrival
-		if s.Circles%2 == 1 {
-			slices.Reverse(called)
-			slices.SortStableFunc(called, func(a, b string) int { return s.remoteFirst(a) - s.remoteFirst(b) })
-		}
-		return &eventv1.CircleBegun{Item: s.CurrentItem, Form: c.BeginCircle.Form, Participants: called}, nil
-	case *commandv1.Command_AnswerCircle:
-		a := c.AnswerCircle
-		if s.Circle == nil || !slices.Contains(s.Circle.Next, a.Participant) {
-			return nil, nil // the round is over, or the person has spoken
-		}
-		return &eventv1.CircleAnswered{Participant: a.Participant, Passed: a.Passed}, nil
-	case *commandv1.Command_BeginWriting:
-		if s.Writing() != nil {
-			return nil, nil
-		}
-		return &eventv1.WritingBegun{Item: s.CurrentItem}, nil
-	case *commandv1.Command_WriteNote:
-		// the writing is over, or everyone has written a note
-		if w := s.Writing(); w == nil || int(w.Notes) >= len(s.peopleInRoom()) {
-			return nil, nil
-		}
-		return &eventv1.NoteWritten{}, nil
-	case *commandv1.Command_EndWriting:
-		if s.Writing() == nil {
-			return nil, nil
-		}
-		return &eventv1.WritingEnded{}, nil
-	case *commandv1.Command_CallTutor:
-		t := c.CallTutor
-		if calls := slices.Contains(s.Calls, t.Participant); calls != t.Over || !t.Over &&
-			!slices.Contains(s.peopleInRoom(), t.Participant) {
-			return nil, nil
-		}
-		return &eventv1.TutorCalled{Participant: t.Participant, Over: t.Over}, nil
-	case *commandv1.Command_TakeTemperature:
-		t := c.TakeTemperature
-		if sum := uint64(t.Up) + uint64(t.Between) + uint64(t.Down); sum == 0 || sum > thumbsMax {
-			return nil, decider.Refuse("session/thumbs")
-		}
-		return &eventv1.TemperatureTaken{Item: s.CurrentItem, Up: t.Up, Between: t.Between, Down: t.Down}, nil
+// askClarity accepts as many signals as there are people, because the log does not record who sent one.
+func (s *State) askClarity() (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || int(s.Unclear) >= len(s.peopleInRoom()) {
+		return nil, err
 	}
-
-	return nil, decider.Refuse("session/not-its-command")
+	return &eventv1.ClarityAsked{Item: s.CurrentItem}, nil
 }
 
-// remoteFirst sorts people who join remotely before those in the room.
-func (s *State) remoteFirst(participant string) int {
-	if i := s.seat(participant); i >= 0 && s.Seats[i].Elsewhere {
+func (s *State) giveClarity() (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || s.Unclear == 0 {
+		return nil, err
+	}
+	return &eventv1.ClarityGiven{Item: s.CurrentItem}, nil
+}
+
+func (s *State) beginCircle(c *commandv1.BeginCircle) (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil {
+		return nil, err
+	}
+
+	speakers := s.peopleInRoom()
+	if len(speakers) == 0 {
+		return nil, decider.Refuse("session/nobody-here")
+	}
+
+	// every second round starts with those who join remotely, and then reverses the order of arrival
+	if s.Circles%2 == 1 {
+		slices.Reverse(speakers)
+		slices.SortStableFunc(speakers, func(a, b string) int { return s.speakingRank(a) - s.speakingRank(b) })
+	}
+
+	return &eventv1.CircleBegun{Item: s.CurrentItem, Form: c.Form, Participants: speakers}, nil
+}
+
+// answerCircle changes nothing if the round is over or the person has spoken.
+func (s *State) answerCircle(c *commandv1.AnswerCircle) (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || !s.Circle.awaits(c.Participant) {
+		return nil, err
+	}
+	return &eventv1.CircleAnswered{Participant: c.Participant, Passed: c.Passed}, nil
+}
+
+func (c *Circle) awaits(participant string) bool {
+	return c != nil && slices.Contains(c.Next, participant)
+}
+
+func (s *State) beginWriting() (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || s.Writing() != nil {
+		return nil, err
+	}
+	return &eventv1.WritingBegun{Item: s.CurrentItem}, nil
+}
+
+// writeNote changes nothing if the writing is over or everyone has written a note.
+func (s *State) writeNote() (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || s.Writing() == nil || int(s.Writing().Notes) >= len(s.peopleInRoom()) {
+		return nil, err
+	}
+	return &eventv1.NoteWritten{}, nil
+}
+
+func (s *State) endWriting() (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil || s.Writing() == nil {
+		return nil, err
+	}
+	return &eventv1.WritingEnded{}, nil
+}
+
+// callTutor begins the call of a person in the room, or ends a call.
+func (s *State) callTutor(c *commandv1.CallTutor) (proto.Message, error) {
+	calling := slices.Contains(s.Calls, c.Participant)
+	begins, ends := !c.Over && !calling && s.isInRoom(c.Participant), c.Over && calling
+	if err := s.RequireOpen(); err != nil || !begins && !ends {
+		return nil, err
+	}
+	return &eventv1.TutorCalled{Participant: c.Participant, Over: c.Over}, nil
+}
+
+func (s *State) takeTemperature(c *commandv1.TakeTemperature) (proto.Message, error) {
+	if err := s.RequireOpen(); err != nil {
+		return nil, err
+	}
+	if sum := uint64(c.Up) + uint64(c.Between) + uint64(c.Down); sum == 0 || sum > maxThumbs {
+		return nil, decider.Refuse("session/thumbs")
+	}
+	return &eventv1.TemperatureTaken{Item: s.CurrentItem, Up: c.Up, Between: c.Between, Down: c.Down}, nil
+}
+
+// speakingRank sorts people who join remotely before those in the room.
+func (s *State) speakingRank(participant string) int {
+	if i := s.seatIndex(participant); i >= 0 && s.Seats[i].Elsewhere {
 		return 0
 	}
 	return 1
@@ -133,6 +158,10 @@ func (s *State) currentForm(kind string) *Form {
 	return nil
 }
 
+func (s *State) beginForm(kind, item string, at time.Time) {
+	s.Forms = append(s.Forms, Form{Kind: kind, Item: item, At: at})
+}
+
 // endForms ends the current forms of these kinds.
 func (s *State) endForms(at time.Time, kinds ...string) {
 	for i, f := range s.Forms {
@@ -144,28 +173,26 @@ func (s *State) endForms(at time.Time, kinds ...string) {
 
 // peopleInRoom returns the people in the room, in order of arrival.
 func (s *State) peopleInRoom() []string {
-	var here []string
+	var people []string
 	for _, seat := range s.Seats {
 		if !seat.Left {
-			here = append(here, seat.Participant)
+			people = append(people, seat.Participant)
 		}
 	}
-	return here
+	return people
 }
 
-// evolveFacilitation folds the events of this file, and reports whether the event was one of them.
-func (s *State) evolveFacilitation(f decider.Fact) bool {
+func (s *State) evolveFacilitation(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
-	begins := func(kind, item string) { s.Forms = append(s.Forms, Form{Kind: kind, Item: item, At: at}) }
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_ClarityAsked:
 		s.Unclear++
-		begins(FormUnclear, e.ClarityAsked.Item)
+		s.beginForm(FormUnclear, e.ClarityAsked.Item, at)
 	case *eventv1.Event_ClarityGiven:
 		s.Unclear = 0
 		s.endForms(at, FormUnclear)
 	case *eventv1.Event_WritingBegun:
-		begins(FormWriting, e.WritingBegun.Item)
+		s.beginForm(FormWriting, e.WritingBegun.Item, at)
 	case *eventv1.Event_NoteWritten:
 		if w := s.Writing(); w != nil {
 			w.Notes++
@@ -173,68 +200,76 @@ func (s *State) evolveFacilitation(f decider.Fact) bool {
 	case *eventv1.Event_WritingEnded:
 		s.endForms(at, FormWriting)
 	case *eventv1.Event_TutorCalled:
-		who := e.TutorCalled.Participant
-		s.Calls = slices.DeleteFunc(slices.Clone(s.Calls), func(p string) bool { return p == who })
+		s.Calls = without(s.Calls, e.TutorCalled.Participant)
 		if !e.TutorCalled.Over {
-			s.Calls = append(s.Calls, who)
+			s.Calls = append(s.Calls, e.TutorCalled.Participant)
 		}
 	case *eventv1.Event_CircleBegun:
-		b := e.CircleBegun
+		begun := e.CircleBegun
 		s.endForms(at, FormWriting, FormRound, FormCheckIn, FormCheckOut)
-		begins(map[eventv1.CircleForm]string{eventv1.CircleForm_CIRCLE_FORM_CHECK_IN: FormCheckIn, eventv1.CircleForm_CIRCLE_FORM_CHECK_OUT: FormCheckOut}[b.Form], b.Item)
-		if last := &s.Forms[len(s.Forms)-1]; last.Kind == "" {
-			last.Kind = FormRound
-		}
-		s.Circle, s.Circles = &Circle{Form: b.Form, Item: b.Item, Next: slices.Clone(b.Participants)}, s.Circles+1
+		s.beginForm(cmp.Or(circleKinds[begun.Form], FormRound), begun.Item, at)
+		s.Circle = &Circle{Form: begun.Form, Item: begun.Item, Next: slices.Clone(begun.Participants)}
+		s.Circles++
 	case *eventv1.Event_CircleAnswered:
-		s.removeFromCircle(e.CircleAnswered.Participant, func(c *Circle) {
-			c.Heard = append(slices.Clone(c.Heard), e.CircleAnswered.Participant)
-			if e.CircleAnswered.Passed {
-				c.Passed++
-			} else {
-				c.Spoke++
-			}
-			// for check-in and check-out, the minutes only mention that they took place
-			if round := s.currentForm(FormRound); round != nil {
-				round.Spoke, round.Passed = c.Spoke, c.Passed
-			}
-		})
-
-		if s.Circle == nil {
-			s.endForms(at, FormRound, FormCheckIn, FormCheckOut)
-		}
+		s.evolveCircleAnswered(e.CircleAnswered, at)
 	case *eventv1.Event_TemperatureTaken:
-		t := e.TemperatureTaken
-		s.Forms = append(s.Forms, Form{Kind: FormThumbs, Item: t.Item, At: at, Until: at, Up: t.Up, Between: t.Between, Down: t.Down})
-	default:
-		return false
+		thumbs := e.TemperatureTaken
+		s.Forms = append(s.Forms, Form{
+			Kind: FormThumbs, Item: thumbs.Item, At: at, Until: at, Up: thumbs.Up, Between: thumbs.Between, Down: thumbs.Down,
+		})
 	}
-
-	return true
 }
 
-// joinsRound reports whether a person who takes a seat gets a turn in the current round. place is the index of
-// their earlier seat, or -1.
-func (s *State) joinsRound(seat *eventv1.ParticipantSeated, place int) bool {
-	if s.Circle == nil || seat.Absent || place >= 0 && !s.Seats[place].Left {
-		return false
-	}
-	return !slices.Contains(s.Circle.Heard, seat.Participant) && !slices.Contains(s.Circle.Next, seat.Participant)
+var circleKinds = map[eventv1.CircleForm]string{
+	eventv1.CircleForm_CIRCLE_FORM_CHECK_IN: FormCheckIn, eventv1.CircleForm_CIRCLE_FORM_CHECK_OUT: FormCheckOut,
 }
 
-// removeFromCircle removes a person from those still to speak. The round ends when none is left.
-func (s *State) removeFromCircle(participant string, count func(*Circle)) {
-	if s.Circle == nil || !slices.Contains(s.Circle.Next, participant) {
-		return
+func (s *State) evolveCircleAnswered(e *eventv1.CircleAnswered, at time.Time) {
+	if circle := s.removeFromCircle(e.Participant); circle != nil {
+		circle.Heard = append(slices.Clone(circle.Heard), e.Participant)
+		if e.Passed {
+			circle.Passed++
+		} else {
+			circle.Spoke++
+		}
+
+		// for check-in and check-out, the minutes only mention that they took place
+		if round := s.currentForm(FormRound); round != nil {
+			round.Spoke, round.Passed = circle.Spoke, circle.Passed
+		}
 	}
 
-	c := *s.Circle
-	c.Next = slices.DeleteFunc(slices.Clone(c.Next), func(p string) bool { return p == participant })
-	count(&c)
+	if s.Circle == nil {
+		s.endForms(at, FormRound, FormCheckIn, FormCheckOut)
+	}
+}
 
-	if s.Circle = &c; len(c.Next) == 0 {
+// joinsRound reports whether a person who takes a seat gets a turn in the current round.
+func (s *State) joinsRound(seat *eventv1.ParticipantSeated) bool {
+	return s.Circle != nil && !seat.Absent && !s.isInRoom(seat.Participant) &&
+		!slices.Contains(s.Circle.Heard, seat.Participant) && !s.Circle.awaits(seat.Participant)
+}
+
+// removeFromCircle removes a person from those still to speak, and ends the round when none is left. It returns the
+// changed copy of the round, or nil if the round did not await the person.
+func (s *State) removeFromCircle(participant string) *Circle {
+	if !s.Circle.awaits(participant) {
+		return nil
+	}
+
+	circle := *s.Circle
+	circle.Next = without(circle.Next, participant)
+	s.Circle = &circle
+	if len(circle.Next) == 0 {
 		s.Circle = nil
 	}
+
+	return &circle
+}
+
+// without returns a copy of people that lacks one participant.
+func without(people []string, participant string) []string {
+	return slices.DeleteFunc(slices.Clone(people), func(p string) bool { return p == participant })
 }
 
 // WithoutBreakSince returns the end of the last break, or the opening if there was none. It returns zero while the

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -12,22 +13,24 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Working groups of a plenary (docs/rules/joint-documents.md). Each group is a session of its own. Its participants choose
-// their speaker as every session chooses who leads it, see lead.go.
+// Working groups of a plenary (docs/rules/joint-documents.md). Each group is a session of its own. Its participants
+// choose their speaker as every session chooses who leads it, see lead.go.
 
-func (s *State) assignGroups(cmd *commandv1.Command, roll decision.Roll) (proto.Message, error) {
-	if c := cmd.GetChooseWorkingGroup(); c != nil {
-		if _, known := roll(c.Participant); !known {
-			return nil, decider.Refuse("session/not-enrolled", "participant", c.Participant)
-		}
-		if s.Groups[c.Participant] == c.Group {
-			return nil, nil
-		}
-		group := &eventv1.WorkingGroup{Session: c.Group, Participants: []string{c.Participant}}
-		return &eventv1.WorkingGroupsAssigned{Groups: []*eventv1.WorkingGroup{group}}, nil
+func (s *State) chooseGroup(c *commandv1.ChooseWorkingGroup, roll decision.Roll) (proto.Message, error) {
+	err := cmp.Or(s.requireNotOver(), checkEnrolled(roll, c.Participant))
+	if err != nil || s.Groups[c.Participant] == c.Group {
+		return nil, err
 	}
 
-	c := cmd.GetAssignWorkingGroups()
+	group := &eventv1.WorkingGroup{Session: c.Group, Participants: []string{c.Participant}}
+	return &eventv1.WorkingGroupsAssigned{Groups: []*eventv1.WorkingGroup{group}}, nil
+}
+
+// assignGroups distributes the people who have no group yet.
+func (s *State) assignGroups(c *commandv1.AssignWorkingGroups) (proto.Message, error) {
+	if err := s.requireNotOver(); err != nil {
+		return nil, err
+	}
 	if len(c.Groups) == 0 {
 		return nil, decider.Refuse("session/no-working-groups")
 	}
@@ -40,25 +43,25 @@ func (s *State) assignGroups(cmd *commandv1.Command, roll decision.Roll) (proto.
 	return &eventv1.WorkingGroupsAssigned{Groups: dealOut(people, c.Groups, s.Groups)}, nil
 }
 
-// dealOut puts each person into the smallest group, the first of several. Without earlier members this deals people out in
-// turn. chosen are the groups of those who have one.
-func dealOut(people, groups []string, chosen map[string]string) (all []*eventv1.WorkingGroup) {
+// dealOut puts each person into the smallest group, the first of several. Without earlier members this deals people
+// out in turn. chosen maps the earlier members to their groups.
+func dealOut(people, groups []string, chosen map[string]string) (dealt []*eventv1.WorkingGroup) {
 	sizes := map[string]int{}
 	for _, group := range chosen {
 		sizes[group]++
 	}
 
 	for _, group := range groups {
-		all = append(all, &eventv1.WorkingGroup{Session: group})
+		dealt = append(dealt, &eventv1.WorkingGroup{Session: group})
 	}
 
 	for _, who := range people {
-		least := slices.MinFunc(all, func(a, b *eventv1.WorkingGroup) int { return sizes[a.Session] - sizes[b.Session] })
-		least.Participants = append(least.Participants, who)
-		sizes[least.Session]++
+		smallest := slices.MinFunc(dealt, func(a, b *eventv1.WorkingGroup) int { return sizes[a.Session] - sizes[b.Session] })
+		smallest.Participants = append(smallest.Participants, who)
+		sizes[smallest.Session]++
 	}
 
-	return slices.DeleteFunc(all, func(g *eventv1.WorkingGroup) bool { return len(g.Participants) == 0 })
+	return slices.DeleteFunc(dealt, func(g *eventv1.WorkingGroup) bool { return len(g.Participants) == 0 })
 }
 
 func (s *State) evolveGroups(e *eventv1.WorkingGroupsAssigned) {

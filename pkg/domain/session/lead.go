@@ -50,97 +50,81 @@ func (s *State) Count(a Ask) (present, agreed []string, needed int) {
 	return present, agreed, max(len(present)/2+1, minSupporters)
 }
 
-func (s *State) isInRoom(participant string) bool {
-	i := s.seat(participant)
-	return i >= 0 && !s.Seats[i].Left
-}
+// withLeadGiven returns the event of a fact, followed by LeadGiven if the fact completes a majority for a candidate.
+func (s *State) withLeadGiven(fact proto.Message, at *timestamppb.Timestamp) []*eventv1.Event {
+	trial := s.Clone()
+	Evolve(trial, decider.Fact{Event: eventv1.NewEvent(at, fact)})
 
-// leadGivenAfter returns the event that gives the lead to the first
-// participant who has enough supporters after the given facts, or nil.
-func (s *State) leadGivenAfter(facts ...proto.Message) *eventv1.LeadGiven {
-	after := s.Clone()
-	for _, f := range facts {
-		Evolve(after, decider.Fact{Event: eventv1.NewEvent(&timestamppb.Timestamp{}, f)})
-	}
-
-	for _, a := range after.Asks {
-		if present, agreed, needed := after.Count(a); len(agreed) >= needed {
-			return &eventv1.LeadGiven{Participant: a.Participant, Agreed: uint32(len(agreed)), Present: uint32(len(present))}
+	for _, ask := range trial.Asks {
+		if present, agreed, needed := trial.Count(ask); len(agreed) >= needed {
+			return decider.Events(at, fact, &eventv1.LeadGiven{
+				Participant: ask.Participant, Agreed: uint32(len(agreed)), Present: uint32(len(present)),
+			})
 		}
 	}
 
-	return nil
+	return decider.Events(at, fact)
 }
 
-// decideLead decides the commands about the lead.
-func (s *State) decideLead(cmd *commandv1.Command, roll decision.Roll, now time.Time) ([]proto.Message, error) {
-	switch s.Phase {
-	case Closed:
-		return nil, decider.Refuse("session/closed")
-	case CalledOff:
-		return nil, decider.Refuse("session/called-off")
+// handOverLead gives the lead to a participant, or back to the facilitators if to is empty.
+func (s *State) handOverLead(to string, roll decision.Roll) (proto.Message, error) {
+	if err := s.requireNotOver(); err != nil || to == s.Lead && len(s.Asks) == 0 {
+		return nil, err
 	}
 
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_AskToLead:
-		return s.ask(c.AskToLead, now)
-	case *commandv1.Command_AgreeToLead:
-		return s.agree(c.AgreeToLead)
-	case *commandv1.Command_HandOverLead:
-		to := c.HandOverLead.Participant
-		_, known := roll(to)
-		switch {
-		case to == s.Lead && len(s.Asks) == 0:
-			return nil, nil
-		case to == "":
-		case !known:
-			return nil, decider.Refuse("session/not-enrolled", "participant", to)
-		case s.Phase == Open && !s.isInRoom(to):
+	if to != "" {
+		if err := checkEnrolled(roll, to); err != nil {
+			return nil, err
+		}
+		if s.Phase == Open && !s.isInRoom(to) {
 			return nil, decider.Refuse("session/lead-not-here")
 		}
-
-		return []proto.Message{&eventv1.LeadGiven{Participant: to}}, nil
 	}
 
-	return nil, decider.Refuse("session/not-its-command")
+	return &eventv1.LeadGiven{Participant: to}, nil
 }
 
-func (s *State) ask(c *commandv1.AskToLead, now time.Time) ([]proto.Message, error) {
+func (s *State) askIndex(candidate string) int {
+	return slices.IndexFunc(s.Asks, func(a Ask) bool { return a.Participant == candidate })
+}
+
+func (s *State) askToLead(c *commandv1.AskToLead, now time.Time) (proto.Message, error) {
 	switch {
+	case s.Over():
+		return nil, s.requireNotOver()
 	case s.Phase == Prepared && (s.StartsAt.IsZero() || now.Before(s.StartsAt)):
 		return nil, decider.Refuse("session/lead-too-early") // the facilitators are not late yet
 	case !s.isInRoom(c.Participant):
 		return nil, decider.Refuse("session/not-here")
 	case slices.Contains(c.CanLead, c.Participant):
 		return nil, decider.Refuse("session/leads-already")
-	case s.Lead == c.Participant || slices.ContainsFunc(s.Asks, func(a Ask) bool { return a.Participant == c.Participant }):
+	case s.Lead == c.Participant || s.askIndex(c.Participant) >= 0:
 		return nil, nil
 	}
 
-	asked := &eventv1.LeadAsked{Participant: c.Participant}
-	for _, seat := range s.Seats {
-		if !seat.Left && !slices.Contains(c.CanLead, seat.Participant) {
-			asked.Among = append(asked.Among, seat.Participant)
-		}
-	}
-
-	if len(asked.Among) < minSupporters {
+	voters := slices.DeleteFunc(s.peopleInRoom(), func(p string) bool { return slices.Contains(c.CanLead, p) })
+	if len(voters) < minSupporters {
 		return nil, decider.Refuse("session/lead-nobody-else")
 	}
 
-	return []proto.Message{asked}, nil
+	return &eventv1.LeadAsked{Participant: c.Participant, Among: voters}, nil
 }
 
-func (s *State) agree(c *commandv1.AgreeToLead) ([]proto.Message, error) {
-	said := &eventv1.LeadAgreed{Participant: c.Participant, With: c.With}
+// agreeToLead supports a candidate, or withdraws the support if the command names none.
+func (s *State) agreeToLead(c *commandv1.AgreeToLead, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+	if err := s.requireNotOver(); err != nil {
+		return nil, err
+	}
+
+	fact := &eventv1.LeadAgreed{Participant: c.Participant, With: c.With}
 	if c.With == "" {
 		if slices.ContainsFunc(s.Asks, func(a Ask) bool { return slices.Contains(a.Agreed, c.Participant) }) {
-			return []proto.Message{said}, nil
+			return decider.Events(at, fact), nil
 		}
 		return nil, nil
 	}
 
-	i := slices.IndexFunc(s.Asks, func(a Ask) bool { return a.Participant == c.With })
+	i := s.askIndex(c.With)
 	switch {
 	case i < 0 && s.Lead == c.With:
 		return nil, nil // others gave the lead first
@@ -154,48 +138,31 @@ func (s *State) agree(c *commandv1.AgreeToLead) ([]proto.Message, error) {
 		return nil, nil
 	}
 
-	if given := s.leadGivenAfter(said); given != nil {
-		return []proto.Message{said, given}, nil
-	}
-
-	return []proto.Message{said}, nil
+	return s.withLeadGiven(fact, at), nil
 }
 
-// evolveLead folds the events about the lead, and reports whether the event was one of them.
-func (s *State) evolveLead(f decider.Fact) bool {
+func (s *State) evolveLead(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_LeadAsked:
 		s.withdrawSupport(e.LeadAsked.Participant)
 		s.Asks = append(s.Asks, Ask{e.LeadAsked.Participant, e.LeadAsked.Among, []string{e.LeadAsked.Participant}})
 	case *eventv1.Event_LeadAgreed:
 		s.withdrawSupport(e.LeadAgreed.Participant)
-		if i := slices.IndexFunc(s.Asks, func(a Ask) bool { return a.Participant == e.LeadAgreed.With }); i >= 0 {
+		if i := s.askIndex(e.LeadAgreed.With); i >= 0 {
 			s.Asks[i].Agreed = append(s.Asks[i].Agreed, e.LeadAgreed.Participant)
 		}
 	case *eventv1.Event_LeadGiven:
-		g := e.LeadGiven
-		s.Lead, s.Asks = g.Participant, nil
-		s.Leads = append(s.Leads, LeadChange{g.Participant, f.Event.OccurredAt.AsTime(), g.Agreed, g.Present, f.Seq})
-	default:
-		return false
+		given, at := e.LeadGiven, f.Event.OccurredAt.AsTime()
+		s.Lead, s.Asks = given.Participant, nil
+		s.Leads = append(s.Leads, LeadChange{given.Participant, at, given.Agreed, given.Present, f.Seq})
 	}
-
-	return true
 }
 
 // withdrawSupport withdraws a participant's support and own request.
 func (s *State) withdrawSupport(participant string) {
 	s.Asks = slices.DeleteFunc(s.Asks, func(a Ask) bool { return a.Participant == participant })
 	for i := range s.Asks {
-		s.Asks[i].Agreed = slices.DeleteFunc(s.Asks[i].Agreed, func(p string) bool { return p == participant })
-	}
-}
-
-// endLeadOf ends the lead and the request of a participant who left.
-func (s *State) endLeadOf(participant string) {
-	s.Asks = slices.DeleteFunc(s.Asks, func(a Ask) bool { return a.Participant == participant })
-	if s.Lead == participant {
-		s.Lead = ""
+		s.Asks[i].Agreed = without(s.Asks[i].Agreed, participant)
 	}
 }
 

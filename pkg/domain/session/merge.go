@@ -14,24 +14,24 @@ import (
 // Merge returns the events with which an open session merges two participants who are one person. The person stays
 // as the first participant, with the offices of both.
 func (s *State) Merge(second, first string, roll decision.Roll) (facts []proto.Message) {
-	i := s.seat(second)
+	i := s.seatIndex(second)
 	if s.Phase != Open || i < 0 || s.Seats[i].MergedInto != "" {
 		return nil
 	}
 
-	was, own := s.Seats[i], s.seat(first)
-	if !was.Left && (own < 0 || s.Seats[own].Left) {
-		seat := &eventv1.ParticipantSeated{Participant: first, Offices: was.Offices, Elsewhere: was.Elsewhere}
-		if own >= 0 {
-			for _, o := range s.Seats[own].Offices {
-				if !slices.Contains(seat.Offices, o) {
-					seat.Offices = append(slices.Clone(seat.Offices), o)
+	secondSeat, firstIndex := s.Seats[i], s.seatIndex(first)
+	if !secondSeat.Left && !s.isInRoom(first) {
+		seat := &eventv1.ParticipantSeated{Participant: first, Offices: secondSeat.Offices, Elsewhere: secondSeat.Elsewhere}
+		if firstIndex >= 0 {
+			for _, office := range s.Seats[firstIndex].Offices {
+				if !slices.Contains(seat.Offices, office) {
+					seat.Offices = append(slices.Clone(seat.Offices), office)
 				}
 			}
 		}
 
-		if capacity, known := roll(first); known {
-			seat.Constituency, seat.EmployedByDepartment, seat.SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
+		if capacity, enrolled := roll(first); enrolled {
+			setCapacity(seat, capacity)
 		}
 
 		facts = append(facts, seat)
@@ -47,22 +47,23 @@ func (s *State) Merge(second, first string, roll decision.Roll) (facts []proto.M
 // Split returns the events with which an open session undoes a merge. The second participant is present again if
 // they were before the merge. The first one leaves if only the merge gave them a seat.
 func (s *State) Split(second string) (facts []proto.Message) {
-	i := s.seat(second)
+	i := s.seatIndex(second)
 	if s.Phase != Open || i < 0 || s.Seats[i].MergedInto == "" || !s.Seats[i].MergedHere {
 		return nil
 	}
 
-	x := s.Seats[i]
-	facts = []proto.Message{&eventv1.ParticipantSeated{Participant: second, Offices: x.Offices, Elsewhere: x.Elsewhere,
-		Constituency: x.Constituency, EmployedByDepartment: x.EmployedByDepartment, SpeaksFor: x.Sides()}}
+	seat := s.Seats[i]
+	seated := &eventv1.ParticipantSeated{Participant: second, Offices: seat.Offices, Elsewhere: seat.Elsewhere}
+	setCapacity(seated, seat.Capacity)
+	facts = []proto.Message{seated}
 
-	first := s.seat(x.MergedInto)
-	if first < 0 || s.Seats[first].Left || s.Seats[first].MovedSeq != x.MovedSeq {
+	first := s.seatIndex(seat.MergedInto)
+	if first < 0 || s.Seats[first].Left || s.Seats[first].MovedSeq != seat.MovedSeq {
 		return facts
 	}
-	if s.Lead == x.MergedInto {
+	if s.Lead == seat.MergedInto {
 		facts = append(facts, &eventv1.LeadGiven{Participant: second})
 	}
 
-	return append(facts, &eventv1.ParticipantLeft{Participant: x.MergedInto})
+	return append(facts, &eventv1.ParticipantLeft{Participant: seat.MergedInto})
 }

@@ -6,14 +6,13 @@
 // discusses one item of its agenda after another, and may pause. After the close, participants may approve the
 // minutes; a later change of the minutes needs a new approval. SessionCorrected replaces wrong records.
 //
-// Deviations from the plan are in course.go, the poll about the date in dates.go, and the lead of a single meeting
-// in lead.go. Package item has the contributions, and package decision the decisions.
+// Decide lists the rule of each command. Package item has the contributions, and package decision the decisions.
 package session
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -110,273 +109,209 @@ type Approval struct {
 	Seq         uint64
 }
 
-// Seat is a person who was in the room or was expected.
-type Seat struct {
-	Participant string
-	Offices     []eventv1.Office
-	// Capacity is that of the time when the person sat down; later changes do not affect this session. A person
-	// without a capacity may still declare one during the session, which sets Late.
-	decision.Capacity
-	Late bool
-	// Left means currently not in the room. Absent means expected but
-	// never present. Excused means that the person had cancelled.
-	Left, Absent, Excused bool
-	// Elsewhere means that the person takes part by telephone or video.
-	Elsewhere bool
-	// CameAt and LeftAt are the times of a late arrival and an early departure in imported minutes, or zero.
-	CameAt, LeftAt time.Time
-	Seq            uint64
-	// MergedInto is the participant into whom this seat was merged, or "". MergedHere reports whether the person
-	// was present then.
-	MergedInto string
-	MergedHere bool
-	// MovedSeq is the commit of the last arrival or departure, and
-	// MovedAt its time. MovedSeq is 0 if the person was never present.
-	MovedSeq uint64
-	MovedAt  time.Time
-}
-
 // Clone returns a copy, so that a trial fold does not modify the original.
 func (s *State) Clone() *State {
 	c := *s
-	c.Seats, c.Items, c.Approvals, c.Votes = slices.Clone(s.Seats), slices.Clone(s.Items), slices.Clone(s.Approvals), slices.Clone(s.Votes)
-	c.Asks, c.Leads, c.Documents, c.Forms = cloneAsks(s.Asks), slices.Clone(s.Leads), slices.Clone(s.Documents), slices.Clone(s.Forms)
-	c.Reached = slices.Clone(s.Reached)
+	c.Seats, c.Items, c.Approvals = slices.Clone(s.Seats), slices.Clone(s.Items), slices.Clone(s.Approvals)
+	c.Votes, c.Documents, c.Forms = slices.Clone(s.Votes), slices.Clone(s.Documents), slices.Clone(s.Forms)
+	c.Asks, c.Leads, c.Reached = cloneAsks(s.Asks), slices.Clone(s.Leads), slices.Clone(s.Reached)
 	return &c
 }
 
 // Decide returns the events that a command causes, or refuses the command.
 func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time) ([]*eventv1.Event, error) {
-	at := cmd.OccurredAt
-	if at == nil {
-		at = timestamppb.New(now)
-	}
-
-	event := func(fact proto.Message) []*eventv1.Event { return []*eventv1.Event{eventv1.NewEvent(at, fact)} }
-	if c, ok := cmd.Of.(*commandv1.Command_PrepareSession); ok {
-		if s.Phase != Unknown {
-			return nil, decider.Refuse("session/already-prepared", "session", c.PrepareSession.Session)
-		}
-
-		p := c.PrepareSession
-		if err := checkMinutes(p.Minutes); err != nil {
-			return nil, err
-		}
-
-		return event(&eventv1.SessionPrepared{
-			Title: p.Title.GetSealed(), Kind: p.Kind, StartsAt: p.StartsAt, Minutes: p.Minutes, Place: p.Place.GetSealed(),
-			PartOf: p.PartOf,
-		}), nil
-	}
-
-	if s.Phase == Unknown {
+	if s.Phase == Unknown && cmd.GetPrepareSession() == nil {
 		return nil, decider.Refuse("session/unknown")
 	}
 
+	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	emit := decider.Emitter(at)
+
 	switch c := cmd.Of.(type) {
-	case *commandv1.Command_CallOffSession, *commandv1.Command_ReopenSession, *commandv1.Command_TakeBackOpening:
-		fact, err := s.decidePlan(cmd, now)
-		if fact == nil || err != nil {
-			return nil, err
-		}
-		return event(fact), nil
+	case *commandv1.Command_PrepareSession:
+		return emit(s.prepare(c.PrepareSession))
 	case *commandv1.Command_DescribeSession:
-		if err := s.refuseOver(); err != nil {
-			return nil, err
-		}
-		d := c.DescribeSession
-		if err := checkMinutes(d.Minutes); err != nil {
-			return nil, err
-		}
-		return event(&eventv1.SessionDescribed{Title: d.Title.GetSealed(), Kind: d.Kind, StartsAt: d.StartsAt, Minutes: d.Minutes, Place: d.Place.GetSealed()}), nil
-	case *commandv1.Command_AssignWorkingGroups, *commandv1.Command_ChooseWorkingGroup:
-		if err := s.refuseOver(); err != nil {
-			return nil, err
-		}
-		fact, err := s.assignGroups(cmd, roll)
-		if fact == nil || err != nil {
-			return nil, err
-		}
-		return event(fact), nil
-	case *commandv1.Command_OpenSession:
-		if s.Phase == Open {
-			return nil, nil // opening an open session changes nothing
-		}
-		if err := s.refuseOver(); err != nil {
-			return nil, err
-		}
-		if err := decision.CheckUnnamed(c.OpenSession.Unnamed); err != nil {
-			return nil, err
-		}
-		return event(&eventv1.SessionOpened{WholeDay: c.OpenSession.WholeDay, Unnamed: c.OpenSession.Unnamed}), nil
-	case *commandv1.Command_SeatParticipants:
-		if err := s.refuseOver(); err != nil {
-			return nil, err
-		}
-
-		seats, err := checkSeats(c.SeatParticipants.Seats, roll)
-		if err != nil {
-			return nil, err
-		}
-
-		if len(seats) == 0 {
-			return nil, decider.Refuse("session/nobody-named")
-		}
-
-		var events []*eventv1.Event
-		for _, seat := range seats {
-			place := s.seat(seat.Participant)
-			if seat.Absent && place >= 0 {
-				continue // the person has a seat already, and whether they are present is known
-			}
-			if place >= 0 && cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT {
-				seat.Offices = s.Seats[place].Offices // participants who return by themselves keep their offices
-			}
-			seat.CalledLast = s.joinsRound(seat, place)
-			events = append(events, eventv1.NewEvent(at, seat))
-		}
-
-		return events, nil
-	case *commandv1.Command_UnseatParticipant:
-		if err := s.refuseOver(); err != nil {
-			return nil, err
-		}
-		if i := s.seat(c.UnseatParticipant.Participant); i < 0 || s.Seats[i].Left {
-			return nil, decider.Refuse("session/not-in-the-room", "participant", c.UnseatParticipant.Participant)
-		}
-
-		left := &eventv1.ParticipantLeft{Participant: c.UnseatParticipant.Participant}
-		// the departure can complete a majority for another participant's request to lead
-		if given := s.leadGivenAfter(left); given != nil {
-			return append(event(left), event(given)...), nil
-		}
-
-		return event(left), nil
+		return emit(s.describe(c.DescribeSession))
 	case *commandv1.Command_SetAgenda:
-		if err := s.refuseOver(); err != nil {
-			return nil, err
-		}
-		if err := checkAgenda(c.SetAgenda.Items); err != nil {
-			return nil, err
-		}
-		return event(&eventv1.AgendaSet{Items: c.SetAgenda.Items}), nil
-	case *commandv1.Command_AskToLead, *commandv1.Command_AgreeToLead, *commandv1.Command_HandOverLead:
-		facts, err := s.decideLead(cmd, roll, now)
-		var events []*eventv1.Event
-		for _, fact := range facts {
-			events = append(events, eventv1.NewEvent(at, fact))
-		}
-		return events, err
-	case *commandv1.Command_SetCurrentItem, *commandv1.Command_PauseSession, *commandv1.Command_ResumeSession,
-		*commandv1.Command_AskClarity, *commandv1.Command_GiveClarity, *commandv1.Command_BeginCircle, *commandv1.Command_BeginWriting, *commandv1.Command_WriteNote,
-		*commandv1.Command_EndWriting, *commandv1.Command_CallTutor, *commandv1.Command_AnswerCircle, *commandv1.Command_TakeTemperature:
-		fact, err := s.decideOpen(cmd)
-		if fact == nil || err != nil {
-			return nil, err
-		}
-		return event(fact), nil
-	case *commandv1.Command_ApproveMinutes:
-		fact, err := s.decideApproval(c.ApproveMinutes)
-		if err != nil {
-			return nil, err
-		}
-		return event(fact), nil
-	case *commandv1.Command_AddDocument, *commandv1.Command_WithdrawDocument, *commandv1.Command_HideDocument, *commandv1.Command_ForgetDocument:
-		fact, err := s.decideDocument(cmd, roll)
-		if fact == nil || err != nil {
-			return nil, err
-		}
-		return event(fact), nil
-	case *commandv1.Command_RecordGroupThemes:
-		fact, err := s.recordThemes(c.RecordGroupThemes)
-		if err != nil {
-			return nil, err
-		}
-		return event(fact), nil
-	case *commandv1.Command_AskDates, *commandv1.Command_AnswerDates, *commandv1.Command_TakeBackDatesAnswer, *commandv1.Command_ChooseDate, *commandv1.Command_EndDates, *commandv1.Command_MergeDatesAnswers:
-		fact, err := s.decideDates(cmd, now)
-		if fact == nil || err != nil {
-			return nil, err
-		}
-		return event(fact), nil
+		return emit(s.setAgenda(c.SetAgenda))
+	case *commandv1.Command_OpenSession:
+		return emit(s.open(c.OpenSession))
 	case *commandv1.Command_CloseSession:
-		switch s.Phase {
-		case Closed:
-			return nil, nil // closing a closed session changes nothing
-		case Prepared, CalledOff:
-			return nil, decider.Refuse("session/not-open")
-		}
-
-		ended, err := s.endTime(c.CloseSession, at, now)
-		if err != nil {
-			return nil, err
-		}
-
-		return []*eventv1.Event{eventv1.NewEvent(ended, &eventv1.SessionClosed{})}, nil
+		return s.close(c.CloseSession, at, now)
 	case *commandv1.Command_CorrectSession:
-		x := c.CorrectSession
-		seats, err := checkSeats(x.Seats, roll)
-		if err != nil {
-			return nil, err
-		}
+		return emit(correct(c.CorrectSession, roll))
 
-		if err := checkAgenda(x.Items); err != nil {
-			return nil, err
-		}
-		if err := decision.CheckUnnamed(x.Unnamed); err != nil {
-			return nil, err
-		}
+	case *commandv1.Command_CallOffSession:
+		return emit(s.callOff(c.CallOffSession))
+	case *commandv1.Command_ReopenSession:
+		return emit(s.reopen(now))
+	case *commandv1.Command_TakeBackOpening:
+		return emit(s.takeBackOpening(now))
 
-		switch {
-		case x.OpenedAt == nil && x.ClosedAt != nil:
-			return nil, decider.Refuse("session/not-open")
-		case x.ClosedAt != nil && x.ClosedAt.AsTime().Before(x.OpenedAt.AsTime()):
-			return nil, decider.Refuse("session/closed-before-opened")
-		}
+	case *commandv1.Command_SeatParticipants:
+		return s.seatParticipants(c.SeatParticipants, cmd.Actor, roll, at)
+	case *commandv1.Command_UnseatParticipant:
+		return s.unseatParticipant(c.UnseatParticipant, at)
+	case *commandv1.Command_AssignWorkingGroups:
+		return emit(s.assignGroups(c.AssignWorkingGroups))
+	case *commandv1.Command_ChooseWorkingGroup:
+		return emit(s.chooseGroup(c.ChooseWorkingGroup, roll))
 
-		return event(&eventv1.SessionCorrected{Title: x.Title.GetSealed(), Kind: x.Kind, OpenedAt: x.OpenedAt, ClosedAt: x.ClosedAt, Seats: seats, Items: x.Items,
-			WholeDay: x.WholeDay, Unnamed: x.Unnamed, Place: x.Place.GetSealed()}), nil
+	case *commandv1.Command_AskToLead:
+		return emit(s.askToLead(c.AskToLead, now))
+	case *commandv1.Command_AgreeToLead:
+		return s.agreeToLead(c.AgreeToLead, at)
+	case *commandv1.Command_HandOverLead:
+		return emit(s.handOverLead(c.HandOverLead.Participant, roll))
+
+	case *commandv1.Command_SetCurrentItem:
+		return emit(s.setCurrentItem(c.SetCurrentItem.Item))
+	case *commandv1.Command_PauseSession:
+		return emit(s.pause())
+	case *commandv1.Command_ResumeSession:
+		return emit(s.resume())
+	case *commandv1.Command_ApproveMinutes:
+		return emit(s.approveMinutes(c.ApproveMinutes))
+	case *commandv1.Command_RecordGroupThemes:
+		return emit(s.recordThemes(c.RecordGroupThemes))
+
+	case *commandv1.Command_AskClarity:
+		return emit(s.askClarity())
+	case *commandv1.Command_GiveClarity:
+		return emit(s.giveClarity())
+	case *commandv1.Command_BeginCircle:
+		return emit(s.beginCircle(c.BeginCircle))
+	case *commandv1.Command_AnswerCircle:
+		return emit(s.answerCircle(c.AnswerCircle))
+	case *commandv1.Command_BeginWriting:
+		return emit(s.beginWriting())
+	case *commandv1.Command_WriteNote:
+		return emit(s.writeNote())
+	case *commandv1.Command_EndWriting:
+		return emit(s.endWriting())
+	case *commandv1.Command_CallTutor:
+		return emit(s.callTutor(c.CallTutor))
+	case *commandv1.Command_TakeTemperature:
+		return emit(s.takeTemperature(c.TakeTemperature))
+
+	case *commandv1.Command_AddDocument:
+		return emit(s.addDocument(c.AddDocument, roll))
+	case *commandv1.Command_WithdrawDocument:
+		return emit(s.withdrawDocument(c.WithdrawDocument, cmd.Actor))
+	case *commandv1.Command_HideDocument:
+		return emit(s.hideDocument(c.HideDocument))
+	case *commandv1.Command_ForgetDocument:
+		return emit(s.forgetDocument(c.ForgetDocument))
+
+	case *commandv1.Command_AskDates:
+		return emit(s.askDates(c.AskDates, now))
+	case *commandv1.Command_AnswerDates:
+		return emit(s.answerDates(c.AnswerDates))
+	case *commandv1.Command_TakeBackDatesAnswer:
+		return emit(s.takeBackDatesAnswer(c.TakeBackDatesAnswer))
+	case *commandv1.Command_MergeDatesAnswers:
+		return emit(s.mergeDatesAnswers(c.MergeDatesAnswers))
+	case *commandv1.Command_ChooseDate:
+		return emit(s.chooseDate(c.ChooseDate, now))
+	case *commandv1.Command_EndDates:
+		return emit(s.endDates())
 	}
 
 	return nil, decider.Refuse("session/not-its-command")
 }
 
-// minutesMax is the maximum planned duration: a day.
-const minutesMax = 24 * 60
+func (s *State) prepare(c *commandv1.PrepareSession) (proto.Message, error) {
+	if s.Phase != Unknown {
+		return nil, decider.Refuse("session/already-prepared", "session", c.Session)
+	}
+	if err := checkMinutes(c.Minutes); err != nil {
+		return nil, err
+	}
+
+	return &eventv1.SessionPrepared{
+		Title: c.Title.GetSealed(), Kind: c.Kind, StartsAt: c.StartsAt, Minutes: c.Minutes, Place: c.Place.GetSealed(),
+		PartOf: c.PartOf,
+	}, nil
+}
+
+func (s *State) describe(c *commandv1.DescribeSession) (proto.Message, error) {
+	if err := cmp.Or(s.requireNotOver(), checkMinutes(c.Minutes)); err != nil {
+		return nil, err
+	}
+	return &eventv1.SessionDescribed{
+		Title: c.Title.GetSealed(), Kind: c.Kind, StartsAt: c.StartsAt, Minutes: c.Minutes, Place: c.Place.GetSealed(),
+	}, nil
+}
+
+func (s *State) setAgenda(c *commandv1.SetAgenda) (proto.Message, error) {
+	if err := cmp.Or(s.requireNotOver(), checkAgenda(c.Items)); err != nil {
+		return nil, err
+	}
+	return &eventv1.AgendaSet{Items: c.Items}, nil
+}
+
+func (s *State) open(c *commandv1.OpenSession) (proto.Message, error) {
+	if s.Phase == Open {
+		return nil, nil
+	}
+	if err := cmp.Or(s.requireNotOver(), decision.CheckUnnamed(c.Unnamed)); err != nil {
+		return nil, err
+	}
+	return &eventv1.SessionOpened{WholeDay: c.WholeDay, Unnamed: c.Unnamed}, nil
+}
+
+// close dates its event at the end that the command states, or else at the time of the command.
+func (s *State) close(c *commandv1.CloseSession, at *timestamppb.Timestamp, now time.Time) ([]*eventv1.Event, error) {
+	endedAt := cmp.Or(c.EndedAt, at)
+	switch {
+	case s.Phase == Closed:
+		return nil, nil
+	case s.Phase != Open:
+		return nil, decider.Refuse("session/not-open")
+	case c.EndedAt != nil && c.EndedAt.AsTime().After(now):
+		return nil, decider.Refuse("session/ends-later")
+	case endedAt.AsTime().Before(s.OpenedAt):
+		return nil, decider.Refuse("session/closed-before-opened")
+	}
+
+	return decider.Events(endedAt, &eventv1.SessionClosed{}), nil
+}
+
+func correct(c *commandv1.CorrectSession, roll decision.Roll) (proto.Message, error) {
+	seats, err := checkSeats(c.Seats, roll)
+	if err := cmp.Or(err, checkAgenda(c.Items), decision.CheckUnnamed(c.Unnamed)); err != nil {
+		return nil, err
+	}
+
+	switch {
+	case c.OpenedAt == nil && c.ClosedAt != nil:
+		return nil, decider.Refuse("session/not-open")
+	case c.ClosedAt != nil && c.ClosedAt.AsTime().Before(c.OpenedAt.AsTime()):
+		return nil, decider.Refuse("session/closed-before-opened")
+	}
+
+	return &eventv1.SessionCorrected{
+		Title: c.Title.GetSealed(), Kind: c.Kind, OpenedAt: c.OpenedAt, ClosedAt: c.ClosedAt, Seats: seats,
+		Items: c.Items, WholeDay: c.WholeDay, Unnamed: c.Unnamed, Place: c.Place.GetSealed(),
+	}, nil
+}
+
+// maxMinutes is the maximum planned duration: a day.
+const maxMinutes = 24 * 60
 
 func checkMinutes(minutes uint32) error {
-	if minutes > minutesMax {
-		return decider.Refuse("session/too-long", "found", strconv.Itoa(int(minutes)), "most", strconv.Itoa(minutesMax))
+	if minutes > maxMinutes {
+		return decider.Refuse("session/too-long", "found", strconv.Itoa(int(minutes)), "most", strconv.Itoa(maxMinutes))
 	}
 	return nil
 }
 
-// checkSeats refuses people who are not enrolled or are named twice. It copies capacities from the roll.
-func checkSeats(asked []*eventv1.ParticipantSeated, roll decision.Roll) ([]*eventv1.ParticipantSeated, error) {
-	seats, seen := make([]*eventv1.ParticipantSeated, len(asked)), map[string]bool{}
-	for i, a := range asked {
-		capacity, known := roll(a.Participant)
-		if !known {
-			return nil, decider.Refuse("session/not-enrolled", "participant", a.Participant)
-		}
-		if seen[a.Participant] {
-			return nil, decider.Refuse("session/seated-twice", "participant", a.Participant)
-		}
-		seen[a.Participant] = true
-		seats[i] = proto.CloneOf(a)
-		seats[i].Constituency, seats[i].EmployedByDepartment, seats[i].SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
+// RequireOpen refuses a command that needs an open meeting, with the code for the current phase.
+func (s *State) RequireOpen() error {
+	if s.Phase == Prepared {
+		return decider.Refuse("session/not-open")
 	}
-
-	return seats, nil
-}
-
-// Note returns the event for a participant who declares a capacity during the session, or nil if nothing changes.
-func (s *State) Note(participant string, capacity decision.Capacity) *eventv1.CapacityNoted {
-	i := s.seat(participant)
-	if s.Phase != Open || i < 0 || s.Seats[i].Absent || s.Seats[i].Capacity != (decision.Capacity{}) && !s.Seats[i].Late || s.Seats[i].Capacity == capacity {
-		return nil
-	}
-	return &eventv1.CapacityNoted{Participant: participant, Constituency: capacity.Constituency, EmployedByDepartment: capacity.EmployedByDepartment}
+	return s.requireNotOver()
 }
 
 func checkAgenda(items []string) error {
@@ -391,80 +326,50 @@ func checkAgenda(items []string) error {
 	return nil
 }
 
-func (s *State) seat(participant string) int {
-	return slices.IndexFunc(s.Seats, func(x Seat) bool { return x.Participant == participant })
-}
-
 // Evolve folds one event into the state.
 func Evolve(s *State, f decider.Fact) {
-	if s.evolveLead(f) || s.evolveFacilitation(f) || s.evolveDates(f) {
-		return
-	}
+	s.evolveLead(f)
+	s.evolveFacilitation(f)
+	s.evolveDates(f)
+	s.evolveConduct(f)
 
-	if s.evolveDocuments(f) {
+	if s.evolveRecord(f) || s.evolveDocuments(f) {
 		s.MinutesSeq = f.Seq
-		return
 	}
+}
 
+// evolveRecord folds the events that change the minutes, and reports whether the event was one of them.
+func (s *State) evolveRecord(f decider.Fact) bool {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_SessionPrepared:
-		p := e.SessionPrepared
-		s.Phase, s.Title, s.Kind, s.StartsAt, s.Minutes, s.Place = Prepared, f.Words(
-			"title", p.Title,
-		), p.Kind, toTime(p.StartsAt), p.Minutes, f.Words("place", p.Place)
-		s.PreparedAt, s.PartOf = at, p.PartOf
+		prepared := e.SessionPrepared
+		s.Phase, s.PreparedAt, s.PartOf = Prepared, at, prepared.PartOf
+		s.Title, s.Place = f.Words("title", prepared.Title), f.Words("place", prepared.Place)
+		s.Kind, s.StartsAt, s.Minutes = prepared.Kind, timeOrZero(prepared.StartsAt), prepared.Minutes
+	case *eventv1.Event_SessionDescribed:
+		described := e.SessionDescribed
+		s.reschedule(timeOrZero(described.StartsAt))
+		s.Title, s.Place = f.Words("title", described.Title), f.Words("place", described.Place)
+		s.Kind, s.Minutes = described.Kind, described.Minutes
 	case *eventv1.Event_ThemesRecorded:
 		s.Themes = questionnaire.FoldThemes(f)
 	case *eventv1.Event_WorkingGroupsAssigned:
 		s.evolveGroups(e.WorkingGroupsAssigned)
-	case *eventv1.Event_SessionDescribed:
-		s.describe(e.SessionDescribed, f)
 	case *eventv1.Event_SessionOpened:
 		s.Phase, s.OpenedAt, s.OpenedSeq = Open, at, f.Seq
 		s.WholeDay, s.Unnamed = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed
 	case *eventv1.Event_ParticipantSeated:
-		s.sit(e.ParticipantSeated, f.Seq, at)
+		s.evolveSeated(e.ParticipantSeated, f.Seq, at)
 	case *eventv1.Event_CapacityNoted:
-		if i := s.seat(e.CapacityNoted.Participant); i >= 0 {
-			s.Seats[i].Capacity, s.Seats[i].Late = decision.Capacity{Constituency: e.CapacityNoted.Constituency, EmployedByDepartment: e.CapacityNoted.EmployedByDepartment}, true
-		}
+		s.evolveCapacityNoted(e.CapacityNoted)
 	case *eventv1.Event_ParticipantLeft:
-		if i := s.seat(e.ParticipantLeft.Participant); i >= 0 {
-			s.Seats[i].MergedInto, s.Seats[i].MergedHere = e.ParticipantLeft.MergedInto, e.ParticipantLeft.MergedInto != "" &&
-				!s.Seats[i].Left
-			s.Seats[i].move(true, f.Seq, at)
-		}
-		s.endLeadOf(e.ParticipantLeft.Participant)
-		s.removeFromCircle(e.ParticipantLeft.Participant, func(*Circle) {})
-		s.Calls = slices.DeleteFunc(slices.Clone(s.Calls), func(p string) bool { return p == e.ParticipantLeft.Participant })
+		s.evolveLeft(e.ParticipantLeft, f.Seq, at)
 	case *eventv1.Event_AgendaSet:
 		s.Items = e.AgendaSet.Items
 		s.restoreCurrent(s.CurrentItem, s.Paused)
-	case *eventv1.Event_CurrentItemSet:
-		s.CurrentItem, s.Unclear, s.Circle = e.CurrentItemSet.Item, 0, nil
-		s.recordReached(s.CurrentItem, at)
-		s.endForms(at, FormUnclear, FormWriting, FormRound, FormCheckIn, FormCheckOut)
-		return
-	case *eventv1.Event_SessionPaused:
-		s.Paused = true
-		s.Forms = append(s.Forms, Form{Kind: FormBreak, At: at})
-		return
-	case *eventv1.Event_SessionResumed:
-		s.Paused, s.ResumedAt = false, at
-		s.endForms(at, FormBreak)
-		return
-	case *eventv1.Event_MinutesApproved:
-		s.approve(e.MinutesApproved.Participant, f.Seq)
-		return
-	case *eventv1.Event_VoteBegun:
-		s.Votes = append(s.Votes, e.VoteBegun.Decision)
-		return
-	case *eventv1.Event_SessionCalledOff:
-		s.Phase, s.CalledOffAt, s.CalledOffBecause = CalledOff, at, f.Words("reason", e.SessionCalledOff.Reason)
-		return
 	case *eventv1.Event_SessionReopened:
-		s.reopen()
+		s.evolveReopened()
 	case *eventv1.Event_OpeningTakenBack:
 		s.Phase, s.OpenedAt, s.ClosedAt, s.OpenedSeq = Prepared, time.Time{}, time.Time{}, 0
 		s.Reached = nil
@@ -475,83 +380,53 @@ func Evolve(s *State, f decider.Fact) {
 		s.endForms(at, FormUnclear, FormWriting, FormRound, FormCheckIn, FormCheckOut, FormBreak)
 		s.restoreCurrent("", false)
 	case *eventv1.Event_SessionCorrected:
-		x, was := e.SessionCorrected, *s
-		*s = State{Phase: Prepared, Title: f.Words("title", x.Title), Kind: x.Kind, StartsAt: s.StartsAt, Minutes: s.Minutes, Place: s.Place, Items: x.Items, Corrections: s.Corrections + 1,
-			PreparedAt: s.PreparedAt, MovedFrom: s.MovedFrom, Votes: s.Votes, Documents: s.Documents, Themes: s.Themes, Forms: s.Forms,
-			Dates: s.Dates, WholeDay: x.WholeDay, Unnamed: x.Unnamed,
-			Reached: s.Reached}
-
-		if x.Place != nil {
-			s.Place = f.Words("place", x.Place)
-		}
-		if x.OpenedAt != nil {
-			s.Phase, s.OpenedAt, s.OpenedSeq = Open, x.OpenedAt.AsTime(), f.Seq
-		}
-		if x.ClosedAt != nil {
-			s.Phase, s.ClosedAt = Closed, x.ClosedAt.AsTime()
-		}
-
-		for _, seat := range x.Seats {
-			s.sit(seat, f.Seq, at)
-			// a correction does not count as an arrival or departure of people whose presence stays the same
-			if i := was.seat(seat.Participant); i >= 0 && was.Seats[i].Left == seat.Absent {
-				now := &s.Seats[len(s.Seats)-1]
-				now.MovedSeq, now.MovedAt = was.Seats[i].MovedSeq, was.Seats[i].MovedAt
-			}
-		}
-
-		s.restoreCurrent(was.CurrentItem, was.Paused)
-		if s.Leads = was.Leads; s.Phase != Closed {
-			s.Lead, s.Asks = was.Lead, was.Asks
-		}
+		s.evolveCorrected(e.SessionCorrected, f)
 	default:
-		return
+		return false
 	}
 
-	s.MinutesSeq = f.Seq
+	return true
 }
 
-// toTime converts a timestamp, and nil to the zero time.
-func toTime(at *timestamppb.Timestamp) time.Time {
+// evolveCorrected builds a new state from the correction and the fields that a correction does not cover.
+func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
+	old := *s
+	*s = State{
+		Phase: Prepared, Corrections: old.Corrections + 1,
+		Title: f.Words("title", e.Title), Kind: e.Kind, Items: e.Items, WholeDay: e.WholeDay, Unnamed: e.Unnamed,
+		PreparedAt: old.PreparedAt, StartsAt: old.StartsAt, MovedFrom: old.MovedFrom, Dates: old.Dates,
+		Minutes: old.Minutes, Place: old.Place, Votes: old.Votes, Documents: old.Documents, Themes: old.Themes,
+		Forms: old.Forms, Reached: old.Reached, Leads: old.Leads,
+	}
+
+	if e.Place != nil {
+		s.Place = f.Words("place", e.Place)
+	}
+	if e.OpenedAt != nil {
+		s.Phase, s.OpenedAt, s.OpenedSeq = Open, e.OpenedAt.AsTime(), f.Seq
+	}
+	if e.ClosedAt != nil {
+		s.Phase, s.ClosedAt = Closed, e.ClosedAt.AsTime()
+	} else {
+		s.Lead, s.Asks = old.Lead, old.Asks
+	}
+
+	for _, seated := range e.Seats {
+		s.evolveSeated(seated, f.Seq, f.Event.OccurredAt.AsTime())
+		// a correction does not count as an arrival or departure of people whose presence stays the same
+		if i := old.seatIndex(seated.Participant); i >= 0 && old.Seats[i].Left == seated.Absent {
+			seat := &s.Seats[len(s.Seats)-1]
+			seat.MovedSeq, seat.MovedAt = old.Seats[i].MovedSeq, old.Seats[i].MovedAt
+		}
+	}
+
+	s.restoreCurrent(old.CurrentItem, old.Paused)
+}
+
+// timeOrZero converts a timestamp, and nil to the zero time.
+func timeOrZero(at *timestamppb.Timestamp) time.Time {
 	if at == nil {
 		return time.Time{}
 	}
 	return at.AsTime()
-}
-
-// sit adds a seat. For a person who has one, it updates the offices and marks the person as present.
-func (s *State) sit(p *eventv1.ParticipantSeated, seq uint64, at time.Time) {
-	i := s.seat(p.Participant)
-	if i < 0 {
-		capacity := decision.Capacity{Constituency: p.Constituency, EmployedByDepartment: p.EmployedByDepartment, SpeaksFor: strings.Join(p.SpeaksFor, " ")}
-		i, s.Seats = len(s.Seats), append(s.Seats, Seat{Participant: p.Participant, Capacity: capacity, Left: true, Seq: seq})
-	}
-
-	s.Seats[i].Offices, s.Seats[i].Absent, s.Seats[i].Excused, s.Seats[i].Elsewhere = p.Offices, p.Absent, p.Excused, p.Elsewhere
-	s.Seats[i].MergedInto, s.Seats[i].MergedHere = "", false
-	s.Seats[i].CameAt, s.Seats[i].LeftAt = toTime(p.CameAt), toTime(p.LeftAt)
-	s.Seats[i].move(p.Absent, seq, at)
-
-	if p.CalledLast && s.Circle != nil {
-		c := *s.Circle
-		c.Next, s.Circle = append(slices.Clone(c.Next), p.Participant), &c
-	}
-}
-
-// move records an arrival or departure.
-func (s *Seat) move(left bool, seq uint64, at time.Time) {
-	if s.Left != left {
-		s.Left, s.MovedSeq, s.MovedAt = left, seq, at
-	}
-}
-
-// Attendance returns all people who came to the session, and whether they are present.
-func (s *State) Attendance() []decision.Attendance {
-	var came []decision.Attendance
-	for _, x := range s.Seats {
-		if x.MovedSeq != 0 {
-			came = append(came, decision.Attendance{Participant: x.Participant, Here: !x.Left, Seq: x.MovedSeq, At: x.MovedAt})
-		}
-	}
-	return came
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -11,8 +12,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// longestInfluencePeriod is the longest time between two results on perceived influence, in years.
-const longestInfluencePeriod = 1
+// maxInfluenceYears is the longest time between two results on perceived influence, in years.
+const maxInfluenceYears = 1
 
 // InfluencePeriod is a period in which participants of all meetings say how much influence service users had.
 type InfluencePeriod struct {
@@ -30,64 +31,60 @@ func (s *State) Influence() *InfluencePeriod {
 	return nil
 }
 
-func (s *State) decideInfluence(cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, error) {
-	open, at := s.Influence(), timestamppb.New(now)
-	if !s.Founded {
-		id := cmd.GetOpenInfluencePeriod().GetWorkspace() + cmd.GetCloseInfluencePeriod().GetWorkspace()
-		return nil, decider.Refuse("workspace/unknown", "workspace", id)
-	}
-
-	if c := cmd.GetOpenInfluencePeriod(); c != nil {
-		switch {
-		case open != nil:
-			return nil, decider.Refuse("influence/already-open")
-		case c.ClosesAt == nil || !c.ClosesAt.AsTime().After(now) ||
-			c.ClosesAt.AsTime().After(now.AddDate(longestInfluencePeriod, 0, 1)):
-			return nil, decider.Refuse("influence/closing-time")
-		case cmd.Box.GetBox() == nil:
-			return nil, decider.Refuse("decision/box-missing") // the ballots service adds the box
-		}
-
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.InfluencePeriodOpened{
-			Box: cmd.Box.Box, ClosesAt: c.ClosesAt,
-		})}, nil
-	}
-
-	drawn := cmd.Box.GetInfluence()
+func (s *State) openInfluencePeriod(
+	c *commandv1.OpenInfluencePeriod, cmd *commandv1.Command, now time.Time,
+) (proto.Message, error) {
+	closesAt := c.ClosesAt.AsTime()
 	switch {
-	case open == nil:
-		return nil, nil
-	case cmd.Box.GetKeyLost():
-		drawn = &commandv1.DrawnInfluence{Box: open.Box, Result: &eventv1.InfluencePeriodClosed{}}
-	case drawn.GetResult() == nil || drawn.Box != open.Box:
+	case !s.Founded:
+		return nil, s.requireFounded(c.Workspace)
+	case s.Influence() != nil:
+		return nil, decider.Refuse("influence/already-open")
+	case c.ClosesAt == nil || !closesAt.After(now) || closesAt.After(now.AddDate(maxInfluenceYears, 0, 1)):
+		return nil, decider.Refuse("influence/closing-time")
+	case cmd.Box.GetBox() == nil:
+		return nil, decider.Refuse("decision/box-missing") // the ballots service adds the box
+	}
+
+	return &eventv1.InfluencePeriodOpened{Box: cmd.Box.Box, ClosesAt: c.ClosesAt}, nil
+}
+
+// closeInfluencePeriod records the result that the ballots service counted, and may open the next period.
+func (s *State) closeInfluencePeriod(
+	c *commandv1.CloseInfluencePeriod, cmd *commandv1.Command, now time.Time,
+) ([]*eventv1.Event, error) {
+	period := s.Influence()
+	if err := s.requireFounded(c.Workspace); err != nil || period == nil {
+		return nil, err
+	}
+
+	result := cmd.Box.GetInfluence().GetResult()
+	if cmd.Box.GetKeyLost() {
+		result = &eventv1.InfluencePeriodClosed{}
+	} else if result == nil || cmd.Box.GetInfluence().Box != period.Box {
 		return nil, decider.Refuse("decision/box-closed")
 	}
 
-	events := []*eventv1.Event{eventv1.NewEvent(at, drawn.Result)}
-	if next := cmd.GetCloseInfluencePeriod().NextClosesAt; next != nil && next.AsTime().After(now) &&
-		cmd.Box.GetBox() != nil {
-		events = append(events, eventv1.NewEvent(at, &eventv1.InfluencePeriodOpened{Box: cmd.Box.Box, ClosesAt: next}))
+	at := timestamppb.New(now)
+	if next := c.NextClosesAt; next != nil && next.AsTime().After(now) && cmd.Box.GetBox() != nil {
+		return decider.Events(at, result, &eventv1.InfluencePeriodOpened{Box: cmd.Box.Box, ClosesAt: next}), nil
 	}
 
-	return events, nil
+	return decider.Events(at, result), nil
 }
 
-func (s *State) evolveInfluence(f decider.Fact) bool {
+func (s *State) evolveInfluence(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_InfluencePeriodOpened:
-		x := e.InfluencePeriodOpened
+		opened := e.InfluencePeriodOpened
 		s.InfluencePeriods = append(slices.Clone(s.InfluencePeriods), InfluencePeriod{
-			OpenedAt: at, ClosesAt: x.ClosesAt.AsTime(), Box: x.Box.GetId(),
+			OpenedAt: at, ClosesAt: opened.ClosesAt.AsTime(), Box: opened.Box.GetId(),
 		})
 	case *eventv1.Event_InfluencePeriodClosed:
 		if n := len(s.InfluencePeriods); n > 0 {
 			s.InfluencePeriods = slices.Clone(s.InfluencePeriods) // cloned states share the slice
 			s.InfluencePeriods[n-1].Result, s.InfluencePeriods[n-1].ClosesAt = e.InfluencePeriodClosed, at
 		}
-	default:
-		return false
 	}
-
-	return true
 }

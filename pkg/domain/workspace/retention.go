@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -42,7 +43,10 @@ func (r Retention) Over(now time.Time) (before time.Time, ok bool) {
 
 // Retained returns the kinds of data that can have a period, in order.
 func Retained() []eventv1.PersonalData {
-	return []eventv1.PersonalData{eventv1.PersonalData_PERSONAL_DATA_WORDS, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS, eventv1.PersonalData_PERSONAL_DATA_PEOPLE}
+	return []eventv1.PersonalData{
+		eventv1.PersonalData_PERSONAL_DATA_WORDS, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS,
+		eventv1.PersonalData_PERSONAL_DATA_PEOPLE,
+	}
 }
 
 // CheckPeriod refuses periods, in months, that are too short or too
@@ -57,11 +61,11 @@ func CheckPeriod(months uint32) error {
 	return nil
 }
 
-// decideRetention decides StateRetention. The warning starts now, even if the command is backdated.
-func decideRetention(s *State, c *commandv1.StateRetention, now time.Time) ([]*eventv1.Event, error) {
+// stateRetention sets a period. The warning starts now, even if the command is backdated.
+func (s *State) stateRetention(c *commandv1.StateRetention, now time.Time) (proto.Message, error) {
 	switch {
 	case !s.Founded:
-		return nil, decider.Refuse("workspace/unknown", "workspace", c.Workspace)
+		return nil, s.requireFounded(c.Workspace)
 	case c.Data == eventv1.PersonalData_PERSONAL_DATA_UNSPECIFIED || int(c.Data) >= len(s.Retention):
 		return nil, decider.Refuse("command/malformed")
 	case c.Basis.GetSealed() == nil:
@@ -72,35 +76,30 @@ func decideRetention(s *State, c *commandv1.StateRetention, now time.Time) ([]*e
 		return nil, err
 	}
 
-	said := &eventv1.RetentionStated{Data: c.Data, Months: c.Months, Basis: c.Basis.GetSealed()}
+	fact := &eventv1.RetentionStated{Data: c.Data, Months: c.Months, Basis: c.Basis.GetSealed()}
 	if c.Months > 0 {
-		said.BeginsAt = timestamppb.New(now.Add(RetentionWarning))
+		fact.BeginsAt = timestamppb.New(now.Add(RetentionWarning))
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(timestamppb.New(now), said)}, nil
+	return fact, nil
 }
 
-// evolveRetention folds the events about retention, and reports whether the event was one of them.
-func (s *State) evolveRetention(f decider.Fact) bool {
+func (s *State) evolveRetention(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_RetentionStated:
-		x := e.RetentionStated
-		if int(x.Data) < len(s.Retention) {
-			r := &s.Retention[x.Data]
-			r.Months, r.Basis, r.BeginsAt = x.Months, f.Words("basis", x.Basis), time.Time{}
-			if x.BeginsAt != nil {
-				r.BeginsAt = x.BeginsAt.AsTime()
+		stated := e.RetentionStated
+		if int(stated.Data) < len(s.Retention) {
+			retention := &s.Retention[stated.Data]
+			retention.Months, retention.Basis, retention.BeginsAt = stated.Months, f.Words("basis", stated.Basis), time.Time{}
+			if stated.BeginsAt != nil {
+				retention.BeginsAt = stated.BeginsAt.AsTime()
 			}
 		}
 	case *eventv1.Event_RetentionReported:
-		x := e.RetentionReported
-		if int(x.Data) < len(s.Retention) {
-			s.Retention[x.Data].Gone += x.Count
-			s.Retention[x.Data].GoneAt = f.Event.OccurredAt.AsTime()
+		reported := e.RetentionReported
+		if int(reported.Data) < len(s.Retention) {
+			s.Retention[reported.Data].Gone += reported.Count
+			s.Retention[reported.Data].GoneAt = f.Event.OccurredAt.AsTime()
 		}
-	default:
-		return false
 	}
-
-	return true
 }

@@ -1,10 +1,11 @@
 package workspace
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/disclosure"
@@ -34,33 +35,29 @@ func (s *State) Threshold() int {
 // higher one since. A lower one does not apply to it, because votes of the same people would reveal what was hidden.
 // begun is the sequence of the initiative's first commit, 0 if the current batch begins it.
 func (s *State) ThresholdsSince(begun uint64) disclosure.Thresholds {
-	all := disclosure.Thresholds{disclosure.People}
-	for _, x := range s.SmallCells {
-		if begun == 0 || x.Seq < begun {
-			all[0] = x.Threshold
+	thresholds := disclosure.Thresholds{disclosure.People}
+	for _, setting := range s.SmallCells {
+		if begun == 0 || setting.Seq < begun {
+			thresholds[0] = setting.Threshold
 		} else {
-			all = all.AtLeast(x.Threshold)
+			thresholds = thresholds.AtLeast(setting.Threshold)
 		}
 	}
 
-	return all
+	return thresholds
 }
 
-// decideSmallCells decides SetSmallCells. The threshold applies from now on, even if the command is backdated.
-func decideSmallCells(s *State, c *commandv1.SetSmallCells, now time.Time) ([]*eventv1.Event, error) {
-	if !s.Founded {
-		return nil, decider.Refuse("workspace/unknown", "workspace", c.Workspace)
-	}
-
+// setSmallCells sets the threshold from now on, even if the command is backdated.
+func (s *State) setSmallCells(c *commandv1.SetSmallCells) (proto.Message, error) {
 	threshold := int(c.Threshold)
-	if err := disclosure.CheckThreshold(threshold); err != nil || threshold == s.Threshold() {
+	err := cmp.Or(s.requireFounded(c.Workspace), disclosure.CheckThreshold(threshold))
+	if err != nil || threshold == s.Threshold() {
 		return nil, err
 	}
-
-	return []*eventv1.Event{eventv1.NewEvent(timestamppb.New(now), &eventv1.SmallCellsSet{Threshold: c.Threshold})}, nil
+	return &eventv1.SmallCellsSet{Threshold: c.Threshold}, nil
 }
 
-func (s *State) foldSmallCells(e *eventv1.SmallCellsSet, f decider.Fact) {
+func (s *State) evolveSmallCells(e *eventv1.SmallCellsSet, f decider.Fact) {
 	set := SmallCells{int(e.Threshold), f.Event.OccurredAt.AsTime(), f.Seq}
 	s.SmallCells = append(slices.Clip(s.SmallCells), set) // copies of the state share the slice
 }

@@ -1,13 +1,15 @@
 // Package workspace decides the life of a workspace, which is a department's own log. It is founded once, and its
 // name and region can be corrected. The log also records when it was restored from a backup, how long personal data is
-// kept (retention.go), and which counts are too small to publish (smallcells.go). The people in a workspace are in package initiative.
+// kept (retention.go), and which counts are too small to publish (smallcells.go). Package initiative has the people.
 package workspace
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -44,13 +46,13 @@ type Place struct {
 // At returns where the department belonged at a moment. Before its founding that is the region of its founding,
 // because minutes of older meetings are recorded later.
 func (s *State) At(at time.Time) Place {
-	var p Place
-	for i, x := range s.Places {
-		if i == 0 || !x.From.After(at) {
-			p = x
+	var place Place
+	for i, other := range s.Places {
+		if i == 0 || !other.From.After(at) {
+			place = other
 		}
 	}
-	return p
+	return place
 }
 
 // FoundedAt returns when the department was founded here, or the zero time.
@@ -61,10 +63,10 @@ func (s *State) FoundedAt() time.Time {
 	return s.Places[0].From
 }
 
-// move adds a place that holds from its moment until the next place. Old minutes are recorded later, and do not move
+// addPlace adds a place that holds from its moment until the next place. Old minutes are recorded later, and do not move
 // a department back.
-func (s *State) move(p Place) {
-	s.Places = slices.DeleteFunc(slices.Clone(s.Places), func(x Place) bool { return x.From.Equal(p.From) })
+func (s *State) addPlace(p Place) {
+	s.Places = slices.DeleteFunc(slices.Clone(s.Places), func(other Place) bool { return other.From.Equal(p.From) })
 	s.Places = append(s.Places, p)
 	slices.SortFunc(s.Places, func(a, b Place) int { return a.From.Compare(b.From) })
 	s.Region = s.Places[len(s.Places)-1].Region
@@ -75,85 +77,88 @@ func (s *State) Clone() *State { c := *s; return &c }
 
 // Decide returns the events that a command causes, or refuses the command.
 func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, error) {
-	at := cmd.OccurredAt
-	if at == nil {
-		at = timestamppb.New(now)
-	}
+	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	emit, emitNow := decider.Emitter(at), decider.Emitter(timestamppb.New(now))
 
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_FoundWorkspace:
-		if s.Founded {
-			return nil, decider.Refuse("workspace/already-founded", "workspace", c.FoundWorkspace.Workspace)
-		}
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.WorkspaceFounded{Name: c.FoundWorkspace.Name.GetSealed(), Region: c.FoundWorkspace.Region})}, nil
+		return emit(s.found(c.FoundWorkspace))
 	case *commandv1.Command_DescribeWorkspace:
-		if !s.Founded {
-			return nil, decider.Refuse("workspace/unknown", "workspace", c.DescribeWorkspace.Workspace)
-		}
-
-		d := c.DescribeWorkspace
-		if d.MergedInto != "" && (!d.Closed || d.MergedInto == d.Workspace || !isID(d.MergedInto)) {
-			return nil, decider.Refuse("command/malformed")
-		}
-
-		if d.Since != nil {
-			if d.Since.AsTime().After(now) {
-				return nil, decider.Refuse("workspace/since-later")
-			}
-			at = d.Since
-		}
-
-		described := &eventv1.WorkspaceDescribed{
-			Name: d.Name.GetSealed(), Region: d.Region, Closed: d.Closed, MergedInto: d.MergedInto,
-		}
-
-		return []*eventv1.Event{eventv1.NewEvent(at, described)}, nil
+		return s.describe(c.DescribeWorkspace, at, now)
 	case *commandv1.Command_ReportRestore:
-		if !s.Founded {
-			return nil, decider.Refuse("workspace/unknown", "workspace", c.ReportRestore.Workspace)
-		}
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.RestoreReported{Kept: c.ReportRestore.Kept, Checkpoint: c.ReportRestore.Checkpoint})}, nil
+		fact := &eventv1.RestoreReported{Kept: c.ReportRestore.Kept, Checkpoint: c.ReportRestore.Checkpoint}
+		return emit(fact, s.requireFounded(c.ReportRestore.Workspace))
 	case *commandv1.Command_ExplainRestore:
-		return decideExplanation(s, c.ExplainRestore, now)
-	case *commandv1.Command_OpenInfluencePeriod, *commandv1.Command_CloseInfluencePeriod:
-		return s.decideInfluence(cmd, now)
+		return emitNow(s.explainRestore(c.ExplainRestore))
+	case *commandv1.Command_OpenInfluencePeriod:
+		return emitNow(s.openInfluencePeriod(c.OpenInfluencePeriod, cmd, now))
+	case *commandv1.Command_CloseInfluencePeriod:
+		return s.closeInfluencePeriod(c.CloseInfluencePeriod, cmd, now)
 	case *commandv1.Command_StateRetention:
-		return decideRetention(s, c.StateRetention, now)
+		return emitNow(s.stateRetention(c.StateRetention, now))
 	case *commandv1.Command_SetSmallCells:
-		return decideSmallCells(s, c.SetSmallCells, now)
+		return emitNow(s.setSmallCells(c.SetSmallCells))
 	case *commandv1.Command_ReportRetention:
-		if !s.Founded {
-			return nil, decider.Refuse("workspace/unknown", "workspace", c.ReportRetention.Workspace)
-		}
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.RetentionReported{Data: c.ReportRetention.Data, Count: c.ReportRetention.Count})}, nil
+		fact := &eventv1.RetentionReported{Data: c.ReportRetention.Data, Count: c.ReportRetention.Count}
+		return emit(fact, s.requireFounded(c.ReportRetention.Workspace))
 	}
 
 	return nil, decider.Refuse("workspace/not-its-command")
 }
 
-// isID reports whether a text can be the id of a department: it stands in the log in clear, so no words may.
+func (s *State) requireFounded(id string) error {
+	if !s.Founded {
+		return decider.Refuse("workspace/unknown", "workspace", id)
+	}
+	return nil
+}
+
+func (s *State) found(c *commandv1.FoundWorkspace) (proto.Message, error) {
+	if s.Founded {
+		return nil, decider.Refuse("workspace/already-founded", "workspace", c.Workspace)
+	}
+	return &eventv1.WorkspaceFounded{Name: c.Name.GetSealed(), Region: c.Region}, nil
+}
+
+// describe dates its event at the time from which the description applies, or else at the time of the command.
+func (s *State) describe(
+	c *commandv1.DescribeWorkspace, at *timestamppb.Timestamp, now time.Time,
+) ([]*eventv1.Event, error) {
+	switch {
+	case !s.Founded:
+		return nil, s.requireFounded(c.Workspace)
+	case c.MergedInto != "" && (!c.Closed || c.MergedInto == c.Workspace || !isID(c.MergedInto)):
+		return nil, decider.Refuse("command/malformed")
+	case c.Since != nil && c.Since.AsTime().After(now):
+		return nil, decider.Refuse("workspace/since-later")
+	}
+
+	return decider.Events(cmp.Or(c.Since, at), &eventv1.WorkspaceDescribed{
+		Name: c.Name.GetSealed(), Region: c.Region, Closed: c.Closed, MergedInto: c.MergedInto,
+	}), nil
+}
+
+// isID reports whether a text can be the id of a department. The log stores it unencrypted, so it must not be prose.
 func isID(text string) bool {
-	return len(text) <= 64 && strings.Trim(text, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" &&
-		!strings.Contains(text, " ")
+	return len(text) <= 64 && strings.Trim(text, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
 }
 
 // Evolve folds one event into the state.
 func Evolve(s *State, f decider.Fact) {
-	if s.evolveRetention(f) || s.evolveInfluence(f) {
-		return
-	}
+	s.evolveRetention(f)
+	s.evolveInfluence(f)
 
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_WorkspaceFounded:
 		s.Founded, s.Name = true, f.Words("name", e.WorkspaceFounded.Name)
-		s.move(Place{From: f.Event.OccurredAt.AsTime(), Region: e.WorkspaceFounded.Region})
+		s.addPlace(Place{From: f.Event.OccurredAt.AsTime(), Region: e.WorkspaceFounded.Region})
 	case *eventv1.Event_WorkspaceDescribed:
-		x := e.WorkspaceDescribed
-		s.Name = f.Words("name", x.Name)
-		s.move(Place{f.Event.OccurredAt.AsTime(), x.Region, x.Closed, x.MergedInto})
+		described := e.WorkspaceDescribed
+		s.Name = f.Words("name", described.Name)
+		s.addPlace(Place{f.Event.OccurredAt.AsTime(), described.Region, described.Closed, described.MergedInto})
 	case *eventv1.Event_RestoreReported:
-		s.foldRestore(e.RestoreReported, f.Seq)
+		s.evolveRestore(e.RestoreReported, f.Seq)
 	case *eventv1.Event_SmallCellsSet:
-		s.foldSmallCells(e.SmallCellsSet, f)
+		s.evolveSmallCells(e.SmallCellsSet, f)
 	}
 }
