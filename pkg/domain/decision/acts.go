@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,10 +16,10 @@ import (
 // was carried out.
 
 const (
-	raised     = eventv1.ActKind_ACT_KIND_OBJECTION_RAISED
-	integrated = eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED
-	withdrawn  = eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN
-	dismissed  = eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
+	objectionRaised     = eventv1.ActKind_ACT_KIND_OBJECTION_RAISED
+	objectionIntegrated = eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED
+	objectionWithdrawn  = eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN
+	objectionDismissed  = eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
 )
 
 // Act is a recorded step that follows from the decision, such as an objection or its implementation.
@@ -35,20 +36,18 @@ type Act struct {
 	Late   bool
 }
 
-func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll, event func(proto.Message) []*eventv1.Event) ([]*eventv1.Event, error) {
+func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll) (proto.Message, error) {
 	act := &eventv1.ActRecorded{}
 	proto.Merge(act, c.Act)
 	act.Reason = c.Reason.GetSealed()
-	for _, id := range []string{act.By, act.Owner, act.Objector} {
-		if err := enrolled(roll, id); err != nil {
-			return nil, err
-		}
+	if err := checkEnrolled(roll, act.By, act.Owner, act.Objector); err != nil {
+		return nil, err
 	}
 
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_UNSPECIFIED:
 		return nil, decider.Refuse("decision/act-without-kind")
-	case raised, integrated, withdrawn, dismissed:
+	case objectionRaised, objectionIntegrated, objectionWithdrawn, objectionDismissed:
 		if act.Objector == "" {
 			return nil, decider.Refuse("decision/act-without-objector")
 		}
@@ -62,15 +61,11 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll
 		}
 	}
 
-	if err := s.checkActPhase(act.Kind); err != nil {
+	if err := cmp.Or(s.checkActPhase(act.Kind), s.checkRound(c.ConsentRound)); err != nil {
 		return nil, err
 	}
-	if err := s.checkRound(c.ConsentRound); err != nil {
-		return nil, err
-	}
-
-	if who, seated := actorParticipant(actor); seated {
-		if err := s.checkActOwner(act, who); err != nil {
+	if isOrdinaryParticipant(actor) {
+		if err := s.checkActOwner(act, actor.Participant); err != nil {
 			return nil, err
 		}
 	}
@@ -78,33 +73,21 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll
 	if s.settlesOwnBallot(act, actor.GetParticipant()) {
 		return nil, decider.Refuse("decision/own-objection", "participant", act.Objector)
 	}
-	if act.Kind == raised && inLiveMeeting(actor) && !s.mayObject(act.Objector) {
+
+	// Only an objection with a vote can block the decision. Others can speak on the item or give advice.
+	if act.Kind == objectionRaised && inLiveMeeting(actor) && !hasVote(s.Standing(act.Objector)) {
 		return nil, decider.Refuse("decision/objection-without-vote", "participant", act.Objector)
 	}
 
-	return event(act), nil
+	return act, nil
 }
 
 // settlesOwnBallot reports whether another participant tries to settle an objection that its owner cast as a ballot.
 // That would replace the ballot. Instead, the text can be amended and everyone asked again, or the group can dismiss
 // the objection, which the role rules examine.
 func (s *State) settlesOwnBallot(a *eventv1.ActRecorded, who string) bool {
-	return s.Phase == Open && (a.Kind == withdrawn || a.Kind == integrated) && s.Ballots[a.Objector].Signed &&
-		!s.mayCastFor(who, a.Objector)
-}
-
-// mayObject reports whether the participant has a vote, and so an objection that can block the decision. Others can
-// speak on the item or give advice.
-func (s *State) mayObject(participant string) bool {
-	e := s.Standing(participant)
-	return e != nil && Binding(e.Standing) && !e.Recused
-}
-
-// inLiveMeeting reports whether the actor takes part in a running meeting. Imported minutes describe the past, so fewer
-// rules apply to them.
-func inLiveMeeting(actor *eventv1.Actor) bool {
-	c := actor.GetCapacity()
-	return c == eventv1.Capacity_CAPACITY_PARTICIPANT || c == eventv1.Capacity_CAPACITY_FACILITATOR
+	return s.Phase == Open && (a.Kind == objectionWithdrawn || a.Kind == objectionIntegrated) &&
+		s.Ballots[a.Objector].Signed && !s.mayCastFor(who, a.Objector)
 }
 
 // checkActPhase refuses an act that the decision's phase does not allow yet.
@@ -112,7 +95,7 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 	switch kind {
 	case eventv1.ActKind_ACT_KIND_DEFERRED:
 		return nil
-	case raised, integrated, withdrawn, dismissed:
+	case objectionRaised, objectionIntegrated, objectionWithdrawn, objectionDismissed:
 		if s.Phase == Posed {
 			return decider.Refuse("decision/not-open")
 		}
@@ -128,19 +111,19 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 // checkActOwner refuses an act that this participant may not record. Participants record their own objections, those of
 // members whose proxy they hold, and the implementation that they are responsible for.
 func (s *State) checkActOwner(a *eventv1.ActRecorded, who string) error {
-	mine := false
+	mayRecord := false
 	switch a.Kind {
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
 		owner, _ := s.Implementation()
-		mine = owner == who
-	case raised, withdrawn:
-		mine = s.mayCastFor(who, a.Objector)
+		mayRecord = owner == who
+	case objectionRaised, objectionWithdrawn:
+		mayRecord = s.mayCastFor(who, a.Objector)
 	}
 
-	if !mine || who == "" {
+	if !mayRecord || who == "" {
 		return decider.Refuse("decision/not-yours-to-record")
 	}
-	if a.Kind == raised && a.Reason == nil {
+	if a.Kind == objectionRaised && a.Reason == nil {
 		return decider.Refuse("decision/objection-without-reason")
 	}
 
@@ -154,9 +137,7 @@ func (s *State) Implementation() (owner, due string) {
 	for _, a := range s.Acts {
 		if a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
 			due = a.Due
-			if a.Owner != "" {
-				owner = a.Owner
-			}
+			owner = cmp.Or(a.Owner, owner)
 		}
 	}
 
@@ -165,20 +146,20 @@ func (s *State) Implementation() (owner, due string) {
 
 // IsObjection reports whether an act is about an objection.
 func IsObjection(k eventv1.ActKind) bool {
-	return k == raised || endsObjection(k)
+	return k == objectionRaised || endsObjection(k)
 }
 
 // endsObjection reports whether an act of this kind ends an objection.
 func endsObjection(k eventv1.ActKind) bool {
-	return k == integrated || k == withdrawn || k == dismissed
+	return k == objectionIntegrated || k == objectionWithdrawn || k == objectionDismissed
 }
 
 // Choice returns the participant's last ballot. An objection that was integrated, withdrawn or dismissed after that
 // ballot and before the close counts as an abstention.
 func (s *State) Choice(participant string) eventv1.Choice {
-	c := s.Ballots[participant].Choice
-	if c != eventv1.Choice_CHOICE_AGAINST || !ByObjection(s.Charter.GetRule()) {
-		return c
+	choice := s.Ballots[participant].Choice
+	if choice != eventv1.Choice_CHOICE_AGAINST || !ByObjection(s.Charter.GetRule()) {
+		return choice
 	}
 
 	for _, a := range s.Acts {
@@ -188,7 +169,7 @@ func (s *State) Choice(participant string) eventv1.Choice {
 		}
 	}
 
-	return c
+	return choice
 }
 
 // ByObjection reports whether the rule treats a ballot against as an objection and every other ballot as consent.
@@ -200,18 +181,18 @@ func ByObjection(r *eventv1.Rule) bool {
 // a later consent round always does. In the same round, a raised objection stays. A dismissal also stays unless the
 // objector objects again, because the role rules examine it.
 func (s *State) Superseded(a Act) bool {
-	b, cast := s.Ballots[a.Objector]
-	if !IsObjection(a.Kind) || !cast || a.Number >= b.Acts {
+	ballot, cast := s.Ballots[a.Objector]
+	if !IsObjection(a.Kind) || !cast || a.Number >= ballot.Acts {
 		return false
 	}
 
 	switch {
 	case a.Round < s.ConsentRound:
 		return true
-	case a.Kind == raised:
+	case a.Kind == objectionRaised:
 		return false
-	case a.Kind == dismissed:
-		return b.Choice == eventv1.Choice_CHOICE_AGAINST
+	case a.Kind == objectionDismissed:
+		return ballot.Choice == eventv1.Choice_CHOICE_AGAINST
 	default:
 		return true
 	}
@@ -219,10 +200,14 @@ func (s *State) Superseded(a Act) bool {
 
 // Final returns the outcome of the close, or no decision if the question was deferred.
 func (s *State) Final() eventv1.Outcome {
-	if s.Phase == Closed && slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED }) {
+	if s.Phase == Closed && s.isDeferred() {
 		return eventv1.Outcome_OUTCOME_NO_DECISION
 	}
 	return s.Outcome
+}
+
+func (s *State) isDeferred() bool {
+	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
 }
 
 // checkDue refuses an invalid date (decision/due-date-missing) and a date already past at the given time
@@ -251,8 +236,7 @@ func DueEnd(due string) (time.Time, error) {
 // reasonAuthor returns the participant whose consent covers the reason of an act: the objector for an objection. It
 // returns "" for other acts, because consent does not cover what people do by office.
 func reasonAuthor(a *eventv1.ActRecorded) string {
-	switch a.Kind {
-	case eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN:
+	if a.Kind == objectionRaised || a.Kind == objectionWithdrawn {
 		return a.Objector
 	}
 	return ""

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"maps"
 
 	"google.golang.org/protobuf/proto"
@@ -40,17 +41,17 @@ type Ballot struct {
 }
 
 const (
-	own       = eventv1.BallotOrigin_BALLOT_ORIGIN_OWN
-	byProxy   = eventv1.BallotOrigin_BALLOT_ORIGIN_PROXY
-	confirmed = eventv1.BallotOrigin_BALLOT_ORIGIN_CONFIRMED
-	entered   = eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED
+	originOwn       = eventv1.BallotOrigin_BALLOT_ORIGIN_OWN
+	originProxy     = eventv1.BallotOrigin_BALLOT_ORIGIN_PROXY
+	originConfirmed = eventv1.BallotOrigin_BALLOT_ORIGIN_CONFIRMED
+	originEntered   = eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED
 )
 
 // inPerson reports whether the voter cast or confirmed the ballot themselves.
-func inPerson(o eventv1.BallotOrigin) bool { return o == own || o == confirmed }
+func inPerson(o eventv1.BallotOrigin) bool { return o == originOwn || o == originConfirmed }
 
 // ballotOrigin derives the origin of a ballot from the actor. Imported minutes may state it.
-func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (o eventv1.BallotOrigin, signed bool) {
+func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (origin eventv1.BallotOrigin, signed bool) {
 	who := actor.GetParticipant()
 	switch {
 	case !inLiveMeeting(actor) && b.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED:
@@ -58,80 +59,85 @@ func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (o eve
 	case !inLiveMeeting(actor) && (b.EnteredBy == "" || b.EnteredBy == b.Participant):
 		return eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED, false
 	case !inLiveMeeting(actor) || who == "":
-		return entered, false
+		return originEntered, false
 	case who == b.Participant:
-		if was, cast := s.Ballots[who]; cast && was.Same(ballotContent(b)) && (!was.Signed || was.Origin == confirmed) {
-			return confirmed, true
+		previous, cast := s.Ballots[who]
+		if cast && previous.Same(ballotContent(b)) && (!previous.Signed || previous.Origin == originConfirmed) {
+			return originConfirmed, true
 		}
-		return own, true
+		return originOwn, true
 	case s.Standing(b.Participant).GetProxy().GetTo() == who:
-		return byProxy, true
+		return originProxy, true
 	}
 
-	return entered, false
+	return originEntered, false
 }
 
-func castBallots(s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roll Roll, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	if s.Phase != Open {
+func castBallots(
+	s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roll Roll, at *timestamppb.Timestamp,
+) (events []*eventv1.Event, err error) {
+	switch roundErr := s.checkRound(c.ConsentRound); {
+	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
-	}
-	if s.Reworded {
+	case s.Reworded:
 		return nil, decider.Refuse("decision/amended-since-asked")
-	}
-	if err := s.checkRound(c.ConsentRound); err != nil {
-		return nil, err
-	}
-	if s.Charter.GetSecret() {
+	case roundErr != nil:
+		return nil, roundErr
+	case s.Charter.GetSecret():
 		return nil, decider.Refuse("decision/ballots-are-secret")
-	}
-
-	if !s.ClosesAt.IsZero() && at.AsTime().After(s.ClosesAt) {
+	case s.isPastDeadline(at.AsTime()):
 		return nil, decider.Refuse("decision/too-late")
-	}
-	if len(c.Ballots) == 0 {
+	case len(c.Ballots) == 0:
 		return nil, decider.Refuse("decision/no-ballot")
 	}
 
-	var events []*eventv1.Event
-	for _, b := range c.Ballots {
-		b := proto.CloneOf(b)
-		if err := s.checkChoice(b.Participant, b.Choice, &b.Selection); err != nil {
+	for _, ballot := range c.Ballots {
+		ballot := proto.CloneOf(ballot)
+		if err := s.checkChoice(ballot.Participant, ballot.Choice, &ballot.Selection); err != nil {
 			return nil, err
 		}
 
-		origin, _ := s.ballotOrigin(b, actor)
-		if err := s.checkMayVote(b.Participant, inPerson(origin)); err != nil {
+		origin, _ := s.ballotOrigin(ballot, actor)
+		if err := s.checkMayCast(ballot.Participant, origin, actor); err != nil {
 			return nil, err
 		}
-		if was := s.Ballots[b.Participant]; was.Signed && !inPerson(origin) && (origin != byProxy || was.Origin != byProxy) {
-			return nil, decider.Refuse("decision/own-ballot", "participant", b.Participant)
-		}
-		if who, seated := actorParticipant(actor); seated && !s.mayCastFor(who, b.Participant) {
-			return nil, decider.Refuse("decision/not-your-ballot")
-		}
-		if err := enrolled(roll, b.EnteredBy); err != nil {
+		if err := checkEnrolled(roll, ballot.EnteredBy); err != nil {
 			return nil, err
 		}
 
-		cast := b
 		if inLiveMeeting(actor) { // the commit names the actor; only entered ballots repeat the name in the event
-			cast.Origin = eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED
-			switch {
-			case origin != entered:
-				cast.EnteredBy = ""
-			case cast.EnteredBy == "":
-				cast.EnteredBy = actor.Participant
+			ballot.Origin = eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED
+			ballot.EnteredBy = cmp.Or(ballot.EnteredBy, actor.Participant)
+			if origin != originEntered {
+				ballot.EnteredBy = ""
 			}
 		}
 
 		if inPerson(origin) {
-			events = append(events, s.inPersonEvents(b.Participant, at)...)
+			events = append(events, s.inPersonEvents(ballot.Participant, at)...)
 		}
-
-		events = append(events, eventv1.NewEvent(at, cast))
+		events = append(events, eventv1.NewEvent(at, ballot))
 	}
 
 	return events, nil
+}
+
+// checkMayCast refuses a ballot of this origin that the actor may not cast for the voter.
+func (s *State) checkMayCast(voter string, origin eventv1.BallotOrigin, actor *eventv1.Actor) error {
+	if err := s.checkMayVote(voter, inPerson(origin)); err != nil {
+		return err
+	}
+
+	previous := s.Ballots[voter]
+	bothByProxy := origin == originProxy && previous.Origin == originProxy
+	switch {
+	case previous.Signed && !inPerson(origin) && !bothByProxy:
+		return decider.Refuse("decision/own-ballot", "participant", voter)
+	case isOrdinaryParticipant(actor) && !s.mayCastFor(actor.Participant, voter):
+		return decider.Refuse("decision/not-your-ballot")
+	}
+
+	return nil
 }
 
 // ballotContent returns the content of a ballot without its voter.
@@ -161,9 +167,9 @@ func (s *State) checkChoice(participant string, choice eventv1.Choice, selection
 func (s *State) inPersonEvents(participant string, at *timestamppb.Timestamp) []*eventv1.Event {
 	switch e := s.Standing(participant); {
 	case e.Proxy != nil:
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProxyTakenBack{Participant: participant})}
+		return decider.Events(at, &eventv1.ProxyTakenBack{Participant: participant})
 	case !e.Present:
-		return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.PresenceNoted{Participant: participant, Present: true})}
+		return decider.Events(at, &eventv1.PresenceNoted{Participant: participant, Present: true})
 	}
 	return nil
 }
@@ -171,30 +177,36 @@ func (s *State) inPersonEvents(participant string, at *timestamppb.Timestamp) []
 // maxBallotCapacity limits the initial capacity of the ballot map, which saves regrowing it ballot by ballot.
 const maxBallotCapacity = 32
 
-// foldBallot folds a ballot.
 func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 	origin, signed := s.ballotOrigin(b, f.Actor)
-	if was, kept := s.signedBefore[b.Participant]; kept && was.Same(ballotContent(b)) && !signed {
-		origin, signed = was.Origin, true // the correction did not change this ballot, so its origin stays
-	}
-	if s.Ballots == nil {
-		s.Ballots = make(map[string]Ballot, min(len(s.Electors), maxBallotCapacity))
+	previous, wasSigned := s.signedBefore[b.Participant]
+	if wasSigned && previous.Same(ballotContent(b)) && !signed {
+		origin, signed = previous.Origin, true // the correction did not change this ballot, so its origin stays
 	}
 
 	s.clearOtherBallot(b.Participant)
-	was := s.Ballots[b.Participant]
-	refuted := was.Refuted || was.Origin == entered && origin == own
-	s.Ballots[b.Participant] = Ballot{Choice: b.Choice, Selection: b.Selection, EnteredBy: b.EnteredBy, Seq: f.Seq, Acts: len(s.Acts), Origin: origin, Signed: signed, Refuted: refuted}
+	replaced := s.Ballots[b.Participant]
+	s.setBallot(b.Participant, Ballot{
+		Choice: b.Choice, Selection: b.Selection, EnteredBy: b.EnteredBy, Seq: f.Seq, Acts: len(s.Acts),
+		Origin: origin, Signed: signed, Refuted: replaced.Refuted || replaced.Origin == originEntered && origin == originOwn,
+	})
+}
+
+func (s *State) setBallot(participant string, b Ballot) {
+	if s.Ballots == nil {
+		s.Ballots = make(map[string]Ballot, min(len(s.Electors), maxBallotCapacity))
+	}
+	s.Ballots[participant] = b
 }
 
 // signedBallots returns the ballots that only their voters or proxy holders can replace, or nil.
 func (s *State) signedBallots() map[string]Ballot {
-	kept := maps.Clone(s.Ballots)
-	maps.DeleteFunc(kept, func(_ string, b Ballot) bool { return !b.Signed })
-	if len(kept) == 0 {
+	signed := maps.Clone(s.Ballots)
+	maps.DeleteFunc(signed, func(_ string, b Ballot) bool { return !b.Signed })
+	if len(signed) == 0 {
 		return nil
 	}
-	return kept
+	return signed
 }
 
 // checkSignedBallots refuses a correction that would change or remove a ballot or advice cast by a signed-in person.
@@ -202,14 +214,15 @@ func (s *State) signedBallots() map[string]Ballot {
 func (s *State) checkSignedBallots(corrected *State) error {
 	counted := s.Phase == Closed && s.heldHere
 	for _, e := range s.Electors { // in the order of the electorate, so that the error does not depend on map order
-		if was := s.Ballots[e.Participant]; was.Signed && !was.Same(corrected.Ballots[e.Participant]) {
+		ballot, cast := s.Ballots[e.Participant]
+		advice := s.Advice[e.Participant]
+		changed := !ballot.Same(corrected.Ballots[e.Participant])
+		switch {
+		case ballot.Signed && changed:
 			return decider.Refuse("decision/own-ballot", "participant", e.Participant)
-		}
-		if was, cast := s.Ballots[e.Participant]; counted && cast && (corrected.Phase != Closed ||
-			!was.Same(corrected.Ballots[e.Participant])) {
+		case counted && cast && (changed || corrected.Phase != Closed):
 			return decider.Refuse("decision/counted-ballot", "participant", e.Participant)
-		}
-		if was := s.Advice[e.Participant]; was.Signed && !was.Same(corrected.Advice[e.Participant]) {
+		case advice.Signed && !advice.Same(corrected.Advice[e.Participant]):
 			return decider.Refuse("decision/own-advice", "participant", e.Participant)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -79,7 +80,8 @@ func takeBallotPaper(
 	}
 
 	hash := sha256.Sum256(c.Blinded)
-	return append(events, eventv1.NewEvent(at, &eventv1.BallotPaperTaken{Participant: c.Participant, RequestHash: hash[:]})), nil
+	taken := &eventv1.BallotPaperTaken{Participant: c.Participant, RequestHash: hash[:]}
+	return append(events, eventv1.NewEvent(at, taken)), nil
 }
 
 // checkBlindOpen refuses a request unless a blind vote is running.
@@ -91,7 +93,7 @@ func (s *State) checkBlindOpen(now time.Time) error {
 		return decider.Refuse("decision/not-blind")
 	case s.Stopped:
 		return decider.Refuse("decision/meeting-over")
-	case !s.ClosesAt.IsZero() && now.After(s.ClosesAt):
+	case s.isPastDeadline(now):
 		return decider.Refuse("decision/too-late")
 	}
 
@@ -106,28 +108,29 @@ func (s *State) MaySign(blinded []byte) bool {
 
 // HasPaper reports whether the paper of a person was taken, as any of their participants.
 func (s *State) HasPaper(participant string) bool {
-	return slices.ContainsFunc(s.Papers, func(p TakenPaper) bool { return s.Person(p.Participant) == s.Person(participant) })
+	person := s.Person(participant)
+	return slices.ContainsFunc(s.Papers, func(p TakenPaper) bool { return s.Person(p.Participant) == person })
 }
 
 // WithoutPaper lists the people who can vote now and have no paper, in the order of the electorate.
-func (s *State) WithoutPaper() (who []string) {
+func (s *State) WithoutPaper() (people []string) {
 	if !s.takesBallots() {
 		return nil
 	}
 
 	for _, e := range s.Electors {
 		if s.checkElector(e, true) == nil && !s.HasPaper(e.Participant) {
-			who = append(who, e.Participant)
+			people = append(people, e.Participant)
 		}
 	}
 
-	return who
+	return people
 }
 
 // unlockBox ends the handing out of papers. It counts people and not papers, because a ballot is hidden only among
 // those of other people.
-func unlockBox(s *State, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
-	if err := s.checkBlindOpen(at.AsTime()); err != nil || s.Unlocked {
+func unlockBox(s *State, at time.Time) (proto.Message, error) {
+	if err := s.checkBlindOpen(at); err != nil || s.Unlocked {
 		return nil, err
 	}
 	if err := s.checkOnePaperEach(); err != nil {
@@ -140,10 +143,11 @@ func unlockBox(s *State, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	}
 
 	if len(people) < FewestInSecret {
-		return nil, decider.Refuse("decision/papers-too-few", "there_are", strconv.Itoa(len(people)), "needs", strconv.Itoa(FewestInSecret))
+		return nil, decider.Refuse("decision/papers-too-few",
+			"there_are", strconv.Itoa(len(people)), "needs", strconv.Itoa(FewestInSecret))
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.BoxUnlocked{})}, nil
+	return &eventv1.BoxUnlocked{}, nil
 }
 
 // checkOnePaperEach refuses a vote in which a merged person has two papers. No one can tell which ballot to drop.
@@ -162,7 +166,9 @@ func (s *State) checkOnePaperEach() error {
 
 // CheckPaperBallot accepts or refuses a ballot whose paper has a valid signature. It returns the selection in the form
 // in which it is counted.
-func (s *State) CheckPaperBallot(choice eventv1.Choice, selection *eventv1.Selection, now time.Time) (*eventv1.Selection, error) {
+func (s *State) CheckPaperBallot(
+	choice eventv1.Choice, selection *eventv1.Selection, now time.Time,
+) (*eventv1.Selection, error) {
 	if err := s.checkBlindOpen(now); err != nil {
 		return nil, err
 	}
@@ -185,7 +191,7 @@ func (s *State) checkNamedBallot(participant string) error {
 	return nil
 }
 
-// checkBlindClose refuses to begin the count of a blind vote in which people could not vote yet, or one could vote twice.
+// checkBlindClose refuses to count a blind vote in which people could not vote yet, or a person could vote twice.
 func (s *State) checkBlindClose(actor *eventv1.Actor) error {
 	switch {
 	case s.Unlocked:
@@ -196,26 +202,26 @@ func (s *State) checkBlindClose(actor *eventv1.Actor) error {
 	return nil
 }
 
-// drawPapers adds the ballots that were cast with papers to d, and everyone with a paper to those who took part. It
-// returns the other ballots.
-func (s *State) drawPapers(d *commandv1.Drawn, ballots []SecretBallot) (named []SecretBallot) {
+// drawPapers adds the ballots that were cast with papers to drawn, and everyone with a paper to those who took part.
+// It returns the other ballots.
+func (s *State) drawPapers(drawn *commandv1.Drawn, ballots []SecretBallot) (named []SecretBallot) {
 	for _, b := range ballots {
 		switch {
 		case b.Paper != nil:
-			d.Ballots = append(d.Ballots, &commandv1.DrawnBallot{Choice: b.Choice, Selection: b.Selection})
-			d.Receipts, d.Papers = append(d.Receipts, b.Receipt), append(d.Papers, b.Paper)
+			drawn.Ballots = append(drawn.Ballots, &commandv1.DrawnBallot{Choice: b.Choice, Selection: b.Selection})
+			drawn.Receipts, drawn.Papers = append(drawn.Receipts, b.Receipt), append(drawn.Papers, b.Paper)
 		case !s.HasPaper(b.Participant): // otherwise a merge joined this voter with one who has a paper
 			named = append(named, b)
 		}
 	}
 
 	for _, p := range s.Papers {
-		if who := s.Person(p.Participant); !slices.Contains(d.TookPart, who) {
-			d.TookPart = append(d.TookPart, who)
+		if who := s.Person(p.Participant); !slices.Contains(drawn.TookPart, who) {
+			drawn.TookPart = append(drawn.TookPart, who)
 		}
 	}
 
-	slices.SortFunc(d.Papers, func(a, b *eventv1.BallotPaper) int { return bytes.Compare(a.Serial, b.Serial) })
+	slices.SortFunc(drawn.Papers, func(a, b *eventv1.BallotPaper) int { return bytes.Compare(a.Serial, b.Serial) })
 	return named
 }
 

@@ -22,49 +22,54 @@ type Calculation struct {
 
 // Calculations returns a calculation for each threshold. If one person decides, that person has the only vote. A vote
 // among options has none.
-func (p *Poll) Calculations(who []int) (all []Calculation) {
-	switch m := p.rule.GetMethod(); {
-	case p.rule == nil || AmongOptions(m):
+func (p *Poll) Calculations(party []int) (calculations []Calculation) {
+	switch method := p.rule.GetMethod(); {
+	case p.rule == nil || AmongOptions(method):
 		return nil
-	case m == eventv1.Method_METHOD_SOLE && slices.Contains(who, p.holder):
+	case method == eventv1.Method_METHOD_SOLE && slices.Contains(party, p.holder):
 		return []Calculation{{Votes: 1, Needed: 1, All: 1}}
-	case m == eventv1.Method_METHOD_SOLE && p.holder >= 0:
+	case method == eventv1.Method_METHOD_SOLE && p.holder >= 0:
 		return []Calculation{{Needed: 1, All: 1, People: 1, Constituency: p.Voters[p.holder].Constituency, Have: 1}}
-	case m == eventv1.Method_METHOD_SOLE:
+	case method == eventv1.Method_METHOD_SOLE:
 		return nil
 	}
 
 	for _, c := range p.conditions {
-		x := Calculation{Of: c.of}
+		calculation := Calculation{Of: c.constituencies}
 		others := map[string][]uint64{}
 		for i, v := range p.Voters {
-			if !c.in[i] || !v.Here && c.base != eventv1.Base_BASE_MEMBERS {
+			if !c.covers[i] || !v.Here && c.base != eventv1.Base_BASE_MEMBERS {
 				continue
 			}
-			x.All += v.Weight
-			if slices.Contains(who, i) {
-				x.Votes += v.Weight
+			calculation.All += v.Weight
+			if slices.Contains(party, i) {
+				calculation.Votes += v.Weight
 			} else if v.Here {
 				others[v.Constituency] = append(others[v.Constituency], v.Weight)
 			}
 		}
 
-		x.Needed = c.needed(x.All)
+		calculation.Needed = c.needed(calculation.All)
 		for _, code := range slices.Sorted(maps.Keys(others)) {
-			weights, have := others[code], uint64(0)
-			slices.Sort(weights) // the voters with the smallest weights are the worst case
-			for n, w := range weights {
-				if have += w; have >= x.Needed {
-					if x.People == 0 || n+1 < x.People {
-						x.People, x.Constituency, x.Have = n+1, code, have
-					}
-					break
-				}
+			people, have := enoughVoters(others[code], calculation.Needed)
+			if people > 0 && (calculation.People == 0 || people < calculation.People) {
+				calculation.People, calculation.Constituency, calculation.Have = people, code, have
 			}
 		}
 
-		all = append(all, x)
+		calculations = append(calculations, calculation)
 	}
 
-	return all
+	return calculations
+}
+
+// enoughVoters returns how many of these voters always reach the needed weight together, and their smallest total. It
+// returns 0 if all of them do not reach it.
+func enoughVoters(weights []uint64, needed uint64) (people int, total uint64) {
+	for i, weight := range slices.Sorted(slices.Values(weights)) { // the smallest weights are the worst case
+		if total += weight; total >= needed {
+			return i + 1, total
+		}
+	}
+	return 0, 0
 }

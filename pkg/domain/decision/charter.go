@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,8 +18,7 @@ import (
 
 func writeCharter(
 	s *State, c *commandv1.WriteCharter, actor *eventv1.Actor, roll Roll, at time.Time,
-	event func(proto.Message) []*eventv1.Event,
-) ([]*eventv1.Event, error) {
+) (proto.Message, error) {
 	if s.Phase != Posed {
 		return nil, decider.Refuse("decision/charter-frozen")
 	}
@@ -32,28 +32,18 @@ func writeCharter(
 	if charter.GetRule() != nil {
 		charter.Rule.Options = 0 // derived from the options
 	}
-	if err := checkRule(charter.GetRule()); err != nil {
-		return nil, err
-	}
-	if err := checkOptions(charter, c.Options, actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT); err != nil {
-		return nil, err
-	}
-	if err := checkSecret(charter); err != nil {
-		return nil, err
-	}
 
-	for _, id := range []string{charter.GetPrecommittedBy(), charter.GetImplementer()} {
-		if err := enrolled(roll, id); err != nil {
-			return nil, err
-		}
+	err := cmp.Or(checkRule(charter.GetRule()), checkOptions(charter, c.Options, isImport(actor)), checkSecret(charter),
+		checkEnrolled(roll, charter.GetPrecommittedBy(), charter.GetImplementer()))
+	if err != nil {
+		return nil, err
 	}
-
 	if err := checkDue(charter.GetDue(), at); charter.GetDue() != "" && err != nil {
 		return nil, err
 	}
 
-	lines := withoutAbsentHolders(s.keepOwnProxies(charter, c.Electors, actor), &Room{})
-	planned, err := checkedElectors(charter, lines, nil, roll, true)
+	requested := withoutAbsentHolders(s.keepOwnProxies(charter, c.Electors, actor), &Room{})
+	planned, err := checkedElectors(charter, requested, nil, roll, true)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +51,7 @@ func writeCharter(
 	if err := s.enterProxies(planned, actor, at); err != nil {
 		return nil, err
 	}
-	if c.Ratifier != nil && !ratified(charter) {
+	if c.Ratifier != nil && !needsRatification(charter) {
 		return nil, decider.Refuse("decision/ratifier-without-ratification")
 	}
 
@@ -74,26 +64,47 @@ func writeCharter(
 		written.Lot, written.LotHash = c.Lot.GetSealed(), c.LotHash
 	}
 
-	return event(written), nil
+	return written, nil
 }
 
-// ratified reports whether the charter requires ratification by an authority outside the electorate.
-func ratified(c *eventv1.Charter) bool {
-	return c.GetRatification() == eventv1.Ratification_RATIFICATION_LEGALITY || c.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT
+func (s *State) foldCharter(e *eventv1.CharterWritten, f decider.Fact) {
+	s.Charter, s.CharterSeq, s.Planned = e.Charter, f.Seq, e.Electors
+	s.Stated, s.StandingSince, s.RuleRecordedAt = s.Charter, nil, f.RecordedAt
+
+	s.Options, s.Lot, s.Ratifier = nil, Lot{Hash: e.LotHash}, decider.Words{}
+	for _, option := range e.Options {
+		s.Options = append(s.Options, Option{option.Id, f.Words("title", option.Title)})
+	}
+	if e.Lot != nil {
+		s.Lot.Seed = f.Words("lot", e.Lot)
+	}
+	if e.Ratifier != nil {
+		s.Ratifier = f.Words("ratifier", e.Ratifier)
+	}
+
+	if !ByObjection(s.Charter.GetRule()) {
+		s.Round = eventv1.Round_ROUND_UNSPECIFIED
+	}
+}
+
+// needsRatification reports whether the charter requires ratification by an authority outside the electorate.
+func needsRatification(c *eventv1.Charter) bool {
+	return c.GetRatification() == eventv1.Ratification_RATIFICATION_LEGALITY ||
+		c.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT
 }
 
 // checkedElectors returns a copy of the electors with capacities from the roll, or refuses them. The same checks run
 // when the charter is written and when voting opens, so that no charter is written that could never open. An empty
 // electorate is valid before the vote. Unnamed voters help to fulfil the rule.
 func checkedElectors(
-	c *eventv1.Charter, lines, unnamed []*eventv1.Elector, roll Roll, foreseen bool,
+	c *eventv1.Charter, requested, unnamed []*eventv1.Elector, roll Roll, beforeVote bool,
 ) ([]*eventv1.Elector, error) {
-	if len(lines) == 0 {
+	if len(requested) == 0 {
 		return nil, nil
 	}
 
-	electors := make([]*eventv1.Elector, len(lines))
-	for i, e := range lines {
+	electors := make([]*eventv1.Elector, len(requested))
+	for i, e := range requested {
 		electors[i] = proto.CloneOf(e)
 	}
 
@@ -101,7 +112,7 @@ func checkedElectors(
 		return nil, err
 	}
 
-	if !foreseen || !admitsArrivals(c) { // before the vote, people who arrive later may still make the rule achievable
+	if !beforeVote || !admitsArrivals(c) { // before the vote, people who arrive later may still make the rule achievable
 		if err := checkFulfillable(c.GetRule(), slices.Concat(electors, unnamed)); err != nil {
 			return nil, err
 		}
@@ -112,13 +123,12 @@ func checkedElectors(
 
 // Binding reports whether a standing gives a vote, an objection or a veto (R4 in docs/rules/roles.md).
 func Binding(s eventv1.Standing) bool {
-	switch s {
-	case eventv1.Standing_STANDING_BINDING_VOTE, eventv1.Standing_STANDING_CONSENT, eventv1.Standing_STANDING_VETO, eventv1.Standing_STANDING_DELEGATED:
-		return true
-	default:
-		return false
-	}
+	return s == eventv1.Standing_STANDING_BINDING_VOTE || s == eventv1.Standing_STANDING_CONSENT ||
+		s == eventv1.Standing_STANDING_VETO || s == eventv1.Standing_STANDING_DELEGATED
 }
+
+// hasVote reports whether an elector exists, has a binding standing and is not recused.
+func hasVote(e *eventv1.Elector) bool { return e != nil && Binding(e.Standing) && !e.Recused }
 
 // checkRule refuses a rule that contradicts itself for any electorate.
 func checkRule(r *eventv1.Rule) error {
@@ -126,26 +136,19 @@ func checkRule(r *eventv1.Rule) error {
 		return nil
 	}
 
-	switch r.Method {
-	case eventv1.Method_METHOD_UNSPECIFIED:
+	sole, byConstituency := r.Method == eventv1.Method_METHOD_SOLE, r.Method == eventv1.Method_METHOD_CONSTITUENCIES
+	switch {
+	case r.Method == eventv1.Method_METHOD_UNSPECIFIED:
 		return decider.Refuse("decision/rule-without-method")
-	case eventv1.Method_METHOD_SOLE:
-		if r.Holder == "" {
-			return decider.Refuse("decision/sole-without-holder")
-		}
-	case eventv1.Method_METHOD_CONSTITUENCIES:
-		if len(r.Constituencies) == 0 {
-			return decider.Refuse("decision/no-constituency-named")
-		}
-	}
-
-	if r.Method != eventv1.Method_METHOD_SOLE && r.Holder != "" {
+	case sole && r.Holder == "":
+		return decider.Refuse("decision/sole-without-holder")
+	case byConstituency && len(r.Constituencies) == 0:
+		return decider.Refuse("decision/no-constituency-named")
+	case !sole && r.Holder != "":
 		return decider.Refuse("decision/holder-only-with-sole")
-	}
-	if r.Method != eventv1.Method_METHOD_CONSTITUENCIES && len(r.Constituencies) > 0 {
+	case !byConstituency && len(r.Constituencies) > 0:
 		return decider.Refuse("decision/constituencies-only-with-their-method")
-	}
-	if r.Tie == eventv1.Tie_TIE_CHAIR && r.Chair == "" {
+	case r.Tie == eventv1.Tie_TIE_CHAIR && r.Chair == "":
 		return decider.Refuse("decision/tie-without-chair")
 	}
 
@@ -163,17 +166,9 @@ func checkRule(r *eventv1.Rule) error {
 		}
 	}
 
-	for _, f := range []*eventv1.Fraction{r.GetQuorum().GetFraction(), r.MinSupport} {
-		if err := checkFraction(f); err != nil {
-			return err
-		}
-	}
-
-	if err := checkSecondCall(r); err != nil {
-		return err
-	}
-
-	return checkOptionRule(r)
+	return cmp.Or(
+		checkFraction(r.GetQuorum().GetFraction()), checkFraction(r.MinSupport), checkSecondCall(r), checkOptionRule(r),
+	)
 }
 
 func checkThreshold(t *eventv1.Threshold) error {
@@ -184,11 +179,9 @@ func checkThreshold(t *eventv1.Threshold) error {
 }
 
 func checkFraction(f *eventv1.Fraction) error {
-	if f == nil {
-		return nil
-	}
-	if f.Numerator == 0 || f.Denominator == 0 || f.Numerator > f.Denominator {
-		return decider.Refuse("decision/fraction-out-of-range", "fraction", strconv.Itoa(int(f.Numerator))+"/"+strconv.Itoa(int(f.Denominator)))
+	if f != nil && (f.Numerator == 0 || f.Denominator == 0 || f.Numerator > f.Denominator) {
+		fraction := strconv.Itoa(int(f.Numerator)) + "/" + strconv.Itoa(int(f.Denominator))
+		return decider.Refuse("decision/fraction-out-of-range", "fraction", fraction)
 	}
 	return nil
 }
@@ -218,11 +211,11 @@ func checkSecretElectors(c *eventv1.Charter, electors []*eventv1.Elector) error 
 		return nil
 	}
 
-	named := func(e *eventv1.Elector) bool {
+	needsName := func(e *eventv1.Elector) bool {
 		return e.Standing == eventv1.Standing_STANDING_VETO && !e.Recused || c.Rule.MinMembersFor > 0 && e.Weight > 1
 	}
 
-	if slices.ContainsFunc(electors, named) {
+	if slices.ContainsFunc(electors, needsName) {
 		return decider.Refuse("decision/secret-needs-no-names")
 	}
 
@@ -241,36 +234,29 @@ func checkFulfillable(r *eventv1.Rule, electors []*eventv1.Elector) error {
 		return decider.Refuse("decision/nobody-votes")
 	}
 
-	for _, named := range [][]string{r.Veto, r.RequiresFor, nonEmpty(r.Chair), nonEmpty(r.Holder)} {
-		for _, id := range named {
-			if p.Index(id) < 0 {
-				return decider.Refuse("decision/named-without-vote", "participant", id)
-			}
+	for _, id := range slices.Concat(r.Veto, r.RequiresFor, nonEmpty(r.Chair), nonEmpty(r.Holder)) {
+		if p.Index(id) < 0 {
+			return decider.Refuse("decision/named-without-vote", "participant", id)
 		}
 	}
-
 	if int(r.MinMembersFor) > len(p.Voters) {
-		return decider.Refuse("decision/out-of-reach", "needs", strconv.Itoa(int(r.MinMembersFor)), "there_are", strconv.Itoa(len(p.Voters)))
+		return refuseOutOfReach(uint64(r.MinMembersFor), uint64(len(p.Voters)))
 	}
 
 	for _, c := range p.conditions {
-		if c.members == 0 {
-			return decider.Refuse("decision/constituency-without-voters", "constituency", strings.Join(c.of, "+"))
-		}
-		if c.kind == votes && c.num > c.memberWeight {
-			return decider.Refuse("decision/out-of-reach", "needs", strconv.FormatUint(c.num, 10), "there_are", strconv.FormatUint(c.memberWeight, 10))
-		}
-		if c.minPresent > c.members {
-			return decider.Refuse("decision/out-of-reach", "needs", strconv.Itoa(c.minPresent), "there_are", strconv.Itoa(c.members))
-		}
-	}
-
-	for _, q := range []*eventv1.Quorum{r.Quorum, r.SecondCall.GetQuorum()} {
-		if err := p.checkQuorum(q); err != nil {
-			return err
+		switch {
+		case c.members == 0:
+			return decider.Refuse("decision/constituency-without-voters", "constituency", strings.Join(c.constituencies, "+"))
+		case c.kind == atLeastVotes && c.num > c.memberWeight:
+			return refuseOutOfReach(c.num, c.memberWeight)
+		case c.minPresent > c.members:
+			return refuseOutOfReach(uint64(c.minPresent), uint64(c.members))
 		}
 	}
 
+	if err := cmp.Or(p.checkQuorum(r.Quorum), p.checkQuorum(r.SecondCall.GetQuorum())); err != nil {
+		return err
+	}
 	if AmongOptions(r.Method) {
 		return checkOptionVoters(r, electors)
 	}
@@ -278,24 +264,30 @@ func checkFulfillable(r *eventv1.Rule, electors []*eventv1.Elector) error {
 	return nil
 }
 
+func refuseOutOfReach(needed, available uint64) error {
+	return decider.Refuse("decision/out-of-reach",
+		"needs", strconv.FormatUint(needed, 10), "there_are", strconv.FormatUint(available, 10))
+}
+
 // checkQuorum refuses a quorum that these voters could never meet.
 func (p *Poll) checkQuorum(q *eventv1.Quorum) error {
-	has := len(p.Voters)
+	available := len(p.Voters)
 	if q.GetByWeight() {
-		has = 0
+		available = 0
 		for _, v := range p.Voters {
-			has += int(v.Weight)
+			available += int(v.Weight)
 		}
 	}
 
-	if needs := int(q.GetCount()); needs > has {
-		return decider.Refuse("decision/quorum-out-of-reach", "needs", strconv.Itoa(needs), "there_are", strconv.Itoa(has))
+	if needs := int(q.GetCount()); needs > available {
+		return decider.Refuse("decision/quorum-out-of-reach",
+			"needs", strconv.Itoa(needs), "there_are", strconv.Itoa(available))
 	}
 
 	for code, n := range q.GetConstituencies() {
-		if has := p.heads(code); int(n) > has {
-			return decider.Refuse("decision/quorum-out-of-reach", "needs", strconv.Itoa(int(n)), "there_are", strconv.Itoa(has),
-				"constituency", code)
+		if available := p.countVoters(code); int(n) > available {
+			return decider.Refuse("decision/quorum-out-of-reach",
+				"needs", strconv.Itoa(int(n)), "there_are", strconv.Itoa(available), "constituency", code)
 		}
 	}
 
@@ -306,21 +298,20 @@ func (p *Poll) checkQuorum(q *eventv1.Quorum) error {
 func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 	byID := map[string]*eventv1.Elector{}
 	for _, e := range electors {
-		if _, twice := byID[e.Participant]; twice {
+		if _, duplicate := byID[e.Participant]; duplicate {
 			return decider.Refuse("decision/elector-twice", "participant", e.Participant)
 		}
 
-		capacity, known := roll(e.Participant)
-		if !known {
+		capacity, enrolled := roll(e.Participant)
+		if !enrolled {
 			return decider.Refuse("decision/not-enrolled", "participant", e.Participant)
 		}
 
-		e.Constituency, e.EmployedByDepartment, e.SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
-		if e.Weight == 0 {
-			e.Weight = 1
-		}
+		capacity.copyTo(e)
+		e.Weight = max(e.Weight, 1)
 		if e.Weight > maxWeight {
-			return decider.Refuse("decision/weight-too-large", "participant", e.Participant, "found", strconv.FormatUint(uint64(e.Weight), 10), "most", strconv.FormatUint(maxWeight, 10))
+			return decider.Refuse("decision/weight-too-large", "participant", e.Participant,
+				"found", strconv.FormatUint(e.Weight, 10), "most", strconv.FormatUint(maxWeight, 10))
 		}
 
 		byID[e.Participant] = e
@@ -333,7 +324,9 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 		if e.Proxy == nil {
 			continue
 		}
-		if capacity, known := roll(e.Proxy.To); known {
+
+		capacity, holderEnrolled := roll(e.Proxy.To)
+		if holderEnrolled {
 			e.Proxy.Constituency = capacity.Constituency
 		}
 
@@ -342,10 +335,9 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 			return decider.Refuse("decision/proxy-without-vote", "participant", e.Participant)
 		case e.Proxy.To == e.Participant:
 			return decider.Refuse("decision/proxy-to-oneself", "participant", e.Participant)
-		case holder == nil:
-			if _, known := roll(e.Proxy.To); !known {
-				return decider.Refuse("decision/not-enrolled", "participant", e.Proxy.To)
-			}
+		case !holderEnrolled:
+			return decider.Refuse("decision/not-enrolled", "participant", e.Proxy.To)
+		case holder == nil: // a holder outside the electorate counts as present
 		case !holder.Present:
 			return decider.Refuse("decision/proxy-to-absent", "participant", e.Participant)
 		case holder.Proxy != nil:

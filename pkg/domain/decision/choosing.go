@@ -2,6 +2,7 @@ package decision
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -37,22 +38,22 @@ var optionMethods = map[eventv1.Method]options.Method{
 
 // Choosing converts a rule to the form that package options counts. For old minutes without a rule it assumes
 // approval voting.
-func Choosing(r *eventv1.Rule, among int) options.Rule {
-	x := options.Rule{Method: optionMethods[r.GetMethod()], Options: among, Places: int(r.GetPlaces()),
+func Choosing(r *eventv1.Rule, optionCount int) options.Rule {
+	rule := options.Rule{Method: optionMethods[r.GetMethod()], Options: optionCount, Places: int(r.GetPlaces()),
 		Dots: int(r.GetDots()), DotsOnOne: int(r.GetMost()),
 		RunOff: r.GetCounting() == eventv1.Counting_COUNTING_IRV, Consent: r.GetRequires()}
 	if f := r.GetMinSupport(); f != nil {
-		x.MinSupport = options.Fraction{Num: int64(f.Numerator), Of: int64(f.Denominator)}
+		rule.MinSupport = options.Fraction{Num: int64(f.Numerator), Of: int64(f.Denominator)}
 	}
 
-	x.Method = cmp.Or(x.Method, options.Approval)
-	return x
+	rule.Method = cmp.Or(rule.Method, options.Approval)
+	return rule
 }
 
 // checkOptions refuses options that do not fit the rule, and stores their number in the rule.
-func checkOptions(c *eventv1.Charter, among []*commandv1.Option, past bool) error {
+func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool) error {
 	r := c.GetRule()
-	if len(among) == 0 {
+	if len(offered) == 0 {
 		if AmongOptions(r.GetMethod()) {
 			return decider.Refuse("decision/options-missing")
 		}
@@ -60,25 +61,26 @@ func checkOptions(c *eventv1.Charter, among []*commandv1.Option, past bool) erro
 	}
 
 	seen := map[string]bool{"": true, NoneOfThese: true}
-	for _, o := range among {
+	for _, o := range offered {
 		if seen[o.Id] {
 			return decider.Refuse("decision/option-id", "option", o.Id)
 		}
-		if seen[o.Id] = true; o.Title == nil {
+		if o.Title == nil {
 			return decider.Refuse("decision/option-without-title", "option", o.Id)
 		}
+		seen[o.Id] = true
 	}
 
 	switch {
 	case r != nil && !AmongOptions(r.Method):
 		return decider.Refuse("decision/options-need-their-method")
-	case c.GetSecret() && !c.GetBoxed() && !past:
+	case c.GetSecret() && !c.GetBoxed() && !imported:
 		return decider.Refuse("decision/options-in-the-open")
 	case r != nil:
-		r.Options = uint32(len(among))
+		r.Options = uint32(len(offered))
 	}
 
-	return Choosing(r, len(among)).Validate()
+	return Choosing(r, len(offered)).Validate()
 }
 
 // checkOptionRule refuses yes/no settings in a rule for several options, and option settings in any other rule.
@@ -91,11 +93,14 @@ func checkOptionRule(r *eventv1.Rule) error {
 		return nil
 	}
 
-	yesAndNo := r.Threshold != nil || r.Base != 0 || len(r.Veto)+len(r.RequiresFor)+len(r.Constituencies) > 0 || r.MinMembersFor > 0 || r.Chair != "" || r.Holder != ""
-	if yesAndNo || r.Tie == eventv1.Tie_TIE_CHAIR || r.Tie == eventv1.Tie_TIE_STATUS_QUO {
+	hasYesNoSetting := r.Threshold != nil || r.Base != 0 || len(r.Veto)+len(r.RequiresFor)+len(r.Constituencies) > 0 ||
+		r.MinMembersFor > 0 || r.Chair != "" || r.Holder != ""
+	if hasYesNoSetting || r.Tie == eventv1.Tie_TIE_CHAIR || r.Tie == eventv1.Tie_TIE_STATUS_QUO {
 		return decider.Refuse("decision/not-among-options")
 	}
-	if r.Counting != 0 && (r.Method != eventv1.Method_METHOD_RANKED || (r.Counting != eventv1.Counting_COUNTING_STV && r.Places > 1)) {
+
+	fillsPlaces := r.Counting == eventv1.Counting_COUNTING_STV || r.Places <= 1
+	if r.Counting != 0 && (r.Method != eventv1.Method_METHOD_RANKED || !fillsPlaces) {
 		return decider.Refuse("decision/counting")
 	}
 
@@ -113,7 +118,7 @@ func checkOptionVoters(r *eventv1.Rule, electors []*eventv1.Elector) error {
 	}
 
 	for _, code := range r.Requires {
-		if p.heads(code) == 0 {
+		if p.countVoters(code) == 0 {
 			return decider.Refuse("decision/constituency-without-voters", "constituency", code)
 		}
 	}
@@ -128,49 +133,45 @@ func (s *State) checkSelection(given *eventv1.Selection) (*eventv1.Selection, er
 		return nil, decider.Refuse("decision/nothing-to-select")
 	}
 
-	number := map[string]uint32{}
+	numberByOption := map[string]uint32{}
 	for _, m := range given.GetMarks() {
 		if m.Option != NoneOfThese && s.optionIndex(m.Option) < 0 {
 			return nil, decider.Refuse("decision/option-unknown", "option", m.Option)
 		}
-		if number[m.Option] != 0 || m.Number == 0 || m.Number > options.Most+1 {
+		if numberByOption[m.Option] != 0 || m.Number == 0 || m.Number > options.Most+1 {
 			return nil, decider.Refuse("decision/mark", "option", m.Option)
 		}
-		number[m.Option] = m.Number
+		numberByOption[m.Option] = m.Number
 	}
 
 	rule := Choosing(s.Charter.GetRule(), len(s.Options))
+	none := numberByOption[NoneOfThese]
 	switch {
-	case len(number) == 0:
+	case len(numberByOption) == 0:
 		return nil, decider.Refuse("decision/nothing-selected")
-	case rule.Method != options.Ranked && number[NoneOfThese] > 0 && (len(number) > 1 || number[NoneOfThese] > 1):
+	case rule.Method != options.Ranked && none > 0 && (len(numberByOption) > 1 || none > 1):
 		return nil, decider.Refuse("decision/none-and-another")
 	case rule.Method == options.Ranked:
-		var places []uint32
-		for _, n := range number {
-			places = append(places, n)
-		}
-		places = slices.Compact(slices.Sorted(slices.Values(places)))
-		for id, n := range number {
-			at, _ := slices.BinarySearch(places, n)
-			number[id] = uint32(at + 1)
+		ranks := slices.Compact(slices.Sorted(maps.Values(numberByOption)))
+		for id, rank := range numberByOption {
+			numberByOption[id] = uint32(slices.Index(ranks, rank) + 1)
 		}
 	}
 
-	kept := &eventv1.Selection{}
+	normalized := &eventv1.Selection{}
 	for _, id := range append(s.OptionIDs(), NoneOfThese) {
-		if number[id] > 0 {
-			kept.Marks = append(kept.Marks, &eventv1.Mark{Option: id, Number: number[id]})
+		if numberByOption[id] > 0 {
+			normalized.Marks = append(normalized.Marks, &eventv1.Mark{Option: id, Number: numberByOption[id]})
 		}
 	}
 
-	return kept, rule.Check(s.countableBallot(kept, rule.Method))
+	return normalized, rule.Check(s.countableBallot(normalized, rule.Method))
 }
 
 // countableBallot converts a selection to a ballot of package options.
-func (s *State) countableBallot(x *eventv1.Selection, method options.Method) options.Ballot {
+func (s *State) countableBallot(selection *eventv1.Selection, method options.Method) options.Ballot {
 	b := options.Ballot{Marks: make([]int, len(s.Options)), Weight: 1}
-	for _, m := range x.GetMarks() {
+	for _, m := range selection.GetMarks() {
 		if i := s.optionIndex(m.Option); i >= 0 {
 			b.Marks[i] = int(m.Number)
 		} else if method == options.Ranked {
@@ -196,17 +197,17 @@ func (s *State) OptionIDs() []string {
 
 // Selected returns the rule and the ballots of a choice among options, and for each ballot the index of its voter in
 // p.
-func (s *State) Selected(p *Poll) (r options.Rule, ballots []options.Ballot, of []int) {
+func (s *State) Selected(p *Poll) (r options.Rule, ballots []options.Ballot, voters []int) {
 	r = Choosing(s.Charter.GetRule(), len(s.Options))
 	for i, v := range p.Voters {
 		if b, cast := s.Ballots[v.Participant]; cast {
-			x := s.countableBallot(b.Selection, r.Method)
-			x.Weight, x.Side = int64(v.Weight), v.Constituency
-			ballots, of = append(ballots, x), append(of, i)
+			ballot := s.countableBallot(b.Selection, r.Method)
+			ballot.Weight, ballot.Side = int64(v.Weight), v.Constituency
+			ballots, voters = append(ballots, ballot), append(voters, i)
 		}
 	}
 
-	return r, ballots, of
+	return r, ballots, voters
 }
 
 // Chosen returns the count of a choice among options, or nil for a yes/no question.
@@ -218,13 +219,13 @@ func (s *State) Chosen() *options.Result {
 	return options.Count(r, ballots)
 }
 
-// Advised counts the advice on a choice among options, one vote for each adviser for whom of returns true.
-func (s *State) Advised(of func(participant string) bool) *options.Result {
+// Advised counts the advice on a choice among options, one vote for each adviser for whom includes returns true.
+func (s *State) Advised(includes func(participant string) bool) *options.Result {
 	r := Choosing(s.Charter.GetRule(), len(s.Options))
 	r.Consent = nil
 	var ballots []options.Ballot
 	for _, e := range s.Electors {
-		if a, gave := s.Advice[e.Participant]; gave && a.Selection != nil && of(e.Participant) {
+		if a, gave := s.Advice[e.Participant]; gave && a.Selection != nil && includes(e.Participant) {
 			ballots = append(ballots, s.countableBallot(a.Selection, r.Method))
 		}
 	}
@@ -233,63 +234,55 @@ func (s *State) Advised(of func(participant string) bool) *options.Result {
 }
 
 // Names returns the ids of the options with these indexes.
-func (s *State) Names(of []int) []string {
+func (s *State) Names(indexes []int) []string {
 	var ids []string
-	for _, i := range of {
+	for _, i := range indexes {
 		ids = append(ids, s.Options[i].ID)
 	}
 	return ids
 }
 
-// optionOutcome computes the outcome of a choice among options. Old minutes without a rule adopt an option only if every
-// voter chose it alone.
+// optionOutcome computes the outcome of a choice among options. Old minutes without a rule adopt an option only if
+// every voter chose it alone.
 func (s *State) optionOutcome(p *Poll) Result {
-	r := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Among: &Among{}}
+	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Among: &Among{}}
 	count := s.Chosen()
 	rule := s.Charter.GetRule()
 	switch {
 	case rule == nil:
-		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
+		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
 		if count.Adopted() && len(count.Winners) == 1 && count.Scores[count.Winners[0]] == count.Cast &&
 			sumScores(count.Scores) == count.Cast && s.fromMinutes {
-			r.Outcome, r.Reason, r.Among.Winners = eventv1.Outcome_OUTCOME_ADOPTED, 0, s.Names(count.Winners)
+			result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
+			result.Among.Winners = s.Names(count.Winners)
 		}
 	case !p.quorate:
-		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
+		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
 	case count.Cast == 0:
-		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
+		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 	case len(count.Tied) > 0:
-		r.Reason, r.Among.Tied = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, s.Names(count.Tied)
+		result.Reason, result.Among.Tied = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, s.Names(count.Tied)
 		// The lot assigns only the remaining places, and secret ballots cannot be counted again.
 		if s.Box != nil && rule.Tie == eventv1.Tie_TIE_LOT {
-			r.Among.Winners = s.Names(count.Winners)
+			result.Among.Winners = s.Names(count.Winners)
 		}
 	case count.Adopted():
-		r.Outcome, r.Among.Winners = eventv1.Outcome_OUTCOME_ADOPTED, s.Names(count.Elected())
+		result.Outcome, result.Among.Winners = eventv1.Outcome_OUTCOME_ADOPTED, s.Names(count.Elected())
 	default:
-		r.Outcome = eventv1.Outcome_OUTCOME_REJECTED
+		result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
 	}
 
-	return r
+	return result
 }
 
-func sumScores(all []int64) (sum int64) {
-	for _, n := range all {
+func sumScores(scores []int64) (sum int64) {
+	for _, n := range scores {
 		sum += n
 	}
 	return sum
 }
 
 // Same reports whether two ballots have the same choice and selection.
-func (b Ballot) Same(x Ballot) bool {
-	return b.Choice == x.Choice && proto.Equal(b.Selection, x.Selection)
-}
-
-// foldOptions folds the options of a charter.
-func foldOptions(f decider.Fact, all []*eventv1.Option) []Option {
-	var list []Option
-	for _, o := range all {
-		list = append(list, Option{o.Id, f.Words("title", o.Title)})
-	}
-	return list
+func (b Ballot) Same(other Ballot) bool {
+	return b.Choice == other.Choice && proto.Equal(b.Selection, other.Selection)
 }

@@ -8,13 +8,14 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/options"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // Correction of a counted ballot that is wrong. docs/rules/ownership.md defines who has to agree.
 //
-//	ContestMinutes with a ballot ──► disputed ──AnswerBallotClaim, by others──► enough agree: BallotCorrected, DisputeSettled
+//	ContestMinutes with a ballot ──► disputed ──AnswerBallotClaim──► enough agree: BallotCorrected, DisputeSettled
 
 // Claim is the choice that a voter says they made, where their counted ballot differs.
 type Claim struct {
@@ -70,11 +71,11 @@ func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*
 		return nil, decider.Refuse("decision/claim-says-the-same", "participant", c.By)
 	}
 
-	return claim, s.mayRecount(s.Recount(c.By, &Claim{Choice: claim.Choice, Selection: claim.Selection}))
+	return claim, s.checkRecount(s.Recount(c.By, &Claim{Choice: claim.Choice, Selection: claim.Selection}))
 }
 
-// mayRecount refuses a changed outcome after people acted on the old one, or if a lot decided or would decide.
-func (s *State) mayRecount(r Recount) error {
+// checkRecount refuses a changed outcome after people acted on the old one, or if a lot decided or would decide.
+func (s *State) checkRecount(r Recount) error {
 	if !r.Changes {
 		return nil
 	}
@@ -102,47 +103,47 @@ func (s *State) mayRecount(r Recount) error {
 func (s *State) Recount(voter string, claim *Claim) Recount {
 	trial := s.Clone()
 	trial.Acts = slices.DeleteFunc(trial.Acts, func(a Act) bool { return a.Late })
-	b := trial.Ballots[voter]
-	b.Choice, b.Selection = claim.Choice, claim.Selection
-	trial.Ballots[voter] = b
+	ballot := trial.Ballots[voter]
+	ballot.Choice, ballot.Selection = claim.Choice, claim.Selection
+	trial.Ballots[voter] = ballot
 
-	r := Recount{Result: trial.outcome(s.StatedOutcome)}
-	if s.Lot.Seq > 0 && r.Result.Among == nil && r.Result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED {
-		r.Result.Outcome, r.Result.Reason = s.Outcome, s.OutcomeReason // still a tie, so the drawn lot still decides
-	}
-
-	if s.Lot.Seq > 0 && r.Result.Among != nil {
-		// The same options are tied, so the drawn lot still decides.
-		if was, now := s.Chosen(), trial.Chosen(); slices.Equal(was.Winners, now.Winners) &&
-			slices.Equal(was.Tied, now.Tied) {
-			r.Result.Outcome, r.Result.Reason, r.Result.Among = s.Outcome, s.OutcomeReason, &Among{Winners: s.Winners}
+	recount := Recount{Result: trial.outcome(s.StatedOutcome)}
+	result := &recount.Result
+	if s.Lot.Seq > 0 { // the drawn lot still decides if the tie is the same
+		if result.Among == nil && result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED {
+			result.Outcome, result.Reason = s.Outcome, s.OutcomeReason
+		} else if result.Among != nil && sameLeaders(s.Chosen(), trial.Chosen()) {
+			result.Outcome, result.Reason, result.Among = s.Outcome, s.OutcomeReason, &Among{Winners: s.Winners}
 		}
 	}
 
-	r.Changes = r.Result.Outcome != s.Outcome
-	if among := r.Result.Among; among != nil {
-		r.Changes = r.Changes || !slices.Equal(among.Winners, s.Winners) || !slices.Equal(among.Tied, s.Tied)
-	}
+	recount.Changes = result.Outcome != s.Outcome ||
+		result.Among != nil && !(slices.Equal(result.Among.Winners, s.Winners) && slices.Equal(result.Among.Tied, s.Tied))
 
 	var voted []string
 	for _, e := range s.Electors {
 		if e.Participant == voter || e.Participant == claim.WrittenBy {
 			continue
 		}
-		if _, cast := s.Ballots[e.Participant]; cast {
+		_, cast := s.Ballots[e.Participant]
+		if cast {
 			voted = append(voted, e.Participant)
-		} else if !e.Present {
-			continue
 		}
-		r.Asked = append(r.Asked, e.Participant)
+		if cast || e.Present {
+			recount.Asked = append(recount.Asked, e.Participant)
+		}
 	}
 
-	r.Needed = 1
-	if r.Changes && len(voted) > 0 {
-		r.Asked, r.Needed = voted, len(voted)/2+1
+	recount.Needed = 1
+	if recount.Changes && len(voted) > 0 {
+		recount.Asked, recount.Needed = voted, len(voted)/2+1
 	}
 
-	return r
+	return recount
+}
+
+func sameLeaders(a, b *options.Result) bool {
+	return slices.Equal(a.Winners, b.Winners) && slices.Equal(a.Tied, b.Tied)
 }
 
 // Answerable reports whether a dispute claims a ballot that still counts. Correcting the decision may have removed
@@ -154,8 +155,8 @@ func (s *State) Answerable(d Dispute) bool {
 
 // openClaimIndex returns the index of the voter's open dispute about their ballot, or -1.
 func (s *State) openClaimIndex(voter string) int {
-	if at := s.disputeIndex(voter); voter != "" && at >= 0 && s.Answerable(s.Disputes[at]) {
-		return at
+	if i := s.disputeIndex(voter); voter != "" && i >= 0 && s.Answerable(s.Disputes[i]) {
+		return i
 	}
 	return -1
 }
@@ -170,41 +171,37 @@ func answerBallotClaim(
 	}
 
 	claim := s.Disputes[i].Claim
-	r := s.Recount(c.ClaimedBy, claim)
-	leads := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && !r.Changes && who != c.ClaimedBy &&
-		who != claim.WrittenBy
-	if who == "" || who != c.By || !slices.Contains(r.Asked, who) && !leads {
+	recount := s.Recount(c.ClaimedBy, claim)
+	mayAnswerAsFacilitator := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && !recount.Changes &&
+		who != c.ClaimedBy && who != claim.WrittenBy
+	if who == "" || who != c.By || !slices.Contains(recount.Asked, who) && !mayAnswerAsFacilitator {
 		return nil, decider.Refuse("decision/claim-not-yours-to-answer")
 	}
-	if err := s.mayRecount(r); err != nil {
+	if err := s.checkRecount(recount); err != nil {
 		return nil, err
 	}
 
 	answer := &eventv1.BallotClaimAnswered{By: who, ClaimedBy: c.ClaimedBy, Agreed: c.Agreed}
-	events := []*eventv1.Event{eventv1.NewEvent(at, answer)}
+	events := decider.Events(at, answer)
 
 	agreed := slices.DeleteFunc(claim.withAnswer(answer).Agreed, func(id string) bool {
-		return id != who && !slices.Contains(r.Asked, id)
+		return id != who && !slices.Contains(recount.Asked, id)
 	})
 
 	holder := "" // the holder of the proxy that cast the ballot must agree, too
-	if s.Ballots[c.ClaimedBy].Origin == byProxy {
+	if s.Ballots[c.ClaimedBy].Origin == originProxy {
 		holder = s.Standing(c.ClaimedBy).GetProxy().GetTo()
 	}
-	if len(agreed) < r.Needed || holder != "" && !slices.Contains(agreed, holder) {
+	if len(agreed) < recount.Needed || holder != "" && !slices.Contains(agreed, holder) {
 		return events, nil
 	}
 
-	counted := &eventv1.VotingClosed{Outcome: r.Result.Outcome, Reason: r.Result.Reason, Stated: s.StatedOutcome}
-	if among := r.Result.Among; among != nil {
-		counted.Winners, counted.Tied = among.Winners, among.Tied
-	} else {
-		counted.Tally = r.Result.Tally.message()
-	}
-
+	counted := recount.Result.closing(s.StatedOutcome)
 	events = append(events,
-		eventv1.NewEvent(timestamppb.New(s.ClosedAt), &eventv1.BallotCorrected{Participant: c.ClaimedBy, Choice: claim.Choice,
-			Selection: claim.Selection, Count: counted, Agreed: agreed, CorrectedAt: at}),
+		eventv1.NewEvent(timestamppb.New(s.ClosedAt), &eventv1.BallotCorrected{
+			Participant: c.ClaimedBy, Choice: claim.Choice, Selection: claim.Selection,
+			Count: counted, Agreed: agreed, CorrectedAt: at,
+		}),
 		eventv1.NewEvent(at, &eventv1.DisputeSettled{
 			By: c.ClaimedBy, ContestedBy: c.ClaimedBy, End: eventv1.DisputeEnd_DISPUTE_END_AGREED,
 		}))
@@ -218,16 +215,18 @@ func answerBallotClaim(
 
 // withAnswer returns the claim with one more answer, which replaces an earlier answer of the same person.
 func (c *Claim) withAnswer(e *eventv1.BallotClaimAnswered) *Claim {
-	now, others := *c, func(id string) bool { return id == e.By }
-	now.Agreed = slices.DeleteFunc(slices.Clone(c.Agreed), others)
-	now.Disagreed = slices.DeleteFunc(slices.Clone(c.Disagreed), others)
+	isAnswerer := func(id string) bool { return id == e.By }
+	claim := *c
+	claim.Agreed = slices.DeleteFunc(slices.Clone(c.Agreed), isAnswerer)
+	claim.Disagreed = slices.DeleteFunc(slices.Clone(c.Disagreed), isAnswerer)
+
 	if e.Agreed {
-		now.Agreed = append(now.Agreed, e.By)
+		claim.Agreed = append(claim.Agreed, e.By)
 	} else {
-		now.Disagreed = append(now.Disagreed, e.By)
+		claim.Disagreed = append(claim.Disagreed, e.By)
 	}
 
-	return &now
+	return &claim
 }
 
 // foldBallotCorrection folds BallotCorrected. The next event ends the dispute, if one was open.
@@ -235,26 +234,24 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 	before := s.Ballots[e.Participant]
 	after := before
 	after.Choice, after.Selection, after.Seq, after.Signed, after.EnteredBy = e.Choice, e.Selection, f.Seq, true, ""
-	if before.Origin == entered {
-		after.Origin = confirmed
+	if before.Origin == originEntered {
+		after.Origin = originConfirmed
 	}
-	if s.Ballots == nil {
-		s.Ballots = map[string]Ballot{}
-	}
+	s.setBallot(e.Participant, after)
 
-	s.Ballots[e.Participant] = after
-	was := &eventv1.VotingClosed{
+	countBefore := &eventv1.VotingClosed{
 		Outcome: s.Outcome, Reason: s.OutcomeReason, Tally: s.Tally, Winners: s.Winners, Tied: s.Tied,
 	}
 	s.CorrectedBallots = append(slices.Clone(s.CorrectedBallots), CorrectedBallot{
-		e.Participant, before, after, was, e.Count, e.Agreed, e.CorrectedAt.AsTime(), f.Seq,
+		e.Participant, before, after, countBefore, e.Count, e.Agreed, e.CorrectedAt.AsTime(), f.Seq,
 	})
 
-	s.Outcome, s.OutcomeReason, s.Tally, s.Winners, s.Tied = e.Count.GetOutcome(), e.Count.GetReason(), e.Count.GetTally(), e.Count.GetWinners(), e.Count.GetTied()
+	s.Outcome, s.OutcomeReason, s.Tally = e.Count.GetOutcome(), e.Count.GetReason(), e.Count.GetTally()
+	s.Winners, s.Tied = e.Count.GetWinners(), e.Count.GetTied()
+
 	if i := s.openClaimIndex(e.Participant); i >= 0 && len(e.Agreed) > 0 {
 		open := slices.Clone(s.Disputes)
-		open[i].archiveProposal()
-		open[i].ProposedBy, open[i].Proposal, open[i].ProposedAt, open[i].ProposedSeq = e.Agreed[0], decider.Words{}, e.CorrectedAt.AsTime(), f.Seq
+		open[i].propose(e.Agreed[0], decider.Words{}, e.CorrectedAt.AsTime(), f.Seq)
 		s.setDisputes(open)
 	}
 }

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -12,8 +13,7 @@ import (
 // Count explains how a vote was counted.
 type Count struct {
 	// Needed is the number of voters that the quorum requires, 0 without one; Present is how many attended. A quorum by
-	// weight gives weights instead. Both
-	// come from the opening or the close, whichever had the smaller margin over the quorum.
+	// weight gives weights instead. Both come from the opening or the close, whichever had the smaller margin.
 	Needed, Present int
 	// Quorums are the quorums by constituency: first those of the rule's quorum, by code, then those of its
 	// thresholds.
@@ -55,27 +55,29 @@ func (s *State) Count() *Count {
 	}
 
 	p := s.Poll()
-	var c *Count
+	var count *Count
 	if s.Secret != nil {
-		c = p.CountOfTotals(s.Secret)
+		count = p.CountOfTotals(s.Secret)
 	} else {
-		c = p.Count(func(i int) eventv1.Choice { return s.Choice(p.Voters[i].Participant) })
+		count = p.Count(func(i int) eventv1.Choice { return s.Choice(p.Voters[i].Participant) })
 	}
 
 	if s.Opened != nil { // omit lines that would reveal unpublished totals
-		c.Conditions = slices.DeleteFunc(c.Conditions, func(x ConditionCount) bool { return !s.Told() || len(x.Of) > 0 && s.Opened.ByConstituency == nil })
-		c.Tie = c.Tie && s.Told()
+		count.Conditions = slices.DeleteFunc(count.Conditions, func(line ConditionCount) bool {
+			return !s.Told() || len(line.Of) > 0 && s.Opened.ByConstituency == nil
+		})
+		count.Tie = count.Tie && s.Told()
 	}
 
-	c.applyOpening(NewPoll(s.Charter.Rule, s.withUnnamed(s.AtOpening)))
-	return c
+	count.applyOpening(s.openingPoll())
+	return count
 }
 
 // applyOpening uses the attendance at the opening if its margin over the quorum was smaller than at the close. Each
 // reading refers to the voters of its moment.
 func (c *Count) applyOpening(opening *Poll) {
-	if there, needed := opening.attendance(nil), opening.quorumNeeded(); there-needed < c.Present-c.Needed {
-		c.Present, c.Needed = there, needed
+	if present, needed := opening.attendance(nil), opening.quorumNeeded(); present-needed < c.Present-c.Needed {
+		c.Present, c.Needed = present, needed
 	}
 
 	c.Quorate = c.Present >= c.Needed
@@ -87,77 +89,82 @@ func (c *Count) applyOpening(opening *Poll) {
 
 // Count explains the count of open ballots. choice(i) is the ballot of Voters[i], unspecified if they cast none.
 func (p *Poll) Count(choice func(i int) eventv1.Choice) *Count {
-	unheard := uint64(0)
+	silentWeight := uint64(0)
 	abstain := make([]uint64, len(p.conditions))
 	for i, v := range p.Voters {
 		switch choice(i) {
 		case eventv1.Choice_CHOICE_UNSPECIFIED:
 			if v.Here {
-				unheard += v.Weight
+				silentWeight += v.Weight
 			}
 		case eventv1.Choice_CHOICE_ABSTAIN:
-			p.addTo(abstain, i, v.Weight)
+			p.addToConditions(abstain, i, v.Weight)
 		}
 	}
 
-	return p.explain(p.sum(choice), abstain, unheard)
+	return p.explain(p.sum(choice), abstain, silentWeight)
 }
 
 // CountOfTotals explains the count of a secret ballot.
 func (p *Poll) CountOfTotals(t *eventv1.TallyReported) *Count {
-	s := p.sumTotals(t)
-	unheard := uint64(0)
+	totals := p.sumTotals(t)
+	silentWeight := uint64(0)
 	for _, v := range p.Voters {
 		if v.Here && !slices.Contains(t.GetTookPart(), v.Participant) {
-			unheard += v.Weight
+			silentWeight += v.Weight
 		}
 	}
 
 	abstain := make([]uint64, len(p.conditions))
 	for k, c := range p.conditions {
-		if c.of == nil {
-			abstain[k] = s.total.Abstain
+		if c.constituencies == nil {
+			abstain[k] = totals.total.Abstain
 		}
-		for _, code := range c.of {
+		for _, code := range c.constituencies {
 			abstain[k] += t.GetByConstituency()[code].GetAbstain()
 		}
 	}
 
-	return p.explain(s, abstain, unheard)
+	return p.explain(totals, abstain, silentWeight)
 }
 
-// explain lists the parts of a count. unheard is the weight of the voters present who cast no ballot.
-func (p *Poll) explain(s *sums, abstain []uint64, unheard uint64) *Count {
-	out := &Count{Needed: p.quorumNeeded(), Present: p.attendance(nil), Quorums: p.quorums(), Quorate: p.quorate}
+// explain lists the parts of a count. silentWeight is the weight of the voters present who cast no ballot.
+func (p *Poll) explain(totals *sums, abstain []uint64, silentWeight uint64) *Count {
+	count := &Count{Needed: p.quorumNeeded(), Present: p.attendance(nil), Quorums: p.quorums(), Quorate: p.quorate}
 	tie, fails := false, false
 	for k := range p.conditions {
 		c := &p.conditions[k]
-		line := ConditionCount{Of: c.of, For: s.yes[k], Against: s.no[k], Abstain: abstain[k]}
+		line := ConditionCount{Of: c.constituencies, For: totals.yes[k], Against: totals.no[k], Abstain: abstain[k]}
 		switch p.rule.GetMethod() {
 		case eventv1.Method_METHOD_SOLE:
-			line = soleCondition(s.holder)
+			line = soleCondition(totals.holder)
 		case eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS:
-			line.Base = s.total.For + s.total.Against + s.total.Abstain + unheard
-			line.Passed = s.answered > 0 && s.no[k] == 0 && s.silent == 0
+			line.Base = totals.total.For + totals.total.Against + totals.total.Abstain + silentWeight
+			line.Passed = totals.answered > 0 && totals.no[k] == 0 && totals.silent == 0
 		default:
-			line.Base = c.baseWeight(s.yes[k], s.no[k])
+			line.Base = c.baseWeight(totals.yes[k], totals.no[k])
 			line.Needed = c.needed(line.Base)
-			how := c.passes(s.yes[k], s.no[k])
-			line.Passed, tie, fails = how == passed, tie || how == tied, fails || how == failed
+			verdict := c.judge(totals.yes[k], totals.no[k])
+			line.Passed = verdict == passed
+			tie, fails = tie || verdict == tied, fails || verdict == failed
 		}
 
-		out.Conditions = append(out.Conditions, line)
+		count.Conditions = append(count.Conditions, line)
 	}
 
-	out.Tie = tie && !fails
-	if n := p.rule.GetMinMembersFor(); n > 0 {
-		out.Conditions = append(out.Conditions, ConditionCount{For: uint64(s.headsFor), Base: uint64(len(p.Voters)), Needed: uint64(n), Passed: s.headsFor >= int(n)})
+	count.Tie = tie && !fails
+	if n := uint64(p.rule.GetMinMembersFor()); n > 0 {
+		count.Conditions = append(count.Conditions, ConditionCount{
+			For: uint64(totals.headsFor), Base: uint64(len(p.Voters)), Needed: n, Passed: totals.headsFor >= int(n),
+		})
 	}
-	if n := p.mustFor; n > 0 {
-		out.Conditions = append(out.Conditions, ConditionCount{For: uint64(s.requiredFor), Base: uint64(n), Needed: uint64(n), Passed: s.requiredFor >= n})
+	if n := uint64(p.requiredVoters); n > 0 {
+		count.Conditions = append(count.Conditions, ConditionCount{
+			For: uint64(totals.requiredFor), Base: n, Needed: n, Passed: totals.requiredFor >= int(n),
+		})
 	}
 
-	return out
+	return count
 }
 
 func soleCondition(holder eventv1.Choice) ConditionCount {
@@ -172,11 +179,11 @@ func soleCondition(holder eventv1.Choice) ConditionCount {
 // needed returns the weight in favour that the threshold requires of a base.
 func (c *condition) needed(base uint64) uint64 {
 	switch c.kind {
-	case votes:
+	case atLeastVotes:
 		return c.num
-	case share:
+	case atLeastShare:
 		return uint64(shareOf(c.num, base, c.den))
-	case all:
+	case everyVote:
 		return max(base, 1)
 	default:
 		return base/2 + 1
@@ -186,20 +193,16 @@ func (c *condition) needed(base uint64) uint64 {
 // quorums returns the quorums by constituency, with the number of voters present.
 func (p *Poll) quorums() []QuorumCount {
 	var lines []QuorumCount
-	by := p.rule.GetQuorum().GetConstituencies()
-	var codes []string
-	for code := range by {
-		codes = append(codes, code)
-	}
-
-	slices.Sort(codes)
-	for _, code := range codes {
-		lines = append(lines, QuorumCount{code, int(by[code]), p.present(func(i int) bool { return p.Voters[i].Constituency == code })})
+	needed := p.rule.GetQuorum().GetConstituencies()
+	for _, code := range slices.Sorted(maps.Keys(needed)) {
+		present := p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code })
+		lines = append(lines, QuorumCount{code, int(needed[code]), present})
 	}
 
 	for k := range p.conditions {
 		if c := &p.conditions[k]; c.minPresent > 0 {
-			lines = append(lines, QuorumCount{strings.Join(c.of, "+"), c.minPresent, p.present(func(i int) bool { return c.in[i] })})
+			present := p.countPresent(func(i int) bool { return c.covers[i] })
+			lines = append(lines, QuorumCount{strings.Join(c.constituencies, "+"), c.minPresent, present})
 		}
 	}
 
@@ -228,11 +231,10 @@ func (s *State) QuorumsNow() []QuorumCount {
 	return lines
 }
 
-// present counts the voters present, by head. of(i) selects the voters to count; nil selects all.
-func (p *Poll) present(of func(i int) bool) int {
-	n := 0
+// countPresent counts the voters present for whom includes returns true, by head.
+func (p *Poll) countPresent(includes func(i int) bool) (n int) {
 	for i, v := range p.Voters {
-		if v.Here && (of == nil || of(i)) {
+		if v.Here && includes(i) {
 			n++
 		}
 	}
@@ -246,10 +248,10 @@ func (p *Poll) attendance(without func(i int) bool) int {
 }
 
 // measure counts voters in the unit of the quorum over everyone.
-func (p *Poll) measure(of func(i int) bool) (n int) {
+func (p *Poll) measure(includes func(i int) bool) (n int) {
 	for i, v := range p.Voters {
 		switch {
-		case !of(i):
+		case !includes(i):
 		case p.rule.GetQuorum().GetByWeight():
 			n += int(v.Weight)
 		default:
@@ -265,8 +267,8 @@ func (p *Poll) quorumNeeded() int {
 	q := p.rule.GetQuorum()
 	needed := int(q.GetCount())
 	if f := q.GetFraction(); f != nil {
-		if all := p.measure(func(int) bool { return true }); all > 0 {
-			needed = max(needed, int(shareOf(uint64(f.Numerator), uint64(all), uint64(f.Denominator))))
+		if total := p.measure(func(int) bool { return true }); total > 0 {
+			needed = max(needed, int(shareOf(uint64(f.Numerator), uint64(total), uint64(f.Denominator))))
 		}
 	}
 

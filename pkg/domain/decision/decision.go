@@ -22,6 +22,7 @@
 package decision
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -164,11 +165,11 @@ type State struct {
 	// Removed are the votes that were opened under this id and struck since, oldest first.
 	Removed []Removal
 
-	// roomAsOf is the session commit at which the opening read attendance, 0 if attendance was stated. moved maps
-	// each participant who came or went since to the last commit taken into account. See electorate.go.
+	// roomAsOf is the session commit at which the opening read attendance, 0 if attendance was stated. presenceSeq
+	// maps each participant who came or went since to the last commit taken into account. See electorate.go.
 	roomAsOf    uint64
 	presenceSeq map[string]uint64
-	// departed are participants known to have left; followed is true if the record tracks attendance.
+	// departed are participants known to have left; tracksPresence is true if the record tracks attendance.
 	departed       map[string]bool
 	tracksPresence bool
 	// electorIndex indexes Electors, except for the last few.
@@ -185,8 +186,8 @@ type State struct {
 	heldHere bool
 	// signedBefore are the signed ballots from before the record was corrected.
 	signedBefore map[string]Ballot
-	// optionCount is the count of a choice among options whose ballots are not stored here. counted is the close of a
-	// secret vote, kept across corrections.
+	// optionCount is the count of a choice among options whose ballots are not stored here. secretClose is the close
+	// of a secret vote, kept across corrections.
 	optionCount *options.Result
 	secretClose *eventv1.VotingClosed
 }
@@ -220,6 +221,11 @@ type Capacity struct {
 // Sides lists the constituencies that a body represents.
 func (c Capacity) Sides() []string { return strings.Fields(c.SpeaksFor) }
 
+// copyTo sets the capacity of an elector.
+func (c Capacity) copyTo(e *eventv1.Elector) {
+	e.Constituency, e.EmployedByDepartment, e.SpeaksFor = c.Constituency, c.EmployedByDepartment, c.Sides()
+}
+
 // Roll looks a participant up in the initiative's roll.
 type Roll func(participant string) (Capacity, bool)
 
@@ -230,45 +236,34 @@ func Decide(s *State, cmd *commandv1.Command, roll Roll, now time.Time) ([]*even
 }
 
 // DecideIn is Decide with known attendance: it first records who came and went while voting was open.
-func DecideIn(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv1.Event, error) {
+func DecideIn(s *State, cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event, error) {
 	at := cmd.OccurredAt
 	if at == nil {
 		at = timestamppb.New(now)
 	}
 	if s.Phase != Open || !isLive(cmd.Actor) {
-		return decide(s, cmd, in, now)
+		return decide(s, cmd, room, at, now)
 	}
 
-	moved := s.attendanceEvents(in, at)
-	events, err := decide(s.withEvents(moved, in), cmd, in, now)
+	attendance := s.attendanceEvents(room, at)
+	events, err := decide(s.withEvents(attendance, room), cmd, room, at, now)
 	if err != nil || len(events) == 0 {
 		return nil, err
 	}
 
-	return append(moved, events...), nil
+	return append(attendance, events...), nil
 }
 
-func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv1.Event, error) {
-	roll, at := in.Roll, cmd.OccurredAt
-	if at == nil {
-		at = timestamppb.New(now)
-	}
-
-	event := func(fact proto.Message) []*eventv1.Event {
-		return []*eventv1.Event{eventv1.NewEvent(at, fact)}
-	}
-
+// decide goes through the commands in three groups: for any decision, for a posed one, and for one not cancelled.
+func decide(
+	s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp, now time.Time,
+) ([]*eventv1.Event, error) {
+	emit := decider.Emitter(at)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision:
-		if c.PoseDecision.Reword {
-			return reword(s, c.PoseDecision, event)
-		}
-		if s.Phase != Unknown && s.Phase != Struck {
-			return nil, decider.Refuse("decision/already-posed", "decision", c.PoseDecision.Decision)
-		}
-		return event(&eventv1.DecisionPosed{Item: c.PoseDecision.Item, Question: c.PoseDecision.Question.GetSealed(), Repeats: c.PoseDecision.Repeats}), nil
+		return emit(pose(s, c.PoseDecision))
 	case *commandv1.Command_CorrectDecision:
-		return correct(s, c.CorrectDecision, cmd.Actor, in, now, event)
+		return correct(s, c.CorrectDecision, cmd.Actor, room, at, now)
 	}
 
 	if s.Phase == Unknown || s.Phase == Struck {
@@ -279,38 +274,43 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 	}
 
 	switch c := cmd.Of.(type) {
-	case *commandv1.Command_SettleDispute, *commandv1.Command_AnswerSettlement, *commandv1.Command_WithdrawDispute, *commandv1.Command_LapseDispute:
-		return settleDispute(s, cmd, roll, now, event)
+	case *commandv1.Command_SettleDispute:
+		return emit(settleDispute(s, c.SettleDispute, cmd.Actor, room.Roll))
+	case *commandv1.Command_AnswerSettlement:
+		return emit(answerSettlement(s, c.AnswerSettlement, cmd.Actor))
+	case *commandv1.Command_WithdrawDispute:
+		return emit(withdrawDispute(s, c.WithdrawDispute, cmd.Actor))
+	case *commandv1.Command_LapseDispute:
+		return emit(lapseDispute(s, c.LapseDispute, cmd.Actor, now))
 	case *commandv1.Command_CancelVoting:
-		return cancelVoting(s, c.CancelVoting, cmd.Box.GetKeyLost(), event)
+		return emit(cancelVoting(s, c.CancelVoting, cmd.Box.GetKeyLost()))
 	case *commandv1.Command_StrikeDecision:
-		return strike(s, c.StrikeDecision, event)
+		return emit(strike(s, c.StrikeDecision))
 	}
 
 	if s.Phase == Cancelled {
 		return nil, decider.Refuse("decision/cancelled")
 	}
 
+	return decideVote(s, cmd, room, at)
+}
+
+// decideVote decides the commands for a decision that is posed, open or closed.
+func decideVote(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+	emit := decider.Emitter(at)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WriteCharter:
-		return writeCharter(s, c.WriteCharter, cmd.Actor, roll, at.AsTime(), event)
+		return emit(writeCharter(s, c.WriteCharter, cmd.Actor, room.Roll, at.AsTime()))
 	case *commandv1.Command_BeginRound:
-		return beginRound(s, c.BeginRound, at, event)
+		return emit(beginRound(s, c.BeginRound, at.AsTime()))
 	case *commandv1.Command_AmendProposal:
-		return amendProposal(s, c.AmendProposal, roll, at)
+		return amendProposal(s, c.AmendProposal, room.Roll, at)
 	case *commandv1.Command_OpenVoting:
-		return openVoting(s, c.OpenVoting, cmd.Box.GetBox(), cmd.Actor, in, at)
+		return openVoting(s, c.OpenVoting, cmd.Box.GetBox(), cmd.Actor, room, at)
 	case *commandv1.Command_NotePresence:
-		if s.Phase != Open {
-			return nil, decider.Refuse("decision/not-open")
-		}
-		fact, err := s.notePresence(c.NotePresence, roll)
-		if err != nil {
-			return nil, err
-		}
-		return event(fact), nil
+		return emit(notePresence(s, c.NotePresence, room.Roll))
 	case *commandv1.Command_CastBallots:
-		return castBallots(s, c.CastBallots, cmd.Actor, roll, at)
+		return castBallots(s, c.CastBallots, cmd.Actor, room.Roll, at)
 	case *commandv1.Command_DrawLot:
 		return drawLot(s, c.DrawLot, at)
 	case *commandv1.Command_CastSecretBallot:
@@ -318,67 +318,75 @@ func decide(s *State, cmd *commandv1.Command, in Room, now time.Time) ([]*eventv
 	case *commandv1.Command_TakeBallotPaper:
 		return takeBallotPaper(s, c.TakeBallotPaper, cmd.Actor, at)
 	case *commandv1.Command_UnlockBox:
-		return unlockBox(s, at)
+		return emit(unlockBox(s, at.AsTime()))
 	case *commandv1.Command_GiveProxy:
-		return giveProxy(s, c.GiveProxy, cmd.Actor, in, at)
+		return emit(giveProxy(s, c.GiveProxy, cmd.Actor, room, at))
 	case *commandv1.Command_TakeBackProxy:
-		return takeBackProxy(s, c.TakeBackProxy, cmd.Actor, at)
+		return emit(takeBackProxy(s, c.TakeBackProxy, cmd.Actor, at.AsTime()))
 	case *commandv1.Command_GivePaperCodes:
-		return givePaperCodes(s, c.GivePaperCodes, roll, at)
+		return givePaperCodes(s, c.GivePaperCodes, room.Roll, at)
 	case *commandv1.Command_TakeBackPaperCodes:
-		return takeBackPaperCodes(s, c.TakeBackPaperCodes, at)
+		return takeBackPaperCodes(s, c.TakeBackPaperCodes, at), nil
 	case *commandv1.Command_GiveAdvice:
 		return giveAdvice(s, c.GiveAdvice, cmd.Actor, at)
 	case *commandv1.Command_ReportTally:
-		return reportTally(s, c.ReportTally, event)
+		return emit(reportTally(s, c.ReportTally))
 	case *commandv1.Command_ClaimConsensus:
-		if s.Phase != Open {
-			return nil, decider.Refuse("decision/not-open")
-		}
-		if len(s.Options) > 0 {
-			return nil, decider.Refuse("decision/options-need-ballots")
-		}
-		if s.Box != nil {
-			return nil, decider.Refuse("decision/counted-here")
-		}
-		if o := c.ClaimConsensus.Outcome; o != eventv1.Outcome_OUTCOME_ADOPTED && o != eventv1.Outcome_OUTCOME_REJECTED {
-			return nil, decider.Refuse("decision/claim-without-outcome")
-		}
-
-		return event(&eventv1.ConsensusClaimed{Outcome: c.ClaimConsensus.Outcome}), nil
+		return emit(claimConsensus(s, c.ClaimConsensus))
 	case *commandv1.Command_CloseVoting:
 		return closeVoting(s, c.CloseVoting, cmd.Box.GetDrawn(), cmd.Actor, at)
 	case *commandv1.Command_RecordAct:
-		return recordAct(s, c.RecordAct, cmd.Actor, roll, event)
+		return emit(recordAct(s, c.RecordAct, cmd.Actor, room.Roll))
 	case *commandv1.Command_ContestMinutes:
-		return contestMinutes(s, c.ContestMinutes, cmd.Actor, roll, event)
+		return emit(contestMinutes(s, c.ContestMinutes, cmd.Actor, room.Roll))
 	case *commandv1.Command_AnswerBallotClaim:
 		return answerBallotClaim(s, c.AnswerBallotClaim, cmd.Actor, at)
 	case *commandv1.Command_MakeInquiry:
-		return makeInquiry(s, c.MakeInquiry, event)
+		return emit(makeInquiry(s, c.MakeInquiry))
 	case *commandv1.Command_AnswerInquiry:
-		return answerInquiry(s, c.AnswerInquiry, event)
+		return emit(answerInquiry(s, c.AnswerInquiry))
 	}
 
 	return nil, decider.Refuse("decision/not-its-command")
 }
 
+// pose poses a question, or replaces it before voting opens.
+func pose(s *State, c *commandv1.PoseDecision) (proto.Message, error) {
+	exists, question := s.Phase != Unknown && s.Phase != Struck, c.Question.GetSealed()
+	switch {
+	case !c.Reword && exists:
+		return nil, decider.Refuse("decision/already-posed", "decision", c.Decision)
+	case !c.Reword:
+		return &eventv1.DecisionPosed{Item: c.Item, Question: question, Repeats: c.Repeats}, nil
+	case !exists:
+		return nil, decider.Refuse("decision/unknown")
+	case s.Phase != Posed:
+		return nil, decider.Refuse("decision/text-frozen")
+	case question == nil:
+		return nil, decider.Refuse("decision/question-missing")
+	}
+
+	return &eventv1.DecisionPosed{Item: s.Item, Question: question, Repeats: s.Repeats}, nil
+}
+
 // removalsWith returns the struck votes, including this one if it was opened. An import that omits a decision only
 // corrects an earlier file, so it adds none unless people cast signed ballots here.
 func (s *State) removalsWith(at time.Time, f decider.Fact) []Removal {
-	if s.OpenedSeq == 0 || f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT && s.signedBallots() == nil {
+	if s.OpenedSeq == 0 || isImport(f.Actor) && s.signedBallots() == nil {
 		return s.Removed
 	}
 	return append(slices.Clone(s.Removed), Removal{At: at, Item: s.Item, OpenedSeq: s.OpenedSeq, Seq: f.Seq})
 }
 
-// enrolled refuses a participant who is not on the roll. An empty id is valid.
-func enrolled(roll Roll, participant string) error {
-	if participant == "" {
-		return nil
-	}
-	if _, known := roll(participant); !known {
-		return decider.Refuse("decision/not-enrolled", "participant", participant)
+// checkEnrolled refuses the first participant who is not on the roll. An empty id is valid.
+func checkEnrolled(roll Roll, participants ...string) error {
+	for _, participant := range participants {
+		if participant == "" {
+			continue
+		}
+		if _, enrolled := roll(participant); !enrolled {
+			return decider.Refuse("decision/not-enrolled", "participant", participant)
+		}
 	}
 	return nil
 }
@@ -388,26 +396,11 @@ func Evolve(s *State, f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_DecisionPosed:
-		s.Phase, s.Item, s.Question, s.PosedAt, s.PosedSeq = Posed, e.DecisionPosed.Item, f.Words("question", e.DecisionPosed.Question), at, f.Seq
-		s.Repeats = e.DecisionPosed.Repeats
-		if s.FirstSeq == 0 {
-			s.FirstSeq = f.Seq
-		}
+		posed := e.DecisionPosed
+		s.Phase, s.PosedAt, s.PosedSeq, s.FirstSeq = Posed, at, f.Seq, cmp.Or(s.FirstSeq, f.Seq)
+		s.Item, s.Question, s.Repeats = posed.Item, f.Words("question", posed.Question), posed.Repeats
 	case *eventv1.Event_CharterWritten:
-		s.Charter, s.CharterSeq, s.Planned = e.CharterWritten.Charter, f.Seq, e.CharterWritten.Electors
-		s.Stated, s.StandingSince, s.RuleRecordedAt = s.Charter, nil, f.RecordedAt
-		s.Options = foldOptions(f, e.CharterWritten.Options)
-		if s.Lot = (Lot{Hash: e.CharterWritten.LotHash}); e.CharterWritten.Lot != nil {
-			s.Lot.Seed = f.Words("lot", e.CharterWritten.Lot)
-		}
-
-		s.Ratifier = decider.Words{}
-		if r := e.CharterWritten.Ratifier; r != nil {
-			s.Ratifier = f.Words("ratifier", r)
-		}
-		if !ByObjection(s.Charter.GetRule()) {
-			s.Round = eventv1.Round_ROUND_UNSPECIFIED
-		}
+		s.foldCharter(e.CharterWritten, f)
 	case *eventv1.Event_StandingRuleApplied:
 		s.foldStandingRule(e.StandingRuleApplied, f)
 	case *eventv1.Event_RoundBegun:
@@ -415,21 +408,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ProposalAmended:
 		s.foldAmendment(e.ProposalAmended, f)
 	case *eventv1.Event_VotingOpened:
-		// Clone the slice: presence changes replace its elements, and the logged event must not change.
-		s.Phase, s.Electors, s.OpenedAt, s.OpenedSeq = Open, slices.Clone(e.VotingOpened.Electors), at, f.Seq
-		s.electorIndex = indexElectors(s.Electors)
-		s.AtOpening, s.roomAsOf, s.Box = e.VotingOpened.Electors, e.VotingOpened.RoomAsOf, e.VotingOpened.Box
-		s.fromMinutes, s.heldHere = f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT, s.heldHere || isLive(f.Actor)
-		s.unnamed = Unnamed(e.VotingOpened.Unnamed)
-		s.SmallCells = disclosure.ThresholdsOf(e.VotingOpened.SmallCells)
-
-		s.ShortAtOpening = asksPresence(s.Charter.GetRule()) && !s.Poll().Quorate(nil)
-		if ByObjection(s.Charter.GetRule()) {
-			s.Round, s.ConsentRound = eventv1.Round_ROUND_CONSENT, 1
-		}
-		if e.VotingOpened.ClosesAt != nil {
-			s.ClosesAt = e.VotingOpened.ClosesAt.AsTime()
-		}
+		s.foldOpening(e.VotingOpened, f)
 	case *eventv1.Event_PresenceNoted:
 		s.foldPresence(e.PresenceNoted.Participant, e.PresenceNoted.Present, e.PresenceNoted.RoomAsOf, f)
 	case *eventv1.Event_ElectorJoined:
@@ -441,39 +420,19 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_CapacityNoted:
 		s.foldCapacity(e.CapacityNoted, f)
 	case *eventv1.Event_ProxyGiven:
-		s.proxyGiven(e.ProxyGiven.Elector)
+		s.foldProxy(e.ProxyGiven.Elector)
 	case *eventv1.Event_ProxyTakenBack:
 		s.foldProxyEnd(e.ProxyTakenBack, f)
 	case *eventv1.Event_BallotCast:
 		s.foldBallot(e.BallotCast, f)
 	case *eventv1.Event_AdviceGiven:
-		if s.Advice == nil {
-			s.Advice = map[string]Ballot{}
-		}
-		s.Advice[e.AdviceGiven.Participant] = Ballot{
-			Choice: e.AdviceGiven.Advice, Selection: e.AdviceGiven.Selection, Seq: f.Seq,
-			Signed: inLiveMeeting(f.Actor) && f.Actor.GetParticipant() == e.AdviceGiven.Participant,
-		}
+		s.foldAdvice(e.AdviceGiven, f)
 	case *eventv1.Event_TallyReported:
 		s.Secret, s.SecretSeq = e.TallyReported, f.Seq
 	case *eventv1.Event_ConsensusClaimed:
 		s.Claimed, s.ClaimedSeq = e.ConsensusClaimed.Outcome, f.Seq
 	case *eventv1.Event_VotingClosed:
-		if e.VotingClosed.Lot != nil {
-			s.foldClosedByLot(e.VotingClosed, f.Seq)
-			return
-		}
-
-		s.Phase, s.Outcome, s.OutcomeReason, s.Tally = Closed, e.VotingClosed.Outcome, e.VotingClosed.Reason, e.VotingClosed.Tally
-		s.StatedOutcome, s.Winners, s.Tied = e.VotingClosed.Stated, e.VotingClosed.Winners, e.VotingClosed.Tied
-		s.ClosedAt, s.ClosedSeq, s.Stopped = at, f.Seq, false
-		if e.VotingClosed.Box != nil {
-			s.foldBox(e.VotingClosed, f)
-		} else if len(s.Options) > 0 && s.Charter.GetSecret() {
-			s.optionCount = s.countFromFigures(s.Secret.GetOptions(), e.VotingClosed, len(s.Secret.GetTookPart()))
-		}
-
-		s.replaced()
+		s.foldClose(e.VotingClosed, f)
 	case *eventv1.Event_SourcesConsulted:
 		s.Sources = e.SourcesConsulted.Sources
 	case *eventv1.Event_PaperCodeGiven:
@@ -493,32 +452,14 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_VotingCancelled:
 		s.foldCancellation(e.VotingCancelled, f)
 	case *eventv1.Event_ActRecorded:
-		s.Acts = append(s.Acts, Act{
-			e.ActRecorded, at, f.Words("reason", e.ActRecorded.Reason).By(reasonAuthor(e.ActRecorded)), f.Seq, len(s.Acts),
-			s.ConsentRound, s.Phase == Closed,
-		})
+		reason := f.Words("reason", e.ActRecorded.Reason).By(reasonAuthor(e.ActRecorded))
+		s.Acts = append(s.Acts, Act{e.ActRecorded, at, reason, f.Seq, len(s.Acts), s.ConsentRound, s.Phase == Closed})
 	case *eventv1.Event_DecisionCorrected:
-		was := *s
-		*s = State{Corrections: was.Corrections + 1, FirstSeq: was.FirstSeq, Removed: was.Removed,
-			signedBefore: was.signedBallots(), secretClose: was.secretClose,
-			CorrectedBecause: was.CorrectedBecause, Settled: was.Settled, PaperCodes: was.PaperCodes, Sources: was.Sources,
-			CorrectedBallots: was.CorrectedBallots, heldHere: was.heldHere, Rewrites: was.Rewrites, Corrected: was.Corrected,
-			Inquiries: was.Inquiries, replacing: was.replace(f)}
-
-		if e.DecisionCorrected.Reason != nil {
-			s.CorrectedBecause = append(slices.Clone(was.CorrectedBecause), f.Words("reason", e.DecisionCorrected.Reason))
-			if s.replacing != nil {
-				s.replacing.Because = s.CorrectedBecause[len(s.CorrectedBecause)-1]
-			}
-		}
-
-		if e.DecisionCorrected.KeepsDisputes {
-			s.setDisputes(was.Disputes)
-		}
+		s.foldCorrection(e.DecisionCorrected, f)
 	case *eventv1.Event_DecisionStruck:
 		*s = State{Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: s.removalsWith(at, f)}
-	case *eventv1.Event_MinutesContested, *eventv1.Event_SettlementProposed, *eventv1.Event_SettlementDeclined, *eventv1.Event_DisputeSettled,
-		*eventv1.Event_BallotClaimAnswered:
+	case *eventv1.Event_MinutesContested, *eventv1.Event_SettlementProposed, *eventv1.Event_SettlementDeclined,
+		*eventv1.Event_DisputeSettled, *eventv1.Event_BallotClaimAnswered:
 		s.foldDispute(f)
 	case *eventv1.Event_BallotCorrected:
 		s.foldBallotCorrection(e.BallotCorrected, f)
@@ -527,9 +468,18 @@ func Evolve(s *State, f decider.Fact) {
 	}
 }
 
-// asksPresence reports whether a rule requires a minimum attendance.
-func asksPresence(r *eventv1.Rule) bool {
-	return r.GetQuorum() != nil || slices.ContainsFunc(r.GetConstituencies(), func(c *eventv1.ConstituencyRule) bool { return c.MinPresent > 0 })
+// requiresAttendance reports whether a rule requires a minimum attendance.
+func requiresAttendance(r *eventv1.Rule) bool {
+	hasMinimum := func(c *eventv1.ConstituencyRule) bool { return c.MinPresent > 0 }
+	return r.GetQuorum() != nil || slices.ContainsFunc(r.GetConstituencies(), hasMinimum)
+}
+
+// openingPoll applies the frozen rule to the electorate at the opening.
+func (s *State) openingPoll() *Poll { return NewPoll(s.Charter.GetRule(), s.withUnnamed(s.AtOpening)) }
+
+// checkOpeningQuorum sets ShortAtOpening.
+func (s *State) checkOpeningQuorum() {
+	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.openingPoll().Quorate(nil)
 }
 
 // Poll applies the frozen rule to the current electorate.
@@ -537,8 +487,8 @@ func (s *State) Poll() *Poll {
 	p := NewPoll(s.Charter.GetRule(), s.withUnnamed(s.Electors))
 	p.quorate = p.quorate && !s.ShortAtOpening
 	for i, v := range p.Voters {
-		if _, voted := s.Ballots[v.Participant]; (voted || s.votedSecretly(v.Participant)) && !v.Here &&
-			s.departed[v.Participant] {
+		_, voted := s.Ballots[v.Participant]
+		if (voted || s.votedSecretly(v.Participant)) && !v.Here && s.departed[v.Participant] {
 			p.countDeparted(i)
 		}
 	}
@@ -547,10 +497,12 @@ func (s *State) Poll() *Poll {
 }
 
 // ID joins the ids of an initiative, a session and a decision.
-func ID(initiative, session, own string) string { return initiative + ":" + session + ":" + own }
+func ID(initiative, session, decision string) string {
+	return initiative + ":" + session + ":" + decision
+}
 
 // Split returns the id of the initiative, of the session (which includes the initiative's) and the decision's own.
-func Split(id string) (initiative, session, own string) {
+func Split(id string) (initiative, session, decision string) {
 	i := strings.IndexByte(id, ':')
 	j := strings.LastIndexByte(id, ':')
 	if i < 0 || j <= i {
@@ -564,12 +516,8 @@ func (s *State) Standing(participant string) *eventv1.Elector {
 	if i := s.indexOfElector(participant); i >= 0 {
 		return s.Electors[i]
 	}
-
 	if IsUnnamed(participant) {
-		if i := slices.IndexFunc(s.unnamed, func(e *eventv1.Elector) bool { return e.Participant == participant }); i >= 0 {
-			return s.unnamed[i]
-		}
+		return findElector(s.unnamed, participant)
 	}
-
 	return nil
 }

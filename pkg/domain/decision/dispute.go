@@ -59,6 +59,12 @@ type Settlement struct {
 	Declined     bool
 }
 
+// propose replaces the proposed settlement.
+func (d *Dispute) propose(by string, text decider.Words, at time.Time, seq uint64) {
+	d.archiveProposal()
+	d.ProposedBy, d.Proposal, d.ProposedAt, d.ProposedSeq = by, text, at, seq
+}
+
 // archiveProposal moves the current proposal to the earlier ones.
 func (d *Dispute) archiveProposal() {
 	if !d.ProposedAt.IsZero() {
@@ -80,13 +86,11 @@ func (s *State) disputeIndex(by string) int {
 	return slices.IndexFunc(s.Disputes, func(d Dispute) bool { return by == "" || d.By == by })
 }
 
-func contestMinutes(
-	s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, roll Roll, event func(proto.Message) []*eventv1.Event,
-) ([]*eventv1.Event, error) {
+func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, roll Roll) (proto.Message, error) {
 	if s.Phase != Closed {
 		return nil, decider.Refuse("decision/not-closed")
 	}
-	if _, known := roll(c.By); !known {
+	if _, enrolled := roll(c.By); !enrolled {
 		return nil, decider.Refuse("decision/not-enrolled", "participant", c.By)
 	}
 	if s.disputeIndex(c.By) >= 0 {
@@ -98,77 +102,69 @@ func contestMinutes(
 		return nil, err
 	}
 
-	return event(&eventv1.MinutesContested{By: c.By, Text: c.Text.GetSealed(), Ballot: claim}), nil
+	return &eventv1.MinutesContested{By: c.By, Text: c.Text.GetSealed(), Ballot: claim}, nil
 }
 
-// settleDispute decides the four commands that settle or end a dispute. It trusts the actor, not the names in the
-// command, except for imported minutes.
-func settleDispute(s *State, cmd *commandv1.Command, roll Roll, now time.Time, event func(proto.Message) []*eventv1.Event) ([]*eventv1.Event, error) {
-	who := cmd.Actor.GetParticipant()
-	written := s.importedAuthor(cmd)
-	if written != "" {
-		who = written
+// settleDispute ends the actor's own dispute, or proposes a settlement for that of another participant.
+func settleDispute(s *State, c *commandv1.SettleDispute, actor *eventv1.Actor, roll Roll) (proto.Message, error) {
+	who, i := actor.GetParticipant(), s.disputeIndex(c.ContestedBy)
+	if own := s.disputeIndex(who); c.ContestedBy == "" && own >= 0 {
+		i = own // a participant with an open dispute means their own
+	}
+	if i < 0 {
+		return nil, decider.Refuse("decision/not-contested")
+	}
+	if err := checkEnrolled(roll, c.By); err != nil {
+		return nil, err
 	}
 
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_SettleDispute:
-		x := c.SettleDispute
-		if own := s.disputeIndex(who); x.ContestedBy == "" && who != "" && own >= 0 {
-			x = proto.CloneOf(x)
-			x.ContestedBy = who // a participant with an open dispute means their own
-		}
-
-		at := s.disputeIndex(x.ContestedBy)
-		if at < 0 {
-			return nil, decider.Refuse("decision/not-contested")
-		}
-		if err := enrolled(roll, x.By); err != nil {
-			return nil, err
-		}
-
-		d := s.Disputes[at]
-		if who == "" || d.By != who {
-			return event(&eventv1.SettlementProposed{By: x.By, Text: x.Text.GetSealed(), ContestedBy: d.By}), nil
-		}
-
-		end := eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK
-		if !d.ProposedAt.IsZero() {
-			end = eventv1.DisputeEnd_DISPUTE_END_AGREED
-		}
-
-		return event(&eventv1.DisputeSettled{By: d.By, Text: x.Text.GetSealed(), ContestedBy: d.By, End: end}), nil
-	case *commandv1.Command_AnswerSettlement:
-		x := c.AnswerSettlement
-		d, err := s.ownDispute(x.By, who)
-		switch {
-		case err != nil:
-			return nil, err
-		case d.ProposedAt.IsZero(), d.Declined:
-			return nil, decider.Refuse("decision/nothing-proposed")
-		case !x.Agreed:
-			return event(&eventv1.SettlementDeclined{By: x.By, Text: x.Text.GetSealed()}), nil
-		}
-
-		return event(&eventv1.DisputeSettled{By: x.By, Text: x.Text.GetSealed(), ContestedBy: x.By, End: eventv1.DisputeEnd_DISPUTE_END_AGREED}), nil
-	case *commandv1.Command_WithdrawDispute:
-		x := c.WithdrawDispute
-		if _, err := s.ownDispute(x.By, who); err != nil {
-			return nil, err
-		}
-		return event(&eventv1.DisputeSettled{By: x.By, Text: x.Text.GetSealed(), ContestedBy: x.By, End: eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK}), nil
-	case *commandv1.Command_LapseDispute:
-		at := s.disputeIndex(c.LapseDispute.ContestedBy)
-		if at < 0 || s.Disputes[at].LapsesAt().IsZero() {
-			return nil, nil // already answered or over when the timer fired
-		}
-		d := s.Disputes[at]
-		if written == "" && (cmd.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_CLERK || now.Before(d.LapsesAt())) {
-			return nil, decider.Refuse("decision/answer-awaited")
-		}
-		return event(&eventv1.DisputeSettled{ContestedBy: d.By, End: eventv1.DisputeEnd_DISPUTE_END_LAPSED}), nil
+	switch dispute := s.Disputes[i]; {
+	case who == "" || dispute.By != who:
+		return &eventv1.SettlementProposed{By: c.By, Text: c.Text.GetSealed(), ContestedBy: dispute.By}, nil
+	case dispute.ProposedAt.IsZero():
+		return endOwnDispute(who, c.Text, eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK), nil
 	}
 
-	return nil, decider.Refuse("decision/not-its-command")
+	return endOwnDispute(who, c.Text, eventv1.DisputeEnd_DISPUTE_END_AGREED), nil
+}
+
+func endOwnDispute(by string, text *commandv1.Text, end eventv1.DisputeEnd) proto.Message {
+	return &eventv1.DisputeSettled{By: by, Text: text.GetSealed(), ContestedBy: by, End: end}
+}
+
+func answerSettlement(s *State, c *commandv1.AnswerSettlement, actor *eventv1.Actor) (proto.Message, error) {
+	dispute, err := s.ownDispute(c.By, actor)
+	switch {
+	case err != nil:
+		return nil, err
+	case dispute.ProposedAt.IsZero(), dispute.Declined:
+		return nil, decider.Refuse("decision/nothing-proposed")
+	case !c.Agreed:
+		return &eventv1.SettlementDeclined{By: c.By, Text: c.Text.GetSealed()}, nil
+	}
+
+	return endOwnDispute(c.By, c.Text, eventv1.DisputeEnd_DISPUTE_END_AGREED), nil
+}
+
+func withdrawDispute(s *State, c *commandv1.WithdrawDispute, actor *eventv1.Actor) (proto.Message, error) {
+	if _, err := s.ownDispute(c.By, actor); err != nil {
+		return nil, err
+	}
+	return endOwnDispute(c.By, c.Text, eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK), nil
+}
+
+func lapseDispute(s *State, c *commandv1.LapseDispute, actor *eventv1.Actor, now time.Time) (proto.Message, error) {
+	i := s.disputeIndex(c.ContestedBy)
+	if i < 0 || s.Disputes[i].LapsesAt().IsZero() {
+		return nil, nil // already answered or over when the timer fired
+	}
+
+	expired := actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK && !now.Before(s.Disputes[i].LapsesAt())
+	if !expired && !s.importActsFor(c.ContestedBy, actor) {
+		return nil, decider.Refuse("decision/answer-awaited")
+	}
+
+	return &eventv1.DisputeSettled{ContestedBy: s.Disputes[i].By, End: eventv1.DisputeEnd_DISPUTE_END_LAPSED}, nil
 }
 
 // Proposes reports whether a commit proposed a settlement for a dispute that is still open.
@@ -176,66 +172,48 @@ func (s *State) Proposes(seq uint64) bool {
 	return seq != 0 && slices.ContainsFunc(s.Disputes, func(d Dispute) bool { return d.ProposedSeq == seq })
 }
 
-// importedAuthor returns the participant whose answer an import records, or "". Minutes may only end disputes that
-// minutes raised.
-func (s *State) importedAuthor(cmd *commandv1.Command) string {
-	by := ""
-	switch c := cmd.Of.(type) {
-	case *commandv1.Command_AnswerSettlement:
-		by = c.AnswerSettlement.By
-	case *commandv1.Command_WithdrawDispute:
-		by = c.WithdrawDispute.By
-	case *commandv1.Command_LapseDispute:
-		by = c.LapseDispute.ContestedBy
-	}
-
-	if at := s.disputeIndex(by); by != "" && at >= 0 && s.Disputes[at].fromMinutes &&
-		cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT {
-		return by
-	}
-
-	return ""
+// importActsFor reports whether the actor is an import that may end a participant's dispute. Minutes may only end
+// disputes that minutes raised.
+func (s *State) importActsFor(by string, actor *eventv1.Actor) bool {
+	i := s.disputeIndex(by)
+	return by != "" && i >= 0 && s.Disputes[i].fromMinutes && isImport(actor)
 }
 
-// ownDispute returns the open dispute that by raised. It refuses every other participant.
-func (s *State) ownDispute(by, who string) (Dispute, error) {
-	at := s.disputeIndex(by)
+// ownDispute returns the open dispute that by raised. It trusts the actor, not the name in the command.
+func (s *State) ownDispute(by string, actor *eventv1.Actor) (Dispute, error) {
+	i := s.disputeIndex(by)
 	switch {
-	case by == "" || by != who:
+	case by == "" || by != actor.GetParticipant() && !s.importActsFor(by, actor):
 		return Dispute{}, decider.Refuse("decision/not-your-dispute")
-	case at < 0:
+	case i < 0:
 		return Dispute{}, decider.Refuse("decision/not-contested")
 	}
 
-	return s.Disputes[at], nil
+	return s.Disputes[i], nil
 }
 
-// foldDispute folds the events of disputes.
 func (s *State) foldDispute(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	open := slices.Clone(s.Disputes) // copies of the state share the slice
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_MinutesContested:
-		d := Dispute{By: e.MinutesContested.By, Text: f.Words("text", e.MinutesContested.Text).By(e.MinutesContested.By),
-			Since: at, Seq: f.Seq,
-			fromMinutes: f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT}
+		by := e.MinutesContested.By
+		text := f.Words("text", e.MinutesContested.Text).By(by)
+		dispute := Dispute{By: by, Text: text, Since: at, Seq: f.Seq, fromMinutes: isImport(f.Actor)}
 		if b := e.MinutesContested.Ballot; b != nil {
-			d.Claim = &Claim{Choice: b.Choice, Selection: b.Selection}
-			if who := f.Actor.GetParticipant(); who != d.By {
-				d.Claim.WrittenBy = who
+			dispute.Claim = &Claim{Choice: b.Choice, Selection: b.Selection}
+			if who := f.Actor.GetParticipant(); who != dispute.By {
+				dispute.Claim.WrittenBy = who
 			}
 		}
-		open = append(open, d)
+		open = append(open, dispute)
 	case *eventv1.Event_BallotClaimAnswered:
 		if i := s.openClaimIndex(e.BallotClaimAnswered.ClaimedBy); i >= 0 {
 			open[i].Claim = open[i].Claim.withAnswer(e.BallotClaimAnswered)
 		}
 	case *eventv1.Event_SettlementProposed:
 		if i := s.disputeIndex(e.SettlementProposed.ContestedBy); i >= 0 {
-			d := &open[i]
-			d.archiveProposal()
-			d.ProposedBy, d.Proposal, d.ProposedAt = e.SettlementProposed.By, f.Words("text", e.SettlementProposed.Text), at
-			d.ProposedSeq = f.Seq
+			open[i].propose(e.SettlementProposed.By, f.Words("text", e.SettlementProposed.Text), at, f.Seq)
 		}
 	case *eventv1.Event_SettlementDeclined:
 		if i := s.disputeIndex(e.SettlementDeclined.By); i >= 0 {
@@ -254,7 +232,7 @@ func (s *State) foldDispute(f decider.Fact) {
 // withSettlement returns the dispute as it ended. After a proposal, the final text is the reply to it.
 func (d Dispute) withSettlement(e *eventv1.DisputeSettled, f decider.Fact) Dispute {
 	d.At, d.End = f.Event.OccurredAt.AsTime(), e.End
-	said := f.Words("text", e.Text)
+	text := f.Words("text", e.Text)
 
 	if d.Declined {
 		d.archiveProposal() // the earlier reply does not refer to the final settlement
@@ -265,9 +243,9 @@ func (d Dispute) withSettlement(e *eventv1.DisputeSettled, f decider.Fact) Dispu
 
 	switch e.End {
 	case eventv1.DisputeEnd_DISPUTE_END_AGREED, eventv1.DisputeEnd_DISPUTE_END_LAPSED:
-		d.SettledBy, d.How, d.Answer = d.ProposedBy, d.Proposal, said
+		d.SettledBy, d.How, d.Answer = d.ProposedBy, d.Proposal, text
 	default:
-		d.SettledBy, d.How = e.By, said
+		d.SettledBy, d.How = e.By, text
 	}
 
 	return d

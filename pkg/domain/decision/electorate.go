@@ -21,7 +21,7 @@ import (
 //	listed   only the people listed; also used for charters without such a rule, as in all older records
 //
 // People who leave keep their vote and their ballot, but no longer count as present. Before it decides a command,
-// the decision records who moved since its last commit (follow), so its own events show the electorate.
+// the decision records who moved since its last commit (attendanceEvents), so its own events show the electorate.
 
 // Room is the context of a decision: its group and its session.
 type Room struct {
@@ -65,8 +65,8 @@ type Joined struct {
 	Was *eventv1.Elector
 }
 
-// here reports whether a person is in the room as any of their participants.
-func (r *Room) here(participant string) bool {
+// isPresent reports whether a person is in the room as any of their participants.
+func (r *Room) isPresent(participant string) bool {
 	if len(r.Merged) > 0 && slices.ContainsFunc(r.Seats, func(a Attendance) bool {
 		return a.Here && r.Merged[a.Participant] == participant
 	}) {
@@ -88,7 +88,7 @@ func (r *Room) firstParticipant(participant string) string {
 
 // canTakePart reports whether a participant can vote: from the room, or from anywhere once the session is over.
 func (r *Room) canTakePart(participant string) bool {
-	return r != nil && (r.Over || r.here(participant))
+	return r != nil && (r.Over || r.isPresent(participant))
 }
 
 // admitsArrivals reports whether people who take a seat while voting is open join the electorate.
@@ -103,25 +103,26 @@ func admitsArrivals(c *eventv1.Charter) bool {
 // electorFor returns the elector for a participant: the planned one, or one with the charter's default standing. It
 // returns nil if the rule does not admit them.
 func (s *State) electorFor(participant string, present bool, roll Roll) *eventv1.Elector {
-	capacity, known := roll(participant)
-	if !known {
+	capacity, enrolled := roll(participant)
+	if !enrolled {
 		return nil
 	}
 
-	line := &eventv1.Elector{
+	elector := &eventv1.Elector{
 		Participant: participant, Standing: defaultStanding(s.Charter, capacity.Constituency), Weight: 1,
 	}
-	if i := slices.IndexFunc(s.Planned, func(e *eventv1.Elector) bool { return e.Participant == participant }); i >= 0 {
-		line = proto.CloneOf(s.Planned[i])
-		line.Proxy = nil // the proxy was for their absence
+	if planned := findElector(s.Planned, participant); planned != nil {
+		elector = proto.CloneOf(planned)
+		elector.Proxy = nil // the proxy was for their absence
 	}
 
-	if isExcluded(line) {
+	if isExcluded(elector) {
 		return nil
 	}
 
-	line.Constituency, line.EmployedByDepartment, line.SpeaksFor, line.Present = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides(), present
-	return line
+	capacity.copyTo(elector)
+	elector.Present = present
+	return elector
 }
 
 // isExcluded reports whether an elector is excluded from an electorate that is open to arrivals.
@@ -131,12 +132,12 @@ func isExcluded(e *eventv1.Elector) bool {
 
 // defaultStanding returns the standing that the charter gives to people without an entry of their own.
 func defaultStanding(c *eventv1.Charter, constituency string) eventv1.Standing {
-	e := c.GetElectorate()
+	rule := c.GetElectorate()
 	switch {
-	case len(e.GetConstituencies()) > 0 && !slices.Contains(e.GetConstituencies(), constituency):
+	case len(rule.GetConstituencies()) > 0 && !slices.Contains(rule.GetConstituencies(), constituency):
 		return eventv1.Standing_STANDING_INFORMED
-	case e.GetStanding() != eventv1.Standing_STANDING_UNSPECIFIED:
-		return e.Standing
+	case rule.GetStanding() != eventv1.Standing_STANDING_UNSPECIFIED:
+		return rule.Standing
 	case ByObjection(c.GetRule()):
 		return eventv1.Standing_STANDING_CONSENT
 	}
@@ -144,22 +145,23 @@ func defaultStanding(c *eventv1.Charter, constituency string) eventv1.Standing {
 	return eventv1.Standing_STANDING_BINDING_VOTE
 }
 
-// expectedElectorate returns the current electorate under the rule: the stated electors with their presence, and everyone else
-// whom the rule admits.
-func (s *State) expectedElectorate(lines []*eventv1.Elector, in Room) []*eventv1.Elector {
-	lines = mergeElectors(lines, in)
-	if in.AsOf == 0 || !admitsArrivals(s.Charter) {
-		return lines
+// expectedElectorate returns the current electorate under the rule: the listed electors with their presence, and
+// everyone else whom the rule admits.
+func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*eventv1.Elector {
+	listed = mergeElectors(listed, room)
+	if room.AsOf == 0 || !admitsArrivals(s.Charter) {
+		return listed
 	}
 
-	var all []*eventv1.Elector
+	var electorate []*eventv1.Elector
 	stated := map[string]bool{}
-	for _, e := range lines {
-		line := proto.CloneOf(e)
-		if line.Present = in.here(e.Participant); line.Present {
-			line.Proxy = nil
+	for _, e := range listed {
+		elector := proto.CloneOf(e)
+		elector.Present = room.isPresent(e.Participant)
+		if elector.Present {
+			elector.Proxy = nil
 		}
-		all = append(all, line)
+		electorate = append(electorate, elector)
 		stated[e.Participant] = true
 	}
 
@@ -168,91 +170,90 @@ func (s *State) expectedElectorate(lines []*eventv1.Elector, in Room) []*eventv1
 			return
 		}
 		stated[participant] = true
-		if line := s.electorFor(participant, in.here(participant), in.Roll); line != nil {
-			all = append(all, line)
+		if elector := s.electorFor(participant, room.isPresent(participant), room.Roll); elector != nil {
+			electorate = append(electorate, elector)
 		}
 	}
 
-	for _, a := range in.Seats {
+	for _, a := range room.Seats {
 		if a.Here {
-			add(in.firstParticipant(a.Participant))
+			add(room.firstParticipant(a.Participant))
 		}
 	}
 
 	if s.Charter.Electorate.Rule == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP {
-		for _, m := range in.Members {
+		for _, m := range room.Members {
 			add(m)
 		}
 	}
 
-	return all
+	return electorate
 }
 
 // openingElectorate returns the electorate at the opening: the foreseen electors whom the rule admits at this moment.
-func (s *State) openingElectorate(lines []*eventv1.Elector, in Room) []*eventv1.Elector {
-	all := withoutAbsentHolders(s.expectedElectorate(lines, in), &in)
-	if in.AsOf == 0 || !admitsArrivals(s.Charter) {
-		return all
+func (s *State) openingElectorate(listed []*eventv1.Elector, room Room) []*eventv1.Elector {
+	electorate := withoutAbsentHolders(s.expectedElectorate(listed, room), &room)
+	if room.AsOf == 0 || !admitsArrivals(s.Charter) {
+		return electorate
 	}
 
-	here := s.Charter.Electorate.Rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE
-	return slices.DeleteFunc(all, func(e *eventv1.Elector) bool {
-		return isExcluded(e) || here && !e.Present && e.Proxy == nil
+	onlyPresent := s.Charter.Electorate.Rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE
+	return slices.DeleteFunc(electorate, func(e *eventv1.Elector) bool {
+		return isExcluded(e) || onlyPresent && !e.Present && e.Proxy == nil
 	})
 }
 
-// attendanceEvents returns events for attendance changes that the decision has not recorded yet: departures, returns, and
-// arrivals who join the electorate. It ignores changes after the deadline.
-func (s *State) attendanceEvents(in Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
-	if events = s.mergeEvents(in, at); len(events) > 0 {
-		s = s.withEvents(events, in)
+// attendanceEvents returns events for attendance changes that the decision has not recorded yet: departures, returns,
+// and arrivals who join the electorate. It ignores changes after the deadline.
+func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
+	if events = s.mergeEvents(room, at); len(events) > 0 {
+		s = s.withEvents(events, room)
 	}
 
-	since, followed := s.recordedAtOpening(), map[string]bool{}
-	for i := range in.Seats {
-		a := &in.Seats[i]
-		who, here := a.Participant, a.Here
-		if len(in.Merged) > 0 {
-			if who = in.firstParticipant(who); followed[who] {
+	since, recorded := s.recordedAtOpening(), map[string]bool{}
+	for i := range room.Seats {
+		seat := &room.Seats[i]
+		who, here := seat.Participant, seat.Here
+		if len(room.Merged) > 0 {
+			if who = room.firstParticipant(who); recorded[who] {
 				continue
 			}
-			here = in.here(who)
+			here = room.isPresent(who)
 		}
 
-		if a.Seq <= since || a.Seq <= s.recordedPresence(who) || !s.ClosesAt.IsZero() && a.At.After(s.ClosesAt) {
+		if seat.Seq <= since || seat.Seq <= s.recordedPresence(who) || s.isPastDeadline(seat.At) {
 			continue
 		}
 
 		switch e := s.Standing(who); {
 		case e != nil && e.Present != here:
-			events, followed[who] = append(
-				events, eventv1.NewEvent(at, &eventv1.PresenceNoted{Participant: who, Present: here, RoomAsOf: a.Seq}),
-			), true
+			noted := &eventv1.PresenceNoted{Participant: who, Present: here, RoomAsOf: seat.Seq}
+			events = append(events, eventv1.NewEvent(at, noted))
+			recorded[who] = true
 		case e == nil && admitsArrivals(s.Charter):
-			if line := s.electorFor(who, here, in.Roll); line != nil {
-				events, followed[who] = append(
-					events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: line, RoomAsOf: a.Seq}),
-				), true
+			if elector := s.electorFor(who, here, room.Roll); elector != nil {
+				events = append(events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: elector, RoomAsOf: seat.Seq}))
+				recorded[who] = true
 			}
 		}
 	}
 
-	return append(events, s.splitEvents(in, followed, at)...)
+	return append(events, s.splitEvents(room, recorded, at)...)
 }
 
 // splitEvents admits members to a vote of the whole group if their merge with another participant was undone after
 // the opening.
-func (s *State) splitEvents(in Room, followed map[string]bool, at *timestamppb.Timestamp) (events []*eventv1.Event) {
-	if len(in.Split) == 0 || s.Charter.GetElectorate().GetRule() != eventv1.ElectorateRule_ELECTORATE_RULE_GROUP {
+func (s *State) splitEvents(room Room, recorded map[string]bool, at *timestamppb.Timestamp) (events []*eventv1.Event) {
+	if len(room.Split) == 0 || s.Charter.GetElectorate().GetRule() != eventv1.ElectorateRule_ELECTORATE_RULE_GROUP {
 		return nil
 	}
 
-	for _, who := range in.Members {
-		if in.Split[who] <= s.OpenedSeq || followed[who] || s.Standing(who) != nil {
+	for _, who := range room.Members {
+		if room.Split[who] <= s.OpenedSeq || recorded[who] || s.Standing(who) != nil {
 			continue
 		}
-		if line := s.electorFor(who, in.here(who), in.Roll); line != nil {
-			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: line}))
+		if elector := s.electorFor(who, room.isPresent(who), room.Roll); elector != nil {
+			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: elector}))
 		}
 	}
 
@@ -285,16 +286,16 @@ func (s *State) In(room Room) *State {
 	return s
 }
 
-// withEvents returns the decision with the given events of follow folded in.
-func (s *State) withEvents(moved []*eventv1.Event, in Room) *State {
+// withEvents returns a copy of the decision in this room, with the events folded in.
+func (s *State) withEvents(events []*eventv1.Event, room Room) *State {
 	c := &State{}
 	*c = *s
-	if len(moved) > 0 {
+	if len(events) > 0 {
 		c = s.Clone()
 	}
 
-	c.room = &in
-	for _, e := range moved {
+	c.room = &room
+	for _, e := range events {
 		Evolve(c, decider.Fact{Event: e})
 	}
 
@@ -307,19 +308,19 @@ func (s *State) Arrived() []string {
 		return nil
 	}
 
-	there := map[string]bool{}
+	presentAtOpening := map[string]bool{}
 	for _, e := range s.AtOpening {
-		there[e.Participant] = e.Present
+		presentAtOpening[e.Participant] = e.Present
 	}
 
-	var who []string
+	var arrived []string
 	for _, e := range s.Electors {
-		if e.Present && !there[e.Participant] && Binding(e.Standing) && !e.Recused {
-			who = append(who, e.Participant)
+		if e.Present && !presentAtOpening[e.Participant] && hasVote(e) {
+			arrived = append(arrived, e.Participant)
 		}
 	}
 
-	return who
+	return arrived
 }
 
 // Moved reports whether an elector came after the opening, and whether they had left by the close. Both are false in
@@ -330,11 +331,14 @@ func (s *State) Moved(participant string) (late, left bool) {
 		return false, false
 	}
 
-	there := slices.ContainsFunc(s.AtOpening, func(o *eventv1.Elector) bool { return o.Participant == participant && represented(s.AtOpening, o) })
+	presentAtOpening := slices.ContainsFunc(s.AtOpening, func(o *eventv1.Elector) bool {
+		return o.Participant == participant && represented(s.AtOpening, o)
+	})
 	_, voted := s.Ballots[participant]
-	came := e.Present || voted || slices.ContainsFunc(s.Joined, func(j Joined) bool { return j.Participant == participant && j.Was == nil })
+	arrived := slices.ContainsFunc(s.Joined, func(j Joined) bool { return j.Participant == participant && j.Was == nil })
+	came := e.Present || voted || arrived
 
-	return !there && came, !e.Present && (there || came)
+	return !presentAtOpening && came, !e.Present && (presentAtOpening || came)
 }
 
 // Note returns the event for a participant who declares their constituency during an open vote, or nil. A
@@ -342,8 +346,8 @@ func (s *State) Moved(participant string) (late, left bool) {
 // others can correct a mistake.
 func (s *State) Note(participant string, capacity Capacity) *eventv1.CapacityNoted {
 	e := s.Standing(participant)
-	if s.Phase != Open || e == nil || !s.hadNoConstituency(e) || e.Constituency == capacity.Constituency &&
-		e.EmployedByDepartment == capacity.EmployedByDepartment {
+	if s.Phase != Open || e == nil || !s.hadNoConstituency(e) ||
+		e.Constituency == capacity.Constituency && e.EmployedByDepartment == capacity.EmployedByDepartment {
 		return nil
 	}
 	if _, voted := s.Ballots[participant]; voted || s.HasPaper(participant) ||
@@ -357,31 +361,42 @@ func (s *State) Note(participant string, capacity Capacity) *eventv1.CapacityNot
 		standing = defaultStanding(s.Charter, capacity.Constituency)
 	}
 
-	return &eventv1.CapacityNoted{Participant: participant, Constituency: capacity.Constituency, EmployedByDepartment: capacity.EmployedByDepartment, Standing: standing}
+	return &eventv1.CapacityNoted{
+		Participant: participant, Standing: standing,
+		Constituency: capacity.Constituency, EmployedByDepartment: capacity.EmployedByDepartment,
+	}
 }
 
 // hadNoConstituency reports whether a participant had no constituency when voting opened or when they arrived.
 func (s *State) hadNoConstituency(e *eventv1.Elector) bool {
-	if i := slices.IndexFunc(s.Joined, func(j Joined) bool { return j.Participant == e.Participant && j.Was != nil }); i >= 0 {
-		e = s.Joined[i].Was
-	}
+	e = cmp.Or(s.entryBeforeDeclaring(e.Participant), e)
 	return e.Constituency == "" && !e.EmployedByDepartment && len(e.SpeaksFor) == 0
 }
 
-// foldCapacity folds CapacityNoted.
+// entryBeforeDeclaring returns the first entry of an elector who declared a capacity during the vote, or nil.
+func (s *State) entryBeforeDeclaring(participant string) *eventv1.Elector {
+	for _, joined := range s.Joined {
+		if joined.Participant == participant && joined.Was != nil {
+			return joined.Was
+		}
+	}
+	return nil
+}
+
 func (s *State) foldCapacity(e *eventv1.CapacityNoted, f decider.Fact) {
 	i := s.indexOfElector(e.Participant)
 	if i < 0 {
 		return
 	}
 
-	was := s.Electors[i]
-	now := proto.CloneOf(was)
-	now.Constituency, now.EmployedByDepartment, now.Standing = e.Constituency, e.EmployedByDepartment, e.Standing
+	previous := s.Electors[i]
+	elector := proto.CloneOf(previous)
+	elector.Constituency, elector.EmployedByDepartment = e.Constituency, e.EmployedByDepartment
+	elector.Standing = e.Standing
+	s.Electors[i] = elector
 
-	s.Electors[i] = now
-	if !slices.ContainsFunc(s.Joined, func(j Joined) bool { return j.Participant == e.Participant && j.Was != nil }) {
-		s.Joined = append(s.Joined, Joined{e.Participant, f.Seq, was})
+	if s.entryBeforeDeclaring(e.Participant) == nil {
+		s.Joined = append(s.Joined, Joined{e.Participant, f.Seq, previous})
 	}
 }
 
@@ -393,12 +408,14 @@ func (s *State) foldPresence(participant string, present bool, roomAsOf uint64, 
 	}
 
 	s.presenceSeq[participant] = cmp.Or(roomAsOf, f.Seq)
-	known := roomAsOf != 0 || f.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
-	s.departed[participant], s.tracksPresence = !present && known, s.tracksPresence || known
+	proven := roomAsOf != 0 || isImport(f.Actor)
+	s.departed[participant] = !present && proven
+	s.tracksPresence = s.tracksPresence || proven
+
 	if i := s.indexOfElector(participant); i >= 0 {
-		now := proto.CloneOf(s.Electors[i])
-		now.Present = present
-		s.Electors[i] = now
+		elector := proto.CloneOf(s.Electors[i])
+		elector.Present = present
+		s.Electors[i] = elector
 	}
 }
 

@@ -17,61 +17,61 @@ import (
 // is ceil(aW/b). The chair's casting vote doubles all weights, adds 1 to the chair's and requires W+1. A veto or a
 // required vote is a condition that only its holder can fulfil. The quorum has no effect, because every player is
 // present.
-func (p *Poll) Game(blocs ...[]int) (g power.Game, player []int) {
+func (p *Poll) Game(blocs ...[]int) (game power.Game, player []int) {
 	count, player := p.Contract(blocs...)
-	g.Players = make([]power.Player, count)
+	game.Players = make([]power.Player, count)
 
-	add := func(quota int64, weight func(i int) int64) {
-		g.Quotas = append(g.Quotas, quota)
-		for n := range g.Players {
-			g.Players[n].Weights = append(g.Players[n].Weights, 0)
+	addQuota := func(quota int64, weight func(i int) int64) {
+		game.Quotas = append(game.Quotas, quota)
+		for n := range game.Players {
+			game.Players[n].Weights = append(game.Players[n].Weights, 0)
 		}
-		k := len(g.Quotas) - 1
+		k := len(game.Quotas) - 1
 		for i := range p.Voters {
-			g.Players[player[i]].Weights[k] += weight(i)
+			game.Players[player[i]].Weights[k] += weight(i)
 		}
 	}
 
 	if p.rule.GetMethod() == eventv1.Method_METHOD_SOLE {
-		add(1, func(i int) int64 { return oneIf(i == p.holder) })
+		addQuota(1, func(i int) int64 { return oneIf(i == p.holder) })
 	} else {
 		for k := range p.conditions {
-			p.addToGame(&p.conditions[k], add)
+			p.addToGame(&p.conditions[k], addQuota)
 		}
 	}
 
 	if m := p.rule.GetMinMembersFor(); m > 0 {
-		add(int64(m), func(int) int64 { return 1 })
+		addQuota(int64(m), func(int) int64 { return 1 })
 	}
 
-	must := int64(p.mustFor)
+	indispensable := int64(p.requiredVoters)
 	for i := range p.Voters {
-		must += oneIf(p.veto[i] && !p.required[i])
+		indispensable += oneIf(p.veto[i] && !p.required[i])
 	}
 
-	if must > 0 { // the required vote of a person outside these voters stays out of reach
-		add(must, func(i int) int64 { return oneIf(p.veto[i] || p.required[i]) })
+	if indispensable > 0 { // the required vote of a person outside these voters stays out of reach
+		addQuota(indispensable, func(i int) int64 { return oneIf(p.veto[i] || p.required[i]) })
 	}
 
-	return g, player
+	return game, player
 }
 
 func (p *Poll) addToGame(c *condition, add func(quota int64, weight func(i int) int64)) {
 	total := int64(c.memberWeight)
 
 	weight := func(i int) int64 {
-		if !c.in[i] {
+		if !c.covers[i] {
 			return 0
 		}
 		return int64(p.Voters[i].Weight)
 	}
 
 	switch c.kind {
-	case all:
+	case everyVote:
 		add(max(total, 1), weight)
-	case votes:
+	case atLeastVotes:
 		add(int64(c.num), weight)
-	case share:
+	case atLeastShare:
 		add(shareOf(c.num, c.memberWeight, c.den), weight)
 	default:
 		if p.rule.Tie == eventv1.Tie_TIE_CHAIR && p.chair >= 0 && !c.partial {
@@ -92,15 +92,7 @@ func shareOf(num, whole, den uint64) int64 {
 
 // Contract returns the number of players and the player of each voter. Voters of one bloc share a player.
 func (p *Poll) Contract(blocs ...[]int) (count int, player []int) {
-	player = p.contract(blocs)
-	for _, at := range player {
-		count = max(count, at+1)
-	}
-	return count, player
-}
 
-// contract numbers the players in the order of the electorate. Voters of one bloc share a number.
-func (p *Poll) contract(blocs [][]int) []int {
 	root := make([]int, len(p.Voters))
 	for i := range root {
 		root[i] = i
@@ -128,14 +120,14 @@ func (p *Poll) contract(blocs [][]int) []int {
 		player[i] = number[r]
 	}
 
-	return player
+	return len(number), player
 }
 
 // Power returns the power index of voters who act together, with each recorded bloc as one player and all others
 // independent. Its errors are those of power.Of; OutOfReach detects the one that means that no voter has power.
-func (p *Poll) Power(who []int, blocs [][]int) (power.Index, error) {
-	g, player := p.Game(append(append([][]int{}, blocs...), who)...)
-	return power.Of(g, player[who[0]])
+func (p *Poll) Power(voters []int, blocs [][]int) (power.Index, error) {
+	g, player := p.Game(append(slices.Clone(blocs), voters)...)
+	return power.Of(g, player[voters[0]])
 }
 
 // OutOfReach reports whether an error of Power means that the rule could not be fulfilled even if all these voters
@@ -150,15 +142,16 @@ func OutOfReach(err error) bool {
 // who voted and then left. For members, those left out still count, as they do in the vote. If a threshold cannot be
 // reached, no voter has power.
 func (p *Poll) Among(voted func(i int) bool) *Poll {
-	room := slices.ContainsFunc(p.conditions, func(c condition) bool { return c.base == eventv1.Base_BASE_PRESENT })
-	among := &Poll{rule: p.rule, chair: -1, holder: -1, mustFor: p.mustFor, index: map[string]int{}, quorate: p.quorate}
-	var from []int
+	countsPresent := slices.ContainsFunc(p.conditions, func(c condition) bool { return c.base == eventv1.Base_BASE_PRESENT })
+	among := &Poll{rule: p.rule, requiredVoters: p.requiredVoters, index: map[string]int{}, quorate: p.quorate}
+	var original []int
 	for i, v := range p.Voters {
-		if !voted(i) && !(room && (v.Here || p.votedAndLeft != nil && p.votedAndLeft[i])) {
+		attended := v.Here || p.votedAndLeft != nil && p.votedAndLeft[i]
+		if !voted(i) && !(countsPresent && attended) {
 			continue
 		}
-		among.index[v.Participant] = len(from)
-		from = append(from, i)
+		among.index[v.Participant] = len(original)
+		original = append(original, i)
 		among.Voters = append(among.Voters, v)
 		among.veto = append(among.veto, p.veto[i] && voted(i)) // a person who did not vote used no veto
 		among.required = append(among.required, p.required[i])
@@ -166,19 +159,19 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 
 	among.chair, among.holder = among.Index(p.rule.GetChair()), among.Index(p.rule.GetHolder())
 	for _, c := range p.conditions {
-		whole := c.memberWeight
-		in := c.in
-		c.in, c.members, c.memberWeight = make([]bool, len(from)), 0, 0
-		for at, i := range from {
-			if in[i] && (voted(i) || c.base != eventv1.Base_BASE_CAST) {
-				c.in[at] = true
+		allMembers := c.memberWeight
+		covered := c.covers
+		c.covers, c.members, c.memberWeight = make([]bool, len(original)), 0, 0
+		for j, i := range original {
+			if covered[i] && (voted(i) || c.base != eventv1.Base_BASE_CAST) {
+				c.covers[j] = true
 				c.members++
 				c.memberWeight += p.Voters[i].Weight
 			}
 		}
 
-		if c.base == eventv1.Base_BASE_MEMBERS && c.memberWeight < whole {
-			c.memberWeight, c.partial = whole, true
+		if c.base == eventv1.Base_BASE_MEMBERS && c.memberWeight < allMembers {
+			c.memberWeight, c.partial = allMembers, true
 		}
 
 		among.conditions = append(among.conditions, c)
@@ -190,24 +183,24 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 // Sways reports whether a side that votes as one can pass or stop a proposal when all voters are present and all
 // others vote the other way.
 func (p *Poll) Sways(side func(v Voter) bool) (passes, stops bool) {
-	all := *p
-	all.quorate = true
+	quorate := *p
+	quorate.quorate = true
 
-	against := func(with, without eventv1.Choice) eventv1.Outcome {
-		return all.Outcome(func(i int) eventv1.Choice {
+	outcome := func(sideChoice, othersChoice eventv1.Choice) eventv1.Outcome {
+		return quorate.Outcome(func(i int) eventv1.Choice {
 			if side(p.Voters[i]) {
-				return with
+				return sideChoice
 			}
-			return without
+			return othersChoice
 		}).Outcome
 	}
 
 	yes, no := eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST
-	return against(yes, no) == eventv1.Outcome_OUTCOME_ADOPTED, against(no, yes) != eventv1.Outcome_OUTCOME_ADOPTED
+	return outcome(yes, no) == eventv1.Outcome_OUTCOME_ADOPTED, outcome(no, yes) != eventv1.Outcome_OUTCOME_ADOPTED
 }
 
-func oneIf(yes bool) int64 {
-	if yes {
+func oneIf(condition bool) int64 {
+	if condition {
 		return 1
 	}
 	return 0

@@ -22,10 +22,7 @@ type Inquiry struct {
 	AskedAt, AnsweredAt time.Time
 }
 
-// makeInquiry decides MakeInquiry. Refusals: decision/not-closed, decision/inquiry-empty, decision/inquiries-full.
-func makeInquiry(
-	s *State, c *commandv1.MakeInquiry, event func(proto.Message) []*eventv1.Event,
-) ([]*eventv1.Event, error) {
+func makeInquiry(s *State, c *commandv1.MakeInquiry) (proto.Message, error) {
 	switch {
 	case s.Phase != Closed:
 		return nil, decider.Refuse("decision/not-closed")
@@ -35,13 +32,10 @@ func makeInquiry(
 		return nil, decider.Refuse("decision/inquiries-full")
 	}
 
-	return event(&eventv1.InquiryMade{Number: uint32(len(s.Inquiries) + 1), Text: c.Text.GetSealed()}), nil
+	return &eventv1.InquiryMade{Number: uint32(len(s.Inquiries) + 1), Text: c.Text.GetSealed()}, nil
 }
 
-// answerInquiry decides AnswerInquiry. Refusals: decision/no-inquiry, decision/not-closed, decision/inquiry-empty.
-func answerInquiry(
-	s *State, c *commandv1.AnswerInquiry, event func(proto.Message) []*eventv1.Event,
-) ([]*eventv1.Event, error) {
+func answerInquiry(s *State, c *commandv1.AnswerInquiry) (proto.Message, error) {
 	switch {
 	case c.Number == 0 || int(c.Number) > len(s.Inquiries):
 		return nil, decider.Refuse("decision/no-inquiry")
@@ -51,7 +45,7 @@ func answerInquiry(
 		return nil, decider.Refuse("decision/inquiry-empty")
 	}
 
-	return event(&eventv1.InquiryAnswered{Number: c.Number, Text: c.Text.GetSealed()}), nil
+	return &eventv1.InquiryAnswered{Number: c.Number, Text: c.Text.GetSealed()}, nil
 }
 
 func (s *State) foldInquiry(f decider.Fact) {

@@ -50,31 +50,30 @@ func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*even
 	}
 
 	if len(s.Options) == 0 {
-		drawn, err := s.drawn(c, yesAndNo, 1)
+		drawn, err := s.drawWinners(c, yesAndNo, 1)
 		if err != nil {
 			return nil, err
 		}
-		return s.closedByLot(&eventv1.LotDrawn{Seed: c.Seed, Winners: drawn}, at), nil
+		return s.closeByLot(&eventv1.LotDrawn{Seed: c.Seed, Winners: drawn}, at), nil
 	}
 
 	count := s.Chosen()
-	drawn, err := s.drawn(c, s.Tied, max(1, int(s.Charter.Rule.Places))-len(count.Winners))
+	drawn, err := s.drawWinners(c, s.Tied, max(1, int(s.Charter.Rule.Places))-len(count.Winners))
 	if err != nil {
 		return nil, err
 	}
 
 	lot := &eventv1.LotDrawn{Seed: c.Seed, Winners: append(s.Names(count.Winners), drawn...)}
-	return append([]*eventv1.Event{eventv1.NewEvent(at, lot)}, s.dueWhenAdopted(at)...), nil
+	return append(decider.Events(at, lot), s.dueWhenAdopted(at)...), nil
 }
 
-// drawn returns the tied options that win the places. Only imported minutes may state options drawn by hand.
-func (s *State) drawn(c *commandv1.DrawLot, tied []string, places int) ([]string, error) {
+// drawWinners returns the tied options that win the places. Only imported minutes may state options drawn by hand.
+func (s *State) drawWinners(c *commandv1.DrawLot, tied []string, places int) ([]string, error) {
 	places = min(places, len(tied))
 	byHand := s.fromMinutes && len(c.Drawn) > 0
+	notTied := func(id string) bool { return !slices.Contains(tied, id) }
 	switch {
-	case byHand && (len(c.Drawn) != places || slices.ContainsFunc(c.Drawn, func(id string) bool {
-		return !slices.Contains(tied, id)
-	})):
+	case byHand && (len(c.Drawn) != places || slices.ContainsFunc(c.Drawn, notTied)):
 		return nil, decider.Refuse("decision/lot-among-others")
 	case byHand:
 		return slices.Clone(c.Drawn), nil
@@ -85,19 +84,20 @@ func (s *State) drawn(c *commandv1.DrawLot, tied []string, places int) ([]string
 	return options.Drawn(c.Seed, tied)[:places], nil
 }
 
-// closedByLot returns the close of a yes/no vote again, with the outcome that the lot decided. Programs that know
+// closeByLot returns the close of a yes/no vote again, with the outcome that the lot decided. Programs that know
 // LotDrawn only as an adoption understand this event, and the last close counts.
-func (s *State) closedByLot(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []*eventv1.Event {
-	closed := &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_REJECTED,
-		Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
-		Tally:  s.Tally, Stated: s.StatedOutcome, Box: s.Opened, Lot: lot}
-	var due []*eventv1.Event
+func (s *State) closeByLot(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []*eventv1.Event {
+	closed := &eventv1.VotingClosed{
+		Outcome: eventv1.Outcome_OUTCOME_REJECTED, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
+		Tally: s.Tally, Stated: s.StatedOutcome, Box: s.Opened, Lot: lot,
+	}
 
+	var due []*eventv1.Event
 	if lot.Winners[0] == yesAndNo[0] {
 		closed.Outcome, due = eventv1.Outcome_OUTCOME_ADOPTED, s.dueWhenAdopted(at)
 	}
 
-	return append([]*eventv1.Event{eventv1.NewEvent(timestamppb.New(s.ClosedAt), closed)}, due...)
+	return append(decider.Events(timestamppb.New(s.ClosedAt), closed), due...)
 }
 
 // foldClosedByLot folds a VotingClosed with a lot. The time and the commit of the first close stay.
@@ -112,17 +112,18 @@ func (s *State) foldClosedByLot(e *eventv1.VotingClosed, seq uint64) {
 // dueWhenAdopted returns the event that sets the implementation due date of an adopted decision, if its charter has
 // one.
 func (s *State) dueWhenAdopted(at *timestamppb.Timestamp) []*eventv1.Event {
-	c := s.Charter
-	if c.GetDue() == "" {
+	if s.Charter.GetDue() == "" {
 		return nil
 	}
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Owner: c.Implementer, Due: c.Due})}
+	return decider.Events(at, &eventv1.ActRecorded{
+		Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Owner: s.Charter.Implementer, Due: s.Charter.Due,
+	})
 }
 
-// foldLot folds LotDrawn.
 func (s *State) foldLot(e *eventv1.LotDrawn, seq uint64) {
 	s.Lot.Shown, s.Lot.Among, s.Lot.Seq = e.Seed, s.Tied, seq
-	s.Outcome, s.OutcomeReason, s.Winners, s.Tied = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT, e.Winners, nil
+	s.Outcome, s.OutcomeReason = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT
+	s.Winners, s.Tied = e.Winners, nil
 	if s.secretClose != nil { // corrections must also preserve the result of the lot
 		s.secretClose = proto.CloneOf(s.secretClose)
 		s.secretClose.Outcome, s.secretClose.Winners = s.Outcome, s.Winners

@@ -21,8 +21,8 @@ type Meeting struct {
 
 // During refuses commands that an ended meeting no longer allows: posing, opening and voting, except in an open vote
 // with its own closing time. It accepts imports and corrections, which describe the past; Decide checks them.
-func During(s *State, in Meeting, cmd *commandv1.Command) error {
-	if !in.Over || cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT {
+func During(s *State, meeting Meeting, cmd *commandv1.Command) error {
+	if !meeting.Over || isImport(cmd.Actor) {
 		return nil
 	}
 
@@ -30,7 +30,8 @@ func During(s *State, in Meeting, cmd *commandv1.Command) error {
 	switch cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting:
 		late = true
-	case *commandv1.Command_BeginRound, *commandv1.Command_AmendProposal, *commandv1.Command_ClaimConsensus, *commandv1.Command_NotePresence:
+	case *commandv1.Command_BeginRound, *commandv1.Command_AmendProposal, *commandv1.Command_ClaimConsensus,
+		*commandv1.Command_NotePresence:
 		late = s.Phase == Open // attendance and the question were settled in the meeting
 	default:
 		late = s.Phase == Open && s.ClosesAt.IsZero() && affectsOutcome(cmd)
@@ -46,9 +47,10 @@ func During(s *State, in Meeting, cmd *commandv1.Command) error {
 // affectsOutcome reports whether a command can change the outcome of an open vote.
 func affectsOutcome(cmd *commandv1.Command) bool {
 	switch c := cmd.Of.(type) {
-	case *commandv1.Command_CastBallots, *commandv1.Command_CastSecretBallot, *commandv1.Command_GiveProxy, *commandv1.Command_TakeBackProxy,
-		*commandv1.Command_GiveAdvice, *commandv1.Command_ReportTally,
-		*commandv1.Command_ClaimConsensus, *commandv1.Command_NotePresence, *commandv1.Command_BeginRound, *commandv1.Command_AmendProposal:
+	case *commandv1.Command_CastBallots, *commandv1.Command_CastSecretBallot, *commandv1.Command_GiveProxy,
+		*commandv1.Command_TakeBackProxy, *commandv1.Command_GiveAdvice, *commandv1.Command_ReportTally,
+		*commandv1.Command_ClaimConsensus, *commandv1.Command_NotePresence, *commandv1.Command_BeginRound,
+		*commandv1.Command_AmendProposal:
 		return true
 	case *commandv1.Command_RecordAct:
 		return IsObjection(c.RecordAct.GetAct().GetKind())
@@ -76,7 +78,7 @@ func (s *State) Resume() proto.Message {
 }
 
 // cancelVoting cancels a vote whose result is unknown. A counted or claimed result can only be corrected.
-func cancelVoting(s *State, c *commandv1.CancelVoting, keyLost bool, event func(proto.Message) []*eventv1.Event) ([]*eventv1.Event, error) {
+func cancelVoting(s *State, c *commandv1.CancelVoting, keyLost bool) (proto.Message, error) {
 	switch {
 	case s.Phase == Cancelled:
 		return nil, nil // cancelling twice is valid
@@ -85,17 +87,17 @@ func cancelVoting(s *State, c *commandv1.CancelVoting, keyLost bool, event func(
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case keyLost && s.Box != nil:
-		return event(&eventv1.VotingCancelled{KeyLost: true}), nil
+		return &eventv1.VotingCancelled{KeyLost: true}, nil
 	case c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("decision/reason-missing")
 	}
 
-	return event(&eventv1.VotingCancelled{Reason: c.Reason.GetSealed()}), nil
+	return &eventv1.VotingCancelled{Reason: c.Reason.GetSealed()}, nil
 }
 
 // foldCancellation folds VotingCancelled. It drops the ballots, which have no effect and stay private.
 func (s *State) foldCancellation(e *eventv1.VotingCancelled, f decider.Fact) {
-	s.Phase, s.Stopped = Cancelled, false
-	s.CancelledAt, s.CancelledSeq, s.CancelledBecause, s.KeyLost = f.Event.OccurredAt.AsTime(), f.Seq, f.Words("reason", e.Reason), e.KeyLost
+	s.Phase, s.Stopped, s.KeyLost = Cancelled, false, e.KeyLost
+	s.CancelledAt, s.CancelledSeq, s.CancelledBecause = f.Event.OccurredAt.AsTime(), f.Seq, f.Words("reason", e.Reason)
 	s.Ballots, s.Advice = nil, nil
 }

@@ -34,12 +34,12 @@ type Merged struct {
 
 // voterState is the state that a vote holds about one participant.
 type voterState struct {
-	who                 string
-	line                *eventv1.Elector
+	participant         string
+	elector             *eventv1.Elector
 	ballot, advice      Ballot
 	voted, advised      bool
-	moved               uint64
-	hasMoved, left      bool
+	presenceSeq         uint64
+	hasMoved            bool
 	joined              []Joined
 	objections, authors []int // indexes of the acts that name the participant
 }
@@ -60,87 +60,88 @@ func (s *State) Person(participant string) string {
 }
 
 // mergeEvents returns events for merges that the initiative knows and this vote does not, and for merges undone since.
-func (s *State) mergeEvents(in Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
-	if in.AsOf == 0 || len(in.Merged) == 0 && len(s.Merged) == 0 { // without a room, merges are unknown
+func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
+	if room.AsOf == 0 || len(room.Merged) == 0 && len(s.Merged) == 0 { // without a room, merges are unknown
 		return nil
 	}
 
-	if i := slices.IndexFunc(s.Merged, func(m Merged) bool { return in.Merged[m.Participant] != m.Into }); i >= 0 {
+	if i := slices.IndexFunc(s.Merged, func(m Merged) bool { return room.Merged[m.Participant] != m.Into }); i >= 0 {
 		// In reverse, because each merge stores the state that the earlier ones left.
 		for _, m := range slices.Backward(s.Merged[i:]) {
 			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorSplit{Participant: m.Participant}))
 		}
-		return append(events, s.withEvents(events, in).mergeEvents(in, at)...)
+		return append(events, s.withEvents(events, room).mergeEvents(room, at)...)
 	}
 
-	var seconds []string
+	var candidates []string
 	for _, e := range s.Electors {
-		seconds = append(seconds, e.Participant)
+		candidates = append(candidates, e.Participant)
 	}
 
-	for _, a := range in.Seats {
-		seconds = append(seconds, a.Participant)
+	for _, a := range room.Seats {
+		candidates = append(candidates, a.Participant)
 	}
 
-	c, seen := s, map[string]bool{}
-	for _, who := range seconds {
-		first := in.Merged[who]
-		if first == "" || seen[who] || c.mergeTarget(who) != "" {
+	trial, seen := s, map[string]bool{}
+	for _, who := range candidates {
+		first := room.Merged[who]
+		if first == "" || seen[who] || trial.mergeTarget(who) != "" {
 			continue
 		}
 		seen[who] = true
 		merged := eventv1.NewEvent(at, &eventv1.ElectorMerged{
-			Participant: who, Into: first, Elector: c.mergedElector(who, first, in),
+			Participant: who, Into: first, Elector: trial.mergedElector(who, first, room),
 		})
-		events, c = append(events, merged), c.withEvents([]*eventv1.Event{merged}, in)
+		events = append(events, merged)
+		trial = trial.withEvents([]*eventv1.Event{merged}, room)
 	}
 
 	return events
 }
 
 // mergedElector returns the elector of a merged person: that of the first participant, present if either was.
-func (s *State) mergedElector(second, first string, in Room) *eventv1.Elector {
-	was, own := s.Standing(second), s.Standing(first)
-	if was == nil {
-		return own
+func (s *State) mergedElector(second, first string, room Room) *eventv1.Elector {
+	secondEntry, firstEntry := s.Standing(second), s.Standing(first)
+	if secondEntry == nil {
+		return firstEntry
 	}
 
-	line := proto.CloneOf(cmp.Or(own, was))
-	if own == nil {
-		line.Participant = first
-		if capacity, known := in.Roll(first); known && capacity.Constituency != "" {
-			line.Constituency, line.EmployedByDepartment, line.SpeaksFor = capacity.Constituency, capacity.EmployedByDepartment, capacity.Sides()
+	merged := proto.CloneOf(cmp.Or(firstEntry, secondEntry))
+	if firstEntry == nil {
+		merged.Participant = first
+		if capacity, enrolled := room.Roll(first); enrolled && capacity.Constituency != "" {
+			capacity.copyTo(merged)
 		}
 	}
 
-	line.Present = line.Present || was.Present
-	if was.Present || line.Proxy.GetTo() == second || line.Proxy.GetTo() == first {
-		line.Proxy = nil
+	merged.Present = merged.Present || secondEntry.Present
+	if secondEntry.Present || merged.Proxy.GetTo() == second || merged.Proxy.GetTo() == first {
+		merged.Proxy = nil
 	}
 
-	return line
+	return merged
 }
 
 // mergeElectors drops electors who are second participants, and renames the elector to the first one if only the second
 // was listed.
-func mergeElectors(lines []*eventv1.Elector, in Room) []*eventv1.Elector {
-	if len(in.Merged) == 0 {
-		return lines
+func mergeElectors(electors []*eventv1.Elector, room Room) []*eventv1.Elector {
+	if len(room.Merged) == 0 {
+		return electors
 	}
 
 	listed := map[string]bool{}
-	for _, e := range lines {
+	for _, e := range electors {
 		listed[e.Participant] = true
 	}
 
-	var all []*eventv1.Elector
-	for _, e := range lines {
-		first := in.Merged[e.Participant]
+	var merged []*eventv1.Elector
+	for _, e := range electors {
+		first := room.Merged[e.Participant]
 		if first != "" && listed[first] {
 			continue
 		}
 
-		if holder := in.Merged[e.Proxy.GetTo()]; first != "" || holder != "" {
+		if holder := room.Merged[e.Proxy.GetTo()]; first != "" || holder != "" {
 			e = proto.CloneOf(e)
 			e.Participant = cmp.Or(first, e.Participant)
 			if holder != "" {
@@ -149,200 +150,195 @@ func mergeElectors(lines []*eventv1.Elector, in Room) []*eventv1.Elector {
 			listed[first] = true
 		}
 
-		all = append(all, e)
+		merged = append(merged, e)
 	}
 
-	return all
+	return merged
 }
 
-// collectSeat collects the state that this vote holds about a participant.
-func (s *State) collectSeat(participant string) (x voterState) {
-	x.who, x.line = participant, s.Standing(participant)
-	x.ballot, x.voted = s.Ballots[participant]
-	x.advice, x.advised = s.Advice[participant]
-	x.moved, x.hasMoved = s.presenceSeq[participant]
-	x.left = s.departed[participant]
+// collectVoterState collects the state that this vote holds about a participant.
+func (s *State) collectVoterState(participant string) (voter voterState) {
+	voter.participant, voter.elector = participant, s.Standing(participant)
+	voter.ballot, voter.voted = s.Ballots[participant]
+	voter.advice, voter.advised = s.Advice[participant]
+	voter.presenceSeq, voter.hasMoved = s.presenceSeq[participant]
 
 	for _, j := range s.Joined {
 		if j.Participant == participant {
-			x.joined = append(x.joined, j)
+			voter.joined = append(voter.joined, j)
 		}
 	}
 
 	for i, a := range s.Acts {
 		if a.Objector == participant {
-			x.objections = append(x.objections, i)
+			voter.objections = append(voter.objections, i)
 		}
 		if a.By == participant {
-			x.authors = append(x.authors, i)
+			voter.authors = append(voter.authors, i)
 		}
 	}
 
-	return x
+	return voter
 }
 
-// foldMerge folds ElectorMerged.
 func (s *State) foldMerge(e *eventv1.ElectorMerged) {
-	m := Merged{
-		Participant: e.Participant, Into: e.Into, second: s.collectSeat(e.Participant), first: s.collectSeat(e.Into),
+	merge := Merged{
+		Participant: e.Participant, Into: e.Into, second: s.collectVoterState(e.Participant), first: s.collectVoterState(e.Into),
 		electorsAtOpening: s.AtOpening,
 	}
-	var lines []*eventv1.Elector
+
+	var electors []*eventv1.Elector
 	placed := false
 
-	for _, l := range s.Electors {
+	for _, elector := range s.Electors {
 		switch {
-		case l.Participant == e.Into || l.Participant == e.Participant && m.first.line == nil:
+		case elector.Participant == e.Into || elector.Participant == e.Participant && merge.first.elector == nil:
 			if !placed && e.Elector != nil {
-				lines, placed = append(lines, e.Elector), true
+				electors = append(electors, e.Elector)
+				placed = true
 			}
-		case l.Participant == e.Participant:
-		case l.Proxy.GetTo() == e.Participant:
-			m.proxies = append(m.proxies, l.Participant)
-			l = proto.CloneOf(l)
-			l.Proxy.To = e.Into
-			lines = append(lines, l)
+		case elector.Participant == e.Participant:
+		case elector.Proxy.GetTo() == e.Participant:
+			merge.proxies = append(merge.proxies, elector.Participant)
+			elector = proto.CloneOf(elector)
+			elector.Proxy.To = e.Into
+			electors = append(electors, elector)
 		default:
-			lines = append(lines, l)
+			electors = append(electors, elector)
 		}
 	}
 
-	s.setElectors(lines, mergeElectors(s.AtOpening, Room{Merged: map[string]string{e.Participant: e.Into}}))
+	s.setElectors(electors, mergeElectors(s.AtOpening, Room{Merged: map[string]string{e.Participant: e.Into}}))
 	s.Joined = slices.DeleteFunc(slices.Clone(s.Joined), func(j Joined) bool { return j.Participant == e.Participant })
-	s.renameInActs(m.second, e.Into)
-	ballot, other := s.countingBallot(m.first, m.second)
-	m.Other = other
-	s.setBallot(e.Into, ballot, m.first.voted || m.second.voted)
+	s.renameInActs(merge.second, e.Into)
+
+	ballot, other := s.countingBallot(merge.first, merge.second)
+	merge.Other = other
+	s.restoreBallot(e.Into, ballot, merge.first.voted || merge.second.voted)
 	delete(s.Ballots, e.Participant)
 
-	if m.second.advised {
-		if !m.first.advised {
-			s.Advice[e.Into] = m.second.advice
+	if merge.second.advised {
+		if !merge.first.advised {
+			s.Advice[e.Into] = merge.second.advice
 		}
 		delete(s.Advice, e.Participant)
 	}
 
-	s.Merged = append(slices.Clone(s.Merged), m)
+	s.Merged = append(slices.Clone(s.Merged), merge)
 }
 
 // countingBallot returns the ballot of a merged person that counts until they cast another: a signed ballot before an
 // entered one, then an objection if the rule has them, then the first participant's ballot. This fixed order keeps
 // the choice from the person who merges the participants.
-func (s *State) countingBallot(first, second voterState) (counts Ballot, other *Ballot) {
-	a, b := first.ballot, second.ballot
-	b.As = cmp.Or(b.As, second.who)
+func (s *State) countingBallot(first, second voterState) (counted Ballot, other *Ballot) {
+	firstBallot, secondBallot := first.ballot, second.ballot
+	secondBallot.As = cmp.Or(secondBallot.As, second.participant)
+	secondObjects := ByObjection(s.Charter.GetRule()) && secondBallot.Choice == eventv1.Choice_CHOICE_AGAINST
+
 	switch {
-	case !second.voted:
-		return a, nil
+	case !second.voted, first.voted && firstBallot.Same(secondBallot):
+		return firstBallot, nil
 	case !first.voted:
-		return b, nil
-	case a.Same(b):
-		return a, nil
-	case b.Signed && !a.Signed, a.Signed == b.Signed && ByObjection(s.Charter.GetRule()) &&
-		b.Choice == eventv1.Choice_CHOICE_AGAINST:
-		return b, &a
+		return secondBallot, nil
+	case secondBallot.Signed && !firstBallot.Signed, secondBallot.Signed == firstBallot.Signed && secondObjects:
+		return secondBallot, &firstBallot
 	}
 
-	return a, &b
+	return firstBallot, &secondBallot
 }
 
-func (s *State) setBallot(participant string, b Ballot, voted bool) {
-	if !voted {
+// restoreBallot sets a participant's ballot, or removes it if they had not voted.
+func (s *State) restoreBallot(participant string, b Ballot, voted bool) {
+	if voted {
+		s.setBallot(participant, b)
+	} else {
 		delete(s.Ballots, participant)
-		return
 	}
-
-	if s.Ballots == nil {
-		s.Ballots = map[string]Ballot{}
-	}
-
-	s.Ballots[participant] = b
 }
 
 // setElectors replaces the electorate and checks the quorum at the opening again.
-func (s *State) setElectors(now, atOpening []*eventv1.Elector) {
-	s.Electors, s.AtOpening = now, atOpening
+func (s *State) setElectors(current, atOpening []*eventv1.Elector) {
+	s.Electors, s.AtOpening = current, atOpening
 	s.electorIndex = indexElectors(s.Electors)
-	s.ShortAtOpening = asksPresence(s.Charter.GetRule()) &&
-		!NewPoll(s.Charter.GetRule(), s.withUnnamed(atOpening)).Quorate(nil)
+	s.checkOpeningQuorum()
 }
 
-// renameInActs names another participant in the acts that x names.
-func (s *State) renameInActs(x voterState, to string) {
-	if len(x.objections)+len(x.authors) == 0 {
+// renameInActs names another participant in the acts that name the voter.
+func (s *State) renameInActs(voter voterState, to string) {
+	if len(voter.objections)+len(voter.authors) == 0 {
 		return
 	}
 
 	s.Acts = slices.Clone(s.Acts)
 	for i := range s.Acts {
-		objects, writes := slices.Contains(x.objections, i), slices.Contains(x.authors, i)
-		if !objects && !writes {
+		isObjector, isAuthor := slices.Contains(voter.objections, i), slices.Contains(voter.authors, i)
+		if !isObjector && !isAuthor {
 			continue
 		}
 
 		s.Acts[i].ActRecorded = proto.CloneOf(s.Acts[i].ActRecorded)
-		if objects {
+		if isObjector {
 			s.Acts[i].Objector = to
 		}
-		if writes {
+		if isAuthor {
 			s.Acts[i].By = to
 		}
 	}
 }
 
-// foldSplit folds ElectorSplit.
 func (s *State) foldSplit(participant string) {
 	i := slices.IndexFunc(s.Merged, func(m Merged) bool { return m.Participant == participant })
 	if i < 0 {
 		return
 	}
 
-	m := s.Merged[i]
+	merge := s.Merged[i]
 	s.Merged = slices.Delete(slices.Clone(s.Merged), i, i+1)
-	var lines []*eventv1.Elector
-	for _, l := range s.Electors {
+
+	var electors []*eventv1.Elector
+	for _, elector := range s.Electors {
 		switch {
-		case l.Participant == m.Into && m.first.line == nil:
+		case elector.Participant == merge.Into && merge.first.elector == nil:
 			continue
-		case l.Participant == m.Into:
-			own := proto.CloneOf(m.first.line)
-			own.Present, own.Proxy = l.Present, cmp.Or(l.Proxy, own.Proxy)
-			if own.Present {
-				own.Proxy = nil
+		case elector.Participant == merge.Into:
+			restored := proto.CloneOf(merge.first.elector)
+			restored.Present, restored.Proxy = elector.Present, cmp.Or(elector.Proxy, restored.Proxy)
+			if restored.Present {
+				restored.Proxy = nil
 			}
-			l = own
-		case slices.Contains(m.proxies, l.Participant) && l.Proxy.GetTo() == m.Into:
-			l = proto.CloneOf(l)
-			l.Proxy.To = participant
+			elector = restored
+		case slices.Contains(merge.proxies, elector.Participant) && elector.Proxy.GetTo() == merge.Into:
+			elector = proto.CloneOf(elector)
+			elector.Proxy.To = participant
 		}
 
-		lines = append(lines, l)
+		electors = append(electors, elector)
 	}
 
-	if m.second.line != nil {
-		lines = append(lines, m.second.line)
+	if merge.second.elector != nil {
+		electors = append(electors, merge.second.elector)
 	}
 
-	s.setElectors(lines, m.electorsAtOpening)
-	s.Joined = append(slices.Clone(s.Joined), m.second.joined...)
-	s.renameInActs(m.second, participant)
+	s.setElectors(electors, merge.electorsAtOpening)
+	s.Joined = append(slices.Clone(s.Joined), merge.second.joined...)
+	s.renameInActs(merge.second, participant)
 
 	// No ballot was cast since the merge.
-	if counted, _ := s.countingBallot(m.first, m.second); s.Ballots[m.Into].Seq == counted.Seq {
-		s.setBallot(m.Into, m.first.ballot, m.first.voted)
+	if counted, _ := s.countingBallot(merge.first, merge.second); s.Ballots[merge.Into].Seq == counted.Seq {
+		s.restoreBallot(merge.Into, merge.first.ballot, merge.first.voted)
 	}
 
-	s.setBallot(participant, m.second.ballot, m.second.voted)
-	if m.second.advised {
-		if !m.first.advised && s.Advice[m.Into].Seq == m.second.advice.Seq {
-			delete(s.Advice, m.Into)
+	s.restoreBallot(participant, merge.second.ballot, merge.second.voted)
+	if merge.second.advised {
+		if !merge.first.advised && s.Advice[merge.Into].Seq == merge.second.advice.Seq {
+			delete(s.Advice, merge.Into)
 		}
-		s.Advice[participant] = m.second.advice
+		s.Advice[participant] = merge.second.advice
 	}
 
-	if m.second.hasMoved {
+	if merge.second.hasMoved {
 		s.presenceSeq = maps.Clone(s.presenceSeq)
-		s.presenceSeq[participant] = m.second.moved
+		s.presenceSeq[participant] = merge.second.presenceSeq
 	}
 }
 
@@ -351,7 +347,8 @@ func (s *State) clearMergedBallots() {
 	s.Merged = slices.Clone(s.Merged)
 	for i := range s.Merged {
 		m := &s.Merged[i]
-		m.Other, m.first.ballot, m.first.voted, m.second.ballot, m.second.voted = nil, Ballot{}, false, Ballot{}, false
+		m.Other = nil
+		m.first.ballot, m.first.voted, m.second.ballot, m.second.voted = Ballot{}, false, Ballot{}, false
 	}
 }
 
@@ -367,7 +364,7 @@ func (s *State) dropSecondBallots(ballots []SecretBallot) []SecretBallot {
 		voted[b.Participant] = true
 	}
 
-	var all []SecretBallot
+	var counted []SecretBallot
 	for _, b := range ballots {
 		if first := s.mergeTarget(b.Participant); first != "" {
 			if voted[first] {
@@ -375,10 +372,10 @@ func (s *State) dropSecondBallots(ballots []SecretBallot) []SecretBallot {
 			}
 			b.Participant, voted[first] = first, true
 		}
-		all = append(all, b)
+		counted = append(counted, b)
 	}
 
-	return all
+	return counted
 }
 
 // OtherBallot returns the ballot of a merged person that does not count. ok is false if there is none.

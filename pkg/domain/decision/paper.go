@@ -25,7 +25,9 @@ type PaperCode struct {
 	Ended bool
 }
 
-func givePaperCodes(s *State, c *commandv1.GivePaperCodes, roll Roll, at *timestamppb.Timestamp) (events []*eventv1.Event, err error) {
+func givePaperCodes(
+	s *State, c *commandv1.GivePaperCodes, roll Roll, at *timestamppb.Timestamp,
+) (events []*eventv1.Event, err error) {
 	switch {
 	case !s.Charter.GetBoxed():
 		return nil, decider.Refuse("decision/no-box")
@@ -39,16 +41,16 @@ func givePaperCodes(s *State, c *commandv1.GivePaperCodes, roll Roll, at *timest
 		if slices.Contains(c.Participants[:i], who) {
 			return nil, decider.Refuse("decision/elector-twice", "participant", who)
 		}
-		if err := enrolled(roll, who); err != nil {
+		if err := checkEnrolled(roll, who); err != nil {
 			return nil, err
 		}
 
-		if s.Phase == Open { // before the opening the electorate is not final
-			if e := s.Standing(who); e == nil {
-				return nil, decider.Refuse("decision/not-in-electorate", "participant", who)
-			} else if !Binding(e.Standing) || e.Recused {
-				return nil, decider.Refuse("decision/no-vote", "participant", who)
-			}
+		switch e := s.Standing(who); {
+		case s.Phase == Posed: // the electorate is not final yet
+		case e == nil:
+			return nil, decider.Refuse("decision/not-in-electorate", "participant", who)
+		case !hasVote(e):
+			return nil, decider.Refuse("decision/no-vote", "participant", who)
 		}
 
 		events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeGiven{Participant: who}))
@@ -58,13 +60,14 @@ func givePaperCodes(s *State, c *commandv1.GivePaperCodes, roll Roll, at *timest
 }
 
 // takeBackPaperCodes ends codes. It ignores participants without one.
-func takeBackPaperCodes(s *State, c *commandv1.TakeBackPaperCodes, at *timestamppb.Timestamp) (events []*eventv1.Event, err error) {
+func takeBackPaperCodes(s *State, c *commandv1.TakeBackPaperCodes, at *timestamppb.Timestamp) []*eventv1.Event {
+	var events []*eventv1.Event
 	for i, who := range c.Participants {
 		if s.PaperCodeOf(who) > 0 && !slices.Contains(c.Participants[:i], who) {
 			events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeTakenBack{Participant: who}))
 		}
 	}
-	return events, nil
+	return events
 }
 
 // PaperCodeOf returns the commit that gave the participant's valid code, or 0 if they have none.
@@ -94,5 +97,6 @@ func (s *State) endPaperCode(participant string) {
 
 func (s *State) foldPaperCode(participant string, at time.Time, f decider.Fact) {
 	s.endPaperCode(participant)
-	s.PaperCodes = append(slices.Clip(s.PaperCodes), PaperCode{Participant: participant, GivenBy: f.Actor.GetParticipant(), At: at, Seq: f.Seq})
+	code := PaperCode{Participant: participant, GivenBy: f.Actor.GetParticipant(), At: at, Seq: f.Seq}
+	s.PaperCodes = append(slices.Clip(s.PaperCodes), code)
 }

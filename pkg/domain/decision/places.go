@@ -16,29 +16,32 @@ const maxUnindexed = 64
 // indexElectors indexes an electorate. It returns nil if a participant is listed twice, as in some old records; lookups
 // are then linear.
 func indexElectors(electors []*eventv1.Elector) Places {
-	p := make(Places, len(electors))
+	places := make(Places, len(electors))
 	for i, e := range slices.Backward(electors) {
-		p[e.Participant] = i
+		places[e.Participant] = i
 	}
 
-	if len(p) < len(electors) {
+	if len(places) < len(electors) {
 		return nil
 	}
 
-	return p
+	return places
 }
 
-// indexOfElector returns the participant's index in the electorate, or -1. It searches linearly if the index does not fit
-// Electors, as in a copy with a hypothetical electorate.
+// indexOfElector returns the participant's index in the electorate, or -1. It searches linearly if the index does not
+// fit Electors, as in a copy with a hypothetical electorate.
 func (s *State) indexOfElector(participant string) int {
-	n := len(s.electorIndex)
-	if i, ok := s.electorIndex[participant]; ok && i < len(s.Electors) && s.Electors[i].Participant == participant {
+	i, indexed := s.electorIndex[participant]
+	if indexed && i < len(s.Electors) && s.Electors[i].Participant == participant {
 		return i
-	} else if ok || n > len(s.Electors) || n > 0 && s.electorIndex[s.Electors[n-1].Participant] != n-1 {
-		n = 0
 	}
 
-	for i := n; i < len(s.Electors); i++ {
+	start := len(s.electorIndex)
+	if indexed || start > len(s.Electors) || start > 0 && s.electorIndex[s.Electors[start-1].Participant] != start-1 {
+		start = 0
+	}
+
+	for i := start; i < len(s.Electors); i++ {
 		if s.Electors[i].Participant == participant {
 			return i
 		}

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 
@@ -18,14 +19,13 @@ type Poll struct {
 	conditions []condition
 	veto       []bool
 	required   []bool
-	// mustFor is the number of people whose vote for is required. The rule cannot pass if one of them is not a
-	// voter.
-	mustFor      int
-	chair        int
-	holder       int
-	index        map[string]int
-	quorate      bool
-	votedAndLeft []bool // by voter, nil if none: voted and then left, but counts for thresholds over those present
+	// requiredVoters counts the people whose vote for is required. The rule cannot pass if one of them is not a voter.
+	requiredVoters int
+	chair          int
+	holder         int
+	index          map[string]int
+	quorate        bool
+	votedAndLeft   []bool // by voter, nil if none: voted and then left, but counts for thresholds over those present
 }
 
 // Voter is one elector with a vote.
@@ -41,30 +41,30 @@ type thresholdKind int
 
 const (
 	moreThanHalf thresholdKind = iota
-	votes                      // at least num
-	share                      // at least num/den of the base
-	all                        // every vote: unanimity, consent
+	atLeastVotes               // at least num
+	atLeastShare               // at least num/den of the base
+	everyVote                  // every vote: unanimity, consent
 )
 
 // condition is one threshold over some of the voters.
 type condition struct {
-	of            []string // the constituencies that it covers, without duplicates; nil: everyone
-	in            []bool
-	kind          thresholdKind
-	num, den      uint64
-	base          eventv1.Base
-	members       int
-	memberWeight  uint64
-	presentWeight uint64
-	partial       bool // some members are left out, so votes for and against cannot split the base equally
-	minPresent    int
+	constituencies []string // the constituencies that it covers, without duplicates; nil: everyone
+	covers         []bool
+	kind           thresholdKind
+	num, den       uint64
+	base           eventv1.Base
+	members        int
+	memberWeight   uint64
+	presentWeight  uint64
+	partial        bool // some members are left out, so votes for and against cannot split the base equally
+	minPresent     int
 }
 
 // NewPoll applies a rule to an electorate. It omits recused electors and electors without a binding standing.
 func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
-	p := &Poll{rule: r, chair: -1, holder: -1, index: make(map[string]int, len(electors)), Voters: make([]Voter, 0, len(electors))}
+	p := &Poll{rule: r, index: make(map[string]int, len(electors)), Voters: make([]Voter, 0, len(electors))}
 	for _, e := range electors {
-		if !Binding(e.Standing) || e.Recused {
+		if !hasVote(e) {
 			continue
 		}
 		p.index[e.Participant] = len(p.Voters)
@@ -73,7 +73,9 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		p.required = append(p.required, slices.Contains(r.GetRequiresFor(), e.Participant))
 	}
 
-	p.chair, p.holder, p.mustFor = p.Index(r.GetChair()), p.Index(r.GetHolder()), len(distinct(r.GetRequiresFor()))
+	p.chair, p.holder = p.Index(r.GetChair()), p.Index(r.GetHolder())
+	p.requiredVoters = len(distinct(r.GetRequiresFor()))
+
 	switch r.GetMethod() {
 	case eventv1.Method_METHOD_CONSTITUENCIES:
 		for _, c := range r.Constituencies {
@@ -84,29 +86,24 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		}
 	case eventv1.Method_METHOD_MAJORITY:
 		p.addCondition(r.Threshold, r.Base, 0)
-	case eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS, eventv1.Method_METHOD_RANKED: // counted in choosing.go
+	case eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS,
+		eventv1.Method_METHOD_RANKED: // counted in choosing.go
 	default:
 		p.addCondition(nil, r.GetBase(), 0)
-		p.conditions[0].kind = all
+		p.conditions[0].kind = everyVote
 	}
 
 	p.quorate = p.Quorate(nil)
 	return p
 }
 
-// represented reports whether an elector or the holder of their proxy is present.
+// represented reports whether an elector or the holder of their proxy is present; see HolderThere.
 func represented(electors []*eventv1.Elector, e *eventv1.Elector) bool {
-	return e.Present || holderPresent(electors, e)
-}
-
-// holderPresent reports whether the holder of an elector's proxy is present. A holder outside the electorate counts as
-// present.
-func holderPresent(electors []*eventv1.Elector, e *eventv1.Elector) bool {
-	if e.Proxy == nil {
-		return false
+	if e.Present || e.Proxy == nil {
+		return e.Present
 	}
-	holder := slices.IndexFunc(electors, func(x *eventv1.Elector) bool { return x.Participant == e.Proxy.To })
-	return holder < 0 || electors[holder].Present
+	holder := findElector(electors, e.Proxy.To)
+	return holder == nil || holder.Present
 }
 
 // HolderThere reports whether the holder of an elector's proxy is present. A holder outside the electorate counts as
@@ -120,24 +117,24 @@ func (s *State) HolderThere(e *eventv1.Elector) bool {
 }
 
 // addCondition adds a threshold over the named constituencies, or over everyone when none is named.
-func (p *Poll) addCondition(t *eventv1.Threshold, base eventv1.Base, minPresent int, of ...string) {
-	c := condition{of: distinct(of), base: base, minPresent: minPresent, in: make([]bool, len(p.Voters))}
-	if c.base == eventv1.Base_BASE_UNSPECIFIED {
-		c.base = eventv1.Base_BASE_CAST
+func (p *Poll) addCondition(t *eventv1.Threshold, base eventv1.Base, minPresent int, constituencies ...string) {
+	c := condition{
+		constituencies: distinct(constituencies), covers: make([]bool, len(p.Voters)),
+		base: cmp.Or(base, eventv1.Base_BASE_CAST), minPresent: minPresent,
 	}
 
-	switch x := t.GetOf().(type) {
+	switch threshold := t.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
-		c.kind, c.num = votes, x.Votes
+		c.kind, c.num = atLeastVotes, threshold.Votes
 	case *eventv1.Threshold_Fraction:
-		c.kind, c.num, c.den = share, uint64(x.Fraction.Numerator), uint64(x.Fraction.Denominator)
+		c.kind, c.num, c.den = atLeastShare, uint64(threshold.Fraction.Numerator), uint64(threshold.Fraction.Denominator)
 	}
 
 	for i, v := range p.Voters {
-		if len(of) > 0 && !slices.Contains(of, v.Constituency) {
+		if len(constituencies) > 0 && !slices.Contains(constituencies, v.Constituency) {
 			continue
 		}
-		c.in[i] = true
+		c.covers[i] = true
 		c.members++
 		c.memberWeight += v.Weight
 		if v.Here {
@@ -157,7 +154,7 @@ func (p *Poll) countDeparted(i int) {
 
 	p.votedAndLeft[i] = true
 	for k := range p.conditions {
-		if p.conditions[k].in[i] {
+		if p.conditions[k].covers[i] {
 			p.conditions[k].presentWeight += p.Voters[i].Weight
 		}
 	}
@@ -174,8 +171,8 @@ func (p *Poll) Index(participant string) int {
 	return -1
 }
 
-// heads counts the voters of a constituency.
-func (p *Poll) heads(constituency string) int {
+// countVoters counts the voters of a constituency.
+func (p *Poll) countVoters(constituency string) int {
 	n := 0
 	for _, v := range p.Voters {
 		if v.Constituency == constituency {
@@ -189,10 +186,10 @@ func (p *Poll) heads(constituency string) int {
 // those present, or a voter has a veto, which has no effect unless they vote.
 func (p *Poll) DependsOnTurnout() bool {
 	for _, c := range p.conditions {
-		if c.kind == all && c.base == eventv1.Base_BASE_CAST && p.rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY {
+		if c.kind == everyVote && c.base == eventv1.Base_BASE_CAST && p.rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY {
 			return true
 		}
-		if (c.kind == moreThanHalf || c.kind == share) && c.base != eventv1.Base_BASE_MEMBERS {
+		if (c.kind == moreThanHalf || c.kind == atLeastShare) && c.base != eventv1.Base_BASE_MEMBERS {
 			return true
 		}
 	}
@@ -207,6 +204,17 @@ type Result struct {
 	Tally   Tally
 	// Among lists the adopted or tied options; nil for a yes/no question.
 	Among *Among
+}
+
+// closing returns the event that closes a vote with this result.
+func (r Result) closing(stated eventv1.Outcome) *eventv1.VotingClosed {
+	closed := &eventv1.VotingClosed{Outcome: r.Outcome, Reason: r.Reason, Stated: stated}
+	if r.Among != nil {
+		closed.Winners, closed.Tied = r.Among.Winners, r.Among.Tied
+	} else {
+		closed.Tally = r.Tally.message()
+	}
+	return closed
 }
 
 // Among lists the adopted options in the order in which they won, or the tied options that leave the decision open.
@@ -233,8 +241,8 @@ type sums struct {
 
 func (p *Poll) newSums() *sums {
 	n := len(p.conditions)
-	both := make([]uint64, 2*n)
-	s := &sums{yes: both[:n], no: both[n:]}
+	weights := make([]uint64, 2*n)
+	s := &sums{yes: weights[:n], no: weights[n:]}
 	for _, v := range p.Voters {
 		if v.Here {
 			s.silent++
@@ -250,16 +258,23 @@ func (p *Poll) add(s *sums, i int, c eventv1.Choice, sign int) {
 		return
 	}
 
-	w := uint64(sign) * p.Voters[i].Weight // two's complement: adding the negative weight subtracts
+	weight := uint64(sign) * p.Voters[i].Weight // two's complement: adding the negative weight subtracts
 	switch c {
 	case eventv1.Choice_CHOICE_FOR:
-		s.total.For += w
-		p.addTo(s.yes, i, w)
+		s.total.For += weight
+		p.addToConditions(s.yes, i, weight)
+		s.headsFor += sign
+		if p.required[i] {
+			s.requiredFor += sign
+		}
 	case eventv1.Choice_CHOICE_AGAINST:
-		s.total.Against += w
-		p.addTo(s.no, i, w)
+		s.total.Against += weight
+		p.addToConditions(s.no, i, weight)
+		if p.veto[i] {
+			s.vetoes += sign
+		}
 	default:
-		s.total.Abstain += w
+		s.total.Abstain += weight
 	}
 
 	s.answered += sign
@@ -267,32 +282,21 @@ func (p *Poll) add(s *sums, i int, c eventv1.Choice, sign int) {
 		s.silent -= sign
 	}
 
-	if c == eventv1.Choice_CHOICE_FOR {
-		s.headsFor += sign
-		if p.required[i] {
-			s.requiredFor += sign
-		}
-	}
-
-	if c == eventv1.Choice_CHOICE_AGAINST && p.veto[i] {
-		s.vetoes += sign
-	}
-
-	mine := c
+	current := c
 	if sign < 0 {
-		mine = eventv1.Choice_CHOICE_UNSPECIFIED
+		current = eventv1.Choice_CHOICE_UNSPECIFIED
 	}
 	if i == p.chair {
-		s.chair = mine
+		s.chair = current
 	}
 	if i == p.holder {
-		s.holder = mine
+		s.holder = current
 	}
 }
 
-func (p *Poll) addTo(sums []uint64, i int, weight uint64) {
+func (p *Poll) addToConditions(sums []uint64, i int, weight uint64) {
 	for k := range p.conditions {
-		if p.conditions[k].in[i] {
+		if p.conditions[k].covers[i] {
 			sums[k] += weight
 		}
 	}
@@ -317,11 +321,11 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
 	s := p.newSums()
 	s.total = Tally{For: t.GetTotal().GetFor(), Against: t.GetTotal().GetAgainst(), Abstain: t.GetTotal().GetAbstain()}
 	for k, c := range p.conditions {
-		if c.of == nil {
+		if c.constituencies == nil {
 			s.yes[k], s.no[k] = s.total.For, s.total.Against
 			continue
 		}
-		for _, code := range c.of {
+		for _, code := range c.constituencies {
 			s.yes[k] += t.GetByConstituency()[code].GetFor()
 			s.no[k] += t.GetByConstituency()[code].GetAgainst()
 		}
@@ -337,7 +341,7 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
 	// min_members_for with weights.
 	s.headsFor, s.answered = int(s.total.For), len(t.GetTookPart())
 	if s.answered == 0 { // old minutes that state only the totals of an open vote
-		s.answered = int(min(sum(t.GetTotal()), uint64(len(p.Voters))))
+		s.answered = int(min(tallyWeight(t.GetTotal()), uint64(len(p.Voters))))
 		s.silent = max(0, s.silent-s.answered)
 	}
 
@@ -347,28 +351,16 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
 // applyRule applies the rule to a count: first the quorum, then vetoes, thresholds and the tie rule.
 func (p *Poll) applyRule(s *sums) Result {
 	r := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Tally: s.total}
-	if p.rule == nil {
+	switch {
+	case p.rule == nil:
 		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
-		return r
-	}
-
-	if !p.quorate {
+	case !p.quorate:
 		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
-		return r
-	}
-
-	if s.answered == 0 {
+	case s.answered == 0:
 		r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
-		return r
-	}
-
-	if s.vetoes > 0 {
+	case s.vetoes > 0:
 		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_VETO
-		return r
-	}
-
-	switch p.rule.Method {
-	case eventv1.Method_METHOD_SOLE:
+	case p.rule.Method == eventv1.Method_METHOD_SOLE:
 		switch s.holder {
 		case eventv1.Choice_CHOICE_FOR:
 			r.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
@@ -377,41 +369,40 @@ func (p *Poll) applyRule(s *sums) Result {
 		default:
 			r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 		}
-	case eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS:
+	case ByObjection(p.rule):
 		switch {
 		case s.no[0] > 0:
 			r.Outcome = eventv1.Outcome_OUTCOME_REJECTED
-		case s.silent > 0:
-			// Silence is not consent: every voter present must answer.
+		case s.silent > 0: // silence is not consent: every voter present must answer
 			r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 		default:
 			r.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 		}
 	default:
-		r.Outcome, r.Reason = p.thresholds(s)
+		r.Outcome, r.Reason = p.applyThresholds(s)
 	}
 
-	if r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && p.lacksRequired(s) {
+	if r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && p.lacksRequiredVotes(s) {
 		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	}
 
 	return r
 }
 
-// lacksRequired reports whether too few people voted for, or a required vote for is missing.
-func (p *Poll) lacksRequired(s *sums) bool {
-	return s.headsFor < int(p.rule.MinMembersFor) || s.requiredFor < p.mustFor
+// lacksRequiredVotes reports whether too few people voted for, or a required vote for is missing.
+func (p *Poll) lacksRequiredVotes(s *sums) bool {
+	return s.headsFor < int(p.rule.MinMembersFor) || s.requiredFor < p.requiredVoters
 }
 
-// thresholds applies every condition. If none fails but some are tied, it applies the tie rule.
-func (p *Poll) thresholds(s *sums) (eventv1.Outcome, eventv1.OutcomeReason) {
-	if p.lacksRequired(s) { // rejected in any case, so a tie must not defer it
+// applyThresholds applies every condition. If none fails but some are tied, it applies the tie rule.
+func (p *Poll) applyThresholds(s *sums) (eventv1.Outcome, eventv1.OutcomeReason) {
+	if p.lacksRequiredVotes(s) { // rejected in any case, so a tie must not defer it
 		return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	}
 
 	tie := false
 	for k := range p.conditions {
-		switch p.conditions[k].passes(s.yes[k], s.no[k]) {
+		switch p.conditions[k].judge(s.yes[k], s.no[k]) {
 		case failed:
 			return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 		case tied:
@@ -441,17 +432,17 @@ const (
 	passed
 )
 
-// passes compares a count with its threshold. A tie means as many votes for as against, with no other weight in the
+// judge compares a count with its threshold. A tie means as many votes for as against, with no other weight in the
 // base.
-func (c *condition) passes(yes, no uint64) verdict {
+func (c *condition) judge(yes, no uint64) verdict {
 	base := c.baseWeight(yes, no)
 	ok := false
 	switch c.kind {
-	case votes:
+	case atLeastVotes:
 		ok = yes >= c.num
-	case share:
+	case atLeastShare:
 		ok = yes > 0 && atLeast(c.den, yes, c.num, base)
-	case all:
+	case everyVote:
 		ok = yes > 0 && yes == base
 	default:
 		if yes == no && 2*yes == base {
@@ -481,53 +472,28 @@ func (c *condition) baseWeight(yes, no uint64) uint64 {
 
 // atLeast reports whether a*b >= c*d, without overflow.
 func atLeast(a, b, c, d uint64) bool {
-	left, low := bits.Mul64(a, b)
-	right, lower := bits.Mul64(c, d)
-	return left > right || left == right && low >= lower
+	leftHigh, leftLow := bits.Mul64(a, b)
+	rightHigh, rightLow := bits.Mul64(c, d)
+	return leftHigh > rightHigh || leftHigh == rightHigh && leftLow >= rightLow
 }
 
 // Quorate reports whether enough voters are present, by head unless the quorum is by weight. without(i) excludes a
 // voter; nil excludes none.
 func (p *Poll) Quorate(without func(i int) bool) bool {
+	remains := func(i int) bool { return without == nil || !without(i) }
 	for k := range p.conditions {
 		c := &p.conditions[k]
-		if c.minPresent == 0 {
-			continue
-		}
-
-		here := 0
-		for i, v := range p.Voters {
-			if c.in[i] && v.Here && (without == nil || !without(i)) {
-				here++
-			}
-		}
-
-		if here < c.minPresent {
+		if c.minPresent > 0 && p.countPresent(func(i int) bool { return c.covers[i] && remains(i) }) < c.minPresent {
 			return false
 		}
 	}
 
-	q := p.rule.GetQuorum()
-	if q == nil {
-		return true
-	}
-
-	byConstituency := map[string]int{}
-	for i, v := range p.Voters {
-		if v.Here && (without == nil || !without(i)) {
-			byConstituency[v.Constituency]++
-		}
-	}
-
-	if p.attendance(without) < p.quorumNeeded() {
-		return false
-	}
-
-	for code, n := range q.Constituencies {
-		if byConstituency[code] < int(n) {
+	quorum := p.rule.GetQuorum()
+	for code, needed := range quorum.GetConstituencies() {
+		if p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code && remains(i) }) < int(needed) {
 			return false
 		}
 	}
 
-	return true
+	return quorum == nil || p.attendance(without) >= p.quorumNeeded()
 }

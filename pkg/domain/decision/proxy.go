@@ -14,8 +14,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Absent members give a proxy from their own device, or tell the facilitator, who enters it. The member can read it, end
-// it, or vote. A facilitator neither changes nor ends a proxy that the member gave.
+// Absent members give a proxy from their own device, or tell the facilitator, who enters it. The member can read it,
+// end it, or vote. A facilitator neither changes nor ends a proxy that the member gave.
 
 // givenBySelf reports whether the member gave the proxy of this elector.
 func givenBySelf(e *eventv1.Elector) bool {
@@ -23,19 +23,17 @@ func givenBySelf(e *eventv1.Elector) bool {
 }
 
 // enterProxies sets the recorder of each new proxy and keeps that of an existing one. It changes the given electors.
-//
-// Refusals: decision/proxy-to-recorder, decision/proxy-ended.
-func (s *State) enterProxies(lines []*eventv1.Elector, actor *eventv1.Actor, at time.Time) error {
+func (s *State) enterProxies(electors []*eventv1.Elector, actor *eventv1.Actor, at time.Time) error {
 	if !isLive(actor) { // imported minutes describe the past
 		return nil
 	}
 
-	before := map[string]*eventv1.Proxy{}
+	plannedProxies := map[string]*eventv1.Proxy{}
 	for _, e := range s.Planned {
-		before[e.Participant] = e.Proxy
+		plannedProxies[e.Participant] = e.Proxy
 	}
 
-	for _, e := range lines {
+	for _, e := range electors {
 		if e.Proxy == nil {
 			continue
 		}
@@ -44,8 +42,8 @@ func (s *State) enterProxies(lines []*eventv1.Elector, actor *eventv1.Actor, at 
 		}
 
 		e.Proxy.EnteredBy, e.Proxy.EnteredAt = actor.GetParticipant(), timestamppb.New(at)
-		if was := before[e.Participant]; was.GetTo() == e.Proxy.To {
-			e.Proxy.EnteredBy, e.Proxy.EnteredAt = was.EnteredBy, was.EnteredAt // unset in older records
+		if previous := plannedProxies[e.Participant]; previous.GetTo() == e.Proxy.To {
+			e.Proxy.EnteredBy, e.Proxy.EnteredAt = previous.EnteredBy, previous.EnteredAt // unset in older records
 		}
 		if cmp.Or(e.Proxy.EnteredBy, actor.GetParticipant()) == e.Proxy.To {
 			return decider.Refuse("decision/proxy-to-recorder", "participant", e.Participant)
@@ -55,102 +53,95 @@ func (s *State) enterProxies(lines []*eventv1.Elector, actor *eventv1.Actor, at 
 	return nil
 }
 
-// keepOwnProxies puts back the proxies that members gave and that a leader's lines leave out or change.
-func (s *State) keepOwnProxies(c *eventv1.Charter, lines []*eventv1.Elector, actor *eventv1.Actor) []*eventv1.Elector {
+// keepOwnProxies puts back the proxies that members gave and that a facilitator's list omits or changes.
+func (s *State) keepOwnProxies(
+	c *eventv1.Charter, electors []*eventv1.Elector, actor *eventv1.Actor,
+) []*eventv1.Elector {
 	if !isLive(actor) {
-		return lines
+		return electors
 	}
 
-	for _, was := range s.Planned {
-		if !givenBySelf(was) {
+	for _, planned := range s.Planned {
+		if !givenBySelf(planned) {
 			continue
 		}
 
-		line := proto.CloneOf(was)
-		if i := lineOf(lines, was.Participant); i >= 0 {
-			line = proto.CloneOf(lines[i])
-			line.Proxy = proto.CloneOf(was.Proxy)
-		} else if line.Standing = defaultStanding(c, was.Constituency); !admitsArrivals(c) {
+		elector := proto.CloneOf(planned)
+		if listed := findElector(electors, planned.Participant); listed != nil {
+			elector = proto.CloneOf(listed)
+			elector.Proxy = proto.CloneOf(planned.Proxy)
+		} else if admitsArrivals(c) {
+			elector.Standing = defaultStanding(c, planned.Constituency)
+		} else {
 			continue
 		}
 
-		if !line.Present && Binding(line.Standing) {
-			lines = withLine(lines, line)
+		if !elector.Present && Binding(elector.Standing) {
+			electors = withElector(electors, elector)
 		}
 	}
 
-	return lines
+	return electors
 }
 
 // withoutAbsentHolders ends the proxies that members gave to a person who is absent or gave a proxy too. Otherwise
 // the facilitator could not open the vote.
-func withoutAbsentHolders(lines []*eventv1.Elector, in *Room) []*eventv1.Elector {
-	for _, e := range lines {
+func withoutAbsentHolders(electors []*eventv1.Elector, room *Room) []*eventv1.Elector {
+	for _, e := range electors {
 		if !givenBySelf(e) {
 			continue
 		}
-		gone := in.AsOf != 0 && !in.here(e.Proxy.To)
-		if i := lineOf(lines, e.Proxy.To); i >= 0 {
-			gone = !lines[i].Present || lines[i].Proxy != nil
+		holderAbsent := room.AsOf != 0 && !room.isPresent(e.Proxy.To)
+		if holder := findElector(electors, e.Proxy.To); holder != nil {
+			holderAbsent = !holder.Present || holder.Proxy != nil
 		}
-		if gone {
-			lines = withoutProxy(lines, e.Participant)
+		if holderAbsent {
+			electors = withoutProxy(electors, e.Participant)
 		}
 	}
 
-	return lines
+	return electors
 }
 
 // giveProxy lets another person vote for a member who is away, before the vote or while it is open.
-//
-// Refusals: decision/not-open, decision/too-late, decision/not-your-ballot, decision/not-in-electorate,
-// decision/no-vote, decision/recused, decision/proxy-while-here, decision/own-ballot, decision/proxy-ended,
-// decision/proxy-to-oneself, decision/not-enrolled, decision/proxy-to-absent, decision/proxy-chain,
-// decision/paper-taken.
 func giveProxy(
-	s *State, c *commandv1.GiveProxy, actor *eventv1.Actor, in Room, at *timestamppb.Timestamp,
-) ([]*eventv1.Event, error) {
-	lines, err := s.linesForProxy(c.Participant, actor, at)
+	s *State, c *commandv1.GiveProxy, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
+) (proto.Message, error) {
+	electors, err := s.electorsForProxy(c.Participant, actor, at.AsTime())
 	if err != nil {
 		return nil, err
 	}
 
 	if s.Phase == Posed {
-		lines = s.expectedElectorate(lines, in)
+		electors = s.expectedElectorate(electors, room)
 	}
 
-	var line *eventv1.Elector
-	if i := lineOf(lines, c.Participant); i >= 0 {
-		line = proto.CloneOf(lines[i])
-	} else if s.Phase == Posed && admitsArrivals(s.Charter) {
-		line = s.electorFor(c.Participant, in.here(c.Participant), in.Roll)
+	elector := proto.CloneOf(findElector(electors, c.Participant))
+	if elector == nil && s.Phase == Posed && admitsArrivals(s.Charter) {
+		elector = s.electorFor(c.Participant, room.isPresent(c.Participant), room.Roll)
 	}
 
-	var holder *eventv1.Elector
-	if i := lineOf(lines, c.To); i >= 0 {
-		holder = lines[i]
-	}
-
-	holderHere := in.here(c.To)
-	if in.AsOf == 0 {
+	holder := findElector(electors, c.To)
+	holderHere := room.isPresent(c.To)
+	if room.AsOf == 0 {
 		holderHere = holder == nil || holder.Present
 	}
 
-	capacity, enrolled := in.Roll(c.To)
+	capacity, enrolled := room.Roll(c.To)
 	switch {
-	case line == nil:
+	case elector == nil:
 		return nil, decider.Refuse("decision/not-in-electorate", "participant", c.Participant)
-	case !Binding(line.Standing):
+	case !Binding(elector.Standing):
 		return nil, decider.Refuse("decision/no-vote", "participant", c.Participant)
-	case line.Recused:
+	case elector.Recused:
 		return nil, decider.Refuse("decision/recused", "participant", c.Participant)
-	case line.Present || in.canTakePart(c.Participant):
+	case elector.Present || room.canTakePart(c.Participant):
 		return nil, decider.Refuse("decision/proxy-while-here")
-	case s.Ballots[c.Participant].Signed && s.Ballots[c.Participant].Origin != byProxy:
+	case s.Ballots[c.Participant].Signed && s.Ballots[c.Participant].Origin != originProxy:
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.Participant)
 	case s.HasPaper(c.Participant):
 		return nil, decider.Refuse("decision/paper-taken")
-	case s.Box != nil && (line.Proxy != nil || s.proxiesEnded[c.Participant]): // the first holder's ballot is in the box
+	case s.Box != nil && (elector.Proxy != nil || s.proxiesEnded[c.Participant]): // the box has the first holder's ballot
 		return nil, decider.Refuse("decision/proxy-ended", "participant", c.Participant)
 	case c.To == c.Participant:
 		return nil, decider.Refuse("decision/proxy-to-oneself", "participant", c.Participant)
@@ -162,26 +153,27 @@ func giveProxy(
 		return nil, decider.Refuse("decision/proxy-chain", "participant", c.Participant)
 	}
 
-	if givenBySelf(line) && line.Proxy.To == c.To && line.Proxy.Instructed == c.Instructed {
+	if givenBySelf(elector) && elector.Proxy.To == c.To && elector.Proxy.Instructed == c.Instructed {
 		return nil, nil
 	}
 
-	line.Proxy = &eventv1.Proxy{
+	elector.Proxy = &eventv1.Proxy{
 		To: c.To, Instructed: c.Instructed, Constituency: capacity.Constituency, EnteredBy: c.Participant, EnteredAt: at,
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProxyGiven{Elector: line})}, nil
+	return &eventv1.ProxyGiven{Elector: elector}, nil
 }
 
-// proxyGiven folds the proxy of a member. It removes a ballot that another holder cast for them.
-func (s *State) proxyGiven(e *eventv1.Elector) {
+// foldProxy folds the proxy of a member. It removes a ballot that another holder cast for them.
+func (s *State) foldProxy(e *eventv1.Elector) {
 	if s.Phase == Posed {
-		s.Planned = withLine(s.Planned, e)
+		s.Planned = withElector(s.Planned, e)
 	} else {
-		if s.Ballots[e.Participant].Origin == byProxy && s.Standing(e.Participant).GetProxy().GetTo() != e.Proxy.GetTo() {
+		newHolder := s.Standing(e.Participant).GetProxy().GetTo() != e.Proxy.GetTo()
+		if s.Ballots[e.Participant].Origin == originProxy && newHolder {
 			delete(s.Ballots, e.Participant)
 		}
-		s.Electors = withLine(s.Electors, e)
+		s.Electors = withElector(s.Electors, e)
 	}
 
 	if s.proxiesEnded[e.Participant] {
@@ -190,17 +182,15 @@ func (s *State) proxyGiven(e *eventv1.Elector) {
 	}
 }
 
-// linesForProxy returns the lines in which a member can give or end their proxy now.
-func (s *State) linesForProxy(
-	participant string, actor *eventv1.Actor, at *timestamppb.Timestamp,
-) ([]*eventv1.Elector, error) {
-	lines := s.Electors
+// electorsForProxy returns the electorate in which a member can give or end their proxy now.
+func (s *State) electorsForProxy(participant string, actor *eventv1.Actor, at time.Time) ([]*eventv1.Elector, error) {
+	electors := s.Electors
 	switch {
 	case s.Phase == Posed:
-		lines = s.Planned
+		electors = s.Planned
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
-	case !s.ClosesAt.IsZero() && at.AsTime().After(s.ClosesAt):
+	case s.isPastDeadline(at):
 		return nil, decider.Refuse("decision/too-late")
 	}
 
@@ -208,31 +198,21 @@ func (s *State) linesForProxy(
 		return nil, decider.Refuse("decision/not-your-ballot")
 	}
 
-	return lines, nil
+	return electors, nil
 }
 
-// takeBackProxy ends the proxy of a member, before the vote or while it is open. Without a proxy there is nothing to end.
-func takeBackProxy(
-	s *State, c *commandv1.TakeBackProxy, actor *eventv1.Actor, at *timestamppb.Timestamp,
-) ([]*eventv1.Event, error) {
-	lines, err := s.linesForProxy(c.Participant, actor, at)
-	if err != nil {
+// takeBackProxy ends the proxy of a member, if there is one, before the vote or while it is open.
+func takeBackProxy(s *State, c *commandv1.TakeBackProxy, actor *eventv1.Actor, at time.Time) (proto.Message, error) {
+	electors, err := s.electorsForProxy(c.Participant, actor, at)
+	hasProxy := func(e *eventv1.Elector) bool { return e.Participant == c.Participant && e.Proxy != nil }
+	if err != nil || !slices.ContainsFunc(electors, hasProxy) {
 		return nil, err
 	}
-
-	if !slices.ContainsFunc(lines, func(e *eventv1.Elector) bool {
-		return e.Participant == c.Participant && e.Proxy != nil
-	}) {
-		return nil, nil
-	}
-
 	if s.HasPaper(c.Participant) { // no one can tell which ballot the holder cast with it
 		return nil, decider.Refuse("decision/paper-taken")
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProxyTakenBack{
-		Participant: c.Participant, WithoutVote: true,
-	})}, nil
+	return &eventv1.ProxyTakenBack{Participant: c.Participant, WithoutVote: true}, nil
 }
 
 // foldProxyEnd folds ProxyTakenBack. A member who votes in person counts as present.
@@ -257,31 +237,36 @@ func (s *State) foldProxyEnd(e *eventv1.ProxyTakenBack, f decider.Fact) {
 	delete(s.Ballots, e.Participant)
 }
 
-func lineOf(lines []*eventv1.Elector, participant string) int {
-	return slices.IndexFunc(lines, func(e *eventv1.Elector) bool { return e.Participant == participant })
+func electorPosition(electors []*eventv1.Elector, participant string) int {
+	return slices.IndexFunc(electors, func(e *eventv1.Elector) bool { return e.Participant == participant })
 }
 
-// withLine returns the lines with one replaced or added. The lines that it is given can belong to an event of the log.
-func withLine(lines []*eventv1.Elector, line *eventv1.Elector) []*eventv1.Elector {
-	lines = slices.Clone(lines)
-	if i := lineOf(lines, line.Participant); i >= 0 {
-		lines[i] = line
-		return lines
+// findElector returns the participant's entry, or nil.
+func findElector(electors []*eventv1.Elector, participant string) *eventv1.Elector {
+	if i := electorPosition(electors, participant); i >= 0 {
+		return electors[i]
 	}
-	return append(lines, line)
+	return nil
 }
 
-// withoutProxy returns the electors without the participant's proxy. It copies what it changes, because lines
-// belongs to a logged event.
-func withoutProxy(lines []*eventv1.Elector, participant string) []*eventv1.Elector {
-	i := lineOf(lines, participant)
-	if i < 0 || lines[i].Proxy == nil {
-		return lines
+// withElector returns a copy of the electors with one replaced or added, because they can belong to a logged event.
+func withElector(electors []*eventv1.Elector, elector *eventv1.Elector) []*eventv1.Elector {
+	electors = slices.Clone(electors)
+	if i := electorPosition(electors, elector.Participant); i >= 0 {
+		electors[i] = elector
+		return electors
+	}
+	return append(electors, elector)
+}
+
+// withoutProxy returns the electors without the participant's proxy. It copies what it changes, like withElector.
+func withoutProxy(electors []*eventv1.Elector, participant string) []*eventv1.Elector {
+	i := electorPosition(electors, participant)
+	if i < 0 || electors[i].Proxy == nil {
+		return electors
 	}
 
-	lines = slices.Clone(lines)
-	lines[i] = proto.CloneOf(lines[i])
-	lines[i].Proxy = nil
-
-	return lines
+	elector := proto.CloneOf(electors[i])
+	elector.Proxy = nil
+	return withElector(electors, elector)
 }

@@ -28,29 +28,29 @@ type Rewrite struct {
 	Because decider.Words
 }
 
-// replace returns the rewrite that a fact begins, or nil if the decision was not closed. A further correction before
-// the vote is closed again continues the earlier rewrite.
-func (s *State) replace(f decider.Fact) *Rewrite {
+// beginRewrite returns the rewrite that a fact begins, or nil if the decision was not closed. A further correction
+// before the vote is closed again continues the earlier rewrite.
+func (s *State) beginRewrite(f decider.Fact) *Rewrite {
 	if s.Phase != Closed {
 		return s.replacing
 	}
-	was := *s
-	was.Rewrites, was.Corrected, was.replacing = nil, nil, nil
-	return &Rewrite{Was: &was, At: f.RecordedAt, Seq: f.Seq, Actor: f.Actor}
+	previous := *s
+	previous.Rewrites, previous.Corrected, previous.replacing = nil, nil, nil
+	return &Rewrite{Was: &previous, At: f.RecordedAt, Seq: f.Seq, Actor: f.Actor}
 }
 
-// replaced keeps a correction once the vote is closed again; as a rewrite only if it changed the rule or a vote.
-func (s *State) replaced() {
-	r := s.replacing
+// endRewrite stores a correction once the vote is closed again; as a rewrite only if it changed the rule or a vote.
+func (s *State) endRewrite() {
+	rewrite := s.replacing
 	s.replacing = nil
 
-	if r == nil {
+	if rewrite == nil {
 		return
 	}
 
-	s.Corrected = append(slices.Clip(s.Corrected), *r)
-	if rule, votes := r.Changed(s); rule || votes {
-		s.Rewrites = append(slices.Clip(s.Rewrites), *r)
+	s.Corrected = append(slices.Clip(s.Corrected), *rewrite)
+	if rule, votes := rewrite.Changed(s); rule || votes {
+		s.Rewrites = append(slices.Clip(s.Rewrites), *rewrite)
 	}
 }
 
@@ -75,19 +75,19 @@ func (s *State) sameVotes(other *State) bool {
 }
 
 // SettledCharter returns the charter whose rule was replaced too late. late is false if none was. For a vote held in
-// Tavolo it is the one at the opening, which may have no rule. Minutes of a past meeting can get their first rule at any
-// time, and corrections within SettledAfter.
+// Tavolo it is the one at the opening, which may have no rule. Minutes of a past meeting can get their first rule at
+// any time, and corrections within SettledAfter.
 func (s *State) SettledCharter() (charter *eventv1.Charter, late bool) {
-	var first time.Time
+	var firstRuleAt time.Time
 	for _, r := range s.Rewrites {
-		was := r.Was.Charter
-		if first.IsZero() && was.GetRule() != nil {
-			first = r.Was.RuleRecordedAt
+		previous := r.Was.Charter
+		if firstRuleAt.IsZero() && previous.GetRule() != nil {
+			firstRuleAt = r.Was.RuleRecordedAt
 		}
-		if sameTerms(was, s.Charter) || !s.heldHere && (was.GetRule() == nil || r.At.Sub(first) <= SettledAfter) {
-			continue
+		inTime := !s.heldHere && (previous.GetRule() == nil || r.At.Sub(firstRuleAt) <= SettledAfter)
+		if !inTime && !sameTerms(previous, s.Charter) {
+			return previous, true
 		}
-		return was, true
 	}
 
 	return nil, false
@@ -100,19 +100,22 @@ func (s *State) Under(charter *eventv1.Charter) *State {
 		return nil
 	}
 
-	c := s.Clone()
-	c.Rewrites, c.Charter = nil, &eventv1.Charter{}
+	trial := s.Clone()
+	trial.Rewrites, trial.Charter = nil, &eventv1.Charter{}
 	if s.Charter != nil {
-		c.Charter = proto.CloneOf(s.Charter)
+		trial.Charter = proto.CloneOf(s.Charter)
 	}
 
-	c.Charter.Rule, c.Charter.Ratification = rule, charter.GetRatification()
-	c.Charter.PrecommittedBy = charter.GetPrecommittedBy()
-	c.ShortAtOpening = asksPresence(rule) && !NewPoll(rule, c.withUnnamed(c.AtOpening)).Quorate(nil)
-	if c.Secret == nil && c.Box == nil || len(c.Options) == 0 {
-		r := c.outcome(c.StatedOutcome)
-		c.Outcome, c.OutcomeReason, c.Tally = r.Outcome, r.Reason, r.Tally.message()
+	trial.Charter.Rule, trial.Charter.Ratification = rule, charter.GetRatification()
+	trial.Charter.PrecommittedBy = charter.GetPrecommittedBy()
+	trial.checkOpeningQuorum()
+	if trial.Secret == nil && trial.Box == nil || len(trial.Options) == 0 {
+		trial.setResult(trial.outcome(trial.StatedOutcome))
 	}
 
-	return c
+	return trial
+}
+
+func (s *State) setResult(r Result) {
+	s.Outcome, s.OutcomeReason, s.Tally = r.Outcome, r.Reason, r.Tally.message()
 }

@@ -32,7 +32,7 @@ type Amendment struct {
 	Round int
 }
 
-func beginRound(s *State, c *commandv1.BeginRound, at *timestamppb.Timestamp, event func(proto.Message) []*eventv1.Event) ([]*eventv1.Event, error) {
+func beginRound(s *State, c *commandv1.BeginRound, at time.Time) (proto.Message, error) {
 	if !ByObjection(s.Charter.GetRule()) {
 		return nil, decider.Refuse("decision/rounds-only-by-consent")
 	}
@@ -47,16 +47,16 @@ func beginRound(s *State, c *commandv1.BeginRound, at *timestamppb.Timestamp, ev
 	case s.Phase == Posed && consent:
 		return nil, decider.Refuse("decision/open-voting-first")
 	case s.Phase == Open && consent:
-		if err := s.checkNewRound(at.AsTime()); err != nil {
+		if err := s.checkNewRound(at); err != nil {
 			return nil, err
 		}
 	case s.Phase == Open && c.Round != eventv1.Round_ROUND_AMEND:
 		return nil, decider.Refuse("decision/everyone-is-asked")
-	case s.Phase == Open && !s.objected():
+	case s.Phase == Open && !s.anyObjection():
 		return nil, decider.Refuse("decision/nobody-objects")
 	}
 
-	return event(&eventv1.RoundBegun{Round: c.Round}), nil
+	return &eventv1.RoundBegun{Round: c.Round}, nil
 }
 
 // checkNewRound refuses another consent round while an objection is unanswered, and after the deadline. A changed text
@@ -68,33 +68,35 @@ func (s *State) checkNewRound(at time.Time) error {
 	if len(s.Objectors()) > 0 || s.Secret.GetTotal().GetAgainst() > 0 {
 		return decider.Refuse("decision/objections-unanswered")
 	}
-	if !s.ClosesAt.IsZero() && at.After(s.ClosesAt) {
+	if s.isPastDeadline(at) {
 		return decider.Refuse("decision/too-late")
 	}
 
 	return nil
 }
 
-func amendProposal(s *State, c *commandv1.AmendProposal, roll Roll, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func amendProposal(
+	s *State, c *commandv1.AmendProposal, roll Roll, at *timestamppb.Timestamp,
+) ([]*eventv1.Event, error) {
 	switch {
 	case s.Phase == Closed, s.Phase == Open && !ByObjection(s.Charter.GetRule()):
 		return nil, decider.Refuse("decision/text-frozen")
-	case s.Phase == Open && !s.objected():
+	case s.Phase == Open && !s.anyObjection():
 		return nil, decider.Refuse("decision/nobody-objects")
 	case c.Text.GetSealed() == nil:
 		return nil, decider.Refuse("decision/text-missing")
 	}
 
-	if err := enrolled(roll, c.Objector); err != nil {
+	if err := checkEnrolled(roll, c.Objector); err != nil {
 		return nil, err
 	}
 
-	events := []*eventv1.Event{eventv1.NewEvent(at, &eventv1.ProposalAmended{Text: c.Text.GetSealed(), TakesUp: c.TakesUp, Objector: c.Objector})}
+	amended := &eventv1.ProposalAmended{Text: c.Text.GetSealed(), TakesUp: c.TakesUp, Objector: c.Objector}
 	if slices.Contains(s.Objectors(), c.Objector) {
-		events = append(events, eventv1.NewEvent(at, &eventv1.ActRecorded{Kind: integrated, Objector: c.Objector}))
+		return decider.Events(at, amended, &eventv1.ActRecorded{Kind: objectionIntegrated, Objector: c.Objector}), nil
 	}
 
-	return events, nil
+	return decider.Events(at, amended), nil
 }
 
 // Objectors returns the voters with an open objection, in the order of the electorate: an unsettled ballot against,
@@ -104,14 +106,14 @@ func (s *State) Objectors() []string {
 		return nil
 	}
 
-	var who []string
+	var objectors []string
 	for _, v := range s.Poll().Voters {
 		if s.Choice(v.Participant) == eventv1.Choice_CHOICE_AGAINST || s.objectsWithoutBallot(v.Participant) {
-			who = append(who, v.Participant)
+			objectors = append(objectors, v.Participant)
 		}
 	}
 
-	return who
+	return objectors
 }
 
 // objectsWithoutBallot reports whether the objector's last act of this round raised an objection, without a ballot
@@ -120,14 +122,14 @@ func (s *State) objectsWithoutBallot(objector string) bool {
 	for _, a := range slices.Backward(s.Acts) {
 		if IsObjection(a.Kind) && a.Objector == objector && a.Round == s.ConsentRound {
 			b, cast := s.Ballots[objector]
-			return a.Kind == raised && (!cast || a.Number >= b.Acts)
+			return a.Kind == objectionRaised && (!cast || a.Number >= b.Acts)
 		}
 	}
 	return false
 }
 
-// objected reports whether a voter objected since the last consent round began.
-func (s *State) objected() bool {
+// anyObjection reports whether a voter objected since the last consent round began.
+func (s *State) anyObjection() bool {
 	for _, v := range s.Poll().Voters {
 		if s.Ballots[v.Participant].Choice == eventv1.Choice_CHOICE_AGAINST {
 			return true
@@ -156,15 +158,14 @@ func (s *State) foldRound(r eventv1.Round, at time.Time) {
 	s.ConsentRound++
 	s.Reworded = false
 	s.Ballots, s.Secret, s.SecretSeq = nil, nil, 0
+	s.Claimed, s.ClaimedSeq = eventv1.Outcome_OUTCOME_UNSPECIFIED, 0
 	s.clearMergedBallots()
 
-	s.Claimed, s.ClaimedSeq = eventv1.Outcome_OUTCOME_UNSPECIFIED, 0
-	if !s.ClosesAt.IsZero() && at.After(s.ClosesAt) {
+	if s.isPastDeadline(at) {
 		s.ClosesAt = time.Time{}
 	}
 }
 
-// foldAmendment folds ProposalAmended.
 func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 	s.Proposal = f.Words("text", e.Text)
 	s.Amendments = append(s.Amendments, Amendment{
@@ -185,25 +186,25 @@ type Again struct {
 
 // AskedAgain explains the latest consent round. It returns nil if there was at most one.
 func (s *State) AskedAgain() *Again {
-	last := s.ConsentRound - 1
-	if last < 1 {
+	previousRound := s.ConsentRound - 1
+	if previousRound < 1 {
 		return nil
 	}
 
 	again := &Again{Before: s.Question}
 	for _, a := range s.Amendments {
-		if a.Round < last {
+		if a.Round < previousRound {
 			again.Before = a.Text
 		}
-		again.Changed = again.Changed || a.Round == last
+		again.Changed = again.Changed || a.Round == previousRound
 	}
 
 	for _, a := range s.Acts {
-		if a.Round != last || a.Kind != raised && a.Kind != withdrawn {
+		if a.Round != previousRound || a.Kind != objectionRaised && a.Kind != objectionWithdrawn {
 			continue
 		}
 		again.Objections = slices.DeleteFunc(again.Objections, func(b Act) bool { return b.Objector == a.Objector })
-		if a.Kind == raised {
+		if a.Kind == objectionRaised {
 			again.Objections = append(again.Objections, a)
 		}
 	}

@@ -37,17 +37,17 @@ func (s *State) SecondCharter(wanted *eventv1.Charter, now time.Time) (*eventv1.
 		return nil, decider.Refuse("decision/no-second-call")
 	}
 
-	from := s.OpenedAt.Add(time.Duration(second.AfterMinutes) * time.Minute)
-	if now.Before(from) {
-		minutes := int((from.Sub(now) + time.Minute - 1) / time.Minute)
+	earliest := s.OpenedAt.Add(time.Duration(second.AfterMinutes) * time.Minute)
+	if now.Before(earliest) {
+		minutes := int((earliest.Sub(now) + time.Minute - 1) / time.Minute)
 		return nil, decider.Refuse("decision/second-call-early", "minutes", strconv.Itoa(minutes))
 	}
 
-	c := proto.CloneOf(s.Charter)
-	c.Rule.Quorum, c.Rule.SecondCall, c.Rule.Call = proto.CloneOf(second.Quorum), nil, SecondCall
-	c.Implementer, c.Due = wanted.GetImplementer(), wanted.GetDue()
+	charter := proto.CloneOf(s.Charter)
+	charter.Rule.Quorum, charter.Rule.SecondCall, charter.Rule.Call = proto.CloneOf(second.Quorum), nil, SecondCall
+	charter.Implementer, charter.Due = wanted.GetImplementer(), wanted.GetDue()
 
-	return c, nil
+	return charter, nil
 }
 
 // SameVoters reports whether a listed electorate has the same voters, with the same weights, as this first call.
@@ -59,28 +59,28 @@ func (s *State) SameVoters(electors []*eventv1.Elector) bool {
 		weight   uint64
 	}
 
-	votes := func(of []*eventv1.Elector) (all []vote) {
-		for _, e := range of {
-			if Binding(e.Standing) && !e.Recused {
-				all = append(all, vote{e.Participant, e.Standing, max(e.Weight, 1)})
+	sortedVotes := func(list []*eventv1.Elector) (votes []vote) {
+		for _, e := range list {
+			if hasVote(e) {
+				votes = append(votes, vote{e.Participant, e.Standing, max(e.Weight, 1)})
 			}
 		}
-		slices.SortFunc(all, func(a, b vote) int { return cmp.Compare(a.who, b.who) })
-		return all
+		slices.SortFunc(votes, func(a, b vote) int { return cmp.Compare(a.who, b.who) })
+		return votes
 	}
 
-	return slices.Equal(votes(s.AtOpening), votes(electors))
+	return slices.Equal(sortedVotes(s.AtOpening), sortedVotes(electors))
 }
 
 // SameOptions reports whether a second call offers the options of this first one.
-func (s *State) SameOptions(among []*commandv1.Option) bool {
-	return slices.EqualFunc(s.Options, among, func(a Option, b *commandv1.Option) bool { return a.ID == b.Id })
+func (s *State) SameOptions(offered []*commandv1.Option) bool {
+	return slices.EqualFunc(s.Options, offered, func(a Option, b *commandv1.Option) bool { return a.ID == b.Id })
 }
 
 // checkSecondCall refuses a second call without a first quorum, with a higher quorum than the first, or after a
 // second call.
 func checkSecondCall(r *eventv1.Rule) error {
-	if r.Call != 0 && r.Call != SecondCall || r.Call != 0 && r.SecondCall != nil {
+	if r.Call != 0 && (r.Call != SecondCall || r.SecondCall != nil) {
 		return decider.Refuse("decision/no-third-call")
 	}
 	if r.SecondCall == nil {
@@ -105,9 +105,13 @@ func LowerQuorum(second, first *eventv1.Quorum) bool {
 	if second.GetCount() > first.Count && first.Fraction == nil {
 		return false
 	}
-	if f, was := second.GetFraction(), first.Fraction; f != nil && (was == nil && first.Count == 0 ||
-		was != nil && uint64(f.Numerator)*uint64(was.Denominator) > uint64(was.Numerator)*uint64(f.Denominator)) {
-		return false
+
+	if share, firstShare := second.GetFraction(), first.Fraction; share != nil {
+		higher := firstShare != nil &&
+			uint64(share.Numerator)*uint64(firstShare.Denominator) > uint64(firstShare.Numerator)*uint64(share.Denominator)
+		if higher || firstShare == nil && first.Count == 0 {
+			return false
+		}
 	}
 
 	for code, n := range second.GetConstituencies() {

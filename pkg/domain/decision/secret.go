@@ -65,22 +65,23 @@ func checkBoxedElectors(c *eventv1.Charter, r *eventv1.Rule, electors []*eventv1
 
 	p := NewPoll(r, electors)
 	if len(p.Voters) < FewestInSecret {
-		return decider.Refuse("decision/secret-too-few", "there_are", strconv.Itoa(len(p.Voters)), "needs", strconv.Itoa(FewestInSecret))
+		return decider.Refuse("decision/secret-too-few",
+			"there_are", strconv.Itoa(len(p.Voters)), "needs", strconv.Itoa(FewestInSecret))
 	}
 	if slices.ContainsFunc(p.Voters, func(v Voter) bool { return v.Weight != 1 }) {
 		return decider.Refuse("decision/secret-weights")
 	}
 
 	for _, code := range r.Requires {
-		if has := p.heads(code); has < FewestInSecret {
-			return smallSide(code, has)
+		if voters := p.countVoters(code); voters < FewestInSecret {
+			return refuseSmallConstituency(code, voters)
 		}
 	}
 
 	for k := range p.conditions {
 		c := &p.conditions[k]
-		if c.of != nil && c.members < FewestInSecret {
-			return smallSide(c.of[0], c.members)
+		if c.constituencies != nil && c.members < FewestInSecret {
+			return refuseSmallConstituency(c.constituencies[0], c.members)
 		}
 		if c.needed(c.memberWeight) >= c.memberWeight {
 			return decider.Refuse("decision/secret-needs-everyone")
@@ -94,8 +95,9 @@ func checkBoxedElectors(c *eventv1.Charter, r *eventv1.Rule, electors []*eventv1
 	return nil
 }
 
-func smallSide(code string, has int) error {
-	return decider.Refuse("decision/secret-small-side", "constituency", code, "there_are", strconv.Itoa(has), "needs", strconv.Itoa(FewestInSecret))
+func refuseSmallConstituency(code string, voters int) error {
+	return decider.Refuse("decision/secret-small-side",
+		"constituency", code, "there_are", strconv.Itoa(voters), "needs", strconv.Itoa(FewestInSecret))
 }
 
 // castSecretBallot accepts or refuses a ballot for the box. Only the voter or the holder of their proxy can cast it;
@@ -106,7 +108,7 @@ func castSecretBallot(s *State, c *commandv1.CastSecretBallot, actor *eventv1.Ac
 		return decider.Refuse("decision/not-open")
 	case s.Box == nil:
 		return decider.Refuse("decision/no-box")
-	case !s.ClosesAt.IsZero() && at.AsTime().After(s.ClosesAt):
+	case s.isPastDeadline(at.AsTime()):
 		return decider.Refuse("decision/too-late")
 	case !inLiveMeeting(actor) || !s.mayCastFor(who, c.Participant):
 		return decider.Refuse("decision/not-your-ballot")
@@ -148,94 +150,99 @@ func (s *State) SelectionKept(given *eventv1.Selection) (*eventv1.Selection, err
 // cannot be matched. It omits ballots of people without a vote, and ballots cast under a proxy that the member has
 // ended.
 func (s *State) Draw(ballots []SecretBallot) *commandv1.Drawn {
-	d := &commandv1.Drawn{Box: s.Box.GetId()}
-	for _, b := range s.dropSecondBallots(s.drawPapers(d, ballots)) {
+	drawn := &commandv1.Drawn{Box: s.Box.GetId()}
+	for _, b := range s.dropSecondBallots(s.drawPapers(drawn, ballots)) {
 		e := s.Standing(b.Participant)
-		if e == nil || !Binding(e.Standing) || e.Recused || !b.InPerson && s.proxiesEnded[b.Participant] {
+		if !hasVote(e) || !b.InPerson && s.proxiesEnded[b.Participant] {
 			continue
 		}
-		d.Ballots = append(d.Ballots, &commandv1.DrawnBallot{Constituency: e.Constituency, Choice: b.Choice, Selection: b.Selection})
-		d.TookPart = append(d.TookPart, b.Participant)
-		d.Receipts = append(d.Receipts, b.Receipt)
+		drawn.Ballots = append(drawn.Ballots, &commandv1.DrawnBallot{
+			Constituency: e.Constituency, Choice: b.Choice, Selection: b.Selection,
+		})
+		drawn.TookPart = append(drawn.TookPart, b.Participant)
+		drawn.Receipts = append(drawn.Receipts, b.Receipt)
 		if b.InPerson && (e.Proxy != nil || !e.Present) {
-			d.CameForward = append(d.CameForward, b.Participant)
+			drawn.CameForward = append(drawn.CameForward, b.Participant)
 		}
 	}
 
-	said := func(b *commandv1.DrawnBallot) []byte {
+	encode := func(b *commandv1.DrawnBallot) []byte {
 		// Cannot fail: the message has no required fields.
 		data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(b)
 		return data
 	}
 
-	slices.SortFunc(d.Ballots, func(a, b *commandv1.DrawnBallot) int { return bytes.Compare(said(a), said(b)) })
-	slices.SortFunc(d.Receipts, bytes.Compare)
-	slices.Sort(d.TookPart)
-	slices.Sort(d.CameForward)
+	slices.SortFunc(drawn.Ballots, func(a, b *commandv1.DrawnBallot) int { return bytes.Compare(encode(a), encode(b)) })
+	slices.SortFunc(drawn.Receipts, bytes.Compare)
+	slices.Sort(drawn.TookPart)
+	slices.Sort(drawn.CameForward)
 
-	return d
+	return drawn
 }
 
 // countBox counts the ballots of the box. before are the events that the count relies on: people who voted in person
 // count as present.
 func (s *State) countBox(
-	d *commandv1.Drawn, at *timestamppb.Timestamp,
-) (before []*eventv1.Event, r Result, told *eventv1.BoxOpened) {
-	c := s.Clone()
-	told = &eventv1.BoxOpened{Receipts: d.Receipts, Papers: d.Papers, Telling: eventv1.Telling_TELLING_OUTCOME}
-	if len(d.Ballots) >= FewestInSecret {
-		told.TookPart = d.TookPart
-		for _, who := range d.CameForward {
+	drawn *commandv1.Drawn, at *timestamppb.Timestamp,
+) (before []*eventv1.Event, result Result, published *eventv1.BoxOpened) {
+	trial := s.Clone()
+	published = &eventv1.BoxOpened{
+		Receipts: drawn.Receipts, Papers: drawn.Papers, Telling: eventv1.Telling_TELLING_OUTCOME,
+	}
+	if len(drawn.Ballots) >= FewestInSecret {
+		published.TookPart = drawn.TookPart
+		for _, who := range drawn.CameForward {
 			before = append(before, s.inPersonEvents(who, at)...)
 		}
 		for _, e := range before {
-			Evolve(c, decider.Fact{Event: e})
+			Evolve(trial, decider.Fact{Event: e})
 		}
 	}
 
-	c.Secret = tallyBallots(d.Ballots)
-	c.Secret.TookPart = told.TookPart
+	trial.Secret = tallyBallots(drawn.Ballots)
+	trial.Secret.TookPart = published.TookPart
 	if len(s.Options) > 0 {
-		c.optionCount = s.countOptions(d.Ballots)
+		trial.optionCount = s.countOptions(drawn.Ballots)
 	}
 
-	r = c.outcome(eventv1.Outcome_OUTCOME_UNSPECIFIED)
-	if len(d.Ballots) < FewestInSecret {
-		if r.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION {
-			r.Reason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED // a tie would reveal the number of votes for
+	result = trial.outcome(eventv1.Outcome_OUTCOME_UNSPECIFIED)
+	if len(drawn.Ballots) < FewestInSecret {
+		if result.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION {
+			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED // a tie would reveal the number of votes for
 		}
-		return before, r, told
+		return before, result, published
 	}
 
-	backing, with := s.largestAgreement(c, d.Ballots)
+	backing, isBacked := trial.largestAgreement(drawn.Ballots)
 	switch {
-	case !nearlyUnanimous(backing, len(d.Ballots)):
-		told.Telling = eventv1.Telling_TELLING_TOTALS
+	case !nearlyUnanimous(backing, len(drawn.Ballots)):
+		published.Telling = eventv1.Telling_TELLING_TOTALS
 		// If the rule does not count constituencies, publishing their totals only sometimes would reveal something
 		// about them.
 		if s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_CONSTITUENCIES &&
-			canPublishParts(c.Secret.ByConstituency) {
-			told.ByConstituency = c.Secret.ByConstituency
+			canPublishParts(trial.Secret.ByConstituency) {
+			published.ByConstituency = trial.Secret.ByConstituency
 		}
-		told.Options = s.optionFigures(c.optionCount)
-	case with(r):
-		told.Telling = eventv1.Telling_TELLING_LARGE_MAJORITY
+		published.Options = s.optionFigures(trial.optionCount)
+	case isBacked(result):
+		published.Telling = eventv1.Telling_TELLING_LARGE_MAJORITY
 	}
 
-	return before, r, told
+	return before, result, published
 }
 
 // nearlyUnanimous reports whether a result is too close to unanimous to publish its totals. One differing ballot is not
 // enough to publish them: otherwise "a large majority" would always mean unanimity.
-func nearlyUnanimous(same, of int) bool { return of < fewBallots && same >= of-1 }
+func nearlyUnanimous(same, total int) bool { return total < fewBallots && same >= total-1 }
 
-// largestAgreement returns the largest number of ballots that back one answer, and a function that reports whether a result
-// is that answer.
-func (s *State) largestAgreement(c *State, ballots []*commandv1.DrawnBallot) (most int, with func(Result) bool) {
+// largestAgreement returns the largest number of ballots that back one answer, and a function that reports whether a
+// result is that answer.
+func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot) (most int, isBacked func(Result) bool) {
 	if len(s.Options) == 0 {
-		t := c.Secret.Total
+		t := s.Secret.Total
 		return int(max(t.For, t.Against, t.Abstain)), func(r Result) bool {
-			return r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && t.For > t.Against+t.Abstain || r.Outcome == eventv1.Outcome_OUTCOME_REJECTED && t.Against > t.For+t.Abstain
+			return r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && t.For > t.Against+t.Abstain ||
+				r.Outcome == eventv1.Outcome_OUTCOME_REJECTED && t.Against > t.For+t.Abstain
 		}
 	}
 
@@ -265,33 +272,33 @@ func (s *State) largestAgreement(c *State, ballots []*commandv1.DrawnBallot) (mo
 
 // tallyBallots tallies yes/no ballots, in total and by constituency.
 func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
-	t := &eventv1.TallyReported{Total: &eventv1.Tally{}, ByConstituency: map[string]*eventv1.Tally{}}
+	totals := &eventv1.TallyReported{Total: &eventv1.Tally{}, ByConstituency: map[string]*eventv1.Tally{}}
 	for _, b := range ballots {
-		if t.ByConstituency[b.Constituency] == nil {
-			t.ByConstituency[b.Constituency] = &eventv1.Tally{}
+		if totals.ByConstituency[b.Constituency] == nil {
+			totals.ByConstituency[b.Constituency] = &eventv1.Tally{}
 		}
 
-		for _, to := range []*eventv1.Tally{t.Total, t.ByConstituency[b.Constituency]} {
+		for _, tally := range []*eventv1.Tally{totals.Total, totals.ByConstituency[b.Constituency]} {
 			switch b.Choice {
 			case eventv1.Choice_CHOICE_FOR:
-				to.For++
+				tally.For++
 			case eventv1.Choice_CHOICE_AGAINST:
-				to.Against++
+				tally.Against++
 			case eventv1.Choice_CHOICE_ABSTAIN:
-				to.Abstain++
+				tally.Abstain++
 			}
 		}
 	}
 
-	return t
+	return totals
 }
 
 // canPublishParts reports whether totals by constituency can be published: either all or none, because the last would
 // follow from the others.
 func canPublishParts(parts map[string]*eventv1.Tally) bool {
 	for _, t := range parts {
-		if n, most := sum(t), max(t.For, t.Against, t.Abstain); n < FewestInSecret || most == n ||
-			nearlyUnanimous(int(most), int(n)) {
+		total, most := tallyWeight(t), max(t.For, t.Against, t.Abstain)
+		if total < FewestInSecret || most == total || nearlyUnanimous(int(most), int(total)) {
 			return false
 		}
 	}
@@ -299,32 +306,33 @@ func canPublishParts(parts map[string]*eventv1.Tally) bool {
 }
 
 func (s *State) countOptions(ballots []*commandv1.DrawnBallot) *options.Result {
-	r := Choosing(s.Charter.GetRule(), len(s.Options))
-	var all []options.Ballot
+	rule := Choosing(s.Charter.GetRule(), len(s.Options))
+	var countable []options.Ballot
 	for _, b := range ballots {
-		x := s.countableBallot(b.Selection, r.Method)
-		x.Side = b.Constituency
-		all = append(all, x)
+		ballot := s.countableBallot(b.Selection, rule.Method)
+		ballot.Side = b.Constituency
+		countable = append(countable, ballot)
 	}
 
-	return options.Count(r, all)
+	return options.Count(rule, countable)
 }
 
-func (s *State) optionFigures(count *options.Result) (all []*eventv1.OptionFigure) {
+func (s *State) optionFigures(count *options.Result) (figures []*eventv1.OptionFigure) {
 	if count == nil {
 		return nil
 	}
 	for i, id := range append(s.OptionIDs(), NoneOfThese) {
-		all = append(all, &eventv1.OptionFigure{Option: id, Votes: count.Figure(i)})
+		figures = append(figures, &eventv1.OptionFigure{Option: id, Votes: count.Figure(i)})
 	}
-	return all
+	return figures
 }
 
 // foldBox folds the published result of the box. Unpublished numbers are not stored here either.
 func (s *State) foldBox(e *eventv1.VotingClosed, f decider.Fact) {
 	s.Opened, s.secretClose = e.Box, e
 	if len(e.Box.TookPart) > 0 {
-		s.Secret, s.SecretSeq = &eventv1.TallyReported{Total: e.Tally, ByConstituency: e.Box.ByConstituency, TookPart: e.Box.TookPart}, f.Seq
+		s.Secret = &eventv1.TallyReported{Total: e.Tally, ByConstituency: e.Box.ByConstituency, TookPart: e.Box.TookPart}
+		s.SecretSeq = f.Seq
 	}
 	if len(s.Options) > 0 {
 		s.optionCount = s.countFromFigures(e.Box.Options, e, len(e.Box.Receipts))
@@ -332,46 +340,48 @@ func (s *State) foldBox(e *eventv1.VotingClosed, f decider.Fact) {
 }
 
 // countFromFigures rebuilds the count of a choice among options from its published figures, without the ballots.
-func (s *State) countFromFigures(told []*eventv1.OptionFigure, e *eventv1.VotingClosed, cast int) *options.Result {
-	r := &options.Result{Scores: make([]int64, len(s.Options)), Cast: int64(cast)}
-	for _, o := range told {
+func (s *State) countFromFigures(figures []*eventv1.OptionFigure, e *eventv1.VotingClosed, cast int) *options.Result {
+	result := &options.Result{Scores: make([]int64, len(s.Options)), Cast: int64(cast)}
+	for _, o := range figures {
 		if i := s.optionIndex(o.Option); i >= 0 {
-			r.Scores[i] = int64(o.Votes)
+			result.Scores[i] = int64(o.Votes)
 		} else {
-			r.NoneScore = int64(o.Votes)
+			result.NoneScore = int64(o.Votes)
 		}
 	}
 
 	for i, o := range s.Options {
 		if slices.Contains(e.Winners, o.ID) {
-			r.Winners = append(r.Winners, i)
+			result.Winners = append(result.Winners, i)
 		}
 		if slices.Contains(e.Tied, o.ID) {
-			r.Tied = append(r.Tied, i)
+			result.Tied = append(result.Tied, i)
 		}
 	}
 
-	return r
+	return result
 }
 
 // statedResult returns the result that minutes state for a secret choice among options. It cannot be counted
 // again.
 func (s *State) statedResult(c *commandv1.CloseVoting) (Result, error) {
-	r := Result{Outcome: c.Stated, Reason: eventv1.OutcomeReason_OUTCOME_REASON_STATED, Among: &Among{Winners: c.Winners}}
+	result := Result{
+		Outcome: c.Stated, Reason: eventv1.OutcomeReason_OUTCOME_REASON_STATED, Among: &Among{Winners: c.Winners},
+	}
 	for _, id := range c.Winners {
 		if s.optionIndex(id) < 0 {
-			return r, decider.Refuse("decision/option-unknown", "option", id)
+			return result, decider.Refuse("decision/option-unknown", "option", id)
 		}
 	}
 
 	if c.Stated == eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
+		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 	}
-	if (r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED) != (len(c.Winners) > 0) {
-		return r, decider.Refuse("decision/winners-and-outcome")
+	if (result.Outcome == eventv1.Outcome_OUTCOME_ADOPTED) != (len(c.Winners) > 0) {
+		return result, decider.Refuse("decision/winners-and-outcome")
 	}
 
-	return r, nil
+	return result, nil
 }
 
 // Told reports whether the totals of a vote are published. Those of a secret vote are not if they would reveal
@@ -383,17 +393,17 @@ func (s *State) Told() bool {
 // checkSecretCount refuses a correction that would change the result of a secret vote, because no ballots are left to
 // verify it.
 func (s *State) checkSecretCount(corrected *State) error {
-	was := s.secretClose
+	counted := s.secretClose
 	if s.Phase == Open && s.Box != nil {
 		return decider.Refuse("decision/secret-open")
 	}
-	if was == nil {
+	if counted == nil {
 		return nil
 	}
 
-	same := corrected.Outcome == was.Outcome && slices.Equal(corrected.Winners, was.Winners)
-	if was.Tally != nil {
-		same = same && proto.Equal(corrected.Tally, was.Tally)
+	same := corrected.Outcome == counted.Outcome && slices.Equal(corrected.Winners, counted.Winners)
+	if counted.Tally != nil {
+		same = same && proto.Equal(corrected.Tally, counted.Tally)
 	}
 	if !same {
 		return decider.Refuse("decision/secret-as-counted")
@@ -405,7 +415,8 @@ func (s *State) checkSecretCount(corrected *State) error {
 // Comparable reports whether fewer than FewestInSecret voters differ between this secret vote and an earlier one on
 // the same item. Comparing the two results could then reveal individual votes.
 func (s *State) Comparable(earlier *State) bool {
-	if !s.Charter.GetBoxed() || earlier.Opened == nil || earlier.Item != s.Item || s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq {
+	openedFirst := s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq
+	if !s.Charter.GetBoxed() || earlier.Opened == nil || earlier.Item != s.Item || openedFirst {
 		return false
 	}
 
@@ -414,29 +425,29 @@ func (s *State) Comparable(earlier *State) bool {
 		electors = s.Planned
 	}
 
-	had := map[string]bool{}
+	onlyEarlier := map[string]bool{}
 	for _, e := range earlier.Electors {
-		had[e.Participant] = Binding(e.Standing) && !e.Recused
+		onlyEarlier[e.Participant] = hasVote(e)
 	}
 
-	voters, others := 0, 0
+	voters, differing := 0, 0
 	for _, e := range electors {
-		if Binding(e.Standing) && !e.Recused {
+		if hasVote(e) {
 			voters++
-			if !had[e.Participant] {
-				others++
+			if !onlyEarlier[e.Participant] {
+				differing++
 			}
-			had[e.Participant] = false
+			onlyEarlier[e.Participant] = false
 		}
 	}
 
-	for _, left := range had {
-		if left {
-			others++
+	for _, missing := range onlyEarlier {
+		if missing {
+			differing++
 		}
 	}
 
-	return voters > 0 && others < FewestInSecret
+	return voters > 0 && differing < FewestInSecret
 }
 
 // votedSecretly reports whether the participant is published as having cast a secret ballot here.

@@ -16,22 +16,22 @@ func SourceID(source *eventv1.ConsultedSource) string {
 
 // AskedIn returns how many people of each constituency a source asked at least. Respondents count as asked, because
 // people can join a group after the opening, and minutes may not say who was asked.
-func AskedIn(source *eventv1.ConsultedSource) (all []*eventv1.ConstituencyCount) {
+func AskedIn(source *eventv1.ConsultedSource) (counts []*eventv1.ConstituencyCount) {
 	for _, c := range slices.Concat(source.Asked, source.AnsweredBy) {
-		at := slices.IndexFunc(all, func(a *eventv1.ConstituencyCount) bool { return a.Constituency == c.Constituency })
+		i := slices.IndexFunc(counts, func(a *eventv1.ConstituencyCount) bool { return a.Constituency == c.Constituency })
 		switch {
-		case at < 0:
-			all = append(all, proto.CloneOf(c))
+		case i < 0:
+			counts = append(counts, proto.CloneOf(c))
 		case IsComplete(source):
-			others := max(all[at].People-all[at].Employed, c.People-c.Employed)
-			all[at].Employed = max(all[at].Employed, c.Employed)
-			all[at].People = others + all[at].Employed
+			others := max(counts[i].People-counts[i].Employed, c.People-c.Employed)
+			counts[i].Employed = max(counts[i].Employed, c.Employed)
+			counts[i].People = others + counts[i].Employed
 		default:
-			all[at].People = max(all[at].People, c.People)
+			counts[i].People = max(counts[i].People, c.People)
 		}
 	}
 
-	return all
+	return counts
 }
 
 // IsComplete reports whether a source has the constituency and the employment of every person who answered.

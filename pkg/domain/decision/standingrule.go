@@ -39,7 +39,7 @@ func CheckStandingRule(r *eventv1.Rule) error {
 		return decider.Refuse("decision/lot-in-usual-rule") // the charter of each vote commits to a seed
 	}
 
-	return checkRule(withChair(r, "somebody"))
+	return checkRule(withChair(r, "chair"))
 }
 
 // withChair sets the chair who breaks ties, if the rule has one. Without a known chair, a tie defers the decision.
@@ -65,7 +65,7 @@ func (s *State) standingRuleEvent(
 	if s.Stated.GetRule() != nil || standing == nil || len(s.Options) > 0 {
 		return nil
 	}
-	if e := elector(electors, chair); e == nil || !Binding(e.Standing) || e.Recused {
+	if !hasVote(findElector(electors, chair)) {
 		chair = ""
 	}
 
@@ -75,7 +75,8 @@ func (s *State) standingRuleEvent(
 	}
 
 	charter.Rule = withChair(standing.Rule, chair)
-	if checkSecret(charter) != nil || checkFulfillable(charter.Rule, electors) != nil || checkSecretElectors(charter, electors) != nil {
+	if checkSecret(charter) != nil || checkFulfillable(charter.Rule, electors) != nil ||
+		checkSecretElectors(charter, electors) != nil {
 		return nil
 	}
 
@@ -87,23 +88,14 @@ func (s *State) standingRuleEvent(
 	return applied
 }
 
-func elector(electors []*eventv1.Elector, participant string) *eventv1.Elector {
-	for _, e := range electors {
-		if e.Participant == participant {
-			return e
-		}
-	}
-	return nil
-}
-
 // Rest returns the event that updates an imported decision after its group stated its past rule, or nil if nothing
 // changes.
-func (s *State) Rest(in Room) *eventv1.StandingRuleApplied {
+func (s *State) Rest(room Room) *eventv1.StandingRuleApplied {
 	if !s.fromMinutes || s.Phase != Closed || s.Stated.GetRule() != nil {
 		return nil
 	}
 
-	applied := s.standingRuleEvent(in.standingRule(s.OpenedAt), s.withUnnamed(s.Electors), in.Chair)
+	applied := s.standingRuleEvent(room.standingRule(s.OpenedAt), s.withUnnamed(s.Electors), room.Chair)
 	if applied == nil {
 		if s.Charter.GetRule() == nil {
 			return nil
@@ -128,8 +120,8 @@ func (r *Room) standingRule(at time.Time) *StandingRule {
 // foldStandingRule folds StandingRuleApplied. It counts a closed vote again under the new rule.
 func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact) {
 	if s.Phase == Closed {
-		s.replacing = s.replace(f)
-		defer s.replaced()
+		s.replacing = s.beginRewrite(f)
+		defer s.endRewrite()
 	}
 
 	s.RuleRecordedAt = f.RecordedAt
@@ -146,7 +138,6 @@ func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact)
 		return
 	}
 
-	s.ShortAtOpening = !NewPoll(s.Charter.GetRule(), s.withUnnamed(s.AtOpening)).Quorate(nil)
-	r := s.outcome(s.StatedOutcome)
-	s.Outcome, s.OutcomeReason, s.Tally = r.Outcome, r.Reason, r.Tally.message()
+	s.ShortAtOpening = !s.openingPoll().Quorate(nil)
+	s.setResult(s.outcome(s.StatedOutcome))
 }

@@ -16,21 +16,22 @@ import (
 // few thousand.
 const MaxUnnamed = 10_000
 
-// unnamedPrefix is the prefix of the ids of unnamed voters. No pseudonym starts with it, and these ids are never stored.
+// unnamedPrefix starts the ids of unnamed voters. No pseudonym starts with it, and these ids are never stored.
 const unnamedPrefix = "~"
 
 // Unnamed returns one elector for each unnamed person, by constituency. CheckUnnamed limits their number.
 func Unnamed(count map[string]uint32) []*eventv1.Elector {
-	var lines []*eventv1.Elector
+	var electors []*eventv1.Elector
 	for _, code := range slices.Sorted(maps.Keys(count)) {
 		for n := range count[code] {
-			lines = append(lines, &eventv1.Elector{Participant: unnamedPrefix + code + unnamedPrefix + strconv.Itoa(int(n)),
-				Constituency: code,
-				Standing:     eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
+			electors = append(electors, &eventv1.Elector{
+				Participant: unnamedPrefix + code + unnamedPrefix + strconv.Itoa(int(n)), Constituency: code,
+				Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
+			})
 		}
 	}
 
-	return lines
+	return electors
 }
 
 // IsUnnamed reports whether an id stands for an unnamed voter.
@@ -38,13 +39,14 @@ func IsUnnamed(participant string) bool { return strings.HasPrefix(participant, 
 
 // CheckUnnamed refuses more than MaxUnnamed unnamed people.
 func CheckUnnamed(count map[string]uint32) error {
-	all := uint64(0)
+	total := uint64(0)
 	for _, n := range count {
-		all += uint64(n)
+		total += uint64(n)
 	}
 
-	if all > MaxUnnamed {
-		return decider.Refuse("decision/too-many-unnamed", "found", strconv.FormatUint(all, 10), "most", strconv.Itoa(MaxUnnamed))
+	if total > MaxUnnamed {
+		return decider.Refuse("decision/too-many-unnamed",
+			"found", strconv.FormatUint(total, 10), "most", strconv.Itoa(MaxUnnamed))
 	}
 
 	return nil
@@ -80,7 +82,7 @@ func (s *State) OnlyTotals() bool {
 	case len(s.Ballots) > 0, len(s.Secret.GetTookPart()) > 0, s.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED:
 		return false
 	case s.Secret != nil:
-		return sum(s.Secret.Total) > 0
+		return tallyWeight(s.Secret.Total) > 0
 	}
 
 	return s.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
@@ -88,40 +90,44 @@ func (s *State) OnlyTotals() bool {
 
 // MustHaveVoted returns how much weight of the given voters certainly took part, where only totals are known. It
 // assumes that all voters missing from the totals are among them.
-func (s *State) MustHaveVoted(p *Poll, of []int) uint64 {
+func (s *State) MustHaveVoted(p *Poll, voters []int) uint64 {
 	if s.Secret == nil {
 		return 0
 	}
 
-	here, theirs, byCode, theirsBy := uint64(0), uint64(0), map[string]uint64{}, map[string]uint64{}
-	for _, v := range p.Voters {
-		if v.Here {
-			here += v.Weight
-			byCode[v.Constituency] += v.Weight
-		}
-	}
-
-	for _, i := range of {
+	party, partyByCode := uint64(0), map[string]uint64{}
+	for _, i := range voters {
 		if v := p.Voters[i]; v.Here {
-			theirs += v.Weight
-			theirsBy[v.Constituency] += v.Weight
+			party += v.Weight
+			partyByCode[v.Constituency] += v.Weight
 		}
 	}
 
-	certain, parts := certainWeight(theirs, here, sum(s.Secret.Total)), uint64(0)
+	present, presentByCode := p.presentWeight()
+	certain, parts := certainWeight(party, present, tallyWeight(s.Secret.Total)), uint64(0)
 	for code, part := range s.Secret.ByConstituency {
-		parts += certainWeight(theirsBy[code], byCode[code], sum(part))
+		parts += certainWeight(partyByCode[code], presentByCode[code], tallyWeight(part))
 	}
 
 	return max(certain, parts)
 }
 
-// certainWeight returns the weight of theirs that voted at least, if the weight voted of all did.
-func certainWeight(theirs, all, voted uint64) uint64 {
-	if missing := all - min(voted, all); theirs > missing {
-		return theirs - missing
+// presentWeight returns the weight of the voters present, in total and by constituency.
+func (p *Poll) presentWeight() (total uint64, byConstituency map[string]uint64) {
+	byConstituency = map[string]uint64{}
+	for _, v := range p.Voters {
+		if v.Here {
+			total += v.Weight
+			byConstituency[v.Constituency] += v.Weight
+		}
 	}
-	return 0
+	return total, byConstituency
 }
 
-func sum(t *eventv1.Tally) uint64 { return t.GetFor() + t.GetAgainst() + t.GetAbstain() }
+// certainWeight returns how much of a party's weight voted at least, if the weight voted of the total did.
+func certainWeight(party, total, voted uint64) uint64 {
+	missing := total - min(voted, total)
+	return party - min(party, missing)
+}
+
+func tallyWeight(t *eventv1.Tally) uint64 { return t.GetFor() + t.GetAgainst() + t.GetAbstain() }

@@ -1,7 +1,6 @@
 package decision
 
 import (
-	"slices"
 	"strings"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -14,7 +13,7 @@ func (s *State) Undecided() string {
 	if s.Phase != Closed || s.Final() != eventv1.Outcome_OUTCOME_NO_DECISION {
 		return ""
 	}
-	if slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED }) {
+	if s.isDeferred() {
 		return "put_off"
 	}
 
@@ -33,7 +32,7 @@ func (s *State) Undecided() string {
 		switch {
 		case s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_SOLE:
 			return "holder_silent"
-		case s.votes() == 0:
+		case s.ballotCount() == 0:
 			return "nobody_voted"
 		}
 	}
@@ -41,13 +40,13 @@ func (s *State) Undecided() string {
 	return strings.ToLower(strings.TrimPrefix(s.OutcomeReason.String(), "OUTCOME_REASON_"))
 }
 
-// votes returns how many ballots are known to have been cast.
-func (s *State) votes() int {
+// ballotCount returns how many ballots are known to have been cast.
+func (s *State) ballotCount() int {
 	if s.Opened != nil {
 		return len(s.Opened.Receipts)
 	}
 	if s.Secret != nil {
-		return max(len(s.Secret.TookPart), int(sum(s.Secret.Total)))
+		return max(len(s.Secret.TookPart), int(tallyWeight(s.Secret.Total)))
 	}
 	return len(s.Ballots)
 }

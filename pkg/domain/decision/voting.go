@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/disclosure"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -16,70 +18,44 @@ import (
 
 // openVoting freezes the charter and the electorate, either the stated or the planned one. A charter without a rule
 // takes over that of the group.
-func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *eventv1.Actor, in Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func openVoting(
+	s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
+) ([]*eventv1.Event, error) {
 	if s.Phase != Posed {
 		return nil, decider.Refuse("decision/already-opened")
 	}
-
-	if due := s.Charter.GetDue(); due != "" {
-		if err := checkDue(due, at.AsTime()); err != nil { // the date may have passed since the charter was written
-			return nil, err
-		}
+	if err := checkDue(s.Charter.GetDue(), at.AsTime()); s.Charter.GetDue() != "" && err != nil {
+		return nil, err // the date may have passed since the charter was written
 	}
 
-	lines := c.Electors
-	if len(lines) == 0 {
-		lines = s.Planned
-	}
-
-	lines = mergeElectors(s.keepOwnProxies(s.Charter, lines, actor), in)
-	opened := &eventv1.VotingOpened{ClosesAt: c.ClosesAt}
-	if actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT { // in a live meeting everyone has a name or a seat
+	opened := &eventv1.VotingOpened{ClosesAt: c.ClosesAt, LotHash: s.Lot.Hash, SmallCells: room.SmallCells.Numbers()}
+	if isImport(actor) { // in a live meeting everyone has a name or a seat
 		if err := CheckUnnamed(c.Unnamed); err != nil {
 			return nil, err
 		}
 		opened.Unnamed = c.Unnamed
 	}
+	if isLive(actor) && admitsArrivals(s.Charter) {
+		opened.RoomAsOf = room.AsOf
+	}
 
+	var err error
 	unnamed := Unnamed(opened.Unnamed)
-	if isLive(actor) && admitsArrivals(s.Charter) { // minutes say who was there
-		lines, opened.RoomAsOf = s.openingElectorate(lines, in), in.AsOf
-	} else if isLive(actor) {
-		lines = withoutAbsentHolders(lines, &in)
-	}
-
-	electors, err := checkedElectors(s.Charter, lines, unnamed, in.Roll, false)
-	if err != nil {
+	if opened.Electors, err = s.electorsToFreeze(c.Electors, unnamed, actor, room, at.AsTime()); err != nil {
 		return nil, err
 	}
 
-	if err := s.enterProxies(electors, actor, at.AsTime()); err != nil {
+	rule, facts := s.Charter.GetRule(), []proto.Message{opened}
+	applied := s.standingRuleEvent(room.standingRule(at.AsTime()), slices.Concat(opened.Electors, unnamed), room.Chair)
+	if applied != nil {
+		rule, facts = applied.Rule, []proto.Message{applied, opened}
+	}
+
+	if err := checkBlind(s.Charter, rule); c.Blind && err != nil {
 		return nil, err
 	}
-
-	if len(electors) == 0 {
-		if err := checkFulfillable(s.Charter.GetRule(), unnamed); err != nil {
-			return nil, err
-		}
-	}
-
-	opened.Electors, opened.LotHash, opened.SmallCells = electors, s.Lot.Hash, in.SmallCells.Numbers()
-	events := []*eventv1.Event{eventv1.NewEvent(at, opened)}
-	rule := s.Charter.GetRule()
-	if rests := s.standingRuleEvent(
-		in.standingRule(at.AsTime()), slices.Concat(electors, unnamed), in.Chair,
-	); rests != nil {
-		events, rule = append([]*eventv1.Event{eventv1.NewEvent(at, rests)}, events...), rests.Rule
-	}
-
-	if c.Blind {
-		if err := checkBlind(s.Charter, rule); err != nil {
-			return nil, err
-		}
-	}
-
 	if s.Charter.GetBoxed() {
-		if err := checkBoxedElectors(s.Charter, rule, electors); err != nil {
+		if err := checkBoxedElectors(s.Charter, rule, opened.Electors); err != nil {
 			return nil, err
 		}
 		if box == nil || c.Blind != (box.PaperKey != nil) {
@@ -89,35 +65,97 @@ func openVoting(s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *even
 	}
 
 	if c.Sources != nil && !isLive(actor) { // a live vote gets them from its item
-		events = append(events, eventv1.NewEvent(at, c.Sources))
+		facts = append(facts, c.Sources)
 	}
 
-	return events, nil
+	return decider.Events(at, facts...), nil
 }
+
+// electorsToFreeze returns the checked electorate of an opening: the listed or else the planned one. In a live meeting
+// it follows attendance; minutes say who was there.
+func (s *State) electorsToFreeze(
+	listed, unnamed []*eventv1.Elector, actor *eventv1.Actor, room Room, at time.Time,
+) ([]*eventv1.Elector, error) {
+	if len(listed) == 0 {
+		listed = s.Planned
+	}
+
+	listed = mergeElectors(s.keepOwnProxies(s.Charter, listed, actor), room)
+	if isLive(actor) && admitsArrivals(s.Charter) {
+		listed = s.openingElectorate(listed, room)
+	} else if isLive(actor) {
+		listed = withoutAbsentHolders(listed, &room)
+	}
+	if len(listed) == 0 {
+		return nil, checkFulfillable(s.Charter.GetRule(), unnamed)
+	}
+
+	electors, err := checkedElectors(s.Charter, listed, unnamed, room.Roll, false)
+	if err != nil {
+		return nil, err
+	}
+
+	return electors, s.enterProxies(electors, actor, at)
+}
+
+func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
+	s.Phase, s.OpenedAt, s.OpenedSeq = Open, f.Event.OccurredAt.AsTime(), f.Seq
+	s.roomAsOf, s.Box, s.SmallCells = e.RoomAsOf, e.Box, disclosure.ThresholdsOf(e.SmallCells)
+	s.fromMinutes, s.heldHere = isImport(f.Actor), s.heldHere || isLive(f.Actor)
+	if e.ClosesAt != nil {
+		s.ClosesAt = e.ClosesAt.AsTime()
+	}
+	if ByObjection(s.Charter.GetRule()) {
+		s.Round, s.ConsentRound = eventv1.Round_ROUND_CONSENT, 1
+	}
+
+	// Clone the slice: presence changes replace its elements, and the logged event must not change.
+	s.Electors, s.AtOpening, s.unnamed = slices.Clone(e.Electors), e.Electors, Unnamed(e.Unnamed)
+	s.electorIndex = indexElectors(s.Electors)
+	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.Poll().Quorate(nil)
+}
+
+// isPastDeadline reports whether the vote has a closing time before t.
+func (s *State) isPastDeadline(t time.Time) bool { return !s.ClosesAt.IsZero() && t.After(s.ClosesAt) }
 
 // isLive reports whether a command comes from a running meeting, not from imported minutes.
 func isLive(actor *eventv1.Actor) bool {
-	c := actor.GetCapacity()
-	return c != eventv1.Capacity_CAPACITY_UNSPECIFIED && c != eventv1.Capacity_CAPACITY_IMPORT
+	return actor.GetCapacity() != eventv1.Capacity_CAPACITY_UNSPECIFIED && !isImport(actor)
+}
+
+func isImport(actor *eventv1.Actor) bool {
+	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
+}
+
+// inLiveMeeting reports whether the actor is a person who takes part in a running meeting, not a service.
+func inLiveMeeting(actor *eventv1.Actor) bool {
+	return isOrdinaryParticipant(actor) || actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR
+}
+
+// isOrdinaryParticipant reports whether the actor may speak only for themselves.
+func isOrdinaryParticipant(actor *eventv1.Actor) bool {
+	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
 }
 
 // notePresence records an arrival or departure stated by hand. An arrival joins the electorate if the charter admits
 // them.
-func (s *State) notePresence(c *commandv1.NotePresence, roll Roll) (proto.Message, error) {
-	if s.Standing(c.Participant) == nil {
-		if c.Present && admitsArrivals(s.Charter) {
-			if line := s.electorFor(c.Participant, true, roll); line != nil {
-				return &eventv1.ElectorJoined{Elector: line}, nil
-			}
+func notePresence(s *State, c *commandv1.NotePresence, roll Roll) (proto.Message, error) {
+	switch {
+	case s.Phase != Open:
+		return nil, decider.Refuse("decision/not-open")
+	case s.Standing(c.Participant) != nil:
+		return &eventv1.PresenceNoted{Participant: c.Participant, Present: c.Present}, nil
+	case c.Present && admitsArrivals(s.Charter):
+		if elector := s.electorFor(c.Participant, true, roll); elector != nil {
+			return &eventv1.ElectorJoined{Elector: elector}, nil
 		}
-		return nil, decider.Refuse("decision/not-in-electorate", "participant", c.Participant)
 	}
 
-	return &eventv1.PresenceNoted{Participant: c.Participant, Present: c.Present}, nil
+	return nil, decider.Refuse("decision/not-in-electorate", "participant", c.Participant)
 }
 
-// checkMayVote refuses a participant who may not cast a ballot now. In person, people can vote from the room, if they had
-// given a proxy, or after the meeting has ended. While it runs, other absent members have to come in.
+// checkMayVote refuses a participant who may not cast a ballot now. In person, people can vote from the room, if they
+// had given a proxy, or after the meeting has ended. While it runs, other absent members have to come in.
 func (s *State) checkMayVote(participant string, inPerson bool) error {
 	if e := s.Standing(participant); e != nil {
 		return s.checkElector(e, inPerson)
@@ -125,7 +163,7 @@ func (s *State) checkMayVote(participant string, inPerson bool) error {
 	return decider.Refuse("decision/not-in-electorate", "participant", participant)
 }
 
-// checkElector is voter for an entry of the electorate.
+// checkElector is checkMayVote for an entry of the electorate.
 func (s *State) checkElector(e *eventv1.Elector, inPerson bool) error {
 	participant := e.Participant
 	switch {
@@ -144,21 +182,14 @@ func (s *State) checkElector(e *eventv1.Elector, inPerson bool) error {
 	return nil
 }
 
-// mayCastFor reports whether who may cast the ballot of whose: as the same person or as the holder of their proxy.
-func (s *State) mayCastFor(who, whose string) bool {
-	return who != "" && (who == whose || s.Standing(whose).GetProxy().GetTo() == who)
-}
-
-// actorParticipant returns the actor's participant. seated is true for an ordinary participant, who may speak only for
-// themselves.
-func actorParticipant(actor *eventv1.Actor) (who string, seated bool) {
-	return actor.GetParticipant(), actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
+// mayCastFor reports whether who may cast the voter's ballot: as the same person or as the holder of their proxy.
+func (s *State) mayCastFor(who, voter string) bool {
+	return who != "" && (who == voter || s.Standing(voter).GetProxy().GetTo() == who)
 }
 
 // MayVote reports whether the vote accepts a ballot of this participant now.
 func (s *State) MayVote(participant string, now time.Time) bool {
-	late := !s.ClosesAt.IsZero() && now.After(s.ClosesAt)
-	return s.takesBallots() && !late && s.checkMayVote(participant, true) == nil
+	return s.takesBallots() && !s.isPastDeadline(now) && s.checkMayVote(participant, true) == nil
 }
 
 // takesBallots reports whether the vote accepts ballots, regardless of the deadline.
@@ -173,17 +204,19 @@ func (s *State) Awaited() []string {
 		return nil
 	}
 
-	var who []string
+	var awaited []string
 	for _, e := range s.Electors {
 		if _, cast := s.Ballots[e.Participant]; !cast && s.checkElector(e, true) == nil {
-			who = append(who, e.Participant)
+			awaited = append(awaited, e.Participant)
 		}
 	}
 
-	return who
+	return awaited
 }
 
-func giveAdvice(s *State, c *commandv1.GiveAdvice, actor *eventv1.Actor, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func giveAdvice(
+	s *State, c *commandv1.GiveAdvice, actor *eventv1.Actor, at *timestamppb.Timestamp,
+) (events []*eventv1.Event, err error) {
 	if s.Phase != Open {
 		return nil, decider.Refuse("decision/not-open")
 	}
@@ -191,34 +224,55 @@ func giveAdvice(s *State, c *commandv1.GiveAdvice, actor *eventv1.Actor, at *tim
 		return nil, decider.Refuse("decision/no-ballot")
 	}
 
-	var events []*eventv1.Event
-	for _, a := range c.Advice {
-		e := s.Standing(a.Participant)
-		if e == nil {
-			return nil, decider.Refuse("decision/not-in-electorate", "participant", a.Participant)
-		}
-		if e.Standing != eventv1.Standing_STANDING_CONSULTED {
-			return nil, decider.Refuse("decision/not-asked", "participant", a.Participant)
-		}
-		if who, seated := actorParticipant(actor); seated && a.Participant != who {
+	for _, advice := range c.Advice {
+		switch e := s.Standing(advice.Participant); {
+		case e == nil:
+			return nil, decider.Refuse("decision/not-in-electorate", "participant", advice.Participant)
+		case e.Standing != eventv1.Standing_STANDING_CONSULTED:
+			return nil, decider.Refuse("decision/not-asked", "participant", advice.Participant)
+		case isOrdinaryParticipant(actor) && advice.Participant != actor.Participant:
 			return nil, decider.Refuse("decision/not-your-ballot")
 		}
 
-		a := proto.CloneOf(a)
-		if err := s.checkChoice(a.Participant, a.Advice, &a.Selection); err != nil {
+		advice := proto.CloneOf(advice)
+		if err := s.checkChoice(advice.Participant, advice.Advice, &advice.Selection); err != nil {
 			return nil, err
 		}
-		if s.Advice[a.Participant].Signed && actor.GetParticipant() != a.Participant {
-			return nil, decider.Refuse("decision/own-advice", "participant", a.Participant)
+		if s.Advice[advice.Participant].Signed && actor.GetParticipant() != advice.Participant {
+			return nil, decider.Refuse("decision/own-advice", "participant", advice.Participant)
 		}
 
-		events = append(events, eventv1.NewEvent(at, a))
+		events = append(events, eventv1.NewEvent(at, advice))
 	}
 
 	return events, nil
 }
 
-func reportTally(s *State, c *commandv1.ReportTally, event func(proto.Message) []*eventv1.Event) ([]*eventv1.Event, error) {
+func (s *State) foldAdvice(e *eventv1.AdviceGiven, f decider.Fact) {
+	if s.Advice == nil {
+		s.Advice = map[string]Ballot{}
+	}
+	signed := inLiveMeeting(f.Actor) && f.Actor.GetParticipant() == e.Participant
+	s.Advice[e.Participant] = Ballot{Choice: e.Advice, Selection: e.Selection, Seq: f.Seq, Signed: signed}
+}
+
+func claimConsensus(s *State, c *commandv1.ClaimConsensus) (proto.Message, error) {
+	switch {
+	case s.Phase != Open:
+		return nil, decider.Refuse("decision/not-open")
+	case len(s.Options) > 0:
+		return nil, decider.Refuse("decision/options-need-ballots")
+	case s.Box != nil:
+		return nil, decider.Refuse("decision/counted-here")
+	case c.Outcome != eventv1.Outcome_OUTCOME_ADOPTED && c.Outcome != eventv1.Outcome_OUTCOME_REJECTED:
+		return nil, decider.Refuse("decision/claim-without-outcome")
+	}
+
+	return &eventv1.ConsensusClaimed{Outcome: c.Outcome}, nil
+}
+
+// reportTally records totals that were counted elsewhere.
+func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
 	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
@@ -234,17 +288,22 @@ func reportTally(s *State, c *commandv1.ReportTally, event func(proto.Message) [
 		return nil, decider.Refuse("decision/already-counted")
 	}
 
-	t := &eventv1.TallyReported{Total: &eventv1.Tally{}}
-	proto.Merge(t, c.Tally)
+	tally := &eventv1.TallyReported{Total: &eventv1.Tally{}}
+	proto.Merge(tally, c.Tally)
+
+	return tally, s.checkTally(tally)
+}
+
+// checkTally refuses totals that the people who took part cannot have cast, or that the rule cannot count.
+func (s *State) checkTally(tally *eventv1.TallyReported) error {
 	weight, byConstituency := uint64(0), map[string]uint64{}
 	seen := map[string]bool{}
-
-	for _, id := range t.GetTookPart() {
+	for _, id := range tally.TookPart {
 		if err := s.checkMayVote(id, false); err != nil {
-			return nil, err
+			return err
 		}
 		if seen[id] {
-			return nil, decider.Refuse("decision/elector-twice", "participant", id)
+			return decider.Refuse("decision/elector-twice", "participant", id)
 		}
 		seen[id] = true
 		e := s.Standing(id)
@@ -252,40 +311,34 @@ func reportTally(s *State, c *commandv1.ReportTally, event func(proto.Message) [
 		byConstituency[e.Constituency] += e.Weight
 	}
 
-	if len(t.GetTookPart()) == 0 && sum(t.Total) > 0 { // old minutes may not name the people who took part
-		for _, v := range s.Poll().Voters {
-			if v.Here {
-				weight += v.Weight
-				byConstituency[v.Constituency] += v.Weight
-			}
-		}
+	if len(tally.TookPart) == 0 && tallyWeight(tally.Total) > 0 { // old minutes may not name the people who took part
+		weight, byConstituency = s.Poll().presentWeight()
 	}
 
-	if !fitsWeight(t.Total, weight) {
-		return nil, decider.Refuse("decision/more-ballots-than-voters")
+	if !fitsWeight(tally.Total, weight) {
+		return decider.Refuse("decision/more-ballots-than-voters")
 	}
-
-	for code, part := range t.GetByConstituency() {
+	for code, part := range tally.ByConstituency {
 		if !fitsWeight(part, byConstituency[code]) {
-			return nil, decider.Refuse("decision/more-ballots-than-voters", "constituency", code)
+			return decider.Refuse("decision/more-ballots-than-voters", "constituency", code)
 		}
 	}
 
 	if s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_CONSTITUENCIES {
 		for _, rule := range s.Charter.Rule.Constituencies {
 			for _, code := range rule.Of {
-				if t.ByConstituency[code] == nil && byConstituency[code] > 0 {
-					return nil, decider.Refuse("decision/tally-of-constituency-missing", "constituency", code)
+				if tally.ByConstituency[code] == nil && byConstituency[code] > 0 {
+					return decider.Refuse("decision/tally-of-constituency-missing", "constituency", code)
 				}
 			}
 		}
 	}
 
-	if !partsMatchTotal(t, byConstituency) {
-		return nil, decider.Refuse("decision/tally-parts-differ")
+	if !partsMatchTotal(tally, byConstituency) {
+		return decider.Refuse("decision/tally-parts-differ")
 	}
 
-	return event(t), nil
+	return nil
 }
 
 // partsMatchTotal reports whether the totals by constituency fit the whole: they add up to it if complete, and do not
@@ -319,7 +372,9 @@ func fitsWeight(t *eventv1.Tally, weight uint64) bool {
 }
 
 // closeVoting counts the vote. If the decision is adopted, it also records its due date.
-func closeVoting(s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, actor *eventv1.Actor, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+func closeVoting(
+	s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, actor *eventv1.Actor, at *timestamppb.Timestamp,
+) ([]*eventv1.Event, error) {
 	switch {
 	case s.Phase == Closed:
 		return nil, nil // closing twice is valid: the clerk and the facilitator may both close the vote
@@ -330,10 +385,7 @@ func closeVoting(s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, act
 	}
 
 	if s.Box != nil && drawn.GetBox() != s.Box.Id {
-		if err := s.checkBlindClose(actor); err != nil {
-			return nil, err
-		}
-		return nil, decider.Refuse("decision/box-closed")
+		return nil, cmp.Or[error](s.checkBlindClose(actor), decider.Refuse("decision/box-closed"))
 	}
 
 	stated := eventv1.Outcome_OUTCOME_UNSPECIFIED
@@ -341,89 +393,104 @@ func closeVoting(s *State, c *commandv1.CloseVoting, drawn *commandv1.Drawn, act
 		stated = c.GetStated()
 	}
 
-	var r Result
+	var result Result
 	var before []*eventv1.Event
-	var told *eventv1.BoxOpened
+	var published *eventv1.BoxOpened
 	switch {
 	case s.Box != nil:
-		before, r, told = s.countBox(drawn, at)
+		before, result, published = s.countBox(drawn, at)
 	case len(s.Options) > 0 && s.fromMinutes && s.Charter.GetSecret():
 		var err error
-		if r, err = s.statedResult(c); err != nil {
+		if result, err = s.statedResult(c); err != nil {
 			return nil, err
 		}
 	default:
-		r = s.outcome(stated)
+		result = s.outcome(stated)
 	}
 
-	byDeadline := actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK
-	closed := &eventv1.VotingClosed{Outcome: r.Outcome, Reason: r.Reason, ByDeadline: byDeadline, Stated: stated, Box: told}
-	switch {
-	case r.Among != nil:
-		closed.Winners, closed.Tied = r.Among.Winners, r.Among.Tied
-	case told == nil || told.Telling == eventv1.Telling_TELLING_TOTALS:
-		closed.Tally = r.Tally.message()
+	closed := result.closing(stated)
+	closed.ByDeadline, closed.Box = actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK, published
+	if published != nil && published.Telling != eventv1.Telling_TELLING_TOTALS {
+		closed.Tally = nil
 	}
 
 	events := append(before, eventv1.NewEvent(at, closed))
-	if r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
+	if result.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
 		events = append(events, s.dueWhenAdopted(at)...)
 	}
 
 	return events, nil
 }
 
+func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
+	if e.Lot != nil {
+		s.foldClosedByLot(e, f.Seq)
+		return
+	}
+
+	s.Phase, s.ClosedAt, s.ClosedSeq, s.Stopped = Closed, f.Event.OccurredAt.AsTime(), f.Seq, false
+	s.Outcome, s.OutcomeReason, s.Tally = e.Outcome, e.Reason, e.Tally
+	s.StatedOutcome, s.Winners, s.Tied = e.Stated, e.Winners, e.Tied
+	if e.Box != nil {
+		s.foldBox(e, f)
+	} else if len(s.Options) > 0 && s.Charter.GetSecret() {
+		s.optionCount = s.countFromFigures(s.Secret.GetOptions(), e, len(s.Secret.GetTookPart()))
+	}
+
+	s.endRewrite()
+}
+
 // outcome returns the count. If imported minutes lack a rule or votes, it returns the stated or claimed outcome, or
 // else follows votes that all go one way.
 func (s *State) outcome(stated eventv1.Outcome) Result {
-	r := s.count()
-	if slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED }) {
-		return r
+	result := s.count()
+	if s.isDeferred() {
+		return result
 	}
 
 	noRule := s.Charter.GetRule() == nil
-	noVotes := r.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED && len(s.Ballots) == 0 && s.Secret == nil ||
-		// People voted in secret, and their choices are unknown.
-		s.fromMinutes && len(s.Secret.GetTookPart()) > 0 && sum(s.Secret.Total) == 0
+	noBallots := result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED && len(s.Ballots) == 0 &&
+		s.Secret == nil
+	choicesUnknown := s.fromMinutes && len(s.Secret.GetTookPart()) > 0 && tallyWeight(s.Secret.Total) == 0
 
 	switch {
-	case stated != eventv1.Outcome_OUTCOME_UNSPECIFIED && (noRule || noVotes):
-		r.Outcome, r.Reason = stated, eventv1.OutcomeReason_OUTCOME_REASON_STATED
-	case !noRule || !s.fromMinutes:
+	case stated != eventv1.Outcome_OUTCOME_UNSPECIFIED && (noRule || noBallots || choicesUnknown):
+		result.Outcome, result.Reason = stated, eventv1.OutcomeReason_OUTCOME_REASON_STATED
+	case !noRule || !s.fromMinutes: // the count stands
 	case s.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED:
-		r.Outcome, r.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
-	case r.Tally.For > 0 && r.Tally.Against == 0:
-		r.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
-	case r.Tally.Against > 0 && r.Tally.For == 0:
-		r.Outcome = eventv1.Outcome_OUTCOME_REJECTED
+		result.Outcome, result.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
+	case result.Tally.For > 0 && result.Tally.Against == 0:
+		result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+	case result.Tally.Against > 0 && result.Tally.For == 0:
+		result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
 	}
 
-	return r
+	return result
 }
 
 // count computes the outcome of the votes recorded so far.
 func (s *State) count() Result {
 	p := s.Poll()
-	deferred := slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
-	var r Result
+	var result Result
 	switch {
 	case len(s.Options) > 0:
-		r = s.optionOutcome(p)
+		result = s.optionOutcome(p)
 	case s.Secret != nil:
-		r = p.OutcomeOfTotals(s.Secret)
+		result = p.OutcomeOfTotals(s.Secret)
 	default:
-		r = p.Outcome(func(i int) eventv1.Choice { return s.Choice(p.Voters[i].Participant) })
-		if s.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED && s.Charter.GetRule() != nil && p.quorate && r.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
-			r.Outcome, r.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
+		result = p.Outcome(func(i int) eventv1.Choice { return s.Choice(p.Voters[i].Participant) })
+		claimCounts := s.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED && s.Charter.GetRule() != nil && p.quorate
+		if claimCounts && result.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
+			result.Outcome, result.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
 		}
 	}
 
-	if deferred {
-		r.Outcome, r.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
-		if r.Among != nil {
-			r.Among = &Among{}
+	if s.isDeferred() {
+		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
+		if result.Among != nil {
+			result.Among = &Among{}
 		}
 	}
 
-	return r
+	return result
 }
