@@ -17,11 +17,11 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// newFilledTable returns a table with a workspace, an initiative with the participant u1, a session and an item.
-func newFilledTable(t *testing.T) *table {
+// newFilledLedger returns a ledger with a workspace, an initiative with the participant u1, a session and an item.
+func newFilledLedger(t *testing.T) *testLedger {
 	t.Helper()
 
-	x := newTable()
+	ledger := newTestLedger()
 	for _, body := range []proto.Message{
 		&commandv1.FoundWorkspace{Workspace: "dsm"},
 		&commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"},
@@ -32,10 +32,10 @@ func newFilledTable(t *testing.T) *table {
 		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", ProposedBy: "u1"},
 		&commandv1.ProposeItem{Workspace: "dsm", Item: "other:i1"},
 	} {
-		x.when(t, body).Accepted()
+		ledger.when(t, body).Accepted()
 	}
 
-	return x
+	return ledger
 }
 
 var pose = &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"}
@@ -46,22 +46,20 @@ var exampleIDs = map[aggregate.Kind]string{
 	aggregate.Questionnaire: "csm:q1", aggregate.JointDocument: "csm:t1",
 }
 
-// bodies returns an empty body of every command.
-func bodies() []proto.Message {
-	var all []proto.Message
-	fields := (&commandv1.Command{}).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
-	for i := range fields.Len() {
-		m := (&commandv1.Command{}).ProtoReflect().NewField(fields.Get(i)).Message()
-		all = append(all, m.Interface())
+// emptyBodies returns an empty body of every command.
+func emptyBodies() []proto.Message {
+	var bodies []proto.Message
+	for i := range commandFields.Len() {
+		bodies = append(bodies, (&commandv1.Command{}).ProtoReflect().NewField(commandFields.Get(i)).Message().Interface())
 	}
-	return all
+	return bodies
 }
 
 func TestEveryCommandHasAnAggregate(t *testing.T) {
 	t.Parallel()
 
 	kinds := map[aggregate.Kind]int{}
-	for _, body := range bodies() {
+	for _, body := range emptyBodies() {
 		m := body.ProtoReflect()
 		fields := m.Descriptor().Fields()
 		m.Set(fields.ByNumber(1), protoreflect.ValueOfString("dsm"))
@@ -74,14 +72,14 @@ func TestEveryCommandHasAnAggregate(t *testing.T) {
 
 		ws, key, err := aggregate.Of(decidertest.Command(body))
 		if err != nil || ws != "dsm" || key != (aggregate.Key{Kind: kind, ID: exampleIDs[kind]}) {
-			t.Errorf("%s is for %s in %q, %v", m.Descriptor().Name(), key, ws, err)
+			t.Errorf("Of(%s) = %q, %v, %v, want dsm and the %s", m.Descriptor().Name(), ws, key, err, kind)
 		}
 
 		kinds[kind]++
 	}
 
 	if len(kinds) != len(exampleIDs) {
-		t.Errorf("commands by kind: %v", kinds)
+		t.Errorf("commands by kind = %v, want all %d kinds", kinds, len(exampleIDs))
 	}
 }
 
@@ -115,48 +113,48 @@ func TestIDsAllowOnlySafeCharacters(t *testing.T) {
 	outcome{t, err}.Refused("id/malformed")
 	_, _, err = aggregate.Of(decidertest.Command(&commandv1.FoundWorkspace{Workspace: ""}))
 	outcome{t, err}.Refused("id/malformed")
-	newFilledTable(t).when(t, &commandv1.SetAgenda{
+	newFilledLedger(t).when(t, &commandv1.SetAgenda{
 		Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1:d1"},
 	}).Refused("id/malformed")
 }
 
 func TestCommandsNeedAWorkspaceAndAnInitiative(t *testing.T) {
 	t.Parallel()
-	x := newTable()
-	x.when(t, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"}).Refused("workspace/unknown")
-	x.when(t, &commandv1.FoundWorkspace{Workspace: "dsm"}).Accepted()
+	ledger := newTestLedger()
+	ledger.when(t, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"}).Refused("workspace/unknown")
+	ledger.when(t, &commandv1.FoundWorkspace{Workspace: "dsm"}).Accepted()
 	for _, body := range []proto.Message{&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"}, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"}, pose} {
-		x.when(t, body).Refused("initiative/unknown")
+		ledger.when(t, body).Refused("initiative/unknown")
 	}
 }
 
 func TestDecisionNeedsAnExistingSessionAndItem(t *testing.T) {
 	t.Parallel()
-	x := newFilledTable(t)
-	x.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s9:d1", Item: "csm:i1"}).Refused("session/unknown")
-	x.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i9"}).Refused("item/unknown")
-	x.when(t, pose).Accepted()
+	ledger := newFilledLedger(t)
+	ledger.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s9:d1", Item: "csm:i1"}).Refused("session/unknown")
+	ledger.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i9"}).Refused("item/unknown")
+	ledger.when(t, pose).Accepted()
 	correct := &commandv1.CorrectDecision{Workspace: "dsm", Decision: "csm:s1:d1", Steps: []*commandv1.Command{decidertest.Command(&commandv1.PoseDecision{Item: "csm:i9"})}}
-	x.when(t, correct).Refused("item/unknown")
+	ledger.when(t, correct).Refused("item/unknown")
 }
 
 func TestContributionsNeedAnExistingSession(t *testing.T) {
 	t.Parallel()
-	x := newFilledTable(t)
-	said := []*commandv1.Contribution{{By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT}}
-	x.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s9", Contributions: said}).Refused("session/unknown")
-	x.when(t, &commandv1.CorrectContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s9"}).Refused("session/unknown")
-	x.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: said}).Accepted()
+	ledger := newFilledLedger(t)
+	contributions := []*commandv1.Contribution{{By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT}}
+	ledger.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s9", Contributions: contributions}).Refused("session/unknown")
+	ledger.when(t, &commandv1.CorrectContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s9"}).Refused("session/unknown")
+	ledger.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: contributions}).Accepted()
 }
 
-func TestOnceTheMinutesAreApprovedOnlyWhoSaidTheWordsCorrectsThem(t *testing.T) {
+func TestApprovedMinutes_OnlyTheSpeakerCorrectsAText(t *testing.T) {
 	t.Parallel()
 
-	mend := func(number uint32, typed string) *commandv1.WordContribution {
-		return &commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: number, By: "u1", Text: reason, EnteredBy: typed}
+	correction := func(number uint32, typist string) *commandv1.WordContribution {
+		return &commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: number, By: "u1", Text: reason, EnteredBy: typist}
 	}
 
-	x := newFilledTable(t)
+	ledger := newFilledLedger(t)
 	for _, body := range []proto.Message{
 		&commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "p1"}}},
 		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"},
@@ -164,21 +162,21 @@ func TestOnceTheMinutesAreApprovedOnlyWhoSaidTheWordsCorrectsThem(t *testing.T) 
 		&commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{
 			{By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: reason, EnteredBy: "p1"}, {By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT}}},
 		&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"},
-		mend(1, "p1"), // closed but not approved yet
+		correction(1, "p1"), // closed but not approved yet
 		&commandv1.ApproveMinutes{Workspace: "dsm", Session: "csm:s1", Participant: "u1"},
 	} {
-		x.when(t, body).Accepted()
+		ledger.when(t, body).Accepted()
 	}
 
-	x.when(t, mend(1, "p1")).Refused("item/minutes-approved")
-	x.when(t, mend(2, "p1")).Accepted() // there was no text before
-	x.when(t, mend(1, "")).Accepted()
+	ledger.when(t, correction(1, "p1")).Refused("item/minutes-approved")
+	ledger.when(t, correction(2, "p1")).Accepted() // there was no text before
+	ledger.when(t, correction(1, "")).Accepted()
 }
 
 func TestAmendmentRefersToAContributionInTheSession(t *testing.T) {
 	t.Parallel()
 
-	said := func(session string) *commandv1.RecordContributions {
+	record := func(session string) *commandv1.RecordContributions {
 		return &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: session, Contributions: []*commandv1.Contribution{{By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT}}}
 	}
 
@@ -186,27 +184,27 @@ func TestAmendmentRefersToAContributionInTheSession(t *testing.T) {
 		return &commandv1.AmendProposal{Workspace: "dsm", Decision: d1, Text: reason, TakesUp: number}
 	}
 
-	x := newTable()
+	ledger := newTestLedger()
 	for _, body := range tour[:6] { // up to the question
-		x.when(t, body).Accepted()
+		ledger.when(t, body).Accepted()
 	}
 
-	x.when(t, takingUp(0)).Accepted()
-	x.when(t, takingUp(1)).Refused("decision/takes-up-nothing")
-	x.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"}).Accepted()
-	x.when(t, said("csm:s2")).Accepted()
-	x.when(t, takingUp(1)).Refused("decision/takes-up-nothing")
-	x.when(t, said("csm:s1")).Accepted()
-	x.when(t, takingUp(1)).Accepted()
-	x.when(t, takingUp(2)).Refused("decision/takes-up-nothing")
+	ledger.when(t, takingUp(0)).Accepted()
+	ledger.when(t, takingUp(1)).Refused("decision/takes-up-nothing")
+	ledger.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"}).Accepted()
+	ledger.when(t, record("csm:s2")).Accepted()
+	ledger.when(t, takingUp(1)).Refused("decision/takes-up-nothing")
+	ledger.when(t, record("csm:s1")).Accepted()
+	ledger.when(t, takingUp(1)).Accepted()
+	ledger.when(t, takingUp(2)).Refused("decision/takes-up-nothing")
 }
 
 func TestHandsNeedAnOpenSession(t *testing.T) {
 	t.Parallel()
 
-	x := newFilledTable(t)
+	ledger := newFilledLedger(t)
 
-	at := func(session string) (raise, give, lower, back, word proto.Message) {
+	commandsIn := func(session string) (raise, give, lower, back, word proto.Message) {
 		return &commandv1.RaiseHand{Workspace: "dsm", Item: "csm:i1", Session: session, Participant: "u1"},
 			&commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: session, Participant: "u1"},
 			&commandv1.LowerHand{Workspace: "dsm", Item: "csm:i1", Session: session, Participant: "u1"},
@@ -214,65 +212,65 @@ func TestHandsNeedAnOpenSession(t *testing.T) {
 			&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: session, Number: 1, By: "u1", Text: reason}
 	}
 
-	raise, give, lower, back, word := at("csm:s9")
+	raise, give, lower, back, word := commandsIn("csm:s9")
 	for _, body := range []proto.Message{raise, give, lower, back, word} {
-		x.when(t, body).Refused("session/unknown")
+		ledger.when(t, body).Refused("session/unknown")
 	}
 
-	raise, give, lower, back, word = at("other:s1")
+	raise, give, lower, back, word = commandsIn("other:s1")
 	for _, body := range []proto.Message{raise, give, lower, back, word} {
-		x.when(t, body).Refused("id/of-another-initiative")
+		ledger.when(t, body).Refused("id/of-another-initiative")
 	}
 
-	raise, give, lower, back, word = at("csm:s1")
-	x.when(t, raise).Refused("session/not-open")
-	x.when(t, give).Refused("session/not-open")
-	x.when(t, lower).Accepted()
-	x.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}).Accepted()
-	x.when(t, raise).Accepted()
-	x.when(t, give).Accepted()
-	x.when(t, &commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"}).Accepted()
-	x.when(t, raise).Refused("session/closed")
-	x.when(t, give).Refused("session/closed")
-	x.when(t, back).Accepted() // the close has already ended the contribution
-	x.when(t, word).Accepted()
+	raise, give, lower, back, word = commandsIn("csm:s1")
+	ledger.when(t, raise).Refused("session/not-open")
+	ledger.when(t, give).Refused("session/not-open")
+	ledger.when(t, lower).Accepted()
+	ledger.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}).Accepted()
+	ledger.when(t, raise).Accepted()
+	ledger.when(t, give).Accepted()
+	ledger.when(t, &commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"}).Accepted()
+	ledger.when(t, raise).Refused("session/closed")
+	ledger.when(t, give).Refused("session/closed")
+	ledger.when(t, back).Accepted() // the close has already ended the contribution
+	ledger.when(t, word).Accepted()
 }
 
 func TestCurrentItemMustBelongToTheInitiative(t *testing.T) {
 	t.Parallel()
-	x := newFilledTable(t)
-	x.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}).Accepted()
-	x.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}}).Accepted()
+	ledger := newFilledLedger(t)
+	ledger.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}).Accepted()
+	ledger.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}}).Accepted()
 
-	turn := func(id string) outcome {
-		return x.when(t, &commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: id})
+	setCurrent := func(id string) outcome {
+		return ledger.when(t, &commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: id})
 	}
 
-	turn("other:i1").Refused("id/of-another-initiative")
-	turn("csm").Refused("id/malformed")
-	turn("csm:i1").Accepted()
-	turn("").Accepted()
+	setCurrent("other:i1").Refused("id/of-another-initiative")
+	setCurrent("csm").Refused("id/malformed")
+	setCurrent("csm:i1").Accepted()
+	setCurrent("").Accepted()
 }
 
 func TestCommandsCannotReferToAnotherInitiative(t *testing.T) {
 	t.Parallel()
-	x := newFilledTable(t)
-	x.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "other:i1"}).Refused("id/of-another-initiative")
-	x.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "other:s1"}).Refused("id/of-another-initiative")
-	x.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1", "other:i1"}}).Refused("id/of-another-initiative")
-	x.when(t, &commandv1.CorrectSession{Workspace: "dsm", Session: "csm:s1", Items: []string{"other:i1"}}).Refused("id/of-another-initiative")
-	x.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1", "csm:not-proposed-yet"}}).Accepted()
-	x.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: "other:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u1"}}}).Refused("session/not-enrolled")
+	ledger := newFilledLedger(t)
+	ledger.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "other:i1"}).Refused("id/of-another-initiative")
+	ledger.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "other:s1"}).Refused("id/of-another-initiative")
+	ledger.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1", "other:i1"}}).Refused("id/of-another-initiative")
+	ledger.when(t, &commandv1.CorrectSession{Workspace: "dsm", Session: "csm:s1", Items: []string{"other:i1"}}).Refused("id/of-another-initiative")
+	ledger.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1", "csm:not-proposed-yet"}}).Accepted()
+	ledger.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: "other:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u1"}}}).Refused("session/not-enrolled")
 }
 
 func TestUnknownEnumValuesAreRefused(t *testing.T) {
 	t.Parallel()
 
-	x := newFilledTable(t)
-	x.when(t, pose).Accepted()
-	stranger := decidertest.Command(&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
-	stranger.Actor = &eventv1.Actor{Capacity: 99}
-	outcome{t, x.do(stranger)}.Refused("command/malformed")
+	ledger := newFilledLedger(t)
+	ledger.when(t, pose).Accepted()
+	unknownActor := decidertest.Command(&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
+	unknownActor.Actor = &eventv1.Actor{Capacity: 99}
+	outcome{t, ledger.execute(unknownActor)}.Refused("command/malformed")
 
 	for _, body := range []proto.Message{
 		&commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: 99}}},
@@ -285,39 +283,39 @@ func TestUnknownEnumValuesAreRefused(t *testing.T) {
 		m := body.ProtoReflect()
 		m.Set(m.Descriptor().Fields().ByNumber(1), protoreflect.ValueOfString("dsm"))
 		m.Set(m.Descriptor().Fields().ByNumber(2), protoreflect.ValueOfString("csm:s1:d1"))
-		x.when(t, body).Refused("command/malformed")
+		ledger.when(t, body).Refused("command/malformed")
 	}
 
-	x.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u1", Offices: []eventv1.Office{1, 99}}}}).Refused("command/malformed")
+	ledger.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u1", Offices: []eventv1.Office{1, 99}}}}).Refused("command/malformed")
 }
 
 // A repeated import of minutes, or a device that was offline, may contain texts of a person who was erased meanwhile.
 func TestTextsOfErasedParticipantsAreRefused(t *testing.T) {
 	t.Parallel()
-	x := newFilledTable(t)
+	ledger := newFilledLedger(t)
 
-	says := func(who string) outcome {
-		return x.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{
+	record := func(who string) outcome {
+		return ledger.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{
 			{By: who, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: reason},
 		}})
 	}
 
-	x.when(t, &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "u2", Constituency: "user"}}}).Accepted()
-	says("u1").Accepted()
-	x.when(t, &commandv1.ForgetParticipant{Workspace: "dsm", Initiative: "csm", Participant: "u1"}).Accepted()
-	says("u1").Refused("initiative/forgotten")
-	says("u2").Accepted()
+	ledger.when(t, &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{{Participant: "u2", Constituency: "user"}}}).Accepted()
+	record("u1").Accepted()
+	ledger.when(t, &commandv1.ForgetParticipant{Workspace: "dsm", Initiative: "csm", Participant: "u1"}).Accepted()
+	record("u1").Refused("initiative/forgotten")
+	record("u2").Accepted()
 }
 
 func TestAggregatesRefuseCommandsOfOtherKinds(t *testing.T) {
 	t.Parallel()
 
-	x := newFilledTable(t)
-	x.when(t, pose).Accepted()
+	ledger := newFilledLedger(t)
+	ledger.when(t, pose).Accepted()
 	codes := map[string]bool{}
 	for kind, id := range exampleIDs {
-		a, _ := x.load(aggregate.Key{Kind: kind, ID: id})
-		for _, body := range bodies() {
+		a, _ := ledger.load(aggregate.Key{Kind: kind, ID: id})
+		for _, body := range emptyBodies() {
 			m := body.ProtoReflect()
 			m.Set(m.Descriptor().Fields().ByNumber(1), protoreflect.ValueOfString("dsm"))
 
@@ -327,9 +325,9 @@ func TestAggregatesRefuseCommandsOfOtherKinds(t *testing.T) {
 				continue
 			}
 
-			events, err := aggregate.Decide(a, decidertest.Command(body), x.load, decidertest.Now)
+			events, err := aggregate.Decide(a, decidertest.Command(body), ledger.load, decidertest.Now)
 			if err == nil || len(events) > 0 {
-				t.Errorf("%s accepts %s", kind, m.Descriptor().Name())
+				t.Errorf("%s accepts %s, want a refusal", kind, m.Descriptor().Name())
 				continue
 			}
 
@@ -338,7 +336,7 @@ func TestAggregatesRefuseCommandsOfOtherKinds(t *testing.T) {
 	}
 
 	if !codes["decision/not-its-command"] || !codes["session/not-its-command"] {
-		t.Errorf("refused with %v", codes)
+		t.Errorf("refusals = %v, want not-its-command from the decision and the session", codes)
 	}
 }
 
@@ -362,39 +360,39 @@ func TestApplyRefusesGapsAndUnknownEvents(t *testing.T) {
 
 	outcome{t, a.Apply(8, &eventv1.Commit{Id: "c2", Version: 2, Events: append(opened, newer)})}.Refused("eventlog/unknown-event")
 	if diff := decidertest.Differ(before, a, "facts"); diff != "" {
-		t.Errorf("a refused commit left a trace:\n%s", diff)
+		t.Errorf("a refused commit changed the aggregate (-before +after):\n%s", diff)
 	}
 }
 
 func TestHoldsFindsCommitIDs(t *testing.T) {
 	t.Parallel()
 
-	x := newFilledTable(t)
-	a, _ := x.load(aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"})
+	ledger := newFilledLedger(t)
+	a, _ := ledger.load(aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"})
 	if seq, ok := a.Holds("c5"); !ok || seq != 5 || a.Seq != 5 || a.Version != 1 {
-		t.Errorf("c5 at %d, %v; version %d at %d", seq, ok, a.Version, a.Seq)
+		t.Errorf("Holds(c5) = %d, %v at version %d and seq %d, want 5, true at 1 and 5", seq, ok, a.Version, a.Seq)
 	}
 	if _, ok := a.Holds("c6"); ok {
-		t.Error("it holds a commit of another session")
+		t.Error("Holds(c6) = true for a commit of another session, want false")
 	}
 
 	c := a.Clone()
 	outcome{t, c.Apply(99, &eventv1.Commit{Id: "new", Version: 2, Events: []*eventv1.Event{decidertest.At(decidertest.Now, &eventv1.SessionOpened{})}})}.Accepted()
 
 	if _, ok := a.Holds("new"); ok || a.Version != 1 {
-		t.Error("a commit of the clone reached the original")
+		t.Errorf("after a commit to its clone, the original holds it: %v at version %d, want false at 1", ok, a.Version)
 	}
 }
 
 func TestDecideUsesTheGivenTime(t *testing.T) {
 	t.Parallel()
-	x := newFilledTable(t)
-	a, _ := x.load(aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"})
+	ledger := newFilledLedger(t)
+	a, _ := ledger.load(aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"})
 	at := decidertest.Now.Add(time.Minute)
 
-	events, err := aggregate.Decide(a, decidertest.Command(&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}), x.load, at)
+	events, err := aggregate.Decide(a, decidertest.Command(&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}), ledger.load, at)
 	if err != nil || len(events) != 1 || !events[0].OccurredAt.AsTime().Equal(at) {
-		t.Errorf("%v, %v", events, err)
+		t.Errorf("Decide = %v, %v, want one event at %v", events, err, at)
 	}
 }
 
@@ -402,18 +400,18 @@ func TestDecideReturnsErrorsOfTheLog(t *testing.T) {
 	t.Parallel()
 
 	broken := errors.New("the log cannot be read")
-	for fails := range 4 {
-		x, calls := newFilledTable(t), 0
+	for successfulLoads := range 4 {
+		ledger, calls := newFilledLedger(t), 0
 		load := func(k aggregate.Key) (*aggregate.Aggregate, error) {
-			if calls++; calls > fails {
+			if calls++; calls > successfulLoads {
 				return nil, broken
 			}
-			return x.load(k)
+			return ledger.load(k)
 		}
 
-		a, _ := x.load(aggregate.Key{Kind: aggregate.Decision, ID: "csm:s1:d1"})
+		a, _ := ledger.load(aggregate.Key{Kind: aggregate.Decision, ID: "csm:s1:d1"})
 		if _, err := aggregate.Decide(a, decidertest.Command(pose), load, decidertest.Now); !errors.Is(err, broken) {
-			t.Errorf("when reading %d fails: %v", fails+1, err)
+			t.Errorf("Decide with load %d failing = %v, want %v", successfulLoads+1, err, broken)
 		}
 	}
 }

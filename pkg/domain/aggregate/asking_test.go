@@ -19,34 +19,30 @@ func TestSourcesCountOnlyIfClosedBeforeTheVote(t *testing.T) {
 	t.Parallel()
 
 	const second = "csm:s1:d2"
-	x := meetingWith(t)
-	ask := &commandv1.OpenQuestionnaire{
-		Workspace: "dsm", Questionnaire: "csm:q1", Title: reason, Item: "csm:i1", Questions: questions, ClosesAt: tomorrow,
-		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-	}
-	x.when(t, ask).Accepted()
-	x.when(t, &commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1", Answers: []*commandv1.GivenAnswer{
+	ledger := newMeeting(t)
+	ledger.when(t, askGroup).Accepted()
+	ledger.when(t, &commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1", Answers: []*commandv1.GivenAnswer{
 		{Question: "q1", Options: []string{"5"}, By: "u1"},
 	}}).Accepted()
-	x.when(t, openVoting).Accepted()
+	ledger.when(t, openVoting).Accepted()
 
-	if sources := x.decision().Sources; sources != nil {
-		t.Errorf("an open questionnaire is evidence: %v", sources)
+	if sources := ledger.decision().Sources; sources != nil {
+		t.Errorf("sources while the questionnaire is open = %v, want none", sources)
 	}
 
-	x.when(t, &commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"}).Accepted()
-	x.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: second, Item: "csm:i1", Question: reason}).Accepted()
-	x.when(t, &commandv1.OpenVoting{
+	ledger.when(t, &commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"}).Accepted()
+	ledger.when(t, &commandv1.PoseDecision{Workspace: "dsm", Decision: second, Item: "csm:i1", Question: reason}).Accepted()
+	ledger.when(t, &commandv1.OpenVoting{
 		Workspace: "dsm", Decision: second, Electors: []*eventv1.Elector{voter("p1")},
 	}).Accepted()
 
-	sources := x.all[aggregate.Key{Kind: aggregate.Decision, ID: second}].Decision.Sources
+	sources := ledger.aggregates[aggregate.Key{Kind: aggregate.Decision, ID: second}].Decision.Sources
 	if len(sources) != 1 || sources[0].Questionnaire != "csm:q1" || sources[0].Answered != 1 ||
 		sources[0].Respondents[0] != "u1" {
-		t.Errorf("the sources are %v", sources)
+		t.Errorf("sources = %v, want csm:q1 with the answer of u1", sources)
 	}
-	if x.decision().Sources != nil {
-		t.Error("the first vote changed")
+	if ledger.decision().Sources != nil {
+		t.Errorf("sources of the first vote = %v, want none", ledger.decision().Sources)
 	}
 }
 
@@ -55,30 +51,30 @@ func TestFocusGroupIsASource(t *testing.T) {
 	t.Parallel()
 
 	const focus = "csm:f1"
-	x := meetingWith(t)
+	ledger := newMeeting(t)
 	link := &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Session: focus}
-	x.when(t, link).Refused("session/unknown")
-	x.when(t, &commandv1.PrepareSession{
+	ledger.when(t, link).Refused("session/unknown")
+	ledger.when(t, &commandv1.PrepareSession{
 		Workspace: "dsm", Session: focus, Kind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP,
 	}).Accepted()
-	x.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: focus, Items: []string{"csm:i2"}}).Accepted()
-	x.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: focus}).Accepted()
-	x.when(t, &commandv1.SeatParticipants{
+	ledger.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: focus, Items: []string{"csm:i2"}}).Accepted()
+	ledger.when(t, &commandv1.OpenSession{Workspace: "dsm", Session: focus}).Accepted()
+	ledger.when(t, &commandv1.SeatParticipants{
 		Workspace: "dsm", Session: focus, Seats: []*eventv1.ParticipantSeated{{Participant: "u1"}, {Participant: "u2"}},
 	}).Accepted()
-	x.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i2", Session: focus, Contributions: []*commandv1.Contribution{
+	ledger.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i2", Session: focus, Contributions: []*commandv1.Contribution{
 		{By: "u2", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE},
 	}}).Accepted()
-	x.when(t, &commandv1.CloseSession{Workspace: "dsm", Session: focus}).Accepted()
-	x.when(t, link).Accepted()
-	x.when(t, &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Session: s1}).Refused("item/source-kind")
-	x.when(t, &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1"}).Refused("command/malformed")
-	x.when(t, openVoting).Accepted()
+	ledger.when(t, &commandv1.CloseSession{Workspace: "dsm", Session: focus}).Accepted()
+	ledger.when(t, link).Accepted()
+	ledger.when(t, &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1", Session: s1}).Refused("item/source-kind")
+	ledger.when(t, &commandv1.LinkSource{Workspace: "dsm", Item: "csm:i1"}).Refused("command/malformed")
+	ledger.when(t, openVoting).Accepted()
 
-	sources := x.decision().Sources
+	sources := ledger.decision().Sources
 	if len(sources) != 1 || sources[0].Answered != 1 || sources[0].Respondents[0] != "u2" ||
 		sources[0].Asked[0].People != 2 {
-		t.Errorf("the sources are %v", sources)
+		t.Errorf("sources = %v, want one that asked 2 people and heard u2", sources)
 	}
 }
 
@@ -86,16 +82,14 @@ func TestFocusGroupIsASource(t *testing.T) {
 func TestInfluence_IsAskedAfterAMeetingWithADecision(t *testing.T) {
 	t.Parallel()
 
-	x := meetingWith(t)
-	x.when(t, &commandv1.LinkSource{
+	ledger := newMeeting(t)
+	ledger.when(t, &commandv1.LinkSource{
 		Workspace: "dsm", Item: "csm:i1", Questionnaire: "csm:q9",
 	}).Refused("questionnaire/unknown")
-	x.when(t, &commandv1.SeatParticipants{
-		Workspace: "dsm", Session: s1, Seats: []*eventv1.ParticipantSeated{{Participant: "u1"}},
-	}).Accepted()
-	x.when(t, openVoting).Accepted()
-	x.when(t, closeVoting).Accepted()
-	x.when(t, closeSession).Accepted()
+	ledger.when(t, sit("u1")).Accepted()
+	ledger.when(t, openVoting).Accepted()
+	ledger.when(t, closeVoting).Accepted()
+	ledger.when(t, closeSession).Accepted()
 
 	submit := func(who string) *commandv1.SubmitInfluence {
 		return &commandv1.SubmitInfluence{Workspace: "dsm", Session: s1, Participant: who, Extent: 3}
@@ -103,18 +97,18 @@ func TestInfluence_IsAskedAfterAMeetingWithADecision(t *testing.T) {
 
 	begin := &commandv1.OpenInfluencePeriod{Workspace: "dsm", ClosesAt: tomorrow}
 	withKey := withBox(begin, &commandv1.BoxWork{Box: &eventv1.Box{Id: "b1"}})
-	x.when(t, submit("u1")).Refused("influence/not-asked-now")
-	x.when(t, begin).Refused("decision/box-missing")
-	x.when(t, &commandv1.OpenInfluencePeriod{Workspace: "dsm"}).Refused("influence/closing-time")
-	x.when(t, withKey).Accepted()
-	x.when(t, withKey).Refused("influence/already-open")
-	x.when(t, submit("u2")).Refused("influence/not-at-the-meeting")
+	ledger.when(t, submit("u1")).Refused("influence/not-asked-now")
+	ledger.when(t, begin).Refused("decision/box-missing")
+	ledger.when(t, &commandv1.OpenInfluencePeriod{Workspace: "dsm"}).Refused("influence/closing-time")
+	ledger.when(t, withKey).Accepted()
+	ledger.when(t, withKey).Refused("influence/already-open")
+	ledger.when(t, submit("u2")).Refused("influence/not-at-the-meeting")
 
-	if _, events, err := x.decide(decidertest.Command(submit("u1"))); err != nil || events != nil {
-		t.Errorf("answers about the meeting give %v, %v", events, err)
+	if _, events, err := ledger.decide(decidertest.Command(submit("u1"))); err != nil || events != nil {
+		t.Errorf("SubmitInfluence = %v, %v, want no event and no error", events, err)
 	}
 
-	x.when(t, &commandv1.CloseInfluencePeriod{Workspace: "dsm"}).Refused("decision/box-closed")
+	ledger.when(t, &commandv1.CloseInfluencePeriod{Workspace: "dsm"}).Refused("decision/box-closed")
 }
 
 // Two people leave a meeting: one before a questionnaire opens, and one while it is open. Only the second one is asked.
@@ -122,7 +116,7 @@ func TestPeopleWhoLeftBeforeTheQuestionsAreNotAsked(t *testing.T) {
 	t.Parallel()
 
 	opened := decidertest.Now
-	in := &session.State{Seats: []session.Seat{
+	meeting := &session.State{Seats: []session.Seat{
 		{Participant: "u1", Left: true, MovedAt: opened.Add(-time.Minute)},
 		{Participant: "u2", Left: true, MovedAt: opened.Add(time.Minute)},
 		{Participant: "p1", MovedAt: opened.Add(-time.Hour)},
@@ -134,8 +128,8 @@ func TestPeopleWhoLeftBeforeTheQuestionsAreNotAsked(t *testing.T) {
 		initiative.Evolve(group, decider.Fact{Event: decidertest.At(opened, &eventv1.ParticipantEnrolled{Participant: who})})
 	}
 
-	if got := aggregate.GroupOf(group, in, opened).Present; !slices.Equal(got, []string{"u2", "p1"}) {
-		t.Errorf("%v are asked", got)
+	if got := aggregate.GroupOf(group, meeting, opened).Present; !slices.Equal(got, []string{"u2", "p1"}) {
+		t.Errorf("people asked = %v, want [u2 p1]", got)
 	}
 }
 
@@ -150,13 +144,13 @@ func paperSource(change func(*eventv1.ConsultedSource)) *commandv1.StateSources 
 // A source that minutes state counts for a later vote in Tavolo, and keeps counting if the minutes are corrected.
 func TestStatedSourcesCountForLaterVotes(t *testing.T) {
 	t.Parallel()
-	x := meetingWith(t)
-	x.when(t, paperSource(func(*eventv1.ConsultedSource) {})).Accepted()
-	x.when(t, openVoting).Accepted()
-	x.when(t, &commandv1.StateSources{Workspace: "dsm", Item: "csm:i1", Session: s1}).Accepted()
+	ledger := newMeeting(t)
+	ledger.when(t, paperSource(func(*eventv1.ConsultedSource) {})).Accepted()
+	ledger.when(t, openVoting).Accepted()
+	ledger.when(t, &commandv1.StateSources{Workspace: "dsm", Item: "csm:i1", Session: s1}).Accepted()
 
-	if sources := x.decision().Sources; len(sources) != 1 || sources[0].Answered != 7 {
-		t.Errorf("the sources are %v", sources)
+	if sources := ledger.decision().Sources; len(sources) != 1 || sources[0].Answered != 7 {
+		t.Errorf("sources = %v, want one with 7 answers", sources)
 	}
 }
 
@@ -164,7 +158,7 @@ func TestStatedSourcesCountForLaterVotes(t *testing.T) {
 func TestStatedSourcesContainNoTextInClear(t *testing.T) {
 	t.Parallel()
 
-	x := meetingWith(t)
+	ledger := newMeeting(t)
 	for _, change := range []func(*eventv1.ConsultedSource){
 		func(s *eventv1.ConsultedSource) { s.Questionnaire = "csm:Ada Rossi" },
 		func(s *eventv1.ConsultedSource) { s.Questionnaire = "another:q1" },
@@ -175,14 +169,14 @@ func TestStatedSourcesContainNoTextInClear(t *testing.T) {
 		func(s *eventv1.ConsultedSource) { s.FromMinutes = false },
 	} {
 		stated := paperSource(change)
-		x.when(t, stated).Refused("command/malformed")
-		x.when(t, &commandv1.OpenVoting{
+		ledger.when(t, stated).Refused("command/malformed")
+		ledger.when(t, &commandv1.OpenVoting{
 			Workspace: "dsm", Decision: openVoting.Decision,
 			Sources: &eventv1.SourcesConsulted{Sources: []*eventv1.ConsultedSource{stated.Sources[0].People}},
 		}).Refused("command/malformed")
 	}
 
-	x.when(t, &commandv1.StateSources{
+	ledger.when(t, &commandv1.StateSources{
 		Workspace: "dsm", Item: "csm:i1", Session: s1, Sources: []*commandv1.NewSource{{}},
 	}).Refused("command/malformed")
 }

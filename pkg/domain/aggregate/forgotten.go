@@ -2,11 +2,11 @@ package aggregate
 
 import (
 	"cmp"
+	"iter"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -133,48 +133,50 @@ func stringField(m protoreflect.Message, name string) string {
 	return m.Get(m.Descriptor().Fields().ByName(protoreflect.Name(name))).String()
 }
 
-// eachSealedText calls visit for every sealed text of a message, with its owner and the message that contains it.
-func eachSealedText(m protoreflect.Message, visit func(textOwner owner, m protoreflect.Message, key []byte)) {
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		switch {
-		case f.Message() == nil || f.IsMap():
-		case f.IsList():
-			for i := range v.List().Len() {
-				eachSealedText(v.List().Get(i).Message(), visit)
-			}
-		default:
-			if sealed, ok := v.Message().Interface().(*eventv1.Sealed); ok {
-				for _, key := range decider.Keys(sealed) {
-					visit(owners[protoreflect.FullName(m.Descriptor().Name()+"."+f.Name())], m, key)
-				}
+// children yields the messages in the fields and lists of a message, each with its field.
+func children(m protoreflect.Message) iter.Seq2[protoreflect.FieldDescriptor, protoreflect.Message] {
+	return func(yield func(protoreflect.FieldDescriptor, protoreflect.Message) bool) {
+		m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+			switch {
+			case f.Message() == nil || f.IsMap():
 				return true
+			case !f.IsList():
+				return yield(f, v.Message())
 			}
-			eachSealedText(v.Message(), visit)
-		}
 
-		return true
-	})
+			for i := range v.List().Len() {
+				if !yield(f, v.List().Get(i).Message()) {
+					return false
+				}
+			}
+			return true
+		})
+	}
+}
+
+// eachSealedText calls visit for every sealed text of a message, with its owner and the message that contains it.
+func eachSealedText(m protoreflect.Message, visit func(textOwner owner, holder protoreflect.Message, key []byte)) {
+	for f, child := range children(m) {
+		if sealed, ok := child.Interface().(*eventv1.Sealed); !ok || f.IsList() {
+			eachSealedText(child, visit)
+		} else if len(sealed.KeyId) > 0 {
+			visit(owners[protoreflect.FullName(m.Descriptor().Name()+"."+f.Name())], m, sealed.KeyId)
+		}
+	}
 }
 
 // hasTextBy reports whether a command contains a text of a participant for whom matches returns true.
-func hasTextBy(m protoreflect.Message, matches func(participant string) bool) (found bool) {
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		switch {
-		case f.Message() == nil || f.IsMap():
-		case f.IsList():
-			for i := range v.List().Len() {
-				found = found || hasTextBy(v.List().Get(i).Message(), matches)
+func hasTextBy(m protoreflect.Message, matches func(participant string) bool) bool {
+	for f, child := range children(m) {
+		if _, isText := child.Interface().(*commandv1.Text); isText && !f.IsList() {
+			authorField, _ := proto.GetExtension(f.Options(), commandv1.E_WordsOf).(string)
+			if authorField != "" && matches(stringField(m, authorField)) {
+				return true
 			}
-		default:
-			if _, isText := v.Message().Interface().(*commandv1.Text); !isText {
-				found = found || hasTextBy(v.Message(), matches)
-			} else if authorField, _ := proto.GetExtension(f.Options(), commandv1.E_WordsOf).(string); authorField != "" {
-				found = found || matches(stringField(m, authorField))
-			}
+		} else if hasTextBy(child, matches) {
+			return true
 		}
+	}
 
-		return !found
-	})
-
-	return found
+	return false
 }

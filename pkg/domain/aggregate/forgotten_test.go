@@ -1,8 +1,8 @@
 package aggregate
 
 import (
+	"bytes"
 	"slices"
-	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -32,12 +32,13 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 				walk(f.Message())
 			default:
 				name := protoreflect.FullName(d.Name() + "." + f.Name())
-				of, said := owners[name]
-				if found[name] = true; !said {
-					t.Errorf("nobody says whose %s is", name)
+				textOwner, listed := owners[name]
+				found[name] = true
+				if !listed {
+					t.Errorf("owners lacks the sealed field %s", name)
 				}
-				if (of == fieldBy || of == fieldParticipant) && d.Fields().ByName(protoreflect.Name(of)) == nil {
-					t.Errorf("%s has no field %s", d.Name(), of)
+				if (textOwner == fieldBy || textOwner == fieldParticipant) && d.Fields().ByName(protoreflect.Name(textOwner)) == nil {
+					t.Errorf("owners names the field %s, which %s lacks", textOwner, d.Name())
 				}
 			}
 		}
@@ -46,7 +47,7 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 	walk((&eventv1.Event{}).ProtoReflect().Descriptor())
 	for name := range owners {
 		if !found[name] {
-			t.Errorf("there is no %s", name)
+			t.Errorf("owners lists %s, which is no sealed field", name)
 		}
 	}
 }
@@ -68,7 +69,7 @@ func TestTextsBelongToTheSpeakerNotTheTypist(t *testing.T) {
 		commit("u1", &eventv1.ItemProposed{Title: key("proposal"), ProposedBy: "u1"}),
 		commit("p1", &eventv1.ContributionRecorded{Session: "s", Number: 1, By: "u1", EnteredBy: "p1", Text: key("typed by p1")}),
 		commit("u1", &eventv1.ContributionRecorded{Session: "s", Number: 2, By: "p1", EnteredBy: "u1", Text: key("of p1")}),
-		commit("p1", &eventv1.ContributionWorded{Session: "s", Number: 1, Text: key("mended by p1")}),
+		commit("p1", &eventv1.ContributionWorded{Session: "s", Number: 1, Text: key("reworded by p1")}),
 		commit("u1", &eventv1.ContributionHidden{Session: "s", Number: 2, Reason: key("reason of u1")}),
 		commit("p1", &eventv1.ContributionsCorrected{Session: "s", Contributions: []*eventv1.ContributionRecorded{{Number: 1, By: "u1", Text: key("corrected")}}}),
 	}
@@ -77,25 +78,17 @@ func TestTextsBelongToTheSpeakerNotTheTypist(t *testing.T) {
 		name, want string
 		commits    []*eventv1.Commit
 	}{
-		{"a proposal that nobody took up", "typed by p1, mended by p1, reason of u1, corrected, proposal", item},
-		{"once it is the group's", "typed by p1, mended by p1, reason of u1, corrected", slices.Concat(item, []*eventv1.Commit{commit("p1", &eventv1.ItemAdmitted{Reason: key("reason of p1")})})},
+		{"a proposal that was not admitted", "typed by p1, reworded by p1, reason of u1, corrected, proposal", item},
+		{"an admitted proposal", "typed by p1, reworded by p1, reason of u1, corrected", slices.Concat(item, []*eventv1.Commit{commit("p1", &eventv1.ItemAdmitted{Reason: key("reason of p1")})})},
 		{"a vote", "objection, dispute", []*eventv1.Commit{commit("u1", &eventv1.DecisionPosed{Question: key("question")}),
 			commit("p1", &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, Objector: "u1", Reason: key("objection")}), commit("u1", &eventv1.MinutesContested{By: "u1", Text: key("dispute")})}},
 	} {
-		if got := joined(WordsOf("u1", c.commits)); got != c.want {
-			t.Errorf("%s: %q, not %q", c.name, got, c.want)
+		if got := string(bytes.Join(WordsOf("u1", c.commits), []byte(", "))); got != c.want {
+			t.Errorf("%s: WordsOf(u1) = %q, want %q", c.name, got, c.want)
 		}
 	}
 
 	if keys := WordsOf("", item); len(keys) > 0 {
-		t.Errorf("nobody's words are %q", keys)
+		t.Errorf("WordsOf without a participant = %q, want none", keys)
 	}
-}
-
-func joined(keys [][]byte) string {
-	var all []string
-	for _, k := range keys {
-		all = append(all, string(k))
-	}
-	return strings.Join(all, ", ")
 }

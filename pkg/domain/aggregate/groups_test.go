@@ -12,20 +12,20 @@ import (
 func TestSpeakersReportToThePlenary(t *testing.T) {
 	t.Parallel()
 
-	x := meetingWith(t)
+	ledger := newMeeting(t)
 	group := &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:g1", PartOf: s1}
-	x.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:g1", PartOf: "csm:s9"}).Refused("session/unknown")
-	x.when(t, group).Accepted()
-	x.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"}).Accepted()
-	x.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: s1, Seats: []*eventv1.ParticipantSeated{
+	ledger.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:g1", PartOf: "csm:s9"}).Refused("session/unknown")
+	ledger.when(t, group).Accepted()
+	ledger.when(t, &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2"}).Accepted()
+	ledger.when(t, &commandv1.SeatParticipants{Workspace: "dsm", Session: s1, Seats: []*eventv1.ParticipantSeated{
 		{Participant: "u2"}, {Participant: "p1"}, {Participant: "u1"},
 	}}).Accepted()
 	choose := &commandv1.ChooseWorkingGroup{Workspace: "dsm", Session: s1, Participant: "u1", Group: "csm:s2"}
-	x.when(t, choose).Refused("session/not-working-group")
-	x.when(t, &commandv1.AssignWorkingGroups{Workspace: "dsm", Session: s1, Groups: []string{"csm:g1"}}).Accepted()
+	ledger.when(t, choose).Refused("session/not-working-group")
+	ledger.when(t, &commandv1.AssignWorkingGroups{Workspace: "dsm", Session: s1, Groups: []string{"csm:g1"}}).Accepted()
 
-	if groups := x.all[aggregate.Key{Kind: aggregate.Session, ID: s1}].Session.Groups; len(groups) != 3 {
-		t.Errorf("the working groups are %v", groups)
+	if groups := ledger.aggregates[aggregate.Key{Kind: aggregate.Session, ID: s1}].Session.Groups; len(groups) != 3 {
+		t.Errorf("working groups = %v, want one for each of the 3 people", groups)
 	}
 
 	report := func(by string) *commandv1.RecordContributions {
@@ -34,8 +34,8 @@ func TestSpeakersReportToThePlenary(t *testing.T) {
 		}}
 	}
 
-	x.when(t, report("u1")).Refused("session/not-speaker")
-	x.when(t, &commandv1.HandOverLead{Workspace: "dsm", Session: "csm:g1", Participant: "u1"}).Accepted()
-	x.when(t, report("u2")).Refused("session/not-speaker")
-	x.when(t, report("u1")).Accepted()
+	ledger.when(t, report("u1")).Refused("session/not-speaker")
+	ledger.when(t, &commandv1.HandOverLead{Workspace: "dsm", Session: "csm:g1", Participant: "u1"}).Accepted()
+	ledger.when(t, report("u2")).Refused("session/not-speaker")
+	ledger.when(t, report("u1")).Accepted()
 }

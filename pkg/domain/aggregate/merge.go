@@ -97,7 +97,9 @@ func lowerSecondHand(
 
 // withRecordedParticipant replaces the participant in a command by the one under whom an item recorded the same
 // person before the merge. So people can still edit what they said and lower a hand that they had raised.
-func withRecordedParticipant(agendaItem *item.State, cmd *commandv1.Command, group *initiative.State) *commandv1.Command {
+func withRecordedParticipant(
+	agendaItem *item.State, cmd *commandv1.Command, group *initiative.State,
+) *commandv1.Command {
 	if len(group.Merged()) == 0 {
 		return cmd
 	}

@@ -18,8 +18,8 @@ var (
 	}
 )
 
-func (x *table) seat(who string) session.Seat {
-	for _, s := range x.all[aggregate.Key{Kind: aggregate.Session, ID: s1}].Session.Seats {
+func (ledger *testLedger) seat(who string) session.Seat {
+	for _, s := range ledger.aggregates[aggregate.Key{Kind: aggregate.Session, ID: s1}].Session.Seats {
 		if s.Participant == who {
 			return s
 		}
@@ -37,49 +37,49 @@ func sit(who string, offices ...eventv1.Office) *commandv1.SeatParticipants {
 // as the second one after the split.
 func TestMergeSeats_KeepsThePersonInTheRoomOnce(t *testing.T) {
 	t.Parallel()
-	x := meetingWith(t)
-	x.when(t, sit("u2", eventv1.Office_OFFICE_SECRETARY)).Accepted()
-	x.when(t, mergeSeats).Accepted()
+	ledger := newMeeting(t)
+	ledger.when(t, sit("u2", eventv1.Office_OFFICE_SECRETARY)).Accepted()
+	ledger.when(t, mergeSeats).Accepted()
 
-	if first, second := x.seat("u1"), x.seat("u2"); first.Left || len(first.Offices) != 1 || !second.Left ||
+	if first, second := ledger.seat("u1"), ledger.seat("u2"); first.Left || len(first.Offices) != 1 || !second.Left ||
 		second.MergedInto != "u1" {
-		t.Fatalf("first %+v, second %+v", first, second)
+		t.Fatalf("after the merge: got %+v and %+v, want the first present with the office of the second", first, second)
 	}
 
-	x.when(t, splitSeats).Accepted()
-	if first, second := x.seat("u1"), x.seat("u2"); !first.Left || second.Left || second.MergedInto != "" {
-		t.Errorf("after the undoing: first %+v, second %+v", first, second)
+	ledger.when(t, splitSeats).Accepted()
+	if first, second := ledger.seat("u1"), ledger.seat("u2"); !first.Left || second.Left || second.MergedInto != "" {
+		t.Errorf("after the split: got %+v and %+v, want only the second present", first, second)
 	}
 }
 
 func TestMergeSeats_KeepsWordsAndTurn(t *testing.T) {
 	t.Parallel()
 
-	x := meetingWith(t)
+	ledger := newMeeting(t)
 	for _, who := range []string{"u1", "u2"} {
-		x.when(t, sit(who)).Accepted()
+		ledger.when(t, sit(who)).Accepted()
 	}
 
-	x.when(t, &commandv1.AdmitItem{Workspace: "dsm", Item: "csm:i1", Reason: reason}).Accepted()
-	x.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: s1, Items: []string{"csm:i1"}}).Accepted()
-	x.when(t, &commandv1.SetCurrentItem{Workspace: "dsm", Session: s1, Item: "csm:i1"}).Accepted()
-	x.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: s1,
+	ledger.when(t, &commandv1.AdmitItem{Workspace: "dsm", Item: "csm:i1", Reason: reason}).Accepted()
+	ledger.when(t, &commandv1.SetAgenda{Workspace: "dsm", Session: s1, Items: []string{"csm:i1"}}).Accepted()
+	ledger.when(t, &commandv1.SetCurrentItem{Workspace: "dsm", Session: s1, Item: "csm:i1"}).Accepted()
+	ledger.when(t, &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: s1,
 		Contributions: []*commandv1.Contribution{{
 			By: "u2", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: reason,
 		}}}).Accepted()
 
 	for _, who := range []string{"u1", "u2"} {
-		x.when(t, &commandv1.RaiseHand{Workspace: "dsm", Item: "csm:i1", Session: s1, Participant: who}).Accepted()
+		ledger.when(t, &commandv1.RaiseHand{Workspace: "dsm", Item: "csm:i1", Session: s1, Participant: who}).Accepted()
 	}
 
 	withdraw := &commandv1.WithdrawContribution{Workspace: "dsm", Item: "csm:i1", Session: s1, Number: 1, By: "u1"}
-	x.when(t, withdraw).Refused("item/not-their-words")
-	x.when(t, mergeSeats).Accepted()
+	ledger.when(t, withdraw).Refused("item/not-their-words")
+	ledger.when(t, mergeSeats).Accepted()
 
-	if hands := x.all[aggregate.Key{Kind: aggregate.Item, ID: "csm:i1"}].Item.Floor(s1).Hands; len(hands) != 1 ||
+	if hands := ledger.aggregates[aggregate.Key{Kind: aggregate.Item, ID: "csm:i1"}].Item.Floor(s1).Hands; len(hands) != 1 ||
 		hands[0] != "u1" {
-		t.Errorf("one person has the hands %v", hands)
+		t.Errorf("raised hands after the merge = %v, want [u1]", hands)
 	}
 
-	x.when(t, withdraw).Accepted()
+	ledger.when(t, withdraw).Accepted()
 }

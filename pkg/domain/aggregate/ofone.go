@@ -51,15 +51,12 @@ func OfOne(
 			return
 		}
 
-		holder.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-			if f.Message() == nil || f.IsList() || f.IsMap() || neverReadable[f.Name()] != "" {
-				return true
-			}
-			if sealed, ok := v.Message().Interface().(*eventv1.Sealed); ok && bytes.Equal(sealed.KeyId, key) {
+		for f, child := range children(holder) {
+			sealed, ok := child.Interface().(*eventv1.Sealed)
+			if ok && !f.IsList() && neverReadable[f.Name()] == "" && bytes.Equal(sealed.KeyId, key) {
 				texts = append(texts, decider.Words{Commit: c.Id, Field: string(f.Name()), Sealed: sealed})
 			}
-			return true
-		})
+		}
 	})
 
 	removeSealed(body)
@@ -139,24 +136,15 @@ func prune(m protoreflect.Message, participant string, others map[string]bool) {
 // removeSealed removes sealed texts, which are of no use in encrypted
 // form. The caller returns the readable ones separately.
 func removeSealed(m protoreflect.Message) {
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		switch {
-		case f.Message() == nil || f.IsMap():
-			if f.Name() == "destroyed_keys" {
-				m.Clear(f)
-			}
-		case f.IsList():
-			for i := range v.List().Len() {
-				removeSealed(v.List().Get(i).Message())
-			}
-		default:
-			if _, sealed := v.Message().Interface().(*eventv1.Sealed); sealed {
-				m.Clear(f)
-			} else {
-				removeSealed(m.Mutable(f).Message())
-			}
-		}
+	if keys := m.Descriptor().Fields().ByName("destroyed_keys"); keys != nil {
+		m.Clear(keys)
+	}
 
-		return true
-	})
+	for f, child := range children(m) {
+		if _, sealed := child.Interface().(*eventv1.Sealed); sealed && !f.IsList() {
+			m.Clear(f)
+		} else {
+			removeSealed(child)
+		}
+	}
 }

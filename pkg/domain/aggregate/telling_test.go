@@ -13,7 +13,7 @@ func TestMayTell(t *testing.T) {
 		"a-deadbeefca": false, "d-1badcafe": false, "i1": false, "2026-03-05": false, "s012-1x": false, "u1": false,
 	} {
 		if aggregate.MayTell(id) != tells {
-			t.Errorf("%s: %v", id, !tells)
+			t.Errorf("MayTell(%q) = %v, want %v", id, !tells, tells)
 		}
 	}
 }

@@ -75,15 +75,15 @@ func phase(a *aggregate.Aggregate) string {
 	name := func(i int, names ...string) string { return string(a.Kind) + " " + names[i] }
 	switch a.Kind {
 	case aggregate.Workspace:
-		return name(b2i(a.Workspace.Founded), "not founded", "founded")
+		return name(boolIndex(a.Workspace.Founded), "not founded", "founded")
 	case aggregate.Initiative:
-		return name(b2i(a.Initiative.Opened), "not open", "open")
+		return name(boolIndex(a.Initiative.Opened), "not open", "open")
 	case aggregate.Session:
 		return name(int(a.Session.Phase), "unknown", "prepared", "open", "closed", "called off")
 	case aggregate.Item:
 		return name(int(a.Item.Phase), "unknown", "proposed", "admitted", "refused", "withdrawn")
 	case aggregate.JointDocument:
-		return name(b2i(a.JointDocument.Created), "unknown", "created")
+		return name(boolIndex(a.JointDocument.Created), "unknown", "created")
 	case aggregate.Questionnaire:
 		return name(int(a.Questionnaire.Phase), "unknown", "open", "closed", "cancelled")
 	default:
@@ -91,7 +91,7 @@ func phase(a *aggregate.Aggregate) string {
 	}
 }
 
-func b2i(b bool) int {
+func boolIndex(b bool) int {
 	if b {
 		return 1
 	}
@@ -164,7 +164,7 @@ func fill(t *rapid.T, m protoreflect.Message, depth int) {
 // fillElement fills a message in a list. The steps of a correction are commands about decisions.
 func fillElement(t *rapid.T, m protoreflect.Message, depth int) {
 	if step, ok := m.Interface().(*commandv1.Command); ok {
-		proto.Merge(step, decisionCommand(t, depth+1))
+		proto.Merge(step, randomCommand(t, "decision", depth+1))
 		return
 	}
 	fill(t, m, depth+1)
@@ -204,10 +204,9 @@ var commandFields = (&commandv1.Command{}).ProtoReflect().Descriptor().Oneofs().
 func randomCommand(t *rapid.T, about string, depth int) *commandv1.Command {
 	kinds := map[string]protoreflect.FieldDescriptor{}
 	for i := range commandFields.Len() {
-		if name := string(commandFields.Get(i).Name()); strings.Contains(
-			string(commandFields.Get(i).Message().Fields().ByNumber(2).Name())+" "+name, about,
-		) {
-			kinds[name] = commandFields.Get(i)
+		field := commandFields.Get(i)
+		if strings.Contains(string(field.Message().Fields().ByNumber(2).Name()+" "+field.Name()), about) {
+			kinds[string(field.Name())] = field
 		}
 	}
 
@@ -221,59 +220,55 @@ func randomCommand(t *rapid.T, about string, depth int) *commandv1.Command {
 	return cmd
 }
 
-func decisionCommand(t *rapid.T, depth int) *commandv1.Command {
-	return randomCommand(t, "decision", depth)
-}
-
-// code matches the form of refusal codes.
-var code = regexp.MustCompile(`^[a-z]+/[a-z][a-z-]+$`)
+// refusalCode matches the form of refusal codes.
+var refusalCode = regexp.MustCompile(`^[a-z]+/[a-z][a-z-]+$`)
 
 // check decides and applies one command, and checks the invariants.
-func (x *table) check(t rapid.TB, cmd *commandv1.Command) {
-	kept := proto.CloneOf(cmd)
+func (ledger *testLedger) check(t rapid.TB, cmd *commandv1.Command) {
+	original := proto.CloneOf(cmd)
 	_, target, _ := aggregate.Of(cmd)
 	var before *aggregate.Aggregate
 	if target.Kind != "" {
-		a, _ := x.load(target)
+		a, _ := ledger.load(target)
 		before = a.Clone()
 	}
 
-	key, events, err := x.decide(cmd)
-	if !proto.Equal(kept, cmd) {
+	key, events, err := ledger.decide(cmd)
+	if !proto.Equal(original, cmd) {
 		t.Fatalf("Decide changed the command %v", cmd)
 	}
 
 	if before != nil {
-		if diff := decidertest.Differ(before, x.all[target], "facts"); diff != "" {
+		if diff := decidertest.Differ(before, ledger.aggregates[target], "facts"); diff != "" {
 			t.Fatalf("%v\nDecide changed the state:\n%s", cmd, diff)
 		}
 	}
 
 	if err != nil {
-		if !code.MatchString(decider.CodeOf(err)) || len(events) > 0 {
-			t.Fatalf("%v\nrefused with %v, and gives %v", cmd, err, events)
+		if !refusalCode.MatchString(decider.CodeOf(err)) || len(events) > 0 {
+			t.Fatalf("%v\ngot the error %v and the events %v, want a refusal with a code and no event", cmd, err, events)
 		}
 		return
 	}
 
-	a, _ := x.load(key)
-	besides, err := aggregate.Besides(a, cmd, events, x.load, decidertest.Now)
+	a, _ := ledger.load(key)
+	besides, err := aggregate.Besides(a, cmd, events, ledger.load, decidertest.Now)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	for _, b := range append([]aggregate.Beside{{Key: key, Events: events}}, besides...) {
-		a, _ := x.load(b.Key)
+		a, _ := ledger.load(b.Key)
 		trial := a.Clone()
 		for _, e := range b.Events {
-			if now := phase(trial); !strings.Contains(" "+lifeCycle[now]+" ", " "+e.Name()+" ") {
-				t.Fatalf("%v\n%s in phase %q", cmd, e.Name(), now)
+			if current := phase(trial); !strings.Contains(" "+lifeCycle[current]+" ", " "+e.Name()+" ") {
+				t.Fatalf("%v\ngot %s in phase %q, want only %s", cmd, e.Name(), current, lifeCycle[current])
 			}
 			trial.Evolve(decider.Fact{Event: e})
 		}
 
 		if len(b.Events) > 0 {
-			if err := x.append(b.Key, b.Events); err != nil {
+			if err := ledger.append(b.Key, b.Events); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -281,9 +276,9 @@ func (x *table) check(t rapid.TB, cmd *commandv1.Command) {
 }
 
 // replayed folds the stored bytes of an aggregate from the beginning.
-func (x *table) replayed(t rapid.TB, key aggregate.Key) *aggregate.Aggregate {
+func (ledger *testLedger) replayed(t rapid.TB, key aggregate.Key) *aggregate.Aggregate {
 	a := aggregate.New(key)
-	for _, raw := range x.log[key] {
+	for _, raw := range ledger.log[key] {
 		c := &eventv1.Commit{}
 		if err := proto.Unmarshal(raw, c); err != nil {
 			t.Fatal(err)
@@ -303,12 +298,12 @@ func (x *table) replayed(t rapid.TB, key aggregate.Key) *aggregate.Aggregate {
 
 const d1 = "csm:s1:d1"
 
-func pick(who, option string) *eventv1.BallotCast {
+func ballotFor(who, option string) *eventv1.BallotCast {
 	return &eventv1.BallotCast{Participant: who, Selection: &eventv1.Selection{Marks: []*eventv1.Mark{{Option: option, Number: 1}}}}
 }
 
 // Two possible dates for a meeting.
-var tomorrow, after = timestamppb.New(decidertest.Now.AddDate(0, 0, 1)), timestamppb.New(decidertest.Now.AddDate(0, 0, 2))
+var tomorrow, dayAfter = timestamppb.New(decidertest.Now.AddDate(0, 0, 1)), timestamppb.New(decidertest.Now.AddDate(0, 0, 2))
 
 // Two questionnaires: the first has names, and the second has a box and ends without a result.
 var (
@@ -354,7 +349,6 @@ func voter(id string) *eventv1.Elector {
 	return &eventv1.Elector{Participant: id, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true}
 }
 
-// setStandingRule sets a standing rule for the group.
 var setStandingRule = &commandv1.SetStandingRule{
 	Workspace: "dsm", Initiative: "csm", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Source: reason,
 	Decisions: []string{d1},
@@ -381,55 +375,54 @@ var (
 
 func TestTourContainsEveryCommandAndIsAccepted(t *testing.T) {
 	t.Parallel()
-	x, names := newTable(), map[string]bool{}
+	ledger, names := newTestLedger(), map[string]bool{}
 	for _, body := range tour {
-		_, events, err := x.decide(decidertest.Command(body))
+		_, events, err := ledger.decide(decidertest.Command(body))
 		if err != nil || (len(events) == 0) != (body == secretBallot || body == secretAnswers || body == perceivedInfluence) {
-			t.Fatalf("%v gives %v, %v", body, events, err)
+			t.Fatalf("%v: got %v, %v, want events, except for secret ballots and answers", body, events, err)
 		}
-		x.when(t, body).Accepted()
+		ledger.when(t, body).Accepted()
 		names[commandName(decidertest.Command(body))] = true
 	}
 
 	if len(names) != commandFields.Len() {
-		t.Errorf("the tour tries %d commands of %d", len(names), commandFields.Len())
+		t.Errorf("the tour has %d commands, want all %d", len(names), commandFields.Len())
 	}
 }
 
-// commandName returns the name of a command.
 func commandName(cmd *commandv1.Command) string {
 	return string(cmd.ProtoReflect().WhichOneof(commandFields.Get(0).ContainingOneof()).Name())
 }
 
-// stepsMax is the maximum number of commands in a test run.
-const stepsMax = 200
+// maxSteps is the maximum number of commands in a test run.
+const maxSteps = 200
 
 func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 	t.Parallel()
 
-	anywhere := make([]int, len(tour))
+	positions := make([]int, len(tour))
 	for i := range tour {
-		anywhere[i] = i
+		positions[i] = i
 	}
 
 	rapid.Check(t, func(t *rapid.T) {
-		x := newTable()
-		for _, body := range tour[:rapid.SampledFrom(anywhere).Draw(t, "beginning")] {
-			x.check(t, proto.CloneOf(decidertest.Command(body)))
+		ledger := newTestLedger()
+		for _, body := range tour[:rapid.SampledFrom(positions).Draw(t, "beginning")] {
+			ledger.check(t, proto.CloneOf(decidertest.Command(body)))
 		}
 
 		about := rapid.SampledFrom([]string{"", "decision", "decision", "session", "item"})
-		for range rapid.SampledFrom([]int{1, 5, 20, 100, stepsMax}).Draw(t, "steps") {
+		for range rapid.SampledFrom([]int{1, 5, 20, 100, maxSteps}).Draw(t, "steps") {
 			cmd := randomCommand(t, about.Draw(t, "about"), 0)
 			if rapid.Bool().Draw(t, "sensible") {
-				cmd = proto.CloneOf(decidertest.Command(tour[rapid.SampledFrom(anywhere).Draw(t, "which")]))
+				cmd = proto.CloneOf(decidertest.Command(tour[rapid.SampledFrom(positions).Draw(t, "which")]))
 			}
-			x.check(t, cmd)
+			ledger.check(t, cmd)
 		}
 
-		for key, a := range x.all {
-			if diff := decidertest.Differ(x.replayed(t, key), a, "facts"); diff != "" {
-				t.Fatalf("%v: the fold of the bytes is another state:\n%s", key, diff)
+		for key, a := range ledger.aggregates {
+			if diff := decidertest.Differ(ledger.replayed(t, key), a, "facts"); diff != "" {
+				t.Fatalf("state of %v (-replayed +live):\n%s", key, diff)
 			}
 		}
 	})
@@ -439,18 +432,18 @@ func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 func TestEveryCommandInEveryPhaseOfADecision(t *testing.T) {
 	t.Parallel()
 
-	begun := map[string]*table{} // the workspace when the tour first reaches each phase
-	x := newTable()
+	ledgerInPhase := map[string]*testLedger{} // the workspace when the tour first reaches each phase
+	ledger := newTestLedger()
 	for _, body := range tour {
-		a, _ := x.load(aggregate.Key{Kind: aggregate.Decision, ID: d1})
-		if begun[phase(a)] == nil {
-			begun[phase(a)] = x.clone()
+		a, _ := ledger.load(aggregate.Key{Kind: aggregate.Decision, ID: d1})
+		if ledgerInPhase[phase(a)] == nil {
+			ledgerInPhase[phase(a)] = ledger.clone()
 		}
-		x.check(t, proto.CloneOf(decidertest.Command(body)))
+		ledger.check(t, proto.CloneOf(decidertest.Command(body)))
 	}
 
 	for _, phase := range []string{"unknown", "posed", "open", "closed", "struck", "cancelled"} {
-		before := begun["decision "+phase]
+		before := ledgerInPhase["decision "+phase]
 		if before == nil {
 			t.Errorf("the tour has no decision that is %s", phase)
 			continue

@@ -29,8 +29,7 @@ type Act struct {
 	// Words are the reason as stored in the log.
 	Words decider.Words
 	Seq   uint64
-	// Number counts the earlier acts, Round is the consent round, and Late marks an act recorded after voting
-	// closed.
+	// Number counts the earlier acts, Round is the consent round, and Late marks an act recorded after voting closed.
 	Number int
 	Round  int
 	Late   bool

@@ -13,9 +13,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Decisions among several options (docs/rules/choices.md). The charter freezes the options. A ballot holds a
-// selection instead of a choice; the rules about voters and deadlines are the same. Package options counts the
-// selections.
+// Decisions among several options (docs/rules/choices.md). The charter freezes the options. A ballot holds a selection
+// instead of a choice; the rules about voters and deadlines are the same. Package options counts the selections.
 
 // NoneOfThese is the id of the option that every choice among options includes.
 const NoneOfThese = "none"
@@ -195,8 +194,7 @@ func (s *State) OptionIDs() []string {
 	return ids
 }
 
-// Selected returns the rule and the ballots of a choice among options, and for each ballot the index of its voter in
-// p.
+// Selected returns the rule and the ballots of a choice among options, and for each ballot the index of its voter in p.
 func (s *State) Selected(p *Poll) (r options.Rule, ballots []options.Ballot, voters []int) {
 	r = Choosing(s.Charter.GetRule(), len(s.Options))
 	for i, v := range p.Voters {

@@ -146,8 +146,7 @@ func sameLeaders(a, b *options.Result) bool {
 	return slices.Equal(a.Winners, b.Winners) && slices.Equal(a.Tied, b.Tied)
 }
 
-// Answerable reports whether a dispute claims a ballot that still counts. Correcting the decision may have removed
-// it.
+// Answerable reports whether a dispute claims a ballot that still counts. Correcting the decision may have removed it.
 func (s *State) Answerable(d Dispute) bool {
 	_, counted := s.Ballots[d.By]
 	return d.Claim != nil && counted && s.Phase == Closed

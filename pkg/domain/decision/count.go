@@ -15,8 +15,7 @@ type Count struct {
 	// Needed is the number of voters that the quorum requires, 0 without one; Present is how many attended. A quorum by
 	// weight gives weights instead. Both come from the opening or the close, whichever had the smaller margin.
 	Needed, Present int
-	// Quorums are the quorums by constituency: first those of the rule's quorum, by code, then those of its
-	// thresholds.
+	// Quorums are the quorums by constituency: first those of the rule's quorum, by code, then those of its thresholds.
 	Quorums []QuorumCount
 	// Quorate is true if every quorum was met.
 	Quorate bool
@@ -24,8 +23,7 @@ type Count struct {
 	// Two conditions by head follow if the rule sets them: the minimum number of voters in favour, and the people
 	// whose vote for is required.
 	Conditions []ConditionCount
-	// Tie is true if no threshold failed and at least one was tied. The outcome's reason says how the tie was
-	// resolved.
+	// Tie is true if no threshold failed and at least one was tied. The outcome's reason says how the tie was resolved.
 	Tie bool
 }
 

@@ -100,8 +100,7 @@ type State struct {
 	// Joined are people who joined the electorate after the opening, or declared only then which constituency they
 	// represent, in that order.
 	Joined []Joined
-	// Merged are participants who were merged into another one of the same person while voting was open. See
-	// merged.go.
+	// Merged are participants who were merged into another one of the same person while voting was open. See merged.go.
 	Merged   []Merged
 	OpenedAt time.Time
 	// SmallCells are the thresholds under which counts of this vote are published.

@@ -44,8 +44,7 @@ type Dispute struct {
 	End      eventv1.DisputeEnd
 	// Earlier are the proposals that were replaced, or declined before the dispute ended, oldest first.
 	Earlier []Settlement
-	// Claim is the correction claimed for a counted ballot, nil if the dispute is about something else. See
-	// claim.go.
+	// Claim is the correction claimed for a counted ballot, nil if the dispute is about something else. See claim.go.
 	Claim *Claim
 	// fromMinutes is true if imported minutes raised the dispute. Minutes may then also record how it ended.
 	fromMinutes bool

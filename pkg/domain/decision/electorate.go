@@ -419,7 +419,6 @@ func (s *State) foldPresence(participant string, present bool, roomAsOf uint64, 
 	}
 }
 
-// foldArrival folds ElectorJoined.
 func (s *State) foldArrival(e *eventv1.ElectorJoined, f decider.Fact) {
 	if s.Standing(e.Elector.GetParticipant()) == nil {
 		s.Electors = append(s.Electors, proto.CloneOf(e.Elector))

@@ -142,7 +142,8 @@ func OutOfReach(err error) bool {
 // who voted and then left. For members, those left out still count, as they do in the vote. If a threshold cannot be
 // reached, no voter has power.
 func (p *Poll) Among(voted func(i int) bool) *Poll {
-	countsPresent := slices.ContainsFunc(p.conditions, func(c condition) bool { return c.base == eventv1.Base_BASE_PRESENT })
+	overPresent := func(c condition) bool { return c.base == eventv1.Base_BASE_PRESENT }
+	countsPresent := slices.ContainsFunc(p.conditions, overPresent)
 	among := &Poll{rule: p.rule, requiredVoters: p.requiredVoters, index: map[string]int{}, quorate: p.quorate}
 	var original []int
 	for i, v := range p.Voters {

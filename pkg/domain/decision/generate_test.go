@@ -10,8 +10,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Random rules, electorates and ballots: small enough for an exhaustive count, and varied enough to reach every
-// case.
+// Random rules, electorates and ballots: small enough for an exhaustive count, and varied enough to reach every case.
 
 var codes = []string{"user", "family", "professional"}
 

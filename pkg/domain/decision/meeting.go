@@ -68,8 +68,7 @@ func (s *State) Stop() proto.Message {
 	return &eventv1.VotingStopped{}
 }
 
-// Resume returns the event that resumes a stopped vote when the meeting continues, or nil if the vote was not
-// stopped.
+// Resume returns the event that resumes a stopped vote when the meeting continues, or nil if the vote was not stopped.
 func (s *State) Resume() proto.Message {
 	if s.Phase != Open || !s.Stopped {
 		return nil

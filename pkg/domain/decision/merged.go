@@ -18,8 +18,7 @@ import (
 //	ElectorMerged  removes the second participant; one of two ballots counts, and the person can choose the other
 //	ElectorSplit   restores electors and ballots, except for ballots cast since the merge
 
-// Merged is a participant who was merged into another one of the same person, with the state needed to undo the
-// merge.
+// Merged is a participant who was merged into another one of the same person, with the state needed to undo the merge.
 type Merged struct {
 	Participant, Into string
 	// Other is the ballot that does not count, until the person casts a new one; nil unless there were two different
@@ -183,8 +182,8 @@ func (s *State) collectVoterState(participant string) (voter voterState) {
 
 func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 	merge := Merged{
-		Participant: e.Participant, Into: e.Into, second: s.collectVoterState(e.Participant), first: s.collectVoterState(e.Into),
-		electorsAtOpening: s.AtOpening,
+		Participant: e.Participant, Into: e.Into, electorsAtOpening: s.AtOpening,
+		second: s.collectVoterState(e.Participant), first: s.collectVoterState(e.Into),
 	}
 
 	var electors []*eventv1.Elector

@@ -83,8 +83,7 @@ func TestTakeBackProxy(t *testing.T) {
 	voted.Given(closed).When(seated("u2", back)).Refused("decision/not-open")
 }
 
-// In a secret vote the ballot cast by proxy is already in the box. It does not count; a ballot cast by the member
-// does.
+// In a secret vote the ballot cast by proxy is already in the box. It does not count; a ballot cast by the member does.
 func TestTakeBackProxy_InSecret(t *testing.T) {
 	t.Parallel()
 	ended := given(t, secretly(simple), open(who("u1"), who("u2", away, writtenBy("p1", "u1"))),
@@ -130,8 +129,7 @@ func TestGiveProxy(t *testing.T) {
 	}
 }
 
-// A leader can neither remove nor replace a proxy that the member gave, by writing the charter or by opening the
-// vote.
+// A leader can neither remove nor replace a proxy that the member gave, by writing the charter or by opening the vote.
 func TestGiveProxy_LeadersDoNotChangeIt(t *testing.T) {
 	t.Parallel()
 	own := who("u2", away, writtenBy("u2", "u1"))

@@ -25,8 +25,7 @@ const (
 	// FewestInSecret is the minimum number of voters. With fewer, the outcome and a guess would reveal individual
 	// votes.
 	FewestInSecret = 5
-	// fewBallots is the number of ballots below which a nearly unanimous result is published only as a large
-	// majority.
+	// fewBallots is the number of ballots below which a nearly unanimous result is published only as a large majority.
 	fewBallots = 10
 )
 
@@ -362,8 +361,7 @@ func (s *State) countFromFigures(figures []*eventv1.OptionFigure, e *eventv1.Vot
 	return result
 }
 
-// statedResult returns the result that minutes state for a secret choice among options. It cannot be counted
-// again.
+// statedResult returns the result that minutes state for a secret choice among options. It cannot be counted again.
 func (s *State) statedResult(c *commandv1.CloseVoting) (Result, error) {
 	result := Result{
 		Outcome: c.Stated, Reason: eventv1.OutcomeReason_OUTCOME_REASON_STATED, Among: &Among{Winners: c.Winners},

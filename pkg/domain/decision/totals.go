@@ -73,8 +73,7 @@ func (s *State) withUnnamed(named []*eventv1.Elector) []*eventv1.Elector {
 	return slices.Concat(named, s.unnamed)
 }
 
-// OnlyTotals reports whether the record has only totals or a stated outcome, so that participation has to be
-// inferred.
+// OnlyTotals reports whether the record has only totals or a stated outcome, so that participation has to be inferred.
 func (s *State) OnlyTotals() bool {
 	switch {
 	case s.Opened != nil:

@@ -9,8 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// SameName reports whether two names have the same words, regardless of their order, capitals, accents and
-// punctuation.
+// SameName reports whether two names have the same words, regardless of their order, capitals, accents and punctuation.
 func SameName(a, b string) bool { return sameWords(nameWords(a), nameWords(b)) }
 
 func sameWords(x, y []string) bool {

@@ -25,7 +25,7 @@ func TestAlike(t *testing.T) {
 	} {
 		if same, alike := initiative.SameName(c.a, c.b), initiative.Alike(c.a, c.b); same != c.same || alike != c.alike ||
 			alike != initiative.Alike(c.b, c.a) {
-			t.Errorf("%q and %q: same %v, alike %v", c.a, c.b, same, alike)
+			t.Errorf("%q and %q: got same %v, alike %v, want %v, %v in both orders", c.a, c.b, same, alike, c.same, c.alike)
 		}
 	}
 }

@@ -21,11 +21,11 @@ var threeMembers = []proto.Message{opened,
 func TestForgetNamesEachKeyOnce(t *testing.T) {
 	t.Parallel()
 	given := scenario(t).Given(threeMembers...)
-	words := &commandv1.ForgetParticipant{Participant: "u1", Keys: [][]byte{[]byte("said"), []byte("name")}}
-	gone := &eventv1.ParticipantForgotten{Participant: "u1", DestroyedKeys: [][]byte{[]byte("ref"), []byte("name"), []byte("said")}}
-	given.When(words).Then(gone)
-	after := given.Given(gone)
-	after.When(words).Then() // repeated after a crash
+	forget := &commandv1.ForgetParticipant{Participant: "u1", Keys: [][]byte{[]byte("said"), []byte("name")}}
+	forgotten := &eventv1.ParticipantForgotten{Participant: "u1", DestroyedKeys: [][]byte{[]byte("ref"), []byte("name"), []byte("said")}}
+	given.When(forget).Then(forgotten)
+	after := given.Given(forgotten)
+	after.When(forget).Then() // repeated after a crash
 	after.When(&commandv1.ForgetParticipant{Participant: "u1", Keys: [][]byte{[]byte("typed meanwhile")}}).Then(&eventv1.ParticipantForgotten{Participant: "u1", DestroyedKeys: [][]byte{[]byte("typed meanwhile")}})
 	given.When(&commandv1.ForgetParticipant{Participant: "x9"}).Refused("initiative/not-enrolled")
 }
@@ -40,13 +40,13 @@ func TestErasedSeatStaysInTheEvidence(t *testing.T) {
 
 	s := after.State()
 	if m := s.Members[0]; !m.Forgotten || m.Name.Sealed != nil || m.Ref.Sealed != nil || m.Constituency != "user" {
-		t.Errorf("the seat is %+v", m)
+		t.Errorf("erased member = %+v, want only the constituency kept", m)
 	}
-	if capacity, known := s.Roll("u1"); !known || capacity.Constituency != "user" {
-		t.Error("the evidence of the group has lost a seat")
+	if capacity, enrolled := s.Roll("u1"); !enrolled || capacity.Constituency != "user" {
+		t.Errorf("Roll(u1) = %+v, %v, want an enrolled user", capacity, enrolled)
 	}
-	if left := s.Present(); len(left) != 2 || s.Tutor("p1") != "" || s.Tasks[0].Open() || !s.Refuses("u1", initiative.Research) || !s.SaysNo("u1", initiative.WordsInMinutes) {
-		t.Errorf("something is still theirs: %v %+v", left, s.Tasks)
+	if present := s.Present(); len(present) != 2 || s.Tutor("p1") != "" || s.Tasks[0].Open() || !s.Refuses("u1", initiative.Research) || !s.SaysNo("u1", initiative.WordsInMinutes) {
+		t.Errorf("got the members %v and the tasks %+v, want u1 without seat, tutee, task or consent", present, s.Tasks)
 	}
 
 	for _, cmd := range []proto.Message{

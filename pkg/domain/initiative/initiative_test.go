@@ -52,7 +52,7 @@ func TestDescribeInitiativeReplacesTheDescription(t *testing.T) {
 		Then(&eventv1.InitiativeDescribed{Title: sealed, Stage: eventv1.Stage_STAGE_ASSESS})
 	s := scenario(t).Given(opened, &eventv1.InitiativeDescribed{Title: sealed, Stage: eventv1.Stage_STAGE_ASSESS}).State()
 	if s.Stage != eventv1.Stage_STAGE_ASSESS || s.Scope != eventv1.Scope_SCOPE_UNSPECIFIED || s.Title.Commit != "c2" {
-		t.Errorf("the last description does not stand: %+v", s)
+		t.Errorf("got stage %v, scope %v and the title of %s, want the last description, c2", s.Stage, s.Scope, s.Title.Commit)
 	}
 }
 
@@ -79,14 +79,14 @@ func TestEnrolmentIsAcceptedOrRefusedAsAWhole(t *testing.T) {
 func TestConstituencyMustBeACode(t *testing.T) {
 	t.Parallel()
 
-	for code, fine := range map[string]bool{
+	for code, valid := range map[string]bool{
 		"": true, "user": true, "volunteers_2": true, "casa-famiglia": true, "u" + strings.Repeat("x", 63): true,
 		"User": false, "2nd": false, "a b": false, "a+b": false, "però": false, "u" + strings.Repeat("x", 64): false,
 	} {
 		declare := &commandv1.DeclareCapacity{Participant: "u1", Constituency: code, EmployedByDepartment: true}
 		enrol := &commandv1.EnrolParticipants{Enrolments: []*commandv1.Enrolment{{Participant: "u2", Constituency: code}}}
 		declared, enrolled := scenario(t).Given(opened, u1).When(declare), scenario(t).Given(opened, u1).When(enrol)
-		if fine {
+		if valid {
 			declared.Then(&eventv1.CapacityDeclared{Participant: "u1", Constituency: code, EmployedByDepartment: true})
 			enrolled.Then(&eventv1.ParticipantEnrolled{Participant: "u2", Constituency: code})
 		} else {
@@ -107,13 +107,13 @@ func TestRollReturnsTheLastCapacity(t *testing.T) {
 	t.Parallel()
 	s := scenario(t).Given(opened, u1, &eventv1.CapacityDeclared{Participant: "u1", Constituency: "psw", EmployedByDepartment: true}).State()
 	if c, ok := s.Roll("u1"); !ok || c != (decision.Capacity{Constituency: "psw", EmployedByDepartment: true}) {
-		t.Errorf("the roll says %+v, %v", c, ok)
+		t.Errorf("Roll(u1) = %+v, %v, want an employed psw", c, ok)
 	}
 	if _, ok := s.Roll("u2"); ok {
-		t.Error("the roll knows somebody who is not enrolled")
+		t.Error("Roll(u2) = true for a person who is not enrolled, want false")
 	}
 	if s.Members[0].Ref.Commit != "c2" {
-		t.Errorf("a change of capacity moved the short id: %+v", s.Members[0])
+		t.Errorf("Ref after a change of capacity = %+v, want that of c2", s.Members[0].Ref)
 	}
 }
 
@@ -151,37 +151,36 @@ func TestLastAnswerAboutAConsentCounts(t *testing.T) {
 	s := scenario(t).Given(opened, u1, stated("name_in_minutes", 1, true), stated("research", 1, true), stated("name_in_minutes", 2, false)).State()
 	m := s.Members[0]
 	if len(m.Consents) != 2 || m.Consents[0] != (initiative.Consent{Code: initiative.NameInMinutes, Version: 2}) || !m.Consents[1].Given {
-		t.Errorf("the consents are %+v", m.Consents)
+		t.Errorf("Consents = %+v, want the name refused in version 2, and research given", m.Consents)
 	}
 	if !m.Refuses(initiative.NameInMinutes) || m.Refuses("research") || m.Refuses(initiative.WordsInMinutes) {
-		t.Error("what was refused is not what the last statements say; what was never stated is not refused")
+		t.Errorf("Refuses is wrong for %+v, want true only for the name", m.Consents)
 	}
 }
 
 func TestSetPublication(t *testing.T) {
 	t.Parallel()
 
-	open, shut := &commandv1.SetPublication{Public: true}, &commandv1.SetPublication{}
-	isOpen := &eventv1.PublicationSet{Public: true}
-	scenario(t).Given(opened).When(open).Then(isOpen)
-	scenario(t).Given(opened).When(shut).Then()
-	scenario(t).Given(opened, isOpen).When(open).Then()
-	scenario(t).Given(opened, isOpen).When(shut).Then(&eventv1.PublicationSet{})
+	publish, unpublish := &commandv1.SetPublication{Public: true}, &commandv1.SetPublication{}
+	published := &eventv1.PublicationSet{Public: true}
+	scenario(t).Given(opened).When(publish).Then(published)
+	scenario(t).Given(opened).When(unpublish).Then()
+	scenario(t).Given(opened, published).When(publish).Then()
+	scenario(t).Given(opened, published).When(unpublish).Then(&eventv1.PublicationSet{})
 
-	if !scenario(t).Given(opened, isOpen).State().Public {
-		t.Error("the initiative is not public")
+	if !scenario(t).Given(opened, published).State().Public {
+		t.Error("Public = false after PublicationSet, want true")
 	}
 
-	without, with := &commandv1.SetPublication{MinutesWithoutNames: proto.Bool(true)}, &commandv1.SetPublication{
-		MinutesWithoutNames: proto.Bool(false),
-	}
+	hideNames := &commandv1.SetPublication{MinutesWithoutNames: proto.Bool(true)}
+	showNames := &commandv1.SetPublication{MinutesWithoutNames: proto.Bool(false)}
 	unnamed := &eventv1.PublicationSet{MinutesWithoutNames: proto.Bool(true)}
-	scenario(t).Given(opened).When(without).Then(unnamed)
-	scenario(t).Given(opened).When(with).Then()
-	scenario(t).Given(opened, unnamed).When(with).Then(&eventv1.PublicationSet{MinutesWithoutNames: proto.Bool(false)})
+	scenario(t).Given(opened).When(hideNames).Then(unnamed)
+	scenario(t).Given(opened).When(showNames).Then()
+	scenario(t).Given(opened, unnamed).When(showNames).Then(&eventv1.PublicationSet{MinutesWithoutNames: proto.Bool(false)})
 
-	if !scenario(t).Given(opened, unnamed, isOpen).State().MinutesWithoutNames {
-		t.Error("publishing decisions changed whether minutes show names")
+	if !scenario(t).Given(opened, unnamed, published).State().MinutesWithoutNames {
+		t.Error("MinutesWithoutNames = false after decisions were published, want it to stay true")
 	}
 }
 
@@ -227,14 +226,13 @@ func TestMembersReportDecisionsTakenOutside(t *testing.T) {
 	// both reports count, even if they are about the same decision
 	s := scenario(t).Given(opened, u1, reported, reported).State()
 	if len(s.Unlogged) != 2 || s.Unlogged[1].By != "u1" || s.Unlogged[1].Text.Commit == "" || s.Unlogged[1].Seq == 0 {
-		t.Errorf("%+v", s.Unlogged)
+		t.Errorf("Unlogged = %+v, want two reports by u1, with their commits", s.Unlogged)
 	}
 }
 
 func TestTutorMustBeAnotherMember(t *testing.T) {
 	t.Parallel()
 
-	p1 := &eventv1.ParticipantEnrolled{Participant: "p1", Constituency: "professional"}
 	p2 := &eventv1.ParticipantEnrolled{Participant: "p2", Constituency: "professional"}
 
 	choose := func(participant, tutor string) *commandv1.ChooseTutor {
@@ -252,43 +250,41 @@ func TestTutorMustBeAnotherMember(t *testing.T) {
 	group.When(choose("u9", "p1")).Refused("initiative/not-enrolled")
 	group.When(choose("", "p1")).Refused("initiative/not-enrolled")
 	group.When(choose("u1", "")).Then() // there was no tutor
-	chose := scenario(t).Given(opened, u1, p1, p2, chosen("u1", "p1"))
-	chose.When(choose("u1", "p1")).Then()
-	chose.When(choose("u1", "p2")).Then(chosen("u1", "p2"))
-	chose.When(choose("u1", "")).Then(chosen("u1", ""))
-	chose.When(choose("p1", "u1")).Then(chosen("p1", "u1")) // two members may choose each other
+	withTutor := scenario(t).Given(opened, u1, p1, p2, chosen("u1", "p1"))
+	withTutor.When(choose("u1", "p1")).Then()
+	withTutor.When(choose("u1", "p2")).Then(chosen("u1", "p2"))
+	withTutor.When(choose("u1", "")).Then(chosen("u1", ""))
+	withTutor.When(choose("p1", "u1")).Then(chosen("p1", "u1")) // two members may choose each other
 }
 
 func TestLastChoiceOfATutorCounts(t *testing.T) {
 	t.Parallel()
-	p1 := &eventv1.ParticipantEnrolled{Participant: "p1", Constituency: "professional"}
-	u2 := &eventv1.ParticipantEnrolled{Participant: "u2", Constituency: "user"}
-
 	s := scenario(t).Given(opened, u1, p1, u2, &eventv1.TutorChosen{Participant: "u2", Tutor: "p1"}, &eventv1.TutorChosen{Participant: "u1", Tutor: "u2"}, &eventv1.TutorChosen{Participant: "u1", Tutor: "p1"}).State()
 	if got := s.ChosenBy("p1"); s.Tutor("u1") != "p1" || !slices.Equal(got, []string{"u1", "u2"}) || s.ChosenBy("u2") != nil {
-		t.Errorf("u1 chose %q, p1 was chosen by %q, u2 by %q", s.Tutor("u1"), got, s.ChosenBy("u2"))
+		t.Errorf("u1 chose %q, p1 was chosen by %q, u2 by %q, want p1, [u1 u2] and none", s.Tutor("u1"), got, s.ChosenBy("u2"))
 	}
 
 	trial := s.Clone()
 	initiative.Evolve(trial, decider.Fact{Event: &eventv1.Event{Fact: &eventv1.Event_TutorChosen{TutorChosen: &eventv1.TutorChosen{Participant: "u1"}}}})
 
 	if trial.Tutor("u1") != "" || s.Tutor("u1") != "p1" || trial.ChosenBy("") != nil {
-		t.Errorf("in a trial nobody any more: %q there, %q here; nobody was chosen by %q", trial.Tutor("u1"), s.Tutor("u1"), trial.ChosenBy(""))
+		t.Errorf("got the tutor %q in the clone, %q in the original, and %q for no tutor, want none, p1 and none",
+			trial.Tutor("u1"), s.Tutor("u1"), trial.ChosenBy(""))
 	}
 }
 
 func TestOnlyThePersonCanRenewAWithdrawnConsent(t *testing.T) {
 	t.Parallel()
 	yes, no := stated("name_in_minutes", 1, true), stated("name_in_minutes", 1, false)
-	lead := &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	own := &eventv1.Actor{Participant: "u1", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	facilitator := &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	participant := &eventv1.Actor{Participant: "u1", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 
 	// the facilitator records the answer of a person without a device
-	scenario(t).Given(opened, u1).When(decidertest.Asked(lead, consent(yes))).Then(yes)
+	scenario(t).Given(opened, u1).When(decidertest.Asked(facilitator, consent(yes))).Then(yes)
 	refused := scenario(t).Given(opened, u1, no)
-	refused.When(decidertest.Asked(lead, consent(yes))).Refused("initiative/consent-of-another")
-	refused.When(decidertest.Asked(own, consent(yes))).Then(yes)
-	scenario(t).Given(opened, u1).When(decidertest.Asked(lead, consent(stated(initiative.CapacityBesideName, 1, true)))).Refused("initiative/consent-of-another")
+	refused.When(decidertest.Asked(facilitator, consent(yes))).Refused("initiative/consent-of-another")
+	refused.When(decidertest.Asked(participant, consent(yes))).Then(yes)
+	scenario(t).Given(opened, u1).When(decidertest.Asked(facilitator, consent(stated(initiative.CapacityBesideName, 1, true)))).Refused("initiative/consent-of-another")
 }
 
 func TestStandingRules(t *testing.T) {
@@ -310,13 +306,13 @@ func TestStandingRules(t *testing.T) {
 	for day, want := range map[string]eventv1.Method{"1999-05-05": majority.Method, "2023-12-31": majority.Method, "2024-01-01": consent.Method, "2026-01-01": consent.Method} {
 		at, _ := time.Parse(time.DateOnly, day)
 		if got := s.StandingRuleAt(at); got == nil || got.Rule.Method != want {
-			t.Errorf("on %s %+v holds", day, got)
+			t.Errorf("StandingRuleAt(%s) = %+v, want %v", day, got, want)
 		}
 	}
 
 	s = group.Given(always, &eventv1.StandingRuleSet{Since: newYear}).State()
 	if s.StandingRuleAt(newYear.AsTime()) != nil || s.StandingRuleAt(newYear.AsTime().Add(-time.Second)) == nil {
-		t.Error("a rule that was given up does not end on its day")
+		t.Errorf("standing rules = %+v, want the first to end exactly at %v", s.StandingRules, newYear.AsTime())
 	}
 }
 
@@ -327,31 +323,31 @@ func TestOrganisationDeclaresWhomItRepresents(t *testing.T) {
 		return &commandv1.EnrolParticipants{Enrolments: []*commandv1.Enrolment{{Participant: "a1", Constituency: "association", Body: body, SpeaksFor: sides}}}
 	}
 
-	faro := &eventv1.ParticipantEnrolled{Participant: "a1", Constituency: "association", Body: "association", SpeaksFor: []string{"family", "user"}}
-	scenario(t).Given(opened).When(enrol("association", "user", "family", "user")).Then(faro)
+	enrolled := &eventv1.ParticipantEnrolled{Participant: "a1", Constituency: "association", Body: "association", SpeaksFor: []string{"family", "user"}}
+	scenario(t).Given(opened).When(enrol("association", "user", "family", "user")).Then(enrolled)
 	scenario(t).Given(opened).When(enrol("club")).Refused("initiative/body-unknown")
 	scenario(t).Given(opened).When(enrol("ward", "Utenti")).Refused("initiative/constituency-malformed")
 	declare := &commandv1.DeclareCapacity{Participant: "a1", Constituency: "institution"}
-	still := &eventv1.CapacityDeclared{Participant: "a1", Constituency: "institution", Body: "association", SpeaksFor: []string{"family", "user"}}
+	declared := &eventv1.CapacityDeclared{Participant: "a1", Constituency: "institution", Body: "association", SpeaksFor: []string{"family", "user"}}
 
 	// a command without the organisation's data does not change it
-	scenario(t).Given(opened, faro).When(declare).Then(still)
+	scenario(t).Given(opened, enrolled).When(declare).Then(declared)
 	declare.Body = initiative.Person
-	scenario(t).Given(opened, faro).When(declare).Then(&eventv1.CapacityDeclared{Participant: "a1", Constituency: "institution"})
+	scenario(t).Given(opened, enrolled).When(declare).Then(&eventv1.CapacityDeclared{Participant: "a1", Constituency: "institution"})
 }
 
-func TestWhatNobodyAskedHoldsAsRefusedUntilThePersonAnswers(t *testing.T) {
+func TestUnaskedConsentCountsAsRefusedUntilAnswered(t *testing.T) {
 	t.Parallel()
-	open := &eventv1.ConsentStated{Participant: "u1", Consent: initiative.NameInMinutes, Version: 3, Unasked: true}
-	yes, lead := stated(initiative.NameInMinutes, 3, true), &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	scenario(t).Given(opened, u1).When(consent(open)).Then(open)
+	unasked := &eventv1.ConsentStated{Participant: "u1", Consent: initiative.NameInMinutes, Version: 3, Unasked: true}
+	yes, facilitator := stated(initiative.NameInMinutes, 3, true), &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	scenario(t).Given(opened, u1).When(consent(unasked)).Then(unasked)
 
-	later := scenario(t).Given(opened, u1, open)
+	later := scenario(t).Given(opened, u1, unasked)
 	if m := later.State().Members[0]; !m.Refuses(initiative.NameInMinutes) || m.SaysNo(initiative.NameInMinutes) || m.Gives(initiative.NameInMinutes) {
-		t.Error("it is not as if refused, or it is an answer")
+		t.Errorf("consents = %+v, want Refuses true, and SaysNo and Gives false", m.Consents)
 	}
 
-	later.When(decidertest.Asked(lead, consent(yes))).Then(yes) // there is no refusal that this answer would overrule
-	later.Given(yes).When(consent(open)).Then()                 // "not asked" does not replace an answer
+	later.When(decidertest.Asked(facilitator, consent(yes))).Then(yes) // there is no refusal that this answer would overrule
+	later.Given(yes).When(consent(unasked)).Then()                     // "not asked" does not replace an answer
 	scenario(t).Given(opened, u1).When(consent(&eventv1.ConsentStated{Participant: "u1", Consent: "research", Given: true, Unasked: true})).Refused("initiative/consent-malformed")
 }

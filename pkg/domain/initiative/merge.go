@@ -104,7 +104,8 @@ func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 // editMerges runs edit on copies of the maps, because other goroutines may be reading the previous state. Then it
 // finds the first participant of each merged one.
 func (s *State) editMerges(edit func()) {
-	s.mergedInto, s.differentPeople, s.splits = maps.Clone(s.mergedInto), maps.Clone(s.differentPeople), maps.Clone(s.splits)
+	s.mergedInto, s.splits = maps.Clone(s.mergedInto), maps.Clone(s.splits)
+	s.differentPeople = maps.Clone(s.differentPeople)
 	if s.mergedInto == nil {
 		s.mergedInto, s.differentPeople, s.splits = map[string]string{}, map[pair]bool{}, map[string]uint64{}
 	}

@@ -44,21 +44,19 @@ func TestMergedParticipants_CountOnce(t *testing.T) {
 
 	s := scenario(t).Given(opened, u1, u2, u3, second, mergedTwo).State()
 	if got := s.Present(); !slices.Equal(got, []string{"u1"}) || s.Person("u3") != "u1" || s.Person("u1") != "u1" {
-		t.Errorf("present %v, u3 takes part as %s", got, s.Person("u3"))
+		t.Errorf("after two merges: got %v present and u3 as %s, want only u1", got, s.Person("u3"))
 	}
 
 	s = scenario(t).Given(opened, u1, u2, u3, second, mergedTwo, splitAgain).State()
 	if got := s.Present(); !slices.Equal(got, []string{"u1", "u2"}) || s.Person("u3") != "u2" || !s.TwoPeople("u2", "u1") {
-		t.Errorf("after the undoing: present %v, u3 takes part as %s", got, s.Person("u3"))
+		t.Errorf("after the split: got %v present and u3 as %s, want [u1 u2] and u2", got, s.Person("u3"))
 	}
 }
 
 func TestMergedParticipant_KeepsTheirTasks(t *testing.T) {
 	t.Parallel()
 	taken := &eventv1.TaskTaken{Number: 1, Text: sealed, Participant: "u2"}
-	done := commandBy("u1", false, &commandv1.EndTask{Number: 1, End: eventv1.TaskEnd_TASK_END_DONE})
+	done := asParticipant("u1", endTask(taskDone))
 	scenario(t).Given(opened, u1, u2, taken).When(done).Refused("initiative/task-of-another")
-	scenario(t).Given(opened, u1, u2, taken, mergedTwo).When(done).Then(&eventv1.TaskEnded{
-		Number: 1, End: eventv1.TaskEnd_TASK_END_DONE,
-	})
+	scenario(t).Given(opened, u1, u2, taken, mergedTwo).When(done).Then(&eventv1.TaskEnded{Number: 1, End: taskDone})
 }

@@ -15,9 +15,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Contributions to an item are numbered 1, 2, 3 … within each session. A proposal
-// may replace an earlier one, and name the contribution that it takes up. A turn
-// to speak becomes a contribution when it ends; its text can be added later.
+// Contributions to an item are numbered 1, 2, 3 … within each session. A proposal may replace an earlier one, and name
+// the contribution that it takes up. A turn to speak becomes a contribution when it ends; its text can be added later.
 
 // Contribution is one recorded contribution, with its time and its commit.
 type Contribution struct {
@@ -162,7 +161,6 @@ func (s *State) contributionIndex(session string, number uint32) int {
 	})
 }
 
-// evolveContributions folds the events about contributions.
 func (s *State) evolveContributions(f decider.Fact) {
 	var session string
 	at := f.Event.OccurredAt.AsTime()

@@ -142,7 +142,6 @@ func turnSeconds(turn time.Duration) uint32 {
 	return uint32(min(max(turn, time.Second), maxTurn).Round(time.Second) / time.Second)
 }
 
-// evolveFloor folds the events about the floor.
 func (s *State) evolveFloor(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_HandRaised:

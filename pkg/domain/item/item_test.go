@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
@@ -45,11 +47,11 @@ var (
 	withdraw  = &commandv1.WithdrawItem{}
 )
 
-func said(session string, number uint32) *eventv1.ContributionRecorded {
+func recorded(session string, number uint32) *eventv1.ContributionRecorded {
 	return &eventv1.ContributionRecorded{Session: session, Number: number, By: "u1", Kind: statement}
 }
 
-func say(contributions ...*commandv1.Contribution) *commandv1.RecordContributions {
+func record(contributions ...*commandv1.Contribution) *commandv1.RecordContributions {
 	return &commandv1.RecordContributions{Session: "a:s1", Contributions: contributions}
 }
 
@@ -65,7 +67,7 @@ func TestItemIsProposedOnceByAMember(t *testing.T) {
 func TestUnproposedItemRefusesCommands(t *testing.T) {
 	t.Parallel()
 	scenario(t).When(admit).Refused("item/unknown")
-	scenario(t).When(say(&commandv1.Contribution{By: "u1", Kind: statement})).Refused("item/unknown")
+	scenario(t).When(record(&commandv1.Contribution{By: "u1", Kind: statement})).Refused("item/unknown")
 }
 
 func TestAdmittingOrRefusingNeedsAReason(t *testing.T) {
@@ -79,80 +81,78 @@ func TestAdmittingOrRefusingNeedsAReason(t *testing.T) {
 func TestTheLifeOfAnItem(t *testing.T) {
 	t.Parallel()
 
+	speak := record(&commandv1.Contribution{By: "u1", Kind: statement})
 	given := map[string]decidertest.Scenario[item.State]{
 		"proposed": scenario(t).Given(proposed), "admitted": scenario(t).Given(proposed, admitted),
 		"refused": scenario(t).Given(proposed, refused), "withdrawn": scenario(t).Given(proposed, withdrawn),
 	}
 
-	for phase, can := range map[string]struct{ admit, refuse, withdraw, speak bool }{
+	for phase, allows := range map[string]struct{ admit, refuse, withdraw, speak bool }{
 		"proposed":  {true, true, true, true},
 		"admitted":  {false, false, true, true},
 		"refused":   {true, false, false, false},
 		"withdrawn": {},
 	} {
 		for _, step := range []struct {
-			can    bool
-			ask    func() decidertest.Outcome
-			happen func(decidertest.Outcome)
-			code   string
+			allowed        bool
+			command, event proto.Message
+			refusal        string
 		}{
-			{can.admit, func() decidertest.Outcome { return given[phase].When(admit) }, func(o decidertest.Outcome) { o.Then(admitted) }, "item/not-proposed"},
-			{can.refuse, func() decidertest.Outcome { return given[phase].When(refuse) }, func(o decidertest.Outcome) { o.Then(refused) }, "item/not-proposed"},
-			{can.withdraw, func() decidertest.Outcome { return given[phase].When(withdraw) }, func(o decidertest.Outcome) { o.Then(withdrawn) }, "item/not-proposed"},
-			{can.speak, func() decidertest.Outcome {
-				return given[phase].When(say(&commandv1.Contribution{By: "u1", Kind: statement}))
-			}, func(o decidertest.Outcome) { o.Then(said("a:s1", 1)) }, "item/not-on-any-agenda"},
+			{allows.admit, admit, admitted, "item/not-proposed"},
+			{allows.refuse, refuse, refused, "item/not-proposed"},
+			{allows.withdraw, withdraw, withdrawn, "item/not-proposed"},
+			{allows.speak, speak, recorded("a:s1", 1), "item/not-on-any-agenda"},
 		} {
-			if o := step.ask(); step.can {
-				step.happen(o)
+			if outcome := given[phase].When(step.command); step.allowed {
+				outcome.Then(step.event)
 			} else {
-				o.Refused(step.code)
+				outcome.Refused(step.refusal)
 			}
 		}
 	}
 
 	scenario(t).Given(proposed, withdrawn).When(admit).Refused("item/not-proposed")
-	scenario(t).Given(proposed, refused).When(say(&commandv1.Contribution{By: "u1", Kind: statement})).Refused("item/not-on-any-agenda")
+	scenario(t).Given(proposed, refused).When(speak).Refused("item/not-on-any-agenda")
 }
 
 func TestContributionsAreNumberedPerSession(t *testing.T) {
 	t.Parallel()
-	one := &commandv1.Contribution{By: "u1", Kind: statement}
-	scenario(t).Given(proposed, said("a:s1", 1), said("a:s2", 1), said("a:s2", 2)).When(say(one, one)).Then(said("a:s1", 2), said("a:s1", 3))
+	contribution := &commandv1.Contribution{By: "u1", Kind: statement}
+	scenario(t).Given(proposed, recorded("a:s1", 1), recorded("a:s2", 1), recorded("a:s2", 2)).When(record(contribution, contribution)).Then(recorded("a:s1", 2), recorded("a:s1", 3))
 }
 
 func TestContributionNeedsASpeakerAndAKind(t *testing.T) {
 	t.Parallel()
 	given := scenario(t).Given(proposed)
-	given.When(say()).Refused("item/nothing-said")
-	given.When(say(&commandv1.Contribution{Kind: statement})).Refused("item/nobody-said-it")
-	given.When(say(&commandv1.Contribution{By: "x9", Kind: statement})).Refused("item/not-enrolled")
-	given.When(say(&commandv1.Contribution{By: "u1", Kind: statement, EnteredBy: "x9"})).Refused("item/not-enrolled")
-	given.When(say(&commandv1.Contribution{By: "u1"})).Refused("item/contribution-without-kind")
+	given.When(record()).Refused("item/nothing-said")
+	given.When(record(&commandv1.Contribution{Kind: statement})).Refused("item/nobody-said-it")
+	given.When(record(&commandv1.Contribution{By: "x9", Kind: statement})).Refused("item/not-enrolled")
+	given.When(record(&commandv1.Contribution{By: "u1", Kind: statement, EnteredBy: "x9"})).Refused("item/not-enrolled")
+	given.When(record(&commandv1.Contribution{By: "u1"})).Refused("item/contribution-without-kind")
 }
 
 func TestAnswerRefersToAnEarlierContribution(t *testing.T) {
 	t.Parallel()
-	given := scenario(t).Given(proposed, said("a:s1", 1))
-	given.When(say(&commandv1.Contribution{By: "u2", Kind: statement, Answers: 1, Reply: accepted})).
+	given := scenario(t).Given(proposed, recorded("a:s1", 1))
+	given.When(record(&commandv1.Contribution{By: "u2", Kind: statement, Answers: 1, Reply: accepted})).
 		Then(&eventv1.ContributionRecorded{Session: "a:s1", Number: 2, By: "u2", Kind: statement, Answers: 1, Reply: accepted})
-	given.When(say(&commandv1.Contribution{By: "u2", Kind: statement, Answers: 2})).Refused("item/answers-nothing")
-	given.When(say(&commandv1.Contribution{By: "u2", Kind: statement, Reply: accepted})).Refused("item/reply-without-answer")
-	scenario(t).Given(proposed, said("a:s2", 1)).When(say(&commandv1.Contribution{By: "u2", Kind: statement, Answers: 1})).Refused("item/answers-nothing")
+	given.When(record(&commandv1.Contribution{By: "u2", Kind: statement, Answers: 2})).Refused("item/answers-nothing")
+	given.When(record(&commandv1.Contribution{By: "u2", Kind: statement, Reply: accepted})).Refused("item/reply-without-answer")
+	scenario(t).Given(proposed, recorded("a:s2", 1)).When(record(&commandv1.Contribution{By: "u2", Kind: statement, Answers: 1})).Refused("item/answers-nothing")
 }
 
 func TestCorrectionReplacesOneSessionsContributions(t *testing.T) {
 	t.Parallel()
 	correct := &commandv1.CorrectContributions{Session: "a:s1", Contributions: []*commandv1.Contribution{{By: "u2", Kind: advice, Text: words, Seconds: 30}}}
 	corrected := &eventv1.ContributionsCorrected{Session: "a:s1", Contributions: []*eventv1.ContributionRecorded{{Session: "a:s1", Number: 1, By: "u2", Kind: advice, Text: sealed, Seconds: 30}}}
-	given := scenario(t).Given(proposed, said("a:s1", 1), said("a:s1", 2), said("a:s2", 1))
+	given := scenario(t).Given(proposed, recorded("a:s1", 1), recorded("a:s1", 2), recorded("a:s2", 1))
 	given.When(correct).Then(corrected)
 	given.When(&commandv1.CorrectContributions{Session: "a:s1"}).Then(&eventv1.ContributionsCorrected{Session: "a:s1"})
 	given.When(&commandv1.CorrectContributions{Session: "a:s1", Contributions: []*commandv1.Contribution{{By: "u1"}}}).Refused("item/contribution-without-kind")
 
 	s := given.Given(corrected).State()
-	if in := s.In("a:s1"); len(in) != 1 || in[0].By != "u2" || in[0].Words.Commit != "c5" || len(s.In("a:s2")) != 1 {
-		t.Errorf("after the correction: %v", s.Contributions)
+	if contributions := s.In("a:s1"); len(contributions) != 1 || contributions[0].By != "u2" || contributions[0].Words.Commit != "c5" || len(s.In("a:s2")) != 1 {
+		t.Errorf("contributions = %v, want the corrected one of u2 in a:s1, and that of a:s2", s.Contributions)
 	}
 }
 
@@ -162,7 +162,7 @@ func TestDescribeItemReplacesTitleAndProposer(t *testing.T) {
 	scenario(t).Given(proposed).When(&commandv1.DescribeItem{Title: words, ProposedBy: "u2"}).Then(described)
 	scenario(t).Given(proposed).When(&commandv1.DescribeItem{ProposedBy: "x9"}).Refused("item/not-enrolled")
 	if s := scenario(t).Given(proposed, described).State(); s.ProposedBy != "u2" || s.ProposedSeq != 2 || s.Phase != item.Proposed {
-		t.Errorf("after the description: %+v", s)
+		t.Errorf("got proposer %q from commit %d in phase %v, want u2 from 2, proposed", s.ProposedBy, s.ProposedSeq, s.Phase)
 	}
 }
 
@@ -174,7 +174,7 @@ func TestEstimatedTimeIsADayAtMost(t *testing.T) {
 	scenario(t).Given(proposed).When(&commandv1.DescribeItem{Minutes: 20}).Then(&eventv1.ItemDescribed{Minutes: 20})
 
 	if s := scenario(t).Given(&eventv1.ItemProposed{Minutes: 5}, &eventv1.ItemDescribed{Minutes: 20}).State(); s.Minutes != 20 {
-		t.Errorf("it is estimated at %d minutes", s.Minutes)
+		t.Errorf("Minutes = %d, want 20", s.Minutes)
 	}
 }
 
@@ -183,17 +183,17 @@ func TestEarlierTitlesStayVisible(t *testing.T) {
 	later := decidertest.Now.Add(time.Hour)
 	s := scenario(t).Given(proposed, &eventv1.ItemDescribed{Title: sealed}, decidertest.At(later, &eventv1.ItemDescribed{Title: sealed})).State()
 	if len(s.Wordings) != 2 || s.Wordings[0].Title.Commit != "c1" || s.Wordings[1].Title.Commit != "c2" || !s.Wordings[1].Until.Equal(later) || s.Title.Commit != "c3" {
-		t.Errorf("the wordings are %+v, then %+v", s.Wordings, s.Title)
+		t.Errorf("got the earlier titles %+v and the title %+v, want those of c1 and c2, and c3", s.Wordings, s.Title)
 	}
 }
 
 func TestReasonIsThatOfTheLastChange(t *testing.T) {
 	t.Parallel()
 	if s := scenario(t).Given(proposed, refused).State(); s.Reason.Commit != "c2" || s.Reason.Field != "reason" {
-		t.Errorf("the reason is %+v", s.Reason)
+		t.Errorf("Reason after the refusal = %+v, want the reason of c2", s.Reason)
 	}
 	if s := scenario(t).Given(proposed, refused, admitted).State(); s.Reason.Commit != "c3" {
-		t.Errorf("the reason is %+v", s.Reason)
+		t.Errorf("Reason after the admission = %+v, want that of c3", s.Reason)
 	}
 }
 
@@ -218,7 +218,7 @@ func TestAttachmentNumbersAreNotReused(t *testing.T) {
 
 	s := scenario(t).Given(proposed, linked(1), linked(2), removed).State()
 	if len(s.Attachments) != 1 || s.Attachments[0].Number != 2 || s.Attachments[0].URL.Field != "url" || s.Attachments[0].Title.Field != "title" || s.Attachments[0].URL.Commit != "c3" {
-		t.Errorf("the documents are %+v", s.Attachments)
+		t.Errorf("Attachments = %+v, want only number 2, from c3", s.Attachments)
 	}
 }
 
@@ -230,10 +230,10 @@ func TestItemRefusesOtherCommands(t *testing.T) {
 func TestCloneIsIndependent(t *testing.T) {
 	t.Parallel()
 
-	given := scenario(t).Given(proposed, said("a:s1", 1), said("a:s1", 2), raised("u1"), raised("u2"), &eventv1.AttachmentLinked{Number: 1}, &eventv1.AttachmentLinked{Number: 2})
+	given := scenario(t).Given(proposed, recorded("a:s1", 1), recorded("a:s1", 2), handRaised("u1"), handRaised("u2"), &eventv1.AttachmentLinked{Number: 1}, &eventv1.AttachmentLinked{Number: 2})
 	s := given.State()
 	for _, f := range []*eventv1.Event{
-		decidertest.At(decidertest.Now, said("a:s1", 3)),
+		decidertest.At(decidertest.Now, recorded("a:s1", 3)),
 		decidertest.At(decidertest.Now, &eventv1.ContributionsCorrected{Session: "a:s1"}),
 		decidertest.At(decidertest.Now, &eventv1.ContributionWorded{Session: "a:s1", Number: 1, Kind: advice, Text: sealed}),
 		decidertest.At(decidertest.Now, &eventv1.HandLowered{Session: "a:s1", Participant: "u1"}),

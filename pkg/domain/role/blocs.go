@@ -15,17 +15,19 @@ import (
 
 // blocs returns the recorded blocs as indexes of the poll's voters.
 func (c *Case) blocs() [][]int {
-	if c.broken != nil {
+	if c.brokenMandates != nil {
 		return c.blocCache
 	}
 
-	c.broken = map[string]bool{}
-	for _, b := range c.groupVoters(func(e *eventv1.Elector) string {
-		if e.Proxy != nil && !e.Proxy.Instructed {
-			return e.Proxy.To
+	c.brokenMandates = map[string]bool{}
+	proxyHolder := func(e *eventv1.Elector) string {
+		if e.Proxy.GetInstructed() {
+			return ""
 		}
-		return ""
-	}) {
+		return e.Proxy.GetTo()
+	}
+
+	for _, b := range c.groupVoters(proxyHolder) {
 		if holder := c.poll().Index(b.name); holder >= 0 && !slices.Contains(b.members, holder) {
 			b.members = append(b.members, holder)
 		}
@@ -38,7 +40,7 @@ func (c *Case) blocs() [][]int {
 		if b.members = c.withBallots(b.members); c.votedAlike(b.members) {
 			c.blocCache = append(c.blocCache, b.members)
 		} else {
-			c.broken[b.name] = true
+			c.brokenMandates[b.name] = true
 		}
 	}
 
@@ -52,17 +54,18 @@ type votingBloc struct {
 }
 
 // groupVoters groups the voters by a name. Voters without a name are left out.
-func (c *Case) groupVoters(by func(e *eventv1.Elector) string) (blocs []votingBloc) {
+func (c *Case) groupVoters(nameOf func(e *eventv1.Elector) string) (blocs []votingBloc) {
 	for i, v := range c.poll().Voters {
-		name := by(c.findElector(v.Participant))
+		name := nameOf(c.findElector(v.Participant))
 		if name == "" {
 			continue
 		}
-		at := slices.IndexFunc(blocs, func(b votingBloc) bool { return b.name == name })
-		if at < 0 {
-			at, blocs = len(blocs), append(blocs, votingBloc{name: name})
+		index := slices.IndexFunc(blocs, func(b votingBloc) bool { return b.name == name })
+		if index < 0 {
+			index = len(blocs)
+			blocs = append(blocs, votingBloc{name: name})
 		}
-		blocs[at].members = append(blocs[at].members, i)
+		blocs[index].members = append(blocs[index].members, i)
 	}
 
 	return blocs
@@ -84,15 +87,15 @@ func (c *Case) withBallots(members []int) []int {
 
 // votedAlike reports whether all members cast the same ballot.
 func (c *Case) votedAlike(members []int) bool {
+	first, _ := c.ballot(members[0])
 	return !slices.ContainsFunc(members, func(i int) bool {
-		mine, _ := c.ballot(i)
-		first, _ := c.ballot(members[0])
-		return !mine.Same(first)
+		ballot, _ := c.ballot(i)
+		return !ballot.Same(first)
 	})
 }
 
 // mandateBroken reports whether the members of a mandate voted differently.
 func (c *Case) mandateBroken(name string) bool {
 	c.blocs()
-	return c.broken[name]
+	return c.brokenMandates[name]
 }

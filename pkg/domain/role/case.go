@@ -10,69 +10,73 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/session"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // NewCase builds the case of a closed decision from the decision, its item and its session. The states must contain
 // only events up to asOf. Electors have the constituency that they had when voting opened, and all others in the
 // room the one of their seat.
-func NewCase(d *decision.State, i *item.State, s *session.State, asOf time.Time) *Case {
-	c := &Case{Decision: d, AsOf: asOf}
-	if i != nil {
-		c.ProposedBy, c.ProposedSeq = i.ProposedBy, i.ProposedSeq
-		c.Replies = i.Contributions
-		for _, said := range i.Contributions {
-			if !said.At.After(d.ClosedAt) {
-				c.Contributions = append(c.Contributions, said)
+func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.State, asOf time.Time) *Case {
+	c := &Case{Decision: vote, AsOf: asOf}
+	if agendaItem != nil {
+		c.ProposedBy, c.ProposedSeq = agendaItem.ProposedBy, agendaItem.ProposedSeq
+		c.Replies = agendaItem.Contributions
+		for _, contribution := range agendaItem.Contributions {
+			if !contribution.At.After(vote.ClosedAt) {
+				c.Contributions = append(c.Contributions, contribution)
 			}
 		}
 	}
 
 	c.attributeMerged()
-	l := c.listed()
+	index := c.index()
+	unnamed := vote.Unnamed()
+	if meeting != nil {
+		c.addSeats(meeting.Seats)
+		unnamed = maxCounts(unnamed, meeting.Unnamed)
+	}
 
-	// participants of the session, marked before the final index is built.
-	placed, electors := l.participants, l.electors
-	if s != nil {
-		c.Participants = make([]Participant, 0, max(len(s.Seats), len(d.Electors)))
-		for _, seat := range s.Seats {
-			who := d.Person(seat.Participant)
-			if who != seat.Participant && (electors[who] != nil || slices.ContainsFunc(s.Seats, func(x session.Seat) bool {
-				return x.Participant == who
-			})) {
-				continue // the person is listed as the participant into whom this one was merged
-			}
-
-			p := Participant{
-				ID: who, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment, SpeaksFor: seat.Sides(),
-				Away: seat.Absent,
-			}
-
-			if e := electors[who]; e != nil {
-				p.Constituency, p.EmployedByDepartment, p.SpeaksFor = e.Constituency, e.EmployedByDepartment, e.SpeaksFor
-			}
-
-			placed[p.ID] = nil
-			c.Participants = append(c.Participants, p)
+	for _, e := range vote.Electors {
+		if _, seated := index.participants[e.Participant]; !seated {
+			c.Participants = append(c.Participants, electorAsParticipant(e))
 		}
 	}
-
-	for _, e := range d.Electors {
-		if _, sat := placed[e.Participant]; !sat {
-			c.Participants = append(c.Participants, Participant{ID: e.Participant, Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, SpeaksFor: e.SpeaksFor})
-		}
-	}
-
-	there := d.Unnamed()
-	if s != nil {
-		there = maxCounts(there, s.Unnamed)
-	}
-
-	for _, e := range decision.Unnamed(there) {
+	for _, e := range decision.Unnamed(unnamed) {
 		c.Participants = append(c.Participants, Participant{ID: e.Participant, Constituency: e.Constituency, Unnamed: true})
 	}
 
-	l.indexParticipants(c.Participants)
+	index.indexParticipants(c.Participants)
 	return c
+}
+
+// addSeats adds the people of the session. It reserves their ids in the index, which NewCase then fills.
+func (c *Case) addSeats(seats []session.Seat) {
+	c.Participants = make([]Participant, 0, max(len(seats), len(c.Decision.Electors)))
+	for _, seat := range seats {
+		who := c.Decision.Person(seat.Participant)
+		elector := c.findElector(who)
+		isSeatOfPerson := func(other session.Seat) bool { return other.Participant == who }
+		if who != seat.Participant && (elector != nil || slices.ContainsFunc(seats, isSeatOfPerson)) {
+			continue // the person is listed as the participant into whom this one was merged
+		}
+
+		p := Participant{
+			ID: who, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment, SpeaksFor: seat.Sides(),
+		}
+		if elector != nil {
+			p = electorAsParticipant(elector)
+		}
+		p.Away = seat.Absent
+
+		c.index().participants[who] = nil
+		c.Participants = append(c.Participants, p)
+	}
+}
+
+func electorAsParticipant(e *eventv1.Elector) Participant {
+	return Participant{
+		ID: e.Participant, Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, SpeaksFor: e.SpeaksFor,
+	}
 }
 
 // attributeMerged attributes the words and proposals of a merged participant to the person's first participant.
@@ -83,9 +87,9 @@ func (c *Case) attributeMerged() {
 
 	c.ProposedBy = c.Decision.Person(c.ProposedBy)
 	c.Contributions = slices.Clone(c.Contributions)
-	for i, said := range c.Contributions {
-		if who := c.Decision.Person(said.By); who != said.By {
-			c.Contributions[i].ContributionRecorded = proto.CloneOf(said.ContributionRecorded)
+	for i, contribution := range c.Contributions {
+		if who := c.Decision.Person(contribution.By); who != contribution.By {
+			c.Contributions[i].ContributionRecorded = proto.CloneOf(contribution.ContributionRecorded)
 			c.Contributions[i].By = who
 		}
 	}
@@ -94,11 +98,12 @@ func (c *Case) attributeMerged() {
 // maxCounts returns the larger count for each constituency, because the unnamed voters are among the unnamed people
 // present.
 func maxCounts(a, b map[string]uint32) map[string]uint32 {
+	if b == nil {
+		return a
+	}
+
 	most := maps.Clone(b)
 	for code, n := range a {
-		if most == nil {
-			return a
-		}
 		most[code] = max(most[code], n)
 	}
 

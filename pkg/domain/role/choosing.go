@@ -17,8 +17,7 @@ import (
 
 // Flags of figures that are not exact.
 const (
-	// PowerEstimated means that power was computed from 1,024 random profiles, with a standard error of at most 1.6
-	// %.
+	// PowerEstimated means that power was computed from 1,024 random profiles. The standard error is at most 1.6 %.
 	PowerEstimated = "power_estimated"
 	// PivotalUniform means that only equal ballots of the whole party were tried, and for rankings not every order.
 	PivotalUniform = "pivotal_uniform"
@@ -36,34 +35,34 @@ func (c *Case) optionsRule() options.Rule {
 	return decision.Choosing(c.Decision.Charter.GetRule(), len(c.Decision.Options))
 }
 
-// splitVoters separates some voters and their blocs from all others, who are grouped by bloc. among(i) selects the
+// splitVoters separates some voters and their blocs from all others, who are grouped by bloc. includes(i) selects the
 // voters to include; nil includes all.
-func (c *Case) splitVoters(who []int, among func(i int) bool) (side []options.Voter, others [][]options.Voter) {
+func (c *Case) splitVoters(voters []int, includes func(i int) bool) (side []options.Voter, others [][]options.Voter) {
 	_, player := c.poll().Contract(c.blocs()...)
-	mine, at := map[int]bool{}, map[int]int{}
-	for _, i := range who {
-		mine[player[i]] = true
+	inSide, groupIndex := map[int]bool{}, map[int]int{}
+	for _, i := range voters {
+		inSide[player[i]] = true
 	}
 
 	for i, v := range c.poll().Voters {
-		if among != nil && !among(i) {
+		if includes != nil && !includes(i) {
 			continue
 		}
 
-		one := options.Voter{Weight: int64(v.Weight), Side: v.Constituency}
-		if mine[player[i]] {
-			side = append(side, one)
+		voter := options.Voter{Weight: int64(v.Weight), Side: v.Constituency}
+		if inSide[player[i]] {
+			side = append(side, voter)
 			continue
 		}
 
-		group, met := at[player[i]]
-		if !met {
+		group, seen := groupIndex[player[i]]
+		if !seen {
 			group = len(others)
-			at[player[i]] = group
+			groupIndex[player[i]] = group
 			others = append(others, nil)
 		}
 
-		others[group] = append(others[group], one)
+		others[group] = append(others[group], voter)
 	}
 
 	return side, others
@@ -71,25 +70,25 @@ func (c *Case) splitVoters(who []int, among func(i int) bool) (side []options.Vo
 
 // isPowerless reports whether some voters can change nothing, however the others choose. It returns false if that
 // cannot be computed.
-func (c *Case) isPowerless(who []int, among func(i int) bool) bool {
-	side, others := c.splitVoters(who, among)
-	null, err := options.PowerlessAmong(c.optionsRule(), side, others)
-	return err == nil && null
+func (c *Case) isPowerless(voters []int, includes func(i int) bool) bool {
+	side, others := c.splitVoters(voters, includes)
+	powerless, err := options.PowerlessAmong(c.optionsRule(), side, others)
+	return err == nil && powerless
 }
 
 // powerlessAmongOptions implements rule 8. Others may stay away and leave the choice to the party, so it repeats the
 // test among those who took part.
 func (f *facts) powerlessAmongOptions() bool {
-	if !f.c.isPowerless(f.x, nil) {
+	if !f.input.isPowerless(f.active, nil) {
 		return false
 	}
 
 	voted := func(i int) bool {
-		_, cast := f.c.ballot(i)
-		return cast || f.c.tookPartInSecret(f.c.poll().Voters[i].Participant) || slices.Contains(f.x, i)
+		_, cast := f.input.ballot(i)
+		return cast || f.input.tookPartInSecret(f.voterID(i)) || slices.Contains(f.active, i)
 	}
 
-	if f.c.isPowerless(f.x, voted) {
+	if f.input.isPowerless(f.active, voted) {
 		return true
 	}
 
@@ -100,26 +99,26 @@ func (f *facts) powerlessAmongOptions() bool {
 // decidesAlone reports whether all other voters together can change nothing.
 func (c *Case) decidesAlone(i int) bool {
 	side, others := c.splitVoters([]int{i}, nil)
-	null, err := options.PowerlessAmong(c.optionsRule(), slices.Concat(others...), [][]options.Voter{side})
-	return err == nil && null
+	powerless, err := options.PowerlessAmong(c.optionsRule(), slices.Concat(others...), [][]options.Voter{side})
+	return err == nil && powerless
 }
 
 // powerAmongOptions returns the joint power of some voters. Its share is nil if the estimate would take too long.
-func (c *Case) powerAmongOptions(who []int) chosenPower {
-	side, others := c.splitVoters(who, nil)
+func (c *Case) powerAmongOptions(voters []int) optionPower {
+	side, others := c.splitVoters(voters, nil)
 	return c.powerAgainst(side, others)
 }
 
 // powerAmongSides is powerAmongOptions with each other constituency voting as one.
-func (c *Case) powerAmongSides(who []int) chosenPower {
-	side, others := c.splitVoters(who, nil)
+func (c *Case) powerAmongSides(voters []int) optionPower {
+	side, others := c.splitVoters(voters, nil)
 	var sides [][]options.Voter
-	at := map[string]int{}
+	sideIndex := map[string]int{}
 	for _, group := range others {
-		i, met := at[group[0].Side]
-		if !met {
+		i, seen := sideIndex[group[0].Side]
+		if !seen {
 			i = len(sides)
-			at[group[0].Side] = i
+			sideIndex[group[0].Side] = i
 			sides = append(sides, nil)
 		}
 		sides[i] = append(sides[i], group...)
@@ -130,34 +129,34 @@ func (c *Case) powerAmongSides(who []int) chosenPower {
 
 // powerAgainst computes power as long as the case has steps left. It counts the steps of cached figures too, so that
 // the same record always gives the same figures.
-func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) chosenPower {
+func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) optionPower {
 	rule := c.optionsRule()
 	side, others = normalizeVoters(rule, side, others)
 	key := fmt.Sprint(rule, side, others)
-	if found, known := c.powerCache[key]; known {
+	if found, cached := c.powerCache[key]; cached {
 		return found
 	}
 
 	select {
 	case <-c.Stop: // a nil channel never is ready
-		return chosenPower{later: true}
+		return optionPower{later: true}
 	default:
 	}
 
 	if c.powerSteps > maxPowerSteps && !c.AllPower {
-		return chosenPower{later: true}
+		return optionPower{later: true}
 	}
 
-	found := estimates.getOrCompute(key, func() chosenPower {
-		p, known := options.PowerAmong(rule, side, others, options.Seeded(estimateSeed))
-		if !known {
-			return chosenPower{steps: p.Steps}
+	found := sharedPowers.getOrCompute(key, func() optionPower {
+		p, ok := options.PowerAmong(rule, side, others, options.Seeded(estimateSeed))
+		if !ok {
+			return optionPower{steps: p.Steps}
 		}
-		return chosenPower{share: p.Fraction(), estimated: p.Exact == nil, steps: p.Steps}
+		return optionPower{share: p.Fraction(), estimated: p.Exact == nil, steps: p.Steps}
 	})
 
 	if c.powerCache == nil {
-		c.powerCache = map[string]chosenPower{}
+		c.powerCache = map[string]optionPower{}
 	}
 
 	c.powerCache[key] = found
@@ -169,17 +168,17 @@ func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) chos
 // and pages wait for these figures.
 const maxPowerSteps = 60_000_000
 
-// powerOfParty returns the power of a party among options. It computes the figures in a fixed order, groups first, so
+// partyPower returns the power of a party among options. It computes the figures in a fixed order, groups first, so
 // that which ones fit into the limit does not depend on who is asked about.
-func (c *Case) powerOfParty(who string) chosenPower {
+func (c *Case) partyPower(who string) optionPower {
 	if c.partyPowers == nil {
-		c.partyPowers = map[string]chosenPower{}
+		c.partyPowers = map[string]optionPower{}
 		c.powerOrder = slices.Clone(c.Parties())
 		slices.SortStableFunc(c.powerOrder, groupsFirst)
 	}
 
 	for {
-		if p, known := c.partyPowers[who]; known || len(c.powerOrder) == 0 {
+		if p, computed := c.partyPowers[who]; computed || len(c.powerOrder) == 0 {
 			return p
 		}
 
@@ -190,12 +189,11 @@ func (c *Case) powerOfParty(who string) chosenPower {
 		voters := c.facts(next).powerVoters()
 		c.reusedFacts = current
 
-		if len(voters) == 0 {
-			c.partyPowers[next.Who] = chosenPower{}
-			continue
+		var result optionPower
+		if len(voters) > 0 {
+			result = c.powerAmongOptions(voters)
 		}
-
-		c.partyPowers[next.Who] = c.powerAmongOptions(voters)
+		c.partyPowers[next.Who] = result
 	}
 }
 
@@ -205,7 +203,7 @@ func (c *Case) powerOfParty(who string) chosenPower {
 func normalizeVoters(
 	rule options.Rule, side []options.Voter, others [][]options.Voter,
 ) ([]options.Voter, [][]options.Voter) {
-	order := func(group []options.Voter) []options.Voter {
+	normalize := func(group []options.Voter) []options.Voter {
 		group = slices.Clone(group)
 		if len(rule.Consent) == 0 {
 			for i := range group {
@@ -218,11 +216,11 @@ func normalizeVoters(
 
 	others = slices.Clone(others)
 	for i := range others {
-		others[i] = order(others[i])
+		others[i] = normalize(others[i])
 	}
 
 	slices.SortFunc(others, func(a, b []options.Voter) int { return slices.CompareFunc(a, b, byWeight) })
-	return order(side), others
+	return normalize(side), others
 }
 
 func byWeight(a, b options.Voter) int {
@@ -239,7 +237,7 @@ func groupsFirst(a, b Party) int {
 	return 1
 }
 
-type chosenPower struct {
+type optionPower struct {
 	share     *big.Rat
 	estimated bool
 	later     bool // the case had no steps left
@@ -250,43 +248,39 @@ type chosenPower struct {
 // up to half a second, and the same decisions are read repeatedly.
 type powerCache struct {
 	mu    sync.Mutex
-	found map[string]chosenPower
+	byKey map[string]optionPower
 }
 
 // maxCachedPowers is the maximum number of cached results, of about 300 bytes each. The cache is cleared when it is
 // full.
 const maxCachedPowers = 4096
 
-var estimates powerCache
+var sharedPowers powerCache
 
-func (m *powerCache) getOrCompute(key string, find func() chosenPower) chosenPower {
+func (m *powerCache) getOrCompute(key string, compute func() optionPower) optionPower {
 	m.mu.Lock()
-	p, known := m.found[key]
+	p, cached := m.byKey[key]
 	m.mu.Unlock()
 
-	if known {
+	if cached {
 		return p
 	}
 
-	p = find()
+	p = compute()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if m.found == nil || len(m.found) >= maxCachedPowers {
-		m.found = map[string]chosenPower{}
+	if m.byKey == nil || len(m.byKey) >= maxCachedPowers {
+		m.byKey = map[string]optionPower{}
 	}
 
-	m.found[key] = p
+	m.byKey[key] = p
 	return p
 }
 
 // strengthAmongOptions adds power and pivotality to a judgement.
 func (f *facts) strengthAmongOptions(j *Judgement) {
-	if f.d.Charter.GetRule() == nil || len(f.b) == 0 {
-		return
-	}
-
-	power := f.c.powerOfParty(f.party.Who)
+	power := f.input.partyPower(f.party.Who)
 	j.Power = power.share
 
 	if power.later {
@@ -298,21 +292,22 @@ func (f *facts) strengthAmongOptions(j *Judgement) {
 	if power.share != nil && power.share.Cmp(weakPower) < 0 {
 		f.addFlag(Weak)
 	}
-	if f.d.Charter.GetSecret() && len(f.x) > 0 {
+	if f.decision.Charter.GetSecret() && len(f.active) > 0 {
 		j.Pivotal = Suppressed
 	}
 
-	if len(f.x) == 0 || len(f.d.Ballots) == 0 {
+	if len(f.active) == 0 || len(f.decision.Ballots) == 0 {
 		return
 	}
 
-	rule, ballots, of := f.d.Selected(f.poll)
+	rule, ballots, voterIndexes := f.decision.Selected(f.poll)
 	if rule.Method == options.Ranked {
 		f.addFlag(PivotalUniform)
 	}
 
 	j.Pivotal = NotPivotal
-	if f.poll.Quorate(nil) && !f.d.ShortAtOpening && options.Pivotal(rule, ballots, func(i int) bool { return slices.Contains(f.x, of[i]) }) {
+	inParty := func(i int) bool { return slices.Contains(f.active, voterIndexes[i]) }
+	if f.poll.Quorate(nil) && !f.decision.ShortAtOpening && options.Pivotal(rule, ballots, inParty) {
 		j.Pivotal = IsPivotal
 	}
 }
@@ -324,7 +319,7 @@ func (f *facts) successAmongOptions() string {
 	switch {
 	case !known || f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
 		return ""
-	case slices.Equal(alone, slices.Sorted(slices.Values(f.d.Winners))):
+	case slices.Equal(alone, sorted(f.decision.Winners)):
 		return "yes"
 	}
 
@@ -334,44 +329,39 @@ func (f *facts) successAmongOptions() string {
 // ownWinners returns the ids of the options that the party's ballots alone would have chosen. known is false
 // without ballots or in a tie.
 func (f *facts) ownWinners() (ids []string, known bool) {
-	if len(f.x) == 0 {
+	if len(f.active) == 0 {
 		return nil, false
 	}
 
-	rule, ballots, of := f.d.Selected(f.poll)
+	rule, ballots, voterIndexes := f.decision.Selected(f.poll)
 	rule.Consent = nil // the party needs no other side's consent
 	var own []options.Ballot
 	for i, b := range ballots {
-		if slices.Contains(f.x, of[i]) {
+		if slices.Contains(f.active, voterIndexes[i]) {
 			own = append(own, b)
 		}
 	}
 
 	alone := options.Count(rule, own)
-	return slices.Sorted(slices.Values(f.d.Names(alone.Winners))), len(own) > 0 && len(alone.Tied) == 0
+	return sorted(f.decision.Names(alone.Winners)), len(own) > 0 && len(alone.Tied) == 0
 }
 
 // LostApart reports whether two parties that both lost wanted different options. Both may have lost to a third one.
-func (c *Case) LostApart(one, other Party) bool {
+func (c *Case) LostApart(first, second Party) bool {
 	if !c.amongOptions() {
 		return false
 	}
-	a, known := c.facts(one).ownWinners()
-	b, both := c.facts(other).ownWinners()
-	return known && both && !slices.Equal(a, b)
+	firstWinners, firstKnown := c.facts(first).ownWinners()
+	secondWinners, secondKnown := c.facts(second).ownWinners()
+	return firstKnown && secondKnown && !slices.Equal(firstWinners, secondWinners)
 }
 
 // adviceAmongOptionsAdopted reports whether the options chosen are those that the party advised, and the final act
 // did not change them.
 func (f *facts) adviceAmongOptionsAdopted() bool {
-	advised := f.d.Advised(func(id string) bool { return slices.Contains(f.party.Members, id) })
-	holds := true
-	for _, a := range f.d.Acts {
-		if a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
-			f.prove(a.Seq)
-			holds = a.SameAsOutcome
-		}
-	}
-
-	return holds && advised.Cast > 0 && len(advised.Tied) == 0 && slices.Equal(slices.Sorted(slices.Values(f.d.Names(advised.Winners))), slices.Sorted(slices.Values(f.d.Winners)))
+	advised := f.decision.Advised(func(id string) bool { return slices.Contains(f.party.Members, id) })
+	return f.finalActAgrees() && advised.Cast > 0 && len(advised.Tied) == 0 &&
+		slices.Equal(sorted(f.decision.Names(advised.Winners)), sorted(f.decision.Winners))
 }
+
+func sorted(ids []string) []string { return slices.Sorted(slices.Values(ids)) }

@@ -10,13 +10,13 @@ import (
 
 // facts are the recorded facts about one party in one decision that the rules use.
 type facts struct {
-	c                    *Case
-	d                    *decision.State
+	input                *Case
+	decision             *decision.State
 	party                Party
 	poll                 *decision.Poll
 	outcome              eventv1.Outcome
-	b                    []int // voters of the party, as indexes of poll.Voters
-	x                    []int // those of them who took part
+	voters               []int // the party's voters (B in the rules), as indexes of poll.Voters
+	active               []int // those of them who took part (X in the rules)
 	participationUnknown bool  // some of them may have taken part, but only totals are known
 	flags                []string
 	seqs                 []uint64 // commits that prove the facts, possibly repeated
@@ -26,10 +26,14 @@ type facts struct {
 // for its many parties.
 func (c *Case) facts(party Party) *facts {
 	f := &c.reusedFacts
-	*f = facts{c: c, d: c.Decision, party: party, poll: c.poll(), outcome: c.Decision.Final(), b: f.b[:0], x: f.x[:0], seqs: f.seqs[:0]}
-	claim := f.claimedOnly()
+	*f = facts{
+		input: c, decision: c.Decision, party: party, poll: c.poll(), outcome: c.Decision.Final(),
+		voters: f.voters[:0], active: f.active[:0], seqs: f.seqs[:0],
+	}
+
+	onlyClaimed := f.claimedOnly()
 	for _, id := range party.Members {
-		e := f.c.findElector(id)
+		e := f.input.findElector(id)
 		if e.GetRecused() {
 			f.addFlag("recused")
 		}
@@ -39,34 +43,35 @@ func (c *Case) facts(party Party) *facts {
 			continue
 		}
 
-		f.b = append(f.b, i)
-		if f.tookPart(id) || claim && f.poll.Voters[i].Here {
-			f.x = append(f.x, i)
+		f.voters = append(f.voters, i)
+		if f.tookPart(id) || onlyClaimed && f.poll.Voters[i].Here {
+			f.active = append(f.active, i)
 		}
 	}
 
-	if f.d.OnlyTotals() {
+	if f.decision.OnlyTotals() {
 		f.inferParticipants()
 	}
 
-	f.prove(f.d.OpenedSeq, f.d.CharterSeq, f.d.ClosedSeq)
-	f.prove(f.d.CorrectionSeqs()...)
+	f.cite(f.decision.OpenedSeq, f.decision.CharterSeq, f.decision.ClosedSeq)
+	f.cite(f.decision.CorrectionSeqs()...)
 	return f
 }
 
-// inferParticipants selects the party members who must have taken part, where only totals are known. For a group, their
-// number is sufficient; for one person, it is certain only if everyone voted.
+// inferParticipants selects the party members who must have taken part, where only totals are known. For a group,
+// their number is sufficient; for one person, it is certain only if everyone voted.
 func (f *facts) inferParticipants() {
-	f.prove(f.d.SecretSeq)
-	must, told := f.d.MustHaveVoted(f.poll, f.b), uint64(0)
-	for _, i := range f.b {
+	f.cite(f.decision.SecretSeq)
+	certain, counted := f.decision.MustHaveVoted(f.poll, f.voters), uint64(0)
+	for _, i := range f.voters {
 		v := f.poll.Voters[i]
 		if !v.Here {
 			continue
 		}
 		f.participationUnknown = true
-		if told < must {
-			f.x, told = append(f.x, i), told+v.Weight
+		if counted < certain {
+			f.active = append(f.active, i)
+			counted += v.Weight
 		}
 	}
 }
@@ -74,19 +79,19 @@ func (f *facts) inferParticipants() {
 // tookPart reports whether a participant cast a ballot (also to abstain), in the open, in secret or by proxy, or
 // objected.
 func (f *facts) tookPart(participant string) bool {
-	if b, ok := f.d.Ballots[participant]; ok {
-		f.prove(b.Seq)
+	if b, ok := f.decision.Ballots[participant]; ok {
+		f.cite(b.Seq)
 		return true
 	}
 
-	if f.c.tookPartInSecret(participant) {
-		f.prove(f.d.SecretSeq)
+	if f.input.tookPartInSecret(participant) {
+		f.cite(f.decision.SecretSeq)
 		return true
 	}
 
-	for _, a := range f.d.Acts {
+	for _, a := range f.decision.Acts {
 		if decision.IsObjection(a.Kind) && a.Objector == participant {
-			f.prove(a.Seq)
+			f.cite(a.Seq)
 			return true
 		}
 	}
@@ -96,62 +101,60 @@ func (f *facts) tookPart(participant string) bool {
 
 // claimedOnly reports whether the minutes claim a consensus without recorded assent or a call for objections.
 func (f *facts) claimedOnly() bool {
-	return f.d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED && len(f.d.Ballots) == 0 && f.d.Secret == nil &&
-		!slices.ContainsFunc(f.d.Acts, func(a decision.Act) bool { return decision.IsObjection(a.Kind) })
+	return f.decision.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED && len(f.decision.Ballots) == 0 &&
+		f.decision.Secret == nil &&
+		!slices.ContainsFunc(f.decision.Acts, func(a decision.Act) bool { return decision.IsObjection(a.Kind) })
 }
 
 func (f *facts) allErased() bool {
-	if len(f.party.Members) == 0 || f.c.Erased == nil {
-		return false
-	}
-	return !slices.ContainsFunc(f.party.Members, func(id string) bool { return !f.c.Erased[id] })
+	isKnown := func(id string) bool { return !f.input.Erased[id] }
+	return len(f.party.Members) > 0 && !slices.ContainsFunc(f.party.Members, isKnown)
 }
 
-// onlyOrganisationsVoted reports whether every voter is an organisation, and at least one of them may represent
-// users.
+// onlyOrganisationsVoted reports whether every voter is an organisation, and at least one of them may represent users.
 func (f *facts) onlyOrganisationsVoted() bool {
-	mixed := false
+	mayRepresentUsers := false
 	for _, v := range f.poll.Voters {
-		sides := f.c.findElector(v.Participant).GetSpeaksFor()
+		sides := f.input.findElector(v.Participant).GetSpeaksFor()
 		if v.Constituency != Association && len(sides) == 0 {
 			return false
 		}
-		mixed = mixed || len(sides) == 0 || slices.ContainsFunc(sides, func(code string) bool { return slices.Contains(f.party.Sits, code) })
+		mayRepresentUsers = mayRepresentUsers || len(sides) == 0 || slices.ContainsFunc(sides, f.party.represents)
 	}
 
-	return mixed
+	return mayRepresentUsers
 }
 
-// withoutVote implements rule 4, for parties without a binding standing.
-func (f *facts) withoutVote() Reason {
-	if len(f.b) > 0 {
+// reasonWithoutVote implements rule 4, for parties without a binding standing.
+func (f *facts) reasonWithoutVote() Reason {
+	if len(f.voters) > 0 {
 		return ""
 	}
 
-	var asked, gave, informed, here bool
+	var consultedAny, gaveAdvice, informed, present bool
 	for _, id := range f.party.Members {
-		e := f.c.findElector(id)
+		e := f.input.findElector(id)
 		consulted := e.GetStanding() == eventv1.Standing_STANDING_CONSULTED
-		asked = asked || consulted
+		consultedAny = consultedAny || consulted
 
-		if a, ok := f.d.Advice[id]; ok && consulted {
-			gave = true
-			f.prove(a.Seq)
+		if a, ok := f.decision.Advice[id]; ok && consulted {
+			gaveAdvice = true
+			f.cite(a.Seq)
 		}
 
-		for _, said := range f.ownContributions(id) {
-			gave = gave || consulted && said.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE
+		for _, contribution := range f.ownContributions(id) {
+			gaveAdvice = gaveAdvice || consulted && contribution.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE
 		}
 
 		informed = informed || e.GetStanding() == eventv1.Standing_STANDING_INFORMED
-		here = here || e != nil && e.Present
+		present = present || e != nil && e.Present
 	}
 
 	answered := f.answeredSources()
 	switch {
-	case asked && gave && f.adviceAdopted():
+	case consultedAny && gaveAdvice && f.adviceAdopted():
 		return AdviceAdopted
-	case asked && gave, answered == answeredYes:
+	case consultedAny && gaveAdvice, answered == answeredYes:
 		return AdviceGiven
 	case f.contributed():
 		return VoiceOnly
@@ -159,7 +162,7 @@ func (f *facts) withoutVote() Reason {
 		return ParticipationUnknown
 	case informed:
 		return InformedOnly
-	case here:
+	case present:
 		return Silent
 	default:
 		return NotInvited
@@ -169,26 +172,26 @@ func (f *facts) withoutVote() Reason {
 // adviceAdopted reports whether the final act follows the majority of the party's advice. Advice without a
 // direction, in a contribution, counts as adopted if most of it was answered with "accepted".
 func (f *facts) adviceAdopted() bool {
-	if f.c.amongOptions() {
+	if f.input.amongOptions() {
 		return f.adviceAmongOptionsAdopted()
 	}
 
-	adopted := f.finallyAdopted()
+	adopted := (f.outcome == eventv1.Outcome_OUTCOME_ADOPTED) == f.finalActAgrees()
 	var yes, no, accepted, given int
 	for _, id := range f.party.Members {
-		switch f.d.Advice[id].Choice {
+		switch f.decision.Advice[id].Choice {
 		case eventv1.Choice_CHOICE_FOR:
 			yes++
 		case eventv1.Choice_CHOICE_AGAINST:
 			no++
 		}
 
-		for _, said := range f.ownContributions(id) {
-			if said.Kind != eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE {
+		for _, contribution := range f.ownContributions(id) {
+			if contribution.Kind != eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE {
 				continue
 			}
 			given++
-			if f.c.lastReply(said) == eventv1.Reply_REPLY_ACCEPTED {
+			if f.input.lastReply(contribution) == eventv1.Reply_REPLY_ACCEPTED {
 				accepted++
 			}
 		}
@@ -201,18 +204,16 @@ func (f *facts) adviceAdopted() bool {
 	return (yes > no) == adopted
 }
 
-// finallyAdopted reports whether the proposal stands after the authority's last final act.
-func (f *facts) finallyAdopted() bool {
-	adopted := f.outcome == eventv1.Outcome_OUTCOME_ADOPTED
-	holds := adopted
-	for _, a := range f.d.Acts {
+// finalActAgrees reports whether the authority's last final act, if there is one, is the same as the outcome.
+func (f *facts) finalActAgrees() bool {
+	agrees := true
+	for _, a := range f.decision.Acts {
 		if a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
-			f.prove(a.Seq)
-			holds = adopted == a.SameAsOutcome
+			f.cite(a.Seq)
+			agrees = a.SameAsOutcome
 		}
 	}
-
-	return holds
+	return agrees
 }
 
 func (f *facts) contributed() bool {
@@ -221,48 +222,54 @@ func (f *facts) contributed() bool {
 
 // ownContributions returns a participant's contributions to the item before the decision was closed.
 func (f *facts) ownContributions(participant string) []Contribution {
-	var mine []Contribution
-	for _, c := range f.c.Contributions {
+	var own []Contribution
+	for _, c := range f.input.Contributions {
 		if c.By == participant {
-			f.prove(c.Seq, c.SortedSeq)
-			mine = append(mine, c)
+			f.cite(c.Seq, c.SortedSeq)
+			own = append(own, c)
 		}
 	}
 
-	return mine
+	return own
 }
 
-func (f *facts) everyVote(is func(i int) bool) bool {
-	return len(f.x) > 0 && !slices.ContainsFunc(f.x, func(i int) bool { return !is(i) })
+func (f *facts) everyVote(matches func(i int) bool) bool {
+	return len(f.active) > 0 && !slices.ContainsFunc(f.active, func(i int) bool { return !matches(i) })
 }
 
-func (f *facts) proxy(i int) *eventv1.Proxy {
-	return f.c.findElector(f.poll.Voters[i].Participant).GetProxy()
+func (f *facts) voterID(i int) string { return f.poll.Voters[i].Participant }
+
+func (f *facts) elector(i int) *eventv1.Elector { return f.input.findElector(f.voterID(i)) }
+
+// hasVeto reports whether a voter has a veto, by standing or by the rule.
+func (f *facts) hasVeto(i int) bool {
+	return f.elector(i).GetStanding() == eventv1.Standing_STANDING_VETO ||
+		slices.Contains(f.decision.Charter.GetRule().GetVeto(), f.voterID(i))
 }
 
 // proxyOfOtherSide reports whether a person of another constituency cast the vote as an uninstructed proxy.
 func (f *facts) proxyOfOtherSide(i int) bool {
-	p := f.proxy(i)
+	p := f.elector(i).GetProxy()
 	if p == nil || p.Instructed {
 		return false
 	}
 
 	holder := p.Constituency // the holder may be outside the room and the electorate
-	if f.c.participant(p.To) != nil {
-		holder = f.c.constituency(p.To)
+	if f.input.participant(p.To) != nil {
+		holder = f.input.constituency(p.To)
 	}
 
 	return !f.party.sitsFor(holder, f.poll.Voters[i].Constituency)
 }
 
-// powerless implements rule 8. If the votes needed depend on turnout, it repeats the test among those who took part,
+// isPowerless implements rule 8. If the votes needed depend on turnout, it repeats the test among those who took part,
 // because others may abstain or stay away and leave the decision to the party.
-func (f *facts) powerless() bool {
-	if f.c.amongOptions() {
+func (f *facts) isPowerless() bool {
+	if f.input.amongOptions() {
 		return f.powerlessAmongOptions()
 	}
 
-	index, ok := f.c.index(f.poll, f.x)
+	index, ok := f.input.jointPower(f.active)
 	if !ok || !index.Null() {
 		return false
 	}
@@ -270,24 +277,24 @@ func (f *facts) powerless() bool {
 		return true
 	}
 
-	voted := func(i int) bool { return slices.Contains(f.x, i) || f.c.votedYesOrNo(f.poll, i) }
+	voted := func(i int) bool { return slices.Contains(f.active, i) || f.input.votedYesOrNo(i) }
 	among := f.poll.Among(voted)
 
-	there := func(all []int) (some []int) {
-		for _, i := range all {
+	reindex := func(voters []int) (indexes []int) {
+		for _, i := range voters {
 			if voted(i) {
-				some = append(some, among.Index(f.poll.Voters[i].Participant))
+				indexes = append(indexes, among.Index(f.voterID(i)))
 			}
 		}
-		return some
+		return indexes
 	}
 
 	var blocs [][]int
-	for _, bloc := range f.c.blocs() {
-		blocs = append(blocs, there(bloc))
+	for _, bloc := range f.input.blocs() {
+		blocs = append(blocs, reindex(bloc))
 	}
 
-	byParticipation, err := among.Power(there(f.x), blocs)
+	byParticipation, err := among.Power(reindex(f.active), blocs)
 	if decision.OutOfReach(err) || err == nil && byParticipation.Null() {
 		return true
 	}
@@ -296,12 +303,12 @@ func (f *facts) powerless() bool {
 	return false
 }
 
-// anyAct reports whether an act matches is. Every matching act becomes evidence.
-func (f *facts) anyAct(is func(a decision.Act) bool) bool {
+// anyAct reports whether an act matches. Every matching act becomes evidence.
+func (f *facts) anyAct(matches func(a decision.Act) bool) bool {
 	found := false
-	for _, a := range f.d.Acts {
-		if is(a) {
-			f.prove(a.Seq)
+	for _, a := range f.decision.Acts {
+		if matches(a) {
+			f.cite(a.Seq)
 			found = true
 		}
 	}
@@ -309,8 +316,9 @@ func (f *facts) anyAct(is func(a decision.Act) bool) bool {
 	return found
 }
 
-func (f *facts) dismissed(a decision.Act) bool {
-	return a.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED && !a.AllowedByRule && !a.ByElectorate && !f.d.Superseded(a) && slices.Contains(f.party.Members, a.Objector)
+func (f *facts) dismissesObjection(a decision.Act) bool {
+	return a.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED && !a.AllowedByRule && !a.ByElectorate &&
+		!f.decision.Superseded(a) && slices.Contains(f.party.Members, a.Objector)
 }
 
 // byOwnElectorate reports whether the electorate itself acted, or an elector who decides alone.
@@ -323,11 +331,11 @@ func (f *facts) byOwnElectorate(a decision.Act) bool {
 	if i < 0 {
 		return false
 	}
-	if f.c.amongOptions() {
-		return f.c.decidesAlone(i)
+	if f.input.amongOptions() {
+		return f.input.decidesAlone(i)
 	}
 
-	index, ok := f.c.index(f.poll, []int{i})
+	index, ok := f.input.jointPower([]int{i})
 	return ok && index.Banzhaf.Cmp(fullPower) == 0
 }
 
@@ -341,11 +349,12 @@ func (f *facts) isOwnAct(a decision.Act) bool {
 	return len(f.party.Members) == 1 && a.By == f.party.Members[0]
 }
 
-func (f *facts) overriding(a decision.Act) bool {
+func (f *facts) overrides(a decision.Act) bool {
 	return replacesDecision(a) && !f.byOwnElectorate(a) && !f.isOwnAct(a)
 }
 
-func (f *facts) superseded(a decision.Act) bool {
+// flagSuperseded flags an act with which the electorate replaced its own decision, and reports whether a is one.
+func (f *facts) flagSuperseded(a decision.Act) bool {
 	if !replacesDecision(a) || !f.byOwnElectorate(a) {
 		return false
 	}
@@ -353,40 +362,35 @@ func (f *facts) superseded(a decision.Act) bool {
 	return true
 }
 
-func (f *facts) refusing(a decision.Act) bool {
+func (f *facts) refusesImplementation(a decision.Act) bool {
 	return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED && f.outcome == eventv1.Outcome_OUTCOME_ADOPTED &&
 		!f.isOwnAct(a)
 }
 
-// decisive implements rule 13. It returns the strongest entitlement that the party used.
-func (f *facts) decisive() Reason {
-	holds := func(s eventv1.Standing) bool {
-		return slices.ContainsFunc(f.x, func(i int) bool {
-			return f.c.findElector(f.poll.Voters[i].Participant).GetStanding() == s
-		})
+// decisiveReason implements rule 13. It returns the strongest entitlement that the party used.
+func (f *facts) decisiveReason() Reason {
+	hasStanding := func(s eventv1.Standing) bool {
+		return slices.ContainsFunc(f.active, func(i int) bool { return f.elector(i).GetStanding() == s })
 	}
 
-	vetoes := holds(eventv1.Standing_STANDING_VETO) || slices.ContainsFunc(f.x, func(i int) bool {
-		return slices.Contains(f.d.Charter.Rule.Veto, f.poll.Voters[i].Participant)
-	})
-
 	switch {
-	case holds(eventv1.Standing_STANDING_DELEGATED):
+	case hasStanding(eventv1.Standing_STANDING_DELEGATED):
 		return DelegatedPower
-	case holds(eventv1.Standing_STANDING_CONSENT), decision.ByObjection(f.d.Charter.GetRule()):
+	case hasStanding(eventv1.Standing_STANDING_CONSENT), decision.ByObjection(f.decision.Charter.GetRule()):
 		return ByConsent
-	case vetoes:
+	case slices.ContainsFunc(f.active, f.hasVeto):
 		return ByVeto
-	case f.d.Charter.GetPrecommittedBy() != "":
+	case f.decision.Charter.GetPrecommittedBy() != "":
 		return Precommitted
-	case f.everyVote(func(i int) bool { return f.proxy(i) != nil }):
+	case f.everyVote(func(i int) bool { return f.elector(i).GetProxy() != nil }):
 		return ThroughDelegate
 	default:
 		return BindingVote
 	}
 }
 
-func (f *facts) prove(seqs ...uint64) {
+// cite adds commits to the evidence.
+func (f *facts) cite(seqs ...uint64) {
 	for _, s := range seqs {
 		if s != 0 {
 			f.seqs = append(f.seqs, s)
@@ -394,10 +398,10 @@ func (f *facts) prove(seqs ...uint64) {
 	}
 }
 
-func (f *facts) citing(seq uint64) ruleEffect { return func() { f.prove(seq) } }
+func (f *facts) citing(seq uint64) ruleEffect { return func() { f.cite(seq) } }
 
 func (f *facts) citeActs(kind eventv1.ActKind) ruleEffect {
-	return func() { f.anyAct(func(a decision.Act) bool { return a.Kind == kind }) }
+	return func() { f.anyAct(hasKind(kind)) }
 }
 
 func (f *facts) flag(name string) ruleEffect { return func() { f.addFlag(name) } }

@@ -1,6 +1,8 @@
 package role
 
 import (
+	"cmp"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -23,8 +25,7 @@ const (
 // Contribution is one contribution to the item, with the commit that proves it.
 type Contribution = item.Contribution
 
-// Case is the input of Judge: one decision as recorded up to an instant. The caller folds only the events up to
-// then.
+// Case is the input of Judge: one decision as recorded up to an instant. The caller folds only the events up to then.
 type Case struct {
 	Decision *decision.State
 	// Contributions to the decision's item, made up to the close of the vote.
@@ -50,77 +51,77 @@ type Case struct {
 	// Stop ends the computation of power when it is closed; the result is then incomplete. It may be nil.
 	Stop <-chan struct{}
 
-	onlyRoles   bool // omit power and pivotality
-	powerSteps  int  // effort of the power figures among options so far
-	powerCache  map[string]chosenPower
-	partyPowers map[string]chosenPower // by Party.Who
-	powerOrder  []Party                // parties without a figure yet
-	pollCache   *decision.Poll
-	choices     []eventv1.Choice // of the poll's voters
-	blocCache   [][]int
-	broken      map[string]bool
-	indexCache  []power.Index
-	aloneCache  func(voter int) (power.Index, error) // used for prospects
-	indexFailed bool                                 // the game is too large for an exact computation
-	playerCache []int
-	groupCache  map[string]power.Index // by the voters of the group
-	pivotCache  []bool
-	lists       *caseIndex
-	parties     []Party
-	settled     *Case // the same decision under the rule that was replaced too late
-	settledDone bool
-	quorate     map[decision.Voter]bool // quorum without one voter, by the properties that a quorum depends on
-	reusedFacts facts                   // reused by facts for each party
+	onlyRoles      bool // omit power and pivotality
+	powerSteps     int  // effort of the power figures among options so far
+	powerCache     map[string]optionPower
+	partyPowers    map[string]optionPower // by Party.Who
+	powerOrder     []Party                // parties without a figure yet
+	pollCache      *decision.Poll
+	choices        []eventv1.Choice // of the poll's voters
+	blocCache      [][]int
+	brokenMandates map[string]bool
+	playerPowers   []power.Index
+	aloneCache     func(voter int) (power.Index, error) // used for prospects
+	gameTooLarge   bool                                 // the game is too large for an exact computation
+	playerCache    []int
+	groupCache     map[string]power.Index // by the voters of the group
+	pivotCache     []bool
+	indexCache     *caseIndex
+	parties        []Party
+	settled        *Case // the same decision under the rule that was replaced too late
+	settledDone    bool
+	quorate        map[decision.Voter]bool // quorum without one voter, by the properties that a quorum depends on
+	reusedFacts    facts                   // reused by facts for each party
 }
 
-// caseIndex index the people of a case by id. Without an index, judging every party would take quadratic time.
+// caseIndex indexes the people of a case by id. Without an index, judging every party would take quadratic time.
 type caseIndex struct {
 	electors     map[string]*eventv1.Elector
 	participants map[string]*Participant
 	inSecret     map[string]bool
 }
 
-func (c *Case) listed() *caseIndex {
-	if c.lists != nil {
-		return c.lists
+func (c *Case) index() *caseIndex {
+	if c.indexCache != nil {
+		return c.indexCache
 	}
 
-	l := &caseIndex{
+	index := &caseIndex{
 		electors:     make(map[string]*eventv1.Elector, len(c.Decision.Electors)),
 		participants: make(map[string]*Participant, max(len(c.Participants), len(c.Decision.Electors))),
 	}
 
 	for _, e := range decision.Unnamed(c.Decision.Unnamed()) {
-		l.electors[e.Participant] = e
+		index.electors[e.Participant] = e
 	}
 
 	for _, e := range slices.Backward(c.Decision.Electors) { // the first entry of a participant counts
-		l.electors[e.Participant] = e
+		index.electors[e.Participant] = e
 	}
 
-	l.indexParticipants(c.Participants)
+	index.indexParticipants(c.Participants)
 	if secret := c.Decision.Secret.GetTookPart(); len(secret) > 0 {
-		l.inSecret = make(map[string]bool, len(secret))
+		index.inSecret = make(map[string]bool, len(secret))
 		for _, id := range secret {
-			l.inSecret[id] = true
+			index.inSecret[id] = true
 		}
 	}
 
-	c.lists = l
-	return l
+	c.indexCache = index
+	return index
 }
 
 // indexParticipants indexes the participants. The first entry of each id counts.
-func (l *caseIndex) indexParticipants(all []Participant) {
-	for i := len(all) - 1; i >= 0; i-- {
-		l.participants[all[i].ID] = &all[i]
+func (index *caseIndex) indexParticipants(participants []Participant) {
+	for i := range slices.Backward(participants) {
+		index.participants[participants[i].ID] = &participants[i]
 	}
 }
 
 // findElector returns the participant's entry in the electorate, or nil.
-func (c *Case) findElector(id string) *eventv1.Elector { return c.listed().electors[id] }
+func (c *Case) findElector(id string) *eventv1.Elector { return c.index().electors[id] }
 
-func (c *Case) tookPartInSecret(id string) bool { return c.listed().inSecret[id] }
+func (c *Case) tookPartInSecret(id string) bool { return c.index().inSecret[id] }
 
 // Participant is a person or body in the session, with the constituency that they represent.
 type Participant struct {
@@ -135,8 +136,8 @@ type Participant struct {
 	Unnamed bool
 }
 
-// among reports whether a participant represents these constituencies. A body does if it represents no other.
-func (p *Participant) among(sits []string) bool {
+// representsOnly reports whether a participant represents these constituencies. A body does if it represents no other.
+func (p *Participant) representsOnly(sits []string) bool {
 	if len(p.SpeaksFor) == 0 {
 		return slices.Contains(sits, p.Constituency)
 	}
@@ -155,11 +156,13 @@ type Party struct {
 	Users, Undeclared, Group bool
 }
 
+func (p *Party) represents(constituency string) bool { return slices.Contains(p.Sits, constituency) }
+
 func (p *Party) sitsFor(constituency, own string) bool {
 	if len(p.Sits) == 0 {
 		return constituency == own
 	}
-	return slices.Contains(p.Sits, constituency)
+	return p.represents(constituency)
 }
 
 // Judgement is the role of one party, with its reason and figures.
@@ -191,39 +194,34 @@ func (c *Case) Parties() []Party {
 
 func (c *Case) listParties() []Party {
 	parties, ids := make([]Party, 0, len(c.Participants)+8), make([]string, len(c.Participants))
-	var codes []string
-	strict, broad := Party{Who: "users:strict", Sits: []string{User}, Users: true, Group: true}, Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
+	strict := Party{Who: StrictUsers, Sits: []string{User}, Users: true, Group: true}
+	broad := Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
 	byCode := map[string]*Party{}
 
 	for i := range c.Participants {
 		p := &c.Participants[i]
-		if ids[i] = p.ID; !p.Unnamed {
+		ids[i] = p.ID
+		if !p.Unnamed {
 			parties = append(parties, Party{Who: p.ID, Members: ids[i : i+1 : i+1]})
 		}
-		if p.among(strict.Sits) && !p.EmployedByDepartment {
+		if p.representsOnly(strict.Sits) && !p.EmployedByDepartment {
 			strict.Members = append(strict.Members, p.ID)
 		}
-		if p.among(broad.Sits) {
+		if p.representsOnly(broad.Sits) {
 			broad.Members = append(broad.Members, p.ID)
 		}
 
-		code := p.Constituency
-		if code == "" {
-			code = "undeclared"
-		}
-
+		code := cmp.Or(p.Constituency, "undeclared")
 		if byCode[code] == nil {
-			byCode[code] = &Party{Who: "constituency:" + code, Sits: []string{p.Constituency}, Undeclared: p.Constituency == "", Group: true}
-			codes = append(codes, code)
+			byCode[code] = &Party{
+				Who: "constituency:" + code, Sits: []string{p.Constituency}, Undeclared: p.Constituency == "", Group: true,
+			}
 		}
-
 		byCode[code].Members = append(byCode[code].Members, p.ID)
 	}
 
 	parties = append(parties, strict, broad)
-	slices.Sort(codes)
-
-	for _, code := range codes {
+	for _, code := range slices.Sorted(maps.Keys(byCode)) {
 		parties = append(parties, *byCode[code])
 	}
 
@@ -250,87 +248,85 @@ func JudgeOf(c *Case, who string) (j Judgement, known bool) {
 	return Judgement{}, false
 }
 
-func (c *Case) judge(p Party) Judgement { return c.unraised(p, c.judgeAsRecorded(p)) }
+func (c *Case) judge(p Party) Judgement { return c.capBySettledRule(p, c.judgeAsRecorded(p)) }
 
 func (c *Case) judgeAsRecorded(p Party) Judgement {
 	f := c.facts(p)
-	j := Judgement{Who: p.Who}
+	judgement := Judgement{Who: p.Who}
 	for i := range Rules {
 		r := &Rules[i]
-		if r.ID >= firstLaterRule && j.RoleAtDecision == "" {
-			j.RoleAtDecision = Decisive // no earlier rule applied, so rule 13 did when the decision was made
+		if r.ID >= firstLaterRule && judgement.RoleAtDecision == "" {
+			judgement.RoleAtDecision = Decisive // no earlier rule applied, so rule 13 did when the decision was made
 		}
 		if reason := r.fires(f); reason != "" {
-			j.Rule, j.Reason, j.Role = r.ID, reason, r.roleOf(reason)
+			judgement.Rule, judgement.Reason, judgement.Role = r.ID, reason, r.roleFor(reason)
 			break
 		}
 	}
 
-	if j.RoleAtDecision == "" {
-		j.RoleAtDecision = j.Role
-	}
+	judgement.RoleAtDecision = cmp.Or(judgement.RoleAtDecision, judgement.Role)
 	if !c.onlyRoles {
-		f.strength(&j)
+		f.addStrength(&judgement)
 	}
 
-	f.addGeneralFlags(&j)
-	j.Flags = f.flags
+	f.addGeneralFlags()
+	judgement.Flags = f.flags
 	if len(f.seqs) > 0 {
 		slices.Sort(f.seqs)
-		j.Evidence = slices.Clone(slices.Compact(f.seqs))
+		judgement.Evidence = slices.Clone(slices.Compact(f.seqs))
 	}
 
-	return j
+	return judgement
 }
 
 // addGeneralFlags adds the flags that do not depend on the role.
-func (f *facts) addGeneralFlags(j *Judgement) {
-	if len(f.x) > 0 && !slices.ContainsFunc(f.x, func(i int) bool {
-		return f.d.Ballots[f.poll.Voters[i].Participant].Choice != eventv1.Choice_CHOICE_ABSTAIN
-	}) {
+func (f *facts) addGeneralFlags() {
+	if f.everyVote(func(i int) bool { return f.decision.Ballots[f.voterID(i)].Choice == eventv1.Choice_CHOICE_ABSTAIN }) {
 		f.addFlag("abstained")
 	}
 
 	for _, id := range f.party.Members {
-		if p := f.c.participant(id); !f.party.Group && p != nil && p.EmployedByDepartment && (p.Constituency == User || p.Constituency == Family || p.Constituency == PSW) {
+		if p := f.input.participant(id); !f.party.Group && p != nil && p.EmployedByDepartment &&
+			(p.Constituency == User || p.Constituency == Family || p.Constituency == PSW) {
 			f.addFlag("dual_capacity")
 		}
-		if e := f.c.findElector(id); e.GetMandate() != "" && f.c.mandateBroken(e.Mandate) {
+		if e := f.input.findElector(id); e.GetMandate() != "" && f.input.mandateBroken(e.Mandate) {
 			f.addFlag("mandate_broken")
 		}
 	}
 
-	if f.party.Group && f.outvoted() {
+	if f.party.Group && f.isOutvoted() {
 		f.addFlag("outvoted")
 	}
-	if f.c.ProposedBy != "" && !slices.Contains(f.party.Members, f.c.ProposedBy) {
+	if f.input.ProposedBy != "" && !slices.Contains(f.party.Members, f.input.ProposedBy) {
 		f.addFlag("agenda_others")
 	}
-	if len(f.b) > 0 && f.outcome != eventv1.Outcome_OUTCOME_NO_DECISION && !f.c.quorateWithout(f.b) && f.poll.Quorate(nil) {
+	decided := f.outcome != eventv1.Outcome_OUTCOME_NO_DECISION
+	if len(f.voters) > 0 && decided && !f.input.quorateWithout(f.voters) && f.poll.Quorate(nil) {
 		f.addFlag("quorum_critical")
 	}
-	if f.overdue() {
+	if f.isOverdue() {
 		f.addFlag("not_implemented")
 	}
-
-	if f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0 && f.c.unknownCapacity() {
+	if f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0 && f.input.unknownCapacity() {
 		f.addFlag("capacity_incomplete")
 	}
 }
 
-// outvoted reports whether most of the party's weight for or against was on the losing side.
-func (f *facts) outvoted() bool {
-	if f.c.amongOptions() {
+// isOutvoted reports whether most of the party's weight for or against was on the losing side.
+func (f *facts) isOutvoted() bool {
+	if f.input.amongOptions() {
 		return f.successAmongOptions() == "no"
 	}
 	yes, no := f.weights()
-	return f.outcome == eventv1.Outcome_OUTCOME_ADOPTED && no > yes || f.outcome == eventv1.Outcome_OUTCOME_REJECTED && yes > no
+	return f.outcome == eventv1.Outcome_OUTCOME_ADOPTED && no > yes ||
+		f.outcome == eventv1.Outcome_OUTCOME_REJECTED && yes > no
 }
 
 // weights returns the party's weight for and against.
 func (f *facts) weights() (yes, no uint64) {
-	for _, i := range f.x {
-		switch f.d.Choice(f.poll.Voters[i].Participant) {
+	for _, i := range f.active {
+		switch f.decision.Choice(f.voterID(i)) {
 		case eventv1.Choice_CHOICE_FOR:
 			yes += f.poll.Voters[i].Weight
 		case eventv1.Choice_CHOICE_AGAINST:
@@ -341,19 +337,20 @@ func (f *facts) weights() (yes, no uint64) {
 	return yes, no
 }
 
-// overdue reports whether an adopted decision is past its due date without being implemented, explained or refused.
-func (f *facts) overdue() bool {
+// isOverdue reports whether an adopted decision is past its due date without being implemented, explained or refused.
+func (f *facts) isOverdue() bool {
 	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		return false
 	}
 
 	due := ""
-	for _, a := range f.d.Acts {
+	for _, a := range f.decision.Acts {
 		switch a.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
 			due = a.Due
-			f.prove(a.Seq)
-		case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
+			f.cite(a.Seq)
+		case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
+			eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
 			return false
 		}
 	}
@@ -363,7 +360,7 @@ func (f *facts) overdue() bool {
 	}
 
 	end, err := decision.DueEnd(due)
-	return err == nil && !f.c.AsOf.Before(end)
+	return err == nil && !f.input.AsOf.Before(end)
 }
 
 func (c *Case) poll() *decision.Poll {
@@ -373,47 +370,34 @@ func (c *Case) poll() *decision.Poll {
 	return c.pollCache
 }
 
-func (c *Case) choice(p *decision.Poll) func(i int) eventv1.Choice {
-	if p != c.pollCache {
-		return func(i int) eventv1.Choice { return c.Decision.Choice(p.Voters[i].Participant) }
-	}
-
+// choice returns the ballot of one of the poll's voters.
+func (c *Case) choice(i int) eventv1.Choice {
 	if c.choices == nil {
-		c.choices = make([]eventv1.Choice, len(p.Voters))
-		for i, v := range p.Voters {
-			c.choices[i] = c.Decision.Choice(v.Participant)
+		c.choices = make([]eventv1.Choice, len(c.poll().Voters))
+		for j, v := range c.poll().Voters {
+			c.choices[j] = c.Decision.Choice(v.Participant)
 		}
 	}
-
-	return func(i int) eventv1.Choice { return c.choices[i] }
+	return c.choices[i]
 }
 
 // votedYesOrNo reports whether a voter voted for or against. For a secret ballot, it reports whether they took part.
-func (c *Case) votedYesOrNo(p *decision.Poll, i int) bool {
-	id := p.Voters[i].Participant
-	if c.Decision.OnlyTotals() {
-		return p.Voters[i].Here // any of them may have voted
+func (c *Case) votedYesOrNo(i int) bool {
+	switch voter := c.poll().Voters[i]; {
+	case c.Decision.OnlyTotals():
+		return voter.Here // any of them may have voted
+	case c.Decision.Secret != nil:
+		return c.tookPartInSecret(voter.Participant)
 	}
-	if c.Decision.Secret != nil {
-		return c.tookPartInSecret(id)
-	}
-
-	switch c.Decision.Choice(id) {
-	case eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST:
-		return true
-	}
-
-	return false
+	return c.choice(i) == eventv1.Choice_CHOICE_FOR || c.choice(i) == eventv1.Choice_CHOICE_AGAINST
 }
 
-func (c *Case) participant(id string) *Participant {
-	return c.listed().participants[id]
-}
+func (c *Case) participant(id string) *Participant { return c.index().participants[id] }
 
 // quorateWithout reports whether the quorum was met without some voters. It caches the result for single voters by
 // constituency, weight and presence, the only properties that matter.
 func (c *Case) quorateWithout(voters []int) bool {
-	ask := func() bool {
+	compute := func() bool {
 		without := make(map[int]bool, len(voters))
 		for _, i := range voters {
 			without[i] = true
@@ -422,18 +406,18 @@ func (c *Case) quorateWithout(voters []int) bool {
 	}
 
 	if len(voters) != 1 {
-		return ask()
+		return compute()
 	}
 
 	v := c.poll().Voters[voters[0]]
-	alike := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight}
-	quorate, known := c.quorate[alike]
-	if !known {
+	key := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight}
+	quorate, cached := c.quorate[key]
+	if !cached {
 		if c.quorate == nil {
 			c.quorate = map[decision.Voter]bool{}
 		}
-		quorate = ask()
-		c.quorate[alike] = quorate
+		quorate = compute()
+		c.quorate[key] = quorate
 	}
 
 	return quorate
@@ -461,10 +445,10 @@ func (c *Case) unknownCapacity() bool {
 }
 
 // lastReply returns the last reply to a contribution.
-func (c *Case) lastReply(said Contribution) eventv1.Reply {
+func (c *Case) lastReply(contribution Contribution) eventv1.Reply {
 	reply := eventv1.Reply_REPLY_UNSPECIFIED
 	for _, r := range c.Replies {
-		if r.Session == said.Session && r.Answers == said.Number {
+		if r.Session == contribution.Session && r.Answers == contribution.Number {
 			reply = r.Reply
 		}
 	}

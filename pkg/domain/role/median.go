@@ -1,6 +1,9 @@
 package role
 
-import "math/big"
+import (
+	"cmp"
+	"math/big"
+)
 
 // The median role over many decisions (figures.md).
 //
@@ -20,8 +23,7 @@ type Weighted struct {
 
 // Summary is the aggregate of many decisions: the median role and the numbers behind it.
 type Summary struct {
-	// Role is the median. It is Other if too few decisions are included, or if at least half of their weight is
-	// Other.
+	// Role is the median. It is Other if too few decisions are included, or if at least half of their weight is Other.
 	Role Role
 	// Best and Worst are the highest and the lowest role in any included decision. They are empty if every role is
 	// Other.
@@ -36,13 +38,13 @@ type Summary struct {
 // Frequent returns the most frequent roles of the included decisions, the highest first, several if they are equally
 // frequent. The most frequent role can differ from the median.
 func (s *Summary) Frequent() (most []Role) {
-	n := 0
+	highest := 1
+	for _, count := range s.Distribution {
+		highest = max(highest, count)
+	}
+
 	for _, r := range []Role{Decisive, Consultative, None, Other} {
-		switch c := s.Distribution[r]; {
-		case c == 0 || c < n:
-		case c > n:
-			n, most = c, []Role{r}
-		default:
+		if s.Distribution[r] == highest {
 			most = append(most, r)
 		}
 	}
@@ -67,45 +69,38 @@ var rolesAscending = []Role{None, Consultative, Decisive}
 // Median returns the median role over decisions. A share of exactly one half counts for the higher role. If least is
 // 0, LeastIncluded applies.
 func Median(decisions []Weighted, least int) Summary {
-	if least == 0 {
-		least = LeastIncluded
-	}
-
-	s := Summary{Role: Other, Distribution: map[Role]int{}, Excluded: map[Reason]int{}}
-	weight, whole := map[Role]*big.Int{None: {}, Consultative: {}, Decisive: {}, Other: {}}, new(big.Int)
+	least = cmp.Or(least, LeastIncluded)
+	summary := Summary{Role: Other, Distribution: map[Role]int{}, Excluded: map[Reason]int{}}
+	weight, total := map[Role]*big.Int{None: {}, Consultative: {}, Decisive: {}, Other: {}}, new(big.Int)
 	for _, d := range decisions {
 		if d.Reason.Excludes() {
-			s.Excluded[d.Reason]++
+			summary.Excluded[d.Reason]++
 			continue
 		}
-		s.Included++
-		s.Distribution[d.Role]++
+		summary.Included++
+		summary.Distribution[d.Role]++
 		w := new(big.Int).SetUint64(max(d.Weight, 1))
 		weight[d.Role].Add(weight[d.Role], w)
-		whole.Add(whole, w)
+		total.Add(total, w)
 	}
 
 	for _, r := range rolesAscending {
-		if s.Distribution[r] == 0 {
-			continue
+		if summary.Distribution[r] > 0 {
+			summary.Worst, summary.Best = cmp.Or(summary.Worst, r), r
 		}
-		if s.Worst == "" {
-			s.Worst = r
-		}
-		s.Best = r
 	}
 
-	half := func(w *big.Int) bool { return new(big.Int).Lsh(w, 1).Cmp(whole) >= 0 }
-	atLeast := new(big.Int).Add(weight[Consultative], weight[Decisive])
+	reachesHalf := func(w *big.Int) bool { return new(big.Int).Lsh(w, 1).Cmp(total) >= 0 }
+	consultativeOrHigher := new(big.Int).Add(weight[Consultative], weight[Decisive])
 	switch {
-	case s.Included < max(least, 1), half(weight[Other]):
-	case half(weight[Decisive]):
-		s.Role = Decisive
-	case half(atLeast):
-		s.Role = Consultative
+	case summary.Included < max(least, 1), reachesHalf(weight[Other]): // the role stays Other
+	case reachesHalf(weight[Decisive]):
+		summary.Role = Decisive
+	case reachesHalf(consultativeOrHigher):
+		summary.Role = Consultative
 	default:
-		s.Role = None
+		summary.Role = None
 	}
 
-	return s
+	return summary
 }

@@ -94,8 +94,7 @@ func TestMedian_UsesWeights(t *testing.T) {
 	}
 }
 
-// Compares the median with its definition in fractions over random aggregates, and checks what it must not depend
-// on.
+// Compares the median with its definition in fractions over random aggregates, and checks what it must not depend on.
 func TestMedian_MatchesItsDefinition(t *testing.T) {
 	t.Parallel()
 

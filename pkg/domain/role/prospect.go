@@ -1,6 +1,8 @@
 package role
 
 import (
+	"cmp"
+	"maps"
 	"math/big"
 	"slices"
 	"time"
@@ -51,12 +53,14 @@ type Prospect struct {
 // LookAhead computes the power that a rule gives an electorate. It refuses a rule that this electorate could never
 // fulfil. An electorate without voters is valid if people advise.
 func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, error) {
-	if err := decision.CheckRule(rule, electors); err != nil && !(decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, advises)) {
+	err := decision.CheckRule(rule, electors)
+	onlyAdvisers := decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, advises)
+	if err != nil && !onlyAdvisers {
 		return nil, err
 	}
 
 	c := caseBefore(rule, electors)
-	p := &Prospect{}
+	prospect := &Prospect{}
 	var users *Party
 	parties := c.Parties()
 
@@ -70,15 +74,14 @@ func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, erro
 		if err != nil {
 			return nil, err
 		}
-
 		if !ok {
 			continue
 		}
 
 		if party.Group {
-			p.Groups = append(p.Groups, seat)
+			prospect.Groups = append(prospect.Groups, seat)
 		} else {
-			p.Seats = append(p.Seats, seat)
+			prospect.Seats = append(prospect.Seats, seat)
 		}
 
 		if Headline(party.Who) {
@@ -87,10 +90,10 @@ func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, erro
 	}
 
 	if users != nil && !c.amongOptions() {
-		p.Alternatives = alternatives(rule, electors, *users)
+		prospect.Alternatives = alternatives(rule, electors, *users)
 	}
 
-	return p, nil
+	return prospect, nil
 }
 
 func caseBefore(rule *eventv1.Rule, electors []*eventv1.Elector) *Case {
@@ -103,9 +106,15 @@ func caseBefore(rule *eventv1.Rule, electors []*eventv1.Elector) *Case {
 
 func advises(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_CONSULTED }
 
+// bareIndex returns an index that has only the power.
+func bareIndex(banzhaf *big.Rat) power.Index {
+	return power.Index{Swings: new(big.Int), Voters: 1, Winning: big.NewInt(1), Banzhaf: banzhaf}
+}
+
 // adviserSeat returns the power of a party that only advises, which is zero.
 func adviserSeat(party Party) Seat {
-	none := power.Index{Swings: new(big.Int), Voters: 1, Winning: big.NewInt(1), Banzhaf: new(big.Rat), Shapley: new(big.Rat)}
+	none := bareIndex(new(big.Rat))
+	none.Shapley = new(big.Rat)
 	seat := Seat{Who: party.Who, Index: none}
 	if party.Group {
 		seat.AmongBlocs = &none
@@ -116,71 +125,64 @@ func adviserSeat(party Party) Seat {
 // seat returns the power of a party. ok is false if no member has a vote or advises.
 func (c *Case) seat(party Party) (seat Seat, ok bool, err error) {
 	p := c.poll()
-	var who []int
+	var voters []int
 	for _, id := range party.Members {
 		if i := p.Index(id); i >= 0 {
-			who = append(who, i)
+			voters = append(voters, i)
 		}
 	}
 
-	if len(who) == 0 {
-		asked := slices.ContainsFunc(party.Members, func(id string) bool {
+	if len(voters) == 0 {
+		hasAdviser := slices.ContainsFunc(party.Members, func(id string) bool {
 			e := c.findElector(id)
 			return e != nil && advises(e) && !e.Recused
 		})
-		return adviserSeat(party), asked, nil
+		return adviserSeat(party), hasAdviser, nil
 	}
 
-	seat = Seat{Who: party.Who, Voters: len(who)}
+	seat = Seat{Who: party.Who, Voters: len(voters)}
 	if c.amongOptions() {
-		alone := c.powerAmongOptions(who)
-		seat.Estimated = alone.estimated
-
-		of := func(share *big.Rat) power.Index {
-			return power.Index{Swings: new(big.Int), Voters: 1, Winning: big.NewInt(1), Banzhaf: share}
-		}
-
-		seat.AmongOptions, seat.Index = true, of(alone.share)
-		if !party.Group {
-			return seat, alone.share != nil, nil
-		}
-
-		if among := c.powerAmongSides(who); among.share != nil {
-			index := of(among.share)
-			seat.AmongBlocs, seat.Estimated = &index, seat.Estimated || among.estimated
-		}
-
-		return seat, alone.share != nil, nil // omit the party if an estimate would take too long
+		seat = c.seatAmongOptions(party, voters)
+		return seat, seat.Index.Banzhaf != nil, nil // omit the party if an estimate would take too long
 	}
 
 	if !party.Group {
-		seat.Index, err = c.singlePower(who[0])
+		seat.Index, err = c.singlePower(voters[0])
 		return seat, true, err
 	}
 
-	if seat.Index, err = p.Power(who, c.blocs()); err != nil {
+	if seat.Index, err = p.Power(voters, c.blocs()); err != nil {
 		return seat, true, err
 	}
 
 	others := map[string][]int{}
-	var codes []string
 	for i, v := range p.Voters {
-		if !slices.Contains(who, i) {
-			if others[v.Constituency] == nil {
-				codes = append(codes, v.Constituency)
-			}
+		if !slices.Contains(voters, i) {
 			others[v.Constituency] = append(others[v.Constituency], i)
 		}
 	}
 
-	blocs := c.blocs()
-	for _, code := range codes {
-		blocs = append(slices.Clone(blocs), others[code])
+	// The order of the blocs does not matter, because players are numbered in the order of the electorate.
+	amongBlocs, err := p.Power(voters, slices.AppendSeq(slices.Clone(c.blocs()), maps.Values(others)))
+	seat.AmongBlocs = &amongBlocs
+	return seat, true, err
+}
+
+func (c *Case) seatAmongOptions(party Party, voters []int) Seat {
+	alone := c.powerAmongOptions(voters)
+	seat := Seat{
+		Who: party.Who, Voters: len(voters), AmongOptions: true, Index: bareIndex(alone.share), Estimated: alone.estimated,
+	}
+	if !party.Group {
+		return seat
 	}
 
-	among, err := p.Power(who, blocs)
-	seat.AmongBlocs = &among
-	return seat, true, err
+	if amongSides := c.powerAmongSides(voters); amongSides.share != nil {
+		index := bareIndex(amongSides.share)
+		seat.AmongBlocs, seat.Estimated = &index, seat.Estimated || amongSides.estimated
+	}
+
+	return seat
 }
 
 // singlePower returns the power of one voter from a table for all voters. An assembly of two thousand is then counted
@@ -188,12 +190,12 @@ func (c *Case) seat(party Party) (seat Seat, ok bool, err error) {
 func (c *Case) singlePower(voter int) (power.Index, error) {
 	if c.aloneCache == nil {
 		game, player := c.poll().Game(c.blocs()...)
-		all, err := power.All(game)
+		indexes, err := power.All(game)
 		c.aloneCache = func(i int) (power.Index, error) {
 			if err != nil {
 				return power.Index{}, err
 			}
-			return all[player[i]], nil
+			return indexes[player[i]], nil
 		}
 	}
 
@@ -203,57 +205,68 @@ func (c *Case) singlePower(voter int) (power.Index, error) {
 // alternatives tries common rules, and returns those that give users more power than the current rule when the
 // others vote as blocs.
 func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) []Alternative {
-	now, ok, err := caseBefore(rule, electors).seat(users)
+	current, ok, err := caseBefore(rule, electors).seat(users)
 	if !ok || err != nil {
 		return nil
 	}
 
-	if now.Voters == 0 {
+	if current.Voters == 0 {
 		electors = withVotesForAdvisers(rule, electors)
 	}
 
-	var rest []string
-	for _, e := range electors {
-		if decision.Binding(e.Standing) && e.Constituency != User && !slices.Contains(rest, e.Constituency) {
-			rest = append(rest, e.Constituency)
-		}
-	}
-
-	majority := &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
-	cast := eventv1.Base_BASE_CAST
-	ownMajority := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: cast}
-	candidates := []Alternative{
-		{Kind: "users_decide", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{ownMajority}}},
-		{Kind: "users_veto", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Threshold: majority, Base: cast, Constituencies: []*eventv1.ConstituencyRule{ownMajority}}},
-		{Kind: "consent", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}},
-		{Kind: "two_thirds", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}}, Base: cast}},
-		{Kind: "simple_majority", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: majority, Base: cast}},
-	}
-
-	if len(rest) > 0 {
-		candidates = append(candidates, Alternative{Kind: "double_majority", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{ownMajority, {Of: rest, Threshold: majority, Base: cast}}}})
-	}
-
 	var better []Alternative
-	for _, a := range candidates {
+	for _, a := range commonRules(electors) {
 		if proto.Equal(a.Rule, rule) || decision.CheckRule(a.Rule, electors) != nil {
 			continue
 		}
 		seat, ok, err := caseBefore(a.Rule, electors).seat(users)
-		if ok && err == nil && seat.AmongBlocs.Banzhaf.Cmp(now.AmongBlocs.Banzhaf) > 0 {
+		if ok && err == nil && seat.AmongBlocs.Banzhaf.Cmp(current.AmongBlocs.Banzhaf) > 0 {
 			a.Users = seat
 			better = append(better, a)
 		}
 	}
 
 	slices.SortStableFunc(better, func(a, b Alternative) int {
-		if by := b.Users.AmongBlocs.Banzhaf.Cmp(a.Users.AmongBlocs.Banzhaf); by != 0 {
-			return by
-		}
-		return b.Users.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf)
+		return cmp.Or(b.Users.AmongBlocs.Banzhaf.Cmp(a.Users.AmongBlocs.Banzhaf),
+			b.Users.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf))
 	})
 
 	return better
+}
+
+// commonRules returns the rules that are tried as alternatives.
+func commonRules(electors []*eventv1.Elector) []Alternative {
+	const cast, byMajority = eventv1.Base_BASE_CAST, eventv1.Method_METHOD_MAJORITY
+	majority := &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
+	twoThirds := &eventv1.Threshold{
+		Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}},
+	}
+	users := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: cast}
+	others := &eventv1.ConstituencyRule{Threshold: majority, Base: cast}
+	for _, e := range electors {
+		if decision.Binding(e.Standing) && e.Constituency != User && !slices.Contains(others.Of, e.Constituency) {
+			others.Of = append(others.Of, e.Constituency)
+		}
+	}
+
+	byConstituency := func(parts ...*eventv1.ConstituencyRule) *eventv1.Rule {
+		return &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: parts}
+	}
+	usersVeto := byConstituency(users)
+	usersVeto.Threshold, usersVeto.Base = majority, cast
+
+	rules := []Alternative{
+		{Kind: "users_decide", Rule: byConstituency(users)},
+		{Kind: "users_veto", Rule: usersVeto},
+		{Kind: "consent", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}},
+		{Kind: "two_thirds", Rule: &eventv1.Rule{Method: byMajority, Threshold: twoThirds, Base: cast}},
+		{Kind: "simple_majority", Rule: &eventv1.Rule{Method: byMajority, Threshold: majority, Base: cast}},
+	}
+	if len(others.Of) > 0 {
+		rules = append(rules, Alternative{Kind: "double_majority", Rule: byConstituency(users, others)})
+	}
+
+	return rules
 }
 
 // withVotesForAdvisers gives a vote to users who only advise. If the current rule lets one person decide alone, it does

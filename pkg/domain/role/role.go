@@ -40,6 +40,7 @@
 package role
 
 import (
+	"cmp"
 	"slices"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -130,14 +131,14 @@ type Given struct {
 // Rules are the role rules, in the order in which they are tried.
 var Rules = []Rule{
 	{0, "the minutes are contested and not settled", gives(Other, MinutesDisputed), func(f *facts) Reason {
-		return reasonIf(f.d.Disputed, MinutesDisputed, f.citing(f.d.DisputedSeq))
+		return reasonIf(f.decision.Disputed, MinutesDisputed, f.citing(f.decision.DisputedSeq))
 	}},
 	{0, "the outcome was drawn by lot", gives(Other, DrawnByLot), func(f *facts) Reason {
-		return reasonIf(f.c.DrawnByLot || f.d.Lot.Seq > 0, DrawnByLot, f.citing(f.d.Lot.Seq))
+		return reasonIf(f.input.DrawnByLot || f.decision.Lot.Seq > 0, DrawnByLot, f.citing(f.decision.Lot.Seq))
 	}},
 	{0, "nobody is known to be of S, somebody said nothing", gives(Other, CapacityUndeclared), func(f *facts) Reason {
 		return reasonIf(
-			f.party.Undeclared || f.party.Group && len(f.party.Members) == 0 && f.c.unknownCapacity(), CapacityUndeclared,
+			f.party.Undeclared || f.party.Group && len(f.party.Members) == 0 && f.input.unknownCapacity(), CapacityUndeclared,
 		)
 	}},
 	{0, "only mixed organisations voted, S was not there", gives(Other, Unattributable), func(f *facts) Reason {
@@ -147,7 +148,7 @@ var Rules = []Rule{
 		return reasonIf(f.allErased(), Erased)
 	}},
 	{2, "no rule was recorded before voting opened", gives(Other, NoRule), func(f *facts) Reason {
-		return reasonIf(f.d.Charter.GetRule() == nil, NoRule)
+		return reasonIf(f.decision.Charter.GetRule() == nil, NoRule)
 	}},
 	{3, "no quorum, tie deferred, item withdrawn or deferred", gives(Other, NoDecision), func(f *facts) Reason {
 		return reasonIf(
@@ -157,54 +158,54 @@ var Rules = []Rule{
 	{4, "B is empty: what S was asked, gave, said, was told", slices.Concat(
 		gives(Consultative, AdviceAdopted, AdviceGiven, VoiceOnly), gives(Other, ParticipationUnknown),
 		gives(None, InformedOnly, Silent, NotInvited),
-	), (*facts).withoutVote},
+	), (*facts).reasonWithoutVote},
 	{5, "only totals are known, X may be empty or not", gives(Other, ParticipationUnknown), func(f *facts) Reason {
-		return reasonIf(len(f.x) == 0 && f.participationUnknown, ParticipationUnknown, f.citing(f.d.SecretSeq))
+		return reasonIf(len(f.active) == 0 && f.participationUnknown, ParticipationUnknown, f.citing(f.decision.SecretSeq))
 	}},
-	{5, "X is empty: entitled, took no part", append(gives(Consultative, VoiceOnly), gives(None, Absent)...), func(f *facts) Reason {
-		if len(f.x) > 0 {
-			return ""
-		}
-		f.addFlag("entitled_absent")
-		return firstReason(reasonIf(f.contributed(), VoiceOnly), Absent)
-	}},
+	{5, "X is empty: entitled, took no part", slices.Concat(gives(Consultative, VoiceOnly), gives(None, Absent)),
+		func(f *facts) Reason {
+			if len(f.active) > 0 {
+				return ""
+			}
+			f.addFlag("entitled_absent")
+			return cmp.Or(reasonIf(f.contributed(), VoiceOnly), Absent)
+		}},
 	{6, "consensus claimed, no assent or call recorded", gives(Consultative, UnverifiedConsensus), func(f *facts) Reason {
-		return reasonIf(f.claimedOnly(), UnverifiedConsensus, f.citing(f.d.ClaimedSeq), f.flag("consensus_unverified"))
+		return reasonIf(f.claimedOnly(), UnverifiedConsensus, f.citing(f.decision.ClaimedSeq), f.flag("consensus_unverified"))
 	}},
-	{7, "every vote of X was an uninstructed proxy outside", gives(Consultative, ProxyOutOfConstituency), func(f *facts) Reason {
-		return reasonIf(f.everyVote(f.proxyOfOtherSide), ProxyOutOfConstituency)
-	}},
+	{7, "every vote of X was an uninstructed proxy outside", gives(Consultative, ProxyOutOfConstituency),
+		func(f *facts) Reason { return reasonIf(f.everyVote(f.proxyOfOtherSide), ProxyOutOfConstituency) }},
 	{8, "under this rule X can never change the outcome", gives(Consultative, TokenVote), func(f *facts) Reason {
-		return reasonIf(f.powerless(), TokenVote, f.flag("zero_power"))
+		return reasonIf(f.isPowerless(), TokenVote, f.flag("zero_power"))
 	}},
 	{9, "an authority outside decides on the merits", gives(Consultative, NeedsRatification), func(f *facts) Reason {
 		return reasonIf(
-			f.d.Charter.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT, NeedsRatification,
+			f.decision.Charter.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT, NeedsRatification,
 			f.citeActs(eventv1.ActKind_ACT_KIND_FINAL_ACT),
 		)
 	}},
-	{10, "S's objection was set aside by nobody empowered", gives(Consultative, ObjectionDismissed), func(f *facts) Reason {
-		return reasonIf(f.anyAct(f.dismissed), ObjectionDismissed)
-	}},
+	{10, "S's objection was set aside by nobody empowered", gives(Consultative, ObjectionDismissed),
+		func(f *facts) Reason { return reasonIf(f.anyAct(f.dismissesObjection), ObjectionDismissed) }},
 	{11, "reversed or replaced by an authority outside", gives(Consultative, Overridden), func(f *facts) Reason {
-		f.anyAct(f.superseded)
-		return reasonIf(f.anyAct(f.overriding), Overridden, f.flag("overridden"))
+		f.anyAct(f.flagSuperseded)
+		return reasonIf(f.anyAct(f.overrides), Overridden, f.flag("overridden"))
 	}},
 	{12, "implementation formally refused", gives(Consultative, ImplementationRefused), func(f *facts) Reason {
-		return reasonIf(f.anyAct(f.refusing), ImplementationRefused, f.flag("implementation_refused"))
+		return reasonIf(f.anyAct(f.refusesImplementation), ImplementationRefused, f.flag("implementation_refused"))
 	}},
-	{13, "else", gives(Decisive, DelegatedPower, ByConsent, ByVeto, Precommitted, ThroughDelegate, BindingVote), (*facts).decisive},
+	{13, "else", gives(Decisive, DelegatedPower, ByConsent, ByVeto, Precommitted, ThroughDelegate, BindingVote),
+		(*facts).decisiveReason},
 }
 
 // firstLaterRule is the first rule that depends on later events. RoleAtDecision is the result of the rules before it.
 const firstLaterRule = 11
 
 func gives(r Role, reasons ...Reason) []Given {
-	g := make([]Given, len(reasons))
+	results := make([]Given, len(reasons))
 	for i, reason := range reasons {
-		g[i] = Given{r, reason}
+		results[i] = Given{r, reason}
 	}
-	return g
+	return results
 }
 
 // ruleEffect records a flag or evidence when a rule applies.
@@ -220,17 +221,8 @@ func reasonIf(fires bool, reason Reason, effects ...ruleEffect) Reason {
 	return reason
 }
 
-func firstReason(reasons ...Reason) Reason {
-	for _, r := range reasons {
-		if r != "" {
-			return r
-		}
-	}
-	return ""
-}
-
-// roleOf returns the role that belongs to a reason of the rule.
-func (r *Rule) roleOf(reason Reason) Role {
+// roleFor returns the role that belongs to a reason of the rule.
+func (r *Rule) roleFor(reason Reason) Role {
 	for _, g := range r.Gives {
 		if g.Reason == reason {
 			return g.Role

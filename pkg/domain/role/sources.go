@@ -7,26 +7,26 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// answered is whether a party answered a questionnaire or spoke in a focus group that prepared the item.
-type answered int
+// answerStatus is whether a party answered a questionnaire or spoke in a focus group that prepared the item.
+type answerStatus int
 
 const (
-	answeredNo answered = iota
+	answeredNo answerStatus = iota
 	// answeredUnknown means that the party was asked, and the totals do not show whether it answered.
 	answeredUnknown
 	answeredYes
 )
 
 // answeredSources returns what the sources that were closed before voting opened show about the party.
-func (f *facts) answeredSources() answered {
+func (f *facts) answeredSources() answerStatus {
 	best := answeredNo
-	for _, source := range f.d.Sources {
+	for _, source := range f.decision.Sources {
 		best = max(best, f.answeredSource(source))
 	}
 	return best
 }
 
-func (f *facts) answeredSource(source *eventv1.ConsultedSource) answered {
+func (f *facts) answeredSource(source *eventv1.ConsultedSource) answerStatus {
 	if slices.ContainsFunc(f.party.Members, func(id string) bool { return slices.Contains(source.Respondents, id) }) {
 		return answeredYes
 	}
@@ -34,27 +34,27 @@ func (f *facts) answeredSource(source *eventv1.ConsultedSource) answered {
 		return answeredNo
 	}
 
-	asked, all := f.peopleOf(source.Asked), uint32(0)
+	askedInParty, askedTotal := f.countInParty(source.Asked), uint32(0)
 	for _, c := range source.Asked {
-		all += c.People
+		askedTotal += c.People
 	}
 
 	switch {
 	case f.certainlyAnswered(source):
 		return answeredYes
-	case asked == 0, source.Answered == 0, decision.IsComplete(source):
+	case askedInParty == 0, source.Answered == 0, decision.IsComplete(source):
 		return answeredNo
-	case source.Answered > all-asked: // the others alone are too few
+	case source.Answered > askedTotal-askedInParty: // the others alone are too few
 		return answeredYes
 	}
 
 	return answeredUnknown
 }
 
-// peopleOf counts the people who belong to the party. Users whom the department employs do not belong to the strict view.
-func (f *facts) peopleOf(all []*eventv1.ConstituencyCount) (people uint32) {
-	for _, c := range all {
-		if slices.Contains(f.party.Sits, c.Constituency) {
+// countInParty counts the party's people. Users whom the department employs do not belong to the strict view.
+func (f *facts) countInParty(counts []*eventv1.ConstituencyCount) (people uint32) {
+	for _, c := range counts {
+		if f.party.represents(c.Constituency) {
 			people += c.People
 			if Headline(f.party.Who) {
 				people -= min(c.Employed, people)
@@ -65,11 +65,11 @@ func (f *facts) peopleOf(all []*eventv1.ConstituencyCount) (people uint32) {
 	return people
 }
 
-// certainlyAnswered reports whether a released count of a constituency proves that the party answered. In the strict view,
-// more people must have answered than the department employs.
+// certainlyAnswered reports whether a released count of a constituency proves that the party answered. In the strict
+// view, more people must have answered than the department employs.
 func (f *facts) certainlyAnswered(source *eventv1.ConsultedSource) bool {
 	return slices.ContainsFunc(source.AnsweredBy, func(c *eventv1.ConstituencyCount) bool {
-		if !slices.Contains(f.party.Sits, c.Constituency) {
+		if !f.party.represents(c.Constituency) {
 			return false
 		}
 

@@ -23,16 +23,9 @@ func Observations(flags []string, stops bool) []string {
 	return append(flags, CanStop)
 }
 
-// stopsAlone reports whether one objection or one veto of the party is enough to stop the proposal.
+// stopsAlone reports whether one objection or one veto of a party with a vote is enough to stop a yes/no proposal.
 func (f *facts) stopsAlone() bool {
-	rule := f.d.Charter.GetRule()
-	if len(f.b) == 0 || f.c.amongOptions() {
-		return false
-	}
-
-	return decision.ByObjection(rule) || rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY || slices.ContainsFunc(f.b,
-		func(i int) bool {
-			id := f.poll.Voters[i].Participant
-			return f.c.findElector(id).GetStanding() == eventv1.Standing_STANDING_VETO || slices.Contains(rule.GetVeto(), id)
-		})
+	rule := f.decision.Charter.GetRule()
+	return decision.ByObjection(rule) || rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY ||
+		slices.ContainsFunc(f.voters, f.hasVeto)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/power"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -43,66 +42,54 @@ type Strength struct {
 // Strength returns the figures of a party.
 func (c *Case) Strength(party Party) Strength {
 	f, s := c.facts(party), Strength{}
-	for _, i := range f.x {
-		id := f.poll.Voters[i].Participant
-		if c.choice(f.poll)(i) != eventv1.Choice_CHOICE_UNSPECIFIED || f.d.Ballots[id].Selection != nil || f.c.tookPartInSecret(id) {
+	for _, i := range f.active {
+		id := f.voterID(i)
+		if c.choice(i) != eventv1.Choice_CHOICE_UNSPECIFIED || f.decision.Ballots[id].Selection != nil ||
+			c.tookPartInSecret(id) {
 			s.Ballots++
 		}
 	}
 
-	if c.amongOptions() { // for several options, margin, Prevent and Initiate are undefined
-		s.Success = f.successAmongOptions()
-		s.Seconds, s.SecondsAll, s.Voice = f.voice()
-		s.AdviceGiven, s.AdviceAnswered = f.responses()
-		return s
-	}
+	s.Seconds, s.SecondsAll, s.Voice = f.voice()
+	s.AdviceGiven, s.AdviceAnswered = f.countAdvice()
+	s.Margin, s.Success = f.margin(), f.success()
 
-	if who := f.powerVoters(); len(who) > 0 && f.d.Charter.GetRule() != nil {
-		if index, ok := c.index(f.poll, who); ok {
+	if voters := f.powerVoters(); len(voters) > 0 && f.decision.Charter.GetRule() != nil && !c.amongOptions() {
+		if index, ok := c.jointPower(voters); ok {
 			s.Prevent, s.Initiate = index.Prevent(), index.Initiate()
 		}
 	}
-
-	s.Margin, s.Success = f.margin(), f.success()
-	s.Seconds, s.SecondsAll, s.Voice = f.voice()
-	s.AdviceGiven, s.AdviceAnswered = f.responses()
 
 	return s
 }
 
 // Success returns only Strength.Success.
-func (c *Case) Success(party Party) string {
-	if c.amongOptions() {
-		return c.facts(party).successAmongOptions()
-	}
-	return c.facts(party).success()
-}
+func (c *Case) Success(party Party) string { return c.facts(party).success() }
 
 // Margin returns only Strength.Margin.
-func (c *Case) Margin(party Party) int {
-	if c.amongOptions() {
-		return 0
-	}
-	return c.facts(party).margin()
-}
+func (c *Case) Margin(party Party) int { return c.facts(party).margin() }
 
 func (f *facts) margin() int {
-	if f.d.Secret != nil || f.poll.Outcome(f.c.choice(f.poll)).Outcome != f.outcome {
+	if f.input.amongOptions() || f.decision.Secret != nil || f.poll.Outcome(f.input.choice).Outcome != f.outcome {
 		return 0
 	}
-	return f.poll.Margin(f.c.choice(f.poll), f.x)
+	return f.poll.Margin(f.input.choice, f.active)
 }
 
 // powerVoters returns the voters whose power is computed: those who took part, or if there are none, all voters of the
 // party.
 func (f *facts) powerVoters() []int {
-	if len(f.x) > 0 {
-		return f.x
+	if len(f.active) > 0 {
+		return f.active
 	}
-	return f.b
+	return f.voters
 }
 
 func (f *facts) success() string {
+	if f.input.amongOptions() {
+		return f.successAmongOptions()
+	}
+
 	yes, no := f.originalWeights()
 	switch {
 	case yes == no, f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
@@ -119,10 +106,10 @@ func (f *facts) success() string {
 // integrated one.
 func (f *facts) originalWeights() (yes, no uint64) {
 	yes, no = f.weights()
-	for _, i := range f.x {
-		id := f.poll.Voters[i].Participant
-		if f.d.Ballots[id].Choice == eventv1.Choice_CHOICE_AGAINST && f.d.Choice(id) == eventv1.Choice_CHOICE_ABSTAIN &&
-			f.objectionDismissed(id) {
+	for _, i := range f.active {
+		id := f.voterID(i)
+		objected := f.decision.Ballots[id].Choice == eventv1.Choice_CHOICE_AGAINST
+		if objected && f.decision.Choice(id) == eventv1.Choice_CHOICE_ABSTAIN && f.objectionDismissed(id) {
 			no += f.poll.Voters[i].Weight
 		}
 	}
@@ -132,35 +119,35 @@ func (f *facts) originalWeights() (yes, no uint64) {
 
 // objectionDismissed reports whether the participant's objection was finally dismissed.
 func (f *facts) objectionDismissed(objector string) bool {
-	aside := false
-	for _, a := range f.d.Acts {
-		if a.Objector != objector || f.d.Superseded(a) {
+	dismissed := false
+	for _, a := range f.decision.Acts {
+		if a.Objector != objector || f.decision.Superseded(a) {
 			continue
 		}
 		switch a.Kind {
 		case eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-			aside = true
+			dismissed = true
 		case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN:
-			aside = false
+			dismissed = false
 		}
 	}
 
-	return aside
+	return dismissed
 }
 
 // voice computes the share among the people present: everyone in the session whom the electorate does not mark as
 // absent.
-func (f *facts) voice() (seconds, all int, voice float64) {
-	for _, said := range f.c.Contributions {
-		all += int(said.Seconds)
-		if slices.Contains(f.party.Members, said.By) {
-			seconds += int(said.Seconds)
+func (f *facts) voice() (seconds, total int, voice float64) {
+	for _, contribution := range f.input.Contributions {
+		total += int(contribution.Seconds)
+		if slices.Contains(f.party.Members, contribution.By) {
+			seconds += int(contribution.Seconds)
 		}
 	}
 
 	members, everyone := 0, 0
-	for _, p := range f.c.Participants {
-		if e := f.c.findElector(p.ID); e != nil && !e.Present {
+	for _, p := range f.input.Participants {
+		if e := f.input.findElector(p.ID); e != nil && !e.Present {
 			continue
 		}
 		everyone++
@@ -169,22 +156,26 @@ func (f *facts) voice() (seconds, all int, voice float64) {
 		}
 	}
 
-	if all == 0 || members == 0 {
-		return seconds, all, 0
+	if total == 0 || members == 0 {
+		return seconds, total, 0
 	}
 
-	return seconds, all, float64(seconds) * float64(everyone) / (float64(all) * float64(members))
+	return seconds, total, float64(seconds) * float64(everyone) / (float64(total) * float64(members))
 }
 
-func (f *facts) responses() (given, answered int) {
-	for _, said := range f.c.Contributions {
-		asks := said.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE || said.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
-		if !asks || !slices.Contains(f.party.Members, said.By) {
+// countAdvice counts the party's advice and proposals, and those that another person answered in time.
+func (f *facts) countAdvice() (given, answered int) {
+	for _, advice := range f.input.Contributions {
+		expectsAnswer := advice.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE ||
+			advice.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
+		if !expectsAnswer || !slices.Contains(f.party.Members, advice.By) {
 			continue
 		}
+
 		given++
-		if slices.ContainsFunc(f.c.Replies, func(r Contribution) bool {
-			return r.Session == said.Session && r.Answers == said.Number && r.By != said.By && r.At.Sub(said.At) <= AnsweredWithin
+		if slices.ContainsFunc(f.input.Replies, func(r Contribution) bool {
+			return r.Session == advice.Session && r.Answers == advice.Number && r.By != advice.By &&
+				r.At.Sub(advice.At) <= AnsweredWithin
 		}) {
 			answered++
 		}
@@ -203,18 +194,17 @@ const (
 	Suppressed Pivotal = "suppressed" // for a secret ballot, the value would reveal choices
 )
 
-// strength adds power and pivotality if there is a rule and the party has a vote.
-func (f *facts) strength(j *Judgement) {
-	if f.c.amongOptions() {
+// addStrength adds power and pivotality if there is a rule and the party has a vote.
+func (f *facts) addStrength(j *Judgement) {
+	if f.decision.Charter.GetRule() == nil || len(f.voters) == 0 {
+		return
+	}
+	if f.input.amongOptions() {
 		f.strengthAmongOptions(j)
 		return
 	}
 
-	if f.d.Charter.GetRule() == nil || len(f.b) == 0 {
-		return
-	}
-
-	if index, ok := f.c.index(f.poll, f.powerVoters()); ok {
+	if index, ok := f.input.jointPower(f.powerVoters()); ok {
 		j.Power = index.Banzhaf
 		if f.party.Group {
 			j.Prevent, j.Initiate = index.Prevent(), index.Initiate()
@@ -227,60 +217,53 @@ func (f *facts) strength(j *Judgement) {
 	}
 
 	j.CanStop = j.RoleAtDecision == Decisive && f.stopsAlone()
-	if len(f.x) > 0 {
+	if len(f.active) > 0 {
 		j.Pivotal = f.pivotal()
 	}
 }
 
 func (f *facts) pivotal() Pivotal {
-	if f.d.Secret != nil && f.d.Charter.GetSecret() {
+	switch {
+	case f.decision.Secret != nil && f.decision.Charter.GetSecret():
 		return f.pivotalBySecret()
-	}
-	if len(f.d.Ballots) == 0 {
+	case len(f.decision.Ballots) == 0:
 		return ""
+	case len(f.active) == 1:
+		return pivotalIf(f.input.pivotalEach()[f.active[0]])
 	}
+	return pivotalIf(f.poll.Pivotal(f.input.choice, f.active))
+}
 
-	pivotal := false
-	if len(f.x) == 1 {
-		pivotal = f.c.pivotalEach(f.poll)[f.x[0]]
-	} else {
-		pivotal = f.poll.Pivotal(f.c.choice(f.poll), f.x)
-	}
-
+func pivotalIf(pivotal bool) Pivotal {
 	if pivotal {
 		return IsPivotal
 	}
-
 	return NotPivotal
 }
 
 // pivotalBySecret computes pivotality from the totals by constituency, if they may be published and the party
 // consists of whole constituencies. Anything finer would reveal choices.
 func (f *facts) pivotalBySecret() Pivotal {
-	if !f.party.Group || !f.c.Publishable() {
+	if !f.party.Group || !f.input.Publishable() {
 		return Suppressed
 	}
 
 	var codes []string
-	in := map[int]bool{}
-	for _, i := range f.b {
-		in[i] = true
+	inParty := map[int]bool{}
+	for _, i := range f.voters {
+		inParty[i] = true
 		if code := f.poll.Voters[i].Constituency; !slices.Contains(codes, code) {
 			codes = append(codes, code)
 		}
 	}
 
 	for i, v := range f.poll.Voters {
-		if slices.Contains(codes, v.Constituency) && !in[i] {
+		if slices.Contains(codes, v.Constituency) && !inParty[i] {
 			return Suppressed
 		}
 	}
 
-	if f.poll.PivotalOfTotals(f.d.Secret, codes) {
-		return IsPivotal
-	}
-
-	return NotPivotal
+	return pivotalIf(f.poll.PivotalOfTotals(f.decision.Secret, codes))
 }
 
 // smallestPublishable is the minimum size of a constituency whose totals may be published (figures.md, small cells).
@@ -289,8 +272,8 @@ const smallestPublishable = 5
 // Publishable reports whether the totals by constituency of a secret ballot may be shown: they are complete, and
 // each constituency has at least smallestPublishable voters and is not unanimous.
 func (c *Case) Publishable() bool {
-	t := c.Decision.Secret
-	if t == nil || len(t.ByConstituency) == 0 {
+	totals := c.Decision.Secret
+	if totals == nil || len(totals.ByConstituency) == 0 {
 		return false
 	}
 
@@ -300,7 +283,7 @@ func (c *Case) Publishable() bool {
 	}
 
 	for code, n := range size {
-		part := t.ByConstituency[code]
+		part := totals.ByConstituency[code]
 		if n < smallestPublishable || part == nil {
 			return false
 		}
@@ -313,46 +296,46 @@ func (c *Case) Publishable() bool {
 	return true
 }
 
-func (c *Case) pivotalEach(p *decision.Poll) []bool {
+func (c *Case) pivotalEach() []bool {
 	if c.pivotCache == nil {
-		c.pivotCache = p.PivotalEach(c.choice(p))
+		c.pivotCache = c.poll().PivotalEach(c.choice)
 	}
 	return c.pivotCache
 }
 
-// index returns the joint power of some voters. For a single player it reads a table that is computed once for all.
-func (c *Case) index(p *decision.Poll, who []int) (power.Index, bool) {
-	if c.indexFailed {
+// jointPower returns the power of some voters together. For a single player it reads a table that is computed once.
+func (c *Case) jointPower(voters []int) (power.Index, bool) {
+	if c.gameTooLarge {
 		return power.Index{}, false
 	}
 
-	if c.indexCache == nil {
-		game, player := p.Game(c.blocs()...)
-		all, err := c.Games.All(game)
+	if c.playerPowers == nil {
+		game, player := c.poll().Game(c.blocs()...)
+		powers, err := c.Games.All(game)
 		if err != nil {
-			c.indexFailed = true
+			c.gameTooLarge = true
 			return power.Index{}, false
 		}
-		c.indexCache, c.playerCache = all, player
+		c.playerPowers, c.playerCache = powers, player
 	}
 
-	at := c.playerCache[who[0]]
-	if !slices.ContainsFunc(who, func(i int) bool { return c.playerCache[i] != at }) {
-		return c.indexCache[at], true
+	first := c.playerCache[voters[0]]
+	if !slices.ContainsFunc(voters, func(i int) bool { return c.playerCache[i] != first }) {
+		return c.playerPowers[first], true
 	}
 
 	var digits []byte
-	for _, i := range who {
+	for _, i := range voters {
 		digits = binary.AppendUvarint(digits, uint64(i))
 	}
 
 	key := string(digits)
-	if index, known := c.groupCache[key]; known {
+	if index, cached := c.groupCache[key]; cached {
 		return index, true
 	}
 
-	game, player := p.Game(append(slices.Clone(c.blocs()), who)...)
-	index, err := c.Games.Of(game, player[who[0]])
+	game, player := c.poll().Game(append(slices.Clone(c.blocs()), voters)...)
+	index, err := c.Games.Of(game, player[voters[0]])
 	if err != nil {
 		return power.Index{}, false
 	}

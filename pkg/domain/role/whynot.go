@@ -1,7 +1,7 @@
 package role
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -25,54 +25,49 @@ const maxObstacles = 14
 
 // Obstacles lists what prevented a decisive role, in the order of the rules, and whether the role would have been
 // decisive without it. A decisive role has no obstacles. It does not change the case.
-func (c *Case) Obstacles(party Party) (list []Obstacle, decisiveWithout bool) {
-	now := c.copy()
-	now.onlyRoles = true
+func (c *Case) Obstacles(party Party) (obstacles []Obstacle, decisiveWithout bool) {
+	trial := c.trialCopy()
 	for range maxObstacles {
-		j := now.judge(party)
+		j := trial.judge(party)
 		if j.Role == Decisive {
-			return list, len(list) > 0
+			return obstacles, len(obstacles) > 0
 		}
 
-		remedy := now.remove(&j, &party)
-		if remedy == "" || slices.ContainsFunc(list, func(o Obstacle) bool { return o.Remedy == remedy }) {
-			return list, false
+		remedy := trial.removeObstacle(&j, &party)
+		if remedy == "" || slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Remedy == remedy }) {
+			return obstacles, false
 		}
 
-		list = append(list, Obstacle{j.Rule, j.Reason, remedy})
-		now = now.copy()
-		now.onlyRoles = true
+		obstacles = append(obstacles, Obstacle{j.Rule, j.Reason, remedy})
+		trial = trial.trialCopy()
 	}
 
-	return list, false
+	return obstacles, false
 }
 
-// copy returns a modifiable copy of the case without cached results.
-func (c *Case) copy() *Case {
+// trialCopy returns a modifiable copy of the case that judges only roles.
+func (c *Case) trialCopy() *Case {
 	d := c.Decision.Clone()
 	d.Charter = proto.CloneOf(d.Charter)
-	d.Acts = slices.Clone(d.Acts)
 	for i, e := range d.Electors {
 		d.Electors[i] = proto.CloneOf(e)
 	}
 
-	return &Case{Decision: d, Contributions: c.Contributions, Replies: c.Replies, ProposedBy: c.ProposedBy, ProposedSeq: c.ProposedSeq,
-		Participants: slices.Clone(c.Participants), AsOf: c.AsOf, Erased: maps.Clone(c.Erased), DrawnByLot: c.DrawnByLot}
+	trial := c.withDecision(d)
+	trial.Participants, trial.onlyRoles = slices.Clone(c.Participants), true
+	return trial
 }
 
-// remove removes the obstacle of a judgement and returns the code of the change, or "" if the meeting could not have
-// removed it.
-func (c *Case) remove(j *Judgement, party *Party) string {
+// removeObstacle removes the obstacle of a judgement and returns the code of the change, or "" if the meeting could not
+// have removed it.
+func (c *Case) removeObstacle(j *Judgement, party *Party) string {
 	d := c.Decision
 	switch j.Reason {
 	case MinutesDisputed:
 		d.Disputed = false
 		return "minutes_settled"
 	case NoRule:
-		if d.Charter == nil {
-			d.Charter = &eventv1.Charter{}
-		}
-
+		d.Charter = cmp.Or(d.Charter, &eventv1.Charter{})
 		d.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
 		if c.amongOptions() {
 			d.Charter.Rule.Method = eventv1.Method_METHOD_APPROVAL
@@ -84,7 +79,7 @@ func (c *Case) remove(j *Judgement, party *Party) string {
 		return "rule_recorded"
 	case NoDecision:
 		d.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
-		d.Acts = slices.DeleteFunc(d.Acts, func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
+		d.Acts = slices.DeleteFunc(d.Acts, hasKind(eventv1.ActKind_ACT_KIND_DEFERRED))
 		return "decision_reached"
 	}
 
@@ -106,7 +101,7 @@ func (c *Case) remove(j *Judgement, party *Party) string {
 		}
 		return "proxy_instructed"
 	case 8:
-		return c.otherRule()
+		return c.setInclusiveRule()
 	case 9:
 		d.Charter.Ratification = eventv1.Ratification_RATIFICATION_NONE
 		return "no_ratification_on_merits"
@@ -123,11 +118,15 @@ func (c *Case) remove(j *Judgement, party *Party) string {
 		d.Acts = slices.DeleteFunc(d.Acts, replacesDecision)
 		return "not_reversed"
 	case 12:
-		d.Acts = slices.DeleteFunc(d.Acts, func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED })
+		d.Acts = slices.DeleteFunc(d.Acts, hasKind(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED))
 		return "not_refused"
 	}
 
 	return ""
+}
+
+func hasKind(kind eventv1.ActKind) func(decision.Act) bool {
+	return func(a decision.Act) bool { return a.Kind == kind }
 }
 
 // giveVotes gives every member of the party a vote and a ballot. It first adds a participant to a group without
@@ -170,8 +169,8 @@ func (c *Case) addBallots(party *Party) {
 }
 
 func (c *Case) mandateBallot(e *eventv1.Elector) decision.Ballot {
-	for _, mate := range c.Decision.Electors {
-		if b, voted := c.Decision.Ballots[mate.Participant]; voted && e.Mandate != "" && mate.Mandate == e.Mandate {
+	for _, other := range c.Decision.Electors {
+		if b, voted := c.Decision.Ballots[other.Participant]; voted && e.Mandate != "" && other.Mandate == e.Mandate {
 			return decision.Ballot{Choice: b.Choice, Selection: b.Selection}
 		}
 	}
@@ -183,11 +182,13 @@ func (c *Case) mandateBallot(e *eventv1.Elector) decision.Ballot {
 	return decision.Ballot{Choice: eventv1.Choice_CHOICE_ABSTAIN}
 }
 
-// otherRule sets a rule that requires a majority in every constituency, so that a small one counts for itself. Among
-// several options it sets approval voting, under which the others can tie, so that every vote can decide.
-func (c *Case) otherRule() string {
+// setInclusiveRule sets a rule that requires a majority in every constituency, so that a small one counts for itself.
+// Among several options it sets approval voting, under which the others can tie, so that every vote can decide.
+func (c *Case) setInclusiveRule() string {
 	if c.amongOptions() {
-		c.Decision.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_APPROVAL, Options: uint32(len(c.Decision.Options))}
+		c.Decision.Charter.Rule = &eventv1.Rule{
+			Method: eventv1.Method_METHOD_APPROVAL, Options: uint32(len(c.Decision.Options)),
+		}
 		return "another_rule"
 	}
 

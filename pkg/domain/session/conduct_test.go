@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider/decidertest"
@@ -13,18 +14,18 @@ import (
 )
 
 var (
-	agenda    = &eventv1.AgendaSet{Items: []string{"a:i1", "a:i2"}}
-	paused    = &eventv1.SessionPaused{}
-	resumed   = &eventv1.SessionResumed{}
-	pause     = &commandv1.PauseSession{}
-	resume    = &commandv1.ResumeSession{}
-	approve   = &commandv1.ApproveMinutes{Participant: "u1"}
-	approved  = &eventv1.MinutesApproved{Participant: "u1"}
-	turned    = &eventv1.CurrentItemSet{Item: "a:i1"}
-	described = &eventv1.SessionDescribed{Title: sealed, Kind: eventv1.SessionKind_SESSION_KIND_ASSEMBLY, StartsAt: timestamppb.New(decidertest.Now), Minutes: 90, Place: sealed}
+	agenda     = &eventv1.AgendaSet{Items: []string{"a:i1", "a:i2"}}
+	paused     = &eventv1.SessionPaused{}
+	resumed    = &eventv1.SessionResumed{}
+	pause      = &commandv1.PauseSession{}
+	resume     = &commandv1.ResumeSession{}
+	approve    = &commandv1.ApproveMinutes{Participant: "u1"}
+	approved   = &eventv1.MinutesApproved{Participant: "u1"}
+	currentSet = &eventv1.CurrentItemSet{Item: "a:i1"}
+	described  = &eventv1.SessionDescribed{Title: sealed, Kind: eventv1.SessionKind_SESSION_KIND_ASSEMBLY, StartsAt: timestamppb.New(decidertest.Now), Minutes: 90, Place: sealed}
 )
 
-func turn(item string) *commandv1.SetCurrentItem { return &commandv1.SetCurrentItem{Item: item} }
+func setCurrent(item string) *commandv1.SetCurrentItem { return &commandv1.SetCurrentItem{Item: item} }
 
 func TestDescribeSessionReplacesTheAnnouncementUntilTheClose(t *testing.T) {
 	t.Parallel()
@@ -36,10 +37,10 @@ func TestDescribeSessionReplacesTheAnnouncementUntilTheClose(t *testing.T) {
 
 	s := scenario(t).Given(prepared, described).State()
 	if s.Kind != described.Kind || s.Title.Commit != "c2" || s.Place.Commit != "c2" || s.Place.Field != "place" || s.Minutes != 90 || !s.StartsAt.Equal(decidertest.Now) {
-		t.Errorf("the session is described as %+v", s)
+		t.Errorf("state = %+v, want the announcement %v of c2", s, described)
 	}
 	if s := scenario(t).Given(prepared, described, &eventv1.SessionDescribed{}).State(); !s.StartsAt.IsZero() || s.Minutes != 0 || s.Place.Sealed != nil {
-		t.Errorf("an announcement that fixes nothing left %+v", s)
+		t.Errorf("state after an empty announcement = %+v, want no start, duration or place", s)
 	}
 }
 
@@ -53,14 +54,14 @@ func TestPlannedDurationIsADayAtMost(t *testing.T) {
 func TestCurrentItemMustBeOnTheAgenda(t *testing.T) {
 	t.Parallel()
 	given := scenario(t).Given(prepared, agenda, opened)
-	given.When(turn("a:i1")).Then(turned)
-	given.When(turn("a:i9")).Refused("session/not-on-the-agenda")
-	given.When(turn("")).Then()
-	given.Given(turned).When(turn("a:i1")).Then()
-	given.Given(turned).When(turn("a:i2")).Then(&eventv1.CurrentItemSet{Item: "a:i2"})
-	given.Given(turned).When(turn("")).Then(&eventv1.CurrentItemSet{})
-	scenario(t).Given(prepared, agenda).When(turn("a:i1")).Refused("session/not-open")
-	given.Given(closed).When(turn("a:i1")).Refused("session/closed")
+	given.When(setCurrent("a:i1")).Then(currentSet)
+	given.When(setCurrent("a:i9")).Refused("session/not-on-the-agenda")
+	given.When(setCurrent("")).Then()
+	given.Given(currentSet).When(setCurrent("a:i1")).Then()
+	given.Given(currentSet).When(setCurrent("a:i2")).Then(&eventv1.CurrentItemSet{Item: "a:i2"})
+	given.Given(currentSet).When(setCurrent("")).Then(&eventv1.CurrentItemSet{})
+	scenario(t).Given(prepared, agenda).When(setCurrent("a:i1")).Refused("session/not-open")
+	given.Given(closed).When(setCurrent("a:i1")).Refused("session/closed")
 }
 
 func TestMeetingPausesAndResumes(t *testing.T) {
@@ -77,29 +78,29 @@ func TestMeetingPausesAndResumes(t *testing.T) {
 
 func TestCloseEndsThePauseAndTheCurrentItem(t *testing.T) {
 	t.Parallel()
-	s := scenario(t).Given(prepared, agenda, opened, turned, paused, closed).State()
+	s := scenario(t).Given(prepared, agenda, opened, currentSet, paused, closed).State()
 	if s.CurrentItem != "" || s.Paused {
-		t.Errorf("after the close the meeting is at %q, paused %v", s.CurrentItem, s.Paused)
+		t.Errorf("after the close: got the item %q and paused %v, want neither", s.CurrentItem, s.Paused)
 	}
 }
 
 func TestCurrentItemStaysWhileOnTheAgenda(t *testing.T) {
 	t.Parallel()
 
-	given := scenario(t).Given(prepared, agenda, opened, turned, paused)
+	given := scenario(t).Given(prepared, agenda, opened, currentSet, paused)
 	opening := timestamppb.New(decidertest.Now)
 	for change, c := range map[string]struct {
-		fact *eventv1.Event
+		fact proto.Message
 		item string
 	}{
-		"another order":           {decidertest.At(decidertest.Now, &eventv1.AgendaSet{Items: []string{"a:i2", "a:i1"}}), "a:i1"},
-		"taken off the agenda":    {decidertest.At(decidertest.Now, &eventv1.AgendaSet{Items: []string{"a:i2"}}), ""},
-		"a correction":            {decidertest.At(decidertest.Now, &eventv1.SessionCorrected{OpenedAt: opening, Items: []string{"a:i1"}}), "a:i1"},
-		"a correction without it": {decidertest.At(decidertest.Now, &eventv1.SessionCorrected{OpenedAt: opening}), ""},
-		"a correction closes it":  {decidertest.At(decidertest.Now, &eventv1.SessionCorrected{OpenedAt: opening, ClosedAt: opening, Items: []string{"a:i1"}}), ""},
+		"another order":           {&eventv1.AgendaSet{Items: []string{"a:i2", "a:i1"}}, "a:i1"},
+		"taken off the agenda":    {&eventv1.AgendaSet{Items: []string{"a:i2"}}, ""},
+		"a correction":            {&eventv1.SessionCorrected{OpenedAt: opening, Items: []string{"a:i1"}}, "a:i1"},
+		"a correction without it": {&eventv1.SessionCorrected{OpenedAt: opening}, ""},
+		"a correction closes it":  {&eventv1.SessionCorrected{OpenedAt: opening, ClosedAt: opening, Items: []string{"a:i1"}}, ""},
 	} {
 		if s := given.Given(c.fact).State(); s.CurrentItem != c.item || s.Paused != (s.Phase == session.Open) {
-			t.Errorf("%s: the meeting is at %q, paused %v", change, s.CurrentItem, s.Paused)
+			t.Errorf("%s: got the item %q and paused %v, want %q and a pause while open", change, s.CurrentItem, s.Paused, c.item)
 		}
 	}
 }
@@ -122,7 +123,7 @@ func TestTheLatestApprovalOfAParticipantCounts(t *testing.T) {
 	given := scenario(t).Given(prepared, opened, u1, closed, approved)
 	given.When(approve).Then(approved)
 	if s := given.Given(approved).State(); len(s.Approvals) != 1 || s.Approvals[0] != (session.Approval{Participant: "u1", Seq: 6}) {
-		t.Errorf("the approvals are %+v", s.Approvals)
+		t.Errorf("Approvals = %+v, want only that of u1 in commit 6", s.Approvals)
 	}
 }
 
@@ -131,7 +132,7 @@ func TestCorrectionVoidsApprovals(t *testing.T) {
 	at := timestamppb.New(decidertest.Now.Add(-time.Hour))
 	s := scenario(t).Given(prepared, opened, u1, closed, approved, &eventv1.SessionCorrected{OpenedAt: at, ClosedAt: at, Seats: []*eventv1.ParticipantSeated{u1}}).State()
 	if len(s.Approvals) != 0 || s.MinutesSeq != 6 {
-		t.Errorf("after the correction: %+v", s)
+		t.Errorf("got the approvals %v and MinutesSeq %d, want none and 6", s.Approvals, s.MinutesSeq)
 	}
 }
 
@@ -139,13 +140,13 @@ func TestMinutesSeqIgnoresPausesAndApprovals(t *testing.T) {
 	t.Parallel()
 	given := scenario(t).Given(prepared, agenda, opened)
 	for seq, s := range map[uint64]*session.State{
-		3: given.Given(turned, paused, resumed).State(),
-		7: given.Given(turned, paused, resumed, u1).State(),
-		8: given.Given(turned, paused, resumed, u1, closed, approved).State(),
+		3: given.Given(currentSet, paused, resumed).State(),
+		7: given.Given(currentSet, paused, resumed, u1).State(),
+		8: given.Given(currentSet, paused, resumed, u1, closed, approved).State(),
 		4: given.Given(described).State(),
 	} {
 		if s.MinutesSeq != seq {
-			t.Errorf("the minutes stand since %d, want %d", s.MinutesSeq, seq)
+			t.Errorf("MinutesSeq = %d, want %d", s.MinutesSeq, seq)
 		}
 	}
 }

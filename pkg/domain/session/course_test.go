@@ -36,26 +36,26 @@ func TestAMeetingThatWasAnnouncedCanBeCalledOff(t *testing.T) {
 
 	s := before.Given(calledOff).State()
 	if s.Phase != session.CalledOff || !s.CalledOffAt.Equal(decidertest.Now) || s.CalledOffBecause.Sealed == nil {
-		t.Errorf("what is kept of it: %+v", s)
+		t.Errorf("state = %+v, want it called off now, with the reason", s)
 	}
 }
 
 func TestCalledOffMeetingRefusesCommands(t *testing.T) {
 	t.Parallel()
 
-	off := scenario(t).Given(prepared, calledOff)
-	off.When(open).Refused("session/called-off")
-	off.When(seat("u1")).Refused("session/called-off")
-	off.When(&commandv1.DescribeSession{}).Refused("session/called-off")
-	off.When(&commandv1.SetAgenda{}).Refused("session/called-off")
-	off.When(&commandv1.PauseSession{}).Refused("session/called-off")
-	off.When(end).Refused("session/not-open")
-	off.When(reopen).Then(&eventv1.SessionReopened{})
-	again := off.Given(&eventv1.SessionReopened{})
-	again.When(open).Then(opened)
+	cancelled := scenario(t).Given(prepared, calledOff)
+	cancelled.When(open).Refused("session/called-off")
+	cancelled.When(seat("u1")).Refused("session/called-off")
+	cancelled.When(&commandv1.DescribeSession{}).Refused("session/called-off")
+	cancelled.When(&commandv1.SetAgenda{}).Refused("session/called-off")
+	cancelled.When(&commandv1.PauseSession{}).Refused("session/called-off")
+	cancelled.When(end).Refused("session/not-open")
+	cancelled.When(reopen).Then(&eventv1.SessionReopened{})
+	reopened := cancelled.Given(&eventv1.SessionReopened{})
+	reopened.When(open).Then(opened)
 
-	if s := again.State(); s.Phase != session.Prepared || !s.CalledOffAt.IsZero() || s.CalledOffBecause.Sealed != nil {
-		t.Errorf("it still counts as called off: %+v", s)
+	if s := reopened.State(); s.Phase != session.Prepared || !s.CalledOffAt.IsZero() || s.CalledOffBecause.Sealed != nil {
+		t.Errorf("state after reopening = %+v, want it prepared, without a cancellation", s)
 	}
 }
 
@@ -64,10 +64,10 @@ func TestTheOldDayOfAMovedMeetingStaysReadable(t *testing.T) {
 	first, second := timestamppb.New(decidertest.Now.Add(time.Hour)), timestamppb.New(decidertest.Now.Add(48*time.Hour))
 	s := scenario(t).Given(&eventv1.SessionPrepared{StartsAt: first}, &eventv1.SessionDescribed{StartsAt: first, Minutes: 90}, &eventv1.SessionDescribed{StartsAt: second}).State()
 	if len(s.MovedFrom) != 1 || !s.MovedFrom[0].Equal(first.AsTime()) || !s.StartsAt.Equal(second.AsTime()) {
-		t.Errorf("moved from %v to %v", s.MovedFrom, s.StartsAt)
+		t.Errorf("moved from %v to %v, want from the first day to the second", s.MovedFrom, s.StartsAt)
 	}
 	if s := scenario(t).Given(prepared, &eventv1.SessionDescribed{StartsAt: first}).State(); len(s.MovedFrom) != 0 {
-		t.Errorf("a first day was no move: %v", s.MovedFrom)
+		t.Errorf("MovedFrom after a first date = %v, want none", s.MovedFrom)
 	}
 }
 
@@ -80,7 +80,7 @@ func TestAMeetingClosedByMistakeGoesOnWithinADay(t *testing.T) {
 
 	s := begun.Given(closed, &eventv1.SessionReopened{}).State()
 	if s.Phase != session.Open || !s.ClosedAt.IsZero() || s.OpenedAt.IsZero() {
-		t.Errorf("it does not go on: %+v", s)
+		t.Errorf("state after reopening = %+v, want it open, with its opening and no close", s)
 	}
 }
 
@@ -94,25 +94,25 @@ func TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote(t *testing.T) {
 	begun.Given(&eventv1.VoteBegun{Decision: "d"}).When(takeBack).Refused("session/voted-already")
 	scenario(t).Given(prepared, eventBefore(25*time.Hour, opened)).When(takeBack).Refused("session/opened-long-ago")
 	scenario(t).Given(prepared).When(takeBack).Then()
-	back := begun.Given(closed, &eventv1.OpeningTakenBack{})
-	back.When(open).Then(opened)
+	takenBack := begun.Given(closed, &eventv1.OpeningTakenBack{})
+	takenBack.When(open).Then(opened)
 
-	if s := back.State(); s.Phase != session.Prepared || !s.OpenedAt.IsZero() || !s.ClosedAt.IsZero() {
-		t.Errorf("something is left of it: %+v", s)
+	if s := takenBack.State(); s.Phase != session.Prepared || !s.OpenedAt.IsZero() || !s.ClosedAt.IsZero() {
+		t.Errorf("state = %+v, want it prepared, without an opening or a close", s)
 	}
 }
 
 func TestForgottenMeetingIsClosedWithItsRealEnd(t *testing.T) {
 	t.Parallel()
-	ended := func(at time.Time) *commandv1.CloseSession {
+	closeAt := func(at time.Time) *commandv1.CloseSession {
 		return &commandv1.CloseSession{EndedAt: timestamppb.New(at)}
 	}
 
 	begun := scenario(t).Given(prepared, eventBefore(500*time.Hour, opened))
-	then := decidertest.Now.Add(-498 * time.Hour)
-	begun.When(ended(then)).Then(decidertest.At(then, closed))
-	begun.When(ended(decidertest.Now.Add(time.Minute))).Refused("session/ends-later")
-	begun.When(ended(decidertest.Now.Add(-501 * time.Hour))).Refused("session/closed-before-opened")
+	endedAt := decidertest.Now.Add(-498 * time.Hour)
+	begun.When(closeAt(endedAt)).Then(decidertest.At(endedAt, closed))
+	begun.When(closeAt(decidertest.Now.Add(time.Minute))).Refused("session/ends-later")
+	begun.When(closeAt(decidertest.Now.Add(-501 * time.Hour))).Refused("session/closed-before-opened")
 }
 
 func TestForgottenMeetings(t *testing.T) {
@@ -145,6 +145,6 @@ func TestCorrectionKeepsVotesAndEarlierDates(t *testing.T) {
 	first := timestamppb.New(decidertest.Now)
 	s := scenario(t).Given(&eventv1.SessionPrepared{StartsAt: first}, &eventv1.SessionDescribed{}, opened, &eventv1.VoteBegun{Decision: "d"}, &eventv1.SessionCorrected{OpenedAt: first}).State()
 	if len(s.Votes) != 1 || len(s.MovedFrom) != 1 {
-		t.Errorf("votes %v, moved from %v", s.Votes, s.MovedFrom)
+		t.Errorf("got the votes %v and the earlier dates %v, want one of each", s.Votes, s.MovedFrom)
 	}
 }

@@ -12,11 +12,11 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func inDays(days ...int) (all []*timestamppb.Timestamp) {
+func inDays(days ...int) (dates []*timestamppb.Timestamp) {
 	for _, n := range days {
-		all = append(all, timestamppb.New(decidertest.Now.AddDate(0, 0, n)))
+		dates = append(dates, timestamppb.New(decidertest.Now.AddDate(0, 0, n)))
 	}
-	return all
+	return dates
 }
 
 var (
@@ -58,15 +58,15 @@ func TestNewAnswerReplacesTheEarlierOne(t *testing.T) {
 	given.When(&commandv1.AnswerDates{Answer: "a1", Can: inDays(9)}).Refused("session/dates-changed")
 	scenario(t).Given(prepared).When(&commandv1.AnswerDates{Answer: "a1", Name: words}).Refused("session/no-dates")
 
-	for _, over := range []proto.Message{onFourth, &eventv1.DatesEnded{}} {
-		given.Given(over).When(&commandv1.AnswerDates{Answer: "a1"}).Refused("session/dates-over")
+	for _, ending := range []proto.Message{onFourth, &eventv1.DatesEnded{}} {
+		given.Given(ending).When(&commandv1.AnswerDates{Answer: "a1"}).Refused("session/dates-over")
 	}
 
 	given.Given(opened).When(&commandv1.AnswerDates{Answer: "a1"}).Refused("session/dates-too-late")
 
 	s := given.Given(ivoCan, &eventv1.DatesAnswered{Answer: "a1", Can: inDays(5)}).State()
 	if a := s.Dates.Answers; len(a) != 2 || a[0].Name.Commit != "c3" || len(a[0].Can) != 1 || !a[0].Can[0].Equal(decidertest.Now.AddDate(0, 0, 5)) {
-		t.Errorf("the answers are %v", a)
+		t.Errorf("Answers = %v, want two, the first with its name of c3 and only day 5", a)
 	}
 
 	full := scenario(t).Given(prepared, threeDays)
@@ -88,10 +88,10 @@ func TestWithdrawnAnswerDestroysItsName(t *testing.T) {
 	given.Given(&eventv1.DatesEnded{}).When(&commandv1.EndDates{}).Then()
 
 	if s := given.Given(&eventv1.DatesAnswerTakenBack{Answer: "a1"}).State(); len(s.Dates.Answers) != 1 || s.Dates.Answers[0].Answer != "i1" {
-		t.Errorf("what is left is %v", s.Dates.Answers)
+		t.Errorf("Answers after a withdrawal = %v, want only i1", s.Dates.Answers)
 	}
 	if s := given.Given(&eventv1.DatesEnded{}).State(); len(s.Dates.Answers) != 0 || s.Dates.Link.Sealed == nil {
-		t.Errorf("what is left is %v", s.Dates)
+		t.Errorf("ended poll = %v, want its link and no answers", s.Dates)
 	}
 }
 
@@ -108,17 +108,17 @@ func TestChosenDateBecomesTheMeetingsDate(t *testing.T) {
 
 	s := given.Given(onFourth).State()
 	if !s.StartsAt.Equal(onFourth.StartsAt.AsTime()) || len(s.MovedFrom) != 0 || s.DatesOpen() {
-		t.Errorf("the meeting begins %v, moved from %v", s.StartsAt, s.MovedFrom)
+		t.Errorf("got the start %v, moved from %v, want day 4, no move and a closed poll", s.StartsAt, s.MovedFrom)
 	}
 
 	s = given.Given(onFourth, &eventv1.DateChosen{StartsAt: inDays(3)[0]}).State()
 	if len(s.MovedFrom) != 1 || !s.MovedFrom[0].Equal(onFourth.StartsAt.AsTime()) {
-		t.Errorf("whoever was told of the first day is not told that it moved: %v", s.MovedFrom)
+		t.Errorf("MovedFrom after a second choice = %v, want day 4", s.MovedFrom)
 	}
 	if s := given.Given(onFourth, threeDays).State(); !s.DatesOpen() || s.StartsAt.IsZero() {
-		t.Error("asking again takes the day away, or takes no answers")
+		t.Errorf("after asking again: got open %v and the start %v, want an open poll and a start", s.DatesOpen(), s.StartsAt)
 	}
 	if s := given.Given(&eventv1.SessionCorrected{}).State(); len(s.Dates.Answers) != 1 {
-		t.Error("a correction throws the answers away")
+		t.Errorf("Answers after a correction = %v, want the one given", s.Dates.Answers)
 	}
 }

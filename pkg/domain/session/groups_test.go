@@ -21,11 +21,11 @@ func TestWorkingGroupsAreDealtOutByConstituency(t *testing.T) {
 
 	var people []string
 	for _, c := range []struct {
-		of string
-		n  int
+		constituency string
+		n            int
 	}{{"user", 80}, {"family", 9}, {"professional", 31}} {
 		for i := range c.n {
-			people = append(people, fmt.Sprint(c.of, i))
+			people = append(people, fmt.Sprint(c.constituency, i))
 		}
 	}
 
@@ -44,14 +44,14 @@ func TestWorkingGroupsAreDealtOutByConstituency(t *testing.T) {
 	given.When(assign).Then(fact)
 	var sizes []string
 	for _, group := range fact.Groups {
-		all := strings.Join(group.Participants, " ")
+		members := strings.Join(group.Participants, " ")
 		sizes = append(sizes, fmt.Sprint(
-			strings.Count(all, "user"), "/", strings.Count(all, "family"), "/", strings.Count(all, "professional"),
+			strings.Count(members, "user"), "/", strings.Count(members, "family"), "/", strings.Count(members, "professional"),
 		))
 	}
 
 	if got := strings.Join(sizes, ", "); got != "20/3/7, 20/2/8, 20/2/8, 20/2/8" {
-		t.Error(got)
+		t.Errorf("users/family/professionals by group = %s, want 20/3/7 and three times 20/2/8", got)
 	}
 
 	given.When(&commandv1.AssignWorkingGroups{People: people}).Refused("session/no-working-groups")
@@ -59,28 +59,28 @@ func TestWorkingGroupsAreDealtOutByConstituency(t *testing.T) {
 
 func TestParticipantsKeepTheGroupTheyChose(t *testing.T) {
 	t.Parallel()
-	g := scenario(t).Given(&eventv1.SessionPrepared{})
+	given := scenario(t).Given(&eventv1.SessionPrepared{})
 	choose := &commandv1.ChooseWorkingGroup{Participant: "u1", Group: "g2"}
-	g.When(choose).Then(assigned("g2", "u1"))
-	g.When(&commandv1.ChooseWorkingGroup{Participant: "nobody", Group: "g2"}).Refused("session/not-enrolled")
-	g = g.Given(assigned("g2", "u1"))
-	g.When(choose).Then()
+	given.When(choose).Then(assigned("g2", "u1"))
+	given.When(&commandv1.ChooseWorkingGroup{Participant: "nobody", Group: "g2"}).Refused("session/not-enrolled")
+	given = given.Given(assigned("g2", "u1"))
+	given.When(choose).Then()
 	deal := &commandv1.AssignWorkingGroups{Groups: []string{"g1", "g2"}, People: []string{"u1", "u2"}}
-	g.When(deal).Then(assigned("g1", "u2"))
-	g.Given(assigned("g1", "u2")).When(proto.CloneOf(deal)).Then()
+	given.When(deal).Then(assigned("g1", "u2"))
+	given.Given(assigned("g1", "u2")).When(proto.CloneOf(deal)).Then()
 
-	if s := g.Given(assigned("g1", "u1")).State(); s.Groups["u1"] != "g1" {
-		t.Errorf("u1 is in %s after changing the group", s.Groups["u1"])
+	if s := given.Given(assigned("g1", "u1")).State(); s.Groups["u1"] != "g1" {
+		t.Errorf("group of u1 after changing it = %s, want g1", s.Groups["u1"])
 	}
 }
 
 func TestSpeakerIsWhoLeadsTheWorkingGroup(t *testing.T) {
 	t.Parallel()
-	given := &eventv1.LeadGiven{Participant: "u1", Agreed: 2, Present: 3}
-	if who := scenario(t).Given(&eventv1.SessionPrepared{PartOf: "s1"}, given).State().Speaker(); who != "u1" {
-		t.Errorf("the speaker is %q", who)
+	chosen := &eventv1.LeadGiven{Participant: "u1", Agreed: 2, Present: 3}
+	if who := scenario(t).Given(&eventv1.SessionPrepared{PartOf: "s1"}, chosen).State().Speaker(); who != "u1" {
+		t.Errorf("Speaker = %q, want u1", who)
 	}
-	if who := scenario(t).Given(&eventv1.SessionPrepared{}, given).State().Speaker(); who != "" {
-		t.Errorf("%q speaks for a session that is no working group", who)
+	if who := scenario(t).Given(&eventv1.SessionPrepared{}, chosen).State().Speaker(); who != "" {
+		t.Errorf("Speaker of a session that is no working group = %q, want none", who)
 	}
 }

@@ -98,7 +98,7 @@ func TestReturningPersonKeepsTheCapacity(t *testing.T) {
 	again := &eventv1.ParticipantSeated{Participant: "u1", Constituency: "psw", EmployedByDepartment: true}
 	s := scenario(t).Given(prepared, u1, &eventv1.ParticipantLeft{Participant: "u1"}, again).State()
 	if len(s.Seats) != 1 || s.Seats[0].Left || len(s.Seats[0].Offices) != 0 || s.Seats[0].Constituency != "user" || s.Seats[0].EmployedByDepartment {
-		t.Errorf("the seat is %+v", s.Seats)
+		t.Errorf("Seats = %+v, want u1 present as a user who is not employed, without an office", s.Seats)
 	}
 }
 
@@ -111,7 +111,7 @@ func TestOnlyPeopleInTheRoomCanLeave(t *testing.T) {
 	scenario(t).Given(prepared, opened, u1, left).When(leave).Refused("session/not-in-the-room")
 
 	if s := scenario(t).Given(prepared, opened, u1, left).State(); len(s.Seats) != 1 || !s.Seats[0].Left {
-		t.Errorf("who left is not marked: %+v", s.Seats)
+		t.Errorf("Seats = %+v, want one that is marked as left", s.Seats)
 	}
 }
 
@@ -150,7 +150,7 @@ func TestCorrectionReplacesTheRecord(t *testing.T) {
 	s := scenario(t).Given(prepared, opened, u1, &eventv1.AgendaSet{Items: []string{"a:i1"}}, closed, correction).State()
 	if s.Phase != session.Open || !s.ClosedAt.IsZero() || !s.OpenedAt.Equal(from.AsTime()) || s.OpenedSeq != 6 || s.Corrections != 1 ||
 		len(s.Seats) != 1 || s.Seats[0].Participant != "s1" || len(s.Items) != 1 || s.Items[0] != "a:i2" {
-		t.Errorf("the corrected session is %+v", s)
+		t.Errorf("state = %+v, want exactly the correction %v", s, correction)
 	}
 }
 
@@ -158,7 +158,7 @@ func TestCorrectingATitleDoesNotOpenTheSession(t *testing.T) {
 	t.Parallel()
 	s := scenario(t).Given(prepared, &eventv1.SessionCorrected{Title: sealed}).State()
 	if s.Phase != session.Prepared || !s.OpenedAt.IsZero() || s.OpenedSeq != 0 {
-		t.Errorf("a correction without an opening opened the session: %+v", s)
+		t.Errorf("state after a correction without an opening = %+v, want it prepared", s)
 	}
 	scenario(t).Given(prepared, &eventv1.SessionCorrected{Title: sealed}).When(open).Then(opened)
 }
@@ -185,31 +185,31 @@ func TestCloneIsIndependent(t *testing.T) {
 // removes offices by naming none.
 func TestReturningParticipantKeepsOffices(t *testing.T) {
 	t.Parallel()
-	back := decidertest.Command(seat("u1"))
-	back.Actor = &eventv1.Actor{Participant: "u1", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	returning := decidertest.Command(seat("u1"))
+	returning.Actor = &eventv1.Actor{Participant: "u1", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	given := scenario(t).Given(prepared, opened, u1, &eventv1.ParticipantLeft{Participant: "u1"})
-	given.When(back).Then(u1)
+	given.When(returning).Then(u1)
 	given.When(seat("u1")).Then(&eventv1.ParticipantSeated{Participant: "u1", Constituency: "user"})
-	scenario(t).Given(prepared, opened).When(back).Then(&eventv1.ParticipantSeated{Participant: "u1", Constituency: "user"})
+	scenario(t).Given(prepared, opened).When(returning).Then(&eventv1.ParticipantSeated{Participant: "u1", Constituency: "user"})
 }
 
 func TestExpectedPersonHasASeatWithoutBeingPresent(t *testing.T) {
 	t.Parallel()
 
-	away := &eventv1.ParticipantSeated{Participant: "s1", Absent: true}
+	absent := &eventv1.ParticipantSeated{Participant: "s1", Absent: true}
 	filled := &eventv1.ParticipantSeated{Participant: "s1", Constituency: "psw", EmployedByDepartment: true, Absent: true}
-	expect := &commandv1.SeatParticipants{Seats: []*eventv1.ParticipantSeated{away}}
+	expect := &commandv1.SeatParticipants{Seats: []*eventv1.ParticipantSeated{absent}}
 	scenario(t).Given(prepared, opened).When(expect).Then(filled)
 
 	s := scenario(t).Given(prepared, opened, filled).State()
 	if !s.Seats[0].Absent || !s.Seats[0].Left {
-		t.Errorf("%+v is in the room", s.Seats[0])
+		t.Errorf("seat of an expected person = %+v, want Absent and Left", s.Seats[0])
 	}
 
 	// People in the room stay there, and an expected person may still come.
 	scenario(t).Given(prepared, opened, &eventv1.ParticipantSeated{Participant: "s1"}).When(expect).Then()
 	s = scenario(t).Given(prepared, opened, filled, &eventv1.ParticipantSeated{Participant: "s1"}).State()
 	if s.Seats[0].Absent || s.Seats[0].Left {
-		t.Errorf("%+v did not come", s.Seats[0])
+		t.Errorf("seat of a person who came = %+v, want neither Absent nor Left", s.Seats[0])
 	}
 }

@@ -4,9 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
-
 	"tavolo/pkg/decider"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/workspace"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -16,15 +15,12 @@ func TestPlace_DepartmentMovesAndClosesFromADay(t *testing.T) {
 
 	day := func(month time.Month) time.Time { return time.Date(2026, month, 1, 0, 0, 0, 0, time.UTC) }
 	s := &workspace.State{}
-	for _, x := range []struct {
-		at   time.Time
-		fact *eventv1.Event
-	}{
-		{day(3), eventv1.NewEvent(timestamppb.New(day(3)), &eventv1.WorkspaceFounded{Region: "Umbria"})},
-		{day(9), eventv1.NewEvent(timestamppb.New(day(9)), &eventv1.WorkspaceDescribed{Region: "Lazio", Closed: true, MergedInto: "roma"})},
-		{day(6), eventv1.NewEvent(timestamppb.New(day(6)), &eventv1.WorkspaceDescribed{Region: "Lazio"})}, // recorded last
+	for _, event := range []*eventv1.Event{
+		decidertest.At(day(3), &eventv1.WorkspaceFounded{Region: "Umbria"}),
+		decidertest.At(day(9), &eventv1.WorkspaceDescribed{Region: "Lazio", Closed: true, MergedInto: "roma"}),
+		decidertest.At(day(6), &eventv1.WorkspaceDescribed{Region: "Lazio"}), // recorded last
 	} {
-		workspace.Evolve(s, decider.Fact{Event: x.fact})
+		workspace.Evolve(s, decider.Fact{Event: event})
 	}
 
 	for at, want := range map[time.Time]workspace.Place{
@@ -33,11 +29,11 @@ func TestPlace_DepartmentMovesAndClosesFromADay(t *testing.T) {
 		day(10): {From: day(9), Region: "Lazio", Closed: true, MergedInto: "roma"},
 	} {
 		if got := s.At(at); got != want {
-			t.Errorf("on %v: %+v, want %+v", at, got, want)
+			t.Errorf("At(%v) = %+v, want %+v", at, got, want)
 		}
 	}
 
 	if s.Region != "Lazio" {
-		t.Errorf("now in %s", s.Region)
+		t.Errorf("Region = %s, want Lazio", s.Region)
 	}
 }

@@ -11,14 +11,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-const said = eventv1.PersonalData_PERSONAL_DATA_WORDS
+const texts = eventv1.PersonalData_PERSONAL_DATA_WORDS
 
 func TestRetentionStartsAMonthAfterTheDecision(t *testing.T) {
 	t.Parallel()
 
 	begins := decidertest.Now.Add(workspace.RetentionWarning)
-	stated := &eventv1.RetentionStated{Data: said, Months: 24, Basis: sealed, BeginsAt: timestamppb.New(begins)}
-	state := &commandv1.StateRetention{Workspace: "dsm", Data: said, Months: 24, Basis: words}
+	stated := &eventv1.RetentionStated{Data: texts, Months: 24, Basis: sealed, BeginsAt: timestamppb.New(begins)}
+	state := &commandv1.StateRetention{Workspace: "dsm", Data: texts, Months: 24, Basis: words}
 	scenario(t).When(state).Refused("workspace/unknown")
 	scenario(t).Given(founded).When(state).Then(stated)
 
@@ -26,25 +26,25 @@ func TestRetentionStartsAMonthAfterTheDecision(t *testing.T) {
 	backdated.OccurredAt = timestamppb.New(decidertest.Now.AddDate(-1, 0, 0))
 	scenario(t).Given(founded).When(backdated).Then(stated) // backdating does not shorten the warning
 
-	kept := scenario(t).Given(founded, stated).State().Retention[said]
-	if _, over := kept.Over(begins.Add(-1)); over {
-		t.Error("something goes before the day that was said")
+	retention := scenario(t).Given(founded, stated).State().Retention[texts]
+	if _, over := retention.Over(begins.Add(-1)); over {
+		t.Error("Over = true before the retention begins, want false")
 	}
-	if before, over := kept.Over(begins); !over || !before.Equal(begins.AddDate(0, -24, 0)) {
-		t.Errorf("on the day that was said goes what is older than %v, %v", before, over)
+	if before, over := retention.Over(begins); !over || !before.Equal(begins.AddDate(0, -24, 0)) {
+		t.Errorf("Over when the retention begins = %v, %v, want 24 months earlier, true", before, over)
 	}
-	if _, over := scenario(t).Given(founded).State().Retention[said].Over(begins.AddDate(50, 0, 0)); over {
-		t.Error("something goes though nobody decided it")
+	if _, over := scenario(t).Given(founded).State().Retention[texts].Over(begins.AddDate(50, 0, 0)); over {
+		t.Error("Over = true without a stated period, want false")
 	}
 }
 
 func TestRetentionNeedsABasisAndAValidPeriod(t *testing.T) {
 	t.Parallel()
 	given := scenario(t).Given(founded)
-	given.When(&commandv1.StateRetention{Workspace: "dsm", Data: said, Months: 24}).Refused("workspace/retention-basis-missing")
+	given.When(&commandv1.StateRetention{Workspace: "dsm", Data: texts, Months: 24}).Refused("workspace/retention-basis-missing")
 
 	for _, months := range []uint32{1, 5, 601} {
-		given.When(&commandv1.StateRetention{Workspace: "dsm", Data: said, Months: months, Basis: words}).Refused("workspace/retention-months")
+		given.When(&commandv1.StateRetention{Workspace: "dsm", Data: texts, Months: months, Basis: words}).Refused("workspace/retention-months")
 	}
 
 	given.When(&commandv1.StateRetention{Workspace: "dsm", Months: 24, Basis: words}).Refused("command/malformed")
@@ -52,19 +52,19 @@ func TestRetentionNeedsABasisAndAValidPeriod(t *testing.T) {
 
 	// removes the limit
 	given.When(&commandv1.StateRetention{
-		Workspace: "dsm", Data: said, Basis: words,
-	}).Then(&eventv1.RetentionStated{Data: said, Basis: sealed})
+		Workspace: "dsm", Data: texts, Basis: words,
+	}).Then(&eventv1.RetentionStated{Data: texts, Basis: sealed})
 }
 
 func TestRetentionReportsAreCounted(t *testing.T) {
 	t.Parallel()
-	report := &commandv1.ReportRetention{Workspace: "dsm", Data: said, Count: 3}
+	report := &commandv1.ReportRetention{Workspace: "dsm", Data: texts, Count: 3}
 	scenario(t).When(report).Refused("workspace/unknown")
-	reported := &eventv1.RetentionReported{Data: said, Count: 3}
+	reported := &eventv1.RetentionReported{Data: texts, Count: 3}
 	scenario(t).Given(founded).When(report).Then(reported)
 
-	if r := scenario(t).Given(founded, reported, reported).State().Retention[said]; r.Gone != 6 || !r.GoneAt.Equal(decidertest.Now) {
-		t.Errorf("%+v", r)
+	if r := scenario(t).Given(founded, reported, reported).State().Retention[texts]; r.Gone != 6 || !r.GoneAt.Equal(decidertest.Now) {
+		t.Errorf("retention = %+v, want 6 deletions, the last ones now", r)
 	}
 }
 
@@ -73,11 +73,11 @@ func TestSuggested_HasAValidPeriodForEachKind(t *testing.T) {
 	s := workspace.Suggested()
 	for _, data := range workspace.Retained() {
 		if months := s.For(data); months == 0 || workspace.CheckPeriod(months) != nil {
-			t.Errorf("%s: %d months", data, months)
+			t.Errorf("suggested period for %s = %d months, want a valid limit", data, months)
 		}
 	}
 
 	if s.Basis == "" || len(s.Months) != len(workspace.Retained()) {
-		t.Errorf("%+v", s)
+		t.Errorf("Suggested = %+v, want a basis and one period for each kind of data", s)
 	}
 }

@@ -36,7 +36,7 @@ func TestSetSmallCells(t *testing.T) {
 
 	s := given.Given(seven).State()
 	if s.Threshold() != 7 || !s.SmallCells[0].Since.Equal(decidertest.Now) {
-		t.Errorf("%+v", s.SmallCells)
+		t.Errorf("SmallCells = %+v, want 7 since now", s.SmallCells)
 	}
 
 	given.Given(seven).When(set(7)).Then()
@@ -54,7 +54,7 @@ func TestThresholdsSince_OnlyRiseForAnInitiative(t *testing.T) {
 		2: {5, 8, 10}, 15: {3, 8, 10}, 25: {8, 10}, 35: {4, 10}, 45: {10}, 55: {6}, 0: {6},
 	} {
 		if got := s.ThresholdsSince(begun); !slices.Equal(got, want) {
-			t.Errorf("begun at %d: %v, want %v", begun, got, want)
+			t.Errorf("ThresholdsSince(%d) = %v, want %v", begun, got, want)
 		}
 	}
 }
@@ -76,13 +76,13 @@ func TestThresholdsSince_ContinueThoseOfEarlierVotes(t *testing.T) {
 				continue
 			}
 
-			now := s.ThresholdsSince(begun)
-			if len(now) < len(earlier) || !slices.Equal(now[:len(earlier)], earlier) || !slices.IsSorted(now) ||
-				now.Current() < n {
-				t.Fatalf("%v after %v", now, earlier)
+			current := s.ThresholdsSince(begun)
+			if len(current) < len(earlier) || !slices.Equal(current[:len(earlier)], earlier) || !slices.IsSorted(current) ||
+				current.Current() < n {
+				t.Fatalf("thresholds = %v, want them to continue %v and to reach %d", current, earlier, n)
 			}
 
-			earlier = now
+			earlier = current
 		}
 	})
 }

@@ -63,8 +63,8 @@ func (s *State) FoundedAt() time.Time {
 	return s.Places[0].From
 }
 
-// addPlace adds a place that holds from its moment until the next place. Old minutes are recorded later, and do not move
-// a department back.
+// addPlace adds a place that holds from its moment until the next place. Old minutes are recorded later, and do not
+// move a department back.
 func (s *State) addPlace(p Place) {
 	s.Places = slices.DeleteFunc(slices.Clone(s.Places), func(other Place) bool { return other.From.Equal(p.From) })
 	s.Places = append(s.Places, p)
@@ -72,7 +72,7 @@ func (s *State) addPlace(p Place) {
 	s.Region = s.Places[len(s.Places)-1].Region
 }
 
-// Clone returns a copy.
+// Clone returns a shallow copy. Evolve never changes a slice in place.
 func (s *State) Clone() *State { c := *s; return &c }
 
 // Decide returns the events that a command causes, or refuses the command.

@@ -42,7 +42,7 @@ func TestDescribeWorkspaceNeedsAWorkspace(t *testing.T) {
 	scenario(t).Given(founded).When(describe).Then(described)
 
 	if s := scenario(t).Given(founded, described).State(); s.Region != "Veneto" || s.Name.Commit != "c2" || s.Name.Field != "name" {
-		t.Errorf("the last description does not stand: %+v", s)
+		t.Errorf("got the region %s and the name %+v, want Veneto and the name of c2", s.Region, s.Name)
 	}
 }
 
