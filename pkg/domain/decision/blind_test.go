@@ -31,17 +31,17 @@ func blindVote(t *testing.T, electors []*eventv1.Elector, holders ...string) dec
 	return s
 }
 
-func takePaper(whose string) *commandv1.TakeBallotPaper {
-	return &commandv1.TakeBallotPaper{Participant: whose, Blinded: []byte(whose)}
+func takePaper(owner string) *commandv1.TakeBallotPaper {
+	return &commandv1.TakeBallotPaper{Participant: owner, Blinded: []byte(owner)}
 }
 
-func paperTaken(whose string) *eventv1.BallotPaperTaken {
-	hash := sha256.Sum256([]byte(whose))
-	return &eventv1.BallotPaperTaken{Participant: whose, RequestHash: hash[:]}
+func paperTaken(owner string) *eventv1.BallotPaperTaken {
+	hash := sha256.Sum256([]byte(owner))
+	return &eventv1.BallotPaperTaken{Participant: owner, RequestHash: hash[:]}
 }
 
-func takenBy(id, whose string) *eventv1.Commit {
-	return decidertest.By(&eventv1.Actor{Participant: id, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, paperTaken(whose))
+func takenBy(id, owner string) *eventv1.Commit {
+	return decidertest.By(participantActor(id), paperTaken(owner))
 }
 
 // withPapers returns one ballot for each choice. Their serials fall, so that the box is not sorted.
@@ -57,75 +57,75 @@ func TestBlindVote_RefusesRulesThatCountSides(t *testing.T) {
 	t.Parallel()
 
 	openBlind := func(b *eventv1.Box) *commandv1.Command {
-		cmd := opening(all(eleven...)...)
+		cmd := openWithBox(voters(eleven...)...)
 		cmd.GetOpenVoting().Blind, cmd.Box.Box = true, b
 		return cmd
 	}
 
-	under := func(r *eventv1.Rule) decidertest.Scenario[decision.State] {
+	withRule := func(r *eventv1.Rule) decidertest.Scenario[decision.State] {
 		return given(t, &eventv1.CharterWritten{Charter: boxed(r)})
 	}
 
-	under(simple).When(openBlind(blindBox)).Then(&eventv1.VotingOpened{Electors: all(eleven...), Box: blindBox})
-	under(simple).When(openBlind(box)).Refused("decision/box-missing") // an older ballots service made no key for papers
+	withRule(simple).When(openBlind(blindBox)).Then(&eventv1.VotingOpened{Electors: voters(eleven...), Box: blindBox})
+	withRule(simple).When(openBlind(box)).Refused("decision/box-missing") // an older ballots service made no key for papers
 	given(t, charter(simple)).When(openBlind(blindBox)).Refused("decision/no-box")
-	under(&eventv1.Rule{
+	withRule(&eventv1.Rule{
 		Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{"user"}}},
 	}).When(openBlind(blindBox)).Refused("decision/blind-counts-sides")
-	under(&eventv1.Rule{Method: eventv1.Method_METHOD_APPROVAL, Requires: []string{"user"}}).
+	withRule(&eventv1.Rule{Method: eventv1.Method_METHOD_APPROVAL, Requires: []string{"user"}}).
 		When(openBlind(blindBox)).Refused("decision/blind-counts-sides")
 }
 
 func TestTakeBallotPaper_GivesEachVoterOne(t *testing.T) {
 	t.Parallel()
 
-	s := blindVote(t, append(all(eleven[:10]...), who("u6", away)), "u1")
-	s.When(seated("u2", takePaper("u2"))).Then(paperTaken("u2"))
-	s.When(running(takePaper("u2"))).Refused("decision/not-your-ballot")
-	s.When(seated("u6", takePaper("u6"))).Refused("decision/absent")
-	s.When(seated("u9", takePaper("u9"))).Refused("decision/not-in-electorate")
+	s := blindVote(t, append(voters(eleven[:10]...), voter("u6", away)), "u1")
+	s.When(asParticipant("u2", takePaper("u2"))).Then(paperTaken("u2"))
+	s.When(asFacilitator(takePaper("u2"))).Refused("decision/not-your-ballot")
+	s.When(asParticipant("u6", takePaper("u6"))).Refused("decision/absent")
+	s.When(asParticipant("u9", takePaper("u9"))).Refused("decision/not-in-electorate")
 
-	asks := func(id, blinded string) *commandv1.Command {
-		return seated(id, &commandv1.TakeBallotPaper{Participant: id, Blinded: []byte(blinded)})
+	request := func(id, blinded string) *commandv1.Command {
+		return asParticipant(id, &commandv1.TakeBallotPaper{Participant: id, Blinded: []byte(blinded)})
 	}
 
-	s.When(asks("u1", "aa")).Refused("decision/paper-taken")
+	s.When(request("u1", "aa")).Refused("decision/paper-taken")
 	for _, blinded := range []string{"", "a", "aaa", "zz", "u1"} {
-		s.When(asks("u2", blinded)).Refused("decision/paper-malformed")
+		s.When(request("u2", blinded)).Refused("decision/paper-malformed")
 	}
 
 	// A device that lost the response repeats its request, perhaps only after the box was unlocked.
-	s.When(seated("u1", takePaper("u1"))).Then()
-	s.Given(unlocked).When(seated("u1", takePaper("u1"))).Then()
-	s.Given(unlocked).When(seated("u2", takePaper("u2"))).Refused("decision/papers-over")
-	inSecret(t, eleven).When(seated("u2", takePaper("u2"))).Refused("decision/not-blind")
+	s.When(asParticipant("u1", takePaper("u1"))).Then()
+	s.Given(unlocked).When(asParticipant("u1", takePaper("u1"))).Then()
+	s.Given(unlocked).When(asParticipant("u2", takePaper("u2"))).Refused("decision/papers-over")
+	secretVote(t, eleven).When(asParticipant("u2", takePaper("u2"))).Refused("decision/not-blind")
 
-	var many []proto.Message
+	var papers []proto.Message
 	for i := range decision.MostBallotPapers {
-		many = append(many, paperTaken("x"+strconv.Itoa(i)))
+		papers = append(papers, paperTaken("x"+strconv.Itoa(i)))
 	}
 
-	s.Given(decidertest.By(nil, many...)).When(seated("u2", takePaper("u2"))).Refused("decision/papers-over")
+	s.Given(decidertest.By(nil, papers...)).When(asParticipant("u2", takePaper("u2"))).Refused("decision/papers-over")
 }
 
 func TestTakeBallotPaper_SettlesAProxy(t *testing.T) {
 	t.Parallel()
-	s := blindVote(t, append(all(eleven[:10]...), who("u6", away, proxyTo("u1"))))
-	s.When(seated("u1", takePaper("u6"))).Then(paperTaken("u6"))
-	s.When(seated("u6", takePaper("u6"))).Then(&eventv1.ProxyTakenBack{Participant: "u6"}, paperTaken("u6"))
+	s := blindVote(t, append(voters(eleven[:10]...), voter("u6", away, proxyTo("u1"))))
+	s.When(asParticipant("u1", takePaper("u6"))).Then(paperTaken("u6"))
+	s.When(asParticipant("u6", takePaper("u6"))).Then(&eventv1.ProxyTakenBack{Participant: "u6"}, paperTaken("u6"))
 
 	held := s.Given(takenBy("u1", "u6"))
-	held.When(seated("u6", &commandv1.TakeBackProxy{Participant: "u6"})).Refused("decision/paper-taken")
-	held.Given(unlocked).When(seated("u6", &commandv1.CastSecretBallot{Participant: "u6", Choice: yes})).
+	held.When(asParticipant("u6", &commandv1.TakeBackProxy{Participant: "u6"})).Refused("decision/paper-taken")
+	held.Given(unlocked).When(asParticipant("u6", &commandv1.CastSecretBallot{Participant: "u6", Choice: yes})).
 		Refused("decision/paper-taken")
 	s.Given(takenBy("u2", "u2"), &eventv1.PresenceNoted{Participant: "u2"}).
-		When(seated("u2", &commandv1.GiveProxy{Participant: "u2", To: "u3"})).Refused("decision/paper-taken")
+		When(asParticipant("u2", &commandv1.GiveProxy{Participant: "u2", To: "u3"})).Refused("decision/paper-taken")
 }
 
 func TestUnlockBox_NeedsFivePeopleWithPapers(t *testing.T) {
 	t.Parallel()
-	unlock := running(&commandv1.UnlockBox{})
-	four := blindVote(t, append(all(eleven[:10]...), who("u6", away, proxyTo("u1"))), "u1", "u2", "u3", "u4")
+	unlock := asFacilitator(&commandv1.UnlockBox{})
+	four := blindVote(t, append(voters(eleven[:10]...), voter("u6", away, proxyTo("u1"))), "u1", "u2", "u3", "u4")
 	four.When(unlock).Refused("decision/papers-too-few")
 	four.Given(takenBy("u1", "u6")).When(unlock).Refused("decision/papers-too-few")
 	five := four.Given(takenBy("u5", "u5"))
@@ -133,22 +133,22 @@ func TestUnlockBox_NeedsFivePeopleWithPapers(t *testing.T) {
 	five.Given(unlocked).When(unlock).Then()
 
 	if got := five.State().WithoutPaper(); !slices.Equal(got, []string{"p1", "p2", "p3", "p4", "p5", "u6"}) {
-		t.Errorf("without a paper: %v", got)
+		t.Errorf("WithoutPaper = %v, want p1 to p5 and u6", got)
 	}
 }
 
 func TestLockedBoxTakesNoBallot(t *testing.T) {
 	t.Parallel()
 
-	locked := blindVote(t, all(eleven...), eleven[:5]...)
-	named := seated("u1", &commandv1.CastSecretBallot{Participant: "u1", Choice: yes})
+	locked := blindVote(t, voters(eleven...), eleven[:5]...)
+	named := asParticipant("u1", &commandv1.CastSecretBallot{Participant: "u1", Choice: yes})
 	locked.When(named).Refused("decision/box-locked")
 	locked.Given(unlocked).When(named).Then()
-	locked.When(running(end)).Refused("decision/close-locked")
-	locked.When(from(eventv1.Capacity_CAPACITY_CLERK, "", end)).Refused("decision/box-closed") // the count begins
+	locked.When(asFacilitator(closeVoting)).Refused("decision/close-locked")
+	locked.When(sentAs(eventv1.Capacity_CAPACITY_CLERK, "", closeVoting)).Refused("decision/box-closed") // the count begins
 
 	timed := given(t, &eventv1.CharterWritten{Charter: boxed(simple)},
-		&eventv1.VotingOpened{Electors: all(eleven...), Box: blindBox, ClosesAt: timestamppb.New(decidertest.Now)}, unlocked)
+		&eventv1.VotingOpened{Electors: voters(eleven...), Box: blindBox, ClosesAt: timestamppb.New(decidertest.Now)}, unlocked)
 	for code, s := range map[string]decidertest.Scenario[decision.State]{
 		"":                      locked.Given(unlocked),
 		"decision/box-locked":   locked,
@@ -156,22 +156,22 @@ func TestLockedBoxTakesNoBallot(t *testing.T) {
 		"decision/too-late":     timed,
 	} {
 		if _, err := s.State().CheckPaperBallot(yes, nil, decidertest.Now.Add(time.Second)); decider.CodeOf(err) != code {
-			t.Errorf("want %q, got %v", code, err)
+			t.Errorf("CheckPaperBallot = %v, want the code %q", err, code)
 		}
 	}
 }
 
 func TestBlindVote_CountsOnePersonOnce(t *testing.T) {
 	t.Parallel()
-	twice := blindVote(t, all(eleven...), eleven...).Given(oneIf(who("u1")))
-	twice.When(running(&commandv1.UnlockBox{})).Refused("decision/two-papers")
-	twice.Given(unlocked).When(running(end)).Refused("decision/two-papers")
+	withTwoPapers := blindVote(t, voters(eleven...), eleven...).Given(electorMerged(voter("u1")))
+	withTwoPapers.When(asFacilitator(&commandv1.UnlockBox{})).Refused("decision/two-papers")
+	withTwoPapers.Given(unlocked).When(asFacilitator(closeVoting)).Refused("decision/two-papers")
 
 	for holder, other := range map[string]string{"u1": "u2", "u2": "u1"} {
-		s := blindVote(t, all(eleven...), holder).Given(unlocked, oneIf(who("u1"))).State()
-		d := s.Draw(append(withPapers(yes), secret([]string{other}, no)...))
+		s := blindVote(t, voters(eleven...), holder).Given(unlocked, electorMerged(voter("u1"))).State()
+		d := s.Draw(append(withPapers(yes), secretBallots([]string{other}, no)...))
 		if len(d.Ballots) != 1 || d.Ballots[0].Choice != yes || !slices.Equal(d.TookPart, []string{"u1"}) {
-			t.Errorf("%s has the paper: %v", holder, d)
+			t.Errorf("Draw when %s has the paper = %v, want only its ballot, with u1 as the voter", holder, d)
 		}
 	}
 }
@@ -179,23 +179,23 @@ func TestBlindVote_CountsOnePersonOnce(t *testing.T) {
 func TestBlindClose_PublishesPapersWithoutChoices(t *testing.T) {
 	t.Parallel()
 
-	s := blindVote(t, all(eleven...), eleven[:6]...).Given(unlocked)
+	s := blindVote(t, voters(eleven...), eleven[:6]...).Given(unlocked)
 
 	published := func(telling eventv1.Telling, papers int, tookPart []string, named ...string) *eventv1.BoxOpened {
 		b := &eventv1.BoxOpened{Telling: telling, TookPart: tookPart}
-		for _, x := range slices.Backward(withPapers(make([]eventv1.Choice, papers)...)) {
-			b.Receipts, b.Papers = append(b.Receipts, x.Receipt), append(b.Papers, x.Paper)
+		for _, ballot := range slices.Backward(withPapers(make([]eventv1.Choice, papers)...)) {
+			b.Receipts, b.Papers = append(b.Receipts, ballot.Receipt), append(b.Papers, ballot.Paper)
 		}
 		b.Receipts = append(b.Receipts, receipts(named)...)
 		return b
 	}
 
 	// Six people took a paper and five cast it. A seventh voted without one.
-	s.When(counting(s, append(withPapers(yes, no, yes, no, yes), secret([]string{"u2"}, yes)...)...)).Then(&eventv1.VotingClosed{
+	s.When(closeWithBallots(s, append(withPapers(yes, no, yes, no, yes), secretBallots([]string{"u2"}, yes)...)...)).Then(&eventv1.VotingClosed{
 		Outcome: adopted, Tally: &eventv1.Tally{For: 4, Against: 2}, Box: published(allTotals, 5, eleven[:7], "u2"),
 	})
-	s.When(counting(s, withPapers(yes, yes, yes, no, yes)...)).
-		Then(&eventv1.VotingClosed{Outcome: adopted, Box: published(large, 5, eleven[:6])})
-	s.When(counting(s, withPapers(yes, no, yes)...)).
-		Then(&eventv1.VotingClosed{Outcome: adopted, Box: published(outcome, 3, nil)})
+	s.When(closeWithBallots(s, withPapers(yes, yes, yes, no, yes)...)).
+		Then(&eventv1.VotingClosed{Outcome: adopted, Box: published(largeMajority, 5, eleven[:6])})
+	s.When(closeWithBallots(s, withPapers(yes, no, yes)...)).
+		Then(&eventv1.VotingClosed{Outcome: adopted, Box: published(outcomeOnly, 3, nil)})
 }

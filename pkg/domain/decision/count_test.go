@@ -15,21 +15,21 @@ import (
 // board returns n equal voters and their ballots for, against and abstaining; the others are present and silent.
 func board(n, inFavour, against, abstaining int) ([]*eventv1.Elector, map[string]eventv1.Choice) {
 	var electors []*eventv1.Elector
-	b := map[string]eventv1.Choice{}
+	choices := map[string]eventv1.Choice{}
 	for i := range n {
 		id := fmt.Sprint("u", i)
-		electors = append(electors, who(id))
+		electors = append(electors, voter(id))
 		switch {
 		case i < inFavour:
-			b[id] = yes
+			choices[id] = yes
 		case i < inFavour+against:
-			b[id] = no
+			choices[id] = no
 		case i < inFavour+against+abstaining:
-			b[id] = abstain
+			choices[id] = abstain
 		}
 	}
 
-	return electors, b
+	return electors, choices
 }
 
 func TestThresholdsAreComparedOnWholeNumbers(t *testing.T) {
@@ -65,10 +65,10 @@ func TestThresholdsAreComparedOnWholeNumbers(t *testing.T) {
 		{name: "nobody answered", rule: simple, n: 3, want: undecided},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			electors, b := board(c.n, c.yes, c.no, c.abstain)
+			electors, choices := board(c.n, c.yes, c.no, c.abstain)
 			p := decision.NewPoll(c.rule, electors)
-			if got := p.Outcome(chosen(p, b)); got.Outcome != c.want || got.Tally != (decision.Tally{For: uint64(c.yes), Against: uint64(c.no), Abstain: uint64(c.abstain)}) {
-				t.Errorf("%v, want %v", got, c.want)
+			if got := p.Outcome(choiceFunc(p, choices)); got.Outcome != c.want || got.Tally != (decision.Tally{For: uint64(c.yes), Against: uint64(c.no), Abstain: uint64(c.abstain)}) {
+				t.Errorf("Outcome = %v, want %v with the tally %d/%d/%d", got, c.want, c.yes, c.no, c.abstain)
 			}
 		})
 	}
@@ -77,21 +77,21 @@ func TestThresholdsAreComparedOnWholeNumbers(t *testing.T) {
 func TestLargeWeightsAndFractionsDoNotOverflow(t *testing.T) {
 	t.Parallel()
 
-	heavy := []*eventv1.Elector{who("u1", weighing(1<<32)), who("u2", weighing(1<<32)), who("u3", weighing(1<<32))}
+	heavy := []*eventv1.Elector{voter("u1", weighing(1<<32)), voter("u2", weighing(1<<32)), voter("u3", weighing(1<<32))}
 	const den = 1<<32 - 1
-	b := map[string]eventv1.Choice{"u1": yes, "u2": yes, "u3": no}
+	choices := map[string]eventv1.Choice{"u1": yes, "u2": yes, "u3": no}
 	for _, c := range []struct {
 		num  uint32
 		want eventv1.Outcome
 	}{{den / 3 * 2, adopted}, {den/3*2 + 1, rejected}} {
 		r := &eventv1.Rule{Method: majority, Threshold: share(c.num, den)}
 		p := decision.NewPoll(r, heavy)
-		if got := p.Outcome(chosen(p, b)).Outcome; got != c.want {
+		if got := p.Outcome(choiceFunc(p, choices)).Outcome; got != c.want {
 			t.Errorf("%d/%d of the votes: %v, want %v", c.num, uint32(den), got, c.want)
 		}
 		g, _ := p.Game()
 		if wins := g.Players[0].Weights[0]+g.Players[1].Weights[0] >= g.Quotas[0]; wins != (c.want == adopted) {
-			t.Errorf("%d/%d of the votes: the quota is %d of %d", c.num, uint32(den), g.Quotas[0], 3<<32)
+			t.Errorf("%d/%d of the votes: the quota %d of %d does not give %v", c.num, uint32(den), g.Quotas[0], 3<<32, c.want)
 		}
 	}
 }
@@ -100,43 +100,43 @@ func TestLargeWeightsAndFractionsDoNotOverflow(t *testing.T) {
 func TestPollMatchesNaiveCount(t *testing.T) {
 	t.Parallel()
 
-	met := map[string]bool{}
+	covered := map[string]bool{}
 	decidertest.Draws(t, 40, func(t *rapid.T) {
-		electors := checkedElectors(t, 8, 1, 1, 2, 3, 5, 1<<32)
-		troubled(t, electors)
-		r := ruleFor(t, electors)
-		b := ballots(t, electors)
+		electors := drawElectors(t, 8, 1, 1, 2, 3, 5, 1<<32)
+		varyElectors(t, electors)
+		r := drawRule(t, electors)
+		choices := drawBallots(t, electors)
 		p := decision.NewPoll(r, electors)
 
-		got, want := p.Outcome(chosen(p, b)), count{r, electors, b}
+		got, want := p.Outcome(choiceFunc(p, choices)), naiveCount{r, electors, choices}
 		if o := want.outcome(); got.Outcome != o {
-			t.Fatalf("%v\n%v\n%v\ngives %v, the table says %v", r, electors, b, got, o)
+			t.Fatalf("%v\n%v\n%v\nOutcome = %v, want %v as in the naive count", r, electors, choices, got, o)
 		}
 
-		for _, x := range []struct {
+		for _, part := range []struct {
 			got  uint64
 			what eventv1.Choice
 		}{{got.Tally.For, yes}, {got.Tally.Against, no}, {got.Tally.Abstain, abstain}} {
-			if want.weigh(want.chose(x.what)).Num().Uint64() != x.got {
-				t.Fatalf("%v in %v: %d", x.what, b, x.got)
+			if weight := want.weigh(want.chose(part.what)).Num().Uint64(); weight != part.got {
+				t.Fatalf("weight of %v in %v = %d, want %d", part.what, choices, part.got, weight)
 			}
 		}
 
-		met[fmt.Sprint(r.Method, got.Outcome)], met[got.Reason.String()] = true, true
+		covered[fmt.Sprint(r.Method, got.Outcome)], covered[got.Reason.String()] = true, true
 	}, func() string {
-		for _, m := range methods() {
+		for _, m := range yesNoMethods() {
 			for _, o := range []eventv1.Outcome{adopted, rejected} {
-				if !met[fmt.Sprint(m, o)] {
+				if !covered[fmt.Sprint(m, o)] {
 					return fmt.Sprintf("no vote by %v was %v", m, o)
 				}
 			}
 		}
 
 		for number, name := range eventv1.OutcomeReason_name {
-			if why := eventv1.OutcomeReason(number); why != eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE &&
-				why != eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED &&
-				why != eventv1.OutcomeReason_OUTCOME_REASON_STATED && why != eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT &&
-				!met[name] {
+			if reason := eventv1.OutcomeReason(number); reason != noRule &&
+				reason != eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED &&
+				reason != eventv1.OutcomeReason_OUTCOME_REASON_STATED && reason != eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT &&
+				!covered[name] {
 				return "no vote ended with " + name
 			}
 		}
@@ -150,19 +150,19 @@ func TestTheOutcomeDoesNotDependOnAnyOrder(t *testing.T) {
 	t.Parallel()
 
 	rapid.Check(t, func(t *rapid.T) {
-		electors := checkedElectors(t, 7, 1, 2, 3)
-		troubled(t, electors)
-		r := ruleFor(t, electors)
-		b := ballots(t, electors)
+		electors := drawElectors(t, 7, 1, 2, 3)
+		varyElectors(t, electors)
+		r := drawRule(t, electors)
+		choices := drawBallots(t, electors)
 		p := decision.NewPoll(r, electors)
-		turned := proto.CloneOf(r)
-		turned.Veto = rapid.Permutation(r.Veto).Draw(t, "veto")
-		turned.RequiresFor = rapid.Permutation(r.RequiresFor).Draw(t, "requires_for")
-		turned.Constituencies = rapid.Permutation(r.Constituencies).Draw(t, "constituencies")
+		permuted := proto.CloneOf(r)
+		permuted.Veto = rapid.Permutation(r.Veto).Draw(t, "veto")
+		permuted.RequiresFor = rapid.Permutation(r.RequiresFor).Draw(t, "requires_for")
+		permuted.Constituencies = rapid.Permutation(r.Constituencies).Draw(t, "constituencies")
 
-		q := decision.NewPoll(turned, rapid.Permutation(electors).Draw(t, "electors"))
-		if one, other := p.Outcome(chosen(p, b)), q.Outcome(chosen(q, b)); one != other {
-			t.Fatalf("%v and, in another order, %v", one, other)
+		q := decision.NewPoll(permuted, rapid.Permutation(electors).Draw(t, "electors"))
+		if first, second := p.Outcome(choiceFunc(p, choices)), q.Outcome(choiceFunc(q, choices)); first != second {
+			t.Fatalf("Outcome in another order = %v, want %v", second, first)
 		}
 	})
 }
@@ -172,8 +172,8 @@ func TestOutcomeOfTotalsMatchesOutcomeOfBallots(t *testing.T) {
 
 	counted := 0
 	decidertest.Draws(t, 10, func(t *rapid.T) {
-		electors := checkedElectors(t, 8, 1, 2, 3)
-		troubled(t, electors)
+		electors := drawElectors(t, 8, 1, 2, 3)
+		varyElectors(t, electors)
 
 		for _, e := range electors {
 			if e.Standing == vetoing {
@@ -181,17 +181,17 @@ func TestOutcomeOfTotalsMatchesOutcomeOfBallots(t *testing.T) {
 			}
 		}
 
-		r := ruleFor(t, electors)
+		r := drawRule(t, electors)
 		r.Veto, r.RequiresFor, r.MinMembersFor = nil, nil, 0
-		if r.Method == soleCondition || r.Tie == chair {
-			t.Skip("hangs on a name")
+		if r.Method == sole || r.Tie == chair {
+			t.Skip("the rule depends on a named person")
 		}
 
-		b := ballots(t, electors)
+		choices := drawBallots(t, electors)
 		p := decision.NewPoll(r, electors)
-		secret, open := p.OutcomeOfTotals(totals(p, b)), p.Outcome(chosen(p, b))
+		secret, open := p.OutcomeOfTotals(reportedTotals(p, choices)), p.Outcome(choiceFunc(p, choices))
 		if secret != open {
-			t.Fatalf("%v\n%v\n%v\nin secret %v, in the open %v", r, electors, b, secret, open)
+			t.Fatalf("%v\n%v\n%v\nOutcomeOfTotals = %v, want %v as for open ballots", r, electors, choices, secret, open)
 		}
 
 		counted++
@@ -205,11 +205,11 @@ func TestOutcomeOfTotalsMatchesOutcomeOfBallots(t *testing.T) {
 
 func TestTotalsOfEqualWeightsGiveHeadsInFavour(t *testing.T) {
 	t.Parallel()
-	electors, b := board(5, 3, 2, 0)
-	for most, want := range map[uint32]eventv1.Outcome{3: adopted, 4: rejected} {
-		p := decision.NewPoll(&eventv1.Rule{Method: majority, MinMembersFor: most}, electors)
-		if got := p.OutcomeOfTotals(totals(p, b)); got.Outcome != want {
-			t.Errorf("3 in favour of at least %d: %v", most, got)
+	electors, choices := board(5, 3, 2, 0)
+	for minMembers, want := range map[uint32]eventv1.Outcome{3: adopted, 4: rejected} {
+		p := decision.NewPoll(&eventv1.Rule{Method: majority, MinMembersFor: minMembers}, electors)
+		if got := p.OutcomeOfTotals(reportedTotals(p, choices)); got.Outcome != want {
+			t.Errorf("3 in favour with a minimum of %d: got %v, want %v", minMembers, got, want)
 		}
 	}
 }

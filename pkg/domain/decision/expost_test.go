@@ -2,6 +2,7 @@ package decision_test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -13,24 +14,21 @@ import (
 
 // Ex-post power, compared with an exhaustive search.
 
-// every calls do with every other combination of ballots of these voters, and the number of ballots changed.
-func every(p *decision.Poll, b map[string]eventv1.Choice, group []int, do func(otherwise map[string]eventv1.Choice, changed int)) {
-	otherwise := map[string]eventv1.Choice{}
-	for id, c := range b {
-		otherwise[id] = c
-	}
+// eachAlternative calls do with every other combination of ballots of these voters, and the number of ballots changed.
+func eachAlternative(p *decision.Poll, choices map[string]eventv1.Choice, group []int, visit func(alternative map[string]eventv1.Choice, changed int)) {
+	alternative := maps.Clone(choices)
 
 	var next func(k, changed int)
 	next = func(k, changed int) {
 		if k == len(group) {
-			do(otherwise, changed)
+			visit(alternative, changed)
 			return
 		}
 
 		id := p.Voters[group[k]].Participant
 		for _, c := range []eventv1.Choice{yes, no, abstain} {
-			otherwise[id] = c
-			if c == b[id] {
+			alternative[id] = c
+			if c == choices[id] {
 				next(k+1, changed)
 			} else {
 				next(k+1, changed+1)
@@ -41,47 +39,47 @@ func every(p *decision.Poll, b map[string]eventv1.Choice, group []int, do func(o
 	next(0, 0)
 }
 
-// fewest computes the margin by exhaustive search.
-func fewest(p *decision.Poll, b map[string]eventv1.Choice, group []int) int {
-	was, least := p.Outcome(chosen(p, b)).Outcome, 0
-	every(p, b, group, func(otherwise map[string]eventv1.Choice, changed int) {
-		if (least == 0 || changed < least) && p.Outcome(chosen(p, otherwise)).Outcome != was {
-			least = changed
+// exhaustiveMargin computes the margin by exhaustive search.
+func exhaustiveMargin(p *decision.Poll, choices map[string]eventv1.Choice, group []int) int {
+	actual, margin := p.Outcome(choiceFunc(p, choices)).Outcome, 0
+	eachAlternative(p, choices, group, func(alternative map[string]eventv1.Choice, changed int) {
+		if (margin == 0 || changed < margin) && p.Outcome(choiceFunc(p, alternative)).Outcome != actual {
+			margin = changed
 		}
 	})
-	return least
+	return margin
 }
 
-// vote draws a poll and its ballots.
-func vote(t *rapid.T, most int) (*decision.Poll, map[string]eventv1.Choice) {
+// drawVote draws a poll and its ballots.
+func drawVote(t *rapid.T, most int) (*decision.Poll, map[string]eventv1.Choice) {
 	t.Helper()
-	electors := checkedElectors(t, most, 1, 2, 3)
-	troubled(t, electors)
-	r := ruleFor(t, electors)
-	b := ballots(t, electors)
+	electors := drawElectors(t, most, 1, 2, 3)
+	varyElectors(t, electors)
+	r := drawRule(t, electors)
+	choices := drawBallots(t, electors)
 	t.Log(r)
-	return decision.NewPoll(r, electors), b
+	return decision.NewPoll(r, electors), choices
 }
 
 // Pivotal only tries equal ballots. For yes/no rules the result is the same as for all combinations.
 func TestPivotal_MatchesExhaustiveSearch(t *testing.T) {
 	t.Parallel()
 
-	met := map[bool]int{}
+	covered := map[bool]int{}
 	decidertest.Draws(t, 5, func(t *rapid.T) {
-		p, b := vote(t, 7)
-		group := party(t, p, b, 5)
+		p, choices := drawVote(t, 7)
+		group := drawParty(t, p, choices, 5)
 		if len(group) == 0 {
-			t.Skip("nobody")
+			t.Skip("the party is empty")
 		}
-		got, want := p.Pivotal(chosen(p, b), group), fewest(p, b, group) > 0
+		got, want := p.Pivotal(choiceFunc(p, choices), group), exhaustiveMargin(p, choices, group) > 0
 		if got != want {
-			t.Fatalf("%v of %+v with %v: pivotal %v, trying everything %v", group, p.Voters, b, got, want)
+			t.Fatalf("Pivotal(%v) of %+v with %v = %v, want %v", group, p.Voters, choices, got, want)
 		}
-		met[got]++
+		covered[got]++
 	}, func() string {
-		if met[true] < 50 || met[false] < 50 {
-			return fmt.Sprint("pivotal and not: ", met)
+		if covered[true] < 50 || covered[false] < 50 {
+			return fmt.Sprint("pivotal and not: ", covered)
 		}
 		return ""
 	})
@@ -90,11 +88,11 @@ func TestPivotal_MatchesExhaustiveSearch(t *testing.T) {
 func TestPivotalEach_MatchesPivotal(t *testing.T) {
 	t.Parallel()
 	decidertest.Draws(t, 10, func(t *rapid.T) {
-		p, b := vote(t, 8)
-		each := p.PivotalEach(chosen(p, b))
+		p, choices := drawVote(t, 8)
+		pivotal := p.PivotalEach(choiceFunc(p, choices))
 		for i, v := range p.Voters {
-			if b[v.Participant] != none && each[i] != p.Pivotal(chosen(p, b), []int{i}) {
-				t.Fatalf("%s of %+v with %v: %v among all, %v alone", v.Participant, p.Voters, b, each[i], !each[i])
+			if choices[v.Participant] != none && pivotal[i] != p.Pivotal(choiceFunc(p, choices), []int{i}) {
+				t.Fatalf("PivotalEach for %s of %+v with %v = %v, want %v", v.Participant, p.Voters, choices, pivotal[i], !pivotal[i])
 			}
 		}
 	}, nil)
@@ -103,18 +101,18 @@ func TestPivotalEach_MatchesPivotal(t *testing.T) {
 func TestMargin_MatchesExhaustiveSearch(t *testing.T) {
 	t.Parallel()
 
-	met := map[int]int{}
+	covered := map[int]int{}
 	decidertest.Draws(t, 10, func(t *rapid.T) {
-		p, b := vote(t, 7)
-		group := party(t, p, b, 5)
-		got, want := p.Margin(chosen(p, b), group), fewest(p, b, group)
+		p, choices := drawVote(t, 7)
+		group := drawParty(t, p, choices, 5)
+		got, want := p.Margin(choiceFunc(p, choices), group), exhaustiveMargin(p, choices, group)
 		if got != want {
-			t.Fatalf("%v of %+v with %v: margin %d, trying everything %d", group, p.Voters, b, got, want)
+			t.Fatalf("Margin(%v) of %+v with %v = %d, want %d", group, p.Voters, choices, got, want)
 		}
-		met[got]++
+		covered[got]++
 	}, func() string {
-		if met[0] == 0 || met[1] == 0 || met[2] == 0 {
-			return fmt.Sprint("margins: ", met)
+		if covered[0] == 0 || covered[1] == 0 || covered[2] == 0 {
+			return fmt.Sprint("margins: ", covered)
 		}
 		return ""
 	})
@@ -125,9 +123,9 @@ func TestMargin_MatchesExhaustiveSearch(t *testing.T) {
 // the rule treats u1 and u2 alike.
 func TestMargin_LiftsVetoWithoutBallotsInFavour(t *testing.T) {
 	t.Parallel()
-	electors, b := board(4, 2, 1, 1)
+	electors, choices := board(4, 2, 1, 1)
 	p := decision.NewPoll(&eventv1.Rule{Method: eventv1.Method_METHOD_SOLE, Holder: "u0", Veto: []string{"u1", "u2"}, RequiresFor: []string{"u3"}}, electors)
-	if got := p.Margin(chosen(p, b), []int{0, 1, 2}); got != 2 {
+	if got := p.Margin(choiceFunc(p, choices), []int{0, 1, 2}); got != 2 {
 		t.Errorf("margin %d, want 2", got)
 	}
 }
@@ -136,9 +134,9 @@ func TestMargin_LiftsVetoWithoutBallotsInFavour(t *testing.T) {
 // u2 voted against, the chair would break the tie of two to two in favour.
 func TestMargin_AbstentionPreventsTieBrokenByChair(t *testing.T) {
 	t.Parallel()
-	electors, b := board(4, 3, 1, 0)
+	electors, choices := board(4, 3, 1, 0)
 	p := decision.NewPoll(&eventv1.Rule{Method: majority, Threshold: simple.Threshold, Base: eventv1.Base_BASE_PRESENT, Tie: eventv1.Tie_TIE_CHAIR, Chair: "u0"}, electors)
-	if got := p.Margin(chosen(p, b), []int{3, 2}); got != 1 {
+	if got := p.Margin(choiceFunc(p, choices), []int{3, 2}); got != 1 {
 		t.Errorf("margin %d, want 1", got)
 	}
 }
@@ -146,14 +144,14 @@ func TestMargin_AbstentionPreventsTieBrokenByChair(t *testing.T) {
 func TestMargin_LimitsSearchOfLargeElectorates(t *testing.T) {
 	t.Parallel()
 
-	electors, b := board(120, 70, 50, 0)
+	electors, choices := board(120, 70, 50, 0)
 	p := decision.NewPoll(simple, electors)
-	var everyone []int
+	var allVoters []int
 	for i := range p.Voters {
-		everyone = append(everyone, i)
+		allVoters = append(allVoters, i)
 	}
 
-	if got := p.Margin(chosen(p, b), everyone); got != 10 {
+	if got := p.Margin(choiceFunc(p, choices), allVoters); got != 10 {
 		t.Errorf("70 against 50: margin %d, want 10", got)
 	}
 
@@ -162,47 +160,47 @@ func TestMargin_LimitsSearchOfLargeElectorates(t *testing.T) {
 	}
 
 	p = decision.NewPoll(&eventv1.Rule{Method: majority, Threshold: share(1, 100)}, electors)
-	if got := p.Margin(chosen(p, b), everyone); got != 0 {
-		t.Errorf("a search that is too long says %d instead of nothing", got)
+	if got := p.Margin(choiceFunc(p, choices), allVoters); got != 0 {
+		t.Errorf("Margin of a search that is too long = %d, want 0", got)
 	}
 }
 
 func TestPivotalOfTotals_MatchesPivotal(t *testing.T) {
 	t.Parallel()
 
-	met := map[bool]int{}
+	covered := map[bool]int{}
 	decidertest.Draws(t, 10, func(t *rapid.T) {
-		electors := checkedElectors(t, 7, 1, 2)
-		r := ruleFor(t, electors)
+		electors := drawElectors(t, 7, 1, 2)
+		r := drawRule(t, electors)
 		r.Veto, r.RequiresFor, r.MinMembersFor = nil, nil, 0
-		if r.Method == soleCondition || r.Tie == chair {
-			t.Skip("hangs on a name")
+		if r.Method == sole || r.Tie == chair {
+			t.Skip("the rule depends on a named person")
 		}
 
-		b := ballots(t, electors)
+		choices := drawBallots(t, electors)
 		p := decision.NewPoll(r, electors)
 		code := rapid.SampledFrom(codes).Draw(t, "code")
 		var group []int
 
 		for i, v := range p.Voters {
-			if v.Constituency == code && b[v.Participant] != none {
+			if v.Constituency == code && choices[v.Participant] != none {
 				group = append(group, i)
 			}
 		}
 
 		if len(group) == 0 {
-			t.Skip("nobody")
+			t.Skip("the party is empty")
 		}
 
-		got, want := p.PivotalOfTotals(totals(p, b), []string{code}), p.Pivotal(chosen(p, b), group)
+		got, want := p.PivotalOfTotals(reportedTotals(p, choices), []string{code}), p.Pivotal(choiceFunc(p, choices), group)
 		if got != want {
-			t.Fatalf("%s of %+v with %v: in secret %v, in the open %v", code, p.Voters, b, got, want)
+			t.Fatalf("PivotalOfTotals(%s) of %+v with %v = %v, want %v", code, p.Voters, choices, got, want)
 		}
 
-		met[got]++
+		covered[got]++
 	}, func() string {
-		if met[true] == 0 || met[false] == 0 {
-			return fmt.Sprint("pivotal and not: ", met)
+		if covered[true] == 0 || covered[false] == 0 {
+			return fmt.Sprint("pivotal and not: ", covered)
 		}
 		return ""
 	})

@@ -33,8 +33,8 @@ func wins(g power.Game, coalition int) bool {
 	return true
 }
 
-// sides returns the vote of each voter: for if their player is in the coalition.
-func sides(player []int, coalition int) func(i int) eventv1.Choice {
+// coalitionChoices returns the vote of each voter: for if their player is in the coalition.
+func coalitionChoices(player []int, coalition int) func(i int) eventv1.Choice {
 	return func(i int) eventv1.Choice {
 		if coalition>>player[i]&1 == 1 {
 			return yes
@@ -46,15 +46,15 @@ func sides(player []int, coalition int) func(i int) eventv1.Choice {
 func TestGame_MatchesPollForEveryCoalition(t *testing.T) {
 	t.Parallel()
 
-	met := map[string]bool{}
+	covered := map[string]bool{}
 	decidertest.Draws(t, 10, func(t *rapid.T) {
-		electors := checkedElectors(t, 7, 1, 2, 3, 5)
+		electors := drawElectors(t, 7, 1, 2, 3, 5)
 		for _, e := range electors {
 			e.Standing = rapid.SampledFrom([]eventv1.Standing{binding, binding, binding, vetoing, consulted}).Draw(t, "standing")
 			e.Recused = rapid.IntRange(0, 9).Draw(t, "recused") == 0
 		}
 
-		r := ruleFor(t, electors)
+		r := drawRule(t, electors)
 		r.Quorum = nil // every voter is present; a quorum that counts recused voters does not affect power
 		for _, part := range r.Constituencies {
 			part.MinPresent = 0
@@ -62,7 +62,7 @@ func TestGame_MatchesPollForEveryCoalition(t *testing.T) {
 
 		p := decision.NewPoll(r, electors)
 		if len(p.Voters) == 0 {
-			t.Skip("nobody votes")
+			t.Skip("no elector has a vote")
 		}
 
 		var blocs [][]int
@@ -75,25 +75,25 @@ func TestGame_MatchesPollForEveryCoalition(t *testing.T) {
 		for _, b := range blocs {
 			for _, i := range b {
 				if player[i] != player[b[0]] {
-					t.Fatalf("bloc %v is not one player: %v", b, player)
+					t.Fatalf("players = %v, want one for the bloc %v", player, b)
 				}
 			}
 		}
 
 		for coalition := range 1 << len(g.Players) {
-			got := p.Outcome(sides(player, coalition))
+			got := p.Outcome(coalitionChoices(player, coalition))
 			if wins(g, coalition) != (got.Outcome == adopted) {
-				t.Fatalf("%v\n%+v\ncoalition %b of %v: the game says %v, the poll %v", r, p.Voters, coalition, player, wins(g, coalition), got)
+				t.Fatalf("%v\n%+v\ncoalition %b of %v wins = %v, want it to match %v", r, p.Voters, coalition, player, wins(g, coalition), got)
 			}
 		}
 
-		met[r.Method.String()], met[r.Tie.String()] = true, true
-		met[fmt.Sprint("impossible ", decision.OutOfReach(g.Validate()))] = true
+		covered[r.Method.String()], covered[r.Tie.String()] = true, true
+		covered[fmt.Sprint("impossible ", decision.OutOfReach(g.Validate()))] = true
 	}, func() string {
 		for _, m := range []string{majority.String(), unanimity.String(), consent.String(), constituencies.String(),
-			soleCondition.String(), chair.String(),
+			sole.String(), chair.String(),
 			"impossible true", "impossible false"} {
-			if !met[m] {
+			if !covered[m] {
 				return "no game of " + m
 			}
 		}
@@ -106,8 +106,8 @@ func TestPower_MatchesCountOfDecisiveVotes(t *testing.T) {
 	t.Parallel()
 
 	decidertest.Draws(t, 10, func(t *rapid.T) {
-		electors := checkedElectors(t, 6, 1, 2, 3)
-		r := ruleFor(t, electors)
+		electors := drawElectors(t, 6, 1, 2, 3)
+		r := drawRule(t, electors)
 		p := decision.NewPoll(r, electors)
 		var group []int
 
@@ -121,26 +121,22 @@ func TestPower_MatchesCountOfDecisiveVotes(t *testing.T) {
 		if decision.OutOfReach(err) {
 			return
 		}
-
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		_, player := p.Game(group)
-		me, others := 1<<player[group[0]], 0
-		for _, at := range player {
-			others = max(others, at+1)
-		}
+		players, player := p.Contract(group)
+		groupBit := 1 << player[group[0]]
 
 		swings := int64(0)
-		for coalition := range 1 << others {
-			if coalition&me == 0 && p.Outcome(sides(player, coalition)).Outcome != adopted && p.Outcome(sides(player, coalition|me)).Outcome == adopted {
+		for coalition := range 1 << players {
+			if coalition&groupBit == 0 && p.Outcome(coalitionChoices(player, coalition)).Outcome != adopted && p.Outcome(coalitionChoices(player, coalition|groupBit)).Outcome == adopted {
 				swings++
 			}
 		}
 
-		if want := big.NewRat(swings, 1<<(others-1)); index.Banzhaf.Cmp(want) != 0 {
-			t.Fatalf("%v of %+v under %v: power %v, counted %v", group, p.Voters, r, index.Banzhaf, want)
+		if want := big.NewRat(swings, 1<<(players-1)); index.Banzhaf.Cmp(want) != 0 {
+			t.Fatalf("Power(%v) of %+v under %v = %v, want %v", group, p.Voters, r, index.Banzhaf, want)
 		}
 	}, nil)
 }
@@ -148,17 +144,17 @@ func TestPower_MatchesCountOfDecisiveVotes(t *testing.T) {
 func TestPower_ReportsRuleOutOfReach(t *testing.T) {
 	t.Parallel()
 	for _, r := range []*eventv1.Rule{
-		{Method: majority, RequiresFor: []string{"p1"}}, {Method: soleCondition, Holder: "p1"},
+		{Method: majority, RequiresFor: []string{"p1"}}, {Method: sole, Holder: "p1"},
 		{Method: majority, Threshold: votesFor(3)}, {Method: majority, MinMembersFor: 3},
 	} {
-		p := decision.NewPoll(r, []*eventv1.Elector{who("u1"), who("u2"), who("p1", recused)})
+		p := decision.NewPoll(r, []*eventv1.Elector{voter("u1"), voter("u2"), voter("p1", recused)})
 		if _, err := p.Power([]int{0}, nil); !decision.OutOfReach(err) {
-			t.Errorf("%v, p1 stays out: %v", r, err)
+			t.Errorf("Power under %v with p1 recused = %v, want an out-of-reach error", r, err)
 		}
 	}
 
 	if decision.OutOfReach(nil) || decision.OutOfReach(errors.New("another")) {
-		t.Error("another error is taken for a rule out of reach")
+		t.Error("OutOfReach = true for nil or another error, want false")
 	}
 }
 
@@ -168,8 +164,8 @@ func TestAmong_CountsOthersOnlyAsMembers(t *testing.T) {
 	t.Parallel()
 
 	decidertest.Draws(t, 10, func(t *rapid.T) {
-		electors := checkedElectors(t, 7, 1, 2, 3, 5)
-		r := ruleFor(t, electors)
+		electors := drawElectors(t, 7, 1, 2, 3, 5)
+		r := drawRule(t, electors)
 		r.Quorum = nil
 		for _, part := range r.Constituencies {
 			part.MinPresent = 0
@@ -179,35 +175,30 @@ func TestAmong_CountsOthersOnlyAsMembers(t *testing.T) {
 			t.Skip("everyone has to answer")
 		}
 
-		out := map[string]bool{}
+		absent := map[string]bool{}
 		for _, e := range electors {
-			out[e.Participant] = rapid.IntRange(0, 2).Draw(t, "out") == 0
-		}
-
-		kept := decision.NewPoll(r, electors)
-		for i, v := range kept.Voters { // voters left out are absent
-			if out[v.Participant] {
-				electors[i].Present = false
-			}
+			absent[e.Participant] = rapid.IntRange(0, 2).Draw(t, "out") == 0
+			e.Present = !absent[e.Participant]
 		}
 
 		p := decision.NewPoll(r, electors)
-		among := p.Among(func(i int) bool { return !out[p.Voters[i].Participant] })
+		among := p.Among(func(i int) bool { return !absent[p.Voters[i].Participant] })
 		g, _ := among.Game()
 		for coalition := 1; coalition < 1<<len(among.Voters); coalition++ {
 			full := p.Outcome(func(i int) eventv1.Choice {
-				at := among.Index(p.Voters[i].Participant)
-				if at < 0 {
+				index := among.Index(p.Voters[i].Participant)
+				if index < 0 {
 					return none
 				}
-				if coalition>>at&1 == 1 {
+				if coalition>>index&1 == 1 {
 					return yes
 				}
 				return no
 			})
 
 			if wins(g, coalition) != (full.Outcome == adopted) {
-				t.Fatalf("%v\n%+v\nwithout %v, coalition %b of %+v: the game says %v, the vote %v", r, p.Voters, out, coalition, among.Voters, wins(g, coalition), full)
+				t.Fatalf("%v\n%+v\nwithout %v, coalition %b of %+v wins = %v, want it to match %v",
+					r, p.Voters, absent, coalition, among.Voters, wins(g, coalition), full)
 			}
 		}
 	}, nil)

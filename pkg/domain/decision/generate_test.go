@@ -14,8 +14,8 @@ import (
 
 var codes = []string{"user", "family", "professional"}
 
-// checkedElectors draws electors with weights, standings, presence and proxies.
-func checkedElectors(t *rapid.T, most int, weights ...uint64) []*eventv1.Elector {
+// drawElectors draws present voters with constituencies and weights.
+func drawElectors(t *rapid.T, most int, weights ...uint64) []*eventv1.Elector {
 	n := rapid.IntRange(1, most).Draw(t, "voters")
 	var electors []*eventv1.Elector
 	equal := rapid.Bool().Draw(t, "equal")
@@ -31,8 +31,8 @@ func checkedElectors(t *rapid.T, most int, weights ...uint64) []*eventv1.Elector
 	return electors
 }
 
-// troubled makes some electors absent, and gives others a proxy, another standing or a recusal.
-func troubled(t *rapid.T, electors []*eventv1.Elector) {
+// varyElectors makes some electors absent, and gives others a proxy, another standing or a recusal.
+func varyElectors(t *rapid.T, electors []*eventv1.Elector) {
 	for _, e := range electors {
 		switch rapid.IntRange(0, 9).Draw(t, "trouble") {
 		case 0, 1:
@@ -47,7 +47,7 @@ func troubled(t *rapid.T, electors []*eventv1.Elector) {
 	}
 }
 
-func threshold(t *rapid.T, most uint64) *eventv1.Threshold {
+func drawThreshold(t *rapid.T, most uint64) *eventv1.Threshold {
 	switch rapid.IntRange(0, 4).Draw(t, "threshold") {
 	case 0:
 		return votesFor(rapid.Uint64Range(1, max(most, 1)).Draw(t, "votes"))
@@ -62,51 +62,51 @@ func threshold(t *rapid.T, most uint64) *eventv1.Threshold {
 }
 
 var (
-	bases = rapid.SampledFrom([]eventv1.Base{0, cast, present, members})
-	ties3 = rapid.SampledFrom([]eventv1.Tie{0, statusQuo, chair, deferred})
+	bases    = rapid.SampledFrom([]eventv1.Base{0, cast, present, members})
+	tieRules = rapid.SampledFrom([]eventv1.Tie{0, statusQuo, chair, deferred})
 )
 
-// methods returns every yes/no method of the API, so that property tests cover each.
-func methods() (all []eventv1.Method) {
+// yesNoMethods returns every yes/no method of the API, so that property tests cover each.
+func yesNoMethods() (methods []eventv1.Method) {
 	for number := range eventv1.Method_name {
 		if number != 0 && !decision.AmongOptions(eventv1.Method(number)) { // package options counts these
-			all = append(all, eventv1.Method(number))
+			methods = append(methods, eventv1.Method(number))
 		}
 	}
-	return all
+	return methods
 }
 
-// ruleFor draws a rule that the decider accepts for this electorate.
-func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
+// drawRule draws a rule that the decider accepts for this electorate.
+func drawRule(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 	var ids []string
-	byCode, whole := map[string][]*eventv1.Elector{}, uint64(0)
+	byCode, totalWeight := map[string][]*eventv1.Elector{}, uint64(0)
 	for _, e := range electors {
 		if decision.Binding(e.Standing) {
 			ids = append(ids, e.Participant)
 			byCode[e.Constituency] = append(byCode[e.Constituency], e)
-			whole += e.Weight
+			totalWeight += e.Weight
 		}
 	}
 
 	if len(ids) == 0 {
-		t.Skip("nobody votes")
+		t.Skip("no elector has a vote")
 	}
 
-	anyone := rapid.SampledFrom(ids)
+	anyVoter := rapid.SampledFrom(ids)
 	r := &eventv1.Rule{
 		Base: bases.Draw(t, "base"),
 		Method: rapid.SampledFrom([]eventv1.Method{
-			majority, majority, constituencies, constituencies, unanimity, consent, consensus, soleCondition,
+			majority, majority, constituencies, constituencies, unanimity, consent, consensus, sole,
 		}).Draw(t, "method"),
 	}
 
 	switch r.Method {
-	case soleCondition:
-		r.Holder = anyone.Draw(t, "holder")
+	case sole:
+		r.Holder = anyVoter.Draw(t, "holder")
 	case majority, constituencies:
-		r.Threshold = threshold(t, whole)
-		if r.Tie = ties3.Draw(t, "tie"); r.Tie == chair {
-			r.Chair = anyone.Draw(t, "chair")
+		r.Threshold = drawThreshold(t, totalWeight)
+		if r.Tie = tieRules.Draw(t, "tie"); r.Tie == chair {
+			r.Chair = anyVoter.Draw(t, "chair")
 		}
 	}
 
@@ -125,13 +125,13 @@ func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 			}
 
 			if len(part.Of) == 0 {
-				t.Skip("a condition about nobody")
+				t.Skip("a condition without voters")
 			}
 			if rapid.IntRange(0, 5).Draw(t, "twice") == 0 {
 				part.Of = append(part.Of, part.Of[0])
 			}
 
-			part.Threshold = threshold(t, weight)
+			part.Threshold = drawThreshold(t, weight)
 			if rapid.IntRange(0, 3).Draw(t, "demanding") == 0 {
 				part.MinPresent = uint32(rapid.IntRange(1, heads).Draw(t, "min_present"))
 			}
@@ -147,21 +147,21 @@ func ruleFor(t *rapid.T, electors []*eventv1.Elector) *eventv1.Rule {
 		r.Quorum = &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: rapid.Uint32Range(1, 3).Draw(t, "num"), Denominator: 3}}
 	case 2:
 		r.Quorum = &eventv1.Quorum{Constituencies: map[string]uint32{}}
-		for code, of := range byCode {
-			r.Quorum.Constituencies[code] = uint32(rapid.IntRange(1, len(of)).Draw(t, "count"))
+		for code, electorsOfCode := range byCode {
+			r.Quorum.Constituencies[code] = uint32(rapid.IntRange(1, len(electorsOfCode)).Draw(t, "count"))
 		}
 	}
 
 	if rapid.IntRange(0, 3).Draw(t, "names") == 0 {
-		r.Veto = some(t, ids)
-		r.RequiresFor = some(t, ids)
+		r.Veto = drawSubset(t, ids)
+		r.RequiresFor = drawSubset(t, ids)
 		r.MinMembersFor = uint32(rapid.IntRange(0, len(ids)).Draw(t, "min_members"))
 	}
 
 	return r
 }
 
-func some(t *rapid.T, ids []string) []string {
+func drawSubset(t *rapid.T, ids []string) []string {
 	var list []string
 	for _, id := range ids {
 		if rapid.IntRange(0, 3).Draw(t, "named") == 0 {
@@ -176,30 +176,30 @@ func some(t *rapid.T, ids []string) []string {
 	return list
 }
 
-// ballots draws a ballot, or none, for everyone who may cast one.
-func ballots(t *rapid.T, electors []*eventv1.Elector) map[string]eventv1.Choice {
-	b := map[string]eventv1.Choice{}
+// drawBallots draws a ballot, or none, for everyone who may cast one.
+func drawBallots(t *rapid.T, electors []*eventv1.Elector) map[string]eventv1.Choice {
+	choices := map[string]eventv1.Choice{}
 	for _, e := range electors {
-		if decision.Binding(e.Standing) && !e.Recused && there(electors, e) {
+		if decision.Binding(e.Standing) && !e.Recused && isRepresented(electors, e) {
 			if c := rapid.SampledFrom([]eventv1.Choice{yes, yes, yes, no, no, abstain, none}).Draw(t, "ballot"); c != none {
-				b[e.Participant] = c
+				choices[e.Participant] = c
 			}
 		}
 	}
 
-	return b
+	return choices
 }
 
-// chosen returns the ballots by index of the poll's voters.
-func chosen(p *decision.Poll, b map[string]eventv1.Choice) func(i int) eventv1.Choice {
-	return func(i int) eventv1.Choice { return b[p.Voters[i].Participant] }
+// choiceFunc returns the ballots by index of the poll's voters.
+func choiceFunc(p *decision.Poll, choices map[string]eventv1.Choice) func(i int) eventv1.Choice {
+	return func(i int) eventv1.Choice { return choices[p.Voters[i].Participant] }
 }
 
-// totals returns the ballots as the reported totals of a secret vote.
-func totals(p *decision.Poll, b map[string]eventv1.Choice) *eventv1.TallyReported {
+// reportedTotals returns the ballots as the reported totals of a secret vote.
+func reportedTotals(p *decision.Poll, choices map[string]eventv1.Choice) *eventv1.TallyReported {
 	r := &eventv1.TallyReported{Total: &eventv1.Tally{}, ByConstituency: map[string]*eventv1.Tally{}}
 	for _, v := range p.Voters {
-		c := b[v.Participant]
+		c := choices[v.Participant]
 		if c == none {
 			continue
 		}
@@ -224,13 +224,13 @@ func totals(p *decision.Poll, b map[string]eventv1.Choice) *eventv1.TallyReporte
 	return r
 }
 
-// party draws some of the voters who cast a ballot.
-func party(t *rapid.T, p *decision.Poll, b map[string]eventv1.Choice, most int) []int {
-	var who []int
+// drawParty draws some of the voters who cast a ballot.
+func drawParty(t *rapid.T, p *decision.Poll, choices map[string]eventv1.Choice, most int) []int {
+	var party []int
 	for i, v := range p.Voters {
-		if b[v.Participant] != none && rapid.Bool().Draw(t, "in") && len(who) < most {
-			who = append(who, i)
+		if choices[v.Participant] != none && rapid.Bool().Draw(t, "in") && len(party) < most {
+			party = append(party, i)
 		}
 	}
-	return slices.Clip(who)
+	return slices.Clip(party)
 }

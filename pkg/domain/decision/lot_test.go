@@ -21,28 +21,28 @@ const seed = "f3Zk0"
 // lotOnDays is a vote on three days in which a lot decides a tie.
 func lotOnDays() (*commandv1.WriteCharter, *eventv1.CharterWritten) {
 	rule := &eventv1.Rule{Method: byOne, Tie: eventv1.Tie_TIE_LOT}
-	asked, written := days(rule), amongDays(rule)
-	asked.Lot, asked.LotHash = words, options.SeedHash(seed)
-	written.Lot, written.LotHash = sealed, asked.LotHash
-	return asked, written
+	command, written := writeDaysCharter(rule), daysCharter(rule)
+	command.Lot, command.LotHash = words, options.SeedHash(seed)
+	written.Lot, written.LotHash = sealed, command.LotHash
+	return command, written
 }
 
 func TestDrawLot_RequiresTheCommittedSeed(t *testing.T) {
 	t.Parallel()
 
-	asked, written := lotOnDays()
-	given(t).When(asked).Then(written)
-	opened := open(all("u1", "u2")...)
+	command, written := lotOnDays()
+	given(t).When(command).Then(written)
+	opened := open(voters("u1", "u2")...)
 	opened.LotHash = written.LotHash
 	begun := given(t, written)
-	level := begun.Given(opened, picks("u1", "sat"), picks("u2", "mon"))
-	undecidedYet := &eventv1.VotingClosed{Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, Tied: []string{"sat", "mon"}}
-	level.When(end).Then(undecidedYet)
-	level.When(&commandv1.DrawLot{Seed: seed}).Then() // no draw while voting is open
+	tied := begun.Given(opened, selects("u1", "sat"), selects("u2", "mon"))
+	closedTied := &eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Tied: []string{"sat", "mon"}}
+	tied.When(closeVoting).Then(closedTied)
+	tied.When(&commandv1.DrawLot{Seed: seed}).Then() // no draw while voting is open
 
 	first := options.Drawn(seed, []string{"sat", "mon"})[0]
 	drawn := &eventv1.LotDrawn{Seed: seed, Winners: []string{first}}
-	closed := level.Given(undecidedYet)
+	closed := tied.Given(closedTied)
 	closed.When(&commandv1.DrawLot{Seed: seed}).Then(drawn)
 	closed.When(&commandv1.DrawLot{Seed: "another"}).Refused("decision/lot-seed")
 
@@ -52,11 +52,11 @@ func TestDrawLot_RequiresTheCommittedSeed(t *testing.T) {
 
 	s := closed.Given(drawn).State()
 	if s.Outcome != adopted || len(s.Winners) != 1 || s.Winners[0] != first || len(s.Tied) != 0 || len(s.Lot.Among) != 2 || s.Lot.Seq == 0 {
-		t.Errorf("%v, won %v, level %v, %+v", s.Outcome, s.Winners, s.Tied, s.Lot)
+		t.Errorf("got %v, winners %v, tied %v and the lot %+v, want %s adopted by lot", s.Outcome, s.Winners, s.Tied, s.Lot, first)
 	}
 
 	// Without a tie.
-	level.Given(picks("u2", "sat"), &eventv1.VotingClosed{
+	tied.Given(selects("u2", "sat"), &eventv1.VotingClosed{
 		Outcome: adopted, Winners: []string{"sat"},
 	}).When(&commandv1.DrawLot{Seed: seed}).Then()
 }
@@ -65,8 +65,8 @@ func TestImportedMinutesStateLotsDrawnByHand(t *testing.T) {
 	t.Parallel()
 	_, written := lotOnDays()
 	written.Lot, written.LotHash = nil, nil
-	closed := given(t, written).Given(decidertest.By(importer, open(all("u1", "u2")...)), picks("u1", "sat"), picks("u2", "mon"),
-		&eventv1.VotingClosed{Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, Tied: []string{"sat", "mon"}})
+	closed := given(t, written).Given(decidertest.By(importer, open(voters("u1", "u2")...)), selects("u1", "sat"), selects("u2", "mon"),
+		&eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Tied: []string{"sat", "mon"}})
 	closed.When(&commandv1.DrawLot{Drawn: []string{"mon"}}).Then(&eventv1.LotDrawn{Winners: []string{"mon"}})
 	closed.When(&commandv1.DrawLot{Drawn: []string{"sun"}}).Refused("decision/lot-among-others")
 	closed.When(&commandv1.DrawLot{Drawn: []string{"sat", "mon"}}).Refused("decision/lot-among-others")
@@ -80,27 +80,27 @@ func TestDrawLot_KeepsOptionsAlreadyWon(t *testing.T) {
 	_, written := lotOnDays()
 	written.Charter.Rule.Method, written.Charter.Rule.Places = approval, 2
 	written.Charter.Secret, written.Charter.Boxed = true, true
-	s := given(t, written, &eventv1.VotingOpened{Electors: all(eleven...), Box: box, LotHash: written.LotHash})
+	s := given(t, written, &eventv1.VotingOpened{Electors: voters(eleven...), Box: box, LotHash: written.LotHash})
 
 	// With six ballots the figures are published, with two they are not.
-	for _, among := range [][]string{eleven[:2], eleven[:6]} {
+	for _, people := range [][]string{eleven[:2], eleven[:6]} {
 		var ballots []decision.SecretBallot
-		for i, who := range among {
-			chosen := picks(who, "sat", []string{"sun", "mon"}[i%2])
+		for i, who := range people {
+			chosen := selects(who, "sat", []string{"sun", "mon"}[i%2])
 			if i > 3 { // otherwise the result would be nearly unanimous and its figures would not be published
 				chosen.Selection.Marks = chosen.Selection.Marks[1:]
 			}
 			ballots = append(ballots, decision.SecretBallot{Participant: who, Selection: chosen.Selection, InPerson: true, Receipt: []byte("r-" + who)})
 		}
 
-		closed := &eventv1.VotingClosed{Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, Winners: []string{"sat"}, Tied: []string{"sun", "mon"},
-			Box: &eventv1.BoxOpened{Telling: outcome, Receipts: receipts(among)}}
-		if len(among) >= decision.FewestInSecret {
-			closed.Box.Telling, closed.Box.TookPart = allTotals, among
+		closed := &eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Winners: []string{"sat"}, Tied: []string{"sun", "mon"},
+			Box: &eventv1.BoxOpened{Telling: outcomeOnly, Receipts: receipts(people)}}
+		if len(people) >= decision.FewestInSecret {
+			closed.Box.Telling, closed.Box.TookPart = allTotals, people
 			closed.Box.Options = []*eventv1.OptionFigure{{Option: "sat", Votes: 4}, {Option: "sun", Votes: 3}, {Option: "mon", Votes: 3}, {Option: "none"}}
 		}
 
-		s.When(counting(s, ballots...)).Then(closed)
+		s.When(closeWithBallots(s, ballots...)).Then(closed)
 		s.Given(closed).When(&commandv1.DrawLot{Seed: seed}).Then(&eventv1.LotDrawn{Seed: seed, Winners: []string{"sat", options.Drawn(seed, []string{"sun", "mon"})[0]}})
 	}
 }
@@ -112,15 +112,15 @@ func TestCorrectionKeepsLotOfSecretVote(t *testing.T) {
 	_, written := lotOnDays()
 	written.Charter.Secret, written.Charter.Boxed = true, true
 	drawn := options.Drawn(seed, []string{"sat", "mon"})[0]
-	done := given(t, written, &eventv1.VotingOpened{Electors: all(eleven...), Box: box, LotHash: written.LotHash},
-		&eventv1.VotingClosed{Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, Tied: []string{"sat", "mon"}, Box: &eventv1.BoxOpened{Telling: outcome}},
+	done := given(t, written, &eventv1.VotingOpened{Electors: voters(eleven...), Box: box, LotHash: written.LotHash},
+		&eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Tied: []string{"sat", "mon"}, Box: &eventv1.BoxOpened{Telling: outcomeOnly}},
 		&eventv1.LotDrawn{Seed: seed, Winners: []string{drawn}})
 
 	// As a corrected minutes file does.
 	correct := func(stated eventv1.Outcome, winners ...string) *commandv1.Command {
-		rule := days(&eventv1.Rule{Method: byOne})
+		rule := writeDaysCharter(&eventv1.Rule{Method: byOne})
 		rule.Charter.Secret = true
-		return decidertest.Asked(importer, &commandv1.CorrectDecision{Reason: words, Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Asked(importer, rule), decidertest.Asked(importer, openWith(all(eleven...)...)),
+		return decidertest.Asked(importer, &commandv1.CorrectDecision{Reason: words, Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Asked(importer, rule), decidertest.Asked(importer, openWith(voters(eleven...)...)),
 			decidertest.Asked(importer, &commandv1.ReportTally{Tally: &eventv1.TallyReported{TookPart: eleven}}), decidertest.Asked(importer, &commandv1.CloseVoting{Stated: stated, Winners: winners})}})
 	}
 
@@ -128,7 +128,7 @@ func TestCorrectionKeepsLotOfSecretVote(t *testing.T) {
 	done.When(correct(adopted, "sun")).Refused("decision/secret-as-counted")
 
 	if _, err := decision.Decide(done.State(), correct(adopted, drawn), roll, decidertest.Now); err != nil {
-		t.Errorf("what came out cannot be written down: %v", err)
+		t.Errorf("correction that states the drawn result = %v, want it accepted", err)
 	}
 }
 
@@ -138,62 +138,62 @@ func tiedByLot(t *testing.T, opener *eventv1.Actor) decidertest.Scenario[decisio
 
 	written := charter(&eventv1.Rule{Method: majority, Tie: eventv1.Tie_TIE_LOT})
 	written.Lot, written.LotHash, written.Charter.Due = sealed, options.SeedHash(seed), "2030-01-01"
-	opened := open(all("u1", "u2", "p1", "p2")...)
+	opened := open(voters("u1", "u2", "p1", "p2")...)
 	opened.LotHash = written.LotHash
 	voting := given(t, written).Given(
 		decidertest.By(opener, opened), ballot("u1", yes), ballot("u2", yes), ballot("p1", no), ballot("p2", no),
 	)
 	closed := &eventv1.VotingClosed{
-		Outcome: undecided, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED,
+		Outcome: undecided, Reason: tieDeferred,
 		Tally: &eventv1.Tally{For: 2, Against: 2},
 	}
-	voting.When(end).Then(closed)
+	voting.When(closeVoting).Then(closed)
 
 	return voting.Given(closed)
 }
 
-// smallest draws again as the pages explain it: of the SHA-256 of "seed option", the smallest wins.
-func smallest(seed string, among ...string) string {
-	return slices.MinFunc(among, func(a, b string) int {
-		x, y := sha256.Sum256([]byte(seed+" "+a)), sha256.Sum256([]byte(seed+" "+b))
-		return bytes.Compare(x[:], y[:])
+// winnerByHash draws again as the pages explain it: of the SHA-256 of "seed option", the smallest wins.
+func winnerByHash(seed string, people ...string) string {
+	return slices.MinFunc(people, func(a, b string) int {
+		hashA, hashB := sha256.Sum256([]byte(seed+" "+a)), sha256.Sum256([]byte(seed+" "+b))
+		return bytes.Compare(hashA[:], hashB[:])
 	})
 }
 
 func TestDrawLot_DecidesBetweenYesAndNo(t *testing.T) {
 	t.Parallel()
 
-	level := tiedByLot(t, lead)
-	if s := level.State(); !s.AwaitsLot() || s.Undecided() != "lot_awaited" {
-		t.Errorf("no lot is awaited: %s", s.Undecided())
+	tied := tiedByLot(t, facilitatorActor)
+	if s := tied.State(); !s.AwaitsLot() || s.Undecided() != "lot_awaited" {
+		t.Errorf("Undecided = %s, want lot_awaited", s.Undecided())
 	}
 
-	level.When(&commandv1.DrawLot{Seed: "another"}).Refused("decision/lot-seed")
-	level.When(&commandv1.DrawLot{Drawn: []string{"for"}}).Refused("decision/lot-seed")
+	tied.When(&commandv1.DrawLot{Seed: "another"}).Refused("decision/lot-seed")
+	tied.When(&commandv1.DrawLot{Drawn: []string{"for"}}).Refused("decision/lot-seed")
 
 	events, err := decision.Decide(
-		level.State(), decidertest.Command(&commandv1.DrawLot{Seed: seed}), roll, decidertest.Now,
+		tied.State(), decidertest.Command(&commandv1.DrawLot{Seed: seed}), roll, decidertest.Now,
 	)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	closed := events[0].GetVotingClosed()
-	if closed.GetLot().GetSeed() != seed || !slices.Equal(closed.Lot.Winners, []string{smallest(seed, "for", "against")}) {
-		t.Fatalf("%v", events)
+	if closed.GetLot().GetSeed() != seed || !slices.Equal(closed.Lot.Winners, []string{winnerByHash(seed, "for", "against")}) {
+		t.Fatalf("DrawLot = %v, want a close with the seed and the winner by hash", events)
 	}
 
-	level.Given(closed).When(&commandv1.DrawLot{Seed: seed}).Then()
+	tied.Given(closed).When(&commandv1.DrawLot{Seed: seed}).Then()
 }
 
 // Both results occur, and programs that do not know the field `lot` read the same outcome.
 func TestDrawLot_ClosesTheVoteAgain(t *testing.T) {
 	t.Parallel()
 
-	level := tiedByLot(t, importer)
+	tied := tiedByLot(t, importer)
 	for drawn, want := range map[string]eventv1.Outcome{"for": adopted, "against": rejected} {
 		events, err := decision.Decide(
-			level.State(), decidertest.Asked(importer, &commandv1.DrawLot{Drawn: []string{drawn}}), roll, decidertest.Now,
+			tied.State(), decidertest.Asked(importer, &commandv1.DrawLot{Drawn: []string{drawn}}), roll, decidertest.Now,
 		)
 		if err != nil {
 			t.Fatal(err)
@@ -202,24 +202,24 @@ func TestDrawLot_ClosesTheVoteAgain(t *testing.T) {
 		// Only an adopted decision has a day by which it is due.
 		if closed := events[0].GetVotingClosed(); closed.GetOutcome() != want || closed.Tally.GetFor() != 2 ||
 			len(events) != map[string]int{"for": 2, "against": 1}[drawn] {
-			t.Errorf("%s: %v", drawn, events)
+			t.Errorf("DrawLot for %s = %v, want %v with the same tally, and a due date if adopted", drawn, events, want)
 		}
 
-		without := proto.CloneOf(events[0])
-		without.GetVotingClosed().Lot = nil
-		for name, e := range map[string]*eventv1.Event{"knows lots": events[0], "does not": without} {
-			s := level.State().Clone()
+		withoutLot := proto.CloneOf(events[0])
+		withoutLot.GetVotingClosed().Lot = nil
+		for name, e := range map[string]*eventv1.Event{"knows lots": events[0], "does not": withoutLot} {
+			s := tied.State().Clone()
 			at := s.ClosedAt
 			decision.Evolve(s, decider.Fact{Seq: 99, Event: e})
 			if s.Outcome != want || s.Final() != want || s.OutcomeReason != eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT ||
 				!s.ClosedAt.Equal(at) || s.AwaitsLot() {
-				t.Errorf("%s, a program that %s: %v %v, closed at %v", drawn, name, s.Outcome, s.OutcomeReason, s.ClosedAt)
+				t.Errorf("%s, a program that %s: got %v, %v at %v, want %v by lot at %v", drawn, name, s.Outcome, s.OutcomeReason, s.ClosedAt, want, at)
 			}
 		}
 	}
 
 	for _, drawn := range [][]string{{"abstain"}, {"for", "against"}} {
-		level.When(decidertest.Asked(importer, &commandv1.DrawLot{Drawn: drawn})).Refused("decision/lot-among-others")
+		tied.When(decidertest.Asked(importer, &commandv1.DrawLot{Drawn: drawn})).Refused("decision/lot-among-others")
 	}
 }
 
@@ -232,8 +232,8 @@ func TestStandingRuleCannotHaveALot(t *testing.T) {
 // After a lot, a corrected ballot that would end the tie cannot change the result.
 func TestLotStaysWhenABallotIsClaimed(t *testing.T) {
 	t.Parallel()
-	done := tiedByLot(t, lead).Given(&eventv1.VotingClosed{Outcome: rejected,
+	done := tiedByLot(t, facilitatorActor).Given(&eventv1.VotingClosed{Outcome: rejected,
 		Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
 		Tally:  &eventv1.Tally{For: 2, Against: 2}, Lot: &eventv1.LotDrawn{Seed: seed, Winners: []string{"against"}}})
-	done.When(seated("p1", claims("p1", yes))).Refused("decision/outcome-by-lot")
+	done.When(asParticipant("p1", claimBallot("p1", yes))).Refused("decision/outcome-by-lot")
 }

@@ -2,6 +2,7 @@ package decision_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -28,31 +29,31 @@ import (
 
 // machine is the decision and the state of the model.
 type machine struct {
-	state    *decision.State
-	log      [][]byte // the bytes of every commit
-	phase    decision.Phase
-	charter  *eventv1.Charter
-	atOpen   []*eventv1.Elector // with the presence at the opening
-	now      []*eventv1.Elector // with the current presence
-	ballots  map[string]eventv1.Choice
-	settled  map[string]bool // settled objections, until the next ballot of the objector
-	raised   map[string]bool // objections raised without a ballot and not answered
-	objected bool            // an act about an objection was recorded in this round
-	reworded bool
-	asked    int // consent rounds
-	putOff   bool
-	closes   int
-	outcome  eventv1.Outcome
-	disputed bool
+	state         *decision.State
+	log           [][]byte // the bytes of every commit
+	phase         decision.Phase
+	charter       *eventv1.Charter
+	atOpen        []*eventv1.Elector // with the presence at the opening
+	electors      []*eventv1.Elector // with the current presence
+	ballots       map[string]eventv1.Choice
+	settled       map[string]bool // settled objections, until the next ballot of the objector
+	raised        map[string]bool // objections raised without a ballot and not answered
+	objected      bool            // an act about an objection was recorded in this round
+	reworded      bool
+	consentRounds int // consent rounds
+	putOff        bool
+	closes        int
+	outcome       eventv1.Outcome
+	disputed      bool
 }
 
-// void resets the model, as a correction resets the decision.
-func (m *machine) void(phase decision.Phase) {
+// reset resets the model, as a correction resets the decision.
+func (m *machine) reset(phase decision.Phase) {
 	*m = machine{state: m.state, log: m.log, phase: phase, ballots: map[string]eventv1.Choice{}, settled: map[string]bool{}, raised: map[string]bool{}}
 }
 
-// ask decides a command and folds its events after encoding them. It reports whether the command was accepted.
-func (m *machine) ask(t *rapid.T, body proto.Message) bool {
+// execute decides a command and folds its events after encoding them. It reports whether the command was accepted.
+func (m *machine) execute(t *rapid.T, body proto.Message) bool {
 	cmd := decidertest.Command(body)
 	before := m.replay(t)
 	events, err := decision.Decide(m.state, cmd, roll, decidertest.Now)
@@ -63,7 +64,7 @@ func (m *machine) ask(t *rapid.T, body proto.Message) bool {
 
 	if err != nil {
 		if decider.CodeOf(err) == "" || len(events) > 0 {
-			t.Fatalf("refused with %v, and gives %v", err, events)
+			t.Fatalf("got the error %v and the events %v, want a refusal with a code and no event", err, events)
 		}
 		return false
 	}
@@ -100,28 +101,27 @@ func (m *machine) replay(t *rapid.T) *decision.State {
 	return s
 }
 
-// want compares whether a command was accepted with the model.
-func want(t *rapid.T, what string, got, want bool) {
+// wantAccepted compares whether a command was accepted with the model.
+func wantAccepted(t *rapid.T, what string, got, want bool) {
 	if got != want {
-		t.Fatalf("%s accepted: %v, the model says %v", what, got, want)
+		t.Fatalf("%s: accepted = %v, want %v", what, got, want)
 	}
 }
 
 func (m *machine) pose(t *rapid.T) {
-	if ok := m.ask(t, pose); ok {
-		want(t, "a question", true, m.phase == decision.Unknown || m.phase == decision.Struck)
-		m.void(decision.Posed)
-	} else {
-		want(t, "a question", false, m.phase == decision.Unknown || m.phase == decision.Struck)
+	ok := m.execute(t, pose)
+	wantAccepted(t, "a question", ok, m.phase == decision.Unknown || m.phase == decision.Struck)
+	if ok {
+		m.reset(decision.Posed)
 	}
 }
 
-// write writes a charter; a later opening draws its electors from table.
+// write writes a charter; a later opening draws its electors with drawTable.
 func (m *machine) write(t *rapid.T) {
 	c := &eventv1.Charter{Secret: rapid.SampledFrom([]bool{false, false, false, false, false, false, true}).Draw(t, "secret")}
 	switch rapid.SampledFrom([]string{"any", "any", "any", "simple", "simple", "consent", "consent", "consent", "none"}).Draw(t, "rule") {
 	case "any":
-		c.Rule = ruleFor(t, table(t))
+		c.Rule = drawRule(t, drawTable(t))
 		c.Rule.Veto, c.Rule.RequiresFor = nil, nil
 	case "simple":
 		c.Rule = simple
@@ -129,17 +129,17 @@ func (m *machine) write(t *rapid.T) {
 		c.Rule = byConsent
 	}
 
-	ok := m.ask(t, &commandv1.WriteCharter{Charter: c})
-	want(t, "a charter", ok, m.phase == decision.Posed && !(c.Secret && c.Rule.GetMethod() == soleCondition))
+	ok := m.execute(t, &commandv1.WriteCharter{Charter: c})
+	wantAccepted(t, "a charter", ok, m.phase == decision.Posed && !(c.Secret && c.Rule.GetMethod() == sole))
 
 	if ok {
 		m.charter = c
 	}
 }
 
-// table returns three users, a family member and two professionals.
-func table(t *rapid.T) []*eventv1.Elector {
-	electors := all("u1", "u2", "u3", "f1", "p1", "p2")
+// drawTable draws three users, a family member and two professionals.
+func drawTable(t *rapid.T) []*eventv1.Elector {
+	electors := voters("u1", "u2", "u3", "f1", "p1", "p2")
 	if rapid.Bool().Draw(t, "weighted") {
 		for _, e := range electors {
 			e.Weight = rapid.Uint64Range(1, 3).Draw(t, "weight")
@@ -153,7 +153,7 @@ func (m *machine) open(t *rapid.T) {
 		m.write(t)
 	}
 
-	electors := table(t)
+	electors := drawTable(t)
 	for _, e := range electors {
 		switch rapid.SampledFrom([]string{"", "", "", "", "", "", "away", "advises", "recused"}).Draw(t, "trouble") {
 		case "away":
@@ -165,21 +165,21 @@ func (m *machine) open(t *rapid.T) {
 		}
 	}
 
-	if !m.ask(t, openWith(electors...)) {
+	if !m.execute(t, openWith(electors...)) {
 		return // the rule may be out of reach of these electors, which has its own test
 	}
 
-	want(t, "an opening", true, m.phase == decision.Posed)
+	wantAccepted(t, "an opening", true, m.phase == decision.Posed)
 	m.phase = decision.Open
-	m.asked = b2i(m.byObjection())
+	m.consentRounds = oneIf(m.byObjection())
 	for _, e := range electors {
-		m.atOpen, m.now = append(m.atOpen, proto.CloneOf(e)), append(m.now, proto.CloneOf(e))
+		m.atOpen, m.electors = append(m.atOpen, proto.CloneOf(e)), append(m.electors, proto.CloneOf(e))
 	}
 }
 
 // mayVote implements INV-12.
 func (m *machine) mayVote(id string) bool {
-	for _, e := range m.now {
+	for _, e := range m.electors {
 		if e.Participant == id {
 			return decision.Binding(e.Standing) && !e.Recused && e.Present
 		}
@@ -188,15 +188,15 @@ func (m *machine) mayVote(id string) bool {
 }
 
 func (m *machine) cast(t *rapid.T) {
-	c, fine := castFor(), true
+	c, allMayVote := castFor(), true
 	for range rapid.SampledFrom([]int{1, 1, 1, 2, 4}).Draw(t, "ballots") {
 		b := ballot(rapid.SampledFrom([]string{"u1", "u2", "u3", "f1", "p1", "p2", "u1", "u2", "u3", "f1", "p1", "p2", "u9"}).Draw(t, "whose"), rapid.SampledFrom([]eventv1.Choice{yes, no, abstain}).Draw(t, "choice"))
 		c.Ballots = append(c.Ballots, b)
-		fine = fine && m.mayVote(b.Participant)
+		allMayVote = allMayVote && m.mayVote(b.Participant)
 	}
 
-	ok := m.ask(t, c)
-	want(t, "ballots", ok, m.phase == decision.Open && !m.charter.GetSecret() && !m.reworded && fine)
+	ok := m.execute(t, c)
+	wantAccepted(t, "ballots", ok, m.phase == decision.Open && !m.charter.GetSecret() && !m.reworded && allMayVote)
 
 	if ok {
 		for _, b := range c.Ballots {
@@ -207,7 +207,7 @@ func (m *machine) cast(t *rapid.T) {
 	}
 }
 
-func b2i(b bool) int {
+func oneIf(b bool) int {
 	if b {
 		return 1
 	}
@@ -219,41 +219,41 @@ func (m *machine) byObjection() bool {
 }
 
 // objections reports whether objections are open, and whether there were any in this round.
-func (m *machine) objections() (stand, were bool) {
-	were = m.objected
-	for _, e := range m.now {
+func (m *machine) objections() (open, raisedInRound bool) {
+	raisedInRound = m.objected
+	for _, e := range m.electors {
 		if id := e.Participant; decision.Binding(e.Standing) && !e.Recused {
-			stand = stand || m.ballots[id] == no && !m.settled[id] || m.raised[id]
-			were = were || m.ballots[id] == no
+			open = open || m.ballots[id] == no && !m.settled[id] || m.raised[id]
+			raisedInRound = raisedInRound || m.ballots[id] == no
 		}
 	}
 
-	return stand, were
+	return open, raisedInRound
 }
 
 func (m *machine) round(t *rapid.T) {
 	r := rapid.SampledFrom([]eventv1.Round{toPresent, toClarify, toReact, toAmend, toAmend, toConsent, toConsent, toConsent, toConsent}).Draw(t, "round")
-	stand, were := m.objections()
-	ok := m.ask(t, begin(r))
-	may := m.phase == decision.Posed && r != toConsent
+	open, raisedInRound := m.objections()
+	ok := m.execute(t, beginRound(r))
+	allowed := m.phase == decision.Posed && r != toConsent
 
 	if m.phase == decision.Open {
-		may = r == toAmend && were || r == toConsent && (m.reworded || !stand)
+		allowed = r == toAmend && raisedInRound || r == toConsent && (m.reworded || !open)
 	}
 
-	want(t, "a round", ok, m.byObjection() && may)
+	wantAccepted(t, "a round", ok, m.byObjection() && allowed)
 	if ok && r == toConsent {
-		m.asked++
+		m.consentRounds++
 		m.ballots, m.settled, m.raised, m.objected, m.reworded = map[string]eventv1.Choice{}, map[string]bool{}, map[string]bool{}, false, false
 	}
 }
 
 func (m *machine) amend(t *rapid.T) {
-	whose := rapid.SampledFrom([]string{"", "u1", "p1", "p2"}).Draw(t, "objector")
-	_, were := m.objections()
-	settles := m.phase == decision.Open && m.byObjection() && (m.ballots[whose] == no && !m.settled[whose] || m.raised[whose] && m.votes(whose))
-	ok := m.ask(t, &commandv1.AmendProposal{Text: words, Objector: whose})
-	want(t, "an amendment", ok, m.phase == decision.Posed || m.phase == decision.Open && m.byObjection() && were)
+	objector := rapid.SampledFrom([]string{"", "u1", "p1", "p2"}).Draw(t, "objector")
+	_, raisedInRound := m.objections()
+	settles := m.phase == decision.Open && m.byObjection() && (m.ballots[objector] == no && !m.settled[objector] || m.raised[objector] && m.hasVote(objector))
+	ok := m.execute(t, &commandv1.AmendProposal{Text: words, Objector: objector})
+	wantAccepted(t, "an amendment", ok, m.phase == decision.Posed || m.phase == decision.Open && m.byObjection() && raisedInRound)
 
 	if !ok {
 		return
@@ -261,23 +261,23 @@ func (m *machine) amend(t *rapid.T) {
 
 	m.reworded = m.phase == decision.Open
 	if settles {
-		m.settled[whose], m.raised[whose], m.objected = true, false, true
+		m.settled[objector], m.raised[objector], m.objected = true, false, true
 	}
 }
 
-func (m *machine) votes(id string) bool {
-	return slices.ContainsFunc(m.now, func(e *eventv1.Elector) bool {
+func (m *machine) hasVote(id string) bool {
+	return slices.ContainsFunc(m.electors, func(e *eventv1.Elector) bool {
 		return e.Participant == id && decision.Binding(e.Standing) && !e.Recused
 	})
 }
 
 func (m *machine) move(t *rapid.T) {
 	p := &commandv1.NotePresence{Participant: rapid.SampledFrom([]string{"u1", "u2", "p1", "u9"}).Draw(t, "who"), Present: rapid.Bool().Draw(t, "present")}
-	ok := m.ask(t, p)
-	want(t, "a presence", ok, m.phase == decision.Open && p.Participant != "u9")
+	ok := m.execute(t, p)
+	wantAccepted(t, "a presence", ok, m.phase == decision.Open && p.Participant != "u9")
 
 	if ok {
-		for _, e := range m.now {
+		for _, e := range m.electors {
 			if e.Participant == p.Participant {
 				e.Present = p.Present
 			}
@@ -286,11 +286,11 @@ func (m *machine) move(t *rapid.T) {
 }
 
 func (m *machine) act(t *rapid.T) {
-	a := &eventv1.ActRecorded{Kind: rapid.SampledFrom([]eventv1.ActKind{putOff, raised, raised, integrated, takenBack, dismissed, integrated, takenBack, dismissed, finalAct, reversed, done}).Draw(t, "kind"), By: "d1", Objector: rapid.SampledFrom([]string{"u1", "p1"}).Draw(t, "objector")}
+	a := &eventv1.ActRecorded{Kind: rapid.SampledFrom([]eventv1.ActKind{putOff, raised, raised, integrated, takenBack, dismissed, integrated, takenBack, dismissed, finalAct, reversed, implemented}).Draw(t, "kind"), By: "d1", Objector: rapid.SampledFrom([]string{"u1", "p1"}).Draw(t, "objector")}
 	objection := a.Kind == raised || a.Kind == integrated || a.Kind == takenBack || a.Kind == dismissed
-	ok := m.ask(t, record(a))
+	ok := m.execute(t, record(a))
 	exists := m.phase == decision.Posed || m.phase == decision.Open || m.phase == decision.Closed
-	want(t, "an act", ok, exists && (a.Kind == putOff || objection && m.phase != decision.Posed || m.phase == decision.Closed))
+	wantAccepted(t, "an act", ok, exists && (a.Kind == putOff || objection && m.phase != decision.Posed || m.phase == decision.Closed))
 
 	if ok && m.phase != decision.Closed {
 		m.putOff = m.putOff || a.Kind == putOff
@@ -304,8 +304,8 @@ func (m *machine) act(t *rapid.T) {
 
 func (m *machine) close(t *rapid.T) {
 	before := m.state.Clone()
-	ok := m.ask(t, end)
-	want(t, "a close", ok, m.phase == decision.Open && !m.reworded || m.phase == decision.Closed)
+	ok := m.execute(t, closeVoting)
+	wantAccepted(t, "a close", ok, m.phase == decision.Open && !m.reworded || m.phase == decision.Closed)
 
 	if !ok || m.phase == decision.Closed {
 		return
@@ -313,32 +313,32 @@ func (m *machine) close(t *rapid.T) {
 
 	m.phase = decision.Closed
 	m.closes++
-	m.outcome = m.counted()
+	m.outcome = m.naiveOutcome()
 	m.reorder(t, before)
 }
 
-// counted computes the outcome with the naive count.
-func (m *machine) counted() eventv1.Outcome {
-	standing := map[string]eventv1.Choice{}
+// naiveOutcome computes the outcome with the naive count.
+func (m *machine) naiveOutcome() eventv1.Outcome {
+	counting := map[string]eventv1.Choice{}
 	for id, c := range m.ballots {
-		if standing[id] = c; c == no && m.settled[id] && m.byObjection() {
-			standing[id] = abstain
+		if counting[id] = c; c == no && m.settled[id] && m.byObjection() {
+			counting[id] = abstain
 		}
 	}
 
-	atOpen, now := count{m.charter.GetRule(), m.atOpen, standing}, count{m.charter.GetRule(), m.now, standing}
+	atOpen, atClose := naiveCount{m.charter.GetRule(), m.atOpen, counting}, naiveCount{m.charter.GetRule(), m.electors, counting}
 	if m.putOff || !atOpen.quorum() {
 		return undecided
 	}
 
-	return now.outcome()
+	return atClose.outcome()
 }
 
 // reorder casts the same last ballots in another order, mixed with earlier ones of the same people, and closes the
 // vote.
 func (m *machine) reorder(t *rapid.T, before *decision.State) {
 	var ids []string
-	for _, e := range m.now {
+	for _, e := range m.electors {
 		if m.ballots[e.Participant] != none {
 			ids = append(ids, e.Participant)
 		}
@@ -354,9 +354,9 @@ func (m *machine) reorder(t *rapid.T, before *decision.State) {
 		before.Ballots[id] = b
 	}
 
-	events, err := decision.Decide(before, decidertest.Command(end), roll, decidertest.Now)
+	events, err := decision.Decide(before, decidertest.Command(closeVoting), roll, decidertest.Now)
 	if err != nil || len(events) != 1 {
-		t.Fatalf("closing again: %v, %v", events, err)
+		t.Fatalf("closing again = %v, %v, want one event", events, err)
 	}
 
 	c := &eventv1.Commit{}
@@ -364,58 +364,58 @@ func (m *machine) reorder(t *rapid.T, before *decision.State) {
 		t.Fatal(err)
 	}
 	if diff := decidertest.Differ(c.Events, events); diff != "" {
-		t.Fatalf("the same ballots in another order close otherwise:\n%s", diff)
+		t.Fatalf("close (-original +reordered):\n%s", diff)
 	}
 }
 
 func (m *machine) contest(t *rapid.T) {
-	ok := m.ask(t, &commandv1.ContestMinutes{By: "u1"})
-	want(t, "a contest", ok, m.phase == decision.Closed && !m.disputed)
+	ok := m.execute(t, &commandv1.ContestMinutes{By: "u1"})
+	wantAccepted(t, "a contest", ok, m.phase == decision.Closed && !m.disputed)
 	m.disputed = m.disputed || ok
 }
 
 func (m *machine) settle(t *rapid.T) {
-	ok := m.ask(t, &commandv1.SettleDispute{By: "p1"}) // a proposal, because the actor has no participant
-	want(t, "a proposed settlement", ok, m.disputed)
-	ok = m.ask(t, decidertest.Asked(as("u1"), &commandv1.AnswerSettlement{By: "u1", Agreed: true}))
-	want(t, "a settlement", ok, m.disputed)
+	ok := m.execute(t, &commandv1.SettleDispute{By: "p1"}) // a proposal, because the actor has no participant
+	wantAccepted(t, "a proposed settlement", ok, m.disputed)
+	ok = m.execute(t, asParticipant("u1", &commandv1.AnswerSettlement{By: "u1", Agreed: true}))
+	wantAccepted(t, "a settlement", ok, m.disputed)
 	m.disputed = m.disputed && !ok
 }
 
 func (m *machine) strike(t *rapid.T) {
-	ok := m.ask(t, &commandv1.StrikeDecision{Reason: words})
-	want(t, "a strike", ok, m.phase != decision.Unknown && m.phase != decision.Struck && !m.disputed)
+	ok := m.execute(t, &commandv1.StrikeDecision{Reason: words})
+	wantAccepted(t, "a strike", ok, m.phase != decision.Unknown && m.phase != decision.Struck && !m.disputed)
 	if ok {
-		m.void(decision.Struck)
+		m.reset(decision.Struck)
 	}
 }
 
 // correct poses the question again and sometimes also repeats the vote in the same commit.
 func (m *machine) correct(t *rapid.T) {
 	steps := []*commandv1.Command{decidertest.Command(pose)}
-	whole := rapid.Bool().Draw(t, "whole")
-	if whole {
-		steps = append(steps, decidertest.Command(write(simple)), decidertest.Command(openWith(all("u1", "p1")...)),
-			decidertest.Command(castFor(ballot("u1", yes), ballot("p1", no), ballot("p1", yes))), decidertest.Command(end))
+	withVote := rapid.Bool().Draw(t, "whole")
+	if withVote {
+		steps = append(steps, decidertest.Command(write(simple)), decidertest.Command(openWith(voters("u1", "p1")...)),
+			decidertest.Command(castFor(ballot("u1", yes), ballot("p1", no), ballot("p1", yes))), decidertest.Command(closeVoting))
 	}
 
-	was := m.state.Corrections
-	ok := m.ask(t, &commandv1.CorrectDecision{Steps: steps})
-	want(t, "a correction", ok, m.phase != decision.Unknown)
+	before := m.state.Corrections
+	ok := m.execute(t, &commandv1.CorrectDecision{Steps: steps})
+	wantAccepted(t, "a correction", ok, m.phase != decision.Unknown)
 
 	if !ok {
 		return
 	}
-	if m.state.Corrections != was+1 {
-		t.Fatalf("%d corrections after %d", m.state.Corrections, was)
+	if m.state.Corrections != before+1 {
+		t.Fatalf("Corrections = %d, want %d", m.state.Corrections, before+1)
 	}
 
 	disputed := m.disputed
-	m.void(decision.Posed)
+	m.reset(decision.Posed)
 	m.disputed = disputed
-	if whole {
+	if withVote {
 		m.phase, m.closes, m.outcome, m.charter = decision.Closed, 1, adopted, charter(simple).Charter
-		m.atOpen, m.now = all("u1", "p1"), all("u1", "p1")
+		m.atOpen, m.electors = voters("u1", "p1"), voters("u1", "p1")
 		m.ballots = map[string]eventv1.Choice{"u1": yes, "p1": yes}
 	}
 }
@@ -424,29 +424,24 @@ func (m *machine) correct(t *rapid.T) {
 func (m *machine) check(t *rapid.T) {
 	s := m.state
 	if s.Phase != m.phase || s.Disputed != m.disputed {
-		t.Fatalf("phase %v, disputed %v; the model says %v, %v", s.Phase, s.Disputed, m.phase, m.disputed)
+		t.Fatalf("phase %v, disputed %v; want %v, %v", s.Phase, s.Disputed, m.phase, m.disputed)
 	}
 	if !proto.Equal(s.Charter, m.charter) && !(m.charter == nil && s.Charter == nil) {
-		t.Fatalf("the charter is %v, the model says %v", s.Charter, m.charter)
+		t.Fatalf("the charter is %v, want %v", s.Charter, m.charter)
 	}
-	if s.ConsentRound != m.asked || s.Reworded != m.reworded {
-		t.Fatalf("consent round %d, reworded %v; the model says %d, %v", s.ConsentRound, s.Reworded, m.asked, m.reworded)
+	if s.ConsentRound != m.consentRounds || s.Reworded != m.reworded {
+		t.Fatalf("consent round %d, reworded %v; want %d, %v", s.ConsentRound, s.Reworded, m.consentRounds, m.reworded)
 	}
-	if len(s.Ballots) != len(m.ballots) {
-		t.Fatalf("ballots %v, the model says %v", s.Ballots, m.ballots)
-	}
-
-	for id, c := range m.ballots {
-		if s.Ballots[id].Choice != c {
-			t.Fatalf("ballots %v, the model says %v", s.Ballots, m.ballots)
-		}
+	sameChoice := func(b decision.Ballot, c eventv1.Choice) bool { return b.Choice == c }
+	if !maps.EqualFunc(s.Ballots, m.ballots, sameChoice) {
+		t.Fatalf("ballots %v, want %v", s.Ballots, m.ballots)
 	}
 
-	if !slices.EqualFunc(m.now, s.Electors, func(a, b *eventv1.Elector) bool { return proto.Equal(a, b) }) {
-		t.Fatalf("the electorate is %v, the model says %v", s.Electors, m.now)
+	if !slices.EqualFunc(m.electors, s.Electors, func(a, b *eventv1.Elector) bool { return proto.Equal(a, b) }) {
+		t.Fatalf("the electorate is %v, want %v", s.Electors, m.electors)
 	}
 	if (s.Phase == decision.Closed) != (m.closes == 1) || s.Outcome != m.outcome {
-		t.Fatalf("%d closes, outcome %v; the model says %v", m.closes, s.Outcome, m.outcome)
+		t.Fatalf("%d closes, outcome %v; want %v", m.closes, s.Outcome, m.outcome)
 	}
 }
 
@@ -456,7 +451,7 @@ func TestInvariantsHoldForAnySequenceOfCommands(t *testing.T) {
 	closed := map[eventv1.Outcome]int{}
 	decidertest.Draws(t, 1, func(t *rapid.T) {
 		m := &machine{state: &decision.State{}}
-		m.void(decision.Unknown)
+		m.reset(decision.Unknown)
 
 		t.Repeat(map[string]func(*rapid.T){
 			"": m.check, "pose": m.pose, "write": m.write, "open": m.open, "cast": m.cast, "cast more": m.cast, "cast again": m.cast, "cast on": m.cast, "move": m.move, "round": m.round,
@@ -479,24 +474,24 @@ func TestInvariantsHoldForAnySequenceOfCommands(t *testing.T) {
 func TestInvariantsHoldForAnyOrderOfRounds(t *testing.T) {
 	t.Parallel()
 
-	anew, closed := 0, map[eventv1.Outcome]int{}
+	newRounds, closed := 0, map[eventv1.Outcome]int{}
 	decidertest.Draws(t, 1, func(t *rapid.T) {
 		m := &machine{state: &decision.State{}}
-		m.void(decision.Unknown)
+		m.reset(decision.Unknown)
 		m.pose(t)
 		m.charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: rapid.SampledFrom([]eventv1.Method{consent, consensus}).Draw(t, "method")}}
 
-		electors := all("u1", "u2", "p1")
-		if !m.ask(t, &commandv1.WriteCharter{Charter: m.charter}) || !m.ask(t, openWith(electors...)) {
-			t.Fatal("a vote by consent does not open")
+		electors := voters("u1", "u2", "p1")
+		if !m.execute(t, &commandv1.WriteCharter{Charter: m.charter}) || !m.execute(t, openWith(electors...)) {
+			t.Fatal("a vote by consent was refused, want it open")
 		}
 
-		m.phase, m.asked, m.atOpen, m.now = decision.Open, 1, all("u1", "u2", "p1"), electors
-		everyone := func(t *rapid.T) {
-			for _, e := range m.now {
+		m.phase, m.consentRounds, m.atOpen, m.electors = decision.Open, 1, voters("u1", "u2", "p1"), electors
+		castAll := func(t *rapid.T) {
+			for _, e := range m.electors {
 				if m.phase == decision.Open && !m.reworded && m.mayVote(e.Participant) {
 					b := ballot(e.Participant, rapid.SampledFrom([]eventv1.Choice{yes, yes, yes, no, abstain}).Draw(t, "choice"))
-					want(t, "a ballot", m.ask(t, castFor(b)), true)
+					wantAccepted(t, "a ballot", m.execute(t, castFor(b)), true)
 					m.ballots[b.Participant] = b.Choice
 					delete(m.settled, b.Participant)
 					delete(m.raised, b.Participant)
@@ -505,23 +500,23 @@ func TestInvariantsHoldForAnyOrderOfRounds(t *testing.T) {
 		}
 
 		t.Repeat(map[string]func(*rapid.T){
-			"": m.check, "everyone answers": everyone, "cast": m.cast, "act": m.act, "amend": m.amend, "move": m.move,
+			"": m.check, "everyone answers": castAll, "cast": m.cast, "act": m.act, "amend": m.amend, "move": m.move,
 			"round": func(t *rapid.T) {
-				was := m.asked
+				before := m.consentRounds
 				m.round(t)
-				anew += b2i(m.asked > was)
+				newRounds += oneIf(m.consentRounds > before)
 			},
 			"close": func(t *rapid.T) {
 				if rapid.IntRange(0, 5).Draw(t, "now") == 0 {
-					everyone(t)
+					castAll(t)
 					m.close(t)
 					closed[m.outcome]++
 				}
 			},
 		})
 	}, func() string {
-		if anew < 30 || closed[adopted] < 3 || closed[rejected] < 3 {
-			return fmt.Sprintf("asked anew %d times, closed %v", anew, closed)
+		if newRounds < 30 || closed[adopted] < 3 || closed[rejected] < 3 {
+			return fmt.Sprintf("asked anew %d times, closed %v", newRounds, closed)
 		}
 		return ""
 	})

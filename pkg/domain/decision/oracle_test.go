@@ -2,6 +2,7 @@ package decision_test
 
 import (
 	"math/big"
+	"slices"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -9,15 +10,15 @@ import (
 // A second, naive count, written only from the table in decision-rules.md. It uses fractions for every number and
 // recomputes everything. Tests compare Poll with it.
 
-// count is a vote to be counted: the electors and their choices.
-type count struct {
+// naiveCount is a vote to be counted: the electors and their choices.
+type naiveCount struct {
 	rule     *eventv1.Rule
 	electors []*eventv1.Elector
 	ballots  map[string]eventv1.Choice
 }
 
 // voters returns the electors with a vote who did not recuse themselves.
-func (c count) voters() []*eventv1.Elector {
+func (c naiveCount) voters() []*eventv1.Elector {
 	var v []*eventv1.Elector
 	for _, e := range c.electors {
 		switch e.Standing {
@@ -31,10 +32,10 @@ func (c count) voters() []*eventv1.Elector {
 	return v
 }
 
-// there reports whether an elector is in the room or represented by a person who is.
-func (c count) there(e *eventv1.Elector) bool { return there(c.electors, e) }
+// isRepresented reports whether an elector is in the room or represented by a person who is.
+func (c naiveCount) isRepresented(e *eventv1.Elector) bool { return isRepresented(c.electors, e) }
 
-func there(electors []*eventv1.Elector, e *eventv1.Elector) bool {
+func isRepresented(electors []*eventv1.Elector, e *eventv1.Elector) bool {
 	for _, x := range electors {
 		if e.Proxy != nil && x.Participant == e.Proxy.To {
 			return e.Present || x.Present
@@ -44,59 +45,45 @@ func there(electors []*eventv1.Elector, e *eventv1.Elector) bool {
 }
 
 // weigh adds the weights of the voters who meet all conditions.
-func (c count) weigh(conditions ...func(*eventv1.Elector) bool) *big.Rat {
+func (c naiveCount) weigh(conditions ...func(*eventv1.Elector) bool) *big.Rat {
 	sum := new(big.Rat)
 	for _, e := range c.voters() {
-		if holds(e, conditions) {
+		if meetsAll(e, conditions) {
 			sum.Add(sum, new(big.Rat).SetUint64(e.Weight))
 		}
 	}
 	return sum
 }
 
-func (c count) heads(conditions ...func(*eventv1.Elector) bool) int64 {
+func (c naiveCount) heads(conditions ...func(*eventv1.Elector) bool) int64 {
 	n := int64(0)
 	for _, e := range c.voters() {
-		if holds(e, conditions) {
+		if meetsAll(e, conditions) {
 			n++
 		}
 	}
 	return n
 }
 
-func holds(e *eventv1.Elector, conditions []func(*eventv1.Elector) bool) bool {
-	for _, is := range conditions {
-		if !is(e) {
+func meetsAll(e *eventv1.Elector, conditions []func(*eventv1.Elector) bool) bool {
+	for _, matches := range conditions {
+		if !matches(e) {
 			return false
 		}
 	}
 	return true
 }
 
-func (c count) chose(what eventv1.Choice) func(*eventv1.Elector) bool {
-	return func(e *eventv1.Elector) bool { return c.ballots[e.Participant] == what }
+func (c naiveCount) chose(choice eventv1.Choice) func(*eventv1.Elector) bool {
+	return func(e *eventv1.Elector) bool { return c.ballots[e.Participant] == choice }
 }
 
 func sitsFor(codes ...string) func(*eventv1.Elector) bool {
-	return func(e *eventv1.Elector) bool {
-		for _, code := range codes {
-			if e.Constituency == code {
-				return true
-			}
-		}
-		return len(codes) == 0
-	}
+	return func(e *eventv1.Elector) bool { return len(codes) == 0 || slices.Contains(codes, e.Constituency) }
 }
 
 func named(ids ...string) func(*eventv1.Elector) bool {
-	return func(e *eventv1.Elector) bool {
-		for _, id := range ids {
-			if e.Participant == id {
-				return true
-			}
-		}
-		return false
-	}
+	return func(e *eventv1.Elector) bool { return slices.Contains(ids, e.Participant) }
 }
 
 func ratio(f *eventv1.Fraction) *big.Rat {
@@ -105,19 +92,19 @@ func ratio(f *eventv1.Fraction) *big.Rat {
 
 // quorum reports whether enough voters are present, by head: as a number, as a share, by constituency, and for each
 // condition with a minimum.
-func (c count) quorum() bool {
+func (c naiveCount) quorum() bool {
 	q := c.rule.GetQuorum()
-	here, all := c.heads(c.there), c.heads()
+	presentVoters, allVoters := c.heads(c.isRepresented), c.heads()
 	if q != nil {
-		if here < int64(q.Count) {
+		if presentVoters < int64(q.Count) {
 			return false
 		}
-		if q.Fraction != nil && (all > 0 && big.NewRat(here, all).Cmp(ratio(q.Fraction)) < 0) {
+		if q.Fraction != nil && (allVoters > 0 && big.NewRat(presentVoters, allVoters).Cmp(ratio(q.Fraction)) < 0) {
 			return false
 		}
 
 		for code, n := range q.Constituencies {
-			if c.heads(c.there, sitsFor(code)) < int64(n) {
+			if c.heads(c.isRepresented, sitsFor(code)) < int64(n) {
 				return false
 			}
 		}
@@ -125,7 +112,7 @@ func (c count) quorum() bool {
 
 	if c.rule.GetMethod() == constituencies {
 		for _, part := range c.rule.Constituencies {
-			if c.heads(c.there, sitsFor(part.Of...)) < int64(part.MinPresent) {
+			if c.heads(c.isRepresented, sitsFor(part.Of...)) < int64(part.MinPresent) {
 				return false
 			}
 		}
@@ -135,50 +122,50 @@ func (c count) quorum() bool {
 }
 
 // base returns the weight that a threshold refers to: all members, those present, or the votes cast.
-func (c count) base(b eventv1.Base, codes ...string) *big.Rat {
+func (c naiveCount) base(b eventv1.Base, codes ...string) *big.Rat {
 	switch b {
 	case members:
 		return c.weigh(sitsFor(codes...))
 	case present:
-		return c.weigh(sitsFor(codes...), c.there)
+		return c.weigh(sitsFor(codes...), c.isRepresented)
 	default:
 		return new(big.Rat).Add(c.weigh(sitsFor(codes...), c.chose(yes)), c.weigh(sitsFor(codes...), c.chose(no)))
 	}
 }
 
 const (
-	fails = "fails"
-	ties  = "ties"
-	holdy = "passes"
+	verdictFails  = "fails"
+	verdictTies   = "ties"
+	verdictPasses = "passes"
 )
 
 // threshold applies more than half of the base, a minimum number of votes, or a minimum share of the base with at
 // least one vote for.
-func (c count) threshold(t *eventv1.Threshold, b eventv1.Base, codes ...string) string {
-	inFavour, against, of := c.weigh(sitsFor(codes...), c.chose(yes)), c.weigh(sitsFor(codes...), c.chose(no)), c.base(b, codes...)
+func (c naiveCount) threshold(t *eventv1.Threshold, b eventv1.Base, codes ...string) string {
+	inFavour, against, base := c.weigh(sitsFor(codes...), c.chose(yes)), c.weigh(sitsFor(codes...), c.chose(no)), c.base(b, codes...)
 	passes := false
 	switch x := t.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
 		passes = inFavour.Cmp(new(big.Rat).SetUint64(x.Votes)) >= 0
 	case *eventv1.Threshold_Fraction:
-		passes = inFavour.Sign() > 0 && inFavour.Cmp(new(big.Rat).Mul(ratio(x.Fraction), of)) >= 0
+		passes = inFavour.Sign() > 0 && inFavour.Cmp(new(big.Rat).Mul(ratio(x.Fraction), base)) >= 0
 	default:
-		half := new(big.Rat).Mul(big.NewRat(1, 2), of)
+		half := new(big.Rat).Mul(big.NewRat(1, 2), base)
 		if inFavour.Cmp(half) == 0 && against.Cmp(half) == 0 {
-			return ties
+			return verdictTies
 		}
 		passes = inFavour.Cmp(half) > 0
 	}
 
 	if passes {
-		return holdy
+		return verdictPasses
 	}
 
-	return fails
+	return verdictFails
 }
 
 // outcome applies the table.
-func (c count) outcome() eventv1.Outcome {
+func (c naiveCount) outcome() eventv1.Outcome {
 	answered := c.heads() - c.heads(c.chose(none))
 	if c.rule == nil || !c.quorum() || answered == 0 {
 		return undecided
@@ -190,9 +177,9 @@ func (c count) outcome() eventv1.Outcome {
 	return c.byMethod()
 }
 
-// names reports whether every required person voted for, and enough people did. Otherwise the decision is rejected,
+// hasRequiredVotes reports whether every required person voted for, and enough people did. Otherwise the decision is rejected,
 // regardless of the weights.
-func (c count) names() bool {
+func (c naiveCount) hasRequiredVotes() bool {
 	for _, id := range c.rule.RequiresFor {
 		if c.heads(named(id), c.chose(yes)) == 0 {
 			return false
@@ -201,15 +188,15 @@ func (c count) names() bool {
 	return c.heads(c.chose(yes)) >= int64(c.rule.MinMembersFor)
 }
 
-// passed returns adopted, unless names fails.
-func (c count) passed() eventv1.Outcome {
-	if c.names() {
+// adoptIfRequiredMet returns adopted, unless a required vote is missing.
+func (c naiveCount) adoptIfRequiredMet() eventv1.Outcome {
+	if c.hasRequiredVotes() {
 		return adopted
 	}
 	return rejected
 }
 
-func (c count) byMethod() eventv1.Outcome {
+func (c naiveCount) byMethod() eventv1.Outcome {
 	inFavour := c.weigh(c.chose(yes))
 	switch c.rule.Method {
 	case majority:
@@ -225,21 +212,21 @@ func (c count) byMethod() eventv1.Outcome {
 		return c.decide(verdicts...)
 	case unanimity:
 		if inFavour.Sign() > 0 && inFavour.Cmp(c.base(c.rule.Base)) == 0 {
-			return c.passed()
+			return c.adoptIfRequiredMet()
 		}
 		return rejected
 	case consent, consensus:
 		switch {
 		case c.heads(c.chose(no)) > 0:
 			return rejected
-		case c.heads(c.there, c.chose(none)) > 0:
+		case c.heads(c.isRepresented, c.chose(none)) > 0:
 			return undecided
 		}
-		return c.passed()
+		return c.adoptIfRequiredMet()
 	default:
 		switch c.ballots[c.rule.Holder] {
 		case yes:
-			return c.passed()
+			return c.adoptIfRequiredMet()
 		case no:
 			return rejected
 		}
@@ -248,18 +235,18 @@ func (c count) byMethod() eventv1.Outcome {
 }
 
 // decide rejects if one verdict fails. Otherwise the tie rule applies if one is tied.
-func (c count) decide(verdicts ...string) eventv1.Outcome {
+func (c naiveCount) decide(verdicts ...string) eventv1.Outcome {
 	tied := false
 	for _, v := range verdicts {
-		if v == fails {
+		if v == verdictFails {
 			return rejected
 		}
-		tied = tied || v == ties
+		tied = tied || v == verdictTies
 	}
 
 	switch {
-	case !tied, c.rule.Tie == chair && c.heads(named(c.rule.Chair), c.chose(yes)) > 0, !c.names():
-		return c.passed()
+	case !tied, c.rule.Tie == chair && c.heads(named(c.rule.Chair), c.chose(yes)) > 0, !c.hasRequiredVotes():
+		return c.adoptIfRequiredMet()
 	case c.rule.Tie == deferred:
 		return undecided
 	default:

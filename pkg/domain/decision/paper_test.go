@@ -18,11 +18,11 @@ func TestPaperCodesRequireASecretVote(t *testing.T) {
 	ready.When(give("u1", "u1")).Refused("decision/elector-twice")
 	ready.When(give("nobody")).Refused("decision/not-enrolled")
 	ready.When(give()).Refused("decision/no-ballot")
-	given(t, secretly(simple)).When(give("u1")).Refused("decision/no-box") // the ballots are counted elsewhere
+	given(t, secretCharter(simple)).When(give("u1")).Refused("decision/no-box") // the ballots are counted elsewhere
 
-	open := inSecret(t, eleven, u1)
+	open := secretVote(t, eleven, u1)
 	open.When(give("u1")).Then(u1) // a replacement for a lost code
 	open.When(&commandv1.TakeBackPaperCodes{Participants: []string{"u1", "u2"}}).Then(&eventv1.PaperCodeTakenBack{Participant: "u1"})
-	inSecret(t, eleven[:6]).When(give(eleven[7])).Refused("decision/not-in-electorate")
+	secretVote(t, eleven[:6]).When(give(eleven[7])).Refused("decision/not-in-electorate")
 	open.Given(&eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_REJECTED, Box: &eventv1.BoxOpened{}}).When(give("u1")).Refused("decision/not-open")
 }

@@ -11,21 +11,20 @@ func TestQuorumByWeight(t *testing.T) {
 	t.Parallel()
 
 	half, heavy := &eventv1.Fraction{Numerator: 1, Denominator: 2}, weighing(5)
-	const missed = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
 
 	rule := func(q *eventv1.Quorum) *eventv1.CharterWritten {
 		return charter(&eventv1.Rule{Method: majority, Quorum: q})
 	}
 
 	byWeight := rule(&eventv1.Quorum{Fraction: half, ByWeight: true})
-	alone := open(who("u1", heavy), who("u2", away), who("p1", away))
-	without := open(who("u1", heavy, away), who("u2"), who("p1"))
+	alone := open(voter("u1", heavy), voter("u2", away), voter("p1", away))
+	without := open(voter("u1", heavy, away), voter("u2"), voter("p1"))
 
-	given(t, byWeight, alone, ballot("u1", yes)).When(end).Then(closedWith(adopted, 0, 5))
-	given(t, byWeight, without, ballot("u2", yes), ballot("p1", yes)).When(end).Then(closedWith(undecided, missed, 2))
+	given(t, byWeight, alone, ballot("u1", yes)).When(closeVoting).Then(closedWith(adopted, 0, 5))
+	given(t, byWeight, without, ballot("u2", yes), ballot("p1", yes)).When(closeVoting).Then(closedWith(undecided, noQuorum, 2))
 	given(t, rule(&eventv1.Quorum{Fraction: half}), without, ballot("u2", yes), ballot("p1", yes)).
-		When(end).Then(closedWith(adopted, 0, 2))
+		When(closeVoting).Then(closedWith(adopted, 0, 2))
 
 	given(t, rule(&eventv1.Quorum{Count: 8, ByWeight: true})).
-		When(openWith(who("u1", heavy), who("u2"), who("p1"))).Refused("decision/quorum-out-of-reach")
+		When(openWith(voter("u1", heavy), voter("u2"), voter("p1"))).Refused("decision/quorum-out-of-reach")
 }

@@ -24,10 +24,10 @@ const (
 
 var byConsent = &eventv1.Rule{Method: consent}
 
-func begin(r eventv1.Round) *commandv1.BeginRound { return &commandv1.BeginRound{Round: r} }
-func begun(r eventv1.Round) *eventv1.RoundBegun   { return &eventv1.RoundBegun{Round: r} }
-func objection(kind eventv1.ActKind, of string) *eventv1.ActRecorded {
-	return &eventv1.ActRecorded{Kind: kind, Objector: of}
+func beginRound(r eventv1.Round) *commandv1.BeginRound { return &commandv1.BeginRound{Round: r} }
+func roundBegun(r eventv1.Round) *eventv1.RoundBegun   { return &eventv1.RoundBegun{Round: r} }
+func objection(kind eventv1.ActKind, objector string) *eventv1.ActRecorded {
+	return &eventv1.ActRecorded{Kind: kind, Objector: objector}
 }
 
 var (
@@ -35,10 +35,10 @@ var (
 	reworded = &eventv1.ProposalAmended{Text: sealed}
 )
 
-// asked is a vote by consent among three voters, followed by these facts.
-func asked(t *testing.T, facts ...proto.Message) decidertest.Scenario[decision.State] {
+// consentVote is a vote by consent among three voters, followed by these facts.
+func consentVote(t *testing.T, facts ...proto.Message) decidertest.Scenario[decision.State] {
 	t.Helper()
-	return given(t, charter(byConsent), open(all("u1", "u2", "p1")...)).Given(facts...)
+	return given(t, charter(byConsent), open(voters("u1", "u2", "p1")...)).Given(facts...)
 }
 
 func TestRoundsBeforeTheVoteComeInAnyOrder(t *testing.T) {
@@ -46,54 +46,54 @@ func TestRoundsBeforeTheVoteComeInAnyOrder(t *testing.T) {
 	for _, method := range []eventv1.Method{consent, consensus} {
 		before := given(t, charter(&eventv1.Rule{Method: method}))
 		for _, r := range []eventv1.Round{toPresent, toClarify, toReact, toAmend} {
-			before.When(begin(r)).Then(begun(r))
-			before.Given(begun(toAmend)).When(begin(r)).Then(begun(r))
+			before.When(beginRound(r)).Then(roundBegun(r))
+			before.Given(roundBegun(toAmend)).When(beginRound(r)).Then(roundBegun(r))
 		}
-		if s := before.Given(begun(toAmend), begun(toReact)).State(); s.Round != toReact || s.ConsentRound != 0 {
-			t.Errorf("round %v, consent round %d", s.Round, s.ConsentRound)
+		if s := before.Given(roundBegun(toAmend), roundBegun(toReact)).State(); s.Round != toReact || s.ConsentRound != 0 {
+			t.Errorf("got round %v and consent round %d, want REACT and 0", s.Round, s.ConsentRound)
 		}
 	}
 }
 
 func TestRoundsAreForConsentOnly(t *testing.T) {
 	t.Parallel()
-	given(t).When(begin(toPresent)).Refused("decision/rounds-only-by-consent")
-	given(t, charter(simple)).When(begin(toPresent)).Refused("decision/rounds-only-by-consent")
-	given(t, charter(byConsent)).When(begin(0)).Refused("decision/round-without-name")
-	if s := given(t, charter(byConsent), begun(toReact), charter(simple)).State(); s.Round != 0 {
-		t.Errorf("another rule leaves the round at %v", s.Round)
+	given(t).When(beginRound(toPresent)).Refused("decision/rounds-only-by-consent")
+	given(t, charter(simple)).When(beginRound(toPresent)).Refused("decision/rounds-only-by-consent")
+	given(t, charter(byConsent)).When(beginRound(0)).Refused("decision/round-without-name")
+	if s := given(t, charter(byConsent), roundBegun(toReact), charter(simple)).State(); s.Round != 0 {
+		t.Errorf("Round under another rule = %v, want none", s.Round)
 	}
 }
 
 func TestTheFirstConsentRoundBeginsWithTheVote(t *testing.T) {
 	t.Parallel()
-	given(t, charter(byConsent)).When(begin(toConsent)).Refused("decision/open-voting-first")
+	given(t, charter(byConsent)).When(beginRound(toConsent)).Refused("decision/open-voting-first")
 
-	if s := asked(t).State(); s.Round != toConsent || s.ConsentRound != 1 {
-		t.Errorf("round %v, consent round %d", s.Round, s.ConsentRound)
+	if s := consentVote(t).State(); s.Round != toConsent || s.ConsentRound != 1 {
+		t.Errorf("got round %v and consent round %d, want CONSENT and 1", s.Round, s.ConsentRound)
 	}
-	if s := given(t, charter(simple), open(who("u1"))).State(); s.Round != 0 || s.ConsentRound != 0 {
-		t.Errorf("a majority has round %v, consent round %d", s.Round, s.ConsentRound)
+	if s := given(t, charter(simple), open(voter("u1"))).State(); s.Round != 0 || s.ConsentRound != 0 {
+		t.Errorf("under a majority rule: got round %v and consent round %d, want neither", s.Round, s.ConsentRound)
 	}
 }
 
 func TestAmendmentDuringVoteRequiresAnObjection(t *testing.T) {
 	t.Parallel()
 	for _, r := range []eventv1.Round{toPresent, toClarify, toReact} {
-		asked(t).When(begin(r)).Refused("decision/everyone-is-asked")
+		consentVote(t).When(beginRound(r)).Refused("decision/everyone-is-asked")
 	}
 
-	agreed := asked(t, ballot("u1", yes))
-	agreed.When(begin(toAmend)).Refused("decision/nobody-objects")
+	agreed := consentVote(t, ballot("u1", yes))
+	agreed.When(beginRound(toAmend)).Refused("decision/nobody-objects")
 	agreed.When(amend).Refused("decision/nobody-objects")
 
 	for _, o := range []proto.Message{ballot("u2", no), objection(raised, "u2")} {
-		agreed.Given(o).When(begin(toAmend)).Then(begun(toAmend))
+		agreed.Given(o).When(beginRound(toAmend)).Then(roundBegun(toAmend))
 		agreed.Given(o).When(amend).Then(reworded)
 	}
 
 	agreed.Given(ballot("u2", no), objection(takenBack, "u2")).When(amend).Then(reworded)
-	agreed.Given(closed).When(begin(toAmend)).Refused("decision/not-open")
+	agreed.Given(closed).When(beginRound(toAmend)).Refused("decision/not-open")
 }
 
 func TestTextCanChangeBeforeAnyVote(t *testing.T) {
@@ -103,13 +103,13 @@ func TestTextCanChangeBeforeAnyVote(t *testing.T) {
 	given(t, charter(simple)).When(amend).Then(reworded)
 	given(t, charter(simple)).When(&commandv1.AmendProposal{}).Refused("decision/text-missing")
 	given(t).When(&commandv1.AmendProposal{Text: words, Objector: "x9"}).Refused("decision/not-enrolled")
-	given(t, charter(simple), open(who("u1"))).When(amend).Refused("decision/text-frozen")
-	given(t, charter(simple), open(who("u1")), closed).When(amend).Refused("decision/text-frozen")
-	asked(t, ballot("u1", no), closed).When(amend).Refused("decision/text-frozen")
+	given(t, charter(simple), open(voter("u1"))).When(amend).Refused("decision/text-frozen")
+	given(t, charter(simple), open(voter("u1")), closed).When(amend).Refused("decision/text-frozen")
+	consentVote(t, ballot("u1", no), closed).When(amend).Refused("decision/text-frozen")
 
 	s := given(t, reworded, &eventv1.ProposalAmended{Text: sealed, TakesUp: 3}).State()
 	if len(s.Amendments) != 2 || s.Amendments[1].TakesUp != 3 || s.Amendments[1].Seq != 3 || s.Proposal.Field != "text" || s.Proposal.Commit != "c3" || s.Reworded {
-		t.Errorf("the text is %+v after %+v", s.Proposal, s.Amendments)
+		t.Errorf("got the text %+v and the amendments %+v, want two, the last from c3", s.Proposal, s.Amendments)
 	}
 }
 
@@ -117,88 +117,88 @@ func TestAmendmentSettlesTheObjectionItIntegrates(t *testing.T) {
 	t.Parallel()
 	forU2 := &commandv1.AmendProposal{Text: words, Objector: "u2"}
 	changed := &eventv1.ProposalAmended{Text: sealed, Objector: "u2"}
-	asked(t, ballot("u2", no)).When(forU2).Then(changed, objection(integrated, "u2"))
-	asked(t, objection(raised, "u2")).When(forU2).Then(changed, objection(integrated, "u2"))
-	asked(t, ballot("u2", no), objection(takenBack, "u2")).When(forU2).Then(changed)
-	asked(t, ballot("u1", no)).When(forU2).Then(changed)
+	consentVote(t, ballot("u2", no)).When(forU2).Then(changed, objection(integrated, "u2"))
+	consentVote(t, objection(raised, "u2")).When(forU2).Then(changed, objection(integrated, "u2"))
+	consentVote(t, ballot("u2", no), objection(takenBack, "u2")).When(forU2).Then(changed)
+	consentVote(t, ballot("u1", no)).When(forU2).Then(changed)
 	given(t, charter(byConsent)).When(forU2).Then(changed)
 }
 
 func TestAmendmentRequiresANewConsentRound(t *testing.T) {
 	t.Parallel()
 
-	changed := asked(t, ballot("u1", yes), ballot("u2", no), ballot("p1", yes), reworded, objection(integrated, "u2"))
-	changed.When(end).Refused("decision/amended-since-asked")
+	changed := consentVote(t, ballot("u1", yes), ballot("u2", no), ballot("p1", yes), reworded, objection(integrated, "u2"))
+	changed.When(closeVoting).Refused("decision/amended-since-asked")
 	changed.When(castFor(ballot("u2", yes))).Refused("decision/amended-since-asked")
-	changed.When(begin(toConsent)).Then(begun(toConsent))
-	anew := changed.Given(begun(toConsent))
+	changed.When(beginRound(toConsent)).Then(roundBegun(toConsent))
+	nextRound := changed.Given(roundBegun(toConsent))
 
-	s := anew.State()
+	s := nextRound.State()
 	if s.ConsentRound != 2 || len(s.Ballots) != 0 || s.Reworded || !slices.Equal(s.Awaited(), []string{"u1", "u2", "p1"}) {
-		t.Errorf("round %d, ballots %v, awaited %v", s.ConsentRound, s.Ballots, s.Awaited())
+		t.Errorf("got round %d, the ballots %v and the awaited %v, want 2, none and everyone", s.ConsentRound, s.Ballots, s.Awaited())
 	}
 
-	anew.When(end).Then(closedWith(undecided, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED))
-	anew.Given(ballot("u1", yes), ballot("u2", yes), ballot("p1", abstain)).When(end).Then(closedWith(adopted, 0, 2, 0, 1))
+	nextRound.When(closeVoting).Then(closedWith(undecided, notAnswered))
+	nextRound.Given(ballot("u1", yes), ballot("u2", yes), ballot("p1", abstain)).When(closeVoting).Then(closedWith(adopted, 0, 2, 0, 1))
 
 	// An objection of the first round that was settled does not settle one of the second.
-	anew.Given(ballot("u1", yes), ballot("u2", no), ballot("p1", yes)).When(end).Then(closedWith(rejected, 0, 2, 1))
+	nextRound.Given(ballot("u1", yes), ballot("u2", no), ballot("p1", yes)).When(closeVoting).Then(closedWith(rejected, 0, 2, 1))
 }
 
 // A phone without a connection keeps a ballot and an objection until the text has changed and everyone is asked again.
 func TestResponsesToAnEarlierRoundAreRefused(t *testing.T) {
 	t.Parallel()
 
-	anew := asked(t, ballot("u2", no), reworded, begun(toConsent))
+	nextRound := consentVote(t, ballot("u2", no), reworded, roundBegun(toConsent))
 	for _, round := range []uint32{0, 1, 2} {
 		cast := castFor(ballot("u1", yes))
 		cast.ConsentRound = round
-		objects := &commandv1.RecordAct{Act: objection(raised, "u1"), Reason: words, ConsentRound: round}
+		objectionCommand := &commandv1.RecordAct{Act: objection(raised, "u1"), Reason: words, ConsentRound: round}
 		if round == 1 {
-			anew.When(cast).Refused("decision/another-round")
-			anew.When(objects).Refused("decision/another-round")
+			nextRound.When(cast).Refused("decision/another-round")
+			nextRound.When(objectionCommand).Refused("decision/another-round")
 			continue
 		}
-		anew.When(cast).Then(ballot("u1", yes))
-		anew.When(objects).Then(&eventv1.ActRecorded{Kind: raised, Objector: "u1", Reason: sealed})
+		nextRound.When(cast).Then(ballot("u1", yes))
+		nextRound.When(objectionCommand).Then(&eventv1.ActRecorded{Kind: raised, Objector: "u1", Reason: sealed})
 	}
 }
 
 func TestNewConsentRoundRequiresAnsweredObjections(t *testing.T) {
 	t.Parallel()
-	asked(t, ballot("u1", yes)).When(begin(toConsent)).Then(begun(toConsent))
+	consentVote(t, ballot("u1", yes)).When(beginRound(toConsent)).Then(roundBegun(toConsent))
 
 	for _, o := range []proto.Message{ballot("u2", no), objection(raised, "u2")} {
-		objected := asked(t, ballot("u1", yes), o)
-		objected.When(begin(toConsent)).Refused("decision/objections-unanswered")
+		objected := consentVote(t, ballot("u1", yes), o)
+		objected.When(beginRound(toConsent)).Refused("decision/objections-unanswered")
 		for _, kind := range []eventv1.ActKind{integrated, takenBack, dismissed} {
-			objected.Given(objection(kind, "u2")).When(begin(toConsent)).Then(begun(toConsent))
-			objected.Given(objection(kind, "u1")).When(begin(toConsent)).Refused("decision/objections-unanswered")
+			objected.Given(objection(kind, "u2")).When(beginRound(toConsent)).Then(roundBegun(toConsent))
+			objected.Given(objection(kind, "u1")).When(beginRound(toConsent)).Refused("decision/objections-unanswered")
 		}
-		objected.Given(reworded).When(begin(toConsent)).Then(begun(toConsent))
-		objected.Given(objection(takenBack, "u2"), objection(raised, "u2")).When(begin(toConsent)).Refused("decision/objections-unanswered")
+		objected.Given(reworded).When(beginRound(toConsent)).Then(roundBegun(toConsent))
+		objected.Given(objection(takenBack, "u2"), objection(raised, "u2")).When(beginRound(toConsent)).Refused("decision/objections-unanswered")
 	}
 
-	asked(t, objection(raised, "u2"), ballot("u2", yes)).When(begin(toConsent)).Then(begun(toConsent))
+	consentVote(t, objection(raised, "u2"), ballot("u2", yes)).When(beginRound(toConsent)).Then(roundBegun(toConsent))
 }
 
 func TestAmendmentAsksAgainInSecretVotes(t *testing.T) {
 	t.Parallel()
-	counted := given(t, secretly(byConsent), open(all("u1", "u2")...), &eventv1.TallyReported{Total: &eventv1.Tally{For: 1, Against: 1}, TookPart: []string{"u1", "u2"}})
-	counted.When(begin(toConsent)).Refused("decision/objections-unanswered")
+	counted := given(t, secretCharter(byConsent), open(voters("u1", "u2")...), &eventv1.TallyReported{Total: &eventv1.Tally{For: 1, Against: 1}, TookPart: []string{"u1", "u2"}})
+	counted.When(beginRound(toConsent)).Refused("decision/objections-unanswered")
 	counted.When(amend).Then(reworded)
 	report := &commandv1.ReportTally{Tally: &eventv1.TallyReported{Total: &eventv1.Tally{For: 2}, TookPart: []string{"u1", "u2"}}}
 	counted.When(report).Refused("decision/already-counted")
-	counted.Given(reworded, begun(toConsent)).When(report).Then(report.Tally)
+	counted.Given(reworded, roundBegun(toConsent)).When(report).Then(report.Tally)
 }
 
 func TestOnlyLaterActsSettleAnObjectingBallot(t *testing.T) {
 	t.Parallel()
-	others := asked(t, ballot("u1", yes), ballot("p1", yes))
+	others := consentVote(t, ballot("u1", yes), ballot("p1", yes))
 	for _, kind := range []eventv1.ActKind{integrated, takenBack, dismissed} {
-		others.Given(ballot("u2", no), objection(kind, "u2")).When(end).Then(closedWith(adopted, 0, 2, 0, 1))
-		others.Given(objection(kind, "u2"), ballot("u2", no)).When(end).Then(closedWith(rejected, 0, 2, 1))
-		others.Given(ballot("u2", no), objection(kind, "u2"), ballot("u2", no)).When(end).Then(closedWith(rejected, 0, 2, 1))
+		others.Given(ballot("u2", no), objection(kind, "u2")).When(closeVoting).Then(closedWith(adopted, 0, 2, 0, 1))
+		others.Given(objection(kind, "u2"), ballot("u2", no)).When(closeVoting).Then(closedWith(rejected, 0, 2, 1))
+		others.Given(ballot("u2", no), objection(kind, "u2"), ballot("u2", no)).When(closeVoting).Then(closedWith(rejected, 0, 2, 1))
 	}
 }
 
@@ -211,35 +211,35 @@ func TestSuperseded_ByLaterBallotOfObjector(t *testing.T) {
 		want  bool
 	}{
 		{"no ballot afterwards", []proto.Message{ballot("u2", no), objection(takenBack, "u2")}, false},
-		{"somebody else's ballot", []proto.Message{objection(takenBack, "u2"), ballot("u1", no)}, false},
+		{"another voter's ballot", []proto.Message{objection(takenBack, "u2"), ballot("u1", no)}, false},
 		{"raised, then objecting by ballot", []proto.Message{objection(raised, "u2"), ballot("u2", no)}, false},
 		{"taken back, then objecting again", []proto.Message{objection(takenBack, "u2"), ballot("u2", no)}, true},
 		{"set aside, then letting it pass", []proto.Message{objection(dismissed, "u2"), ballot("u2", yes)}, false},
 		{"set aside, then objecting again", []proto.Message{objection(dismissed, "u2"), ballot("u2", no)}, true},
-		{"set aside, then consenting in another round", []proto.Message{objection(dismissed, "u2"), begun(toConsent), ballot("u2", yes)}, true},
-		{"set aside, then objecting in another round", []proto.Message{objection(dismissed, "u2"), begun(toConsent), ballot("u2", no)}, true},
-		{"set aside, then silent in another round", []proto.Message{objection(dismissed, "u2"), begun(toConsent)}, false},
-		{"raised, then answering in another round", []proto.Message{objection(raised, "u2"), begun(toConsent), ballot("u2", abstain)}, true},
-		{"not about an objection", []proto.Message{act(putOff), begun(toConsent), ballot("u2", yes)}, false},
+		{"set aside, then consenting in another round", []proto.Message{objection(dismissed, "u2"), roundBegun(toConsent), ballot("u2", yes)}, true},
+		{"set aside, then objecting in another round", []proto.Message{objection(dismissed, "u2"), roundBegun(toConsent), ballot("u2", no)}, true},
+		{"set aside, then silent in another round", []proto.Message{objection(dismissed, "u2"), roundBegun(toConsent)}, false},
+		{"raised, then answering in another round", []proto.Message{objection(raised, "u2"), roundBegun(toConsent), ballot("u2", abstain)}, true},
+		{"not about an objection", []proto.Message{act(putOff), roundBegun(toConsent), ballot("u2", yes)}, false},
 	} {
-		s := asked(t, c.facts...).State()
+		s := consentVote(t, c.facts...).State()
 		if got := s.Superseded(s.Acts[0]); got != c.want {
-			t.Errorf("%s: superseded %v", c.name, got)
+			t.Errorf("%s: Superseded = %v, want %v", c.name, got, c.want)
 		}
 	}
 }
 
 func TestAClaimOfAnEarlierRoundIsVoid(t *testing.T) {
 	t.Parallel()
-	claimed := asked(t, &eventv1.ConsensusClaimed{Outcome: adopted}, begun(toConsent))
-	claimed.When(end).Then(closedWith(undecided, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED))
+	claimed := consentVote(t, &eventv1.ConsensusClaimed{Outcome: adopted}, roundBegun(toConsent))
+	claimed.When(closeVoting).Then(closedWith(undecided, notAnswered))
 }
 
 func TestNewConsentRoundRemovesAPassedDeadline(t *testing.T) {
 	t.Parallel()
 
 	deadline := decidertest.Now.Add(time.Hour)
-	by := given(t, charter(byConsent), &eventv1.VotingOpened{Electors: all("u1", "u2"), ClosesAt: timestamppb.New(deadline)})
+	withDeadline := given(t, charter(byConsent), &eventv1.VotingOpened{Electors: voters("u1", "u2"), ClosesAt: timestamppb.New(deadline)})
 
 	late := func(body proto.Message) *commandv1.Command {
 		cmd := decidertest.Command(body)
@@ -247,19 +247,19 @@ func TestNewConsentRoundRemovesAPassedDeadline(t *testing.T) {
 		return cmd
 	}
 
-	by.Given(ballot("u1", yes)).When(late(begin(toConsent))).Refused("decision/too-late")
-	changed := by.Given(ballot("u1", no), reworded)
-	changed.When(late(end)).Refused("decision/amended-since-asked")
-	changed.When(late(begin(toConsent))).Then(begun(toConsent))
+	withDeadline.Given(ballot("u1", yes)).When(late(beginRound(toConsent))).Refused("decision/too-late")
+	changed := withDeadline.Given(ballot("u1", no), reworded)
+	changed.When(late(closeVoting)).Refused("decision/amended-since-asked")
+	changed.When(late(beginRound(toConsent))).Then(roundBegun(toConsent))
 
-	if s := changed.Given(later(time.Minute, begun(toConsent))).State(); !s.ClosesAt.Equal(deadline) {
-		t.Errorf("a round before the deadline moves it to %v", s.ClosesAt)
+	if s := changed.Given(later(time.Minute, roundBegun(toConsent))).State(); !s.ClosesAt.Equal(deadline) {
+		t.Errorf("ClosesAt after a round before the deadline = %v, want %v", s.ClosesAt, deadline)
 	}
 
-	again := changed.Given(later(time.Hour+time.Minute, begun(toConsent)))
-	if s := again.State(); !s.ClosesAt.IsZero() {
-		t.Errorf("the deadline that has passed is still %v", s.ClosesAt)
+	afterDeadline := changed.Given(later(time.Hour+time.Minute, roundBegun(toConsent)))
+	if s := afterDeadline.State(); !s.ClosesAt.IsZero() {
+		t.Errorf("ClosesAt after a round past the deadline = %v, want none", s.ClosesAt)
 	}
 
-	again.When(late(castFor(ballot("u1", yes)))).Then(ballot("u1", yes))
+	afterDeadline.When(late(castFor(ballot("u1", yes)))).Then(ballot("u1", yes))
 }

@@ -29,7 +29,7 @@ const (
 	consent        = eventv1.Method_METHOD_CONSENT
 	consensus      = eventv1.Method_METHOD_CONSENSUS
 	constituencies = eventv1.Method_METHOD_CONSTITUENCIES
-	soleCondition  = eventv1.Method_METHOD_SOLE
+	sole           = eventv1.Method_METHOD_SOLE
 
 	cast    = eventv1.Base_BASE_CAST
 	present = eventv1.Base_BASE_PRESENT
@@ -38,6 +38,11 @@ const (
 	statusQuo = eventv1.Tie_TIE_STATUS_QUO
 	chair     = eventv1.Tie_TIE_CHAIR
 	deferred  = eventv1.Tie_TIE_DEFER
+
+	noRule      = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
+	noQuorum    = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
+	notAnswered = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
+	tieDeferred = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
 
 	informed   = eventv1.Standing_STANDING_INFORMED
 	consulted  = eventv1.Standing_STANDING_CONSULTED
@@ -74,11 +79,11 @@ func given(t *testing.T, facts ...proto.Message) decidertest.Scenario[decision.S
 }
 
 var (
-	sealed = &eventv1.Sealed{KeyId: []byte("key"), Version: 1, Ciphertext: []byte("words")}
-	words  = &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}}
-	pose   = &commandv1.PoseDecision{Decision: "a:s:d", Item: "a:i", Question: words}
-	posed  = &eventv1.DecisionPosed{Item: "a:i", Question: sealed}
-	end    = &commandv1.CloseVoting{}
+	sealed      = &eventv1.Sealed{KeyId: []byte("key"), Version: 1, Ciphertext: []byte("words")}
+	words       = &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}}
+	pose        = &commandv1.PoseDecision{Decision: "a:s:d", Item: "a:i", Question: words}
+	posed       = &eventv1.DecisionPosed{Item: "a:i", Question: sealed}
+	closeVoting = &commandv1.CloseVoting{}
 )
 
 // charter is the event of a charter with this rule.
@@ -86,7 +91,7 @@ func charter(r *eventv1.Rule) *eventv1.CharterWritten {
 	return &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: r}}
 }
 
-func secretly(r *eventv1.Rule) *eventv1.CharterWritten {
+func secretCharter(r *eventv1.Rule) *eventv1.CharterWritten {
 	return &eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: r, Secret: true}}
 }
 
@@ -94,8 +99,8 @@ func write(r *eventv1.Rule) *commandv1.WriteCharter {
 	return &commandv1.WriteCharter{Charter: &eventv1.Charter{Rule: r}}
 }
 
-// who is a voter in the room, modified by the given changes.
-func who(id string, change ...func(*eventv1.Elector)) *eventv1.Elector {
+// voter is a voter in the room, modified by the given changes.
+func voter(id string, change ...func(*eventv1.Elector)) *eventv1.Elector {
 	e := &eventv1.Elector{Participant: id, Standing: binding, Weight: 1, Present: true}
 	c, _ := roll(id)
 	e.Constituency, e.EmployedByDepartment = c.Constituency, c.EmployedByDepartment
@@ -105,7 +110,7 @@ func who(id string, change ...func(*eventv1.Elector)) *eventv1.Elector {
 	return e
 }
 
-func with(s eventv1.Standing) func(*eventv1.Elector) {
+func withStanding(s eventv1.Standing) func(*eventv1.Elector) {
 	return func(e *eventv1.Elector) { e.Standing = s }
 }
 func weighing(w uint64) func(*eventv1.Elector) { return func(e *eventv1.Elector) { e.Weight = w } }
@@ -116,10 +121,10 @@ func proxyTo(id string) func(*eventv1.Elector) {
 	return func(e *eventv1.Elector) { e.Proxy = &eventv1.Proxy{To: id, Constituency: holder.Constituency} }
 }
 
-func all(ids ...string) []*eventv1.Elector {
+func voters(ids ...string) []*eventv1.Elector {
 	var electors []*eventv1.Elector
 	for _, id := range ids {
-		electors = append(electors, who(id))
+		electors = append(electors, voter(id))
 	}
 	return electors
 }
@@ -140,14 +145,23 @@ func castFor(ballots ...*eventv1.BallotCast) *commandv1.CastBallots {
 	return &commandv1.CastBallots{Ballots: ballots}
 }
 
-func closedWith(o eventv1.Outcome, why eventv1.OutcomeReason, tally ...uint64) *eventv1.VotingClosed {
+// correction returns the command that replaces the record by these steps.
+func correction(steps ...proto.Message) *commandv1.CorrectDecision {
+	c := &commandv1.CorrectDecision{Reason: words}
+	for _, step := range steps {
+		c.Steps = append(c.Steps, decidertest.Command(step))
+	}
+	return c
+}
+
+func closedWith(o eventv1.Outcome, reason eventv1.OutcomeReason, tally ...uint64) *eventv1.VotingClosed {
 	t := &eventv1.Tally{}
-	for i, into := range []*uint64{&t.For, &t.Against, &t.Abstain} {
+	for i, field := range []*uint64{&t.For, &t.Against, &t.Abstain} {
 		if i < len(tally) {
-			*into = tally[i]
+			*field = tally[i]
 		}
 	}
-	return &eventv1.VotingClosed{Outcome: o, Reason: why, Tally: t}
+	return &eventv1.VotingClosed{Outcome: o, Reason: reason, Tally: t}
 }
 
 // closed adopts the proposal.
@@ -171,4 +185,4 @@ func later(d time.Duration, fact proto.Message) *eventv1.Event {
 	return decidertest.At(decidertest.Now.Add(d), fact)
 }
 
-func fact(e *eventv1.Event) decider.Fact { return decider.Fact{Event: e} }
+func asFact(e *eventv1.Event) decider.Fact { return decider.Fact{Event: e} }

@@ -14,23 +14,23 @@ var halfOfAll = &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: 1, Denomi
 func TestRuleRefusesSecondCallWithoutLowerQuorum(t *testing.T) {
 	t.Parallel()
 
-	with := func(first, second *eventv1.Quorum) *eventv1.Rule {
+	ruleWith := func(first, second *eventv1.Quorum) *eventv1.Rule {
 		return &eventv1.Rule{Method: majority, Quorum: first, SecondCall: &eventv1.SecondCall{Quorum: second}}
 	}
 
 	five, users := &eventv1.Quorum{Count: 5}, &eventv1.Quorum{Constituencies: map[string]uint32{"user": 2}}
 	for _, r := range []*eventv1.Rule{
-		with(nil, nil), with(nil, five), with(five, five), with(five, &eventv1.Quorum{Count: 6}), with(five, users),
-		with(halfOfAll, &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}),
+		ruleWith(nil, nil), ruleWith(nil, five), ruleWith(five, five), ruleWith(five, &eventv1.Quorum{Count: 6}), ruleWith(five, users),
+		ruleWith(halfOfAll, &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}),
 	} {
 		given(t).When(write(r)).Refused("decision/second-quorum-not-lower")
 	}
 
-	for _, r := range []*eventv1.Rule{with(five, nil), with(five, &eventv1.Quorum{Count: 3}), with(halfOfAll, five)} {
+	for _, r := range []*eventv1.Rule{ruleWith(five, nil), ruleWith(five, &eventv1.Quorum{Count: 3}), ruleWith(halfOfAll, five)} {
 		given(t).When(write(r)).Then(charter(r))
 	}
 
-	third := with(five, nil)
+	third := ruleWith(five, nil)
 	third.Call = decision.SecondCall
 	given(t).When(write(third)).Refused("decision/no-third-call")
 	given(t).When(write(&eventv1.Rule{Method: majority, Call: 3})).Refused("decision/no-third-call")
@@ -43,10 +43,9 @@ func TestSecondCallDecidesWithLowerQuorum(t *testing.T) {
 		Quorum: &eventv1.Quorum{Count: 3},
 	}}
 	second := &eventv1.Rule{Method: majority, Quorum: &eventv1.Quorum{Count: 3}, Call: decision.SecondCall}
-	assembly := append(all("u1", "u2", "p1", "p2"),
-		who("u3", away), who("u4", away), who("u5", away), who("p3", away), who("p4", away), who("p5", away))
+	assembly := append(voters("u1", "u2", "p1", "p2"),
+		voter("u3", away), voter("u4", away), voter("u5", away), voter("p3", away), voter("p4", away), voter("p5", away))
 	votes := []proto.Message{ballot("u1", yes), ballot("u2", yes), ballot("p1", yes), ballot("p2", no)}
-	noQuorum := eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
-	given(t, charter(first), open(assembly...)).Given(votes...).When(end).Then(closedWith(undecided, noQuorum, 3, 1))
-	given(t, charter(second), open(assembly...)).Given(votes...).When(end).Then(closedWith(adopted, 0, 3, 1))
+	given(t, charter(first), open(assembly...)).Given(votes...).When(closeVoting).Then(closedWith(undecided, noQuorum, 3, 1))
+	given(t, charter(second), open(assembly...)).Given(votes...).When(closeVoting).Then(closedWith(adopted, 0, 3, 1))
 }

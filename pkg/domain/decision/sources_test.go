@@ -14,21 +14,21 @@ import (
 func TestOnlyImportsStateTheSourcesOfAVote(t *testing.T) {
 	t.Parallel()
 
-	opening := openWith(who("u1"))
+	opening := openWith(voter("u1"))
 	opening.Sources = &eventv1.SourcesConsulted{Sources: []*eventv1.ConsultedSource{{Questionnaire: "a:q", FromMinutes: true}}}
 	for capacity, want := range map[eventv1.Capacity]bool{
 		eventv1.Capacity_CAPACITY_IMPORT: true, eventv1.Capacity_CAPACITY_FACILITATOR: false,
 	} {
 		s := &decision.State{}
-		decision.Evolve(s, fact(decidertest.At(decidertest.Now, posed)))
+		decision.Evolve(s, asFact(decidertest.At(decidertest.Now, posed)))
 		events, err := decision.Decide(s, decidertest.Asked(&eventv1.Actor{Capacity: capacity}, opening), roll, decidertest.Now)
 		stated := slices.ContainsFunc(events, func(e *eventv1.Event) bool { return e.GetSourcesConsulted() != nil })
 		if err != nil || stated != want {
-			t.Errorf("%v opens a vote with %v, %v", capacity, events, err)
+			t.Errorf("opening by %v = %v, %v, want sources recorded = %v", capacity, events, err, want)
 		}
 	}
 
-	given(t, decidertest.By(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, open(all("u1")...))).
+	given(t, decidertest.By(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, open(voters("u1")...))).
 		When(&commandv1.CorrectDecision{Steps: []*commandv1.Command{decidertest.Command(pose), decidertest.Command(opening)}}).
 		Refused("decision/sources-fixed")
 }
@@ -48,7 +48,7 @@ func TestAskedBefore_OmitsSmallConstituencies(t *testing.T) {
 
 	for threshold, want := range map[int][]string{5: {"citizen", "user"}, 7: {"user"}, 10: nil} {
 		if got := s.AskedBefore(threshold); !slices.Equal(got, want) {
-			t.Errorf("from %d people on: %v, want %v", threshold, got, want)
+			t.Errorf("AskedBefore(%d) = %v, want %v", threshold, got, want)
 		}
 	}
 }

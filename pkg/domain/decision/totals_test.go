@@ -13,23 +13,23 @@ import (
 
 func TestUnnamedVotersRequireImportedMinutes(t *testing.T) {
 	t.Parallel()
-	ask := func(n uint32) *commandv1.OpenVoting {
-		return &commandv1.OpenVoting{Electors: all("p1"), Unnamed: map[string]uint32{"user": n}}
+	openWithUnnamed := func(n uint32) *commandv1.OpenVoting {
+		return &commandv1.OpenVoting{Electors: voters("p1"), Unnamed: map[string]uint32{"user": n}}
 	}
 
-	put := given(t, charter(simple))
-	put.When(decidertest.Asked(importer, ask(decision.MaxUnnamed+1))).Refused("decision/too-many-unnamed")
-	put.When(decidertest.Asked(importer, ask(4))).Then(&eventv1.VotingOpened{Electors: all("p1"), Unnamed: map[string]uint32{"user": 4}})
-	put.When(ask(4)).Then(&eventv1.VotingOpened{Electors: all("p1")})
+	posed := given(t, charter(simple))
+	posed.When(decidertest.Asked(importer, openWithUnnamed(decision.MaxUnnamed+1))).Refused("decision/too-many-unnamed")
+	posed.When(decidertest.Asked(importer, openWithUnnamed(4))).Then(&eventv1.VotingOpened{Electors: voters("p1"), Unnamed: map[string]uint32{"user": 4}})
+	posed.When(openWithUnnamed(4)).Then(&eventv1.VotingOpened{Electors: voters("p1")})
 }
 
 func TestTotalsOfOpenVotesRequireImportedMinutes(t *testing.T) {
 	t.Parallel()
 	report := &commandv1.ReportTally{Tally: &eventv1.TallyReported{Total: &eventv1.Tally{For: 4, Against: 1}}}
-	five := &eventv1.VotingOpened{Electors: all("p1"), Unnamed: map[string]uint32{"user": 4}}
+	five := &eventv1.VotingOpened{Electors: voters("p1"), Unnamed: map[string]uint32{"user": 4}}
 	opened := given(t, charter(simple)).Given(decidertest.By(importer, five))
 	opened.When(report).Then(report.Tally)
-	opened.Given(report.Tally).When(end).Then(closedWith(adopted, 0, 4, 1))
+	opened.Given(report.Tally).When(closeVoting).Then(closedWith(adopted, 0, 4, 1))
 	opened.Given(ballot("p1", yes)).When(report).Refused("decision/ballots-are-open")
 	given(t, charter(simple), five).When(report).Refused("decision/ballots-are-open")
 	opened.When(&commandv1.ReportTally{Tally: &eventv1.TallyReported{Total: &eventv1.Tally{For: 6}}}).Refused("decision/more-ballots-than-voters")
@@ -40,32 +40,32 @@ func TestTotalsOfOpenVotesRequireImportedMinutes(t *testing.T) {
 func TestStatedOutcomeAppliesWithoutACount(t *testing.T) {
 	t.Parallel()
 
-	said := func(stated, outcome eventv1.Outcome, why eventv1.OutcomeReason, tally ...uint64) *eventv1.VotingClosed {
-		c := closedWith(outcome, why, tally...)
+	closedStating := func(stated, outcome eventv1.Outcome, reason eventv1.OutcomeReason, tally ...uint64) *eventv1.VotingClosed {
+		c := closedWith(outcome, reason, tally...)
 		c.Stated = stated
 		return c
 	}
 
-	says := &commandv1.CloseVoting{Stated: rejected}
-	open := decidertest.By(importer, &eventv1.VotingOpened{Electors: all("u1", "p1")})
-	const stated, noRule = eventv1.OutcomeReason_OUTCOME_REASON_STATED, eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
-	given(t).Given(open).When(says).Then(said(rejected, rejected, stated))
-	given(t, charter(simple)).Given(open).When(says).Then(said(rejected, rejected, stated))
+	closeStating := &commandv1.CloseVoting{Stated: rejected}
+	open := decidertest.By(importer, &eventv1.VotingOpened{Electors: voters("u1", "p1")})
+	const stated = eventv1.OutcomeReason_OUTCOME_REASON_STATED
+	given(t).Given(open).When(closeStating).Then(closedStating(rejected, rejected, stated))
+	given(t, charter(simple)).Given(open).When(closeStating).Then(closedStating(rejected, rejected, stated))
 
 	// The rule and the votes give another outcome.
-	given(t, charter(simple)).Given(open, ballot("u1", yes)).When(says).Then(said(rejected, adopted, 0, 1))
-	given(t).Given(open, ballot("u1", yes)).When(end).Then(closedWith(adopted, noRule, 1))
-	given(t).Given(open, ballot("u1", yes), ballot("p1", no)).When(end).Then(closedWith(undecided, noRule, 1, 1))
+	given(t, charter(simple)).Given(open, ballot("u1", yes)).When(closeStating).Then(closedStating(rejected, adopted, 0, 1))
+	given(t).Given(open, ballot("u1", yes)).When(closeVoting).Then(closedWith(adopted, noRule, 1))
+	given(t).Given(open, ballot("u1", yes), ballot("p1", no)).When(closeVoting).Then(closedWith(undecided, noRule, 1, 1))
 
 	// A live meeting cannot state the outcome.
-	given(t, &eventv1.VotingOpened{Electors: all("u1")}).When(says).Then(closedWith(undecided, noRule))
+	given(t, &eventv1.VotingOpened{Electors: voters("u1")}).When(closeStating).Then(closedWith(undecided, noRule))
 }
 
 func TestImportedMinutesStateSecretWinners(t *testing.T) {
 	t.Parallel()
-	rule := amongDays(&eventv1.Rule{Method: approval})
+	rule := daysCharter(&eventv1.Rule{Method: approval})
 	rule.Charter.Secret = true
-	opened := given(t, rule).Given(decidertest.By(importer, &eventv1.VotingOpened{Electors: all("u1", "p1")}))
+	opened := given(t, rule).Given(decidertest.By(importer, &eventv1.VotingOpened{Electors: voters("u1", "p1")}))
 
 	// Adopted without a winner.
 	opened.When(&commandv1.CloseVoting{Stated: adopted}).Refused("decision/winners-and-outcome")

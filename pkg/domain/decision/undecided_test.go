@@ -14,41 +14,35 @@ import (
 func TestUndecided_NamesTheActualReason(t *testing.T) {
 	t.Parallel()
 
-	const (
-		noQuorum    = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
-		tie         = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
-		notAnswered = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
-	)
-	half := &eventv1.Quorum{Fraction: &eventv1.Fraction{Numerator: 1, Denominator: 2}}
 	users := &eventv1.Quorum{Constituencies: map[string]uint32{"user": 2}}
 	putOff := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_DEFERRED}
-	three := all("u1", "u2", "p1")
+	three := voters("u1", "u2", "p1")
 
 	for want, facts := range map[string][]proto.Message{
 		"": {charter(&eventv1.Rule{Method: majority}), open(three...), ballot("u1", yes), closedWith(adopted, 0, 1)},
-		"no_quorum": {charter(&eventv1.Rule{Method: majority, Quorum: half}),
-			open(who("u1"), who("u2", away), who("p1", away)),
+		"no_quorum": {charter(&eventv1.Rule{Method: majority, Quorum: halfOfAll}),
+			open(voter("u1"), voter("u2", away), voter("p1", away)),
 			ballot("u1", yes), closedWith(undecided, noQuorum, 1)},
-		"no_quorum_of": {charter(&eventv1.Rule{Method: majority, Quorum: users}), open(who("u1"), who("u2", away), who("p1")),
+		"no_quorum_of": {charter(&eventv1.Rule{Method: majority, Quorum: users}), open(voter("u1"), voter("u2", away), voter("p1")),
 			ballot("u1", yes), closedWith(undecided, noQuorum, 1)},
 		"tie_deferred": {charter(&eventv1.Rule{Method: majority, Tie: deferred}), open(three...),
-			ballot("u1", yes), ballot("p1", no), closedWith(undecided, tie, 1, 1)},
+			ballot("u1", yes), ballot("p1", no), closedWith(undecided, tieDeferred, 1, 1)},
 		"nobody_voted": {charter(&eventv1.Rule{Method: majority}), open(three...), closedWith(undecided, notAnswered)},
 		"not_answered": {
 			charter(&eventv1.Rule{Method: consent}), open(three...), ballot("u1", yes), closedWith(undecided, notAnswered, 1),
 		},
 		"holder_silent": {
-			charter(&eventv1.Rule{Method: soleCondition, Holder: "p1"}), open(three...), closedWith(undecided, notAnswered),
+			charter(&eventv1.Rule{Method: sole, Holder: "p1"}), open(three...), closedWith(undecided, notAnswered),
 		},
 		"put_off": {
 			charter(&eventv1.Rule{Method: majority}), open(three...), ballot("u1", yes), closedWith(adopted, 0, 1), putOff,
 		},
-		"no_rule": {open(three...), closedWith(undecided, eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE)},
+		"no_rule": {open(three...), closedWith(undecided, noRule)},
 		"stated":  {open(three...), closedWith(undecided, eventv1.OutcomeReason_OUTCOME_REASON_STATED)},
 		"unsaid":  {open(three...), closedWith(undecided, 0)},
 	} {
 		if got := given(t, facts...).State().Undecided(); got != want {
-			t.Errorf("got %q, want %q", got, want)
+			t.Errorf("Undecided = %q, want %q", got, want)
 		}
 	}
 }
@@ -60,16 +54,14 @@ func TestQuorumsNow_FollowPresence(t *testing.T) {
 	rule := &eventv1.Rule{Method: majority, Quorum: &eventv1.Quorum{
 		Fraction: &eventv1.Fraction{Numerator: 1, Denominator: 2}, Constituencies: map[string]uint32{"user": 1},
 	}}
-	vote := given(t, charter(rule), open(who("u1"), who("p1"), who("p2", away)))
+	vote := given(t, charter(rule), open(voter("u1"), voter("p1"), voter("p2", away)))
 
 	want := []decision.QuorumCount{{Needed: 2, Present: 2}, {Constituency: "user", Needed: 1, Present: 1}}
 	if got := vote.State().QuorumsNow(); !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+		t.Errorf("QuorumsNow = %v, want %v", got, want)
 	}
 
-	if got := vote.Given(closedWith(
-		undecided, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED,
-	)).State().QuorumsNow(); got != nil {
-		t.Errorf("after the close: %v", got)
+	if got := vote.Given(closedWith(undecided, notAnswered)).State().QuorumsNow(); got != nil {
+		t.Errorf("QuorumsNow after the close = %v, want nil", got)
 	}
 }
