@@ -26,26 +26,26 @@ func TestCalculations_CompareVotesOfEachRule(t *testing.T) {
 	sole := `decision: {id: d1, charter: {rule: {method: sole, holder: p1}}, electorate: [
 		{participant: u1, standing: consulted, advice: for}, {participant: p1, standing: binding_vote, ballot: for}]}`
 
-	for _, x := range []struct{ item, who, want string }{
+	for _, test := range []struct{ item, who, want string }{
 		{weighted("{method: majority}"), "users:strict", "6 of 27, 14 needed, any 2 professional have 14"},
 		{weighted("{method: majority}"), "constituency:professional", "21 of 27, 14 needed, any 0  have 0"},
 		{consent, "users:strict", "1 of 3, 3 needed, any 0  have 0"},
 		{sole, "users:strict", "0 of 1, 1 needed, any 1 professional have 1"},
 		{sole, "constituency:professional", "1 of 1, 1 needed, any 0  have 0"},
 	} {
-		c := record(t, parsed(t, meeting(people, x.item))).asOf(recordedAt)["d1"]
-		all := c.Parties()
-		at := slices.IndexFunc(all, func(p role.Party) bool { return p.Who == x.who })
+		c := caseOf(t, parseMinutes(t, meetingYAML(people, test.item)))
+		parties := c.Parties()
+		i := slices.IndexFunc(parties, func(p role.Party) bool { return p.Who == test.who })
 
-		got := c.Calculations(all[at])
+		got := c.Calculations(parties[i])
 		if len(got) != 1 {
-			t.Errorf("%s: %v, want one calculation", x.who, got)
+			t.Errorf("Calculations(%s) = %v, want one", test.who, got)
 			continue
 		}
 
-		g := got[0]
-		if text := fmt.Sprintf("%d of %d, %d needed, any %d %s have %d", g.Votes, g.All, g.Needed, g.People, g.Constituency, g.Have); text != x.want {
-			t.Errorf("%s: %s, want %s", x.who, text, x.want)
+		calculation := got[0]
+		if text := fmt.Sprintf("%d of %d, %d needed, any %d %s have %d", calculation.Votes, calculation.All, calculation.Needed, calculation.People, calculation.Constituency, calculation.Have); text != test.want {
+			t.Errorf("Calculations(%s) = %s, want %s", test.who, text, test.want)
 		}
 	}
 }

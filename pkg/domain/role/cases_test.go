@@ -2,6 +2,7 @@ package role_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"slices"
 	"testing"
@@ -10,8 +11,8 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// worked is a published example.
-type worked struct {
+// example is a published example.
+type example struct {
 	ID      string          `json:"id"`
 	Minutes json.RawMessage `json:"minutes"`
 	Outcome string          `json:"outcome"`
@@ -22,14 +23,14 @@ type worked struct {
 	} `json:"expect"`
 }
 
-func examples(t *testing.T) []worked {
+func examples(t *testing.T) []example {
 	t.Helper()
 	raw, err := os.ReadFile("testdata/role-cases.json")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	var cases []worked
+	var cases []example
 	if err := json.Unmarshal(raw, &cases); err != nil {
 		t.Fatal(err)
 	}
@@ -38,14 +39,14 @@ func examples(t *testing.T) []worked {
 }
 
 // judge records the minutes of an example and judges its decision.
-func (c worked) judge(t *testing.T) (outcome string, by map[string]role.Judgement) {
+func (c example) judge(t *testing.T) (outcome string, byParty map[string]role.Judgement) {
 	t.Helper()
 	f, err := minutes.Parse(c.ID, c.Minutes)
 	if err != nil {
 		t.Fatal(err)
 	}
-	one := record(t, f).asOf(recordedAt)["d1"]
-	return minutes.Word(one.Decision.Final()), judged(one)
+	judgedCase := caseOf(t, f)
+	return minutes.Word(judgedCase.Decision.Final()), judgeByParty(judgedCase)
 }
 
 func TestJudge_MatchesPublishedExamples(t *testing.T) {
@@ -54,16 +55,16 @@ func TestJudge_MatchesPublishedExamples(t *testing.T) {
 	checked := 0
 	for _, c := range examples(t) {
 		t.Run(c.ID, func(t *testing.T) {
-			outcome, by := c.judge(t)
+			outcome, byParty := c.judge(t)
 			if c.Outcome != "" && outcome != c.Outcome {
 				t.Errorf("outcome %s, want %s", outcome, c.Outcome)
 			}
 
 			for _, e := range c.Expect {
 				checked++
-				got, ok := by[e.Who]
+				got, ok := byParty[e.Who]
 				if !ok {
-					t.Errorf("%s is not judged", e.Who)
+					t.Errorf("got no judgement of %s, want one", e.Who)
 					continue
 				}
 
@@ -80,31 +81,24 @@ func TestJudge_MatchesPublishedExamples(t *testing.T) {
 					t.Errorf("%s: flags %v, want %s", e.Who, got.Flags, e.Flag)
 				}
 
-				switch want := e.Pivotal.(type) {
-				case bool:
-					if string(got.Pivotal) != map[bool]string{true: "true", false: "false"}[want] {
-						t.Errorf("%s: pivotal %s, want %v", e.Who, got.Pivotal, want)
-					}
-				case string:
-					if string(got.Pivotal) != want {
-						t.Errorf("%s: pivotal %s, want %s", e.Who, got.Pivotal, want)
-					}
+				if e.Pivotal != nil && string(got.Pivotal) != fmt.Sprint(e.Pivotal) { // a boolean or a word
+					t.Errorf("%s: pivotal %s, want %v", e.Who, got.Pivotal, e.Pivotal)
 				}
 
 				if len(got.Evidence) == 0 {
-					t.Errorf("%s: no evidence", e.Who)
+					t.Errorf("%s: got no evidence, want at least one commit", e.Who)
 				}
 			}
 		})
 	}
 
 	if checked < 49 {
-		t.Errorf("only %d expectations were checked", checked)
+		t.Errorf("checked %d expectations, want at least 49", checked)
 	}
 }
 
 // All figures and flags of the worked examples in roles.md. The file of cases has only some of them.
-var published = []struct {
+var publishedFigures = []struct {
 	id, who, power string
 	pivotal        role.Pivotal
 	flags          []string
@@ -157,10 +151,10 @@ func TestJudge_MatchesPublishedFigures(t *testing.T) {
 		_, judgements[c.ID] = c.judge(t)
 	}
 
-	for _, want := range published {
+	for _, want := range publishedFigures {
 		got, ok := judgements[want.id][want.who]
 		if !ok {
-			t.Errorf("%s %s is not judged", want.id, want.who)
+			t.Errorf("%s: got no judgement of %s, want one", want.id, want.who)
 			continue
 		}
 

@@ -19,18 +19,18 @@ import (
 
 // The invariants of roles.md for random decisions among several options.
 
-// choosing draws minutes with a choice among two to four options.
-func choosing(t *rapid.T) *minutes.File {
-	return changed(file(t), func(_ *minutes.File, d *minutes.Decision) {
+// drawOptionMinutes draws minutes with a choice among two to four options.
+func drawOptionMinutes(t *rapid.T) *minutes.File {
+	return withChange(drawMinutes(t), func(_ *minutes.File, d *minutes.Decision) {
 		d.Options = nil
 		for i := range rapid.IntRange(2, 4).Draw(t, "options") {
 			d.Options = append(d.Options, minutes.Option{ID: "o" + strconv.Itoa(i)})
 		}
 
-		was := d.Charter
-		d.Charter = &minutes.Charter{Rule: optionsRule(t, d)}
-		if was != nil {
-			d.Charter.Ratification, d.Charter.PrecommittedBy, d.Charter.Electorate = was.Ratification, was.PrecommittedBy, was.Electorate
+		original := d.Charter
+		d.Charter = &minutes.Charter{Rule: drawOptionsRule(t, d)}
+		if original != nil {
+			d.Charter.Ratification, d.Charter.PrecommittedBy, d.Charter.Electorate = original.Ratification, original.PrecommittedBy, original.Electorate
 		}
 
 		d.Tally, d.TallyByConstituency, d.ClaimedConsensus, d.ClaimedOutcome = nil, nil, false, ""
@@ -42,13 +42,13 @@ func choosing(t *rapid.T) *minutes.File {
 			}
 
 			e.Ballot, e.Advice, e.Cast = "", "", false
-			asked := e.Standing == minutes.StandingConsulted
-			if !asked && (!e.Standing.HasVote() || !mayVote(e)) || pick(t, "no ballot", 1, 8) {
+			advises := e.Standing == minutes.StandingConsulted
+			if !advises && (!e.Standing.HasVote() || !mayVote(e)) || chance(t, "no ballot", 1, 8) {
 				continue
 			}
 
-			choose(t, d, e)
-			if first, ok := chosen[votingBloc(e)]; ok && !pick(t, "broken", 1, 8) {
+			drawSelection(t, d, e)
+			if first, ok := chosen[votingBloc(e)]; ok && !chance(t, "broken", 1, 8) {
 				e.Choices, e.Ranking = first.Choices, first.Ranking
 			}
 
@@ -56,14 +56,14 @@ func choosing(t *rapid.T) *minutes.File {
 		}
 
 		d.Charter.Rule.Quorum = nil
-		first := 0
+		votersAtOpening := 0
 		for _, e := range d.Electorate {
 			if e.Standing.HasVote() && !e.Recused && !e.Late {
-				first++
+				votersAtOpening++
 			}
 		}
 
-		if first >= 2 && pick(t, "quorum", 1, 8) {
+		if votersAtOpening >= 2 && chance(t, "quorum", 1, 8) {
 			d.Charter.Rule.Quorum = &minutes.Quorum{Count: 2}
 		}
 	})
@@ -77,7 +77,7 @@ func votingBloc(e *minutes.Elector) string {
 	return e.Participant
 }
 
-func optionsRule(t *rapid.T, d *minutes.Decision) *minutes.Rule {
+func drawOptionsRule(t *rapid.T, d *minutes.Decision) *minutes.Rule {
 	r := &minutes.Rule{Tie: rapid.SampledFrom([]minutes.Tie{minutes.TieDefer, minutes.TieRunoff}).Draw(t, "tie"),
 		Method: rapid.SampledFrom([]minutes.Method{minutes.MethodOne, minutes.MethodOne, minutes.MethodOne, minutes.MethodApproval, minutes.MethodApproval, minutes.MethodDots, minutes.MethodRanked}).Draw(t, "method")}
 	switch r.Method {
@@ -87,22 +87,22 @@ func optionsRule(t *rapid.T, d *minutes.Decision) *minutes.Rule {
 		r.Count = rapid.SampledFrom([]minutes.Counting{"", minutes.CountIRV}).Draw(t, "count")
 	}
 
-	if pick(t, "support", 1, 5) {
+	if chance(t, "support", 1, 5) {
 		r.MinSupport = minutes.Fraction{Num: 1, Den: rapid.Int64Range(1, 3).Draw(t, "support of")}
 	}
-	if r.Count == "" && pick(t, "places", 1, 6) {
+	if r.Count == "" && chance(t, "places", 1, 6) {
 		r.Places = 2
 	}
 
 	return r
 }
 
-func choose(t *rapid.T, d *minutes.Decision, e *minutes.Elector) {
+func drawSelection(t *rapid.T, d *minutes.Decision, e *minutes.Elector) {
 	ids := append(rapid.Permutation(d.Options).Draw(t, "order"), minutes.Option{ID: minutes.NoneOfThese})
 	switch d.Charter.Rule.Method {
 	case minutes.MethodRanked:
 		order := minutes.Ranking{{ids[0].ID}}
-		if pick(t, "more", 2, 3) {
+		if chance(t, "more", 2, 3) {
 			order = append(order, []string{ids[1].ID})
 		}
 		e.Ranking = &order
@@ -115,19 +115,19 @@ func choose(t *rapid.T, d *minutes.Decision, e *minutes.Elector) {
 	}
 }
 
-// exchanged permutes the options on the ballots of each bloc. "None of these" stays as it is.
-func exchanged(t *rapid.T, f *minutes.File) *minutes.File {
-	return changed(f, func(_ *minutes.File, d *minutes.Decision) {
-		other := map[string]map[string]string{}
+// permuteOptions permutes the options on the ballots of each bloc. "None of these" stays as it is.
+func permuteOptions(t *rapid.T, f *minutes.File) *minutes.File {
+	return withChange(f, func(_ *minutes.File, d *minutes.Decision) {
+		namesByBloc := map[string]map[string]string{}
 		for i := range d.Electorate {
 			e := &d.Electorate[i]
-			name := other[votingBloc(e)]
+			name := namesByBloc[votingBloc(e)]
 			if name == nil {
 				name = map[string]string{minutes.NoneOfThese: minutes.NoneOfThese}
 				for n, o := range rapid.Permutation(d.Options).Draw(t, "exchanged") {
 					name[d.Options[n].ID] = o.ID
 				}
-				other[votingBloc(e)] = name
+				namesByBloc[votingBloc(e)] = name
 			}
 
 			if e.Choices != nil {
@@ -152,108 +152,107 @@ func exchanged(t *rapid.T, f *minutes.File) *minutes.File {
 func TestInvariantsHoldAmongOptions(t *testing.T) {
 	t.Parallel()
 
-	met := map[string]int{}
+	covered := map[string]int{}
 	decidertest.Draws(t, 1, func(t *rapid.T) {
-		f := choosing(t)
-		t.Log(minutesOf(f))
-		x := record(t, f)
-		one := x.asOf(recordedAt)["d1"]
-		by := judged(one)
-		unflagged := func(j role.Judgement) string { j.Flags = slices.Sorted(slices.Values(j.Flags)); return whole(j) }
+		f := drawOptionMinutes(t)
+		t.Log(formatMinutes(f))
+		ledger := record(t, f)
+		original := ledger.caseAt(recordedAt)
+		byParty := judgeByParty(original)
 
 		// (a), (b)
-		then := closed.AddDate(0, 0, rapid.SampledFrom([]int{0, 15}).Draw(t, "then"))
-		before := judged(x.asOf(then)["d1"])
+		instant := sessionEnd.AddDate(0, 0, rapid.SampledFrom([]int{0, 15}).Draw(t, "then"))
+		before := judgeByParty(ledger.caseAt(instant))
 		later := decidertest.Command(&commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, By: "dir"}})
-		later.OccurredAt = timestamppb.New(then.Add(time.Hour))
-		_ = x.do(later)
-		normalizeVoters(t, "what came later", before, judged(x.asOf(then)["d1"]), whole, same)
+		later.OccurredAt = timestamppb.New(instant.Add(time.Hour))
+		_ = ledger.execute(later)
+		requireSameJudgements(t, "what came later", before, judgeByParty(ledger.caseAt(instant)), formatJudgement, sameName)
 
 		// (c)
-		turned := changed(f, func(f *minutes.File, d *minutes.Decision) {
+		reordered := withChange(f, func(f *minutes.File, d *minutes.Decision) {
 			f.Participants = rapid.Permutation(f.Participants).Draw(t, "participants")
 			d.Electorate = rapid.Permutation(d.Electorate).Draw(t, "electorate")
 			d.Options = rapid.Permutation(d.Options).Draw(t, "options turned")
 		})
 
-		normalizeVoters(t, "people and options in another order", by, judged(caseOf(t, turned)),
+		requireSameJudgements(t, "people and options in another order", byParty, judgeByParty(caseOf(t, reordered)),
 			func(j role.Judgement) string {
 				if slices.Contains(j.Flags, role.PowerEstimated) { // other random profiles are drawn
 					j.Power, j.Flags = nil, slices.DeleteFunc(slices.Clone(j.Flags), func(f string) bool { return f == "weak" })
 				}
-				return unflagged(j)
-			}, same)
+				return formatSorted(j)
+			}, sameName)
 
 		// (d), (f2)
-		two := caseOf(t, exchanged(t, f))
-		if two.Decision.Outcome != one.Decision.Outcome {
-			met["another outcome"]++
+		permuted := caseOf(t, permuteOptions(t, f))
+		if permuted.Decision.Outcome != original.Decision.Outcome {
+			covered["another outcome"]++
 		}
 
-		two.Decision.Outcome, two.Decision.Winners = one.Decision.Outcome, one.Decision.Winners
-		normalizeVoters(t, "the same outcome by other ballots", by, judged(two), func(j role.Judgement) string {
+		permuted.Decision.Outcome, permuted.Decision.Winners = original.Decision.Outcome, original.Decision.Winners
+		requireSameJudgements(t, "the same outcome by other ballots", byParty, judgeByParty(permuted), func(j role.Judgement) string {
 			if j.Reason == role.AdviceAdopted {
 				j.Reason = role.AdviceGiven // whether advice was followed depends on its content
 			}
-			return label(j)
-		}, same)
+			return formatRole(j)
+		}, sameName)
 
-		for _, p := range one.Parties() {
-			j := by[p.Who]
+		for _, p := range original.Parties() {
+			j := byParty[p.Who]
 			if j.Role == role.Decisive { // (e)
-				met["decisive"]++
+				covered["decisive"]++
 				if !slices.ContainsFunc(p.Members, func(id string) bool {
-					_, cast := one.Decision.Ballots[id]
+					_, cast := original.Decision.Ballots[id]
 					return cast || slices.ContainsFunc(f.Items[0].Decisions[0].Acts, func(a minutes.Act) bool { return a.Objector == id })
 				}) {
-					t.Fatalf("%s is decisive by nobody's vote: %s", p.Who, whole(j))
+					t.Fatalf("%s has no member who voted, want a role other than %s", p.Who, formatJudgement(j))
 				}
 			}
 
 			if j.Reason == role.TokenVote { // (f)
-				met["token"]++
+				covered["token"]++
 				if j.Power != nil && j.Power.Sign() != 0 || j.Pivotal == role.IsPivotal {
-					t.Fatalf("%s has a token vote: %s", p.Who, whole(j))
+					t.Fatalf("token vote of %s = %s, want no power and not pivotal", p.Who, formatJudgement(j))
 				}
 			}
 		}
 
-		withoutNull(t, f, one, by, met)
+		checkRemovingPowerlessVoter(t, f, original, byParty, covered)
 	}, func() string {
-		if met["token"] < 3 || met["decisive"] < 100 || met["another outcome"] < 10 || met["taken out"] < 1 {
-			return fmt.Sprint(met)
+		if covered["token"] < 3 || covered["decisive"] < 100 || covered["another outcome"] < 10 || covered["taken out"] < 1 {
+			return fmt.Sprint(covered)
 		}
 		return ""
 	})
 
-	t.Log(met)
+	t.Log(covered)
 }
 
-// withoutNull tests (g). It skips shares of the ballots cast, which are not monotone: a voter who leaves also
+// checkRemovingPowerlessVoter tests (g). It skips shares of the ballots cast, which are not monotone: a voter who leaves also
 // reduces the total.
-func withoutNull(t *rapid.T, f *minutes.File, one *role.Case, by map[string]role.Judgement, met map[string]int) {
+func checkRemovingPowerlessVoter(t *rapid.T, f *minutes.File, original *role.Case, byParty map[string]role.Judgement, covered map[string]int) {
 	d := f.Items[0].Decisions[0]
 	if d.Charter.Rule.MinSupport.Num > 0 || d.Charter.Rule.Quorum != nil {
 		return
 	}
 
 	for _, e := range d.Electorate {
-		if by[e.Participant].Reason != role.TokenVote || !alone(d, e) {
+		if byParty[e.Participant].Reason != role.TokenVote || !isIndependent(d, e) {
 			continue
 		}
 
-		rest := record(t, f).asOf(recordedAt)["d1"]
-		rest.Decision.Electors = slices.DeleteFunc(rest.Decision.Electors, func(x *eventv1.Elector) bool { return x.Participant == e.Participant })
-		delete(rest.Decision.Ballots, e.Participant)
-		now := judged(rest)
+		reduced := caseOf(t, f)
+		reduced.Decision.Electors = slices.DeleteFunc(reduced.Decision.Electors, func(x *eventv1.Elector) bool { return x.Participant == e.Participant })
+		delete(reduced.Decision.Ballots, e.Participant)
+		after := judgeByParty(reduced)
 
-		for _, p := range one.Parties() {
-			if two := now[p.Who]; !slices.Contains(p.Members, e.Participant) && two.Reason != role.Unattributable && label(by[p.Who]) != label(two) {
-				t.Fatalf("without %s, %s: %s, and with: %s", e.Participant, p.Who, whole(two), whole(by[p.Who]))
+		for _, p := range original.Parties() {
+			if j := after[p.Who]; !slices.Contains(p.Members, e.Participant) && j.Reason != role.Unattributable && formatRole(byParty[p.Who]) != formatRole(j) {
+				t.Fatalf("judgement of %s without %s = %s, want %s", p.Who, e.Participant, formatJudgement(j), formatJudgement(byParty[p.Who]))
 			}
 		}
 
-		met["taken out"]++
+		covered["taken out"]++
 		return
 	}
 }
@@ -268,7 +267,7 @@ func TestLookAhead_AmongOptions(t *testing.T) {
 	p, err := role.LookAhead(&eventv1.Rule{Method: eventv1.Method_METHOD_ONE, Options: 3}, electors)
 	// From choices_power.csv: one, 3 options, 3 voters.
 	if err != nil || len(p.Seats) != 3 || p.Seats[0].Index.Banzhaf.RatString() != "3/4" || len(p.Alternatives) != 0 {
-		t.Errorf("%+v %v", p, err)
+		t.Errorf("LookAhead = %+v, %v, want three seats with the power 3/4 and no alternatives", p, err)
 	}
 }
 
@@ -284,12 +283,12 @@ func TestEqualVotersHaveEqualPowerAmongOptions(t *testing.T) {
 
 	p, err := role.LookAhead(&eventv1.Rule{Method: eventv1.Method_METHOD_APPROVAL, Options: 3}, electors)
 	if err != nil || len(p.Seats) != len(electors) {
-		t.Fatalf("%d seats, %v", len(p.Seats), err)
+		t.Fatalf("LookAhead = %+v, %v, want %d seats", p, err, len(electors))
 	}
 
 	for i, s := range p.Seats {
 		if first := p.Seats[i%2].Index.Banzhaf; s.Index.Banzhaf == nil || s.Index.Banzhaf.Cmp(first) != 0 {
-			t.Fatalf("number %d has %v, and the first of the same weight %v", i, s.Index.Banzhaf, first)
+			t.Fatalf("power of voter %d = %v, want %v as for the same weight", i, s.Index.Banzhaf, first)
 		}
 	}
 }

@@ -16,69 +16,69 @@ import (
 // mandates, advice, objections and acts.
 
 var (
-	began  = time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC)
-	closed = began.Add(2 * time.Hour)
+	sessionStart = time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC)
+	sessionEnd   = sessionStart.Add(2 * time.Hour)
 )
 
-// file draws minutes that the deciders accept.
-func file(t *rapid.T) *minutes.File {
+// drawMinutes draws minutes that the deciders accept.
+func drawMinutes(t *rapid.T) *minutes.File {
 	f := &minutes.File{Format: minutes.Format, Department: minutes.Department{ID: "dsm"}, Initiative: minutes.Initiative{ID: "csm"},
-		Session: minutes.Session{ID: "s1", OpenedAt: began, ClosedAt: closed}}
+		Session: minutes.Session{ID: "s1", OpenedAt: sessionStart, ClosedAt: sessionEnd}}
 	d := minutes.Decision{ID: "d1"}
-	d.Electorate = voters(t, f)
-	rest := bystanders(t, f, &d)
-	d.Charter = &minutes.Charter{Rule: rule(t, f, d.Electorate)}
+	d.Electorate = drawVoters(t, f)
+	bystanders := drawBystanders(t, f, &d)
+	d.Charter = &minutes.Charter{Rule: drawRule(t, f, d.Electorate)}
 
-	if pick(t, "formal", 1, 5) {
+	if chance(t, "formal", 1, 5) {
 		d.Charter.Ratification = rapid.SampledFrom([]minutes.Ratification{minutes.RatificationNone, minutes.RatificationLegality, minutes.RatificationMerit}).Draw(t, "ratification")
 	}
-	if pick(t, "bound", 1, 8) {
+	if chance(t, "bound", 1, 8) {
 		d.Charter.PrecommittedBy = "dir"
 	}
 
 	switch {
-	case pick(t, "no charter", 1, 25):
+	case chance(t, "no charter", 1, 25):
 		d.Charter = nil
-		cast(t, &d)
-	case pick(t, "secret", 1, 12) && len(d.Charter.Rule.Veto)+len(d.Charter.Rule.RequiresFor) == 0 && d.Charter.Rule.MinMembersFor == 0 && d.Charter.Rule.Method != minutes.MethodSole:
-		castSecretly(t, f, &d)
-	case pick(t, "claimed", 1, 25):
+		drawBallots(t, &d)
+	case chance(t, "secret", 1, 12) && len(d.Charter.Rule.Veto)+len(d.Charter.Rule.RequiresFor) == 0 && d.Charter.Rule.MinMembersFor == 0 && d.Charter.Rule.Method != minutes.MethodSole:
+		drawSecretBallots(t, f, &d)
+	case chance(t, "claimed", 1, 25):
 		d.ClaimedConsensus, d.ClaimedOutcome = true, minutes.OutcomeAdopted
 	default:
-		cast(t, &d)
+		drawBallots(t, &d)
 	}
 
-	moves(t, &d)
-	d.Electorate = append(d.Electorate, rest...)
-	d.Acts = acted(t, d.Electorate)
-	f.Items = []minutes.Item{{ID: "i1", ProposedBy: rapid.SampledFrom([]string{"", "v0", "dir"}).Draw(t, "proposer"), Contributions: spoken(t, f), Decisions: []minutes.Decision{d}}}
+	drawMovements(t, &d)
+	d.Electorate = append(d.Electorate, bystanders...)
+	d.Acts = drawActs(t, d.Electorate)
+	f.Items = []minutes.Item{{ID: "i1", ProposedBy: rapid.SampledFrom([]string{"", "v0", "dir"}).Draw(t, "proposer"), Contributions: drawContributions(t, f), Decisions: []minutes.Decision{d}}}
 
 	return f
 }
 
-// pick returns true with the probability of/all. A rapid range would prefer small numbers.
-func pick(t *rapid.T, what string, of, all int) bool {
-	odds := make([]bool, all)
-	for i := range of {
-		odds[all-1-i] = true
+// chance returns true with the probability favourable/total. A rapid range would prefer small numbers.
+func chance(t *rapid.T, label string, favourable, total int) bool {
+	odds := make([]bool, total)
+	for i := range favourable {
+		odds[total-1-i] = true
 	}
-	return rapid.SampledFrom(odds).Draw(t, what)
+	return rapid.SampledFrom(odds).Draw(t, label)
 }
 
-// sits draws a person's constituency, and whether the department employs them.
-func sits(t *rapid.T, f *minutes.File, id string) {
+// drawParticipant draws a person's constituency, and whether the department employs them.
+func drawParticipant(t *rapid.T, f *minutes.File, id string) {
 	p := minutes.Participant{ID: id, Constituency: rapid.SampledFrom([]minutes.Constituency{"user", "user", "professional", "professional", "family", "psw", "association"}).Draw(t, "constituency")}
-	p.EmployedByDepartment = p.Constituency == "psw" || pick(t, "employed", 1, 8)
+	p.EmployedByDepartment = p.Constituency == "psw" || chance(t, "employed", 1, 8)
 	f.Participants = append(f.Participants, p)
 }
 
-func voters(t *rapid.T, f *minutes.File) []minutes.Elector {
+func drawVoters(t *rapid.T, f *minutes.File) []minutes.Elector {
 	n := rapid.SampledFrom([]int{2, 3, 3, 4, 4, 5, 5, 6, 7}).Draw(t, "voters")
 	equal := rapid.Bool().Draw(t, "equal")
 	var electors []minutes.Elector
 	for i := range n {
 		e := minutes.Elector{Participant: fmt.Sprint("v", i), Standing: minutes.StandingBindingVote, Weight: 1, Present: true}
-		sits(t, f, e.Participant)
+		drawParticipant(t, f, e.Participant)
 
 		if !equal {
 			e.Weight = rapid.SampledFrom([]int64{1, 1, 2, 3, 4, 5, 9}).Draw(t, "weight")
@@ -105,7 +105,7 @@ func voters(t *rapid.T, f *minutes.File) []minutes.Elector {
 	}
 
 	for i := range electors {
-		if e := &electors[i]; i > 0 && !e.Recused && pick(t, "proxy", 1, 10) && electors[0].Present && electors[0].Proxy == nil {
+		if e := &electors[i]; i > 0 && !e.Recused && chance(t, "proxy", 1, 10) && electors[0].Present && electors[0].Proxy == nil {
 			e.Proxy = &minutes.Proxy{To: "v0", Instructed: rapid.Bool().Draw(t, "instructed")}
 		}
 	}
@@ -113,63 +113,63 @@ func voters(t *rapid.T, f *minutes.File) []minutes.Elector {
 	return electors
 }
 
-// moves has people come and go during the vote, under a charter with an electorate rule. People whom the voting rule
+// drawMovements has people come and go during the vote, under a charter with an electorate rule. People whom the voting rule
 // names or counts are present from the start; otherwise the vote could not open.
-func moves(t *rapid.T, d *minutes.Decision) {
-	if d.Charter == nil || !pick(t, "people come and go", 1, 2) {
+func drawMovements(t *rapid.T, d *minutes.Decision) {
+	if d.Charter == nil || !chance(t, "people come and go", 1, 2) {
 		return
 	}
 
 	r := d.Charter.Rule
 	d.Charter.Electorate = rapid.SampledFrom([]minutes.ElectorateRule{minutes.ElectorateHere, minutes.ElectorateGroup, minutes.ElectorateListed}).Draw(t, "who has a vote")
 
-	plain := r.Quorum == nil && len(r.Constituencies)+len(r.Veto)+len(r.RequiresFor) == 0 && r.MinMembersFor == 0 && r.Chair == "" && r.Holder == "" && r.Threshold.Kind != minutes.ThresholdVotes
-	if d.Charter.Electorate == minutes.ElectorateHere && !plain {
+	namesNoVoters := r.Quorum == nil && len(r.Constituencies)+len(r.Veto)+len(r.RequiresFor) == 0 && r.MinMembersFor == 0 && r.Chair == "" && r.Holder == "" && r.Threshold.Kind != minutes.ThresholdVotes
+	if d.Charter.Electorate == minutes.ElectorateHere && !namesNoVoters {
 		d.Charter.Electorate = minutes.ElectorateGroup
 	}
 
 	for i := range d.Electorate {
 		if e := &d.Electorate[i]; i > 0 && e.Present && e.Proxy == nil { // the first one holds the proxies
-			e.Late, e.Left = pick(t, "late", 1, 4), pick(t, "left", 1, 4)
+			e.Late, e.Left = chance(t, "late", 1, 4), chance(t, "left", 1, 4)
 		}
 	}
 }
 
-// bystanders draws people who advise, are informed or are only present.
-func bystanders(t *rapid.T, f *minutes.File, d *minutes.Decision) []minutes.Elector {
-	var rest []minutes.Elector
+// drawBystanders draws people who advise, are informed or are only present.
+func drawBystanders(t *rapid.T, f *minutes.File, d *minutes.Decision) []minutes.Elector {
+	var bystanders []minutes.Elector
 	for i := range rapid.SampledFrom([]int{0, 1, 2, 3}).Draw(t, "bystanders") {
 		e := minutes.Elector{Participant: fmt.Sprint("b", i), Weight: 1, Present: rapid.Bool().Draw(t, "present"),
 			Standing: rapid.SampledFrom([]minutes.Standing{minutes.StandingConsulted, minutes.StandingConsulted, minutes.StandingInformed, minutes.StandingNone}).Draw(t, "standing")}
-		sits(t, f, e.Participant)
+		drawParticipant(t, f, e.Participant)
 		if e.Standing == minutes.StandingConsulted {
 			e.Advice = rapid.SampledFrom([]minutes.Choice{"", minutes.ChoiceFor, minutes.ChoiceAgainst, minutes.ChoiceAbstain}).Draw(t, "advice")
 		}
-		rest = append(rest, e)
+		bystanders = append(bystanders, e)
 	}
 
 	f.Participants = append(f.Participants, minutes.Participant{ID: "dir", Constituency: "director"})
-	return rest
+	return bystanders
 }
 
-func threshold(t *rapid.T, whole int64) minutes.Threshold {
+func drawThreshold(t *rapid.T, totalWeight int64) minutes.Threshold {
 	switch rapid.SampledFrom([]string{"majority", "majority", "share", "votes"}).Draw(t, "threshold") {
 	case "share":
 		den := rapid.SampledFrom([]int64{2, 3, 4, 5}).Draw(t, "den")
 		return minutes.Threshold{Kind: minutes.ThresholdFraction, Fraction: minutes.Fraction{Num: rapid.Int64Range(1, den).Draw(t, "num"), Den: den}}
 	case "votes":
-		return minutes.Threshold{Kind: minutes.ThresholdVotes, Votes: rapid.Int64Range(1, whole).Draw(t, "votes")}
+		return minutes.Threshold{Kind: minutes.ThresholdVotes, Votes: rapid.Int64Range(1, totalWeight).Draw(t, "votes")}
 	}
 
 	return minutes.Majority
 }
 
-func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule {
+func drawRule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule {
 	base := rapid.SampledFrom([]minutes.Base{minutes.BaseCast, minutes.BaseCast, minutes.BasePresent, minutes.BaseMembers})
 	heads, weight := map[minutes.Constituency]int64{}, map[minutes.Constituency]int64{}
 	var ids []string
 	var codes []minutes.Constituency
-	whole := int64(0)
+	totalWeight := int64(0)
 
 	for i, e := range electors {
 		if e.Recused {
@@ -181,7 +181,7 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 			codes = append(codes, code)
 		}
 		weight[code] += e.Weight
-		whole += e.Weight
+		totalWeight += e.Weight
 	}
 
 	r := &minutes.Rule{Method: rapid.SampledFrom([]minutes.Method{minutes.MethodMajority, minutes.MethodMajority, minutes.MethodMajority, minutes.MethodMajority, minutes.MethodConstituencies, minutes.MethodConstituencies, minutes.MethodUnanimity, minutes.MethodConsent, minutes.MethodSole}).Draw(t, "method")}
@@ -191,15 +191,15 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 	case minutes.MethodUnanimity:
 		r.Base = base.Draw(t, "base")
 	case minutes.MethodMajority:
-		r.Threshold, r.Base = threshold(t, whole), base.Draw(t, "base")
+		r.Threshold, r.Base = drawThreshold(t, totalWeight), base.Draw(t, "base")
 	case minutes.MethodConstituencies:
 		for _, code := range codes {
 			if len(r.Constituencies) == 0 || rapid.Bool().Draw(t, "of") {
-				r.Constituencies = append(r.Constituencies, minutes.ConstituencyRule{Of: []minutes.Constituency{code}, Threshold: threshold(t, weight[code]), Base: base.Draw(t, "base")})
+				r.Constituencies = append(r.Constituencies, minutes.ConstituencyRule{Of: []minutes.Constituency{code}, Threshold: drawThreshold(t, weight[code]), Base: base.Draw(t, "base")})
 			}
 		}
-		if pick(t, "overall", 1, 3) {
-			r.Threshold, r.Base = threshold(t, whole), base.Draw(t, "base")
+		if chance(t, "overall", 1, 3) {
+			r.Threshold, r.Base = drawThreshold(t, totalWeight), base.Draw(t, "base")
 		}
 	}
 
@@ -207,13 +207,13 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 		if r.Tie = rapid.SampledFrom([]minutes.Tie{minutes.TieStatusQuo, minutes.TieChair, minutes.TieDefer}).Draw(t, "tie"); r.Tie == minutes.TieChair {
 			r.Chair = rapid.SampledFrom(ids).Draw(t, "chair")
 		}
-		if pick(t, "names", 1, 8) {
+		if chance(t, "names", 1, 8) {
 			r.Veto, r.RequiresFor = []string{rapid.SampledFrom(ids).Draw(t, "veto")}, []string{rapid.SampledFrom(ids).Draw(t, "required")}
 			r.MinMembersFor = rapid.Int64Range(0, int64(len(ids))).Draw(t, "members")
 		}
 	}
 
-	if pick(t, "quorum", 1, 6) {
+	if chance(t, "quorum", 1, 6) {
 		r.Quorum = &minutes.Quorum{Count: rapid.Int64Range(1, int64(len(ids))).Draw(t, "count")}
 	}
 
@@ -222,11 +222,11 @@ func rule(t *rapid.T, f *minutes.File, electors []minutes.Elector) *minutes.Rule
 
 func mayVote(e *minutes.Elector) bool { return !e.Recused && (e.Present || e.Proxy != nil) }
 
-// cast draws ballots. Uninstructed proxies mostly follow their holder's own ballot, and members of a mandate mostly
+// drawBallots draws ballots. Uninstructed proxies mostly follow their holder's own ballot, and members of a mandate mostly
 // vote alike.
-func cast(t *rapid.T, d *minutes.Decision) {
+func drawBallots(t *rapid.T, d *minutes.Decision) {
 	choice := rapid.SampledFrom([]minutes.Choice{minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceAgainst, minutes.ChoiceAgainst, minutes.ChoiceAbstain, ""})
-	mandated, free := map[string]minutes.Choice{}, minutes.Choice("")
+	mandated, holderChoice := map[string]minutes.Choice{}, minutes.Choice("")
 	for i := range d.Electorate {
 		e := &d.Electorate[i]
 		if !mayVote(e) {
@@ -235,23 +235,23 @@ func cast(t *rapid.T, d *minutes.Decision) {
 
 		e.Ballot = choice.Draw(t, "ballot")
 		if e.Mandate != "" && e.Ballot != "" {
-			if m, ok := mandated[e.Mandate]; ok && !pick(t, "broken", 1, 6) {
+			if m, ok := mandated[e.Mandate]; ok && !chance(t, "broken", 1, 6) {
 				e.Ballot = m
 			}
 			mandated[e.Mandate] = e.Ballot
 		}
 
 		if (i == 0 || e.Proxy != nil && !e.Proxy.Instructed) && e.Ballot != "" {
-			if free != "" && !pick(t, "split", 1, 8) {
-				e.Ballot = free
+			if holderChoice != "" && !chance(t, "split", 1, 8) {
+				e.Ballot = holderChoice
 			}
-			free = e.Ballot
+			holderChoice = e.Ballot
 		}
 	}
 }
 
-// castSecretly draws ballots and records only their totals and the people who took part.
-func castSecretly(t *rapid.T, f *minutes.File, d *minutes.Decision) {
+// drawSecretBallots draws ballots and records only their totals and the people who took part.
+func drawSecretBallots(t *rapid.T, f *minutes.File, d *minutes.Decision) {
 	d.Charter.Secret = true
 	d.Tally, d.TallyByConstituency = &minutes.Tally{}, map[minutes.Constituency]minutes.Tally{}
 	for i := range d.Electorate {
@@ -260,7 +260,7 @@ func castSecretly(t *rapid.T, f *minutes.File, d *minutes.Decision) {
 		}
 	}
 
-	cast(t, d)
+	drawBallots(t, d)
 	for i := range d.Electorate {
 		e, code := &d.Electorate[i], f.Participants[i].Constituency
 		if e.Ballot == "" {
@@ -284,24 +284,24 @@ func castSecretly(t *rapid.T, f *minutes.File, d *minutes.Decision) {
 	}
 }
 
-func spoken(t *rapid.T, f *minutes.File) []minutes.Contribution {
-	var said []minutes.Contribution
+func drawContributions(t *rapid.T, f *minutes.File) []minutes.Contribution {
+	var contributions []minutes.Contribution
 	for range rapid.SampledFrom([]int{0, 0, 0, 1, 2, 3}).Draw(t, "contributions") {
 		c := minutes.Contribution{By: rapid.SampledFrom(f.Participants).Draw(t, "by").ID, Seconds: 30,
 			Kind: rapid.SampledFrom([]minutes.ContributionKind{minutes.ContributionStatement, minutes.ContributionAdvice, minutes.ContributionProposal}).Draw(t, "kind")}
-		if n := len(said); n > 0 && pick(t, "answers", 1, 2) {
+		if n := len(contributions); n > 0 && chance(t, "answers", 1, 2) {
 			c.Answers, c.Reply = int64(n), minutes.ReplyAccepted
 		}
-		said = append(said, c)
+		contributions = append(contributions, c)
 	}
 
-	return said
+	return contributions
 }
 
-func acted(t *rapid.T, electors []minutes.Elector) []minutes.Act {
+func drawActs(t *rapid.T, electors []minutes.Elector) []minutes.Act {
 	var acts []minutes.Act
 	for range rapid.SampledFrom([]int{0, 0, 0, 0, 1, 2}).Draw(t, "acts") {
-		a := minutes.Act{At: closed.AddDate(0, 0, rapid.SampledFrom([]int{1, 10, 20, 40}).Draw(t, "days"))}
+		a := minutes.Act{At: sessionEnd.AddDate(0, 0, rapid.SampledFrom([]int{1, 10, 20, 40}).Draw(t, "days"))}
 		someone := rapid.SampledFrom(electors).Draw(t, "someone").Participant
 		same := rapid.Bool().Draw(t, "same")
 		switch a.Kind = rapid.SampledFrom([]minutes.ActKind{minutes.ActReversed, minutes.ActReversed, minutes.ActFinalAct, minutes.ActImplementationRefused, minutes.ActImplementationDue, minutes.ActObjectionDismissed, minutes.ActDeferred, minutes.ActImplemented}).Draw(t, "act"); a.Kind {
@@ -312,7 +312,7 @@ func acted(t *rapid.T, electors []minutes.Elector) []minutes.Act {
 		case minutes.ActObjectionDismissed:
 			a.By, a.Objector, a.AllowedByRule = "dir", someone, rapid.Bool().Draw(t, "allowed")
 			if rapid.Bool().Draw(t, "in the meeting") {
-				a.At = closed
+				a.At = sessionEnd
 			}
 		case minutes.ActImplementationRefused:
 			a.By = "dir"
@@ -326,26 +326,26 @@ func acted(t *rapid.T, electors []minutes.Elector) []minutes.Act {
 	return acts
 }
 
-// changed copies minutes deeply enough to change the electorate, its order and its ballots.
-func changed(f *minutes.File, change func(f *minutes.File, d *minutes.Decision)) *minutes.File {
-	n := *f
-	n.Participants = slices.Clone(f.Participants)
-	n.Items = slices.Clone(f.Items)
-	n.Items[0].Contributions = slices.Clone(f.Items[0].Contributions)
-	n.Items[0].Decisions = slices.Clone(f.Items[0].Decisions)
-	d := &n.Items[0].Decisions[0]
+// withChange copies minutes deeply enough to change the electorate, its order and its ballots.
+func withChange(f *minutes.File, change func(f *minutes.File, d *minutes.Decision)) *minutes.File {
+	changed := *f
+	changed.Participants = slices.Clone(f.Participants)
+	changed.Items = slices.Clone(f.Items)
+	changed.Items[0].Contributions = slices.Clone(f.Items[0].Contributions)
+	changed.Items[0].Decisions = slices.Clone(f.Items[0].Decisions)
+	d := &changed.Items[0].Decisions[0]
 	d.Electorate = slices.Clone(d.Electorate)
 	d.Acts = slices.Clone(d.Acts)
-	change(&n, d)
+	change(&changed, d)
 
-	return &n
+	return &changed
 }
 
-// caseOf returns the case of random minutes after all of their events.
-func caseOf(t *rapid.T, f *minutes.File) *role.Case { return record(t, f).asOf(recordedAt)["d1"] }
+// caseOf returns the case of minutes after all of their events.
+func caseOf(t rapid.TB, f *minutes.File) *role.Case { return record(t, f).caseAt(recordedAt) }
 
-// minutesOf formats minutes for failure messages.
-func minutesOf(f *minutes.File) string {
+// formatMinutes formats minutes for failure messages.
+func formatMinutes(f *minutes.File) string {
 	raw, err := json.Marshal(f)
 	if err != nil {
 		return err.Error()

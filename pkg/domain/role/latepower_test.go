@@ -38,48 +38,48 @@ func rankedVote(voters, options int) *role.Case {
 	return role.NewCase(d, nil, s, time.Time{})
 }
 
-// Of a vote that needs too many steps, groups have their power at once. The rest is the same later, and whoever is
-// judged alone gets the same answer.
+// Of a vote that needs too many steps, groups have their power at once. The other figures are the same later, and a
+// party that is judged alone gets the same answer.
 func TestExpensivePowerFollowsLater(t *testing.T) {
 	t.Parallel()
 
-	now, all := role.Judge(rankedVote(41, 4)), rankedVote(41, 4)
-	all.AllPower = true
+	limited, unlimited := role.Judge(rankedVote(41, 4)), rankedVote(41, 4)
+	unlimited.AllPower = true
 	late := 0
-	for i, whole := range role.Judge(all) {
-		j := now[i]
-		if whole.Power == nil || slices.Contains(whole.Flags, role.PowerLater) {
-			t.Fatalf("%s has no power with AllPower", whole.Who)
+	for i, complete := range role.Judge(unlimited) {
+		j := limited[i]
+		if complete.Power == nil || slices.Contains(complete.Flags, role.PowerLater) {
+			t.Fatalf("%s with AllPower: got the power %v and the flags %v, want a figure", complete.Who, complete.Power, complete.Flags)
 		}
-		if j.Role != whole.Role || j.Rule != whole.Rule || j.Pivotal != whole.Pivotal {
-			t.Errorf("%s: role %s, and %s with all figures", j.Who, j.Role, whole.Role)
+		if j.Role != complete.Role || j.Rule != complete.Rule || j.Pivotal != complete.Pivotal {
+			t.Errorf("%s: role %s, want %s as with all figures", j.Who, j.Role, complete.Role)
 		}
 
 		if !slices.Contains(j.Flags, role.PowerLater) {
-			if j.Power == nil || j.Power.Cmp(whole.Power) != 0 {
-				t.Errorf("%s: power %v, and %v with all figures", j.Who, j.Power, whole.Power)
+			if j.Power == nil || j.Power.Cmp(complete.Power) != 0 {
+				t.Errorf("%s: power %v, want %v as with all figures", j.Who, j.Power, complete.Power)
 			}
 			continue
 		}
 
 		late++
 		if role.IsGroup(j.Who) || j.Power != nil {
-			t.Errorf("%s: power %v is late", j.Who, j.Power)
+			t.Errorf("%s has the flag power_later and the power %v, want that only for people without a figure", j.Who, j.Power)
 		}
 	}
 
 	if late < 20 || late == 41 {
-		t.Errorf("%d of 41 people get their figure later", late)
+		t.Errorf("%d of 41 people get their figure later, want 20 to 40", late)
 	}
 
 	// The cache has all figures now, which must not change what a replay stores.
 	for i, j := range role.Judge(rankedVote(41, 4)) {
-		if !slices.Equal(j.Flags, now[i].Flags) {
-			t.Errorf("%s: flags %v after the figures were cached, before %v", j.Who, j.Flags, now[i].Flags)
+		if !slices.Equal(j.Flags, limited[i].Flags) {
+			t.Errorf("%s: flags %v after the figures were cached, want %v", j.Who, j.Flags, limited[i].Flags)
 		}
 		alone, _ := role.JudgeOf(rankedVote(41, 4), j.Who)
 		if !slices.Equal(j.Flags, alone.Flags) {
-			t.Errorf("%s: flags %v alone, among all %v", j.Who, alone.Flags, j.Flags)
+			t.Errorf("%s: flags %v when judged alone, want %v", j.Who, alone.Flags, j.Flags)
 		}
 	}
 }
@@ -94,7 +94,7 @@ func TestEqualVotersHavePowerAtOnce(t *testing.T) {
 
 	for _, j := range role.Judge(c) {
 		if j.Power == nil || slices.Contains(j.Flags, role.PowerLater) {
-			t.Errorf("%s: power %v, flags %v", j.Who, j.Power, j.Flags)
+			t.Errorf("%s: got the power %v and the flags %v, want a figure at once", j.Who, j.Power, j.Flags)
 		}
 	}
 }

@@ -64,13 +64,13 @@ func TestMedian_HasRangeAndDistribution(t *testing.T) {
 	t.Parallel()
 	got := role.Median(append(decisions("DCCNXXL"), role.Weighted{Role: role.Other, Reason: role.Erased}), 0)
 	if got.Best != role.Decisive || got.Worst != role.None || got.Role != role.Consultative {
-		t.Errorf("%s, between %s and %s", got.Role, got.Worst, got.Best)
+		t.Errorf("got %s between %s and %s, want consultative between none and decisive", got.Role, got.Worst, got.Best)
 	}
 	if got.Distribution[role.Consultative] != 2 || got.Distribution[role.Other] != 1 || got.Excluded[role.NoDecision] != 2 || got.Excluded[role.Erased] != 1 || len(got.Excluded) != 2 {
-		t.Errorf("%v, excluded %v", got.Distribution, got.Excluded)
+		t.Errorf("got %v and excluded %v, want 2 consultative, 1 other, 2 no_decision, 1 erased", got.Distribution, got.Excluded)
 	}
 	if none := role.Median(decisions("XL"), 0); none.Best != "" || none.Worst != "" {
-		t.Errorf("nothing is between %q and %q", none.Worst, none.Best)
+		t.Errorf("range of only other roles = %q to %q, want none", none.Worst, none.Best)
 	}
 }
 
@@ -80,17 +80,17 @@ func TestMedian_UsesWeights(t *testing.T) {
 	list := decisions("DNNN")
 	list[0].Weight = 3
 	if got := role.Median(list, 0).Role; got != role.Decisive {
-		t.Errorf("3 of 6: %s", got)
+		t.Errorf("Median with 3 of 6 decisive = %s, want decisive", got)
 	}
 
 	list[0].Weight = 2
 	if got := role.Median(list, 0).Role; got != role.None {
-		t.Errorf("2 of 5: %s", got)
+		t.Errorf("Median with 2 of 5 decisive = %s, want none", got)
 	}
 
 	list[0].Weight, list[1].Weight = math.MaxUint64, math.MaxUint64
 	if got := role.Median(list, 0).Role; got != role.None {
-		t.Errorf("a little less than half of very much: %s", got)
+		t.Errorf("Median with just under half of a huge weight = %s, want none", got)
 	}
 }
 
@@ -106,20 +106,20 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 			return d
 		}), 0, 9).Draw(t, "decisions")
 
-		share := func(of ...role.Role) *big.Rat {
-			part, whole := int64(0), int64(0)
+		share := func(roles ...role.Role) *big.Rat {
+			part, total := int64(0), int64(0)
 			for _, d := range list {
 				if d.Reason == role.NoDecision {
 					continue
 				}
 				w := int64(max(d.Weight, 1))
-				whole += w
-				if slices.Contains(of, d.Role) {
+				total += w
+				if slices.Contains(roles, d.Role) {
 					part += w
 				}
 			}
 
-			return big.NewRat(part, max(whole, 1))
+			return big.NewRat(part, max(total, 1))
 		}
 
 		got := role.Median(list, 0)
@@ -134,12 +134,12 @@ func TestMedian_MatchesItsDefinition(t *testing.T) {
 		}
 
 		if got.Role != want {
-			t.Fatalf("%v: %s, want %s", list, got.Role, want)
+			t.Fatalf("Median(%v) = %s, want %s", list, got.Role, want)
 		}
 
-		turned := role.Median(rapid.Permutation(list).Draw(t, "order"), 0)
-		if turned.Role != got.Role || turned.Best != got.Best || turned.Worst != got.Worst {
-			t.Fatalf("in another order: %+v and %+v", got, turned)
+		reordered := role.Median(rapid.Permutation(list).Draw(t, "order"), 0)
+		if reordered.Role != got.Role || reordered.Best != got.Best || reordered.Worst != got.Worst {
+			t.Fatalf("Median in another order = %+v, want %+v", reordered, got)
 		}
 	})
 }

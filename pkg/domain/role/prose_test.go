@@ -8,11 +8,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"tavolo/pkg/domain/role"
 )
 
-// line matches a rule in the package comment: R8  condition -> Role reason, reason; Role reason.
-var line = regexp.MustCompile(`^R(\d+)\s+(.*?)\s*->\s*(.*)$`)
+// ruleLine matches a rule in the package comment: R8  condition -> Role reason, reason; Role reason.
+var ruleLine = regexp.MustCompile(`^R(\d+)\s+(.*?)\s*->\s*(.*)$`)
 
 func TestPackageCommentMatchesRules(t *testing.T) {
 	t.Parallel()
@@ -24,30 +26,23 @@ func TestPackageCommentMatchesRules(t *testing.T) {
 
 	var prose []string
 	for _, text := range strings.Split(file.Doc.Text(), "\n") {
-		if m := line.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
+		if m := ruleLine.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
 			prose = append(prose, fmt.Sprintf("R%s %s -> %s", m[1], m[2], strings.Join(strings.Fields(m[3]), " ")))
 		}
 	}
 
 	var table []string
 	for _, r := range role.Rules {
-		table = append(table, fmt.Sprintf("R%d %s -> %s", r.ID, r.Says, told(r.Gives)))
+		table = append(table, fmt.Sprintf("R%d %s -> %s", r.ID, r.Says, formatResults(r.Gives)))
 	}
 
-	for i := range max(len(prose), len(table)) {
-		switch {
-		case i >= len(prose):
-			t.Errorf("the package comment lacks %q", table[i])
-		case i >= len(table):
-			t.Errorf("no rule says %q", prose[i])
-		case prose[i] != table[i]:
-			t.Errorf("the package comment says\n%s\nand the table\n%s", prose[i], table[i])
-		}
+	if diff := cmp.Diff(table, prose); diff != "" {
+		t.Errorf("rules (-table +package comment):\n%s", diff)
 	}
 }
 
-// told formats the results of a rule: roles in order, each with its reasons.
-func told(gives []role.Given) string {
+// formatResults formats the results of a rule: roles in order, each with its reasons.
+func formatResults(gives []role.Given) string {
 	var b strings.Builder
 	for i, g := range gives {
 		switch {
@@ -74,18 +69,18 @@ func TestRulesAreOrderedWithUniqueReasons(t *testing.T) {
 	last := 0
 	for _, r := range role.Rules {
 		if r.ID < last {
-			t.Errorf("R%d is tried after R%d", r.ID, last)
+			t.Errorf("R%d is tried after R%d, want ascending order", r.ID, last)
 		}
 		last = r.ID
 		for _, g := range r.Gives {
-			if was, ok := roles[g.Reason]; ok && was != g.Role {
-				t.Errorf("%s means %s and %s", g.Reason, was, g.Role)
+			if earlier, ok := roles[g.Reason]; ok && earlier != g.Role {
+				t.Errorf("%s gives the roles %s and %s, want one", g.Reason, earlier, g.Role)
 			}
 			roles[g.Reason] = g.Role
 		}
 	}
 
 	if last != 13 || len(roles) != 28 {
-		t.Errorf("%d reasons up to R%d", len(roles), last)
+		t.Errorf("got %d reasons up to R%d, want 28 up to R13", len(roles), last)
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // Power before the vote.
 
-func seatsAt(standing eventv1.Standing, users, professionals int) []*eventv1.Elector {
+func electorsWith(standing eventv1.Standing, users, professionals int) []*eventv1.Elector {
 	var electors []*eventv1.Elector
 	for i := range users + professionals {
 		e := &eventv1.Elector{Participant: fmt.Sprint("p", i), Constituency: "professional", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true}
@@ -28,17 +28,17 @@ func seatsAt(standing eventv1.Standing, users, professionals int) []*eventv1.Ele
 }
 
 var (
-	more     = &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
-	moreThan = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: more, Base: eventv1.Base_BASE_CAST}
+	overHalf       = &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
+	simpleMajority = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Threshold: overHalf, Base: eventv1.Base_BASE_CAST}
 )
 
-func groupOf(t *testing.T, p *role.Prospect, who string) role.Seat {
+func findGroup(t *testing.T, p *role.Prospect, who string) role.Seat {
 	t.Helper()
-	at := slices.IndexFunc(p.Groups, func(s role.Seat) bool { return s.Who == who })
-	if at < 0 {
-		t.Fatalf("no power of %s is told", who)
+	i := slices.IndexFunc(p.Groups, func(s role.Seat) bool { return s.Who == who })
+	if i < 0 {
+		t.Fatalf("Groups = %+v, want one for %s", p.Groups, who)
 	}
-	return p.Groups[at]
+	return p.Groups[i]
 }
 
 // Three of fifteen voters are users. Under a simple majority they can change 61 of 100 possible votes together, but
@@ -46,14 +46,14 @@ func groupOf(t *testing.T, p *role.Prospect, who string) role.Seat {
 func TestLookAhead_ThreeUsersAmongFifteenVoters(t *testing.T) {
 	t.Parallel()
 
-	p, err := role.LookAhead(moreThan, seatsAt(eventv1.Standing_STANDING_BINDING_VOTE, 3, 12))
+	p, err := role.LookAhead(simpleMajority, electorsWith(eventv1.Standing_STANDING_BINDING_VOTE, 3, 12))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	users := groupOf(t, p, "users:strict")
+	users := findGroup(t, p, "users:strict")
 	if users.Voters != 3 || users.Index.Banzhaf.RatString() != "627/1024" || users.AmongBlocs.Banzhaf.RatString() != "0" {
-		t.Errorf("%d voters, power %v, among blocs %v", users.Voters, users.Index.Banzhaf, users.AmongBlocs.Banzhaf)
+		t.Errorf("got %d voters, the power %v and %v among blocs, want 3, 627/1024 and 0", users.Voters, users.Index.Banzhaf, users.AmongBlocs.Banzhaf)
 	}
 
 	power := map[string]string{}
@@ -67,25 +67,25 @@ func TestLookAhead_ThreeUsersAmongFifteenVoters(t *testing.T) {
 		}
 	}
 
-	if _, there := power["simple_majority"]; there {
-		t.Error("the rule at hand is proposed")
+	if _, proposed := power["simple_majority"]; proposed {
+		t.Error("the alternatives include the current rule, want only others")
 	}
 	if p.Alternatives[0].Kind != "users_decide" {
-		t.Errorf("the most powerful comes first: %v", p.Alternatives[0].Kind)
+		t.Errorf("first alternative = %v, want users_decide", p.Alternatives[0].Kind)
 	}
 }
 
 func TestLookAhead_UsersDecidingAloneHaveFullPower(t *testing.T) {
 	t.Parallel()
-	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{role.User}, Threshold: more, Base: eventv1.Base_BASE_CAST}}}
-	p, err := role.LookAhead(rule, seatsAt(eventv1.Standing_STANDING_DELEGATED, 3, 12))
+	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{{Of: []string{role.User}, Threshold: overHalf, Base: eventv1.Base_BASE_CAST}}}
+	p, err := role.LookAhead(rule, electorsWith(eventv1.Standing_STANDING_DELEGATED, 3, 12))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	users, others := groupOf(t, p, "users:strict"), groupOf(t, p, "constituency:professional")
+	users, others := findGroup(t, p, "users:strict"), findGroup(t, p, "constituency:professional")
 	if users.Index.Banzhaf.RatString() != "1" || others.Index.Banzhaf.Sign() != 0 || len(p.Alternatives) != 0 {
-		t.Errorf("users %v, others %v, %d alternatives", users.Index.Banzhaf, others.Index.Banzhaf, len(p.Alternatives))
+		t.Errorf("got users %v, others %v and %d alternatives, want 1, 0 and none", users.Index.Banzhaf, others.Index.Banzhaf, len(p.Alternatives))
 	}
 }
 
@@ -94,29 +94,29 @@ func TestLookAhead_AdvisersHaveNoPower(t *testing.T) {
 	t.Parallel()
 
 	for name, electors := range map[string][]*eventv1.Elector{
-		"the others vote": seatsAt(eventv1.Standing_STANDING_CONSULTED, 3, 12),
-		"nobody votes":    seatsAt(eventv1.Standing_STANDING_CONSULTED, 3, 0),
+		"the others vote": electorsWith(eventv1.Standing_STANDING_CONSULTED, 3, 12),
+		"no voters":       electorsWith(eventv1.Standing_STANDING_CONSULTED, 3, 0),
 	} {
-		p, err := role.LookAhead(moreThan, electors)
+		p, err := role.LookAhead(simpleMajority, electors)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
 
-		users := groupOf(t, p, "users:strict")
+		users := findGroup(t, p, "users:strict")
 		if users.Voters != 0 || !users.Index.Null() || users.Index.Prevent().Sign() != 0 || users.Index.Initiate().Sign() != 0 || users.AmongBlocs.Banzhaf.Sign() != 0 {
-			t.Errorf("%s: the users have %+v", name, users)
+			t.Errorf("%s: seat of the users = %+v, want no voters and no power", name, users)
 		}
 		if !slices.ContainsFunc(p.Seats, func(s role.Seat) bool { return s.Who == "u0" && s.Voters == 0 && s.Index.Null() }) {
-			t.Errorf("%s: the seat of u0 is not told", name)
+			t.Errorf("%s: Seats = %+v, want u0 without a vote or power", name, p.Seats)
 		}
 		if len(p.Alternatives) == 0 || p.Alternatives[0].Users.Voters != 3 {
-			t.Errorf("%s: with a vote they would have %+v", name, p.Alternatives)
+			t.Errorf("%s: Alternatives = %+v, want one with 3 voting users first", name, p.Alternatives)
 		}
 	}
 
-	for _, e := range [][]*eventv1.Elector{nil, seatsAt(eventv1.Standing_STANDING_INFORMED, 3, 0)} {
-		if _, err := role.LookAhead(moreThan, e); decider.CodeOf(err) != "decision/nobody-votes" {
-			t.Errorf("nobody votes and nobody is asked: %v", err)
+	for _, e := range [][]*eventv1.Elector{nil, electorsWith(eventv1.Standing_STANDING_INFORMED, 3, 0)} {
+		if _, err := role.LookAhead(simpleMajority, e); decider.CodeOf(err) != "decision/nobody-votes" {
+			t.Errorf("LookAhead without voters or advisers = %v, want decision/nobody-votes", err)
 		}
 	}
 }
@@ -126,8 +126,8 @@ func TestLookAhead_AdvisersHaveNoPower(t *testing.T) {
 func TestLookAhead_AlternativesLetAdvisersVote(t *testing.T) {
 	t.Parallel()
 
-	electors := seatsAt(eventv1.Standing_STANDING_BINDING_VOTE, 3, 5)
-	sole := seatsAt(eventv1.Standing_STANDING_CONSULTED, 3, 5)
+	electors := electorsWith(eventv1.Standing_STANDING_BINDING_VOTE, 3, 5)
+	sole := electorsWith(eventv1.Standing_STANDING_CONSULTED, 3, 5)
 	for _, e := range sole {
 		e.Standing = eventv1.Standing_STANDING_CONSULTED
 	}
@@ -139,16 +139,17 @@ func TestLookAhead_AlternativesLetAdvisersVote(t *testing.T) {
 	}
 
 	if len(p.Alternatives) < 2 {
-		t.Fatalf("%d alternatives", len(p.Alternatives))
+		t.Fatalf("got %d alternatives, want at least 2", len(p.Alternatives))
 	}
 
 	for _, a := range p.Alternatives {
-		then, err := role.LookAhead(a.Rule, electors)
+		underRule, err := role.LookAhead(a.Rule, electors)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := groupOf(t, then, "users:strict"); got.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf) != 0 || got.AmongBlocs.Banzhaf.Cmp(a.Users.AmongBlocs.Banzhaf) != 0 {
-			t.Errorf("%s promises %v and %v, and gives %v and %v", a.Kind, a.Users.Index.Banzhaf, a.Users.AmongBlocs.Banzhaf, got.Index.Banzhaf, got.AmongBlocs.Banzhaf)
+		if got := findGroup(t, underRule, "users:strict"); got.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf) != 0 || got.AmongBlocs.Banzhaf.Cmp(a.Users.AmongBlocs.Banzhaf) != 0 {
+			t.Errorf("power under %s = %v and %v, want %v and %v as proposed",
+				a.Kind, got.Index.Banzhaf, got.AmongBlocs.Banzhaf, a.Users.Index.Banzhaf, a.Users.AmongBlocs.Banzhaf)
 		}
 	}
 }
@@ -156,19 +157,19 @@ func TestLookAhead_AlternativesLetAdvisersVote(t *testing.T) {
 // The power must be available immediately while people choose a rule, even for a large conference.
 func TestLookAhead_IsFastForLargeElectorates(t *testing.T) {
 	for _, people := range []int{120, 2000} {
-		electors := seatsAt(eventv1.Standing_STANDING_BINDING_VOTE, people/4, people-people/4)
+		electors := electorsWith(eventv1.Standing_STANDING_BINDING_VOTE, people/4, people-people/4)
 		best := time.Hour
 		for range 3 { // the best of three, because the machine may be busy
-			began := time.Now()
-			if _, err := role.LookAhead(moreThan, electors); err != nil {
+			start := time.Now()
+			if _, err := role.LookAhead(simpleMajority, electors); err != nil {
 				t.Fatal(err)
 			}
-			best = min(best, time.Since(began))
+			best = min(best, time.Since(start))
 		}
 
 		t.Logf("%d people: %v", people, best)
 		if best > 20*time.Second { // a generous limit; trying every vote of 120 people would never end
-			t.Errorf("the power of %d people takes %v", people, best)
+			t.Errorf("LookAhead for %d people takes %v, want at most 20s", people, best)
 		}
 	}
 }
@@ -177,25 +178,25 @@ func TestLookAhead_IsFastForLargeElectorates(t *testing.T) {
 func TestLookAhead_MatchesSeparatePowerCounts(t *testing.T) {
 	t.Parallel()
 
-	electors := seatsAt(eventv1.Standing_STANDING_BINDING_VOTE, 4, 7)
+	electors := electorsWith(eventv1.Standing_STANDING_BINDING_VOTE, 4, 7)
 	for i, e := range electors {
 		e.Weight = uint64(1 + i%3)
 	}
 
-	p, err := role.LookAhead(moreThan, electors)
+	p, err := role.LookAhead(simpleMajority, electors)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	poll := decision.NewPoll(moreThan, electors)
+	poll := decision.NewPoll(simpleMajority, electors)
 	for _, s := range p.Seats {
 		alone, err := poll.Power([]int{poll.Index(s.Who)}, nil)
 		if err != nil || s.Index.Banzhaf.Cmp(alone.Banzhaf) != 0 || s.Index.Shapley.Cmp(alone.Shapley) != 0 {
-			t.Errorf("%s: %v and %v among all, %v and %v alone (%v)", s.Who, s.Index.Banzhaf, s.Index.Shapley, alone.Banzhaf, alone.Shapley, err)
+			t.Errorf("%s: power %v and %v, want %v and %v (%v)", s.Who, s.Index.Banzhaf, s.Index.Shapley, alone.Banzhaf, alone.Shapley, err)
 		}
 	}
 
 	if len(p.Seats) != len(electors) {
-		t.Errorf("%d of %d people have a power", len(p.Seats), len(electors))
+		t.Errorf("got %d seats, want %d", len(p.Seats), len(electors))
 	}
 }
