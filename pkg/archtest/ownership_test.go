@@ -8,29 +8,29 @@ import (
 // ownershipTests lists the tests for each rule of ownership.md, which is identified by its first words. The test fails for
 // a rule without a test and for a test that no longer exists.
 var ownershipTests = []struct{ rule, tests string }{
-	{"An **own** ballot was cast", "TestPeopleVoteForThemselvesAndForWhoGaveThemAProxy"},
-	{"An own ballot replaces an entered one", "TestAnEnteredBallotNeverReplacesAnOwnOneWhoeverEntersIt TestAnOwnBallotReplacesAnEnteredOneOrConfirmsIt TestWhoGaveAProxyAndVotesTakesTheVoteBack TestACorrectionKeepsWhatPeopleVotedThemselves"},
+	{"An **own** ballot was cast", "TestParticipantsVoteForThemselvesAndByProxy"},
+	{"An own ballot replaces an entered one", "TestEnteredBallotNeverReplacesAnOwnOne TestAnOwnBallotReplacesAnEnteredOneOrConfirmsIt TestVotingInPersonEndsAProxy TestACorrectionKeepsWhatPeopleVotedThemselves"},
 	{"Who has a device sees at once", "TestMinutesSayHowEachBallotCameIn"},
 	{"An entered ballot counts", "TestWhoWroteTheBallotsDownAndWhoCameAreCircled"},
-	{"\"That was not my vote\"", "TestMinutesAreContestedByAMemberOnceVotingIsClosed TestEverybodyContestsForThemself"},
+	{"\"That was not my vote\"", "TestMinutesAreContestedByAMemberOnceVotingIsClosed TestEachParticipantHasTheirOwnDispute"},
 
-	{"The charter says one of", "TestTheRuleSaysWhoIsInWhenTheVoteOpens TestWhatComersAreEntitledToIsInTheCharter TestTheElectorateCannotChangeOnceVotingIsOpen"},
-	{"Who takes a seat before the close", "TestWhoTakesASeatBeforeTheCloseHasAVote TestWhoComesWhileAVoteIsOpenIsShownAsAVoterAtOnce"},
-	{"Who leaves keeps the ballot", "TestWhoLeavesKeepsTheBallotAndIsNoLongerPresent TestPeopleWhoLeaveDoNotCountForTheQuorum TestTheQuorumIsReadAtTheOpeningAndAtTheClose"},
+	{"The charter says one of", "TestTheRuleSaysWhoIsInWhenTheVoteOpens TestCharterSetsTheStandingOfArrivals TestTheElectorateCannotChangeOnceVotingIsOpen"},
+	{"Who takes a seat before the close", "TestArrivalBeforeTheCloseHasAVote TestWhoComesWhileAVoteIsOpenIsShownAsAVoterAtOnce"},
+	{"Who leaves keeps the ballot", "TestDepartureKeepsTheBallotButNotThePresence TestPeopleWhoLeaveDoNotCountForTheQuorum TestTheQuorumIsReadAtTheOpeningAndAtTheClose"},
 	{"A **proxy** is the member's own word", "TestGiveProxy TestGiveProxy_LeadersDoNotChangeIt"},
 	{
 		"A member can also tell the facilitator",
 		"TestProxy_NamesItsRecorder TestProxy_NeverGoesToItsRecorder TestProxies_AreToldToTheMember",
 	},
 	{"The member reads the proxy", "TestTakeBackProxy"},
-	{"Who has no vote reads why", "TestOnlyWhoHasAVoteAndIsThereCastsABallot TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly"},
-	{"Power, quorum and roles use", "TestHoweverPeopleComeAndGoTheRecordSaysWhoWasInIt TestWhoWroteTheBallotsDownAndWhoCameAreCircled"},
+	{"Who has no vote reads why", "TestOnlyPresentVotersCastBallots TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly"},
+	{"Power, quorum and roles use", "TestEventsShowTheElectorateAfterAnyMovements TestWhoWroteTheBallotsDownAndWhoCameAreCircled"},
 
 	{"In a closed session nothing", "TestNothingIsPosedOpenedOrVotedOnceTheMeetingIsOver TestAVoteWithAClosingTimeOfItsOwnGoesOnAfterTheMeeting TestTheEndOfAMeetingStopsItsVotesInTheSameBatch"},
 	{"A vote opened by mistake", "TestAVoteOpenedByMistakeIsCancelledWhileItsResultIsUnknown TestAQuestionIsPutAgainOnceItsVoteWasCancelled TestACancelledVoteIsAFindingAndInNoFigure TestAVoteThatIsStruckIsAFinding"},
 	{"A question that was only begun", "TestAQuestionThatWasOnlyBegunIsThrownAway TestAQuestionThatWasOnlyBegunIsReworded TestAMeetingThatWasAnnouncedCanBeCalledOff TestTheOldDayOfAMovedMeetingStaysReadable TestAMeetingClosedByMistakeGoesOnWithinADay TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote TestAMeetingThatWasCalledOffStaysInCalendarsAsCancelled"},
 
-	{"It ends when whoever raised it", "TestADisputeIsNotEndedByWhomItConcerns TestWhoeverRaisedADisputeAgreesOrTakesItBack TestWithoutAnAnswerForThirtyDaysADisputeLapses TestACorrectionDoesNotEndADispute TestADisputeWithoutAnAnswerLapses TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly"},
+	{"It ends when whoever raised it", "TestFacilitatorCannotEndADispute TestContesterAgreesOrWithdraws TestWithoutAnAnswerForThirtyDaysADisputeLapses TestACorrectionDoesNotEndADispute TestADisputeWithoutAnAnswerLapses TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly"},
 	{"**The voter asks**", "TestAWrongBallotIsCorrectedWithOneWitnessWhileTheOutcomeStays TestOnlyPeopleWhoWereThereAnswerForThemselves"},
 	{
 		"**Other people who were there agree**",
@@ -43,14 +43,14 @@ var ownershipTests = []struct{ rule, tests string }{
 	},
 	{"**An outcome stays**", "TestAnOutcomeThatPeopleActedOnStays"},
 
-	{"The speaker can correct or withdraw", "TestWhoSaidItCorrectsItAndTheKeyOfTheEarlierWordingIsNamed TestWhoTypedItMendsTheTypingAndNobodyElseDoes TestWordsTakenBackLeaveThatSomebodySpokeAndForHowLong TestOnceTheMinutesAreApprovedOnlyWhoSaidTheWordsCorrectsThem TestWordsTakenBackStayAwayWhateverAFileSays TestCorrectedWordsOutliveAnOlderFile"},
-	{"Whoever comes in gives a name", "TestWhatNobodyAskedHoldsAsRefusedUntilThePersonAnswers TestWhoSaysLateForWhomTheySitCountsThereAtOnceUntilTheyHaveVoted TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown"},
+	{"The speaker can correct or withdraw", "TestSpeakerCorrectsTextAndDestroysTheEarlierOne TestOnlyTheTypistCorrectsATypedText TestWithdrawnTextKeepsSpeakerAndDuration TestApprovedMinutes_OnlyTheSpeakerCorrectsAText TestWordsTakenBackStayAwayWhateverAFileSays TestCorrectedWordsOutliveAnOlderFile"},
+	{"Whoever comes in gives a name", "TestUnaskedConsentCountsAsRefusedUntilAnswered TestDeclareCapacity_AppliesAtOnceUntilThePersonVotes TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown"},
 	{"A consent that is withdrawn", "TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown"},
-	{"Words that name or harm", "TestWordsThatHarmSomebodyAreHiddenWithAReasonAndCanBeShownAgain"},
+	{"Words that name or harm", "TestTextIsHiddenWithAReasonAndShownAgain"},
 
 	{"For whom somebody sits is asked", "TestASideOfOneOrTwoPeopleStandsWithAnother TestConsentsAreShownToWhoFacilitatesAndToOneself"},
 
-	{"Handing over the lead", "TestTheLeadIsHandedToSomebodyInTheRoomAtOnce TestMoreThanHalfOfThosePresentGiveTheLead TestNobodyLeadsByTheirOwnWordAlone TestWhoLeadsOneMeetingLeadsThatOne TestNobodyAsksToLeadWhileSomebodyDoes"},
+	{"Handing over the lead", "TestLeadIsHandedToAParticipantInTheRoom TestMoreThanHalfOfThosePresentGiveTheLead TestLeadNeedsASecondSupporter TestWhoLeadsOneMeetingLeadsThatOne TestNobodyAsksToLeadWhileSomebodyDoes"},
 	{
 		"Everyone can make a way back",
 		"TestWhoHasTheirWordsIsThemselvesOnANewDevice TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs TestADeviceThatWasLetInIsNewForADay TestADeviceThatWasLetInLeavesOwnVotesAlone",
