@@ -2,13 +2,15 @@
 // names and free texts before they go into the log, decrypts them for authorized readers, and assigns a random
 // pseudonym to each participant of an initiative.
 //
-//	gateway, import ──people.seal──► a new key for each text, durable ──► sealed texts ──► ledger ──► log
-//	views, gateway  ──people.open──► texts, or that they were erased
-//	gateway, import ──people.enrol─► pseudonyms, durable
-//	views           ──people.destroy► destroys the keys of corrected or withdrawn texts
-//	gateway, clerk  ──people.ask_to_forget, leaving, forget─► erases a person (forgetting.go)
-//	gateway         ──people.news───► sends people their news (news.go)
-//	gateway         ──people.identify, enter, invite …─► devices, accounts and permissions (accounts.go)
+// This package starts the service and routes its requests (package peoplecall) to the features below internal/:
+//
+//	keys        the key of each text, pseudonyms, and the key that wraps all others
+//	accounts    invitations, accounts, seats and devices
+//	signin      recovery of an account, icons, passkeys, and the department's login
+//	rights      grants, rights with a last day, and the tokens of programs
+//	erasure     erasure of a person, on request or after inactivity
+//	notify      news by e-mail and browser, and invitations to questionnaires
+//	evaluation  the classifications of evaluators, and the log of who read what
 //
 // The log is never deleted, so it contains only ciphertext. The keys are in a separate SQLite file, never in NATS,
 // with its own folder and backups: destroying a key makes its text unreadable in every copy of the log.
@@ -27,48 +29,49 @@
 package people
 
 import (
+	"cmp"
 	"context"
-	"encoding/hex"
 	"errors"
 	"log/slog"
-	"maps"
-	"path/filepath"
-	"strconv"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
-	"tavolo/pkg/typed"
-	"tavolo/pkg/vault"
-	eventv1 "tavolo/proto/tavolo/event/v1"
-	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/accounts"
+	"tavolo/services/people/internal/erasure"
+	"tavolo/services/people/internal/evaluation"
+	"tavolo/services/people/internal/keys"
+	"tavolo/services/people/internal/notify"
+	"tavolo/services/people/internal/rights"
+	"tavolo/services/people/internal/signin"
 )
 
-const (
-	// textCharactersMax is the maximum length of a text: about eight printed pages.
-	textCharactersMax = 20_000
-	// maxTexts is the maximum number of texts or short ids in a
-	// request. A request of this size delays others by less than 0.2 s.
-	maxTexts = 5_000
-	// idBytesMax is the maximum length of a workspace id, initiative id, field name or short id.
-	idBytesMax = 200
-	// loggedKeysMax is the maximum number of key ids in a log line about texts that cannot be decrypted.
-	loggedKeysMax = 5
+// defaultInterval is how often the service checks for news and for expired rights. All news of one interval goes into
+// one message.
+const defaultInterval = 5 * time.Minute
+
+type (
+	// Mail is the department's own mail server.
+	Mail = notify.Mail
+	// Deliveries is the status of e-mail or of browser notifications since the start.
+	Deliveries = notify.Deliveries
+	// Login is the OpenID provider of the department.
+	Login = signin.Login
 )
 
+// Options configure the service.
 type Options struct {
 	// Conn is the service's own connection. Stop does not close it.
 	Conn *nats.Conn
 	// Dir is the folder of the databases and the KEK, for these files only. It is created if it is missing.
 	Dir string
-	// ErasureListCopy is the path of a second copy of the list of erased
-	// people, on another disk. Empty means that there is none.
+	// ErasureListCopy is the path of a second copy of the list of erased people, on another disk. Empty: there is none.
 	ErasureListCopy string
 	// Mirror stores everything on a second machine before it is confirmed. Nil: there is none.
 	Mirror sqlite.Mirror
@@ -82,289 +85,135 @@ type Options struct {
 	Login *Login
 	// Loopback allows browser notifications to this machine, and a login there. For tests only.
 	Loopback bool
-	// NewsInterval is the interval between checks for news. 0 means newsInterval.
+	// NewsInterval is the interval between checks for news. 0 means five minutes.
 	NewsInterval time.Duration
 	// Now returns the current time for invitations and devices. Nil means the system clock.
 	Now func() time.Time
 }
 
+// Service is the running service.
 type Service struct {
-	keys     *keyStore
-	accounts *accounts
-	log      *slog.Logger
-	news     *news
-	stop     func()
+	keys     *keys.Store
+	db       *accountdb.DB
+	eraser   *erasure.Eraser
+	notifier *notify.Notifier
+
+	stopServing, stopJobs func()
 }
 
 // Start opens or creates the key store and handles requests until Stop.
 //
 // It refuses to start if other users can read the keys (people/key-file-open, sqlite/open-to-others), if part of
 // the store is missing (people/kek-missing, people/keys-missing), or if the KEK does not fit the store
-// (people/kek-wrong, people/kek-damaged), or does not exist any more (people/kek-expired). With such a store, every text
+// (people/kek-wrong, people/kek-damaged) or does not exist any more (people/kek-expired). With such a store, every text
 // would appear as erased.
-func Start(o Options) (*Service, error) {
-	s := &Service{log: o.Logger}
-	if s.log == nil {
-		s.log = slog.Default()
+func Start(o Options) (_ *Service, err error) {
+	o.Logger = cmp.Or(o.Logger, slog.Default())
+	o.NewsInterval = cmp.Or(o.NewsInterval, defaultInterval)
+	o.PublicURL = strings.TrimRight(o.PublicURL, "/")
+	if o.Now == nil {
+		o.Now = time.Now
 	}
 
-	var err error
-	if s.keys, err = openKeys(o.Dir, o.Mirror); err != nil {
+	s := &Service{}
+	if s.keys, err = keys.Open(o.Dir, o.Mirror); err != nil {
 		return nil, err
 	}
-	if s.accounts, err = openAccounts(o, s.keys, s.log); err != nil {
-		return nil, errors.Join(err, s.keys.close())
+	env := accountdb.Env{Keys: s.keys, Bus: o.Conn, Log: o.Logger, Now: o.Now}
+	if s.db, err = accountdb.Open(o.Dir, o.Mirror, env); err != nil {
+		return nil, errors.Join(err, s.keys.Close())
+	}
+	if err := s.serve(context.Background(), o); err != nil {
+		return nil, errors.Join(err, s.db.Close(), s.keys.Close())
 	}
 
-	endpoints := map[string]bus.Handler{
-		"people.seal":    typedHandler(s.seal),
-		"people.open":    typedHandler(s.open),
-		"people.enrol":   typedHandler(s.enrol),
-		"people.destroy": typedHandler(s.destroy),
-	}
-
-	maps.Copy(endpoints, s.accounts.endpoints())
-	maps.Copy(endpoints, s.accounts.evaluatorEndpoints())
-	maps.Copy(endpoints, s.accounts.tokenEndpoints())
-	maps.Copy(endpoints, s.accounts.rightEndpoints())
-	maps.Copy(endpoints, s.accounts.passkeyEndpoints())
-	maps.Copy(endpoints, openLogins(o, s.accounts).endpoints())
-
-	if s.news, err = openNews(o, s.accounts, s.log); err != nil {
-		return nil, errors.Join(err, s.accounts.close(), s.keys.close())
-	}
-	if err := s.accounts.repeatErasures(context.Background()); err != nil { // before the service handles requests
-		return nil, errors.Join(err, s.accounts.close(), s.keys.close())
-	}
-
-	maps.Copy(endpoints, s.news.endpoints())
-	for _, event := range securityEvents {
-		endpoints["people."+event] = s.logEvent(event, endpoints["people."+event])
-	}
-
-	if s.stop, err = bus.Serve(o.Conn, bus.People, "1.0.0", endpoints); err != nil {
-		return nil, errors.Join(err, s.accounts.close(), s.keys.close())
-	}
-
-	s.news.start()
-	s.news.repeat(nil, s.accounts.endRights, "people: rights did not end after their last day; tried again later")
+	s.startJobs(o.NewsInterval)
 	return s, nil
 }
 
-// HasSealed reports whether the store in dir has ever sealed a
-// text, and so whether there must be a log. Call it before Start.
-func HasSealed(dir string) (sealed bool, err error) {
-	db, err := sqlite.Open(filepath.Join(dir, keysFile), sqlite.Options{Durable: true, SecureDelete: true})
+// serve opens the features that have state of their own, and begins to handle requests.
+func (s *Service) serve(ctx context.Context, o Options) error {
+	list, err := erasure.OpenList(o.Dir, o.ErasureListCopy, o.Mirror)
 	if err != nil {
-		return false, err
+		return err
 	}
-	err = db.Read().QueryRow(`SELECT EXISTS (SELECT 1 FROM key)`).Scan(&sealed)
-	return sealed, errors.Join(err, db.Close())
+	if s.eraser, err = erasure.Open(ctx, s.db, list); err != nil {
+		return err
+	}
+
+	s.notifier, err = notify.Open(ctx, s.db, s.eraser, notify.Options{
+		Mail: o.Mail, PublicURL: o.PublicURL, Loopback: o.Loopback, Interval: o.NewsInterval,
+	})
+	if err != nil {
+		return err
+	}
+
+	s.stopServing, err = bus.ServeEndpoints(o.Conn, bus.People, "1.0.0", s.endpoints(o)...)
+	return err
 }
 
-// Lacks reports whether the store has no record of one of these keys. The store is then older than the log, or
-// belongs to another one. Destroyed keys still have a record.
-func (s *Service) Lacks(ctx context.Context, ids [][]byte) (bool, error) {
-	known, err := s.keys.find(ctx, ids)
-	for _, id := range ids {
-		if _, ok := known[string(id)]; !ok {
-			return true, err
-		}
+func (s *Service) endpoints(o Options) []bus.Endpoint {
+	recovery := signin.NewRecovery(s.db)
+	var loginLabel string
+	if o.Login != nil {
+		loginLabel = o.Login.Label
 	}
-	return false, err
+
+	return logSecurityEvents(o.Logger, slices.Concat(
+		keys.Endpoints(s.keys, o.Logger, s.eraser.List.Has),
+		accounts.Endpoints(s.db, loginLabel, recovery.AddToView, s.eraser.AddToView),
+		recovery.Endpoints(),
+		signin.PasskeyEndpoints(s.db),
+		signin.LoginEndpoints(s.db, o.Login, o.PublicURL, o.Loopback),
+		rights.Endpoints(s.db, recovery),
+		s.eraser.Endpoints(),
+		s.notifier.Endpoints(),
+		evaluation.Endpoints(s.db),
+	))
+}
+
+// startJobs starts the work that runs now, at every interval, and when a feature signals.
+func (s *Service) startJobs(interval time.Duration) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var jobs sync.WaitGroup
+	s.stopJobs = func() {
+		cancel()
+		jobs.Wait()
+	}
+
+	repeat := func(name string, wake notify.Signal, job func(context.Context) error) {
+		jobs.Go(func() {
+			for ticks := time.Tick(interval); ctx.Err() == nil; {
+				if err := job(ctx); err != nil && ctx.Err() == nil {
+					s.db.Log.Warn("people: failed to "+name+"; will retry", "error", err)
+				}
+
+				select {
+				case <-ctx.Done():
+				case <-ticks:
+				case <-wake:
+				}
+			}
+		})
+	}
+
+	if news := s.notifier.News; news.Enabled() {
+		repeat("send news", news.Wake, news.Send)
+	}
+	repeat("send invitations to a questionnaire", s.notifier.Surveys.Wake, s.notifier.Surveys.Send)
+	repeat("end expired rights", nil, func(ctx context.Context) error { return rights.EndExpired(ctx, s.db) })
 }
 
 // Stop waits for requests in progress and closes the databases.
 func (s *Service) Stop() error {
-	s.stop()
-	s.news.stop()
-	return errors.Join(s.accounts.close(), s.keys.close())
+	s.stopServing()
+	s.stopJobs()
+	s.notifier.Close()
+	return errors.Join(s.db.Close(), s.keys.Close())
 }
 
-// typedHandler turns a handler of typed messages into a handler of bytes.
-func typedHandler[Q any, R proto.Message, PQ interface {
-	*Q
-	proto.Message
-}](handle func(context.Context, PQ) (R, error)) bus.Handler {
-	return bus.Typed(handle, decider.Refuse("people/request-unreadable"))
-}
+// Letters returns the status of e-mail.
+func (s *Service) Letters() Deliveries { return s.notifier.MailStatus() }
 
-// seal encrypts each text with a new key. When it returns, either all keys are durable or none exists. It stores no
-// key for texts about erased people, which therefore can never be read.
-//
-// A repeated request creates new keys. The unused first ones are destroyed when the
-// person is erased. Reusing them would save about 0.3 kB per text, but the repeated
-// request may contain another text, and a destroyed key must never come back.
-func (s *Service) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
-	if err := checkSeal(req); err != nil {
-		return nil, err
-	}
-
-	resp := &peoplev1.SealResponse{Sealed: make([]*eventv1.Sealed, len(req.Words))}
-	var keys []newKey
-	gone := map[string]bool{}
-	for i, w := range req.Words {
-		key := vault.NewKey()
-		sealed, err := vault.Seal(key, vault.Place{Workspace: req.Workspace, Commit: w.Commit, Field: w.Field}, w.Text)
-		if err != nil {
-			return nil, err
-		}
-
-		resp.Sealed[i] = sealed
-		if _, looked := gone[w.Subject]; !looked {
-			gone[w.Subject] = s.accounts.erasureList.has(req.Workspace, w.Subject)
-		}
-		if gone[w.Subject] { // minutes from before the erasure may name the person again; the ledger refuses them later
-			continue
-		}
-
-		keys = append(keys, newKey{vault.KeyID(sealed.KeyId), key, vault.Owner{Workspace: req.Workspace, Subject: w.Subject, Record: w.Commit + "/" + strconv.Itoa(i)}})
-	}
-
-	if size := proto.Size(resp); size > bus.MaxPayload {
-		return nil, decider.Refuse("people/answer-too-large", "bytes", strconv.Itoa(size), "limit", strconv.Itoa(bus.MaxPayload))
-	}
-	if err := s.keys.add(ctx, keys); err != nil {
-		return nil, err
-	}
-
-	return resp, nil
-}
-
-func checkSeal(req *peoplev1.SealRequest) error {
-	if err := checkCount(len(req.Words)); err != nil {
-		return err
-	}
-	if !isID(req.Workspace) {
-		return malformed("workspace", 0)
-	}
-
-	for i, w := range req.Words {
-		switch {
-		case !isUUID(w.GetCommit()):
-			return malformed("commit", i+1)
-		case w.Subject != "" && !isUUID(w.Subject): // a short id would be stored in plain text
-			return malformed("subject", i+1)
-		case !isID(w.Field):
-			return malformed("field", i+1)
-		case w.Text == "": // in a response, an empty text means that it cannot be decrypted
-			return decider.Refuse("people/text-empty", "number", strconv.Itoa(i+1))
-		}
-
-		if over := typed.Over(w.Text, textCharactersMax); over > 0 {
-			return decider.Refuse("people/text-too-long", "over", strconv.Itoa(over), "number", strconv.Itoa(i+1), "limit", strconv.Itoa(textCharactersMax))
-		}
-	}
-
-	return nil
-}
-
-// open decrypts texts. Each result has the text, or Gone if the key was destroyed or is unknown. If neither is set,
-// the key exists but does not decrypt the text, because the text was changed, moved, or sealed by a newer version.
-//
-// Such a text does not fail the request, because one damaged commit would then hide a whole workspace. The service
-// logs the ids of the keys as an error.
-func (s *Service) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
-	if err := checkCount(len(req.Words)); err != nil {
-		return nil, err
-	}
-	if !isID(req.Workspace) {
-		return nil, malformed("workspace", 0)
-	}
-
-	ids := make([][]byte, len(req.Words))
-	for i, w := range req.Words {
-		ids[i] = w.GetSealed().GetKeyId()
-	}
-
-	kept, err := s.keys.find(ctx, ids)
-	if err != nil {
-		return nil, err
-	}
-
-	resp := &peoplev1.OpenResponse{Words: make([]*peoplev1.OpenedWords, len(req.Words))}
-	var unopened []string
-	for i, w := range req.Words {
-		opened := &peoplev1.OpenedWords{}
-		resp.Words[i] = opened
-		k, known := kept[string(ids[i])]
-		if len(ids[i]) == len(vault.KeyID{}) && (!known || k.wrapped == nil) {
-			opened.Gone = true
-			continue
-		}
-
-		key, err := s.keys.unwrap(ids[i], k)
-		if err == nil {
-			opened.Text, err = vault.Open(key, vault.Place{Workspace: req.Workspace, Commit: w.GetCommit(), Field: w.GetField()}, w.GetSealed())
-		}
-
-		if err != nil {
-			unopened = append(unopened, hex.EncodeToString(ids[i]))
-		}
-	}
-
-	if len(unopened) > 0 {
-		s.log.ErrorContext(ctx, "people: texts do not open: the log or the key store was changed, or a newer program sealed them; compare with a backup",
-			"correlation", bus.Correlation(ctx), "texts", len(unopened), "keys", strings.Join(unopened[:min(len(unopened), loggedKeysMax)], " "))
-	}
-
-	return resp, nil
-}
-
-// destroy destroys keys. When it returns without an error, no file of the store contains them any more.
-func (s *Service) destroy(ctx context.Context, req *peoplev1.DestroyRequest) (*peoplev1.DestroyResponse, error) {
-	if err := checkCount(len(req.Keys)); err != nil {
-		return nil, err
-	}
-	return &peoplev1.DestroyResponse{}, s.keys.destroy(ctx, req.Keys)
-}
-
-// enrol returns the pseudonyms of short ids. A short id always has the same pseudonym within an initiative. New
-// pseudonyms are durable when it returns. Short ids are compared byte by byte.
-func (s *Service) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
-	if err := checkCount(len(req.Refs)); err != nil {
-		return nil, err
-	}
-	if !isID(req.Workspace) {
-		return nil, malformed("workspace", 0)
-	}
-	if !isID(req.Initiative) {
-		return nil, malformed("initiative", 0)
-	}
-
-	for i, ref := range req.Refs {
-		if !isID(ref) {
-			return nil, malformed("ref", i+1)
-		}
-	}
-
-	participants, err := s.keys.pseudonyms(ctx, req.Workspace, req.Initiative, req.Refs)
-	if err != nil {
-		return nil, err
-	}
-
-	return &peoplev1.EnrolResponse{Participants: participants}, nil
-}
-
-func checkCount(n int) error {
-	if n > maxTexts {
-		return decider.Refuse("people/too-many-words", "count", strconv.Itoa(n), "limit", strconv.Itoa(maxTexts))
-	}
-	return nil
-}
-
-// malformed refuses an id without quoting it, because it may be
-// a name. number counts from 1; 0 means that there is only one.
-func malformed(what string, number int) error {
-	if number == 0 {
-		return decider.Refuse("people/id-malformed", "what", what)
-	}
-	return decider.Refuse("people/id-malformed", "what", what, "number", strconv.Itoa(number))
-}
-
-func isID(s string) bool { return s != "" && len(s) <= idBytesMax }
-
-// isUUID accepts only the canonical form in lower case.
-func isUUID(s string) bool {
-	return len(s) == 36 && uuid.Validate(s) == nil && s == strings.ToLower(s)
-}
+// Pushes returns the status of browser notifications.
+func (s *Service) Pushes() Deliveries { return s.notifier.PushStatus() }

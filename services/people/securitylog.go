@@ -3,29 +3,48 @@ package people
 import (
 	"cmp"
 	"context"
+	"log/slog"
+	"slices"
+	"strings"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 )
 
-// securityEvents are the requests that the program's log lists with their result: sign-ins and sign-outs, also those with
-// wrong secrets, and changes of secrets and rights.
+// securityEvents are the requests that the program's log lists with their result: sign-ins and sign-outs, also those
+// with wrong secrets, and changes of secrets and rights. The name of an event is the last part of its subject.
 var securityEvents = []string{
-	"enter", "come_back", "use_passkey", "ask_back", "confirm", "sign_out", "make_icon", "keep_way_back", "remove_passkey",
-	"invite", "revoke", "set_grant", "withdraw_right", "renew_right", "keep_token", "withdraw_token",
-	"use_login", "remove_login",
+	peoplecall.Enter.Subject, peoplecall.SignOut.Subject, peoplecall.Invite.Subject, peoplecall.RevokeInvitation.Subject,
+	peoplecall.Recover.Subject, peoplecall.RequestRecovery.Subject, peoplecall.ConfirmRecovery.Subject,
+	peoplecall.SetRecoveryWords.Subject, peoplecall.MakeIcon.Subject,
+	peoplecall.UsePasskey.Subject, peoplecall.RemovePasskey.Subject,
+	peoplecall.UseLogin.Subject, peoplecall.RemoveLogin.Subject,
+	peoplecall.SetGrant.Subject, peoplecall.WithdrawRight.Subject, peoplecall.RenewRight.Subject,
+	peoplecall.StoreToken.Subject, peoplecall.WithdrawToken.Subject,
 }
 
-// logEvent logs each request of a handler. An entry has the id of the request but no person, because belonging to a group
-// is health data. People see the sign-ins of their own account on their page.
-func (s *Service) logEvent(event string, handle bus.Handler) bus.Handler {
-	return func(ctx context.Context, data []byte) ([]byte, error) {
-		response, err := handle(ctx, data)
-		result := "done"
-		if err != nil {
-			result = cmp.Or(decider.CodeOf(err), "failed")
+// logSecurityEvents makes the handlers of securityEvents log each request. An entry has the id of the request but no
+// person, because belonging to a group is health data. People see the sign-ins of their own account on their page.
+func logSecurityEvents(log *slog.Logger, endpoints []bus.Endpoint) []bus.Endpoint {
+	for i, endpoint := range endpoints {
+		if !slices.Contains(securityEvents, endpoint.Method.Subject) {
+			continue
 		}
-		s.log.InfoContext(ctx, "people: security event", "event", event, "result", result, "correlation", bus.Correlation(ctx))
-		return response, err
+
+		_, event, _ := strings.Cut(endpoint.Method.Subject, ".")
+		endpoints[i].Handler = func(ctx context.Context, request []byte) ([]byte, error) {
+			response, err := endpoint.Handler(ctx, request)
+			result := "done"
+			if err != nil {
+				result = cmp.Or(decider.CodeOf(err), "failed")
+			}
+
+			log.InfoContext(ctx, "people: security event",
+				"event", event, "result", result, "correlation", bus.Correlation(ctx))
+			return response, err
+		}
 	}
+
+	return endpoints
 }

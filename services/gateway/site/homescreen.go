@@ -16,7 +16,7 @@ import (
 
 // Manifest serves the web app manifest for home screens. It names no person and no group, because the name appears
 // below the icon. On iOS the icon's address signs its owner in, because an installed app does not share the
-// browser's cookie (services/people/icons.go).
+// browser's cookie (services/people/internal/signin/icons.go).
 func (st *Site) Manifest(w http.ResponseWriter, r *http.Request) error {
 	v, start := access.FromContext(r.Context()), "/"
 	if v.Account != "" && isIOS(r.UserAgent()) {

@@ -1,0 +1,121 @@
+package accountdb
+
+import (
+	"context"
+	"time"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+const (
+	// maxDeviceAge is the maximum lifetime of a device's session and its cookie.
+	maxDeviceAge = 365 * 24 * time.Hour
+	// personalDeviceIdle and sharedDeviceIdle are how long an unused device stays signed in. A personal device
+	// identifies its owner, so its limit is longer than a summer without meetings. Other people can pick up a shared
+	// device, so its limit only covers the time between two monthly meetings.
+	personalDeviceIdle = 90 * 24 * time.Hour
+	sharedDeviceIdle   = 36 * 24 * time.Hour
+	// LimitedRightsFor is how long a device that a facilitator confirmed has limited rights.
+	LimitedRightsFor = 24 * time.Hour
+)
+
+// Device is a row of the device table. Its ID is empty if there is none.
+type Device struct {
+	ID      string
+	Account string // who is signed in; "": no one
+	Shared  bool
+}
+
+// Client describes the browser that signs in.
+type Client struct {
+	// NewToken and Kind are for the device that is created if the browser has none.
+	NewToken []byte
+	Kind     string
+	// Shared is set if the person says that others use the device too.
+	Shared bool
+}
+
+// DeviceByToken returns the device with a token.
+func (c Conn) DeviceByToken(token []byte) (Device, error) { return c.findDevice("token", token) }
+
+// DeviceByID returns the device with an id.
+func (c Conn) DeviceByID(id string) (Device, error) { return c.findDevice("id", id) }
+
+func (c Conn) findDevice(column string, value any) (d Device, err error) {
+	_, err = c.Query(`SELECT id, coalesce(account, ''), shared FROM device WHERE `+column+` = ?`, value).
+		Find(&d.ID, &d.Account, &d.Shared)
+	return d, err
+}
+
+// SignedInDevices returns the ids of the devices on which a person is signed in.
+func (c Conn) SignedInDevices(account string) ([]string, error) {
+	return c.Query(`SELECT id FROM device WHERE account = ?`, account).Strings()
+}
+
+// CreateDevice creates a device on which no person is signed in yet, and returns its id.
+func (c Conn) CreateDevice(client Client) (string, error) {
+	id, now := NewID(), c.db.Now().Unix()
+	return id, c.Exec(`INSERT INTO device (id, token, kind, shared, since, seen) VALUES (?, ?, ?, ?, ?, ?)`,
+		id, client.NewToken, client.Kind, client.Shared, now, now)
+}
+
+// SignIn signs an account in on a device, and creates the device if there is none.
+func (c Conn) SignIn(device Device, client Client, account string) (id string, isNew bool, err error) {
+	id, isNew = device.ID, device.ID == ""
+	if isNew {
+		if id, err = c.CreateDevice(client); err != nil {
+			return "", false, err
+		}
+	}
+
+	err = c.Exec(`UPDATE device SET account = ?, shared = max(shared, ?), seen = max(seen, ?) WHERE id = ?`,
+		account, client.Shared, c.db.Now().Unix(), id)
+	if err != nil {
+		return "", false, err
+	}
+
+	err = c.Exec(`INSERT INTO device_person (device, account) VALUES (?, ?) ON CONFLICT DO NOTHING`, id, account)
+	return id, isNew, err
+}
+
+// LimitedRights is the SQL condition for a row of device with limited rights: confirmed by a facilitator, and not yet
+// approved by the person. Its parameters are RETURNED_CONFIRMED, and the time LimitedRightsFor ago.
+const LimitedRights = `EXISTS (SELECT 1 FROM returned
+	WHERE returned.device = device.id AND returned.account = device.account AND how = ? AND NOT known AND created > ?)`
+
+// HasLimitedRights reports whether a person has limited rights on a device.
+func (c Conn) HasLimitedRights(device, account string) (bool, error) {
+	return c.Query(`SELECT 1 FROM device WHERE id = ? AND account = ? AND `+LimitedRights,
+		device, account, apiv1.Returned_RETURNED_CONFIRMED, c.db.Ago(LimitedRightsFor)).Exists()
+}
+
+// RequireFullRights refuses a device with limited rights (account/device-new).
+func (c Conn) RequireFullRights(device, account string) error {
+	limited, err := c.HasLimitedRights(device, account)
+	if limited {
+		return decider.Refuse("account/device-new")
+	}
+	return err
+}
+
+// DeviceExpired reports whether a device that was created and last used at these Unix times must sign in again.
+func DeviceExpired(shared bool, created, lastUse int64, now time.Time) bool {
+	maxIdle := personalDeviceIdle
+	if shared {
+		maxIdle = sharedDeviceIdle
+	}
+	return now.Sub(time.Unix(created, 0)) > maxDeviceAge || now.Sub(time.Unix(lastUse, 0)) > maxIdle
+}
+
+// DeleteExpiredDevices deletes the devices that must sign in again.
+func (db *DB) DeleteExpiredDevices(ctx context.Context) error {
+	if err := db.Uses.Flush(ctx); err != nil {
+		return err
+	}
+
+	return db.ChangeAccess(ctx, func(tx *Tx) error {
+		return tx.Exec(`DELETE FROM device WHERE since < ? OR seen < CASE WHEN shared THEN ? ELSE ? END`,
+			db.Ago(maxDeviceAge), db.Ago(sharedDeviceIdle), db.Ago(personalDeviceIdle))
+	})
+}

@@ -1,0 +1,257 @@
+-- Every start creates these tables of accounts.db if they are missing, so files of earlier versions need no migration.
+-- Times are Unix seconds.
+
+-- Recovery words, devices that came back, and requests to be recognized.
+CREATE TABLE IF NOT EXISTS way_back (
+	account TEXT PRIMARY KEY REFERENCES account (id),
+	secret  BLOB NOT NULL UNIQUE,  -- keyed hash of the words
+	created INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS returned (
+	device  TEXT NOT NULL REFERENCES device (id) ON DELETE CASCADE,
+	account TEXT NOT NULL REFERENCES account (id),
+	how     INTEGER NOT NULL,      -- Returned
+	known   INTEGER NOT NULL,      -- 1: another device of this person said that it is theirs, or there was none
+	created INTEGER NOT NULL,
+	PRIMARY KEY (device, account)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS returned_by_account ON returned (account);
+
+CREATE TABLE IF NOT EXISTS asked_back (
+	device     TEXT PRIMARY KEY REFERENCES device (id) ON DELETE CASCADE,
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,
+	name       BLOB NOT NULL,      -- sealed
+	refused    INTEGER NOT NULL,
+	created    INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS asked_back_by_place ON asked_back (workspace, initiative);
+
+-- The classifications of evaluators.
+CREATE TABLE IF NOT EXISTS coding (
+	account   TEXT NOT NULL REFERENCES account (id),
+	workspace TEXT NOT NULL,
+	sample    TEXT NOT NULL,        -- as its address names it
+	finished  INTEGER NOT NULL,     -- 0: it goes on
+	created   INTEGER NOT NULL,
+	PRIMARY KEY (account, workspace, sample)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS coding_by_sample ON coding (workspace, sample);
+
+CREATE TABLE IF NOT EXISTS coded (
+	account   TEXT NOT NULL,
+	workspace TEXT NOT NULL,
+	sample    TEXT NOT NULL,
+	decision  TEXT NOT NULL,
+	role      TEXT NOT NULL,
+	reason    BLOB NOT NULL,        -- sealed
+	at        INTEGER NOT NULL,
+	PRIMARY KEY (account, workspace, sample, decision),
+	FOREIGN KEY (account, workspace, sample) REFERENCES coding (account, workspace, sample)
+) STRICT, WITHOUT ROWID;
+
+-- What evaluators opened (opened), and what administrators opened in groups to which they do not belong (looked).
+-- looked has no foreign key to the account: after an administrator's erasure only the name is gone.
+CREATE TABLE IF NOT EXISTS opened (
+	workspace  TEXT NOT NULL,
+	account    TEXT NOT NULL REFERENCES account (id),
+	day        TEXT NOT NULL,       -- yyyy-mm-dd
+	initiative TEXT NOT NULL,       -- '': the whole workspace
+	kind       TEXT NOT NULL,
+	about      TEXT NOT NULL,
+	PRIMARY KEY (workspace, account, day, initiative, kind, about)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS looked (
+	workspace  TEXT NOT NULL,
+	account    TEXT NOT NULL,
+	day        TEXT NOT NULL,       -- yyyy-mm-dd
+	initiative TEXT NOT NULL,
+	kind       TEXT NOT NULL,
+	about      TEXT NOT NULL,
+	at         INTEGER NOT NULL,    -- when it was first opened on that day
+	PRIMARY KEY (workspace, account, day, initiative, kind, about)
+) STRICT, WITHOUT ROWID;
+
+-- The further workspaces of an invitation.
+CREATE TABLE IF NOT EXISTS invitation_place (
+	invitation TEXT NOT NULL REFERENCES invitation (id) ON DELETE CASCADE,
+	workspace  TEXT NOT NULL,
+	PRIMARY KEY (invitation, workspace)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS invitation_place_by_workspace ON invitation_place (workspace);
+
+-- Planned erasures (leaving), the last use of devices that have expired while their owners are still active (used), and
+-- the state of the check for clock jumps (calendar).
+CREATE TABLE IF NOT EXISTS leaving (
+	id          TEXT PRIMARY KEY,     -- UUIDv7
+	account     TEXT NOT NULL,        -- '': of a seat that nobody has an account for
+	workspace   TEXT NOT NULL,        -- '': everywhere
+	initiative  TEXT NOT NULL,        -- of such a seat
+	participant TEXT NOT NULL,
+	why         BLOB,                 -- sealed: who asked, and why; NULL: the person
+	asked       INTEGER NOT NULL,
+	due         INTEGER NOT NULL,
+	begun       INTEGER NOT NULL,     -- 1: it cannot be stopped any more
+	again       INTEGER NOT NULL      -- 1: they were forgotten before an older copy was put back
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS leaving_by_account ON leaving (account);
+
+CREATE TABLE IF NOT EXISTS used (
+	account TEXT PRIMARY KEY,
+	seen    INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE TRIGGER IF NOT EXISTS used_at_last BEFORE DELETE ON device BEGIN
+	INSERT INTO used (account, seen) SELECT account, OLD.seen FROM (SELECT OLD.account AS account UNION SELECT account FROM device_person WHERE device = OLD.id) WHERE account IS NOT NULL
+		ON CONFLICT (account) DO UPDATE SET seen = max(seen, excluded.seen);
+END;
+
+CREATE TABLE IF NOT EXISTS calendar (
+	one  INTEGER PRIMARY KEY CHECK (one = 1),
+	seen INTEGER NOT NULL, -- the time when it was last looked at, to the hour
+	held INTEGER NOT NULL  -- until then nothing is forgotten
+) STRICT;
+
+-- Icons on a home screen.
+CREATE TABLE IF NOT EXISTS icon (
+	secret  BLOB PRIMARY KEY,      -- SHA-256
+	account TEXT NOT NULL REFERENCES account (id),
+	device  TEXT NOT NULL REFERENCES device (id) ON DELETE CASCADE, -- the icon's own once used; before, that of the browser in which it was made
+	used    INTEGER NOT NULL,
+	created INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS icon_by_device ON icon (device);
+
+-- Seats that belong to one person.
+CREATE TABLE IF NOT EXISTS merged (
+	workspace   TEXT NOT NULL,
+	initiative  TEXT NOT NULL,
+	participant TEXT NOT NULL,     -- the second pseudonym
+	first       TEXT NOT NULL,     -- the one as whom the person takes part
+	known       INTEGER NOT NULL,  -- 1: the person said that both are theirs
+	created     INTEGER NOT NULL,
+	PRIMARY KEY (workspace, initiative, participant)
+) STRICT, WITHOUT ROWID;
+
+-- The tokens of programs. A time of 0 means never.
+CREATE TABLE IF NOT EXISTS token (
+	id         TEXT PRIMARY KEY,     -- UUIDv7
+	secret     BLOB NOT NULL UNIQUE, -- SHA-256
+	name       BLOB NOT NULL,        -- sealed
+	may        INTEGER NOT NULL,     -- TokenRight
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,        -- '': none
+	created    INTEGER NOT NULL,
+	expires    INTEGER NOT NULL,
+	used       INTEGER NOT NULL,     -- to the hour
+	withdrawn  INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS token_by_workspace ON token (workspace);
+
+-- Passkeys.
+CREATE TABLE IF NOT EXISTS passkey (
+	id         BLOB PRIMARY KEY,  -- chosen by the authenticator
+	account    TEXT NOT NULL REFERENCES account (id),
+	credential BLOB NOT NULL,     -- public key, flags and counter: webauthn.Credential as JSON
+	kind       TEXT NOT NULL,     -- of the device that created it
+	created    INTEGER NOT NULL,
+	used       INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS passkey_by_account ON passkey (account);
+
+CREATE TABLE IF NOT EXISTS passkey_challenge (
+	challenge TEXT PRIMARY KEY,
+	purpose   INTEGER NOT NULL,   -- PasskeyUse
+	account   TEXT NOT NULL,      -- '': the owner of the passkey
+	session   BLOB NOT NULL,      -- webauthn.SessionData as JSON
+	expires   INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS passkey_confirmed (
+	device  TEXT PRIMARY KEY REFERENCES device (id) ON DELETE CASCADE,
+	account TEXT NOT NULL,
+	at      INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS passkey_required (
+	workspace TEXT PRIMARY KEY,
+	since     INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- The last days of rights.
+CREATE TABLE IF NOT EXISTS right_term (
+	account    TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE, -- also by an earlier version
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,     -- '': the whole workspace
+	ends       INTEGER NOT NULL,  -- Unix seconds; 0: no last day
+	used       TEXT NOT NULL,     -- day of the last use, yyyy-mm-dd; '': not known
+	PRIMARY KEY (account, workspace, initiative)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS right_term_by_end ON right_term (ends) WHERE ends > 0;
+
+CREATE TABLE IF NOT EXISTS invitation_term (
+	invitation TEXT PRIMARY KEY REFERENCES invitation (id) ON DELETE CASCADE,
+	ends       INTEGER NOT NULL   -- when the right ends that it gives
+) STRICT, WITHOUT ROWID;
+
+-- The department's login.
+CREATE TABLE IF NOT EXISTS login (
+	account TEXT PRIMARY KEY REFERENCES account (id),
+	person  BLOB NOT NULL UNIQUE  -- keyed hash of the provider and its id of the person
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS login_attempt (
+	state    TEXT PRIMARY KEY,
+	browser  BLOB NOT NULL,       -- SHA-256 of the secret in the browser's cookie
+	nonce    TEXT NOT NULL,
+	verifier TEXT NOT NULL,       -- of PKCE
+	account  TEXT NOT NULL,       -- to link the login to; '': sign in
+	expires  INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- The channels to people (way), the notices of each channel (tiding), the key that signs browser notifications, and the
+-- organisations that are invited to questionnaires.
+CREATE TABLE IF NOT EXISTS way (
+	id        TEXT PRIMARY KEY,     -- UUIDv7
+	account   TEXT NOT NULL REFERENCES account (id),
+	browser   INTEGER NOT NULL,     -- 1: a browser; 0: an e-mail address
+	address   BLOB NOT NULL,        -- sealed
+	language  TEXT NOT NULL,
+	asked     INTEGER NOT NULL,     -- 1: the letter that asks whether it is right was sent
+	confirmed INTEGER NOT NULL,     -- 0: not yet
+	primed    INTEGER NOT NULL,     -- 1: what was there before is known, and is not told
+	told      INTEGER NOT NULL,     -- when the last message left
+	failures  INTEGER NOT NULL,
+	created   INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS way_by_account ON way (account);
+
+CREATE TABLE IF NOT EXISTS tiding (
+	way   TEXT NOT NULL REFERENCES way (id) ON DELETE CASCADE,
+	key   TEXT NOT NULL,            -- kind, id of the meeting or vote, time
+	until INTEGER NOT NULL,
+	told  INTEGER NOT NULL,         -- 0: waits
+	PRIMARY KEY (way, key)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS push_key (
+	only    INTEGER PRIMARY KEY CHECK (only = 1),
+	public  TEXT NOT NULL,
+	private BLOB NOT NULL           -- sealed
+) STRICT;
+
+CREATE TABLE IF NOT EXISTS organisation (
+	id            TEXT PRIMARY KEY, -- UUIDv7
+	workspace     TEXT NOT NULL,
+	questionnaire TEXT NOT NULL,
+	respondent    TEXT NOT NULL,    -- # and a number
+	address       BLOB,             -- sealed; NULL: the organisation wants no more messages
+	code          BLOB NOT NULL,    -- sealed
+	language      TEXT NOT NULL,
+	sent          INTEGER NOT NULL, -- number of messages that were due when the last one left
+	sent_at       INTEGER NOT NULL,
+	wrong         INTEGER NOT NULL, -- 1: the mail server says that the address does not exist
+	created       INTEGER NOT NULL,
+	UNIQUE (workspace, questionnaire, respondent)
+) STRICT, WITHOUT ROWID;

@@ -1,0 +1,97 @@
+package accountdb
+
+import (
+	"database/sql"
+	"fmt"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/people/internal/sqlq"
+)
+
+// CreateAccount creates an account and returns its id.
+func (c Conn) CreateAccount(name string) (string, error) {
+	id := NewID()
+	sealed, err := c.db.Encrypt(id, FieldName, name)
+	if err != nil {
+		return "", err
+	}
+
+	return id, c.Exec(`INSERT INTO account (id, name, administers, created) VALUES (?, ?, 0, ?)`,
+		id, sealed, c.db.Now().Unix())
+}
+
+// AccountName returns the name of an existing account.
+func (c Conn) AccountName(account string) (string, error) {
+	var sealed []byte
+	if err := c.Query(`SELECT name FROM account WHERE id = ?`, account).Scan(&sealed); err != nil {
+		return "", fmt.Errorf("read account: %w", err)
+	}
+	return c.db.DecryptName(account, sealed), nil
+}
+
+// AdministersAll reports whether an account administers every workspace.
+func (c Conn) AdministersAll(account string) (bool, error) {
+	return c.Query(`SELECT 1 FROM account WHERE id = ? AND administers`, account).Exists()
+}
+
+// SeatOwner returns the account that has a seat, or "" for a participant without an account.
+func (c Conn) SeatOwner(workspace, initiative, participant string) (account string, err error) {
+	_, err = c.Query(`SELECT account FROM membership WHERE workspace = ? AND initiative = ? AND participant = ?`,
+		workspace, initiative, participant).Find(&account)
+	return account, err
+}
+
+// Membership is a row of the membership table.
+type Membership struct {
+	Account, Workspace string
+	Initiative         string // "": the whole workspace
+	Participant        string // "": no seat
+	Grant              apiv1.Grant
+	Pending            []byte // encrypted data that the log does not have yet
+	Exists             bool   // the row is in the table
+}
+
+// Blocked reports whether an administrator has blocked the person.
+func (m Membership) Blocked() bool { return m.Exists && m.Grant == apiv1.Grant_GRANT_UNSPECIFIED }
+
+// Membership returns a membership, or an empty one with the same key if there is none.
+func (c Conn) Membership(account, workspace, initiative string) (m Membership, err error) {
+	m = Membership{Account: account, Workspace: workspace, Initiative: initiative}
+	m.Exists, err = c.Query(`SELECT participant, may, owed FROM membership
+		WHERE account = ? AND workspace = ? AND initiative = ?`, account, workspace, initiative).
+		Find(&m.Participant, &m.Grant, &m.Pending)
+	return m, err
+}
+
+// SaveMembership inserts or updates a membership.
+func (c Conn) SaveMembership(m Membership) error {
+	return c.Exec(`INSERT INTO membership (account, workspace, initiative, participant, may, owed, created)
+		VALUES (?, ?, ?, ?, ?, ?, ?)
+		ON CONFLICT DO UPDATE SET participant = excluded.participant, may = excluded.may, owed = excluded.owed`,
+		m.Account, m.Workspace, m.Initiative, m.Participant, m.Grant, m.Pending, c.db.Now().Unix())
+}
+
+// SetRightEnd sets when the right of a membership ends, in Unix seconds. 0 means never.
+func (c Conn) SetRightEnd(m Membership, ends int64) error {
+	return c.Exec(`INSERT INTO right_term (account, workspace, initiative, ends, used) VALUES (?, ?, ?, ?, '')
+		ON CONFLICT DO UPDATE SET ends = excluded.ends`, m.Account, m.Workspace, m.Initiative, ends)
+}
+
+// ActiveMemberships returns the memberships of an account, without blocked ones. A second sign-in of a person has the
+// participant of the first one.
+func (c Conn) ActiveMemberships(account string) ([]*apiv1.Membership, error) {
+	if account == "" {
+		return nil, nil
+	}
+
+	query := c.Query(`SELECT workspace, initiative, coalesce(first, participant), may,
+			CASE WHEN first IS NULL THEN '' ELSE participant END, coalesce(NOT known AND merged.created > ?, 0), ends
+		FROM membership LEFT JOIN merged USING (workspace, initiative, participant)
+		LEFT JOIN right_term USING (account, workspace, initiative)
+		WHERE account = ? AND may > 0 ORDER BY workspace, initiative`, c.db.Ago(LimitedRightsFor), account)
+
+	return sqlq.Messages(query, func(row *sql.Rows, m *apiv1.Membership) error {
+		return row.Scan(
+			&m.Workspace, &m.Initiative, &m.Participant, &m.Grant, &m.Second, &m.Unconfirmed, sqlq.Time(&m.EndsAt))
+	})
+}

@@ -1,0 +1,41 @@
+// Package accounts handles invitations, the accounts and seats that people get with them, and their devices.
+package accounts
+
+import (
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/people/internal/accountdb"
+)
+
+// ViewPart adds the state of another feature to a person's view of their account on a device. me.Account is empty if
+// no one is signed in there.
+type ViewPart func(db accountdb.Conn, device string, me *apiv1.MeView) error
+
+// Endpoints returns the handlers of this package. loginLabel is the name of the department's login, or "" without one.
+func Endpoints(db *accountdb.DB, loginLabel string, parts ...ViewPart) []bus.Endpoint {
+	devices, seats, invitations, merges := devices{db}, seats{db}, invitations{db}, merges{db}
+
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.Me, ownView{db, loginLabel, parts}.get),
+
+		bus.Handle(peoplecall.Identify, devices.identify),
+		bus.Handle(peoplecall.SwitchPerson, devices.switchPerson),
+		bus.Handle(peoplecall.SignOut, devices.signOut),
+		bus.Handle(peoplecall.ListDevices, devices.list),
+
+		bus.Handle(peoplecall.Enter, seats.enter),
+		bus.Handle(peoplecall.JoinAsParticipant, seats.join),
+		bus.Handle(peoplecall.Rename, seats.rename),
+		bus.Handle(peoplecall.ConfirmRecorded, seats.confirmRecorded),
+
+		bus.Handle(peoplecall.InviteFirst, invitations.createFirst),
+		bus.Handle(peoplecall.Invite, invitations.create),
+		bus.Handle(peoplecall.ViewInvitation, invitations.view),
+		bus.Handle(peoplecall.ListInvitations, invitations.list),
+		bus.Handle(peoplecall.RevokeInvitation, invitations.revoke),
+
+		bus.Handle(peoplecall.SetMerged, merges.replace),
+		bus.Handle(peoplecall.ConfirmSeat, merges.confirm),
+	}
+}

@@ -1,0 +1,141 @@
+package accounts
+
+import (
+	"context"
+	"database/sql"
+	"time"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+// sharedSignInIdle is after how long without activity a person is signed out of a shared device.
+const sharedSignInIdle = 30 * time.Minute
+
+// devices handles the requests about who is signed in where.
+type devices struct{ db *accountdb.DB }
+
+// identify returns the person who is signed in on a device. A sign-out takes effect with the next request.
+func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*peoplev1.IdentifyResponse, error) {
+	resp := &peoplev1.IdentifyResponse{}
+	if !valid.Hash(req.Token) {
+		return resp, nil
+	}
+
+	var created, lastUse int64
+	found, err := d.db.Read(ctx).Query(
+		`SELECT device.id, coalesce(account, ''), NOT shared, since, seen, coalesce(administers, 0), `+
+			accountdb.LimitedRights+` FROM device LEFT JOIN account ON account.id = account WHERE token = ?`,
+		apiv1.Returned_RETURNED_CONFIRMED, d.db.Ago(accountdb.LimitedRightsFor), req.Token,
+	).Find(&resp.Device, &resp.Account, &resp.Personal, &created, &lastUse, &resp.Administers, &resp.LetIn)
+	if err != nil || !found {
+		return resp, err
+	}
+
+	now, shared := d.db.Now(), !resp.Personal
+	lastUse = max(lastUse, d.db.Uses.Unwritten(resp.Device))
+	if accountdb.DeviceExpired(shared, created, lastUse, now) {
+		return &peoplev1.IdentifyResponse{}, d.db.DeleteExpiredDevices(ctx)
+	}
+	if shared && resp.Account != "" && now.Sub(time.Unix(lastUse, 0)) > sharedSignInIdle {
+		if err := d.endTurn(ctx, resp.Device, lastUse); err != nil {
+			return nil, err
+		}
+		resp.Account, resp.Administers, resp.LetIn = "", false, false
+	}
+
+	// On a personal device any request counts as a use, to the hour. On a shared one only actions count, to the minute.
+	if hour := now.Truncate(time.Hour).Unix(); !shared && hour > lastUse {
+		d.db.Uses.Record(resp.Device, hour)
+	}
+	if minute := now.Truncate(time.Minute).Unix(); shared && req.Acts && minute > lastUse {
+		if err := d.db.Uses.Write(ctx, map[string]int64{resp.Device: minute}); err != nil {
+			return nil, err
+		}
+	}
+
+	resp.Memberships, err = d.db.Read(ctx).ActiveMemberships(resp.Account)
+	return resp, err
+}
+
+// endTurn signs the current person out of a shared device, unless there was activity after lastUse.
+func (d devices) endTurn(ctx context.Context, device string, lastUse int64) error {
+	return d.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		tx.Announce(device)
+		return tx.Exec(`UPDATE device SET account = NULL WHERE id = ? AND seen = ?`, device, lastUse)
+	})
+}
+
+// switchPerson changes who is signed in on a shared device. It refuses people who are not registered on the device
+// (account/person-unknown).
+func (d devices) switchPerson(ctx context.Context, req *peoplev1.SwitchRequest) (*peoplev1.SwitchResponse, error) {
+	return &peoplev1.SwitchResponse{}, d.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		err := tx.Query(`SELECT 1 FROM device_person JOIN device ON device.id = device
+			WHERE device = ? AND shared AND ? IN ('', device_person.account)`, req.Device, req.Account).
+			RequireRow(decider.Refuse("account/person-unknown"))
+		if err != nil {
+			return err
+		}
+
+		tx.Announce(req.Device)
+		return tx.Exec(`UPDATE device SET account = nullif(?, ''), seen = max(seen, ?) WHERE id = ?`,
+			req.Account, d.db.Now().Unix(), req.Device)
+	})
+}
+
+// signOut removes a person from a device. Others who share the device stay signed in. Without any person left, the
+// device is deleted and its token becomes invalid.
+func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*peoplev1.SignOutResponse, error) {
+	resp := &peoplev1.SignOutResponse{}
+	return resp, d.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		err := tx.Query(`SELECT 1 FROM device_person WHERE device = ? AND account = ?`, req.Device, req.Account).
+			RequireRow(decider.Refuse("account/device-unknown"))
+		if err != nil {
+			return err
+		}
+		if req.Device != req.Here {
+			if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
+				return err
+			}
+		}
+
+		for _, statement := range []string{
+			`DELETE FROM device_person WHERE device = ? AND account = ?`,
+			`UPDATE device SET account = NULL WHERE id = ? AND account = ?`,
+		} {
+			if err := tx.Exec(statement, req.Device, req.Account); err != nil {
+				return err
+			}
+		}
+		err = tx.Exec(`DELETE FROM device WHERE id = ? AND NOT EXISTS (SELECT 1 FROM device_person WHERE device = id)`,
+			req.Device)
+		if err != nil {
+			return err
+		}
+
+		tx.Announce(req.Device)
+		return tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM device WHERE id = ?)`, req.Here).Scan(&resp.Gone)
+	})
+}
+
+// list returns the devices on which a person is registered, the last used first.
+func (d devices) list(ctx context.Context, req *peoplev1.DevicesRequest) (*apiv1.ListDevicesResponse, error) {
+	if err := d.db.Uses.Flush(ctx); err != nil {
+		return nil, err
+	}
+
+	query := d.db.Read(ctx).Query(`SELECT device.id, device.id = ?, kind, shared, since, seen, coalesce(how, 0)
+		FROM device JOIN device_person ON device_person.device = device.id
+		LEFT JOIN returned ON returned.device = device.id AND returned.account = device_person.account
+		WHERE device_person.account = ? ORDER BY seen DESC, device.id DESC`, req.Here, req.Account)
+	list, err := sqlq.Messages(query, func(row *sql.Rows, device *apiv1.Device) error {
+		return row.Scan(&device.Id, &device.Here, &device.Kind, &device.Shared,
+			sqlq.Time(&device.Since), sqlq.Time(&device.SeenAt), &device.Returned)
+	})
+
+	return &apiv1.ListDevicesResponse{Devices: list}, err
+}

@@ -1,0 +1,246 @@
+package accounts
+
+import (
+	"context"
+	"crypto/sha256"
+	"time"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/valid"
+)
+
+// To enter, a client sends an invitation and a name. One transaction creates the account, the membership and the
+// device, so that a crash leaves nothing incomplete.
+
+// repeatWindow is how long a client that missed the response may repeat an entry.
+const repeatWindow = time.Hour
+
+// entry is the transaction of one request to enter.
+type entry struct {
+	ctx        context.Context
+	seats      seats
+	tx         *accountdb.Tx
+	form       *apiv1.EnterRequest
+	client     accountdb.Client
+	device     accountdb.Device // that the client has already
+	invitation Invitation
+	resp       *peoplev1.EnterResponse
+}
+
+// enter accepts an invitation. A signed-in person joins with the existing account. On a shared device, a request
+// with a name creates another account, which is then signed in.
+//
+// Refusals: account/invitation-unknown, account/invitation-ended, account/name-missing, account/name-too-long,
+// account/name-known, account/shut-out.
+func (s seats) enter(ctx context.Context, req *peoplev1.EnterRequest) (*peoplev1.EnterResponse, error) {
+	if !valid.UUID(req.GetEntry().GetId()) || !valid.Hash(req.NewToken) {
+		return nil, valid.ErrUnreadable
+	}
+
+	e := &entry{
+		ctx: ctx, seats: s, form: req.Entry, resp: &peoplev1.EnterResponse{},
+		client: accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Entry.Shared},
+	}
+
+	return e.resp, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
+		e.tx = tx
+		if e.invitation, err = FindInvitation(s.db, tx.Conn, req.Invitation); err != nil {
+			return err
+		}
+		if e.device, err = tx.DeviceByToken(req.Token); err != nil {
+			return err
+		}
+
+		err = e.run(s.db.Now())
+		tx.Announce(e.resp.Device)
+		return err
+	})
+}
+
+// run handles the request as a repetition if its id is stored, and as a new entry otherwise. It refuses an id that
+// belongs to another invitation or has expired.
+func (e *entry) run(now time.Time) error {
+	idHash := sha256.Sum256([]byte(e.form.Id)) // the id itself would allow others to resume the entry
+
+	var invitation, account, device string
+	var created int64
+	repeated, err := e.tx.Query(`SELECT invitation, account, device, created FROM entry WHERE id = ?`, idHash[:]).
+		Find(&invitation, &account, &device, &created)
+
+	switch {
+	case err != nil:
+		return err
+	case !repeated:
+		return e.enterFirstTime(idHash[:], now)
+	case invitation != e.invitation.id || e.invitation.revoked || now.Sub(time.Unix(created, 0)) > repeatWindow:
+		return decider.Refuse("account/invitation-ended")
+	default:
+		return e.repeat(account, device)
+	}
+}
+
+func (e *entry) enterFirstTime(idHash []byte, now time.Time) error {
+	if err := e.invitation.CheckValid(now); err != nil {
+		return err
+	}
+
+	account, err := e.findOrCreateAccount()
+	if err != nil {
+		return err
+	}
+
+	isNewMember := true
+	if e.invitation.isFirst() {
+		err = e.tx.Exec(`UPDATE account SET administers = 1 WHERE id = ?`, account)
+	} else {
+		isNewMember, err = e.addMembership(account)
+	}
+	if err != nil {
+		return err
+	}
+	if isNewMember {
+		if err := e.tx.Exec(`UPDATE invitation SET used = used + 1 WHERE id = ?`, e.invitation.id); err != nil {
+			return err
+		}
+	}
+
+	if e.resp.Device, e.resp.TokenIsNew, err = e.tx.SignIn(e.device, e.client, account); err != nil {
+		return err
+	}
+
+	return e.tx.Exec(`INSERT INTO entry (id, invitation, account, device, created) VALUES (?, ?, ?, ?, ?)`,
+		idHash, e.invitation.id, account, e.resp.Device, now.Unix())
+}
+
+// repeat signs in the account of the first request on the same device, and makes the new token valid. The repetition
+// can correct data that the log does not have yet.
+func (e *entry) repeat(account, firstDeviceID string) error {
+	if !e.invitation.isFirst() {
+		if _, err := e.addMembership(account); err != nil {
+			return err
+		}
+	}
+
+	if e.device.Account == account {
+		e.resp.Device = e.device.ID
+		return nil
+	}
+
+	firstDevice, err := e.tx.DeviceByID(firstDeviceID)
+	if err != nil {
+		return err
+	}
+	if firstDevice.Account != account { // signed out or switched meanwhile
+		e.resp.Device, e.resp.TokenIsNew, err = e.tx.SignIn(accountdb.Device{}, e.client, account)
+		return err
+	}
+
+	e.resp.Device, e.resp.TokenIsNew = firstDeviceID, true
+	return e.tx.Exec(`UPDATE device SET token = ? WHERE id = ?`, e.client.NewToken, firstDeviceID)
+}
+
+// findOrCreateAccount returns the account that enters: the one signed in on the device, or a new one.
+func (e *entry) findOrCreateAccount() (string, error) {
+	isAnotherPerson := e.form.Name != "" && (e.device.Shared || e.form.Shared)
+	if e.device.Account != "" && !isAnotherPerson {
+		return e.device.Account, nil
+	}
+
+	name, err := valid.Name(e.form.Name)
+	if err != nil {
+		return "", err
+	}
+	if e.form.AskIfKnown { // the gateway found the name in the group
+		return "", decider.Refuse("account/name-known")
+	}
+
+	return e.tx.CreateAccount(name)
+}
+
+// addMembership creates or extends the membership that the invitation grants, with a seat for participants.
+func (e *entry) addMembership(account string) (isNew bool, err error) {
+	member, err := e.tx.Membership(account, e.invitation.Workspace, e.invitation.Initiative)
+	if err != nil {
+		return false, err
+	}
+	if err := checkNotBlocked(e.tx, member, e.invitation.grant); err != nil {
+		return false, err
+	}
+
+	if member.Initiative != "" && max(member.Grant, e.invitation.grant) >= apiv1.Grant_GRANT_TAKE_PART {
+		if err := e.seats.assign(e.ctx, e.tx, &member, e.form); err != nil {
+			return false, err
+		}
+	}
+	if err := e.raiseGrant(member); err != nil {
+		return false, err
+	}
+
+	return !member.Exists, e.addFurtherWorkspaces(account)
+}
+
+// addFurtherWorkspaces adds the further workspaces of an invitation. It skips those in which the person is blocked.
+func (e *entry) addFurtherWorkspaces(account string) error {
+	workspaces, err := e.invitation.furtherWorkspaces(e.tx.Conn)
+	if err != nil {
+		return err
+	}
+
+	for _, workspace := range workspaces {
+		member, err := e.tx.Membership(account, workspace, "")
+		if err == nil && !member.Blocked() {
+			err = e.raiseGrant(member)
+		}
+		if err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// raiseGrant saves a membership with at least the invitation's grant. In a whole workspace it also sets the last day.
+func (e *entry) raiseGrant(member accountdb.Membership) error {
+	current := term{grant: member.Grant}
+	member.Grant = max(member.Grant, e.invitation.grant)
+	if err := e.tx.SaveMembership(member); err != nil || member.Initiative != "" {
+		return err
+	}
+
+	_, err := e.tx.Query(`SELECT ends FROM right_term WHERE account = ? AND workspace = ? AND initiative = ''`,
+		member.Account, member.Workspace).Find(&current.ends)
+	if err != nil {
+		return err
+	}
+
+	if ends := endAfterInvitation(current, term{e.invitation.grant, e.invitation.rightEnds}); ends != current.ends {
+		return e.tx.SetRightEnd(member, ends)
+	}
+
+	return nil
+}
+
+// term is a right in a whole workspace and its end in Unix seconds; 0 means that it has no last day.
+type term struct {
+	grant apiv1.Grant
+	ends  int64
+}
+
+// endAfterInvitation returns the end of a right after its owner accepted an invitation. A higher right brings its own
+// end. An evaluator keeps the later of two. Administrators renew only the rights of others, so an invitation does not
+// change the end of their own.
+func endAfterInvitation(current, invited term) int64 {
+	switch {
+	case current.grant < invited.grant:
+		return invited.ends
+	case current.grant > invited.grant, current.grant >= apiv1.Grant_GRANT_ADMINISTER:
+		return current.ends
+	case current.ends == 0 || invited.ends == 0:
+		return 0
+	default:
+		return max(current.ends, invited.ends)
+	}
+}

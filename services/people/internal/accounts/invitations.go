@@ -1,0 +1,243 @@
+package accounts
+
+import (
+	"context"
+	"database/sql"
+	"encoding/hex"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+const (
+	// maxFurtherWorkspaces is the maximum number of further workspaces in one invitation: more than there are
+	// departments in Italy.
+	maxFurtherWorkspaces = 500
+	// firstLinkLifetime is how long the first facilitator's link is valid.
+	firstLinkLifetime = 24 * time.Hour
+	// maxCodeLifetime is how long a code is valid at most.
+	maxCodeLifetime = 24 * time.Hour
+	// maxHours is the maximum validity of an invitation: sixty days.
+	maxHours = 1440
+)
+
+// inScope selects the invitations of workspace ?1 and initiative ?2. An invitation to several workspaces belongs to
+// each of them, so that each one's administrators can revoke it.
+const inScope = `workspace <> '' AND initiative = ?2
+	AND (workspace = ?1 OR ?2 = '' AND id IN (SELECT invitation FROM invitation_place WHERE workspace = ?1))`
+
+// Invitation grants one permission in one initiative or workspace for a limited time. It has a secret for its link and
+// a code for people in the room. Times are Unix seconds.
+type Invitation struct {
+	Workspace, Initiative string
+
+	id, session          string
+	grant                apiv1.Grant
+	expires, codeExpires int64
+	rightEnds            int64  // when the granted right ends; 0: no last day
+	maxUses, uses        uint32 // a maximum of 0 means any number
+	revoked              bool
+}
+
+// FindInvitation returns the invitation with a secret or a code, even if it has ended. It does not find expired codes.
+// Refusal: account/invitation-unknown.
+func FindInvitation(db *accountdb.DB, conn accountdb.Conn, req *peoplev1.LookRequest) (i Invitation, err error) {
+	where, args := `secret = ?`, []any{req.GetSecret()}
+	if req.GetCode() {
+		where, args = `code = ? AND code_expires > ?`, []any{hashCode(db, req.Secret), db.Now().Unix()}
+	}
+
+	err = conn.Query(`SELECT id, workspace, initiative, session, may, expires, uses, used, revoked, coalesce(ends, 0)
+		FROM invitation LEFT JOIN invitation_term ON invitation = id WHERE `+where, args...).
+		ScanOr(decider.Refuse("account/invitation-unknown"), &i.id, &i.Workspace, &i.Initiative, &i.session, &i.grant,
+			&i.expires, &i.maxUses, &i.uses, &i.revoked, &i.rightEnds)
+
+	return i, err
+}
+
+// hashCode returns the keyed hash under which a code is stored.
+func hashCode(db *accountdb.DB, code []byte) []byte {
+	return db.Keys.Hash("invitation code", hex.EncodeToString(code))
+}
+
+// CheckValid refuses an invitation that is expired, used up or revoked (account/invitation-ended).
+func (i Invitation) CheckValid(now time.Time) error {
+	if i.revoked || now.Unix() >= i.expires || i.maxUses > 0 && i.uses >= i.maxUses {
+		return decider.Refuse("account/invitation-ended")
+	}
+	return nil
+}
+
+// isFirst reports whether this is the invitation of the first facilitator, who administers every workspace.
+func (i Invitation) isFirst() bool { return i.Workspace == "" }
+
+func (i Invitation) furtherWorkspaces(conn accountdb.Conn) ([]string, error) {
+	return conn.Query(`SELECT workspace FROM invitation_place WHERE invitation = ? ORDER BY workspace`, i.id).Strings()
+}
+
+func (i Invitation) insert(tx *accountdb.Tx, secret, code []byte, furtherWorkspaces []string) error {
+	err := tx.Exec(`INSERT INTO invitation
+		(id, secret, code, code_expires, workspace, initiative, session, may, expires, uses, used, revoked)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
+		i.id, secret, code, i.codeExpires, i.Workspace, i.Initiative, i.session, i.grant, i.expires, i.maxUses)
+	if err != nil {
+		return err
+	}
+
+	for _, workspace := range furtherWorkspaces {
+		err := tx.Exec(`INSERT INTO invitation_place (invitation, workspace) VALUES (?, ?) ON CONFLICT DO NOTHING`,
+			i.id, workspace)
+		if err != nil {
+			return err
+		}
+	}
+
+	if i.rightEnds == 0 {
+		return nil
+	}
+
+	return tx.Exec(`INSERT INTO invitation_term (invitation, ends) VALUES (?, ?)`, i.id, i.rightEnds)
+}
+
+// RevokeUsedInvitations revokes the invitations that a member has used and that grant more than remaining.
+func RevokeUsedInvitations(tx *accountdb.Tx, member accountdb.Membership, remaining apiv1.Grant) error {
+	return tx.Exec(`UPDATE invitation SET revoked = 1, code = NULL
+		WHERE may > ?4 AND `+inScope+` AND id IN (SELECT invitation FROM entry WHERE account = ?3)`,
+		member.Workspace, member.Initiative, member.Account, remaining)
+}
+
+// invitations handles the requests about invitations.
+type invitations struct{ db *accountdb.DB }
+
+// createFirst stores the invitation of the first facilitator if there is no account yet. It replaces earlier ones.
+func (h invitations) createFirst(ctx context.Context, req *peoplev1.FirstRequest) (*peoplev1.FirstResponse, error) {
+	if !valid.Hash(req.Secret) {
+		return nil, valid.ErrUnreadable
+	}
+
+	resp := &peoplev1.FirstResponse{}
+	return resp, h.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		if err := tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&resp.Needed); err != nil || !resp.Needed {
+			return err
+		}
+		if err := tx.Exec(`DELETE FROM invitation WHERE workspace = ''`); err != nil {
+			return err
+		}
+
+		expires := h.db.Now().Add(firstLinkLifetime).Unix()
+		first := Invitation{id: accountdb.NewID(), grant: apiv1.Grant_GRANT_ADMINISTER, expires: expires, maxUses: 1}
+		return first.insert(tx, req.Secret, nil, nil)
+	})
+}
+
+// create stores an invitation. Refusals: account/hours-out-of-range, account/last-day; account/code-taken if another
+// valid invitation has the same code.
+func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*peoplev1.InviteResponse, error) {
+	if !valid.Hash(req.Secret) || !valid.Hash(req.Code) {
+		return nil, valid.ErrUnreadable
+	}
+
+	now, code := h.db.Now(), hashCode(h.db, req.Code)
+	invitation, err := newInvitation(req.Invitation, now)
+	if err != nil {
+		return nil, err
+	}
+
+	resp := &peoplev1.InviteResponse{Id: invitation.id, ExpiresAt: sqlq.Timestamp(invitation.expires)}
+	return resp, h.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		err := tx.Exec(`UPDATE invitation SET code = NULL WHERE code_expires <= ? OR revoked`, now.Unix())
+		if err != nil {
+			return err
+		}
+
+		err = tx.Query(`SELECT 1 FROM invitation WHERE code = ?`, code).
+			RequireNoRow(decider.Refuse("account/code-taken"))
+		if err != nil {
+			return err
+		}
+
+		return invitation.insert(tx, req.Secret, code, req.Invitation.Also)
+	})
+}
+
+// newInvitation checks a form and returns the invitation that it describes.
+func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error) {
+	switch {
+	case form.GetGrant() == apiv1.Grant_GRANT_UNSPECIFIED:
+		return Invitation{}, valid.ErrUnreadable
+	case form.Hours < 1 || form.Hours > maxHours:
+		return Invitation{}, decider.Refuse("account/hours-out-of-range", "found", strconv.Itoa(int(form.Hours)))
+	case !valid.ID(form.Workspace), slices.ContainsFunc(form.Also, func(id string) bool { return !valid.ID(id) }):
+		return Invitation{}, valid.Malformed("workspace", 0)
+	case form.Initiative != "" && (len(form.Also) > 0 || form.RightEndsAt != nil), len(form.Also) > maxFurtherWorkspaces:
+		return Invitation{}, valid.ErrUnreadable
+	}
+
+	rightEnds, err := valid.LastDay(form.RightEndsAt, now)
+	expires := now.Add(time.Duration(form.Hours) * time.Hour).Unix()
+	if rightEnds > 0 {
+		expires = min(expires, rightEnds)
+	}
+
+	return Invitation{
+		id: accountdb.NewID(), Workspace: form.Workspace, Initiative: form.Initiative, session: form.Session,
+		grant: form.Grant, maxUses: form.Uses, rightEnds: rightEnds,
+		expires: expires, codeExpires: min(expires, now.Add(maxCodeLifetime).Unix()),
+	}, err
+}
+
+// view returns what a valid invitation grants.
+func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peoplev1.LookResponse, error) {
+	invitation, err := FindInvitation(h.db, h.db.Read(ctx), req)
+	if err != nil {
+		return nil, err
+	}
+	if err := invitation.CheckValid(h.db.Now()); err != nil {
+		return nil, err
+	}
+
+	further, err := invitation.furtherWorkspaces(h.db.Read(ctx))
+	return &peoplev1.LookResponse{Invitation: &apiv1.InvitationView{
+		Workspace: invitation.Workspace, Initiative: invitation.Initiative, Session: invitation.session,
+		Grant: invitation.grant, Also: uint32(len(further)),
+		ExpiresAt: sqlq.Timestamp(invitation.expires), RightEndsAt: sqlq.Timestamp(invitation.rightEnds),
+	}}, err
+}
+
+// list returns the valid invitations of an initiative, the latest first.
+func (h invitations) list(
+	ctx context.Context, req *apiv1.ListInvitationsRequest,
+) (*apiv1.ListInvitationsResponse, error) {
+	query := h.db.Read(ctx).Query(`SELECT id, session, may, expires, used, uses FROM invitation
+		WHERE `+inScope+` AND NOT revoked AND expires > ?3 AND (uses = 0 OR used < uses) ORDER BY id DESC`,
+		req.Workspace, req.Initiative, h.db.Now().Unix())
+	list, err := sqlq.Messages(query, func(row *sql.Rows, i *apiv1.Invitation) error {
+		return row.Scan(&i.Id, &i.Session, &i.Grant, sqlq.Time(&i.ExpiresAt), &i.Used, &i.Uses)
+	})
+
+	return &apiv1.ListInvitationsResponse{Invitations: list}, err
+}
+
+// revoke ends an invitation. Repeating it changes nothing.
+func (h invitations) revoke(
+	ctx context.Context, req *apiv1.RevokeInvitationRequest,
+) (*apiv1.ListInvitationsResponse, error) {
+	err := h.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		return tx.Query(`UPDATE invitation SET revoked = 1, code = NULL WHERE id = ?3 AND `+inScope+` RETURNING 1`,
+			req.Workspace, req.Initiative, strings.ToLower(req.Id)).
+			RequireRow(decider.Refuse("account/invitation-unknown"))
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return h.list(ctx, &apiv1.ListInvitationsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
+}

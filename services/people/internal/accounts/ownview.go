@@ -1,0 +1,85 @@
+package accounts
+
+import (
+	"context"
+	"database/sql"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+)
+
+// ownView builds a person's view of their own account.
+type ownView struct {
+	db         *accountdb.DB
+	loginLabel string
+	parts      []ViewPart
+}
+
+// get returns the view of the person on a device, and the data that the log does not have yet.
+func (v ownView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev1.MeResponse, error) {
+	read, me := v.db.Read(ctx), &apiv1.MeView{}
+	resp := &peoplev1.MeResponse{Me: me}
+
+	err := read.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&me.Empty)
+	if err != nil {
+		return nil, err
+	}
+
+	if v.loginLabel != "" {
+		linked, err := read.Query(`SELECT 1 FROM login JOIN device USING (account) WHERE id = ?`, req.Device).Exists()
+		if err != nil {
+			return nil, err
+		}
+		me.Login = &apiv1.LoginView{Label: v.loginLabel, Linked: linked}
+	}
+
+	found, err := read.Query(`SELECT coalesce(account, ''), shared, coalesce(administers, 0)
+		FROM device LEFT JOIN account ON account.id = account WHERE device.id = ?`, req.Device).
+		Find(&me.Account, &me.Shared, &me.Administers)
+	if err != nil || !found {
+		return resp, err
+	}
+
+	if err := v.addNames(read, req.Device, me); err != nil {
+		return nil, err
+	}
+	if me.Memberships, err = read.ActiveMemberships(me.Account); err != nil {
+		return nil, err
+	}
+	if me.MergedSeats, err = (merges{v.db}).unconfirmed(read, me.Account); err != nil {
+		return nil, err
+	}
+	for _, addPart := range v.parts {
+		if err := addPart(read, req.Device, me); err != nil {
+			return nil, err
+		}
+	}
+
+	resp.Owed, err = seats{v.db}.listPending(read, me.Account)
+	return resp, err
+}
+
+// addNames adds the person's name, and on a shared device the names of all who use it.
+func (v ownView) addNames(read accountdb.Conn, device string, me *apiv1.MeView) error {
+	query := read.Query(`SELECT account.id, name FROM device_person JOIN account ON account.id = account
+		WHERE device = ? ORDER BY account.id`, device)
+
+	return query.Each(func(row *sql.Rows) error {
+		var account string
+		var sealed []byte
+		if err := row.Scan(&account, &sealed); err != nil {
+			return err
+		}
+
+		name := v.db.DecryptName(account, sealed)
+		if account == me.Account {
+			me.Name = name
+		}
+		if me.Shared {
+			me.People = append(me.People, &apiv1.DevicePerson{Account: account, Name: name})
+		}
+
+		return nil
+	})
+}

@@ -1,0 +1,222 @@
+package accounts
+
+import (
+	"context"
+	"database/sql"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+// A new seat, its consents and a new name must also get into the log. They are stored with the membership as pending
+// (peoplev1.Owed) until the gateway confirms that the ledger has recorded them.
+
+// shortIDLetter begins all short ids that this service assigns. A different letter per constituency would reveal a
+// person's constituency.
+const shortIDLetter = "t"
+
+// seats handles the requests that create or change seats.
+type seats struct{ db *accountdb.DB }
+
+// seatForm is what people state about themselves when they take a seat.
+type seatForm interface {
+	GetConstituency() string
+	GetEmployedByDepartment() bool
+	GetConsentsGiven() []string
+	GetConsentsRefused() []string
+	GetConsentsUnasked() []string
+	GetConsentsVersion() uint32
+}
+
+// join gives a member a seat in the initiative. For a member who has one, it only updates pending data.
+func (s seats) join(ctx context.Context, req *peoplev1.BecomeRequest) (*peoplev1.BecomeResponse, error) {
+	form := req.GetSeat()
+	if !valid.UUID(req.Account) || !valid.ID(form.GetWorkspace()) || !valid.ID(form.GetInitiative()) {
+		return nil, valid.ErrUnreadable
+	}
+
+	return &peoplev1.BecomeResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		member, err := tx.Membership(req.Account, form.Workspace, form.Initiative)
+		if err != nil {
+			return err
+		}
+		if err := checkNotBlocked(tx, member, apiv1.Grant_GRANT_TAKE_PART); err != nil {
+			return err
+		}
+
+		member.Grant = max(member.Grant, apiv1.Grant_GRANT_TAKE_PART)
+		if err := s.assign(ctx, tx, &member, form); err != nil {
+			return err
+		}
+		if err := tx.SaveMembership(member); err != nil {
+			return err
+		}
+
+		return tx.AnnounceAccount(req.Account)
+	})
+}
+
+// checkNotBlocked refuses a grant to a person who is blocked in the initiative or in the whole workspace
+// (account/shut-out). Only an administrator can unblock them, not an earlier invitation. Grants that they received
+// after the block stay valid.
+func checkNotBlocked(tx *accountdb.Tx, member accountdb.Membership, grant apiv1.Grant) error {
+	inWorkspace, err := tx.Membership(member.Account, member.Workspace, "")
+	if err == nil && (member.Blocked() || inWorkspace.Blocked() && member.Grant < grant) {
+		return decider.Refuse("account/shut-out")
+	}
+	return err
+}
+
+// assign gives a membership without a seat a pseudonym and the next free short id. If the membership has a seat that
+// the log does not have yet, the form replaces its pending data.
+func (s seats) assign(ctx context.Context, tx *accountdb.Tx, member *accountdb.Membership, form seatForm) (err error) {
+	pending := &peoplev1.Owed{
+		Constituency: form.GetConstituency(), EmployedByDepartment: form.GetEmployedByDepartment(),
+		ConsentsGiven: form.GetConsentsGiven(), ConsentsRefused: form.GetConsentsRefused(),
+		ConsentsUnasked: form.GetConsentsUnasked(), ConsentsVersion: form.GetConsentsVersion(),
+	}
+
+	if member.Participant != "" {
+		earlier, err := s.readPending(*member)
+		if err != nil || earlier.Ref == "" {
+			return err
+		}
+		pending.Id, pending.Ref, pending.Name = earlier.Id, earlier.Ref, earlier.Name
+		return s.setPending(member, pending)
+	}
+
+	pending.Ref, member.Participant, err = s.db.Keys.NewParticipant(
+		ctx, member.Workspace, member.Initiative, shortIDLetter)
+	if err != nil {
+		return err
+	}
+	if pending.Name, err = tx.AccountName(member.Account); err != nil {
+		return err
+	}
+
+	return s.setPending(member, pending)
+}
+
+// rename changes a person's name. The log gets the new name for each of the person's seats.
+func (s seats) rename(ctx context.Context, req *peoplev1.RenameRequest) (*peoplev1.RenameResponse, error) {
+	name, err := valid.Name(req.Name)
+	if err != nil {
+		return nil, err
+	}
+	sealed, err := s.db.Encrypt(req.Account, accountdb.FieldName, name)
+	if err != nil {
+		return nil, err
+	}
+
+	return &peoplev1.RenameResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		if err := tx.Exec(`UPDATE account SET name = ? WHERE id = ?`, sealed, req.Account); err != nil {
+			return err
+		}
+
+		query := tx.Query(`SELECT account, workspace, initiative, participant, may, owed FROM membership
+			WHERE account = ? AND participant <> ''`, req.Account)
+		members, err := sqlq.Values(query, func(row *sql.Rows, m *accountdb.Membership) error {
+			return row.Scan(&m.Account, &m.Workspace, &m.Initiative, &m.Participant, &m.Grant, &m.Pending)
+		})
+		if err != nil {
+			return err
+		}
+
+		for _, member := range members {
+			if err := s.renameSeat(tx, member, name); err != nil {
+				return err
+			}
+		}
+
+		return nil
+	})
+}
+
+func (s seats) renameSeat(tx *accountdb.Tx, member accountdb.Membership, name string) error {
+	pending, err := s.readPending(member)
+	if err != nil {
+		return err
+	}
+	if pending.Ref == "" { // the log has the seat, so the name needs a command with a new id
+		pending = &peoplev1.Owed{}
+	}
+
+	pending.Name = name
+	if err := s.setPending(&member, pending); err != nil {
+		return err
+	}
+
+	return tx.SaveMembership(member)
+}
+
+// confirmRecorded deletes pending data that is now in the log. Data added since then stays.
+func (s seats) confirmRecorded(ctx context.Context, req *peoplev1.PaidRequest) (*peoplev1.PaidResponse, error) {
+	recorded := req.GetOwed()
+	return &peoplev1.PaidResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		member, err := tx.Membership(recorded.GetAccount(), recorded.GetWorkspace(), recorded.GetInitiative())
+		if err != nil || len(member.Pending) == 0 {
+			return err
+		}
+
+		pending, err := s.readPending(member)
+		if err != nil || pending.Id != recorded.Id {
+			return err
+		}
+
+		member.Pending = nil
+		return tx.SaveMembership(member)
+	})
+}
+
+// setPending puts pending data into a membership. It contains names and is therefore encrypted.
+func (s seats) setPending(member *accountdb.Membership, pending *peoplev1.Owed) error {
+	pending.Account, pending.Participant = member.Account, member.Participant
+	pending.Workspace, pending.Initiative = member.Workspace, member.Initiative
+	if pending.Id == "" {
+		pending.Id = accountdb.NewID()
+	}
+
+	text, err := protojson.Marshal(pending)
+	if err != nil {
+		return err
+	}
+
+	member.Pending, err = s.db.Encrypt(member.Account, accountdb.FieldPendingSeat, string(text))
+	return err
+}
+
+// readPending returns the pending data of a membership, which is empty if there is none.
+func (s seats) readPending(member accountdb.Membership) (*peoplev1.Owed, error) {
+	pending := &peoplev1.Owed{}
+	if len(member.Pending) == 0 {
+		return pending, nil
+	}
+
+	text, err := s.db.Decrypt(member.Account, accountdb.FieldPendingSeat, member.Pending)
+	if err != nil {
+		return nil, err
+	}
+
+	return pending, protojson.Unmarshal([]byte(text), pending)
+}
+
+// listPending returns all pending data of a person.
+func (s seats) listPending(read accountdb.Conn, account string) ([]*peoplev1.Owed, error) {
+	query := read.Query(`SELECT owed FROM membership WHERE account = ? AND owed IS NOT NULL
+		ORDER BY workspace, initiative`, account)
+
+	return sqlq.Values(query, func(row *sql.Rows, pending **peoplev1.Owed) (err error) {
+		member := accountdb.Membership{Account: account}
+		if err := row.Scan(&member.Pending); err != nil {
+			return err
+		}
+		*pending, err = s.readPending(member)
+		return err
+	})
+}

@@ -1,0 +1,148 @@
+package erasure
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+)
+
+// People are erased if they were inactive for the department's retention period. The views list the seats without
+// recent entries in the log. This service also knows who opened Tavolo without contributing. The others get a
+// notice on their devices and by e-mail, and keep their account by opening Tavolo within a month.
+
+// returnPeriod is how long inactive people can still return after the notice.
+const returnPeriod = 30 * 24 * time.Hour
+
+// scheduleInactive plans the erasure of inactive people, and cancels earlier plans for people who are active again.
+func (e *Eraser) scheduleInactive(ctx context.Context, req *peoplev1.UnusedRequest) (*peoplev1.UnusedResponse, error) {
+	if paused, err := e.Clock.Paused(ctx, e.db.Now()); err != nil || paused {
+		return &peoplev1.UnusedResponse{Held: paused}, err
+	}
+	if err := e.db.Uses.Flush(ctx); err != nil {
+		return nil, err
+	}
+
+	resp := &peoplev1.UnusedResponse{}
+	return resp, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		inactive, err := findInactive(tx, req)
+		if err != nil {
+			return err
+		}
+		existing, err := readPlans(tx.Conn, `workspace IN (?, '')`, req.Workspace)
+		if err != nil {
+			return err
+		}
+
+		planned := map[string]bool{}
+		for _, p := range existing {
+			planned[p.person()] = true
+			if _, stillInactive := inactive[p.person()]; stillInactive || p.begun || !e.decryptReason(p).Unused {
+				continue
+			}
+			if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, p.id); err != nil {
+				return err
+			}
+			if err := tx.AnnounceAccount(p.account); err != nil {
+				return err
+			}
+		}
+
+		for person, p := range inactive {
+			if planned[person] {
+				continue
+			}
+
+			p.due = e.db.Now().Add(returnPeriod).Unix()
+			if err := e.insert(tx, p, &peoplev1.Leaving{Reason: req.Reason, Unused: true}); err != nil {
+				return err
+			}
+			resp.Told++
+		}
+
+		return nil
+	})
+}
+
+// person identifies whom a plan erases: an account, or a seat without one.
+func (p plan) person() string { return cmp.Or(p.account, seatKey(p.initiative, p.participant)) }
+
+func seatKey(initiative, participant string) string { return initiative + " " + participant }
+
+// findInactive returns a plan for each inactive owner of the request's seats, by person.
+func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]plan, error) {
+	if req.Since == nil {
+		return nil, nil
+	}
+
+	idleSeats := map[string]bool{}
+	for _, seat := range req.Seats {
+		idleSeats[seatKey(seat.Initiative, seat.Participant)] = true
+	}
+
+	plans := map[string]plan{}
+	for _, seat := range req.Seats {
+		p, err := planForSeat(tx, req.Workspace, seat.Initiative, seat.Participant)
+		if err != nil {
+			return nil, err
+		}
+
+		active, err := p.isActive(tx, idleSeats, req.Since.AsTime())
+		if err != nil {
+			return nil, err
+		}
+		if !active {
+			plans[p.person()] = p
+		}
+	}
+
+	return plans, nil
+}
+
+// isActive reports whether the person of a plan has joined or used a device since a given time, or has a seat in the
+// workspace that is not idle. Administrators of the workspace are always active, because without them no one could
+// grant access.
+func (p plan) isActive(tx *accountdb.Tx, idleSeats map[string]bool, since time.Time) (bool, error) {
+	if p.account == "" {
+		return false, nil
+	}
+	accounts, seats, err := p.scope(tx.Conn)
+	if err != nil {
+		return false, err
+	}
+
+	for _, account := range accounts {
+		active, err := tx.Query(`SELECT 1 FROM account WHERE id = ?1 AND (administers OR created >= ?2)
+			UNION ALL SELECT 1 FROM membership
+				WHERE account = ?1 AND workspace = ?3 AND (created >= ?2 OR initiative = '' AND may >= ?4)
+			UNION ALL SELECT 1 FROM used WHERE account = ?1 AND seen >= ?2
+			UNION ALL SELECT 1 FROM device
+				WHERE seen >= ?2 AND (account = ?1 OR id IN (SELECT device FROM device_person WHERE account = ?1))`,
+			account, since.Unix(), p.workspace, apiv1.Grant_GRANT_ADMINISTER).Exists()
+		if err != nil || active {
+			return active, err
+		}
+	}
+
+	return slices.ContainsFunc(seats, func(seat *peoplev1.Seat) bool {
+		return !idleSeats[seatKey(seat.Initiative, seat.Participant)]
+	}), nil
+}
+
+// DueForInactivity returns when an account will be erased because it was not used, by the id of each such plan.
+func (e *Eraser) DueForInactivity(ctx context.Context, account string) (map[string]time.Time, error) {
+	plans, err := readPlans(e.db.Read(ctx), `account = ? AND NOT begun`, account)
+
+	due := map[string]time.Time{}
+	for _, p := range plans {
+		if e.decryptReason(p).Unused {
+			due[p.id] = time.Unix(p.due, 0)
+		}
+	}
+
+	return due, err
+}

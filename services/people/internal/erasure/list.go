@@ -1,0 +1,183 @@
+package erasure
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/sqlite"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+)
+
+// listFile is the name of the list. It is in the folder of the keys, and in their backups.
+const listFile = "forgotten"
+
+// List is the list of erased people. It has one line per erasure, with pseudonyms only. Lines are never removed. A
+// backup does not know about later erasures, so every start repeats all erasures in the list. A second copy should be
+// on another disk or machine. If both copies are lost together with the data folder, a restore brings back the people
+// erased since the last backup of the keys, unnoticed.
+type List struct {
+	paths  []string      // the list in the data folder, then its copy if there is one
+	mirror sqlite.Mirror // nil: no second machine has the list
+
+	mu      sync.Mutex
+	lines   []string
+	entries []listEntry // the decoded lines
+}
+
+// listEntry is a line of the list: an erased account with its seats.
+type listEntry struct {
+	Account   string     `json:"account,omitempty"`
+	Workspace string     `json:"workspace,omitempty"` // empty means all workspaces
+	Seats     [][]string `json:"seats,omitempty"`     // workspace, initiative, pseudonym
+}
+
+func (e listEntry) seats() (seats []*peoplev1.Seat) {
+	for _, ids := range e.Seats {
+		seats = append(seats, &peoplev1.Seat{Workspace: ids[0], Initiative: ids[1], Participant: ids[2]})
+	}
+	return seats
+}
+
+// OpenList reads the list in dir and the copy, if copyPath is not empty. It adds to each the lines that only the other
+// has. It refuses a file with an invalid line (people/forgotten-damaged).
+func OpenList(dir, copyPath string, mirror sqlite.Mirror) (*List, error) {
+	list := &List{paths: []string{filepath.Join(dir, listFile)}, mirror: mirror}
+	if copyPath != "" {
+		list.paths = append(list.paths, copyPath)
+	}
+
+	linesByPath := map[string][]string{}
+	for _, path := range list.paths {
+		var err error
+		if linesByPath[path], err = list.load(path); err != nil {
+			return nil, err
+		}
+	}
+
+	for _, path := range list.paths {
+		missing := slices.DeleteFunc(slices.Clone(list.lines), func(line string) bool {
+			return slices.Contains(linesByPath[path], line)
+		})
+		if len(missing) == 0 && path != copyPath { // the copy is created now, which shows whether it is writable
+			continue
+		}
+		if err := appendLines(path, missing...); err != nil {
+			return nil, err
+		}
+	}
+
+	return list, nil
+}
+
+// load adds the erasures of a file to the list, and returns its lines. It ignores an incomplete last line, left by a
+// power failure: the erasure runs again and writes it.
+func (l *List) load(path string) (lines []string, err error) {
+	content, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("people: read list of erased people: %w", err)
+	}
+
+	for line := range strings.Lines(string(completeLines(content))) {
+		line = strings.TrimSpace(line)
+		lines = append(lines, line)
+		if line == "" || slices.Contains(l.lines, line) {
+			continue
+		}
+
+		var entry listEntry
+		err := json.Unmarshal([]byte(line), &entry)
+		if err != nil || slices.ContainsFunc(entry.Seats, func(ids []string) bool { return len(ids) != 3 }) {
+			return nil, decider.Refuse("people/forgotten-damaged", "file", path)
+		}
+		l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
+	}
+
+	return lines, nil
+}
+
+func completeLines(content []byte) []byte { return content[:bytes.LastIndexByte(content, '\n')+1] }
+
+// appendLines appends lines in place of an incomplete last one. They are on disk when it returns.
+func appendLines(path string, lines ...string) error {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_RDWR, 0o600)
+	if err != nil {
+		return fmt.Errorf("people: open list of erased people: %w", err)
+	}
+
+	content, err := io.ReadAll(file)
+	if end := len(completeLines(content)); err == nil && end < len(content) {
+		err = file.Truncate(int64(end))
+	}
+	if err == nil && len(lines) > 0 {
+		_, err = file.WriteString(strings.Join(lines, "\n") + "\n")
+	}
+
+	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
+		return fmt.Errorf("people: append to list of erased people: %w", err)
+	}
+
+	return nil
+}
+
+// Has reports whether a participant was erased.
+func (l *List) Has(workspace, participant string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	isSeat := func(ids []string) bool { return ids[2] == participant && ids[0] == workspace }
+	return participant != "" &&
+		slices.ContainsFunc(l.entries, func(entry listEntry) bool { return slices.ContainsFunc(entry.Seats, isSeat) })
+}
+
+func (l *List) snapshot() []listEntry {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.entries)
+}
+
+// add writes an erasure to both files. It must return before any data is deleted.
+func (l *List) add(account, workspace string, seats []*peoplev1.Seat) error {
+	var entry listEntry
+	if account != "" {
+		entry.Account, entry.Workspace = account, workspace
+	}
+	for _, seat := range seats {
+		entry.Seats = append(entry.Seats, []string{seat.Workspace, seat.Initiative, seat.Participant})
+	}
+
+	encoded, err := json.Marshal(entry)
+	if err != nil {
+		return err
+	}
+	line := string(encoded)
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if slices.Contains(l.lines, line) {
+		return nil
+	}
+
+	for _, path := range l.paths {
+		if err := appendLines(path, line); err != nil {
+			return err
+		}
+	}
+	if l.mirror != nil {
+		if err := l.mirror.File(l.paths[0]); err != nil {
+			return err
+		}
+	}
+
+	l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
+	return nil
+}

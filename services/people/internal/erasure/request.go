@@ -1,0 +1,140 @@
+package erasure
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+const (
+	// cancelPeriod is how long an erasure can be cancelled. A week is enough to notice a stolen phone or to
+	// reconsider, and leaves time to comply within a month (GDPR, article 12(3)).
+	cancelPeriod = 7 * 24 * time.Hour
+	// maxReasonCharacters is the maximum length of a reason.
+	maxReasonCharacters = 500
+)
+
+// request plans an erasure: for the person's own account, or with a reason for the owner of a seat. A repeated request
+// changes nothing, except that the operator can make the erasure due at once.
+//
+// Refusals: account/runs-everything for the person who administers everything; account/device-new;
+// account/person-unknown; account/reason-missing.
+func (e *Eraser) request(ctx context.Context, req *peoplev1.AskToForgetRequest) (*peoplev1.AskToForgetResponse, error) {
+	reason, err := checkReason(req)
+	if err != nil {
+		return nil, err
+	}
+
+	due := e.db.Now().Add(cancelPeriod).Unix()
+	if req.AtOnce {
+		due = e.db.Now().Unix()
+	}
+
+	err = e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		p, err := requestedPlan(tx, req)
+		if err != nil {
+			return err
+		}
+
+		existing, err := readPlans(tx.Conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
+			p.account, p.workspace, p.initiative, p.participant)
+		if err != nil {
+			return err
+		}
+		if len(existing) > 0 {
+			due = min(due, existing[0].due)
+			return tx.Exec(`UPDATE leaving SET due = ? WHERE id = ?`, due, existing[0].id)
+		}
+
+		p.due = due
+		return e.insert(tx, p, reason)
+	})
+
+	return &peoplev1.AskToForgetResponse{DueAt: sqlq.Timestamp(due)}, err
+}
+
+// checkReason checks a request for another person and returns its reason. It returns nil for a person's own request.
+func checkReason(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
+	reason := typed.Text(req.Reason)
+	switch over := typed.Over(reason, maxReasonCharacters); {
+	case req.Account != "":
+		return nil, nil
+	case reason == "":
+		return nil, decider.Refuse("account/reason-missing")
+	case over > 0:
+		return nil, decider.Refuse("account/reason-too-long", "over", strconv.Itoa(over))
+	case !valid.ID(req.Workspace) || !valid.ID(req.Initiative) || !valid.UUID(req.Participant):
+		return nil, decider.Refuse("account/person-unknown")
+	}
+
+	return &peoplev1.Leaving{Reason: reason, Actor: req.Actor}, nil
+}
+
+// requestedPlan returns whom a request erases, and checks that the request is allowed.
+func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (p plan, err error) {
+	if req.Account == "" {
+		p, err = planForSeat(tx, req.Workspace, req.Initiative, req.Participant)
+	} else {
+		p, err = plan{account: req.Account}, tx.RequireFullRights(req.Here, req.Account)
+	}
+	if err != nil || req.AtOnce {
+		return p, err
+	}
+
+	accounts, err := mergedAccounts(tx.Conn, p.account)
+	for _, account := range accounts {
+		if administers, err := tx.AdministersAll(account); err != nil || administers {
+			return p, cmp.Or[error](err, decider.Refuse("account/runs-everything"))
+		}
+	}
+
+	return p, err
+}
+
+// cancel cancels a person's erasure, from any of their devices. It refuses once the erasure has begun
+// (account/forgetting-begun).
+func (e *Eraser) cancel(ctx context.Context, req *peoplev1.StayRequest) (*peoplev1.StayResponse, error) {
+	tooLate := decider.Refuse("account/forgetting-begun")
+	if req.Account == "" {
+		return nil, tooLate
+	}
+
+	return &peoplev1.StayResponse{}, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		err := tx.Query(`SELECT 1 FROM leaving WHERE account = ? AND begun`, req.Account).RequireNoRow(tooLate)
+		if err != nil {
+			return err
+		}
+		if err := tx.Exec(`DELETE FROM leaving WHERE account = ?`, req.Account); err != nil {
+			return err
+		}
+		return tx.AnnounceAccount(req.Account)
+	})
+}
+
+// AddToView adds the next planned erasure to a person's view of their account.
+func (e *Eraser) AddToView(read accountdb.Conn, _ string, me *apiv1.MeView) error {
+	if me.Account == "" {
+		return nil
+	}
+
+	plans, err := readPlans(read, `account = ?`, me.Account)
+	if err != nil || len(plans) == 0 {
+		return err
+	}
+
+	next := slices.MinFunc(plans, func(a, b plan) int { return cmp.Compare(a.due, b.due) })
+	reason := e.decryptReason(next)
+	me.ForgottenAt, me.ForgottenBecause, me.ForgottenUnused = sqlq.Timestamp(next.due), reason.Reason, reason.Unused
+
+	return nil
+}

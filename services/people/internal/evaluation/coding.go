@@ -1,0 +1,228 @@
+// Package evaluation stores what evaluators do: how they classify decisions and texts (coding), and which pages they
+// and administrators opened.
+package evaluation
+
+import (
+	"context"
+	"database/sql"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+const (
+	// maxReasonCharacters is the maximum length of a reason: a paragraph.
+	maxReasonCharacters = 2000
+	// maxSampleBytes is the maximum length of a sample's name.
+	maxSampleBytes = 500
+	// maxSamples is the maximum number of samples per person and workspace.
+	maxSamples = 100
+	// maxSampleDecisions is the maximum number of decisions in a sample.
+	maxSampleDecisions = 500
+	// skipped marks a decision that the evaluator skips. It needs no reason.
+	skipped = "left_out"
+)
+
+var roles = []string{"none", "consultative", "decisive", "other", skipped}
+
+// ownSample selects the rows of an account, a workspace and a sample.
+const ownSample = `account = ? AND workspace = ? AND sample = ?`
+
+// Endpoints returns the handlers of this package.
+func Endpoints(db *accountdb.DB) []bus.Endpoint {
+	codings, accessLog := codings{db}, accessLog{db}
+
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.Coding, codings.codeRoles),
+		bus.Handle(peoplecall.Theming, codings.codeThemes),
+		bus.Handle(peoplecall.ListCodings, codings.list),
+
+		bus.Handle(peoplecall.RecordAccess, accessLog.record),
+		bus.Handle(peoplecall.ListEvaluators, accessLog.listEvaluators),
+		bus.Handle(peoplecall.ListAdminAccesses, accessLog.listAdministratorAccesses),
+	}
+}
+
+// codings handles the classifications of evaluators. They are the evaluator's own view and not part of a group's
+// record, so they are stored with the evaluator's account. Reasons are encrypted like names.
+type codings struct{ db *accountdb.DB }
+
+// codeRoles stores the role in a decision, if the request has one, and returns the whole sample. After finishing, it
+// also returns the results of others who finished the same sample.
+//
+// Refusals: coding/finished for a change after finishing; coding/reason-missing, coding/reason-too-long;
+// coding/too-many.
+func (c codings) codeRoles(ctx context.Context, req *peoplev1.CodingRequest) (*peoplev1.CodingResponse, error) {
+	if !valid.UUID(req.Account) || !valid.ID(req.Workspace) || req.Sample == "" || len(req.Sample) > maxSampleBytes {
+		return nil, valid.ErrUnreadable
+	}
+	if err := c.store(ctx, req, checkRole); err != nil {
+		return nil, err
+	}
+
+	own, err := c.read(ctx, req.Account, req)
+	resp := &peoplev1.CodingResponse{Own: own}
+	if err != nil || own.FinishedAt == nil {
+		return resp, err
+	}
+
+	finished, err := c.finishedCoders(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	others := slices.DeleteFunc(finished, func(account string) bool { return account == req.Account })
+
+	resp.Others, err = c.readAll(ctx, others, req)
+	return resp, err
+}
+
+// checkRole checks the classification of a decision, and removes spaces around its reason.
+func checkRole(coded *peoplev1.Coded) error {
+	coded.Reason = strings.TrimSpace(typed.Text(coded.Reason))
+
+	switch over := typed.Over(coded.Reason, maxReasonCharacters); {
+	case !valid.ID(coded.Decision) || !slices.Contains(roles, coded.Role):
+		return valid.ErrUnreadable
+	case coded.Reason == "" && coded.Role != skipped:
+		return decider.Refuse("coding/reason-missing")
+	case over > 0:
+		return decider.Refuse("coding/reason-too-long", "over", strconv.Itoa(over))
+	}
+
+	return nil
+}
+
+// store checks and stores the classification of a request if it has one, and finishes the sample if it says so.
+func (c codings) store(ctx context.Context, req *peoplev1.CodingRequest, check func(*peoplev1.Coded) error) error {
+	if req.Put == nil && !req.Finish {
+		return nil
+	}
+	if req.Put != nil {
+		if err := check(req.Put); err != nil {
+			return err
+		}
+	}
+
+	return c.db.Write(ctx, func(tx accountdb.Conn) error {
+		finished, err := c.startSample(tx, req)
+		if finished && req.Put != nil {
+			return decider.Refuse("coding/finished")
+		}
+		if err != nil || finished { // finishing again changes nothing
+			return err
+		}
+
+		if req.Put != nil {
+			if err := c.storeDecision(tx, req); err != nil {
+				return err
+			}
+		}
+		if !req.Finish {
+			return nil
+		}
+
+		return tx.Exec(`UPDATE coding SET finished = ? WHERE `+ownSample,
+			c.db.Now().Unix(), req.Account, req.Workspace, req.Sample)
+	})
+}
+
+// startSample creates the person's row for a sample if it is missing, and reports whether they have finished it.
+func (c codings) startSample(tx accountdb.Conn, req *peoplev1.CodingRequest) (finished bool, err error) {
+	found, err := tx.Query(`SELECT finished > 0 FROM coding WHERE `+ownSample, req.Account, req.Workspace, req.Sample).
+		Find(&finished)
+	if err != nil || found {
+		return finished, err
+	}
+
+	err = tx.Query(`SELECT count(*) FROM coding WHERE account = ? AND workspace = ?`, req.Account, req.Workspace).
+		RequireBelow(maxSamples, decider.Refuse("coding/too-many"))
+	if err != nil {
+		return false, err
+	}
+
+	return false, tx.Exec(`INSERT INTO coding (account, workspace, sample, finished, created) VALUES (?, ?, ?, 0, ?)`,
+		req.Account, req.Workspace, req.Sample, c.db.Now().Unix())
+}
+
+func (c codings) storeDecision(tx accountdb.Conn, req *peoplev1.CodingRequest) error {
+	err := tx.Query(`SELECT count(*) FROM coded WHERE `+ownSample+` AND decision <> ?`,
+		req.Account, req.Workspace, req.Sample, req.Put.Decision).RequireBelow(maxSampleDecisions, valid.ErrUnreadable)
+	if err != nil {
+		return err
+	}
+
+	reason, err := c.db.Encrypt(req.Account, accountdb.FieldCodingReason, req.Put.Reason)
+	if err != nil {
+		return err
+	}
+
+	return tx.Exec(`INSERT INTO coded (account, workspace, sample, decision, role, reason, at)
+		VALUES (?, ?, ?, ?, ?, ?, ?)
+		ON CONFLICT DO UPDATE SET role = excluded.role, reason = excluded.reason, at = excluded.at`,
+		req.Account, req.Workspace, req.Sample, req.Put.Decision, req.Put.Role, reason, c.db.Now().Unix())
+}
+
+// finishedCoders returns the accounts that have finished the request's sample, in the order in which they did.
+func (c codings) finishedCoders(ctx context.Context, req *peoplev1.CodingRequest) ([]string, error) {
+	return c.db.Read(ctx).Query(`SELECT account FROM coding WHERE workspace = ? AND sample = ? AND finished > 0
+		ORDER BY finished, account`, req.Workspace, req.Sample).Strings()
+}
+
+// read returns an account's classifications of the request's sample. They are empty if the person has not started it.
+func (c codings) read(ctx context.Context, account string, req *peoplev1.CodingRequest) (*peoplev1.Coding, error) {
+	coding, key := &peoplev1.Coding{Sample: req.Sample}, []any{account, req.Workspace, req.Sample}
+	found, err := c.db.Read(ctx).Query(`SELECT finished, created FROM coding WHERE `+ownSample, key...).
+		Find(sqlq.Time(&coding.FinishedAt), sqlq.Time(&coding.BegunAt))
+	if err != nil || !found {
+		return coding, err
+	}
+
+	query := c.db.Read(ctx).Query(
+		`SELECT decision, role, reason, at FROM coded WHERE `+ownSample+` ORDER BY decision`, key...)
+	coding.Coded, err = sqlq.Messages(query, func(row *sql.Rows, coded *peoplev1.Coded) error {
+		var reason []byte
+		err := row.Scan(&coded.Decision, &coded.Role, &reason, sqlq.Time(&coded.At))
+		if err == nil {
+			coded.Reason, err = c.db.Decrypt(account, accountdb.FieldCodingReason, reason)
+		}
+		return err
+	})
+	coding.Done = uint32(len(coding.Coded))
+
+	return coding, err
+}
+
+// readAll is read for several accounts.
+func (c codings) readAll(
+	ctx context.Context, accounts []string, req *peoplev1.CodingRequest,
+) (codings []*peoplev1.Coding, err error) {
+	codings = make([]*peoplev1.Coding, len(accounts))
+	for i, account := range accounts {
+		if codings[i], err = c.read(ctx, account, req); err != nil {
+			return nil, err
+		}
+	}
+	return codings, nil
+}
+
+// list returns the samples of decisions that a person has started.
+func (c codings) list(ctx context.Context, req *peoplev1.CodingsRequest) (*peoplev1.CodingsResponse, error) {
+	query := c.db.Read(ctx).Query(`SELECT sample, finished, created, (SELECT count(*) FROM coded
+			WHERE coded.account = coding.account AND coded.workspace = coding.workspace AND coded.sample = coding.sample)
+		FROM coding WHERE account = ? AND workspace = ? AND sample NOT LIKE ? ORDER BY created DESC, sample`,
+		req.Account, req.Workspace, themesPrefix+"%")
+	samples, err := sqlq.Messages(query, func(row *sql.Rows, coding *peoplev1.Coding) error {
+		return row.Scan(&coding.Sample, sqlq.Time(&coding.FinishedAt), sqlq.Time(&coding.BegunAt), &coding.Done)
+	})
+
+	return &peoplev1.CodingsResponse{Codings: samples}, err
+}

@@ -1,0 +1,85 @@
+package evaluation
+
+import (
+	"context"
+	"slices"
+	"strconv"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/valid"
+)
+
+// Two people independently assign one theme to each text of a focus group or of a question. Like the classifications of
+// evaluators, what they enter is stored with their accounts, and neither reads the other's themes before both have
+// finished. Only the list on which they then agree goes into the record.
+
+const (
+	// themesPrefix distinguishes samples of texts from those of decisions.
+	themesPrefix = "themes:"
+	// themed marks a text with a theme, which is in the field for the reason.
+	themed = "theme"
+	// maxThemeCharacters is the maximum length of a theme: a few words.
+	maxThemeCharacters = 80
+	// coders is the number of people who assign themes to the same texts.
+	coders = 2
+)
+
+// codeThemes stores a theme, if the request has one, and returns all that the person has assigned so far. After both
+// people have finished, it returns what they assigned to every reader.
+//
+// Refusals: coding/finished for a change after finishing; themes/done for a third person; themes/missing,
+// themes/too-long; coding/too-many.
+func (c codings) codeThemes(ctx context.Context, req *peoplev1.CodingRequest) (*peoplev1.CodingResponse, error) {
+	if !valid.UUID(req.Account) || !valid.ID(req.Workspace) || !valid.ID(req.Sample) {
+		return nil, valid.ErrUnreadable
+	}
+
+	req.Sample = themesPrefix + req.Sample
+	finished, err := c.firstCoders(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+
+	if req.Put != nil || req.Finish {
+		if len(finished) == coders && !slices.Contains(finished, req.Account) {
+			return nil, decider.Refuse("themes/done")
+		}
+		if err := c.store(ctx, req, checkTheme); err != nil {
+			return nil, err
+		}
+		if finished, err = c.firstCoders(ctx, req); err != nil {
+			return nil, err
+		}
+	}
+
+	resp := &peoplev1.CodingResponse{Finished: uint32(len(finished))}
+	if resp.Own, err = c.read(ctx, req.Account, req); err == nil && len(finished) == coders {
+		resp.Compared, err = c.readAll(ctx, finished, req)
+	}
+
+	return resp, err
+}
+
+// firstCoders returns the accounts that first finished a sample of texts, at most two.
+func (c codings) firstCoders(ctx context.Context, req *peoplev1.CodingRequest) ([]string, error) {
+	finished, err := c.finishedCoders(ctx, req)
+	return finished[:min(len(finished), coders)], err
+}
+
+// checkTheme checks the theme of a text, and removes superfluous spaces.
+func checkTheme(coded *peoplev1.Coded) error {
+	coded.Reason = typed.Line(coded.Reason)
+
+	switch over := typed.Over(coded.Reason, maxThemeCharacters); {
+	case !valid.ID(coded.Decision) || coded.Role != themed && coded.Role != skipped:
+		return valid.ErrUnreadable
+	case coded.Reason == "" && coded.Role == themed:
+		return decider.Refuse("themes/missing")
+	case over > 0:
+		return decider.Refuse("themes/too-long", "over", strconv.Itoa(over))
+	}
+
+	return nil
+}

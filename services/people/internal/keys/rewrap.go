@@ -1,0 +1,89 @@
+package keys
+
+import (
+	"context"
+	"database/sql"
+
+	"tavolo/pkg/vault"
+	"tavolo/services/people/internal/sqlq"
+)
+
+// maxRewrapBatch is how many keys Rewrap reads at once.
+const maxRewrapBatch = 5_000
+
+// Rewrap wraps all keys with the current KEK, in one transaction. lost is the number of keys that no KEK opens.
+func (s *Store) Rewrap(ctx context.Context) (lost int, err error) {
+	epoch := s.KEK.Epoch()
+	needed, err := sqlq.Read(ctx, s.db).Query(`SELECT 1 FROM key WHERE wrapped_dek IS NOT NULL AND kek_epoch <> ?1
+		UNION ALL SELECT 1 FROM index_key WHERE kek_epoch <> ?1`, epoch).Exists()
+	if err != nil || !needed {
+		return 0, err
+	}
+
+	rewrapped := 0
+	err = sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
+		if err := s.rewrapIndexKey(tx, epoch); err != nil {
+			return err
+		}
+		rewrapped, lost, err = s.rewrapTextKeys(tx, epoch)
+		return err
+	})
+	if err != nil || rewrapped == 0 {
+		return lost, err
+	}
+
+	return lost, s.db.Rewrite(ctx) // rows that grew may have left copies
+}
+
+func (s *Store) rewrapIndexKey(tx sqlq.Conn, epoch uint32) error {
+	var id, wrapped []byte
+	if err := tx.Query(`SELECT key_id, wrapped FROM index_key`).Scan(&id, &wrapped); err != nil {
+		return err
+	}
+
+	wrapped, err := s.KEK.Rewrap(indexOwner, vault.KeyID(id), wrapped)
+	if err != nil || wrapped == nil {
+		return err
+	}
+
+	return tx.Exec(`UPDATE index_key SET wrapped = ?, kek_epoch = ?`, wrapped, epoch)
+}
+
+func (s *Store) rewrapTextKeys(tx sqlq.Conn, epoch uint32) (rewrapped, lost int, err error) {
+	type keyRow struct {
+		storedKey
+		rowID int64
+	}
+
+	for lastRowID := int64(0); ; {
+		query := tx.Query(`SELECT rowid, key_id, workspace, subject, record, wrapped_dek FROM key
+			WHERE rowid > ? AND wrapped_dek IS NOT NULL AND kek_epoch <> ? AND length(key_id) = 16
+			ORDER BY rowid LIMIT ?`, lastRowID, epoch, maxRewrapBatch)
+		batch, err := sqlq.Values(query, func(row *sql.Rows, k *keyRow) error {
+			return row.Scan(&k.rowID, &k.id, &k.owner.Workspace, &k.owner.Subject, &k.owner.Record, &k.wrapped)
+		})
+		if err != nil || len(batch) == 0 {
+			return rewrapped, lost, err
+		}
+
+		for _, key := range batch {
+			lastRowID = key.rowID
+			wrapped, err := s.KEK.Rewrap(key.owner, vault.KeyID(key.id), key.wrapped)
+			if err != nil {
+				lost++
+				continue
+			}
+			if wrapped == nil { // only the epoch in the row was out of date
+				wrapped = key.wrapped
+			}
+
+			err = tx.Exec(`UPDATE key SET wrapped_dek = ?, kek_epoch = ? WHERE rowid = ?`, wrapped, epoch, key.rowID)
+			if err != nil {
+				return rewrapped, lost, err
+			}
+			rewrapped++
+		}
+
+		CrashPoint("half")
+	}
+}

@@ -1,0 +1,311 @@
+// Package keys stores the key of each text and the pseudonym of each short id, and encrypts and decrypts texts.
+//
+// The store consists of keys.db and the file kek, whose key wraps all others. Neither is of use without the other.
+package keys
+
+import (
+	"bytes"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/sqlite"
+	"tavolo/pkg/vault"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/sqlq"
+)
+
+// schema of keys.db. The table key has a rowid, so that new rows fill the last page; key ids are random and would
+// each change another page.
+const schema = `
+CREATE TABLE key (
+	key_id       BLOB PRIMARY KEY,  -- public name of the key, 16 bytes
+	workspace    TEXT NOT NULL,
+	subject      TEXT NOT NULL,     -- pseudonym of the person whose words it seals; '' for the workspace's own
+	record       TEXT NOT NULL,     -- commit id, and number within the request that asked for it
+	wrapped_dek  BLOB,              -- the key under the KEK; NULL once destroyed
+	kek_epoch    INTEGER NOT NULL,
+	created      INTEGER NOT NULL,  -- Unix seconds
+	destroyed_at INTEGER,           -- Unix seconds; NULL while the key lives
+	CHECK ((wrapped_dek IS NULL) = (destroyed_at IS NOT NULL))
+) STRICT;
+
+CREATE TABLE participant (
+	workspace   TEXT NOT NULL,
+	initiative  TEXT NOT NULL,
+	blind_index BLOB NOT NULL,      -- of the short id, under the key below
+	pseudonym   TEXT NOT NULL,      -- UUIDv7
+	created     INTEGER NOT NULL,   -- Unix seconds
+	PRIMARY KEY (workspace, initiative, blind_index)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE index_key (
+	only      INTEGER PRIMARY KEY CHECK (only = 1),
+	key_id    BLOB NOT NULL,
+	wrapped   BLOB NOT NULL,        -- the key of the blind indexes under the KEK
+	kek_epoch INTEGER NOT NULL
+) STRICT;
+`
+
+const (
+	keysFile = "keys.db"
+	// maxLookup is the maximum number of keys or seats per query.
+	maxLookup = 500
+)
+
+// destroyKeysWhere is the start of the statement that destroys keys. With SecureDelete, SQLite overwrites the freed
+// bytes.
+const destroyKeysWhere = `UPDATE key SET wrapped_dek = NULL, destroyed_at = ? WHERE wrapped_dek IS NOT NULL AND `
+
+// indexOwner is the owner under which the key of the blind indexes is wrapped. No text has the same record.
+var indexOwner = vault.Owner{Record: "blind index"}
+
+// Store is the open key store. It is safe for concurrent use.
+type Store struct {
+	// KEK wraps the keys in this store, and those of the other stores of the process.
+	KEK *vault.KEK
+
+	db       *sqlite.DB
+	dir      string
+	mirror   sqlite.Mirror // nil: no second machine has the files
+	indexKey vault.Key     // of the blind indexes; random, so that it survives a new KEK
+}
+
+// newKey is a key that is not stored yet.
+type newKey struct {
+	id    vault.KeyID
+	key   vault.Key
+	owner vault.Owner
+}
+
+// storedKey is a row of the key table.
+type storedKey struct {
+	id      []byte
+	owner   vault.Owner
+	wrapped []byte // nil if destroyed
+}
+
+// Open opens or creates the store in dir. It creates keys.db before the KEK, so a KEK without keys.db always means
+// that keys.db was lost.
+func Open(dir string, mirror sqlite.Mirror) (*Store, error) {
+	if missing(filepath.Join(dir, keysFile)) && !missing(filepath.Join(dir, KEKFile)) {
+		return nil, decider.Refuse("people/keys-missing", "file", keysFile)
+	}
+
+	db, err := sqlite.Open(filepath.Join(dir, keysFile), sqlite.Options{
+		Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror,
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	store := &Store{db: db, dir: dir, mirror: mirror}
+	if err := sqlq.Write(context.Background(), db, store.unlock); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+
+	return store, nil
+}
+
+func missing(path string) bool {
+	_, err := os.Lstat(path)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// unlock reads the KEK and the key of the blind indexes, and creates both at the first start. It runs within a
+// write transaction, so that two processes that start at once create only one KEK.
+func (s *Store) unlock(tx sqlq.Conn) error {
+	hasKeys, err := tx.Query(`SELECT 1 FROM key`).Exists()
+	if err != nil {
+		return err
+	}
+
+	var id, wrapped []byte
+	var epoch uint32
+	hasIndexKey, err := tx.Query(`SELECT key_id, wrapped, kek_epoch FROM index_key`).Find(&id, &wrapped, &epoch)
+	if err != nil {
+		return err
+	}
+
+	firstStart := !hasIndexKey && !hasKeys
+	if firstStart && missing(filepath.Join(s.dir, KEKFile)) {
+		if err := createKEK(s.dir, firstEpoch, time.Time{}); err != nil {
+			return err
+		}
+	}
+	if s.KEK, err = ReadKEK(s.dir); err != nil {
+		return err
+	}
+
+	if firstStart {
+		s.indexKey = vault.NewKey()
+		id := s.indexKey.ID()
+		return tx.Exec(`INSERT INTO index_key (only, key_id, wrapped, kek_epoch) VALUES (1, ?, ?, ?)`,
+			id[:], s.KEK.Wrap(indexOwner, id, s.indexKey), s.KEK.Epoch())
+	}
+
+	if epoch < s.KEK.Epoch() && !s.KEK.Has(epoch) {
+		return decider.Refuse("people/kek-expired", "file", keysFile)
+	}
+	if s.indexKey, err = s.unwrap(storedKey{id, indexOwner, wrapped}); err != nil {
+		return decider.Refuse("people/kek-wrong", "file", KEKFile)
+	}
+
+	return nil
+}
+
+// Close closes the database.
+func (s *Store) Close() error { return s.db.Close() }
+
+// HasSealed reports whether the closed store in dir has ever sealed a text.
+func HasSealed(dir string) (bool, error) {
+	db, err := sqlite.Open(filepath.Join(dir, keysFile), sqlite.Options{Durable: true, SecureDelete: true})
+	if err != nil {
+		return false, err
+	}
+
+	sealed, err := sqlq.Read(context.Background(), db).Query(`SELECT 1 FROM key`).Exists()
+	return sealed, errors.Join(err, db.Close())
+}
+
+// Lacks reports whether the store has no row for one of these keys. Destroyed keys still have a row.
+func (s *Store) Lacks(ctx context.Context, ids [][]byte) (bool, error) {
+	stored, err := s.find(ctx, ids)
+	return slices.ContainsFunc(ids, func(id []byte) bool {
+		_, found := stored[string(id)]
+		return !found
+	}), err
+}
+
+// Hash returns a keyed hash of a secret, for secrets so short that a plain hash could be reversed from a copy of the
+// file. purpose is part of the hash, and must never change.
+func (s *Store) Hash(purpose, secret string) []byte {
+	return vault.BlindIndex(s.indexKey, "", purpose, secret)
+}
+
+// add stores new keys in one transaction; they are on disk when it returns. It inserts them in the order of their
+// ids, which writes each index page only once (a fifth less data at 200,000 keys).
+func (s *Store) add(ctx context.Context, keys []newKey) error {
+	if len(keys) == 0 {
+		return nil
+	}
+
+	slices.SortFunc(keys, func(a, b newKey) int { return bytes.Compare(a.id[:], b.id[:]) })
+	now := time.Now().Unix()
+
+	return s.db.Write(ctx, func(tx *sql.Tx) error {
+		insert, err := tx.Prepare(`INSERT INTO key (key_id, workspace, subject, record, wrapped_dek, kek_epoch, created)
+			VALUES (?, ?, ?, ?, ?, ?, ?)`)
+		if err != nil {
+			return fmt.Errorf("prepare to insert keys: %w", err)
+		}
+		defer insert.Close()
+
+		for _, k := range keys {
+			epoch := s.KEK.Epoch() // before Wrap: if the KEK changes in between, Rewrap looks at the key again
+			wrapped := s.KEK.Wrap(k.owner, k.id, k.key)
+			_, err := insert.Exec(k.id[:], k.owner.Workspace, k.owner.Subject, k.owner.Record, wrapped, epoch, now)
+			if err != nil {
+				return fmt.Errorf("insert key: %w", err)
+			}
+		}
+
+		return nil
+	})
+}
+
+// find returns the keys with the given ids and omits unknown ones. There is no cache, so that a destroyed key is gone
+// at once.
+func (s *Store) find(ctx context.Context, ids [][]byte) (map[string]storedKey, error) {
+	stored := make(map[string]storedKey, len(ids))
+	for batch := range slices.Chunk(ids, maxLookup) {
+		args := make([]any, len(batch))
+		for i, id := range batch {
+			args[i] = id
+		}
+
+		query := sqlq.Read(ctx, s.db).Query(`SELECT key_id, workspace, subject, record, wrapped_dek FROM key
+			WHERE key_id IN (`+sqlq.Repeat("?", len(batch))+`)`, args...)
+		err := query.Each(func(row *sql.Rows) error {
+			var key storedKey
+			err := row.Scan(&key.id, &key.owner.Workspace, &key.owner.Subject, &key.owner.Record, &key.wrapped)
+			stored[string(key.id)] = key
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	return stored, nil
+}
+
+// unwrap decrypts the key of a row. Refusal: vault/does-not-open.
+func (s *Store) unwrap(key storedKey) (vault.Key, error) {
+	if len(key.id) != len(vault.KeyID{}) {
+		return vault.Key{}, decider.Refuse("vault/does-not-open")
+	}
+	return s.KEK.Unwrap(key.owner, vault.KeyID(key.id), key.wrapped)
+}
+
+// destroy removes keys, overwrites their storage and empties the write-ahead log, which would still contain them. The
+// row without the key stays: otherwise the store would look older than the log (see Lacks). Unknown ids are ignored.
+func (s *Store) destroy(ctx context.Context, ids [][]byte) error {
+	if len(ids) == 0 {
+		return nil
+	}
+
+	now := time.Now().Unix()
+	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
+		for _, id := range ids {
+			if err := tx.Exec(destroyKeysWhere+`key_id = ?`, now, id); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	return s.db.EmptyLog(ctx)
+}
+
+// DestroySeats destroys all keys of the seats: those of names and texts, and those of repeated requests that never
+// reached the log.
+func (s *Store) DestroySeats(ctx context.Context, seats []*peoplev1.Seat) error {
+	// Keys without a participant belong to the group.
+	seats = slices.DeleteFunc(slices.Clone(seats), func(seat *peoplev1.Seat) bool { return seat.Participant == "" })
+
+	destroyedAny := false
+	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
+		// No index covers these columns, so one scan handles many people.
+		for batch := range slices.Chunk(seats, maxLookup) {
+			args := []any{time.Now().Unix()}
+			for _, seat := range batch {
+				args = append(args, seat.Workspace, seat.Participant)
+			}
+
+			inBatch := `(workspace, subject) IN (VALUES ` + sqlq.Repeat("(?, ?)", len(batch)) + `)`
+			destroyed, err := tx.Change(destroyKeysWhere+inBatch, args...)
+			if err != nil {
+				return err
+			}
+			destroyedAny = destroyedAny || destroyed
+		}
+
+		return nil
+	})
+	if err != nil || !destroyedAny {
+		return err
+	}
+
+	return s.db.Rewrite(ctx)
+}

@@ -1,0 +1,208 @@
+package keys
+
+import (
+	"context"
+	"encoding/hex"
+	"log/slog"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	"tavolo/pkg/vault"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/valid"
+)
+
+const (
+	// maxTextCharacters is the maximum length of a text: about eight printed pages.
+	maxTextCharacters = 20_000
+	// maxLoggedKeys is the maximum number of key ids in a log line about texts that cannot be decrypted.
+	maxLoggedKeys = 5
+)
+
+// texts handles the requests about texts and short ids.
+type texts struct {
+	store    *Store
+	log      *slog.Logger
+	isErased func(workspace, participant string) bool
+}
+
+// Endpoints returns the handlers for texts and short ids. isErased reports whether a participant was erased.
+func Endpoints(store *Store, log *slog.Logger, isErased func(workspace, participant string) bool) []bus.Endpoint {
+	t := texts{store, log, isErased}
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.Seal, t.seal),
+		bus.Handle(peoplecall.Open, t.open),
+		bus.Handle(peoplecall.Enrol, t.enrol),
+		bus.Handle(peoplecall.Destroy, t.destroy),
+	}
+}
+
+// seal encrypts each text with a new key. When it returns, either all keys are durable or none exists. It stores no
+// key for texts about erased people, which therefore can never be read.
+//
+// A repeated request creates new keys. Reusing the first ones would save about 0.3 kB per text, but the repeated
+// request may contain another text, and a destroyed key must never come back.
+func (t texts) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
+	if err := checkSeal(req); err != nil {
+		return nil, err
+	}
+
+	resp := &peoplev1.SealResponse{Sealed: make([]*eventv1.Sealed, len(req.Words))}
+	var keys []newKey
+	erased := map[string]bool{}
+	for i, text := range req.Words {
+		key := vault.NewKey()
+		place := vault.Place{Workspace: req.Workspace, Commit: text.Commit, Field: text.Field}
+		sealed, err := vault.Seal(key, place, text.Text)
+		if err != nil {
+			return nil, err
+		}
+		resp.Sealed[i] = sealed
+
+		if _, cached := erased[text.Subject]; !cached {
+			erased[text.Subject] = t.isErased(req.Workspace, text.Subject)
+		}
+		if erased[text.Subject] { // older minutes may name the person again; the ledger refuses them later
+			continue
+		}
+
+		record := text.Commit + "/" + strconv.Itoa(i)
+		owner := vault.Owner{Workspace: req.Workspace, Subject: text.Subject, Record: record}
+		keys = append(keys, newKey{vault.KeyID(sealed.KeyId), key, owner})
+	}
+
+	if size := proto.Size(resp); size > bus.MaxPayload {
+		return nil, decider.Refuse("people/answer-too-large",
+			"bytes", strconv.Itoa(size), "limit", strconv.Itoa(bus.MaxPayload))
+	}
+
+	return resp, t.store.add(ctx, keys)
+}
+
+func checkSeal(req *peoplev1.SealRequest) error {
+	if err := checkBatch(req.Workspace, len(req.Words)); err != nil {
+		return err
+	}
+
+	for i, text := range req.Words {
+		number := i + 1
+		switch {
+		case !valid.UUID(text.GetCommit()):
+			return valid.Malformed("commit", number)
+		case text.Subject != "" && !valid.UUID(text.Subject): // a short id would be stored in plain text
+			return valid.Malformed("subject", number)
+		case !valid.ID(text.Field):
+			return valid.Malformed("field", number)
+		case text.Text == "": // in a response, an empty text means that it cannot be decrypted
+			return decider.Refuse("people/text-empty", "number", strconv.Itoa(number))
+		}
+
+		if over := typed.Over(text.Text, maxTextCharacters); over > 0 {
+			return decider.Refuse("people/text-too-long",
+				"over", strconv.Itoa(over), "number", strconv.Itoa(number), "limit", strconv.Itoa(maxTextCharacters))
+		}
+	}
+
+	return nil
+}
+
+// open decrypts texts. Each result has the text, or Gone if the key was destroyed or is unknown. If neither is set,
+// the key exists but does not decrypt the text, because the text was changed, moved, or sealed by a newer version.
+//
+// Such a text does not fail the request, because one damaged commit would then hide a whole workspace. The service
+// logs the ids of the keys as an error.
+func (t texts) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
+	if err := checkBatch(req.Workspace, len(req.Words)); err != nil {
+		return nil, err
+	}
+
+	ids := make([][]byte, len(req.Words))
+	for i, text := range req.Words {
+		ids[i] = text.GetSealed().GetKeyId()
+	}
+	stored, err := t.store.find(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+
+	resp := &peoplev1.OpenResponse{Words: make([]*peoplev1.OpenedWords, len(req.Words))}
+	var failedIDs []string
+	for i, text := range req.Words {
+		row := stored[string(ids[i])]
+		opened := &peoplev1.OpenedWords{Gone: len(ids[i]) == len(vault.KeyID{}) && row.wrapped == nil}
+		resp.Words[i] = opened
+		if opened.Gone {
+			continue
+		}
+
+		key, err := t.store.unwrap(row)
+		if err == nil {
+			place := vault.Place{Workspace: req.Workspace, Commit: text.GetCommit(), Field: text.GetField()}
+			opened.Text, err = vault.Open(key, place, text.GetSealed())
+		}
+		if err != nil {
+			failedIDs = append(failedIDs, hex.EncodeToString(ids[i]))
+		}
+	}
+
+	if len(failedIDs) > 0 {
+		t.log.ErrorContext(ctx, "people: failed to decrypt texts: the log or the key store was changed, "+
+			"or a newer version sealed them; compare with a backup", "correlation", bus.Correlation(ctx),
+			"texts", len(failedIDs), "keys", strings.Join(failedIDs[:min(len(failedIDs), maxLoggedKeys)], " "))
+	}
+
+	return resp, nil
+}
+
+// destroy destroys keys. When it returns without an error, no file of the store contains them any more.
+func (t texts) destroy(ctx context.Context, req *peoplev1.DestroyRequest) (*peoplev1.DestroyResponse, error) {
+	if err := checkCount(len(req.Keys)); err != nil {
+		return nil, err
+	}
+	return &peoplev1.DestroyResponse{}, t.store.destroy(ctx, req.Keys)
+}
+
+// enrol returns the pseudonyms of short ids. A short id always has the same pseudonym within an initiative. New
+// pseudonyms are durable when it returns. Short ids are compared byte by byte.
+func (t texts) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
+	if err := checkBatch(req.Workspace, len(req.Refs)); err != nil {
+		return nil, err
+	}
+	if !valid.ID(req.Initiative) {
+		return nil, valid.Malformed("initiative", 0)
+	}
+	for i, ref := range req.Refs {
+		if !valid.ID(ref) {
+			return nil, valid.Malformed("ref", i+1)
+		}
+	}
+
+	participants, err := t.store.pseudonyms(ctx, req.Workspace, req.Initiative, req.Refs)
+	return &peoplev1.EnrolResponse{Participants: participants}, err
+}
+
+// checkBatch checks the workspace of a request and the number of its texts or short ids.
+func checkBatch(workspace string, count int) error {
+	if err := checkCount(count); err != nil {
+		return err
+	}
+	if !valid.ID(workspace) {
+		return valid.Malformed("workspace", 0)
+	}
+	return nil
+}
+
+func checkCount(count int) error {
+	if count > valid.MaxItems {
+		return decider.Refuse("people/too-many-words",
+			"count", strconv.Itoa(count), "limit", strconv.Itoa(valid.MaxItems))
+	}
+	return nil
+}

@@ -1,0 +1,181 @@
+package notify
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	gomail "github.com/wneessen/go-mail"
+)
+
+// Mail is the department's own mail server. All e-mail goes through it.
+type Mail struct {
+	// Server is the address. smtps://mail.example.it uses TLS from the start (port 465). smtp://mail.example.it
+	// uses STARTTLS (port 587) and sends nothing without it, except to a server on this machine.
+	Server string
+	// From is the sender's address. It is visible to anyone who sees the mailbox.
+	From string
+	// User and Password are for signing in to the server. Empty means no sign-in.
+	User, Password string
+	// Roots are the certificate authorities for the server. Nil means those of the system, and no verification for
+	// a server on this machine.
+	Roots *x509.CertPool
+}
+
+// mailTimeout is the timeout for one message.
+const mailTimeout = 30 * time.Second
+
+// smtpServer is a parsed Mail.Server.
+type smtpServer struct {
+	host        string
+	port        int
+	implicitTLS bool
+}
+
+// Check reports whether the addresses of server and sender are valid.
+func (m *Mail) Check() bool {
+	server, ok := m.parseServer()
+	isSender := strings.Contains(strings.Trim(m.From, "@"), "@") && !strings.ContainsAny(m.From, " <>\r\n")
+	return ok && server.host != "" && isSender
+}
+
+func (m *Mail) parseServer() (server smtpServer, ok bool) {
+	u, err := url.Parse(m.Server)
+	if err != nil || u.Scheme != "smtp" && u.Scheme != "smtps" || u.User != nil || strings.Trim(u.Path, "/") != "" {
+		return server, false
+	}
+
+	server = smtpServer{host: u.Hostname(), port: 587, implicitTLS: u.Scheme == "smtps"}
+	if u.Port() != "" {
+		server.port, err = strconv.Atoi(u.Port())
+	} else if server.implicitTLS {
+		server.port = 465
+	}
+
+	return server, err == nil
+}
+
+func isLoopback(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "localhost" || ip != nil && ip.IsLoopback()
+}
+
+// tlsConfig returns the TLS configuration. It does not verify the certificate of a server on this machine: Debian's
+// Postfix has a self-signed one, and no other machine can respond at this address.
+func (m *Mail) tlsConfig(host string) *tls.Config {
+	return &tls.Config{
+		ServerName: host, RootCAs: m.Roots, MinVersion: tls.VersionTLS12,
+		InsecureSkipVerify: m.Roots == nil && isLoopback(host),
+	}
+}
+
+// domain returns the domain of the sender. Messages name it instead of this machine.
+func (m *Mail) domain() string {
+	_, domain, _ := strings.Cut(m.From, "@")
+	return domain
+}
+
+func (m *Mail) newClient() (*gomail.Client, error) {
+	server, ok := m.parseServer()
+	if !ok {
+		return nil, errors.New("people: invalid address of the mail server")
+	}
+
+	policy := gomail.TLSMandatory
+	if isLoopback(server.host) {
+		policy = gomail.TLSOpportunistic
+	}
+
+	options := []gomail.Option{
+		gomail.WithPort(server.port), gomail.WithTimeout(mailTimeout), gomail.WithTLSPolicy(policy),
+		gomail.WithHELO(m.domain()), gomail.WithTLSConfig(m.tlsConfig(server.host)),
+	}
+	if server.implicitTLS {
+		options = append(options, gomail.WithSSL())
+	}
+	if m.User != "" {
+		options = append(options,
+			gomail.WithSMTPAuth(gomail.SMTPAuthAutoDiscover), gomail.WithUsername(m.User), gomail.WithPassword(m.Password))
+	}
+
+	return gomail.NewClient(server.host, options...)
+}
+
+// newEnvelope returns an e-mail with all headers and no text.
+func (m *Mail) newEnvelope(to string, content message) (*gomail.Msg, error) {
+	email := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
+	if email.FromFormat("Tavolo", m.From) != nil || email.To(to) != nil { // their errors quote the address
+		return nil, errors.New("people: invalid address of sender or recipient")
+	}
+
+	email.Subject(content.title)
+	email.SetDate()
+	email.SetMessageIDWithValue(uuid.NewString() + "@" + m.domain())
+	email.SetGenHeader("Auto-Submitted", "auto-generated")
+	if content.stopURL != "" { // RFC 8058: one-click unsubscribe
+		email.SetGenHeader(gomail.HeaderListUnsubscribe, "<"+content.stopURL+">")
+		email.SetGenHeader(gomail.HeaderListUnsubscribePost, "List-Unsubscribe=One-Click")
+	}
+
+	return email, nil
+}
+
+// send sends a message. It calls markSent when the server has accepted the recipient and waits for the text: after
+// that, only the end of the message remains to be sent.
+func (m *Mail) send(ctx context.Context, to string, content message, markSent func() error) (outcome, error) {
+	client, err := m.newClient()
+	if err != nil {
+		return retryLater, err
+	}
+	email, err := m.newEnvelope(to, content)
+	if err != nil {
+		return recipientUnknown, err
+	}
+
+	var textSent bool
+	var markErr error
+	email.SetBodyWriter(gomail.TypeTextPlain, func(w io.Writer) (int64, error) {
+		if markErr = markSent(); markErr != nil {
+			return 0, markErr
+		}
+		textSent = true
+		n, err := io.WriteString(w, content.text)
+		return int64(n), err
+	})
+
+	ctx, cancel := context.WithTimeout(ctx, 2*mailTimeout)
+	defer cancel()
+
+	session, err := client.DialToSMTPClientWithContext(ctx)
+	if err != nil {
+		return retryLater, errors.New("people: failed to connect to the mail server, start TLS or sign in")
+	}
+
+	err = client.SendWithSMTPClient(session, email)
+	if sendErr, ok := errors.AsType[*gomail.SendError](err); ok && sendErr.Reason == gomail.ErrWriteContent {
+		// The library's QUIT would complete the message, and the server would deliver it without its text.
+		_ = session.Close()
+	} else {
+		_ = client.CloseWithSMTPClient(session) // the server has responded: QUIT changes nothing
+	}
+	if markErr != nil {
+		return retryLater, fmt.Errorf("people: mark e-mail as sent: %w", markErr)
+	}
+
+	return classifyMailError(err, textSent)
+}
+
+// Notify sends an e-mail that is not about a person, such as a warning to the operator.
+func (m *Mail) Notify(ctx context.Context, to, title, text string) error {
+	_, err := m.send(ctx, to, message{title: title, text: text}, func() error { return nil })
+	return err
+}

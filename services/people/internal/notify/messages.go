@@ -1,0 +1,168 @@
+package notify
+
+import (
+	"crypto/hmac"
+	"encoding/base64"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"tavolo/pkg/catalogue"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/people/internal/keys"
+)
+
+// Messages to people appear in mailboxes and on locked screens. So they contain nothing about the recipient, the
+// group or its topics. Links lead to the page in question if its address reveals nothing either, and otherwise to
+// the start page; both require a sign-in.
+
+// tokenMACBytes is the length of the MAC in a link.
+const tokenMACBytes = 16
+
+// rome is the time zone of the meetings.
+var rome = func() *time.Location {
+	zone, err := time.LoadLocation("Europe/Rome")
+	if err != nil {
+		panic("people: load time zone: " + err.Error()) // cannot happen: the program embeds the time zones
+	}
+	return zone
+}()
+
+// message is the content of an e-mail or a browser notification.
+type message struct {
+	title, text string
+	// short is the text for a locked screen.
+	short string
+	// page is the path of the linked page, below the public address.
+	page string
+	// stopURL ends the notices with one tap. It is empty if there are none yet.
+	stopURL string
+}
+
+// links writes the messages, whose links lead to this installation.
+type links struct {
+	base string
+	keys *keys.Store
+}
+
+// token returns the part of a link that identifies a channel or an organisation: its id and a MAC. Nothing about it is
+// stored.
+func (l links) token(id string) string {
+	raw, err := uuid.Parse(id)
+	if err != nil {
+		return ""
+	}
+	return base64.RawURLEncoding.EncodeToString(append(raw[:], l.keys.Hash("news", id)[:tokenMACBytes]...))
+}
+
+// parseToken returns the id in a token, and whether its MAC is correct.
+func (l links) parseToken(token string) (id string, ok bool) {
+	raw, err := base64.RawURLEncoding.DecodeString(token)
+	if err != nil || len(raw) != len(uuid.UUID{})+tokenMACBytes {
+		return "", false
+	}
+
+	id = uuid.UUID(raw[:len(uuid.UUID{})]).String()
+	return id, hmac.Equal([]byte(l.token(id)), []byte(token))
+}
+
+// channelURL returns the address of the page that confirms or ends the messages to a channel or an organisation.
+func (l links) channelURL(id string) string { return l.base + "/news/" + l.token(id) }
+
+// confirmationMessage returns the message that asks a person to confirm an address.
+func (l links) confirmationMessage(to channel) message {
+	say := sentences(to.language)
+	link := l.channelURL(to.id) + "?lang=" + to.language
+	return message{
+		title: say("news/ask-title"), text: paragraphs(say("news/hello"), say("news/ask"), link, say("news/ask-not")),
+	}
+}
+
+// newsMessage returns the message with a person's news.
+func (l links) newsMessage(to channel, notices []notice) message {
+	say := sentences(to.language)
+
+	var lines []string
+	for _, n := range notices {
+		when := n.when
+		if n.kind == questionsWait { // people need the last day, not the day of the reminder
+			when = n.until
+		}
+
+		sentence := say("news/"+n.kind, "day", formatDay(to.language, when), "time", when.In(rome).Format("15:04"))
+		lines = append(lines, "- "+sentence)
+		for _, page := range n.pages {
+			lines = append(lines, "  "+l.base+page)
+		}
+	}
+
+	page := "/"
+	if len(notices) == 1 && len(notices[0].pages) > 0 {
+		page = notices[0].pages[0]
+	}
+
+	count, stopURL := strconv.Itoa(len(notices)), l.channelURL(to.id)
+	return message{
+		title: say("news/title"), short: say("news/short", "n", count), page: page, stopURL: stopURL,
+		text: paragraphs(
+			say("news/hello"), say("news/new", "n", count), strings.Join(lines, "\n"),
+			say("news/open"), l.base+"/", say("news/stop"), stopURL+"?lang="+to.language,
+		),
+	}
+}
+
+// surveyMessage returns the invitation or reminder for an organisation. Unlike news it names the topic, because the
+// recipient does not expect it.
+func (l links) surveyMessage(to organisation, name string, survey *apiv1.QuestionnaireView) message {
+	say := sentences(to.language)
+	kind := "survey/invitation"
+	if to.sent > 0 {
+		kind = "survey/reminder"
+	}
+
+	formURL := l.base + "/rispondi"
+	if to.language == catalogue.English {
+		formURL = l.base + "/answer"
+	}
+
+	stopURL := l.channelURL(to.id)
+	return message{title: say(kind+"-title", "title", survey.Title), stopURL: stopURL, text: paragraphs(
+		say("survey/hello", "name", name),
+		say(kind, "title", survey.Title, "day", formatDay(to.language, survey.ClosesAt.AsTime())),
+		formURL+"?lang="+to.language+"#"+to.code, // the fragment never reaches the server, so no log contains the code
+		say("survey/code", "address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code)),
+		say("survey/later"), say("survey/stop"), stopURL+"?lang="+to.language,
+	)}
+}
+
+// groupByFour writes a code as people read it aloud.
+func groupByFour(code string) string {
+	if len(code) != 8 {
+		return code
+	}
+	return code[:4] + " " + code[4:]
+}
+
+// formatDay writes a day without its year, in Italian time.
+func formatDay(language string, t time.Time) string {
+	say, local := sentences(language), t.In(rome)
+	weekday, month := strconv.Itoa(int(local.Weekday())), strconv.Itoa(int(local.Month()))
+	return say("news/day-"+weekday) + " " + strconv.Itoa(local.Day()) + " " + say("news/month-"+month)
+}
+
+func paragraphs(texts ...string) string { return strings.Join(texts, "\n\n") + "\n\n" }
+
+// sentences returns a function that looks up a text in a language, and fills in pairs of name and value.
+func sentences(language string) func(key string, pairs ...string) string {
+	return func(key string, pairs ...string) string { return catalogue.Notices.Say(language, key, pairs...) }
+}
+
+func languageOrItalian(language string) string {
+	if slices.Contains(catalogue.Languages(), language) {
+		return language
+	}
+	return catalogue.Italian
+}

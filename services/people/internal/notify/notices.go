@@ -1,0 +1,317 @@
+package notify
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/questionnaire"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file derives a person's news from the views of an initiative. It depends only on the record and the clock, so
+// it can be derived again at any time. news.go stores which notices were sent.
+
+// notice is one news item. Each is sent once.
+type notice struct {
+	kind string
+	// about is the id of the meeting or the vote. It does not appear in messages.
+	about string
+	// when is the time of the event: its start, its end or its deadline.
+	when time.Time
+	// until is when the news becomes obsolete.
+	until time.Time
+	// pages are the linked pages, within the workspace until withAddresses completes them.
+	pages []string
+	// quiet marks a notice as sent without sending it. So the database does not reveal who has voted in a secret vote.
+	quiet bool
+}
+
+// The kinds of notices, as in the keys of their texts.
+const (
+	agendaReady      = "agenda"
+	meetingSoon      = "comes"
+	meetingMoved     = "moved"
+	dateFound        = "found"
+	meetingCalledOff = "off"
+	voteEnds         = "closes"
+	minutesReady     = "minutes"
+	proxyRecorded    = "proxy"  // a facilitator recorded that another person votes for this one
+	dataDeleted      = "goes"   // the department will delete data
+	accountDeleted   = "leaves" // the person's account will be deleted because it was not used
+	proposalAnswered = "answered"
+	proposalDecided  = "decided" // the group voted on a proposal
+	adviceAnswered   = "replied" // another participant replied to advice or a proposal given in a discussion
+	taskDue          = "due"
+	questionsWait    = "questions" // a questionnaire waits for this person
+)
+
+const (
+	// reminderLead is how long before a meeting, or before the end of a vote, people get a reminder.
+	reminderLead = 24 * time.Hour
+	// agendaLead is how long before a meeting people get its agenda and the last minutes, with time to read them.
+	agendaLead = 7 * 24 * time.Hour
+	// taskLead is how long before the end of its last day a task causes a reminder.
+	taskLead = 3 * 24 * time.Hour
+	// newFor is how long minutes, a proxy or the answer to a proposal count as new.
+	newFor = 7 * 24 * time.Hour
+)
+
+// upcoming returns a notice that becomes obsolete when its event begins.
+func upcoming(kind, about string, when time.Time, pages ...string) notice {
+	return notice{kind: kind, about: about, when: when, until: when, pages: pages}
+}
+
+// recent returns a notice about a past event.
+func recent(kind, about string, when time.Time, page string) notice {
+	return notice{kind: kind, about: about, when: when, until: when.Add(newFor), pages: []string{page}}
+}
+
+func groupPage(initiative *apiv1.InitiativeView) string {
+	return "i/" + initiative.GetInitiative().GetId()
+}
+func meetingPage(session string) string   { return "s/" + session }
+func minutesPage(session string) string   { return meetingPage(session) + "/minutes" }
+func decisionPage(decision string) string { return "d/" + decision }
+
+// key identifies a notice. It contains the time, so that a meeting that moves again causes another one.
+func (n notice) key() string {
+	return n.kind + " " + n.about + " " + strconv.FormatInt(n.when.Unix(), 10)
+}
+
+// urgent reports whether a notice must not wait for the next regular message.
+func (n notice) urgent(now time.Time) bool {
+	neverUrgent := []string{minutesReady, proposalAnswered, proposalDecided, adviceAnswered, questionsWait}
+	return !slices.Contains(neverUrgent, n.kind) && n.when.Sub(now) <= reminderLead
+}
+
+// isReminder reports whether a notice reminds of a coming event.
+func (n notice) isReminder() bool {
+	return slices.Contains([]string{meetingSoon, voteEnds, agendaReady, taskDue}, n.kind)
+}
+
+// withAddresses returns the notice with the full addresses of its pages in a workspace. An id that a person or a
+// program chose may reveal something in an e-mail; the notice then gets no address, and the message links to the start
+// page.
+func (n notice) withAddresses(workspace string) notice {
+	pages := n.pages
+	n.pages = nil
+	if aggregate.MayTell(workspace) || slices.ContainsFunc(strings.Split(n.about, ":"), aggregate.MayTell) {
+		return n
+	}
+
+	for _, page := range pages {
+		n.pages = append(n.pages, "/w/"+workspace+"/"+page)
+	}
+
+	return n
+}
+
+// proposalNotices returns the recent answers to a participant's proposals and advice, and the votes on the proposals.
+func proposalNotices(initiative *apiv1.InitiativeView, participant string, now time.Time) (notices []notice) {
+	ownItems := map[string]bool{}
+	for _, item := range initiative.GetItems() {
+		ownItems[item.Id] = item.ProposedBy == participant
+		if ownItems[item.Id] && item.AnsweredAt != nil {
+			notices = append(notices, recent(proposalAnswered, item.Id, item.AnsweredAt.AsTime(), groupPage(initiative)))
+		}
+		if replied := lastReply(item, participant); !replied.IsZero() {
+			notices = append(notices, recent(adviceAnswered, item.Id, replied, pageDuring(initiative, replied)))
+		}
+	}
+
+	for _, vote := range initiative.GetDecisions() {
+		if ownItems[vote.Item] && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+			notices = append(notices, recent(proposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPage(vote.Id)))
+		}
+	}
+
+	return slices.DeleteFunc(notices, func(n notice) bool { return !now.Before(n.until) })
+}
+
+// lastReply returns when a participant's advice or proposal last got a reply in the discussion of an item, or zero.
+func lastReply(item *apiv1.ItemView, participant string) (last time.Time) {
+	for _, reply := range item.Replies {
+		if reply.Participant == participant && reply.At.AsTime().After(last) {
+			last = reply.At.AsTime()
+		}
+	}
+	return last
+}
+
+// pageDuring returns the page of the meeting that was open at a moment, or that of the group if there was none.
+func pageDuring(initiative *apiv1.InitiativeView, moment time.Time) string {
+	for _, session := range initiative.GetSessions() {
+		hadOpened := session.OpenedAt != nil && !session.OpenedAt.AsTime().After(moment)
+		hadClosed := session.ClosedAt != nil && session.ClosedAt.AsTime().Before(moment)
+		if hadOpened && !hadClosed {
+			return meetingPage(session.Id)
+		}
+	}
+	return groupPage(initiative)
+}
+
+// taskNotices returns reminders of a participant's open tasks whose last day is near.
+func taskNotices(initiative *apiv1.InitiativeView, participant string, now time.Time) (notices []notice) {
+	for _, task := range initiative.GetTasks() {
+		lastDay, err := time.Parse(time.DateOnly, task.Due)
+		isOver := task.End == eventv1.TaskEnd_TASK_END_DONE || task.End == eventv1.TaskEnd_TASK_END_DROPPED
+		if err != nil || isOver || task.Participant != participant {
+			continue
+		}
+
+		if deadline := lastDay.AddDate(0, 0, 1); deadline.After(now) && deadline.Sub(now) <= taskLead {
+			notices = append(notices, notice{
+				kind: taskDue, about: initiative.GetInitiative().GetId() + ":t" + strconv.Itoa(int(task.Number)),
+				when: lastDay, until: deadline, pages: []string{groupPage(initiative)},
+			})
+		}
+	}
+
+	return notices
+}
+
+// meetingNotices returns the notices about the meetings of an initiative.
+func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []notice) {
+	var lastMinutes []string // one page, or none
+	for _, session := range initiative.GetSessions() {
+		if session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
+			lastMinutes = []string{minutesPage(session.Id)}
+		}
+	}
+
+	for _, session := range initiative.GetSessions() {
+		starts := session.StartsAt.AsTime()
+		isComing := session.StartsAt != nil && starts.After(now)
+		add := func(kind string, morePages ...string) {
+			pages := append([]string{meetingPage(session.Id)}, morePages...)
+			notices = append(notices, upcoming(kind, session.Id, starts, pages...))
+		}
+
+		switch {
+		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && isComing:
+			if len(session.MovedFrom) > 0 {
+				add(meetingMoved)
+			} else if session.DateFound { // there was no date before
+				add(dateFound)
+			}
+
+			if lead := starts.Sub(now); lead <= reminderLead {
+				add(meetingSoon)
+			} else if lead <= agendaLead {
+				add(agendaReady, lastMinutes...)
+			}
+		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && isComing:
+			add(meetingCalledOff)
+		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED:
+			hasTime := !session.WholeDay && session.ClosedAt != nil // for minutes on paper only the day is known
+			if closed := session.ClosedAt.AsTime(); hasTime && now.Sub(closed) < newFor {
+				notices = append(notices, recent(minutesReady, session.Id, closed, minutesPage(session.Id)))
+			}
+		}
+	}
+
+	return notices
+}
+
+// deletionNotices returns notices about the first deletion of data by a department, so that people can save a copy
+// before.
+func deletionNotices(retention *apiv1.RetentionView, now time.Time) (notices []notice) {
+	for _, rule := range retention.GetRules() {
+		if begins := rule.BeginsAt.AsTime(); rule.BeginsAt != nil && begins.After(now) {
+			notices = append(notices, upcoming(dataDeleted, "k"+strconv.Itoa(int(rule.Data)), begins, "data"))
+		}
+	}
+	return notices
+}
+
+// voteNotices returns notices about votes that end soon and await the participant's ballot. The record does not show
+// whose ballots a secret vote awaits. In this case ownBallots returns the participant's own ballots in a session.
+func voteNotices(
+	initiative *apiv1.InitiativeView, participant string, now time.Time,
+	ownBallots func(session string) (*apiv1.GetOwnBallotsResponse, error),
+) (notices []notice, err error) {
+	for _, vote := range initiative.GetDecisions() {
+		ends := vote.ClosesAt.AsTime()
+		endsSoon := vote.ClosesAt != nil && ends.After(now) && ends.Sub(now) <= reminderLead
+		if vote.Phase != apiv1.DecisionPhase_DECISION_PHASE_OPEN || vote.Stopped || !endsSoon {
+			continue
+		}
+
+		reminder := upcoming(voteEnds, vote.Id, ends, decisionPage(vote.Id))
+		if slices.Contains(vote.Awaited, participant) {
+			notices = append(notices, reminder)
+		}
+		if len(vote.Awaited) > 0 {
+			continue
+		}
+
+		session := vote.Id[:max(0, strings.LastIndex(vote.Id, ":"))]
+		own, err := ownBallots(session)
+		if err != nil {
+			return nil, err
+		}
+		if own.GetReceiptsUnknown() { // wait for the next check instead of reminding a person who has voted
+			continue
+		}
+
+		for _, ballot := range own.GetBallots() {
+			castOpenly := ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil
+			if ballot.Decision == vote.Id && ballot.Participant == participant && ballot.Open && !castOpenly {
+				reminder.quiet = ballot.Receipt != "" || ballot.PaperTaken
+				notices = append(notices, reminder)
+			}
+		}
+	}
+
+	return notices, nil
+}
+
+// questionNotices returns notices about questionnaires that wait for the participant: when they open, and then every
+// two weeks, at most three times. Those that the participant has answered are quiet, so that the database does not
+// reveal who answered.
+func questionNotices(questionnaires []*apiv1.AwaitedAnswers, now time.Time) (notices []notice) {
+	for _, awaited := range questionnaires {
+		opened, closes := awaited.OpenedAt.AsTime(), awaited.ClosesAt.AsTime()
+		for _, when := range append([]time.Time{opened}, questionnaire.Reminders(opened, closes)...) {
+			if !when.After(now) {
+				notices = append(notices, notice{
+					kind: questionsWait, about: awaited.Questionnaire, when: when, until: closes,
+					pages: []string{"q/" + awaited.Questionnaire}, quiet: awaited.Answered,
+				})
+			}
+		}
+	}
+
+	return notices
+}
+
+// proxyNotices returns the votes in which a leader recorded a proxy for this member.
+func proxyNotices(initiative *apiv1.InitiativeView, participant string) (notices []notice) {
+	for _, vote := range initiative.GetDecisions() {
+		for _, proxy := range vote.RecordedProxies {
+			if proxy.Participant == participant && !vote.Stopped {
+				notices = append(notices, recent(proxyRecorded, vote.Id, proxy.At.AsTime(), decisionPage(vote.Id)))
+			}
+		}
+	}
+	return notices
+}
+
+// digest sorts the notices of one message and keeps one per meeting or vote, and one for a proxy in that vote.
+func digest(notices []notice) (distinct []notice) {
+	byTime := func(a, b notice) int { return cmp.Or(a.when.Compare(b.when), cmp.Compare(b.kind, a.kind)) }
+	for _, next := range slices.SortedFunc(slices.Values(notices), byTime) {
+		if !slices.ContainsFunc(distinct, func(earlier notice) bool {
+			return earlier.about == next.about && (earlier.kind == proxyRecorded) == (next.kind == proxyRecorded)
+		}) {
+			distinct = append(distinct, next)
+		}
+	}
+
+	return distinct
+}

@@ -1,0 +1,129 @@
+// Package notify sends people their news by e-mail or as browser notifications, if they ask for it, and invites
+// organisations to questionnaires. News does not contain its topic.
+//
+//	/me ──News──► a channel (encrypted address) ──e-mail with a link──► confirmed
+//	views ──► current notices ──► those not sent yet ──► one message ──► marked as sent
+//
+// Each notice is sent once on each channel, even if the program is killed: it is marked as sent on disk just before the
+// last bytes of the message leave. If the server then rejects the message, the mark is removed and the notice is sent
+// later. If the outcome is unknown, the notice is not sent again.
+package notify
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/time/rate"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/erasure"
+)
+
+// Options configure the senders.
+type Options struct {
+	// Mail is the server for e-mail. Nil disables e-mail.
+	Mail *Mail
+	// PublicURL is the base address of links, without a final slash.
+	PublicURL string
+	// Loopback allows browser notifications and mail domains on this machine.
+	Loopback bool
+	// Interval is the time between two checks. Pauses after a failure are multiples of it.
+	Interval time.Duration
+}
+
+// Notifier has the senders, which the service must run at every interval and when they signal Wake.
+type Notifier struct {
+	News    *News
+	Surveys *Surveys
+
+	channels *channels
+}
+
+// Open creates the senders, and the key for browser notifications if it is missing.
+func Open(ctx context.Context, db *accountdb.DB, eraser *erasure.Eraser, o Options) (*Notifier, error) {
+	links := links{base: o.PublicURL, keys: db.Keys}
+	news := &News{
+		Wake: make(Signal, 1), db: db, eraser: eraser, mail: o.Mail, links: links, deliveries: newDeliveryLog(o.Interval),
+	}
+	surveys := &Surveys{Wake: make(Signal, 1), db: db, mail: o.Mail, links: links, deliveries: newDeliveryLog(o.Interval)}
+
+	if strings.HasPrefix(o.PublicURL, "https://") || o.Loopback { // browsers offer notifications only on https pages
+		var err error
+		if news.push, err = openPusher(ctx, db, o); err != nil {
+			return nil, err
+		}
+	}
+
+	channels := &channels{db: db, news: news, loopback: o.Loopback, limiters: map[string]*rate.Limiter{}}
+	return &Notifier{News: news, Surveys: surveys, channels: channels}, nil
+}
+
+// Close closes idle connections to push services.
+func (n *Notifier) Close() {
+	if n.News.push != nil {
+		n.News.push.client.CloseIdleConnections()
+	}
+}
+
+// Endpoints returns the handlers of this package.
+func (n *Notifier) Endpoints() []bus.Endpoint {
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.News, n.channels.update),
+		bus.Handle(peoplecall.NewsLink, n.followLink),
+		bus.Handle(peoplecall.InviteOrganisations, n.Surveys.invite),
+	}
+}
+
+// followLink handles a link from an e-mail: it confirms or ends the messages to a person or an organisation, and
+// returns their state.
+func (n *Notifier) followLink(ctx context.Context, req *peoplev1.NewsLinkRequest) (*peoplev1.NewsLinkResponse, error) {
+	id, ok := n.News.links.parseToken(req.Token)
+	if !ok {
+		return &peoplev1.NewsLinkResponse{}, nil
+	}
+
+	resp, err := n.channels.followLink(ctx, id, req)
+	if err != nil || resp.Known {
+		return resp, err
+	}
+
+	subscribed, err := n.Surveys.followLink(ctx, id, req.Stop)
+	return &peoplev1.NewsLinkResponse{Known: subscribed, Confirmed: subscribed}, err
+}
+
+// MailStatus returns the status of e-mail.
+func (n *Notifier) MailStatus() Deliveries {
+	news, surveys := n.News.deliveries.status(false), n.Surveys.deliveries.status(false)
+	return Deliveries{
+		Sent:   slices.MaxFunc([]time.Time{news.Sent, surveys.Sent}, time.Time.Compare),
+		Failed: slices.MaxFunc([]time.Time{news.Failed, surveys.Failed}, time.Time.Compare),
+		Answer: max(news.Answer, surveys.Answer),
+	}
+}
+
+// PushStatus returns the status of browser notifications.
+func (n *Notifier) PushStatus() Deliveries { return n.News.deliveries.status(true) }
+
+// Signal tells the service that a sender has work before the next interval.
+type Signal chan struct{}
+
+func (s Signal) send() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// callViews sends a query under a correlation id of its own.
+func callViews[Req, Resp proto.Message](
+	ctx context.Context, db *accountdb.DB, method call.Method[Req, Resp], req Req,
+) (Resp, error) {
+	return bus.Call(bus.WithCorrelation(ctx, accountdb.NewID()), db.Bus, method, req)
+}

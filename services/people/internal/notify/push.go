@@ -1,0 +1,171 @@
+package notify
+
+import (
+	"context"
+	"crypto/ecdh"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	webpush "github.com/SherClockHolmes/webpush-go"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/outside"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/valid"
+)
+
+const (
+	// authBytes is the length of a browser's authentication secret.
+	authBytes = 16
+	// pushTTL is how long, in seconds, a push service keeps a message for an offline browser: a day, after which urgent
+	// news is obsolete.
+	pushTTL = 24 * 60 * 60
+)
+
+// pusher sends browser notifications through the push service of the browser's vendor. This external service learns
+// that a message was sent, but cannot read it (RFC 8291). The installation signs messages with its own key (RFC 8292).
+type pusher struct {
+	publicKey, privateKey string
+	contact               string // for the operator of the push service
+	client                *http.Client
+}
+
+// openPusher reads or creates the installation's key.
+func openPusher(ctx context.Context, db *accountdb.DB, o Options) (*pusher, error) {
+	p := &pusher{contact: o.PublicURL, client: outside.NewClient(o.Loopback, decider.Refuse("account/browser-malformed"))}
+	if !strings.HasPrefix(p.contact, "https:") {
+		p.contact = "https://localhost"
+	}
+
+	return p, db.Write(ctx, func(tx accountdb.Conn) error {
+		var sealed []byte
+		found, err := tx.Query(`SELECT public, private FROM push_key`).Find(&p.publicKey, &sealed)
+		if found {
+			p.privateKey, err = db.Decrypt("", accountdb.FieldPushKey, sealed)
+		}
+		if err != nil || found {
+			return err
+		}
+
+		if p.privateKey, p.publicKey, err = webpush.GenerateVAPIDKeys(); err != nil {
+			return fmt.Errorf("create push key: %w", err)
+		}
+		if sealed, err = db.Encrypt("", accountdb.FieldPushKey, p.privateKey); err != nil {
+			return err
+		}
+
+		return tx.Exec(`INSERT INTO push_key (only, public, private) VALUES (1, ?, ?)`, p.publicKey, sealed)
+	})
+}
+
+// subscription is the address of a browser. It is stored as encrypted JSON.
+type subscription struct {
+	webpush.Subscription
+	// Worker is the id that the page gave to its service worker. It may be empty.
+	Worker string `json:"worker,omitempty"`
+}
+
+// encodeSubscription encodes a browser's subscription as a text. It refuses internal addresses and invalid keys
+// (account/browser-malformed).
+func encodeSubscription(browser *apiv1.PushBrowser, loopback bool) (string, error) {
+	malformed, internal := outside.Check(browser.Endpoint, loopback)
+	secret, secretErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.Auth, "="))
+	point, keyErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.P256Dh, "="))
+	if keyErr == nil {
+		_, keyErr = ecdh.P256().NewPublicKey(point)
+	}
+
+	hasValidKeys := keyErr == nil && secretErr == nil && len(secret) == authBytes
+	if malformed || internal || !hasValidKeys || browser.Worker != "" && !valid.UUID(browser.Worker) {
+		return "", decider.Refuse("account/browser-malformed")
+	}
+
+	keys := webpush.Keys{Auth: browser.Auth, P256dh: browser.P256Dh}
+	text, err := json.Marshal(subscription{webpush.Subscription{Endpoint: browser.Endpoint, Keys: keys}, browser.Worker})
+	return string(text), err
+}
+
+func decodeSubscription(address string) (s subscription, ok bool) {
+	err := json.Unmarshal([]byte(address), &s)
+	return s, err == nil
+}
+
+// sameBrowser reports whether two addresses belong to the same subscription.
+func sameBrowser(first, second string) bool {
+	a, okA := decodeSubscription(first)
+	b, okB := decodeSubscription(second)
+	return okA && okB && a.Endpoint == b.Endpoint
+}
+
+// renewSubscription replaces a subscription that the browser has renewed by itself. earlier is its endpoint or the id
+// of its worker. The service does not send earlier news again. If the subscription no longer exists, nothing changes:
+// the person may have ended the notifications.
+func renewSubscription(tx accountdb.Conn, channels []channel, earlier string, sealed []byte) error {
+	for _, c := range slices.Backward(channels) {
+		if old, ok := decodeSubscription(c.address); ok && (old.Endpoint == earlier || old.Worker == earlier) {
+			return tx.Exec(`UPDATE way SET address = ?, failures = 0 WHERE id = ?`, sealed, c.id)
+		}
+	}
+	return nil
+}
+
+// markingClient is an HTTP client that calls markSent before each request.
+type markingClient struct {
+	client   *http.Client
+	markSent func() error
+}
+
+func (c markingClient) Do(r *http.Request) (*http.Response, error) {
+	if err := c.markSent(); err != nil {
+		return nil, err
+	}
+	return c.client.Do(r)
+}
+
+// send sends a notification, and calls markSent just before it leaves.
+func (p *pusher) send(ctx context.Context, address string, m message, markSent func() error) (outcome, error) {
+	to, ok := decodeSubscription(address)
+	if !ok {
+		return channelGone, nil
+	}
+	payload, err := json.Marshal(map[string]string{"title": m.title, "body": m.short, "page": m.page})
+	if err != nil {
+		return retryLater, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, outside.Within)
+	defer cancel()
+
+	resp, err := webpush.SendNotificationWithContext(ctx, payload, &to.Subscription, &webpush.Options{
+		HTTPClient: markingClient{p.client, markSent}, Subscriber: p.contact, TTL: pushTTL,
+		Urgency: webpush.UrgencyNormal, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
+	})
+	if err != nil { // it quotes the address, and must not be returned
+		if netErr, ok := errors.AsType[*net.OpError](err); ok && netErr.Op == "dial" || decider.CodeOf(err) != "" {
+			return retryLater, errors.New("people: failed to connect to a push service")
+		}
+		return sent, errors.New("people: no response from a push service")
+	}
+
+	_, _ = io.CopyN(io.Discard, resp.Body, outside.AnswerMost) // so that the connection can be reused
+	_ = resp.Body.Close()
+
+	switch status := resp.StatusCode; {
+	case status < 300:
+		return sent, nil
+	case status == http.StatusNotFound, status == http.StatusGone: // only these two concern the browser itself
+		return channelGone, nil
+	default:
+		permanent := status != http.StatusTooManyRequests && status < 500
+		return retryLater, serverRefusal{"a push service", strconv.Itoa(status), permanent}
+	}
+}

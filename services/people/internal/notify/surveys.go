@@ -1,0 +1,263 @@
+package notify
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+	"time"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/questionnaire"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+const (
+	// addressRetention is how long after the close addresses are kept.
+	addressRetention = 30 * 24 * time.Hour
+	// maxAddressAge is after how long addresses are deleted in any case.
+	maxAddressAge = questionnaire.OpenFor + addressRetention
+	// minReminderInterval is the shortest time between two messages to an organisation that was added later.
+	minReminderInterval = 7 * 24 * time.Hour
+)
+
+// inSurvey selects the organisations of a workspace and a questionnaire.
+const inSurvey = `workspace = ? AND questionnaire = ?`
+
+// Surveys sends organisations invitations to a questionnaire, and reminders. The log has the organisations, this
+// service only their addresses and codes, encrypted, until 30 days after the close.
+type Surveys struct {
+	Wake Signal
+
+	db         *accountdb.DB
+	mail       *Mail // nil: no e-mail
+	links      links
+	deliveries *deliveryLog
+}
+
+// organisation is a row of the table, decrypted.
+type organisation struct {
+	id, workspace, questionnaire, respondent string
+	address                                  string // "": the organisation wants no more messages
+	code, language                           string
+	sent                                     int   // how many messages were due when the last one left
+	sentAt                                   int64 // Unix seconds
+	addressUnknown                           bool  // to the mail server
+}
+
+func (s *Surveys) readOrganisations(ctx context.Context, where string, args ...any) ([]organisation, error) {
+	query := s.db.Read(ctx).Query(`
+		SELECT id, workspace, questionnaire, respondent, address, code, language, sent, sent_at, wrong
+		FROM organisation WHERE `+where+` ORDER BY workspace, questionnaire, id`, args...)
+
+	return sqlq.Values(query, func(row *sql.Rows, o *organisation) error {
+		var address, code []byte
+		err := row.Scan(&o.id, &o.workspace, &o.questionnaire, &o.respondent, &address, &code, &o.language,
+			&o.sent, &o.sentAt, &o.addressUnknown)
+		if err == nil && address != nil {
+			o.address, err = s.db.Decrypt(o.questionnaire, accountdb.FieldOrganisationAddress+o.respondent, address)
+		}
+		if err == nil {
+			o.code, err = s.db.Decrypt(o.questionnaire, accountdb.FieldOrganisationCode+o.respondent, code)
+		}
+		return err
+	})
+}
+
+// invite stores addresses and returns what became of the messages.
+//
+// Refusals: account/mail-malformed, account/news-unavailable.
+func (s *Surveys) invite(
+	ctx context.Context, req *peoplev1.InviteOrganisationsRequest,
+) (*peoplev1.InviteOrganisationsResponse, error) {
+	if !valid.ID(req.Workspace) || !valid.ID(req.Questionnaire) {
+		return nil, valid.ErrUnreadable
+	}
+
+	if len(req.Addresses) > 0 {
+		if err := s.storeAddresses(ctx, req); err != nil {
+			return nil, err
+		}
+		s.Wake.send()
+	}
+
+	resp := &peoplev1.InviteOrganisationsResponse{Mail: s.mail != nil}
+	organisations, err := s.readOrganisations(ctx, inSurvey, req.Workspace, req.Questionnaire)
+	for _, o := range organisations {
+		resp.Organisations = append(resp.Organisations, &peoplev1.OrganisationMail{
+			Respondent: o.respondent, Address: o.address, Sent: uint32(o.sent), Wrong: o.addressUnknown,
+		})
+	}
+
+	return resp, err
+}
+
+func (s *Surveys) storeAddresses(ctx context.Context, req *peoplev1.InviteOrganisationsRequest) error {
+	if s.mail == nil {
+		return decider.Refuse("account/news-unavailable")
+	}
+	stored, err := s.readOrganisations(ctx, inSurvey, req.Workspace, req.Questionnaire)
+	if err != nil {
+		return err
+	}
+
+	return s.db.Write(ctx, func(tx accountdb.Conn) error {
+		for _, entry := range req.Addresses {
+			if slices.ContainsFunc(stored, func(o organisation) bool { // the same form, sent again
+				return o.respondent == entry.Respondent && o.address == entry.Address && o.code == entry.Code
+			}) {
+				continue
+			}
+			if err := s.storeAddress(tx, req, entry); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// storeAddress stores the address of one organisation. A corrected address gets the invitation again.
+func (s *Surveys) storeAddress(
+	tx accountdb.Conn, req *peoplev1.InviteOrganisationsRequest, entry *peoplev1.OrganisationAddress,
+) error {
+	if !isMailAddress(entry.Address) || entry.Code == "" || !questionnaire.IsOutside(entry.Respondent) {
+		return decider.Refuse("account/mail-malformed")
+	}
+
+	address, err := s.db.Encrypt(req.Questionnaire, accountdb.FieldOrganisationAddress+entry.Respondent, entry.Address)
+	if err != nil {
+		return err
+	}
+	code, err := s.db.Encrypt(req.Questionnaire, accountdb.FieldOrganisationCode+entry.Respondent, entry.Code)
+	if err != nil {
+		return err
+	}
+
+	return tx.Exec(`INSERT INTO organisation
+		(id, workspace, questionnaire, respondent, address, code, language, sent, sent_at, wrong, created)
+		VALUES (?, ?, ?, ?, ?, ?, ?, 0, 0, 0, ?)
+		ON CONFLICT (workspace, questionnaire, respondent) DO UPDATE SET address = excluded.address,
+			code = excluded.code, language = excluded.language, sent = 0, sent_at = 0, wrong = 0`,
+		accountdb.NewID(), req.Workspace, req.Questionnaire, entry.Respondent, address, code,
+		languageOrItalian(req.Language), s.db.Now().Unix())
+}
+
+// followLink ends the messages to an organisation if stop is set, and reports whether it still gets them.
+func (s *Surveys) followLink(ctx context.Context, id string, stop bool) (subscribed bool, err error) {
+	if stop {
+		return false, s.db.Exec(ctx, `UPDATE organisation SET address = NULL WHERE id = ?`, id)
+	}
+	return s.db.Read(ctx).Query(`SELECT 1 FROM organisation WHERE id = ? AND address IS NOT NULL`, id).Exists()
+}
+
+// Send sends invitations and reminders. It also deletes the addresses of questionnaires that are over, so it must run
+// even without a mail server.
+func (s *Surveys) Send(ctx context.Context) error {
+	now := s.db.Now()
+	if err := s.db.Exec(ctx, `DELETE FROM organisation WHERE created < ?`, now.Add(-maxAddressAge).Unix()); err != nil {
+		return err
+	}
+	organisations, err := s.readOrganisations(ctx, `TRUE`)
+	if err != nil {
+		return err
+	}
+
+	type surveyID struct{ workspace, questionnaire string }
+	bySurvey := map[surveyID][]organisation{}
+	var channels []channel
+	for _, o := range organisations {
+		id := surveyID{o.workspace, o.questionnaire}
+		bySurvey[id] = append(bySurvey[id], o)
+		channels = append(channels, channel{id: o.id})
+	}
+	s.deliveries.retainFailures(channels)
+
+	var failures error
+	for _, organisations := range bySurvey {
+		if ctx.Err() == nil {
+			failures = errors.Join(failures, s.sendSurvey(ctx, organisations, now))
+		}
+	}
+
+	return failures
+}
+
+// sendSurvey sends the messages to the organisations of one questionnaire.
+func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, now time.Time) error {
+	req := &apiv1.ListQuestionnairesRequest{
+		Workspace: organisations[0].workspace, Questionnaire: organisations[0].questionnaire,
+	}
+	resp, err := callViews(ctx, s.db, query.ListQuestionnaires, req)
+	if err != nil {
+		return err
+	}
+
+	survey := resp.Questionnaires[0]
+	isOpen := survey.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+	isCancelled := survey.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
+	if isCancelled || !isOpen && now.After(survey.ClosesAt.AsTime().Add(addressRetention)) {
+		return s.db.Exec(ctx, `DELETE FROM organisation WHERE `+inSurvey, req.Workspace, req.Questionnaire)
+	}
+	if !isOpen || s.mail == nil {
+		return nil
+	}
+
+	messagesDue := 1 // the invitation
+	for _, reminder := range questionnaire.Reminders(survey.OpenedAt.AsTime(), survey.ClosesAt.AsTime()) {
+		if !reminder.After(now) {
+			messagesDue++
+		}
+	}
+
+	recipients := map[string]*apiv1.RecipientView{}
+	for _, recipient := range survey.Recipients {
+		recipients[recipient.Respondent] = recipient
+	}
+
+	var failures error
+	for _, to := range organisations {
+		recipient := recipients[to.respondent]
+		canAnswer := recipient.GetHasCode() && !recipient.Answered
+		if canAnswer && to.needsMessage(messagesDue, now) && s.deliveries.mayTry(to.id) && ctx.Err() == nil {
+			content := s.links.surveyMessage(to, recipient.Organisation, survey)
+			failures = errors.Join(failures, s.deliver(ctx, to, content, messagesDue, now))
+		}
+	}
+
+	return failures
+}
+
+// needsMessage reports whether the organisation can be reached, has missed a message, and got none lately.
+func (o organisation) needsMessage(messagesDue int, now time.Time) bool {
+	gotOneLately := o.sent > 0 && now.Sub(time.Unix(o.sentAt, 0)) < minReminderInterval
+	return o.address != "" && !o.addressUnknown && o.sent < messagesDue && !gotOneLately
+}
+
+// deliver sends one message, which counts for all that were due by now.
+func (s *Surveys) deliver(ctx context.Context, to organisation, m message, messagesDue int, now time.Time) error {
+	storeState := func(sent int, sentAt int64, addressUnknown bool) error {
+		return s.db.Exec(context.WithoutCancel(ctx),
+			`UPDATE organisation SET sent = ?, sent_at = ?, wrong = ? WHERE id = ?`, sent, sentAt, addressUnknown, to.id)
+	}
+
+	result, err := s.mail.send(ctx, to.address, m, func() error { return storeState(messagesDue, now.Unix(), false) })
+	s.deliveries.record(channel{id: to.id}, result, err)
+
+	switch result {
+	case sent:
+		if err != nil {
+			s.db.Log.Warn("people: failed to confirm the delivery of an invitation; it is not sent again", "error", err)
+		}
+		return nil
+	case recipientUnknown:
+		s.db.Log.Warn("people: the mail server refused the address of an organisation", "questionnaire", to.questionnaire)
+		return storeState(to.sent, to.sentAt, true)
+	default:
+		return errors.Join(err, storeState(to.sent, to.sentAt, false))
+	}
+}

@@ -1,0 +1,124 @@
+package peopletest
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"testing"
+
+	"tavolo/internal/call/peoplecall"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+)
+
+// Short names of the grants.
+const (
+	Read       = apiv1.Grant_GRANT_READ
+	TakePart   = apiv1.Grant_GRANT_TAKE_PART
+	Facilitate = apiv1.Grant_GRANT_FACILITATE
+	Administer = apiv1.Grant_GRANT_ADMINISTER
+)
+
+// Person is a person on a device.
+type Person = *peoplev1.IdentifyResponse
+
+// Seat returns the pseudonym of a person's first membership.
+func Seat(person Person) string { return person.Memberships[0].Participant }
+
+// Hash returns a secret as the gateway sends it, and nil for "".
+func Hash(secret string) []byte {
+	if secret == "" {
+		return nil
+	}
+	sum := sha256.Sum256([]byte(secret))
+	return sum[:]
+}
+
+// NewID returns a new UUIDv7.
+func NewID() string { return accountdb.NewID() }
+
+// Entry is a request to enter. ID defaults to a new one, and NewToken to the name.
+type Entry struct {
+	Secret, Name, Token, NewToken, ID, Constituency string
+	IsCode, Shared                                  bool
+}
+
+// TryEnter sends a request to enter.
+func (s *Server) TryEnter(e Entry) (*peoplev1.EnterResponse, error) {
+	return Call(s, peoplecall.Enter, &peoplev1.EnterRequest{
+		Invitation: &peoplev1.LookRequest{Secret: Hash(e.Secret), Code: e.IsCode},
+		Token:      Hash(e.Token), NewToken: Hash(cmp.Or(e.NewToken, e.Name, "unused")), Kind: "phone",
+		Entry: &apiv1.EnterRequest{Name: e.Name, Id: cmp.Or(e.ID, NewID()), Shared: e.Shared, Constituency: e.Constituency},
+	})
+}
+
+// Enter sends a request to enter that must succeed.
+func (s *Server) Enter(e Entry) *peoplev1.EnterResponse {
+	s.T.Helper()
+	return OK(s.TryEnter(e))(s.T)
+}
+
+// Join lets a new person enter with an invitation, on a personal device whose token is the name.
+func (s *Server) Join(secret, name string) Person {
+	s.T.Helper()
+	s.Enter(Entry{Secret: secret, Name: name})
+	return s.Identify(name)
+}
+
+// JoinFirst signs in Giulia as the first facilitator, who administers everything.
+func (s *Server) JoinFirst() Person {
+	s.T.Helper()
+	offer := Must(s, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: Hash("first")})
+	WantEqual(s.T, "first link is needed", offer.Needed, true)
+	return s.Join("first", "Giulia")
+}
+
+// Invite creates an invitation for a week into the workspace dsm. Its code is "code " and the secret.
+func (s *Server) Invite(secret string, grant apiv1.Grant, initiative string, uses uint32) *peoplev1.InviteResponse {
+	s.T.Helper()
+	return Must(s, peoplecall.Invite, &peoplev1.InviteRequest{
+		Secret: Hash(secret), Code: Hash("code " + secret),
+		Invitation: &apiv1.InviteRequest{Workspace: "dsm", Initiative: initiative, Grant: grant, Hours: 168, Uses: uses},
+	})
+}
+
+// StartWithLink starts a server with Giulia, and the invitation "link" to take part in the initiative orari.
+func StartWithLink(t testing.TB) *Server {
+	t.Helper()
+	s := Start(t)
+	s.JoinFirst()
+	s.Invite("link", TakePart, "orari", 0)
+	return s
+}
+
+// StartWithGroup is StartWithLink with a facilitator, who came by the invitation "lead", and a participant.
+func StartWithGroup(t testing.TB) (s *Server, elena, dina Person) {
+	t.Helper()
+	s = StartWithLink(t)
+	s.Invite("lead", Facilitate, "orari", 0)
+	return s, s.Join("lead", "Elena"), s.Join("link", "Dina")
+}
+
+// Identify returns who is signed in on the device with a token.
+func (s *Server) Identify(token string) Person {
+	s.T.Helper()
+	return Must(s, peoplecall.Identify, &peoplev1.IdentifyRequest{Token: Hash(token)})
+}
+
+// Me returns the view of the person on a device.
+func (s *Server) Me(device string) *apiv1.MeView {
+	s.T.Helper()
+	return Must(s, peoplecall.Me, &peoplev1.MeRequest{Device: device}).Me
+}
+
+// SignOut signs a person out of a device, from the device of from.
+func (s *Server) SignOut(from Person, device string) (*peoplev1.SignOutResponse, error) {
+	return Call(s, peoplecall.SignOut, &peoplev1.SignOutRequest{Account: from.Account, Here: from.Device, Device: device})
+}
+
+// Enrol returns the pseudonyms of short ids in an initiative of the workspace dsm.
+func (s *Server) Enrol(initiative string, refs ...string) []string {
+	s.T.Helper()
+	resp := Must(s, peoplecall.Enrol, &peoplev1.EnrolRequest{Workspace: "dsm", Initiative: initiative, Refs: refs})
+	return WantLen(s.T, "pseudonyms", resp.Participants, len(refs))
+}

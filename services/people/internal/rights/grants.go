@@ -1,0 +1,136 @@
+package rights
+
+import (
+	"context"
+	"database/sql"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/signin"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+var errBeyondOwnGrant error = decider.Refuse("account/grant-beyond-own")
+
+// grants handles the permissions of the people in an initiative.
+type grants struct {
+	db       *accountdb.DB
+	recovery signin.Recovery
+}
+
+// list returns the people of an initiative who can sign in, in the order in which they joined, and those who wait to
+// be recognized. Blocked people are included, so that an administrator can unblock them.
+func (g grants) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.ListGrantsResponse, error) {
+	query := g.db.Read(ctx).Query(`
+		SELECT id, name, coalesce(max(participant), ''), max(coalesce(max(may), 0), administers * ?)
+		FROM account LEFT JOIN membership ON account = id AND workspace = ? AND initiative IN ('', ?)
+		WHERE administers OR workspace IS NOT NULL GROUP BY id ORDER BY id`,
+		apiv1.Grant_GRANT_ADMINISTER, req.Workspace, req.Initiative)
+	people, err := sqlq.Messages(query, func(row *sql.Rows, person *apiv1.GrantLine) error {
+		var name []byte
+		err := row.Scan(&person.Account, &name, &person.Participant, &person.Grant)
+		person.Name = g.db.DecryptName(person.Account, name)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	resp := &apiv1.ListGrantsResponse{Grants: people}
+	requests, err := g.recovery.ListRequests(ctx,
+		&peoplev1.ReturnsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
+	for _, r := range requests.GetReturns() {
+		resp.Returning = append(resp.Returning, &apiv1.Returning{ReturnId: r.Id, Name: r.Name, At: r.At})
+	}
+
+	return resp, err
+}
+
+// set changes a person's permissions in an initiative, or in the whole workspace if none is given. A higher grant for
+// the whole workspace is lowered too. Since this affects other initiatives, the caller needs at least the same grant
+// for the whole workspace.
+//
+// Refusals: account/person-unknown; account/grant-beyond-own if a grant exceeds the caller's own;
+// account/last-administrator.
+func (g grants) set(ctx context.Context, req *peoplev1.SetGrantRequest) (*apiv1.ListGrantsResponse, error) {
+	change := req.GetChange()
+	if !valid.ID(change.GetWorkspace()) || change.Grant < 0 || change.Grant > apiv1.Grant_GRANT_ADMINISTER {
+		return nil, valid.ErrUnreadable
+	}
+
+	if err := g.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error { return setGrant(tx, req) }); err != nil {
+		return nil, err
+	}
+
+	return g.list(ctx, &apiv1.ListGrantsRequest{Workspace: change.Workspace, Initiative: change.Initiative})
+}
+
+func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
+	change := req.Change
+	member, err := changeableMembership(tx, change.Account, change.Workspace, change.Initiative)
+	if err != nil {
+		return err
+	}
+
+	inWorkspace, err := tx.Membership(change.Account, change.Workspace, "")
+	switch {
+	case err != nil:
+		return err
+	case !member.Exists && !inWorkspace.Exists:
+		return decider.Refuse("account/person-unknown")
+	case max(change.Grant, member.Grant, inWorkspace.Grant) > req.Own:
+		return errBeyondOwnGrant
+	}
+
+	if inWorkspace.Grant > change.Grant {
+		if inWorkspace.Grant > req.OwnInWorkspace {
+			return errBeyondOwnGrant
+		}
+		if err := requireAnotherAdministrator(tx, inWorkspace); err != nil {
+			return err
+		}
+
+		inWorkspace.Grant = change.Grant
+		if err := tx.SaveMembership(inWorkspace); err != nil {
+			return err
+		}
+	}
+
+	if change.Grant == apiv1.Grant_GRANT_UNSPECIFIED {
+		err := tx.Exec(`DELETE FROM right_term WHERE account = ? AND workspace = ? AND initiative IN ('', ?)`,
+			change.Account, change.Workspace, change.Initiative)
+		if err != nil {
+			return err
+		}
+	}
+
+	return saveGrant(tx, member, change.Grant)
+}
+
+// makeAdministrator makes a person the administrator of a workspace that they founded, or in which they opened an
+// initiative.
+func (g grants) makeAdministrator(ctx context.Context, req *peoplev1.BelongRequest) (*peoplev1.BelongResponse, error) {
+	if !valid.UUID(req.Account) || !valid.ID(req.Workspace) {
+		return nil, valid.ErrUnreadable
+	}
+
+	return &peoplev1.BelongResponse{}, g.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		member, err := tx.Membership(req.Account, req.Workspace, "")
+		if err != nil || member.Grant >= apiv1.Grant_GRANT_ADMINISTER {
+			return err
+		}
+		return saveGrant(tx, member, apiv1.Grant_GRANT_ADMINISTER)
+	})
+}
+
+// saveGrant saves a membership with a new grant, and announces it to the person's devices.
+func saveGrant(tx *accountdb.Tx, member accountdb.Membership, grant apiv1.Grant) error {
+	member.Grant = grant
+	if err := tx.SaveMembership(member); err != nil {
+		return err
+	}
+	return tx.AnnounceAccount(member.Account)
+}

@@ -1,0 +1,190 @@
+// Package rights lets administrators oversee permissions: the grants in an initiative, the rights in a whole workspace
+// with their last day, and the tokens of programs.
+package rights
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"time"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/accounts"
+	"tavolo/services/people/internal/signin"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+var errLastAdministrator error = decider.Refuse("account/last-administrator")
+
+// Endpoints returns the handlers of this package.
+func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
+	grants, rights, tokens := grants{db, recovery}, rights{db}, tokens{db}
+
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.ListGrants, grants.list),
+		bus.Handle(peoplecall.SetGrant, grants.set),
+		bus.Handle(peoplecall.MakeAdmin, grants.makeAdministrator),
+
+		bus.Handle(peoplecall.ListRights, rights.list),
+		bus.Handle(peoplecall.WithdrawRight, rights.withdraw),
+		bus.Handle(peoplecall.RenewRight, rights.renew),
+		bus.Handle(peoplecall.RecordRightUse, rights.recordUse),
+
+		bus.Handle(peoplecall.StoreToken, tokens.store),
+		bus.Handle(peoplecall.IdentifyToken, tokens.identify),
+		bus.Handle(peoplecall.ListTokens, tokens.list),
+		bus.Handle(peoplecall.WithdrawToken, tokens.withdraw),
+	}
+}
+
+// rights handles the rights in a whole workspace, and those of the facilitators of groups.
+type rights struct{ db *accountdb.DB }
+
+// list lists who administers, facilitates or reads a whole workspace, and who facilitates its groups.
+func (r rights) list(ctx context.Context, req *apiv1.ListRightsRequest) (*apiv1.ListRightsResponse, error) {
+	if err := EndExpired(ctx, r.db); err != nil {
+		return nil, err
+	}
+
+	query := r.db.Read(ctx).Query(`SELECT id, name, held.initiative, held.may, administers, ends, coalesce(used, '') FROM (
+			SELECT id AS account, '' AS initiative, ?2 AS may FROM account WHERE administers
+			UNION ALL
+			SELECT account, initiative, may FROM membership JOIN account ON id = account
+			WHERE workspace = ?1 AND NOT administers AND may >= CASE initiative WHEN '' THEN 1 ELSE ?3 END
+		) AS held JOIN account ON id = held.account
+		LEFT JOIN right_term AS t ON t.account = id AND t.workspace = ?1 AND t.initiative = held.initiative
+		ORDER BY held.initiative, held.may DESC, id`,
+		req.Workspace, apiv1.Grant_GRANT_ADMINISTER, apiv1.Grant_GRANT_FACILITATE)
+	views, err := sqlq.Messages(query, func(row *sql.Rows, v *apiv1.RightView) error {
+		var name []byte
+		err := row.Scan(&v.Account, &name, &v.Initiative, &v.Grant, &v.Everywhere, sqlq.Time(&v.EndsAt), &v.UsedOn)
+		v.Name = r.db.DecryptName(v.Account, name)
+		return err
+	})
+
+	return &apiv1.ListRightsResponse{Rights: views}, err
+}
+
+// withdraw withdraws a right at once. Repeating it changes nothing. The invitations that the person used also end,
+// because they would give the right back. Unlike a blocked person, this one can accept a new invitation.
+//
+// Refusal: account/last-administrator.
+func (r rights) withdraw(ctx context.Context, req *apiv1.WithdrawRightRequest) (*apiv1.ListRightsResponse, error) {
+	err := r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		member, err := changeableMembership(tx, req.Account, req.Workspace, req.Initiative)
+		isParticipantOnly := req.Initiative != "" && member.Grant < apiv1.Grant_GRANT_FACILITATE
+		if err != nil || !member.Exists || member.Blocked() || isParticipantOnly {
+			return err
+		}
+		if req.Initiative == "" {
+			if err := requireAnotherAdministrator(tx, member); err != nil {
+				return err
+			}
+		}
+
+		if err := accounts.RevokeUsedInvitations(tx, member, remainingGrant(member)); err != nil {
+			return err
+		}
+
+		return endRight(tx, member)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return r.list(ctx, &apiv1.ListRightsRequest{Workspace: req.Workspace})
+}
+
+// renew sets the last day of a right in a whole workspace. Refusals: account/last-day, account/person-unknown,
+// account/last-administrator.
+func (r rights) renew(ctx context.Context, req *apiv1.RenewRightRequest) (*apiv1.ListRightsResponse, error) {
+	ends, err := valid.LastDay(req.EndsAt, r.db.Now())
+	if err != nil || ends == 0 {
+		return nil, decider.Refuse("account/last-day")
+	}
+
+	err = r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		member, err := changeableMembership(tx, req.Account, req.Workspace, "")
+		if err != nil {
+			return err
+		}
+		if !member.Exists || member.Blocked() {
+			return decider.Refuse("account/person-unknown")
+		}
+
+		if err := tx.SetRightEnd(member, ends); err != nil {
+			return err
+		}
+
+		return tx.AnnounceAccount(req.Account)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return r.list(ctx, &apiv1.ListRightsRequest{Workspace: req.Workspace})
+}
+
+// recordUse stores the day on which a person used a right. It is deleted with the right and with the account.
+func (r rights) recordUse(ctx context.Context, req *peoplev1.RightUsedRequest) (*peoplev1.RightUsedResponse, error) {
+	return &peoplev1.RightUsedResponse{}, r.db.Exec(ctx, `
+		INSERT INTO right_term (account, workspace, initiative, ends, used)
+		SELECT id, ?2, ?3, 0, ?4 FROM account WHERE id = ?1 AND (administers OR EXISTS (
+			SELECT 1 FROM membership WHERE account = ?1 AND workspace = ?2 AND initiative = ?3 AND may > 0))
+		ON CONFLICT DO UPDATE SET used = excluded.used`,
+		req.Account, req.Workspace, req.Initiative, r.db.Now().UTC().Format(time.DateOnly))
+}
+
+// changeableMembership returns a membership. It refuses a person who administers all workspaces, whose permissions
+// cannot be reduced (account/last-administrator).
+func changeableMembership(tx *accountdb.Tx, account, workspace, initiative string) (accountdb.Membership, error) {
+	administers, err := tx.AdministersAll(account)
+	if err != nil || administers {
+		return accountdb.Membership{}, cmp.Or(err, errLastAdministrator)
+	}
+	return tx.Membership(account, workspace, initiative)
+}
+
+// requireAnotherAdministrator refuses to remove the last administrator of a workspace.
+func requireAnotherAdministrator(tx *accountdb.Tx, member accountdb.Membership) error {
+	if member.Grant < apiv1.Grant_GRANT_ADMINISTER {
+		return nil
+	}
+
+	return tx.Query(`SELECT 1 FROM account WHERE administers UNION ALL
+		SELECT 1 FROM membership WHERE workspace = ? AND initiative = '' AND may >= ? AND account <> ?`,
+		member.Workspace, apiv1.Grant_GRANT_ADMINISTER, member.Account).RequireRow(errLastAdministrator)
+}
+
+// remainingGrant returns what remains of a membership whose right ends: participants keep their seat.
+func remainingGrant(member accountdb.Membership) apiv1.Grant {
+	if member.Participant != "" {
+		return apiv1.Grant_GRANT_TAKE_PART
+	}
+	return apiv1.Grant_GRANT_UNSPECIFIED
+}
+
+// endRight ends the right of a membership, and deletes the membership if it has no seat.
+func endRight(tx *accountdb.Tx, member accountdb.Membership) error {
+	const where = ` WHERE account = ? AND workspace = ? AND initiative = ?`
+	key := []any{member.Account, member.Workspace, member.Initiative}
+	if err := tx.Exec(`DELETE FROM right_term`+where, key...); err != nil {
+		return err
+	}
+	if err := tx.AnnounceAccount(member.Account); err != nil {
+		return err
+	}
+
+	member.Grant = remainingGrant(member)
+	if member.Grant == apiv1.Grant_GRANT_UNSPECIFIED {
+		return tx.Exec(`DELETE FROM membership`+where, key...)
+	}
+
+	return tx.SaveMembership(member)
+}

@@ -1,0 +1,147 @@
+package rights
+
+import (
+	"context"
+	"database/sql"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+const (
+	// maxTokens is the maximum number of tokens of a workspace that are neither withdrawn nor expired.
+	maxTokens = 100
+	// maxTokenAge is the maximum lifetime of a token.
+	maxTokenAge = 2 * 366 * 24 * time.Hour
+)
+
+// tokens handles the tokens with limited rights for programs. The gateway identifies the token of each request, so that
+// a withdrawal takes effect with the next one, and decides which requests a right covers.
+type tokens struct{ db *accountdb.DB }
+
+// store stores a new token.
+//
+// Refusals: token/name-missing, account/name-too-long, token/last-day, token/group-missing, token/too-many.
+func (t tokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*apiv1.TokenView, error) {
+	now := t.db.Now()
+	token, err := newToken(req, now)
+	if err != nil {
+		return nil, err
+	}
+	sealedName, err := t.db.Encrypt(token.Id, accountdb.FieldTokenName, token.Name)
+	if err != nil {
+		return nil, err
+	}
+
+	return token, t.db.Write(ctx, func(tx accountdb.Conn) error {
+		err := tx.Query(`SELECT count(*) FROM token WHERE workspace = ? AND withdrawn = 0 AND expires > ?`,
+			token.Workspace, now.Unix()).RequireBelow(maxTokens, decider.Refuse("token/too-many"))
+		if err != nil {
+			return err
+		}
+
+		return tx.Exec(`INSERT INTO token (id, secret, name, may, workspace, initiative, created, expires, used, withdrawn)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`, token.Id, req.Secret, sealedName, token.Right, token.Workspace,
+			token.Initiative, now.Unix(), token.ExpiresAt.AsTime().Unix())
+	})
+}
+
+// newToken checks a request and returns the token that it describes.
+func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, error) {
+	form := req.Token
+	isKnownRight := form.GetRight() != 0 && apiv1.TokenRight_name[int32(form.Right)] != ""
+	if !valid.Hash(req.Secret) || !valid.ID(form.GetWorkspace()) || !isKnownRight {
+		return nil, valid.ErrUnreadable
+	}
+
+	if typed.Line(form.Name) == "" {
+		return nil, decider.Refuse("token/name-missing")
+	}
+	name, err := valid.Name(form.Name)
+	if err != nil {
+		return nil, err
+	}
+
+	if lifetime := form.ExpiresAt.AsTime().Sub(now); form.ExpiresAt == nil || lifetime <= 0 || lifetime > maxTokenAge {
+		return nil, decider.Refuse("token/last-day")
+	}
+	needsGroup := form.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES
+	if needsGroup && !valid.ID(form.Initiative) || !needsGroup && form.Initiative != "" {
+		return nil, decider.Refuse("token/group-missing")
+	}
+
+	return &apiv1.TokenView{
+		Id: accountdb.NewID(), Name: name, Right: form.Right, Workspace: form.Workspace, Initiative: form.Initiative,
+		CreatedAt: timestamppb.New(now), ExpiresAt: form.ExpiresAt,
+	}, nil
+}
+
+// identify returns what a token allows, without its name.
+//
+// Refusals: account/token-unknown, token/withdrawn, token/expired.
+func (t tokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest) (*apiv1.TokenView, error) {
+	token := &apiv1.TokenView{}
+	var expires, lastUse, withdrawn int64
+	err := t.db.Read(ctx).Query(
+		`SELECT id, may, workspace, initiative, expires, used, withdrawn FROM token WHERE secret = ?`, req.Secret,
+	).ScanOr(decider.Refuse("account/token-unknown"),
+		&token.Id, &token.Right, &token.Workspace, &token.Initiative, &expires, &lastUse, &withdrawn)
+
+	now := t.db.Now()
+	switch {
+	case err != nil:
+		return nil, err
+	case withdrawn > 0:
+		return nil, decider.Refuse("token/withdrawn")
+	case expires <= now.Unix():
+		return nil, decider.Refuse("token/expired")
+	}
+
+	if hour := now.Truncate(time.Hour).Unix(); lastUse < hour {
+		err := t.db.Exec(ctx, `UPDATE token SET used = ?1 WHERE id = ?2 AND used < ?1`, hour, token.Id)
+		if err != nil { // a full disk stops no reader
+			t.db.Log.Warn("people: failed to store the last use of a token", "error", err)
+		}
+	}
+
+	return token, nil
+}
+
+// list lists the tokens of a workspace, the latest first.
+func (t tokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.ListTokensResponse, error) {
+	query := t.db.Read(ctx).Query(`SELECT id, name, may, workspace, initiative, created, expires, used, withdrawn
+		FROM token WHERE workspace = ? ORDER BY id DESC`, req.Workspace)
+	views, err := sqlq.Messages(query, func(row *sql.Rows, token *apiv1.TokenView) error {
+		var name []byte
+		err := row.Scan(&token.Id, &name, &token.Right, &token.Workspace, &token.Initiative,
+			sqlq.Time(&token.CreatedAt), sqlq.Time(&token.ExpiresAt), sqlq.Time(&token.UsedAt), sqlq.Time(&token.WithdrawnAt))
+		if err == nil {
+			token.Name, err = t.db.Decrypt(token.Id, accountdb.FieldTokenName, name)
+		}
+		return err
+	})
+
+	return &apiv1.ListTokensResponse{Tokens: views}, err
+}
+
+// withdraw withdraws a token. Withdrawing it again changes nothing.
+func (t tokens) withdraw(ctx context.Context, req *apiv1.WithdrawTokenRequest) (*apiv1.ListTokensResponse, error) {
+	err := t.db.Write(ctx, func(tx accountdb.Conn) error {
+		return tx.Query(`UPDATE token SET withdrawn = CASE withdrawn WHEN 0 THEN ? ELSE withdrawn END
+			WHERE id = ? AND workspace = ? RETURNING 1`, t.db.Now().Unix(), req.Token, req.Workspace).
+			RequireRow(decider.Refuse("token/unknown"))
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return t.list(ctx, &apiv1.ListTokensRequest{Workspace: req.Workspace})
+}

@@ -1,0 +1,235 @@
+package signin
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"time"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/outside"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/valid"
+)
+
+// The department's own login (OpenID Connect) proves that a person owns an account that exists here. They link it once
+// while they are signed in, and can then sign in on new devices with it. It creates no accounts and no rights, and does
+// not replace a passkey.
+//
+//	BeginLogin ──address──► browser ──► provider ──code──► browser ──UseLogin──► linked, or signed in
+
+const (
+	// attemptLifetime is how long a person has to sign in at the provider.
+	attemptLifetime = 10 * time.Minute
+	// providerTimeout limits all requests to the provider for one step. It is shorter than bus.RequestTimeout.
+	providerTimeout = 5 * time.Second
+	// maxProviderCalls limits the steps that wait for the provider, so that a slow one does not delay other requests.
+	maxProviderCalls = 16
+)
+
+var byLogin = secretLookup{
+	query:   `SELECT account FROM login WHERE person = ?`,
+	unknown: decider.Refuse("account/login-unknown"),
+	how:     apiv1.Returned_RETURNED_BY_LOGIN,
+}
+
+// Login is the OpenID provider of the department.
+type Login struct {
+	// Issuer is its address, such as https://login.example.it. Label is its name on buttons.
+	Issuer, Label string
+	// Client and Secret identify Tavolo there.
+	Client, Secret string
+	// Internal are addresses of the provider in the internal network. Others must be public.
+	Internal []netip.AddrPort
+}
+
+// logins signs people in with the department's login. It reads the provider's configuration for each step. So Tavolo
+// starts while the provider is down, and changes there need no restart.
+type logins struct {
+	db       *accountdb.DB
+	provider *Login // nil: the department has none
+	redirect string
+	client   *http.Client
+	slots    chan struct{} // one for each step that waits for the provider
+}
+
+// LoginEndpoints returns the handlers for the department's login. provider can be nil. loopback allows a provider on
+// this machine.
+func LoginEndpoints(db *accountdb.DB, provider *Login, publicURL string, loopback bool) []bus.Endpoint {
+	l := logins{db: db, provider: provider, redirect: publicURL + "/enter", slots: make(chan struct{}, maxProviderCalls)}
+	if provider != nil {
+		l.client = outside.NewClient(loopback, errors.New("the provider's address is not public"), provider.Internal...)
+	}
+
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.BeginLogin, l.begin),
+		bus.Handle(peoplecall.UseLogin, l.use),
+		bus.Handle(peoplecall.RemoveLogin, l.unlink),
+	}
+}
+
+// withProvider reads the provider's configuration and runs step, whose requests to the provider need the context it
+// gets. Refusals: account/no-login, account/login-down.
+func (l logins) withProvider(
+	ctx context.Context, step func(context.Context, *oidc.Provider, *oauth2.Config) error,
+) error {
+	if l.provider == nil {
+		return decider.Refuse("account/no-login")
+	}
+
+	select {
+	case l.slots <- struct{}{}:
+		defer func() { <-l.slots }()
+	default:
+		return l.refuseAsDown(errors.New("too many sign-ins wait for the provider"))
+	}
+
+	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, l.client), providerTimeout)
+	defer cancel()
+
+	provider, err := oidc.NewProvider(ctx, l.provider.Issuer)
+	if err != nil {
+		return l.refuseAsDown(err)
+	}
+
+	return step(ctx, provider, &oauth2.Config{
+		ClientID: l.provider.Client, ClientSecret: l.provider.Secret, Endpoint: provider.Endpoint(),
+		RedirectURL: l.redirect, Scopes: []string{oidc.ScopeOpenID},
+	})
+}
+
+// refuseAsDown logs why the provider cannot be used. err must not contain what the provider says about a person.
+func (l logins) refuseAsDown(err error) error {
+	l.db.Log.Warn("people: failed to use the department's login", "error", err)
+	return decider.Refuse("account/login-down")
+}
+
+// begin starts an attempt to link the login to an account, or to sign in. Refusals: those of withProvider;
+// account/device-new.
+func (l logins) begin(ctx context.Context, req *peoplev1.AskLoginRequest) (*apiv1.AskLoginResponse, error) {
+	if !valid.Hash(req.Browser) {
+		return nil, valid.ErrUnreadable
+	}
+	if err := l.db.Read(ctx).RequireFullRights(req.Here, req.Account); err != nil {
+		return nil, err
+	}
+
+	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
+	resp := &apiv1.AskLoginResponse{}
+	err := l.withProvider(ctx, func(_ context.Context, _ *oidc.Provider, config *oauth2.Config) error {
+		alwaysPrompt := oauth2.SetAuthURLParam("prompt", "login") // another person may have used this browser before
+		resp.Address = config.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier), alwaysPrompt)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return resp, l.db.Write(ctx, func(tx accountdb.Conn) error {
+		if err := tx.Exec(`DELETE FROM login_attempt WHERE expires < ?`, l.db.Now().Unix()); err != nil {
+			return err
+		}
+		return tx.Exec(
+			`INSERT INTO login_attempt (state, browser, nonce, verifier, account, expires) VALUES (?, ?, ?, ?, ?, ?)`,
+			state, req.Browser, nonce, verifier, req.Account, l.db.Now().Add(attemptLifetime).Unix())
+	})
+}
+
+// use completes an attempt.
+//
+// Refusals: those of withProvider; account/login-expired, also for another browser or person; account/login-refused by
+// the provider; account/login-unknown if it is linked to no account; account/login-taken if it is linked to another.
+func (l logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*peoplev1.ComeBackResponse, error) {
+	params, err := url.ParseQuery(req.Query)
+	if err != nil || !valid.Hash(req.NewToken) {
+		return nil, valid.ErrUnreadable
+	}
+
+	var nonce, verifier, account string
+	err = l.db.Write(ctx, func(tx accountdb.Conn) error {
+		return tx.Query(`DELETE FROM login_attempt WHERE state = ? AND browser = ? AND expires >= ?
+			RETURNING nonce, verifier, account`, params.Get("state"), req.Browser, l.db.Now().Unix()).
+			ScanOr(decider.Refuse("account/login-expired"), &nonce, &verifier, &account)
+	})
+
+	switch failure := params.Get("error"); {
+	case err != nil:
+		return nil, err
+	case account != "" && account != req.Account:
+		return nil, decider.Refuse("account/login-expired")
+	case failure == "server_error" || failure == "temporarily_unavailable":
+		return nil, l.refuseAsDown(errors.New(failure))
+	case failure != "":
+		return nil, decider.Refuse("account/login-refused")
+	}
+
+	person, err := l.exchangeCode(ctx, params.Get("code"), nonce, verifier)
+	if err != nil {
+		return nil, err
+	}
+
+	if account != "" {
+		return &peoplev1.ComeBackResponse{Device: req.Here}, l.link(ctx, account, person)
+	}
+
+	return byLogin.signIn(ctx, l.db, person, req.Token, accountdb.Client{NewToken: req.NewToken, Kind: req.Kind})
+}
+
+// exchangeCode exchanges a code for the keyed hash of a person. Nothing else of what the provider says is used.
+func (l logins) exchangeCode(ctx context.Context, code, nonce, verifier string) (person []byte, err error) {
+	err = l.withProvider(ctx, func(ctx context.Context, provider *oidc.Provider, config *oauth2.Config) error {
+		tokens, err := config.Exchange(ctx, code, oauth2.VerifierOption(verifier))
+		var refusal *oauth2.RetrieveError
+		switch {
+		case errors.As(err, &refusal) && refusal.ErrorCode == "invalid_grant":
+			return decider.Refuse("account/login-expired")
+		case errors.As(err, &refusal): // its text has the whole response
+			return l.refuseAsDown(errors.New("the provider refused the code: " + refusal.Response.Status))
+		case err != nil:
+			return l.refuseAsDown(err)
+		}
+
+		rawToken, _ := tokens.Extra("id_token").(string)
+		token, err := provider.VerifierContext(ctx, &oidc.Config{ClientID: l.provider.Client}).Verify(ctx, rawToken)
+		if err != nil {
+			return l.refuseAsDown(err)
+		}
+		if token.Nonce != nonce || token.Subject == "" {
+			return l.refuseAsDown(errors.New("the provider's token has another nonce, or no subject"))
+		}
+
+		person = l.db.Keys.Hash("login "+token.Issuer, token.Subject)
+		return nil
+	})
+
+	return person, err
+}
+
+// link links a login to an account, instead of an earlier one.
+func (l logins) link(ctx context.Context, account string, person []byte) error {
+	return l.db.Write(ctx, func(tx accountdb.Conn) error {
+		err := tx.Query(`SELECT 1 FROM login WHERE person = ? AND account <> ?`, person, account).
+			RequireNoRow(decider.Refuse("account/login-taken"))
+		if err != nil {
+			return err
+		}
+
+		return tx.Exec(`INSERT INTO login (account, person) VALUES (?, ?)
+			ON CONFLICT (account) DO UPDATE SET person = excluded.person`, account, person)
+	})
+}
+
+// unlink removes the link between the login and an account.
+func (l logins) unlink(ctx context.Context, req *peoplev1.RemoveLoginRequest) (*peoplev1.RemoveLoginResponse, error) {
+	return &peoplev1.RemoveLoginResponse{}, l.db.Exec(ctx, `DELETE FROM login WHERE account = ?`, req.Account)
+}

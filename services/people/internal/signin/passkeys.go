@@ -1,0 +1,423 @@
+package signin
+
+import (
+	"context"
+	"database/sql"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"time"
+
+	"github.com/go-webauthn/webauthn/protocol"
+	"github.com/go-webauthn/webauthn/webauthn"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+// Passkeys prove that a person is at a device, and not only a copy of its cookie. They are needed before actions that
+// concern many people, if the person has one or the workspace requires it. Participants never need one.
+//
+//	BeginPasskey ──challenge──► browser and authenticator ──UsePasskey──► created, confirmed here, or signed in
+
+const (
+	// maxPasskeys is the maximum number of passkeys of a person.
+	maxPasskeys = 20
+	// challengeLifetime is how long a person has to use a passkey.
+	challengeLifetime = 5 * time.Minute
+	// confirmedFor is how long a device needs no further passkey. A copied cookie is worth no more than a participant's
+	// afterwards.
+	confirmedFor = 10 * time.Minute
+)
+
+var errWrongPasskey error = decider.Refuse("account/wrong-passkey")
+
+type passkeys struct{ db *accountdb.DB }
+
+// PasskeyEndpoints returns the handlers for passkeys.
+func PasskeyEndpoints(db *accountdb.DB) []bus.Endpoint {
+	p := passkeys{db}
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.BeginPasskey, p.begin),
+		bus.Handle(peoplecall.UsePasskey, p.use),
+		bus.Handle(peoplecall.ListPasskeys, p.list),
+		bus.Handle(peoplecall.RemovePasskey, p.remove),
+		bus.Handle(peoplecall.CheckPasskey, p.check),
+	}
+}
+
+// passkeyOwner is a person as a webauthn.User.
+type passkeyOwner struct {
+	account, name string
+	passkeys      []webauthn.Credential
+}
+
+func (o passkeyOwner) WebAuthnID() []byte                         { return []byte(o.account) }
+func (o passkeyOwner) WebAuthnName() string                       { return o.name }
+func (o passkeyOwner) WebAuthnDisplayName() string                { return o.name }
+func (o passkeyOwner) WebAuthnCredentials() []webauthn.Credential { return o.passkeys }
+
+func readPasskeyOwner(conn accountdb.Conn, account string) (owner passkeyOwner, err error) {
+	owner.account = account
+	if owner.name, err = conn.AccountName(account); err != nil {
+		return owner, err
+	}
+
+	query := conn.Query(`SELECT credential FROM passkey WHERE account = ? ORDER BY created`, account)
+	owner.passkeys, err = sqlq.Values(query, func(row *sql.Rows, credential *webauthn.Credential) error {
+		var stored []byte
+		if err := row.Scan(&stored); err != nil {
+			return err
+		}
+		return json.Unmarshal(stored, credential)
+	})
+
+	return owner, err
+}
+
+// relyingParty configures WebAuthn for the pages of an origin. Browsers offer no passkeys for an IP address.
+func relyingParty(origin string) (*webauthn.WebAuthn, error) {
+	u, err := url.Parse(origin)
+	if err != nil || u.Hostname() == "" || net.ParseIP(u.Hostname()) != nil {
+		return nil, decider.Refuse("account/no-passkeys-here")
+	}
+	return webauthn.New(&webauthn.Config{RPID: u.Hostname(), RPDisplayName: "Tavolo", RPOrigins: []string{origin}})
+}
+
+// begin creates the challenge for a passkey.
+//
+// Refusals: account/signed-out, account/device-new, account/no-passkeys-here, account/passkey-missing,
+// account/passkey-needed to add one to others, account/too-many-passkeys.
+func (p passkeys) begin(ctx context.Context, req *peoplev1.AskPasskeyRequest) (*apiv1.PasskeyChallenge, error) {
+	options, session, err := p.newChallenge(p.db.Read(ctx), req)
+	if err != nil {
+		return nil, err
+	}
+
+	optionsJSON, optionsErr := json.Marshal(options)
+	sessionJSON, sessionErr := json.Marshal(session)
+	if err := errors.Join(optionsErr, sessionErr); err != nil {
+		return nil, fmt.Errorf("encode passkey challenge: %w", err)
+	}
+
+	return &apiv1.PasskeyChallenge{Options: string(optionsJSON)}, p.db.Write(ctx, func(tx accountdb.Conn) error {
+		if err := tx.Exec(`DELETE FROM passkey_challenge WHERE expires < ?`, p.db.Now().Unix()); err != nil {
+			return err
+		}
+		return tx.Exec(
+			`INSERT INTO passkey_challenge (challenge, purpose, account, session, expires) VALUES (?, ?, ?, ?, ?)`,
+			session.Challenge, req.Use, req.Account, sessionJSON, p.db.Now().Add(challengeLifetime).Unix())
+	})
+}
+
+// newChallenge returns the options for the browser, and the session with which the server verifies its response.
+func (p passkeys) newChallenge(
+	read accountdb.Conn, req *peoplev1.AskPasskeyRequest,
+) (options any, session *webauthn.SessionData, err error) {
+	party, err := relyingParty(req.Origin)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	verifyUser := webauthn.WithUserVerification(protocol.VerificationRequired)
+	if req.Use == apiv1.PasskeyUse_PASSKEY_USE_SIGN_IN {
+		return party.BeginDiscoverableLogin(verifyUser)
+	}
+
+	if req.Account == "" {
+		return nil, nil, decider.Refuse("account/signed-out")
+	}
+	owner, err := readPasskeyOwner(read, req.Account)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	switch req.Use {
+	case apiv1.PasskeyUse_PASSKEY_USE_CREATE:
+		if err := p.checkMayAdd(read, req.Here, owner); err != nil {
+			return nil, nil, err
+		}
+		return party.BeginRegistration(owner,
+			webauthn.WithAuthenticatorSelection(protocol.AuthenticatorSelection{
+				ResidentKey: protocol.ResidentKeyRequirementRequired, UserVerification: protocol.VerificationRequired,
+			}),
+			webauthn.WithExclusions(webauthn.Credentials(owner.passkeys).CredentialDescriptors()))
+	case apiv1.PasskeyUse_PASSKEY_USE_CONFIRM:
+		if len(owner.passkeys) == 0 {
+			return nil, nil, decider.Refuse("account/passkey-missing")
+		}
+		return party.BeginLogin(owner, verifyUser)
+	default:
+		return nil, nil, valid.ErrUnreadable
+	}
+}
+
+// checkMayAdd refuses a further passkey to a device that was not confirmed with an earlier one. Otherwise a copied
+// cookie could add one.
+func (p passkeys) checkMayAdd(conn accountdb.Conn, device string, owner passkeyOwner) error {
+	if err := conn.RequireFullRights(device, owner.account); err != nil || len(owner.passkeys) == 0 {
+		return err
+	}
+	if len(owner.passkeys) >= maxPasskeys {
+		return decider.Refuse("account/too-many-passkeys")
+	}
+	return p.requireConfirmed(conn, device, owner.account)
+}
+
+// requireConfirmed refuses a device on which the person used no passkey lately (account/passkey-needed).
+func (p passkeys) requireConfirmed(conn accountdb.Conn, device, account string) error {
+	return conn.Query(`SELECT 1 FROM passkey_confirmed WHERE device = ? AND account = ? AND at > ?`,
+		device, account, p.db.Ago(confirmedFor)).RequireRow(decider.Refuse("account/passkey-needed"))
+}
+
+// challenge is a stored challenge with the browser's response to it.
+type challenge struct {
+	party    *webauthn.WebAuthn
+	purpose  apiv1.PasskeyUse
+	account  string // "": the owner of the passkey
+	session  webauthn.SessionData
+	response []byte
+}
+
+// use verifies what the browser sent for a challenge, and does what the challenge was for.
+//
+// Refusals: those of begin; account/wrong-passkey if the passkey is unknown, expired or for another page.
+func (p passkeys) use(ctx context.Context, req *peoplev1.UsePasskeyRequest) (*peoplev1.ComeBackResponse, error) {
+	resp := &peoplev1.ComeBackResponse{Device: req.Here}
+	err := p.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		challenge, err := p.takeChallenge(tx, req)
+		if err != nil {
+			return err
+		}
+
+		account := challenge.account
+		switch challenge.purpose {
+		case apiv1.PasskeyUse_PASSKEY_USE_CREATE:
+			err = p.create(tx, challenge, req)
+		case apiv1.PasskeyUse_PASSKEY_USE_CONFIRM:
+			_, err = p.verify(tx, challenge)
+		case apiv1.PasskeyUse_PASSKEY_USE_SIGN_IN:
+			if account, err = p.verify(tx, challenge); err == nil {
+				resp, err = p.signIn(tx, req, account)
+			}
+		}
+		if err != nil {
+			return err
+		}
+
+		return tx.Exec(`INSERT INTO passkey_confirmed (device, account, at) VALUES (?, ?, ?)
+			ON CONFLICT DO UPDATE SET account = excluded.account, at = excluded.at`,
+			resp.Device, account, p.db.Now().Unix())
+	})
+
+	return resp, err
+}
+
+// takeChallenge returns the challenge to which a request responds, and deletes it, so that it works only once.
+func (p passkeys) takeChallenge(tx *accountdb.Tx, req *peoplev1.UsePasskeyRequest) (c challenge, err error) {
+	if c.party, err = relyingParty(req.Origin); err != nil {
+		return c, err
+	}
+
+	c.response = []byte(req.Said.GetCredential())
+	var credential struct {
+		Response struct{ ClientDataJSON protocol.URLEncodedBase64 }
+	}
+	var clientData protocol.CollectedClientData
+	if json.Unmarshal(c.response, &credential) != nil ||
+		json.Unmarshal(credential.Response.ClientDataJSON, &clientData) != nil {
+		return c, errWrongPasskey
+	}
+
+	var session []byte
+	err = tx.Query(`DELETE FROM passkey_challenge WHERE challenge = ? AND expires >= ? AND account IN ('', ?)
+		RETURNING purpose, account, session`, clientData.Challenge, p.db.Now().Unix(), req.Account).
+		ScanOr(errWrongPasskey, &c.purpose, &c.account, &session)
+	if err == nil {
+		err = json.Unmarshal(session, &c.session)
+	}
+
+	return c, err
+}
+
+func (p passkeys) signIn(
+	tx *accountdb.Tx, req *peoplev1.UsePasskeyRequest, account string,
+) (*peoplev1.ComeBackResponse, error) {
+	device, err := tx.DeviceByToken(req.Token)
+	if err != nil {
+		return nil, err
+	}
+
+	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Said.Shared}
+	resp, otherDevices, err := signInAs(p.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_PASSKEY)
+	if len(otherDevices) > 0 || resp.GetTokenIsNew() {
+		tx.Announce(append(otherDevices, resp.Device)...)
+	}
+
+	return resp, err
+}
+
+// create stores a new passkey.
+func (p passkeys) create(tx *accountdb.Tx, c challenge, req *peoplev1.UsePasskeyRequest) error {
+	owner, err := readPasskeyOwner(tx.Conn, req.Account)
+	if err != nil {
+		return err
+	}
+	if err := p.checkMayAdd(tx.Conn, req.Here, owner); err != nil {
+		return err
+	}
+
+	parsed, err := protocol.ParseCredentialCreationResponseBytes(c.response)
+	if err != nil {
+		return p.refuse(err)
+	}
+	credential, err := c.party.CreateCredential(owner, c.session, parsed)
+	if err != nil {
+		return p.refuse(err)
+	}
+
+	stored, err := json.Marshal(credential)
+	if err != nil {
+		return err
+	}
+
+	return tx.Exec(`INSERT INTO passkey (id, account, credential, kind, created, used) VALUES (?1, ?2, ?3, ?4, ?5, ?5)`,
+		credential.ID, req.Account, stored, req.Kind, p.db.Now().Unix())
+}
+
+// verify verifies a passkey and returns its owner.
+func (p passkeys) verify(tx *accountdb.Tx, c challenge) (account string, err error) {
+	parsed, err := protocol.ParseCredentialRequestResponseBytes(c.response)
+	if err != nil {
+		return "", p.refuse(err)
+	}
+
+	err = tx.Query(`SELECT account FROM passkey WHERE id = ?`, parsed.RawID).ScanOr(errWrongPasskey, &account)
+	if err != nil {
+		return "", err
+	}
+	owner, err := readPasskeyOwner(tx.Conn, account)
+	if err != nil {
+		return "", err
+	}
+
+	var credential *webauthn.Credential
+	if len(c.session.UserID) > 0 {
+		credential, err = c.party.ValidateLogin(owner, c.session, parsed)
+	} else {
+		findOwner := func(_, _ []byte) (webauthn.User, error) { return owner, nil }
+		_, credential, err = c.party.ValidatePasskeyLogin(findOwner, c.session, parsed)
+	}
+	if err != nil {
+		return "", p.refuse(err)
+	}
+	if credential.Authenticator.CloneWarning {
+		return "", p.refuse(errors.New("the authenticator's counter went back, so it may have been copied"))
+	}
+
+	stored, err := json.Marshal(credential) // with the new counter
+	if err != nil {
+		return "", err
+	}
+
+	return account, tx.Exec(`UPDATE passkey SET credential = ?, used = ? WHERE id = ?`,
+		stored, p.db.Now().Unix(), parsed.RawID)
+}
+
+// refuse logs why the library refused a passkey. Its messages name no person.
+func (p passkeys) refuse(err error) error {
+	p.db.Log.Warn("people: failed to verify a passkey", "error", err)
+	return errWrongPasskey
+}
+
+// list lists the passkeys of a person, and which of the given workspaces require one.
+func (p passkeys) list(ctx context.Context, req *peoplev1.PasskeysRequest) (*apiv1.ListPasskeysResponse, error) {
+	query := p.db.Read(ctx).Query(
+		`SELECT id, kind, created, used FROM passkey WHERE account = ? ORDER BY created, id`, req.Account)
+	views, err := sqlq.Messages(query, func(row *sql.Rows, view *apiv1.PasskeyView) error {
+		var id []byte
+		err := row.Scan(&id, &view.Kind, sqlq.Time(&view.CreatedAt), sqlq.Time(&view.UsedAt))
+		view.Id = base64.RawURLEncoding.EncodeToString(id)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	resp := &apiv1.ListPasskeysResponse{Passkeys: views}
+	for _, workspace := range req.Workspaces {
+		required, err := p.isRequired(ctx, workspace)
+		if err != nil {
+			return nil, err
+		}
+		resp.Rules = append(resp.Rules, &apiv1.PasskeyRule{Workspace: workspace, Required: required})
+	}
+
+	return resp, nil
+}
+
+func (p passkeys) isRequired(ctx context.Context, workspace string) (bool, error) {
+	return p.db.Read(ctx).Query(`SELECT 1 FROM passkey_required WHERE workspace = ?`, workspace).Exists()
+}
+
+// remove removes one passkey of a person, or all. Refusal: account/passkey-needed, except for the operator.
+func (p passkeys) remove(ctx context.Context, req *peoplev1.RemovePasskeyRequest) (*apiv1.ListPasskeysResponse, error) {
+	err := p.db.Write(ctx, func(tx accountdb.Conn) error {
+		if req.Here != "" {
+			if err := p.requireConfirmed(tx, req.Here, req.Account); err != nil {
+				return err
+			}
+		}
+		return tx.Exec(`DELETE FROM passkey WHERE account = ? AND (? OR id = ?)`, req.Account, len(req.Id) == 0, req.Id)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return p.list(ctx, &peoplev1.PasskeysRequest{Account: req.Account})
+}
+
+// check refuses an action that concerns many people until the person has used a passkey on this device. It can set the
+// rule of the workspace, for which the person always needs a passkey, so that no administrator locks themselves out.
+//
+// Refusals: account/passkey-needed; account/passkey-missing.
+func (p passkeys) check(
+	ctx context.Context, req *peoplev1.CheckPasskeyRequest,
+) (*peoplev1.CheckPasskeyResponse, error) {
+	hasPasskey, err := p.db.Read(ctx).Query(`SELECT 1 FROM passkey WHERE account = ?`, req.Account).Exists()
+	if err != nil {
+		return nil, err
+	}
+	required, err := p.isRequired(ctx, req.Workspace)
+	if err != nil {
+		return nil, err
+	}
+
+	setsRule := req.Required != nil
+	if needed := required || setsRule || hasPasskey && !req.OnlyIfRequired; needed && req.Account != "" {
+		if !hasPasskey {
+			return nil, decider.Refuse("account/passkey-missing")
+		}
+		if err := p.requireConfirmed(p.db.Read(ctx), req.Here, req.Account); err != nil {
+			return nil, err
+		}
+	}
+
+	if req.GetRequired() {
+		err = p.db.Exec(ctx, `INSERT INTO passkey_required (workspace, since) VALUES (?, ?) ON CONFLICT DO NOTHING`,
+			req.Workspace, p.db.Now().Unix())
+	} else if setsRule {
+		err = p.db.Exec(ctx, `DELETE FROM passkey_required WHERE workspace = ?`, req.Workspace)
+	}
+
+	return &peoplev1.CheckPasskeyResponse{}, err
+}

@@ -1,0 +1,142 @@
+package signin
+
+import (
+	"context"
+	"database/sql"
+	"encoding/hex"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/sqlq"
+	"tavolo/services/people/internal/valid"
+)
+
+// A person can recover an account on a new device, either with six recovery words or because the facilitator
+// confirms who the person is (confirmation.go).
+//
+//	words ──Recover──► the account is signed in on the new device
+//	without words: RequestRecovery ──► waits ──ConfirmRecovery──► the same; other devices ask about it
+//
+// A device that a facilitator confirmed has limited rights for a day, or until another device of the person
+// approves it. Meanwhile it cannot change the recovery words or sign out other devices. So a wrong confirmation
+// cannot lock out the real owner of the account.
+
+var byWords = secretLookup{
+	query:   `SELECT account FROM way_back WHERE secret = ?`,
+	unknown: decider.Refuse("account/words-unknown"),
+	how:     apiv1.Returned_RETURNED_BY_WORDS,
+}
+
+// Recovery handles recovery words, confirmations by a facilitator, and icons.
+type Recovery struct{ db *accountdb.DB }
+
+// NewRecovery returns the recovery of the accounts in db.
+func NewRecovery(db *accountdb.DB) Recovery { return Recovery{db} }
+
+// Endpoints returns the handlers for the recovery of accounts.
+func (r Recovery) Endpoints() []bus.Endpoint {
+	return []bus.Endpoint{
+		bus.Handle(peoplecall.SetRecoveryWords, r.setWords),
+		bus.Handle(peoplecall.Recover, r.recover),
+		bus.Handle(peoplecall.MakeIcon, r.createIcon),
+		bus.Handle(peoplecall.RequestRecovery, r.request),
+		bus.Handle(peoplecall.ListRecoveries, r.ListRequests),
+		bus.Handle(peoplecall.ConfirmRecovery, r.confirm),
+		bus.Handle(peoplecall.ApproveDevice, r.approveDevice),
+	}
+}
+
+// hashWords returns the keyed hash under which recovery words are stored.
+func (r Recovery) hashWords(words []byte) []byte {
+	return r.db.Keys.Hash("way back", hex.EncodeToString(words))
+}
+
+// setWords replaces a person's recovery words. Refusals: account/code-taken if another person has the same;
+// account/device-new.
+func (r Recovery) setWords(
+	ctx context.Context, req *peoplev1.KeepWayBackRequest,
+) (*peoplev1.KeepWayBackResponse, error) {
+	if !valid.UUID(req.Account) || !valid.Hash(req.Secret) {
+		return nil, valid.ErrUnreadable
+	}
+
+	hash := r.hashWords(req.Secret)
+	return &peoplev1.KeepWayBackResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
+			return err
+		}
+		err := tx.Query(`SELECT 1 FROM way_back WHERE secret = ? AND account <> ?`, hash, req.Account).
+			RequireNoRow(decider.Refuse("account/code-taken"))
+		if err != nil {
+			return err
+		}
+
+		return tx.Exec(`INSERT INTO way_back (account, secret, created) VALUES (?, ?, ?)
+			ON CONFLICT (account) DO UPDATE SET secret = excluded.secret, created = excluded.created`,
+			req.Account, hash, r.db.Now().Unix())
+	})
+}
+
+// recover signs in a device with recovery words or the secret of an icon. Refusal: account/words-unknown.
+func (r Recovery) recover(ctx context.Context, req *peoplev1.ComeBackRequest) (*peoplev1.ComeBackResponse, error) {
+	if !valid.Hash(req.Secret) || !valid.Hash(req.NewToken) {
+		return nil, valid.ErrUnreadable
+	}
+	if req.Icon {
+		return r.signInByIcon(ctx, req)
+	}
+
+	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Shared}
+	return byWords.signIn(ctx, r.db, r.hashWords(req.Secret), req.Token, client)
+}
+
+// approveDevice approves a new device of the person. Refusals: account/device-new if the approving device is new
+// itself; account/device-unknown.
+func (r Recovery) approveDevice(ctx context.Context, req *peoplev1.KnowRequest) (*peoplev1.KnowResponse, error) {
+	return &peoplev1.KnowResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
+			return err
+		}
+		return tx.Query(`UPDATE returned SET known = 1 WHERE device = ? AND account = ? RETURNING 1`,
+			req.Device, req.Account).RequireRow(decider.Refuse("account/device-unknown"))
+	})
+}
+
+// AddToView adds to a person's view the device's request for confirmation, whether recovery words exist, and the new
+// devices that the person has not approved yet.
+func (r Recovery) AddToView(read accountdb.Conn, device string, me *apiv1.MeView) error {
+	request := &apiv1.AskedBack{}
+	found, err := read.Query(`SELECT workspace, initiative, refused FROM asked_back WHERE device = ? AND created >= ?`,
+		device, r.db.Ago(requestLifetime)).Find(&request.Workspace, &request.Initiative, &request.Refused)
+	if found {
+		me.AskedBack = request
+	}
+	if err != nil || me.Account == "" {
+		return err
+	}
+
+	limited, err := read.HasLimitedRights(device, me.Account)
+	if err != nil || limited {
+		me.HasWayBack = true // the device cannot set words, so it must not offer to
+		return err
+	}
+	if me.HasWayBack, err = read.Query(`SELECT 1 FROM way_back WHERE account = ?`, me.Account).Exists(); err != nil {
+		return err
+	}
+
+	// A device asks only about devices that came after it.
+	query := read.Query(`SELECT device.id, kind, shared, returned.created, how
+		FROM returned JOIN device ON device.id = device JOIN device_person USING (device, account)
+		WHERE returned.account = ?1 AND NOT known AND device <> ?2 AND NOT EXISTS (SELECT 1 FROM returned AS own
+			WHERE own.device = ?2 AND own.account = returned.account AND own.created >= returned.created)
+		ORDER BY returned.created`, me.Account, device)
+	me.NewDevices, err = sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
+		return row.Scan(&d.Id, &d.Kind, &d.Shared, sqlq.Time(&d.Since), &d.Returned)
+	})
+
+	return err
+}

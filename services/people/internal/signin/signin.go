@@ -1,0 +1,84 @@
+// Package signin signs a further device in to an existing account: with recovery words, the confirmation of a
+// facilitator, an icon on a home screen, a passkey, or the department's login. The account keeps its seats; no data is
+// copied or merged.
+package signin
+
+import (
+	"context"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/people/internal/accountdb"
+)
+
+// signInAs signs an account in on a device, and records how. If another account was signed in on a personal device, it
+// was the same person's second account: signInAs removes it from the device and returns its seats as LeftBehind.
+// otherDevices are those on which the person was signed in before.
+func signInAs(
+	db *accountdb.DB, tx *accountdb.Tx, device accountdb.Device, client accountdb.Client, account string,
+	how apiv1.Returned,
+) (resp *peoplev1.ComeBackResponse, otherDevices []string, err error) {
+	resp = &peoplev1.ComeBackResponse{Device: device.ID}
+	if otherDevices, err = tx.SignedInDevices(account); err != nil || device.Account == account {
+		return resp, otherDevices, err
+	}
+
+	if device.Account != "" && !device.Shared && !client.Shared {
+		if resp.LeftBehind, err = tx.ActiveMemberships(device.Account); err != nil {
+			return nil, nil, err
+		}
+		err := tx.Exec(`DELETE FROM device_person WHERE device = ? AND account = ?`, device.ID, device.Account)
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+
+	if resp.Device, resp.TokenIsNew, err = tx.SignIn(device, client, account); err != nil {
+		return nil, nil, err
+	}
+
+	approved := len(otherDevices) == 0
+	err = tx.Exec(`INSERT INTO returned (device, account, how, known, created) VALUES (?, ?, ?, ?, ?)
+		ON CONFLICT DO UPDATE SET how = excluded.how, known = excluded.known, created = excluded.created`,
+		resp.Device, account, how, approved, db.Now().Unix())
+
+	return resp, otherDevices, err
+}
+
+// signInAndAnnounce is signInAs with an announcement to this device and the person's other ones.
+func signInAndAnnounce(
+	db *accountdb.DB, tx *accountdb.Tx, device accountdb.Device, client accountdb.Client, account string,
+	how apiv1.Returned,
+) (*peoplev1.ComeBackResponse, error) {
+	resp, otherDevices, err := signInAs(db, tx, device, client, account, how)
+	tx.Announce(append(otherDevices, resp.GetDevice())...)
+	return resp, err
+}
+
+// secretLookup finds an account by the hash of a secret.
+type secretLookup struct {
+	query   string // selects the account; its parameter is the hash
+	unknown error  // the refusal if there is none
+	how     apiv1.Returned
+}
+
+// signIn signs the device with a token, or a new device, in to the account that has the secret.
+func (l secretLookup) signIn(
+	ctx context.Context, db *accountdb.DB, hash, token []byte, client accountdb.Client,
+) (resp *peoplev1.ComeBackResponse, err error) {
+	err = db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+		var account string
+		if err := tx.Query(l.query, hash).ScanOr(l.unknown, &account); err != nil {
+			return err
+		}
+		device, err := tx.DeviceByToken(token)
+		if err != nil {
+			return err
+		}
+
+		resp, err = signInAndAnnounce(db, tx, device, client, account, l.how)
+		return err
+	})
+
+	return resp, err
+}

@@ -1,0 +1,183 @@
+// Package sqlq runs the SQL statements of the people service. It closes rows, turns a missing row into a result or a
+// refusal, and adds the statement to each error of SQLite. Errors never contain the arguments.
+package sqlq
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"strings"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/sqlite"
+)
+
+// Conn is the read-only connections of a database, or a write transaction.
+type Conn struct {
+	ctx context.Context
+	db  interface {
+		ExecContext(context.Context, string, ...any) (sql.Result, error)
+		QueryContext(context.Context, string, ...any) (*sql.Rows, error)
+		QueryRowContext(context.Context, string, ...any) *sql.Row
+	}
+}
+
+// Read returns the read-only connections of db.
+func Read(ctx context.Context, db *sqlite.DB) Conn { return Conn{ctx, db.Read()} }
+
+// In returns a Conn for a transaction, which ends with its own context.
+func In(tx *sql.Tx) Conn { return Conn{context.Background(), tx} }
+
+// Write runs fn in a write transaction.
+func Write(ctx context.Context, db *sqlite.DB, fn func(tx Conn) error) error {
+	return db.Write(ctx, func(tx *sql.Tx) error { return fn(In(tx)) })
+}
+
+// Exec runs a statement.
+func (c Conn) Exec(statement string, args ...any) error {
+	_, err := c.Change(statement, args...)
+	return err
+}
+
+// Change runs a statement and reports whether it changed a row.
+func (c Conn) Change(statement string, args ...any) (bool, error) {
+	result, err := c.db.ExecContext(c.ctx, statement, args...)
+	if err != nil {
+		return false, describe(statement, err)
+	}
+
+	count, err := result.RowsAffected()
+	return count > 0, describe(statement, err)
+}
+
+// Query is a statement that returns rows. It runs when one of its methods is called.
+type Query struct {
+	conn      Conn
+	statement string
+	args      []any
+}
+
+// Query returns a query with its arguments.
+func (c Conn) Query(statement string, args ...any) Query { return Query{c, statement, args} }
+
+// Scan reads the first row. It fails if there is none.
+func (q Query) Scan(columns ...any) error {
+	return describe(q.statement, q.conn.db.QueryRowContext(q.conn.ctx, q.statement, q.args...).Scan(columns...))
+}
+
+// Find reads the first row, if there is one.
+func (q Query) Find(columns ...any) (found bool, err error) {
+	err = q.Scan(columns...)
+	if errors.Is(err, sql.ErrNoRows) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// ScanOr reads the first row, and returns refusal if there is none.
+func (q Query) ScanOr(refusal error, columns ...any) error {
+	found, err := q.Find(columns...)
+	if err == nil && !found {
+		return refusal
+	}
+	return err
+}
+
+// Exists reports whether a query of one column has a row.
+func (q Query) Exists() (bool, error) { return q.Find(new(any)) }
+
+// RequireRow returns refusal if a query of one column has no row.
+func (q Query) RequireRow(refusal error) error { return q.ScanOr(refusal, new(any)) }
+
+// RequireNoRow returns refusal if a query of one column has a row.
+func (q Query) RequireNoRow(refusal error) error {
+	found, err := q.Exists()
+	if found {
+		return refusal
+	}
+	return err
+}
+
+// RequireBelow returns refusal if the count that the query selects has reached limit.
+func (q Query) RequireBelow(limit int, refusal error) error {
+	var count int
+	err := q.Scan(&count)
+	if count >= limit {
+		return refusal
+	}
+	return err
+}
+
+// Each calls scan for every row.
+func (q Query) Each(scan func(row *sql.Rows) error) error {
+	rows, err := q.conn.db.QueryContext(q.conn.ctx, q.statement, q.args...)
+	if err != nil {
+		return describe(q.statement, err)
+	}
+	defer rows.Close()
+
+	for rows.Next() {
+		if err := scan(rows); err != nil {
+			return err
+		}
+	}
+
+	return describe(q.statement, rows.Err())
+}
+
+// Strings returns the values of a query of one column.
+func (q Query) Strings() ([]string, error) {
+	return Values(q, func(row *sql.Rows, value *string) error { return row.Scan(value) })
+}
+
+// Values returns one value for each row, which scan fills.
+func Values[T any](q Query, scan func(row *sql.Rows, value *T) error) (values []T, err error) {
+	err = q.Each(func(row *sql.Rows) error {
+		values = append(values, *new(T))
+		return scan(row, &values[len(values)-1])
+	})
+	return values, err
+}
+
+// Messages is Values for types that must not be copied, such as protobuf messages.
+func Messages[T any](q Query, scan func(row *sql.Rows, message *T) error) ([]*T, error) {
+	return Values(q, func(row *sql.Rows, message **T) error {
+		*message = new(T)
+		return scan(row, *message)
+	})
+}
+
+// Time returns a scan target that converts Unix seconds as Timestamp does.
+func Time(target **timestamppb.Timestamp) sql.Scanner { return timeScanner{target} }
+
+type timeScanner struct{ target **timestamppb.Timestamp }
+
+func (s timeScanner) Scan(value any) error {
+	var seconds sql.NullInt64
+	err := seconds.Scan(value)
+	*s.target = Timestamp(seconds.Int64)
+	return err
+}
+
+// Timestamp converts Unix seconds to a timestamp, and 0 to nil.
+func Timestamp(seconds int64) *timestamppb.Timestamp {
+	if seconds == 0 {
+		return nil
+	}
+	return &timestamppb.Timestamp{Seconds: seconds}
+}
+
+// Repeat returns count placeholders, separated by commas. count must be positive.
+func Repeat(placeholder string, count int) string {
+	return placeholder + strings.Repeat(", "+placeholder, count-1)
+}
+
+// describe adds the beginning of a statement to its error.
+func describe(statement string, err error) error {
+	if err == nil || err == sql.ErrNoRows {
+		return err
+	}
+	return fmt.Errorf("run %.80q: %w", statement, err)
+}

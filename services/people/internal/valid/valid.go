@@ -1,0 +1,73 @@
+// Package valid checks the ids, hashes and names in requests to the people service.
+package valid
+
+import (
+	"crypto/sha256"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/google/uuid"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+)
+
+const (
+	// MaxIDBytes is the maximum length of a workspace id, initiative id, field name or short id.
+	MaxIDBytes = 200
+	// MaxItems is the maximum number of texts, short ids or pages in a request. A request of this size delays others
+	// by less than 0.2 s.
+	MaxItems = 5_000
+	// maxNameCharacters is the maximum length of the name of a person or a token.
+	maxNameCharacters = 80
+	// maxRightAge is the longest time until the last day of a right.
+	maxRightAge = 2 * 366 * 24 * time.Hour
+)
+
+// ErrUnreadable refuses a request that a correct gateway does not send.
+var ErrUnreadable error = decider.Refuse("people/request-unreadable")
+
+// Malformed refuses an id without quoting it, because it may be a name. number is its position in a list, counted
+// from 1, or 0 if it is in no list.
+func Malformed(field string, number int) error {
+	if number == 0 {
+		return decider.Refuse("people/id-malformed", "what", field)
+	}
+	return decider.Refuse("people/id-malformed", "what", field, "number", strconv.Itoa(number))
+}
+
+// ID reports whether s is neither empty nor too long for an id.
+func ID(s string) bool { return s != "" && len(s) <= MaxIDBytes }
+
+// UUID reports whether s is a UUID in canonical form and lower case.
+func UUID(s string) bool { return len(s) == 36 && uuid.Validate(s) == nil && s == strings.ToLower(s) }
+
+// Hash reports whether b has the length of a SHA-256.
+func Hash(b []byte) bool { return len(b) == sha256.Size }
+
+// Name normalizes a name to one line. Refusals: account/name-missing, account/name-too-long.
+func Name(name string) (string, error) {
+	line := typed.Line(name)
+	if line == "" || !utf8.ValidString(name) {
+		return "", decider.Refuse("account/name-missing")
+	}
+	if over := typed.Over(line, maxNameCharacters); over > 0 {
+		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(over))
+	}
+
+	return line, nil
+}
+
+// LastDay returns the end of a right in Unix seconds, or 0 if end is nil. Refusal: account/last-day.
+func LastDay(end *timestamppb.Timestamp, now time.Time) (int64, error) {
+	if end == nil {
+		return 0, nil
+	}
+	if remaining := end.AsTime().Sub(now); end.CheckValid() != nil || remaining <= 0 || remaining > maxRightAge {
+		return 0, decider.Refuse("account/last-day")
+	}
+	return end.AsTime().Unix(), nil
+}
