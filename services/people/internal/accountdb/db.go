@@ -23,9 +23,9 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/internal/call/announce"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/sqlite"
 	"tavolo/services/people/internal/keys"
-	"tavolo/services/people/internal/sqlq"
 )
 
 const (

@@ -9,11 +9,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/people/internal/keys"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // The fields for which values are encrypted. They are part of the authenticated data, and must never change.

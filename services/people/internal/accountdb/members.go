@@ -4,8 +4,8 @@ import (
 	"database/sql"
 	"fmt"
 
+	"tavolo/internal/sqlq"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // CreateAccount creates an account and returns its id.

@@ -6,11 +6,11 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
-	"tavolo/services/people/internal/sqlq"
 	"tavolo/services/people/internal/valid"
 )
 

@@ -18,10 +18,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // Eraser plans and executes erasures. It is safe for concurrent use.

@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
-	"tavolo/services/people/internal/sqlq"
 	"tavolo/services/people/internal/valid"
 )
 

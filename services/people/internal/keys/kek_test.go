@@ -10,11 +10,11 @@ import (
 	"syscall"
 	"testing"
 
+	"tavolo/internal/sqlq"
 	"tavolo/services/people"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/keys"
 	. "tavolo/services/people/internal/peopletest"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // changeKEK does what a node does every hour.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/vault"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // pseudonyms returns the pseudonym of each short id, and creates missing ones.

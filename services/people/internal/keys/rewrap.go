@@ -4,8 +4,8 @@ import (
 	"context"
 	"database/sql"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/vault"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // maxRewrapBatch is how many keys Rewrap reads at once.

@@ -15,11 +15,11 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // schema of keys.db. The table key has a rowid, so that new rows fill the last page; key ids are random and would

@@ -17,12 +17,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/faults"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // childDir is the environment variable with the folder of the service in a child process.

@@ -18,13 +18,13 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // tooManyRefusals is more consecutive refusals than an unknown address survives.

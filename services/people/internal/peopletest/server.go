@@ -20,10 +20,10 @@ import (
 
 	"tavolo/internal/call"
 	"tavolo/internal/call/announce"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sqlite"
 	"tavolo/services/people"
-	"tavolo/services/people/internal/sqlq"
 )
 
 // Day and Week are for AdvanceClock.

@@ -4,12 +4,12 @@ import (
 	"context"
 	"database/sql"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/signin"
-	"tavolo/services/people/internal/sqlq"
 	"tavolo/services/people/internal/valid"
 )
 

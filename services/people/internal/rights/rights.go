@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -16,7 +17,6 @@ import (
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/accounts"
 	"tavolo/services/people/internal/signin"
-	"tavolo/services/people/internal/sqlq"
 	"tavolo/services/people/internal/valid"
 )
 

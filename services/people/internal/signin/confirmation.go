@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"tavolo/internal/call/announce"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
 	"tavolo/services/people/internal/accounts"
-	"tavolo/services/people/internal/sqlq"
 	"tavolo/services/people/internal/valid"
 )
 

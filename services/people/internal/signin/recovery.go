@@ -6,12 +6,12 @@ import (
 	"encoding/hex"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
-	"tavolo/services/people/internal/sqlq"
 	"tavolo/services/people/internal/valid"
 )
 

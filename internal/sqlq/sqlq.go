@@ -1,5 +1,5 @@
-// Package sqlq runs the SQL statements of the people service. It closes rows, turns a missing row into a result or a
-// refusal, and adds the statement to each error of SQLite. Errors never contain the arguments.
+// Package sqlq runs SQL statements on a database of package sqlite. It closes rows, turns a missing row into a result
+// or a refusal, and adds the statement to each error of SQLite. Errors never contain the arguments.
 package sqlq
 
 import (
@@ -27,12 +27,9 @@ type Conn struct {
 // Read returns the read-only connections of db.
 func Read(ctx context.Context, db *sqlite.DB) Conn { return Conn{ctx, db.Read()} }
 
-// In returns a Conn for a transaction, which ends with its own context.
-func In(tx *sql.Tx) Conn { return Conn{context.Background(), tx} }
-
-// Write runs fn in a write transaction.
+// Write runs fn in a write transaction. Its statements need no context, because the transaction ends with ctx.
 func Write(ctx context.Context, db *sqlite.DB, fn func(tx Conn) error) error {
-	return db.Write(ctx, func(tx *sql.Tx) error { return fn(In(tx)) })
+	return db.Write(ctx, func(tx *sql.Tx) error { return fn(Conn{context.Background(), tx}) })
 }
 
 // Exec runs a statement.
