@@ -41,7 +41,7 @@ tasks:
     preconditions:
       - {sh: "command -v gcc", msg: "gcc is missing: SQLite is compiled with it. On Debian: apt-get install gcc"}
     cmds: ["{{.GO_BUILD}} -o tavolo ./services/tavolo"]
-    sources: ["go.mod", "go.sum", "pkg/**/*", "services/**/*.go", "services/**/*.sql", "proto/**/*.go", "examples/*", "services/gateway/pages/**/*", "services/gateway/web/dist/**/*"]
+    sources: ["go.mod", "go.sum", "pkg/**/*", "services/**/*.go", "services/**/*.sql", "proto/**/*.go", "examples/*", "services/gateway/site/**/*", "services/gateway/internal/**/*.html", "services/gateway/web/dist/**/*"]
     generates: [tavolo]
 
   test:

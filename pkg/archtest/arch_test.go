@@ -74,16 +74,19 @@ var allowedImports = []struct {
 	},
 	{"tavolo/services/gateway", sharedAnd("tavolo/services/gateway"), "services talk over NATS, never by import"},
 	{
-		"tavolo/services/gateway/pages", sharedAnd(),
-		"pages are rendered from values, without requests",
+		"tavolo/services/gateway/site/doc", sharedAnd(),
+		"documents are rendered from values, without requests",
 	},
+	{"tavolo/services/gateway/site/forms", sharedAnd("tavolo/services/gateway/site/doc"), "so are forms"},
+	{"tavolo/services/gateway/internal/calendar", sharedAnd("tavolo/services/gateway/site/doc"), "so are calendars"},
+	{"tavolo/services/gateway/internal/owndata", sharedAnd("tavolo/services/gateway/site/doc"), "so is a person's file"},
 	{
 		"tavolo/services/gateway/reply", sharedAnd(),
 		"every package of the gateway writes refusals",
 	},
 	{
 		"tavolo/services/gateway/access",
-		sharedAnd("tavolo/services/gateway/reply", "tavolo/services/gateway/pages"),
+		sharedAnd("tavolo/services/gateway/reply"),
 		"access is decided before a request is carried out",
 	},
 	{
@@ -108,8 +111,9 @@ var allowedImports = []struct {
 		"tavolo/services/gateway/files",
 		sharedAnd(
 			"tavolo/services/gateway/access", "tavolo/services/gateway/edge",
-			"tavolo/services/gateway/live", "tavolo/services/gateway/pages", "tavolo/services/gateway/reply",
-			"tavolo/services/gateway/rpc",
+			"tavolo/services/gateway/live", "tavolo/services/gateway/reply", "tavolo/services/gateway/rpc",
+			"tavolo/services/gateway/site/doc", "tavolo/services/gateway/site/forms",
+			"tavolo/services/gateway/internal/calendar", "tavolo/services/gateway/internal/owndata",
 		),
 		"files are made from answers of the API",
 	},
@@ -117,7 +121,7 @@ var allowedImports = []struct {
 		"tavolo/services/gateway/site",
 		sharedAnd(
 			"tavolo/services/gateway/access", "tavolo/services/gateway/edge",
-			"tavolo/services/gateway/files", "tavolo/services/gateway/pages", "tavolo/services/gateway/reply",
+			"tavolo/services/gateway/files", "tavolo/services/gateway/site", "tavolo/services/gateway/reply",
 			"tavolo/services/gateway/rpc", "tavolo/services/gateway/web",
 		),
 		"pages show answers of the API and link to files",
@@ -174,7 +178,7 @@ var libraryUsers = []struct {
 		},
 		"the log is read and written through eventlog; the bench measures its floor without it",
 	},
-	{"github.com/arran4/golang-ical", []string{"tavolo/services/gateway/pages"}, "the one document for calendars"},
+	{"github.com/arran4/golang-ical", []string{"tavolo/services/gateway/internal/calendar"}, "the one document for calendars"},
 	{"github.com/wneessen/go-mail", []string{"tavolo/services/people/internal/notify"}, "letters are sent by who knows the addresses"},
 	{"github.com/SherClockHolmes/webpush-go", []string{"tavolo/services/people/internal/notify"}, "so are messages to browsers"},
 	{"github.com/prometheus/client_golang", []string{"tavolo/pkg/upkeep"}, "what may be read as a figure is decided in one place"},

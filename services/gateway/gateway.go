@@ -7,8 +7,8 @@
 // GET  /v1/feeds/…                           decisions of public initiatives, for associations (files/feeds.go)
 // GET  /openapi.json /asyncapi.json /docs    the API reference, generated from the descriptors (pkg/apidoc)
 // GET  /livez /readyz /version               for the operator; /status and /metrics need a permission (upkeep.go)
-// GET  /w/…/page /ballot /minutes /change …  pages without JavaScript (site/pages.go)
-// GET  /w/{workspace}/s/{session}            the client's page of a session, with its first responses (site/session.go)
+// GET  /w/…/page /ballot /minutes /change …  pages without JavaScript (PageRoutes)
+// GET  /w/{workspace}/s/{session}            the client's page of a session, with its first responses (site/meeting)
 // GET  /v1/…/export/ /open-data/…/download   files for other programs (files/exports.go, files/opendata.go)
 // /                                          the web client, passed in Options.Web
 //
@@ -243,9 +243,11 @@ func Start(o Options) (*Gateway, error) {
 
 	g.api.RemoveWithdrawnFiles = g.files.RemoveWithdrawnDocuments
 
-	g.site = site.New(site.Config{Conn: o.Conn, Limits: l.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge,
-		API: g.api, Files: g.files,
-		Style: o.Style, ReadersURL: o.ReadersURL, Web: g.web})
+	g.site = &site.Site{
+		Conn: o.Conn, Limits: l.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api, Files: g.files,
+		Style: o.Style, ReadersURL: o.ReadersURL, Web: g.web, ServerState: g.stateFor,
+		CodeKey: []byte(access.NewSecret(access.TokenBytes)),
+	}
 
 	handler, err := g.handler()
 	if err != nil {
@@ -347,7 +349,9 @@ func (g *Gateway) handler() (http.Handler, error) {
 		mux.Handle("GET "+a.Path, g.edge.Limited(g.guard.Authenticated(h)))
 	}
 
-	g.pageRoutes(mux)
+	g.site.Register(mux, PageRoutes(g.options.Documents != nil))
+	g.fileRoutes(mux)
+	g.upkeepRoutes(mux)
 	g.feedRoutes(mux)
 
 	for path, h := range g.api.Reference() {
@@ -368,8 +372,6 @@ func (g *Gateway) handler() (http.Handler, error) {
 	})
 
 	mux.Handle("/v1/", http.HandlerFunc(g.notFound))
-	mux.Handle("GET /w/{workspace}/s/{session}", g.edge.Limited(http.HandlerFunc(g.site.SessionPage)))
-	mux.Handle("GET /w/{workspace}/s/{session}/projector", g.edge.Limited(http.HandlerFunc(g.site.SessionPage)))
 	mux.Handle("/", g.edge.Files(http.HandlerFunc(g.web)))
 
 	return g.edge.Wrap(mux), nil

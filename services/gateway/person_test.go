@@ -79,7 +79,7 @@ func TestForms_ContainTheirAccount(t *testing.T) {
 	t.Parallel()
 
 	begin := regexp.MustCompile(`<form method="post"[^\n]*\n([^\n]*)`)
-	files, err := filepath.Glob("pages/*.html")
+	files, err := filepath.Glob("site/*/*.html")
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}
@@ -90,7 +90,7 @@ func TestForms_ContainTheirAccount(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, next := range begin.FindAllStringSubmatch(string(text), -1) {
-			if file != "pages/paper.html" && next[1] != `{{template "person" $}}` {
+			if file != "site/decisions/paper.html" && next[1] != `{{template "person" $}}` {
 				t.Errorf("%s: a form begins with %s", file, next[1])
 			}
 		}

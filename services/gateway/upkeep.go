@@ -17,7 +17,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
 )
 
@@ -29,24 +28,7 @@ import (
 //
 // Requests from the local machine need the token too, because behind a proxy all requests come from there.
 
-func (g *Gateway) upkeepRoutes(mux *http.ServeMux, handle func(pattern string, h func(http.ResponseWriter, *http.Request) error), serve func(pattern string, h func(http.ResponseWriter, *http.Request) error)) {
-	serve("GET /status", func(w http.ResponseWriter, r *http.Request) error {
-		s, err := g.stateFor(r)
-		if err != nil {
-			return err
-		}
-		return g.site.ShowDoc(w, r, http.StatusOK, func(lang string) pages.Doc { return pages.Status(lang, s) })
-	})
-
-	handle("GET /v1/status", func(w http.ResponseWriter, r *http.Request) error {
-		s, err := g.stateFor(r)
-		if err != nil {
-			return err
-		}
-		reply.WriteJSON(w, http.StatusOK, map[string][]string{"todo": pages.StatusTodo(access.PageLanguage(w, r), s)})
-		return nil
-	})
-
+func (g *Gateway) upkeepRoutes(mux *http.ServeMux) {
 	figures := upkeep.Metrics(func() upkeep.State { return g.state(context.Background()) })
 	mux.Handle("GET /metrics", g.edge.Limited(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")

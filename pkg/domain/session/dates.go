@@ -21,7 +21,7 @@ import (
 //	AskDates ──► AnswerDates … ──► ChooseDate, can be repeated ──► the meeting begins
 //	                           └──► EndDates: the poll ends, and the names are erased
 //
-// The device on which an answer was given identifies its author: services/gateway/site/dates.go.
+// The device on which an answer was given identifies its author: services/gateway/site/meeting.
 
 const (
 	// maxDates and minDates limit the number of dates, like the options of a decision.

@@ -11,18 +11,23 @@ import (
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
-	"tavolo/services/gateway/pages"
 )
 
 // Log of accesses. What evaluators open is listed for the groups concerned, at
 // /w/{workspace}/readers: who, on which day, what. What administrators open in groups that they do
-// not belong to is listed at /w/{workspace}/data (site/retention.go). The people service stores both.
+// not belong to is listed at /w/{workspace}/data (site/admin). The people service stores both.
 
 // Kinds of entry in the access log.
 const (
-	LogFigures, LogFindings = pages.OpenedFigures, pages.OpenedFindings
-	LogGroup, LogPeople     = pages.OpenedGroup, pages.OpenedPeople
-	LogMeeting, LogDecision = pages.OpenedMeeting, pages.OpenedDecision
+	LogFigures  = "figures"
+	LogFindings = "findings"
+	LogGroup    = "group"
+	LogMeeting  = "meeting"
+	LogDecision = "decision"
+	LogFile     = "file"
+	// Only administrators open these.
+	LogPeople   = "people"
+	LogDocument = "document"
 )
 
 // ReadsAsAdministrator reports whether the caller reads an initiative only as

@@ -16,7 +16,6 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/pages"
 )
 
 // What evaluators read. An evaluator has read access to a department but belongs to none of its groups. They read
@@ -173,7 +172,7 @@ func WithholdCounts(d *apiv1.DecisionView) {
 	}
 
 	// The conditions after the thresholds name people whose vote the rule requires.
-	thresholds := pages.Thresholds(d.Charter.GetRule())
+	thresholds := Thresholds(d.Charter.GetRule())
 	d.Count.Conditions = d.Count.Conditions[:min(thresholds, len(d.Count.Conditions))]
 
 	d.Count.Conditions = slices.DeleteFunc(d.Count.Conditions, func(c *apiv1.ConditionView) bool {

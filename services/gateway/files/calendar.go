@@ -9,7 +9,7 @@ import (
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/pages"
+	"tavolo/services/gateway/internal/calendar"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 )
@@ -50,7 +50,7 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 	reply.SetAttachment(w, h.Initiative, "ics")
 	reply.WriteBytes(
 		w, http.StatusOK, "text/calendar; charset=utf-8",
-		pages.Tasks(access.PageLanguage(w, r), h.Workspace, c.ParticipantIn(h), address, v, time.Now()),
+		calendar.Tasks(access.PageLanguage(w, r), h.Workspace, c.ParticipantIn(h), address, v, time.Now()),
 	)
 
 	return nil
@@ -69,10 +69,10 @@ func (fl *Files) calendar(w http.ResponseWriter, r *http.Request, workspace, id 
 
 	address := access.FromContext(r.Context()).Base + (&url.URL{Path: "/w/" + workspace + "/s/" + id}).EscapedPath()
 	if s := v.GetSession(); s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
-		s.Title = pages.CalledOffTitle(access.PageLanguage(w, r), s.Title)
+		s.Title = calendar.CalledOffTitle(access.PageLanguage(w, r), s.Title)
 	}
 
-	data, ok := pages.Calendar(workspace, v, address, time.Now())
+	data, ok := calendar.Calendar(workspace, v, address, time.Now())
 	if !ok {
 		return decider.Refuse("gateway/no-day")
 	}

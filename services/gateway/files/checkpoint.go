@@ -16,9 +16,9 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
 )
 
 // Signed checkpoints (package history) let a reader prove later that the record was not changed:
@@ -166,7 +166,7 @@ func (fl *Files) checkpointsOfToday(ctx context.Context, entries []*feedv1.Numbe
 
 // MinutesCheckpoint returns the checkpoint that minutes show, or nil if signing fails, so that the minutes appear
 // anyway.
-func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *pages.Checkpoint {
+func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *doc.Checkpoint {
 	if fl.Checkpoint == nil {
 		return nil
 	}
@@ -182,7 +182,7 @@ func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *pages.Che
 		return nil
 	}
 
-	return &pages.Checkpoint{
+	return &doc.Checkpoint{
 		Text: text, QR: "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(picture)),
 	}
 }

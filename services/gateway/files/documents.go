@@ -28,9 +28,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/forms"
 )
 
 // Pictures and PDFs of a session. The client and the page without JavaScript upload a file as a multipart form.
@@ -94,7 +94,7 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 		Workspace: ws, Session: id,
 	}); c.ReadsAsAdministrator(h) {
 		fl.Guard.LogAccess(r.Context(), c, &peoplev1.Opened{
-			Workspace: ws, Initiative: h.Initiative, Kind: pages.OpenedDocument, About: id, Administers: true,
+			Workspace: ws, Initiative: h.Initiative, Kind: access.LogDocument, About: id, Administers: true,
 		})
 	}
 
@@ -144,7 +144,7 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 	}
 
 	sum := sha256.Sum256(sent.content)
-	command, whole := pages.CommandID(sent.Command, "document", sent.Title+"\n"+string(sum[:]))
+	command, whole := forms.CommandID(sent.Command, "document", sent.Title+"\n"+string(sum[:]))
 	if !whole {
 		return nil, sent, decider.Refuse("gateway/command-id")
 	}

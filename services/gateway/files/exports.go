@@ -14,7 +14,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/pages"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 )
@@ -223,7 +222,7 @@ func (fl *Files) exportFile(w http.ResponseWriter, r *http.Request, q *apiv1.Lis
 	c := access.CallerFrom(ctx)
 	for _, h := range access.Targets(q) {
 		if c.Account != "" && c.Evaluates(h) {
-			opened = append(opened, &peoplev1.Opened{Workspace: h.Workspace, Kind: pages.OpenedFile, About: name})
+			opened = append(opened, &peoplev1.Opened{Workspace: h.Workspace, Kind: access.LogFile, About: name})
 		}
 	}
 

@@ -12,7 +12,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/pages"
+	"tavolo/services/gateway/internal/calendar"
 	"tavolo/services/gateway/reply"
 )
 
@@ -153,7 +153,7 @@ func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []by
 		return err
 	}
 
-	var meetings []pages.Meeting
+	var meetings []calendar.Meeting
 	scope := &feedv1.FeedScope{Places: page.Scope.GetPlaces(), Areas: page.Scope.GetAreas()}
 	for _, i := range all {
 		if feed.Matches(scope, i.workspace, i.initiative, i.area, 0) {
@@ -163,7 +163,7 @@ func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []by
 
 	reply.WriteWithETag(
 		w, r, "text/calendar; charset=utf-8",
-		pages.PublicCalendar(
+		calendar.Public(
 			reply.Language(r.Header), fl.feedTitle(r.Context(), page.Scope), meetings, time.Now().UTC().Truncate(24*time.Hour),
 		),
 	)
@@ -179,7 +179,7 @@ const meetingsTTL = time.Minute
 type publicInitiative struct {
 	workspace, initiative string
 	area                  int32
-	meetings              []pages.Meeting
+	meetings              []calendar.Meeting
 }
 
 // FeedKeys serves the public keys of v1a signatures; with a token, those of its subscription.

@@ -13,7 +13,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/pages"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 )
@@ -238,7 +238,7 @@ func (fl *Files) publicEvidence(
 				return nil, nil, err
 			}
 
-			x.Roles = pages.PublicRoles(view, x.Roles)
+			x.Roles = access.PublicRoles(view, x.Roles)
 			e.Roles.Decisions = append(e.Roles.Decisions, x)
 			v := export.VoteOf(x, view)
 			v.Question = view.Question

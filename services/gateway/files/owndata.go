@@ -16,7 +16,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/pages"
+	"tavolo/services/gateway/internal/owndata"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 )
@@ -65,7 +65,7 @@ func (fl *Files) OwnData(read bool) func(http.ResponseWriter, *http.Request) err
 	}
 }
 
-func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (*pages.OwnData, error) {
+func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (*owndata.Data, error) {
 	me, err := rpc.GetMe.Call(ctx, fl.API, &apiv1.GetMeRequest{})
 	if err != nil {
 		return nil, err
@@ -85,14 +85,14 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 		return nil, err
 	}
 
-	d := &pages.OwnData{MadeAt: time.Now(), Account: me, Devices: devices.Devices, News: news.Ways}
+	d := &owndata.Data{MadeAt: time.Now(), Account: me, Devices: devices.Devices, News: news.Ways}
 	room := maxOwnFileBytes
 	for _, m := range me.Memberships {
 		if m.Participant == "" {
 			continue
 		}
 
-		s := pages.OwnSeat{Workspace: m.Workspace, Initiative: m.Initiative, Files: map[int]pages.OwnFile{}}
+		s := owndata.Seat{Workspace: m.Workspace, Initiative: m.Initiative, Files: map[int]owndata.File{}}
 		s.Record, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
 			Workspace: m.Workspace, Initiative: m.Initiative, Participant: m.Participant,
 		})
@@ -118,7 +118,7 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 				continue // withdrawn or hidden
 			}
 
-			file := pages.OwnFile{Type: documentTypes[found.Kind][0]}
+			file := owndata.File{Type: documentTypes[found.Kind][0]}
 			if int(added.Bytes) <= room {
 				if file.Content, err = fl.Documents.Get(m.Workspace, e.Id, found.File, found.Key); err != nil {
 					return nil, err
@@ -136,7 +136,7 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 }
 
 // writeOwnData writes the data as JSON, with messages in the format of the API.
-func writeOwnData(b *bytes.Buffer, d *pages.OwnData) error {
+func writeOwnData(b *bytes.Buffer, d *owndata.Data) error {
 	var failed error
 	as := func(m proto.Message) json.RawMessage {
 		data, err := protojson.Marshal(m)

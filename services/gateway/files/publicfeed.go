@@ -17,7 +17,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/pages"
+	"tavolo/services/gateway/internal/calendar"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 )
@@ -192,7 +192,7 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	var meetings []pages.Meeting
+	var meetings []calendar.Meeting
 	for _, i := range all {
 		if of.Id == "" || i.workspace == of.Id {
 			meetings = append(meetings, i.meetings...)
@@ -201,7 +201,7 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 
 	reply.WriteWithETag(
 		w, r, "text/calendar; charset=utf-8",
-		pages.PublicCalendar(reply.Language(r.Header), of.Name, meetings, time.Now().UTC().Truncate(24*time.Hour)),
+		calendar.Public(reply.Language(r.Header), of.Name, meetings, time.Now().UTC().Truncate(24*time.Hour)),
 	)
 
 	return nil
@@ -272,7 +272,7 @@ func (fl *Files) publicMeetings(ctx context.Context) ([]publicInitiative, error)
 			}
 
 			if view.Public {
-				met = append(met, publicInitiative{ws.Id, i.Id, int32(i.Area), pages.DatedMeetings(ws.Id, view)})
+				met = append(met, publicInitiative{ws.Id, i.Id, int32(i.Area), calendar.DatedMeetings(ws.Id, view)})
 			}
 		}
 	}

@@ -1,5 +1,9 @@
-// Package site serves pages that need no JavaScript, their forms, and the page of a session with its first responses.
-// Package pages renders them; their queries run with the rights of the reader.
+// Package site is the base of the pages that work without JavaScript: their routes, the request that a handler gets,
+// and the handling of forms.
+//
+// Each feature has a package below this one, with a table Routes, its handlers, and pure functions that build its
+// pages from the responses of the API. Package doc has the document model and the frame of a page, and package forms
+// the model of a page with forms.
 package site
 
 import (
@@ -7,6 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/pkg/upkeep"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/files"
@@ -14,8 +19,8 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// Config is what the pages need from the gateway.
-type Config struct {
+// Site is what the pages need from the gateway.
+type Site struct {
 	Conn    *nats.Conn
 	Limits  edge.Limits
 	Replies *reply.Replies
@@ -29,15 +34,82 @@ type Config struct {
 	ReadersURL string
 	// Web serves the client.
 	Web http.HandlerFunc
+	// ServerState returns the state of the server, if the sender of a request may see it.
+	ServerState func(*http.Request) (upkeep.State, error)
+	// CodeKey is the secret from which the codes on paper are derived. It is new at each start.
+	CodeKey []byte
 }
 
-// Site serves pages.
-type Site struct {
-	Config
-	paperKey []byte // key from which the codes on paper ballots are derived
+// Handler answers a request, or returns the error with which the route refuses it.
+type Handler func(*Request) error
+
+// Route is an address with its handlers. A nil handler leaves its method unanswered.
+type Route struct {
+	// Path is a pattern of http.ServeMux, without a method.
+	Path      string
+	Kind      Kind
+	Get, Post Handler
+	// RefusePost replaces the refusal of the route's kind for POST, or is nil.
+	RefusePost func(*Request, error)
 }
 
-// New returns the pages.
-func New(c Config) *Site {
-	return &Site{Config: c, paperKey: []byte(access.NewSecret(access.TokenBytes))}
+// Kind says what happens before the handler of a route, and how its errors are answered.
+type Kind int
+
+const (
+	// Page passes the limits of the edge and is authenticated. A refusal is a page.
+	Page Kind = iota
+	// File is like Page, but a refusal is JSON.
+	File
+	// OpenPage passes the limits of the edge. Its handler authenticates the request, if it needs the caller.
+	OpenPage
+	// Asset is the same for every caller. It is neither limited nor authenticated.
+	Asset
+)
+
+// Register adds routes to a multiplexer.
+func (s *Site) Register(mux *http.ServeMux, routes []Route) {
+	for _, route := range routes {
+		if route.Get != nil {
+			mux.Handle("GET "+route.Path, s.Handler(route.Kind, route.Get, nil))
+		}
+		if route.Post != nil {
+			mux.Handle("POST "+route.Path, s.Handler(route.Kind, route.Post, route.RefusePost))
+		}
+	}
+}
+
+// Handler returns the HTTP handler for a route of some kind. refuse replaces the refusal of that kind, or is nil.
+func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) http.Handler {
+	switch {
+	case refuse != nil:
+	case kind == Page, kind == OpenPage:
+		refuse = (*Request).RefuseAsPage
+	default:
+		refuse = func(r *Request, err error) { s.Replies.Refuse(r.Writer, r.Request, err) }
+	}
+
+	serve := http.HandlerFunc(func(w http.ResponseWriter, httpRequest *http.Request) {
+		r := &Request{Request: httpRequest, Site: s, Writer: w}
+		var err error
+		if kind == Page || kind == File {
+			err = r.Authenticate()
+		}
+		if err == nil {
+			err = handle(r)
+		}
+		if err != nil {
+			refuse(r, err)
+		}
+	})
+
+	switch kind {
+	case Asset:
+		return serve
+	case OpenPage:
+		return s.Edge.Limited(serve)
+	}
+	return s.Edge.LimitedOr(func(w http.ResponseWriter, httpRequest *http.Request, err error) {
+		refuse(&Request{Request: httpRequest, Site: s, Writer: w}, err)
+	}, serve)
 }

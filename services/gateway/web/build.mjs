@@ -94,7 +94,7 @@ const fonts = [[400, "regular"], [600, "600"], [700, "700"]].map(face).join("");
 hashed("titillium-web-licence.txt", readFileSync(join(fontDir, "OFL.txt")));
 
 const [kit] = await new PurgeCSS().purge({
-  content: ["src/**/*.tsx", "src/index.html", "../pages/*.html"],
+  content: ["src/**/*.tsx", "src/index.html", "../site/*/*.html", "../internal/owndata/*.html"],
   css: ["node_modules/bootstrap-italia/dist/css/bootstrap-italia.min.css"],
   variables: true, keyframes: true, fontFace: true,
   blocklist: "active alert autocomplete btn-check card col com disabled github icon io is-invalid just-validate-success-field order-first progress rounded row section show upload visible".split(" "), // words of the sources that are also classes of the kit

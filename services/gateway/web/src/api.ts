@@ -252,7 +252,7 @@ export async function ask<Q extends Question>(question: Q, request: Asks<Q>, sig
 // Questions of the first screen that were put before the screen is there, each for one asker.
 const early = new Map<string, Promise<unknown>>();
 
-// roomOf is how the screens of a session ask for it (services/gateway/site/session.go asks the same): of votes that are over it has the figures, not who voted.
+// roomOf is how the screens of a session ask for it (services/gateway/site/meeting/client.go asks the same): of votes that are over it has the figures, not who voted.
 export const roomOf = (workspace: string, session: string): GetSessionRequestJson => ({ workspace, session, withoutLists: true });
 
 // groupOf is how screens ask for a group: without who is awaited in its open votes, which would change with each ballot (useGroup).

@@ -14,7 +14,8 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
-	"tavolo/services/gateway/pages"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/report"
 	"tavolo/services/tavolo/internal/terminal"
 )
 
@@ -36,11 +37,11 @@ func (p FirstPage) Print(ctx context.Context, w io.Writer) error {
 	}
 
 	p.Period.AsOf, p.Period.CaughtUp = ledger.AsOf, false // all queries read the record at the same instant
-	input := pages.ReportInput{
+	input := report.Input{
 		From: p.From, To: p.To, Who: ledger.Who, Rules: ledger.Rules, AsOf: ledger.AsOf, KnownAt: ledger.KnownAt,
 	}
 
-	var page pages.Doc
+	var page doc.Document
 	path := "/report"
 	hasOneDepartment := len(ledger.Rows) == 1 && len(ledger.Received) == 0 && len(p.Period.Regions) == 0
 	if p.Workspace != "" || hasOneDepartment {
@@ -57,7 +58,7 @@ func (p FirstPage) Print(ctx context.Context, w io.Writer) error {
 		return err
 	}
 
-	if err := pages.Text(w, page); err != nil {
+	if err := doc.Text(w, page); err != nil {
 		return err
 	}
 
@@ -67,8 +68,8 @@ func (p FirstPage) Print(ctx context.Context, w io.Writer) error {
 }
 
 func (p FirstPage) departmentPage(
-	ctx context.Context, workspace string, input pages.ReportInput,
-) (page pages.Doc, err error) {
+	ctx context.Context, workspace string, input report.Input,
+) (page doc.Document, err error) {
 	period := p.Period
 	findings, err := p.Queries.ListFindings(ctx, &apiv1.ListFindingsRequest{Workspace: workspace, Period: period})
 	if err != nil {
@@ -102,10 +103,10 @@ func (p FirstPage) departmentPage(
 		}
 	}
 
-	return pages.FirstPage(terminal.Language(), input, table3), nil
+	return report.FirstPage(doc.Locale(terminal.Language()), input, table3), nil
 }
 
-func (p FirstPage) territoryPage(ctx context.Context, input pages.ReportInput) (page pages.Doc, err error) {
+func (p FirstPage) territoryPage(ctx context.Context, input report.Input) (page doc.Document, err error) {
 	period := p.Period
 	totals, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
 		Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: period,
@@ -128,8 +129,8 @@ func (p FirstPage) territoryPage(ctx context.Context, input pages.ReportInput) (
 		return page, err
 	}
 
-	return pages.TerritoryFirstPage(terminal.Language(), pages.TerritoryInput{
-		ReportInput: input, Name: territoryName(period.Regions), Table3: table3, Counts: findings.Counts,
+	return report.TerritoryFirstPage(doc.Locale(terminal.Language()), report.TerritoryInput{
+		Input: input, Name: territoryName(period.Regions), Table3: table3, Counts: findings.Counts,
 		Received: totals.Received, ReceivedLeftOut: totals.ReceivedLeftOut,
 	}), nil
 }

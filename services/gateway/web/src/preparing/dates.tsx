@@ -1,5 +1,5 @@
 // Finding a day for a session: the facilitator proposes days, sends a link, reads who can come when, and chooses one.
-// People respond on a page that needs no JavaScript and no seat (services/gateway/site/dates.go).
+// People respond on a page that needs no JavaScript and no seat (services/gateway/site/meeting).
 import { useState } from "preact/hooks";
 import { tell } from "../api";
 import type { DatesAnswerViewJson, DatesViewJson, DateViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";

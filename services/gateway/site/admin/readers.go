@@ -1,0 +1,158 @@
+package admin
+
+import (
+	"net/http"
+	"slices"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+// The evaluators of a department and what they opened, for the people whose decisions they read.
+
+// ReadersInput is the data for the page.
+type ReadersInput struct {
+	Workspace *apiv1.WorkspaceView
+	// Initiatives provide the titles, by id. They contain only what the reader of the page may read.
+	Initiatives map[string]*apiv1.InitiativeView
+	Readers     []Reader
+}
+
+// Reader is an evaluator.
+type Reader struct {
+	Name string
+	// HasAccess reports whether they still have access.
+	HasAccess bool
+	// Opened lists what they opened, the latest first.
+	Opened []*peoplev1.Opened
+}
+
+// Readers builds the page.
+func Readers(l doc.Locale, in ReadersInput) doc.Document {
+	document := doc.Document{Kind: l.Say("page/readers"), Title: doc.OwnWords(export.DepartmentName(in.Workspace))}
+	document.Blocks = []doc.Block{l.Paragraph("page/readers-what")}
+	for i, r := range in.Readers {
+		status := "page/readers-may"
+		if !r.HasAccess {
+			status = "page/readers-may-not"
+		}
+		accesses := l.BulletsOr(in.linesByDay(l, r.Opened), "page/readers-nothing")
+		document.Blocks = append(
+			document.Blocks, doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(r.Name), l.Note(status), accesses),
+		)
+	}
+
+	if len(in.Readers) == 0 {
+		document.Blocks = append(document.Blocks, l.Empty("page/readers-none"))
+	}
+
+	document.Blocks = append(document.Blocks, l.Note("page/readers-kept"))
+	doc.SetLevels(document.Blocks, 2)
+	return document
+}
+
+// linesByDay describes accesses in one line for each day.
+func (in ReadersInput) linesByDay(l doc.Locale, accesses []*peoplev1.Opened) (lines []doc.Line) {
+	var line doc.Line
+	for i, access := range accesses {
+		if line == nil {
+			line = append(doc.Strong(l.FormatDay(access.Day)+": "), in.describe(l, access)...)
+		} else {
+			line = line.Add("; ", in.describe(l, access)...)
+		}
+
+		if lastOfDay := i+1 == len(accesses) || accesses[i+1].Day != access.Day; lastOfDay {
+			lines = append(lines, line.Add("."))
+			line = nil
+		}
+	}
+
+	return lines
+}
+
+// describe describes what was opened.
+func (in ReadersInput) describe(l doc.Locale, o *peoplev1.Opened) doc.Line {
+	i, page := in.Initiatives[o.Initiative], "/w/"+in.Workspace.GetId()
+	title, href := "", ""
+	switch o.Kind {
+	case access.LogGroup:
+		title = i.GetInitiative().GetTitle()
+	case access.LogMeeting:
+		if at := slices.IndexFunc(i.GetSessions(), func(s *apiv1.SessionSummary) bool { return s.Id == o.About }); at >= 0 {
+			s := i.Sessions[at]
+			title, href = s.Title, page+"/s/"+s.Id+"/minutes"
+			if title == "" {
+				title = l.Date(doc.SessionStart(s))
+			}
+		}
+	case access.LogDecision:
+		if at := slices.IndexFunc(i.GetDecisions(), func(d *apiv1.DecisionSummary) bool { return d.Id == o.About }); at >= 0 {
+			title, href = i.Decisions[at].Question, page+"/d/"+o.About+"/page"
+		}
+	case access.LogFile:
+		title = o.About
+	}
+
+	line := l.Plain(accessTexts[o.Kind])
+	if title != "" {
+		line = append(line, doc.Piece{Text: " "}, doc.Piece{Text: title, Verbatim: href == "", Href: href})
+	}
+
+	return line
+}
+
+var accessTexts = map[string]string{
+	access.LogFigures: "page/opened-figures", access.LogFindings: "page/opened-findings",
+	access.LogGroup: "page/opened-group", access.LogMeeting: "page/opened-meeting",
+	access.LogDecision: "page/opened-decision", access.LogFile: "page/opened-file",
+	access.LogPeople: "page/opened-people", access.LogDocument: "page/opened-document",
+}
+
+// showReaders lists the evaluators of a department and what they opened, for members of its groups and its
+// facilitators. It omits the accesses to groups that the reader may not read.
+func showReaders(r *site.Request) (err error) {
+	caller := r.Caller()
+	if !caller.Authenticated() {
+		return decider.Refuse("account/signed-out")
+	}
+	if !caller.Facilitates(access.InitiativeRef{Workspace: r.Workspace()}) && len(ownGroups(r)) == 0 {
+		return access.NotPermitted(apiv1connect.AccountServiceListGrantsProcedure)
+	}
+
+	input := ReadersInput{Initiatives: map[string]*apiv1.InitiativeView{}}
+	if input.Workspace, err = site.LoadDepartment(r); err != nil {
+		return err
+	}
+	request := &peoplev1.EvaluatorsRequest{Workspace: r.Workspace()}
+	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListEvaluators, request)
+	if err != nil {
+		return err
+	}
+
+	for _, evaluator := range list.Evaluators {
+		reader := Reader{Name: evaluator.Name, HasAccess: evaluator.Reads}
+		for _, entry := range evaluator.Opened {
+			id, group := entry.Initiative, r.InitiativeOf(entry.Initiative)
+			if id != "" && (caller.GrantIn(group) < apiv1.Grant_GRANT_READ || caller.Evaluates(group)) {
+				continue
+			}
+			if id != "" && input.Initiatives[id] == nil {
+				if input.Initiatives[id], err = site.LoadInitiative(r, id); err != nil {
+					return err
+				}
+			}
+			reader.Opened = append(reader.Opened, entry)
+		}
+		input.Readers = append(input.Readers, reader)
+	}
+
+	return r.Show(http.StatusOK, Readers(r.Locale(), input))
+}

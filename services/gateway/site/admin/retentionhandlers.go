@@ -1,0 +1,144 @@
+package admin
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/workspace"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/forms"
+)
+
+// showData shows retention periods and accesses. It offers the suggested periods to administrators who have decided
+// nothing yet.
+func showData(r *site.Request) error {
+	input, err := loadData(r)
+	if err != nil {
+		return err
+	}
+	if len(input.Undecided()) == 0 {
+		return r.Show(http.StatusOK, Data(r.Locale(), input))
+	}
+
+	reader, err := site.LoadReader(r)
+	if err != nil {
+		return err
+	}
+	return r.Show(http.StatusOK, DataActs(r.Locale(), reader, input))
+}
+
+// loadData returns the retention periods and accesses. Members of single groups get only the accesses to those,
+// administrators all.
+func loadData(r *site.Request) (input DataInput, err error) {
+	if !r.Caller().Authenticated() {
+		return input, decider.Refuse("account/signed-out")
+	}
+
+	input = DataInput{CanChange: r.Administers(), Initiatives: map[string]*apiv1.InitiativeView{}}
+	retention := &apiv1.GetRetentionRequest{Workspace: r.Workspace(), AtLeastSequence: r.MinSequence()}
+	accesses := &peoplev1.LookedRequest{Workspace: r.Workspace()}
+	if groups := ownGroups(r); !input.CanChange && len(groups) > 0 {
+		retention.Initiative = groups[len(groups)-1] // any of them authorizes the query
+		accesses.Initiatives = groups
+	}
+
+	if input.Retention, err = rpc.GetRetention.Call(r.Context(), r.API, retention); err != nil {
+		return input, err
+	}
+	if input.Workspace, err = site.LoadDepartment(r); err != nil {
+		return input, err
+	}
+	// Titles only, because loading the initiatives would log further accesses.
+	for _, initiative := range input.Workspace.Initiatives {
+		input.Initiatives[initiative.Id] = &apiv1.InitiativeView{Initiative: initiative}
+	}
+
+	if !input.CanChange && len(accesses.Initiatives) == 0 {
+		return input, nil
+	}
+	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListAdminAccesses, accesses)
+	for _, entry := range list.GetLooked() {
+		input.Accesses = append(input.Accesses, AdministratorAccess{Name: entry.Name, Opened: entry.Opened})
+	}
+
+	return input, err
+}
+
+// loadSuggestedRetention accepts the suggested periods, with one command for each kind of data.
+func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.Acts, error) {
+	commandsFor := func(form forms.Submitted) (commands []proto.Message) {
+		suggested := workspace.Suggested()
+		for _, kind := range workspace.Retained() {
+			if form.Act == DoRetainSuggested && slices.Contains(strings.Fields(form.Subject), DataCode(kind)) {
+				commands = append(commands, &commandv1.StateRetention{
+					Workspace: r.Workspace(), Data: kind, Months: suggested.For(kind), Basis: rpc.ClearText(suggested.Basis),
+				})
+			}
+		}
+		return commands
+	}
+
+	input, err := loadData(r)
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page { return DataActs(r.Locale(), reader, input) },
+		Before: func(form forms.Submitted, send site.SendCommand) error {
+			commands := commandsFor(form)
+			for _, command := range commands[:len(commands)-1] {
+				if err := send(command); err != nil {
+					return err
+				}
+			}
+			return nil
+		},
+		Command: func(form forms.Submitted) proto.Message {
+			if commands := commandsFor(form); len(commands) > 0 {
+				return commands[len(commands)-1]
+			}
+			return nil
+		},
+	}, err
+}
+
+// loadRetentionActs sets the retention period of one kind of data, or the threshold for small counts.
+func loadRetentionActs(r *site.Request, _ forms.Reader) (site.Acts, error) {
+	if !r.Administers() {
+		return site.Acts{}, site.NotPermitted(&commandv1.StateRetention{})
+	}
+	if r.PathValue("data") == DoSmallCells {
+		return loadSmallCellsActs(r)
+	}
+
+	kinds := workspace.Retained()
+	i := slices.IndexFunc(kinds, func(kind eventv1.PersonalData) bool { return DataCode(kind) == r.PathValue("data") })
+	parsed, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
+	if i < 0 || err != nil {
+		return site.Acts{}, decider.Refuse("gateway/not-found")
+	}
+	kind, months := kinds[i], uint32(parsed)
+
+	view, err := rpc.GetRetention.Call(r.Context(), r.API, &apiv1.GetRetentionRequest{
+		Workspace: r.Workspace(), Data: kind, Months: months, AtLeastSequence: r.MinSequence(),
+	})
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page { return RetentionActs(r.Locale(), reader, view, kind, months) },
+		Command: func(form forms.Submitted) proto.Message {
+			if form.Act != DoRetain {
+				return nil
+			}
+			return &commandv1.StateRetention{
+				Workspace: r.Workspace(), Data: kind, Months: months, Basis: rpc.ClearText(form.Text),
+			}
+		},
+	}, err
+}

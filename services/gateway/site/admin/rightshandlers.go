@@ -1,0 +1,122 @@
+package admin
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/forms"
+)
+
+// invitationDays is how long the link of an invitation from this page is valid.
+const invitationDays = 7
+
+func showRights(r *site.Request) error { return showRightsWith(r, http.StatusOK, RightsInput{}) }
+
+// showRightsWith shows the rights, with the result of the last form in input.
+func showRightsWith(r *site.Request, status int, input RightsInput) error {
+	if err := requireAdministrator(r, apiv1connect.AccountServiceListRightsProcedure); err != nil {
+		return err
+	}
+
+	ctx, workspace := r.Context(), r.Workspace()
+	rights, err := rpc.ListRights.Call(ctx, r.API, &apiv1.ListRightsRequest{Workspace: workspace})
+	if err != nil {
+		return err
+	}
+	tokens, err := rpc.ListTokens.Call(ctx, r.API, &apiv1.ListTokensRequest{Workspace: workspace})
+	if err != nil {
+		return err
+	}
+	invitations, err := rpc.ListInvitations.Call(ctx, r.API, &apiv1.ListInvitationsRequest{Workspace: workspace})
+	if err != nil {
+		return err
+	}
+	if input.Workspace, err = site.LoadDepartment(r); err != nil {
+		return err
+	}
+
+	input.Rights, input.Tokens, input.Invitations = rights.Rights, tokens.Tokens, invitations.Invitations
+	input.Me, input.Now = r.Caller().Account, time.Now()
+	r.Writer.Header().Set("Cache-Control", "no-store")
+
+	return r.Show(status, NewRights(r.Locale(), input))
+}
+
+// changeRights withdraws or renews a right, or invites a person. The link of an invitation appears only in this
+// response.
+func changeRights(r *site.Request) error {
+	form, err := readSubmitted(r)
+	if err != nil {
+		return err
+	}
+	if err := requireAdministrator(r, apiv1connect.AccountServiceWithdrawRightProcedure); err != nil {
+		return err
+	}
+
+	result, err := applyRightsForm(r, form)
+	if err != nil {
+		return r.Explain(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
+			refused := RightsInput{Problem: problem, Last: form}
+			if reason, ok := strings.CutPrefix(decider.CodeOf(err), "account/passkey-"); ok {
+				refused.Passkey = reason
+			}
+			return showRightsWith(r, status, refused)
+		})
+	}
+
+	if form.Act == DoWithdrawRight && form.Subject == r.Caller().Account {
+		return r.Redirect("/") // the reader no longer administers the department
+	}
+	return showRightsWith(r, http.StatusOK, result)
+}
+
+// applyRightsForm does what a form says, and returns the page's report of it.
+func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput, err error) {
+	ctx, workspace := r.Context(), r.Workspace()
+	lastDay, dated := form.LastDay()
+	if (form.Act == DoRenewRight || form.Act == DoInviteRight) && !dated {
+		return result, decider.Refuse("account/last-day")
+	}
+
+	switch form.Act {
+	case DoWithdrawRight:
+		account, initiative, _ := strings.Cut(form.Subject, " ")
+		result.Done = r.Say("page/right-withdrawn", "who", form.Text)
+		if initiative != "" {
+			result.Done = r.Say("page/right-withdrawn-group", "who", form.Text)
+		}
+		_, err = rpc.WithdrawRight.Call(ctx, r.API, &apiv1.WithdrawRightRequest{
+			Workspace: workspace, Initiative: initiative, Account: account,
+		})
+	case DoRenewRight:
+		result.Done = r.Say("page/right-renewed", "who", form.Text, "when", r.Locale().Date(lastDay))
+		_, err = rpc.RenewRight.Call(ctx, r.API, &apiv1.RenewRightRequest{
+			Workspace: workspace, Account: form.Subject, EndsAt: lastDay,
+		})
+	case DoInviteRight:
+		grant := apiv1.Grant_GRANT_READ
+		if form.Subject == "administer" {
+			grant = apiv1.Grant_GRANT_ADMINISTER
+		}
+		invitation, err := rpc.Invite.Call(ctx, r.API, &apiv1.InviteRequest{
+			Workspace: workspace, Grant: grant, Hours: invitationDays * 24, Uses: 1, RightEndsAt: lastDay,
+		})
+		return RightsInput{Done: r.Say("page/right-link"), Link: invitation.GetLink()}, err
+	case DoRevoke:
+		result.Done = r.Say("page/right-revoked")
+		_, err = rpc.RevokeInvitation.Call(ctx, r.API, &apiv1.RevokeInvitationRequest{Workspace: workspace, Id: form.Subject})
+	case DoWithdrawToken:
+		result.Done = r.Say("page/right-withdrawn-program", "who", form.Text)
+		_, err = rpc.WithdrawToken.Call(ctx, r.API, &apiv1.WithdrawTokenRequest{Workspace: workspace, Token: form.Subject})
+	default:
+		err = decider.Refuse("gateway/not-found")
+	}
+
+	return result, err
+}

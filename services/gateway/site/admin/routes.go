@@ -1,0 +1,57 @@
+// Package admin serves the pages about a department's data: who reads it, how long it is kept, the state of its record,
+// and the rights of people and programs. It also builds the operator's page about the server.
+package admin
+
+import (
+	"embed"
+	"strings"
+
+	"tavolo/pkg/decider"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/forms"
+)
+
+// Routes are the addresses of this package.
+var Routes = []site.Route{
+	{Path: "/w/{workspace}/readers", Get: showReaders},
+	{Path: "/w/{workspace}/data", Get: showData, Post: site.LoadActs(loadSuggestedRetention).Take},
+	site.ActsRoute("/w/{workspace}/data/{data}/{months}", loadRetentionActs),
+	{Path: "/w/{workspace}/record", Get: showRecord},
+	{Path: "/w/{workspace}/rights", Get: showRights, Post: changeRights},
+	{Path: "/w/{workspace}/tokens", Get: showTokens, Post: changeTokens},
+	{Path: "/status", Get: showStatus},
+	{Path: "/v1/status", Kind: site.File, Get: listStatusTodo},
+}
+
+//go:embed *.html
+var templates embed.FS
+
+// requireAdministrator refuses a reader who does not administer the department, as the procedure would.
+func requireAdministrator(r *site.Request, procedure string) error {
+	switch {
+	case !r.Caller().Authenticated():
+		return decider.Refuse("account/signed-out")
+	case !r.Administers():
+		return access.NotPermitted(procedure)
+	}
+	return nil
+}
+
+// readSubmitted reads a form that changes a right or a token.
+func readSubmitted(r *site.Request) (forms.Submitted, error) {
+	form, err := r.ReadForm(site.TextForm)
+	return forms.Submitted{
+		Act: form.Get("do"), Subject: form.Get("who"), Time: form.Get("when"), Text: strings.TrimSpace(form.Get("text")),
+	}, err
+}
+
+// ownGroups returns the initiatives of the department in which the caller is a member.
+func ownGroups(r *site.Request) (initiatives []string) {
+	for _, membership := range r.Caller().Memberships {
+		if membership.Workspace == r.Workspace() && membership.Initiative != "" {
+			initiatives = append(initiatives, membership.Initiative)
+		}
+	}
+	return initiatives
+}

@@ -1,0 +1,86 @@
+package admin
+
+import (
+	"cmp"
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/disclosure"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The threshold for small counts on the page of a department's data, and the page on which administrators set it.
+
+// DoSmallCells sets the threshold for small counts.
+var DoSmallCells = forms.DeclareAct("small-cells", forms.ActTexts{Title: "page/small-do", Button: "page/data-do-yes"})
+
+func smallCellThreshold(w *apiv1.WorkspaceView) uint32 {
+	return cmp.Or(w.GetSmallCells(), disclosure.People)
+}
+
+func (in DataInput) smallCells(l doc.Locale) doc.Block {
+	current := smallCellThreshold(in.Workspace)
+	blocks := []doc.Block{l.Paragraph("page/small-what", "n", doc.Itoa(current))}
+	if in.CanChange {
+		line := doc.Plain(l.Say("page/small-change") + " ")
+		for threshold := uint32(disclosure.ThresholdLeast); threshold <= disclosure.ThresholdMost; threshold++ {
+			if threshold != current {
+				address := "/w/" + in.Workspace.GetId() + "/data/" + DoSmallCells + "/" + doc.Itoa(threshold)
+				line = append(
+					line, doc.Piece{Text: l.Say("page/small-people", "n", doc.Itoa(threshold)), Href: address}, doc.Piece{Text: " · "},
+				)
+			}
+		}
+		blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
+	}
+
+	return l.Section(DoSmallCells, "page/small", blocks...)
+}
+
+// SmallCellsActs builds the page that sets the threshold and says to which groups it will apply.
+func SmallCellsActs(l doc.Locale, in forms.Reader, of *apiv1.WorkspaceView, threshold uint32) forms.Page {
+	current := smallCellThreshold(of)
+	page := forms.Page{Kind: l.Say("page/data"), Title: l.Say("page/small"), Problem: in.Problem,
+		Links: doc.Line{l.Link("page/data-all", "/w/"+in.Workspace+"/data")},
+		Notes: []string{l.Say("page/small-what", "n", doc.Itoa(current))}}
+
+	if threshold == current {
+		return page
+	}
+
+	f := in.Form(l, DoSmallCells, doc.Itoa(threshold), "", "", "n", doc.Itoa(threshold))
+	f.Explanation = l.Say("page/small-higher")
+	if threshold < current {
+		f.Explanation = l.Say("page/small-lower")
+	}
+
+	page.Forms = []forms.Form{f}
+	return page
+}
+
+// loadSmallCellsActs sets the threshold for small counts, which stands in the path in place of the months.
+func loadSmallCellsActs(r *site.Request) (site.Acts, error) {
+	threshold, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
+	if err != nil || disclosure.CheckThreshold(int(threshold)) != nil {
+		return site.Acts{}, decider.Refuse("gateway/not-found")
+	}
+
+	department, err := site.LoadDepartment(r)
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page {
+			return SmallCellsActs(r.Locale(), reader, department, uint32(threshold))
+		},
+		Command: func(form forms.Submitted) proto.Message {
+			if form.Act != DoSmallCells {
+				return nil
+			}
+			return &commandv1.SetSmallCells{Workspace: r.Workspace(), Threshold: uint32(threshold)}
+		},
+	}, err
+}

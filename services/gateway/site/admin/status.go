@@ -1,0 +1,99 @@
+package admin
+
+import (
+	"maps"
+	"net/http"
+	"strings"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/upkeep"
+	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+// The page for the operator: first what needs attention, with instructions.
+
+// Status builds the page.
+func Status(l doc.Locale, s upkeep.State) doc.Document {
+	document := doc.Document{
+		Kind: "Tavolo", Title: l.Plain("page/status"), Blocks: []doc.Block{l.Note("page/status-what")},
+	}
+	var todo []doc.Block
+	var rest []doc.Fact
+
+	for _, m := range s.Matters() {
+		of, says := l.Say(topicTitles[m.Of]), statusText(l, m)
+		if m.Todo {
+			todo = append(
+				todo,
+				doc.NewSection("status-"+m.Of, doc.Plain(of), doc.Block{
+					Para: &doc.Para{Line: emphasizeCommands(says), Class: "notice"},
+				}),
+			)
+		} else {
+			rest = append(rest, doc.Fact{Name: of, Values: []doc.Line{emphasizeCommands(says)}})
+		}
+	}
+
+	if len(todo) > 0 {
+		document.Blocks = append(document.Blocks,
+			doc.NewSection("todo", l.Plain("page/status-todo", "n", doc.Itoa(len(todo))), todo...),
+			l.Section("rest", "page/status-rest", doc.Facts(rest...)))
+	} else {
+		document.Blocks = append(document.Blocks, l.Section("rest", "page/status-fine", doc.Facts(rest...)))
+	}
+
+	doc.SetLevels(document.Blocks, 2)
+	return document
+}
+
+// StatusTodo returns only what needs attention, in one sentence each.
+func StatusTodo(l doc.Locale, s upkeep.State) []string {
+	all := []string{}
+	for _, m := range s.Todo() {
+		all = append(all, doc.PlainText(emphasizeCommands(statusText(l, m))))
+	}
+	return all
+}
+
+// emphasizeCommands emphasizes commands to type, which the sentences mark with backquotes for terminals.
+func emphasizeCommands(says string) (line doc.Line) {
+	for i, part := range strings.Split(says, "`") {
+		line = append(line, doc.Piece{Text: part, Strong: i%2 == 1})
+	}
+	return line
+}
+
+func statusText(l doc.Locale, m upkeep.Matter) string {
+	args := maps.Clone(m.Says.Args)
+	if day := args["day"]; day != "" {
+		args["day"] = l.FormatDay(day)
+	}
+	return catalogue.Pages.Sentence(m.Says.Code, string(l), args)
+}
+
+var topicTitles = map[string]string{
+	"disk": "page/status-disk", "clock": "page/status-clock", "views": "page/status-views",
+	"backup": "page/status-backup", "drill": "page/status-drill", "mail": "page/status-mail",
+	"push": "page/status-push", "certificate": "page/status-certificate", "witness": "page/status-witness",
+	"copies": "page/status-copies", "pages": "page/status-pages", "standby": "page/status-standby",
+}
+
+func showStatus(r *site.Request) error {
+	state, err := r.ServerState(r.Request)
+	if err != nil {
+		return err
+	}
+	return r.Show(http.StatusOK, Status(r.Locale(), state))
+}
+
+// listStatusTodo serves what needs attention as data, which the client shows on the start page of administrators.
+func listStatusTodo(r *site.Request) error {
+	state, err := r.ServerState(r.Request)
+	if err != nil {
+		return err
+	}
+	reply.WriteJSON(r.Writer, http.StatusOK, map[string][]string{"todo": StatusTodo(r.Locale(), state)})
+	return nil
+}

@@ -1,0 +1,161 @@
+package coding
+
+import (
+	"slices"
+
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// CountParticipation counts what users did in a decision, without naming them. It covers every fact that the role
+// rules use. users is the definition of users.
+func CountParticipation(
+	decision *apiv1.DecisionView, members []*apiv1.ParticipantView, spoke map[string]bool, users string,
+) (counts Participation) {
+	constituencies := []string{"user"}
+	if users == evidence.Broad {
+		constituencies = append(constituencies, "family", "psw")
+	}
+	isOther := func(constituency string) bool { return !slices.Contains(constituencies, constituency) }
+	isUser := func(constituency string, speaksFor []string, employed bool) bool {
+		if len(speaksFor) == 0 {
+			speaksFor = []string{constituency}
+		}
+		return !slices.ContainsFunc(speaksFor, isOther) && (users != evidence.Strict || !employed)
+	}
+
+	voted := actualVoters(decision)
+	hasTotals := decision.Tally.GetFor()+decision.Tally.GetAgainst()+decision.Tally.GetAbstain() > 0
+	counts.VotedUnknown = len(voted) == 0 && hasTotals
+	counts.ConsensusClaimed = decision.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED && len(voted) == 0 &&
+		!hasTotals
+
+	for constituency, people := range decision.Unnamed {
+		counts.AllWeight += uint64(people)
+		if !isOther(constituency) {
+			counts.WithVote += int(people)
+			counts.Weight += uint64(people)
+		}
+	}
+
+	hasVote, isElector := map[string]bool{}, map[string]bool{}
+	for _, voter := range export.Voters(decision) {
+		hasVote[voter.Participant] = true
+		counts.AllWeight += max(voter.Weight, 1)
+	}
+
+	for _, elector := range export.Electors(decision) {
+		id, proxy := elector.Participant, elector.Proxy
+		isElector[id] = true
+		countIf(&counts.Undeclared, elector.Constituency == "" && len(elector.SpeaksFor) == 0)
+		if !isUser(elector.Constituency, elector.SpeaksFor, elector.EmployedByDepartment) {
+			continue
+		}
+
+		if hasVote[id] {
+			counts.WithVote++
+			counts.Weight += max(elector.Weight, 1)
+			countIf(&counts.Voted, voted[id])
+			countIf(&counts.ByProxy, proxy != nil)
+			countIf(&counts.ProxyOutside, proxy != nil && !proxy.Instructed && isOther(proxy.Constituency))
+		}
+		if elector.Standing == eventv1.Standing_STANDING_CONSULTED {
+			counts.Asked++
+			isOwnAdvice := func(advice *eventv1.AdviceGiven) bool { return advice.Participant == id }
+			countIf(&counts.Advised, slices.ContainsFunc(decision.Advice, isOwnAdvice))
+		}
+		countIf(&counts.Recused, elector.Recused)
+		countIf(&counts.Informed, elector.Standing == eventv1.Standing_STANDING_INFORMED)
+		countIf(&counts.Present, elector.Present)
+		countIf(&counts.Spoke, spoke[id])
+		countIf(&counts.SpokeWithoutVote, spoke[id] && !hasVote[id])
+	}
+
+	for _, member := range members { // people without any standing in the decision can have spoken, too
+		id := member.Participant
+		if spoke[id] && !isElector[id] && isUser(member.Constituency, member.SpeaksFor, member.EmployedByDepartment) {
+			counts.Spoke++
+			counts.SpokeWithoutVote++
+		}
+	}
+
+	return counts
+}
+
+func countIf(counter *int, condition bool) {
+	if condition {
+		*counter++
+	}
+}
+
+// actualVoters returns everyone who voted, openly or in secret, or objected.
+func actualVoters(decision *apiv1.DecisionView) map[string]bool {
+	voters := map[string]bool{}
+	for _, ballot := range decision.Ballots {
+		voters[ballot.Participant] = true
+	}
+	for _, id := range decision.Box.GetTookPart() {
+		voters[id] = true
+	}
+	for _, act := range decision.Acts {
+		if objector := act.Act.GetObjector(); objector != "" {
+			voters[objector] = true
+		}
+	}
+	return voters
+}
+
+// Participation counts what the judged group did in a decision.
+type Participation struct {
+	// WithVote counts those with a vote that counts, Voted those who used it.
+	WithVote, Voted int
+	// VotedUnknown reports that the record does not show who voted.
+	VotedUnknown bool
+	// Asked counts those asked for advice, Advised those who gave it, Informed those to be informed, Present those
+	// in the session, and Spoke those who spoke on the item before the vote closed, SpokeWithoutVote of them those
+	// without a vote.
+	Asked, Advised, Informed, Present, Spoke, SpokeWithoutVote int
+	// Recused counts those who took no part because of a conflict of interest.
+	Recused int
+	// Weight is the weight of their votes, AllWeight that of all votes.
+	Weight, AllWeight uint64
+	// ByProxy counts votes given to a proxy, ProxyOutside those given without instructions to another constituency.
+	ByProxy, ProxyOutside int
+	// Undeclared counts all people in the decision who did not state their constituency.
+	Undeclared int
+	// ConsensusClaimed reports that the minutes claim a consensus, but record neither assent nor objections.
+	ConsensusClaimed bool
+}
+
+func (p Participation) facts(l doc.Locale, who string) []doc.Block {
+	voted := doc.Itoa(p.Voted)
+	if p.VotedUnknown {
+		voted = l.Say("page/coding-voted-unknown")
+	}
+
+	all := []doc.Fact{
+		l.Fact("page/coding-with-vote", doc.Itoa(p.WithVote)),
+		l.Fact("page/coding-weight", l.Say("page/coding-weight-of", "n", doc.Itoa(p.Weight), "all", doc.Itoa(p.AllWeight))),
+		l.Fact("page/coding-voted", voted),
+		l.Fact("page/coding-proxy", doc.Itoa(p.ByProxy)),
+		l.Fact("page/coding-proxy-outside", doc.Itoa(p.ProxyOutside)),
+		l.Fact("page/coding-recused", doc.Itoa(p.Recused)),
+		l.Fact("page/coding-present", doc.Itoa(p.Present)),
+		l.Fact("page/coding-asked", doc.Itoa(p.Asked)),
+		l.Fact("page/coding-advised", doc.Itoa(p.Advised)),
+		l.Fact("page/coding-informed", doc.Itoa(p.Informed)),
+		l.Fact("page/coding-spoke", doc.Itoa(p.Spoke)),
+		l.Fact("page/coding-spoke-without-vote", doc.Itoa(p.SpokeWithoutVote)),
+		l.Fact("page/coding-undeclared", doc.Itoa(p.Undeclared)),
+	}
+
+	blocks := []doc.Block{doc.Note(l.Users(who) + "."), doc.Facts(all...)}
+	if p.ConsensusClaimed {
+		blocks = append(blocks, l.Note("page/coding-consensus-claimed"))
+	}
+
+	return blocks
+}

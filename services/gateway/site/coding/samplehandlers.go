@@ -1,0 +1,374 @@
+package coding
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/decisions"
+	"tavolo/services/gateway/site/doc"
+)
+
+// The address defines a sample: ?n=20&seed=…&who=…&knownAt=… has its size, its seed, whose role is judged, and the
+// instant at which the record is read; from and to have its period. Two evaluators who open the same address judge the
+// same decisions, and Tavolo's judgements never change. Without these parameters the page draws a sample.
+
+const (
+	// sampleFormBytes limits a form with a reason.
+	sampleFormBytes = 64 << 10
+	// seedBytes gives seeds of eight characters: unpredictable before the draw, and short enough to read out.
+	seedBytes = 6
+	// maxSeedLength limits the seed in an address.
+	maxSeedLength = 40
+	// sampleDelay is how far in the past a sample reads the record, because a query about the last two seconds would
+	// have to wait for the views.
+	sampleDelay = 3 * time.Second
+)
+
+// parseSample parses the sample of an address, and its size. The sample is nil if the address names none.
+func parseSample(r *site.Request) (*Sample, int, error) {
+	query := r.URL.Query()
+	if !query.Has("seed") {
+		return nil, 0, nil
+	}
+
+	size, sizeErr := strconv.Atoi(query.Get("n"))
+	knownAt, timeErr := time.Parse(time.RFC3339, query.Get("knownAt"))
+	sample := &Sample{
+		Workspace: r.Workspace(), Users: query.Get("who"), Seed: query.Get("seed"), From: query.Get("from"),
+		To: query.Get("to"), KnownAt: timestamppb.New(knownAt),
+	}
+	isBadDay := func(day string) bool {
+		_, err := time.Parse(time.DateOnly, day)
+		return day != "" && err != nil
+	}
+
+	var badParameter string
+	switch {
+	case sizeErr != nil || size < 1 || size > MaxSampleSize:
+		badParameter = "n"
+	case timeErr != nil:
+		badParameter = "knownAt"
+	case sample.Users != evidence.Strict && sample.Users != evidence.Broad:
+		badParameter = "who"
+	case isBadDay(sample.From):
+		badParameter = "from"
+	case isBadDay(sample.To):
+		badParameter = "to"
+	case len(sample.Seed) > maxSeedLength:
+		badParameter = "seed"
+	}
+	if badParameter != "" {
+		return nil, 0, decider.Refuse("gateway/bad-parameter", "parameter", badParameter)
+	}
+
+	sample.Query = sample.encode(size)
+	return sample, size, nil
+}
+
+// encode returns the canonical query string of a sample.
+func (s *Sample) encode(size int) string {
+	query := url.Values{
+		"n": {strconv.Itoa(size)}, "seed": {s.Seed}, "who": {s.Users}, "knownAt": {files.FormatTime(s.KnownAt)},
+	}
+	for name, day := range map[string]string{"from": s.From, "to": s.To} {
+		if day != "" {
+			query.Set(name, day)
+		}
+	}
+	return query.Encode()
+}
+
+// draw adds the decisions of a sample and Tavolo's judgements.
+func (s *Sample) draw(r *site.Request, size int) error {
+	request := &apiv1.ListRolesRequest{Workspace: s.Workspace, Who: s.Users, AsOf: s.KnownAt, KnownAt: s.KnownAt}
+	if day, err := time.Parse(time.DateOnly, s.From); err == nil {
+		request.From = timestamppb.New(day)
+	}
+	if day, err := time.Parse(time.DateOnly, s.To); err == nil {
+		request.To = timestamppb.New(day.AddDate(0, 0, 1))
+	}
+	list, err := rpc.ListRoles.Call(r.Context(), r.API, request)
+	if err != nil {
+		return err
+	}
+
+	var ids []string
+	byID := map[string]SampledDecision{}
+	for _, decision := range list.Decisions {
+		if i := slices.IndexFunc(decision.Roles, func(role *apiv1.Judgement) bool { return role.Who == s.Users }); i >= 0 {
+			id := decision.Initiative + ":" + decision.Session + ":" + decision.Id
+			ids = append(ids, id)
+			byID[id] = SampledDecision{ID: id, Question: decision.Question, Tavolo: decision.Roles[i]}
+		}
+	}
+
+	s.Population = len(ids)
+	for _, id := range evidence.Draw(ids, s.Seed, size) {
+		s.Decisions = append(s.Decisions, byID[id])
+	}
+
+	return nil
+}
+
+// addJudgements adds the evaluators' judgements to each decision, and removes Tavolo's unless the reader has finished
+// the sample.
+func (s *Sample) addJudgements(stored *peoplev1.CodingResponse) {
+	s.Finished = stored.GetOwn().GetFinishedAt() != nil
+	evaluators := append([]*peoplev1.Coding{stored.GetOwn()}, stored.GetOthers()...)
+
+	for i := range s.Decisions {
+		decision := &s.Decisions[i]
+		isAboutDecision := func(coded *peoplev1.Coded) bool { return coded.Decision == decision.ID }
+		for _, evaluator := range evaluators {
+			var judgement ManualJudgement
+			if j := slices.IndexFunc(evaluator.GetCoded(), isAboutDecision); j >= 0 {
+				judgement = ManualJudgement{Role: evaluator.Coded[j].Role, Reason: evaluator.Coded[j].Reason}
+			}
+			decision.Judgements = append(decision.Judgements, judgement)
+		}
+
+		if !s.Finished {
+			decision.Tavolo = nil
+		}
+	}
+}
+
+// index returns the index of a decision in the sample, or -1.
+func (s *Sample) index(id string) int {
+	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.ID == id })
+}
+
+// firstUnjudged returns the index of the first decision that the reader has not judged, or -1.
+func (s *Sample) firstUnjudged() int {
+	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.Judgements[0].Role == "" })
+}
+
+// loadSample returns the sample of a request, or nil if the address names none, and the name of the department.
+func loadSample(r *site.Request) (sample *Sample, departmentName string, err error) {
+	if err := site.RequireEvaluator(r); err != nil {
+		return nil, "", err
+	}
+	sample, size, err := parseSample(r)
+	if err != nil {
+		return nil, "", err
+	}
+
+	department, err := site.LoadDepartment(r)
+	departmentName = department.Id
+	if department.Name != "" {
+		departmentName = export.DepartmentName(department)
+	}
+	if err != nil || sample == nil {
+		return nil, departmentName, err
+	}
+
+	if err := sample.draw(r, size); err != nil {
+		return nil, "", err
+	}
+	stored, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, &peoplev1.CodingRequest{
+		Account: r.Caller().Account, Workspace: sample.Workspace, Sample: sample.Query,
+	})
+	sample.addJudgements(stored)
+
+	return sample, departmentName, err
+}
+
+// sampleStep is the state in which the page of a sample is shown.
+type sampleStep struct {
+	// sample is nil before the draw.
+	sample         *Sample
+	departmentName string
+	// decision is the id of the decision to show, or "" for the first one without a judgement.
+	decision string
+	// problem and input are those of a refused form.
+	problem string
+	input   ManualJudgement
+}
+
+func showSample(r *site.Request) error {
+	sample, departmentName, err := loadSample(r)
+	if err != nil {
+		return err
+	}
+	return sampleStep{sample: sample, departmentName: departmentName, decision: r.URL.Query().Get("decision")}.show(r)
+}
+
+// show shows the form that draws a sample, a decision to judge, or the agreement of a finished sample.
+func (s sampleStep) show(r *site.Request) error {
+	status := http.StatusOK
+	if s.problem != "" {
+		status = http.StatusUnprocessableEntity
+	}
+
+	if s.sample == nil || len(s.sample.Decisions) == 0 {
+		if s.sample != nil {
+			s.problem = cmp.Or(s.problem, r.Say("page/coding-nothing"))
+		}
+		earlier, err := loadOwnSamples(r)
+		if err != nil {
+			return err
+		}
+		return r.Show(status, startPage(r.Locale(), r.Workspace(), s.departmentName, s.problem, earlier))
+	}
+	if s.sample.Finished {
+		return r.Show(status, resultPage(r.Locale(), *s.sample, s.departmentName))
+	}
+
+	index := s.sample.index(s.decision)
+	if index < 0 {
+		index = max(0, s.sample.firstUnjudged())
+	}
+	decision := s.sample.Decisions[index]
+
+	input, participation, err := loadDecisionToJudge(r, s.sample, decision.ID)
+	if err != nil {
+		return err
+	}
+	r.API.LogRead(r.Context(), &apiv1.GetDecisionRequest{Workspace: r.Workspace(), Decision: decision.ID})
+
+	judgement := cmp.Or(s.input, decision.Judgements[0])
+	return r.Show(status, decisionPage(r.Locale(), *s.sample, index, input, participation, judgement, s.problem))
+}
+
+// loadOwnSamples returns the samples that the reader has begun.
+func loadOwnSamples(r *site.Request) (samples []OwnSample, err error) {
+	request := &peoplev1.CodingsRequest{Account: r.Caller().Account, Workspace: r.Workspace()}
+	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListCodings, request)
+
+	for _, stored := range list.GetCodings() {
+		query, _ := url.ParseQuery(stored.Sample) // a stored query is canonical
+		size, _ := strconv.Atoi(query.Get("n"))
+		samples = append(samples, OwnSample{
+			Query: stored.Sample, N: size, Done: int(stored.Done), BegunAt: stored.BegunAt, FinishedAt: stored.FinishedAt,
+		})
+	}
+
+	return samples, err
+}
+
+// loadDecisionToJudge returns a decision as evaluators read it, without its roles, and counts what the judged group
+// did in it.
+func loadDecisionToJudge(
+	r *site.Request, sample *Sample, id string,
+) (input decisions.Input, counts Participation, err error) {
+	request := &apiv1.GetDecisionRequest{Workspace: sample.Workspace, Decision: id, KnownAt: sample.KnownAt}
+	decision, err := rpc.GetDecision.Unredacted(r.Context(), r.API, request)
+	if err != nil {
+		return input, counts, err
+	}
+	group, err := rpc.GetInitiative.Unredacted(r.Context(), r.API, site.InitiativeRequest(sample.Workspace, id))
+	if err != nil {
+		return input, counts, err
+	}
+	contributions, err := site.LoadContributions(r, rpc.ListContributions.Unredacted, decision.Item, doc.SessionOf(id))
+	if err != nil {
+		return input, counts, err
+	}
+
+	spoke := map[string]bool{}
+	for _, contribution := range contributions {
+		if decision.ClosedAt == nil || contribution.At == nil || !contribution.At.AsTime().After(decision.ClosedAt.AsTime()) {
+			spoke[contribution.By] = true
+		}
+	}
+	counts = CountParticipation(decision, group.GetParticipants(), spoke, sample.Users)
+
+	evaluator := access.Reader{Audience: access.Audience{Evaluates: true}}
+	evaluator.RedactDecision(decision)
+	evaluator.RedactInitiative(group)
+
+	return decisions.Input{Workspace: sample.Workspace, Decision: decision, Initiative: group}, counts, nil
+}
+
+// takeSampleForm draws a sample, stores a judgement, or finishes the sample.
+func takeSampleForm(r *site.Request) error {
+	form, err := r.ReadForm(sampleFormBytes)
+	if err != nil {
+		return err
+	}
+	sample, departmentName, err := loadSample(r)
+	if err != nil {
+		return err
+	}
+
+	address := "/w/" + url.PathEscape(r.Workspace()) + "/coding?"
+	showProblem := func(problem, decision string, input ManualJudgement) error {
+		return sampleStep{sample, departmentName, decision, problem, input}.show(r)
+	}
+
+	if sample == nil {
+		size, err := strconv.Atoi(form.Get("n"))
+		if err != nil || size < 1 || size > MaxSampleSize || form.Get("do") != "begin" {
+			return showProblem(r.Say("page/coding-bad-number"), "", ManualJudgement{})
+		}
+		sample = &Sample{
+			Users: cmp.Or(form.Get("who"), evidence.Strict), Seed: access.NewSecret(seedBytes), From: form.Get("from"),
+			To: form.Get("to"), KnownAt: timestamppb.New(time.Now().Add(-sampleDelay).Truncate(time.Second)),
+		}
+		return r.Redirect(address + sample.encode(size))
+	}
+
+	decision := form.Get("decision")
+	judgement := ManualJudgement{Role: form.Get("role"), Reason: strings.ReplaceAll(form.Get("reason"), "\r\n", "\n")}
+	if form.Has("leave") {
+		judgement.Role = NotJudged
+	}
+
+	request := &peoplev1.CodingRequest{Account: r.Caller().Account, Workspace: r.Workspace(), Sample: sample.Query}
+	switch form.Get("do") {
+	case "judge":
+		if sample.index(decision) < 0 || judgement.Role == "" {
+			return showProblem(r.Say("page/coding-no-role"), decision, judgement)
+		}
+		request.Put = &peoplev1.Coded{Decision: decision, Role: judgement.Role, Reason: judgement.Reason}
+	case "finish":
+		if sample.firstUnjudged() >= 0 {
+			return showProblem(r.Say("page/coding-not-all"), "", ManualJudgement{})
+		}
+		request.Finish = true
+	default:
+		return showProblem(r.Say("page/stale"), "", ManualJudgement{})
+	}
+
+	if _, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, request); err != nil {
+		return showProblem(r.Announce(r.Refusal(err)), decision, judgement)
+	}
+	return r.Redirect(address + sample.Query)
+}
+
+// downloadSample serves a finished sample as a table with every evaluator's judgements and reasons.
+func downloadSample(r *site.Request) error {
+	sample, _, err := loadSample(r)
+	if err != nil {
+		return err
+	}
+	if sample == nil || !sample.Finished {
+		return decider.Refuse("coding/not-finished")
+	}
+
+	var file bytes.Buffer
+	if err := (export.CSV{}).Write(&file, sampleTable(*sample)); err != nil {
+		return fmt.Errorf("write coding.csv: %w", err)
+	}
+
+	return r.Download(sample.Workspace+"-coding", "csv", files.TypeCSV, file.Bytes())
+}

@@ -1,0 +1,157 @@
+package decisions
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// loadBallots queries everything that the page of a ballot shows.
+func loadBallots(r *site.Request) (input BallotInput, err error) {
+	id := r.PathValue("decision")
+	input = BallotInput{
+		Workspace: r.Workspace(), Me: r.Caller().ParticipantIn(r.InitiativeOf(id)), NewCommandID: site.NewFormID,
+	}
+	if input.Decision, input.Initiative, err = loadDecision(r); err != nil {
+		return input, err
+	}
+	if input.Me == "" { // without a seat there is no ballot
+		return input, nil
+	}
+
+	own, err := rpc.GetOwnBallots.Call(r.Context(), r.API, &apiv1.GetOwnBallotsRequest{
+		Workspace: r.Workspace(), Session: doc.SessionOf(id), Participant: input.Me, AtLeastSequence: r.MinSequence(),
+	})
+	if err != nil {
+		return input, err
+	}
+
+	input.Own = own.Ballots
+	input.RepeatID, err = findRepeatedVote(r, input.Decision, input.Own)
+	return input, err
+}
+
+func showBallot(r *site.Request) error {
+	input, err := loadBallots(r)
+	if err != nil {
+		return err
+	}
+	return r.Show(http.StatusOK, BallotPage(r.Locale(), input))
+}
+
+func showRecorded(r *site.Request) error {
+	input, err := loadBallots(r)
+	if err != nil {
+		return err
+	}
+	input.Now = timestamppb.Now()
+	return r.Show(http.StatusOK, Recorded(r.Locale(), input))
+}
+
+// parseBallot reads the choice or the selection of a form, and encodes it for forms.CommandID. ok is false if the
+// voter chose nothing.
+func parseBallot(decision *apiv1.DecisionView, form url.Values) (ballot *eventv1.BallotCast, encoded string, ok bool) {
+	ballot = &eventv1.BallotCast{Participant: form.Get("participant")}
+	if len(decision.Options) > 0 {
+		ballot.Selection, encoded = ParseSelection(decision, form)
+		return ballot, encoded, ballot.Selection != nil
+	}
+
+	ballot.Choice, ok = choices[form.Get("choice")]
+	return ballot, form.Get("choice"), ok
+}
+
+// castBallot casts the ballot of a form, and leads to the page that shows what is recorded.
+func castBallot(r *site.Request) error {
+	form, err := r.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+	r.PostForm = form // refuseBallot reads it
+
+	input, err := loadBallots(r)
+	if err != nil {
+		return err
+	}
+	showProblem := func(status int, problem string) error {
+		input.Problem = problem
+		return r.Show(status, BallotPage(r.Locale(), input))
+	}
+
+	decision := input.Decision
+	ballot, encoded, chosen := parseBallot(decision, form)
+	id, valid := forms.CommandID(form.Get("command"), ballot.Participant, encoded)
+	mayCast := slices.ContainsFunc(input.Own, func(own *apiv1.OwnBallot) bool {
+		return own.Decision == decision.Id && own.Participant == ballot.Participant
+	})
+	switch {
+	case !chosen:
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/choose"))
+	case !valid || !mayCast:
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+
+	var command proto.Message = &commandv1.CastBallots{
+		Workspace: input.Workspace, Decision: decision.Id, Ballots: []*eventv1.BallotCast{ballot},
+		ConsentRound: ConsentRound(form.Get("consent")),
+	}
+	if decision.Charter.GetBoxed() {
+		command = secretBallot(input, ballot.Participant, ballot)
+	}
+
+	receipt, err := r.API.Command(r.Context(), command, id)
+	if err != nil {
+		return r.Explain(err, http.StatusConflict, func(status int, problem string) error {
+			if decider.CodeOf(err) == "decision/not-open" { // the vote closed in the meantime
+				problem = r.Say("page/late")
+			}
+			if current, err := loadBallots(r); err == nil { // shows the state after the refusal
+				input = current
+			}
+			return showProblem(status, problem)
+		})
+	}
+
+	return r.RedirectAfter(receipt, r.URL.Path+"/recorded")
+}
+
+func secretBallot(input BallotInput, voter string, ballot *eventv1.BallotCast) *commandv1.CastSecretBallot {
+	return &commandv1.CastSecretBallot{
+		Workspace: input.Workspace, Decision: input.Decision.Id, Participant: voter, Choice: ballot.Choice,
+		Selection: ballot.Selection,
+	}
+}
+
+// refuseBallot answers a form that could not be processed. If a service is unavailable or starting, the page returns
+// the voter's choice with the same command id, so that it can be sent again.
+func refuseBallot(r *site.Request, err error) {
+	if refusal := r.Refusal(err); reply.IsTemporary(refusal.Code) {
+		form := r.PostForm
+		if form == nil {
+			form, _ = r.ReadForm(site.SmallForm) // an unreadable form is not from this page
+		}
+
+		page, ok := UnsentBallot(r.Locale(), r.Workspace(), r.PathValue("decision"), SentBallot{
+			Command: form.Get("command"), Participant: form.Get("participant"), Choice: form.Get("choice"),
+			Consent: form.Get("consent"),
+		})
+		if ok && r.OfferRetry(refusal, page) == nil {
+			return
+		}
+	}
+
+	r.RefuseAsPage(err)
+}

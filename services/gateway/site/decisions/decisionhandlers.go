@@ -1,0 +1,181 @@
+package decisions
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// showDecision shows a decision with the names that the reader may see. If the reader may not read it but the
+// initiative is public, it shows the decision without persons.
+func showDecision(r *site.Request) error {
+	input, err := loadForMember(r)
+	if err != nil || r.URL.Query().Has("public") {
+		publicInput, publicErr := loadForPublic(r)
+		if publicErr != nil {
+			return cmp.Or(err, publicErr)
+		}
+		input = publicInput
+	}
+
+	return r.Show(http.StatusOK, Decision(r.Locale(), input))
+}
+
+// loadForMember returns what the caller may read of the decision.
+func loadForMember(r *site.Request) (input Input, err error) {
+	ctx, workspace, id := r.Context(), r.Workspace(), r.PathValue("decision")
+	input = Input{
+		Workspace: workspace, Me: r.Caller().ParticipantIn(r.InitiativeOf(id)),
+		CanAct: r.Caller().GrantIn(r.InitiativeOf(id)) >= apiv1.Grant_GRANT_TAKE_PART,
+	}
+
+	input.Decision, err = rpc.GetDecision.Call(ctx, r.API, &apiv1.GetDecisionRequest{Workspace: workspace, Decision: id})
+	if err != nil {
+		return input, err
+	}
+	if input.Initiative, err = site.LoadInitiative(r, id); err != nil {
+		return input, err
+	}
+	roles, err := rpc.ListRoles.Call(ctx, r.API, &apiv1.ListRolesRequest{Workspace: workspace, Decision: id})
+	if err != nil {
+		return input, err
+	}
+	input.Roles = firstRoles(roles)
+
+	if input.Me == "" || input.Decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
+		return input, nil
+	}
+	own, err := rpc.GetOwnBallots.Call(ctx, r.API, &apiv1.GetOwnBallotsRequest{
+		Workspace: workspace, Session: doc.SessionOf(id), Participant: input.Me,
+	})
+	if err != nil {
+		return input, err
+	}
+
+	input.RepeatID, err = findRepeatedVote(r, input.Decision, own.Ballots)
+	return input, err
+}
+
+// loadForPublic returns what anyone may read. An unknown initiative and one that is not public get the same refusal.
+func loadForPublic(r *site.Request) (input Input, err error) {
+	ctx, workspace, id := r.Context(), r.Workspace(), r.PathValue("decision")
+	input = Input{Workspace: workspace, Public: true}
+
+	if input.Initiative, err = rpc.GetInitiative.Unredacted(
+		ctx, r.API, site.InitiativeRequest(workspace, id),
+	); err != nil {
+		return input, err
+	}
+	if !input.Initiative.Public {
+		return input, decider.Refuse("gateway/not-found")
+	}
+
+	request := &apiv1.GetDecisionRequest{Workspace: workspace, Decision: id}
+	if input.Decision, err = rpc.GetDecision.Unredacted(ctx, r.API, request); err != nil {
+		return input, err
+	}
+	roles, err := rpc.ListRoles.Unredacted(ctx, r.API, &apiv1.ListRolesRequest{Workspace: workspace, Decision: id})
+	input.Roles = firstRoles(roles)
+
+	return input, err
+}
+
+func firstRoles(list *apiv1.ListRolesResponse) []*apiv1.Judgement {
+	if len(list.GetDecisions()) == 0 {
+		return nil
+	}
+	return list.Decisions[0].Roles
+}
+
+// findRepeatedVote returns the open vote that repeats a cancelled one, if the reader has a ballot in it, or "".
+func findRepeatedVote(r *site.Request, cancelled *apiv1.DecisionView, ballots []*apiv1.OwnBallot) (string, error) {
+	if cancelled.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
+		return "", nil
+	}
+
+	request := &apiv1.GetSessionRequest{Workspace: r.Workspace(), Session: doc.SessionOf(cancelled.Id)}
+	session, err := rpc.GetSession.Call(r.Context(), r.API, request)
+	if err != nil {
+		return "", err
+	}
+
+	for _, item := range session.Items {
+		for _, vote := range item.Decisions {
+			canVote := func(ballot *apiv1.OwnBallot) bool { return ballot.Decision == vote.Id && ballot.Open }
+			if vote.Repeats == cancelled.Id && slices.ContainsFunc(ballots, canVote) {
+				return vote.Id, nil
+			}
+		}
+	}
+
+	return "", nil
+}
+
+// loadDecision returns the decision in the path and its initiative, as the caller may read them.
+func loadDecision(r *site.Request) (*apiv1.DecisionView, *apiv1.InitiativeView, error) {
+	id := r.PathValue("decision")
+	decision, err := rpc.GetDecision.Call(r.Context(), r.API, &apiv1.GetDecisionRequest{
+		Workspace: r.Workspace(), Decision: id, AtLeastSequence: r.MinSequence(),
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+
+	group, err := site.LoadInitiative(r, id)
+	return decision, group, err
+}
+
+// loadActs offers to reword or strike a question, cancel a vote, contest the minutes, and settle a dispute.
+func loadActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	decision, group, err := loadDecision(r)
+	return site.Acts{
+		Page:    func(reader forms.Reader) forms.Page { return ActsPage(r.Locale(), reader, decision, group) },
+		Command: func(form forms.Submitted) proto.Message { return actCommand(reader, decision, form) },
+	}, err
+}
+
+// actCommand returns the command for an act on a decision, or nil.
+func actCommand(reader forms.Reader, decision *apiv1.DecisionView, form forms.Submitted) proto.Message {
+	workspace, id, text := reader.Workspace, decision.Id, rpc.ClearText(form.Text)
+
+	switch form.Act {
+	case DoReword:
+		return &commandv1.PoseDecision{Workspace: workspace, Decision: id, Item: decision.Item, Question: text, Reword: true}
+	case DoThrowAway:
+		return &commandv1.StrikeDecision{Workspace: workspace, Decision: id}
+	case DoCancel:
+		return &commandv1.CancelVoting{Workspace: workspace, Decision: id, Reason: text}
+	case DoContest:
+		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Text: text}
+	case DoClaim:
+		claim := &eventv1.BallotClaim{Choice: choices[form.Subject]}
+		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Ballot: claim}
+	case DoConfirm, DoDeny:
+		return &commandv1.AnswerBallotClaim{
+			Workspace: workspace, Decision: id, By: reader.Me, ClaimedBy: form.Subject, Agreed: form.Act == DoConfirm,
+		}
+	case DoSettle:
+		return &commandv1.SettleDispute{
+			Workspace: workspace, Decision: id, By: reader.Me, ContestedBy: form.Subject, Text: text,
+		}
+	case DoAgree, DoDecline:
+		return &commandv1.AnswerSettlement{
+			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == DoAgree, Text: text,
+		}
+	case DoTakeBack:
+		return &commandv1.WithdrawDispute{Workspace: workspace, Decision: id, By: reader.Me}
+	}
+
+	return nil
+}

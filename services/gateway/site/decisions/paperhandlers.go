@@ -1,0 +1,212 @@
+package decisions
+
+import (
+	"encoding/hex"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"tavolo/internal/call/ballotcall"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/forms"
+)
+
+// loadCodes queries everything that the leader's page of codes shows.
+func loadCodes(r *site.Request) (input CodesInput, err error) {
+	if input.Reader, err = site.LoadReader(r); err != nil {
+		return input, err
+	}
+
+	server := strings.TrimPrefix(strings.TrimRight(r.Visit().Base, "/"), "https://")
+	input.Address = server + r.Locale().InLanguage("/voto", "/vote")
+	input.Decision, input.Initiative, err = loadDecision(r)
+
+	return input, err
+}
+
+func showCodes(r *site.Request) error {
+	input, err := loadCodes(r)
+	if err != nil {
+		return err
+	}
+	return r.Show(http.StatusOK, CodesPage(r.Locale(), input))
+}
+
+// changeCodes creates or revokes codes. New codes appear only in this response.
+func changeCodes(r *site.Request) error {
+	form, err := r.ReadForm(site.TextForm) // the ids of all participants of an assembly
+	if err != nil {
+		return err
+	}
+	input, err := loadCodes(r)
+	if err != nil {
+		return err
+	}
+	if !input.Leads {
+		return site.NotPermitted(&commandv1.GivePaperCodes{})
+	}
+
+	showProblem := func(status int, problem string) error {
+		input.Problem = problem
+		return r.Show(status, CodesPage(r.Locale(), input))
+	}
+
+	act, voters := form.Get("do"), slices.Sorted(slices.Values(form["who"]))
+	id, valid := forms.CommandID(form.Get("command"), act, strings.Join(voters, "\n"))
+	switch {
+	case len(voters) == 0:
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/codes-nobody"))
+	case !valid || act != "give" && act != "take-back":
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+
+	command := r.NewCommand(id, r.Caller().Actor(r.InitiativeOf(input.Decision.Id)))
+	if act == "take-back" {
+		command.Of = &commandv1.Command_TakeBackPaperCodes{TakeBackPaperCodes: &commandv1.TakeBackPaperCodes{
+			Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voters,
+		}}
+		receipt, err := r.API.Send(r.Context(), input.Workspace, command)
+		if err != nil {
+			return r.Explain(err, http.StatusUnprocessableEntity, showProblem)
+		}
+		return r.RedirectAfter(receipt, r.URL.Path)
+	}
+
+	command.Of = &commandv1.Command_GivePaperCodes{GivePaperCodes: &commandv1.GivePaperCodes{
+		Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voters,
+	}}
+	codes, err := site.GiveCodes(r, command, voters)
+	if err != nil {
+		return r.Explain(err, http.StatusUnprocessableEntity, showProblem)
+	}
+
+	input.NewCodes = codes
+	return r.Show(http.StatusOK, CodesPage(r.Locale(), input))
+}
+
+// loadBallotOfCode returns the ballot of a code, and whether the code was used. Who is signed in does not matter.
+func loadBallotOfCode(r *site.Request, code string) (input BallotInput, used bool, err error) {
+	holder, err := site.LookUpCode(r, code)
+	if err != nil {
+		return input, false, err
+	}
+	input = BallotInput{Workspace: holder.Workspace, Me: holder.Participant, NewCommandID: site.NewFormID}
+
+	request := &apiv1.GetDecisionRequest{Workspace: holder.Workspace, Decision: holder.Decision}
+	if input.Decision, err = rpc.GetDecision.Unredacted(r.Context(), r.API, request); err != nil {
+		return input, false, err
+	}
+
+	initiative := site.InitiativeRequest(holder.Workspace, holder.Decision)
+	input.Initiative, err = rpc.GetInitiative.Unredacted(r.Context(), r.API, initiative)
+
+	return input, holder.Used, err
+}
+
+func askForCode(r *site.Request) error { return r.Show(http.StatusOK, PaperAsk(r.Locale(), "", "")) }
+
+// voteWithCode accepts a code, and then the ballot that is cast with it.
+func voteWithCode(r *site.Request) error {
+	form, err := r.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+
+	code, casting := typed.Line(form.Get("code")), form.Get("command") != ""
+	input, used, err := loadBallotOfCode(r, code)
+	if casting && decider.CodeOf(err) == "ballots/code-unknown" {
+		if receipt := earlierReceipt(r, form, code); receipt != "" {
+			return r.Show(http.StatusOK, PaperDone(r.Locale(), receipt))
+		}
+	}
+
+	askAgain := func(err error) error {
+		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error {
+			return r.Show(status, PaperAsk(r.Locale(), code, problem))
+		})
+	}
+	showSlip := func(status int, problem string) error {
+		input.Problem = problem
+		return r.Show(status, PaperSlip(r.Locale(), code, input))
+	}
+
+	switch {
+	case err != nil:
+		return askAgain(err)
+	case !casting && used:
+		return askAgain(decider.Refuse("ballots/code-used"))
+	case !casting:
+		return showSlip(http.StatusOK, "")
+	}
+
+	ballot, _, chosen := parseBallot(input.Decision, form)
+	id, valid := paperCommandID(form, code)
+	switch {
+	case !chosen:
+		return showSlip(http.StatusUnprocessableEntity, r.Say("page/choose"))
+	case !valid:
+		return showSlip(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+
+	receipt, err := castWithCode(r, id, code, secretBallot(input, input.Me, ballot))
+	switch decider.CodeOf(err) {
+	case "decision/own-ballot":
+		return askAgain(decider.Refuse("ballots/voted-otherwise"))
+	case "ballots/code-used", "ballots/code-unknown", "decision/not-open", "decision/too-late", "decision/cancelled":
+		return askAgain(err)
+	}
+	if err != nil {
+		return r.Explain(err, site.StatusOfRefusal, showSlip)
+	}
+
+	return r.Show(http.StatusOK, PaperDone(r.Locale(), receipt))
+}
+
+// paperCommandID derives the command id of a ballot from its form. The same form yields the same ballot; a different
+// choice yields another id and is refused, because the code is used.
+func paperCommandID(form url.Values, code string) (string, bool) {
+	marks := url.Values{}
+	for name, values := range form {
+		if name == "choice" || name == "option" || strings.HasPrefix(name, "mark-") {
+			marks[name] = values
+		}
+	}
+	return forms.CommandID(form.Get("command"), hex.EncodeToString(site.HashCode(code)), marks.Encode())
+}
+
+// castWithCode sends a ballot to the box and returns its receipt.
+func castWithCode(r *site.Request, id, code string, ballot *commandv1.CastSecretBallot) (string, error) {
+	command := r.NewCommand(id, &eventv1.Actor{
+		Participant: ballot.Participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT,
+	})
+	command.Box = &commandv1.BoxWork{Code: site.HashCode(code)}
+	command.Of = &commandv1.Command_CastSecretBallot{CastSecretBallot: ballot}
+
+	receipt, err := bus.Call(r.Context(), r.Conn, ballotcall.Execute, command)
+	return receipt.GetBallot(), err
+}
+
+// earlierReceipt returns the receipt of a ballot that was cast before the close and is sent again after it, when its
+// code is no longer valid; "" if there is none.
+func earlierReceipt(r *site.Request, form url.Values, code string) string {
+	id, valid := paperCommandID(form, code)
+	if !valid {
+		return ""
+	}
+
+	workspace, decision, _ := strings.Cut(form.Get("of"), " ")
+	receipt, err := castWithCode(r, id, code, &commandv1.CastSecretBallot{Workspace: workspace, Decision: decision})
+	if err != nil {
+		return ""
+	}
+
+	return receipt
+}

@@ -1,0 +1,32 @@
+package doc
+
+import (
+	"net/url"
+	"strings"
+)
+
+// Link is a link to another page.
+type Link struct{ Text, Href string }
+
+// QuestionnaireAddress returns the address of a questionnaire for its group.
+func QuestionnaireAddress(workspace, id string) string {
+	return (&url.URL{Path: "/w/" + workspace + "/q/" + id}).EscapedPath()
+}
+
+// SessionAddress returns the address of a meeting.
+func SessionAddress(workspace, id string) string {
+	return (&url.URL{Path: "/w/" + workspace + "/s/" + id}).EscapedPath()
+}
+
+// SessionOf returns the full id of a decision's session: csm-orari:2026-03-05 for csm-orari:2026-03-05:apertura.
+func SessionOf(decision string) string { return decision[:max(0, strings.LastIndex(decision, ":"))] }
+
+// DocumentAddress returns the address of a document's content.
+func DocumentAddress(workspace, session string, number uint32) string {
+	return "/w/" + workspace + "/s/" + session + "/documents/" + Itoa(number)
+}
+
+// InitiativeAddress returns the address of an initiative, followed by the path of one of its pages.
+func InitiativeAddress(workspace, initiative, page string) string {
+	return (&url.URL{Path: "/w/" + workspace + "/i/" + initiative + page}).EscapedPath()
+}

@@ -1,0 +1,254 @@
+// Package doc is the model of a document without a format (sections, paragraphs, facts, lists, tables), and writes it
+// as a page in its frame, as Markdown, as text for a terminal and as a file for a word processor. So the page and the
+// file of the same minutes have the same content.
+//
+// Locale provides the texts of the catalogue, and People the names and words that a page may show. The package sends no
+// queries.
+package doc
+
+import (
+	"html/template"
+	"slices"
+	"strings"
+)
+
+// Piece is a part of a line with uniform formatting.
+type Piece struct {
+	Text string
+	// Strong emphasizes the text.
+	Strong bool
+	// Role is the code of a role that the text names. Pages show the sign of the role before it.
+	Role string
+	// Verbatim marks a participant's own words: they keep their line breaks and are never translated.
+	Verbatim bool
+	// Href makes the text a link.
+	Href string
+}
+
+// Line is a line of text.
+type Line []Piece
+
+// Add appends plain text to a line, and then more pieces.
+func (l Line) Add(text string, more ...Piece) Line {
+	return append(append(l, Piece{Text: text}), more...)
+}
+
+// Block is a part of a document; exactly one of its fields is set.
+type Block struct {
+	Section *Section
+	Para    *Para
+	Facts   []Fact
+	List    *List
+	Table   *Table
+	// Chart shows the data of a table beside it. Formats without images omit it.
+	Chart *Chart
+	// Picture is an image. Formats without images omit it and its Link, which does not work outside the page.
+	Picture *Picture
+	Link    *Piece
+	Code    *Code
+	// Fold is the rest of a document. On a screen it is collapsed until the reader opens it; in a file it starts a
+	// new page. It is printed only if it is open.
+	Fold *Fold
+}
+
+// Fold is a collapsible part with a title.
+type Fold struct {
+	Title  string
+	Open   bool
+	Blocks []Block
+	// Unprinted replaces the part on paper if it is collapsed; "" prints nothing.
+	Unprinted string
+}
+
+// Code is a text to copy, such as a command.
+type Code struct {
+	// ID is unique in the document.
+	ID   string
+	Text string
+	// Copy is the label of the copy button.
+	Copy string
+	// Copied is its label after copying.
+	Copied string
+}
+
+// Section has a heading and content.
+type Section struct {
+	// ID is unique in the document.
+	ID     string
+	Title  Line
+	Blocks []Block
+	// Level is the level of the heading, 2 to 6. The function level sets it.
+	Level int
+}
+
+// Para is a paragraph.
+type Para struct {
+	Line
+	// Class is the style: "", note (small), notice (important), empty (nothing to show) or outcome.
+	Class string
+}
+
+// Fact is a name with one or more values.
+type Fact struct {
+	Name   string
+	Values []Line
+}
+
+// List is a list with one line per entry.
+type List struct {
+	Numbered bool
+	Items    []Line
+}
+
+// Table has a heading for each column. The first cell of a row is its heading.
+type Table struct {
+	Caption string
+	Columns []string
+	Rows    [][]Line
+}
+
+// Document is a document.
+type Document struct {
+	// Kind is the type of the document, shown above the title.
+	Kind   string
+	Title  Line
+	Blocks []Block
+	// Actions are links beside the title, to other formats and to possible acts. They are not printed.
+	Actions Line
+	// Renews reports that the content may change, so that the page reloads when the reader returns to it.
+	Renews bool
+	// Feed is the address of a feed on the same subject, which feed readers detect; "" if there is none.
+	Feed string
+}
+
+// Plain returns a line without formatting.
+func Plain(text string) Line { return Line{{Text: text}} }
+
+// Strong returns an emphasized line.
+func Strong(text string) Line { return Line{{Text: text, Strong: true}} }
+
+// OwnWords returns a line with a participant's own words.
+func OwnWords(text string) Line { return Line{{Text: text, Verbatim: true}} }
+
+// Paragraph returns a paragraph.
+func Paragraph(l Line) Block { return Block{Para: &Para{Line: l}} }
+
+// Note returns a paragraph in small print.
+func Note(text string) Block { return Block{Para: &Para{Line: Plain(text), Class: "note"}} }
+
+// Notice returns a paragraph that stands out.
+func Notice(text string) Block { return Block{Para: &Para{Line: Plain(text), Class: "notice"}} }
+
+// Bullets returns a list without numbers.
+func Bullets(items []Line) Block { return Block{List: &List{Items: items}} }
+
+// Numbered returns a numbered list.
+func Numbered(items []Line) Block { return Block{List: &List{Items: items, Numbered: true}} }
+
+// NewSection returns a section with a heading.
+func NewSection(id string, title Line, blocks ...Block) Block {
+	return Block{Section: &Section{ID: id, Title: title, Blocks: blocks}}
+}
+
+// Facts omits facts without a value.
+func Facts(all ...Fact) Block {
+	var stated []Fact
+	for _, f := range all {
+		if len(f.Values) > 0 {
+			stated = append(stated, f)
+		}
+	}
+	return Block{Facts: stated}
+}
+
+// SetLevels sets the levels of the headings, starting at the given level.
+func SetLevels(blocks []Block, at int) {
+	for _, b := range blocks {
+		if b.Section != nil {
+			b.Section.Level = min(at, 6)
+			SetLevels(b.Section.Blocks, at+1)
+		}
+		if b.Fold != nil {
+			SetLevels(b.Fold.Blocks, at)
+		}
+	}
+}
+
+// From makes the links absolute, so that they work in a file. base is the address of this server.
+func (d Document) From(base string) Document {
+	d.Blocks = absoluteLinks(base, d.Blocks)
+	return d
+}
+
+func absoluteLinks(base string, blocks []Block) []Block {
+	line := func(l Line) Line {
+		l = slices.Clone(l)
+		for i := range l {
+			if strings.HasPrefix(l[i].Href, "/") {
+				l[i].Href = base + l[i].Href
+			}
+		}
+		return l
+	}
+
+	lines := func(all []Line) (out []Line) {
+		for _, l := range all {
+			out = append(out, line(l))
+		}
+		return out
+	}
+
+	blocks = slices.Clone(blocks)
+	for i := range blocks {
+		b := &blocks[i]
+		switch {
+		case b.Section != nil:
+			s := *b.Section
+			s.Blocks, b.Section = absoluteLinks(base, s.Blocks), &s
+		case b.Fold != nil:
+			f := *b.Fold
+			f.Blocks, b.Fold = absoluteLinks(base, f.Blocks), &f
+		case b.Para != nil:
+			p := *b.Para
+			p.Line, b.Para = line(p.Line), &p
+		case b.List != nil:
+			l := *b.List
+			l.Items, b.List = lines(l.Items), &l
+		case b.Table != nil:
+			t := *b.Table
+			t.Rows = slices.Clone(t.Rows)
+			for n := range t.Rows {
+				t.Rows[n] = lines(t.Rows[n])
+			}
+			b.Table = &t
+		}
+
+		b.Facts = slices.Clone(b.Facts)
+		for n := range b.Facts {
+			b.Facts[n].Values = lines(b.Facts[n].Values)
+		}
+	}
+
+	return blocks
+}
+
+// OptionalLine returns a line as the value of a fact, or no value if the line is empty.
+func OptionalLine(l Line) []Line {
+	if len(l) == 0 || l[0].Text == "" {
+		return nil
+	}
+	return []Line{l}
+}
+
+// Picture is an image. Web pages display it; files contain only its name.
+type Picture struct {
+	Src, Alt string
+	// Drawn is a generated picture as a data URL, used instead of Src.
+	Drawn template.URL
+}
+
+// Checkpoint lets readers who keep the minutes verify later that the record was not changed.
+type Checkpoint struct {
+	// Text contains the public key and the signed checkpoint; QR is a QR code of Text as a data URL.
+	Text, QR string
+}

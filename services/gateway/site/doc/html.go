@@ -1,0 +1,134 @@
+package doc
+
+import (
+	"embed"
+	"html/template"
+	"io"
+	"io/fs"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/typed"
+)
+
+// Documents as HTML. html/template escapes every text, so that input stays text.
+// The page loads only Tavolo's own style sheets and script.
+
+//go:embed frame.html doc.html
+var baseTemplates embed.FS
+
+// Page is the content of a page. Render passes it to Frame.Write with its template.
+type Page interface {
+	Render(w io.Writer, frame Frame) error
+}
+
+// Frame is the context in which a page is rendered.
+type Frame struct {
+	Lang Locale
+	// Here is the address of the page with its parameters, for links to other languages.
+	Here *url.URL
+	// Style is the address of the client's style sheet, or "" for a page without it.
+	Style string
+	// Person is the account of the page, which forms include; "" if the device is signed out.
+	Person string
+}
+
+// HasCode reports whether blocks contain a text to copy.
+func HasCode(blocks []Block) bool {
+	return slices.ContainsFunc(blocks, func(b Block) bool {
+		return b.Code != nil || b.Section != nil && HasCode(b.Section.Blocks) || b.Fold != nil && HasCode(b.Fold.Blocks)
+	})
+}
+
+// Head is what the frame must know about the content of a page.
+type Head struct {
+	Title string
+	// Feed and Renews are those of Doc.
+	Feed   string
+	Renews bool
+	// Script loads pages.js: to copy text, to read a code from the link, to use a passkey, or to reload.
+	Script bool
+}
+
+// Titled returns the head of a page of some kind, whose title a person wrote.
+func Titled(kind, title string) Head { return Head{Title: kind + ": " + typed.Own(title)} }
+
+// Template has the template of a page for each language. Each is parsed at its first use.
+type Template map[string]func() *template.Template
+
+// NewTemplate returns the template of files that define "main". They find their content in .Page, and may use the
+// templates of frame.html and doc.html.
+func NewTemplate(files fs.FS, names ...string) Template {
+	byLanguage := Template{}
+	for _, lang := range catalogue.Languages() {
+		functions := template.FuncMap{
+			"say":  Locale(lang).Say,
+			"easy": Locale(lang).Easy().Say,
+			"next": func(i int) int { return i + 1 },
+		}
+
+		byLanguage[lang] = sync.OnceValue(func() *template.Template {
+			base := template.Must(template.New("frame.html").Funcs(functions).ParseFS(baseTemplates, "frame.html", "doc.html"))
+			return template.Must(base.ParseFS(files, names...)) // the last definition of "main" wins
+		})
+	}
+
+	return byLanguage
+}
+
+// Write writes a page with its template.
+func (f Frame) Write(w io.Writer, byLanguage Template, head Head, page Page) error {
+	parsed := byLanguage[string(f.Lang)]
+	if parsed == nil {
+		parsed = byLanguage[catalogue.Italian]
+	}
+
+	return parsed().Execute(w, struct {
+		Frame
+		Head
+		Page Page
+	}{f, head, page})
+}
+
+var docTemplate = NewTemplate(baseTemplates, "doc.html")
+
+// Render writes the document as a page.
+func (d Document) Render(w io.Writer, frame Frame) error {
+	head := Head{Title: PlainText(d.Title), Feed: d.Feed, Renews: d.Renews, Script: d.Renews || HasCode(d.Blocks)}
+	return frame.Write(w, docTemplate, head, d)
+}
+
+// language is a link to the page in another language.
+type language struct {
+	Code, Name, Href string
+	Current          bool
+}
+
+// Languages returns links to the page in every language.
+func (f Frame) Languages() (all []language) {
+	for _, code := range catalogue.Languages() {
+		q := f.Here.Query()
+		q.Set("lang", code)
+		all = append(all, language{
+			code, Locale(code).Say("page/language"), f.Here.EscapedPath() + "?" + q.Encode(), code == string(f.Lang),
+		})
+	}
+
+	return all
+}
+
+// PlainText returns a line without formatting.
+func PlainText(l Line) string {
+	var b strings.Builder
+	for _, p := range l {
+		if p.Verbatim {
+			p.Text = typed.Own(p.Text)
+		}
+		b.WriteString(p.Text)
+	}
+
+	return b.String()
+}

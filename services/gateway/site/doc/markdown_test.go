@@ -1,0 +1,72 @@
+package doc_test
+
+import (
+	"bytes"
+	stdhtml "html"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/extension"
+
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/doctest"
+)
+
+// tags matches HTML tags.
+var tags = regexp.MustCompile(`<[^>]*>`)
+
+func TestMarkdownInputRendersUnchanged(t *testing.T) {
+	t.Parallel()
+
+	renderer := goldmark.New(goldmark.WithExtensions(extension.GFM))
+	rendered := func(d doc.Document) string {
+		var page bytes.Buffer
+		if err := renderer.Convert([]byte(doctest.Markdown(t, d)), &page); err != nil {
+			t.Fatal(err)
+		}
+		return page.String()
+	}
+
+	for text, want := range map[string]string{
+		"1. aprire il sabato":    "1. aprire il sabato",
+		"2) chiudere prima":      "2) chiudere prima",
+		"- un trattino":          "- un trattino",
+		"A_B_C & D &amp; *E*":    "A_B_C & D &amp; *E*",
+		`«Ada» "la rossa" O'X`:   `«Ada» "la rossa" O'X`,
+		"1. aprire\n2. chiudere": "1. aprire\n2. chiudere",
+		"due\r\n\r\n- righe":     "due\n- righe",
+		"due\n  + righe":         "due\n+ righe",
+		"due\n===":               "due\n===",
+		"due\n---":               "due\n---",
+		"<b>mesi</b> | tre":      "<b>mesi</b> | tre",
+		"mario_rossi@asl.it":     "mario_rossi@asl.it",
+	} {
+		said := doc.Line{{Text: text, Verbatim: true}}
+		page := rendered(doc.Document{Title: doc.Line{{Text: "x"}}, Kind: "x", Blocks: []doc.Block{
+			{List: &doc.List{Numbered: true, Items: []doc.Line{said, {{Text: text, Strong: true}, {Text: " (x)"}}}}},
+			{Para: &doc.Para{Line: said}},
+			{Table: &doc.Table{Caption: "x", Columns: []string{"x"}, Rows: [][]doc.Line{{said}}}},
+		}})
+		page = strings.ReplaceAll(page, "<br>\n", "\n")
+		plain := stdhtml.UnescapeString(tags.ReplaceAllString(page, ""))
+
+		flat := strings.ReplaceAll(want, "\n", " ") // in the table
+		if got := strings.Count(plain, want); got < 3 || strings.Count(strings.ReplaceAll(plain, "\n", " "), flat) != 4 {
+			t.Errorf("%q is read %d times in 4 places:\n%s", text, got, page)
+		}
+		if strings.Count(page, "<ol>") != 1 || strings.Contains(page, "<ul>") || strings.Count(page, "<strong>") != 1 {
+			t.Errorf("%q makes a list, or breaks what stands out:\n%s", text, page)
+		}
+	}
+
+	const link = "https://example.org/a_b_c?d=1&copy=2*3"
+	page := rendered(doc.Document{
+		Title: doc.Line{{Text: "x"}}, Kind: "x",
+		Blocks: []doc.Block{{Para: &doc.Para{Line: doc.Line{{Text: "Vedi " + link + ".", Verbatim: true}}}}},
+	})
+	if !strings.Contains(page, `<a href="`+stdhtml.EscapeString(link)+`">`+stdhtml.EscapeString(link)+`</a>.`) {
+		t.Errorf("the address is not the one that was written:\n%s", page)
+	}
+}

@@ -1,0 +1,43 @@
+package doc
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tavolo/pkg/domain/questionnaire"
+)
+
+// ParseNumber reads a number as people type it.
+func ParseNumber(text string) (number uint32, ok bool) {
+	text = strings.NewReplacer(" ", "", ".", "", "'", "").Replace(strings.TrimSpace(text))
+	parsed, err := strconv.ParseUint(text, 10, 32)
+	return uint32(parsed), err == nil && parsed <= questionnaire.MostNumber
+}
+
+// Decimal formats a number with as many decimals as it has.
+func (l Locale) Decimal(number float64) string {
+	return l.Decimals(strconv.FormatFloat(number, 'f', -1, 64))
+}
+
+// Decimals formats a number with the decimal separator of the language.
+func (l Locale) Decimals(number string) string {
+	if l == "en" {
+		return number
+	}
+	return strings.ReplaceAll(number, ".", ",")
+}
+
+// Hundredths writes a number with two decimals.
+func (l Locale) Hundredths(v float64) string { return l.Decimals(strconv.FormatFloat(v, 'f', 2, 64)) }
+
+func Itoa[T uint32 | uint64 | int](v T) string { return strconv.FormatUint(uint64(v), 10) }
+
+// GroupByFour inserts a space after every four characters.
+func GroupByFour(code string) string {
+	var all []string
+	for part := range slices.Chunk([]byte(code), 4) {
+		all = append(all, string(part))
+	}
+	return strings.Join(all, " ")
+}

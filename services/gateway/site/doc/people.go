@@ -1,0 +1,106 @@
+package doc
+
+import (
+	"slices"
+	"strings"
+
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// People provides the names of participants on a page. Participants who refuse to be named appear by their short
+// id, and the page omits the words of those who refuse that. People enrolled from paper minutes were never asked
+// for consent, so nothing of theirs is withheld.
+type People struct {
+	Locale
+	ByID map[string]*apiv1.ParticipantView
+	// Anonymous omits all names, because anyone may read the page.
+	Anonymous bool
+	// withinGroup reports that only the group reads the page, and that it is not the minutes. It
+	// then also shows the names of people who have not yet answered the question for consent.
+	withinGroup bool
+	// Unnamed omits the names of all participants, because the group chose minutes without names.
+	Unnamed bool
+}
+
+// NewPeople returns the names for a page that may leave the group.
+func NewPeople(l Locale, all []*apiv1.ParticipantView) People {
+	p := People{Locale: l, ByID: map[string]*apiv1.ParticipantView{}}
+	for _, v := range all {
+		p.ByID[v.Participant] = v
+	}
+	return p
+}
+
+// NewGroupPeople is like NewPeople, for a page that only the group reads.
+func NewGroupPeople(l Locale, all []*apiv1.ParticipantView) People {
+	p := NewPeople(l, all)
+	p.withinGroup = true
+	return p
+}
+
+// Name returns the name of a participant as this page may show it.
+func (p People) Name(id string) string {
+	v := p.ByID[id]
+	switch {
+	case !p.Anonymous && v.GetForgotten():
+		return p.Say("page/forgotten")
+	case p.Anonymous || v == nil || v.Name == "" && v.Ref == "":
+		return p.Say("page/somebody")
+	case v.Name == "" || p.Unnamed || p.refusedConsent(v, initiative.NameInMinutes):
+		return typed.Own(v.Ref)
+	}
+
+	if v.Namesake > 0 { // the same number as in the client
+		return typed.Own(v.Name) + " (" + Itoa(v.Namesake) + ")"
+	}
+
+	return typed.Own(v.Name)
+}
+
+// Names lists the names of participants.
+func (p People) Names(ids []string) string {
+	var all []string
+	for _, id := range ids {
+		all = append(all, p.Name(id))
+	}
+	return p.List(all)
+}
+
+// Quote returns a participant's words, or a note that they are
+// withheld; nil if there are none, and on public pages.
+func (p People) Quote(by, text string) Line {
+	switch {
+	case text == "" || p.Anonymous:
+		return nil
+	case p.ByID[by] != nil && p.refusedConsent(p.ByID[by], initiative.WordsInMinutes):
+		return p.Plain("page/words-withheld")
+	}
+	return OwnWords(text)
+}
+
+// refusedConsent reports whether a participant refused a consent. For minutes,
+// a question that was skipped counts as refused.
+func (p People) refusedConsent(v *apiv1.ParticipantView, code string) bool {
+	return slices.ContainsFunc(v.Consents, func(c *eventv1.ConsentStated) bool {
+		return c.Consent == code && !c.Given && !(p.withinGroup && c.Unasked)
+	})
+}
+
+// Subject returns the name of the person or group that a judgement is about.
+func (p People) Subject(j *apiv1.Judgement) string {
+	of, group := strings.CutPrefix(j.Who, "constituency:")
+	switch {
+	case j.Participant != "":
+		return p.Name(j.Participant)
+	case j.Who == evidence.Strict, j.Who == evidence.Broad:
+		return p.Users(j.Who)
+	case group:
+		return p.Constituency(of)
+	}
+
+	return j.Who
+}

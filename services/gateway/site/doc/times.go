@@ -1,0 +1,89 @@
+package doc
+
+import (
+	"strconv"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// Rome is the time zone of the sessions.
+var Rome = func() *time.Location {
+	at, err := time.LoadLocation("Europe/Rome")
+	if err != nil {
+		panic("site: " + err.Error()) // the time zones are embedded
+	}
+	return at
+}()
+
+// Day formats a date in full.
+func (l Locale) Day(t time.Time) string {
+	return strconv.Itoa(t.Day()) + " " + l.Say("page/month-"+strconv.Itoa(int(t.Month()))) + " " + strconv.Itoa(t.Year())
+}
+
+// Date formats the date of an instant in Italy; "" for nil.
+func (l Locale) Date(at *timestamppb.Timestamp) string {
+	if at == nil {
+		return ""
+	}
+	return l.Day(at.AsTime().In(Rome))
+}
+
+// Moment formats date and time of an instant in Italy; "" for nil.
+func (l Locale) Moment(at *timestamppb.Timestamp) string {
+	if at == nil {
+		return ""
+	}
+	return l.Say("page/moment", "day", l.Date(at), "time", FormatClock(at))
+}
+
+func FormatClock(at *timestamppb.Timestamp) string { return at.AsTime().In(Rome).Format("15:04") }
+
+// FormatDay formats a date (yyyy-mm-dd) or an instant (RFC 3339), and returns other texts unchanged.
+func (l Locale) FormatDay(s string) string {
+	if t, err := time.Parse(time.DateOnly, s); err == nil {
+		return l.Day(t)
+	}
+	if t, err := time.Parse(time.RFC3339, s); err == nil {
+		return l.Moment(timestamppb.New(t))
+	}
+	return s
+}
+
+// DayRange describes the period between two days (yyyy-mm-dd), each of which may be "" for an open end.
+func (l Locale) DayRange(first, last string) string {
+	from, to := l.FormatDay(first), l.FormatDay(last)
+	switch {
+	case from == "" && to == "":
+		return l.Say("page/report-ever")
+	case from == "":
+		return l.Say("page/report-until", "to", to)
+	case to == "":
+		return l.Say("page/report-since", "from", from)
+	}
+
+	return l.Say("page/report-from-to", "from", from, "to", to)
+}
+
+// Duration formats seconds as minutes and seconds.
+func (l Locale) Duration(seconds uint32) string {
+	m, s := l.Say("page/minutes-n", "n", Itoa(seconds/60)), l.Say("page/seconds-n", "n", Itoa(seconds%60))
+	switch {
+	case seconds < 60:
+		return s
+	case seconds%60 == 0:
+		return m
+	}
+
+	return m + " " + s
+}
+
+// SessionStart returns when a session began or is planned to begin; nil if neither is known.
+func SessionStart(s *apiv1.SessionSummary) *timestamppb.Timestamp {
+	if s.OpenedAt != nil {
+		return s.OpenedAt
+	}
+	return s.StartsAt
+}

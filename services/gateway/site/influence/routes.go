@@ -1,0 +1,148 @@
+// Package influence serves perceived influence (docs/rules/asking.md): three questions after a meeting, each answered
+// with one tap, then the role that the record proves. The results are on a page for the whole department.
+package influence
+
+import (
+	"cmp"
+	"embed"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// Routes are the addresses of this package.
+var Routes = []site.Route{
+	{Path: "/w/{workspace}/s/{session}/influence", Get: showFirstQuestion, Post: takeAnswer},
+	{Path: "/w/{workspace}/influence", Get: showResults, Post: openPeriod},
+}
+
+//go:embed *.html
+var templates embed.FS
+
+func show(r *site.Request, status int, page Influence) error {
+	page.Command = site.NewFormID()
+	return r.Show(status, page)
+}
+
+// loadMeeting returns the title of the session in the path, and what the record proves about it.
+func loadMeeting(r *site.Request) (title string, evidence *apiv1.MeetingInfluence, err error) {
+	id := r.PathValue("session")
+	request := &apiv1.GetMeetingInfluenceRequest{Workspace: r.Workspace(), Session: id}
+	if evidence, err = rpc.GetMeetingInfluence.Call(r.Context(), r.API, request); err != nil {
+		return "", nil, err
+	}
+
+	group, err := rpc.GetInitiative.Call(r.Context(), r.API, &apiv1.GetInitiativeRequest{
+		Workspace: r.Workspace(), Initiative: r.InitiativeOf(id).Initiative, WithoutLists: true,
+	})
+	for _, session := range group.GetSessions() {
+		if session.Id == id {
+			title = session.Title
+		}
+	}
+
+	return typed.Own(title), evidence, err
+}
+
+func showFirstQuestion(r *site.Request) error {
+	title, evidence, err := loadMeeting(r)
+	if err != nil {
+		return err
+	}
+	if evidence.AsksUntil == nil {
+		return decider.Refuse("influence/not-asked-now")
+	}
+
+	page, _ := questionPage(r.Locale(), title, nil)
+	return show(r, http.StatusOK, page)
+}
+
+// takeAnswer asks the next question, or sends the answers after the third one.
+func takeAnswer(r *site.Request) error {
+	form, err := r.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+	title, evidence, err := loadMeeting(r)
+	if err != nil {
+		return err
+	}
+	if page, done := questionPage(r.Locale(), title, form); !done {
+		return show(r, http.StatusOK, page)
+	}
+
+	answers := parseAnswers(form)
+	answers.Workspace, answers.Session = r.Workspace(), r.PathValue("session")
+	answers.Participant = r.Caller().ParticipantIn(r.InitiativeOf(answers.Session))
+
+	id, valid := forms.CommandID(form.Get("command"), answers.Session, answers.String())
+	if !valid {
+		page, _ := questionPage(r.Locale(), title, nil)
+		page.Problem = r.Say("page/stale")
+		return show(r, http.StatusUnprocessableEntity, page)
+	}
+	if _, err := r.API.Command(r.Context(), answers, id); err != nil {
+		return err
+	}
+
+	return show(r, http.StatusOK, thanksPage(r.Locale(), r.Workspace(), title, evidence))
+}
+
+func showResults(r *site.Request) error { return showResultsWith(r, http.StatusOK, "") }
+
+func showResultsWith(r *site.Request, status int, problem string) error {
+	request := &apiv1.ListInfluenceRequest{Workspace: r.Workspace(), AtLeastSequence: r.MinSequence()}
+	list, err := rpc.ListInfluence.Call(r.Context(), r.API, request)
+	if err != nil {
+		return err
+	}
+	department, err := site.LoadDepartment(r)
+	if err != nil {
+		return err
+	}
+
+	page := resultsPage(r.Locale(), cmp.Or(typed.Own(department.Name), department.Id), list.Periods, r.Administers())
+	page.Problem = problem
+	page.Links = []doc.Link{{
+		Text: r.Say("page/influence-evidence"), Href: "/w/" + url.PathEscape(department.Id) + "/audit",
+	}}
+
+	return show(r, status, page)
+}
+
+// openPeriod begins to ask the participants of all meetings of a department.
+func openPeriod(r *site.Request) error {
+	form, err := r.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+
+	showProblem := func(status int, problem string) error { return showResultsWith(r, status, problem) }
+	months, _ := strconv.Atoi(form.Get("months"))
+	id, valid := forms.CommandID(form.Get("command"), "influence", form.Get("months"))
+	if !valid || !slices.Contains(periodMonths, months) {
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+
+	receipt, err := r.API.Command(r.Context(), &commandv1.OpenInfluencePeriod{
+		Workspace: r.Workspace(), ClosesAt: timestamppb.New(time.Now().AddDate(0, months, 0)),
+	}, id)
+	if err != nil {
+		return r.Explain(err, http.StatusConflict, showProblem)
+	}
+
+	return r.RedirectAfter(receipt, r.URL.Path)
+}

@@ -1,0 +1,124 @@
+// Package doctest has the demo session for tests of pages, renders pages, and checks their text.
+package doctest
+
+import (
+	"bytes"
+	"embed"
+	"flag"
+	"net/url"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/catalogue"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+var update = flag.Bool("update", false, "write the golden files anew")
+
+//go:embed testdata/*.json
+var responses embed.FS
+
+// recorded reads a response of the views for the demo session, extended with consents, a count, approvals and a
+// contested decision.
+func recorded[M proto.Message](t *testing.T, name string, response M) M {
+	t.Helper()
+	data, err := responses.ReadFile("testdata/" + name + ".json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := protojson.Unmarshal(data, response); err != nil {
+		t.Fatal(err)
+	}
+	return response
+}
+
+// Session returns the demo session.
+func Session(t *testing.T) *apiv1.SessionView {
+	return recorded(t, "session", &apiv1.SessionView{})
+}
+
+// Initiative returns the initiative of the demo session.
+func Initiative(t *testing.T) *apiv1.InitiativeView {
+	return recorded(t, "initiative", &apiv1.InitiativeView{})
+}
+
+// Roles returns the roles in the decisions of the demo session.
+func Roles(t *testing.T) []*apiv1.DecisionRoles {
+	return recorded(t, "roles", &apiv1.ListRolesResponse{}).Decisions
+}
+
+// HTML renders a page.
+func HTML(t *testing.T, lang doc.Locale, page doc.Page) string {
+	t.Helper()
+	var text strings.Builder
+	if err := page.Render(&text, doc.Frame{
+		Lang: lang, Here: &url.URL{Path: "/here"}, Style: "/assets/app.css",
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+// Markdown renders a document as Markdown.
+func Markdown(t *testing.T, d doc.Document) string {
+	t.Helper()
+	var b bytes.Buffer
+	if err := doc.Markdown(&b, d); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+// Golden compares a text with a file in the testdata of the calling test.
+func Golden(t *testing.T, name, got string) {
+	t.Helper()
+
+	name = "testdata/" + name
+	if *update {
+		if err := os.WriteFile(name, []byte(got), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	want, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), got); diff != "" {
+		t.Errorf("%s (-want +got; -update writes it anew):\n%s", name, diff)
+	}
+}
+
+// WantTexts reports each text that a page lacks.
+func WantTexts(t testing.TB, what, page string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(page, text) {
+			t.Errorf("%s: want %q in:\n%s", what, text, page)
+		}
+	}
+}
+
+// WantNoTexts reports each text that a page contains.
+func WantNoTexts(t testing.TB, what, page string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if strings.Contains(page, text) {
+			t.Errorf("%s: want no %q in:\n%s", what, text, page)
+		}
+	}
+}
+
+// Locales returns all languages.
+func Locales() (locales []doc.Locale) {
+	for _, lang := range catalogue.Languages() {
+		locales = append(locales, doc.Locale(lang))
+	}
+	return locales
+}

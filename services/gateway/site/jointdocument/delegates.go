@@ -1,0 +1,188 @@
+package jointdocument
+
+import (
+	"math"
+	"net/url"
+
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The acts on organisations.
+var (
+	DoAddBody = forms.DeclareAct("body-add", forms.ActTexts{
+		Title: "page/text-body-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes",
+		IfEmpty: "page/lacks-text",
+	})
+	DoSendDelegate = forms.DeclareAct("delegate-send", forms.ActTexts{
+		Title: "page/text-send", Button: "page/text-add-yes",
+	})
+	DoRecallDelegate = forms.DeclareAct("delegate-recall", forms.ActTexts{
+		Title: "page/text-recall", Button: "page/text-remove-yes",
+	})
+	DoSetSeats = forms.DeclareAct("seats-set", forms.ActTexts{
+		Title: "page/text-seats", TextLabel: "page/text-seats-text", TextHint: "page/text-seats-hint",
+		Button: "page/text-write-yes",
+	})
+)
+
+// Organisations builds the page with the organisations of a group and their delegates. Facilitators change the
+// delegates of the selected one; "" selects none.
+func Organisations(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, of string) forms.Page {
+	t := newTextPage(l, in, group, nil, group.GetInitiative().GetTitle())
+	id := group.GetInitiative().GetId()
+	here := doc.InitiativeAddress(in.Workspace, id, "/organisations")
+	t.page.Kind = t.Say("page/text-bodies")
+	t.link("page/ask-to-group", doc.InitiativeAddress(in.Workspace, id, ""))
+	t.link("page/texts", doc.InitiativeAddress(in.Workspace, id, "/texts"))
+	t.page.Notes = []string{t.Say("page/text-bodies-what")}
+
+	var lines []doc.Line
+	for _, p := range group.GetParticipants() {
+		if p.Body == "" && p.Delegation == nil || p.Forgotten {
+			continue
+		}
+
+		name := doc.Piece{Text: t.Name(p.Participant), Strong: true}
+		if in.Facilitates {
+			name = doc.Piece{Text: name.Text, Href: here + "?of=" + url.QueryEscape(p.Participant)}
+		}
+
+		delegates := t.Names(p.GetDelegation().GetDelegates())
+		if delegates == "" {
+			delegates = t.Say("page/text-no-delegate")
+		}
+
+		if seats := p.GetDelegation().GetSeats(); seats > 0 {
+			taken := doc.Itoa(len(p.Delegation.Delegates))
+			delegates += " (" + t.Say("page/text-seats-taken", "n", taken, "seats", doc.Itoa(seats)) + ")"
+		}
+
+		lines = append(lines, doc.Line{name, {Text: ": " + delegates}})
+		if in.Facilitates && p.Participant == of {
+			t.offerDelegates(p)
+		}
+	}
+
+	if len(lines) == 0 {
+		t.show(t.Empty("page/text-no-bodies"))
+	} else {
+		t.show(doc.Bullets(lines))
+	}
+
+	if in.Facilitates { // among few delegates, the numbers would tell the others who uses the services
+		t.showBalance()
+	}
+
+	t.showPlenaries()
+	if in.Facilitates && of == "" {
+		t.offer(DoAddBody, "", "")
+	}
+
+	return t.build()
+}
+
+// plannedExperts is the number of experts for each professional that conferences plan.
+const plannedExperts = 3
+
+// showBalance shows the free seats of the organisations, and how many of their delegates are experts and professionals.
+func (t *textPage) showBalance() {
+	constituency := map[string]string{}
+	for _, p := range t.group.GetParticipants() {
+		constituency[p.Participant] = p.Constituency
+	}
+
+	experts, professionals, free := 0, 0, 0
+	for _, p := range t.group.GetParticipants() {
+		if p.Forgotten {
+			continue
+		}
+
+		delegates := p.GetDelegation().GetDelegates()
+		free += max(0, int(p.GetDelegation().GetSeats())-len(delegates))
+
+		for _, who := range delegates {
+			switch constituency[who] {
+			case role.User, role.Family, role.PSW:
+				experts++
+			case "professional", "director":
+				professionals++
+			}
+		}
+	}
+
+	if free > 0 {
+		t.show(t.Paragraph("page/text-seats-free", "n", doc.Itoa(free)))
+	}
+	if professionals == 0 {
+		return
+	}
+
+	ratio := t.Decimal(math.Round(100*float64(experts)/float64(professionals)) / 100)
+	blocks := []doc.Block{t.Paragraph(
+		"page/text-experts-count", "experts", doc.Itoa(experts), "professionals", doc.Itoa(professionals), "ratio", ratio,
+	)}
+
+	if missing, changes := initiative.MissingExperts(experts, professionals, plannedExperts); missing > 0 {
+		blocks = append(blocks, t.Paragraph("page/text-experts-missing", "n", doc.Itoa(missing), "seats", doc.Itoa(changes)))
+	}
+
+	blocks = append(blocks, t.Note("page/text-experts-what"))
+	t.show(t.Section("experts", "page/text-experts", blocks...))
+}
+
+func groupsAddress(workspace, session string) string {
+	return "/w/" + workspace + "/s/" + session + "/groups"
+}
+
+// showPlenaries links to the working groups of the meetings that are not over.
+func (t *textPage) showPlenaries() {
+	var lines []doc.Line
+	for _, s := range t.group.GetSessions() {
+		going := s.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
+		if going && s.GetPartOf() == "" {
+			lines = append(lines, doc.Line{{Text: s.Title, Href: groupsAddress(t.reader.Workspace, s.Id)}})
+		}
+	}
+
+	if len(lines) > 0 {
+		t.show(t.Section("groups", "page/groups", doc.Bullets(lines)))
+	}
+}
+
+// offerDelegates offers to change who represents an organisation. People who represent another one are omitted.
+func (t *textPage) offerDelegates(organisation *apiv1.ParticipantView) {
+	sent, who := map[string]bool{}, t.Name(organisation.Participant)
+	for _, p := range t.group.GetParticipants() {
+		for _, delegate := range p.GetDelegation().GetDelegates() {
+			sent[delegate] = true
+		}
+	}
+
+	free := &forms.ChoiceField{Label: t.Say("page/text-person")}
+	for _, p := range t.group.GetParticipants() {
+		if p.Body == "" && p.Delegation == nil && !sent[p.Participant] && !p.Forgotten && p.MergedInto == "" {
+			free.Options = append(free.Options, forms.Option{
+				Value: organisation.Participant + " " + p.Participant, Text: t.Name(p.Participant),
+			})
+		}
+	}
+
+	if len(free.Options) > 0 {
+		t.offer(DoSendDelegate, organisation.Participant, "", "who", who)
+		t.page.Forms[len(t.page.Forms)-1].Choice = free
+	}
+
+	seats := ""
+	if limit := organisation.GetDelegation().GetSeats(); limit > 0 {
+		seats = doc.Itoa(limit)
+	}
+
+	t.offer(DoSetSeats, organisation.Participant, seats, "who", who)
+	for _, delegate := range organisation.GetDelegation().GetDelegates() {
+		t.offer(DoRecallDelegate, organisation.Participant+" "+delegate, "", "who", who, "person", t.Name(delegate))
+	}
+}

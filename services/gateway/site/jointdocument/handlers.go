@@ -1,0 +1,350 @@
+package jointdocument
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// loadGroup returns the initiative to which a full id belongs, with its people.
+func loadGroup(r *site.Request, id string) (*apiv1.InitiativeView, error) {
+	request := site.InitiativeRequest(r.Workspace(), id)
+	request.AtLeastSequence = r.MinSequence()
+	return rpc.GetInitiative.Call(r.Context(), r.API, request)
+}
+
+// loadDocument returns the joint document in the path, and its group. version is 0 for the draft.
+func loadDocument(r *site.Request, version, since uint32) (*apiv1.JointDocumentView, *apiv1.InitiativeView, error) {
+	id := r.PathValue("jointdocument")
+	list, err := rpc.ListJointDocuments.Call(r.Context(), r.API, &apiv1.ListJointDocumentsRequest{
+		Workspace: r.Workspace(), Jointdocument: id, Version: version, Since: since, AtLeastSequence: r.MinSequence(),
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+
+	group, err := loadGroup(r, id)
+	return list.Documents[0], group, err
+}
+
+// newID returns the full id of what a form creates, in the initiative to which the id within belongs.
+func newID(within, prefix string, form forms.Submitted) string {
+	initiative, _, _ := strings.Cut(within, ":")
+	commandID, _ := form.ID()
+	return initiative + ":" + site.NewID(prefix, commandID)
+}
+
+// loadListActs lists the joint documents of a group, and lets facilitators begin one.
+func loadListActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	initiative := r.PathValue("initiative")
+	list, err := rpc.ListJointDocuments.Call(r.Context(), r.API, &apiv1.ListJointDocumentsRequest{
+		Workspace: r.Workspace(), Initiative: initiative, AtLeastSequence: r.MinSequence(),
+	})
+	if err != nil {
+		return site.Acts{}, err
+	}
+
+	group, err := loadGroup(r, initiative)
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page { return TextList(r.Locale(), reader, group, list.Documents) },
+		Command: func(form forms.Submitted) proto.Message {
+			if _, valid := form.ID(); form.Act != DoBeginText || !valid {
+				return nil
+			}
+			return &commandv1.CreateJointDocument{
+				Workspace: reader.Workspace, Jointdocument: newID(initiative, "t", form),
+				Title: rpc.ClearText(typed.Line(form.Text)),
+			}
+		},
+	}, err
+}
+
+// proposeItem proposes an agenda item about a joint document, with a link to the text at the path.
+func proposeItem(r *site.Request, reader forms.Reader, item, title, path string, send site.SendCommand) error {
+	err := send(&commandv1.ProposeItem{
+		Workspace: reader.Workspace, Item: item, Title: rpc.ClearText(title), ProposedBy: reader.Me,
+		Purpose: eventv1.ItemPurpose_ITEM_PURPOSE_DECIDE,
+	})
+	if err != nil {
+		return err
+	}
+
+	return send(&commandv1.LinkAttachment{
+		Workspace: reader.Workspace, Item: item, Title: rpc.ClearText(title), Url: rpc.ClearText(r.Visit().Base + path),
+		By: reader.Me,
+	})
+}
+
+// loadDraftActs shows a draft, and offers to add a passage, to bring the text to a meeting and to publish a version.
+func loadDraftActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	draft, group, err := loadDocument(r, 0, 0)
+	if err != nil {
+		return site.Acts{}, err
+	}
+
+	workspace, undecided := reader.Workspace, Undecided(draft)
+	table := func(form forms.Submitted, passage uint32) proto.Message {
+		return &commandv1.TablePassage{
+			Workspace: workspace, Jointdocument: draft.Id, Passage: passage, Item: newID(draft.Id, "i", form), By: reader.Me,
+		}
+	}
+
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page { return TextDraft(r.Locale(), reader, group, draft) },
+		Before: func(form forms.Submitted, send site.SendCommand) error {
+			if form.Act != DoTableText {
+				return nil
+			}
+
+			err := proposeItem(r, reader, newID(draft.Id, "i", form), draft.Title, TextAddress(workspace, draft.Id, 0), send)
+			for _, passage := range undecided[1:] { // the first one is in the command of the form
+				if err == nil {
+					err = send(table(form, passage))
+				}
+			}
+			return err
+		},
+		Command: func(form forms.Submitted) proto.Message {
+			switch {
+			case form.Act == DoAddPassage:
+				return &commandv1.WritePassage{
+					Workspace: workspace, Jointdocument: draft.Id, Text: rpc.ClearText(form.Text), By: reader.Me,
+				}
+			case form.Act == DoTableText && len(undecided) > 0:
+				return table(form, undecided[0])
+			case form.Act == DoPublishText:
+				change, _ := strconv.ParseUint(form.Subject, 10, 32)
+				return &commandv1.PublishVersion{Workspace: workspace, Jointdocument: draft.Id, Change: uint32(change)}
+			}
+			return nil
+		},
+	}, nil
+}
+
+// loadPassageActs shows a passage of the draft, and offers to change, dispute or remove it.
+func loadPassageActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	draft, group, err := loadDocument(r, 0, 0)
+	if err != nil {
+		return site.Acts{}, err
+	}
+
+	parsed, _ := strconv.ParseUint(r.PathValue("passage"), 10, 32)
+	number, address := uint32(parsed), TextAddress(reader.Workspace, draft.Id, 0)
+
+	return site.Acts{
+		Next: address,
+		Page: func(reader forms.Reader) forms.Page { return TextPassage(r.Locale(), reader, group, draft, number) },
+		Check: func(form forms.Submitted) string { // the same text again would open what the group decided
+			unchanged := slices.ContainsFunc(draft.Passages, func(passage *apiv1.PassageView) bool {
+				return passage.Passage == number && len(passage.Texts) == 1 && passage.Texts[0].Text == form.Text
+			})
+			if form.Act == DoWritePassage && unchanged {
+				return r.Say("page/text-as-before")
+			}
+			return ""
+		},
+		Before: func(form forms.Submitted, send site.SendCommand) error {
+			if form.Act != DoDispute {
+				return nil
+			}
+			title := draft.Title + ": " + strings.ToLower(r.Say("page/text-passage", "n", form.Subject))
+			return proposeItem(r, reader, newID(draft.Id, "i", form), title, address+"#p"+r.PathValue("passage"), send)
+		},
+		Command: func(form forms.Submitted) proto.Message { return passageCommand(reader, draft.Id, number, form) },
+	}, nil
+}
+
+// passageCommand returns the command for an act on a passage, or nil.
+func passageCommand(reader forms.Reader, id string, passage uint32, form forms.Submitted) proto.Message {
+	workspace, text := reader.Workspace, rpc.ClearText(form.Text)
+
+	switch form.Act {
+	case DoWritePassage:
+		return &commandv1.WritePassage{
+			Workspace: workspace, Jointdocument: id, Text: text, By: reader.Me, Passage: passage,
+			Replaces: ParseTexts(form.Subject),
+		}
+	case DoInsertPassage:
+		return &commandv1.WritePassage{Workspace: workspace, Jointdocument: id, Text: text, By: reader.Me, After: passage}
+	case DoRemovePassage:
+		return &commandv1.RemovePassage{
+			Workspace: workspace, Jointdocument: id, Passage: passage, Texts: ParseTexts(form.Subject), By: reader.Me,
+		}
+	case DoDispute:
+		return &commandv1.TablePassage{
+			Workspace: workspace, Jointdocument: id, Passage: passage, Item: newID(id, "i", form), By: reader.Me,
+			Objection: text,
+		}
+	case DoEndDispute:
+		return &commandv1.WithdrawItem{Workspace: workspace, Item: form.Subject}
+	}
+
+	return nil
+}
+
+// endorsements maps an act to the organisation's answer.
+var endorsements = map[string]eventv1.Endorsement{
+	DoEndorse: eventv1.Endorsement_ENDORSEMENT_YES, DoNotEndorse: eventv1.Endorsement_ENDORSEMENT_NO,
+	DoTakeAnswerBack: eventv1.Endorsement_ENDORSEMENT_WITHDRAWN,
+}
+
+// loadVersionActs shows a published version, and lets delegates answer for their organisation. ?since= compares the
+// version with an earlier one.
+func loadVersionActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	version, err := strconv.ParseUint(r.PathValue("version"), 10, 32)
+	if err != nil || version == 0 {
+		return site.Acts{}, decider.Refuse("jointdocument/version-unknown")
+	}
+	since, _ := strconv.ParseUint(r.URL.Query().Get("since"), 10, 32)
+
+	document, group, err := loadDocument(r, uint32(version), uint32(since))
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page {
+			return TextVersion(r.Locale(), reader, group, document, r.Visit().Base, uint32(since))
+		},
+		Command: func(form forms.Submitted) proto.Message {
+			endorsement, ok := endorsements[form.Act]
+			if !ok {
+				return nil
+			}
+			return &commandv1.StateEndorsement{
+				Workspace: reader.Workspace, Jointdocument: document.Id, Version: document.Version, Organisation: form.Subject,
+				Endorsement: endorsement, By: reader.Me,
+			}
+		},
+	}, err
+}
+
+// loadOrganisationActs shows the organisations of a group, and lets facilitators change who represents them.
+func loadOrganisationActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	initiative := r.PathValue("initiative")
+	group, err := loadGroup(r, initiative)
+	delegation := &commandv1.SetDelegation{Workspace: reader.Workspace, Initiative: initiative}
+
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page {
+			return Organisations(r.Locale(), reader, group, r.URL.Query().Get("of"))
+		},
+		Check: func(form forms.Submitted) string {
+			if _, isNumber := doc.ParseNumber(form.Text); form.Act == DoSetSeats && form.Text != "" && !isNumber {
+				return r.Say("page/text-seats-lacks")
+			}
+			return ""
+		},
+		Before: func(form forms.Submitted, send site.SendCommand) error {
+			if form.Act != DoAddBody {
+				return nil
+			}
+
+			name := typed.Line(form.Text)
+			enrolment := &commandv1.Enrolment{
+				Ref: rpc.ClearText(name), Name: rpc.ClearText(name), Constituency: "association", Body: "association",
+			}
+			err := send(&commandv1.EnrolParticipants{
+				Workspace: reader.Workspace, Initiative: initiative, Enrolments: []*commandv1.Enrolment{enrolment},
+			})
+			delegation.Organisation = enrolment.Participant // the gateway assigned it
+
+			return err
+		},
+		Command: func(form forms.Submitted) proto.Message { return changeDelegation(delegation, group, form) },
+	}, err
+}
+
+// changeDelegation fills a command with the current delegation of an organisation, changed by a form. It returns nil
+// for an unknown act.
+func changeDelegation(
+	command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submitted,
+) proto.Message {
+	if form.Act == DoAddBody { // a new organisation has no delegates
+		return command
+	}
+
+	organisation, person, _ := strings.Cut(form.Subject, " ")
+	command.Organisation = organisation
+	for _, participant := range group.Participants {
+		if current := participant.GetDelegation(); participant.Participant == organisation {
+			command.Seats, command.Delegates = current.GetSeats(), slices.Clone(current.GetDelegates())
+		}
+	}
+
+	switch form.Act {
+	case DoSendDelegate:
+		command.Delegates = append(command.Delegates, person)
+	case DoRecallDelegate:
+		command.Delegates = slices.DeleteFunc(command.Delegates, func(delegate string) bool { return delegate == person })
+	case DoSetSeats:
+		command.Seats, _ = doc.ParseNumber(form.Text) // an empty field removes the limit
+	default:
+		return nil
+	}
+
+	return command
+}
+
+// loadGroupActs shows the working groups of a plenary. Facilitators add groups and deal people out, participants
+// choose one, and speakers report.
+func loadGroupActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	plenary, err := site.LoadSession(r)
+	if err != nil {
+		return site.Acts{}, err
+	}
+	workspace, id := reader.Workspace, plenary.Session.Id
+
+	group, err := loadGroup(r, id)
+	if err != nil {
+		return site.Acts{}, err
+	}
+	list, err := rpc.ListWorkingGroups.Call(r.Context(), r.API, &apiv1.ListWorkingGroupsRequest{
+		Workspace: workspace, Session: id, AtLeastSequence: r.MinSequence(),
+	})
+
+	reportItem := plenary.CurrentItem
+	if reportItem == "" && len(plenary.Items) > 0 {
+		reportItem = plenary.Items[0].Id
+	}
+
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page {
+			return WorkingGroups(r.Locale(), reader, group, plenary.Session, list.Groups, reportItem)
+		},
+		Command: func(form forms.Submitted) proto.Message {
+			switch form.Act {
+			case DoAddGroup:
+				return &commandv1.PrepareSession{
+					Workspace: workspace, Session: newID(id, "s", form), PartOf: id, Title: rpc.ClearText(typed.Line(form.Text)),
+					Kind: eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, StartsAt: plenary.Session.StartsAt,
+				}
+			case DoDealOut:
+				assignment := &commandv1.AssignWorkingGroups{Workspace: workspace, Session: id}
+				for _, workingGroup := range list.Groups {
+					assignment.Groups = append(assignment.Groups, workingGroup.Session.Id)
+				}
+				return assignment
+			case DoChooseGroup:
+				return &commandv1.ChooseWorkingGroup{Workspace: workspace, Session: id, Participant: reader.Me, Group: form.Subject}
+			case DoReport:
+				report := &commandv1.Contribution{
+					By: reader.Me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT, Text: rpc.ClearText(form.Text),
+					ReportsOn: form.Subject,
+				}
+				return &commandv1.RecordContributions{
+					Workspace: workspace, Item: reportItem, Session: id, Contributions: []*commandv1.Contribution{report},
+				}
+			}
+			return nil
+		},
+	}, err
+}

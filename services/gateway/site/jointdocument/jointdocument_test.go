@@ -1,0 +1,82 @@
+package jointdocument
+
+import (
+	"encoding/json"
+	"strconv"
+	"strings"
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The conference of 2021 had 89 experts and 31 professionals. It had planned three to one.
+func TestOrganisationsShowWhoIsMissing(t *testing.T) {
+	t.Parallel()
+
+	sent := &apiv1.DelegationView{Seats: 122}
+	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
+		{Participant: "a1", Name: "Sole", Body: "association", Constituency: "association", Delegation: sent},
+	}}
+
+	send := func(constituency string, people int) {
+		for range people {
+			who := "m" + strconv.Itoa(len(sent.Delegates))
+			sent.Delegates = append(sent.Delegates, who)
+			group.Participants = append(group.Participants, &apiv1.ParticipantView{Participant: who, Constituency: constituency})
+		}
+	}
+
+	send("user", 80)
+	send("family", 9)
+	send("professional", 31)
+
+	read := func(facilitates bool) string {
+		t.Helper()
+		in := forms.Reader{Workspace: "w", Facilitates: facilitates, NewCommandID: func() string { return "id" }}
+		page, err := json.Marshal(Organisations("en", in, group, ""))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(page)
+	}
+
+	for _, want := range []string{
+		"seats taken: 120 of 122", "Seats still free: 2.",
+		"Experts: 89. Professionals: 31. Experts for each professional: 2.87.",
+		"Experts missing to have three: 4.", "instead of a professional: 1.",
+	} {
+		if !strings.Contains(read(true), want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+
+	if strings.Contains(read(false), "Experts:") {
+		t.Error("participants read how many delegates use the services")
+	}
+}
+
+func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
+	t.Parallel()
+
+	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
+		{Participant: "a1", Name: "Sole", Body: "association"}, {Participant: "a2", Name: "Mare", Body: "association"},
+		{Participant: "u1", Name: "Ada"},
+	}}
+	answer := &apiv1.EndorsementView{Organisation: "a1", Endorsement: eventv1.Endorsement_ENDORSEMENT_YES}
+	first, second := &apiv1.VersionView{Version: 1}, &apiv1.VersionView{
+		Version: 2, Endorsements: []*apiv1.EndorsementView{answer},
+	}
+
+	for version, want := range map[uint32]bool{1: false, 2: true} { // only the last version accepts answers
+		d := &apiv1.JointDocumentView{Id: "csm:t1", Version: version, Versions: []*apiv1.VersionView{first, second}}
+		page, err := json.Marshal(TextVersion("en", forms.Reader{Workspace: "w"}, group, d, "", 0))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(string(page), "Have not answered yet: Mare.") != want {
+			t.Errorf("version %d: %s", version, page)
+		}
+	}
+}

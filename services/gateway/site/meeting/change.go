@@ -1,0 +1,91 @@
+package meeting
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The acts on a session.
+var (
+	DoMove = forms.DeclareAct("move", forms.ActTexts{
+		Title: "page/do-move", Explanation: "page/do-move-what", TimeLabel: "page/do-move-when", Button: "page/do-move-yes",
+	})
+	DoCallOff = forms.DeclareAct("call-off", forms.ActTexts{
+		Title: "page/do-call-off", TextLabel: "page/do-call-off-text", TextHint: "page/do-call-off-hint",
+		Button: "page/do-call-off-yes",
+	})
+	DoReopen = forms.DeclareAct("reopen", forms.ActTexts{
+		Title: "page/do-reopen", Explanation: "page/do-reopen-what", Button: "page/do-reopen-yes",
+	})
+	DoAnnounce = forms.DeclareAct("announce", forms.ActTexts{Title: "page/do-announce", Button: "page/do-announce-yes"})
+	DoNotBegun = forms.DeclareAct("not-begun", forms.ActTexts{
+		Title: "page/do-not-begun", Explanation: "page/do-not-begun-what", Button: "page/do-not-begun-yes",
+	})
+)
+
+// SessionActs builds the page with the leader's acts on a session that does not go as announced.
+func SessionActs(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
+	of := s.GetSession()
+	page := forms.Page{
+		Kind: l.Say("page/change-session"), Title: of.GetTitle(), Problem: in.Problem,
+		Links: forms.MinutesLink(l, in.Workspace, of.GetId()),
+	}
+	add := func(do, value string) { page.Forms = append(page.Forms, in.Form(l, do, "", "", value)) }
+
+	voted := slices.ContainsFunc(s.GetItems(), func(i *apiv1.ItemView) bool {
+		return slices.ContainsFunc(i.Decisions, func(d *apiv1.DecisionView) bool { return d.OpenedAt != nil })
+	})
+
+	switch phase := of.GetPhase(); {
+	case phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && in.Facilitates:
+		when := ""
+		if of.StartsAt != nil {
+			when = of.StartsAt.AsTime().In(doc.Rome).Format(forms.MomentLayout)
+		}
+		add(DoMove, when)
+		add(DoCallOff, "")
+	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && in.Facilitates:
+		add(DoAnnounce, "")
+	case phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && in.Facilitates:
+		add(DoReopen, "")
+	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && in.Leads && !voted:
+		add(DoNotBegun, "")
+	}
+
+	return page.NoteIfEmpty(l)
+}
+
+// loadSessionActs offers to move a session, call it off, reopen it or undo its opening.
+func loadSessionActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	view, err := site.LoadSession(r)
+	workspace, session := reader.Workspace, view.GetSession()
+
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page { return SessionActs(r.Locale(), reader, view) },
+		Command: func(form forms.Submitted) proto.Message {
+			switch form.Act {
+			case DoMove: // keeps everything but the start
+				start, _ := form.Instant()
+				return &commandv1.DescribeSession{
+					Workspace: workspace, Session: session.GetId(), Title: rpc.ClearText(session.GetTitle()), Kind: session.GetKind(),
+					StartsAt: start, Minutes: session.GetMinutes(), Place: rpc.ClearText(session.GetPlace()),
+				}
+			case DoCallOff:
+				return &commandv1.CallOffSession{Workspace: workspace, Session: session.GetId(), Reason: rpc.ClearText(form.Text)}
+			case DoReopen, DoAnnounce:
+				return &commandv1.ReopenSession{Workspace: workspace, Session: session.GetId()}
+			case DoNotBegun:
+				return &commandv1.TakeBackOpening{Workspace: workspace, Session: session.GetId()}
+			}
+			return nil
+		},
+	}, err
+}

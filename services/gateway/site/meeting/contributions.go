@@ -1,0 +1,129 @@
+package meeting
+
+import (
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The acts on a contribution.
+var (
+	DoCorrect = forms.DeclareAct("correct", forms.ActTexts{
+		Title: "page/do-correct", Explanation: "page/do-correct-what", TextLabel: "page/do-correct-text",
+		Button: "page/do-correct-yes", IfEmpty: "page/lacks-text",
+	})
+	DoWithdraw = forms.DeclareAct("withdraw", forms.ActTexts{
+		Title: "page/do-withdraw", Explanation: "page/do-withdraw-what", Button: "page/do-withdraw-yes",
+	})
+	DoForgetWords = forms.DeclareAct("forget", forms.ActTexts{
+		Title: "page/do-forget", Explanation: "page/do-forget-what", TextLabel: "page/do-forget-text",
+		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
+	})
+)
+
+// WordsActs builds the page with the acts on contributions that the reader made or typed for another person;
+// administrators of the data see all contributions.
+func WordsActs(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
+	p := doc.NewGroupPeople(l, s.GetSeats())
+	page := forms.Page{
+		Kind: l.Say("page/my-words"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
+		Links: forms.MinutesLink(l, in.Workspace, s.GetSession().GetId()),
+	}
+
+	for _, i := range s.GetItems() {
+		for _, c := range i.Contributions {
+			mine := in.Me != "" && c.By == in.Me
+			typed := in.Me != "" && c.EnteredBy == in.Me && !mine
+			hasWords := c.Text != "" || c.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN ||
+				c.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
+			who := i.Id + " " + doc.Itoa(c.Number)
+			title := []string{"item", i.Title, "n", doc.Itoa(c.Number)}
+
+			if in.AdministersData && !mine && hasWords {
+				page.Forms = append(page.Forms, in.Form(l, DoForgetWords, who, c.Text, "", title...))
+			}
+			if !mine && (!typed || len(s.ApprovedBy) > 0) {
+				continue
+			}
+
+			if c.Text != "" {
+				f := in.Form(l, DoCorrect, who, "", c.Text, title...)
+				if typed {
+					f.Explanation = l.Say("page/do-correct-typing", "who", p.Name(c.By))
+				}
+				page.Forms = append(page.Forms, f)
+			}
+
+			if mine && hasWords {
+				f := in.Form(l, DoWithdraw, who, c.HiddenReason, "", title...)
+				if missing := p.MissingWords(c.WordsGone); missing != "" {
+					f.Explanation = missing + " " + f.Explanation
+				}
+				page.Forms = append(page.Forms, f)
+			}
+		}
+	}
+
+	return page.NoteIfEmpty(l)
+}
+
+// loadContributionActs offers to correct, redact or withdraw contributions.
+func loadContributionActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	view, err := site.LoadSession(r)
+	if err == nil {
+		err = site.LoadOmitted(r, view)
+	}
+	workspace, session := reader.Workspace, view.GetSession().GetId()
+
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page { return WordsActs(r.Locale(), reader, view) },
+		Command: func(form forms.Submitted) proto.Message {
+			item, contribution := findContribution(view, form.Subject)
+			number, speaker, text := contribution.GetNumber(), contribution.GetBy(), rpc.ClearText(form.Text)
+
+			switch {
+			case number == 0:
+			case form.Act == DoCorrect:
+				return &commandv1.WordContribution{
+					Workspace: workspace, Item: item, Session: session, Number: number, By: speaker, Text: text,
+				}
+			case form.Act == DoForgetWords:
+				return &commandv1.ForgetContribution{
+					Workspace: workspace, Item: item, Session: session, Number: number, Reason: text,
+				}
+			case form.Act == DoWithdraw:
+				return &commandv1.WithdrawContribution{
+					Workspace: workspace, Item: item, Session: session, Number: number, By: speaker,
+				}
+			}
+			return nil
+		},
+	}, err
+}
+
+// findContribution returns the contribution that the subject of a form names, or nil, and the id of its item.
+func findContribution(view *apiv1.SessionView, subject string) (string, *apiv1.ContributionView) {
+	itemID, digits, _ := strings.Cut(subject, " ")
+	number, err := strconv.ParseUint(digits, 10, 32)
+	if err != nil {
+		return "", nil
+	}
+
+	for _, item := range view.GetItems() {
+		for _, contribution := range item.Contributions {
+			if item.Id == itemID && uint64(contribution.Number) == number {
+				return itemID, contribution
+			}
+		}
+	}
+
+	return "", nil
+}

@@ -1,0 +1,140 @@
+package meeting
+
+import (
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/domain/session"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The pictures and PDFs of a session, in the minutes and on the page for
+// adding and withdrawing them without JavaScript.
+
+// documentTypes are the types that the browser's file dialog offers.
+const documentTypes = "image/jpeg,image/png,application/pdf"
+
+// The acts on a document.
+var (
+	DoAddDocument = forms.DeclareAct("document-add", forms.ActTexts{
+		Title: "page/document-add", TextLabel: "page/document-title", Button: "page/document-add-yes",
+		IfEmpty: "page/lacks-text",
+	})
+	DoWithdrawDocument = forms.DeclareAct("document-withdraw", forms.ActTexts{
+		Title: "page/document-withdraw", Explanation: "page/document-withdraw-what", Button: "page/document-withdraw-yes",
+	})
+	DoHideDocument = forms.DeclareAct("document-hide", forms.ActTexts{
+		Title: "page/document-hide", Explanation: "page/document-hide-what", TextLabel: "page/document-hide-text",
+		Button: "page/document-hide-yes", IfEmpty: "page/lacks-reason",
+	})
+	DoShowDocument = forms.DeclareAct("document-show", forms.ActTexts{
+		Title: "page/document-show", Button: "page/document-show-yes",
+	})
+	DoForgetDocument = forms.DeclareAct("document-forget", forms.ActTexts{
+		Title: "page/document-forget", Explanation: "page/document-forget-what", TextLabel: "page/do-forget-text",
+		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
+	})
+)
+
+// DocumentsPage builds the page with the reader's acts on the documents of a session.
+func DocumentsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
+	id := s.GetSession().GetId()
+	page := forms.Page{
+		Kind: l.Say("page/documents"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
+		Links: forms.MinutesLink(l, in.Workspace, id),
+	}
+
+	if in.Me != "" || in.Facilitates {
+		f := in.Form(l, DoAddDocument, "", "", "")
+		f.File = &forms.Field{
+			Label: l.Say("page/document-file"),
+			Hint:  l.Say("page/document-file-hint", "most", strconv.Itoa(session.DocumentBytesMost>>20)),
+		}
+		f.Accepts, f.Action = documentTypes, "/w/"+in.Workspace+"/s/"+id+"/documents/add"
+		page.Forms = append(page.Forms, f)
+	}
+
+	for _, d := range s.GetDocuments() {
+		if d.Gone == apiv1.WordsGone_WORDS_GONE_WITHDRAWN || d.Gone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN {
+			continue
+		}
+
+		number := doc.Itoa(d.Number)
+		if d.Gone == apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
+			page.Links = append(page.Links, doc.Piece{Text: d.Title, Href: doc.DocumentAddress(in.Workspace, id, d.Number)})
+		}
+		if in.Me != "" && d.By == in.Me || in.Facilitates && d.By == "" {
+			page.Forms = append(page.Forms, in.Form(l, DoWithdrawDocument, number, d.Title, "", "n", number))
+		}
+		if in.AdministersData && d.By != in.Me {
+			page.Forms = append(page.Forms, in.Form(l, DoForgetDocument, number, d.Title, "", "n", number))
+		}
+
+		switch {
+		case !in.Facilitates:
+		case d.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
+			page.Forms = append(page.Forms, in.Form(l, DoShowDocument, number, d.HiddenReason, "", "n", number))
+		default:
+			page.Forms = append(page.Forms, in.Form(l, DoHideDocument, number, d.Title, "", "n", number))
+		}
+	}
+
+	return page.NoteIfEmpty(l)
+}
+
+// loadDocumentActs offers to withdraw, redact or hide a document.
+func loadDocumentActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
+	view, err := site.LoadSession(r)
+	workspace, session := reader.Workspace, view.GetSession().GetId()
+
+	return site.Acts{
+		Page: func(reader forms.Reader) forms.Page { return DocumentsPage(r.Locale(), reader, view) },
+		Command: func(form forms.Submitted) proto.Message {
+			parsed, err := strconv.ParseUint(form.Subject, 10, 32)
+			number, reason := uint32(parsed), rpc.ClearText(form.Text)
+
+			switch {
+			case err != nil:
+			case form.Act == DoWithdrawDocument:
+				return &commandv1.WithdrawDocument{Workspace: workspace, Session: session, Number: number}
+			case form.Act == DoForgetDocument:
+				return &commandv1.ForgetDocument{Workspace: workspace, Session: session, Number: number, Reason: reason}
+			case form.Act == DoHideDocument, form.Act == DoShowDocument:
+				return &commandv1.HideDocument{
+					Workspace: workspace, Session: session, Number: number, Reason: reason, Show: form.Act == DoShowDocument,
+				}
+			}
+			return nil
+		},
+	}, err
+}
+
+// addDocument takes an upload. A refusal appears on the page with the title; the browser does not keep the file.
+func addDocument(r *site.Request) error {
+	receipt, upload, uploadErr := r.Files.AddDocument(r.Writer, r.Request)
+	if uploadErr == nil {
+		return r.RedirectAfter(receipt, "/w/"+r.Workspace()+"/s/"+r.PathValue("session")+"/documents")
+	}
+
+	refusal := r.Refusal(uploadErr)
+	reader, err := site.LoadReader(r)
+	if err != nil || reader.Me == "" && !reader.Facilitates {
+		return uploadErr
+	}
+	view, err := site.LoadSession(r)
+	if err != nil {
+		return uploadErr
+	}
+
+	reader.Problem = r.Announce(refusal)
+	reader.Last = forms.Submitted{Command: upload.Command, Act: DoAddDocument, Text: upload.Title}
+
+	return r.Show(reply.Status(refusal.Code), DocumentsPage(r.Locale(), reader, view))
+}

@@ -1,0 +1,129 @@
+package meeting
+
+import (
+	"net/http"
+	"slices"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+// OwnMeeting is a session with contributions or documents of the reader.
+type OwnMeeting struct {
+	Workspace, Session, Title string
+	HasWords, HasDocuments    bool
+}
+
+// OwnWords builds the list of these sessions by group, with links to withdraw the reader's own words.
+func OwnWords(l doc.Locale, groups []string, meetings map[string][]OwnMeeting) doc.Document {
+	document := doc.Document{
+		Kind: "Tavolo", Title: l.Plain("page/own-words"), Blocks: []doc.Block{l.Paragraph("page/own-words-what")},
+	}
+	for i, group := range groups {
+		var lines []doc.Line
+		for _, m := range meetings[group] {
+			page := "/w/" + m.Workspace + "/s/" + m.Session
+			line := doc.Line{{Text: m.Title, Verbatim: true}, {Text: ": "}}
+			if m.Title == "" {
+				line[0] = doc.Piece{Text: l.Say("page/session")}
+			}
+			if m.HasWords {
+				line = append(line, l.Link("page/own-words-said", page+"/words"))
+			}
+			if m.HasWords && m.HasDocuments {
+				line = line.Add(", ")
+			}
+			if m.HasDocuments {
+				line = append(line, l.Link("page/own-words-added", page+"/documents"))
+			}
+
+			lines = append(lines, line)
+		}
+
+		if len(lines) > 0 {
+			document.Blocks = append(
+				document.Blocks, doc.NewSection("group-"+doc.Itoa(i+1), doc.OwnWords(group), doc.Bullets(lines)),
+			)
+		}
+	}
+
+	if len(document.Blocks) == 1 {
+		document.Blocks = append(document.Blocks, l.Empty("page/own-words-none"))
+	}
+
+	doc.SetLevels(document.Blocks, 2)
+	return document
+}
+
+// showOwnWords links to each session in which the reader contributed words or documents, where they can be corrected
+// or withdrawn.
+func showOwnWords(r *site.Request) error {
+	if r.Caller().Account == "" {
+		return decider.Refuse("account/signed-out")
+	}
+	if err := r.Visit().ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
+		return err
+	}
+
+	var groups []string
+	meetings := map[string][]OwnMeeting{}
+	for _, seat := range r.Caller().Memberships {
+		if seat.Participant == "" {
+			continue
+		}
+
+		record, err := rpc.PersonalRecord.Unredacted(r.Context(), r.API, &apiv1.OfOneRequest{
+			Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: seat.Participant,
+		})
+		if err != nil {
+			return err
+		}
+		group, err := rpc.GetInitiative.Call(r.Context(), r.API, site.InitiativeRequest(seat.Workspace, seat.Initiative))
+		if err != nil {
+			return err
+		}
+
+		if !slices.Contains(groups, record.Title) {
+			groups = append(groups, record.Title)
+		}
+		meetings[record.Title] = append(meetings[record.Title], ownMeetings(seat, record, group)...)
+	}
+
+	return r.Show(http.StatusOK, OwnWords(r.Locale(), groups, meetings))
+}
+
+// ownMeetings returns the sessions in which a participant contributed words or documents, the latest first.
+func ownMeetings(
+	seat *apiv1.Membership, record *apiv1.OfOneResponse, group *apiv1.InitiativeView,
+) (meetings []OwnMeeting) {
+	hasWords, hasDocuments := map[string]bool{}, map[string]bool{}
+	for _, entry := range record.Entries {
+		contribution, document := &eventv1.ContributionRecorded{}, &eventv1.DocumentAdded{}
+		switch {
+		case entry.Event == "contribution_recorded" && protojson.Unmarshal([]byte(entry.Facts), contribution) == nil &&
+			contribution.By == seat.Participant:
+			hasWords[contribution.Session] = true
+		case entry.Event == "document_added" && protojson.Unmarshal([]byte(entry.Facts), document) == nil &&
+			document.By == seat.Participant:
+			hasDocuments[entry.Id] = true
+		}
+	}
+
+	for _, session := range slices.Backward(group.Sessions) {
+		if id := session.Id; hasWords[id] || hasDocuments[id] {
+			meetings = append(meetings, OwnMeeting{
+				Workspace: seat.Workspace, Session: id, Title: session.Title, HasWords: hasWords[id],
+				HasDocuments: hasDocuments[id],
+			})
+		}
+	}
+
+	return meetings
+}

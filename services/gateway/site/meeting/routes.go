@@ -1,0 +1,44 @@
+// Package meeting serves the pages around a session: finding its date, moving it or calling it off, its lead, its
+// documents, and the reader's own contributions. It also serves the client's page of a session with its first data.
+package meeting
+
+import (
+	"embed"
+	"io"
+
+	"tavolo/services/gateway/site"
+)
+
+// Routes are the addresses of this package.
+var Routes = []site.Route{
+	{Path: "/w/{workspace}/s/{session}", Kind: site.OpenPage, Get: serveClient},
+	{Path: "/w/{workspace}/s/{session}/projector", Kind: site.OpenPage, Get: serveClient},
+	site.ActsRoute("/w/{workspace}/s/{session}/change", loadSessionActs),
+	site.ActsRoute("/w/{workspace}/s/{session}/lead", loadLeadActs),
+	site.ActsRoute("/w/{workspace}/s/{session}/words", loadContributionActs),
+	{Path: "/me/words", Get: showOwnWords},
+	{Path: "/when/{workspace}/{session}/{link}", Get: showDates, Post: answerDates},
+	spreadsheetRoute("csv"), spreadsheetRoute("ods"), spreadsheetRoute("xlsx"),
+}
+
+// DocumentRoutes are the further addresses of a server that stores documents.
+var DocumentRoutes = []site.Route{
+	site.ActsRoute("/w/{workspace}/s/{session}/documents", loadDocumentActs),
+	{Path: "/w/{workspace}/s/{session}/documents/add", Post: addDocument},
+	{Path: "/w/{workspace}/s/{session}/documents/{number}", Get: func(r *site.Request) error {
+		return r.Files.ServeDocument(r.Writer, r.Request)
+	}},
+}
+
+//go:embed *.html
+var templates embed.FS
+
+// spreadsheetRoute returns the route of the empty table for a past session, in one format.
+func spreadsheetRoute(extension string) site.Route {
+	return site.Route{Path: "/past-meeting." + extension, Kind: site.Asset, Get: func(r *site.Request) error {
+		format := Templates[extension]
+		return r.DownloadTranslated("tavolo", extension, format.Kind, func(w io.Writer) error {
+			return format.Write(w, r.Locale())
+		})
+	}}
+}

@@ -1,0 +1,62 @@
+package meeting
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+
+	"tavolo/pkg/draft"
+	"tavolo/services/gateway/site/doc"
+)
+
+// Package draft reads the filled table in every format and language, and ignores the empty one.
+func TestTemplateIsReadByPackageDraft(t *testing.T) {
+	t.Parallel()
+
+	for end, form := range Templates {
+		for lang, words := range map[doc.Locale][]string{
+			"it": {"Sala rossa", "utente", "favorevole", "assente"}, "en": {"Red room", "user", "for", "absent"},
+		} {
+			var empty bytes.Buffer
+			if err := form.Write(&empty, lang); err != nil {
+				t.Fatal(err)
+			}
+
+			d, err := draft.Read("tavolo."+end, empty.Bytes())
+			if err != nil || d.Title != nil || d.Day != nil || len(d.People) > 0 || len(d.Items) > 0 {
+				t.Errorf("%s in %s, empty: %v, %v", end, lang, d, err)
+				continue
+			}
+
+			filled := strings.Split(d.Text, "\n")
+			filled[1] += "\t05/03/2026"
+			filled[2] += "\t" + words[0]
+			filled = append(filled, "Ada Riva\t"+words[1]+"\t"+words[2], "Bruno Sasso\t\t"+words[3])
+
+			d, err = draft.Text(strings.Join(filled, "\n"))
+			if err != nil || d.Day.GetValue() != "2026-03-05" || d.Place.GetValue() != words[0] || len(d.People) != 2 ||
+				d.People[0].Constituency != "user" || !d.People[1].Absent || len(d.Items) != 1 {
+				t.Errorf("%s in %s, filled in: %v, %v", end, lang, d, err)
+			}
+		}
+	}
+}
+
+func TestTemplateIsAValidWorkbook(t *testing.T) {
+	t.Parallel()
+	var b bytes.Buffer
+	if err := Templates["xlsx"].Write(&b, "it"); err != nil {
+		t.Fatal(err)
+	}
+
+	book, err := excelize.OpenReader(&b)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if cell, err := book.GetCellValue("Tavolo", "B5"); err != nil || cell != "Per chi siede" {
+		t.Errorf("B5 says %q, %v", cell, err)
+	}
+}

@@ -1,0 +1,121 @@
+package minutes
+
+import (
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/internal/doctest"
+)
+
+// The first page of the minutes names the chosen option and its votes,
+// because "adopted" does not say which option won.
+func TestMinutesNameTheChosenOption(t *testing.T) {
+	t.Parallel()
+
+	rule := func(m eventv1.Method) *eventv1.Charter { return &eventv1.Charter{Rule: &eventv1.Rule{Method: m}} }
+	places := rule(eventv1.Method_METHOD_RANKED)
+	places.Rule.Places = 2
+	few := &apiv1.BoxView{Telling: eventv1.Telling_TELLING_OUTCOME}
+	adopted, rejected, undecided := eventv1.Outcome_OUTCOME_ADOPTED, eventv1.Outcome_OUTCOME_REJECTED, eventv1.Outcome_OUTCOME_NO_DECISION
+
+	for name, c := range map[string]struct {
+		d     *apiv1.DecisionView
+		place [3]uint32
+		votes [3]uint64
+		tied  bool
+		says  []string
+		never string
+	}{
+		"one": {
+			&apiv1.DecisionView{Outcome: adopted, Charter: rule(eventv1.Method_METHOD_ONE)}, [3]uint32{1}, [3]uint64{3, 1, 0},
+			false, []string{"Quando? – **Sabato** (3 voti).", "È stato scelto: **Sabato** (3 voti)", "| Voti |"}, "Approvata",
+		},
+		"dots": {
+			&apiv1.DecisionView{Outcome: adopted, Charter: rule(eventv1.Method_METHOD_DOTS)}, [3]uint32{1}, [3]uint64{1, 0, 0},
+			false, []string{"Quando? – **Sabato** (1 punto).", "| Punti |"}, "Voti |",
+		},
+		"ranked": {
+			&apiv1.DecisionView{Outcome: adopted, Charter: rule(eventv1.Method_METHOD_RANKED)}, [3]uint32{1}, [3]uint64{2, 1, 0},
+			false, []string{"Quando? – **Sabato**.", "| Quante altre ne batte |"}, "voti)",
+		},
+		"places": {
+			&apiv1.DecisionView{Outcome: adopted, Charter: places}, [3]uint32{2, 1}, [3]uint64{2, 3, 0}, false,
+			[]string{"Quando? – **Domenica** e **Sabato**.", "| Voti nell'ultimo conteggio |"}, "ne batte",
+		},
+		"none": {
+			&apiv1.DecisionView{Outcome: rejected, Charter: rule(eventv1.Method_METHOD_ONE)}, [3]uint32{}, [3]uint64{0, 1, 2},
+			false, []string{"Quando? – **Nessuna di queste opzioni è stata scelta**."}, "Respinta",
+		},
+		"level": {
+			&apiv1.DecisionView{
+				Outcome: undecided, OutcomeReason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED,
+				Charter: rule(eventv1.Method_METHOD_ONE),
+			},
+			[3]uint32{}, [3]uint64{1, 1, 0}, true,
+			[]string{"Nessuna decisione. I voti erano pari. Sono in parità: Sabato e Domenica."}, "Nessuna di queste opzioni",
+		},
+		"advice": {
+			&apiv1.DecisionView{Outcome: undecided, OutcomeReason: eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE, Charter: &eventv1.Charter{}}, [3]uint32{}, [3]uint64{}, false, []string{"| Opzione | Pareri |", "| Sabato | 2 |"}, "Voti |",
+		},
+		"few": {
+			&apiv1.DecisionView{Outcome: adopted, Charter: rule(eventv1.Method_METHOD_ONE), Box: few}, [3]uint32{1}, [3]uint64{},
+			false, []string{"Quando? – **Sabato**.", "Si dice solo il risultato, senza numeri."}, "0 voti",
+		},
+		"few, yes": {
+			&apiv1.DecisionView{Outcome: adopted, Charter: rule(eventv1.Method_METHOD_MAJORITY), Box: few}, [3]uint32{},
+			[3]uint64{}, false, []string{"Quando? – **Approvata**.", "Si dice solo il risultato, senza numeri."}, "Opzione",
+		},
+		"lot, yes or no": {&apiv1.DecisionView{Outcome: rejected, OutcomeReason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
+			Charter: rule(eventv1.Method_METHOD_MAJORITY),
+			Lot: &apiv1.LotView{
+				Seed: "s7", Hash: "ab12", Among: []string{"for", "against"},
+			}}, [3]uint32{}, [3]uint64{}, false,
+			[]string{"**Respinta**", "I voti a favore e contro erano pari, e ha deciso la sorte.", "«s7 against»", "ab12"},
+			"Opzione"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := demoInput(t)
+			d := in.Session.Items[0].Decisions[0]
+			id := d.Id
+			proto.Reset(d)
+			proto.Merge(d, c.d)
+
+			d.Id, d.Question, d.Phase = id, "Quando?", apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+			if c.d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_MAJORITY {
+				for i, title := range []string{"Sabato", "Domenica", ""} {
+					d.Options = append(d.Options, &apiv1.OptionView{
+						Id: []string{"a", "b", "none"}[i], Title: title, Place: c.place[i], Votes: c.votes[i], Tied: c.tied && i < 2,
+					})
+				}
+			}
+
+			if name == "advice" {
+				d.Options[0].Advised, d.Options[1].Advised = 2, 1
+			}
+
+			in.Session.Items, in.Roles = in.Session.Items[:1], nil
+			in.Session.Items[0].Decisions = in.Session.Items[0].Decisions[:1]
+			page := doctest.Markdown(t, Minutes("it", in))
+			for _, want := range c.says {
+				if !strings.Contains(page, want) {
+					t.Errorf("it lacks %q:\n%s", want, page)
+				}
+			}
+
+			if won := `<span class="text"><strong>Sabato</strong></span>`; c.place[0] > 0 &&
+				!strings.Contains(doctest.HTML(t, "it", Minutes("it", in)), won) {
+				t.Error("what was chosen does not stand out on the page")
+			}
+			if strings.Contains(page, c.never) {
+				t.Errorf("it says %q", c.never)
+			}
+			if strings.HasPrefix(name, "few") && strings.Contains(page, "| Opzione |") {
+				t.Error("figures that nobody is told stand there as nought")
+			}
+		})
+	}
+}

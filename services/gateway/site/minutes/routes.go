@@ -1,0 +1,120 @@
+// Package minutes serves the minutes of a session from the current record: as a page to read and print, and as files.
+//
+// Minutes leave the group. They omit the names and the words of people who refused the consent for them (doc.People).
+package minutes
+
+import (
+	"net/http"
+
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+const filePath = "/v1/workspaces/{workspace}/sessions/{session}/minutes."
+
+// Routes are the addresses of this package.
+var Routes = []site.Route{
+	{Path: "/w/{workspace}/s/{session}/minutes", Get: showMinutes},
+	{Path: filePath + "md", Kind: site.File, Get: downloadAs("md")},
+	{Path: filePath + "docx", Kind: site.File, Get: downloadAs("docx")},
+	{Path: filePath + "odt", Kind: site.File, Get: downloadAs("odt")},
+	{Path: filePath + "json", Kind: site.File, Get: exportMinutes},
+}
+
+// load queries everything that the minutes of the session in the path show.
+func load(r *site.Request) (input Input, err error) {
+	ctx, group := r.Context(), r.InitiativeOf(r.PathValue("session"))
+	if r.Caller().Evaluates(group) { // minutes contain names, words and votes
+		return input, decider.Refuse("evidence/minutes-of-the-group")
+	}
+
+	input.Workspace = group.Workspace
+	if input.Session, err = site.LoadSession(r); err != nil {
+		return input, err
+	}
+	// Minutes are printed and passed on, so they show only the speaking times that every reader may see.
+	input.Session.Talk = access.Reader{}.Talk(input.Session)
+	if err := site.LoadOmitted(r, input.Session); err != nil {
+		return input, err
+	}
+
+	departments, err := rpc.ListWorkspaces.Unredacted(ctx, r.API, &apiv1.ListWorkspacesRequest{})
+	if err != nil {
+		return input, err
+	}
+	input.Department = site.FindDepartment(departments, group.Workspace).Name
+
+	// The reader may read the session but not the consents of others, which the minutes depend on.
+	input.Initiative, err = rpc.GetInitiative.Unredacted(
+		ctx, r.API, site.InitiativeRequest(group.Workspace, group.Initiative),
+	)
+	if err != nil {
+		return input, err
+	}
+	if input.Reader, err = site.LoadReader(r); err != nil {
+		return input, err
+	}
+
+	sources, err := rpc.ListQuestionnaires.Unredacted(ctx, r.API, &apiv1.ListQuestionnairesRequest{
+		Workspace: group.Workspace, Initiative: group.Initiative,
+	})
+	if err != nil {
+		return input, err
+	}
+	input.Sources = sources.Questionnaires
+
+	roles, err := rpc.ListRoles.Call(ctx, r.API, &apiv1.ListRolesRequest{
+		Workspace: group.Workspace, Initiative: group.Initiative, Session: r.PathValue("session"),
+	})
+	input.Roles = roles.GetDecisions()
+
+	return input, err
+}
+
+func showMinutes(r *site.Request) error {
+	input, err := load(r)
+	if err != nil {
+		return err
+	}
+
+	input.Whole = r.URL.Query().Has("all")
+	input.Short = !input.Whole
+	input.Checkpoint = r.Files.MinutesCheckpoint(r.Request, input.Workspace)
+
+	return r.Show(http.StatusOK, Minutes(r.Locale(), input))
+}
+
+// downloadAs returns the handler for the minutes in one of doc.Formats.
+func downloadAs(extension string) site.Handler {
+	return func(r *site.Request) error {
+		input, err := load(r)
+		if err != nil {
+			return err
+		}
+		if err := r.API.CheckNamesExport(r.Context(), r.Caller(), input.Workspace); err != nil {
+			r.RefuseAsPage(err) // only people in browsers are asked for a passkey
+			return nil
+		}
+
+		r.Writer.Header().Set(rpc.HeaderSequence, doc.Itoa(input.Session.Sequence))
+		return r.DownloadDocument(r.PathValue("session"), extension, Minutes(r.Locale(), input))
+	}
+}
+
+// exportMinutes serves the session as a minutes file, tavolo-minutes/1. The views omit what people did not consent to
+// have in it.
+func exportMinutes(r *site.Request) error {
+	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
+		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: r.MinSequence(),
+	})
+	if err != nil {
+		return err
+	}
+
+	r.Writer.Header().Set(rpc.HeaderSequence, doc.Itoa(export.Sequence))
+	return r.Download(r.PathValue("session"), "json", "application/json", export.File)
+}

@@ -1,0 +1,55 @@
+package minutes
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/internal/doctest"
+)
+
+// A group can discuss an item without using the client, and then no words are recorded.
+func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
+	t.Parallel()
+
+	in := demoInput(t)
+	reached := timestamppb.New(time.Date(2026, 3, 5, 9, 5, 0, 0, time.UTC))
+	in.Session.Items = []*apiv1.ItemView{{Title: "Sala", ReachedAt: reached}, {Title: "Orto"}}
+	said := doctest.Markdown(t, Minutes("en", in))
+
+	for _, want := range []string{
+		"Sala – the meeting came to it at 10:05. No words are written down.", "Orto – the meeting did not come to it.",
+	} {
+		if !strings.Contains(said, want) {
+			t.Errorf("the minutes do not say %q", want)
+		}
+	}
+
+	in.Session.Items[0].ReachedAt = nil // the session did not record its current item
+	if said = doctest.Markdown(t, Minutes("en", in)); strings.Contains(said, "did not come to it") ||
+		!strings.Contains(said, "Orto – nothing is written down about it.") {
+		t.Error("the minutes say more than the record")
+	}
+}
+
+func TestMinutes_NameTheTaskOwner(t *testing.T) {
+	t.Parallel()
+
+	in := demoInput(t)
+	in.Session.Tasks = []*apiv1.TaskView{
+		{Text: "Telefonare", Participant: "pseudonym-of-u1"}, {Text: "Scrivere", Participant: "pseudonym-of-u2"},
+		{Text: "Aprire"},
+	}
+	said := doctest.Markdown(t, Minutes("en", in))
+
+	for _, want := range []string{
+		"**Ada**: Telefonare", "**A person who is not named here**: Scrivere", "**Somebody is needed**: Aprire",
+	} {
+		if !strings.Contains(said, want) {
+			t.Errorf("the minutes do not say %q", want)
+		}
+	}
+}

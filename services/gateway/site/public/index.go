@@ -1,0 +1,135 @@
+package public
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/export"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+// Index lists what can be read without JavaScript: the minutes of every session and the page of every decision, by
+// initiative. With titlesOnly set, it lists only the initiatives, each with a link to its own index.
+func Index(
+	l doc.Locale, workspaces []*apiv1.WorkspaceView, initiatives map[string][]*apiv1.InitiativeView, names bool,
+) doc.Document {
+	document := doc.Document{Kind: "Tavolo", Title: l.Plain("page/index")}
+	for _, w := range workspaces {
+		var blocks []doc.Block
+		for _, i := range initiatives[w.Id] {
+			id := w.Id + "-" + i.GetInitiative().GetId()
+			blocks = append(blocks, doc.NewSection(id, doc.OwnWords(i.GetInitiative().GetTitle()), index(l, w.Id, i)...))
+		}
+
+		if names && len(w.Initiatives) > 0 {
+			var lines []doc.Line
+			for _, i := range w.Initiatives {
+				query := url.Values{"workspace": {w.Id}, "initiative": {i.Id}}
+				lines = append(lines, doc.Line{{Text: i.Title, Verbatim: true, Href: "/pages?" + query.Encode()}})
+			}
+			blocks = append(blocks, doc.Bullets(lines))
+		}
+
+		if len(blocks) == 0 {
+			blocks = []doc.Block{l.Empty("page/index-empty")}
+		}
+
+		document.Blocks = append(document.Blocks, doc.NewSection(w.Id, doc.OwnWords(export.DepartmentName(w)), blocks...))
+	}
+
+	if len(document.Blocks) == 0 {
+		document.Blocks = []doc.Block{l.Empty("page/index-empty")}
+	}
+
+	doc.SetLevels(document.Blocks, 2)
+	return document
+}
+
+func index(l doc.Locale, workspace string, i *apiv1.InitiativeView) (blocks []doc.Block) {
+	var sessions, decisions []doc.Line
+	for _, s := range i.Sessions {
+		sessions = append(sessions, doc.Line{{
+			Text: typed.Own(s.Title) + " – " + l.Date(doc.SessionStart(s)), Href: "/w/" + workspace + "/s/" + s.Id + "/minutes",
+		}})
+	}
+
+	for _, d := range i.Decisions {
+		line := doc.Line{{Text: cmp.Or(typed.Own(d.Question), d.Id), Href: "/w/" + workspace + "/d/" + d.Id + "/page"}}
+		if d.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+			line = line.Add(" – ", l.ListedOutcome(d)...)
+		}
+		decisions = append(decisions, line)
+	}
+
+	if len(sessions) > 0 {
+		blocks = append(blocks, doc.Paragraph(doc.Strong(l.Say("page/index-sessions"))), doc.Bullets(sessions))
+	}
+	if len(decisions) > 0 {
+		blocks = append(blocks, doc.Paragraph(doc.Strong(l.Say("page/index-decisions"))), doc.Bullets(decisions))
+	}
+
+	return blocks
+}
+
+// maxFullInitiatives is the largest number of initiatives that the index shows in full. Beyond it the index links to a
+// page for each, because an evaluator may read a thousand.
+const maxFullInitiatives = 3
+
+// showIndex lists the pages that the caller may read: all, or those of ?workspace=&initiative=.
+func showIndex(r *site.Request) error {
+	list, err := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
+	if err != nil {
+		return err
+	}
+
+	departments := list.Workspaces
+	if query := r.URL.Query(); query.Get("initiative") != "" {
+		departments = filterInitiatives(departments, func(workspace string, initiative *apiv1.InitiativeSummary) bool {
+			return workspace == query.Get("workspace") && initiative.Id == query.Get("initiative")
+		})
+	}
+
+	count := 0
+	for _, department := range departments {
+		count += len(department.Initiatives)
+	}
+	if count > maxFullInitiatives {
+		return r.Show(http.StatusOK, Index(r.Locale(), departments, nil, true))
+	}
+
+	views := map[string][]*apiv1.InitiativeView{}
+	for _, department := range departments {
+		for _, initiative := range department.Initiatives {
+			view, err := rpc.GetInitiative.Call(r.Context(), r.API, site.InitiativeRequest(department.Id, initiative.Id))
+			if decider.CodeOf(err) == "gateway/not-permitted" {
+				continue // belongs to another group
+			}
+			if err != nil {
+				return err
+			}
+			views[department.Id] = append(views[department.Id], view)
+		}
+	}
+
+	return r.Show(http.StatusOK, Index(r.Locale(), departments, views, false))
+}
+
+// filterInitiatives removes the initiatives that keep rejects, and the departments that then have none.
+func filterInitiatives(
+	departments []*apiv1.WorkspaceView, keep func(string, *apiv1.InitiativeSummary) bool,
+) []*apiv1.WorkspaceView {
+	return slices.DeleteFunc(departments, func(department *apiv1.WorkspaceView) bool {
+		department.Initiatives = slices.DeleteFunc(department.Initiatives, func(initiative *apiv1.InitiativeSummary) bool {
+			return !keep(department.Id, initiative)
+		})
+		return len(department.Initiatives) == 0
+	})
+}

@@ -1,0 +1,93 @@
+package public
+
+import (
+	"bytes"
+	"net/url"
+	"strings"
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// An index of many initiatives shows only their titles with links; a short one shows their contents.
+func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
+	t.Parallel()
+
+	all := []*apiv1.WorkspaceView{{
+		Id: "dsm", Name: "Vallechiara",
+		Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Title: "Gli orari"}, {
+			Id: "pranzo", Title: "Il pranzo <insieme>",
+		}},
+	}}
+	views := map[string][]*apiv1.InitiativeView{
+		"dsm": {{
+			Initiative: all[0].Initiatives[0], Decisions: []*apiv1.DecisionSummary{{Id: "orari:s:d", Question: "Di sabato?"}},
+		}},
+	}
+
+	page := func(names bool) string {
+		var b bytes.Buffer
+		if err := Index("it", all, views, names).Render(&b, doc.Frame{
+			Lang: "it", Here: &url.URL{Path: "/pages"},
+		}); err != nil {
+			t.Fatal(err)
+		}
+		return b.String()
+	}
+
+	if got := page(true); !strings.Contains(
+		got, `<a href="/pages?initiative=pranzo&amp;workspace=dsm">Il pranzo &lt;insieme&gt;</a>`,
+	) {
+		t.Error(got)
+	}
+	if got := page(false); !strings.Contains(got, `<a href="/w/dsm/d/orari:s:d/page">Di sabato?</a>`) ||
+		strings.Contains(got, "initiative=") {
+		t.Error(got)
+	}
+}
+
+// Lists name the chosen options, by their ids if the titles were redacted.
+func TestListsNameTheChosenOption(t *testing.T) {
+	t.Parallel()
+
+	adopted, closed := eventv1.Outcome_OUTCOME_ADOPTED, apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+	in := &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Gli orari"}, Decisions: []*apiv1.DecisionSummary{
+		{
+			Id: "orari:s:d1", Question: "Quando?", Phase: closed, Outcome: adopted, Options: 3, Winners: []string{"sab", "dom"},
+			WinnerTitles: []string{"Di <sabato>", ""},
+		},
+		{
+			Id: "orari:s:d2", Question: "Dove?", Phase: closed, Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Options: 2,
+			Tied: []string{"qui", "là"}, TiedTitles: []string{"Qui", "Là"},
+		},
+		{Id: "orari:s:d3", Question: "Chi?", Phase: closed, Outcome: eventv1.Outcome_OUTCOME_REJECTED, Options: 2},
+		{Id: "orari:s:d4", Question: "Di lunedì?", Phase: closed, Outcome: adopted},
+	}}
+
+	department := &apiv1.WorkspaceView{
+		Id: "dsm", Name: "Vallechiara", Initiatives: []*apiv1.InitiativeSummary{in.Initiative},
+	}
+	for name, document := range map[string]doc.Document{
+		"public": PublicDecisions("it", "https://example.org", department, []*apiv1.InitiativeView{in}),
+		"index":  Index("it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {in}}, false),
+	} {
+		var b bytes.Buffer
+		if err := document.Render(&b, doc.Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}); err != nil {
+			t.Fatal(err)
+		}
+
+		for _, says := range []string{
+			`Di &lt;sabato&gt; e dom`, `Sono in parità: `, `Qui e Là`, `Nessuna di queste opzioni è stata scelta`, `Approvata`,
+		} {
+			if !strings.Contains(b.String(), says) {
+				t.Errorf("%s does not say %q: %s", name, says, b.String())
+			}
+		}
+
+		if strings.Count(b.String(), "Approvata") != 1 || strings.Contains(b.String(), "Respinta") {
+			t.Errorf("%s calls a choice adopted or rejected: %s", name, b.String())
+		}
+	}
+}

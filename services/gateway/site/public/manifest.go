@@ -1,0 +1,66 @@
+package public
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/catalogue"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+)
+
+// Manifest returns the web app manifest. start is the address that the home screen icon opens.
+func Manifest(start string) []byte {
+	const blue, white = "#0066cc", "#ffffff"
+	data, err := json.Marshal(map[string]any{
+		"id": "/", "name": "Tavolo", "short_name": "Tavolo", "start_url": start, "scope": "/", "display": "standalone",
+		"theme_color": blue, "background_color": white,
+		"icons": []map[string]string{{"src": "/icon.png", "type": "image/png", "sizes": "512x512", "purpose": "any"},
+			{"src": "/icon.png", "type": "image/png", "sizes": "512x512", "purpose": "maskable"}},
+	})
+	if err != nil {
+		panic("site: " + err.Error()) // unreachable: it contains only strings
+	}
+
+	return data
+}
+
+// serveManifest serves the web app manifest for home screens. It names no person and no group, because the name
+// appears below the icon. On iOS the icon's address signs its owner in, because an installed app does not share the
+// browser's cookie.
+func serveManifest(r *site.Request) error {
+	start := "/"
+	if visit := r.Visit(); visit.Account != "" && isIOS(r.UserAgent()) {
+		secret := access.NewSecret(access.TokenBytes)
+		icon, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
+			Account: visit.Account, Device: visit.Device, Secret: access.HashSecret(secret),
+		})
+		if err == nil && icon.Made { // otherwise the icon asks for the recovery phrase
+			start = "/enter#" + rpc.IconPrefix + cookieLanguage(r) + "." + secret
+		}
+	}
+
+	reply.WriteBytes(r.Writer, http.StatusOK, "application/manifest+json", Manifest(start))
+	return nil
+}
+
+// cookieLanguage returns the language from the reader's cookie, or "".
+func cookieLanguage(r *site.Request) string {
+	if cookie, err := r.Cookie(access.LanguageCookie); err == nil && slices.Contains(catalogue.Languages(), cookie.Value) {
+		return cookie.Value
+	}
+	return ""
+}
+
+// isIOS reports whether the browser runs on iOS or iPadOS. An iPad and Safari on a Mac both identify as Macintosh, so
+// Safari on a Mac counts too.
+func isIOS(userAgent string) bool {
+	mentions := func(word string) bool { return strings.Contains(userAgent, word) }
+	return mentions("iPhone") || mentions("iPad") || mentions("Macintosh") && mentions("Version/")
+}

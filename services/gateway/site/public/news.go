@@ -1,0 +1,67 @@
+package public
+
+import (
+	"bytes"
+	"net/http"
+	"net/url"
+
+	"tavolo/internal/call/peoplecall"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The acts on the page behind the links in notices.
+const (
+	DoConfirmNews = "news-confirm"
+	DoStopNews    = "news-stop"
+)
+
+// NewsPage builds the page behind a link in a notice. It does not reveal the recipient.
+func NewsPage(l doc.Locale, known, confirmed, stopped bool) forms.Page {
+	page := forms.Page{Kind: "Tavolo", Title: l.Say("page/news")}
+	add := func(do, button string) { page.Forms = append(page.Forms, forms.Form{Act: do, Button: l.Say(button)}) }
+	switch {
+	case stopped:
+		page.Notes = []string{l.Say("page/news-stopped")}
+	case !known:
+		page.Notes = []string{l.Say("page/news-gone")}
+	case !confirmed:
+		page.Notes = []string{l.Say("page/news-confirm")}
+		add(DoConfirmNews, "page/news-confirm-yes")
+		add(DoStopNews, "page/news-confirm-no")
+	default:
+		page.Notes = []string{l.Say("page/news-on")}
+		add(DoStopNews, "page/news-stop-yes")
+	}
+
+	return page
+}
+
+// oneClick is the value that a mail program sends for "unsubscribe" (RFC 8058).
+const oneClick = "One-Click"
+
+// followNewsLink serves the link in a notice, which confirms the address or ends the notices. GET changes nothing,
+// because security scanners open links too. Every recipient may use the link, signed in or not.
+func followNewsLink(r *site.Request) error {
+	request := &peoplev1.NewsLinkRequest{Token: r.PathValue("token")}
+	if r.Method == http.MethodPost {
+		body, err := r.Edge.Read(r.Writer, r.Request, site.SmallForm, r.Limits.BodyTimeout)
+		if err != nil {
+			return err
+		}
+		form, _ := url.ParseQuery(string(body)) // an unreadable form requests nothing
+
+		request.Stop = form.Get("do") == DoStopNews || bytes.Contains(body, []byte(oneClick)) // urlencoded or multipart
+		request.Confirm = !request.Stop && form.Get("do") == DoConfirmNews
+	}
+
+	link, err := rpc.CallPeople(r.Context(), r.API, peoplecall.NewsLink, request)
+	if err != nil {
+		return err
+	}
+
+	return r.Show(http.StatusOK, NewsPage(r.Locale(), link.Known, link.Confirmed, request.Stop))
+}

@@ -1,0 +1,43 @@
+// Package public serves the pages that belong to no group: the index of all pages, the lists of public decisions, the
+// instructions for the feeds, the links in notices, and the static files of the pages.
+package public
+
+import (
+	"embed"
+	"fmt"
+	"net/http"
+
+	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/site"
+)
+
+// Routes are the addresses of this package.
+var Routes = []site.Route{
+	{Path: "/pages", Get: showIndex},
+	{Path: "/public", Get: showPublicDecisions},
+	{Path: "/public/{workspace}", Get: showPublicDecisions},
+	{Path: "/feeds", Kind: site.OpenPage, Get: showFeeds},
+	{Path: "/news/{token}", Get: followNewsLink, Post: followNewsLink},
+	{Path: "/app.webmanifest", Kind: site.File, Get: serveManifest},
+	asset("pages.css", "text/css; charset=utf-8"),
+	asset("pages.js", "text/javascript; charset=utf-8"),  // adds the copy buttons
+	asset("worker.js", "text/javascript; charset=utf-8"), // shows push messages while no page is open
+	asset("icon.png", "image/png"),                       // for the home screen; without one, iOS uses a screenshot
+}
+
+//go:embed pages.css pages.js worker.js icon.png
+var assets embed.FS
+
+// asset returns the route of an embedded file.
+func asset(name, contentType string) site.Route {
+	return site.Route{Path: "/" + name, Kind: site.Asset, Get: func(r *site.Request) error {
+		content, err := assets.ReadFile(name)
+		if err != nil {
+			return fmt.Errorf("read asset: %w", err)
+		}
+
+		r.Writer.Header().Set("Cache-Control", "no-cache")
+		reply.WriteBytes(r.Writer, http.StatusOK, contentType, content)
+		return nil
+	}}
+}

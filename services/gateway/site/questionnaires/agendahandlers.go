@@ -1,0 +1,128 @@
+package questionnaires
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// proposeFromResult proposes an agenda item whose source is a questionnaire. Its title is that of the questionnaire,
+// or the text of the chosen question.
+func proposeFromResult(r *site.Request) error {
+	form, err := r.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+	view, _, err := Load(r, 0)
+	if err != nil {
+		return err
+	}
+	if !facilitates(r) {
+		return site.NotPermitted(&commandv1.LinkSource{})
+	}
+
+	title := view.Title
+	for _, question := range view.Questions {
+		if question.Code == form.Get("question") {
+			title = question.Text
+		}
+	}
+
+	id, valid := forms.CommandID(form.Get("command"), view.Id, "item "+form.Get("question"))
+	if !valid {
+		return onResultPage(r, refusedForm{})(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+
+	workspace, initiative := r.Workspace(), groupInPath(r).Initiative
+	item := initiative + ":" + site.NewID("r", id)
+	return sendInOrder(r, form.Get("command"), id, doc.InitiativeAddress(workspace, initiative, ""),
+		&commandv1.ProposeItem{Workspace: workspace, Item: item, Title: rpc.ClearText(title)},
+		&commandv1.LinkSource{Workspace: workspace, Item: item, Questionnaire: view.Id},
+	)
+}
+
+// voteOnStatements puts to the vote which rated statements the group keeps. It adds an item with a question to the
+// open meeting and turns the meeting to it. The facilitator then opens the vote there. A rating alone decides nothing.
+func voteOnStatements(r *site.Request) error {
+	form, err := r.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+	view, group, err := Load(r, 0)
+	if err != nil {
+		return err
+	}
+	if !facilitates(r) {
+		return site.NotPermitted(&commandv1.PoseDecision{})
+	}
+
+	var statements []string
+	for _, question := range view.Questions {
+		if slices.Contains(form["keep"], question.Code) {
+			statements = append(statements, "• "+question.Text)
+		}
+	}
+
+	workspace, session := r.Workspace(), OpenSession(group, view.Session)
+	id, valid := forms.CommandID(form.Get("command"), view.Id, strings.Join(form["keep"], " "))
+	switch showProblem := onResultPage(r, refusedForm{}); {
+	case len(statements) == 0:
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/keep-none"))
+	case !valid || session == "":
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+
+	request := &apiv1.GetSessionRequest{Workspace: workspace, Session: session, WithoutLists: true}
+	meeting, err := rpc.GetSession.Call(r.Context(), r.API, request)
+	if err != nil {
+		return err
+	}
+
+	item, decision := groupInPath(r).Initiative+":"+site.NewID("r", id), session+":"+site.NewID("r", id)
+	var agenda []string
+	for _, earlier := range meeting.Items {
+		if earlier.Id != item {
+			agenda = append(agenda, earlier.Id)
+		}
+	}
+
+	return sendInOrder(r, form.Get("command"), id, doc.SessionAddress(workspace, session),
+		&commandv1.ProposeItem{Workspace: workspace, Item: item, Title: rpc.ClearText(view.Title)},
+		&commandv1.LinkSource{Workspace: workspace, Item: item, Questionnaire: view.Id},
+		&commandv1.SetAgenda{Workspace: workspace, Session: session, Items: append(agenda, item)},
+		&commandv1.SetCurrentItem{Workspace: workspace, Session: session, Item: item},
+		&commandv1.PoseDecision{
+			Workspace: workspace, Decision: decision, Item: item, Question: rpc.ClearText(r.Say("page/keep-question")),
+		},
+		&commandv1.AmendProposal{
+			Workspace: workspace, Decision: decision, Text: rpc.ClearText(strings.Join(statements, "\n")),
+		},
+		&commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: &eventv1.Charter{
+			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT},
+			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+		}},
+	)
+}
+
+// sendInOrder sends commands and then leads to the address next. After a refusal it shows the questionnaire again.
+// formID and id determine the ids of the commands, so that a form sent twice has the same ones.
+func sendInOrder(r *site.Request, formID, id, next string, commands ...proto.Message) error {
+	for i, command := range commands {
+		stepID, _ := forms.CommandID(formID, strconv.Itoa(i), id)
+		if _, err := r.API.Command(r.Context(), command, stepID); err != nil {
+			return r.Explain(err, http.StatusConflict, onResultPage(r, refusedForm{}))
+		}
+	}
+	return r.Redirect(next)
+}

@@ -1,0 +1,106 @@
+package questionnaires
+
+import (
+	"html/template"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// CodeSheet is the page that prints codes on paper for a questionnaire: one sheet for each person, with the questions
+// to answer with a pen.
+type CodeSheet struct {
+	People []forms.Option
+	Slips  []AnswerSlip
+	// Address is the page for typing codes, and QR its picture.
+	Address string
+	QR      template.URL
+}
+
+// AnswerSlip is the sheet of one person.
+type AnswerSlip struct {
+	Name, Code string
+	Questions  []SlipQuestion
+}
+
+// SlipQuestion is a question to answer with a pen.
+type SlipQuestion struct {
+	Text    string
+	Options []string
+	// Lines is the number of empty lines to write on.
+	Lines []int
+}
+
+// OffersCodes reports whether people can get a code: not if everyone has the link, or participants answer with names.
+func OffersCodes(q *apiv1.QuestionnaireView) bool {
+	outside := len(q.Recipients) > 0 && q.Recipients[len(q.Recipients)-1].Respondent[0] == '#'
+	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	return q.Respondents != eventv1.Respondents_RESPONDENTS_LINK && (!named || outside)
+}
+
+// AnswerCodesPage builds the page. codes has the new codes by respondent; without them, it asks for whom to print.
+func AnswerCodesPage(
+	l doc.Locale, workspace string, q *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
+	codes map[string]string,
+) Page {
+	page := Page{Kind: l.Say("page/ask-paper"), Title: q.Title, Sheet: &CodeSheet{}}
+	page.Links = []doc.Link{{l.Say("page/ask-back-to"), doc.QuestionnaireAddress(workspace, q.Id)}}
+	people := doc.NewGroupPeople(l, participants)
+
+	add := func(respondent, name string, preselected bool) {
+		option := forms.Option{Value: respondent, Text: name, Chosen: preselected && len(codes) == 0}
+		page.Sheet.People = append(page.Sheet.People, option)
+		if code := codes[respondent]; code != "" {
+			page.Sheet.Slips = append(page.Sheet.Slips, AnswerSlip{
+				Name: name, Code: doc.GroupByFour(code), Questions: slipQuestions(l.Easy(), q),
+			})
+		}
+	}
+
+	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	if len(q.Recipients) == 0 {
+		for _, p := range participants {
+			if !p.Forgotten && p.MergedInto == "" {
+				add(p.Participant, people.Name(p.Participant), false)
+			}
+		}
+	}
+
+	for _, r := range q.Recipients {
+		switch {
+		case r.Organisation != "":
+			add(r.Respondent, r.Organisation, !r.HasCode)
+		case r.Respondent[0] == '#':
+			add(r.Respondent, l.Say("page/ask-person", "n", r.Respondent[1:]), !r.HasCode)
+		case !named:
+			add(r.Respondent, people.Name(r.Respondent), false)
+		}
+	}
+
+	return page
+}
+
+// writingLines is the number of lines for a text.
+const writingLines = 4
+
+func slipQuestions(l doc.Locale, q *apiv1.QuestionnaireView) (all []SlipQuestion) {
+	for _, x := range q.Questions {
+		one := SlipQuestion{Text: x.Text}
+		for _, o := range x.Options {
+			one.Options = append(one.Options, OptionText(l, x.Kind, o))
+		}
+
+		switch x.Kind {
+		case eventv1.QuestionKind_QUESTION_KIND_TEXT:
+			one.Lines = make([]int, writingLines)
+		case eventv1.QuestionKind_QUESTION_KIND_NUMBER:
+			one.Lines = make([]int, 1)
+		}
+
+		all = append(all, one)
+	}
+
+	return all
+}

@@ -1,0 +1,254 @@
+package questionnaires
+
+import (
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The questions as respondents see them, one a page. The server stores no half-finished answers: each page carries
+// them along, and the last one sends them.
+
+// showQuestions shows a respondent the first question, or the result after the close.
+func showQuestions(r *site.Request) error {
+	person, err := loadRespondent(r, r.MinSequence())
+	if err != nil {
+		return err
+	}
+
+	view := person.view
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
+		if person.named() { // that page redacts the names
+			return r.Redirect(doc.QuestionnaireAddress(person.workspace, view.Id))
+		}
+		page := ResultPage(r.Locale(), view, nil)
+		if person.seated {
+			page.LinkToSession(r.Locale(), person.workspace, view)
+		}
+		return show(r, http.StatusOK, page)
+	}
+
+	earlier, err := person.loadAnswers(r, r.MinSequence())
+	if err != nil {
+		return err
+	}
+	if person.named() {
+		person.done = len(earlier) > 0 // the answers may come from another device, or be withdrawn there
+	}
+	if person.done {
+		return show(r, http.StatusOK, person.thanksPage(r.Locale(), earlier))
+	}
+
+	allowed, err := person.mayAnswer(r)
+	if err != nil {
+		return err
+	}
+	if !allowed {
+		page := NotHerePage(r.Locale(), view)
+		page.LinkToSession(r.Locale(), person.workspace, view)
+		return show(r, http.StatusForbidden, page)
+	}
+
+	return show(r, http.StatusOK, person.questionPage(r, 0, nil))
+}
+
+// thanksPage builds the page after the answers were sent or withdrawn.
+func (p *respondent) thanksPage(l doc.Locale, answers url.Values) Page {
+	status := l.Say("page/ask-thanks")
+	if !p.done {
+		status = l.Say("page/ask-withdrawn")
+	}
+	page := Page{
+		Kind: l.Say("page/ask"), Title: p.view.Title, Thanks: true, Code: p.code,
+		Notes:       []string{status, l.Say("page/ask-later", "when", l.Moment(p.view.ClosesAt))},
+		OffersOther: p.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK,
+	}
+
+	if p.named() && p.done {
+		if _, page.Missing = FirstMissing(p.view, answers); page.Missing > 0 {
+			page.Notes = append(page.Notes, l.Say("page/ask-stopped"))
+		}
+	}
+	if p.seated || p.code != "" {
+		page.WarnOfRestore(l, p.view)
+	}
+	if p.seated {
+		page.LinkToSession(l, p.workspace, p.view)
+	}
+
+	return page
+}
+
+// questionPage returns the page with a question, and in a second round with its earlier result.
+func (p *respondent) questionPage(r *site.Request, index int, answers url.Values) Page {
+	page := QuestionPage(r.Locale(), p.view, index, answers)
+	page.Code = p.code
+	if p.view.Repeats != "" {
+		page.Earlier = p.loadFirstRound(r, p.view.Questions[index].Text)
+	}
+	if index == 0 && (p.seated || p.code != "") {
+		page.WarnOfRestore(r.Locale(), p.view)
+	}
+
+	return page
+}
+
+// loadFirstRound returns the result of a question in the first round, which respondents of a second one read first.
+// The facilitator may have changed the other questions, so the text identifies it. Without the result the questions
+// still work, so errors are ignored.
+func (p *respondent) loadFirstRound(r *site.Request, text string) []QuestionResult {
+	request := &apiv1.ListQuestionnairesRequest{Workspace: p.workspace, Questionnaire: p.view.Repeats}
+	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, request)
+	if err != nil || len(list.Questionnaires) == 0 {
+		return nil
+	}
+
+	results := ResultPage(r.Locale(), WithoutNames(list.Questionnaires[0]), nil).Results
+	results = slices.DeleteFunc(results, func(result QuestionResult) bool { return result.Text != text })
+	unchosen := func(option OptionCount) bool { return option.People == 0 && option.Total > 0 }
+	for i := range results { // phones have little space
+		results[i].Options = slices.DeleteFunc(results[i].Options, unchosen)
+	}
+
+	return results
+}
+
+func takeAnswers(r *site.Request) error {
+	form, err := r.ReadForm(site.TextForm)
+	if err != nil {
+		return err
+	}
+	person, err := loadRespondent(r, 0)
+	if err != nil {
+		return err
+	}
+	return person.answer(r, form)
+}
+
+// answer handles the button that the respondent pressed: it shows another question, or sends the answers after the
+// last one.
+func (p *respondent) answer(r *site.Request, form url.Values) error {
+	if p.view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
+		return decider.Refuse("questionnaire/not-open")
+	}
+	form.Del("code") // it is no answer
+
+	questions := p.view.Questions
+	index, _ := strconv.Atoi(form.Get("at"))
+	if index < 0 || index >= len(questions) {
+		return decider.Refuse("questionnaire/answer-malformed")
+	}
+	goTo := func(index int) error { return show(r, http.StatusOK, p.questionPage(r, index, form)) }
+
+	switch button := form.Get("do"); button {
+	case "change", "continue":
+		earlier, err := p.loadAnswers(r, 0)
+		if err != nil {
+			return err
+		}
+		maps.Copy(form, earlier)
+		if button == "continue" {
+			missing, _ := FirstMissing(p.view, form)
+			return goTo(missing)
+		}
+		return goTo(0)
+	case "other":
+		p.device, p.done, p.guest = access.NewSecret(access.SecretBytes), false, true
+		p.setCookie(r)
+		return r.Redirect(r.URL.EscapedPath())
+	case "back":
+		return goTo(max(0, PreviousQuestion(p.view, index, form)))
+	case "skip":
+		form.Del(questions[index].Code)
+	case "withdraw":
+		for _, question := range questions {
+			form.Del(question.Code)
+		}
+		index = len(questions) - 1
+	case "stop": // sends the answers so far
+		if AnswerProblem(r.Locale(), questions[index], form) != "" {
+			form.Del(questions[index].Code)
+		}
+		index = len(questions) - 1
+	default:
+		if problem := AnswerProblem(r.Locale(), questions[index], form); problem != "" {
+			return p.onQuestion(r, index, form)(http.StatusUnprocessableEntity, problem)
+		}
+	}
+
+	if next := NextQuestion(p.view, index, form); next < len(questions) {
+		return goTo(next)
+	}
+	return p.submit(r, index, form)
+}
+
+// onQuestion returns the function that shows a problem beside a question.
+func (p *respondent) onQuestion(r *site.Request, index int, form url.Values) site.ShowProblem {
+	return func(status int, problem string) error {
+		page := p.questionPage(r, index, form)
+		page.Problem = problem
+		return show(r, status, page)
+	}
+}
+
+// submit sends or withdraws the answers of a form. A refusal appears beside the question with the index.
+func (p *respondent) submit(r *site.Request, index int, form url.Values) error {
+	answers, withdraws := parseAnswers(p.view, form), form.Get("do") == "withdraw"
+	if len(answers) == 0 && !withdraws {
+		return p.onQuestion(r, 0, form)(http.StatusUnprocessableEntity, r.Say("page/ask-lacks-all"))
+	}
+
+	showProblem := p.onQuestion(r, index, form)
+	id, valid := forms.CommandID(form.Get("command"), p.id, form.Encode())
+	if !valid {
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+	receipt, err := p.send(r, answers, id)
+	if err != nil {
+		return r.Explain(err, http.StatusConflict, showProblem)
+	}
+
+	p.done = !withdraws
+	if p.code != "" {
+		return show(r, http.StatusOK, p.thanksPage(r.Locale(), form))
+	}
+
+	p.setCookie(r)
+	return r.RedirectAfter(receipt, r.URL.Path)
+}
+
+// parseAnswers reads the answers of a form. It omits skipped questions, and those that other answers exclude.
+func parseAnswers(view *apiv1.QuestionnaireView, form url.Values) (answers []*commandv1.SecretAnswer) {
+	for _, question := range view.Questions {
+		values := form[question.Code]
+		switch {
+		case len(values) == 0 || !IsAsked(question, form):
+		case question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER:
+			if number, ok := doc.ParseNumber(values[0]); ok {
+				answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Number: &number})
+			}
+		case question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT:
+			if text := strings.TrimSpace(typed.Text(values[0])); text != "" {
+				answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Words: text})
+			}
+		default:
+			answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Options: values})
+		}
+	}
+
+	return answers
+}

@@ -1,0 +1,194 @@
+package questionnaires
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"mime"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"time"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/export"
+	"tavolo/pkg/limesurvey"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+)
+
+const (
+	// listFormBytes limits a form with a list of 1,000 organisations.
+	listFormBytes = 1 << 20
+	// uploadBytes limits a form with a file, and uploadTimeout its upload.
+	uploadBytes   = 8 << 20
+	uploadTimeout = 3 * time.Minute
+)
+
+// readUpload reads a form that can have a file. file is nil if it has none.
+func readUpload(r *site.Request) (form url.Values, file []byte, err error) {
+	mediaType, params, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if err != nil || mediaType != "multipart/form-data" {
+		form, err = r.ReadForm(listFormBytes)
+		return form, nil, err
+	}
+	if !r.Caller().Authenticated() {
+		return nil, nil, decider.Refuse("account/signed-out")
+	}
+
+	body, err := r.ReadBody(uploadBytes, uploadTimeout)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	form = url.Values{}
+	parts := multipart.NewReader(bytes.NewReader(body), params["boundary"])
+	for {
+		part, err := parts.NextPart()
+		if err == io.EOF {
+			return form, file, r.CheckPerson(form)
+		}
+
+		var content []byte
+		if err == nil {
+			content, err = io.ReadAll(part)
+		}
+		if err != nil {
+			return nil, nil, decider.Refuse("gateway/unreadable", "encoding", "form")
+		}
+
+		if part.FileName() == "" && part.FormName() != "file" {
+			form.Add(part.FormName(), string(content))
+		} else if len(content) > 0 {
+			file = content
+		}
+	}
+}
+
+// importLimeSurvey fills the form for a new questionnaire with the questions of a LimeSurvey file, or returns the files
+// of its answers. It stores nothing.
+func importLimeSurvey(r *site.Request) error {
+	group, err := loadGroup(r)
+	if err != nil {
+		return err
+	}
+	if !facilitates(r) {
+		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
+	}
+	form, file, err := readUpload(r)
+	if err != nil {
+		return err
+	}
+
+	survey, err := limesurvey.Read(file)
+	if err == nil && form.Get("do") == "files" {
+		var archive []byte
+		if archive, err = LimeSurveyFiles(r.Locale(), survey, time.Now()); err == nil {
+			return r.Download("limesurvey", "zip", "application/zip", archive)
+		}
+	}
+	if err != nil {
+		page := NewPage(r.Locale(), group, nil)
+		page.Problem = r.Replies.SentenceFor(r.Refusal(err), string(r.Locale()))
+		return show(r, http.StatusUnprocessableEntity, page)
+	}
+
+	page := NewPage(r.Locale(), group, ImportedForm(survey))
+	page.Notes = ImportNotes(r.Locale(), survey)
+
+	return show(r, http.StatusOK, page)
+}
+
+// tableFormats are the formats of a questionnaire's files, by their extension.
+var tableFormats = map[string]struct {
+	contentType string
+	write       func(w io.Writer, table *export.Table, language string, created time.Time) error
+}{
+	"csv": {"text/csv; charset=utf-8", func(w io.Writer, table *export.Table, _ string, _ time.Time) error {
+		return export.CSV{}.Write(w, table)
+	}},
+	"sav": {"application/x-spss-sav", export.WriteSAV},
+	"xlsx": {
+		"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+		func(w io.Writer, table *export.Table, language string, created time.Time) error {
+			workbook := &export.Document{Name: "answers", Title: table.Labels, Tables: []export.Table{*table}, At: created}
+			return export.WriteXLSX(w, workbook, language, true)
+		},
+	},
+}
+
+// downloadFile returns the handler for one file of a closed questionnaire.
+func downloadFile(name, extension string) site.Handler {
+	return func(r *site.Request) error {
+		view, table, err := loadTable(r, name)
+		if err != nil {
+			return err
+		}
+
+		var file bytes.Buffer
+		format, language := tableFormats[extension], r.Locale().InLanguage(export.Italian, export.English)
+		if err := format.write(&file, table, language, view.ClosesAt.AsTime()); err != nil {
+			return fmt.Errorf("write %s.%s: %w", name, extension, err)
+		}
+
+		return r.Download(name, extension, format.contentType, file.Bytes())
+	}
+}
+
+// loadTable returns the table of a file. Every reader of the result may have the tables, the codebook and the
+// questions.
+func loadTable(r *site.Request, name string) (*apiv1.QuestionnaireView, *export.Table, error) {
+	build := SurveyFiles[name]
+	if build == nil {
+		return loadAnswersTable(r)
+	}
+
+	view, err := loadByID(r, r.PathValue("questionnaire"), 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
+		return nil, nil, access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
+	}
+
+	table := build(view)
+	return view, table, table.Check()
+}
+
+// loadAnswersTable returns the answers of a closed questionnaire. Answers with names are for its facilitators, and
+// whole answers without names for evaluators of the department, whose access is logged.
+func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table, error) {
+	request := &apiv1.ListQuestionnairesRequest{Workspace: r.Workspace(), Questionnaire: r.PathValue("questionnaire")}
+	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, request)
+	if err != nil {
+		return nil, nil, err
+	}
+	view := list.Questionnaires[0]
+
+	var rows *apiv1.QuestionnaireRows
+	if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
+		if !facilitates(r) || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
+			return nil, nil, access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
+		}
+	} else {
+		if err := site.RequireEvaluator(r); err != nil {
+			return nil, nil, err
+		}
+		if rows, err = rpc.QuestionnaireRows.Unredacted(r.Context(), r.API, request); err != nil {
+			return nil, nil, err
+		}
+		r.API.LogRead(r.Context(), request)
+	}
+
+	table, err := AnswersTable(view, rows.GetRows())
+	if err == nil && !access.EvaluatesAll(r.Caller(), view) {
+		RemoveEvidencedRoles(table)
+	}
+
+	return view, table, err
+}

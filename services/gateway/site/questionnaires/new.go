@@ -1,0 +1,334 @@
+package questionnaires
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/domain/disclosure"
+	"tavolo/pkg/domain/questionnaire"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// The form for a new questionnaire, and the warnings before it opens.
+
+// questionKinds are the kinds of questions in the form, in order.
+var questionKinds = []eventv1.QuestionKind{
+	eventv1.QuestionKind_QUESTION_KIND_ONE, eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
+	eventv1.QuestionKind_QUESTION_KIND_SCALE, eventv1.QuestionKind_QUESTION_KIND_TEXT,
+	eventv1.QuestionKind_QUESTION_KIND_NUMBER, eventv1.QuestionKind_QUESTION_KIND_NOTE,
+}
+
+// OpenDays are the periods for which a questionnaire can be open, in days.
+var OpenDays = []int{1, 3, 7, 14, 30, 45, 60, 120}
+
+// NewPage builds the form for a new questionnaire from its fields.
+func NewPage(l doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
+	inMeeting := OpenSession(group, "") != ""
+	if form.Get("who") == "present" && !inMeeting {
+		form.Del("who")
+	}
+
+	draft := &NewQuestionnaire{
+		Title: form.Get("title"), Repeats: form.Get("repeats"), Session: form.Get("session"), Outside: form.Get("people"),
+		Organisations: form.Get("organisations"), Questions: draftQuestions(l, form),
+		ListOpen: form.Get("who") == "listed", MoreOpen: form.Get("rows") == "yes" || form.Get("breakdown") > "0",
+	}
+	draft.addTerms(l, form, inMeeting)
+
+	for _, item := range group.GetItems() {
+		if item.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || item.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
+			draft.Items = append(draft.Items, forms.Option{
+				Value: item.Id, Text: item.Title, Chosen: form.Get("item") == item.Id,
+			})
+		}
+	}
+
+	people := doc.NewGroupPeople(l, group.GetParticipants())
+	for _, p := range group.GetParticipants() {
+		if !p.Forgotten && p.MergedInto == "" {
+			draft.People = append(draft.People, forms.Option{
+				Value: p.Participant, Text: people.Name(p.Participant), Chosen: slices.Contains(form["recipient"], p.Participant),
+			})
+		}
+	}
+
+	return Page{Kind: l.Say("page/ask-new"), Title: group.GetInitiative().GetTitle(), New: draft}
+}
+
+// draftQuestions returns the questions of the form, and an empty one if the facilitator asked for another.
+func draftQuestions(l doc.Locale, form url.Values) (questions []NewQuestion) {
+	count := max(1, len(form["text"]))
+	if form.Get("do") == "more" && count < questionnaire.MostQuestions {
+		count++
+	}
+
+	value := func(name string, i int) string {
+		if i < len(form[name]) {
+			return form[name][i]
+		}
+		return ""
+	}
+
+	for i := range count {
+		question := NewQuestion{
+			N: i + 1, Position: l.Say("page/ask-number", "n", doc.Itoa(i+1)), Text: value("text", i),
+			Options:   value("options", i),
+			Condition: value("condition", i),
+		}
+		if i >= len(form["options"]) { // those of the most frequent question, which then needs no typing
+			question.Options = l.Say("page/ask-options-usual")
+		}
+		if dependsOn, _ := ParseCondition(question.Condition); dependsOn > 0 {
+			question.OnlyIf = l.Say("page/ask-only-if", "n", doc.Itoa(dependsOn))
+		}
+		if form.Has("same") {
+			question.Same = sameOptions(l, value("same", i))
+		}
+
+		for _, kind := range questionKinds {
+			code := doc.Itoa(int(kind))
+			question.Kinds = append(question.Kinds, forms.Option{
+				Value: code, Text: l.Label(kind), Chosen: value("kind", i) == code,
+			})
+		}
+
+		questions = append(questions, question)
+	}
+
+	return questions
+}
+
+// addTerms adds the choices about names, respondents, duration and what is released.
+func (d *NewQuestionnaire) addTerms(l doc.Locale, form url.Values, inMeeting bool) {
+	term := func(name, key, defaultValue string, options ...forms.Option) NewTerm {
+		for i, option := range options {
+			options[i].Chosen = form.Get(name) == option.Value || !form.Has(name) && option.Value == defaultValue
+		}
+		return NewTerm{Name: name, Text: l.Say(key), Options: options}
+	}
+	explained := func(value, text, key string) forms.Option {
+		return forms.Option{Value: value, Text: text, Hint: l.Say(key)}
+	}
+
+	respondents := []forms.Option{{Value: "group", Text: l.Label(eventv1.Respondents_RESPONDENTS_GROUP)}}
+	if inMeeting {
+		respondents = append(respondents, forms.Option{
+			Value: "present", Text: l.Label(eventv1.Respondents_RESPONDENTS_PRESENT),
+		})
+	}
+	respondents = append(respondents,
+		explained("listed", l.Label(eventv1.Respondents_RESPONDENTS_LISTED), "page/ask-who-listed-means"),
+		explained("link", l.Label(eventv1.Respondents_RESPONDENTS_LINK), "page/ask-who-link-means"))
+
+	var durations []forms.Option
+	for _, days := range OpenDays {
+		durations = append(durations, forms.Option{
+			Value: doc.Itoa(days), Text: l.Say("page/ask-days-n", "n", doc.Itoa(days)),
+		})
+	}
+
+	d.Terms = []NewTerm{
+		term("names", "page/ask-names", "no",
+			explained("no", l.Say("page/ask-names-no"), "page/ask-names-no-means"),
+			explained("yes", l.Say("page/ask-names-yes"), "page/ask-names-yes-means")),
+		term("who", "page/ask-who", "group", respondents...),
+		term("days", "page/ask-days", "7", durations...),
+	}
+	d.More = []NewTerm{
+		term("breakdown", "page/ask-breakdown", "0",
+			forms.Option{Value: "0", Text: l.Say("page/ask-breakdown-none")},
+			explained("1", l.Say("page/ask-breakdown-first"), "page/ask-breakdown-first-means"),
+			explained("2", l.Say("page/ask-breakdown-only"), "page/ask-breakdown-only-means")),
+		term("rows", "page/ask-rows", "no",
+			forms.Option{Value: "no", Text: l.Say("page/ask-rows-no")},
+			explained("yes", l.Say("page/ask-rows-yes"), "page/ask-rows-yes-means")),
+	}
+}
+
+// ClosesIn returns the closing time for a number of days.
+func ClosesIn(now time.Time, days int) *timestamppb.Timestamp {
+	return timestamppb.New(now.AddDate(0, 0, days))
+}
+
+// OpenSession returns the full id of the meeting that takes place now, or "". If there are several, it returns the
+// preferred one.
+func OpenSession(group *apiv1.InitiativeView, preferred string) (id string) {
+	for _, s := range group.GetSessions() {
+		if s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && (id == "" || s.Id == preferred) {
+			id = s.Id
+		}
+	}
+	return id
+}
+
+// respondentsField has the values of the field "who".
+var respondentsField = map[eventv1.Respondents]string{
+	eventv1.Respondents_RESPONDENTS_GROUP: "group", eventv1.Respondents_RESPONDENTS_PRESENT: "present",
+	eventv1.Respondents_RESPONDENTS_LISTED: "listed", eventv1.Respondents_RESPONDENTS_LINK: "link",
+}
+
+// RepeatForm returns the form that puts the questions of a questionnaire again, with the same terms.
+func RepeatForm(q *apiv1.QuestionnaireView) url.Values {
+	form := url.Values{
+		"title": {q.Title}, "repeats": {q.Id}, "session": {q.Session}, "item": {q.Item},
+		"who":       {respondentsField[q.Respondents]},
+		"breakdown": {doc.Itoa(int(q.Breakdown))}, "names": {"no"}, "rows": {"no"},
+	}
+
+	switch q.Anonymity {
+	case eventv1.Anonymity_ANONYMITY_NAMED:
+		form.Set("names", "yes")
+	case eventv1.Anonymity_ANONYMITY_ANONYMOUS:
+		form.Set("rows", "yes")
+	}
+
+	outside := 0
+	for _, r := range q.Recipients {
+		switch {
+		case !questionnaire.IsOutside(r.Respondent):
+			form.Add("recipient", r.Respondent)
+		case r.Organisation == "":
+			outside++
+		}
+	}
+
+	if outside > 0 {
+		form.Set("people", doc.Itoa(outside))
+	}
+
+	sameAs := slices.ContainsFunc(q.Questions, func(x *apiv1.QuestionView) bool { return x.SameAs != "" })
+	for _, x := range q.Questions {
+		var options []string
+		for _, o := range x.Options {
+			if o.Title != "" {
+				options = append(options, o.Title)
+			}
+		}
+
+		form.Add("text", x.Text)
+		form.Add("kind", doc.Itoa(int(x.Kind)))
+		form.Add("options", strings.Join(options, "\n"))
+
+		condition := ""
+		if at := slices.IndexFunc(q.Questions, func(of *apiv1.QuestionView) bool { return of.Code == x.AskedIf }); at >= 0 {
+			condition = doc.Itoa(at+1) + ":" + strings.Join(x.AnyOf, ",")
+		}
+
+		form.Add("condition", condition)
+		if sameAs {
+			form.Add("same", x.SameAs)
+		}
+	}
+
+	return form
+}
+
+const (
+	// askedOften is the number of earlier questionnaires in a month from which the group is warned.
+	askedOften = 2
+	// manyQuestions is the number of questions from which the group is warned, and questionsPerMinute how fast people
+	// answer.
+	manyQuestions, questionsPerMinute = 10, 4
+)
+
+// Warnings says what the group should know before it opens a questionnaire: how much it asks of people,
+// and who could be recognized. There are none for most questionnaires.
+func Warnings(
+	l doc.Locale, c *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, earlier []*apiv1.QuestionnaireView,
+	now time.Time,
+) (says []string) {
+	recent := 0
+	for _, q := range earlier {
+		cancelled := q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
+		if !cancelled && q.OpenedAt.AsTime().After(now.AddDate(0, -1, 0)) &&
+			q.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
+			recent++
+		}
+	}
+
+	if len(c.Questions) > manyQuestions {
+		minutes := (len(c.Questions) + questionsPerMinute - 1) / questionsPerMinute
+		says = append(says, l.Say("page/ask-burden", "n", doc.Itoa(len(c.Questions)), "minutes", doc.Itoa(minutes)))
+	}
+
+	if recent >= askedOften && c.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
+		says = append(says, l.Say("page/ask-often", "n", doc.Itoa(recent)))
+	}
+	if c.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED || c.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
+		return says
+	}
+
+	people, sides := 0, map[string]int{}
+	for _, p := range group.GetParticipants() {
+		if !p.Forgotten && p.MergedInto == "" {
+			people++
+			sides[p.Constituency]++
+		}
+	}
+
+	writes := slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
+		return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
+	})
+
+	if writes && people < 2*disclosure.People {
+		says = append(says, l.Say("page/ask-recognized", "n", doc.Itoa(people)))
+	}
+
+	var small []string
+	for _, side := range group.GetSides() {
+		if sides[side.Constituency] > 0 && sides[side.Constituency] < disclosure.People {
+			small = append(small, l.Constituency(side.Constituency))
+		}
+	}
+
+	if c.Breakdown != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED && len(small) > 0 {
+		says = append(says, l.Say("page/ask-small", "who", strings.Join(small, ", ")))
+	}
+
+	return says
+}
+
+// NewQuestionnaire is the form for a new questionnaire.
+type NewQuestionnaire struct {
+	Title     string
+	Items     []forms.Option
+	Questions []NewQuestion
+	Terms     []NewTerm
+	// Repeats is the questionnaire whose questions are put again, or "".
+	Repeats string
+	// Session is the full id of the meeting from which the form was opened, or "".
+	Session string
+	// People are the participants to choose from, and Outside the number of other people.
+	People                 []forms.Option
+	Outside, Organisations string
+	// More has the terms that few groups need. MoreOpen shows them.
+	More               []NewTerm
+	ListOpen, MoreOpen bool
+	// Warnings appear once, before the questionnaire opens.
+	Warnings []string
+}
+
+// NewQuestion is a question in that form.
+type NewQuestion struct {
+	N                       int
+	Position, Text, Options string
+	// Condition says on which options of another question it depends, for the form, and OnlyIf for people.
+	Condition, OnlyIf string
+	Kinds             []forms.Option
+	// Same are the questions of 2025 to choose from, if the questions were imported.
+	Same []forms.Option
+}
+
+// NewTerm is a choice among terms.
+type NewTerm struct {
+	Name, Text string
+	Options    []forms.Option
+}

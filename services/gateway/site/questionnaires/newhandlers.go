@@ -1,0 +1,234 @@
+package questionnaires
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tavolo/pkg/domain/questionnaire"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// showNewForm shows the form for a new questionnaire: empty, or with the questions that the address names.
+func showNewForm(r *site.Request) error {
+	group, err := loadGroup(r)
+	if err != nil {
+		return err
+	}
+	if !facilitates(r) {
+		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
+	}
+
+	form := r.URL.Query()
+	switch {
+	case form.Get("template") == "2025":
+		form = PublishedForm(r.Locale())
+	case form.Get("themes") != "":
+		if form, err = loadThemesForm(r, form.Get("themes"), form.Get("question")); err != nil {
+			return err
+		}
+	case form.Get("again") != "":
+		earlier, err := loadByID(r, form.Get("again"), 0)
+		if err != nil {
+			return err
+		}
+		form = RepeatForm(earlier)
+	}
+
+	return show(r, http.StatusOK, NewPage(r.Locale(), group, form))
+}
+
+// loadThemesForm returns the fields that ask about recorded themes: those of a question of the questionnaire source,
+// or without a question those of the session source.
+func loadThemesForm(r *site.Request, source, questionCode string) (url.Values, error) {
+	if questionCode == "" {
+		request := &apiv1.GetSessionRequest{Workspace: r.Workspace(), Session: source, WithoutLists: true}
+		session, err := rpc.GetSession.Call(r.Context(), r.API, request)
+		return ThemesForm(session.GetThemes()), err
+	}
+
+	view, err := loadByID(r, source, 0)
+	for _, question := range view.GetQuestions() {
+		if question.Code == questionCode {
+			return ThemesForm(question.Themes), nil
+		}
+	}
+
+	return url.Values{}, err
+}
+
+// openQuestionnaire opens a questionnaire, or shows its form again with another question or an uploaded list.
+func openQuestionnaire(r *site.Request) error {
+	form, file, err := readUpload(r)
+	if err != nil {
+		return err
+	}
+	group, err := loadGroup(r)
+	if err != nil {
+		return err
+	}
+
+	showForm := func(status int, problems ...string) error {
+		page := NewPage(r.Locale(), group, form)
+		page.Problems = problems
+		return show(r, status, page)
+	}
+
+	if file != nil {
+		form.Set("who", "listed")
+	}
+	var list []questionnaire.Listed
+	if form.Get("who") == "listed" {
+		var problems []string
+		if list, problems = readList(r.Locale(), form, file); len(problems) > 0 {
+			return showForm(http.StatusUnprocessableEntity, problems...)
+		}
+	}
+	if form.Get("do") != "open" {
+		return showForm(http.StatusOK)
+	}
+
+	id, valid := forms.CommandID(form.Get("command"), "ask", form.Encode())
+	days, _ := strconv.Atoi(form.Get("days"))
+	if !valid || !slices.Contains(OpenDays, days) {
+		return showForm(http.StatusUnprocessableEntity, r.Say("page/stale"))
+	}
+
+	command := parseQuestionnaire(group, form)
+	command.Workspace, command.Questionnaire = r.Workspace(), r.PathValue("initiative")+":"+site.NewID("q", id)
+	command.ClosesAt = ClosesIn(time.Now(), days)
+	if len(list) > 0 {
+		command.Recipients.Organisations = newOrganisations(r, list)
+	}
+	if len(command.Questions) == 0 {
+		return showForm(http.StatusUnprocessableEntity, r.Say("page/ask-lacks-question"))
+	}
+
+	if form.Get("warned") == "" {
+		warnings, err := loadWarnings(r, command, group, list)
+		if err != nil {
+			return err
+		}
+		if len(warnings) > 0 {
+			page := NewPage(r.Locale(), group, form)
+			page.New.Warnings = warnings
+			return show(r, http.StatusOK, page)
+		}
+	}
+
+	receipt, err := r.API.Command(r.Context(), command, id)
+	if err == nil {
+		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", id)
+		err = invite(r, command.Questionnaire, receipt.GetSequence(), invitationsID, list)
+	}
+	if err != nil {
+		return r.Explain(err, http.StatusConflict, func(status int, problem string) error {
+			return showForm(status, problem)
+		})
+	}
+
+	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), command.Questionnaire))
+}
+
+// loadWarnings returns what the facilitator should know before the questionnaire opens.
+func loadWarnings(
+	r *site.Request, command *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, list []questionnaire.Listed,
+) ([]string, error) {
+	earlier, err := loadAll(r, 0)
+	if err != nil {
+		return nil, err
+	}
+	invitations, err := loadInvitations(r, command.Questionnaire)
+	if err != nil {
+		return nil, err
+	}
+
+	warnings := append(Warnings(r.Locale(), command, group, earlier, time.Now()), SharedAddresses(r.Locale(), list)...)
+	if !invitations.Mail && hasAddresses(list) {
+		warnings = append(warnings, r.Say("page/mail-unavailable"))
+	}
+
+	return warnings, nil
+}
+
+// parseQuestionnaire reads the terms and the questions of a form.
+func parseQuestionnaire(group *apiv1.InitiativeView, form url.Values) *commandv1.OpenQuestionnaire {
+	command := &commandv1.OpenQuestionnaire{
+		Title: rpc.ClearText(typed.Line(form.Get("title"))), Item: form.Get("item"), Repeats: form.Get("repeats"),
+		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+		Questions: parseQuestions(form),
+	}
+
+	switch {
+	case form.Get("names") == "yes":
+		command.Anonymity = eventv1.Anonymity_ANONYMITY_NAMED
+	case form.Get("rows") == "yes":
+		command.Anonymity = eventv1.Anonymity_ANONYMITY_ANONYMOUS
+	}
+
+	switch form.Get("who") {
+	case "link":
+		command.Respondents = eventv1.Respondents_RESPONDENTS_LINK
+	case "present":
+		command.Respondents = eventv1.Respondents_RESPONDENTS_PRESENT
+		command.Session = OpenSession(group, form.Get("session"))
+	case "listed":
+		people, _ := strconv.ParseUint(form.Get("people"), 10, 32)
+		command.Respondents = eventv1.Respondents_RESPONDENTS_LISTED
+		command.Recipients = &commandv1.NewRecipients{Participants: form["recipient"], People: uint32(people)}
+	}
+
+	if command.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
+		breakdown, _ := strconv.Atoi(form.Get("breakdown"))
+		command.Breakdown = eventv1.Breakdown(breakdown)
+	}
+	if command.Title == nil && len(command.Questions) > 0 { // a single question needs no title of its own
+		command.Title = rpc.ClearText(typed.Line(command.Questions[0].Text.GetClear()))
+	}
+
+	return command
+}
+
+// parseQuestions reads the questions of a form and omits empty ones.
+func parseQuestions(form url.Values) (questions []*commandv1.NewQuestion) {
+	numbers := map[uint32]uint32{} // maps the number of a question in the form to its number without the empty ones
+	for i, text := range form["text"] {
+		text = typed.Text(text)
+		if strings.TrimSpace(text) == "" || i >= len(form["kind"]) || i >= len(form["options"]) {
+			continue
+		}
+
+		kind, _ := strconv.Atoi(form["kind"][i])
+		question := &commandv1.NewQuestion{Kind: eventv1.QuestionKind(kind), Text: rpc.ClearText(text)}
+		switch question.Kind {
+		case eventv1.QuestionKind_QUESTION_KIND_ONE, eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
+			for option := range strings.Lines(form["options"][i]) {
+				if option = typed.Line(option); option != "" {
+					question.Options = append(question.Options, &commandv1.NewOption{Title: rpc.ClearText(option)})
+				}
+			}
+		}
+
+		if i < len(form["condition"]) {
+			if dependsOn, anyOf := ParseCondition(form["condition"][i]); numbers[dependsOn] > 0 {
+				question.AskedIf, question.AnyOf = numbers[dependsOn], anyOf
+			}
+		}
+		SetSame(question, form["same"][min(i, len(form["same"])):])
+
+		questions = append(questions, question)
+		numbers[uint32(i+1)] = uint32(len(questions))
+	}
+
+	return questions
+}

@@ -1,0 +1,215 @@
+package questionnaires
+
+import (
+	"io"
+	"net/http"
+	"net/url"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// Page is a page about questionnaires. Each part appears only if it is set.
+type Page struct {
+	Kind, Title, Problem, Command string
+	// Problems are the wrong rows of a list.
+	Problems []string
+	Notes    []string
+	Links    []doc.Link
+	List     []ListEntry
+	// Question is the question to answer; Carried are the answers to the other ones.
+	Question *QuestionForm
+	Carried  []forms.Option
+	// Thanks offers to change or withdraw answers; Others, to answer as another person on the same device.
+	Thanks, OffersOther bool
+	Results             []QuestionResult
+	Reply               []string
+	// Replies are the choices of the facilitator's form for the group's reply, and Typed its text.
+	Replies []forms.Option
+	Typed   string
+	// CanClose offers to close or cancel the questionnaire, and Days to move its closing time.
+	CanClose bool
+	Days     []int
+	New      *NewQuestionnaire
+	// Code is the code on paper with which the respondent answers, or "". The forms carry it along.
+	Code string
+	// AsksCode shows the field for the code.
+	AsksCode bool
+	// Earlier is the result of the question in the first round.
+	Earlier []QuestionResult
+	// Sheet prints codes.
+	Sheet *CodeSheet
+	// SourceForm makes a focus group a source of an item, or is nil.
+	SourceForm *SourceForm
+	// Progress is who has answered a survey of organisations, and Roles the declared roles beside the evidenced ones.
+	Progress *Progress
+	Roles    *RolesCompared
+	Files    []FileLinks
+	// Missing is the number of questions that the respondent can still answer.
+	Missing int
+	// Keep are the rated statements of which the group can decide in the open meeting which ones stay.
+	Keep []forms.Option
+	// Topics offers to propose an agenda item about the whole result or one question.
+	Topics []forms.Option
+}
+
+var pageTemplate = doc.NewTemplate(templates, "page.html")
+
+// Render writes the page.
+func (p Page) Render(w io.Writer, frame doc.Frame) error {
+	head := doc.Titled(p.Kind, p.Title)
+	head.Script = p.AsksCode
+	return frame.Write(w, pageTemplate, head, p)
+}
+
+// SourceForm is the form that links a focus group to an agenda item.
+type SourceForm struct{ Items, Sessions []forms.Option }
+
+// FocusGroups returns that form, or nil without a focus group that is over or without an item.
+func FocusGroups(group *apiv1.InitiativeView) *SourceForm {
+	f := &SourceForm{}
+	for _, s := range group.GetSessions() {
+		if s.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP && s.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
+			f.Sessions = append(f.Sessions, forms.Option{Value: s.Id, Text: s.Title})
+		}
+	}
+
+	for _, i := range group.GetItems() {
+		if i.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || i.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
+			f.Items = append(f.Items, forms.Option{Value: i.Id, Text: i.Title})
+		}
+	}
+
+	if len(f.Items) == 0 || len(f.Sessions) == 0 {
+		return nil
+	}
+
+	return f
+}
+
+// ListEntry is a questionnaire in the list.
+type ListEntry struct {
+	Title, Href string
+	Notes       []string
+	// Answer is the address of the questions while they are open, or "".
+	Answer string
+}
+
+// ListPage builds the list of a group's questionnaires.
+func ListPage(
+	l doc.Locale, workspace, initiative, title string, all []*apiv1.QuestionnaireView, runs bool,
+) Page {
+	here := doc.InitiativeAddress(workspace, initiative, "")
+	page := Page{Kind: l.Say("page/ask"), Title: title, Notes: []string{l.Say("page/ask-or-vote")}}
+	page.Links = append(page.Links, doc.Link{l.Say("page/ask-to-group"), here})
+
+	if runs {
+		page.Links = append(page.Links, doc.Link{l.Say("page/ask-new"), here + "/questions/new"})
+	}
+	if len(all) == 0 {
+		page.Notes = append(page.Notes, l.Say("page/ask-nothing"))
+	}
+
+	for _, q := range all {
+		line := ListEntry{Title: q.Title, Href: doc.QuestionnaireAddress(workspace, q.Id), Notes: StateNotes(l, q)}
+		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !q.ForEvaluators {
+			line.Answer = AnswerAddress(workspace, q)
+		}
+		page.List = append(page.List, line)
+	}
+
+	return page
+}
+
+// AnswerAddress returns the address at which people answer a questionnaire, with its link if it has one.
+func AnswerAddress(workspace string, q *apiv1.QuestionnaireView) string {
+	address := (&url.URL{Path: "/ask/" + workspace + "/" + q.Id}).EscapedPath()
+	if q.Link != "" {
+		address += "/" + q.Link
+	}
+	return address
+}
+
+// LinkToSession adds a link back to the meeting whose participants are asked.
+func (p *Page) LinkToSession(l doc.Locale, workspace string, q *apiv1.QuestionnaireView) {
+	if q.Session != "" {
+		p.Links = append(p.Links, doc.Link{l.Say("page/to-session"), doc.SessionAddress(workspace, q.Session)})
+	}
+}
+
+// StateNotes says when a questionnaire closes, how many people answered, and whether the group owes a reply.
+func StateNotes(l doc.Locale, q *apiv1.QuestionnaireView) (says []string) {
+	switch q.Phase {
+	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED:
+		if q.KeyLost {
+			return []string{l.Say("page/ask-key-lost")}
+		}
+		return []string{l.Say("page/ask-cancelled"), q.CancelledBecause}
+	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
+		says = append(says, l.Say("page/ask-until", "when", l.Moment(q.ClosesAt)))
+		if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+			return says
+		}
+	default:
+		says = append(says, l.Say("page/ask-closed", "when", l.Moment(q.ClosesAt)))
+	}
+
+	if q.Asked > 0 {
+		says = append(says, l.Say("page/ask-answered-of", "n", doc.Itoa(q.Answered), "asked", doc.Itoa(q.Asked)))
+	} else {
+		says = append(says, l.Say("page/ask-answered", "n", doc.Itoa(q.Answered)))
+	}
+
+	if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED && q.Reply == nil {
+		says = append(says, l.Say("page/ask-reply-due"))
+	}
+	if q.WithCode > 0 {
+		says = append(says, l.Say("page/ask-with-code", "n", doc.Itoa(q.WithCode)))
+	}
+
+	return says
+}
+
+func showList(r *site.Request) error {
+	group, err := loadGroup(r)
+	if err != nil {
+		return err
+	}
+	views, err := loadAll(r, r.MinSequence())
+	if err != nil {
+		return err
+	}
+
+	page := ListPage(
+		r.Locale(), r.Workspace(), r.PathValue("initiative"), group.Initiative.GetTitle(), views, facilitates(r),
+	)
+	if !r.Caller().Evaluates(groupInPath(r)) {
+		page.Links = append(page.Links, FocusGroupThemes(r.Locale(), r.Workspace(), group)...)
+	}
+	if facilitates(r) {
+		page.SourceForm = FocusGroups(group)
+	}
+
+	return show(r, http.StatusOK, page)
+}
+
+// linkFocusGroup makes a focus group a source of an agenda item.
+func linkFocusGroup(r *site.Request) error {
+	form, err := r.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+
+	command := &commandv1.LinkSource{Workspace: r.Workspace(), Item: form.Get("item"), Session: form.Get("session")}
+	if id, valid := forms.CommandID(form.Get("command"), command.Item, command.Session); valid {
+		if _, err := r.API.Command(r.Context(), command, id); err != nil {
+			return err
+		}
+	}
+
+	return r.Redirect(r.URL.EscapedPath())
+}

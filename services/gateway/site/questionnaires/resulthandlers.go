@@ -1,0 +1,208 @@
+package questionnaires
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// refusedForm is the input of a form that was not accepted, with its problems.
+type refusedForm struct {
+	problems   []string
+	text, list string
+}
+
+// showResult shows the state of a questionnaire to its group, and after the close the result and the reply.
+func showResult(r *site.Request) error {
+	return showResultWith(r, http.StatusOK, r.MinSequence(), refusedForm{})
+}
+
+// onResultPage returns the function that shows a problem on the page of the questionnaire, with the form's input.
+func onResultPage(r *site.Request, form refusedForm) site.ShowProblem {
+	return func(status int, problem string) error {
+		form.problems = []string{problem}
+		return showResultWith(r, status, 0, form)
+	}
+}
+
+func showResultWith(r *site.Request, status int, minSequence uint64, form refusedForm) error {
+	view, group, err := Load(r, minSequence)
+	if err != nil {
+		return err
+	}
+
+	page := ResultPage(r.Locale(), view, group.Participants)
+	page.Problems, page.Typed = form.problems, form.text
+	if OfOrganisations(view) {
+		if err := page.addSurvey(r, view, form.list); err != nil {
+			return err
+		}
+	}
+	for _, item := range group.Items {
+		if item.Id == view.Item {
+			page.Notes = append(page.Notes, r.Say("page/ask-for-item")+" "+typed.Own(item.Title))
+		}
+	}
+
+	closed := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED
+	if closed {
+		readsAnswers := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && facilitates(r)
+		if view.HasRows {
+			readsAnswers = site.RequireEvaluator(r) == nil
+		}
+		page.Files = Downloads(r.Locale(), r.Workspace(), view.Id, readsAnswers)
+		page.Links = append(page.Links, ThemeLinks(r.Locale(), r.Workspace(), view)...)
+	}
+
+	list := doc.InitiativeAddress(r.Workspace(), groupInPath(r).Initiative, "/questions")
+	page.LinkToSession(r.Locale(), r.Workspace(), view)
+	page.Links = append(page.Links, doc.Link{Text: r.Say("page/ask-all"), Href: list})
+
+	switch {
+	case view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
+		page.offerWhileOpen(r, view)
+	case closed && facilitates(r):
+		page.Replies = ReplyOptions(r.Locale())
+		page.OfferToFacilitator(view)
+		if OpenSession(group, "") != "" {
+			page.Keep = StatementsToKeep(view)
+		}
+		repeat := list + "/new?" + url.Values{"again": {view.Id}}.Encode()
+		page.Links = append(page.Links, doc.Link{Text: r.Say("page/ask-again"), Href: repeat})
+	}
+
+	return show(r, status, page)
+}
+
+// offerWhileOpen adds the link to the questions, and for a facilitator the codes and the forms that end them.
+func (p *Page) offerWhileOpen(r *site.Request, view *apiv1.QuestionnaireView) {
+	address := AnswerAddress(r.Workspace(), view)
+	if view.Link != "" {
+		p.Notes = append(p.Notes, r.Say("page/ask-share"), r.Visit().Base+address)
+	}
+	if !OfOrganisations(view) && !view.ForEvaluators { // organisations answer with their codes
+		p.Links = slices.Insert(p.Links, 0, doc.Link{Text: r.Say("page/ask-answer"), Href: address})
+	}
+	if !facilitates(r) {
+		return
+	}
+
+	p.CanClose, p.Days = true, OpenDays
+	if OffersCodes(view) {
+		codes := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/paper"
+		p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-paper"), Href: codes})
+	}
+}
+
+// addSurvey adds who has answered a survey of organisations, and after the close the evidenced roles. Only
+// facilitators see addresses. list is the input of the form that adds organisations.
+func (p *Page) addSurvey(r *site.Request, view *apiv1.QuestionnaireView, list string) (err error) {
+	var invitations *peoplev1.InviteOrganisationsResponse
+	if facilitates(r) {
+		if invitations, err = loadInvitations(r, view.Id); err != nil {
+			return err
+		}
+	}
+
+	p.Progress = SurveyProgress(r.Locale(), view, invitations)
+	p.Progress.CanAdd = facilitates(r) && p.Progress.Open
+	p.Progress.List = list
+
+	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+		p.Roles = ReleasedRoles(r.Locale(), view)
+	} else if evidenced := loadEvidencedRoles(r, view); len(evidenced) > 0 {
+		p.Roles = CompareRoles(r.Locale(), view, evidenced)
+	}
+
+	return nil
+}
+
+// loadEvidencedRoles returns the role of users that the record of each department proves for the year before the
+// close. It omits departments that the caller may not evaluate.
+func loadEvidencedRoles(r *site.Request, view *apiv1.QuestionnaireView) map[string]string {
+	roles := map[string]string{}
+	for _, workspace := range ComparedDepartments(view) {
+		request := &apiv1.GetTable3Request{Workspace: workspace, Period: YearBefore(view.ClosesAt.AsTime())}
+		table, err := rpc.GetTable3.Call(r.Context(), r.API, request)
+		if err != nil {
+			continue
+		}
+
+		for _, row := range table.Rows {
+			if row.Item == "role" && row.GetEvidenced().GetN() > 0 {
+				roles[workspace] = row.Option
+			}
+		}
+	}
+
+	return roles
+}
+
+// changeQuestionnaire closes or cancels a questionnaire, publishes the group's reply, deletes a text, or adds
+// organisations.
+func changeQuestionnaire(r *site.Request) error {
+	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") { // the only form with a file
+		return changeOrganisations(r)
+	}
+
+	form, err := r.ReadForm(site.TextForm)
+	if err != nil {
+		return err
+	}
+
+	text := strings.TrimSpace(typed.Text(form.Get("text")))
+	showProblem := onResultPage(r, refusedForm{text: text})
+	id, valid := forms.CommandID(form.Get("command"), form.Get("do"), text+form.Get("days")+form.Get("which"))
+	command := changeCommand(r.Workspace(), r.PathValue("questionnaire"), form, rpc.ClearText(text))
+	if !valid || command == nil {
+		return showProblem(http.StatusConflict, r.Say("page/stale"))
+	}
+
+	receipt, err := r.API.Command(r.Context(), command, id)
+	if err != nil {
+		return r.Explain(err, http.StatusConflict, showProblem)
+	}
+
+	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), r.PathValue("questionnaire")))
+}
+
+// changeCommand returns the command for a form on the page of a questionnaire, or nil.
+func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) proto.Message {
+	switch form.Get("do") {
+	case "close":
+		return &commandv1.CloseQuestionnaire{Workspace: workspace, Questionnaire: id}
+	case "cancel":
+		return &commandv1.CancelQuestionnaire{Workspace: workspace, Questionnaire: id, Reason: text}
+	case "move":
+		days, _ := strconv.Atoi(form.Get("days"))
+		return &commandv1.MoveClosingTime{Workspace: workspace, Questionnaire: id, ClosesAt: ClosesIn(time.Now(), days)}
+	case "delete":
+		question, digits, _ := strings.Cut(form.Get("which"), "-")
+		number, _ := strconv.ParseUint(digits, 10, 32)
+		return &commandv1.DeleteAnswerText{
+			Workspace: workspace, Questionnaire: id, Question: question, Number: uint32(number),
+		}
+	case "reply":
+		reply, _ := strconv.Atoi(form.Get("reply"))
+		return &commandv1.PublishReply{
+			Workspace: workspace, Questionnaire: id, Reply: eventv1.AnswerReply(reply), Text: text, Due: form.Get("due"),
+		}
+	}
+
+	return nil
+}

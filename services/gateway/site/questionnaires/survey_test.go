@@ -1,0 +1,302 @@
+package questionnaires
+
+import (
+	"bytes"
+	"errors"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/export"
+	"tavolo/pkg/limesurvey"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+)
+
+// departments is a survey of three departments. The second question is only for those that answered yes.
+func departments() *apiv1.QuestionnaireView {
+	option := func(code, title string, who ...string) *apiv1.OptionResult {
+		return &apiv1.OptionResult{Code: code, Title: title, People: uint32(len(who)), ChosenBy: who}
+	}
+
+	return &apiv1.QuestionnaireView{
+		Id: "csm:q1", Anonymity: eventv1.Anonymity_ANONYMITY_NAMED,
+		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
+		Recipients: []*apiv1.RecipientView{
+			{Respondent: "#1", Organisation: "DSM A", Region: "Umbria", Residents: 300, Answered: true},
+			{Respondent: "#2", Organisation: "DSM B", Region: "Umbria", Residents: 100},
+			{Respondent: "#3", Organisation: "Ospedale", Region: "Lazio", WithoutTerritory: true, Answered: true},
+		},
+		Questions: []*apiv1.QuestionView{
+			{
+				Code: "q1", Text: "Avete pari?", Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Answered: 2,
+				Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS,
+				Options: []*apiv1.OptionResult{option("1", "Sì", "#1"), option("2", "No", "#3")},
+			},
+			{
+				Code: "q2", Text: "Dove?", Kind: eventv1.QuestionKind_QUESTION_KIND_SEVERAL, Answered: 1,
+				Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, AskedIf: "q1", AnyOf: []string{"1"},
+				Options: []*apiv1.OptionResult{option("1", "Centro", "#1"), option("0", "")},
+			},
+			{
+				Code: "q3", Text: "Quanti?", Kind: eventv1.QuestionKind_QUESTION_KIND_NUMBER, Answered: 1,
+				Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, Numbers: []uint32{4}, Authors: []string{"#3"},
+			},
+		},
+	}
+}
+
+func TestSurvey_ProgressAndTables(t *testing.T) {
+	t.Parallel()
+
+	q := departments()
+	p := SurveyProgress("it", q, nil)
+	if len(p.Areas) != 2 || len(p.Regions) != 2 || p.Areas[0].Answered != "2 su 3 (66,7 %)" ||
+		p.Areas[0].Covered != "300 su 400 (75,0 %)" ||
+		p.Areas[1].Area != "Centro" || !slices.Equal(p.Waiting, []WaitingOrganisation{{Name: "DSM B"}}) {
+		t.Errorf("progress %+v", p)
+	}
+
+	results := ResultPage("it", q, nil).Results
+	if results[1].Summary != "Base: 1. Non chiesto: 1. Senza risposta: 0." ||
+		results[0].Options[0].Count != "1 su 2 (50,0 %)" {
+		t.Errorf("results %+v", results)
+	}
+
+	q.Phase, q.OpenedAt = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, timestamppb.New(time.Date(
+		2025, 1, 15, 9, 0, 0, 0, time.UTC,
+	))
+	q.ClosesAt = timestamppb.New(time.Date(2025, 2, 28, 9, 0, 0, 0, time.UTC))
+	mail := &peoplev1.InviteOrganisationsResponse{Mail: true, Organisations: []*peoplev1.OrganisationMail{
+		{Respondent: "#2", Address: "b@example.it", Sent: 1, Wrong: true},
+	}}
+
+	p = SurveyProgress("it", q, mail)
+	if !p.Waiting[0].Wrong || !strings.Contains(p.Waiting[0].Mail, "Indirizzo sbagliato: b@example.it") ||
+		!strings.Contains(p.Reminders, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025") {
+		t.Errorf("%+v", p)
+	}
+}
+
+// Of three departments, one answers everything, one skips a question, and one does not answer.
+func TestSurvey_CountsCompleteAnswers(t *testing.T) {
+	t.Parallel()
+	q := departments()
+	q.Questions = q.Questions[:2]
+	if says := ResultPage("it", q, nil).Notes; !slices.Contains(
+		says, "Hanno risposto a tutte le domande: 2 su 3 (66,7 %).",
+	) {
+		t.Errorf("a question that was not asked counts as skipped: %q", says)
+	}
+
+	q.Questions[1].AskedIf = ""
+	if says := ResultPage("it", q, nil).Notes; !slices.Contains(
+		says, "Hanno risposto a tutte le domande: 1 su 3 (33,3 %).",
+	) {
+		t.Errorf("%q", says)
+	}
+}
+
+// A survey that repeats a question of 2025 has the published figures beside its own. Several answers are sorted bars.
+func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
+	t.Parallel()
+
+	q := departments()
+	q.Questions[0].SameAs, q.Questions[0].Options[0].SameAs = "role", "decisive"
+	q.Questions[1].Options[0].People, q.Questions[1].Options[1].People = 0, 1
+	results := ResultPage("it", q, nil).Results
+
+	role, several := results[0].Table, results[1].Table
+	if want := []string{"1", "50,0", "4 su 61 (6,6 %)"}; !role.Named || !slices.Equal(role.Rows[0].Cells, want) ||
+		role.Rows[1].Cells[2] != "–" || several.Rows[0].Text != "Nessuna di queste" {
+		t.Errorf("%+v\n%+v", role, several)
+	}
+	if len(role.Estimates) != 2 || !strings.HasPrefix(role.Estimates[0], "Sì: 50,0 % (tra ") || several.Estimates != nil {
+		t.Errorf("estimates %q and %q", role.Estimates, several.Estimates)
+	}
+
+	q.Recipients[0].Department, q.Recipients[2].Department = "dsm-a", "dsm-c"
+	compared := CompareRoles("it", q, map[string]string{"dsm-a": "consultative"})
+	if row := compared.Rows[0]; !strings.HasPrefix(compared.Summary, "1 dipartimento") || row.Text != "Sì" ||
+		strings.Count(strings.Join(row.Cells, ""), "1") != 1 {
+		t.Errorf("%+v", compared)
+	}
+
+	for i, role := range []string{"none", "none", "consultative", "consultative"} { // without names
+		q.Roles = append(q.Roles, &eventv1.RoleCount{
+			Option: []string{"1", "2"}[i%2], Evidenced: role, Departments: uint32(i + 2),
+		})
+	}
+
+	released := ReleasedRoles("it", q)
+	if !slices.Equal(released.Rows[0].Cells, []string{"4", "2"}) ||
+		!slices.Equal(released.Rows[1].Cells, []string{"5", "3"}) ||
+		len(released.Columns) != 3 {
+		t.Errorf("%+v", released)
+	}
+}
+
+// Not asked and not answered stay different in files, and have labels.
+func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
+	t.Parallel()
+
+	table, err := AnswersTable(departments(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var file bytes.Buffer
+	if err := (export.CSV{}).Write(&file, table); err != nil {
+		t.Fatal(err)
+	}
+	if want := "q1,q2_1,q2_0,q3,region\r\n1,1,0,-7,10\r\n2,-8,-8,4,12\r\n"; file.String() != want {
+		t.Errorf("the file is %q, want %q", file.String(), want)
+	}
+	if err := export.WriteSAV(&file, table, export.Italian, time.Now()); err != nil ||
+		table.Columns[1].Values[0].It != "Non chiesto" {
+		t.Errorf("%v, %+v", err, table.Columns[1])
+	}
+
+	roles, err := AnswersTable(departments(), "evidenced_role,q1,q2_1,q2_0,q3\n,2,-8,-8,7\nnone,1,0,1,7\n")
+	if err != nil || roles.Rows[0][0] != nil || roles.Rows[1][0] != "none" {
+		t.Errorf("%v: %+v", err, roles)
+	}
+
+	if RemoveEvidencedRoles(roles); len(roles.Columns) != 4 || roles.Rows[0][0] != "1" || roles.Check() != nil {
+		t.Errorf("without evidenced roles: %+v", roles)
+	}
+
+	whole, err := AnswersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n")
+	if err != nil || len(whole.Columns) != 5 || whole.Rows[0][4] != 7 {
+		t.Errorf("%v: %+v", err, whole)
+	}
+}
+
+func TestSurvey_QuestionsOfLimeSurvey(t *testing.T) {
+	t.Parallel()
+
+	form := ImportedForm(&limesurvey.Survey{Title: "Indagine", Questions: []limesurvey.Question{
+		{Code: "a", Kind: limesurvey.One, Text: "Pari?", Options: []limesurvey.Option{
+			{Code: "y", Text: "Sì"}, {Code: "n", Text: "No"},
+		}},
+		{Code: "b", Kind: limesurvey.Text, Text: "Perché no?", AskedIf: "a", AnyOf: []string{"n"}},
+	}})
+	if !slices.Equal(form["condition"], []string{"", "1:2"}) || form["options"][0] != "Sì\nNo" {
+		t.Errorf("the form is %v", form)
+	}
+	if of, anyOf := ParseCondition("1:2,3"); of != 1 || !slices.Equal(anyOf, []uint32{2, 3}) {
+		t.Errorf("the condition is %d %v", of, anyOf)
+	}
+
+	if of, _ := ParseCondition("x:2"); of != 0 {
+		t.Error("a wrong condition is accepted")
+	}
+}
+
+func TestOrganisations_FromPastedLines(t *testing.T) {
+	t.Parallel()
+
+	for _, text := range []string{
+		"DSM A, Perugia; Umbria; 234.414\n\nOspedale; Lazio\n", "DSM A, Perugia\tUmbria\t234414\nOspedale\tLazio",
+		"nome,e-mail,regione,residenti\n\"DSM A, Perugia\",,Umbria,234414\nOspedale,o@example.it,Lazio,",
+	} {
+		all, problems := ReadOrganisations("it", text)
+		if len(all) != 2 || all[0].Name != "DSM A, Perugia" || all[0].Residents != 234414 || all[0].Region != "Umbria" ||
+			all[0].WithoutTerritory || !all[1].WithoutTerritory {
+			t.Errorf("%q: %v, %q", text, all, problems)
+		}
+	}
+
+	_, problems := ReadOrganisations("it", "DSM A; Umbria\n\nDSM B; Ombria; b.it")
+	if want := []string{
+		"Riga 3, DSM B: non si capisce che cos'è «Ombria». Metti i titoli sopra le colonne.",
+	}; !slices.Equal(problems, want) {
+		t.Errorf("%q", problems)
+	}
+
+	if _, problems := ReadOrganisations("it", strings.Repeat("x;1,5\n", 30)); len(problems) != 21 {
+		t.Errorf("%d problems are listed", len(problems))
+	}
+}
+
+// The published questions of 2025 keep their conditions, and are recognised again when the survey opens.
+func TestSurvey_PublishedQuestions(t *testing.T) {
+	t.Parallel()
+
+	form := PublishedForm("it")
+	if len(form["text"]) != 25 || form["condition"][1] != "1:2" || form.Get("names") != "yes" {
+		t.Errorf("%d questions, conditions %q", len(form["text"]), form["condition"])
+	}
+
+	clear := func(text string) *commandv1.Text { return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}} }
+	question := func(text string, options ...string) *commandv1.NewQuestion {
+		q := &commandv1.NewQuestion{Text: clear(text)}
+		for _, o := range options {
+			q.Options = append(q.Options, &commandv1.NewOption{Title: clear(o)})
+		}
+		return q
+	}
+
+	same := question("Che ruolo hanno gli utenti nella programmazione strategica del dipartimento?", "Decisivo", "Nessuno")
+	SetSame(same, nil)
+
+	if same.SameAs != "role" || same.Options[0].SameAs != "decisive" {
+		t.Errorf("%v", same)
+	}
+
+	named := question("Quanto contano?", "Niente", "Consultati", "Decidono", "Altro ancora")
+	if SetSame(named, nil); named.SameAs != "" {
+		t.Errorf("another question is %q", named.SameAs)
+	}
+	if SetSame(named, []string{"role"}); named.SameAs != "role" || named.Options[3].SameAs != "other" {
+		t.Errorf("%v", named)
+	}
+}
+
+// Each file can be written in each format.
+func TestSurvey_Files(t *testing.T) {
+	t.Parallel()
+
+	q := departments()
+	q.Questions[0].SameAs, q.Questions[0].Options[0].SameAs = "role", "decisive"
+	for name, want := range map[string]string{
+		"tables":    "q1,Avete pari?,Sì,1,2,50,0,0,50,50,4,61\r\n",
+		"codebook":  "q2_1,Dove?: Centro,-8,Non chiesto\r\n",
+		"questions": "q2,several,Dove?,1,Centro,q1,1,\r\n",
+	} {
+		table := SurveyFiles[name](q)
+		var file, other bytes.Buffer
+		if err := errors.Join(table.Check(), (export.CSV{}).Write(&file, table)); err != nil ||
+			!strings.Contains(file.String(), want) {
+			t.Errorf("%s: %v\n%s", name, err, file.String())
+		}
+
+		document := &export.Document{Name: name, Title: table.Labels, Tables: []export.Table{*table}}
+		if err := errors.Join(
+			export.WriteSAV(&other, table, export.Italian, time.Now()), export.WriteXLSX(&other, document, export.Italian, true),
+		); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+
+	q.Questions[0].Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
+	if row := SurveyFiles["tables"](q).Rows[0]; row[3] != any(export.Suppressed{}) {
+		t.Errorf("a hidden count is in the file: %v", row)
+	}
+}
+
+// A long option must not disappear from a form. The limit for texts refuses what is too long, with a message.
+func TestLongOptionsOfAQuestionAreKept(t *testing.T) {
+	t.Parallel()
+	long := strings.Repeat("a lungo ", 40)
+	got := parseQuestions(url.Values{"text": {"Quando?"}, "kind": {"1"}, "options": {"Di mattina\n" + long + "\n\n"}})
+	if len(got) != 1 || len(got[0].Options) != 2 || got[0].Options[1].Title.GetClear() != strings.TrimSpace(long) {
+		t.Errorf("parseQuestions = %v, want one question whose second option is the long one", got)
+	}
+}

@@ -1,0 +1,273 @@
+package report
+
+import (
+	"archive/zip"
+	"bytes"
+	"image/png"
+	"io"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/doctest"
+)
+
+var march = timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
+
+func shareOf(n, of uint32, percent string) *apiv1.TableShare {
+	return &apiv1.TableShare{N: n, Of: of, Percent: percent}
+}
+
+// sampleReport returns the data of a department with three decisions: two consultative, one decisive.
+func sampleReport() Input {
+	row := func(key string) *apiv1.LedgerRow {
+		return &apiv1.LedgerRow{
+			Key: key, Role: "consultative", Best: "decisive", Worst: "consultative", BestDecision: "dsm/csm:s:d1",
+			WorstDecision: "dsm/csm:s:d2", Included: 3,
+			Distribution: map[string]uint32{"decisive": 1, "consultative": 2}, Excluded: map[string]uint32{"no_decision": 1},
+			Shares: []*apiv1.LedgerShare{{
+				Role: "decisive", Share: shareOf(1, 3, "33.3"), Interval: &apiv1.TableInterval{Low: "6.1", High: "79.2"},
+			}},
+		}
+	}
+
+	return Input{
+		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM <di prova>", Region: "Umbria"}, From: "2026-01-01",
+		Query: "?from=2026-01-01", Who: "users:strict", Rules: "roles/1", AsOf: march,
+		Department: row("dsm"), Other: &apiv1.LedgerRow{Role: "other"}, Quarters: []*apiv1.LedgerRow{row("dsm/2026-Q1")},
+		Figures: &apiv1.GetFiguresResponse{
+			Success: shareOf(2, 3, "66.7"), ConditionalSuccess: shareOf(1, 2, "50.0"), Pivotal: shareOf(1, 3, "33.3"),
+			MedianPower: 0.625, WithPower: 2, Agenda: shareOf(0, 0, ""),
+		},
+		Findings: []*apiv1.FindingView{{Code: "token_vote", Decisions: []string{"csm:s:d2"}, At: march}, {
+			Code: "unlogged_decision", Initiative: "csm", At: march, People: 1,
+		}},
+		Decisions: []*apiv1.DecisionRoles{
+			{
+				Workspace: "dsm", Initiative: "csm", Session: "s", Id: "d1", Question: "Aprire <il sabato>?", ClosedAt: march,
+				Outcome: eventv1.Outcome_OUTCOME_ADOPTED,
+				Roles:   []*apiv1.Judgement{{Who: "users:strict", Role: "decisive", Reason: "binding_vote"}},
+			},
+			{
+				Workspace: "dsm", Initiative: "csm", Session: "s", Id: "d2", ClosedAt: march,
+				Roles: []*apiv1.Judgement{{Who: "users:broad", Role: "none", Reason: "absent"}},
+			},
+		},
+	}
+}
+
+func reportIn(t *testing.T, lang doc.Locale, in Input) string {
+	t.Helper()
+	var b bytes.Buffer
+	if err := Report(lang, in).Render(&b, doc.Frame{Lang: lang, Here: &url.URL{Path: "/w/dsm/report"}}); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestReportShowsChangedTextsAndMedianMargin(t *testing.T) {
+	t.Parallel()
+	in := sampleReport()
+	in.Figures.MedianMargin, in.Figures.WithMargin, in.Figures.Changed = 2, 3, shareOf(1, 2, "50.0")
+	whole := reportIn(t, "en", in)
+	in.Figures.MedianMargin = 1.5
+	half := reportIn(t, "en", in)
+
+	for html, wants := range map[string][]string{
+		whole: {"Texts changed", "1 of 2 (50.0%)", ">2, over 3 decisions"}, half: {">1.5, over 3 decisions"},
+	} {
+		for _, want := range wants {
+			if !strings.Contains(html, want) {
+				t.Errorf("%q is missing", want)
+			}
+		}
+	}
+}
+
+func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
+	t.Parallel()
+
+	for _, lang := range doctest.Locales() {
+		html := reportIn(t, lang, sampleReport())
+		for _, want := range []string{
+			"DSM &lt;di prova&gt;", "Aprire &lt;il sabato&gt;?", `href="/w/dsm/d/csm:s:d1/page"`,
+			`href="/w/dsm/d/csm:s:d2/page"`, "roles/1", "/v1/workspaces/dsm/export/tavolo.xlsx?from=2026-01-01",
+		} {
+			if !strings.Contains(html, want) {
+				t.Errorf("%s: %q is missing", lang, want)
+			}
+		}
+
+		for _, wrong := range []string{"style=", "<script", "{{", "%!"} {
+			if strings.Contains(html, wrong) {
+				t.Errorf("%s: %q is on the page", lang, wrong)
+			}
+		}
+
+		if found := regexp.MustCompile(`>(page|role|reason|finding)/[a-z-]+<`).FindString(html); found != "" {
+			t.Errorf("%s: no words for %s", lang, found)
+		}
+	}
+
+	it := reportIn(t, "it", sampleReport())
+	for _, want := range []string{
+		"33,3%", "6,1–79,2%", "1° trimestre 2026", "Servono 5 decisioni di questo tipo. Ce ne sono 2.", "62, in 2 decisioni",
+	} {
+		if !strings.Contains(it, want) {
+			t.Errorf("%q is missing", want)
+		}
+	}
+
+	if !strings.Contains(reportIn(t, "en", sampleReport()), "33.3%") {
+		t.Error("an English number has a point")
+	}
+}
+
+// The chart must match the table beside it: a third of the decisions takes a third of the bar.
+func TestReportChartMatchesItsTable(t *testing.T) {
+	t.Parallel()
+	html := reportIn(t, "it", sampleReport())
+	widths := regexp.MustCompile(`class="role-(\w+)" x="(\d+)" width="(\d+)"`).FindAllStringSubmatch(html, -1)
+	var got []string
+
+	for _, w := range widths[:2] {
+		got = append(got, strings.Join(w[1:], " "))
+	}
+
+	if strings.Join(got, ", ") != "decisive 0 333, consultative 333 667" {
+		t.Errorf("%v", got)
+	}
+}
+
+// The median role and the most frequent one can differ. The headline states both, and the missing decisions.
+func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
+	t.Parallel()
+
+	in := sampleReport()
+	d := in.Department
+	d.Included, d.Distribution, d.Frequent = 6, map[string]uint32{
+		"none": 3, "consultative": 1, "decisive": 2,
+	}, []string{"none"}
+	d.Missing, d.Lowest, d.Highest = 1, "none", "consultative"
+	d.Shares[0].Possible = &apiv1.TableInterval{Low: "28.6", High: "42.9"}
+	html := reportIn(t, "it", in)
+
+	for _, want := range []string{
+		"Almeno consultivo in metà delle decisioni o più.", "Più spesso: Nessuno, in 3 decisioni su 6.", "Manca 1 decisione",
+		"da «Nessuno» a «Consultivo»", "28,6–42,9%",
+	} {
+		if !strings.Contains(html, want) {
+			t.Errorf("%q is missing", want)
+		}
+	}
+
+	d.Distribution, d.Frequent = map[string]uint32{"none": 3, "decisive": 3}, []string{"decisive", "none"}
+	if html := reportIn(t, "en", in); !strings.Contains(html, "Decisive, None, each in 3 of 6 decisions") {
+		t.Error("two roles were equally frequent")
+	}
+}
+
+func TestReportBeginsWithSentenceBarAndCounts(t *testing.T) {
+	t.Parallel()
+	html := reportIn(t, "it", sampleReport())
+	at := strings.Index(html, "<main")
+	for _, next := range []string{"Dal 1 gennaio 2026", "DSM &lt;di prova&gt;",
+		"Almeno consultivo in metà delle decisioni o più.",
+		`class="role-decisive" x=`, "Decisionale: 1", "Consultivo: 2", "<table", "Come si arriva a queste cifre",
+		"Umbria", "roles/1"} {
+		found := strings.Index(html[at:], next)
+		if found < 0 {
+			t.Fatalf("%q does not follow in this order", next)
+		}
+		at += found
+	}
+}
+
+func TestReportWithoutDecisionsSaysSo(t *testing.T) {
+	t.Parallel()
+	html := reportIn(t, "it", Input{
+		Workspace: &apiv1.WorkspaceView{Id: "dsm"}, Department: &apiv1.LedgerRow{Role: "other", TooFew: true},
+		Who: "users:strict",
+	})
+	for _, want := range []string{
+		"Le decisioni sono meno di tre", "In questo periodo non ci sono decisioni.", "Nulla da segnalare",
+		"Tutto il registro",
+	} {
+		if !strings.Contains(html, want) {
+			t.Errorf("%q is missing", want)
+		}
+	}
+
+	if strings.Contains(html, "<rect class=\"role-decisive\" x=") {
+		t.Error("a picture of nothing")
+	}
+}
+
+// The report for a word processor contains the charts with alternative texts, and absolute links.
+func TestReportForWordContainsItsCharts(t *testing.T) {
+	t.Parallel()
+
+	row := &apiv1.LedgerRow{
+		Role: "consultative", Included: 4, Distribution: map[string]uint32{"consultative": 3, "decisive": 1},
+		Frequent: []string{"consultative"},
+	}
+	quarter := proto.CloneOf(row)
+	quarter.Key = "dsm/2026-Q1"
+	in := Input{
+		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM"}, Who: "users:strict", Department: row, Other: row,
+		Quarters:  []*apiv1.LedgerRow{quarter},
+		Decisions: []*apiv1.DecisionRoles{{Initiative: "orari", Session: "s", Id: "d", Question: "Apriamo il sabato?"}},
+	}
+
+	var b bytes.Buffer
+	if err := doc.DOCX(&b, "it", Report("it", in).From("https://tavolo.example.org")); err != nil {
+		t.Fatal(err)
+	}
+
+	z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	pictures := 0
+	read := map[string]string{}
+	for _, f := range z.File {
+		r, err := f.Open()
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		data, err := io.ReadAll(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if read[f.Name] = string(data); strings.HasSuffix(f.Name, ".png") {
+			if _, err := png.Decode(bytes.NewReader(data)); err != nil {
+				t.Errorf("%s: %v", f.Name, err)
+			}
+			pictures++
+		}
+	}
+
+	if want := 2 + 2*4; pictures != want { // a bar for the period and one for the quarter, each with a key of four
+		t.Errorf("%d pictures, want %d", pictures, want)
+	}
+	if !strings.Contains(read["word/document.xml"], `descr="Decisionale 1, Consultivo 3"`) ||
+		!strings.Contains(
+			read["word/_rels/document.xml.rels"], `Target="https://tavolo.example.org/w/dsm/d/orari:s:d/page"`,
+		) {
+		t.Errorf(
+			"a picture without words, or a link that leads nowhere:\n%s\n%s", read["word/document.xml"],
+			read["word/_rels/document.xml.rels"],
+		)
+	}
+}

@@ -1,0 +1,73 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// maxActions is the number of things to act on that a first page names.
+const maxActions = 3
+
+// findingKind is a kind of finding, with how often and in how many departments it was found.
+type findingKind struct {
+	code               string
+	count, departments uint32
+}
+
+// commonFindings returns the kinds of findings that most departments share; among equals those found most often, then
+// the weightiest, which the counts list first.
+func commonFindings(counts []*apiv1.FindingCount) (all []findingKind) {
+	for _, c := range counts {
+		i := slices.IndexFunc(all, func(a findingKind) bool { return a.code == c.Code })
+		if i < 0 {
+			i = len(all)
+			all = append(all, findingKind{code: c.Code})
+		}
+		all[i].count += c.N
+		all[i].departments++
+	}
+
+	slices.SortStableFunc(all, func(a, b findingKind) int {
+		return cmp.Or(cmp.Compare(b.departments, a.departments), cmp.Compare(b.count, a.count))
+	})
+
+	return all[:min(maxActions, len(all))]
+}
+
+// actionsSection lists what the first page asks its readers to do, each with a link to its evidence.
+func (r report) actionsSection(counts []*apiv1.FindingCount, href func(code string) string) doc.Block {
+	var lines []doc.Line
+	for _, a := range commonFindings(counts) {
+		found := r.Say("page/report-found", "n", doc.Itoa(a.count))
+		if a.departments > 1 {
+			found = r.Say("page/report-found-in", "n", doc.Itoa(a.count), "departments", doc.Itoa(a.departments))
+		}
+		lines = append(
+			lines, append(doc.Strong(r.Say("page/act-"+a.code)).Add(" "), doc.Piece{Text: found, Href: href(a.code)}),
+		)
+	}
+
+	title := r.Plain("page/report-act")
+	if len(lines) == 0 {
+		return doc.NewSection("act", title, r.Empty("page/report-no-findings"))
+	}
+
+	return doc.NewSection("act", title, doc.Numbered(lines))
+}
+
+// countByKind counts the findings of one department by kind.
+func countByKind(found []*apiv1.FindingView) (all []*apiv1.FindingCount) {
+	for _, f := range found {
+		i := slices.IndexFunc(all, func(c *apiv1.FindingCount) bool { return c.Code == f.Code })
+		if i < 0 {
+			i = len(all)
+			all = append(all, &apiv1.FindingCount{Workspace: f.Workspace, Code: f.Code})
+		}
+		all[i].N++
+	}
+
+	return all
+}

@@ -1,0 +1,240 @@
+// Package report serves the report of a department or a territory on a period, as a page to print and as a file for a
+// word processor. The views compute the figures; this package arranges them. A report names no person.
+package report
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"sync"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+// Routes are the addresses of this package.
+var Routes = []site.Route{
+	{Path: "/w/{workspace}/report", Get: show(loadDepartment)},
+	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.File, Get: download(loadDepartment)},
+	{Path: "/report", Get: show(loadTerritory)},
+	{Path: "/v1/report.docx", Kind: site.File, Get: download(loadTerritory)},
+}
+
+// loader builds a report with the reader's rights, and returns the name for its file. All of its queries read the
+// record at the same instant.
+type loader func(*site.Request) (document doc.Document, fileName string, err error)
+
+func show(load loader) site.Handler {
+	return func(r *site.Request) error {
+		document, _, err := load(r)
+		if err != nil {
+			return err
+		}
+		return r.Show(http.StatusOK, document)
+	}
+}
+
+func download(load loader) site.Handler {
+	return func(r *site.Request) error {
+		document, fileName, err := load(r)
+		if err != nil {
+			return err
+		}
+		return r.DownloadDocument(fileName+"-report", "docx", document.From(r.Visit().Base))
+	}
+}
+
+// loadLedger returns the role ledger at one level, for the decisions that a filter selects.
+func loadLedger(
+	r *site.Request, filter *apiv1.ListRoleLedgerRequest, initiative string, level apiv1.LedgerLevel,
+) (*apiv1.ListRoleLedgerResponse, error) {
+	return rpc.ListRoleLedger.Call(r.Context(), r.API, &apiv1.ListRoleLedgerRequest{
+		Workspace: r.Workspace(), Period: filter.Period, Level: level, Initiative: initiative,
+		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+	})
+}
+
+func onlyRow(ledger *apiv1.ListRoleLedgerResponse) *apiv1.LedgerRow {
+	if len(ledger.Rows) == 0 {
+		return &apiv1.LedgerRow{}
+	}
+	return ledger.Rows[0]
+}
+
+// setHeadline takes the first response of a report, and fixes the instant of all further queries to its own.
+func (in *Input) setHeadline(ledger *apiv1.ListRoleLedgerResponse) {
+	in.Department, in.Rules = onlyRow(ledger), ledger.Rules
+	in.AsOf, in.KnownAt = ledger.AsOf, ledger.KnownAt
+	in.Filter.Period.AsOf, in.Filter.Period.CaughtUp = ledger.AsOf, false
+}
+
+func loadDepartment(r *site.Request) (doc.Document, string, error) {
+	filter, err := files.ExportRequest(r.Request)
+	if err != nil {
+		return doc.Document{}, "", err
+	}
+
+	query := r.URL.Query()
+	query.Del("lang")
+	input := Input{From: query.Get("from"), To: query.Get("to"), Who: filter.Period.Who, Filter: filter}
+	if len(query) > 0 {
+		input.Query = "?" + query.Encode()
+	}
+
+	if err := input.loadEvidence(r); err != nil {
+		return doc.Document{}, "", err
+	}
+	return Report(r.Locale(), input), r.Workspace(), nil
+}
+
+// loadEvidence queries the figures, findings and decisions of the department in the path.
+func (in *Input) loadEvidence(r *site.Request) error {
+	ctx, workspace, filter, period := r.Context(), r.Workspace(), in.Filter, in.Filter.Period
+
+	department, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
+	if err != nil {
+		return err
+	}
+	in.setHeadline(department)
+
+	quarters, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER)
+	if err != nil {
+		return err
+	}
+	in.Quarters = quarters.Rows
+
+	in.Figures, err = rpc.GetFigures.Call(ctx, r.API, &apiv1.GetFiguresRequest{
+		Workspace: workspace, Period: period,
+		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+	})
+	if err != nil {
+		return err
+	}
+
+	findings, err := rpc.ListFindings.Call(ctx, r.API, &apiv1.ListFindingsRequest{
+		Workspace: workspace, Period: period,
+		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+	})
+	if err != nil {
+		return err
+	}
+	in.Findings = findings.Findings
+
+	roles, err := rpc.ListRoles.Call(ctx, r.API, &apiv1.ListRolesRequest{
+		Workspace: workspace, Who: period.Who, From: period.From, To: period.To, AsOf: period.AsOf, KnownAt: period.KnownAt,
+		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+	})
+	if err != nil {
+		return err
+	}
+	in.Decisions = roles.Decisions
+
+	period.Who = evidence.Strict // the other definition of users
+	if in.Who == evidence.Strict {
+		period.Who = evidence.Broad
+	}
+	other, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
+	if err != nil {
+		return err
+	}
+	in.Other = onlyRow(other)
+
+	departments, err := rpc.ListWorkspaces.Call(ctx, r.API, &apiv1.ListWorkspacesRequest{
+		AsOf: export.PlacedAt(period, period.AsOf.AsTime()), KnownAt: period.KnownAt,
+	})
+	in.Workspace = site.FindDepartment(departments, workspace)
+
+	return err
+}
+
+// loadTerritory builds the report of ?place=region/03, of an area, or without the parameter of the country.
+func loadTerritory(r *site.Request) (doc.Document, string, error) {
+	filter, place, err := r.Files.PlaceRequest(r.Request)
+	if err != nil {
+		return doc.Document{}, "", err
+	}
+
+	query := r.URL.Query()
+	query.Del("lang")
+	if !query.Has("place") {
+		query.Set("place", "nation") // files need a place
+	}
+
+	input := TerritoryInput{
+		Input: Input{
+			From: query.Get("from"), To: query.Get("to"), Query: "?" + query.Encode(), Who: evidence.Strict, Filter: filter,
+		},
+		Place: place.Code, Departments: place.Departments,
+	}
+	if filter.Period.Who == evidence.Broad {
+		input.Who = evidence.Broad
+	}
+	if err := input.loadEvidence(r); err != nil {
+		return doc.Document{}, "", err
+	}
+
+	input.Name = r.Locale().InLanguage(place.It, place.En)
+	return Territory(r.Locale(), input), "tavolo-" + strings.ReplaceAll(strings.ToLower(place.En), " ", "-"), nil
+}
+
+// loadEvidence queries the figures and findings of the territory's departments.
+func (in *TerritoryInput) loadEvidence(r *site.Request) error {
+	ctx, filter, period := r.Context(), in.Filter, in.Filter.Period
+
+	total, err := loadLedger(r, filter, "", apiv1.LedgerLevel_LEDGER_LEVEL_NATION)
+	if err != nil {
+		return err
+	}
+	in.setHeadline(total)
+	in.Received, in.ReceivedLeftOut = total.Received, total.ReceivedLeftOut
+	period.OtherMachines = total.ReceivedLeftOut == 0 // Table 3 has the same departments
+
+	return concurrently(
+		func() error {
+			departments, err := loadLedger(r, filter, "", apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
+			in.Rows = departments.GetRows()
+			return err
+		},
+		func() error {
+			shares, err := rpc.ListShares.Call(ctx, r.API, &apiv1.ListSharesRequest{
+				Period: period, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+			})
+			in.Shares = shares.GetGroups()
+			return err
+		},
+		func() (err error) {
+			in.Table3, err = rpc.GetTable3.Call(ctx, r.API, &apiv1.GetTable3Request{Period: period, Regional: in.Place != ""})
+			return err
+		},
+		func() error {
+			findings, err := rpc.ListFindings.Call(ctx, r.API, &apiv1.ListFindingsRequest{
+				Period: period, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind, Counted: true,
+			})
+			in.Counts = findings.GetCounts()
+			return err
+		},
+		func() (err error) {
+			in.Figures, err = rpc.GetFigures.Call(ctx, r.API, &apiv1.GetFiguresRequest{
+				Period: proto.CloneOf(period), Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+			})
+			return err
+		})
+}
+
+// concurrently runs functions at the same time and returns their errors.
+func concurrently(functions ...func() error) error {
+	errs := make([]error, len(functions))
+	var running sync.WaitGroup
+	for i, run := range functions {
+		running.Go(func() { errs[i] = run() })
+	}
+	running.Wait()
+	return errors.Join(errs...)
+}

@@ -1,0 +1,405 @@
+package report
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// The report of a region, a macro area or the country. Its first page has one sentence, the departments beside those of
+// the survey, and what to act on. Lists and methods are annexes. It shares its parts with the report of a department.
+
+// TerritoryInput is the data for the report of a territory. All of it is read at the same instant.
+type TerritoryInput struct {
+	// Input has the period, the filter and the figures. Department and Other are the rows of the territory, which
+	// count departments.
+	Input
+	// Place is the territory as in addresses: "" for the country, region/03 or macro5/centre. Name is its name.
+	Place, Name string
+	Departments []*apiv1.WorkspaceView
+	// Rows are those of the departments.
+	Rows   []*apiv1.LedgerRow
+	Shares []*apiv1.ShareGroup
+	Table3 *apiv1.GetTable3Response
+	Counts []*apiv1.FindingCount
+	// Received are the departments of other machines that count. ReceivedLeftOut is the number of those that do not.
+	Received        []*apiv1.ReceivedDepartment
+	ReceivedLeftOut uint32
+}
+
+// territoryReport is the report of a territory in a language.
+type territoryReport struct {
+	report
+	input TerritoryInput
+}
+
+// Territory builds the report of a territory.
+func Territory(l doc.Locale, in TerritoryInput) doc.Document {
+	r := territoryReport{report{l, in.Input}, in}
+	document := doc.Document{Kind: r.kind("page/territory-report"), Title: doc.Plain(in.Name)}
+	document.Blocks = append([]doc.Block{r.headline()}, r.receivedDepartments()...)
+	document.Blocks = append(document.Blocks,
+		r.surveySection(),
+		r.actionsSection(in.Counts, func(code string) string { return r.pageAddress("findings", nil) + "#finding-" + code }),
+		doc.Block{Fold: &doc.Fold{Title: r.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
+			r.Section("shares", "page/territory-shares", r.shares()...),
+			r.Section("departments", "page/territory-departments", r.departments()...),
+			r.Section("strength", "page/report-strength", r.strength()...),
+			r.Section("findings", "page/report-findings", r.findings()...),
+			r.Section("method", "page/report-method", r.method()...),
+		}}},
+	)
+
+	query := "?" + strings.TrimPrefix(in.Query, "?")
+	document.Actions = doc.Line{r.Link("page/as-docx", "/v1/report.docx"+query),
+		{Text: r.Say("page/report-as-xlsx"), Href: "/v1/export/tavolo.xlsx" + query},
+		{Text: r.Say("page/report-as-zip"), Href: "/v1/export/tavolo-data.zip" + query}}
+	doc.SetLevels(document.Blocks, 2)
+
+	return document
+}
+
+// pageAddress returns the address of a page of the territory with the same filter, changed by parameters.
+func (r territoryReport) pageAddress(page string, more map[string]string) string {
+	return r.addressIn(r.input.Place, page, more)
+}
+
+func (r territoryReport) addressIn(place, page string, more map[string]string) string {
+	q, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
+	for _, other := range []string{"place", "departments", "lang"} {
+		q.Del(other)
+	}
+
+	for name, value := range more {
+		q.Set(name, value)
+	}
+
+	at := strings.TrimSuffix("/territory/"+place, "/") + "/" + page
+	if len(q) > 0 {
+		at += "?" + q.Encode()
+	}
+
+	return at
+}
+
+// territoryMedians maps the median role of departments to the sentence that explains it.
+var territoryMedians = map[string]string{"decisive": "page/territory-median-decisive",
+	"consultative": "page/territory-median-consultative",
+	"none":         "page/territory-median-none", "other": "page/territory-median-other"}
+
+// headline begins the report.
+func (r territoryReport) headline() doc.Block {
+	d := r.input.Department
+	if d.GetIncluded() == 0 {
+		return r.Notice("page/territory-too-few")
+	}
+	return doc.Paragraph(doc.Line{{
+		Text: r.Say(territoryMedians[cmp.Or(d.Role, "other")], "n", doc.Itoa(d.Included)), Strong: true,
+	}})
+}
+
+func (r territoryReport) surveySection() doc.Block {
+	return r.Section("survey", "page/territory-survey", r.survey()...)
+}
+
+// survey shows the departments of the record beside those of the survey, and whether the difference can be chance.
+func (r territoryReport) survey() []doc.Block {
+	in := func(of func(*apiv1.Table3Row) *apiv1.TableShare) (parts []doc.Part) {
+		for _, code := range doc.RoleOrder {
+			for _, row := range r.input.Table3.GetRows() {
+				if row.Item == "role" && row.Option == code {
+					parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(of(row).GetN())})
+				}
+			}
+		}
+		return parts
+	}
+
+	record, published := r.Say("page/territory-record"), r.Say("page/territory-published")
+	t := &doc.Table{Caption: r.Say("page/territory-survey-caption"), Columns: []string{
+		r.Say("page/role"), record, published, r.Say("page/territory-chance"),
+	}}
+
+	known := false
+	for _, code := range doc.RoleOrder {
+		for _, row := range r.input.Table3.GetRows() {
+			if row.Item != "role" || row.Option != code {
+				continue
+			}
+			known = known || row.GetEvidenced().GetOf() > 0
+			t.Rows = append(t.Rows, []doc.Line{
+				r.RoleName(code), doc.Plain(r.shareText(row.Evidenced)), doc.Plain(r.shareText(row.Published)),
+				doc.Plain(r.chanceText(row.Difference)),
+			})
+		}
+	}
+
+	if !known {
+		return []doc.Block{r.Empty("page/territory-no-planning")}
+	}
+
+	bars := r.chart(
+		doc.NewBar(record, in((*apiv1.Table3Row).GetEvidenced)...),
+		doc.NewBar(published, in((*apiv1.Table3Row).GetPublished)...),
+	)
+	return []doc.Block{bars, {Table: t}, r.Note("page/territory-chance-how")}
+}
+
+// receivedDepartments lists the departments of other machines that count, and says how many do not.
+func (r territoryReport) receivedDepartments() (blocks []doc.Block) {
+	if all := r.input.Received; len(all) > 0 {
+		var lines []doc.Line
+		for _, d := range all {
+			name := d.Name
+			if d.Region != "" {
+				name += " (" + d.Region + ")"
+			}
+
+			role := r.Say("page/territory-few")
+			if d.Role != "" {
+				role = r.Say("role/" + d.Role)
+			}
+
+			line := r.Say("page/territory-received-one", "name", name, "role", role, "day", r.Date(d.AsOf))
+			if d.Rules != r.input.Rules {
+				line += " (" + d.Rules + ")"
+			}
+
+			lines = append(lines, doc.Plain(line))
+		}
+
+		title := r.Say("page/territory-received", "n", doc.Itoa(uint32(len(all))))
+		blocks = append(blocks, doc.Block{Fold: &doc.Fold{
+			Title: title, Unprinted: title,
+			Blocks: []doc.Block{r.Paragraph("page/territory-received-what"), doc.Bullets(lines)},
+		}})
+	}
+
+	if left := r.input.ReceivedLeftOut; left > 0 {
+		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", doc.Itoa(left)))
+	}
+
+	return blocks
+}
+
+func (r territoryReport) chanceText(d *apiv1.ShareDifference) string {
+	if d == nil {
+		return "–"
+	}
+
+	verdict := "page/territory-no-chance"
+	if d.CanBeChance {
+		verdict = "page/territory-can-be-chance"
+	}
+
+	return r.Say(
+		verdict, "points", r.signedPoints(d.Points), "low", r.signedPoints(d.Interval.GetLow()),
+		"high", r.signedPoints(d.Interval.GetHigh()),
+	)
+}
+
+// signedPoints formats percentage points with their sign. The minus sign (U+2212) is as wide as a plus.
+func (r report) signedPoints(points string) string {
+	switch {
+	case points == "0.0":
+		return r.Decimals(points)
+	case strings.HasPrefix(points, "-"):
+		return "−" + r.Decimals(points[1:])
+	}
+	return "+" + r.Decimals(points)
+}
+
+// shares is the table of shares by region, area and quarter; each number leads to its decisions.
+func (r territoryReport) shares() []doc.Block {
+	t := r.Table("page/territory-shares-caption", "page/territory-group", "page/report-n")
+	for _, code := range doc.RoleOrder {
+		t.Columns = append(t.Columns, r.Say("role/"+code))
+	}
+
+	for _, g := range r.input.Shares {
+		if g.By == "region" && strings.HasPrefix(r.input.Place, "region/") {
+			continue // the territory is this region
+		}
+		row := []doc.Line{doc.Plain(r.groupName(g)), r.count(g.Included, r.decisionsAddress(g, "counted"), "")}
+		for _, s := range g.Shares {
+			count := r.count(s.GetShare().GetN(), r.decisionsAddress(g, s.Role), " ("+r.percent(s.Share)+")")
+			row = append(row, count.Add(", "+r.interval(s.Interval)))
+		}
+		t.Rows = append(t.Rows, row)
+	}
+
+	return []doc.Block{{Table: t}, r.Note("page/territory-shares-how")}
+}
+
+// count is a number that leads to what it counts.
+func (r territoryReport) count(count uint32, href, more string) doc.Line {
+	if count == 0 {
+		href = ""
+	}
+	return doc.Line{{Text: doc.Itoa(count) + more, Href: href}}
+}
+
+func (r territoryReport) groupName(g *apiv1.ShareGroup) string {
+	switch g.By {
+	case "region":
+		return r.region(g.Key)
+	case "area":
+		if name := r.Label(eventv1.Area(eventv1.Area_value[g.Key])); name != "" {
+			return name
+		}
+		return cmp.Or(r.Label(eventv1.Scope(eventv1.Scope_value[g.Key])), r.Say("page/territory-no-area"))
+	case "quarter":
+		return r.quarter("/" + g.Key)
+	}
+
+	return r.Say("page/territory-all")
+}
+
+func (r report) region(code string) string {
+	found, known := territory.Find(code)
+	if !known {
+		return r.Say("page/territory-region-unknown")
+	}
+	return r.InLanguage(found.It, found.En)
+}
+
+// decisionsAddress returns the address of the decisions of a group with one role.
+func (r territoryReport) decisionsAddress(g *apiv1.ShareGroup, role string) string {
+	more := map[string]string{"role": role}
+	switch {
+	case g.By == "region":
+		return r.addressIn("region/"+g.Key, "ledger", more)
+	case g.By == "area" && strings.HasPrefix(g.Key, "SCOPE_"):
+		more["scope"] = g.Key
+	case g.By == "area" && g.Key != "unknown":
+		more["area"] = g.Key
+	case g.By == "quarter":
+		more["from"], more["to"] = quarterDays(g.Key)
+		more["from"] = max(more["from"], r.input.From)
+		if r.input.To != "" {
+			more["to"] = min(more["to"], r.input.To)
+		}
+	}
+
+	return r.pageAddress("ledger", more)
+}
+
+// quarterDays returns the first and the last day of a quarter such as 2026-Q1.
+func quarterDays(key string) (from, to string) {
+	year, number, _ := strings.Cut(key, "-Q")
+	y, _ := strconv.Atoi(year)
+	q, _ := strconv.Atoi(number)
+	first := time.Date(y, time.Month(3*q-2), 1, 0, 0, 0, 0, time.UTC)
+	return first.Format(time.DateOnly), first.AddDate(0, 3, -1).Format(time.DateOnly)
+}
+
+// departments lists the departments by name, each with its role, its decisions and its own report.
+func (r territoryReport) departments() []doc.Block {
+	t := r.Table(
+		"page/territory-departments-caption", "page/territory-department", "page/report-region", "page/report-median-short",
+		"page/report-n",
+	)
+
+	for _, code := range doc.RoleOrder {
+		t.Columns = append(t.Columns, r.Say("role/"+code))
+	}
+
+	q, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
+	q.Del("place")
+	q.Del("departments")
+
+	query := ""
+	if len(q) > 0 {
+		query = "?" + q.Encode()
+	}
+
+	byName := func(a, b *apiv1.WorkspaceView) int {
+		return cmp.Compare(export.DepartmentName(a), export.DepartmentName(b))
+	}
+	for _, w := range slices.SortedFunc(slices.Values(r.input.Departments), byName) {
+		i := slices.IndexFunc(r.input.Rows, func(row *apiv1.LedgerRow) bool { return row.Key == w.Id })
+		if i < 0 {
+			continue
+		}
+
+		d := r.input.Rows[i]
+		role := r.RoleName(cmp.Or(d.Role, "other"))
+		if d.TooFew {
+			role = r.Plain("page/territory-few")
+		}
+
+		row := []doc.Line{
+			{{Text: export.DepartmentName(w), Verbatim: true, Href: "/w/" + url.PathEscape(w.Id) + "/report" + query}},
+			doc.Plain(w.Region),
+			role, doc.Plain(doc.Itoa(d.Included)),
+		}
+
+		for _, code := range doc.RoleOrder {
+			row = append(row, doc.Plain(doc.Itoa(d.Distribution[code])))
+		}
+
+		t.Rows = append(t.Rows, row)
+	}
+
+	return []doc.Block{{Table: t}}
+}
+
+// findings counts each kind of finding and the departments that have it.
+func (r territoryReport) findings() []doc.Block {
+	if len(r.input.Counts) == 0 {
+		return []doc.Block{r.Empty("page/report-no-findings")}
+	}
+
+	t := r.Table(
+		"page/territory-findings-caption", "page/territory-finding", "page/territory-times", "page/territory-departments",
+	)
+
+	times, where := map[string]uint32{}, map[string]uint32{}
+	var codes []string
+	for _, c := range r.input.Counts {
+		if times[c.Code] == 0 {
+			codes = append(codes, c.Code)
+		}
+		times[c.Code] += c.N
+		where[c.Code]++
+	}
+
+	for _, code := range codes {
+		t.Rows = append(t.Rows, []doc.Line{
+			{{Text: r.Say("finding/" + code), Href: r.pageAddress("findings", nil) + "#finding-" + code}},
+			doc.Plain(doc.Itoa(times[code])),
+			doc.Plain(doc.Itoa(where[code])),
+		})
+	}
+
+	return []doc.Block{r.Paragraph("page/report-findings-what"), {Table: t}}
+}
+
+// method says how the figures come about, and what they leave out.
+func (r territoryReport) method() []doc.Block {
+	excluded := map[string]uint32{}
+	for _, d := range r.input.Rows {
+		for reason, count := range d.Excluded {
+			excluded[reason] += count
+		}
+	}
+
+	var blocks []doc.Block
+	if few := r.input.Department.GetExcluded()["too_few"]; few > 0 {
+		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", doc.Itoa(few)))
+	}
+
+	blocks = append(blocks, doc.Paragraph(doc.Plain(r.Say("page/territory-method")+" "+r.Say("page/territory-act-how"))))
+	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: maps.Clone(excluded)})...)
+	return append(blocks, r.methodNotes()...)
+}

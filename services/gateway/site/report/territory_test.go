@@ -1,0 +1,161 @@
+package report
+
+import (
+	"archive/zip"
+	"bytes"
+	"io"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tavolo/pkg/domain/evidence"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/doctest"
+)
+
+// sampleTerritory returns the data of a region with two departments of the same name.
+func sampleTerritory() TerritoryInput {
+	one := sampleReport()
+	one.Department = &apiv1.LedgerRow{
+		Role: "consultative", Included: 2, Distribution: map[string]uint32{"decisive": 1, "consultative": 1},
+		Excluded: map[string]uint32{"too_few": 1},
+	}
+	one.Query, one.From = "?from=2026-02-01&place=region%2F10", "2026-02-01"
+
+	row := func(option string, n, published uint32, d *apiv1.ShareDifference) *apiv1.Table3Row {
+		return &apiv1.Table3Row{
+			Item: "role", Option: option, Evidenced: shareOf(n, 2, "50.0"), Published: shareOf(published, 61, "6.6"),
+			Difference: d,
+		}
+	}
+
+	between := func(low, high string) *apiv1.TableInterval { return &apiv1.TableInterval{Low: low, High: high} }
+	counts := []*apiv1.FindingCount{
+		{Workspace: "a", Code: "token_vote", N: 9}, {Workspace: "a", Code: "overridden", N: 1},
+		{Workspace: "b", Code: "overridden", N: 1},
+		{Workspace: "a", Code: "advice_unanswered", N: 2}, {Workspace: "b", Code: "advice_unanswered", N: 3},
+		{Workspace: "b", Code: "rerun", N: 1},
+	}
+
+	return TerritoryInput{
+		Input: one, Place: "region/10", Name: "Umbria", Counts: counts,
+		Departments: []*apiv1.WorkspaceView{{Id: "a", Name: "DSM", Apart: "Perugia", Region: "Umbria"}, {
+			Id: "b", Name: "DSM", Apart: "Terni", Region: "Umbria",
+		}},
+		Rows: []*apiv1.LedgerRow{
+			{Key: "a", Role: "decisive", Included: 5, Excluded: map[string]uint32{"no_rule": 2}},
+			{Key: "b", Role: "consultative", Included: 3, Excluded: map[string]uint32{"no_rule": 1}},
+		},
+		Shares: []*apiv1.ShareGroup{{By: "all", Included: 8, Shares: []*apiv1.LedgerShare{{
+			Role: "decisive", Share: shareOf(5, 8, "62.5"), Interval: between("20.0", "90.0"),
+		}}},
+			{By: "area", Key: "AREA_STAFF_TRAINING", Included: 3, Shares: []*apiv1.LedgerShare{{
+				Role: "decisive", Share: shareOf(2, 3, "66.7"),
+			}}},
+			{By: "quarter", Key: "2026-Q1", Included: 8, Shares: []*apiv1.LedgerShare{{
+				Role: "decisive", Share: shareOf(5, 8, "62.5"),
+			}}}},
+		Table3: &apiv1.GetTable3Response{Rows: []*apiv1.Table3Row{row(
+			"decisive", 1, 4, &apiv1.ShareDifference{Points: "43.4", Interval: between("7.3", "78.7")},
+		),
+			row("none", 1, 21, &apiv1.ShareDifference{Points: "-9.4", Interval: between("-33.4", "36.8"), CanBeChance: true})}},
+	}
+}
+
+func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t *testing.T) {
+	t.Parallel()
+
+	document := Territory("en", sampleTerritory())
+	if len(document.Blocks) != 4 || document.Blocks[0].Para == nil || document.Blocks[3].Fold == nil ||
+		!document.Blocks[3].Fold.Open {
+		t.Fatalf("%d blocks: the first page is followed by annexes that are printed", len(document.Blocks))
+	}
+	if got := document.Blocks[0].Para.Line[0].Text; got != "In half or more of the 2 departments that count, users have at least a consultative role." {
+		t.Error(got)
+	}
+
+	table := document.Blocks[1].Section.Blocks[1].Table
+	if got := table.Rows[0][3][0].Text; got != "It is hardly chance: +43.4 points (+7.3 to +78.7)" {
+		t.Error(got)
+	}
+	if got := table.Rows[1][3][0].Text; got != "It can be chance: −9.4 points (−33.4 to +36.8)" {
+		t.Error(got)
+	}
+
+	// Two departments come before one, and five findings before two.
+	want := []string{
+		"advice_unanswered Found 5 times in 2 departments.", "overridden Found 2 times in 2 departments.",
+		"token_vote Found 9 times.",
+	}
+
+	items := document.Blocks[2].Section.Blocks[0].List.Items
+	if len(items) != len(want) {
+		t.Fatalf("%d things to act on", len(items))
+	}
+
+	for i, line := range items {
+		code, found, _ := strings.Cut(want[i], " ")
+		if line[2].Text != found || line[2].Href != "/territory/region/10/findings?from=2026-02-01#finding-"+code {
+			t.Errorf("%q leads to %s, want %s", line[2].Text, line[2].Href, want[i])
+		}
+	}
+}
+
+func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
+	t.Parallel()
+
+	for _, lang := range doctest.Locales() {
+		document := Territory(lang, sampleTerritory())
+		var html, docx bytes.Buffer
+		if err := document.Render(&html, doc.Frame{Lang: lang, Here: &url.URL{Path: "/report"}}); err != nil {
+			t.Fatal(err)
+		}
+
+		for _, want := range []string{
+			"DSM (Perugia)", `href="/w/b/report?from=2026-02-01"`, `/v1/report.docx?from=2026-02-01&amp;place=region%2F10`,
+			`href="/territory/region/10/ledger?area=AREA_STAFF_TRAINING&amp;from=2026-02-01&amp;role=decisive"`,
+			`href="/territory/region/10/ledger?from=2026-02-01&amp;role=decisive&amp;to=2026-03-31"`,
+		} {
+			if !strings.Contains(html.String(), want) {
+				t.Errorf("%s: %s is missing", lang, want)
+			}
+		}
+
+		if strings.Contains(html.String(), "page/") {
+			t.Errorf("%s: a text is missing", lang)
+		}
+		if err := doc.DOCX(&docx, lang, document.From("https://tavolo.example")); err != nil {
+			t.Fatal(err)
+		}
+
+		file, err := zip.NewReader(bytes.NewReader(docx.Bytes()), int64(docx.Len()))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		links, err := file.Open("word/_rels/document.xml.rels")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		text, err := io.ReadAll(links)
+		if err != nil || !strings.Contains(string(text), "https://tavolo.example/territory/region/10/findings") {
+			t.Errorf("%s: %v, the file does not link its evidence", lang, err)
+		}
+	}
+}
+
+func TestEveryFindingSaysWhatToDo(t *testing.T) {
+	t.Parallel()
+	for _, code := range evidence.Codes {
+		in := sampleTerritory()
+		in.Counts = []*apiv1.FindingCount{{Workspace: "a", Code: string(code), N: 1}}
+		for _, lang := range doctest.Locales() {
+			act := Territory(lang, in).Blocks[2].Section.Blocks[0].List.Items[0][0].Text
+			if strings.Contains(act, string(code)) {
+				t.Errorf("%s: nothing to do about %s", lang, code)
+			}
+		}
+	}
+}

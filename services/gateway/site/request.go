@@ -1,0 +1,133 @@
+package site
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/reply"
+	"tavolo/services/gateway/site/doc"
+)
+
+// Request is a request for a page, with the means to answer it.
+type Request struct {
+	*http.Request
+	*Site
+	Writer http.ResponseWriter
+
+	locale doc.Locale // set by the first call of Locale
+}
+
+// Authenticate identifies the caller.
+func (r *Request) Authenticate() error { return r.Guard.Authenticate(r.Request, r.Visit()) }
+
+// Visit returns what the gateway knows about the request: the caller, the device and the address of this server.
+func (r *Request) Visit() *access.RequestContext { return access.FromContext(r.Context()) }
+
+// Caller returns the sender of the request.
+func (r *Request) Caller() access.Caller { return access.CallerFrom(r.Context()) }
+
+// Locale returns the reader's language: from ?lang=, which a cookie then stores, else from that cookie, else from the
+// browser.
+func (r *Request) Locale() doc.Locale {
+	if r.locale == "" {
+		r.locale = doc.Locale(access.PageLanguage(r.Writer, r.Request))
+	}
+	return r.locale
+}
+
+// Say returns a text in the reader's language.
+func (r *Request) Say(key string, pairs ...string) string { return r.Locale().Say(key, pairs...) }
+
+// Workspace returns the workspace in the path.
+func (r *Request) Workspace() string { return r.PathValue("workspace") }
+
+// InitiativeOf returns the initiative, in the workspace of the path, to which a full id belongs.
+func (r *Request) InitiativeOf(id string) access.InitiativeRef {
+	initiative, _, _ := strings.Cut(id, ":")
+	return access.InitiativeRef{Workspace: r.Workspace(), Initiative: initiative}
+}
+
+// Administers reports whether the caller administers the whole department in the path.
+func (r *Request) Administers() bool {
+	return r.Caller().AdministersWorkspace(r.Workspace())
+}
+
+// MinSequence parses ?at=, the sequence that the page must include. It returns 0 if the value is not a number.
+func (r *Request) MinSequence() uint64 {
+	sequence, err := strconv.ParseUint(r.URL.Query().Get("at"), 10, 64)
+	if err != nil {
+		return 0
+	}
+	return sequence
+}
+
+// Show answers with a page in its frame.
+func (r *Request) Show(status int, page doc.Page) error {
+	here := &url.URL{Path: r.URL.Path}
+	if r.Method == http.MethodGet {
+		here.RawQuery = r.URL.RawQuery
+	}
+	person := cmp.Or(r.Visit().PageAccount, r.Visit().Account)
+
+	var body bytes.Buffer
+	if err := page.Render(&body, doc.Frame{Lang: r.Locale(), Here: here, Style: r.Style, Person: person}); err != nil {
+		return fmt.Errorf("render page: %w", err)
+	}
+
+	r.declareLanguage()
+	// With "no-referrer", browsers send a form with the origin "null", like a form of another site.
+	r.Writer.Header().Set("Referrer-Policy", "same-origin")
+	reply.WriteBytes(r.Writer, status, "text/html; charset=utf-8", body.Bytes())
+
+	return nil
+}
+
+func (r *Request) declareLanguage() {
+	r.Writer.Header().Set("Content-Language", string(r.Locale()))
+	r.Writer.Header().Set("Vary", "Accept-Language, Cookie")
+}
+
+// Download answers with a file that the browser saves as name.extension.
+func (r *Request) Download(name, extension, contentType string, content []byte) error {
+	reply.SetAttachment(r.Writer, name, extension)
+	reply.WriteBytes(r.Writer, http.StatusOK, contentType, content)
+	return nil
+}
+
+// DownloadTranslated is Download for a file that write produces in the reader's language.
+func (r *Request) DownloadTranslated(name, extension, contentType string, write func(io.Writer) error) error {
+	var file bytes.Buffer
+	if err := write(&file); err != nil {
+		return fmt.Errorf("write %s file: %w", extension, err)
+	}
+
+	r.declareLanguage()
+	return r.Download(name, extension, contentType, file.Bytes())
+}
+
+// DownloadDocument answers with a document in one of doc.Formats.
+func (r *Request) DownloadDocument(name, extension string, document doc.Document) error {
+	format := doc.Formats[extension]
+	return r.DownloadTranslated(name, extension, format.ContentType, func(w io.Writer) error {
+		return format.Write(w, r.Locale(), document)
+	})
+}
+
+// Redirect leads to the next page after a form.
+func (r *Request) Redirect(address string) error {
+	http.Redirect(r.Writer, r.Request, address, http.StatusSeeOther)
+	return nil
+}
+
+// RedirectAfter leads to a page that shows the state after a command, or a later one.
+func (r *Request) RedirectAfter(receipt *commandv1.Receipt, path string) error {
+	return r.Redirect((&url.URL{Path: path, RawQuery: "at=" + doc.Itoa(receipt.GetSequence())}).String())
+}
