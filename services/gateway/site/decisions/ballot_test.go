@@ -7,7 +7,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/site/internal/doctest"
+	"tavolo/services/gateway/internal/doctest"
 )
 
 func ballot(d *apiv1.DecisionView, own ...*apiv1.OwnBallot) BallotInput {

@@ -8,8 +8,8 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/doctest"
 )
 
 func TestDecisionPageShowsCorrectionsAndInquiries(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/site/internal/doctest"
+	"tavolo/services/gateway/internal/doctest"
 )
 
 func recordedDecision(t *testing.T) Input {

@@ -10,9 +10,9 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
-	"tavolo/services/gateway/site/internal/doctest"
 )
 
 func TestCancelledVoteExplainsWhyAndLinksRepeat(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/extension"
 
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/doctest"
 )
 
 // tags matches HTML tags.

@@ -9,9 +9,9 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/doctest"
 )
 
 func demoInput(t *testing.T) Input {
@@ -146,14 +146,7 @@ func TestHeadingLevelsIncreaseByOne(t *testing.T) {
 		}
 	}
 
-	ids := map[string]bool{}
-	for _, part := range strings.Split(page, ` id="`)[1:] {
-		id, _, _ := strings.Cut(part, `"`)
-		if ids[id] {
-			t.Errorf("the id %s is there twice", id)
-		}
-		ids[id] = true
-	}
+	doctest.WantUniqueIDs(t, page)
 }
 
 // In a large session the page replaces tables of people by their size and a

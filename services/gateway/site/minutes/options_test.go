@@ -8,7 +8,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/site/internal/doctest"
+	"tavolo/services/gateway/internal/doctest"
 )
 
 // The first page of the minutes names the chosen option and its votes,

@@ -9,7 +9,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/site/internal/doctest"
+	"tavolo/services/gateway/internal/doctest"
 )
 
 // Minutes leave the group, so they name the answer that most people chose, and a number only if five people chose it

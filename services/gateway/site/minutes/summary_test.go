@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/site/internal/doctest"
+	"tavolo/services/gateway/internal/doctest"
 )
 
 // A group can discuss an item without using the client, and then no words are recorded.

@@ -16,8 +16,8 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/doctest"
 )
 
 var march = timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))

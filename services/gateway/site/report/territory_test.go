@@ -10,8 +10,8 @@ import (
 
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/doctest"
 )
 
 // sampleTerritory returns the data of a region with two departments of the same name.

@@ -122,3 +122,16 @@ func Locales() (locales []doc.Locale) {
 	}
 	return locales
 }
+
+// WantUniqueIDs reports each id that a page has twice.
+func WantUniqueIDs(t testing.TB, page string) {
+	t.Helper()
+	found := map[string]bool{}
+	for _, rest := range strings.Split(page, ` id="`)[1:] {
+		id, _, _ := strings.Cut(rest, `"`)
+		if found[id] {
+			t.Errorf("the page has the id %s twice, want once", id)
+		}
+		found[id] = true
+	}
+}

@@ -1,8 +1,7 @@
-package gateway_test
+package public_test
 
 import (
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,14 +17,14 @@ import (
 func TestPublicPage_ListsOnlyPublicDecisions(t *testing.T) {
 	t.Parallel()
 
-	h := Start(t)
-	Return(h, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{
+	server := Start(t)
+	Return(server, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{
 		{Id: "dsm", Name: "DSM Nord", Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Title: "Orari", Public: true}, {Id: "chiuso", Title: "Riservato"}}},
 		{Id: "muto", Name: "DSM Muto", Initiatives: []*apiv1.InitiativeSummary{{Id: "altro"}}}}})
 
-	Respond(h, query.GetInitiative, func(m *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
+	Respond(server, query.GetInitiative, func(m *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
 		if id := m.Initiative; id != "orari" {
-			t.Errorf("%s was asked for", id)
+			t.Errorf("got a query for the initiative %s, want only the public one", id)
 		}
 		return &apiv1.InitiativeView{Public: true, Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Orari"}, Participants: []*apiv1.ParticipantView{{Name: "Ada"}}, Decisions: []*apiv1.DecisionSummary{
 			{Id: "orari:s:d1", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Outcome: eventv1.Outcome_OUTCOME_ADOPTED, ClosedAt: timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))},
@@ -37,25 +36,9 @@ func TestPublicPage_ListsOnlyPublicDecisions(t *testing.T) {
 		"/public/dsm": {"Aprire il sabato?", `href="/w/dsm/d/orari:s:d1/page"`, `href="/open-data/dsm/download"`, `href="/feeds"`},
 		"/feeds":      {`href="/public"`},
 	} {
-		r := h.Get(path, "Accept-Language", "it")
-		if r.Status != http.StatusOK {
-			t.Errorf("%s: %d", path, r.Status)
-		}
-
-		for _, text := range want {
-			if !strings.Contains(r.Body, text) {
-				t.Errorf("%s: %q is missing", path, text)
-			}
-		}
-
-		for _, secret := range []string{"Muto", "Riservato", "Ada", "Chiudere a pranzo"} {
-			if strings.Contains(r.Body, secret) {
-				t.Errorf("%s tells %s", path, secret)
-			}
-		}
+		page := server.Get(path, "Accept-Language", "it").WantOK()
+		page.WantBody(want...).WantBodyWithout("Muto", "Riservato", "Ada", "Chiudere a pranzo")
 	}
 
-	if r := h.Get("/public/muto"); r.Status != http.StatusNotFound {
-		t.Errorf("a department with nothing public: %d", r.Status)
-	}
+	server.Get("/public/muto").WantStatus(http.StatusNotFound)
 }

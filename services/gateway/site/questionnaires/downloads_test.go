@@ -1,9 +1,11 @@
-package gateway_test
+package questionnaires_test
 
 import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"go.uber.org/goleak"
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
@@ -12,13 +14,15 @@ import (
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
 // Evaluators of the department download whole answers without names, and Tavolo logs it. Answers with names are for the
 // group's facilitators.
 func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 	t.Parallel()
 
-	h := StartEvidence(t)
-	facilitator := h.SignIn("of-gino", Member(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
+	server := StartEvidence(t)
+	facilitator := server.SignIn("of-gino", Member(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
 	questionnaire := &apiv1.QuestionnaireView{
 		Id: "orari:q1", Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED, HasRows: true,
 		Anonymity: eventv1.Anonymity_ANONYMITY_ANONYMOUS,
@@ -27,11 +31,11 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 			Numbers: []uint32{3}, Authors: []string{"p-ada"},
 		}},
 	}
-	Return(h, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{
+	Return(server, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{
 		Questionnaires: []*apiv1.QuestionnaireView{questionnaire},
 	})
 
-	Return(h, query.QuestionnaireRows, &apiv1.QuestionnaireRows{Rows: "q1\n4\n-7\n"})
+	Return(server, query.QuestionnaireRows, &apiv1.QuestionnaireRows{Rows: "q1\n4\n-7\n"})
 
 	const path = "/v1/workspaces/dsm/questionnaires/orari:q1/answers."
 	readers := map[string][]string{
@@ -43,24 +47,24 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 		t.Helper()
 		for who, headers := range readers {
 			for _, end := range []string{"csv", "sav", "xlsx"} {
-				r := h.Get(path+end, headers...)
+				r := server.Get(path+end, headers...)
 				if ok := r.Status == http.StatusOK; ok != (who == allowed) || ok && end == "csv" && r.Body != content {
-					t.Errorf("%s, .%s: %d %q", who, end, r.Status, r.Body[:min(len(r.Body), 200)])
+					t.Errorf("%s, .%s: got %v, want %q for %s only", who, end, r, content, allowed)
 				}
 			}
 		}
 	}
 
 	check("the evaluator", "q1\r\n4\r\n-7\r\n")
-	logged := Requests(h, peoplecall.RecordAccess)
+	logged := Requests(server, peoplecall.RecordAccess)
 
 	if len(logged) == 0 || logged[0].Account != "account-of-rita" ||
 		!strings.Contains(logged[0].String(), "dsm") {
-		t.Errorf("the access log has %v", logged)
+		t.Errorf("access log = %v, want an entry of Rita in dsm", logged)
 	}
 
-	h.Mu.Lock()
+	server.Mu.Lock()
 	questionnaire.Anonymity = eventv1.Anonymity_ANONYMITY_NAMED
-	h.Mu.Unlock()
+	server.Mu.Unlock()
 	check("the facilitator", "q1\r\n3\r\n")
 }

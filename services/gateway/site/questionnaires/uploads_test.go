@@ -1,4 +1,4 @@
-package gateway_test
+package questionnaires_test
 
 import (
 	"archive/zip"
@@ -22,14 +22,14 @@ import (
 )
 
 // upload sends a form with a file as the facilitator of the group orari.
-func upload(h *Server, path, name, content string, fields ...string) Response {
-	h.T.Helper()
+func upload(server *Server, path, name, content string, fields ...string) Response {
+	server.T.Helper()
 
 	var body bytes.Buffer
 	w := multipart.NewWriter(&body)
 	for pair := range slices.Chunk(fields, 2) {
 		if err := w.WriteField(pair[0], pair[1]); err != nil {
-			h.T.Fatal(err)
+			server.T.Fatal(err)
 		}
 	}
 
@@ -39,11 +39,11 @@ func upload(h *Server, path, name, content string, fields ...string) Response {
 	}
 
 	if err != nil || w.Close() != nil {
-		h.T.Fatal(err)
+		server.T.Fatal(err)
 	}
 
-	facilitator := h.SignIn("of-gino", Member(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
-	return h.Do(http.MethodPost, "/w/dsm/i/orari/questions/"+path, body.String(),
+	facilitator := server.SignIn("of-gino", Member(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
+	return server.Do(http.MethodPost, "/w/dsm/i/orari/questions/"+path, body.String(),
 		append(facilitator, "Content-Type", w.FormDataContentType())...)
 }
 
@@ -52,8 +52,8 @@ func upload(h *Server, path, name, content string, fields ...string) Response {
 func TestListOfOrganisations_FromExcel(t *testing.T) {
 	t.Parallel()
 
-	h := Start(t)
-	Return(h, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{}}})
+	server := Start(t)
+	Return(server, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{}}})
 
 	book := excelize.NewFile()
 	thousands, err := book.NewStyle(&excelize.Style{NumFmt: 3}) // #,##0
@@ -84,38 +84,28 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	r := upload(h, "new", "lista.xlsx", file.String(), "do", "read")
-	for _, line := range []string{
+	upload(server, "new", "lista.xlsx", file.String(), "do", "read").WantOK().WantBody(
 		"DSM Bari\tbari@example.it\tPuglia\t1,200,000\tsì", "Ospedale, sede 2\tbari@example.it\tLazio\t\tno",
-	} {
-		if r.Status != http.StatusOK || !strings.Contains(r.Body, line) {
-			t.Errorf("%d: the form lacks %q:\n%s", r.Status, line, r.Body)
-		}
-	}
+	)
 
 	command := uuid.Must(uuid.NewV7()).String()
 	fields := []string{
 		"do", "open", "command", command, "days", "45", "names", "yes", "text", "Che ruolo hanno gli utenti?", "kind", "3",
 		"options", "",
 	}
-	if r := upload(h, "new", "lista.xlsx", file.String(), fields...); !strings.Contains(r.Body, "DSM Bari, Ospedale, sede 2") {
-		t.Errorf("%d: no warning about two organisations with one address:\n%s", r.Status, r.Body)
-	}
-	if r := upload(h, "new", "lista.xlsx", file.String(), append(fields, "warned", "yes")...); r.Status != http.StatusOK {
-		t.Fatalf("%d %s", r.Status, r.Body)
-	}
+	upload(server, "new", "lista.xlsx", file.String(), fields...).For("shared address").WantBody("DSM Bari, Ospedale, sede 2")
+	upload(server, "new", "lista.xlsx", file.String(), append(fields, "warned", "yes")...).WantOK()
 
 	var listed []string
-	for _, o := range h.Commands[len(h.Commands)-1].Commands[0].GetOpenQuestionnaire().GetRecipients().GetOrganisations() {
+	for _, o := range server.Commands[len(server.Commands)-1].Commands[0].GetOpenQuestionnaire().GetRecipients().GetOrganisations() {
 		listed = append(listed, fmt.Sprint(o.Region, " ", o.Residents, " ", o.WithoutTerritory))
 	}
 
-	if !slices.Equal(listed, []string{"Puglia 1200000 false", "Lazio 0 true"}) {
-		t.Errorf("the survey asks %q", listed)
+	if want := []string{"Puglia 1200000 false", "Lazio 0 true"}; !slices.Equal(listed, want) {
+		t.Errorf("the survey asks %q, want %q", listed, want)
 	}
-	if r := upload(h, "new", "lista.xlsx", file.String()[:2000], "do", "read"); r.Status != http.StatusUnprocessableEntity {
-		t.Errorf("a damaged workbook: %d", r.Status)
-	}
+
+	upload(server, "new", "lista.xlsx", file.String()[:2000], "do", "read").For("damaged").WantStatus(http.StatusUnprocessableEntity)
 }
 
 // limeSurvey2025 is the survey of 2025 as an archive of LimeSurvey, with the 61 invented answers that have its published
@@ -123,7 +113,7 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 func limeSurvey2025(t *testing.T) string {
 	t.Helper()
 
-	data, err := os.ReadFile("../../pkg/domain/questionnaire/testdata/survey-answers.csv")
+	data, err := os.ReadFile("../../../../pkg/domain/questionnaire/testdata/survey-answers.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -223,15 +213,11 @@ func limeSurvey2025(t *testing.T) string {
 func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 	t.Parallel()
 
-	h := Start(t)
-	r := upload(h, "import", "survey.lsa", limeSurvey2025(t), "do", "files")
-	if r.Status != http.StatusOK || r.Header.Get("Content-Type") != "application/zip" {
-		t.Fatalf("%d %s", r.Status, r.Body)
-	}
-
-	files := Unzip(t, r.Body)
+	server := Start(t)
+	archive := upload(server, "import", "survey.lsa", limeSurvey2025(t), "do", "files")
+	files := Unzip(t, archive.WantOK().WantHeader("Content-Type", "application/zip").Body)
 	if len(files) != 13 || !strings.Contains(files["missing-questions.txt"]+files["domande-mancanti.txt"], "allegato") {
-		t.Errorf("%d files, missing questions %q", len(files), files["missing-questions.txt"])
+		t.Errorf("got %d files and missing questions %q, want 13 and allegato", len(files), files["missing-questions.txt"])
 	}
 
 	read := func(name string) (rows []map[string]string) {
@@ -257,7 +243,7 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 			continue
 		}
 		if cells++; row["n"] != row["published_n"] || row["base"] != row["published_base"] {
-			t.Errorf("%s, %s: %s of %s, published %s of %s", row["text"], row["option"], row["n"], row["base"],
+			t.Errorf("%s, %s: got %s of %s, want the published %s of %s", row["text"], row["option"], row["n"], row["base"],
 				row["published_n"], row["published_base"])
 		}
 	}
@@ -272,11 +258,9 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 	}
 
 	if len(answers) != 61 || !slices.Equal(hours[:3], []string{"4.5", "-7", "-8"}) {
-		t.Errorf("%d answers, hours %q", len(answers), hours)
+		t.Errorf("got %d answers with the hours %q, want 61 that begin with 4.5, -7, -8", len(answers), hours)
 	}
 
 	without := "<document><questions><rows><row><qid>1</qid><type>N</type><title>a</title></row></rows></questions></document>"
-	if r := upload(h, "import", "survey.lss", without, "do", "files"); r.Status != http.StatusUnprocessableEntity {
-		t.Errorf("a file without answers: %d", r.Status)
-	}
+	upload(server, "import", "survey.lss", without, "do", "files").For("no answers").WantStatus(http.StatusUnprocessableEntity)
 }

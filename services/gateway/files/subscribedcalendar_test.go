@@ -1,0 +1,100 @@
+package files_test
+
+import (
+	"crypto/sha256"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/call/feedcall"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
+)
+
+func TestSessionCalendarFile(t *testing.T) {
+	t.Parallel()
+
+	server := StartVoting(t)
+	starts := timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
+	phase := apiv1.SessionPhase_SESSION_PHASE_PREPARED
+
+	Respond(server, query.GetSession, func(q *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
+		session := &apiv1.SessionSummary{Id: q.Session, Title: "Terzo", StartsAt: starts, Minutes: 90, Phase: phase}
+		return &apiv1.SessionView{Session: session, Sequence: 3}, nil
+	})
+
+	const path = "/v1/workspaces/dsm/sessions/orari:s"
+	file := server.Get(path+".ics", Ada...).WantOK().WantHeader("Content-Type", "text/calendar; charset=utf-8")
+	file.WantBody("UID:orari:s@dsm.tavolo\r\n", "DTEND:20260305T163000Z\r\n", server.Gateway.Addr())
+	server.Get(path, Ada...).WantHeader("Content-Type", "application/json")
+
+	phase = apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
+	// Outlook ignores the status.
+	for lang, title := range map[string]string{"it": "Annullato: Terzo", "en": "Cancelled: Terzo"} {
+		server.Get(path+".ics?lang="+lang, Ada...).WantBody("SUMMARY:" + title + "\r\n")
+	}
+
+	starts = nil
+	server.Get(path+".ics", Ada...).WantRefusal(http.StatusNotFound, "gateway/no-day")
+}
+
+// Each initiative is queried once for all calendars. Each token gets only its own public sessions.
+func TestCalendarsShareOneQueryPerInitiative(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	scopes := map[string]*feedv1.FeedScope{"all": nil, "altro": {Places: []*feedv1.FeedPlace{{Workspace: "dsm", Initiative: "altro"}}}}
+
+	Respond(server, feedcall.Pull, func(q *feedv1.PullRequest) (*feedv1.PullResponse, error) {
+		for token, scope := range scopes {
+			if sum := sha256.Sum256([]byte(token)); string(sum[:]) == string(q.Token) {
+				return &feedv1.PullResponse{Scope: scope}, nil
+			}
+		}
+		return nil, decider.Refuse("feeds/token-unknown")
+	})
+
+	Return(server, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: "dsm", Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Public: true}, {Id: "altro", Public: true}, {Id: "chiuso", Public: true}, {Id: "privato"}}}}})
+
+	Respond(server, query.GetInitiative, func(m *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
+		id := m.Initiative
+		return &apiv1.InitiativeView{Public: id != "chiuso", Sessions: []*apiv1.SessionSummary{{Id: id + ":s", StartsAt: timestamppb.New(time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC))}}}, nil
+	})
+
+	for range 3 {
+		for token, want := range map[string]string{"all": "altro orari", "altro": "altro"} {
+			r := server.Get("/v1/feeds/calendar.ics", "Authorization", "Bearer "+token)
+			var got []string
+			for _, uid := range regexp.MustCompile(`UID:(\w+):s@dsm`).FindAllStringSubmatch(r.Body, -1) {
+				got = append(got, uid[1])
+			}
+			slices.Sort(got)
+			if r.Status != http.StatusOK || strings.Join(got, " ") != want {
+				t.Errorf("token %s: status %d with the meetings of %v, want 200 with those of %s", token, r.Status, got, want)
+			}
+		}
+	}
+
+	if n := len(Requests(server, query.GetInitiative)); n != 3 {
+		t.Errorf("got %d queries for three initiatives, want 3", n)
+	}
+}
+
+// Without the feeds service, readers get an error and not an empty feed.
+func TestFeedReadersGetUnavailableWithoutTheService(t *testing.T) {
+	t.Parallel()
+	server := Start(t)
+	server.StopFeeds()
+
+	for _, path := range []string{"/v1/feeds/entries", "/v1/feeds/atom", "/v1/feeds/json", "/v1/feeds/events", "/v1/feeds/live", "/v1/feeds/calendar.ics", "/v1/feeds/keys"} {
+		server.Get(path, "Authorization", "Bearer some-token").WantRefusal(http.StatusServiceUnavailable, "bus/unavailable")
+	}
+}

@@ -1,0 +1,32 @@
+package gatewaytest
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+)
+
+// The pages of the decision of StartVoting.
+const (
+	DecisionPage = "/w/dsm/d/orari:s:d/page"
+	BallotPage   = "/w/dsm/d/orari:s:d/ballot"
+)
+
+// FormType is the content type of a form without a file.
+const FormType = "application/x-www-form-urlencoded"
+
+// Submit sends a form like a browser on one of the server's pages, and follows the redirect.
+func (s *Server) Submit(path string, form url.Values, headers ...string) Response {
+	s.T.Helper()
+	return s.Do(http.MethodPost, path, form.Encode(), append([]string{"Content-Type", FormType, "Origin", s.URL("")}, headers...)...)
+}
+
+var commandField = regexp.MustCompile(`name="command" value="([^"]+)"`)
+
+// FormIDs returns the field "command" of each form on a page.
+func (r Response) FormIDs() (ids []string) {
+	for _, match := range commandField.FindAllStringSubmatch(r.Body, -1) {
+		ids = append(ids, match[1])
+	}
+	return ids
+}
