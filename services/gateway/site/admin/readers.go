@@ -35,8 +35,8 @@ type Reader struct {
 	Opened []*peoplev1.Opened
 }
 
-// Readers builds the page.
-func Readers(l doc.Locale, in ReadersInput) doc.Document {
+// readersPage builds the page.
+func readersPage(l doc.Locale, in ReadersInput) doc.Document {
 	document := doc.Document{Kind: l.Say("page/readers"), Title: doc.OwnWords(export.DepartmentName(in.Workspace))}
 	document.Blocks = []doc.Block{l.Paragraph("page/readers-what")}
 	for i, r := range in.Readers {
@@ -154,5 +154,5 @@ func showReaders(r *site.Request) (err error) {
 		input.Readers = append(input.Readers, reader)
 	}
 
-	return r.Show(http.StatusOK, Readers(r.Locale(), input))
+	return r.Show(http.StatusOK, readersPage(r.Locale(), input))
 }

@@ -13,9 +13,9 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Record builds the page about the record of a department: its size, where it went on from a copy and why, and how to
+// recordPage builds the page about the record of a department: its size, where it went on from a copy and why, and how to
 // check it.
-func Record(l doc.Locale, w *apiv1.WorkspaceView, s *history.Standing) doc.Document {
+func recordPage(l doc.Locale, w *apiv1.WorkspaceView, s *history.Standing) doc.Document {
 	document := doc.Document{Kind: l.Say("page/record"), Title: doc.OwnWords(export.DepartmentName(w))}
 	document.Blocks = []doc.Block{l.Paragraph("page/record-size", "n", doc.Itoa(s.Size))}
 
@@ -58,5 +58,5 @@ func showRecord(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, Record(r.Locale(), department, state))
+	return r.Show(http.StatusOK, recordPage(r.Locale(), department, state))
 }

@@ -36,13 +36,13 @@ type AdministratorAccess struct {
 	*peoplev1.Opened
 }
 
-// DoRetain sets a retention period. DoRetainSuggested sets the suggested periods of the kinds of data in its subject.
+// actRetain sets a retention period. actRetainSuggested sets the suggested periods of the kinds of data in its subject.
 var (
-	DoRetain = forms.DeclareAct("retain", forms.ActTexts{
+	actRetain = forms.DeclareAct("retain", forms.ActTexts{
 		Title: "page/data-do", TextLabel: "page/data-do-text", TextHint: "page/data-do-hint", Button: "page/data-do-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	DoRetainSuggested = forms.DeclareAct("retain-suggested", forms.ActTexts{
+	actRetainSuggested = forms.DeclareAct("retain-suggested", forms.ActTexts{
 		Title: "page/data-suggested", Button: "page/data-suggested-yes",
 	})
 )
@@ -57,14 +57,14 @@ var retentionEffects = map[eventv1.PersonalData]string{
 	eventv1.PersonalData_PERSONAL_DATA_PEOPLE:    "page/data-does-people",
 }
 
-// DataCode returns the code of a kind of data in an address.
-func DataCode(data eventv1.PersonalData) string {
+// dataCode returns the code of a kind of data in an address.
+func dataCode(data eventv1.PersonalData) string {
 	_, code := catalogue.Coded(data)
 	return code
 }
 
-// Data builds the page.
-func Data(l doc.Locale, in DataInput) doc.Document {
+// dataPage builds the page.
+func dataPage(l doc.Locale, in DataInput) doc.Document {
 	document := doc.Document{
 		Kind: l.Say("page/data"), Title: doc.OwnWords(export.DepartmentName(in.Workspace)),
 		Blocks: []doc.Block{l.Paragraph("page/data-what")},
@@ -83,14 +83,14 @@ func Data(l doc.Locale, in DataInput) doc.Document {
 			line := doc.Plain(l.Say("page/data-change") + " ")
 			for _, months := range retentionMonths {
 				if months != r.Months {
-					address := "/w/" + in.Workspace.GetId() + "/data/" + DataCode(r.Data) + "/" + doc.Itoa(months)
+					address := "/w/" + in.Workspace.GetId() + "/data/" + dataCode(r.Data) + "/" + doc.Itoa(months)
 					line = append(line, doc.Piece{Text: monthsText(l, months), Href: address}, doc.Piece{Text: " · "})
 				}
 			}
 			blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
 		}
 
-		document.Blocks = append(document.Blocks, doc.NewSection(DataCode(r.Data), doc.Plain(l.Label(r.Data)), blocks...))
+		document.Blocks = append(document.Blocks, doc.NewSection(dataCode(r.Data), doc.Plain(l.Label(r.Data)), blocks...))
 	}
 
 	link := func(key, page string) doc.Block {
@@ -112,15 +112,15 @@ func Data(l doc.Locale, in DataInput) doc.Document {
 func (in DataInput) Undecided() (codes []string) {
 	for _, r := range in.Retention.GetRules() {
 		if in.CanChange && r.Months == 0 && r.Basis == "" {
-			codes = append(codes, DataCode(r.Data))
+			codes = append(codes, dataCode(r.Data))
 		}
 	}
 	return codes
 }
 
-// DataActs builds the page with a button that accepts the suggested periods of all undecided kinds of data.
-func DataActs(l doc.Locale, reader forms.Reader, in DataInput) forms.Page {
-	document := Data(l, in)
+// suggestedRetentionPage builds the page with a button that accepts the suggested periods of all undecided kinds of data.
+func suggestedRetentionPage(l doc.Locale, reader forms.Reader, in DataInput) forms.Page {
+	document := dataPage(l, in)
 	page := forms.Page{
 		Kind: document.Kind, Title: export.DepartmentName(in.Workspace), Problem: reader.Problem, Blocks: document.Blocks[:1],
 		After: document.Blocks[1:],
@@ -133,12 +133,12 @@ func DataActs(l doc.Locale, reader forms.Reader, in DataInput) forms.Page {
 
 	var periods []string
 	for _, r := range in.Retention.GetRules() {
-		if slices.Contains(undecided, DataCode(r.Data)) {
+		if slices.Contains(undecided, dataCode(r.Data)) {
 			periods = append(periods, l.Label(r.Data)+": "+monthsText(l, suggested.For(r.Data)))
 		}
 	}
 
-	f := reader.Form(l, DoRetainSuggested, strings.Join(undecided, " "), "", "")
+	f := reader.Form(l, actRetainSuggested, strings.Join(undecided, " "), "", "")
 	f.Explanation = l.Say("page/data-suggested-what", "periods", strings.Join(periods, "; "), "basis", suggested.Basis)
 	page.Forms = []forms.Form{f}
 
@@ -199,8 +199,8 @@ func monthsText(l doc.Locale, months uint32) string {
 	return l.Say("page/data-months", "n", doc.Itoa(months))
 }
 
-// RetentionActs builds the page that sets a period and shows its effect.
-func RetentionActs(
+// retentionPage builds the page that sets a period and shows its effect.
+func retentionPage(
 	l doc.Locale, in forms.Reader, view *apiv1.RetentionView, data eventv1.PersonalData, months uint32,
 ) forms.Page {
 	page := forms.Page{
@@ -215,7 +215,7 @@ func RetentionActs(
 		}
 	}
 
-	f := in.Form(l, DoRetain, DataCode(data)+" "+doc.Itoa(months), "", "", "time", monthsText(l, months))
+	f := in.Form(l, actRetain, dataCode(data)+" "+doc.Itoa(months), "", "", "time", monthsText(l, months))
 	if months == 0 {
 		f.Explanation = l.Say("page/data-no-more")
 	} else {

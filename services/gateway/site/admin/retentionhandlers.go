@@ -28,14 +28,14 @@ func showData(r *site.Request) error {
 		return err
 	}
 	if len(input.Undecided()) == 0 {
-		return r.Show(http.StatusOK, Data(r.Locale(), input))
+		return r.Show(http.StatusOK, dataPage(r.Locale(), input))
 	}
 
 	reader, err := site.LoadReader(r)
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, DataActs(r.Locale(), reader, input))
+	return r.Show(http.StatusOK, suggestedRetentionPage(r.Locale(), reader, input))
 }
 
 // loadData returns the retention periods and accesses. Members of single groups get only the accesses to those,
@@ -80,7 +80,7 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.Acts, error) 
 	commandsFor := func(form forms.Submitted) (commands []proto.Message) {
 		suggested := workspace.Suggested()
 		for _, kind := range workspace.Retained() {
-			if form.Act == DoRetainSuggested && slices.Contains(strings.Fields(form.Subject), DataCode(kind)) {
+			if form.Act == actRetainSuggested && slices.Contains(strings.Fields(form.Subject), dataCode(kind)) {
 				commands = append(commands, &commandv1.StateRetention{
 					Workspace: r.Workspace(), Data: kind, Months: suggested.For(kind), Basis: rpc.ClearText(suggested.Basis),
 				})
@@ -91,7 +91,7 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.Acts, error) 
 
 	input, err := loadData(r)
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return DataActs(r.Locale(), reader, input) },
+		Page: func(reader forms.Reader) forms.Page { return suggestedRetentionPage(r.Locale(), reader, input) },
 		Before: func(form forms.Submitted, send site.SendCommand) error {
 			commands := commandsFor(form)
 			for _, command := range commands[:len(commands)-1] {
@@ -115,12 +115,12 @@ func loadRetentionActs(r *site.Request, _ forms.Reader) (site.Acts, error) {
 	if !r.Administers() {
 		return site.Acts{}, site.NotPermitted(&commandv1.StateRetention{})
 	}
-	if r.PathValue("data") == DoSmallCells {
+	if r.PathValue("data") == actSmallCells {
 		return loadSmallCellsActs(r)
 	}
 
 	kinds := workspace.Retained()
-	i := slices.IndexFunc(kinds, func(kind eventv1.PersonalData) bool { return DataCode(kind) == r.PathValue("data") })
+	i := slices.IndexFunc(kinds, func(kind eventv1.PersonalData) bool { return dataCode(kind) == r.PathValue("data") })
 	parsed, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
 	if i < 0 || err != nil {
 		return site.Acts{}, decider.Refuse("gateway/not-found")
@@ -131,9 +131,9 @@ func loadRetentionActs(r *site.Request, _ forms.Reader) (site.Acts, error) {
 		Workspace: r.Workspace(), Data: kind, Months: months, AtLeastSequence: r.MinSequence(),
 	})
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return RetentionActs(r.Locale(), reader, view, kind, months) },
+		Page: func(reader forms.Reader) forms.Page { return retentionPage(r.Locale(), reader, view, kind, months) },
 		Command: func(form forms.Submitted) proto.Message {
-			if form.Act != DoRetain {
+			if form.Act != actRetain {
 				return nil
 			}
 			return &commandv1.StateRetention{

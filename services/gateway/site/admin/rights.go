@@ -15,17 +15,17 @@ import (
 
 // The acts of the page.
 const (
-	DoWithdrawRight = "withdraw"
-	DoRenewRight    = "renew"
-	DoInviteRight   = "invite"
-	DoRevoke        = "revoke"
-	DoWithdrawToken = "withdraw-token"
+	actWithdrawRight = "withdraw"
+	actRenewRight    = "renew"
+	actInviteRight   = "invite"
+	actRevoke        = "revoke"
+	actWithdrawToken = "withdraw-token"
 )
 
-// RightsDefaultYears is the last day that the page suggests, in years from today. endsSoon is how long before it the
+// rightsDefaultYears is the last day that the page suggests, in years from today. endsSoon is how long before it the
 // page reminds administrators, so that a monthly meeting can still decide about it.
 const (
-	RightsDefaultYears = 1
+	rightsDefaultYears = 1
 	endsSoon           = 30 * 24 * time.Hour
 )
 
@@ -85,11 +85,11 @@ type RightLine struct {
 	LastDay string
 }
 
-// NewRights builds the page.
-func NewRights(l doc.Locale, in RightsInput) Rights {
+// rightsPage builds the page.
+func rightsPage(l doc.Locale, in RightsInput) Rights {
 	page := Rights{
 		RightsInput: in, Title: export.DepartmentName(in.Workspace),
-		LastDay: in.Now.AddDate(RightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly),
+		LastDay: in.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly),
 	}
 
 	if in.Link != "" {
@@ -117,7 +117,7 @@ func NewRights(l doc.Locale, in RightsInput) Rights {
 
 	for _, i := range in.Invitations {
 		groups["invitations"] = append(groups["invitations"], RightLine{
-			Name: l.Say(rightTitle(rightKinds[i.Grant])), Act: DoRevoke, Button: l.Say("page/right-revoke"), Subject: i.Id,
+			Name: l.Say(rightTitle(rightKinds[i.Grant])), Act: actRevoke, Button: l.Say("page/right-revoke"), Subject: i.Id,
 			Facts: []string{
 				l.Say("page/token-until", "when", l.Date(i.ExpiresAt)), l.Say("page/right-came", "n", doc.Itoa(i.Used)),
 			},
@@ -169,7 +169,7 @@ func rightTitle(id string) string {
 }
 
 func (in RightsInput) person(l doc.Locale, r *apiv1.RightView) RightLine {
-	line := RightLine{Name: r.Name, Act: DoWithdrawRight, Button: l.Say("page/token-withdraw"), Subject: r.Account}
+	line := RightLine{Name: r.Name, Act: actWithdrawRight, Button: l.Say("page/token-withdraw"), Subject: r.Account}
 	used := l.Say("page/right-unknown")
 	if r.UsedOn != "" {
 		used = l.Say("page/token-used", "when", l.FormatDay(r.UsedOn))
@@ -206,7 +206,7 @@ func (in RightsInput) person(l doc.Locale, r *apiv1.RightView) RightLine {
 	}
 
 	if r.Account != in.Me {
-		line.LastDay = in.Now.AddDate(RightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly)
+		line.LastDay = in.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly)
 	}
 
 	return line
@@ -219,7 +219,7 @@ func (in RightsInput) program(l doc.Locale, t *apiv1.TokenView) RightLine {
 	}
 
 	return RightLine{
-		Name: t.Name, Act: DoWithdrawToken, Button: l.Say("page/token-withdraw"), Subject: t.Id,
+		Name: t.Name, Act: actWithdrawToken, Button: l.Say("page/token-withdraw"), Subject: t.Id,
 		Facts: []string{l.Label(t.Right) + ".", l.Say("page/token-until", "when", l.Date(t.ExpiresAt)), used},
 	}
 }

@@ -45,7 +45,7 @@ func showRightsWith(r *site.Request, status int, input RightsInput) error {
 	input.Me, input.Now = r.Caller().Account, time.Now()
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
-	return r.Show(status, NewRights(r.Locale(), input))
+	return r.Show(status, rightsPage(r.Locale(), input))
 }
 
 // changeRights withdraws or renews a right, or invites a person. The link of an invitation appears only in this
@@ -70,7 +70,7 @@ func changeRights(r *site.Request) error {
 		})
 	}
 
-	if form.Act == DoWithdrawRight && form.Subject == r.Caller().Account {
+	if form.Act == actWithdrawRight && form.Subject == r.Caller().Account {
 		return r.Redirect("/") // the reader no longer administers the department
 	}
 	return showRightsWith(r, http.StatusOK, result)
@@ -80,12 +80,12 @@ func changeRights(r *site.Request) error {
 func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput, err error) {
 	ctx, workspace := r.Context(), r.Workspace()
 	lastDay, dated := form.LastDay()
-	if (form.Act == DoRenewRight || form.Act == DoInviteRight) && !dated {
+	if (form.Act == actRenewRight || form.Act == actInviteRight) && !dated {
 		return result, decider.Refuse("account/last-day")
 	}
 
 	switch form.Act {
-	case DoWithdrawRight:
+	case actWithdrawRight:
 		account, initiative, _ := strings.Cut(form.Subject, " ")
 		result.Done = r.Say("page/right-withdrawn", "who", form.Text)
 		if initiative != "" {
@@ -94,12 +94,12 @@ func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput,
 		_, err = rpc.WithdrawRight.Call(ctx, r.API, &apiv1.WithdrawRightRequest{
 			Workspace: workspace, Initiative: initiative, Account: account,
 		})
-	case DoRenewRight:
+	case actRenewRight:
 		result.Done = r.Say("page/right-renewed", "who", form.Text, "when", r.Locale().Date(lastDay))
 		_, err = rpc.RenewRight.Call(ctx, r.API, &apiv1.RenewRightRequest{
 			Workspace: workspace, Account: form.Subject, EndsAt: lastDay,
 		})
-	case DoInviteRight:
+	case actInviteRight:
 		grant := apiv1.Grant_GRANT_READ
 		if form.Subject == "administer" {
 			grant = apiv1.Grant_GRANT_ADMINISTER
@@ -108,10 +108,10 @@ func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput,
 			Workspace: workspace, Grant: grant, Hours: invitationDays * 24, Uses: 1, RightEndsAt: lastDay,
 		})
 		return RightsInput{Done: r.Say("page/right-link"), Link: invitation.GetLink()}, err
-	case DoRevoke:
+	case actRevoke:
 		result.Done = r.Say("page/right-revoked")
 		_, err = rpc.RevokeInvitation.Call(ctx, r.API, &apiv1.RevokeInvitationRequest{Workspace: workspace, Id: form.Subject})
-	case DoWithdrawToken:
+	case actWithdrawToken:
 		result.Done = r.Say("page/right-withdrawn-program", "who", form.Text)
 		_, err = rpc.WithdrawToken.Call(ctx, r.API, &apiv1.WithdrawTokenRequest{Workspace: workspace, Token: form.Subject})
 	default:

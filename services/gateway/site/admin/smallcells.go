@@ -17,8 +17,8 @@ import (
 
 // The threshold for small counts on the page of a department's data, and the page on which administrators set it.
 
-// DoSmallCells sets the threshold for small counts.
-var DoSmallCells = forms.DeclareAct("small-cells", forms.ActTexts{Title: "page/small-do", Button: "page/data-do-yes"})
+// actSmallCells sets the threshold for small counts.
+var actSmallCells = forms.DeclareAct("small-cells", forms.ActTexts{Title: "page/small-do", Button: "page/data-do-yes"})
 
 func smallCellThreshold(w *apiv1.WorkspaceView) uint32 {
 	return cmp.Or(w.GetSmallCells(), disclosure.People)
@@ -31,7 +31,7 @@ func (in DataInput) smallCells(l doc.Locale) doc.Block {
 		line := doc.Plain(l.Say("page/small-change") + " ")
 		for threshold := uint32(disclosure.ThresholdLeast); threshold <= disclosure.ThresholdMost; threshold++ {
 			if threshold != current {
-				address := "/w/" + in.Workspace.GetId() + "/data/" + DoSmallCells + "/" + doc.Itoa(threshold)
+				address := "/w/" + in.Workspace.GetId() + "/data/" + actSmallCells + "/" + doc.Itoa(threshold)
 				line = append(
 					line, doc.Piece{Text: l.Say("page/small-people", "n", doc.Itoa(threshold)), Href: address}, doc.Piece{Text: " · "},
 				)
@@ -40,11 +40,11 @@ func (in DataInput) smallCells(l doc.Locale) doc.Block {
 		blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
 	}
 
-	return l.Section(DoSmallCells, "page/small", blocks...)
+	return l.Section(actSmallCells, "page/small", blocks...)
 }
 
-// SmallCellsActs builds the page that sets the threshold and says to which groups it will apply.
-func SmallCellsActs(l doc.Locale, in forms.Reader, of *apiv1.WorkspaceView, threshold uint32) forms.Page {
+// smallCellsPage builds the page that sets the threshold and says to which groups it will apply.
+func smallCellsPage(l doc.Locale, in forms.Reader, of *apiv1.WorkspaceView, threshold uint32) forms.Page {
 	current := smallCellThreshold(of)
 	page := forms.Page{Kind: l.Say("page/data"), Title: l.Say("page/small"), Problem: in.Problem,
 		Links: doc.Line{l.Link("page/data-all", "/w/"+in.Workspace+"/data")},
@@ -54,7 +54,7 @@ func SmallCellsActs(l doc.Locale, in forms.Reader, of *apiv1.WorkspaceView, thre
 		return page
 	}
 
-	f := in.Form(l, DoSmallCells, doc.Itoa(threshold), "", "", "n", doc.Itoa(threshold))
+	f := in.Form(l, actSmallCells, doc.Itoa(threshold), "", "", "n", doc.Itoa(threshold))
 	f.Explanation = l.Say("page/small-higher")
 	if threshold < current {
 		f.Explanation = l.Say("page/small-lower")
@@ -74,10 +74,10 @@ func loadSmallCellsActs(r *site.Request) (site.Acts, error) {
 	department, err := site.LoadDepartment(r)
 	return site.Acts{
 		Page: func(reader forms.Reader) forms.Page {
-			return SmallCellsActs(r.Locale(), reader, department, uint32(threshold))
+			return smallCellsPage(r.Locale(), reader, department, uint32(threshold))
 		},
 		Command: func(form forms.Submitted) proto.Message {
-			if form.Act != DoSmallCells {
+			if form.Act != actSmallCells {
 				return nil
 			}
 			return &commandv1.SetSmallCells{Workspace: r.Workspace(), Threshold: uint32(threshold)}

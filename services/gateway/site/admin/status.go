@@ -14,8 +14,8 @@ import (
 
 // The page for the operator: first what needs attention, with instructions.
 
-// Status builds the page.
-func Status(l doc.Locale, s upkeep.State) doc.Document {
+// statusPage builds the page.
+func statusPage(l doc.Locale, s upkeep.State) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: l.Plain("page/status"), Blocks: []doc.Block{l.Note("page/status-what")},
 	}
@@ -48,8 +48,8 @@ func Status(l doc.Locale, s upkeep.State) doc.Document {
 	return document
 }
 
-// StatusTodo returns only what needs attention, in one sentence each.
-func StatusTodo(l doc.Locale, s upkeep.State) []string {
+// statusTodo returns only what needs attention, in one sentence each.
+func statusTodo(l doc.Locale, s upkeep.State) []string {
 	all := []string{}
 	for _, m := range s.Todo() {
 		all = append(all, doc.PlainText(emphasizeCommands(statusText(l, m))))
@@ -85,7 +85,7 @@ func showStatus(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, Status(r.Locale(), state))
+	return r.Show(http.StatusOK, statusPage(r.Locale(), state))
 }
 
 // listStatusTodo serves what needs attention as data, which the client shows on the start page of administrators.
@@ -94,6 +94,6 @@ func listStatusTodo(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	reply.WriteJSON(r.Writer, http.StatusOK, map[string][]string{"todo": StatusTodo(r.Locale(), state)})
+	reply.WriteJSON(r.Writer, http.StatusOK, map[string][]string{"todo": statusTodo(r.Locale(), state)})
 	return nil
 }

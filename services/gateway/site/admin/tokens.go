@@ -27,14 +27,14 @@ type tokenOffer struct {
 	Right apiv1.TokenRight
 }
 
-// TokenRights lists the offers in the order of the page.
-var TokenRights = []tokenOffer{
+// tokenOffers lists the offers in the order of the page.
+var tokenOffers = []tokenOffer{
 	{"figures", apiv1.TokenRight_TOKEN_RIGHT_FIGURES}, {"feeds", apiv1.TokenRight_TOKEN_RIGHT_FEEDS},
 	{"minutes", apiv1.TokenRight_TOKEN_RIGHT_MINUTES},
 }
 
-// TokensPage lists the tokens and offers to create and withdraw them. made is a new one, nil if there is none.
-func TokensPage(
+// tokensPage lists the tokens and offers to create and withdraw them. made is a new one, nil if there is none.
+func tokensPage(
 	l doc.Locale, in forms.Reader, w *apiv1.WorkspaceView, all []*apiv1.TokenView, made *apiv1.CreateTokenResponse,
 	now time.Time,
 ) forms.Page {
@@ -92,7 +92,7 @@ func TokensPage(
 func newTokenForms(
 	l doc.Locale, in forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
 ) (offers []forms.Form) {
-	for _, r := range TokenRights {
+	for _, r := range tokenOffers {
 		form := forms.Form{
 			Title: l.Say("page/token-new") + " " + l.Label(r.Right), Button: l.Say("page/token-create"),
 			Command: in.NewCommandID(), Act: r.Act,
@@ -144,7 +144,7 @@ func showTokensWith(
 	reader := forms.Reader{Problem: problem, Last: last, NewCommandID: site.NewFormID}
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
-	return r.Show(status, TokensPage(r.Locale(), reader, department, list.Tokens, created, time.Now()))
+	return r.Show(status, tokensPage(r.Locale(), reader, department, list.Tokens, created, time.Now()))
 }
 
 // changeTokens creates or withdraws a token. The secret of a new one appears only in this response.
@@ -158,7 +158,7 @@ func changeTokens(r *site.Request) error {
 	}
 
 	var created *apiv1.CreateTokenResponse
-	offer := slices.IndexFunc(TokenRights, func(offer tokenOffer) bool { return offer.Act == form.Act })
+	offer := slices.IndexFunc(tokenOffers, func(offer tokenOffer) bool { return offer.Act == form.Act })
 	switch {
 	case form.Act == doWithdrawFromList:
 		request := &apiv1.WithdrawTokenRequest{Workspace: r.Workspace(), Token: form.Subject}
@@ -166,7 +166,7 @@ func changeTokens(r *site.Request) error {
 	case offer >= 0:
 		expiry, _ := form.Instant()
 		created, err = rpc.CreateToken.Call(r.Context(), r.API, &apiv1.CreateTokenRequest{
-			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: TokenRights[offer].Right,
+			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: tokenOffers[offer].Right,
 			ExpiresAt: expiry,
 		})
 	default:

@@ -10,9 +10,9 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// CountParticipation counts what users did in a decision, without naming them. It covers every fact that the role
+// countParticipation counts what users did in a decision, without naming them. It covers every fact that the role
 // rules use. users is the definition of users.
-func CountParticipation(
+func countParticipation(
 	decision *apiv1.DecisionView, members []*apiv1.ParticipantView, spoke map[string]bool, users string,
 ) (counts Participation) {
 	constituencies := []string{"user"}

@@ -16,14 +16,14 @@ import (
 // Judging by hand: an evaluator draws a sample of decisions and enters for each which role users had, and why.
 // Only then do the pages show Tavolo's judgements; before that they show only what the record contains.
 
-// MaxSampleSize is the maximum size of a sample. DefaultSampleSize is the default, about a day's work.
+// maxSampleSize is the maximum size of a sample. defaultSampleSize is the default, about a day's work.
 const (
-	MaxSampleSize     = 200
-	DefaultSampleSize = 20
+	maxSampleSize     = 200
+	defaultSampleSize = 20
 )
 
-// NotJudged marks a decision that the evaluator does not judge. Comparisons exclude it.
-const NotJudged = "left_out"
+// notJudged marks a decision that the evaluator does not judge. Comparisons exclude it.
+const notJudged = "left_out"
 
 // Coding is a page of a sample.
 type Coding struct {
@@ -106,7 +106,7 @@ var roleExplanations = map[string]string{
 func startPage(l doc.Locale, workspace, name, problem string, own []OwnSample) Coding {
 	c := Coding{
 		Document: doc.Document{Kind: l.Say("page/coding"), Title: doc.OwnWords(name)}, Problem: problem,
-		Begin: &BeginForm{DefaultSampleSize, MaxSampleSize},
+		Begin: &BeginForm{defaultSampleSize, maxSampleSize},
 	}
 	c.Blocks = []doc.Block{l.Paragraph("page/coding-what"), l.Paragraph("page/coding-blind"), l.Note("page/coding-yours")}
 
@@ -206,7 +206,7 @@ func decisionPage(
 
 // judgedRole returns the name of a chosen role.
 func judgedRole(l doc.Locale, role string) string {
-	if role == NotJudged {
+	if role == notJudged {
 		return l.Say("page/coding-left-out")
 	}
 	return l.Say("role/" + role)
@@ -232,7 +232,7 @@ func (d SampledDecision) roleBy(of int) string {
 
 // judgedByBoth reports whether each of two judges judged the decision.
 func (d SampledDecision) judgedByBoth(one, other int) bool {
-	return d.roleBy(one) != NotJudged && d.roleBy(other) != NotJudged
+	return d.roleBy(one) != notJudged && d.roleBy(other) != notJudged
 }
 
 // Agreement returns the agreement between two judges of the sample. Rows and columns of the
@@ -381,7 +381,7 @@ func sampleTable(s Sample) *export.Table {
 		t.Rows = append(t.Rows, []any{d.ID, 0, d.Tavolo.GetRole(), d.Tavolo.GetReason(), int(d.Tavolo.GetRule())})
 		for k, h := range d.Judgements {
 			var role any
-			if h.Role != NotJudged {
+			if h.Role != notJudged {
 				role = h.Role
 			}
 			t.Rows = append(t.Rows, []any{d.ID, k + 1, role, h.Reason, nil})

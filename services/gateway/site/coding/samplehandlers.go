@@ -63,7 +63,7 @@ func parseSample(r *site.Request) (*Sample, int, error) {
 
 	var badParameter string
 	switch {
-	case sizeErr != nil || size < 1 || size > MaxSampleSize:
+	case sizeErr != nil || size < 1 || size > maxSampleSize:
 		badParameter = "n"
 	case timeErr != nil:
 		badParameter = "knownAt"
@@ -290,7 +290,7 @@ func loadDecisionToJudge(
 			spoke[contribution.By] = true
 		}
 	}
-	counts = CountParticipation(decision, group.GetParticipants(), spoke, sample.Users)
+	counts = countParticipation(decision, group.GetParticipants(), spoke, sample.Users)
 
 	evaluator := access.Reader{Audience: access.Audience{Evaluates: true}}
 	evaluator.RedactDecision(decision)
@@ -317,7 +317,7 @@ func takeSampleForm(r *site.Request) error {
 
 	if sample == nil {
 		size, err := strconv.Atoi(form.Get("n"))
-		if err != nil || size < 1 || size > MaxSampleSize || form.Get("do") != "begin" {
+		if err != nil || size < 1 || size > maxSampleSize || form.Get("do") != "begin" {
 			return showProblem(r.Say("page/coding-bad-number"), "", ManualJudgement{})
 		}
 		sample = &Sample{
@@ -330,7 +330,7 @@ func takeSampleForm(r *site.Request) error {
 	decision := form.Get("decision")
 	judgement := ManualJudgement{Role: form.Get("role"), Reason: strings.ReplaceAll(form.Get("reason"), "\r\n", "\n")}
 	if form.Has("leave") {
-		judgement.Role = NotJudged
+		judgement.Role = notJudged
 	}
 
 	request := &peoplev1.CodingRequest{Account: r.Caller().Account, Workspace: r.Workspace(), Sample: sample.Query}

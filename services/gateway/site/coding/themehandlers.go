@@ -179,13 +179,13 @@ func (t *theming) show(r *site.Request, index int, problem string, form url.Valu
 	var page Themes
 	switch both, alike := t.stored.Compared, form["alike"]; {
 	case t.Recorded != nil && problem == "" && !form.Has("change") && !form.Has("alike"):
-		page = ThemesKept(r.Locale(), t.ThemeSource, len(both) > 1 && t.mayRecord(r))
+		page = recordedThemesPage(r.Locale(), t.ThemeSource, len(both) > 1 && t.mayRecord(r))
 	case len(both) > 1:
-		page = ThemesCompared(r.Locale(), t.ThemeSource, t.Compare(both, alike), alike, form, t.mayRecord(r))
+		page = comparisonPage(r.Locale(), t.ThemeSource, t.Compare(both, alike), alike, form, t.mayRecord(r))
 	case t.stored.Own.GetFinishedAt() != nil:
-		page = ThemesWaiting(r.Locale(), r.Visit().Base, t.ThemeSource)
+		page = waitingPage(r.Locale(), r.Visit().Base, t.ThemeSource)
 	default:
-		page = ThemesToAssign(r.Locale(), t.ThemeSource, t.stored.Own, index, form.Get("new"))
+		page = assignThemesPage(r.Locale(), t.ThemeSource, t.stored.Own, index, form.Get("new"))
 	}
 
 	page.Problem, page.Command = problem, site.NewFormID()
@@ -217,7 +217,7 @@ func takeThemesForm(r *site.Request) error {
 	case index < 0:
 		return texts.show(r, -1, r.Say("page/stale"), url.Values{})
 	case act == "leave":
-		assignment = &peoplev1.Coded{Decision: texts.Texts[index].ID, Role: NotJudged}
+		assignment = &peoplev1.Coded{Decision: texts.Texts[index].ID, Role: notJudged}
 	default:
 		theme := cmp.Or(typed.Line(form.Get("new")), form.Get("theme"))
 		assignment = &peoplev1.Coded{Decision: texts.Texts[index].ID, Role: "theme", Reason: theme}
@@ -242,7 +242,7 @@ func (t *theming) record(r *site.Request, form url.Values) error {
 	}
 
 	comparison := t.Compare(t.stored.Compared, form["alike"])
-	discussed, complete := Discussed(comparison, form)
+	discussed, complete := discussedThemes(comparison, form)
 	if !complete {
 		return t.show(r, -1, r.Say("page/themes-undiscussed"), form)
 	}
@@ -251,7 +251,7 @@ func (t *theming) record(r *site.Request, form url.Values) error {
 		return t.show(r, -1, r.Say("page/stale"), form)
 	}
 
-	themes := &commandv1.NewThemes{Agreement: CoderAgreement(comparison.Agreement)}
+	themes := &commandv1.NewThemes{Agreement: coderAgreement(comparison.Agreement)}
 	for _, count := range comparison.Count(discussed) {
 		themes.List = append(themes.List, &commandv1.NewTheme{Text: rpc.ClearText(count.Theme), Texts: uint32(count.Texts)})
 	}
@@ -283,5 +283,5 @@ func downloadTexts(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Download(texts.sample+"-texts", "txt", "text/plain; charset=utf-8", NumberedTexts(texts.Texts))
+	return r.Download(texts.sample+"-texts", "txt", "text/plain; charset=utf-8", numberedTexts(texts.Texts))
 }

@@ -20,8 +20,8 @@ import (
 // Two people find themes in texts (docs/rules/asking.md): each assigns one theme to each text, then they compare and
 // record one list.
 
-// MostThemedTexts limits the texts that people can assign by hand here. Other programs are better for more.
-const MostThemedTexts = 500
+// maxThemedTexts limits the texts that people can assign by hand here. Other programs are better for more.
+const maxThemedTexts = 500
 
 // ThemeSource has the texts in which people find themes.
 type ThemeSource struct {
@@ -100,15 +100,15 @@ func themesPage(l doc.Locale, in ThemeSource) Themes {
 	return page
 }
 
-// ThemesToAssign builds the page with the form for a text. at is its index, or -1 for the first one without a theme.
-func ThemesToAssign(l doc.Locale, in ThemeSource, own *peoplev1.Coding, at int, typed string) Themes {
+// assignThemesPage builds the page with the form for a text. at is its index, or -1 for the first one without a theme.
+func assignThemesPage(l doc.Locale, in ThemeSource, own *peoplev1.Coding, at int, typed string) Themes {
 	page := themesPage(l, in)
 	switch {
 	case len(in.Texts) == 0:
 		page.Notes = []string{l.Say("page/themes-none")}
 		return page
-	case len(in.Texts) > MostThemedTexts:
-		page.Notes = []string{l.Say("page/themes-too-many", "most", doc.Itoa(MostThemedTexts))}
+	case len(in.Texts) > maxThemedTexts:
+		page.Notes = []string{l.Say("page/themes-too-many", "most", doc.Itoa(maxThemedTexts))}
 		return page
 	}
 
@@ -184,8 +184,8 @@ func (in ThemeSource) Missing(own *peoplev1.Coding) bool {
 	})
 }
 
-// ThemesWaiting builds the page for a person who finished first.
-func ThemesWaiting(l doc.Locale, base string, in ThemeSource) Themes {
+// waitingPage builds the page for a person who finished first.
+func waitingPage(l doc.Locale, base string, in ThemeSource) Themes {
 	page := themesPage(l, in)
 	page.Notes, page.Address = []string{l.Say("page/themes-waiting")}, base+in.Path
 	return page
@@ -214,8 +214,8 @@ func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.
 // discussedField is the name of the field for a disputed text.
 func discussedField(id string) string { return "theme-" + id }
 
-// Discussed returns the themes that a form gives to the disputed texts. whole is false if one is missing.
-func Discussed(c evidence.ThemeComparison, form url.Values) (themes map[string]int, whole bool) {
+// discussedThemes returns the themes that a form gives to the disputed texts. whole is false if one is missing.
+func discussedThemes(c evidence.ThemeComparison, form url.Values) (themes map[string]int, whole bool) {
 	themes, whole = map[string]int{}, true
 	for _, t := range c.Texts {
 		if !t.Differs() {
@@ -232,8 +232,8 @@ func Discussed(c evidence.ThemeComparison, form url.Values) (themes map[string]i
 	return themes, whole
 }
 
-// ThemesKept builds the page with the recorded list.
-func ThemesKept(l doc.Locale, in ThemeSource, records bool) Themes {
+// recordedThemesPage builds the page with the recorded list.
+func recordedThemesPage(l doc.Locale, in ThemeSource, records bool) Themes {
 	page := themesPage(l, in)
 	a := in.Recorded.GetAgreement()
 	says := l.Say("page/themes-before") + " " +
@@ -253,8 +253,8 @@ func ThemesKept(l doc.Locale, in ThemeSource, records bool) Themes {
 	return page
 }
 
-// ThemesCompared builds the page on which two people compare their themes, and record one list if records is true.
-func ThemesCompared(
+// comparisonPage builds the page on which two people compare their themes, and record one list if records is true.
+func comparisonPage(
 	l doc.Locale, in ThemeSource, c evidence.ThemeComparison, alike []string, form url.Values, records bool,
 ) Themes {
 	page := themesPage(l, in)
@@ -322,8 +322,8 @@ func kappaNote(l doc.Locale, a evidence.Agreement) string {
 	return text
 }
 
-// CoderAgreement returns how well two people agreed, as the record states it.
-func CoderAgreement(a evidence.Agreement) *eventv1.CoderAgreement {
+// coderAgreement returns how well two people agreed, as the record states it.
+func coderAgreement(a evidence.Agreement) *eventv1.CoderAgreement {
 	out := &eventv1.CoderAgreement{Texts: uint32(a.Cases), Same: uint32(a.Same)}
 	if a.Defined {
 		two := func(v float64) string { return strconv.FormatFloat(v, 'f', 2, 64) }
@@ -332,8 +332,8 @@ func CoderAgreement(a evidence.Agreement) *eventv1.CoderAgreement {
 	return out
 }
 
-// NumberedTexts returns texts as a file for programs such as QualCoder: each after its number, in a paragraph.
-func NumberedTexts(texts []SourceText) []byte {
+// numberedTexts returns texts as a file for programs such as QualCoder: each after its number, in a paragraph.
+func numberedTexts(texts []SourceText) []byte {
 	var b strings.Builder
 	for i, t := range texts {
 		b.WriteString("[" + doc.Itoa(i+1) + "] " + strings.ReplaceAll(strings.TrimSpace(t.Text), "\n", "\n    ") + "\n\n")

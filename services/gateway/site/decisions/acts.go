@@ -11,43 +11,43 @@ import (
 
 // The acts on a decision.
 var (
-	DoReword = forms.DeclareAct("reword", forms.ActTexts{
+	actReword = forms.DeclareAct("reword", forms.ActTexts{
 		Title: "page/do-reword", TextLabel: "page/do-reword-text", Button: "page/do-reword-yes", IfEmpty: "page/lacks-text",
 	})
-	DoThrowAway = forms.DeclareAct("throw-away", forms.ActTexts{
+	actThrowAway = forms.DeclareAct("throw-away", forms.ActTexts{
 		Title: "page/do-throw-away", Explanation: "page/do-throw-away-what", Button: "page/do-throw-away-yes",
 	})
-	DoCancel = forms.DeclareAct("cancel", forms.ActTexts{
+	actCancel = forms.DeclareAct("cancel", forms.ActTexts{
 		Title: "page/do-cancel", Explanation: "page/do-cancel-what", TextLabel: "page/do-cancel-text",
 		Button: "page/do-cancel-yes", IfEmpty: "page/lacks-reason",
 	})
-	DoContest = forms.DeclareAct("contest", forms.ActTexts{
+	actContest = forms.DeclareAct("contest", forms.ActTexts{
 		Title: "page/do-contest", Explanation: "page/do-contest-what", TextLabel: "page/do-contest-text",
 		Button: "page/do-contest-yes", IfEmpty: "page/lacks-wrong",
 	})
-	DoSettle = forms.DeclareAct("settle", forms.ActTexts{
+	actSettle = forms.DeclareAct("settle", forms.ActTexts{
 		Title: "page/do-settle", Explanation: "page/do-settle-what", TextLabel: "page/do-settle-text",
 		Button: "page/do-settle-yes", IfEmpty: "page/lacks-text",
 	})
-	DoAgree   = forms.DeclareAct("agree", forms.ActTexts{Title: "page/do-agree", Button: "page/do-agree-yes"})
-	DoDecline = forms.DeclareAct("decline", forms.ActTexts{
+	actAgree   = forms.DeclareAct("agree", forms.ActTexts{Title: "page/do-agree", Button: "page/do-agree-yes"})
+	actDecline = forms.DeclareAct("decline", forms.ActTexts{
 		Title: "page/do-decline", TextLabel: "page/do-decline-text", Button: "page/do-decline-yes",
 		IfEmpty: "page/lacks-wrong",
 	})
-	DoTakeBack = forms.DeclareAct("take-back", forms.ActTexts{
+	actTakeBack = forms.DeclareAct("take-back", forms.ActTexts{
 		Title: "page/do-take-back", Explanation: "page/do-take-back-what", Button: "page/do-take-back-yes",
 	})
-	DoClaim = forms.DeclareAct("claim", forms.ActTexts{
+	actClaim = forms.DeclareAct("claim", forms.ActTexts{
 		Title: "page/do-claim", Explanation: "page/do-claim-what", Button: "page/do-claim-yes",
 	})
-	DoConfirm = forms.DeclareAct("claim-right", forms.ActTexts{
+	actConfirm = forms.DeclareAct("claim-right", forms.ActTexts{
 		Title: "page/do-confirm", Explanation: "page/do-confirm-what", Button: "page/do-confirm-yes",
 	})
-	DoDeny = forms.DeclareAct("claim-wrong", forms.ActTexts{Title: "page/do-deny", Button: "page/do-deny-yes"})
+	actDeny = forms.DeclareAct("claim-wrong", forms.ActTexts{Title: "page/do-deny", Button: "page/do-deny-yes"})
 )
 
-// ActsPage builds the page with the acts on a decision.
-func ActsPage(l doc.Locale, in forms.Reader, d *apiv1.DecisionView, home *apiv1.InitiativeView) forms.Page {
+// actsPage builds the page with the acts on a decision.
+func actsPage(l doc.Locale, in forms.Reader, d *apiv1.DecisionView, home *apiv1.InitiativeView) forms.Page {
 	p := doc.NewGroupPeople(l, home.GetParticipants())
 	page := forms.Page{
 		Kind: l.Say("page/change-decision"), Title: d.Question, Problem: in.Problem,
@@ -61,12 +61,12 @@ func ActsPage(l doc.Locale, in forms.Reader, d *apiv1.DecisionView, home *apiv1.
 	switch d.Phase {
 	case apiv1.DecisionPhase_DECISION_PHASE_POSED:
 		if in.Leads {
-			add(DoReword, "", "", d.Question)
-			add(DoThrowAway, "", "", "")
+			add(actReword, "", "", d.Question)
+			add(actThrowAway, "", "", "")
 		}
 	case apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 		if in.Leads {
-			add(DoCancel, "", "", "")
+			add(actCancel, "", "", "")
 		}
 	}
 
@@ -77,19 +77,19 @@ func ActsPage(l doc.Locale, in forms.Reader, d *apiv1.DecisionView, home *apiv1.
 		case in.Me != "" && x.By == in.Me:
 			own = true
 			if x.ProposedAt != nil && !x.Declined {
-				add(DoAgree, "", doc.PlainText(p.Quote(x.ProposedBy, x.Proposal)), "")
-				add(DoDecline, "", "", "")
+				add(actAgree, "", doc.PlainText(p.Quote(x.ProposedBy, x.Proposal)), "")
+				add(actDecline, "", "", "")
 			}
-			add(DoTakeBack, "", says, "")
+			add(actTakeBack, "", says, "")
 		case in.Facilitates:
-			add(DoSettle, x.By, says, "", "who", p.Name(x.By))
+			add(actSettle, x.By, says, "", "who", p.Name(x.By))
 		}
 
 		if asksToConfirm(in, x) {
 			c := Builder{People: p, Decision: d}
 			pairs := []string{"who", p.Name(x.By), "choice", c.ballotText(x.Ballot.Choice, x.Ballot.Selection)}
-			add(DoConfirm, x.By, c.claimText(x), "", pairs...)
-			add(DoDeny, x.By, "", "", pairs...)
+			add(actConfirm, x.By, c.claimText(x), "", pairs...)
+			add(actDeny, x.By, "", "", pairs...)
 		}
 	}
 
@@ -97,11 +97,11 @@ func ActsPage(l doc.Locale, in forms.Reader, d *apiv1.DecisionView, home *apiv1.
 		for _, b := range d.Ballots {
 			for _, value := range choiceValues {
 				if b.Participant == in.Me && b.Choice != eventv1.Choice_CHOICE_UNSPECIFIED && b.Choice != choices[value] {
-					add(DoClaim, value, "", "", "choice", choiceName(l, d, choices[value]), "counted", choiceName(l, d, b.Choice))
+					add(actClaim, value, "", "", "choice", choiceName(l, d, choices[value]), "counted", choiceName(l, d, b.Choice))
 				}
 			}
 		}
-		add(DoContest, "", "", "")
+		add(actContest, "", "", "")
 	}
 
 	return page.NoteIfEmpty(l)

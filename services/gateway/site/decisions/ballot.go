@@ -105,8 +105,8 @@ var choices = map[string]eventv1.Choice{
 	"for": eventv1.Choice_CHOICE_FOR, "against": eventv1.Choice_CHOICE_AGAINST, "abstain": eventv1.Choice_CHOICE_ABSTAIN,
 }
 
-// BallotPage builds the page of a ballot.
-func BallotPage(l doc.Locale, in BallotInput) Ballot {
+// ballotPage builds the page of a ballot.
+func ballotPage(l doc.Locale, in BallotInput) Ballot {
 	d := in.Decision
 	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
 
@@ -250,8 +250,8 @@ func hasBallot(own *apiv1.OwnBallot) bool {
 // SentBallot is a submitted ballot form.
 type SentBallot struct{ Command, Participant, Choice, Consent string }
 
-// ConsentRound returns the round in the field "consent" of a ballot form. Older pages state none.
-func ConsentRound(field string) uint32 {
+// parseConsentRound returns the round in the field "consent" of a ballot form. Older pages state none.
+func parseConsentRound(field string) uint32 {
 	round, err := strconv.ParseUint(field, 10, 32)
 	if err != nil {
 		return 0
@@ -259,10 +259,10 @@ func ConsentRound(field string) uint32 {
 	return uint32(round)
 }
 
-// UnsentBallot builds the page for a ballot that could not be processed for the moment. It keeps the choice and the
+// unsentBallot builds the page for a ballot that could not be processed for the moment. It keeps the choice and the
 // command id, so that sending the ballot again counts once. It uses only the form, because services may be
 // unavailable. ok is false if the form is invalid.
-func UnsentBallot(l doc.Locale, workspace, decision string, sent SentBallot) (b Ballot, ok bool) {
+func unsentBallot(l doc.Locale, workspace, decision string, sent SentBallot) (b Ballot, ok bool) {
 	_, chosen := choices[sent.Choice]
 	if _, whole := forms.CommandID(sent.Command, sent.Participant, sent.Choice); !chosen || !whole {
 		return b, false
@@ -275,7 +275,7 @@ func UnsentBallot(l doc.Locale, workspace, decision string, sent SentBallot) (b 
 
 	s := Slip{
 		Participant: sent.Participant, Open: true, Title: l.Say("page/not-sent-choice"), Command: sent.Command,
-		Consent: sent.Consent != "", Round: ConsentRound(sent.Consent), Button: l.Say("page/send-again"),
+		Consent: sent.Consent != "", Round: parseConsentRound(sent.Consent), Button: l.Say("page/send-again"),
 		Notes: voterNotes(l, d),
 	}
 
@@ -291,8 +291,8 @@ func UnsentBallot(l doc.Locale, workspace, decision string, sent SentBallot) (b 
 	}, true
 }
 
-// Recorded builds the page that shows the recorded ballot after voting.
-func Recorded(l doc.Locale, in BallotInput) doc.Document {
+// recordedPage builds the page that shows the recorded ballot after voting.
+func recordedPage(l doc.Locale, in BallotInput) doc.Document {
 	d := in.Decision
 	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
 	document := doc.Document{Kind: l.Say("page/ballot-page"), Title: l.Plain("page/recorded"), Renews: true}

@@ -49,7 +49,7 @@ func showBallot(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, BallotPage(r.Locale(), input))
+	return r.Show(http.StatusOK, ballotPage(r.Locale(), input))
 }
 
 func showRecorded(r *site.Request) error {
@@ -58,7 +58,7 @@ func showRecorded(r *site.Request) error {
 		return err
 	}
 	input.Now = timestamppb.Now()
-	return r.Show(http.StatusOK, Recorded(r.Locale(), input))
+	return r.Show(http.StatusOK, recordedPage(r.Locale(), input))
 }
 
 // parseBallot reads the choice or the selection of a form, and encodes it for forms.CommandID. ok is false if the
@@ -66,7 +66,7 @@ func showRecorded(r *site.Request) error {
 func parseBallot(decision *apiv1.DecisionView, form url.Values) (ballot *eventv1.BallotCast, encoded string, ok bool) {
 	ballot = &eventv1.BallotCast{Participant: form.Get("participant")}
 	if len(decision.Options) > 0 {
-		ballot.Selection, encoded = ParseSelection(decision, form)
+		ballot.Selection, encoded = parseSelection(decision, form)
 		return ballot, encoded, ballot.Selection != nil
 	}
 
@@ -88,7 +88,7 @@ func castBallot(r *site.Request) error {
 	}
 	showProblem := func(status int, problem string) error {
 		input.Problem = problem
-		return r.Show(status, BallotPage(r.Locale(), input))
+		return r.Show(status, ballotPage(r.Locale(), input))
 	}
 
 	decision := input.Decision
@@ -106,7 +106,7 @@ func castBallot(r *site.Request) error {
 
 	var command proto.Message = &commandv1.CastBallots{
 		Workspace: input.Workspace, Decision: decision.Id, Ballots: []*eventv1.BallotCast{ballot},
-		ConsentRound: ConsentRound(form.Get("consent")),
+		ConsentRound: parseConsentRound(form.Get("consent")),
 	}
 	if decision.Charter.GetBoxed() {
 		command = secretBallot(input, ballot.Participant, ballot)
@@ -144,7 +144,7 @@ func refuseBallot(r *site.Request, err error) {
 			form, _ = r.ReadForm(site.SmallForm) // an unreadable form is not from this page
 		}
 
-		page, ok := UnsentBallot(r.Locale(), r.Workspace(), r.PathValue("decision"), SentBallot{
+		page, ok := unsentBallot(r.Locale(), r.Workspace(), r.PathValue("decision"), SentBallot{
 			Command: form.Get("command"), Participant: form.Get("participant"), Choice: form.Get("choice"),
 			Consent: form.Get("consent"),
 		})

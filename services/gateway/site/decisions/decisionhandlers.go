@@ -140,7 +140,7 @@ func loadDecision(r *site.Request) (*apiv1.DecisionView, *apiv1.InitiativeView, 
 func loadActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	decision, group, err := loadDecision(r)
 	return site.Acts{
-		Page:    func(reader forms.Reader) forms.Page { return ActsPage(r.Locale(), reader, decision, group) },
+		Page:    func(reader forms.Reader) forms.Page { return actsPage(r.Locale(), reader, decision, group) },
 		Command: func(form forms.Submitted) proto.Message { return actCommand(reader, decision, form) },
 	}, err
 }
@@ -150,30 +150,30 @@ func actCommand(reader forms.Reader, decision *apiv1.DecisionView, form forms.Su
 	workspace, id, text := reader.Workspace, decision.Id, rpc.ClearText(form.Text)
 
 	switch form.Act {
-	case DoReword:
+	case actReword:
 		return &commandv1.PoseDecision{Workspace: workspace, Decision: id, Item: decision.Item, Question: text, Reword: true}
-	case DoThrowAway:
+	case actThrowAway:
 		return &commandv1.StrikeDecision{Workspace: workspace, Decision: id}
-	case DoCancel:
+	case actCancel:
 		return &commandv1.CancelVoting{Workspace: workspace, Decision: id, Reason: text}
-	case DoContest:
+	case actContest:
 		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Text: text}
-	case DoClaim:
+	case actClaim:
 		claim := &eventv1.BallotClaim{Choice: choices[form.Subject]}
 		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Ballot: claim}
-	case DoConfirm, DoDeny:
+	case actConfirm, actDeny:
 		return &commandv1.AnswerBallotClaim{
-			Workspace: workspace, Decision: id, By: reader.Me, ClaimedBy: form.Subject, Agreed: form.Act == DoConfirm,
+			Workspace: workspace, Decision: id, By: reader.Me, ClaimedBy: form.Subject, Agreed: form.Act == actConfirm,
 		}
-	case DoSettle:
+	case actSettle:
 		return &commandv1.SettleDispute{
 			Workspace: workspace, Decision: id, By: reader.Me, ContestedBy: form.Subject, Text: text,
 		}
-	case DoAgree, DoDecline:
+	case actAgree, actDecline:
 		return &commandv1.AnswerSettlement{
-			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == DoAgree, Text: text,
+			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == actAgree, Text: text,
 		}
-	case DoTakeBack:
+	case actTakeBack:
 		return &commandv1.WithdrawDispute{Workspace: workspace, Decision: id, By: reader.Me}
 	}
 

@@ -127,9 +127,9 @@ func shuffle(all []SlipOption, slip string) []SlipOption {
 	return all
 }
 
-// ParseSelection parses the selection in a form, and encodes it as a word for
+// parseSelection parses the selection in a form, and encodes it as a word for
 // CommandID. It returns nil if no option was selected.
-func ParseSelection(d *apiv1.DecisionView, form url.Values) (x *eventv1.Selection, word string) {
+func parseSelection(d *apiv1.DecisionView, form url.Values) (x *eventv1.Selection, word string) {
 	for _, o := range d.Options {
 		number, _ := strconv.ParseUint(form.Get("mark-"+o.Id), 10, 16)
 		if slices.Contains(form["option"], o.Id) {

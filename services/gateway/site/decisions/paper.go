@@ -34,16 +34,16 @@ func (p Paper) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, paperTemplate, doc.Titled(p.Kind, p.Title), p)
 }
 
-// PaperAsk builds the page that asks for a code.
-func PaperAsk(l doc.Locale, code, problem string) Paper {
+// codeEntryPage builds the page that asks for a code.
+func codeEntryPage(l doc.Locale, code, problem string) Paper {
 	return Paper{Kind: l.Say("page/ballot-page"), Title: l.Say("page/paper-ask"), Code: code, Problem: problem}
 }
 
-// PaperSlip builds the page with the slip of a valid code.
-func PaperSlip(l doc.Locale, code string, in BallotInput) Paper {
+// paperSlipPage builds the page with the slip of a valid code.
+func paperSlipPage(l doc.Locale, code string, in BallotInput) Paper {
 	d := in.Decision
 	in.Own = []*apiv1.OwnBallot{{Decision: d.Id, Participant: in.Me, Open: true}}
-	b := BallotPage(l, in)
+	b := ballotPage(l, in)
 	slip := b.Slips[0]
 	slip.Title = l.Say("page/paper-slip", "who", doc.NewGroupPeople(l, in.Initiative.GetParticipants()).Name(in.Me))
 	slip.Status = l.Say("page/paper-alone")
@@ -54,14 +54,14 @@ func PaperSlip(l doc.Locale, code string, in BallotInput) Paper {
 	}
 }
 
-// PaperDone builds the page with the receipt.
-func PaperDone(l doc.Locale, receipt string) Paper {
-	return Paper{Kind: l.Say("page/ballot-page"), Title: l.Say("page/paper-done"), Receipt: ReceiptCode(receipt)}
+// receiptPage builds the page with the receipt.
+func receiptPage(l doc.Locale, receipt string) Paper {
+	return Paper{Kind: l.Say("page/ballot-page"), Title: l.Say("page/paper-done"), Receipt: receiptCode(receipt)}
 }
 
-// ReceiptCode formats a receipt for comparison by eye: its first sixteen
+// receiptCode formats a receipt for comparison by eye: its first sixteen
 // characters in groups of four. The client uses the same format.
-func ReceiptCode(receipt string) string { return doc.GroupByFour(receipt[:min(16, len(receipt))]) }
+func receiptCode(receipt string) string { return doc.GroupByFour(receipt[:min(16, len(receipt))]) }
 
 // Codes is the page that creates codes, and the sheet with new ones.
 type Codes struct {
@@ -107,8 +107,8 @@ type CodesInput struct {
 	Address string
 }
 
-// CodesPage builds the page.
-func CodesPage(l doc.Locale, in CodesInput) Codes {
+// codesPage builds the page.
+func codesPage(l doc.Locale, in CodesInput) Codes {
 	d := in.Decision
 	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
 	page := "/w/" + in.Workspace + "/d/" + d.Id

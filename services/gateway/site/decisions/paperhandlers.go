@@ -37,7 +37,7 @@ func showCodes(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, CodesPage(r.Locale(), input))
+	return r.Show(http.StatusOK, codesPage(r.Locale(), input))
 }
 
 // changeCodes creates or revokes codes. New codes appear only in this response.
@@ -56,7 +56,7 @@ func changeCodes(r *site.Request) error {
 
 	showProblem := func(status int, problem string) error {
 		input.Problem = problem
-		return r.Show(status, CodesPage(r.Locale(), input))
+		return r.Show(status, codesPage(r.Locale(), input))
 	}
 
 	act, voters := form.Get("do"), slices.Sorted(slices.Values(form["who"]))
@@ -89,7 +89,7 @@ func changeCodes(r *site.Request) error {
 	}
 
 	input.NewCodes = codes
-	return r.Show(http.StatusOK, CodesPage(r.Locale(), input))
+	return r.Show(http.StatusOK, codesPage(r.Locale(), input))
 }
 
 // loadBallotOfCode returns the ballot of a code, and whether the code was used. Who is signed in does not matter.
@@ -111,7 +111,9 @@ func loadBallotOfCode(r *site.Request, code string) (input BallotInput, used boo
 	return input, holder.Used, err
 }
 
-func askForCode(r *site.Request) error { return r.Show(http.StatusOK, PaperAsk(r.Locale(), "", "")) }
+func askForCode(r *site.Request) error {
+	return r.Show(http.StatusOK, codeEntryPage(r.Locale(), "", ""))
+}
 
 // voteWithCode accepts a code, and then the ballot that is cast with it.
 func voteWithCode(r *site.Request) error {
@@ -124,18 +126,18 @@ func voteWithCode(r *site.Request) error {
 	input, used, err := loadBallotOfCode(r, code)
 	if casting && decider.CodeOf(err) == "ballots/code-unknown" {
 		if receipt := earlierReceipt(r, form, code); receipt != "" {
-			return r.Show(http.StatusOK, PaperDone(r.Locale(), receipt))
+			return r.Show(http.StatusOK, receiptPage(r.Locale(), receipt))
 		}
 	}
 
 	askAgain := func(err error) error {
 		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error {
-			return r.Show(status, PaperAsk(r.Locale(), code, problem))
+			return r.Show(status, codeEntryPage(r.Locale(), code, problem))
 		})
 	}
 	showSlip := func(status int, problem string) error {
 		input.Problem = problem
-		return r.Show(status, PaperSlip(r.Locale(), code, input))
+		return r.Show(status, paperSlipPage(r.Locale(), code, input))
 	}
 
 	switch {
@@ -167,7 +169,7 @@ func voteWithCode(r *site.Request) error {
 		return r.Explain(err, site.StatusOfRefusal, showSlip)
 	}
 
-	return r.Show(http.StatusOK, PaperDone(r.Locale(), receipt))
+	return r.Show(http.StatusOK, receiptPage(r.Locale(), receipt))
 }
 
 // paperCommandID derives the command id of a ballot from its form. The same form yields the same ballot; a different

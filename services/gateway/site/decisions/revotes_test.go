@@ -25,13 +25,13 @@ func TestCancelledVoteExplainsWhyAndLinksRepeat(t *testing.T) {
 	d.Electors = []*eventv1.Elector{{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE}}
 
 	in := ballot(d, &apiv1.OwnBallot{Participant: "a"})
-	if s := BallotPage("it", in).Slips[0]; s.Status != "Il voto è stato annullato e non ha deciso nulla." {
+	if s := ballotPage("it", in).Slips[0]; s.Status != "Il voto è stato annullato e non ha deciso nulla." {
 		t.Errorf("a person who may have voted reads %q", s.Status)
 	}
 
 	for _, again := range []string{"", "i:s:e"} {
 		in.RepeatID = again
-		b, recorded := BallotPage("it", in), doctest.Markdown(t, Recorded("it", in))
+		b, recorded := ballotPage("it", in), doctest.Markdown(t, recordedPage("it", in))
 		doctest.WantTexts(t, "the ballot", b.Deadline, "Voto annullato: Domanda sbagliata.")
 		doctest.WantTexts(t, "the page of what is recorded", recorded, "Voto annullato: Domanda sbagliata.")
 
@@ -74,23 +74,23 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 		"Adesso c'è scritto:", "due?",
 	}
 
-	if b := BallotPage("it", in); b.Question != "Aperto fino alle due?" {
+	if b := ballotPage("it", in); b.Question != "Aperto fino alle due?" {
 		t.Errorf("the ballot still asks %q", b.Question)
 	}
 
 	d.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
 	var form bytes.Buffer
-	if err := BallotPage("it", in).Render(&form, doc.Frame{Lang: "it", Here: &url.URL{Path: "/here"}}); err != nil {
+	if err := ballotPage("it", in).Render(&form, doc.Frame{Lang: "it", Here: &url.URL{Path: "/here"}}); err != nil {
 		t.Fatal(err)
 	}
 
-	if !strings.Contains(form.String(), `name="consent" value="2"`) || ConsentRound("2") != 2 ||
-		ConsentRound("yes") != 0 {
+	if !strings.Contains(form.String(), `name="consent" value="2"`) || parseConsentRound("2") != 2 ||
+		parseConsentRound("yes") != 0 {
 		t.Errorf("the form does not state its round: %s", form.String())
 	}
 
 	said := ""
-	for _, l := range BallotPage("it", in).Changes {
+	for _, l := range ballotPage("it", in).Changes {
 		for _, p := range l {
 			said += p.Text
 		}
@@ -103,7 +103,7 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 
 	// The text changes once more, and the next round has not begun.
 	d.Reworded, in.Own[0].Choice = true, eventv1.Choice_CHOICE_FOR
-	if s := BallotPage("it", in).Slips[0]; s.Open ||
+	if s := ballotPage("it", in).Slips[0]; s.Open ||
 		s.Status != "Il testo è cambiato. Tra poco si chiede di nuovo a tutti." {
 		t.Errorf("a ballot about the earlier text: %+v", s)
 	}
@@ -144,7 +144,7 @@ func TestBallotClaimFormsWithoutJavaScript(t *testing.T) {
 	home := ballot(d).Initiative
 
 	asks := func(me string) (does []string) {
-		for _, f := range ActsPage("it", forms.Reader{Workspace: "w", Me: me, NewCommandID: func() string {
+		for _, f := range actsPage("it", forms.Reader{Workspace: "w", Me: me, NewCommandID: func() string {
 			return "id"
 		}}, d, home).Forms {
 			does = append(does, f.Act+" "+f.Subject)

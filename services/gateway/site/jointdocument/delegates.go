@@ -13,25 +13,25 @@ import (
 
 // The acts on organisations.
 var (
-	DoAddBody = forms.DeclareAct("body-add", forms.ActTexts{
+	actAddBody = forms.DeclareAct("body-add", forms.ActTexts{
 		Title: "page/text-body-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	DoSendDelegate = forms.DeclareAct("delegate-send", forms.ActTexts{
+	actSendDelegate = forms.DeclareAct("delegate-send", forms.ActTexts{
 		Title: "page/text-send", Button: "page/text-add-yes",
 	})
-	DoRecallDelegate = forms.DeclareAct("delegate-recall", forms.ActTexts{
+	actRecallDelegate = forms.DeclareAct("delegate-recall", forms.ActTexts{
 		Title: "page/text-recall", Button: "page/text-remove-yes",
 	})
-	DoSetSeats = forms.DeclareAct("seats-set", forms.ActTexts{
+	actSetSeats = forms.DeclareAct("seats-set", forms.ActTexts{
 		Title: "page/text-seats", TextLabel: "page/text-seats-text", TextHint: "page/text-seats-hint",
 		Button: "page/text-write-yes",
 	})
 )
 
-// Organisations builds the page with the organisations of a group and their delegates. Facilitators change the
+// organisationsPage builds the page with the organisations of a group and their delegates. Facilitators change the
 // delegates of the selected one; "" selects none.
-func Organisations(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, of string) forms.Page {
+func organisationsPage(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, of string) forms.Page {
 	t := newTextPage(l, in, group, nil, group.GetInitiative().GetTitle())
 	id := group.GetInitiative().GetId()
 	here := doc.InitiativeAddress(in.Workspace, id, "/organisations")
@@ -79,7 +79,7 @@ func Organisations(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, o
 
 	t.showPlenaries()
 	if in.Facilitates && of == "" {
-		t.offer(DoAddBody, "", "")
+		t.offer(actAddBody, "", "")
 	}
 
 	return t.build()
@@ -172,7 +172,7 @@ func (t *textPage) offerDelegates(organisation *apiv1.ParticipantView) {
 	}
 
 	if len(free.Options) > 0 {
-		t.offer(DoSendDelegate, organisation.Participant, "", "who", who)
+		t.offer(actSendDelegate, organisation.Participant, "", "who", who)
 		t.page.Forms[len(t.page.Forms)-1].Choice = free
 	}
 
@@ -181,8 +181,8 @@ func (t *textPage) offerDelegates(organisation *apiv1.ParticipantView) {
 		seats = doc.Itoa(limit)
 	}
 
-	t.offer(DoSetSeats, organisation.Participant, seats, "who", who)
+	t.offer(actSetSeats, organisation.Participant, seats, "who", who)
 	for _, delegate := range organisation.GetDelegation().GetDelegates() {
-		t.offer(DoRecallDelegate, organisation.Participant+" "+delegate, "", "who", who, "person", t.Name(delegate))
+		t.offer(actRecallDelegate, organisation.Participant+" "+delegate, "", "who", who, "person", t.Name(delegate))
 	}
 }

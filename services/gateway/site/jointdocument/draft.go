@@ -14,47 +14,47 @@ import (
 
 // The acts on joint documents.
 var (
-	DoBeginText = forms.DeclareAct("text-begin", forms.ActTexts{
+	actBeginText = forms.DeclareAct("text-begin", forms.ActTexts{
 		Title: "page/text-begin", TextLabel: "page/text-title", Button: "page/text-begin-yes", IfEmpty: "page/lacks-text",
 	})
-	DoAddPassage = forms.DeclareAct("passage-add", forms.ActTexts{
+	actAddPassage = forms.DeclareAct("passage-add", forms.ActTexts{
 		Title: "page/text-add", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	DoWritePassage = forms.DeclareAct("passage-write", forms.ActTexts{
+	actWritePassage = forms.DeclareAct("passage-write", forms.ActTexts{
 		Title: "page/text-write", TextLabel: "page/text-text", Button: "page/text-write-yes", IfEmpty: "page/lacks-text",
 	})
-	DoInsertPassage = forms.DeclareAct("passage-insert", forms.ActTexts{
+	actInsertPassage = forms.DeclareAct("passage-insert", forms.ActTexts{
 		Title: "page/text-insert", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	DoRemovePassage = forms.DeclareAct("passage-remove", forms.ActTexts{
+	actRemovePassage = forms.DeclareAct("passage-remove", forms.ActTexts{
 		Title: "page/text-remove", Explanation: "page/text-remove-what", Button: "page/text-remove-yes",
 	})
-	DoDispute = forms.DeclareAct("passage-dispute", forms.ActTexts{
+	actDispute = forms.DeclareAct("passage-dispute", forms.ActTexts{
 		Title: "page/text-dispute", Explanation: "page/text-dispute-what", TextLabel: "page/text-dispute-text",
 		Button: "page/text-dispute-yes", IfEmpty: "page/lacks-reason",
 	})
-	DoEndDispute = forms.DeclareAct("passage-agree", forms.ActTexts{
+	actEndDispute = forms.DeclareAct("passage-agree", forms.ActTexts{
 		Title: "page/text-agree", Button: "page/text-agree-yes",
 	})
-	DoTableText = forms.DeclareAct("text-table", forms.ActTexts{
+	actTableText = forms.DeclareAct("text-table", forms.ActTexts{
 		Title: "page/text-table", Explanation: "page/text-table-what", Button: "page/text-dispute-yes",
 	})
-	DoPublishText = forms.DeclareAct("text-publish", forms.ActTexts{
+	actPublishText = forms.DeclareAct("text-publish", forms.ActTexts{
 		Title: "page/text-publish", Explanation: "page/text-publish-what", Button: "page/text-publish-yes",
 	})
-	DoEndorse = forms.DeclareAct("endorse", forms.ActTexts{
+	actEndorse = forms.DeclareAct("endorse", forms.ActTexts{
 		Title: "page/text-endorse", Explanation: "page/text-endorse-what", Button: "page/text-endorse-yes",
 	})
-	DoNotEndorse = forms.DeclareAct("endorse-not", forms.ActTexts{
+	actNotEndorse = forms.DeclareAct("endorse-not", forms.ActTexts{
 		Title: "page/text-endorse-not", Button: "page/text-endorse-not-yes",
 	})
-	DoTakeAnswerBack = forms.DeclareAct("endorse-back", forms.ActTexts{
+	actTakeAnswerBack = forms.DeclareAct("endorse-back", forms.ActTexts{
 		Title: "page/text-endorse-back", Button: "page/text-endorse-back-yes",
 	})
 )
 
-// TextAddress returns the address of a joint document's draft, or of one of its versions.
-func TextAddress(workspace, id string, version uint32) string {
+// textAddress returns the address of a joint document's draft, or of one of its versions.
+func textAddress(workspace, id string, version uint32) string {
 	path := "/w/" + workspace + "/t/" + id
 	if version > 0 {
 		path += "/" + doc.Itoa(version)
@@ -63,7 +63,7 @@ func TextAddress(workspace, id string, version uint32) string {
 }
 
 func passageAddress(workspace, id string, passage uint32) string {
-	return TextAddress(workspace, id, 0) + "/passages/" + doc.Itoa(passage)
+	return textAddress(workspace, id, 0) + "/passages/" + doc.Itoa(passage)
 }
 
 // textPage is a page about a joint document, or about a group's documents.
@@ -100,8 +100,8 @@ func (t *textPage) build() forms.Page {
 	return t.page
 }
 
-// TextList builds the list of a group's joint documents.
-func TextList(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, all []*apiv1.JointDocumentView) forms.Page {
+// listPage builds the list of a group's joint documents.
+func listPage(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, all []*apiv1.JointDocumentView) forms.Page {
 	t := newTextPage(l, in, group, nil, group.GetInitiative().GetTitle())
 	id := group.GetInitiative().GetId()
 	t.page.Kind = t.Say("page/texts")
@@ -116,7 +116,7 @@ func TextList(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, all []
 	var lines []doc.Line
 	for _, d := range all {
 		last := uint32(len(d.Versions))
-		line := doc.Line{{Text: d.Title, Href: TextAddress(in.Workspace, d.Id, last)}, {Text: " – "}}
+		line := doc.Line{{Text: d.Title, Href: textAddress(in.Workspace, d.Id, last)}, {Text: " – "}}
 		if last == 0 {
 			line = line.Add(t.Say("page/text-draft"))
 		} else {
@@ -129,7 +129,7 @@ func TextList(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, all []
 		t.show(doc.Bullets(lines))
 	}
 	if in.Facilitates {
-		t.offer(DoBeginText, "", "")
+		t.offer(actBeginText, "", "")
 	}
 
 	return t.build()
@@ -146,8 +146,8 @@ func (t *textPage) endorsementCount(v *apiv1.VersionView) string {
 	return t.Say("page/text-endorsed", "n", doc.Itoa(yes))
 }
 
-// TextDraft builds the page of a draft.
-func TextDraft(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView) forms.Page {
+// draftPage builds the page of a draft.
+func draftPage(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView) forms.Page {
 	t := newTextPage(l, in, group, d, d.Title)
 	t.links()
 	last := uint32(len(d.Versions))
@@ -167,15 +167,15 @@ func TextDraft(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *ap
 	}
 
 	if in.Me != "" {
-		t.offer(DoAddPassage, "", "")
+		t.offer(actAddPassage, "", "")
 	}
-	if in.Me != "" && len(Undecided(d)) > 0 {
-		t.offer(DoTableText, "", "")
+	if in.Me != "" && len(undecidedPassages(d)) > 0 {
+		t.offer(actTableText, "", "")
 	}
 
 	switch {
 	case in.Facilitates && ready:
-		t.offer(DoPublishText, doc.Itoa(d.Change), "", "n", doc.Itoa(last+1))
+		t.offer(actPublishText, doc.Itoa(d.Change), "", "n", doc.Itoa(last+1))
 	case in.Facilitates && len(d.Passages) > 0:
 		t.show(t.Notice("page/text-not-ready"))
 	}
@@ -183,8 +183,8 @@ func TextDraft(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *ap
 	return t.build()
 }
 
-// Undecided returns the numbers of the passages that the group has neither decided on nor brought to a meeting.
-func Undecided(d *apiv1.JointDocumentView) (passages []uint32) {
+// undecidedPassages returns the numbers of the passages that the group has neither decided on nor brought to a meeting.
+func undecidedPassages(d *apiv1.JointDocumentView) (passages []uint32) {
 	waits := func(i *apiv1.PassageItem) bool { return !i.Withdrawn }
 	for _, p := range d.Passages {
 		open := p.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && p.Decision == "" && len(p.Texts) == 1
@@ -202,12 +202,12 @@ func (t *textPage) links() {
 	t.link("page/texts", doc.InitiativeAddress(t.reader.Workspace, initiative, "/texts"))
 
 	if t.document.Version > 0 {
-		t.link("page/text-draft", TextAddress(t.reader.Workspace, t.document.Id, 0))
+		t.link("page/text-draft", textAddress(t.reader.Workspace, t.document.Id, 0))
 	}
 
 	for _, v := range slices.Backward(t.document.Versions) {
 		if v.Version != t.document.Version {
-			t.link("page/text-version", TextAddress(t.reader.Workspace, t.document.Id, v.Version), "n", doc.Itoa(v.Version))
+			t.link("page/text-version", textAddress(t.reader.Workspace, t.document.Id, v.Version), "n", doc.Itoa(v.Version))
 		}
 	}
 }
@@ -264,12 +264,12 @@ func (t *textPage) draftPassage(p *apiv1.PassageView) []doc.Block {
 	return blocks
 }
 
-// TextPassage builds the page of a passage of the draft, with its forms.
-func TextPassage(
+// passagePage builds the page of a passage of the draft, with its forms.
+func passagePage(
 	l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, passage uint32,
 ) forms.Page {
 	t := newTextPage(l, in, group, d, d.Title)
-	t.link("page/text-back", TextAddress(in.Workspace, d.Id, 0)+"#p"+doc.Itoa(passage))
+	t.link("page/text-back", textAddress(in.Workspace, d.Id, 0)+"#p"+doc.Itoa(passage))
 
 	place := slices.IndexFunc(d.Passages, func(p *apiv1.PassageView) bool { return p.Passage == passage })
 	if place < 0 {
@@ -284,30 +284,30 @@ func TextPassage(
 		return t.build()
 	}
 
-	read := ReadTexts(p)
-	if in.Problem != "" && in.Last.Act == DoWritePassage { // keeps what the author typed, and which texts they had read
+	read := formatTextNumbers(p)
+	if in.Problem != "" && in.Last.Act == actWritePassage { // keeps what the author typed, and which texts they had read
 		read = in.Last.Subject
 	}
 
-	t.offer(DoWritePassage, read, p.Texts[len(p.Texts)-1].Text)
+	t.offer(actWritePassage, read, p.Texts[len(p.Texts)-1].Text)
 
 	own := slices.IndexFunc(p.Items, func(i *apiv1.PassageItem) bool {
 		return i.By == in.Me && i.Disputes && !i.Withdrawn && p.Disputed
 	})
 
 	if own >= 0 {
-		t.offer(DoEndDispute, p.Items[own].Item, "")
+		t.offer(actEndDispute, p.Items[own].Item, "")
 	} else {
-		t.offer(DoDispute, doc.Itoa(place+1), "")
+		t.offer(actDispute, doc.Itoa(place+1), "")
 	}
 
-	t.offer(DoInsertPassage, "", "")
-	t.offer(DoRemovePassage, read, "")
+	t.offer(actInsertPassage, "", "")
+	t.offer(actRemovePassage, read, "")
 	return t.build()
 }
 
-// ReadTexts returns the numbers of the texts that a reader of the page sees, for its forms.
-func ReadTexts(p *apiv1.PassageView) string {
+// formatTextNumbers returns the numbers of the texts that a reader of the page sees, for its forms.
+func formatTextNumbers(p *apiv1.PassageView) string {
 	var numbers []string
 	for _, text := range p.Texts {
 		numbers = append(numbers, doc.Itoa(text.Number))
@@ -315,8 +315,8 @@ func ReadTexts(p *apiv1.PassageView) string {
 	return strings.Join(numbers, " ")
 }
 
-// ParseTexts returns the numbers of texts in a form.
-func ParseTexts(who string) (numbers []uint32) {
+// parseTextNumbers returns the numbers of texts in a form.
+func parseTextNumbers(who string) (numbers []uint32) {
 	for _, field := range strings.Fields(who) {
 		if number, err := strconv.ParseUint(field, 10, 32); err == nil {
 			numbers = append(numbers, uint32(number))

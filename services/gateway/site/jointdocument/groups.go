@@ -12,23 +12,23 @@ import (
 
 // The acts on working groups.
 var (
-	DoAddGroup = forms.DeclareAct("group-add", forms.ActTexts{
+	actAddGroup = forms.DeclareAct("group-add", forms.ActTexts{
 		Title: "page/groups-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	DoDealOut = forms.DeclareAct("group-deal", forms.ActTexts{
+	actDealOut = forms.DeclareAct("group-deal", forms.ActTexts{
 		Title: "page/groups-deal", Explanation: "page/groups-deal-what", Button: "page/groups-deal-yes",
 	})
-	DoChooseGroup = forms.DeclareAct("group-choose", forms.ActTexts{
+	actChooseGroup = forms.DeclareAct("group-choose", forms.ActTexts{
 		Title: "page/groups-choose", Button: "page/groups-choose-yes",
 	})
-	DoReport = forms.DeclareAct("group-report", forms.ActTexts{
+	actReport = forms.DeclareAct("group-report", forms.ActTexts{
 		Title: "page/groups-report", TextLabel: "page/groups-report-text", Button: "page/groups-report-yes",
 		IfEmpty: "page/lacks-text",
 	})
 )
 
-// WorkingGroups builds the page of a plenary's working groups. item is the agenda item for their reports, or "".
-func WorkingGroups(
+// workingGroupsPage builds the page of a plenary's working groups. item is the agenda item for their reports, or "".
+func workingGroupsPage(
 	l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, plenary *apiv1.SessionSummary,
 	all []*apiv1.WorkingGroupView, item string,
 ) forms.Page {
@@ -65,7 +65,7 @@ func WorkingGroups(
 		t.show(doc.NewSection("g"+doc.Itoa(i+1), title, blocks...))
 
 		if in.Me != "" && g.Speaker == in.Me && item != "" && !over {
-			t.offer(DoReport, g.Session.Id, g.Report, "group", g.Session.Title)
+			t.offer(actReport, g.Session.Id, g.Report, "group", g.Session.Title)
 		}
 	}
 
@@ -77,15 +77,15 @@ func WorkingGroups(
 	}
 
 	if in.Me != "" && len(choice.Options) > 0 {
-		t.offer(DoChooseGroup, "", "")
+		t.offer(actChooseGroup, "", "")
 		t.page.Forms[len(t.page.Forms)-1].Choice = choice
 	}
 
 	if in.Facilitates {
 		if len(all) > 0 {
-			t.offer(DoDealOut, "", "")
+			t.offer(actDealOut, "", "")
 		}
-		t.offer(DoAddGroup, "", "")
+		t.offer(actAddGroup, "", "")
 	}
 
 	return t.build()

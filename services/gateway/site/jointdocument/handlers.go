@@ -58,9 +58,9 @@ func loadListActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 
 	group, err := loadGroup(r, initiative)
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return TextList(r.Locale(), reader, group, list.Documents) },
+		Page: func(reader forms.Reader) forms.Page { return listPage(r.Locale(), reader, group, list.Documents) },
 		Command: func(form forms.Submitted) proto.Message {
-			if _, valid := form.ID(); form.Act != DoBeginText || !valid {
+			if _, valid := form.ID(); form.Act != actBeginText || !valid {
 				return nil
 			}
 			return &commandv1.CreateJointDocument{
@@ -94,7 +94,7 @@ func loadDraftActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 		return site.Acts{}, err
 	}
 
-	workspace, undecided := reader.Workspace, Undecided(draft)
+	workspace, undecided := reader.Workspace, undecidedPassages(draft)
 	table := func(form forms.Submitted, passage uint32) proto.Message {
 		return &commandv1.TablePassage{
 			Workspace: workspace, Jointdocument: draft.Id, Passage: passage, Item: newID(draft.Id, "i", form), By: reader.Me,
@@ -102,13 +102,13 @@ func loadDraftActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	}
 
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return TextDraft(r.Locale(), reader, group, draft) },
+		Page: func(reader forms.Reader) forms.Page { return draftPage(r.Locale(), reader, group, draft) },
 		Before: func(form forms.Submitted, send site.SendCommand) error {
-			if form.Act != DoTableText {
+			if form.Act != actTableText {
 				return nil
 			}
 
-			err := proposeItem(r, reader, newID(draft.Id, "i", form), draft.Title, TextAddress(workspace, draft.Id, 0), send)
+			err := proposeItem(r, reader, newID(draft.Id, "i", form), draft.Title, textAddress(workspace, draft.Id, 0), send)
 			for _, passage := range undecided[1:] { // the first one is in the command of the form
 				if err == nil {
 					err = send(table(form, passage))
@@ -118,13 +118,13 @@ func loadDraftActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 		},
 		Command: func(form forms.Submitted) proto.Message {
 			switch {
-			case form.Act == DoAddPassage:
+			case form.Act == actAddPassage:
 				return &commandv1.WritePassage{
 					Workspace: workspace, Jointdocument: draft.Id, Text: rpc.ClearText(form.Text), By: reader.Me,
 				}
-			case form.Act == DoTableText && len(undecided) > 0:
+			case form.Act == actTableText && len(undecided) > 0:
 				return table(form, undecided[0])
-			case form.Act == DoPublishText:
+			case form.Act == actPublishText:
 				change, _ := strconv.ParseUint(form.Subject, 10, 32)
 				return &commandv1.PublishVersion{Workspace: workspace, Jointdocument: draft.Id, Change: uint32(change)}
 			}
@@ -141,22 +141,22 @@ func loadPassageActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	}
 
 	parsed, _ := strconv.ParseUint(r.PathValue("passage"), 10, 32)
-	number, address := uint32(parsed), TextAddress(reader.Workspace, draft.Id, 0)
+	number, address := uint32(parsed), textAddress(reader.Workspace, draft.Id, 0)
 
 	return site.Acts{
 		Next: address,
-		Page: func(reader forms.Reader) forms.Page { return TextPassage(r.Locale(), reader, group, draft, number) },
+		Page: func(reader forms.Reader) forms.Page { return passagePage(r.Locale(), reader, group, draft, number) },
 		Check: func(form forms.Submitted) string { // the same text again would open what the group decided
 			unchanged := slices.ContainsFunc(draft.Passages, func(passage *apiv1.PassageView) bool {
 				return passage.Passage == number && len(passage.Texts) == 1 && passage.Texts[0].Text == form.Text
 			})
-			if form.Act == DoWritePassage && unchanged {
+			if form.Act == actWritePassage && unchanged {
 				return r.Say("page/text-as-before")
 			}
 			return ""
 		},
 		Before: func(form forms.Submitted, send site.SendCommand) error {
-			if form.Act != DoDispute {
+			if form.Act != actDispute {
 				return nil
 			}
 			title := draft.Title + ": " + strings.ToLower(r.Say("page/text-passage", "n", form.Subject))
@@ -171,23 +171,23 @@ func passageCommand(reader forms.Reader, id string, passage uint32, form forms.S
 	workspace, text := reader.Workspace, rpc.ClearText(form.Text)
 
 	switch form.Act {
-	case DoWritePassage:
+	case actWritePassage:
 		return &commandv1.WritePassage{
 			Workspace: workspace, Jointdocument: id, Text: text, By: reader.Me, Passage: passage,
-			Replaces: ParseTexts(form.Subject),
+			Replaces: parseTextNumbers(form.Subject),
 		}
-	case DoInsertPassage:
+	case actInsertPassage:
 		return &commandv1.WritePassage{Workspace: workspace, Jointdocument: id, Text: text, By: reader.Me, After: passage}
-	case DoRemovePassage:
+	case actRemovePassage:
 		return &commandv1.RemovePassage{
-			Workspace: workspace, Jointdocument: id, Passage: passage, Texts: ParseTexts(form.Subject), By: reader.Me,
+			Workspace: workspace, Jointdocument: id, Passage: passage, Texts: parseTextNumbers(form.Subject), By: reader.Me,
 		}
-	case DoDispute:
+	case actDispute:
 		return &commandv1.TablePassage{
 			Workspace: workspace, Jointdocument: id, Passage: passage, Item: newID(id, "i", form), By: reader.Me,
 			Objection: text,
 		}
-	case DoEndDispute:
+	case actEndDispute:
 		return &commandv1.WithdrawItem{Workspace: workspace, Item: form.Subject}
 	}
 
@@ -196,8 +196,8 @@ func passageCommand(reader forms.Reader, id string, passage uint32, form forms.S
 
 // endorsements maps an act to the organisation's answer.
 var endorsements = map[string]eventv1.Endorsement{
-	DoEndorse: eventv1.Endorsement_ENDORSEMENT_YES, DoNotEndorse: eventv1.Endorsement_ENDORSEMENT_NO,
-	DoTakeAnswerBack: eventv1.Endorsement_ENDORSEMENT_WITHDRAWN,
+	actEndorse: eventv1.Endorsement_ENDORSEMENT_YES, actNotEndorse: eventv1.Endorsement_ENDORSEMENT_NO,
+	actTakeAnswerBack: eventv1.Endorsement_ENDORSEMENT_WITHDRAWN,
 }
 
 // loadVersionActs shows a published version, and lets delegates answer for their organisation. ?since= compares the
@@ -212,7 +212,7 @@ func loadVersionActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	document, group, err := loadDocument(r, uint32(version), uint32(since))
 	return site.Acts{
 		Page: func(reader forms.Reader) forms.Page {
-			return TextVersion(r.Locale(), reader, group, document, r.Visit().Base, uint32(since))
+			return versionPage(r.Locale(), reader, group, document, r.Visit().Base, uint32(since))
 		},
 		Command: func(form forms.Submitted) proto.Message {
 			endorsement, ok := endorsements[form.Act]
@@ -235,16 +235,16 @@ func loadOrganisationActs(r *site.Request, reader forms.Reader) (site.Acts, erro
 
 	return site.Acts{
 		Page: func(reader forms.Reader) forms.Page {
-			return Organisations(r.Locale(), reader, group, r.URL.Query().Get("of"))
+			return organisationsPage(r.Locale(), reader, group, r.URL.Query().Get("of"))
 		},
 		Check: func(form forms.Submitted) string {
-			if _, isNumber := doc.ParseNumber(form.Text); form.Act == DoSetSeats && form.Text != "" && !isNumber {
+			if _, isNumber := doc.ParseNumber(form.Text); form.Act == actSetSeats && form.Text != "" && !isNumber {
 				return r.Say("page/text-seats-lacks")
 			}
 			return ""
 		},
 		Before: func(form forms.Submitted, send site.SendCommand) error {
-			if form.Act != DoAddBody {
+			if form.Act != actAddBody {
 				return nil
 			}
 
@@ -268,7 +268,7 @@ func loadOrganisationActs(r *site.Request, reader forms.Reader) (site.Acts, erro
 func changeDelegation(
 	command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submitted,
 ) proto.Message {
-	if form.Act == DoAddBody { // a new organisation has no delegates
+	if form.Act == actAddBody { // a new organisation has no delegates
 		return command
 	}
 
@@ -281,11 +281,11 @@ func changeDelegation(
 	}
 
 	switch form.Act {
-	case DoSendDelegate:
+	case actSendDelegate:
 		command.Delegates = append(command.Delegates, person)
-	case DoRecallDelegate:
+	case actRecallDelegate:
 		command.Delegates = slices.DeleteFunc(command.Delegates, func(delegate string) bool { return delegate == person })
-	case DoSetSeats:
+	case actSetSeats:
 		command.Seats, _ = doc.ParseNumber(form.Text) // an empty field removes the limit
 	default:
 		return nil
@@ -318,24 +318,24 @@ func loadGroupActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 
 	return site.Acts{
 		Page: func(reader forms.Reader) forms.Page {
-			return WorkingGroups(r.Locale(), reader, group, plenary.Session, list.Groups, reportItem)
+			return workingGroupsPage(r.Locale(), reader, group, plenary.Session, list.Groups, reportItem)
 		},
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
-			case DoAddGroup:
+			case actAddGroup:
 				return &commandv1.PrepareSession{
 					Workspace: workspace, Session: newID(id, "s", form), PartOf: id, Title: rpc.ClearText(typed.Line(form.Text)),
 					Kind: eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, StartsAt: plenary.Session.StartsAt,
 				}
-			case DoDealOut:
+			case actDealOut:
 				assignment := &commandv1.AssignWorkingGroups{Workspace: workspace, Session: id}
 				for _, workingGroup := range list.Groups {
 					assignment.Groups = append(assignment.Groups, workingGroup.Session.Id)
 				}
 				return assignment
-			case DoChooseGroup:
+			case actChooseGroup:
 				return &commandv1.ChooseWorkingGroup{Workspace: workspace, Session: id, Participant: reader.Me, Group: form.Subject}
-			case DoReport:
+			case actReport:
 				report := &commandv1.Contribution{
 					By: reader.Me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT, Text: rpc.ClearText(form.Text),
 					ReportsOn: form.Subject,

@@ -35,7 +35,7 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 	read := func(facilitates bool) string {
 		t.Helper()
 		in := forms.Reader{Workspace: "w", Facilitates: facilitates, NewCommandID: func() string { return "id" }}
-		page, err := json.Marshal(Organisations("en", in, group, ""))
+		page, err := json.Marshal(organisationsPage("en", in, group, ""))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +71,7 @@ func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
 
 	for version, want := range map[uint32]bool{1: false, 2: true} { // only the last version accepts answers
 		d := &apiv1.JointDocumentView{Id: "csm:t1", Version: version, Versions: []*apiv1.VersionView{first, second}}
-		page, err := json.Marshal(TextVersion("en", forms.Reader{Workspace: "w"}, group, d, "", 0))
+		page, err := json.Marshal(versionPage("en", forms.Reader{Workspace: "w"}, group, d, "", 0))
 		if err != nil {
 			t.Fatal(err)
 		}

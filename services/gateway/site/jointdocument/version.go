@@ -17,9 +17,9 @@ var changeTexts = map[apiv1.PassageChange]string{
 	apiv1.PassageChange_PASSAGE_CHANGE_REMOVED: "page/text-removed",
 }
 
-// TextVersion builds the page of a published version. base is the address of this server, for the citation, and since
+// versionPage builds the page of a published version. base is the address of this server, for the citation, and since
 // the version that it is compared with, or 0.
-func TextVersion(
+func versionPage(
 	l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, base string, since uint32,
 ) forms.Page {
 	t := newTextPage(l, in, group, d, d.Title)
@@ -27,7 +27,7 @@ func TextVersion(
 	of := t.Say("page/text-version-of", "n", doc.Itoa(d.Version), "day", t.Date(v.At))
 	t.page.Kind += " – " + of
 	t.links()
-	here := TextAddress(in.Workspace, d.Id, d.Version)
+	here := textAddress(in.Workspace, d.Id, d.Version)
 
 	if since == 0 && d.Version > 1 {
 		t.link("page/text-compare", here+"?since="+doc.Itoa(d.Version-1), "n", doc.Itoa(d.Version-1))
@@ -117,11 +117,11 @@ func (t *textPage) offerEndorsements(answers map[string]eventv1.Endorsement, lat
 		who := t.Name(p.Participant)
 		switch answers[p.Participant] {
 		case eventv1.Endorsement_ENDORSEMENT_YES, eventv1.Endorsement_ENDORSEMENT_NO:
-			t.offer(DoTakeAnswerBack, p.Participant, "", "who", who)
+			t.offer(actTakeAnswerBack, p.Participant, "", "who", who)
 		default:
 			if latest {
-				t.offer(DoEndorse, p.Participant, "", "who", who)
-				t.offer(DoNotEndorse, p.Participant, "", "who", who)
+				t.offer(actEndorse, p.Participant, "", "who", who)
+				t.offer(actNotEndorse, p.Participant, "", "who", who)
 			}
 		}
 	}

@@ -15,24 +15,24 @@ import (
 
 // The acts on a session.
 var (
-	DoMove = forms.DeclareAct("move", forms.ActTexts{
+	actMove = forms.DeclareAct("move", forms.ActTexts{
 		Title: "page/do-move", Explanation: "page/do-move-what", TimeLabel: "page/do-move-when", Button: "page/do-move-yes",
 	})
-	DoCallOff = forms.DeclareAct("call-off", forms.ActTexts{
+	actCallOff = forms.DeclareAct("call-off", forms.ActTexts{
 		Title: "page/do-call-off", TextLabel: "page/do-call-off-text", TextHint: "page/do-call-off-hint",
 		Button: "page/do-call-off-yes",
 	})
-	DoReopen = forms.DeclareAct("reopen", forms.ActTexts{
+	actReopen = forms.DeclareAct("reopen", forms.ActTexts{
 		Title: "page/do-reopen", Explanation: "page/do-reopen-what", Button: "page/do-reopen-yes",
 	})
-	DoAnnounce = forms.DeclareAct("announce", forms.ActTexts{Title: "page/do-announce", Button: "page/do-announce-yes"})
-	DoNotBegun = forms.DeclareAct("not-begun", forms.ActTexts{
+	actAnnounce = forms.DeclareAct("announce", forms.ActTexts{Title: "page/do-announce", Button: "page/do-announce-yes"})
+	actNotBegun = forms.DeclareAct("not-begun", forms.ActTexts{
 		Title: "page/do-not-begun", Explanation: "page/do-not-begun-what", Button: "page/do-not-begun-yes",
 	})
 )
 
-// SessionActs builds the page with the leader's acts on a session that does not go as announced.
-func SessionActs(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
+// changePage builds the page with the leader's acts on a session that does not go as announced.
+func changePage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 	of := s.GetSession()
 	page := forms.Page{
 		Kind: l.Say("page/change-session"), Title: of.GetTitle(), Problem: in.Problem,
@@ -50,14 +50,14 @@ func SessionActs(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page
 		if of.StartsAt != nil {
 			when = of.StartsAt.AsTime().In(doc.Rome).Format(forms.MomentLayout)
 		}
-		add(DoMove, when)
-		add(DoCallOff, "")
+		add(actMove, when)
+		add(actCallOff, "")
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && in.Facilitates:
-		add(DoAnnounce, "")
+		add(actAnnounce, "")
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && in.Facilitates:
-		add(DoReopen, "")
+		add(actReopen, "")
 	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && in.Leads && !voted:
-		add(DoNotBegun, "")
+		add(actNotBegun, "")
 	}
 
 	return page.NoteIfEmpty(l)
@@ -69,20 +69,20 @@ func loadSessionActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	workspace, session := reader.Workspace, view.GetSession()
 
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return SessionActs(r.Locale(), reader, view) },
+		Page: func(reader forms.Reader) forms.Page { return changePage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
-			case DoMove: // keeps everything but the start
+			case actMove: // keeps everything but the start
 				start, _ := form.Instant()
 				return &commandv1.DescribeSession{
 					Workspace: workspace, Session: session.GetId(), Title: rpc.ClearText(session.GetTitle()), Kind: session.GetKind(),
 					StartsAt: start, Minutes: session.GetMinutes(), Place: rpc.ClearText(session.GetPlace()),
 				}
-			case DoCallOff:
+			case actCallOff:
 				return &commandv1.CallOffSession{Workspace: workspace, Session: session.GetId(), Reason: rpc.ClearText(form.Text)}
-			case DoReopen, DoAnnounce:
+			case actReopen, actAnnounce:
 				return &commandv1.ReopenSession{Workspace: workspace, Session: session.GetId()}
-			case DoNotBegun:
+			case actNotBegun:
 				return &commandv1.TakeBackOpening{Workspace: workspace, Session: session.GetId()}
 			}
 			return nil

@@ -16,22 +16,22 @@ import (
 
 // The acts on a contribution.
 var (
-	DoCorrect = forms.DeclareAct("correct", forms.ActTexts{
+	actCorrect = forms.DeclareAct("correct", forms.ActTexts{
 		Title: "page/do-correct", Explanation: "page/do-correct-what", TextLabel: "page/do-correct-text",
 		Button: "page/do-correct-yes", IfEmpty: "page/lacks-text",
 	})
-	DoWithdraw = forms.DeclareAct("withdraw", forms.ActTexts{
+	actWithdraw = forms.DeclareAct("withdraw", forms.ActTexts{
 		Title: "page/do-withdraw", Explanation: "page/do-withdraw-what", Button: "page/do-withdraw-yes",
 	})
-	DoForgetWords = forms.DeclareAct("forget", forms.ActTexts{
+	actForgetWords = forms.DeclareAct("forget", forms.ActTexts{
 		Title: "page/do-forget", Explanation: "page/do-forget-what", TextLabel: "page/do-forget-text",
 		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
 	})
 )
 
-// WordsActs builds the page with the acts on contributions that the reader made or typed for another person;
+// contributionsPage builds the page with the acts on contributions that the reader made or typed for another person;
 // administrators of the data see all contributions.
-func WordsActs(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
+func contributionsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 	p := doc.NewGroupPeople(l, s.GetSeats())
 	page := forms.Page{
 		Kind: l.Say("page/my-words"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
@@ -48,14 +48,14 @@ func WordsActs(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 			title := []string{"item", i.Title, "n", doc.Itoa(c.Number)}
 
 			if in.AdministersData && !mine && hasWords {
-				page.Forms = append(page.Forms, in.Form(l, DoForgetWords, who, c.Text, "", title...))
+				page.Forms = append(page.Forms, in.Form(l, actForgetWords, who, c.Text, "", title...))
 			}
 			if !mine && (!typed || len(s.ApprovedBy) > 0) {
 				continue
 			}
 
 			if c.Text != "" {
-				f := in.Form(l, DoCorrect, who, "", c.Text, title...)
+				f := in.Form(l, actCorrect, who, "", c.Text, title...)
 				if typed {
 					f.Explanation = l.Say("page/do-correct-typing", "who", p.Name(c.By))
 				}
@@ -63,7 +63,7 @@ func WordsActs(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 			}
 
 			if mine && hasWords {
-				f := in.Form(l, DoWithdraw, who, c.HiddenReason, "", title...)
+				f := in.Form(l, actWithdraw, who, c.HiddenReason, "", title...)
 				if missing := p.MissingWords(c.WordsGone); missing != "" {
 					f.Explanation = missing + " " + f.Explanation
 				}
@@ -84,22 +84,22 @@ func loadContributionActs(r *site.Request, reader forms.Reader) (site.Acts, erro
 	workspace, session := reader.Workspace, view.GetSession().GetId()
 
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return WordsActs(r.Locale(), reader, view) },
+		Page: func(reader forms.Reader) forms.Page { return contributionsPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
 			item, contribution := findContribution(view, form.Subject)
 			number, speaker, text := contribution.GetNumber(), contribution.GetBy(), rpc.ClearText(form.Text)
 
 			switch {
 			case number == 0:
-			case form.Act == DoCorrect:
+			case form.Act == actCorrect:
 				return &commandv1.WordContribution{
 					Workspace: workspace, Item: item, Session: session, Number: number, By: speaker, Text: text,
 				}
-			case form.Act == DoForgetWords:
+			case form.Act == actForgetWords:
 				return &commandv1.ForgetContribution{
 					Workspace: workspace, Item: item, Session: session, Number: number, Reason: text,
 				}
-			case form.Act == DoWithdraw:
+			case form.Act == actWithdraw:
 				return &commandv1.WithdrawContribution{
 					Workspace: workspace, Item: item, Session: session, Number: number, By: speaker,
 				}

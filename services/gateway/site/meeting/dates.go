@@ -48,9 +48,9 @@ type DatesSent struct {
 
 // The actions of the form.
 const (
-	DatesSend     = "answer"
-	DatesTakeBack = "take-back"
-	DatesNext     = "next"
+	actAnswer     = "answer"
+	actTakeBack   = "take-back"
+	actNextPerson = "next"
 )
 
 // Dates is the page.
@@ -81,8 +81,8 @@ type DatesDay struct {
 	Chosen                 bool
 }
 
-// DatesPage builds the page for a valid link.
-func DatesPage(l doc.Locale, in DatesInput) Dates {
+// datesPage builds the page for a valid link.
+func datesPage(l doc.Locale, in DatesInput) Dates {
 	s, d := in.Response.GetSession(), in.Response.GetDates()
 	page := Dates{
 		Kind: l.Say("page/dates"), Title: s.GetTitle(), Problem: in.Problem, Own: in.Own != nil, Shared: in.Shared,
@@ -131,7 +131,7 @@ func DatesPage(l doc.Locale, in DatesInput) Dates {
 		if day.StartsAt.AsTime().Before(in.Now) {
 			continue
 		}
-		one := DatesDay{Value: DateValue(day.StartsAt), Text: startText(l, day.StartsAt, in.Now)}
+		one := DatesDay{Value: dateValue(day.StartsAt), Text: startText(l, day.StartsAt, in.Now)}
 		one.Chosen = slices.Contains(can, one.Value)
 		if day.Asked > 0 {
 			one.Available = l.Say("page/dates-can", "can", doc.Itoa(day.Can), "asked", doc.Itoa(day.Asked))
@@ -142,12 +142,12 @@ func DatesPage(l doc.Locale, in DatesInput) Dates {
 	return page
 }
 
-// DateValue returns the value of a day in a form: the instant in UTC, which is independent of time zones.
-func DateValue(at *timestamppb.Timestamp) string { return at.AsTime().UTC().Format(time.RFC3339) }
+// dateValue returns the value of a day in a form: the instant in UTC, which is independent of time zones.
+func dateValue(at *timestamppb.Timestamp) string { return at.AsTime().UTC().Format(time.RFC3339) }
 
 func dateValues(all []*timestamppb.Timestamp) (values []string) {
 	for _, at := range all {
-		values = append(values, DateValue(at))
+		values = append(values, dateValue(at))
 	}
 	return values
 }

@@ -108,7 +108,7 @@ func (v *datesVisit) show(r *site.Request, status int, input DatesInput) error {
 	if !v.shared {
 		input.Name = v.name
 	}
-	return r.Show(status, DatesPage(r.Locale(), input))
+	return r.Show(status, datesPage(r.Locale(), input))
 }
 
 // loadDates loads the question behind a link. A missing session, a missing question and a wrong link all get the
@@ -189,13 +189,13 @@ func answerDates(r *site.Request) error {
 	command := r.NewCommand("", &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
 	content := act // what the command id depends on
 	switch {
-	case act == DatesNext:
+	case act == actNextPerson:
 		visit.shared = true
 		visit.setCookie(r)
 		return r.Redirect(r.URL.EscapedPath())
-	case act == DatesTakeBack && own == nil:
+	case act == actTakeBack && own == nil:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
-	case act == DatesTakeBack:
+	case act == actTakeBack:
 		command.Of = &commandv1.Command_TakeBackDatesAnswer{TakeBackDatesAnswer: &commandv1.TakeBackDatesAnswer{
 			Workspace: visit.workspace, Session: visit.session, Answer: own.Answer,
 		}}

@@ -23,28 +23,28 @@ const documentTypes = "image/jpeg,image/png,application/pdf"
 
 // The acts on a document.
 var (
-	DoAddDocument = forms.DeclareAct("document-add", forms.ActTexts{
+	actAddDocument = forms.DeclareAct("document-add", forms.ActTexts{
 		Title: "page/document-add", TextLabel: "page/document-title", Button: "page/document-add-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	DoWithdrawDocument = forms.DeclareAct("document-withdraw", forms.ActTexts{
+	actWithdrawDocument = forms.DeclareAct("document-withdraw", forms.ActTexts{
 		Title: "page/document-withdraw", Explanation: "page/document-withdraw-what", Button: "page/document-withdraw-yes",
 	})
-	DoHideDocument = forms.DeclareAct("document-hide", forms.ActTexts{
+	actHideDocument = forms.DeclareAct("document-hide", forms.ActTexts{
 		Title: "page/document-hide", Explanation: "page/document-hide-what", TextLabel: "page/document-hide-text",
 		Button: "page/document-hide-yes", IfEmpty: "page/lacks-reason",
 	})
-	DoShowDocument = forms.DeclareAct("document-show", forms.ActTexts{
+	actShowDocument = forms.DeclareAct("document-show", forms.ActTexts{
 		Title: "page/document-show", Button: "page/document-show-yes",
 	})
-	DoForgetDocument = forms.DeclareAct("document-forget", forms.ActTexts{
+	actForgetDocument = forms.DeclareAct("document-forget", forms.ActTexts{
 		Title: "page/document-forget", Explanation: "page/document-forget-what", TextLabel: "page/do-forget-text",
 		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
 	})
 )
 
-// DocumentsPage builds the page with the reader's acts on the documents of a session.
-func DocumentsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
+// documentsPage builds the page with the reader's acts on the documents of a session.
+func documentsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 	id := s.GetSession().GetId()
 	page := forms.Page{
 		Kind: l.Say("page/documents"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
@@ -52,7 +52,7 @@ func DocumentsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Pa
 	}
 
 	if in.Me != "" || in.Facilitates {
-		f := in.Form(l, DoAddDocument, "", "", "")
+		f := in.Form(l, actAddDocument, "", "", "")
 		f.File = &forms.Field{
 			Label: l.Say("page/document-file"),
 			Hint:  l.Say("page/document-file-hint", "most", strconv.Itoa(session.DocumentBytesMost>>20)),
@@ -71,18 +71,18 @@ func DocumentsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Pa
 			page.Links = append(page.Links, doc.Piece{Text: d.Title, Href: doc.DocumentAddress(in.Workspace, id, d.Number)})
 		}
 		if in.Me != "" && d.By == in.Me || in.Facilitates && d.By == "" {
-			page.Forms = append(page.Forms, in.Form(l, DoWithdrawDocument, number, d.Title, "", "n", number))
+			page.Forms = append(page.Forms, in.Form(l, actWithdrawDocument, number, d.Title, "", "n", number))
 		}
 		if in.AdministersData && d.By != in.Me {
-			page.Forms = append(page.Forms, in.Form(l, DoForgetDocument, number, d.Title, "", "n", number))
+			page.Forms = append(page.Forms, in.Form(l, actForgetDocument, number, d.Title, "", "n", number))
 		}
 
 		switch {
 		case !in.Facilitates:
 		case d.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
-			page.Forms = append(page.Forms, in.Form(l, DoShowDocument, number, d.HiddenReason, "", "n", number))
+			page.Forms = append(page.Forms, in.Form(l, actShowDocument, number, d.HiddenReason, "", "n", number))
 		default:
-			page.Forms = append(page.Forms, in.Form(l, DoHideDocument, number, d.Title, "", "n", number))
+			page.Forms = append(page.Forms, in.Form(l, actHideDocument, number, d.Title, "", "n", number))
 		}
 	}
 
@@ -95,20 +95,20 @@ func loadDocumentActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	workspace, session := reader.Workspace, view.GetSession().GetId()
 
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return DocumentsPage(r.Locale(), reader, view) },
+		Page: func(reader forms.Reader) forms.Page { return documentsPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
 			parsed, err := strconv.ParseUint(form.Subject, 10, 32)
 			number, reason := uint32(parsed), rpc.ClearText(form.Text)
 
 			switch {
 			case err != nil:
-			case form.Act == DoWithdrawDocument:
+			case form.Act == actWithdrawDocument:
 				return &commandv1.WithdrawDocument{Workspace: workspace, Session: session, Number: number}
-			case form.Act == DoForgetDocument:
+			case form.Act == actForgetDocument:
 				return &commandv1.ForgetDocument{Workspace: workspace, Session: session, Number: number, Reason: reason}
-			case form.Act == DoHideDocument, form.Act == DoShowDocument:
+			case form.Act == actHideDocument, form.Act == actShowDocument:
 				return &commandv1.HideDocument{
-					Workspace: workspace, Session: session, Number: number, Reason: reason, Show: form.Act == DoShowDocument,
+					Workspace: workspace, Session: session, Number: number, Reason: reason, Show: form.Act == actShowDocument,
 				}
 			}
 			return nil
@@ -134,7 +134,7 @@ func addDocument(r *site.Request) error {
 	}
 
 	reader.Problem = r.Announce(refusal)
-	reader.Last = forms.Submitted{Command: upload.Command, Act: DoAddDocument, Text: upload.Title}
+	reader.Last = forms.Submitted{Command: upload.Command, Act: actAddDocument, Text: upload.Title}
 
-	return r.Show(reply.Status(refusal.Code), DocumentsPage(r.Locale(), reader, view))
+	return r.Show(reply.Status(refusal.Code), documentsPage(r.Locale(), reader, view))
 }

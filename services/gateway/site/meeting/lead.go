@@ -16,13 +16,13 @@ import (
 
 // The acts of the forms.
 const (
-	LeadHandOver = "hand-over"
-	LeadAsk      = "ask"
-	LeadAgree    = "agree"
+	actHandOver    = "hand-over"
+	actAskToLead   = "ask"
+	actAgreeToLead = "agree"
 )
 
-// LeadPage builds the page.
-func LeadPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
+// leadPage builds the page.
+func leadPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 	p := doc.NewGroupPeople(l, s.GetSeats())
 	page := forms.Page{
 		Kind: l.Say("page/lead"), Title: s.GetSession().GetTitle(),
@@ -62,22 +62,22 @@ func LeadPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 		)
 		switch {
 		case in.Facilitates:
-			form(LeadHandOver, "", says, l.Say("page/lead-here"))
+			form(actHandOver, "", says, l.Say("page/lead-here"))
 		case slices.Contains(a.Agreed, in.Me):
-			form(LeadAgree, "", says, l.Say("page/lead-back"))
+			form(actAgreeToLead, "", says, l.Say("page/lead-back"))
 		case slices.Contains(a.Among, in.Me):
-			form(LeadAgree, a.Participant, says, l.Say("page/lead-agree"))
+			form(actAgreeToLead, a.Participant, says, l.Say("page/lead-agree"))
 		}
 	}
 
 	if (in.Facilitates || leads) && leader != "" && len(asks) == 0 {
-		form(LeadHandOver, "", "", l.Say("page/lead-give-back"))
+		form(actHandOver, "", "", l.Say("page/lead-give-back"))
 	}
 
 	if in.Facilitates || leads {
 		for _, seat := range s.GetSeats() {
 			if seat.Present && seat.Participant != in.Me && seat.Participant != leader {
-				form(LeadHandOver, seat.Participant, "", l.Say("page/lead-to", "who", p.Name(seat.Participant)))
+				form(actHandOver, seat.Participant, "", l.Say("page/lead-to", "who", p.Name(seat.Participant)))
 			}
 		}
 	} else if present(in.Me) && !own {
@@ -85,7 +85,7 @@ func LeadPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
 		if s.GetSession().GetPartOf() != "" {
 			what = "page/groups-lead-what"
 		}
-		form(LeadAsk, in.Me, l.Say(what), l.Say("page/lead-ask"))
+		form(actAskToLead, in.Me, l.Say(what), l.Say("page/lead-ask"))
 	}
 
 	return page
@@ -97,14 +97,14 @@ func loadLeadActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	workspace, id := reader.Workspace, view.GetSession().GetId()
 
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return LeadPage(r.Locale(), reader, view) },
+		Page: func(reader forms.Reader) forms.Page { return leadPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
-			case LeadHandOver:
+			case actHandOver:
 				return &commandv1.HandOverLead{Workspace: workspace, Session: id, Participant: form.Subject}
-			case LeadAsk:
+			case actAskToLead:
 				return &commandv1.AskToLead{Workspace: workspace, Session: id, Participant: reader.Me}
-			case LeadAgree:
+			case actAgreeToLead:
 				return &commandv1.AgreeToLead{Workspace: workspace, Session: id, Participant: reader.Me, With: form.Subject}
 			}
 			return nil

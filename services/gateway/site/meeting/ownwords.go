@@ -21,8 +21,8 @@ type OwnMeeting struct {
 	HasWords, HasDocuments    bool
 }
 
-// OwnWords builds the list of these sessions by group, with links to withdraw the reader's own words.
-func OwnWords(l doc.Locale, groups []string, meetings map[string][]OwnMeeting) doc.Document {
+// ownWordsPage builds the list of these sessions by group, with links to withdraw the reader's own words.
+func ownWordsPage(l doc.Locale, groups []string, meetings map[string][]OwnMeeting) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: l.Plain("page/own-words"), Blocks: []doc.Block{l.Paragraph("page/own-words-what")},
 	}
@@ -96,7 +96,7 @@ func showOwnWords(r *site.Request) error {
 		meetings[record.Title] = append(meetings[record.Title], ownMeetings(seat, record, group)...)
 	}
 
-	return r.Show(http.StatusOK, OwnWords(r.Locale(), groups, meetings))
+	return r.Show(http.StatusOK, ownWordsPage(r.Locale(), groups, meetings))
 }
 
 // ownMeetings returns the sessions in which a participant contributed words or documents, the latest first.

@@ -36,7 +36,7 @@ var templates embed.FS
 // spreadsheetRoute returns the route of the empty table for a past session, in one format.
 func spreadsheetRoute(extension string) site.Route {
 	return site.Route{Path: "/past-meeting." + extension, Kind: site.Asset, Get: func(r *site.Request) error {
-		format := Templates[extension]
+		format := spreadsheetFormats[extension]
 		return r.DownloadTranslated("tavolo", extension, format.Kind, func(w io.Writer) error {
 			return format.Write(w, r.Locale())
 		})

@@ -32,8 +32,8 @@ const (
 	columnWidth = 24
 )
 
-// Templates maps a file extension to the format of the table.
-var Templates = map[string]struct {
+// spreadsheetFormats maps a file extension to the format of the table.
+var spreadsheetFormats = map[string]struct {
 	Kind  string
 	Write func(w io.Writer, l doc.Locale) error
 }{

@@ -15,7 +15,7 @@ import (
 func TestTemplateIsReadByPackageDraft(t *testing.T) {
 	t.Parallel()
 
-	for end, form := range Templates {
+	for end, form := range spreadsheetFormats {
 		for lang, words := range map[doc.Locale][]string{
 			"it": {"Sala rossa", "utente", "favorevole", "assente"}, "en": {"Red room", "user", "for", "absent"},
 		} {
@@ -47,7 +47,7 @@ func TestTemplateIsReadByPackageDraft(t *testing.T) {
 func TestTemplateIsAValidWorkbook(t *testing.T) {
 	t.Parallel()
 	var b bytes.Buffer
-	if err := Templates["xlsx"].Write(&b, "it"); err != nil {
+	if err := spreadsheetFormats["xlsx"].Write(&b, "it"); err != nil {
 		t.Fatal(err)
 	}
 

@@ -41,8 +41,8 @@ type Input struct {
 // maxShortRows is the number of rows above which Short replaces a table of people.
 const maxShortRows = 50
 
-// Minutes builds the minutes of a session.
-func Minutes(l doc.Locale, in Input) doc.Document {
+// buildMinutes builds the minutes of a session.
+func buildMinutes(l doc.Locale, in Input) doc.Document {
 	s := in.Session.GetSession()
 	p := doc.NewPeople(l, in.Initiative.GetParticipants())
 	p.Unnamed = in.Initiative.GetMinutesWithoutNames()

@@ -25,7 +25,7 @@ func demoInput(t *testing.T) Input {
 func TestMinutesMatchTheGoldenFile(t *testing.T) {
 	t.Parallel()
 	for _, lang := range doctest.Locales() {
-		document := Minutes(lang, demoInput(t))
+		document := buildMinutes(lang, demoInput(t))
 		doctest.Golden(t, "minutes."+string(lang)+".html.golden", doctest.HTML(t, lang, document))
 		doctest.Golden(t, "minutes."+string(lang)+".md.golden", doctest.Markdown(t, document))
 	}
@@ -34,7 +34,7 @@ func TestMinutesMatchTheGoldenFile(t *testing.T) {
 func TestMinutesUseShortIDsForUnnamedPeople(t *testing.T) {
 	t.Parallel()
 
-	said := doctest.Markdown(t, Minutes("it", demoInput(t)))
+	said := doctest.Markdown(t, buildMinutes("it", demoInput(t)))
 	for _, name := range []string{"Bruno", "pseudonym-of"} {
 		if strings.Contains(said, name) {
 			t.Errorf("%s is in the minutes", name)
@@ -47,7 +47,7 @@ func TestMinutesUseShortIDsForUnnamedPeople(t *testing.T) {
 
 	in := demoInput(t)
 	in.Initiative.MinutesWithoutNames = true
-	if strings.Contains(doctest.Markdown(t, Minutes("it", in)), "Ada") {
+	if strings.Contains(doctest.Markdown(t, buildMinutes("it", in)), "Ada") {
 		t.Error("Ada is named although the group chose minutes without names")
 	}
 }
@@ -55,7 +55,7 @@ func TestMinutesUseShortIDsForUnnamedPeople(t *testing.T) {
 func TestMinutesOmitWordsWithoutConsent(t *testing.T) {
 	t.Parallel()
 	for _, lang := range doctest.Locales() {
-		said := doctest.HTML(t, lang, Minutes(lang, demoInput(t)))
+		said := doctest.HTML(t, lang, buildMinutes(lang, demoInput(t)))
 		if strings.Contains(said, "non devono comparire") || !strings.Contains(said, lang.Say("page/words-withheld")) {
 			t.Errorf("%s: the words of somebody who refused are there, or nothing says that they are not", lang)
 		}
@@ -65,7 +65,7 @@ func TestMinutesOmitWordsWithoutConsent(t *testing.T) {
 func TestInputIsEscapedInHTML(t *testing.T) {
 	t.Parallel()
 	in := demoInput(t)
-	page, file := doctest.HTML(t, "it", Minutes("it", in)), doctest.Markdown(t, Minutes("it", in))
+	page, file := doctest.HTML(t, "it", buildMinutes("it", in)), doctest.Markdown(t, buildMinutes("it", in))
 	if strings.Contains(page, "<b>mesi") || !strings.Contains(page, "&lt;b&gt;mesi") {
 		t.Error("markup of a contribution is markup of the page")
 	}
@@ -97,7 +97,7 @@ func TestRightToLeftNamesAreIsolated(t *testing.T) {
 	}
 
 	for _, lang := range doctest.Locales() {
-		document := Minutes(lang, m)
+		document := buildMinutes(lang, m)
 		for form, page := range map[string]string{
 			"HTML": doctest.HTML(t, lang, document), "Markdown": doctest.Markdown(t, document),
 		} {
@@ -125,7 +125,7 @@ func TestMinutesOfAnOpenSessionSaySo(t *testing.T) {
 	t.Parallel()
 	in := demoInput(t)
 	in.Session.Session.Phase = apiv1.SessionPhase_SESSION_PHASE_OPEN
-	if !strings.Contains(doctest.HTML(t, "en", Minutes("en", in)), "these minutes grow") {
+	if !strings.Contains(doctest.HTML(t, "en", buildMinutes("en", in)), "these minutes grow") {
 		t.Error("nothing says so")
 	}
 }
@@ -133,7 +133,7 @@ func TestMinutesOfAnOpenSessionSaySo(t *testing.T) {
 func TestHeadingLevelsIncreaseByOne(t *testing.T) {
 	t.Parallel()
 
-	page := doctest.HTML(t, "it", Minutes("it", demoInput(t)))
+	page := doctest.HTML(t, "it", buildMinutes("it", demoInput(t)))
 	last := 1
 	for _, part := range strings.Split(page, "<h")[1:] {
 		if part[0] < '1' || part[0] > '6' {
@@ -168,7 +168,7 @@ func TestMinutesShortenLargeTables(t *testing.T) {
 
 	for _, short := range []bool{false, true} {
 		in.Short = short
-		page := doctest.HTML(t, "it", Minutes("it", in))
+		page := doctest.HTML(t, "it", buildMinutes("it", in))
 		if has := strings.Contains(page, "Persona 299"); has == short {
 			t.Errorf("short %v: somebody is there: %v", short, has)
 		}
@@ -189,7 +189,7 @@ func TestMinutesApprovalCountsOnlyAttendees(t *testing.T) {
 	}
 
 	var b strings.Builder
-	if err := doc.Markdown(&b, Minutes("en", Input{Workspace: "w", Session: view})); err != nil {
+	if err := doc.Markdown(&b, buildMinutes("en", Input{Workspace: "w", Session: view})); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(b.String(), "1 of 2") {
@@ -206,7 +206,7 @@ func TestPagesContainNoTextKeys(t *testing.T) {
 	}
 
 	for _, lang := range doctest.Locales() {
-		page := doctest.HTML(t, lang, Minutes(lang, in)) + doctest.HTML(t, lang, decisions.Decision(lang, decision))
+		page := doctest.HTML(t, lang, buildMinutes(lang, in)) + doctest.HTML(t, lang, decisions.Decision(lang, decision))
 		doctest.WantNoTexts(t, string(lang), page, "page/", "reason/", "flag/", "…", "{{", "UNSPECIFIED")
 	}
 }
@@ -217,5 +217,5 @@ func TestMinutesExplainARepeatedQuestion(t *testing.T) {
 	in.Session.Items[0].Decisions[0].AskedAgain = &apiv1.AskedAgainView{
 		Before: "Alle sei?", Removed: "sei?", Added: "due?",
 	}
-	doctest.WantTexts(t, "minutes", doctest.Markdown(t, Minutes("it", in)), "Il testo è cambiato", "sei?", "due?")
+	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutes("it", in)), "Il testo è cambiato", "sei?", "due?")
 }

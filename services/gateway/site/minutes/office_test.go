@@ -70,7 +70,7 @@ func TestOfficeFilesEqualTheMarkdownMinutes(t *testing.T) {
 
 	in := demoInput(t)
 	in.Session.Items[0].Title = `<w:p>&"Bilancio"` + "\x01\nseconda riga  due spazi"
-	d := Minutes("it", in)
+	d := buildMinutes("it", in)
 	for name, write := range map[string]func(io.Writer, doc.Locale, doc.Document) error{
 		"word/document.xml": doc.DOCX, "content.xml": doc.ODT,
 	} {

@@ -99,7 +99,7 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 
 			in.Session.Items, in.Roles = in.Session.Items[:1], nil
 			in.Session.Items[0].Decisions = in.Session.Items[0].Decisions[:1]
-			page := doctest.Markdown(t, Minutes("it", in))
+			page := doctest.Markdown(t, buildMinutes("it", in))
 			for _, want := range c.says {
 				if !strings.Contains(page, want) {
 					t.Errorf("it lacks %q:\n%s", want, page)
@@ -107,7 +107,7 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 			}
 
 			if won := `<span class="text"><strong>Sabato</strong></span>`; c.place[0] > 0 &&
-				!strings.Contains(doctest.HTML(t, "it", Minutes("it", in)), won) {
+				!strings.Contains(doctest.HTML(t, "it", buildMinutes("it", in)), won) {
 				t.Error("what was chosen does not stand out on the page")
 			}
 			if strings.Contains(page, c.never) {

@@ -85,7 +85,7 @@ func showMinutes(r *site.Request) error {
 	input.Short = !input.Whole
 	input.Checkpoint = r.Files.MinutesCheckpoint(r.Request, input.Workspace)
 
-	return r.Show(http.StatusOK, Minutes(r.Locale(), input))
+	return r.Show(http.StatusOK, buildMinutes(r.Locale(), input))
 }
 
 // downloadAs returns the handler for the minutes in one of doc.Formats.
@@ -101,7 +101,7 @@ func downloadAs(extension string) site.Handler {
 		}
 
 		r.Writer.Header().Set(rpc.HeaderSequence, doc.Itoa(input.Session.Sequence))
-		return r.DownloadDocument(r.PathValue("session"), extension, Minutes(r.Locale(), input))
+		return r.DownloadDocument(r.PathValue("session"), extension, buildMinutes(r.Locale(), input))
 	}
 }
 

@@ -44,7 +44,7 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 	end := in.Session.Session.ClosedAt.AsTime()
 	source.ClosesAt, source.Reply.At = timestamppb.New(end.Add(-time.Hour)), timestamppb.New(end.Add(-time.Minute))
 	in.Sources = []*apiv1.QuestionnaireView{source}
-	said := doctest.Markdown(t, Minutes("it", in))
+	said := doctest.Markdown(t, buildMinutes("it", in))
 
 	for _, want := range []string{
 		"Quando? – Più scelta: Mattina (8 su 14)", "Dove? – Più scelta: Qui\n", "Con chi? – Hanno risposto meno di 5",
@@ -56,31 +56,31 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 	}
 
 	source.Reply.At = timestamppb.New(end.Add(time.Minute))
-	if said := doctest.Markdown(t, Minutes("it", in)); strings.Contains(said, "Apriamo da maggio") {
+	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Apriamo da maggio") {
 		t.Error("a later reply changes the minutes")
 	}
 
 	source.ClosesAt = source.Reply.At
-	if said := doctest.Markdown(t, Minutes("it", in)); strings.Contains(said, "Domande sugli orari") {
+	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Domande sugli orari") {
 		t.Error("a later result changes the minutes")
 	}
 
 	source.ClosesAt = timestamppb.New(end.Add(-time.Hour))
 	source.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 
-	if said := doctest.Markdown(t, Minutes("it", in)); strings.Contains(said, "Mattina") {
+	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Mattina") {
 		t.Error("the minutes show answers before the close")
 	}
 
 	source.Item = "csm:another"
-	if said := doctest.Markdown(t, Minutes("it", in)); strings.Contains(said, "Domande sugli orari") {
+	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Domande sugli orari") {
 		t.Error("the questions appear on another item")
 	}
 
 	item.Sources = []*apiv1.ItemSource{{Questionnaire: source.Id}, {
 		Session: "csm:f1", FocusGroup: true, Title: "I familiari",
 	}}
-	said = doctest.Markdown(t, Minutes("it", in))
+	said = doctest.Markdown(t, buildMinutes("it", in))
 	if !strings.Contains(said, "Domande sugli orari") || !strings.Contains(said, "I familiari") {
 		t.Errorf("the minutes lack sources that were linked to the item:\n%s", said)
 	}

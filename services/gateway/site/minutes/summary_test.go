@@ -18,7 +18,7 @@ func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 	in := demoInput(t)
 	reached := timestamppb.New(time.Date(2026, 3, 5, 9, 5, 0, 0, time.UTC))
 	in.Session.Items = []*apiv1.ItemView{{Title: "Sala", ReachedAt: reached}, {Title: "Orto"}}
-	said := doctest.Markdown(t, Minutes("en", in))
+	said := doctest.Markdown(t, buildMinutes("en", in))
 
 	for _, want := range []string{
 		"Sala – the meeting came to it at 10:05. No words are written down.", "Orto – the meeting did not come to it.",
@@ -29,7 +29,7 @@ func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 	}
 
 	in.Session.Items[0].ReachedAt = nil // the session did not record its current item
-	if said = doctest.Markdown(t, Minutes("en", in)); strings.Contains(said, "did not come to it") ||
+	if said = doctest.Markdown(t, buildMinutes("en", in)); strings.Contains(said, "did not come to it") ||
 		!strings.Contains(said, "Orto – nothing is written down about it.") {
 		t.Error("the minutes say more than the record")
 	}
@@ -43,7 +43,7 @@ func TestMinutes_NameTheTaskOwner(t *testing.T) {
 		{Text: "Telefonare", Participant: "pseudonym-of-u1"}, {Text: "Scrivere", Participant: "pseudonym-of-u2"},
 		{Text: "Aprire"},
 	}
-	said := doctest.Markdown(t, Minutes("en", in))
+	said := doctest.Markdown(t, buildMinutes("en", in))
 
 	for _, want := range []string{
 		"**Ada**: Telefonare", "**A person who is not named here**: Scrivere", "**Somebody is needed**: Aprire",

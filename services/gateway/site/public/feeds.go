@@ -13,9 +13,9 @@ import (
 
 // The instructions for the feeds, for associations that have never used one. They are public.
 
-// Feeds builds the page. base is the address of this server, and readers
+// feedsPage builds the page. base is the address of this server, and readers
 // that of its NATS, or "" if it is not accessible.
-func Feeds(l doc.Locale, base, readers string) doc.Document {
+func feedsPage(l doc.Locale, base, readers string) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: l.Plain("page/feeds"),
 		Actions: doc.Line{
@@ -97,7 +97,7 @@ func showFeeds(r *site.Request) error {
 		return err
 	}
 	base := r.Visit().Base
-	return r.Show(http.StatusOK, Feeds(r.Locale(), base, reachableNATS(r.ReadersURL, base)))
+	return r.Show(http.StatusOK, feedsPage(r.Locale(), base, reachableNATS(r.ReadersURL, base)))
 }
 
 // reachableNATS returns the NATS address for a client that reached the server at base, or "" if that client cannot

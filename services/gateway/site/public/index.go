@@ -16,9 +16,9 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Index lists what can be read without JavaScript: the minutes of every session and the page of every decision, by
+// indexPage lists what can be read without JavaScript: the minutes of every session and the page of every decision, by
 // initiative. With titlesOnly set, it lists only the initiatives, each with a link to its own index.
-func Index(
+func indexPage(
 	l doc.Locale, workspaces []*apiv1.WorkspaceView, initiatives map[string][]*apiv1.InitiativeView, names bool,
 ) doc.Document {
 	document := doc.Document{Kind: "Tavolo", Title: l.Plain("page/index")}
@@ -102,7 +102,7 @@ func showIndex(r *site.Request) error {
 		count += len(department.Initiatives)
 	}
 	if count > maxFullInitiatives {
-		return r.Show(http.StatusOK, Index(r.Locale(), departments, nil, true))
+		return r.Show(http.StatusOK, indexPage(r.Locale(), departments, nil, true))
 	}
 
 	views := map[string][]*apiv1.InitiativeView{}
@@ -119,7 +119,7 @@ func showIndex(r *site.Request) error {
 		}
 	}
 
-	return r.Show(http.StatusOK, Index(r.Locale(), departments, views, false))
+	return r.Show(http.StatusOK, indexPage(r.Locale(), departments, views, false))
 }
 
 // filterInitiatives removes the initiatives that keep rejects, and the departments that then have none.

@@ -29,7 +29,7 @@ func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 
 	page := func(names bool) string {
 		var b bytes.Buffer
-		if err := Index("it", all, views, names).Render(&b, doc.Frame{
+		if err := indexPage("it", all, views, names).Render(&b, doc.Frame{
 			Lang: "it", Here: &url.URL{Path: "/pages"},
 		}); err != nil {
 			t.Fatal(err)
@@ -70,8 +70,8 @@ func TestListsNameTheChosenOption(t *testing.T) {
 		Id: "dsm", Name: "Vallechiara", Initiatives: []*apiv1.InitiativeSummary{in.Initiative},
 	}
 	for name, document := range map[string]doc.Document{
-		"public": PublicDecisions("it", "https://example.org", department, []*apiv1.InitiativeView{in}),
-		"index":  Index("it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {in}}, false),
+		"public": decisionsPage("it", "https://example.org", department, []*apiv1.InitiativeView{in}),
+		"index":  indexPage("it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {in}}, false),
 	} {
 		var b bytes.Buffer
 		if err := document.Render(&b, doc.Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}); err != nil {

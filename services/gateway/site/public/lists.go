@@ -16,8 +16,8 @@ import (
 // Lists of public data, which contain nothing about persons. They link to the
 // decisions, their data, and the ways to follow them.
 
-// Public lists the departments with public decisions. The given initiatives must be public.
-func Public(l doc.Locale, departments []*apiv1.WorkspaceView) doc.Document {
+// departmentsPage lists the departments with public decisions. The given initiatives must be public.
+func departmentsPage(l doc.Locale, departments []*apiv1.WorkspaceView) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: l.Plain("page/open-public"), Actions: doc.Line{l.Link("page/feeds", "/feeds")},
 	}
@@ -35,9 +35,9 @@ func Public(l doc.Locale, departments []*apiv1.WorkspaceView) doc.Document {
 	return document
 }
 
-// PublicDecisions lists the decisions of a department's public initiatives, the latest first, and the ways to follow
+// decisionsPage lists the decisions of a department's public initiatives, the latest first, and the ways to follow
 // them. base is the address of this server.
-func PublicDecisions(
+func decisionsPage(
 	l doc.Locale, base string, d *apiv1.WorkspaceView, initiatives []*apiv1.InitiativeView,
 ) doc.Document {
 	document := doc.Document{Kind: l.Say("page/open-public"), Title: doc.OwnWords(departmentName(d)), Actions: doc.Line{
@@ -94,7 +94,7 @@ func showPublicDecisions(r *site.Request) error {
 	isPublic := func(_ string, initiative *apiv1.InitiativeSummary) bool { return initiative.Public }
 	list.Workspaces = filterInitiatives(list.Workspaces, isPublic)
 	if r.Workspace() == "" {
-		return r.Show(http.StatusOK, Public(r.Locale(), list.Workspaces))
+		return r.Show(http.StatusOK, departmentsPage(r.Locale(), list.Workspaces))
 	}
 
 	department := site.FindDepartment(list, r.Workspace())
@@ -113,5 +113,5 @@ func showPublicDecisions(r *site.Request) error {
 		}
 	}
 
-	return r.Show(http.StatusOK, PublicDecisions(r.Locale(), r.Visit().Base, department, views))
+	return r.Show(http.StatusOK, decisionsPage(r.Locale(), r.Visit().Base, department, views))
 }

@@ -15,8 +15,8 @@ import (
 	"tavolo/services/gateway/site"
 )
 
-// Manifest returns the web app manifest. start is the address that the home screen icon opens.
-func Manifest(start string) []byte {
+// buildManifest returns the web app manifest. start is the address that the home screen icon opens.
+func buildManifest(start string) []byte {
 	const blue, white = "#0066cc", "#ffffff"
 	data, err := json.Marshal(map[string]any{
 		"id": "/", "name": "Tavolo", "short_name": "Tavolo", "start_url": start, "scope": "/", "display": "standalone",
@@ -46,7 +46,7 @@ func serveManifest(r *site.Request) error {
 		}
 	}
 
-	reply.WriteBytes(r.Writer, http.StatusOK, "application/manifest+json", Manifest(start))
+	reply.WriteBytes(r.Writer, http.StatusOK, "application/manifest+json", buildManifest(start))
 	return nil
 }
 

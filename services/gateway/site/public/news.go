@@ -15,12 +15,12 @@ import (
 
 // The acts on the page behind the links in notices.
 const (
-	DoConfirmNews = "news-confirm"
-	DoStopNews    = "news-stop"
+	actConfirmNews = "news-confirm"
+	actStopNews    = "news-stop"
 )
 
-// NewsPage builds the page behind a link in a notice. It does not reveal the recipient.
-func NewsPage(l doc.Locale, known, confirmed, stopped bool) forms.Page {
+// newsPage builds the page behind a link in a notice. It does not reveal the recipient.
+func newsPage(l doc.Locale, known, confirmed, stopped bool) forms.Page {
 	page := forms.Page{Kind: "Tavolo", Title: l.Say("page/news")}
 	add := func(do, button string) { page.Forms = append(page.Forms, forms.Form{Act: do, Button: l.Say(button)}) }
 	switch {
@@ -30,11 +30,11 @@ func NewsPage(l doc.Locale, known, confirmed, stopped bool) forms.Page {
 		page.Notes = []string{l.Say("page/news-gone")}
 	case !confirmed:
 		page.Notes = []string{l.Say("page/news-confirm")}
-		add(DoConfirmNews, "page/news-confirm-yes")
-		add(DoStopNews, "page/news-confirm-no")
+		add(actConfirmNews, "page/news-confirm-yes")
+		add(actStopNews, "page/news-confirm-no")
 	default:
 		page.Notes = []string{l.Say("page/news-on")}
-		add(DoStopNews, "page/news-stop-yes")
+		add(actStopNews, "page/news-stop-yes")
 	}
 
 	return page
@@ -54,8 +54,8 @@ func followNewsLink(r *site.Request) error {
 		}
 		form, _ := url.ParseQuery(string(body)) // an unreadable form requests nothing
 
-		request.Stop = form.Get("do") == DoStopNews || bytes.Contains(body, []byte(oneClick)) // urlencoded or multipart
-		request.Confirm = !request.Stop && form.Get("do") == DoConfirmNews
+		request.Stop = form.Get("do") == actStopNews || bytes.Contains(body, []byte(oneClick)) // urlencoded or multipart
+		request.Confirm = !request.Stop && form.Get("do") == actConfirmNews
 	}
 
 	link, err := rpc.CallPeople(r.Context(), r.API, peoplecall.NewsLink, request)
@@ -63,5 +63,5 @@ func followNewsLink(r *site.Request) error {
 		return err
 	}
 
-	return r.Show(http.StatusOK, NewsPage(r.Locale(), link.Known, link.Confirmed, request.Stop))
+	return r.Show(http.StatusOK, newsPage(r.Locale(), link.Known, link.Confirmed, request.Stop))
 }

@@ -74,7 +74,7 @@ func voteOnStatements(r *site.Request) error {
 		}
 	}
 
-	workspace, session := r.Workspace(), OpenSession(group, view.Session)
+	workspace, session := r.Workspace(), currentSession(group, view.Session)
 	id, valid := forms.CommandID(form.Get("command"), view.Id, strings.Join(form["keep"], " "))
 	switch showProblem := onResultPage(r, refusedForm{}); {
 	case len(statements) == 0:

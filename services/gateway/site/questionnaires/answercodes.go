@@ -33,15 +33,15 @@ type SlipQuestion struct {
 	Lines []int
 }
 
-// OffersCodes reports whether people can get a code: not if everyone has the link, or participants answer with names.
-func OffersCodes(q *apiv1.QuestionnaireView) bool {
+// offersCodes reports whether people can get a code: not if everyone has the link, or participants answer with names.
+func offersCodes(q *apiv1.QuestionnaireView) bool {
 	outside := len(q.Recipients) > 0 && q.Recipients[len(q.Recipients)-1].Respondent[0] == '#'
 	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	return q.Respondents != eventv1.Respondents_RESPONDENTS_LINK && (!named || outside)
 }
 
-// AnswerCodesPage builds the page. codes has the new codes by respondent; without them, it asks for whom to print.
-func AnswerCodesPage(
+// answerCodesPage builds the page. codes has the new codes by respondent; without them, it asks for whom to print.
+func answerCodesPage(
 	l doc.Locale, workspace string, q *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
 	codes map[string]string,
 ) Page {

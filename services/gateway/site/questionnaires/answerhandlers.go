@@ -35,7 +35,7 @@ func showQuestions(r *site.Request) error {
 		if person.named() { // that page redacts the names
 			return r.Redirect(doc.QuestionnaireAddress(person.workspace, view.Id))
 		}
-		page := ResultPage(r.Locale(), view, nil)
+		page := resultPage(r.Locale(), view, nil)
 		if person.seated {
 			page.LinkToSession(r.Locale(), person.workspace, view)
 		}
@@ -58,7 +58,7 @@ func showQuestions(r *site.Request) error {
 		return err
 	}
 	if !allowed {
-		page := NotHerePage(r.Locale(), view)
+		page := notAskedPage(r.Locale(), view)
 		page.LinkToSession(r.Locale(), person.workspace, view)
 		return show(r, http.StatusForbidden, page)
 	}
@@ -79,7 +79,7 @@ func (p *respondent) thanksPage(l doc.Locale, answers url.Values) Page {
 	}
 
 	if p.named() && p.done {
-		if _, page.Missing = FirstMissing(p.view, answers); page.Missing > 0 {
+		if _, page.Missing = firstMissing(p.view, answers); page.Missing > 0 {
 			page.Notes = append(page.Notes, l.Say("page/ask-stopped"))
 		}
 	}
@@ -95,7 +95,7 @@ func (p *respondent) thanksPage(l doc.Locale, answers url.Values) Page {
 
 // questionPage returns the page with a question, and in a second round with its earlier result.
 func (p *respondent) questionPage(r *site.Request, index int, answers url.Values) Page {
-	page := QuestionPage(r.Locale(), p.view, index, answers)
+	page := questionPage(r.Locale(), p.view, index, answers)
 	page.Code = p.code
 	if p.view.Repeats != "" {
 		page.Earlier = p.loadFirstRound(r, p.view.Questions[index].Text)
@@ -117,7 +117,7 @@ func (p *respondent) loadFirstRound(r *site.Request, text string) []QuestionResu
 		return nil
 	}
 
-	results := ResultPage(r.Locale(), WithoutNames(list.Questionnaires[0]), nil).Results
+	results := resultPage(r.Locale(), withoutNames(list.Questionnaires[0]), nil).Results
 	results = slices.DeleteFunc(results, func(result QuestionResult) bool { return result.Text != text })
 	unchosen := func(option OptionCount) bool { return option.People == 0 && option.Total > 0 }
 	for i := range results { // phones have little space
@@ -162,7 +162,7 @@ func (p *respondent) answer(r *site.Request, form url.Values) error {
 		}
 		maps.Copy(form, earlier)
 		if button == "continue" {
-			missing, _ := FirstMissing(p.view, form)
+			missing, _ := firstMissing(p.view, form)
 			return goTo(missing)
 		}
 		return goTo(0)
@@ -171,7 +171,7 @@ func (p *respondent) answer(r *site.Request, form url.Values) error {
 		p.setCookie(r)
 		return r.Redirect(r.URL.EscapedPath())
 	case "back":
-		return goTo(max(0, PreviousQuestion(p.view, index, form)))
+		return goTo(max(0, previousQuestion(p.view, index, form)))
 	case "skip":
 		form.Del(questions[index].Code)
 	case "withdraw":
@@ -180,17 +180,17 @@ func (p *respondent) answer(r *site.Request, form url.Values) error {
 		}
 		index = len(questions) - 1
 	case "stop": // sends the answers so far
-		if AnswerProblem(r.Locale(), questions[index], form) != "" {
+		if answerProblem(r.Locale(), questions[index], form) != "" {
 			form.Del(questions[index].Code)
 		}
 		index = len(questions) - 1
 	default:
-		if problem := AnswerProblem(r.Locale(), questions[index], form); problem != "" {
+		if problem := answerProblem(r.Locale(), questions[index], form); problem != "" {
 			return p.onQuestion(r, index, form)(http.StatusUnprocessableEntity, problem)
 		}
 	}
 
-	if next := NextQuestion(p.view, index, form); next < len(questions) {
+	if next := nextQuestion(p.view, index, form); next < len(questions) {
 		return goTo(next)
 	}
 	return p.submit(r, index, form)
@@ -236,7 +236,7 @@ func parseAnswers(view *apiv1.QuestionnaireView, form url.Values) (answers []*co
 	for _, question := range view.Questions {
 		values := form[question.Code]
 		switch {
-		case len(values) == 0 || !IsAsked(question, form):
+		case len(values) == 0 || !isAsked(question, form):
 		case question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER:
 			if number, ok := doc.ParseNumber(values[0]); ok {
 				answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Number: &number})

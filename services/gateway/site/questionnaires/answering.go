@@ -16,8 +16,8 @@ import (
 
 // The pages with which people answer a questionnaire.
 
-// QuestionPage builds the page for one question. given are the answers so far, as fields of the form.
-func QuestionPage(l doc.Locale, q *apiv1.QuestionnaireView, at int, given url.Values) Page {
+// questionPage builds the page for one question. given are the answers so far, as fields of the form.
+func questionPage(l doc.Locale, q *apiv1.QuestionnaireView, at int, given url.Values) Page {
 	x := q.Questions[at]
 	if given == nil {
 		given = url.Values{}
@@ -25,7 +25,7 @@ func QuestionPage(l doc.Locale, q *apiv1.QuestionnaireView, at int, given url.Va
 
 	page := Page{Kind: l.Say("page/ask"), Title: q.Title, Notes: privacyNotes(l, q, at)}
 	page.Question = &QuestionForm{
-		Index: at, Last: NextQuestion(q, at, given) == len(q.Questions),
+		Index: at, Last: nextQuestion(q, at, given) == len(q.Questions),
 		Code: x.Code, Text: x.Text, Typed: given.Get(x.Code), MaxLength: questionnaire.MostCharacters,
 		Position: l.Say("page/ask-place", "n", doc.Itoa(at+1), "all", doc.Itoa(len(q.Questions))),
 		FreeText: x.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT,
@@ -66,7 +66,7 @@ func privacyNotes(l doc.Locale, q *apiv1.QuestionnaireView, index int) (notes []
 		notes = append(notes, l.Say("page/ask-text-without-name"))
 	default:
 		notes = append(notes, l.Say("page/ask-without-name"))
-		if !OfOrganisations(q) { // their counts need no protection
+		if !asksOrganisations(q) { // their counts need no protection
 			notes = append(notes, l.Say("page/ask-hidden-result", "fewest", doc.Itoa(disclosure.People)))
 		}
 	}
@@ -75,7 +75,7 @@ func privacyNotes(l doc.Locale, q *apiv1.QuestionnaireView, index int) (notes []
 		notes = append(notes, l.Say("page/ask-rows-read"))
 	}
 
-	if index == 0 && OfOrganisations(q) && roleQuestion(q) != nil {
+	if index == 0 && asksOrganisations(q) && roleQuestion(q) != nil {
 		notes = append(notes, l.Say("page/ask-compares"))
 		if q.EvidencedRoles {
 			notes = append(notes, l.Say("page/ask-adds-role"))
@@ -94,11 +94,11 @@ func (p *Page) WarnOfRestore(l doc.Locale, q *apiv1.QuestionnaireView) {
 	}
 }
 
-// FirstMissing returns the index of the first question that the respondent is asked and has not answered, and the
+// firstMissing returns the index of the first question that the respondent is asked and has not answered, and the
 // number of all such questions. Without any, it returns 0, 0.
-func FirstMissing(q *apiv1.QuestionnaireView, given url.Values) (at, missing int) {
+func firstMissing(q *apiv1.QuestionnaireView, given url.Values) (at, missing int) {
 	for i, x := range q.Questions {
-		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[x.Code]) > 0 || !IsAsked(x, given) {
+		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[x.Code]) > 0 || !isAsked(x, given) {
 			continue
 		}
 		if missing == 0 {
@@ -110,8 +110,8 @@ func FirstMissing(q *apiv1.QuestionnaireView, given url.Values) (at, missing int
 	return at, missing
 }
 
-// GivenAnswers returns the answers of a respondent as fields of the form.
-func GivenAnswers(answers []*commandv1.SecretAnswer) url.Values {
+// answerFields returns the answers of a respondent as fields of the form.
+func answerFields(answers []*commandv1.SecretAnswer) url.Values {
 	given := url.Values{}
 	for _, a := range answers {
 		switch {
@@ -132,13 +132,13 @@ func (p *Page) Continue(l doc.Locale, q *apiv1.QuestionnaireView, given url.Valu
 	if of != "" {
 		p.Notes = append([]string{l.Say("page/ask-answer-for", "name", of)}, p.Notes...)
 	}
-	if _, missing := FirstMissing(q, given); len(given) > 0 && missing > 0 {
+	if _, missing := firstMissing(q, given); len(given) > 0 && missing > 0 {
 		p.Notes = append(p.Notes, l.Say("page/ask-continues", "n", doc.Itoa(missing)))
 	}
 }
 
-// NotHerePage builds the page for a participant whom the questionnaire does not ask, or not yet.
-func NotHerePage(l doc.Locale, q *apiv1.QuestionnaireView) Page {
+// notAskedPage builds the page for a participant whom the questionnaire does not ask, or not yet.
+func notAskedPage(l doc.Locale, q *apiv1.QuestionnaireView) Page {
 	key := "page/ask-not-listed"
 	if q.Session != "" {
 		key = "page/ask-not-here"
@@ -146,29 +146,29 @@ func NotHerePage(l doc.Locale, q *apiv1.QuestionnaireView) Page {
 	return Page{Kind: l.Say("page/ask"), Title: q.Title, Notes: []string{l.Say(key)}}
 }
 
-// IsAsked reports whether a respondent who chose the options in a form is asked a question.
-func IsAsked(x *apiv1.QuestionView, given url.Values) bool {
+// isAsked reports whether a respondent who chose the options in a form is asked a question.
+func isAsked(x *apiv1.QuestionView, given url.Values) bool {
 	return x.AskedIf == "" || slices.ContainsFunc(given[x.AskedIf], func(code string) bool {
 		return slices.Contains(x.AnyOf, code)
 	})
 }
 
-// NextQuestion returns the index of the next question that the respondent is asked, or the number of questions.
-func NextQuestion(q *apiv1.QuestionnaireView, at int, given url.Values) int {
-	for at++; at < len(q.Questions) && !IsAsked(q.Questions[at], given); at++ {
+// nextQuestion returns the index of the next question that the respondent is asked, or the number of questions.
+func nextQuestion(q *apiv1.QuestionnaireView, at int, given url.Values) int {
+	for at++; at < len(q.Questions) && !isAsked(q.Questions[at], given); at++ {
 	}
 	return at
 }
 
-// PreviousQuestion returns the index of the previous question that the respondent is asked, or -1.
-func PreviousQuestion(q *apiv1.QuestionnaireView, at int, given url.Values) int {
-	for at--; at >= 0 && !IsAsked(q.Questions[at], given); at-- {
+// previousQuestion returns the index of the previous question that the respondent is asked, or -1.
+func previousQuestion(q *apiv1.QuestionnaireView, at int, given url.Values) int {
+	for at--; at >= 0 && !isAsked(q.Questions[at], given); at-- {
 	}
 	return at
 }
 
-// AnswerProblem says what is wrong with the answer to a question, or returns "".
-func AnswerProblem(l doc.Locale, x *apiv1.QuestionView, given url.Values) string {
+// answerProblem says what is wrong with the answer to a question, or returns "".
+func answerProblem(l doc.Locale, x *apiv1.QuestionView, given url.Values) string {
 	said := strings.TrimSpace(strings.Join(given[x.Code], ""))
 	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE {
 		return ""
@@ -183,8 +183,8 @@ func AnswerProblem(l doc.Locale, x *apiv1.QuestionView, given url.Values) string
 	return ""
 }
 
-// CodePage builds the page that asks for a code.
-func CodePage(l doc.Locale, code, problem string) Page {
+// codePage builds the page that asks for a code.
+func codePage(l doc.Locale, code, problem string) Page {
 	return Page{
 		Kind: l.Say("page/ask"), Title: l.Say("page/ask-with-a-code"), AsksCode: true, Code: code, Problem: problem,
 	}

@@ -32,7 +32,7 @@ func showCodesWith(r *site.Request, status int, problem string, codes map[string
 	}
 
 	address := strings.TrimRight(r.Visit().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
-	page := AnswerCodesPage(r.Locale(), r.Workspace(), view, group.Participants, codes)
+	page := answerCodesPage(r.Locale(), r.Workspace(), view, group.Participants, codes)
 	page.Problem = problem
 	page.Sheet.Address = strings.TrimPrefix(address, "https://")
 
@@ -90,7 +90,7 @@ func giveCodes(r *site.Request, id, commandID string, respondents []string) (map
 	return site.GiveCodes(r, command, respondents)
 }
 
-func askForCode(r *site.Request) error { return show(r, http.StatusOK, CodePage(r.Locale(), "", "")) }
+func askForCode(r *site.Request) error { return show(r, http.StatusOK, codePage(r.Locale(), "", "")) }
 
 // answerWithCode accepts a code, and then the answers.
 func answerWithCode(r *site.Request) error {
@@ -103,12 +103,12 @@ func answerWithCode(r *site.Request) error {
 	person, err := loadRespondentOfCode(r, code)
 	if err != nil {
 		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error {
-			return show(r, status, CodePage(r.Locale(), code, problem))
+			return show(r, status, codePage(r.Locale(), code, problem))
 		})
 	}
 
 	if person.view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
-		return show(r, http.StatusOK, ResultPage(r.Locale(), WithoutNames(person.view), nil))
+		return show(r, http.StatusOK, resultPage(r.Locale(), withoutNames(person.view), nil))
 	}
 	if form.Get("do") != "" {
 		return person.answer(r, form)
@@ -118,7 +118,7 @@ func answerWithCode(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	index, _ := FirstMissing(person.view, earlier)
+	index, _ := firstMissing(person.view, earlier)
 	page := person.questionPage(r, index, earlier)
 	page.Continue(r.Locale(), person.view, earlier, person.organisation())
 

@@ -88,18 +88,18 @@ func importLimeSurvey(r *site.Request) error {
 	survey, err := limesurvey.Read(file)
 	if err == nil && form.Get("do") == "files" {
 		var archive []byte
-		if archive, err = LimeSurveyFiles(r.Locale(), survey, time.Now()); err == nil {
+		if archive, err = limeSurveyFiles(r.Locale(), survey, time.Now()); err == nil {
 			return r.Download("limesurvey", "zip", "application/zip", archive)
 		}
 	}
 	if err != nil {
-		page := NewPage(r.Locale(), group, nil)
+		page := newPage(r.Locale(), group, nil)
 		page.Problem = r.Replies.SentenceFor(r.Refusal(err), string(r.Locale()))
 		return show(r, http.StatusUnprocessableEntity, page)
 	}
 
-	page := NewPage(r.Locale(), group, ImportedForm(survey))
-	page.Notes = ImportNotes(r.Locale(), survey)
+	page := newPage(r.Locale(), group, importedForm(survey))
+	page.Notes = importNotes(r.Locale(), survey)
 
 	return show(r, http.StatusOK, page)
 }
@@ -143,7 +143,7 @@ func downloadFile(name, extension string) site.Handler {
 // loadTable returns the table of a file. Every reader of the result may have the tables, the codebook and the
 // questions.
 func loadTable(r *site.Request, name string) (*apiv1.QuestionnaireView, *export.Table, error) {
-	build := SurveyFiles[name]
+	build := tableBuilders[name]
 	if build == nil {
 		return loadAnswersTable(r)
 	}
@@ -185,9 +185,9 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 		r.API.LogRead(r.Context(), request)
 	}
 
-	table, err := AnswersTable(view, rows.GetRows())
+	table, err := answersTable(view, rows.GetRows())
 	if err == nil && !access.EvaluatesAll(r.Caller(), view) {
-		RemoveEvidencedRoles(table)
+		removeEvidencedRoles(table)
 	}
 
 	return view, table, err

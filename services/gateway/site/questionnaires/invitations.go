@@ -27,9 +27,9 @@ func readList(l doc.Locale, form url.Values, file []byte) (list []questionnaire.
 		if err != nil {
 			return nil, []string{l.Say("page/list-file")}
 		}
-		form.Set("organisations", WriteRows(rows))
+		form.Set("organisations", joinRows(rows))
 	}
-	return ReadOrganisations(l, form.Get("organisations"))
+	return readOrganisations(l, form.Get("organisations"))
 }
 
 func hasAddresses(list []questionnaire.Listed) bool {
@@ -45,7 +45,7 @@ func newOrganisations(r *site.Request, list []questionnaire.Listed) (organisatio
 	for _, listed := range list {
 		organisations = append(organisations, &commandv1.NewOrganisation{
 			Name: rpc.ClearText(listed.Name), Region: listed.Region, Residents: listed.Residents,
-			WithoutTerritory: listed.WithoutTerritory, Department: MatchWorkspace(listed.Name, departments.GetWorkspaces()),
+			WithoutTerritory: listed.WithoutTerritory, Department: matchWorkspace(listed.Name, departments.GetWorkspaces()),
 		})
 	}
 
@@ -86,7 +86,7 @@ func invite(r *site.Request, id string, minSequence uint64, commandID string, li
 	var addresses []*peoplev1.OrganisationAddress
 	for _, recipient := range view.Recipients {
 		i := slices.IndexFunc(list, func(listed questionnaire.Listed) bool {
-			return SameName(listed.Name, recipient.Organisation)
+			return sameName(listed.Name, recipient.Organisation)
 		})
 		if recipient.Organisation == "" || i < 0 || list[i].Address == "" {
 			continue
@@ -156,7 +156,7 @@ func changeOrganisations(r *site.Request) error {
 	list, problems := readList(r.Locale(), form, file)
 	added := slices.DeleteFunc(slices.Clone(list), func(listed questionnaire.Listed) bool {
 		return slices.ContainsFunc(view.Recipients, func(recipient *apiv1.RecipientView) bool {
-			return SameName(recipient.Organisation, listed.Name)
+			return sameName(recipient.Organisation, listed.Name)
 		})
 	})
 

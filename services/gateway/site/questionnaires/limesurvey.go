@@ -23,9 +23,9 @@ import (
 
 // The answers in an archive of LimeSurvey become the same files as those of a survey in Tavolo. Nothing is stored.
 
-// LimeSurveyFiles returns a ZIP file with the answers, tables, codebook and questions of a survey in all formats, and
+// limeSurveyFiles returns a ZIP file with the answers, tables, codebook and questions of a survey in all formats, and
 // a text that lists the questions that Tavolo could not read.
-func LimeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, error) {
+func limeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, error) {
 	s, err := answeredOnly(s)
 	if err != nil {
 		return nil, err
@@ -49,12 +49,12 @@ func LimeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, 
 
 	labels := l.InLanguage(export.Italian, export.English)
 
-	for _, name := range SurveyFileNames {
+	for _, name := range fileNames {
 		if err := tables[name].Check(); err != nil {
 			return nil, err
 		}
 
-		for _, end := range SurveyFileEnds {
+		for _, end := range fileExtensions {
 			w, err := create(name + "." + end)
 			if err == nil {
 				err = tableFormats[end].write(w, tables[name], labels, at)
@@ -189,7 +189,7 @@ func markPublished(view *apiv1.QuestionView) {
 		same.Options = append(same.Options, &commandv1.NewOption{Title: text(o.Title)})
 	}
 
-	SetSame(same, nil)
+	matchPublished(same, nil)
 	view.SameAs = same.SameAs
 	for i, o := range same.Options {
 		view.Options[i].SameAs = o.SameAs
@@ -211,7 +211,7 @@ func limeSurveyAnswers(
 		return nil, err
 	}
 
-	t, err := AnswersTable(q, lines.String())
+	t, err := answersTable(q, lines.String())
 	if err != nil {
 		return nil, err
 	}

@@ -26,12 +26,12 @@ var questionKinds = []eventv1.QuestionKind{
 	eventv1.QuestionKind_QUESTION_KIND_NUMBER, eventv1.QuestionKind_QUESTION_KIND_NOTE,
 }
 
-// OpenDays are the periods for which a questionnaire can be open, in days.
-var OpenDays = []int{1, 3, 7, 14, 30, 45, 60, 120}
+// openDays are the periods for which a questionnaire can be open, in days.
+var openDays = []int{1, 3, 7, 14, 30, 45, 60, 120}
 
-// NewPage builds the form for a new questionnaire from its fields.
-func NewPage(l doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
-	inMeeting := OpenSession(group, "") != ""
+// newPage builds the form for a new questionnaire from its fields.
+func newPage(l doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
+	inMeeting := currentSession(group, "") != ""
 	if form.Get("who") == "present" && !inMeeting {
 		form.Del("who")
 	}
@@ -86,7 +86,7 @@ func draftQuestions(l doc.Locale, form url.Values) (questions []NewQuestion) {
 		if i >= len(form["options"]) { // those of the most frequent question, which then needs no typing
 			question.Options = l.Say("page/ask-options-usual")
 		}
-		if dependsOn, _ := ParseCondition(question.Condition); dependsOn > 0 {
+		if dependsOn, _ := parseCondition(question.Condition); dependsOn > 0 {
 			question.OnlyIf = l.Say("page/ask-only-if", "n", doc.Itoa(dependsOn))
 		}
 		if form.Has("same") {
@@ -129,7 +129,7 @@ func (d *NewQuestionnaire) addTerms(l doc.Locale, form url.Values, inMeeting boo
 		explained("link", l.Label(eventv1.Respondents_RESPONDENTS_LINK), "page/ask-who-link-means"))
 
 	var durations []forms.Option
-	for _, days := range OpenDays {
+	for _, days := range openDays {
 		durations = append(durations, forms.Option{
 			Value: doc.Itoa(days), Text: l.Say("page/ask-days-n", "n", doc.Itoa(days)),
 		})
@@ -153,14 +153,14 @@ func (d *NewQuestionnaire) addTerms(l doc.Locale, form url.Values, inMeeting boo
 	}
 }
 
-// ClosesIn returns the closing time for a number of days.
-func ClosesIn(now time.Time, days int) *timestamppb.Timestamp {
+// closingTime returns the closing time for a number of days.
+func closingTime(now time.Time, days int) *timestamppb.Timestamp {
 	return timestamppb.New(now.AddDate(0, 0, days))
 }
 
-// OpenSession returns the full id of the meeting that takes place now, or "". If there are several, it returns the
+// currentSession returns the full id of the meeting that takes place now, or "". If there are several, it returns the
 // preferred one.
-func OpenSession(group *apiv1.InitiativeView, preferred string) (id string) {
+func currentSession(group *apiv1.InitiativeView, preferred string) (id string) {
 	for _, s := range group.GetSessions() {
 		if s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && (id == "" || s.Id == preferred) {
 			id = s.Id
@@ -175,8 +175,8 @@ var respondentsField = map[eventv1.Respondents]string{
 	eventv1.Respondents_RESPONDENTS_LISTED: "listed", eventv1.Respondents_RESPONDENTS_LINK: "link",
 }
 
-// RepeatForm returns the form that puts the questions of a questionnaire again, with the same terms.
-func RepeatForm(q *apiv1.QuestionnaireView) url.Values {
+// repeatForm returns the form that puts the questions of a questionnaire again, with the same terms.
+func repeatForm(q *apiv1.QuestionnaireView) url.Values {
 	form := url.Values{
 		"title": {q.Title}, "repeats": {q.Id}, "session": {q.Session}, "item": {q.Item},
 		"who":       {respondentsField[q.Respondents]},
@@ -239,9 +239,9 @@ const (
 	manyQuestions, questionsPerMinute = 10, 4
 )
 
-// Warnings says what the group should know before it opens a questionnaire: how much it asks of people,
+// openingWarnings says what the group should know before it opens a questionnaire: how much it asks of people,
 // and who could be recognized. There are none for most questionnaires.
-func Warnings(
+func openingWarnings(
 	l doc.Locale, c *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, earlier []*apiv1.QuestionnaireView,
 	now time.Time,
 ) (says []string) {

@@ -32,7 +32,7 @@ func showNewForm(r *site.Request) error {
 	form := r.URL.Query()
 	switch {
 	case form.Get("template") == "2025":
-		form = PublishedForm(r.Locale())
+		form = publishedForm(r.Locale())
 	case form.Get("themes") != "":
 		if form, err = loadThemesForm(r, form.Get("themes"), form.Get("question")); err != nil {
 			return err
@@ -42,10 +42,10 @@ func showNewForm(r *site.Request) error {
 		if err != nil {
 			return err
 		}
-		form = RepeatForm(earlier)
+		form = repeatForm(earlier)
 	}
 
-	return show(r, http.StatusOK, NewPage(r.Locale(), group, form))
+	return show(r, http.StatusOK, newPage(r.Locale(), group, form))
 }
 
 // loadThemesForm returns the fields that ask about recorded themes: those of a question of the questionnaire source,
@@ -54,13 +54,13 @@ func loadThemesForm(r *site.Request, source, questionCode string) (url.Values, e
 	if questionCode == "" {
 		request := &apiv1.GetSessionRequest{Workspace: r.Workspace(), Session: source, WithoutLists: true}
 		session, err := rpc.GetSession.Call(r.Context(), r.API, request)
-		return ThemesForm(session.GetThemes()), err
+		return themesForm(session.GetThemes()), err
 	}
 
 	view, err := loadByID(r, source, 0)
 	for _, question := range view.GetQuestions() {
 		if question.Code == questionCode {
-			return ThemesForm(question.Themes), nil
+			return themesForm(question.Themes), nil
 		}
 	}
 
@@ -79,7 +79,7 @@ func openQuestionnaire(r *site.Request) error {
 	}
 
 	showForm := func(status int, problems ...string) error {
-		page := NewPage(r.Locale(), group, form)
+		page := newPage(r.Locale(), group, form)
 		page.Problems = problems
 		return show(r, status, page)
 	}
@@ -100,13 +100,13 @@ func openQuestionnaire(r *site.Request) error {
 
 	id, valid := forms.CommandID(form.Get("command"), "ask", form.Encode())
 	days, _ := strconv.Atoi(form.Get("days"))
-	if !valid || !slices.Contains(OpenDays, days) {
+	if !valid || !slices.Contains(openDays, days) {
 		return showForm(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
 	command := parseQuestionnaire(group, form)
 	command.Workspace, command.Questionnaire = r.Workspace(), r.PathValue("initiative")+":"+site.NewID("q", id)
-	command.ClosesAt = ClosesIn(time.Now(), days)
+	command.ClosesAt = closingTime(time.Now(), days)
 	if len(list) > 0 {
 		command.Recipients.Organisations = newOrganisations(r, list)
 	}
@@ -120,7 +120,7 @@ func openQuestionnaire(r *site.Request) error {
 			return err
 		}
 		if len(warnings) > 0 {
-			page := NewPage(r.Locale(), group, form)
+			page := newPage(r.Locale(), group, form)
 			page.New.Warnings = warnings
 			return show(r, http.StatusOK, page)
 		}
@@ -153,7 +153,7 @@ func loadWarnings(
 		return nil, err
 	}
 
-	warnings := append(Warnings(r.Locale(), command, group, earlier, time.Now()), SharedAddresses(r.Locale(), list)...)
+	warnings := append(openingWarnings(r.Locale(), command, group, earlier, time.Now()), sharedAddresses(r.Locale(), list)...)
 	if !invitations.Mail && hasAddresses(list) {
 		warnings = append(warnings, r.Say("page/mail-unavailable"))
 	}
@@ -181,7 +181,7 @@ func parseQuestionnaire(group *apiv1.InitiativeView, form url.Values) *commandv1
 		command.Respondents = eventv1.Respondents_RESPONDENTS_LINK
 	case "present":
 		command.Respondents = eventv1.Respondents_RESPONDENTS_PRESENT
-		command.Session = OpenSession(group, form.Get("session"))
+		command.Session = currentSession(group, form.Get("session"))
 	case "listed":
 		people, _ := strconv.ParseUint(form.Get("people"), 10, 32)
 		command.Respondents = eventv1.Respondents_RESPONDENTS_LISTED
@@ -220,11 +220,11 @@ func parseQuestions(form url.Values) (questions []*commandv1.NewQuestion) {
 		}
 
 		if i < len(form["condition"]) {
-			if dependsOn, anyOf := ParseCondition(form["condition"][i]); numbers[dependsOn] > 0 {
+			if dependsOn, anyOf := parseCondition(form["condition"][i]); numbers[dependsOn] > 0 {
 				question.AskedIf, question.AnyOf = numbers[dependsOn], anyOf
 			}
 		}
-		SetSame(question, form["same"][min(i, len(form["same"])):])
+		matchPublished(question, form["same"][min(i, len(form["same"])):])
 
 		questions = append(questions, question)
 		numbers[uint32(i+1)] = uint32(len(questions))

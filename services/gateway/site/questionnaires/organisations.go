@@ -26,9 +26,9 @@ var listFaults = map[questionnaire.ListFault]string{
 	questionnaire.NameHasAddress: "page/list-name-address",
 }
 
-// ReadOrganisations reads a pasted list, one organisation a line. It returns either all organisations or the problems
+// readOrganisations reads a pasted list, one organisation a line. It returns either all organisations or the problems
 // of the list.
-func ReadOrganisations(l doc.Locale, text string) (all []questionnaire.Listed, says []string) {
+func readOrganisations(l doc.Locale, text string) (all []questionnaire.Listed, says []string) {
 	all, problems := questionnaire.ReadList(splitList(text))
 	for _, p := range problems[:min(len(problems), maxProblems)] {
 		says = append(says, l.Say(listFaults[p.Fault], "row", doc.Itoa(p.Row+1), "name", p.Name, "found", p.Found))
@@ -47,9 +47,9 @@ func ReadOrganisations(l doc.Locale, text string) (all []questionnaire.Listed, s
 	return all, nil
 }
 
-// SharedAddresses warns of organisations with the same address. One person can answer for two, but often a row was
+// sharedAddresses warns of organisations with the same address. One person can answer for two, but often a row was
 // copied.
-func SharedAddresses(l doc.Locale, list []questionnaire.Listed) (says []string) {
+func sharedAddresses(l doc.Locale, list []questionnaire.Listed) (says []string) {
 	names := map[string][]string{}
 	for _, o := range list {
 		address := strings.ToLower(o.Address)
@@ -87,8 +87,8 @@ func splitList(text string) (rows [][]string) {
 	return rows
 }
 
-// WriteRows writes the rows of a table as lines that ReadOrganisations reads.
-func WriteRows(rows [][]string) string {
+// joinRows writes the rows of a table as lines that readOrganisations reads.
+func joinRows(rows [][]string) string {
 	var b strings.Builder
 	for _, row := range rows {
 		b.WriteString(strings.TrimRight(strings.Join(row, "\t"), "\t") + "\n")
@@ -96,22 +96,22 @@ func WriteRows(rows [][]string) string {
 	return b.String()
 }
 
-// SameName reports whether two names of organisations differ only in capitals and spaces.
-func SameName(a, b string) bool {
+// sameName reports whether two names of organisations differ only in capitals and spaces.
+func sameName(a, b string) bool {
 	return strings.EqualFold(strings.Join(strings.Fields(a), " "), strings.Join(strings.Fields(b), " "))
 }
 
-// OfOrganisations reports whether a questionnaire asks only organisations.
-func OfOrganisations(q *apiv1.QuestionnaireView) bool {
+// asksOrganisations reports whether a questionnaire asks only organisations.
+func asksOrganisations(q *apiv1.QuestionnaireView) bool {
 	return len(q.Recipients) > 0 && !slices.ContainsFunc(q.Recipients, func(r *apiv1.RecipientView) bool {
 		return r.Organisation == ""
 	})
 }
 
-// MatchWorkspace returns the department of this Tavolo with the name of an organisation, or "" if it is not clear.
-func MatchWorkspace(name string, departments []*apiv1.WorkspaceView) (id string) {
+// matchWorkspace returns the department of this Tavolo with the name of an organisation, or "" if it is not clear.
+func matchWorkspace(name string, departments []*apiv1.WorkspaceView) (id string) {
 	for _, d := range departments {
-		if SameName(d.Name, name) {
+		if sameName(d.Name, name) {
 			if id != "" {
 				return ""
 			}

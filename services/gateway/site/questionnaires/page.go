@@ -69,8 +69,8 @@ func (p Page) Render(w io.Writer, frame doc.Frame) error {
 // SourceForm is the form that links a focus group to an agenda item.
 type SourceForm struct{ Items, Sessions []forms.Option }
 
-// FocusGroups returns that form, or nil without a focus group that is over or without an item.
-func FocusGroups(group *apiv1.InitiativeView) *SourceForm {
+// newSourceForm returns that form, or nil without a focus group that is over or without an item.
+func newSourceForm(group *apiv1.InitiativeView) *SourceForm {
 	f := &SourceForm{}
 	for _, s := range group.GetSessions() {
 		if s.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP && s.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
@@ -99,8 +99,8 @@ type ListEntry struct {
 	Answer string
 }
 
-// ListPage builds the list of a group's questionnaires.
-func ListPage(
+// listPage builds the list of a group's questionnaires.
+func listPage(
 	l doc.Locale, workspace, initiative, title string, all []*apiv1.QuestionnaireView, runs bool,
 ) Page {
 	here := doc.InitiativeAddress(workspace, initiative, "")
@@ -117,7 +117,7 @@ func ListPage(
 	for _, q := range all {
 		line := ListEntry{Title: q.Title, Href: doc.QuestionnaireAddress(workspace, q.Id), Notes: StateNotes(l, q)}
 		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !q.ForEvaluators {
-			line.Answer = AnswerAddress(workspace, q)
+			line.Answer = answerAddress(workspace, q)
 		}
 		page.List = append(page.List, line)
 	}
@@ -125,8 +125,8 @@ func ListPage(
 	return page
 }
 
-// AnswerAddress returns the address at which people answer a questionnaire, with its link if it has one.
-func AnswerAddress(workspace string, q *apiv1.QuestionnaireView) string {
+// answerAddress returns the address at which people answer a questionnaire, with its link if it has one.
+func answerAddress(workspace string, q *apiv1.QuestionnaireView) string {
 	address := (&url.URL{Path: "/ask/" + workspace + "/" + q.Id}).EscapedPath()
 	if q.Link != "" {
 		address += "/" + q.Link
@@ -184,14 +184,14 @@ func showList(r *site.Request) error {
 		return err
 	}
 
-	page := ListPage(
+	page := listPage(
 		r.Locale(), r.Workspace(), r.PathValue("initiative"), group.Initiative.GetTitle(), views, facilitates(r),
 	)
 	if !r.Caller().Evaluates(groupInPath(r)) {
-		page.Links = append(page.Links, FocusGroupThemes(r.Locale(), r.Workspace(), group)...)
+		page.Links = append(page.Links, focusGroupThemeLinks(r.Locale(), r.Workspace(), group)...)
 	}
 	if facilitates(r) {
-		page.SourceForm = FocusGroups(group)
+		page.SourceForm = newSourceForm(group)
 	}
 
 	return show(r, http.StatusOK, page)

@@ -34,10 +34,10 @@ type WaitingOrganisation struct {
 	Wrong      bool
 }
 
-// SurveyProgress returns the progress of a survey, or nil if people are asked. mail is the state of the invitations;
+// surveyProgress returns the progress of a survey, or nil if people are asked. mail is the state of the invitations;
 // nil for readers who may not see addresses.
-func SurveyProgress(l doc.Locale, q *apiv1.QuestionnaireView, mail *peoplev1.InviteOrganisationsResponse) *Progress {
-	if !OfOrganisations(q) {
+func surveyProgress(l doc.Locale, q *apiv1.QuestionnaireView, mail *peoplev1.InviteOrganisationsResponse) *Progress {
+	if !asksOrganisations(q) {
 		return nil
 	}
 

@@ -162,7 +162,7 @@ func (p *respondent) loadAnswers(r *site.Request, minSequence uint64) (url.Value
 	own, err := rpc.OwnAnswers.Unredacted(r.Context(), r.API, &apiv1.OwnAnswersRequest{
 		Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, AtLeastSequence: minSequence,
 	})
-	return GivenAnswers(own.GetAnswers()), err
+	return answerFields(own.GetAnswers()), err
 }
 
 // send records the answers. Respondents without a seat have no rights, so the link or the code alone lets them answer.

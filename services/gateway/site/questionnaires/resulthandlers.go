@@ -46,9 +46,9 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form refuse
 		return err
 	}
 
-	page := ResultPage(r.Locale(), view, group.Participants)
+	page := resultPage(r.Locale(), view, group.Participants)
 	page.Problems, page.Typed = form.problems, form.text
-	if OfOrganisations(view) {
+	if asksOrganisations(view) {
 		if err := page.addSurvey(r, view, form.list); err != nil {
 			return err
 		}
@@ -65,8 +65,8 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form refuse
 		if view.HasRows {
 			readsAnswers = site.RequireEvaluator(r) == nil
 		}
-		page.Files = Downloads(r.Locale(), r.Workspace(), view.Id, readsAnswers)
-		page.Links = append(page.Links, ThemeLinks(r.Locale(), r.Workspace(), view)...)
+		page.Files = downloadLinks(r.Locale(), r.Workspace(), view.Id, readsAnswers)
+		page.Links = append(page.Links, themeLinks(r.Locale(), r.Workspace(), view)...)
 	}
 
 	list := doc.InitiativeAddress(r.Workspace(), groupInPath(r).Initiative, "/questions")
@@ -77,10 +77,10 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form refuse
 	case view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
 		page.offerWhileOpen(r, view)
 	case closed && facilitates(r):
-		page.Replies = ReplyOptions(r.Locale())
+		page.Replies = replyOptions(r.Locale())
 		page.OfferToFacilitator(view)
-		if OpenSession(group, "") != "" {
-			page.Keep = StatementsToKeep(view)
+		if currentSession(group, "") != "" {
+			page.Keep = statementsToKeep(view)
 		}
 		repeat := list + "/new?" + url.Values{"again": {view.Id}}.Encode()
 		page.Links = append(page.Links, doc.Link{Text: r.Say("page/ask-again"), Href: repeat})
@@ -91,19 +91,19 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form refuse
 
 // offerWhileOpen adds the link to the questions, and for a facilitator the codes and the forms that end them.
 func (p *Page) offerWhileOpen(r *site.Request, view *apiv1.QuestionnaireView) {
-	address := AnswerAddress(r.Workspace(), view)
+	address := answerAddress(r.Workspace(), view)
 	if view.Link != "" {
 		p.Notes = append(p.Notes, r.Say("page/ask-share"), r.Visit().Base+address)
 	}
-	if !OfOrganisations(view) && !view.ForEvaluators { // organisations answer with their codes
+	if !asksOrganisations(view) && !view.ForEvaluators { // organisations answer with their codes
 		p.Links = slices.Insert(p.Links, 0, doc.Link{Text: r.Say("page/ask-answer"), Href: address})
 	}
 	if !facilitates(r) {
 		return
 	}
 
-	p.CanClose, p.Days = true, OpenDays
-	if OffersCodes(view) {
+	p.CanClose, p.Days = true, openDays
+	if offersCodes(view) {
 		codes := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/paper"
 		p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-paper"), Href: codes})
 	}
@@ -119,14 +119,14 @@ func (p *Page) addSurvey(r *site.Request, view *apiv1.QuestionnaireView, list st
 		}
 	}
 
-	p.Progress = SurveyProgress(r.Locale(), view, invitations)
+	p.Progress = surveyProgress(r.Locale(), view, invitations)
 	p.Progress.CanAdd = facilitates(r) && p.Progress.Open
 	p.Progress.List = list
 
 	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
-		p.Roles = ReleasedRoles(r.Locale(), view)
+		p.Roles = releasedRoles(r.Locale(), view)
 	} else if evidenced := loadEvidencedRoles(r, view); len(evidenced) > 0 {
-		p.Roles = CompareRoles(r.Locale(), view, evidenced)
+		p.Roles = compareRoles(r.Locale(), view, evidenced)
 	}
 
 	return nil
@@ -136,8 +136,8 @@ func (p *Page) addSurvey(r *site.Request, view *apiv1.QuestionnaireView, list st
 // close. It omits departments that the caller may not evaluate.
 func loadEvidencedRoles(r *site.Request, view *apiv1.QuestionnaireView) map[string]string {
 	roles := map[string]string{}
-	for _, workspace := range ComparedDepartments(view) {
-		request := &apiv1.GetTable3Request{Workspace: workspace, Period: YearBefore(view.ClosesAt.AsTime())}
+	for _, workspace := range comparedDepartments(view) {
+		request := &apiv1.GetTable3Request{Workspace: workspace, Period: yearBefore(view.ClosesAt.AsTime())}
 		table, err := rpc.GetTable3.Call(r.Context(), r.API, request)
 		if err != nil {
 			continue
@@ -190,7 +190,7 @@ func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) 
 		return &commandv1.CancelQuestionnaire{Workspace: workspace, Questionnaire: id, Reason: text}
 	case "move":
 		days, _ := strconv.Atoi(form.Get("days"))
-		return &commandv1.MoveClosingTime{Workspace: workspace, Questionnaire: id, ClosesAt: ClosesIn(time.Now(), days)}
+		return &commandv1.MoveClosingTime{Workspace: workspace, Questionnaire: id, ClosesAt: closingTime(time.Now(), days)}
 	case "delete":
 		question, digits, _ := strings.Cut(form.Get("which"), "-")
 		number, _ := strconv.ParseUint(digits, 10, 32)

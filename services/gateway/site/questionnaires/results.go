@@ -31,8 +31,8 @@ type OptionCount struct {
 	People, Total      uint32
 }
 
-// StatementsToKeep returns the rated statements, with those chosen on which the group agrees.
-func StatementsToKeep(q *apiv1.QuestionnaireView) (all []forms.Option) {
+// statementsToKeep returns the rated statements, with those chosen on which the group agrees.
+func statementsToKeep(q *apiv1.QuestionnaireView) (all []forms.Option) {
 	for _, x := range q.Questions {
 		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
 			all = append(all, forms.Option{Value: x.Code, Text: x.Text, Chosen: isAgreed(x)})
@@ -54,12 +54,12 @@ func isAgreed(x *apiv1.QuestionView) bool {
 	return questionnaire.StatusOf(counts) == questionnaire.Agreed
 }
 
-// ResultPage builds the page of a questionnaire: its state, and after the close the result and the reply.
-func ResultPage(l doc.Locale, q *apiv1.QuestionnaireView, people []*apiv1.ParticipantView) Page {
+// resultPage builds the page of a questionnaire: its state, and after the close the result and the reply.
+func resultPage(l doc.Locale, q *apiv1.QuestionnaireView, people []*apiv1.ParticipantView) Page {
 	page := Page{Kind: l.Say("page/ask"), Title: q.Title, Notes: StateNotes(l, q)}
 	open := q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	organisations := OfOrganisations(q)
+	organisations := asksOrganisations(q)
 
 	if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || open && (!named || organisations) {
 		return page
@@ -179,8 +179,8 @@ func (p *Page) OfferToFacilitator(q *apiv1.QuestionnaireView) {
 	}
 }
 
-// ReplyOptions returns the choices for the group's reply.
-func ReplyOptions(l doc.Locale) (all []forms.Option) {
+// replyOptions returns the choices for the group's reply.
+func replyOptions(l doc.Locale) (all []forms.Option) {
 	for _, reply := range []eventv1.AnswerReply{
 		eventv1.AnswerReply_ANSWER_REPLY_YES, eventv1.AnswerReply_ANSWER_REPLY_PARTLY, eventv1.AnswerReply_ANSWER_REPLY_NO,
 	} {
@@ -262,8 +262,8 @@ func statementStatus(l doc.Locale, x *apiv1.QuestionView) string {
 	return says
 }
 
-// WithoutNames removes from a result who answered what, for readers outside the group.
-func WithoutNames(q *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
+// withoutNames removes from a result who answered what, for readers outside the group.
+func withoutNames(q *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
 	if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
 		return q
 	}

@@ -29,8 +29,8 @@ var Routes = append([]site.Route{
 }, fileRoutes()...)
 
 func fileRoutes() (routes []site.Route) {
-	for _, name := range SurveyFileNames {
-		for _, extension := range SurveyFileEnds {
+	for _, name := range fileNames {
+		for _, extension := range fileExtensions {
 			path := "/v1/workspaces/{workspace}/questionnaires/{questionnaire}/" + name + "." + extension
 			routes = append(routes, site.Route{Path: path, Kind: site.File, Get: downloadFile(name, extension)})
 		}

@@ -56,14 +56,14 @@ func TestSurvey_ProgressAndTables(t *testing.T) {
 	t.Parallel()
 
 	q := departments()
-	p := SurveyProgress("it", q, nil)
+	p := surveyProgress("it", q, nil)
 	if len(p.Areas) != 2 || len(p.Regions) != 2 || p.Areas[0].Answered != "2 su 3 (66,7 %)" ||
 		p.Areas[0].Covered != "300 su 400 (75,0 %)" ||
 		p.Areas[1].Area != "Centro" || !slices.Equal(p.Waiting, []WaitingOrganisation{{Name: "DSM B"}}) {
 		t.Errorf("progress %+v", p)
 	}
 
-	results := ResultPage("it", q, nil).Results
+	results := resultPage("it", q, nil).Results
 	if results[1].Summary != "Base: 1. Non chiesto: 1. Senza risposta: 0." ||
 		results[0].Options[0].Count != "1 su 2 (50,0 %)" {
 		t.Errorf("results %+v", results)
@@ -77,7 +77,7 @@ func TestSurvey_ProgressAndTables(t *testing.T) {
 		{Respondent: "#2", Address: "b@example.it", Sent: 1, Wrong: true},
 	}}
 
-	p = SurveyProgress("it", q, mail)
+	p = surveyProgress("it", q, mail)
 	if !p.Waiting[0].Wrong || !strings.Contains(p.Waiting[0].Mail, "Indirizzo sbagliato: b@example.it") ||
 		!strings.Contains(p.Reminders, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025") {
 		t.Errorf("%+v", p)
@@ -89,14 +89,14 @@ func TestSurvey_CountsCompleteAnswers(t *testing.T) {
 	t.Parallel()
 	q := departments()
 	q.Questions = q.Questions[:2]
-	if says := ResultPage("it", q, nil).Notes; !slices.Contains(
+	if says := resultPage("it", q, nil).Notes; !slices.Contains(
 		says, "Hanno risposto a tutte le domande: 2 su 3 (66,7 %).",
 	) {
 		t.Errorf("a question that was not asked counts as skipped: %q", says)
 	}
 
 	q.Questions[1].AskedIf = ""
-	if says := ResultPage("it", q, nil).Notes; !slices.Contains(
+	if says := resultPage("it", q, nil).Notes; !slices.Contains(
 		says, "Hanno risposto a tutte le domande: 1 su 3 (33,3 %).",
 	) {
 		t.Errorf("%q", says)
@@ -110,7 +110,7 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 	q := departments()
 	q.Questions[0].SameAs, q.Questions[0].Options[0].SameAs = "role", "decisive"
 	q.Questions[1].Options[0].People, q.Questions[1].Options[1].People = 0, 1
-	results := ResultPage("it", q, nil).Results
+	results := resultPage("it", q, nil).Results
 
 	role, several := results[0].Table, results[1].Table
 	if want := []string{"1", "50,0", "4 su 61 (6,6 %)"}; !role.Named || !slices.Equal(role.Rows[0].Cells, want) ||
@@ -122,7 +122,7 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 	}
 
 	q.Recipients[0].Department, q.Recipients[2].Department = "dsm-a", "dsm-c"
-	compared := CompareRoles("it", q, map[string]string{"dsm-a": "consultative"})
+	compared := compareRoles("it", q, map[string]string{"dsm-a": "consultative"})
 	if row := compared.Rows[0]; !strings.HasPrefix(compared.Summary, "1 dipartimento") || row.Text != "Sì" ||
 		strings.Count(strings.Join(row.Cells, ""), "1") != 1 {
 		t.Errorf("%+v", compared)
@@ -134,7 +134,7 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 		})
 	}
 
-	released := ReleasedRoles("it", q)
+	released := releasedRoles("it", q)
 	if !slices.Equal(released.Rows[0].Cells, []string{"4", "2"}) ||
 		!slices.Equal(released.Rows[1].Cells, []string{"5", "3"}) ||
 		len(released.Columns) != 3 {
@@ -146,7 +146,7 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 	t.Parallel()
 
-	table, err := AnswersTable(departments(), "")
+	table, err := answersTable(departments(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,16 +163,16 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 		t.Errorf("%v, %+v", err, table.Columns[1])
 	}
 
-	roles, err := AnswersTable(departments(), "evidenced_role,q1,q2_1,q2_0,q3\n,2,-8,-8,7\nnone,1,0,1,7\n")
+	roles, err := answersTable(departments(), "evidenced_role,q1,q2_1,q2_0,q3\n,2,-8,-8,7\nnone,1,0,1,7\n")
 	if err != nil || roles.Rows[0][0] != nil || roles.Rows[1][0] != "none" {
 		t.Errorf("%v: %+v", err, roles)
 	}
 
-	if RemoveEvidencedRoles(roles); len(roles.Columns) != 4 || roles.Rows[0][0] != "1" || roles.Check() != nil {
+	if removeEvidencedRoles(roles); len(roles.Columns) != 4 || roles.Rows[0][0] != "1" || roles.Check() != nil {
 		t.Errorf("without evidenced roles: %+v", roles)
 	}
 
-	whole, err := AnswersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n")
+	whole, err := answersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n")
 	if err != nil || len(whole.Columns) != 5 || whole.Rows[0][4] != 7 {
 		t.Errorf("%v: %+v", err, whole)
 	}
@@ -181,7 +181,7 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 func TestSurvey_QuestionsOfLimeSurvey(t *testing.T) {
 	t.Parallel()
 
-	form := ImportedForm(&limesurvey.Survey{Title: "Indagine", Questions: []limesurvey.Question{
+	form := importedForm(&limesurvey.Survey{Title: "Indagine", Questions: []limesurvey.Question{
 		{Code: "a", Kind: limesurvey.One, Text: "Pari?", Options: []limesurvey.Option{
 			{Code: "y", Text: "Sì"}, {Code: "n", Text: "No"},
 		}},
@@ -190,11 +190,11 @@ func TestSurvey_QuestionsOfLimeSurvey(t *testing.T) {
 	if !slices.Equal(form["condition"], []string{"", "1:2"}) || form["options"][0] != "Sì\nNo" {
 		t.Errorf("the form is %v", form)
 	}
-	if of, anyOf := ParseCondition("1:2,3"); of != 1 || !slices.Equal(anyOf, []uint32{2, 3}) {
+	if of, anyOf := parseCondition("1:2,3"); of != 1 || !slices.Equal(anyOf, []uint32{2, 3}) {
 		t.Errorf("the condition is %d %v", of, anyOf)
 	}
 
-	if of, _ := ParseCondition("x:2"); of != 0 {
+	if of, _ := parseCondition("x:2"); of != 0 {
 		t.Error("a wrong condition is accepted")
 	}
 }
@@ -206,21 +206,21 @@ func TestOrganisations_FromPastedLines(t *testing.T) {
 		"DSM A, Perugia; Umbria; 234.414\n\nOspedale; Lazio\n", "DSM A, Perugia\tUmbria\t234414\nOspedale\tLazio",
 		"nome,e-mail,regione,residenti\n\"DSM A, Perugia\",,Umbria,234414\nOspedale,o@example.it,Lazio,",
 	} {
-		all, problems := ReadOrganisations("it", text)
+		all, problems := readOrganisations("it", text)
 		if len(all) != 2 || all[0].Name != "DSM A, Perugia" || all[0].Residents != 234414 || all[0].Region != "Umbria" ||
 			all[0].WithoutTerritory || !all[1].WithoutTerritory {
 			t.Errorf("%q: %v, %q", text, all, problems)
 		}
 	}
 
-	_, problems := ReadOrganisations("it", "DSM A; Umbria\n\nDSM B; Ombria; b.it")
+	_, problems := readOrganisations("it", "DSM A; Umbria\n\nDSM B; Ombria; b.it")
 	if want := []string{
 		"Riga 3, DSM B: non si capisce che cos'è «Ombria». Metti i titoli sopra le colonne.",
 	}; !slices.Equal(problems, want) {
 		t.Errorf("%q", problems)
 	}
 
-	if _, problems := ReadOrganisations("it", strings.Repeat("x;1,5\n", 30)); len(problems) != 21 {
+	if _, problems := readOrganisations("it", strings.Repeat("x;1,5\n", 30)); len(problems) != 21 {
 		t.Errorf("%d problems are listed", len(problems))
 	}
 }
@@ -229,7 +229,7 @@ func TestOrganisations_FromPastedLines(t *testing.T) {
 func TestSurvey_PublishedQuestions(t *testing.T) {
 	t.Parallel()
 
-	form := PublishedForm("it")
+	form := publishedForm("it")
 	if len(form["text"]) != 25 || form["condition"][1] != "1:2" || form.Get("names") != "yes" {
 		t.Errorf("%d questions, conditions %q", len(form["text"]), form["condition"])
 	}
@@ -244,17 +244,17 @@ func TestSurvey_PublishedQuestions(t *testing.T) {
 	}
 
 	same := question("Che ruolo hanno gli utenti nella programmazione strategica del dipartimento?", "Decisivo", "Nessuno")
-	SetSame(same, nil)
+	matchPublished(same, nil)
 
 	if same.SameAs != "role" || same.Options[0].SameAs != "decisive" {
 		t.Errorf("%v", same)
 	}
 
 	named := question("Quanto contano?", "Niente", "Consultati", "Decidono", "Altro ancora")
-	if SetSame(named, nil); named.SameAs != "" {
+	if matchPublished(named, nil); named.SameAs != "" {
 		t.Errorf("another question is %q", named.SameAs)
 	}
-	if SetSame(named, []string{"role"}); named.SameAs != "role" || named.Options[3].SameAs != "other" {
+	if matchPublished(named, []string{"role"}); named.SameAs != "role" || named.Options[3].SameAs != "other" {
 		t.Errorf("%v", named)
 	}
 }
@@ -270,7 +270,7 @@ func TestSurvey_Files(t *testing.T) {
 		"codebook":  "q2_1,Dove?: Centro,-8,Non chiesto\r\n",
 		"questions": "q2,several,Dove?,1,Centro,q1,1,\r\n",
 	} {
-		table := SurveyFiles[name](q)
+		table := tableBuilders[name](q)
 		var file, other bytes.Buffer
 		if err := errors.Join(table.Check(), (export.CSV{}).Write(&file, table)); err != nil ||
 			!strings.Contains(file.String(), want) {
@@ -286,7 +286,7 @@ func TestSurvey_Files(t *testing.T) {
 	}
 
 	q.Questions[0].Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
-	if row := SurveyFiles["tables"](q).Rows[0]; row[3] != any(export.Suppressed{}) {
+	if row := tableBuilders["tables"](q).Rows[0]; row[3] != any(export.Suppressed{}) {
 		t.Errorf("a hidden count is in the file: %v", row)
 	}
 }

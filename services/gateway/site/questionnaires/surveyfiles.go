@@ -70,9 +70,9 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 	return rows, respondents
 }
 
-// AnswersTable returns the answers for files, one row for each respondent. rows is the table of whole answers without
+// answersTable returns the answers for files, one row for each respondent. rows is the table of whole answers without
 // names (CSV), or "" if the answers have names.
-func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
+func answersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
 	questions := domainQuestions(q)
 	t := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers")}
 	var lines [][]string
@@ -111,7 +111,7 @@ func AnswersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error
 		t.Rows = append(t.Rows, row)
 	}
 
-	if respondents != nil && OfOrganisations(q) {
+	if respondents != nil && asksOrganisations(q) {
 		addRegions(t, q, respondents)
 	}
 
@@ -156,9 +156,9 @@ func evidencedRoleColumn() export.Column {
 	return export.Column{Name: evidencedColumn, Kind: export.Code, Values: doc.RoleValues(), Labels: labels}
 }
 
-// RemoveEvidencedRoles removes their column from the answers, for readers who may not evaluate all departments. The
+// removeEvidencedRoles removes their column from the answers, for readers who may not evaluate all departments. The
 // rows are sorted again, because their order would reveal the roles.
-func RemoveEvidencedRoles(t *export.Table) {
+func removeEvidencedRoles(t *export.Table) {
 	at := slices.IndexFunc(t.Columns, func(c export.Column) bool { return c.Name == evidencedColumn })
 	if at < 0 {
 		return
@@ -228,10 +228,10 @@ func answerColumn(q *apiv1.QuestionnaireView, c questionnaire.Column) export.Col
 	return column
 }
 
-// SurveyFileNames are the files of a closed questionnaire, and SurveyFileEnds their formats.
+// fileNames are the files of a closed questionnaire, and fileExtensions their formats.
 var (
-	SurveyFileNames = []string{"answers", "tables", "codebook", "questions"}
-	SurveyFileEnds  = []string{"csv", "sav", "xlsx"}
+	fileNames      = []string{"answers", "tables", "codebook", "questions"}
+	fileExtensions = []string{"csv", "sav", "xlsx"}
 )
 
 var surveyFileTexts = map[string]string{
@@ -245,14 +245,14 @@ type FileLinks struct {
 	Links []doc.Link
 }
 
-// Downloads returns the files that a reader can download. answers reports whether the answers are among them.
-func Downloads(l doc.Locale, workspace, id string, answers bool) (all []FileLinks) {
-	for _, name := range SurveyFileNames {
+// downloadLinks returns the files that a reader can download. answers reports whether the answers are among them.
+func downloadLinks(l doc.Locale, workspace, id string, answers bool) (all []FileLinks) {
+	for _, name := range fileNames {
 		if name == "answers" && !answers {
 			continue
 		}
 		f := FileLinks{Text: l.Say(surveyFileTexts[name])}
-		for _, end := range SurveyFileEnds {
+		for _, end := range fileExtensions {
 			address := (&url.URL{Path: "/v1/workspaces/" + workspace + "/questionnaires/" + id + "/" + name + "." + end})
 			f.Links = append(f.Links, doc.Link{Text: "." + end, Href: address.EscapedPath()})
 		}
@@ -262,8 +262,8 @@ func Downloads(l doc.Locale, workspace, id string, answers bool) (all []FileLink
 	return all
 }
 
-// SurveyFiles are the files apart from the answers, by name.
-var SurveyFiles = map[string]func(q *apiv1.QuestionnaireView) *export.Table{
+// tableBuilders are the files apart from the answers, by name.
+var tableBuilders = map[string]func(q *apiv1.QuestionnaireView) *export.Table{
 	"tables": func(q *apiv1.QuestionnaireView) *export.Table {
 		rows, _ := namedRows(q)
 		return tablesFile(q, rows)

@@ -24,8 +24,8 @@ var limeKinds = map[limesurvey.Kind]eventv1.QuestionKind{
 	limesurvey.Shown: eventv1.QuestionKind_QUESTION_KIND_NOTE,
 }
 
-// ImportedForm returns the form for a new questionnaire with the questions of a survey.
-func ImportedForm(s *limesurvey.Survey) url.Values {
+// importedForm returns the form for a new questionnaire with the questions of a survey.
+func importedForm(s *limesurvey.Survey) url.Values {
 	form := url.Values{"title": {s.Title}}
 	for _, q := range s.Questions {
 		var options []string
@@ -46,7 +46,7 @@ func ImportedForm(s *limesurvey.Survey) url.Values {
 					return o.Code == code
 				}))
 			}
-			condition = Condition(at+1, numbers)
+			condition = formatCondition(at+1, numbers)
 		}
 
 		form.Add("text", cmp.Or(q.Text, q.Code))
@@ -59,8 +59,8 @@ func ImportedForm(s *limesurvey.Survey) url.Values {
 	return form
 }
 
-// ImportNotes says what a person must check after an import.
-func ImportNotes(l doc.Locale, s *limesurvey.Survey) (says []string) {
+// importNotes says what a person must check after an import.
+func importNotes(l doc.Locale, s *limesurvey.Survey) (says []string) {
 	if len(s.Rows) > 0 {
 		says = append(says, l.Say("page/ask-import-answers", "n", doc.Itoa(len(s.Rows))))
 	}
@@ -76,8 +76,8 @@ func ImportNotes(l doc.Locale, s *limesurvey.Survey) (says []string) {
 	return says
 }
 
-// Condition writes on which options of which question another one depends, both counted from 1: "2:1,3".
-func Condition(question int, options []int) string {
+// formatCondition writes on which options of which question another one depends, both counted from 1: "2:1,3".
+func formatCondition(question int, options []int) string {
 	var all []string
 	for _, o := range options {
 		all = append(all, doc.Itoa(o))
@@ -85,8 +85,8 @@ func Condition(question int, options []int) string {
 	return doc.Itoa(question) + ":" + strings.Join(all, ",")
 }
 
-// ParseCondition reads what Condition wrote. It returns 0 for anything else.
-func ParseCondition(text string) (question uint32, options []uint32) {
+// parseCondition reads what Condition wrote. It returns 0 for anything else.
+func parseCondition(text string) (question uint32, options []uint32) {
 	of, list, _ := strings.Cut(text, ":")
 	number, err := strconv.ParseUint(of, 10, 32)
 	if err != nil {
@@ -104,8 +104,8 @@ func ParseCondition(text string) (question uint32, options []uint32) {
 	return uint32(number), options
 }
 
-// PublishedForm returns the form for a new survey with the published questions of 2025.
-func PublishedForm(l doc.Locale) url.Values {
+// publishedForm returns the form for a new survey with the published questions of 2025.
+func publishedForm(l doc.Locale) url.Values {
 	all := survey2025.Questions()
 	form := url.Values{"title": {l.Say("page/ask-2025")}, "names": {"yes"}, "who": {"listed"}, "days": {"45"}}
 	for _, q := range all {
@@ -126,7 +126,7 @@ func PublishedForm(l doc.Locale) url.Values {
 					return o.Code == code
 				}))
 			}
-			condition = Condition(of+1, numbers)
+			condition = formatCondition(of+1, numbers)
 		}
 
 		form.Add("text", l.InLanguage(q.It, q.En))
@@ -147,9 +147,9 @@ func sameOptions(l doc.Locale, chosen string) []forms.Option {
 	return all
 }
 
-// SetSame says which question of 2025 a new question repeats: the one that the form names, or the one with the same
+// matchPublished says which question of 2025 a new question repeats: the one that the form names, or the one with the same
 // wording.
-func SetSame(q *commandv1.NewQuestion, named []string) {
+func matchPublished(q *commandv1.NewQuestion, named []string) {
 	same, ok := survey2025.Match(q.Text.GetClear())
 	if len(named) > 0 {
 		same, ok = survey2025.Find(named[0])

@@ -174,8 +174,8 @@ func roleQuestion(q *apiv1.QuestionnaireView) *apiv1.QuestionView {
 	return nil
 }
 
-// ComparedDepartments returns the departments whose declared role can be compared with the evidenced one.
-func ComparedDepartments(q *apiv1.QuestionnaireView) (workspaces []string) {
+// comparedDepartments returns the departments whose declared role can be compared with the evidenced one.
+func comparedDepartments(q *apiv1.QuestionnaireView) (workspaces []string) {
 	x := roleQuestion(q)
 	if x == nil || q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return nil
@@ -190,15 +190,15 @@ func ComparedDepartments(q *apiv1.QuestionnaireView) (workspaces []string) {
 	return workspaces
 }
 
-// YearBefore returns the period that evidenced roles are taken from.
-func YearBefore(closed time.Time) *apiv1.EvidencePeriod {
+// yearBefore returns the period that evidenced roles are taken from.
+func yearBefore(closed time.Time) *apiv1.EvidencePeriod {
 	return &apiv1.EvidencePeriod{
 		From: timestamppb.New(closed.AddDate(-1, 0, 0)), To: timestamppb.New(closed), CaughtUp: true,
 	}
 }
 
-// ReleasedRoles builds the table from what the close released of answers without names, or returns nil.
-func ReleasedRoles(l doc.Locale, q *apiv1.QuestionnaireView) *RolesCompared {
+// releasedRoles builds the table from what the close released of answers without names, or returns nil.
+func releasedRoles(l doc.Locale, q *apiv1.QuestionnaireView) *RolesCompared {
 	x := roleQuestion(q)
 	if x == nil || len(q.Roles) == 0 {
 		return nil
@@ -232,8 +232,8 @@ func ReleasedRoles(l doc.Locale, q *apiv1.QuestionnaireView) *RolesCompared {
 	return t
 }
 
-// CompareRoles builds the table. evidenced has the role of users that the record of a department proves.
-func CompareRoles(l doc.Locale, q *apiv1.QuestionnaireView, evidenced map[string]string) *RolesCompared {
+// compareRoles builds the table. evidenced has the role of users that the record of a department proves.
+func compareRoles(l doc.Locale, q *apiv1.QuestionnaireView, evidenced map[string]string) *RolesCompared {
 	x, departments := roleQuestion(q), 0
 	t := &RolesCompared{}
 	t.Columns = []string{l.Say("page/ask-declared")}

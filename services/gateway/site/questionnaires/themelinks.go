@@ -9,8 +9,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// ThemeLinks returns links to the pages on which people find themes in the answers to a questionnaire.
-func ThemeLinks(l doc.Locale, workspace string, q *apiv1.QuestionnaireView) (all []doc.Link) {
+// themeLinks returns links to the pages on which people find themes in the answers to a questionnaire.
+func themeLinks(l doc.Locale, workspace string, q *apiv1.QuestionnaireView) (all []doc.Link) {
 	for _, x := range q.Questions {
 		if len(x.Texts) > 0 && x.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT {
 			all = append(all, doc.Link{
@@ -23,8 +23,8 @@ func ThemeLinks(l doc.Locale, workspace string, q *apiv1.QuestionnaireView) (all
 	return all
 }
 
-// FocusGroupThemes returns links to the same pages for the focus groups that are over.
-func FocusGroupThemes(l doc.Locale, workspace string, group *apiv1.InitiativeView) (all []doc.Link) {
+// focusGroupThemeLinks returns links to the same pages for the focus groups that are over.
+func focusGroupThemeLinks(l doc.Locale, workspace string, group *apiv1.InitiativeView) (all []doc.Link) {
 	for _, s := range group.GetSessions() {
 		if s.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP && s.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
 			all = append(all, doc.Link{
@@ -37,8 +37,8 @@ func FocusGroupThemes(l doc.Locale, workspace string, group *apiv1.InitiativeVie
 	return all
 }
 
-// ThemesForm returns the form for a new questionnaire that asks how much people agree with each theme.
-func ThemesForm(t *apiv1.ThemesView) url.Values {
+// themesForm returns the form for a new questionnaire that asks how much people agree with each theme.
+func themesForm(t *apiv1.ThemesView) url.Values {
 	form := url.Values{"who": {"present"}}
 	for _, theme := range t.GetThemes() {
 		form.Add("text", theme.Text)

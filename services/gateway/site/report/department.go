@@ -42,8 +42,8 @@ type Input struct {
 	Decisions []*apiv1.DecisionRoles
 }
 
-// Report builds the report.
-func Report(l doc.Locale, in Input) doc.Document {
+// departmentReport builds the report.
+func departmentReport(l doc.Locale, in Input) doc.Document {
 	r := report{l, in}
 	document := doc.Document{Kind: r.kind("page/report"), Title: doc.OwnWords(export.DepartmentName(in.Workspace))}
 	document.Blocks = append(document.Blocks, r.replacementNotices()...)

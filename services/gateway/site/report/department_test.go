@@ -67,7 +67,7 @@ func sampleReport() Input {
 func reportIn(t *testing.T, lang doc.Locale, in Input) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := Report(lang, in).Render(&b, doc.Frame{Lang: lang, Here: &url.URL{Path: "/w/dsm/report"}}); err != nil {
+	if err := departmentReport(lang, in).Render(&b, doc.Frame{Lang: lang, Here: &url.URL{Path: "/w/dsm/report"}}); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -228,7 +228,7 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 	}
 
 	var b bytes.Buffer
-	if err := doc.DOCX(&b, "it", Report("it", in).From("https://tavolo.example.org")); err != nil {
+	if err := doc.DOCX(&b, "it", departmentReport("it", in).From("https://tavolo.example.org")); err != nil {
 		t.Fatal(err)
 	}
 

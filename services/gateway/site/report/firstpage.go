@@ -9,7 +9,7 @@ import (
 
 // FirstPage returns the first page of the report of a department, with its role beside the survey.
 func FirstPage(l doc.Locale, in Input, table3 *apiv1.GetTable3Response) doc.Document {
-	document := Report(l, in)
+	document := departmentReport(l, in)
 	act := slices.IndexFunc(document.Blocks, func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" })
 	t := territoryReport{report{l, in}, TerritoryInput{Input: in, Table3: table3}}
 	document.Blocks = slices.Insert(document.Blocks[:act+1], act, t.surveySection())
@@ -18,7 +18,7 @@ func FirstPage(l doc.Locale, in Input, table3 *apiv1.GetTable3Response) doc.Docu
 
 // TerritoryFirstPage returns the report of a territory without its annexes.
 func TerritoryFirstPage(l doc.Locale, in TerritoryInput) doc.Document {
-	document := Territory(l, in)
+	document := buildTerritoryReport(l, in)
 	document.Blocks = document.Blocks[:len(document.Blocks)-1]
 	return document
 }

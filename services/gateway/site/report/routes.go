@@ -91,7 +91,7 @@ func loadDepartment(r *site.Request) (doc.Document, string, error) {
 	if err := input.loadEvidence(r); err != nil {
 		return doc.Document{}, "", err
 	}
-	return Report(r.Locale(), input), r.Workspace(), nil
+	return departmentReport(r.Locale(), input), r.Workspace(), nil
 }
 
 // loadEvidence queries the figures, findings and decisions of the department in the path.
@@ -181,7 +181,7 @@ func loadTerritory(r *site.Request) (doc.Document, string, error) {
 	}
 
 	input.Name = r.Locale().InLanguage(place.It, place.En)
-	return Territory(r.Locale(), input), "tavolo-" + strings.ReplaceAll(strings.ToLower(place.En), " ", "-"), nil
+	return buildTerritoryReport(r.Locale(), input), "tavolo-" + strings.ReplaceAll(strings.ToLower(place.En), " ", "-"), nil
 }
 
 // loadEvidence queries the figures and findings of the territory's departments.

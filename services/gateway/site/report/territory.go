@@ -43,8 +43,8 @@ type territoryReport struct {
 	input TerritoryInput
 }
 
-// Territory builds the report of a territory.
-func Territory(l doc.Locale, in TerritoryInput) doc.Document {
+// buildTerritoryReport builds the report of a territory.
+func buildTerritoryReport(l doc.Locale, in TerritoryInput) doc.Document {
 	r := territoryReport{report{l, in.Input}, in}
 	document := doc.Document{Kind: r.kind("page/territory-report"), Title: doc.Plain(in.Name)}
 	document.Blocks = append([]doc.Block{r.headline()}, r.receivedDepartments()...)

@@ -66,7 +66,7 @@ func sampleTerritory() TerritoryInput {
 func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t *testing.T) {
 	t.Parallel()
 
-	document := Territory("en", sampleTerritory())
+	document := buildTerritoryReport("en", sampleTerritory())
 	if len(document.Blocks) != 4 || document.Blocks[0].Para == nil || document.Blocks[3].Fold == nil ||
 		!document.Blocks[3].Fold.Open {
 		t.Fatalf("%d blocks: the first page is followed by annexes that are printed", len(document.Blocks))
@@ -106,7 +106,7 @@ func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
 	t.Parallel()
 
 	for _, lang := range doctest.Locales() {
-		document := Territory(lang, sampleTerritory())
+		document := buildTerritoryReport(lang, sampleTerritory())
 		var html, docx bytes.Buffer
 		if err := document.Render(&html, doc.Frame{Lang: lang, Here: &url.URL{Path: "/report"}}); err != nil {
 			t.Fatal(err)
@@ -152,7 +152,7 @@ func TestEveryFindingSaysWhatToDo(t *testing.T) {
 		in := sampleTerritory()
 		in.Counts = []*apiv1.FindingCount{{Workspace: "a", Code: string(code), N: 1}}
 		for _, lang := range doctest.Locales() {
-			act := Territory(lang, in).Blocks[2].Section.Blocks[0].List.Items[0][0].Text
+			act := buildTerritoryReport(lang, in).Blocks[2].Section.Blocks[0].List.Items[0][0].Text
 			if strings.Contains(act, string(code)) {
 				t.Errorf("%s: nothing to do about %s", lang, code)
 			}
